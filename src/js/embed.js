@@ -42,7 +42,7 @@
   /** The keys with which decks go on to the next slide. */
   const FORWARD_KEYS = ["PageDown", "ArrowRight", "ArrowDown", " "];
 
-  /** The switches of MkDocs Material; Docusaurus and Sphinx themes; Bootstrap; mdBook, VitePress and others. */
+  /** The switches of MkDocs Material; Docusaurus and Sphinx; Bootstrap; mdBook, VitePress and others. */
   const SWITCHES = {
     dark: `[data-md-color-scheme=slate], [data-theme=dark], [data-bs-theme=dark],
       html:is(.coal, .navy, .ayu, .dark), body.dark`,

@@ -29,7 +29,7 @@ test("a challenge fails, shows its harm, and is solved with its controls", { tag
   await button(page, "Watch: A payment takes 8 s").click();
   await expect(page.locator(".harm-badge")).toContainText("1 done twice");
   expect(await accessibilityFindings(page)).toEqual([]);
-  await button(page, "Back to the design").click();
+  await button(page, "Return to the design").click();
   await expect(page.locator(".harm-badge")).toHaveCount(0);
 
   await slide(page, "Ack wait", "ArrowRight", 1);
@@ -38,7 +38,7 @@ test("a challenge fails, shows its harm, and is solved with its controls", { tag
   await slide(page, "Most orders without", "ArrowLeft", 1);
   await page.reload();
   await button(page, "Run the tests").click();
-  await expect(result(page)).toHaveText("4 of 4 tests pass");
+  await expect(result(page)).toHaveText("4 of 4 tests pass. Press Next to go on.");
   await button(page, "Next").click();
   await expect(page.getByRole("heading", { name: "Why it works" })).toBeVisible();
 });

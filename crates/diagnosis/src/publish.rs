@@ -112,8 +112,12 @@ impl PublishCause {
             .remedy("Let the stream send acks", stream.edit("--ack"))
             .clue(stream.info(), "Acknowledgments"),
             Self::Full { stream, limit } => says(format!(
-                "{} had reached its {}. With `{}`, it refuses new messages instead of removing old ones.",
+                "{} {} its {}. With `{}`, it refuses new messages instead of removing old ones.",
                 capitalized_name(stream),
+                match limit {
+                    Limit::Bytes(_) => "had no room for the message within",
+                    _ => "had reached",
+                },
                 limit_name(*limit),
                 match limit {
                     Limit::MessagesPerSubject(_) => "discard_new_per_subject",

@@ -15,7 +15,7 @@ use clap::Parser;
 use windtunnel_engine::kernel::block_on;
 use windtunnel_lesson::attempt::{self, Attempt};
 use windtunnel_lesson::{
-    Diagnostic, Lesson, Playthrough, advice, check, design, prose, wrong_answers,
+    Diagnostic, Lesson, Playthrough, advice, check, design_check, prose, wrong_answers,
 };
 use windtunnel_player::{MAX_READER_WAIT_MS, pacing};
 
@@ -66,9 +66,9 @@ fn check_file(file: &str, wrong_answers: bool) -> Result<()> {
     let mut played = check::play(&lesson).map_err(|error| anyhow!("{file}: {error}"))?;
     let misses = attempt::tasks(&played.play).into_iter().flat_map(|task| task.check_misses());
     played.report.outcomes.extend(misses);
-    let progress = design::Progress::default();
+    let progress = design_check::Progress::default();
     played.report.outcomes.extend(block_on(async |meter| {
-        design::check(&played.play, design::MAX_COMBINATIONS, &progress, meter).await
+        design_check::check(&played.play, design_check::MAX_COMBINATIONS, &progress, meter).await
     }));
     played.report.outcomes.sort();
     let report = &played.report;

@@ -32,6 +32,7 @@ mod compare;
 pub mod condition;
 pub mod controls;
 pub mod design;
+pub mod design_check;
 mod error;
 mod focus;
 pub mod glossary;

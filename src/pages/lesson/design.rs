@@ -46,7 +46,7 @@ pub(super) fn design(player: PlayerHandle, goal: GoalView) -> AnyView {
             <p class="design__summary" lang="en" role="status" data-testid="test-result">
                 {move || design.read().as_ref().map(|design| phrase(summary(design, reached)))}
             </p>
-            <ul class="design__tests" class:outdated=move || design.read().as_ref().is_some_and(|it| it.is_outdated)>
+            <ul class="design__tests" hidden=move || reached && design.read().as_ref().is_none_or(is_untested) class:outdated=move || design.read().as_ref().is_some_and(|it| it.is_outdated)>
                 {rows}
             </ul>
             <div class="goal__help goal__help--wraps" lang="en" hidden=reached>
@@ -73,20 +73,25 @@ pub(super) fn design(player: PlayerHandle, goal: GoalView) -> AnyView {
     .into_any()
 }
 
+fn is_untested(design: &DesignView) -> bool {
+    design.tests.iter().all(|test| test.state == TestState::None)
+}
+
 /// Returns the sentence above the tests.
 fn summary(design: &DesignView, is_reached: bool) -> String {
     let total = design.tests.len();
     let passed = design.tests.iter().filter(|it| matches!(it.state, TestState::Passed(_))).count();
-    let is_untested = design.tests.iter().all(|test| test.state == TestState::None);
     let tests = if total == 1 { "test" } else { "tests" };
-    if is_untested && is_reached {
+    if is_untested(design) && is_reached {
         "This task is done.".to_owned()
-    } else if is_untested {
+    } else if is_untested(design) {
         format!("{total} {tests}, not run yet")
     } else if design.is_outdated {
         format!("Before your last change, {passed} of {total} passed")
     } else {
-        format!("{passed} of {total} {tests} {}", if passed == 1 { "passes" } else { "pass" })
+        let verb = if passed == 1 { "passes" } else { "pass" };
+        let next = if passed == total && !is_reached { ". Press Next to go on." } else { "" };
+        format!("{passed} of {total} {tests} {verb}{next}")
     }
 }
 
@@ -121,13 +126,13 @@ fn test_row(player: PlayerHandle, design: Memo<Option<DesignView>>, index: usize
     };
     let label = move || {
         let name = test.get().map(|test| test.name).unwrap_or_default();
-        if is_watched.get() { "Back to the design".to_owned() } else { format!("Watch: {name}") }
+        if is_watched.get() { "Return to the design".to_owned() } else { format!("Watch: {name}") }
     };
     view! {
         <li class:failed=has_failed class:watched=is_watched>
             {replaced(verdict)}
             <button type="button" class="design__watch" lang="en" hidden=move || !can_watch() aria-label=label on:click=toggle>
-                {move || phrase(if is_watched.get() { "Back" } else { "Watch" })}
+                {move || phrase(if is_watched.get() { "Return" } else { "Watch" })}
             </button>
         </li>
     }

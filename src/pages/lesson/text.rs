@@ -307,8 +307,11 @@ impl Below {
             if open.query_selector("h3").ok().flatten().is_some_and(|words| beyond(&words) > 0.0) {
                 return Some(Self::Task);
             }
+            // A design is long, and the learner is at work in it already.
+            let is_design = open.matches(".design").unwrap_or(false);
+            let rest = if is_design { Self::Text } else { Self::Buttons };
             // The frame around a question may be cut off.
-            return (beyond(&open) > MARGIN).then_some(Self::Buttons);
+            return (beyond(&open) > MARGIN).then_some(rest);
         }
         let parts = column.query_selector_all(".part, .ending, .code-card:not([hidden])").ok()?;
         let last = parts.get(parts.length().checked_sub(1)?)?.dyn_into().ok()?;

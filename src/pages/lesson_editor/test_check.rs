@@ -9,7 +9,7 @@ use windtunnel_engine::kernel::{Job, Meter};
 use windtunnel_engine::world::World;
 use windtunnel_lesson::check::Outcome;
 use windtunnel_lesson::third_party::Verdict;
-use windtunnel_lesson::{Autoplay, Lesson, Playthrough, design};
+use windtunnel_lesson::{Autoplay, Lesson, Playthrough, design_check};
 use windtunnel_player::lesson_editor::has_design_task;
 
 use crate::state::slices::{now_ms, work_briefly, yield_to_browser};
@@ -38,7 +38,7 @@ fn check_view(lesson: Arc<Lesson>) -> impl IntoView {
         percent.set(Some(0));
         outcomes.set(Vec::new());
         let run = runs.get_value();
-        let progress = Rc::new(design::Progress::default());
+        let progress = Rc::new(design_check::Progress::default());
         let mut job = check_job(Arc::clone(&lesson), Rc::clone(&progress));
         spawn_local(async move {
             while runs.try_get_value() == Some(run) {
@@ -70,7 +70,7 @@ fn check_view(lesson: Arc<Lesson>) -> impl IntoView {
 }
 
 /// Returns the work of playing a lesson that has passed its review, and of checking its tests.
-fn check_job(lesson: Arc<Lesson>, progress: Rc<design::Progress>) -> Job<Vec<Outcome>> {
+fn check_job(lesson: Arc<Lesson>, progress: Rc<design_check::Progress>) -> Job<Vec<Outcome>> {
     let meter = Meter::default();
     meter.set_clock(|| now_ms() as u64);
     Job::new(meter, async move |meter| {
@@ -82,6 +82,6 @@ fn check_job(lesson: Arc<Lesson>, progress: Rc<design::Progress>) -> Job<Vec<Out
         while author.advance(&mut |_| {}) {
             meter.pause().await;
         }
-        design::check(author.play(), design::MAX_COMBINATIONS, &progress, meter).await
+        design_check::check(author.play(), design_check::MAX_COMBINATIONS, &progress, meter).await
     })
 }

@@ -9,7 +9,7 @@ use windtunnel_engine::kernel::block_on;
 use windtunnel_lesson::attempt::{self, Attempt};
 use windtunnel_lesson::controls::{ControlKind, ControlState, Values};
 use windtunnel_lesson::index::{self, LessonSummary};
-use windtunnel_lesson::{Lesson, Part, design, wrong_answers};
+use windtunnel_lesson::{Lesson, Part, design, design_check, wrong_answers};
 use windtunnel_player::host::{Report, Reporter, Solved};
 use windtunnel_player::{LessonCommand, LessonStart, Player, PlayerCommand, Source, pacing};
 use windtunnel_view::model::lesson::{DesignView, NextStep, TestState};
@@ -157,6 +157,52 @@ fn a_design_from_the_console_counts_and_survives_a_reload() {
 }
 
 #[test]
+fn sliders_that_are_moved_in_quick_succession_all_count() {
+    let lesson = challenges().into_iter().find(|it| it.file.contains("orders-that-last")).unwrap();
+    let mut learner = Learner::new(&lesson);
+    let moves = [("replicas", "3"), ("storage", "file"), ("limit", "8"), ("discard", "new")];
+    for (index, (name, value)) in moves.into_iter().enumerate() {
+        let values = Values::from([(name.to_owned(), value.to_owned())]);
+        learner.player.dispatch(PlayerCommand::UseControl { index, values });
+        learner.player.tick(100.0);
+    }
+    assert_eq!(run_tests(&mut learner), [true; 4]);
+}
+
+#[test]
+fn a_command_that_is_typed_while_a_test_is_watched_changes_the_design() {
+    let mut learner = Learner::new(&billing());
+    run_tests(&mut learner);
+    learner.player.dispatch(PlayerCommand::Lesson(LessonCommand::Watch(0)));
+    learner.player.tick(200.0);
+    learner.type_line(BILLING);
+    assert_eq!(run_tests(&mut learner), [true; 4]);
+}
+
+#[test]
+fn a_test_names_what_the_learner_has_deleted() {
+    let mut learner = Learner::new(&billing());
+    learner.type_line("nats consumer rm ORDERS billing -f");
+    run_tests(&mut learner);
+    let TestState::Failed(why) = design_of(&mut learner).tests.pop().unwrap().state else {
+        panic!()
+    };
+    assert!(why[0].text.contains("there is no consumer"), "{why:?}");
+}
+
+#[test]
+fn the_homework_of_the_guide_passes_its_check() {
+    let path = Path::new(env!("CARGO_WORKSPACE_DIR")).join("docs/course.md");
+    let guide = fs::read_to_string(path).unwrap();
+    let text = guide.split("````").nth(1).unwrap().trim_start_matches("markdown\n");
+    let played = play(&read("homework.md", text));
+    let progress = design_check::Progress::default();
+    let outcomes =
+        block_on(async |meter| design_check::check(&played.play, 0, &progress, meter).await);
+    assert!(played.report.is_ok() && outcomes.iter().all(|it| it.is_ok), "{outcomes:#?}");
+}
+
+#[test]
 fn a_change_after_the_tests_needs_them_again() {
     let mut learner = Learner::new(&billing());
     learner.type_line(BILLING);
@@ -193,9 +239,9 @@ fn the_host_learns_whether_the_learner_has_looked_at_the_solution() {
 fn exactly_one_combination_of_the_controls_passes_each_challenge() {
     for lesson in challenges() {
         let author = play(&lesson).play;
-        let progress = design::Progress::default();
+        let progress = design_check::Progress::default();
         let outcomes = block_on(async |meter| {
-            design::check(&author, design::MAX_COMBINATIONS, &progress, meter).await
+            design_check::check(&author, design_check::MAX_COMBINATIONS, &progress, meter).await
         });
         assert!(outcomes.iter().all(|outcome| outcome.is_ok), "{outcomes:#?}");
         let count = &outcomes.last().unwrap().what;

@@ -288,8 +288,8 @@ fn lost_and_uncommitted_messages_have_their_own_kinds_of_cells() {
         let stage = after("split-brain", presses);
         stage.stream_rows[0].replicas.iter().flat_map(|row| &row.cells).map(payload).collect()
     };
-    let of_majority = ["order 1 in its stream", "order 3 in its stream"];
-    let of_old_leader = ["order 1 in its stream", "order 2 in its log"];
+    let of_majority = ["order 1 in its stream", "order S in its stream"];
+    let of_old_leader = ["order 1 in its stream", "order W in its log"];
     assert_eq!(payloads(2), [of_majority, of_old_leader, of_majority].concat());
     assert_eq!(payloads(4), [of_majority; 3].concat());
     assert_eq!(

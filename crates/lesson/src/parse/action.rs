@@ -4,6 +4,7 @@ use crate::condition::Condition;
 use crate::error::{Diagnostic, ParseResult, unknown};
 use crate::model::{ActionKind, LessonAction};
 use windtunnel_console::commands::NATS;
+use windtunnel_console::form::Template;
 use windtunnel_console::{self as console, Change, Hint};
 use windtunnel_engine::world::Input;
 
@@ -18,7 +19,17 @@ pub(crate) fn any(line_number: u32, line: &str) -> ParseResult<LessonAction> {
         "app" => in_block.is_err() && matches!(console::parse(line), Ok(console::Parsed::Run(_))),
         _ => matches!(kind, "nats" | "link" | "region") || kind.ends_with('>'),
     };
-    if is_console_line { typed(line_number, line, None) } else { in_block }
+    if is_console_line { typed(line_number, &confirmed(line), None) } else { in_block }
+}
+
+/// Returns a console line with the `-f` that it needs, since no one is there to confirm it.
+fn confirmed(line: &str) -> String {
+    let template = Template::parse(line).ok().filter(|it| it.placeholders().is_empty());
+    let filled = template.and_then(|template| template.fill(&[]).ok());
+    // A line that needs nothing stays as its author wrote it.
+    filled
+        .filter(|it| it.contains(" --force") && !line.ends_with(" &"))
+        .unwrap_or_else(|| line.to_owned())
 }
 
 /// Parses a line of a block of this kind.

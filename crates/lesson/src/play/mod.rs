@@ -363,7 +363,7 @@ impl Playthrough {
     }
 
     /// Returns the context of the next item's conditions.
-    fn context(&self, world: &World) -> Context {
+    pub(crate) fn context(&self, world: &World) -> Context {
         self.test_context.clone().unwrap_or_else(|| self.context_of(world, self.place()))
     }
 
@@ -428,7 +428,10 @@ impl Playthrough {
         let value = match &ask.answer {
             Some(query) => {
                 let found = query.answer(world, &self.context_of(world, at));
-                let is_short_name = |value: &&Value| matches!(value, Value::Text(short) if query.is_short_name_of(short, &found));
+                let is_short_name = |value: &&Value| match value {
+                    Value::Text(short) => query.is_short_name_of(short, &found),
+                    _ => false,
+                };
                 let mut choices = ask.choices.iter().map(|choice| &choice.value);
                 choices.find(is_short_name).unwrap_or(&found).clone()
             }

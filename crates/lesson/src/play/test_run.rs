@@ -39,8 +39,8 @@ impl Playthrough {
         self.lesson.item(ItemId { step: self.step(), item })?.part.exercise()
     }
 
-    /// Returns the place and the tests of the design task at the end of the reader's step, once they have seen
-    /// it.
+    /// Returns the place and the tests of the design task at the end of the reader's step, once they have
+    /// seen it.
     pub fn design_task(&self) -> Option<(ItemId, &[Test])> {
         let task = ItemId { step: self.step(), item: self.items().pop()?.0 };
         match &self.lesson.item(task)?.part {
@@ -49,7 +49,7 @@ impl Playthrough {
         }
     }
 
-    /// Returns whether the lesson goes on only when a design has passed its tests, or is done for the learner.
+    /// Returns whether the open task is a design with tests.
     pub fn waits_for_design(&self) -> bool {
         self.goal().is_some_and(|goal| !goal.tests.is_empty())
     }
@@ -173,7 +173,7 @@ impl TestRun {
                 return inputs;
             }
             self.judge_timed_criteria(world);
-            if world.now() >= self.end() || self.refusal().is_some() {
+            if world.now() >= self.end() || self.refusal().is_some() || self.has_failed_early() {
                 self.judgement = Some(self.judge(world));
             }
             self.play.wakes = Some(self.next_wake(world));
@@ -201,6 +201,20 @@ impl TestRun {
                 self.timed.entry(index).or_insert_with(judge);
             }
         }
+    }
+
+    /// Returns whether a criterion has failed at its own time, after all those before it were met. The run
+    /// then ends there, with the harm in view.
+    fn has_failed_early(&self) -> bool {
+        let mut results = (0..self.test.criteria.len()).map_while(|index| self.timed.get(&index));
+        results.any(Option::is_some)
+    }
+
+    /// Returns whether nothing that happens from now on can change the result.
+    pub(crate) fn is_decided(&self) -> bool {
+        self.refusal().is_some()
+            || self.has_failed_early()
+            || self.timed.len() == self.test.criteria.len()
     }
 
     /// Returns the result if the program itself ends the test.

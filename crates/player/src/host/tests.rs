@@ -88,11 +88,16 @@ fn answered(correct: bool) -> Report {
     Report::Answered { lesson: "test".to_owned(), step: 1, correct }
 }
 
+/// Returns the report of a learner who had the task done for them.
 fn completed(correct: usize) -> Report {
+    completed_with(correct, 0)
+}
+
+fn completed_with(correct: usize, solved: usize) -> Report {
     Report::Completed {
         lesson: "test".to_owned(),
         score: Score { correct, of: 1 },
-        tasks: Solved { solved: 0, of: 1 },
+        tasks: Solved { solved, of: 1 },
         tested: Solved::default(),
     }
 }
@@ -144,8 +149,8 @@ fn a_state_restores_step_world_and_score() {
     let mut later = Embed::for_lesson(&small_lesson());
     assert_eq!(later.set_state(&embed.state).unwrap(), [step(2)]);
     embed.player.enter("nats pub -J orders.new mine");
-    assert_eq!(embed.play_to_rest(), [completed(1)]);
-    assert_eq!(later.set_state(&embed.state).unwrap(), [step(2), completed(1)]);
+    assert_eq!(embed.play_to_rest(), [completed_with(1, 1)]);
+    assert_eq!(later.set_state(&embed.state).unwrap(), [step(2), completed_with(1, 1)]);
     assert_eq!(later.player.world().digest(), embed.player.world().digest());
     assert_eq!(later.set_state("").unwrap(), [step(1)]);
     assert_eq!(later.act(Choose(1, Some(1))), [answered(false)]);
@@ -274,7 +279,10 @@ fn reports_have_the_published_form() {
         [
             json!({ "type": "step", "lesson": "test", "step": 2, "of": 2, "title": "Second" }),
             json!({ "type": "answered", "lesson": "test", "step": 1, "correct": true }),
-            json!({ "type": "completed", "lesson": "test", "score": score }),
+            json!({
+                "type": "completed", "lesson": "test", "score": score,
+                "tasks": { "solved": 0, "of": 1 }, "tested": { "solved": 0, "of": 0 },
+            }),
         ]
     );
 }

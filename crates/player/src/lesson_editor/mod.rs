@@ -103,6 +103,10 @@ pub fn summary(verdict: &Verdict) -> String {
             return "✓ No errors. Your code was not run: try it and your solution in the preview."
                 .to_owned();
         }
+        0 if verdict.lesson.as_deref().is_ok_and(has_design_task) => {
+            return "✓ The text has no errors. Only Check the tests tries your solution."
+                .to_owned();
+        }
         0 if verdict.lesson.as_ref().is_ok_and(|lesson| lesson.is_playground) => {
             return "✓ No errors. Try each control in the preview.".to_owned();
         }

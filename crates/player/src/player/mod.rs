@@ -163,6 +163,13 @@ impl Player {
         }
         self.playback.flush_moments();
         self.leave_failed_world();
+        let is_watching = self.playback.lesson.watched_test(&self.playback.timeline).is_some();
+        if is_watching && request.has_inputs() {
+            // A change is meant for the design, and not for the run of its test.
+            self.runner.then("return to the design", |player| {
+                player.dispatch_lesson(command::LessonCommand::Return);
+            });
+        }
         match request {
             Request::Command(PlayerCommand::Program(_)) => {
                 self.runner.then("catch up", Self::catch_up_with_programs);
@@ -425,7 +432,7 @@ impl Player {
         if self.playback.timeline.at_head()
             && let Some(error) = self.playback.presses.take_error_without_control()
         {
-            self.notice = Some(format!("The offer has stopped at an error: {}", error.why));
+            self.notice = Some(format!("The commands have stopped at an error: {}", error.why));
         }
         self.select_successor();
         self.playback.announce_caption();

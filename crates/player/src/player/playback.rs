@@ -69,7 +69,8 @@ impl Playback {
     /// Returns the policy for the current branch.
     pub(super) fn policy(&self) -> Policy {
         let content = if self.is_in_lesson() {
-            Content::Lesson
+            let is_design = self.lesson.is_designing(&self.timeline);
+            if is_design { Content::Design } else { Content::Lesson }
         } else if self.lesson.watched_test(&self.timeline).is_some() {
             Content::DesignTest
         } else if self.lesson.shows_test(&self.timeline) {

@@ -8,7 +8,6 @@ use windtunnel_lesson::controls::{Controls, Values};
 use windtunnel_view::Pace;
 
 use super::Player;
-use super::command::LessonCommand;
 use super::input::Action;
 use super::modes::{Goal, Mode, Run};
 use super::playback::Playback;
@@ -52,14 +51,6 @@ impl Player {
 
     /// Uses the control with this index. If a value is wrong, nothing changes, and the control says why.
     pub(super) fn use_control(&mut self, index: usize, values: &Values) {
-        // The controls belong to the design, and not to the run of its test.
-        if self.playback.lesson.watched_test(&self.playback.timeline).is_some() {
-            let values = values.clone();
-            self.dispatch_lesson(LessonCommand::Return);
-            return self
-                .runner
-                .then("use the control", move |player| player.use_control(index, &values));
-        }
         let Some(controls) = self.playback.controls() else { return };
         match controls.press(index, values, self.playback.timeline.console(), self.world()) {
             Err(refusal) => self.playback.presses.refuse(refusal),

@@ -14,6 +14,8 @@ pub(super) enum Content {
     /// The user's own actions.
     Sandbox,
     Lesson,
+    /// A lesson whose open task is a design.
+    Design,
     /// The test of a learner's program.
     LessonTest,
     /// The run of a test of a learner's design, which they have asked to watch.
@@ -137,7 +139,7 @@ impl Policy {
                 is_guided: true,
                 ..sandbox
             },
-            Content::Lesson => Self {
+            Content::Lesson | Content::Design => Self {
                 effects: Effects::Highlights,
                 timing: Timing::LESSON,
                 shows_work_live: false,
@@ -149,6 +151,10 @@ impl Policy {
                 ..sandbox
             },
         };
+        if situation.content == Content::Design {
+            // A change takes effect at once. While it was being shown, the next would cut its commands off.
+            policy.is_animated = false;
+        }
         if situation.is_playground {
             policy.effects = if is_by_clock { Effects::Clock } else { Effects::Highlights };
             // A message that lands has to be in its cell at once.

@@ -81,7 +81,7 @@ impl Playback {
         }
     }
 
-    /// Returns each task that the learner has done or has had help with, and whether they did it without help.
+    /// Returns each task that the learner has done or has had help with, and whether they did it alone.
     pub(crate) fn task_outcomes(&self) -> impl Iterator<Item = (ItemId, bool)> {
         self.lesson.task_outcomes()
     }

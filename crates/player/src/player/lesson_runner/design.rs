@@ -45,6 +45,13 @@ impl LessonRunner {
         self.design.as_ref().filter(|design| design.task.step == self.step())
     }
 
+    /// Returns whether a design task is open, and the learner has seen what leads up to it.
+    pub(crate) fn is_designing(&self, timeline: &Timeline) -> bool {
+        self.playthrough().is_some_and(|play| {
+            play.waits_for_design() && play.allows_input_at(timeline.world().position(), false)
+        })
+    }
+
     /// Returns whether the design has passed all tests as it is now.
     pub(crate) fn has_passed_design(&self, timeline: &Timeline) -> bool {
         self.tested_design().is_some_and(|design| {

@@ -244,8 +244,8 @@ impl LessonRunner {
         self.add_test_results(timeline, &mut view);
         for item in &mut view.items {
             if let LessonItem::Goal(goal) = item {
-                goal.was_helped =
-                    self.helped.contains(&ItemId { step: view.step, item: goal.item });
+                goal.was_helped = view.design.is_some()
+                    && self.helped.contains(&ItemId { step: view.step, item: goal.item });
             }
         }
         match self.judgement() {
@@ -273,7 +273,7 @@ impl LessonRunner {
         self.test_here(timeline).is_some() || self.watched_test(timeline).is_some()
     }
 
-    /// Returns each task that the learner has done or has had help with, and whether they did it without help.
+    /// Returns each task that the learner has done or has had help with, and whether they did it alone.
     pub(crate) fn task_outcomes(&self) -> impl Iterator<Item = (ItemId, bool)> {
         self.solved.union(&self.helped).map(|task| (*task, !self.helped.contains(task)))
     }

@@ -105,16 +105,17 @@ fn each_run_begins_afresh_and_is_judged_under_faults() {
 }
 
 #[test]
-fn a_test_shows_its_progress_and_does_not_end_as_if_paused() {
+fn the_verdict_comes_before_the_run_is_shown_which_does_not_end_as_if_paused() {
     let mut page = open();
     start(&mut page, "connect\nsleep 1000\norder\nsleep 9000");
-    let mut percents = Vec::new();
-    while let TestState::Running(percent) = panel(&mut page).test {
-        percents.push(percent);
-        assert!(percents.len() < 2_000, "it ends");
+    let began = page.player.world().now();
+    let mut ticks = 0;
+    while let TestState::Running(_) = panel(&mut page).test {
+        ticks += 1;
+        assert!(ticks < 2_000, "it ends");
         page.play(1);
     }
-    assert!(percents.is_sorted() && percents.iter().any(|percent| (30..100).contains(percent)));
+    assert!(page.player.world().now() < began + windtunnel_engine::kernel::Span::secs(1));
     page.settle();
     assert_eq!(page.player.view_model().playback.outlook.as_deref(), Some("The test is over."));
 }

@@ -1,5 +1,5 @@
-//! Checks the design tasks of a lesson for its author: the start must fail, and the solution must pass. It also
-//! counts the combinations of the controls that pass.
+//! Checks the design tasks of a lesson for its author: the start must fail, and the solution must pass. It
+//! also counts the combinations of the controls that pass.
 
 use std::cell::Cell;
 
@@ -7,12 +7,12 @@ use windtunnel_console::Session;
 use windtunnel_engine::kernel::Meter;
 use windtunnel_engine::world::World;
 
-use super::{finish_last_change, first_failure, run_test};
 use crate::attempt::{self, OpenTask};
 use crate::budget::{Allowance, Budget};
 use crate::check::Outcome;
 use crate::condition::Context;
 use crate::controls::{Control, ControlKind, ControlState, Controls, Values};
+use crate::design::{finish_last_change, first_failure, run_test};
 use crate::play::Playthrough;
 use crate::press::Press;
 use crate::prose::plain;
@@ -20,7 +20,7 @@ use crate::prose::plain;
 /// The most combinations of a task's controls that are tried.
 pub const MAX_COMBINATIONS: usize = 50;
 /// The most passing combinations that are named.
-const MAX_NAMED_COMBINATIONS: usize = 3;
+const MAX_NAMED_COMBINATIONS: usize = 8;
 
 /// The progress of a check.
 #[derive(Debug, Default)]
@@ -75,11 +75,8 @@ pub async fn check(
     outcomes
 }
 
-/// Returns the world of a task after the author's solution.
-///
-/// # Errors
-/// The error of one of its commands.
-pub async fn solved_world(task: &OpenTask<'_>, meter: &Meter) -> Result<World, String> {
+/// Returns the world of a task after the author's solution, or the error of one of its commands.
+async fn solved_world(task: &OpenTask<'_>, meter: &Meter) -> Result<World, String> {
     let mut world = task.world.clone();
     run_press(Press::from_actions(task.goal.actions.clone(), &world), &mut world, meter).await?;
     Ok(world)
@@ -130,8 +127,10 @@ async fn count_combinations(
     let scope =
         if tried < total { format!("{tried} of the {total}") } else { format!("all {total}") };
     let mut what = format!("of {scope} combinations of the controls, {} pass", passing.len());
-    if (1..=MAX_NAMED_COMBINATIONS).contains(&passing.len()) {
-        what += &format!(": {}", passing.join("; or "));
+    if !passing.is_empty() {
+        let lead = if passing.len() > MAX_NAMED_COMBINATIONS { ", such as" } else { "" };
+        passing.truncate(MAX_NAMED_COMBINATIONS);
+        what += &format!("{lead}: {}", passing.join("; or "));
     }
     if let Some(first) = errors.first() {
         what += &format!(". In {}, a control got an error, such as: {first}", errors.len());

@@ -1,18 +1,14 @@
-//! The tests of a learner's design. Each is played on a clone of their world, and judged once that has settled.
-//!
-//! `check` uses them to tell an author whether a task is fair.
-
-mod check;
+//! The tests of a learner's design. Each is played on a clone of their world, and judged once that has
+//! settled.
 
 use windtunnel_engine::kernel::{LoggedInput, Machine, Meter, Span};
 use windtunnel_engine::world::results::HistoryPoint;
 use windtunnel_engine::world::{Input, World};
 
 use crate::budget::{Allowance, Budget};
+use crate::condition::Query;
 use crate::model::Test;
 use crate::play::{Judgement, Playthrough, TestRun};
-
-pub use check::{MAX_COMBINATIONS, Progress, check, solved_world};
 
 /// The longest time that a test waits for the learner's last change to finish.
 const MAX_WAIT_FOR_CHANGE: Span = Span::secs(10);
@@ -43,8 +39,7 @@ pub async fn run_test(
     let mut inputs = Vec::new();
     let judgement = match run_script(play, test, &mut world, &mut inputs, meter).await {
         Ok(run) => {
-            // A condition with a time of its own is judged by now.
-            if test.criteria.iter().any(|criterion| criterion.at.is_none()) {
+            if !run.is_decided() {
                 let settled = world.settled(meter).await;
                 inputs.extend(settled.inputs);
                 world = settled.world;
@@ -67,7 +62,8 @@ pub async fn first_failure(play: &Playthrough, design: &World, meter: &Meter) ->
     None
 }
 
-/// Runs a test to the end of its time, and notes its inputs. Fails if it needs too much work.
+/// Runs a test to the end of its time, and notes its inputs. Fails if it lacks a stream or the
+/// like, or needs too much work.
 async fn run_script(
     play: &Playthrough,
     test: &Test,
@@ -77,6 +73,12 @@ async fn run_script(
 ) -> Result<TestRun, String> {
     let mut budget = Budget::strict(Allowance::TEST);
     finish_last_change(world, &mut budget, meter).await?;
+    // The author's sentences assume that what they speak of exists, and would give a wrong reason.
+    let queries = test.criteria.iter().flat_map(|criterion| criterion.when.queries());
+    let existed = |query: &&Query| query.missing_in(&play.context(world).before).is_none();
+    if let Some(why) = queries.filter(existed).find_map(|query| query.missing_in(world)) {
+        return Err(why);
+    }
     let mut run = TestRun::of_design(play, test, world);
     loop {
         meter.pause().await;
@@ -100,7 +102,7 @@ async fn run_script(
 }
 
 /// Lets time pass until every stream and consumer has a leader, and no replica or copy is catching up.
-async fn finish_last_change(
+pub(crate) async fn finish_last_change(
     world: &mut World,
     budget: &mut Budget,
     meter: &Meter,
