@@ -13,12 +13,19 @@ use std::path::PathBuf;
 
 use windtunnel_testing::conformance::{Case, replay};
 
+/// Returns the files in a folder and below it, or the path itself if it is a file.
+fn files_at(path: PathBuf) -> Vec<PathBuf> {
+    if !path.is_dir() {
+        return vec![path];
+    }
+    fs::read_dir(path).unwrap().flat_map(|entry| files_at(entry.unwrap().path())).collect()
+}
+
 fn cases() -> Vec<(String, String)> {
     let folder = PathBuf::from(env!("CARGO_WORKSPACE_DIR")).join("tests/conformance/cases");
     let mut cases: Vec<(String, String)> = fs::read_dir(folder)
         .unwrap()
-        .flat_map(|part| fs::read_dir(part.unwrap().path()).unwrap())
-        .map(|entry| entry.unwrap().path())
+        .flat_map(|entry| files_at(entry.unwrap().path()))
         .filter(|path| path.extension().is_some_and(|ext| ext == "json"))
         .map(|path| {
             let name = path.file_stem().unwrap().to_string_lossy().into_owned();

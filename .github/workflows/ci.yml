@@ -1,4 +1,4 @@
-# Tests every push and pull request, and publishes the page of main once all tests have passed.
+# Tests every push and pull request, and publishes the page of main once the tests on Linux have passed.
 name: ci
 
 on:
@@ -17,10 +17,22 @@ env:
 jobs:
   # Needs nothing but Rust.
   cargo-test:
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v4
+      - uses: dtolnay/rust-toolchain@master
+        with:
+          toolchain: ${{ env.RUST_VERSION }}
+      - uses: Swatinem/rust-cache@v2
+      - run: cargo test --locked --no-fail-fast
+
+  # The same on other systems, with the sweeps that xtask-test runs on Linux. Does not block publishing.
+  cargo-test-other-systems:
     strategy:
       fail-fast: false
       matrix:
-        os: [ubuntu-latest, macos-latest, windows-latest]
+        os: [macos-latest, windows-latest]
     runs-on: ${{ matrix.os }}
     timeout-minutes: 60
     steps:
@@ -31,7 +43,8 @@ jobs:
       - uses: Swatinem/rust-cache@v2
       - run: cargo test --locked --no-fail-fast -- --include-ignored
 
-  # The licences of all crates, and the known vulnerabilities of crates and npm packages.
+  # The licences of all crates, and the known vulnerabilities of crates and npm packages. Does not block
+  # publishing: a new advisory can fail it without any change here.
   dependencies:
     runs-on: ubuntu-latest
     timeout-minutes: 15
@@ -42,7 +55,9 @@ jobs:
           rust-version: ${{ env.RUST_VERSION }}
           arguments: --workspace --locked
           command: check licenses advisories
-      - run: npm audit --audit-level=high
+      # Also after cargo-deny has failed, so that both report.
+      - if: ${{ !cancelled() }}
+        run: npm audit --audit-level=high
 
   # Everything: lints, the real nats-server, official clients, and the page in a browser.
   xtask-test:
@@ -97,7 +112,7 @@ jobs:
   # Publishes the very files that the browser tests have used.
   publish:
     if: github.ref == 'refs/heads/main' && github.event_name != 'pull_request'
-    needs: [cargo-test, dependencies, xtask-test]
+    needs: [cargo-test, xtask-test]
     runs-on: ubuntu-latest
     timeout-minutes: 15
     permissions:
