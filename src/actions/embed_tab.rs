@@ -47,7 +47,7 @@ pub(super) fn EmbedTab() -> impl IntoView {
     let mut current_choices = Vec::from_iter(link.map(this_moment));
     current_choices
         .extend(third_party.map(|subject| Choice { subject, title: "This lesson".to_owned() }));
-    let unlisted = player.scene().filter(|own| scenes::LISTED.iter().all(|it| it.name != own.name));
+    let own_scene = player.scene();
     let lessons = LocalResource::new(catalog::lessons);
     let challenges = LocalResource::new(catalog::challenges);
     let demos = LocalResource::new(catalog::demonstrations);
@@ -65,7 +65,7 @@ pub(super) fn EmbedTab() -> impl IntoView {
             ("Playgrounds", playground::ALL.map(playground_choice).into()),
             ("Lessons", lesson_choices(lessons.get())),
             ("Challenges", lesson_choices(challenges.get())),
-            ("Scenes", scenes::LISTED.iter().chain(unlisted).map(scene).collect()),
+            ("Scene", own_scene.into_iter().map(scene).collect()),
             ("Demonstrations", lesson_choices(demos.get())),
         ]
     });

@@ -4,16 +4,15 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 use leptos::task::spawn_local;
-use windtunnel_lesson::controls::{Control, ControlKind, ControlState, Switch};
+use windtunnel_lesson::controls::{Control, ControlState, Switch};
 
 use super::{Block, OwnError};
 use crate::browser::read_file::read_file;
 use crate::widgets::translation::phrase;
 
-/// Returns the CSS classes of a button. The first button of a block is highlighted, as the thing to do next.
+/// Returns the CSS classes of a button.
 fn button_class(block: Block, index: usize) -> &'static str {
-    let is_button = |it: &Control| matches!(it.kind, ControlKind::Button | ControlKind::Switch(_));
-    let first = block.controls.with_value(|controls| controls.all.iter().position(is_button));
+    let first = block.controls.with_value(|controls| controls.first_button());
     if first == Some(index) { "btn pri" } else { "btn" }
 }
 

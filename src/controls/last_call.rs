@@ -8,8 +8,8 @@ use crate::state::handle::PlayerHandle;
 use crate::state::language::CodeLanguage;
 use crate::widgets::translation::phrase;
 
-/// The length from which a line is broken into arguments. Shorter ones wrap, which takes less height.
-const MAX_LINE_CHARS: usize = 72;
+/// The length from which a line is broken into arguments: what fits the column in a window of 1280 pixels.
+const MAX_LINE_CHARS: usize = 35;
 
 fn last_call() -> Memo<Option<LastCall>> {
     let view = super::current(expect_context::<PlayerHandle>());

@@ -11,7 +11,6 @@ use leptos::prelude::*;
 use windtunnel_lesson::controls::{Control, ControlKind, ControlState, Controls, Values};
 use windtunnel_player::PlayerCommand;
 use windtunnel_view::model::controls::ControlsView;
-use windtunnel_view::model::lesson::WordsView;
 use windtunnel_view::panels::lesson_panel::TermMarker;
 
 use crate::actions::names::named_phrase;
@@ -60,15 +59,10 @@ impl Block {
 
     /// Draws the label of a field or a slider, in which terms explain themselves.
     fn label(self, control: &Control) -> AnyView {
-        let mut label = vec![WordsView { text: control.label.clone(), ..WordsView::default() }];
-        if let Some(terms) = self.terms.write_value().as_mut() {
-            terms.mark(&mut label);
+        match self.terms.write_value().as_mut() {
+            Some(terms) => definition::with_terms(&control.label, terms),
+            None => control.label.clone().into_any(),
         }
-        let draw = |words: WordsView| match words.term {
-            Some(id) => definition::term(id, words.text.into_any()),
-            None => words.text.into_any(),
-        };
-        label.into_iter().map(draw).collect_view().into_any()
     }
 
     /// Returns the state of a control in the world.
@@ -104,6 +98,9 @@ pub(crate) fn ControlList(
     /// True if the answer to their last call follows them.
     #[prop(optional)]
     shows_answer: bool,
+    /// Decides which of them are drawn; all, unless it is given.
+    #[prop(default = |_| true)]
+    is_shown: fn(&Control) -> bool,
 ) -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let view = current(player);
@@ -120,7 +117,8 @@ pub(crate) fn ControlList(
             is_used: RwSignal::new(false),
             terms: StoredValue::new(TermMarker::for_language(lang.get_untracked().as_deref())),
         };
-        let drawn = controls.all.iter().enumerate().map(|(index, it)| control(block, index, it));
+        let shown = controls.all.iter().enumerate().filter(|(_, it)| is_shown(it));
+        let drawn = shown.map(|(index, it)| control(block, index, it));
         Some(view! {
             <div class="controls" role="group" aria-label="Controls" lang=lang>{drawn.collect_view()}</div>
             <Show when=move || shows_answer && block.is_used.get()><AnswerLine/></Show>
@@ -147,7 +145,7 @@ fn control(block: Block, index: usize, control: &Control) -> AnyView {
     };
     let is_main = control.is_main;
     view! {
-        <div class=format!("control {class}") class:main=move || is_main || error.read().is_some()>
+        <div class=format!("control {class}") data-control=index class:main=move || is_main || error.read().is_some()>
             {drawn}
         </div>
         {move || error.get().map(|why| view! {

@@ -15,8 +15,10 @@
   const FIRST_SCENE = "scene-one-order.html";
   /** What the live page shows while it opens its first world, or fetches a lesson. */
   const UNFINISHED = ".unopened, .workspace.loading";
-  /** What the start button of a scene's page stands for, the better one first. */
-  const FIRST_ACTIONS = [".first-step .btn", '.page:not(.in-lesson) [data-testid="play"][aria-label="Play"]'];
+  /** What the start button of a scene's page stands for. */
+  const PLAY = '.page:not(.in-lesson) [data-testid="play"][aria-label="Play"]';
+  /** The windows in which a playground has only its main controls, as in `src/pages/playground.rs`. */
+  const SMALL = matchMedia("(width < 900px), (height <= 560px)");
 
   const root = document.documentElement;
   const engine = /** @type {HTMLMetaElement & { dataset: Record<string, string> }} */ (
@@ -38,8 +40,12 @@
   const address = (relative) => new URL(relative, document.baseURI).href;
   const parsed = new Promise((resolve) => addEventListener("DOMContentLoaded", resolve));
 
-  /** @type {Element | undefined} The last button of the still that was pressed. */
+  /** @type {Element | undefined} The last button or field of the still that was pressed. */
   let pressed;
+  /** @type {Map<string | null, string>} What the visitor has entered into the still's controls, by their index. */
+  const entered = new Map();
+  /** True if the visitor has asked the still for all its controls. */
+  let showsAllControls = false;
   /** @type {Element | undefined} The last element that had the focus. */
   let focused;
   /** True once the policy of the page's host has refused a request. */
@@ -271,37 +277,106 @@
   }
 
   /**
-   * Removes the still, and hands on its focus and its pressed button. The start page stays: the engine has
-   * taken its id, and replaced its buttons by live ones with the same ids.
+   * Removes the still, and hands on its focus, its values and its last press. The start page stays: the
+   * engine has taken its id, and replaced its buttons by live ones.
    */
   function takeOver() {
     for (const id of ["still", "loading"]) byId(id)?.remove();
     errorBox().hidden = true;
     root.dataset.started = "";
 
+    if (showsAllControls) firstOf([".playground__more"])?.click();
+    for (const [index, value] of entered) enter(index, value);
     // The reader of an embed may have gone on in the page around it.
-    if (focused?.id && !focused.isConnected && document.hasFocus()) {
-      const next = focused.id === "start" ? firstOf([".read", "#stage"]) : byId(focused.id);
+    if (focused && !focused.isConnected && document.hasFocus()) {
+      const next = focused.id === "start" ? firstOf([".read", "#stage"]) : successor(focused);
       next?.focus({ preventScroll: true });
     }
     pressed?.removeAttribute("aria-busy");
+    if (pressed) repeatPress(pressed);
+  }
+
+  /** @param {Element} element Returns the index of the control to which it belongs, if any. */
+  const controlOf = (element) => element.closest("[data-control]")?.getAttribute("data-control") ?? null;
+
+  /** @param {Element} element Returns the live element that has taken the place of one of the still. */
+  function successor(element) {
+    const index = controlOf(element);
+    return index === null ? byId(element.id) : firstOf([`[data-control="${index}"] ${element.localName}`]);
+  }
+
+  /**
+   * Enters a value into a live field or slider, as the visitor did in the still.
+   * @param {string | null} index
+   * @param {string} value
+   */
+  function enter(index, value) {
+    const input = firstOf([`[data-control="${index}"] input`]);
+    if (!(input instanceof HTMLInputElement)) return;
+    input.value = value;
+    for (const type of ["input", "change"]) input.dispatchEvent(new Event(type, { bubbles: true }));
+  }
+
+  /** @param {Element} element Does with the live page what was asked of this element of the still. */
+  function repeatPress(element) {
     // A lesson starts by itself, and in an embed the start button only asks for the engine.
-    if (pressed?.id === "start" && !isEmbed) firstOf(FIRST_ACTIONS)?.click();
-    else if (pressed) byId(pressed.id)?.click();
+    if (element.id === "start") return isEmbed ? undefined : firstOf([PLAY])?.click();
+    const live = successor(element);
+    if (live instanceof HTMLInputElement && live.form) live.form.requestSubmit();
+    // The start page may be playing already.
+    else if (live?.ariaLabel === element.ariaLabel) live?.click();
+  }
+
+  // Using the still
+
+  /** @param {Element} element Shows that a press waits for the engine, in place of an earlier one. */
+  function keepPress(element) {
+    pressed?.removeAttribute("aria-busy");
+    pressed = element;
+    pressed.setAttribute("aria-busy", "true");
+    if (!isEmbed) progressBar().labels[0].textContent = "Your click waits for the simulator…";
+    load();
   }
 
   /** @param {MouseEvent} event */
   function onClick({ target }) {
     if (!(target instanceof Element && target.closest("#still"))) return;
-    // A click on a picture means its button.
-    const isPicture = target.closest(".still__picture, .stage");
-    const button = isPicture ? firstOf(["#start", "#hero-play"]) : target.closest("button[id]");
-    if (!button) return;
-    pressed?.removeAttribute("aria-busy");
-    pressed = button;
-    pressed.setAttribute("aria-busy", "true");
-    if (!isEmbed) progressBar().labels[0].textContent = "Your click waits for the simulator…";
-    load();
+    if (target.closest(".playground__more")) {
+      showsAllControls = !showsAllControls;
+      return arrangeControls();
+    }
+    // A click on the picture of a page means its start button.
+    const isPicture = target.closest(".still__picture:not(.stage)");
+    const button = isPicture ? byId("start") : target.closest("button[id], .control button, .check input");
+    if (button) keepPress(button);
+  }
+
+  /** @param {Event} event */
+  function onInput({ target }) {
+    if (!(target instanceof HTMLInputElement && target.closest("#still")) || target.type === "checkbox")
+      return;
+    entered.set(controlOf(target), target.value);
+    const label = target.dataset.labels?.split("|")[Number(target.value)];
+    if (label === undefined) return;
+    target.ariaValueText = label;
+    target.previousElementSibling?.replaceChildren(label);
+  }
+
+  /** @param {SubmitEvent} event */
+  function onSubmit(event) {
+    if (!(event.target instanceof HTMLFormElement && event.target.closest("#still"))) return;
+    event.preventDefault();
+    keepPress(event.target.elements[0]);
+  }
+
+  /** Puts the controls of a playground's still into a column or a bar, as the live page will. */
+  function arrangeControls() {
+    const more = firstOf(["#still .playground__more"]);
+    if (!more) return;
+    more.hidden = !SMALL.matches;
+    more.textContent = showsAllControls ? "Less" : "More";
+    more.ariaLabel = showsAllControls ? "Show less" : "More controls";
+    more.parentElement?.classList.toggle("bar", SMALL.matches && !showsAllControls);
   }
 
   // Around the engine
@@ -328,6 +403,7 @@
   // A skip link counts as one only if it is the first link of its page.
   parsed.then(() => byId("no-script")?.remove());
   if (isEmbed) root.dataset.embed = "";
+  if (isOn("present")) root.dataset.talk = "";
   showTheme();
   const page = otherPage();
   if ("guide" in root.dataset) {
@@ -343,6 +419,10 @@
     addEventListener("error", (event) => showPanic(event.error));
     addEventListener("unhandledrejection", (event) => showPanic(event.reason));
     addEventListener("click", onClick);
+    addEventListener("input", onInput);
+    addEventListener("submit", onSubmit);
+    parsed.then(arrangeControls);
+    SMALL.addEventListener("change", arrangeControls);
     addEventListener("focusin", ({ target }) => {
       if (target instanceof Element) focused = target;
     });

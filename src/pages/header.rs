@@ -6,9 +6,8 @@ use leptos_use_media_query::use_media_query;
 use windtunnel_lesson::{page, playground};
 use windtunnel_view::shapes::LOGO;
 
-use super::about_scene::AboutScene;
 use super::lesson::Steps;
-use super::scene_menu::SceneMenu;
+use super::playground_tabs::PlaygroundTabs;
 use super::talk::RemoteButtons;
 use crate::actions::add_menu::AddMenu;
 use crate::actions::faults::FaultsMenu;
@@ -52,7 +51,7 @@ pub(crate) fn Header(
             player.scene().map_or("Custom clusters", |scene| scene.title).to_owned()
         }
     });
-    let has_scene_menu = Memo::new(move |_| {
+    let has_tabs = Memo::new(move |_| {
         let is_talk = player.presenting.get() && playground.read().is_none();
         !embed && !in_lesson.get() && !is_talk && !is_comparing.get()
     });
@@ -70,8 +69,8 @@ pub(crate) fn Header(
         <header class="header workbar" class:comparing=is_comparing>
             <div class="header__place">
                 {(!embed).then(|| view! { <Brand/> })}
-                <h1 class:unseen=has_scene_menu lang=player.lesson_lang()>{move || phrase(title.get())}</h1>
-                {move || has_scene_menu.get().then(|| view! { <SceneMenu title/> })}
+                <h1 class:unseen=has_tabs lang=player.lesson_lang()>{move || phrase(title.get())}</h1>
+                {move || has_tabs.get().then(|| view! { <PlaygroundTabs title/> })}
             </div>
             <div class="header__about">
                 {replaced(move || {
@@ -80,12 +79,9 @@ pub(crate) fn Header(
                         view! { <RunSwitch/> }.into_any()
                     } else if is_lesson {
                         view! { <Steps lesson/> }.into_any()
-                    } else if playground.read().is_some() {
+                    } else {
                         let mark = || view! { <span class="header__mark quiet">"Third-party"</span> };
                         loader.is_from_link().then(mark).into_any()
-                    } else {
-                        player.opened.track();
-                        view! { <AboutScene/> }.into_any()
                     }
                 })}
             </div>
@@ -94,7 +90,18 @@ pub(crate) fn Header(
                 <FaultsMenu/>
                 <WhatIfMenu/>
             </div>
-            <div class="header__page"><RemoteButtons/>{page_buttons}</div>
+            <div class="header__page">
+                <RemoteButtons/>
+                <button
+                    type="button"
+                    class="btn ghost header__tools"
+                    aria-expanded=move || panels.tools.get().to_string()
+                    on:click=move |_| panels.toggle_tools()
+                >
+                    "Tools"
+                </button>
+                {page_buttons}
+            </div>
         </header>
     }
     .into_any()
@@ -136,7 +143,7 @@ fn MoreMenu(theme: RwSignal<Theme>) -> impl IntoView {
                 .into_any()
             } else {
                 view! {
-                    <button type="button" class="btn ghost" on:click=restart>"Restart this scene"</button>
+                    <button type="button" class="btn ghost" on:click=restart>"Start again"</button>
                 }
                 .into_any()
             }}
@@ -188,7 +195,7 @@ fn sandbox_link(player: PlayerHandle) -> impl IntoView {
 #[component]
 pub(crate) fn Brand() -> impl IntoView {
     view! {
-        <a class="brand" href="./" aria-label="Windtunnel" title="All lessons and scenes">
+        <a class="brand" href="./" aria-label="Windtunnel" title="All playgrounds and lessons">
             <svg width="24" height="24" viewBox="0 0 24 24" aria-hidden="true" class="brand__mark">
                 {LOGO.map(|(class, d)| view! { <path class=class d=d></path> })}
             </svg>

@@ -1,6 +1,5 @@
 //! The pages: the start page, the workspace of sandbox and lessons, and the shell that chooses between them.
 
-pub(crate) mod about_scene;
 pub(crate) mod drawer;
 pub(crate) mod header;
 pub(crate) mod help;
@@ -8,8 +7,8 @@ pub(crate) mod lesson;
 pub(crate) mod lesson_cards;
 mod lesson_editor;
 mod playground;
+pub(crate) mod playground_tabs;
 pub(crate) mod print;
-pub(crate) mod scene_menu;
 pub(crate) mod shell;
 mod splitter;
 pub(crate) mod start;

@@ -2,6 +2,7 @@
 
 use leptos::prelude::*;
 use leptos_use_media_query::use_media_query;
+use windtunnel_lesson::index::CHALLENGE_FOLDER;
 use windtunnel_lesson::page;
 
 use super::lesson::{ThirdPartyNotes, prose};
@@ -57,19 +58,22 @@ pub(super) fn PlaygroundColumn() -> impl IntoView {
     .into_any()
 }
 
-/// Draws the list of the lessons with these names; nothing if there are none.
+/// Draws the list of the lessons and challenges with these names; nothing if there are none.
 fn lesson_links(names: Vec<String>) -> impl IntoView {
     if names.is_empty() {
         return None;
     }
-    let summaries = LocalResource::new(catalog::lessons);
+    let lessons = LocalResource::new(catalog::lessons);
+    let challenges = LocalResource::new(catalog::challenges);
     let links = move || {
-        let summaries = summaries.get()?.ok()?;
+        let summaries = [lessons.get()?.ok()?, challenges.get()?.unwrap_or_default()].concat();
         let linked = names
             .iter()
             .filter_map(|name| summaries.iter().find(|it| page::name(&it.file) == name));
         let links = linked.map(|lesson| {
-            view! { <a class="btn ghost" href=catalog::address(&lesson.file)>{lesson.title.clone()}</a> }
+            let kind = if lesson.file.starts_with(CHALLENGE_FOLDER) { "Challenge: " } else { "" };
+            let title = format!("{kind}{}", lesson.title);
+            view! { <a class="btn ghost" href=catalog::address(&lesson.file)>{title}</a> }
         });
         Some(links.collect_view())
     };

@@ -190,7 +190,7 @@ fn Page(options: UrlOptions, theme: RwSignal<Theme>, panels: Panels) -> impl Int
             KeyAction::Text if loader.in_lesson.get_untracked() => {
                 panels.text.update(|open| *open = !*open);
             }
-            KeyAction::Text => popover::toggle("about"),
+            KeyAction::Text => return,
             KeyAction::Inspector => panels.inspector.update(|open| *open = !*open),
             KeyAction::Tab(tab) => panels.toggle_tab(tab),
             KeyAction::Actions => focus_first_action(),
@@ -217,7 +217,7 @@ fn Page(options: UrlOptions, theme: RwSignal<Theme>, panels: Panels) -> impl Int
         focus::move_to_stage();
     };
     view! {
-        <div class="page" class:embed=embed class:in-lesson=loader.in_lesson class:present=player.presenting class:shows-tools=shows_tools>
+        <div class="page" class:embed=embed class:in-lesson=loader.in_lesson class:present=player.presenting class:shows-tools=shows_tools class:shows-menus=panels.tools>
             <a class="skip" href="#stage" on:click=skip>"Skip to the stage"</a>
             <Header embed theme/>
             <Workspace author/>

@@ -8,8 +8,8 @@ use leptos::prelude::*;
 use leptos_use_event_listener::use_event_listener;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement};
-use windtunnel_player::PlayerCommand;
 use windtunnel_player::saved::LessonProgress;
+use windtunnel_player::{PlayerCommand, start_page};
 
 use super::header::ThemeButton;
 use super::help::HelpDialog;
@@ -19,12 +19,12 @@ use super::lesson_editor::package::PackageForm;
 use crate::actions::context_menu::ContextMenu;
 use crate::browser::dom::query;
 use crate::browser::theme::Theme;
-use crate::browser::url_options::site_url;
-use crate::playback::Caption;
+use crate::controls::ControlList;
 use crate::stage::Stage;
 use crate::state::handle::PlayerHandle;
 use crate::state::overlays::Overlays;
 use crate::state::progress::ProgressStore;
+use crate::widgets::definition::DefinitionPopup;
 use crate::widgets::dialog::Dialog;
 use crate::widgets::icon::{Icon, IconView};
 
@@ -44,7 +44,6 @@ pub(crate) fn Start(
     fill("#hero-scene", Hero);
     fill("#theme-place", move || view! { <ThemeButton theme/> });
     fill("#clear-progress", ClearProgress);
-    fill("#site-url", site_url);
     if let Some(link) = query::<HtmlElement>("#resume") {
         link.set_hidden(!can_resume);
     }
@@ -58,6 +57,7 @@ pub(crate) fn Start(
         let _ = use_event_listener(button, ev::click, move |_| is_package_open.set(true));
     }
     view! {
+        <DefinitionPopup/>
         <HelpDialog open=is_help_open/>
         <Dialog open=is_package_open id="package-title" title="Download lessons" class="help">
             <Show when=move || is_package_open.get()><PackageForm store=DraftStore::new() is_for_draft=false/></Show>
@@ -77,12 +77,13 @@ fn fill<V: IntoView + 'static>(selector: &str, view: impl FnOnce() -> V + 'stati
     }
 }
 
-/// Shows the learner's progress on the cards, and lets the first button continue where they stopped.
+/// Shows the learner's progress beside the lessons, and lets the tour continue where they stopped.
 fn show_progress() {
     let progress = expect_context::<ProgressStore>().progress;
-    let Ok(found) = document().query_selector_all(".card[data-file]") else { return };
-    let cards: Vec<Element> =
+    let Ok(found) = document().query_selector_all(".topic__lesson") else { return };
+    let mut cards: Vec<Element> =
         (0..found.length()).filter_map(|n| found.get(n)?.dyn_into().ok()).collect();
+    cards.sort_by_key(|card| card.get_attribute("data-order")?.parse::<u32>().ok());
     let files: Vec<String> =
         cards.iter().filter_map(|card| card.get_attribute("data-file")).collect();
     let find_in = |card: &Element, selector: &str| card.query_selector(selector).ok().flatten();
@@ -92,7 +93,7 @@ fn show_progress() {
         let progress = progress.read();
         for (file, card) in files.iter().zip(&cards) {
             let is_done = progress.get(file) == Some(LessonProgress::Done);
-            card.set_class_name(if is_done { "card done" } else { "card" });
+            card.set_class_name(if is_done { "topic__lesson done" } else { "topic__lesson" });
             if let Some(progress_label) = find_in(card, ".card__progress") {
                 progress_label.set_text_content(Some(&progress_text(progress.get(file))));
             }
@@ -107,62 +108,50 @@ fn show_progress() {
     });
 }
 
-/// The part of the playback that the hero shows.
-#[derive(Clone, Copy, PartialEq)]
-struct HeroPlayback {
-    playing: bool,
-    /// True if nothing more happens until an order is published.
-    over: bool,
-}
-
-/// The first scene, small, with one button.
+/// A stream and its mirror, with a pause button and three controls.
 #[component]
 fn Hero() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let stage = NodeRef::<Div>::new();
     crate::state::viewport::watch(player, stage, NodeRef::new());
-    let playback = Memo::new(move |_| {
-        let model = player.model.read();
-        let playback = &model.playback;
-        let nothing_to_come = playback.hop == 0 || playback.at_rest;
-        HeroPlayback { playing: playback.playing, over: playback.at_head && nothing_to_come }
-    });
-    let hop = Memo::new(move |_| player.model.read().playback.hop);
-    let publisher = move || {
-        player
-            .model
-            .read_untracked()
-            .stage
-            .apps
-            .iter()
-            .find(|app| app.button.is_some())
-            .map(|app| app.process)
+    let is_playing = Memo::new(move |_| player.model.read().playback.playing);
+    let is_in_view = RwSignal::new(false);
+    let measure = move || {
+        let Some(stage) = stage.get_untracked() else { return };
+        let height = window().inner_height().ok().and_then(|it| it.as_f64()).unwrap_or(0.0);
+        let place = stage.get_bounding_client_rect();
+        is_in_view.set(place.bottom() > 0.0 && place.top() < height);
     };
-    let button_label = move || match playback.get() {
-        HeroPlayback { playing: true, .. } => "Pause",
-        HeroPlayback { over: true, .. } => "Publish an order, and watch it",
-        _ => "Play",
-    };
-    let press = move |_| {
-        let HeroPlayback { playing, over } = playback.get_untracked();
-        match publisher() {
-            Some(process) if over && !playing => player.dispatch(PlayerCommand::Publish(process)),
-            _ => player.dispatch(PlayerCommand::Toggle),
+    stage.on_load(move |_| request_animation_frame(measure));
+    if let Some(page) = query::<Element>(".start") {
+        let _ = use_event_listener(page, ev::scroll, move |_| measure());
+    }
+    let is_in_view = Memo::new(move |_| is_in_view.get());
+    // The value of this effect says whether the world is to play once it is in view.
+    Effect::new(move |waits: Option<bool>| {
+        let waits = waits.unwrap_or(!player.reduced_motion.get_untracked());
+        if !is_in_view.get() {
+            let was_playing = is_playing.get_untracked();
+            player.dispatch(PlayerCommand::Pause);
+            return waits || was_playing;
         }
-    };
+        if waits {
+            player.dispatch(PlayerCommand::Play);
+        }
+        false
+    });
+    let label = move || if is_playing.get() { "Pause" } else { "Play" };
+    let toggle = move |_| player.dispatch(PlayerCommand::Toggle);
     view! {
         <div class="stage" node_ref=stage>
             <Stage files=false/>
             <ContextMenu/>
         </div>
         <div class="hero__play">
-            <button type="button" id="hero-play" class="round play" aria-label=button_label title=button_label on:click=press>
-                {move || {
-                    if playback.get().playing { Icon::Pause.view() } else { Icon::Play.view() }
-                }}
+            <button type="button" id="hero-play" class="round play" aria-label=label title=label on:click=toggle>
+                {move || if is_playing.get() { Icon::Pause.view() } else { Icon::Play.view() }}
             </button>
-            <Caption/>
-            <span class="hero__hops" translate="no">{move || format!("hop {}", hop.get())}</span>
+            <ControlList is_shown=start_page::shows/>
         </div>
     }
 }

@@ -3,7 +3,6 @@
 
 use leptos::prelude::*;
 
-use super::about_scene::FirstStepHint;
 use super::drawer::Drawer;
 use super::lesson::{LessonColumn, TalkSlide, TaskReminder};
 use super::playground::{PlaygroundColumn, StepControls};
@@ -68,10 +67,6 @@ pub(super) fn Workspace(
             {move || column.get().map(|_| view! { <LessonColumn lesson author/> })}
             <Show when=move || is_playground.get()><PlaygroundColumn/></Show>
             <PlayArea stage error=loader.error/>
-            {move || {
-                player.opened.track();
-                view! { <FirstStepHint/> }
-            }}
             <SidePanel><TaskReminder lesson/></SidePanel>
             <Show when=move || !is_playground.get()><StepControls/></Show>
             <div class="work__caption">

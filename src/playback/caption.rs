@@ -6,12 +6,14 @@ use windtunnel_player::PlayerCommand;
 use windtunnel_player::drawer::DrawerTab;
 use windtunnel_view::model::lesson::{LessonView, NextStep};
 use windtunnel_view::model::{Caption as CaptionModel, CaptionSpan, Following};
+use windtunnel_view::panels::lesson_panel::TermMarker;
 
 use crate::actions::entity_link::entity_link;
 use crate::actions::follow::follow_button;
 use crate::actions::names::named_phrase;
 use crate::state::handle::PlayerHandle;
 use crate::state::panels::Panels;
+use crate::widgets::definition;
 use crate::widgets::icon::{Icon, IconView};
 use crate::widgets::translation::replaced;
 
@@ -78,13 +80,10 @@ pub(crate) fn Caption() -> impl IntoView {
 
 /// Opens the console whenever playback shows a command's output, so that the audience of a talk sees it.
 fn show_console_during_talk(player: PlayerHandle) {
-    // The start page has a caption, but no panels.
-    let panels = use_context::<Panels>();
+    let panels = expect_context::<Panels>();
     let shows_output = Memo::new(move |_| player.model.read().playback.shows_output);
     Effect::new(move |_| {
-        if let Some(panels) = panels
-            && shows_output.get()
-        {
+        if shows_output.get() {
             panels.show_tab(DrawerTab::Console);
         }
     });
@@ -104,14 +103,16 @@ fn placeholder_text(lesson: &LessonView) -> String {
 /// Returns the words of a caption; names in it highlight the things they stand for.
 fn sentence(player: PlayerHandle, caption: Memo<CaptionModel>) -> impl IntoView {
     replaced(move || {
-        let spans = caption.read().spans.iter().map(|span| span_view(player, span)).collect_view();
+        let mut terms = TermMarker::default();
+        let caption = caption.read();
+        let spans = caption.spans.iter().map(|it| span_view(player, it, &mut terms)).collect_view();
         view! { <span>{spans}</span> }
     })
 }
 
-fn span_view(player: PlayerHandle, span: &CaptionSpan) -> AnyView {
+fn span_view(player: PlayerHandle, span: &CaptionSpan, terms: &mut TermMarker) -> AnyView {
     match span {
-        CaptionSpan::Text(text) => text.clone().into_any(),
+        CaptionSpan::Text(text) => definition::with_terms(text, terms),
         CaptionSpan::Code(text) => view! { <code translate="no">{text.clone()}</code> }.into_any(),
         CaptionSpan::Entity { entity, text } => {
             entity_link(player, entity.clone(), text.clone(), "entity".to_owned())

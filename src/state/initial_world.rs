@@ -3,10 +3,12 @@
 use windtunnel_engine::world::scenes;
 use windtunnel_lesson::link::{Link, SceneRef};
 use windtunnel_player::saved::SavedSession;
-use windtunnel_player::{OpenError, Opened, PlayerCommand, Source, is_talk};
+use windtunnel_player::{
+    LessonStart, OpenError, Opened, PlayerCommand, Source, is_talk, start_page,
+};
 
 use super::opener::Opener;
-use crate::browser::url_options::UrlOptions;
+use crate::browser::url_options::{UrlOptions, is_framed};
 
 /// Opens the first of these that is possible: the saved session, the link or the scene in the address, and
 /// the first scene. The player's notice says why an earlier one has failed.
@@ -42,6 +44,14 @@ async fn open_from_address(opener: Opener, options: &UrlOptions) -> Result<Opene
     if let Some(text) = &options.state {
         let opened = async { opener.open(Source::Link(Link::decode(text)?)).await };
         return opened.await.map_err(|why| format!("The link cannot be opened: {why}."));
+    }
+    if options.is_start() && !is_framed() {
+        let playground = start_page::playground().map_err(|why| why.to_string())?;
+        let source = Source::Lesson(playground, LessonStart::Step(0));
+        return opener
+            .open(source)
+            .await
+            .map_err(|why| format!("The mirror cannot be shown: {why}."));
     }
     let name = options.scene.as_deref().unwrap_or(scenes::ALL[0].name);
     scenes::find(name).ok_or_else(|| scenes::unknown(name))?;

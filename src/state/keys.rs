@@ -19,7 +19,7 @@ pub(crate) enum KeyAction {
     Menu(&'static str),
     /// Enters or leaves the mode for talks.
     Present,
-    /// Shows or hides the text about the scene, or in a talk that of the lesson.
+    /// Shows or hides the text of the lesson in a talk.
     Text,
     /// Shows or hides the inspector in a talk.
     Inspector,
@@ -106,7 +106,7 @@ pub(crate) static BINDINGS: &[Binding] = &[
         KeyAction::SwitchRun,
     ),
     key("p", "P", "Present: fill the screen, for a talk", KeyAction::Present),
-    key("1", "1", "About this scene; in a talk, the lesson's text", KeyAction::Text),
+    key("1", "1", "In a talk, the lesson's text", KeyAction::Text),
     key("2", "2", "In a talk: show or hide the inspector", KeyAction::Inspector),
     key("3", "3", "Show or hide the sequence diagram", Tab(DrawerTab::Sequence)),
     key("4", "4", "… the console", Tab(DrawerTab::Console)),

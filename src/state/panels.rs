@@ -22,6 +22,8 @@ pub(crate) struct Panels {
     pub(crate) text: RwSignal<bool>,
     /// True if a talk shows the inspector.
     pub(crate) inspector: RwSignal<bool>,
+    /// True if a phone shows the menus of the header and the tabs of the drawer.
+    pub(crate) tools: RwSignal<bool>,
     /// The count whose messages *Results* is asked to list.
     pub(crate) count_to_list: RwSignal<Option<Count>>,
     // The dialogs.
@@ -45,6 +47,7 @@ impl Panels {
             width: RwSignal::new(DEFAULT_WIDTH),
             text: RwSignal::new(false),
             inspector: RwSignal::new(false),
+            tools: RwSignal::new(false),
             count_to_list: RwSignal::new(None),
             help: RwSignal::new(false),
             share: RwSignal::new(false),
@@ -71,6 +74,14 @@ impl Panels {
     /// Opens the drawer on a tab, or closes it if it shows that tab.
     pub(crate) fn toggle_tab(self, tab: DrawerTab) {
         self.tab.update(|open| *open = (*open != Some(tab)).then_some(tab));
+    }
+
+    /// Shows the menus and tabs on a phone, or hides them and closes the drawer.
+    pub(crate) fn toggle_tools(self) {
+        self.tools.update(|shown| *shown = !*shown);
+        if !self.tools.get_untracked() {
+            self.tab.set(None);
+        }
     }
 
     /// Returns the state of the drawer, without subscribing to changes.

@@ -15,6 +15,8 @@ use wasm_bindgen::JsCast;
 use web_sys::{Element, FocusEvent, HtmlElement, KeyboardEvent, MouseEvent, PointerEvent};
 use windtunnel_lesson::glossary::Entry;
 use windtunnel_lesson::prose::StyledText;
+use windtunnel_view::model::lesson::WordsView;
+use windtunnel_view::panels::lesson_panel::TermMarker;
 
 use super::translation::replaced;
 use crate::browser::dom::{closest, query};
@@ -35,6 +37,17 @@ const GAP: f64 = 6.0;
 /// Draws words that are a term of the glossary.
 pub(crate) fn term(id: &'static str, words: AnyView) -> AnyView {
     view! { <span class="term" data-terms=id tabindex="0">{words}</span> }.into_any()
+}
+
+/// Draws a text in which each term that `terms` has not seen yet explains itself.
+pub(crate) fn with_terms(text: &str, terms: &mut TermMarker) -> AnyView {
+    let mut parts = vec![WordsView { text: text.to_owned(), ..WordsView::default() }];
+    terms.mark(&mut parts);
+    let draw = |words: WordsView| match words.term {
+        Some(id) => term(id, words.text.into_any()),
+        None => words.text.into_any(),
+    };
+    parts.into_iter().map(draw).collect_view().into_any()
 }
 
 /// The action that opened the popup.

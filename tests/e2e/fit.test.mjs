@@ -196,7 +196,7 @@ test("a talk fits both frames, and its buttons lead through it", async ({ page }
 
 test("a scene fits both frames, with its menus and the drawer", async ({ page }) => {
   await open(page, `scene-one-order.html?${EMBED}`);
-  await expectFits(page, "on arrival", ".first-step .btn", ".playback .round", ".drawer__tabs button");
+  await expectFits(page, "on arrival", ".playback .round");
   for (const tab of ["Results", "Sequence", "Wire", "Legend", "Program", "Console"]) {
     await openTab(page, tab);
     await expectFits(page, tab, ".drawer__panel", ".drawer__tabs button", ".playback .round");

@@ -323,10 +323,6 @@ for (const [width, height] of [
       expect(await wide(), `${state}: ${await wide()} px wide`).toBeLessThanOrEqual(width);
     };
     await fits("on arrival");
-    await page.getByLabel("About this scene").click();
-    await expect(page.getByRole("heading", { name: "Things to try" })).toBeVisible();
-    await fits("about the scene");
-    await page.keyboard.press("Escape");
     for (const name of ["Add", "Faults", "More", "Playback"]) {
       await openMenu(page, name);
       await fits(name);

@@ -64,11 +64,8 @@ for (const [width, height] of SIZES.slice(0, 2)) {
     });
     expect(controls).toBeGreaterThanOrEqual(15);
     expect(controls).toBeLessThanOrEqual(24);
-    expect(overlap(await page.locator(".first-step").boundingBox(), stage), "the hint hides nothing").toBe(
-      false,
-    );
     expect(await accessibilityFindings(page)).toEqual([]);
-    await button(page, "Publish an order").click();
+    await button(page, "checkout: publish orders.new").click();
     await expect(cells(page)).toBeVisible();
     await drawn(page);
     expect(await page.locator("#stage").boundingBox(), "the stage stays as it is").toEqual(stage);
@@ -84,7 +81,7 @@ for (const [width, height] of SIZES) {
       await open(page, "scene-one-order.html");
       for (const tab of [undefined, "Console"]) {
         if (tab) await expectApart(page, await openTab(page, tab), tab);
-        for (const menu of [".about", ".add", ".fault-list", ".what-if", ".more", ".playback__menu"]) {
+        for (const menu of [".add", ".fault-list", ".what-if", ".more", ".playback__menu"]) {
           const summary = page.locator(`.popover${menu} > summary`);
           await summary.click();
           await expectApart(page, page.locator(`.popover${menu} > .popover__panel`), menu);

@@ -139,11 +139,11 @@ test("a lesson is taken from beginning to end with the keyboard alone", { tag: "
   await page.waitForURL(/lesson-a-stream-answers/);
   await started(page);
   await page.locator("a.brand").click();
-  await expect(page.locator(".card.done", { hasText: "done" })).toBeVisible();
+  await expect(page.locator(".topic__lesson.done", { hasText: "done" })).toBeVisible();
   await started(page);
-  await expect(page.locator(".card.done")).toHaveCount(1);
+  await expect(page.locator(".topic__lesson.done")).toHaveCount(1);
   await page.getByRole("button", { name: "Clear my progress" }).click();
-  await expect(page.locator(".card.done")).toHaveCount(0);
+  await expect(page.locator(".topic__lesson.done")).toHaveCount(0);
 });
 
 test("a learner looks back in a step, tries something out, and shares it", async ({ page, newVisitor }) => {

@@ -148,8 +148,8 @@ test.describe("without scripts", () => {
 });
 
 for (const [address, name] of [
-  ["", "Publish an order, and watch it"],
-  ["scene-one-order.html", /^Start/],
+  ["", /^Play$/],
+  ["scene-work-queue.html", /^Start/],
 ]) {
   test(`a click before the engine is not lost on ${address || "the start page"}`, async ({ page, load }) => {
     const engine = gate();
@@ -161,11 +161,42 @@ for (const [address, name] of [
     expect(await accessibilityFindings(page)).toEqual([]);
     engine.open();
     await started(page);
-    // The order is on its way, or stored already. Without the click, the scene would rest.
+    // Without the click, the world would rest under reduced motion.
     await expect(
       page.getByRole("button", { name: "Pause" }).or(page.locator(".cell.live")).first(),
     ).toBeVisible();
     await expect(page).toHaveURL(host.url + address);
+  });
+}
+
+for (const [width, height] of [
+  [1440, 900],
+  [390, 844],
+]) {
+  test(`a playground can be used while the engine comes, and stays in place: ${width} px`, async ({
+    page,
+    load,
+  }) => {
+    await page.setViewportSize({ width, height });
+    const engine = gate();
+    await load("playground-key-value.html", { host: { halfway: () => engine.reached } });
+    const value = page.getByRole("textbox", { name: "Value" });
+    const put = page.getByRole("button", { name: "Put", exact: true });
+    await value.fill("early");
+    await page.getByRole("button", { name: "Delete" }).click();
+    await put.click();
+    await expect(page.locator("[aria-busy]")).toHaveText("Put");
+    expect(await accessibilityFindings(page)).toEqual([]);
+    await drawn(page);
+    const parts = [value, put, page.locator(".workspace > .stage"), page.locator(".work__caption")];
+    const places = await Promise.all(parts.map(box));
+
+    engine.open();
+    await started(page);
+    await expect(value).toHaveValue("early");
+    await expect(put).toBeFocused();
+    await expect(page.locator(".cell.live", { hasText: "early" })).toHaveText(/^#4/);
+    for (const [n, part] of parts.entries()) expectNear(await box(part), places[n], String(part));
   });
 }
 

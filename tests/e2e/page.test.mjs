@@ -63,7 +63,7 @@ test("the start page is accessible, and keeps its policy", async ({ page, proble
   for (const colorScheme of ["light", "dark"]) {
     await test.step(`axe accepts it (${colorScheme})`, async () => {
       await page.emulateMedia({ colorScheme });
-      await expect(page.locator(".card").first()).toBeVisible();
+      await expect(page.locator(".topic").first()).toBeVisible();
       await expectAccessible(page, /See JetStream flow/);
     });
   }

@@ -182,7 +182,7 @@ test.describe("a package with two lessons", () => {
 
 test("a lesson with a program brings Python, and runs it", async ({ page, serve }) => {
   await visit(page, (await serve()).url);
-  await button(page, "Download lessons").click();
+  await button(page, "Download a SCORM package").click();
   await page.getByLabel("Repair a counter").check();
   expect(await accessibilityFindings(page)).toEqual([]);
   await downloadInto(page, join(folder, "repair"));

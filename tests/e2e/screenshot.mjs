@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { hideServiceWorkers, launch, SURROUNDINGS } from "./support/browser.mjs";
 import { startHost } from "./support/host.mjs";
-import { button, cells, fault, inspector, openMenu, publishAndRest, rest, visit } from "./support/page.mjs";
+import { button, cells, fault, inspector, openMenu, rest, visit } from "./support/page.mjs";
 import { drawn, PATIENCE } from "./support/wait.mjs";
 
 const FOLDER = process.argv[2] ?? fileURLToPath(new URL("../../docs", import.meta.url));
@@ -84,7 +84,7 @@ async function course(page) {
   await save(page, "pictures/course-lesson.png", dialog);
 
   await go(page, "");
-  await button(page, "Download lessons").click();
+  await button(page, "Download a SCORM package").click();
   dialog = page.getByRole("dialog", { name: "Download lessons" });
   for (const n of [0, 1, 2]) await dialog.getByRole("checkbox").nth(n).check();
   await save(page, "pictures/course-package.png", dialog);
@@ -104,8 +104,9 @@ async function inClass(page) {
   await rest(page);
   await save(page, "pictures/class-what-if.png");
 
-  await go(page, "scene-one-order.html");
-  await publishAndRest(page);
+  await go(page, "playground-replicas.html");
+  await button(page, "Publish an order").click();
+  await rest(page);
   const menu = await openMenu(page, "Faults");
   await save(page, "pictures/class-faults.png", page.locator(".stage__svg"), menu, page.locator(".header"));
   await fault(page, /^Kill leader/);

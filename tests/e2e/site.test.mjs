@@ -31,7 +31,7 @@ test("the start page stays in its place, and gets the learner's progress", async
   await page.goto("./", { waitUntil: "domcontentloaded" });
   await page.waitForFunction(() => document.styleSheets.length > 0);
   const places = () => {
-    const parts = page.locator(".start__nav, #hero-title, #hero-scene, #hero-play, #lessons .card");
+    const parts = page.locator(".start__nav, #hero-title, #hero-scene, #hero-play, .hero .control, .topic");
     return parts.evaluateAll((all) => all.map((part) => part.getBoundingClientRect().toJSON()));
   };
   await drawn(page);
@@ -41,7 +41,7 @@ test("the start page stays in its place, and gets the learner's progress", async
   await started(page);
   expect(await places()).toEqual(still);
   await expect(page.locator("#theme")).toBeFocused();
-  await expect(page.getByRole("link", { name: /^1\. .*✓ done/ })).toBeVisible();
+  await expect(page.getByRole("link", { name: /^Put, get, revision.*✓ done/ })).toBeVisible();
   expect(await accessibilityFindings(page)).toEqual([]);
   const next = page.getByRole("link", { name: "Go on: 2. Chunks and a digest" });
   await expect(next).toHaveAttribute("href", "lesson-chunks-and-a-digest.html");

@@ -199,7 +199,7 @@ test("a reload keeps the session, and another day it can be continued", async ({
   await started(page);
   await press(page, "End");
   await expect(cells(page)).toHaveCount(1);
-  await more(page, "Restart this scene");
+  await more(page, "Start again");
   await expect(cells(page)).toHaveCount(0);
   await page.reload();
   await started(page);

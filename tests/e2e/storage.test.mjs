@@ -33,15 +33,15 @@ test("progress, theme and language of an earlier visit are taken over", async ({
   expect(await language(page)).toBe("Go");
   await visit(page, "./");
   await expect(page.locator("html")).toHaveAttribute("data-theme", "dark");
-  await expect(page.getByRole("link", { name: /^Go on: 3\. / })).toBeVisible();
-  await expect(page.locator(".card.done", { hasText: "1. " })).toBeVisible();
-  await expect(page.locator(".card", { hasText: "step 2 of 5" })).toBeVisible();
+  await expect(page.getByRole("link", { name: "Go on: Work queue" })).toBeVisible();
+  await expect(page.locator(".topic__lesson.done", { hasText: "Put, get" })).toBeVisible();
+  await expect(page.locator(".topic__lesson", { hasText: "step 2 of 5" })).toBeVisible();
 
   await page.getByRole("button", { name: "Clear my progress" }).click();
-  await expect(page.locator(".card.done")).toHaveCount(0);
+  await expect(page.locator(".topic__lesson.done")).toHaveCount(0);
   await visit(page, "./");
-  await expect(page.locator("#lessons .card").first()).toBeVisible();
-  await expect(page.locator(".card.done"), "the old progress does not come back").toHaveCount(0);
+  await expect(page.locator(".topic__lesson").first()).toBeVisible();
+  await expect(page.locator(".topic__lesson.done"), "the old progress does not come back").toHaveCount(0);
 });
 
 test("damaged entries count as absent, and a damaged session is reported", async ({ page }) => {
@@ -76,5 +76,5 @@ test("progress in one tab does not overwrite that of another", async ({ page }) 
     await expect(tab.locator('.step.here[aria-label^="Step 2:"]')).toBeVisible();
   }
   await visit(page, "./");
-  await expect(page.locator(".card", { hasText: "step 2 of" }).nth(1)).toBeVisible();
+  await expect(page.locator(".topic__lesson", { hasText: "step 2 of" }).nth(1)).toBeVisible();
 });

@@ -19,13 +19,14 @@ const SEEDS_PER_WORLD: u64 = 20;
 /// The number of messages after which the publishers of the scenes have used all their subjects.
 const SUBJECT_CYCLE: u64 = 3;
 
-/// Returns the name and the first state of every scene and playground.
+/// Returns the name and the first state of every scene, and of every playground with a tab.
 fn built_in_worlds() -> Vec<(String, World)> {
     let mut worlds = Vec::new();
     for scene in scenes::ALL {
         worlds.push((format!("scene {}", scene.name), World::new((scene.topology)()).unwrap()));
     }
-    for published in playground::ALL {
+    // The playgrounds under *More* have the worlds of scenes, or nearly so.
+    for published in playground::tabs() {
         let lesson = Lesson::parse(published.file, published.text).unwrap();
         worlds.push((format!("playground {}", published.title()), lesson.initial_world().unwrap()));
     }

@@ -37,16 +37,34 @@ macro_rules! published {
     };
 }
 
-/// The published playgrounds, in the order of their tabs. They are compiled into the .wasm file, so that a
-/// tab opens without a request.
-pub const ALL: [Published; 6] = [
+/// The published playgrounds, in their order. They are compiled into the .wasm file, so that a tab opens
+/// without a request.
+pub const ALL: [Published; 11] = [
     published!("key-value"),
     published!("objects"),
     published!("work-queue"),
     published!("mirror"),
     published!("sources"),
     published!("replicas"),
+    published!("retention"),
+    published!("whole-picture"),
+    published!("super-cluster"),
+    published!("empty"),
+    published!("empty-regions"),
 ];
+
+/// The number of playgrounds that have a tab.
+const TAB_COUNT: usize = 6;
+
+/// Returns the playgrounds that have a tab.
+pub fn tabs() -> &'static [Published] {
+    &ALL[..TAB_COUNT]
+}
+
+/// Returns the playgrounds in the menu *More*.
+pub fn more() -> &'static [Published] {
+    &ALL[TAB_COUNT..]
+}
 
 /// The playground that authors begin with.
 pub const TEMPLATE: &str = include_str!("../../../docs/playground-template.md");

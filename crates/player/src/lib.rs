@@ -19,6 +19,7 @@ mod player;
 #[cfg(test)]
 mod sample_lesson;
 pub mod saved;
+pub mod start_page;
 #[cfg(test)]
 mod view_tests;
 pub mod what_if;

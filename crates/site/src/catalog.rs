@@ -5,9 +5,9 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use anyhow::{Context, Result, anyhow};
-use windtunnel_lesson::Lesson;
 use windtunnel_lesson::index::{self, CHALLENGE_FOLDER, DEMO_FOLDER, LessonSummary};
 use windtunnel_lesson::playground::{self, Published};
+use windtunnel_lesson::{Lesson, page};
 
 /// The four lists, each in its order.
 pub(crate) struct Catalog {
@@ -31,6 +31,15 @@ impl Catalog {
         let playgrounds = playground::ALL.into_iter().map(parse).collect::<Result<_, _>>();
         let playgrounds = playgrounds.map_err(|why| anyhow!("{why}"))?;
         Ok(Self { folder: folder.to_owned(), lessons, challenges, demonstrations, playgrounds })
+    }
+
+    /// Returns the lessons and challenges to which a playground links, in its order.
+    pub(crate) fn linked_by(&self, playground: &Lesson) -> impl Iterator<Item = &LessonSummary> {
+        let all = || self.lessons.iter().chain(&self.challenges);
+        playground
+            .lessons
+            .iter()
+            .filter_map(move |name| all().find(|it| page::name(&it.file) == name))
     }
 
     /// Reads a lesson or a demonstration.

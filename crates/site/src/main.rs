@@ -2,14 +2,17 @@
 //! sees text and picture before the engine has loaded. `cargo xtask` runs it after every build of the page.
 
 mod catalog;
+mod controls;
 mod document;
 mod guide_pictures;
 mod guides;
 mod picture;
+mod playground_frame;
 mod start;
 mod still;
 #[cfg(test)]
 mod tests;
+mod topic_pictures;
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -42,7 +45,7 @@ fn main() -> Result<()> {
     let css = ColorScheme::Light.resolve(&style_sheets(&folder, &template)?);
     let painter = Painter::new(&css, ColorScheme::Light);
     fs::create_dir_all(folder.join(document::STILLS))?;
-    for page in pages(&Catalog::read(&folder)?, url.as_deref(), draft)? {
+    for page in pages(&Catalog::read(&folder)?, draft)? {
         fs::write(folder.join(&page.file), page.html(&template, url.as_deref())?)?;
         let Some(model) = &page.picture else { continue };
         fs::write(folder.join(page.still("svg")), svg::file(model, &painter))?;
@@ -56,8 +59,8 @@ fn main() -> Result<()> {
 }
 
 /// Returns all pages of the site.
-fn pages(catalog: &Catalog, url: Option<&str>, is_draft: bool) -> Result<Vec<Page>> {
-    let mut pages = vec![start::page(catalog, url)?, still::neutral()];
+fn pages(catalog: &Catalog, is_draft: bool) -> Result<Vec<Page>> {
+    let mut pages = vec![start::page(catalog)?, still::neutral()];
     for entry in catalog.lessons.iter().chain(&catalog.challenges).chain(&catalog.demonstrations) {
         pages.push(still::lesson(&catalog.lesson(entry)?, is_draft)?);
     }

@@ -6,7 +6,7 @@
 
 use maud::{Markup, PreEscaped, html};
 use windtunnel_player::{Player, PlayerCommand};
-use windtunnel_view::shapes::{Shape, background, svg};
+use windtunnel_view::shapes::{Icon, Shape, background, svg};
 use windtunnel_view::{LayoutHints, ViewModel};
 
 /// A stage for which a picture is laid out.
@@ -36,10 +36,10 @@ pub(crate) const WIDE_SCENE: StageSize = StageSize { width: 1280.0, ..WIDE_LESSO
 /// The stage beside the controls of a playground in a window of 1280 by 720.
 pub(crate) const WIDE_PLAYGROUND: StageSize = StageSize { width: 998.0, ..WIDE_LESSON };
 /// The stage on the start page in a window of 1280 by 720.
-pub(crate) const HERO: StageSize = StageSize { class: "hero__wide", width: 587.0, height: 320.0 };
+pub(crate) const HERO: StageSize = StageSize { class: "hero__wide", width: 660.0, height: 410.0 };
 /// The stage on the start page on a phone.
 pub(crate) const SMALL_HERO: StageSize =
-    StageSize { class: "hero__small", width: 324.0, height: 360.0 };
+    StageSize { class: "hero__small", width: 356.0, height: 380.0 };
 /// The stage on paper and in a file, if there are more clusters than the medium size shows unfolded.
 pub(crate) const LARGE: StageSize =
     StageSize { class: "still__paper", width: 1200.0, height: 630.0 };
@@ -60,7 +60,9 @@ impl StageSize {
     /// Draws the player's moment for this size. Its width and height are the least at which all labels have
     /// 11 px. The page needs [`patterns`] for it.
     pub(crate) fn draw(self, player: &mut Player) -> Markup {
-        let model = self.lay_out(player);
+        let mut model = self.lay_out(player);
+        // A message that stands still would only cover a label.
+        model.motion.packets.clear();
         let mut picture = svg::still(&model)
             .attr("class", format!("still__stage {}", self.class))
             .px_attr("width", model.stage.bounds.w)
@@ -91,4 +93,8 @@ pub(crate) fn brand() -> Markup {
     html! {
         a .brand href="./" aria-label="Windtunnel" { (drawing(&logo)) span translate="no" { "Windtunnel" } }
     }
+}
+
+pub(crate) fn icon(icon: Icon) -> Markup {
+    html! { svg .icon viewBox="0 0 16 16" width="16" height="16" aria-hidden="true" { path d=(icon.path()) {} } }
 }

@@ -4,7 +4,6 @@ use std::sync::Arc;
 
 use anyhow::Result;
 use maud::{Markup, html};
-use windtunnel_console::{self as console, split_commands};
 use windtunnel_engine::world::World;
 use windtunnel_engine::world::scenes::Scene;
 use windtunnel_lesson::index::{CHALLENGE_FOLDER, DEMO_FOLDER};
@@ -16,9 +15,8 @@ use windtunnel_view::ViewModel;
 use windtunnel_view::shapes::{Shape, svg};
 
 use crate::document::Page;
-use crate::picture::{
-    LARGE, MEDIUM, NARROW, SMALL, WIDE_LESSON, WIDE_PLAYGROUND, WIDE_SCENE, drawing, patterns,
-};
+use crate::picture::{LARGE, MEDIUM, NARROW, SMALL, WIDE_LESSON, WIDE_SCENE, drawing, patterns};
+use crate::playground_frame::frame;
 
 /// The screen time of one tick, in milliseconds.
 const TICK_MS: f64 = 100.0;
@@ -64,7 +62,7 @@ pub(crate) fn lesson(lesson: &Arc<Lesson>, is_draft: bool) -> Result<Page> {
         opens: Some(format!("lesson={}", lesson.file.trim_end_matches(".md"))),
         title: title(&lesson.title),
         description: lesson.summary.clone(),
-        body: body(&lesson.title, lesson.lang.as_deref(), &pictures.markup, start_label, &text),
+        body: body(&lesson.title, lesson.lang.as_deref(), &pictures, start_label, &text),
         picture: pictures.model,
     })
 }
@@ -72,14 +70,15 @@ pub(crate) fn lesson(lesson: &Arc<Lesson>, is_draft: bool) -> Result<Page> {
 /// Returns the page of a playground. A draft has no still.
 pub(crate) fn playground(playground: &Arc<Lesson>, is_draft: bool) -> Result<Page> {
     let items = playground.steps.iter().flat_map(|step| &step.items);
-    let text = html! { @for item in items { (part(&item.part)) } p { (playground.summary) } };
+    let text = html! { @for item in items { (part(&item.part)) } };
     let pictures = if is_draft {
         Pictures::logo()
     } else {
         let mut player = Player::for_lesson(Arc::clone(playground))?;
-        let wide_layout = WIDE_PLAYGROUND.draw(&mut player);
-        Pictures::draw(&mut player, &wide_layout)
+        let frame = frame(playground, &text, &mut player);
+        Pictures { frame, ..Pictures::draw(&mut player, &Markup::default()) }
     };
+    let text = html! { (text) p { (playground.summary) } };
     Ok(Page {
         file: page::for_lesson(&playground.file),
         opens: Some(format!("lesson={}", page::name(&playground.file))),
@@ -88,7 +87,7 @@ pub(crate) fn playground(playground: &Arc<Lesson>, is_draft: bool) -> Result<Pag
         body: body(
             &playground.title,
             playground.lang.as_deref(),
-            &pictures.markup,
+            &pictures,
             "Start the playground",
             &text,
         ),
@@ -98,15 +97,12 @@ pub(crate) fn playground(playground: &Arc<Lesson>, is_draft: bool) -> Result<Pag
 
 /// Returns the page of a scene. A draft has no still.
 pub(crate) fn scene(scene: &Scene, is_draft: bool) -> Result<Page> {
-    let text = html! {
-        p { (scene.about) }
-        h2 { "Things to try" }
-        ol { @for text in scene.tries { li { (with_code(text)) } } }
-    };
+    let about = format!("The NATS JetStream world \"{}\", simulated in your browser.", scene.title);
+    let text = html! { p { (about) } };
     let pictures = if is_draft {
         Pictures::logo()
     } else {
-        let mut player = beginning(scene)?;
+        let mut player = Player::new(World::new((scene.topology)())?);
         let wide_layout = WIDE_SCENE.draw(&mut player);
         Pictures::draw(&mut player, &wide_layout)
     };
@@ -114,8 +110,8 @@ pub(crate) fn scene(scene: &Scene, is_draft: bool) -> Result<Page> {
         file: page::for_scene(scene.name),
         opens: Some(format!("scene={}", scene.name)),
         title: title(scene.title),
-        description: scene.about.to_owned(),
-        body: body(scene.title, None, &pictures.markup, "Start the scene", &text),
+        description: about,
+        body: body(scene.title, None, &pictures, "Start the scene", &text),
         picture: pictures.model,
     })
 }
@@ -131,7 +127,7 @@ pub(crate) fn neutral() -> Page {
         body: body(
             "NATS JetStream made visible",
             None,
-            &Pictures::logo().markup,
+            &Pictures::logo(),
             "Start",
             &html! { p { (about) } },
         ),
@@ -147,7 +143,7 @@ fn title(name: &str) -> String {
 fn body(
     title: &str,
     lang: Option<&str>,
-    picture: &Markup,
+    pictures: &Pictures,
     start_label: &str,
     text: &Markup,
 ) -> Markup {
@@ -155,9 +151,10 @@ fn body(
         main #still .still {
             h1 .still__title lang=[lang] { (title) }
             // Where a browser blocks the page's files, these would be black boxes and a dead button.
-            div .still__picture.needs-styles translate="no" hidden { (picture) }
+            div .still__picture.needs-styles translate="no" hidden { (pictures.markup) }
             button type="button" #start .btn.pri.still__start.needs-styles hidden { (start_label) }
             div .still__text lang=[lang] { (text) }
+            (pictures.frame)
         }
     }
 }
@@ -166,6 +163,8 @@ fn body(
 struct Pictures {
     /// All layouts, of which the style sheets show one.
     markup: Markup,
+    /// The whole page of a playground, which takes the place of everything else outside embeds.
+    frame: Markup,
     /// The moment for the picture files.
     model: Option<ViewModel>,
 }
@@ -182,19 +181,14 @@ impl Pictures {
             (wide_layout)
         };
         let size = if is_large { LARGE } else { MEDIUM };
-        Self { markup, model: Some(size.lay_out(player)) }
+        Self { markup, frame: Markup::default(), model: Some(size.lay_out(player)) }
     }
 
     /// Draws the logo in place of a still.
     fn logo() -> Self {
         let logo = Shape::logo().attr("role", "img").attr("aria-label", "Windtunnel");
-        Self { markup: drawing(&logo), model: None }
+        Self { markup: drawing(&logo), frame: Markup::default(), model: None }
     }
-}
-
-/// Returns a player at the beginning of a scene.
-pub(crate) fn beginning(scene: &Scene) -> Result<Player> {
-    Ok(Player::new(World::new((scene.topology)())?))
 }
 
 /// Goes to the step of a lesson in which the most is on the stage. Most lessons begin with empty streams.
@@ -298,18 +292,6 @@ fn words(text: &[StyledText]) -> Markup {
         @for words in text {
             @if let Some(Target::Page(url)) = &words.target { a href=(url) { (styled(words)) } }
             @else { (styled(words)) }
-        }
-    }
-}
-
-/// Returns a text of a scene, in which commands are marked as code.
-fn with_code(text: &str) -> Markup {
-    html! {
-        @for part in split_commands(text) {
-            @match part {
-                console::Part::Text(text) => (text),
-                console::Part::Code(text) | console::Part::Command(text) => code { (text) },
-            }
         }
     }
 }

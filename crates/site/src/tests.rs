@@ -27,7 +27,7 @@ fn assert_pictures_fit(page: &Page) {
 
 #[test]
 fn every_page_is_linked_and_has_a_picture_that_needs_no_browser() {
-    let pages = pages(&Catalog::read(root()).unwrap(), Some(URL), false).unwrap();
+    let pages = pages(&Catalog::read(root()).unwrap(), false).unwrap();
     let sheets = fs::read_dir(root().join("style")).unwrap().map(|file| file.unwrap().path());
     let sheets: BTreeSet<_> = sheets.filter(|path| path.is_file()).collect();
     let css: String = sheets.iter().map(|sheet| read(sheet).unwrap()).collect();
@@ -38,9 +38,8 @@ fn every_page_is_linked_and_has_a_picture_that_needs_no_browser() {
         let html = page.html(TEMPLATE, Some(URL)).unwrap();
         assert!(html.contains(&format!("\"og:image\" content=\"{URL}stills/")), "{file}");
         let is_linked = pages[0].body.0.contains(&format!("href=\"{file}"));
-        // Playgrounds have replaced these scenes, which keep only their addresses.
-        let replaced = ["work-queue", "config-bucket", "object-store", "two-regions"];
-        let is_replaced = replaced.iter().any(|name| *file == format!("scene-{name}.html"));
+        // Playgrounds have replaced the scenes, which keep only their addresses.
+        let is_replaced = file.starts_with("scene-");
         assert_eq!(is_linked, !is_replaced && file != document::START, "{file}");
 
         assert_pictures_fit(page);
@@ -56,6 +55,18 @@ fn every_page_is_linked_and_has_a_picture_that_needs_no_browser() {
             assert!(shows_messages, "{file}");
         }
     }
+}
+
+#[test]
+fn each_lesson_and_challenge_belongs_to_one_playground() {
+    let catalog = Catalog::read(root()).unwrap();
+    let mut linked: Vec<&str> =
+        catalog.playgrounds.iter().flat_map(|it| &it.lessons).map(String::as_str).collect();
+    let all = catalog.lessons.iter().chain(&catalog.challenges);
+    let mut all: Vec<&str> = all.map(|it| it.file.trim_end_matches(".md")).collect();
+    linked.sort_unstable();
+    all.sort_unstable();
+    assert_eq!(linked, all);
 }
 
 #[test]

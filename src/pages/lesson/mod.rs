@@ -45,31 +45,42 @@ pub(super) fn LessonColumn(
     let player = expect_context::<PlayerHandle>();
     let panels = expect_context::<Panels>();
     let screen = expect_context::<Screen>();
-    // In a small frame, the drawer gives its room to a question, and to the task of an exercise.
-    let hides_drawer = Memo::new(move |_| {
-        screen.is_cramped()
-            && lesson.get().is_some_and(|view| view.next == NextStep::Choose || view.panels.program)
-    });
     // The tab that a step needs opens when it begins, and closes with it. *Results* stays open, since it is
-    // about all steps.
+    // about all steps. On a phone, the learner opens it.
     let current = Memo::new(move |_| lesson.get().map(|view| (view.step, view.panels)));
     Effect::new(move |before: Option<Option<usize>>| {
         let (step, needed) = current.get().unzip();
         let kept = panels.tab.get_untracked().filter(|tab| *tab == DrawerTab::Results);
         let is_talk = player.presenting.get_untracked();
         let tab = needed.and_then(|needed| tab_for(needed, is_talk)).or(kept);
-        let is_closed = hides_drawer.get();
-        panels.tab.set(if is_closed { None } else { tab });
+        if !screen.is_phone() {
+            panels.tab.set(tab);
+        } else if before.is_some_and(|before| before != step) {
+            panels.tab.set(None);
+        }
         if before.is_some_and(|before| before != step) && player.selection().is_some() {
             player.select(None);
         }
         step
     });
+    // In a small frame, the drawer gives its room to a question.
+    let has_question =
+        Memo::new(move |_| lesson.get().is_some_and(|it| it.next == NextStep::Choose));
+    Effect::new(move || {
+        if has_question.get() && screen.is_cramped() {
+            panels.tab.set(None);
+        }
+    });
+    let closed_tab = Memo::new(move |_| {
+        let needed = tab_for(current.get()?.1, false)?;
+        // The task of a program has a button of its own.
+        (needed != DrawerTab::Program && panels.tab.get() != Some(needed)).then_some(needed)
+    });
     let rests = Memo::new(move |_| is_at_rest(&player.model.read()));
     view! {
         <div class="column" class:rests=rests>
             <Text lesson author/>
-            <Navigation lesson/>
+            <Navigation lesson closed_tab/>
         </div>
     }
     .into_any()

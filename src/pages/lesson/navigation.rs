@@ -2,6 +2,7 @@
 
 use leptos::prelude::*;
 use windtunnel_lesson::index::LessonSummary;
+use windtunnel_player::drawer::DrawerTab;
 use windtunnel_player::saved::LessonProgress;
 use windtunnel_player::{LessonCommand, PlayerCommand};
 use windtunnel_view::model::lesson::{NextStep, TestState};
@@ -13,12 +14,18 @@ use crate::browser::url_options::{UrlOptions, is_framed};
 use crate::state::catalog;
 use crate::state::handle::PlayerHandle;
 use crate::state::lesson_loader::LessonLoader;
+use crate::state::panels::Panels;
 use crate::state::progress::ProgressStore;
 use crate::widgets::translation::phrase;
 
 /// The bar below the text.
 #[component]
-pub(super) fn Navigation(lesson: CurrentLesson) -> impl IntoView {
+pub(super) fn Navigation(
+    lesson: CurrentLesson,
+    /// The tab of the drawer that the step needs, while it is closed. A phone offers it here.
+    closed_tab: Memo<Option<DrawerTab>>,
+) -> impl IntoView {
+    let panels = expect_context::<Panels>();
     let player = expect_context::<PlayerHandle>();
     let store = expect_context::<ProgressStore>();
     let playing = Memo::new(move |_| player.model.read().playback.playing);
@@ -65,6 +72,9 @@ pub(super) fn Navigation(lesson: CurrentLesson) -> impl IntoView {
                 (false, true) => end_bar(player, following.get()).into_any(),
                 (false, false) => step_bar(player, lesson, playing).into_any(),
             }}
+            {move || closed_tab.get().filter(|_| !is_free.get() && !is_end.get()).map(|tab| view! {
+                <button type="button" class="btn way__tab" on:click=move |_| panels.show_tab(tab)>{tab.name()}</button>
+            })}
         </div>
     }
 }

@@ -59,9 +59,17 @@ const MENUS = {
   Playback: ".popover.playback__menu",
 };
 
+/** On a phone, brings the menus and the drawer's tabs into view. */
+export async function showTools(page) {
+  await drawn(page);
+  const tools = page.locator('button.header__tools[aria-expanded="false"]');
+  if (await tools.isVisible()) await tools.click();
+}
+
 /** Opens the menu "Add", "Faults", "More" (the header's ⋯) or "Playback" (the bar's); returns its panel. */
 export async function openMenu(page, name) {
   const menu = page.locator(MENUS[name]);
+  if (name === "Add" || name === "Faults") await showTools(page);
   if (!(await menu.evaluate((element) => element.open))) await menu.locator("> summary").click();
   await drawn(page);
   return menu.locator("> .popover__panel");
@@ -107,6 +115,7 @@ export async function playback(page, name) {
 export async function openTab(page, name) {
   const drawer = page.getByRole("region", { name: "Drawer" });
   const tab = drawer.getByRole("tab", { name, exact: true });
+  if (!(await tab.isVisible())) await showTools(page);
   if ((await tab.getAttribute("aria-selected")) !== "true") {
     await tab.click();
     await drawn(page);
@@ -124,7 +133,7 @@ export async function closeDrawer(page) {
 /** Starts the scene again, with the drawer closed. This takes a fraction of the time of a new page. */
 export async function restart(page) {
   await closeDrawer(page);
-  await more(page, "Restart this scene");
+  await more(page, "Start again");
   await rest(page);
 }
 

@@ -60,12 +60,12 @@ fn check_script(name: &str) -> BTreeSet<String> {
     played.used_controls
 }
 
-/// Compares the transcript of the what-ifs of a folder, which must open each of its files.
-fn check_what_ifs(folder: &str) {
+/// Compares the transcript of the what-ifs of a folder, which must open each of these files.
+fn check_what_ifs(folder: &str, files: impl IntoIterator<Item = String>) {
     let transcript = format!("what-ifs/{folder}");
     let text = fs::read_to_string(transcript_path(&transcript)).unwrap();
-    for name in names_in(folder, "md") {
-        assert!(text.contains(&format!("> open {folder}/{name}.md")), "{name} has no what-ifs");
+    for file in files {
+        assert!(text.contains(&format!("> open {file}")), "{file} has no what-ifs");
     }
     check_script(&transcript);
 }
@@ -99,12 +99,12 @@ fn each_playground_matches_a_transcript_that_uses_all_its_controls() {
 
 #[test]
 fn the_what_ifs_of_each_demonstration_match_their_transcript() {
-    check_what_ifs("demos");
+    check_what_ifs("demos", names_in("demos", "md").iter().map(|name| format!("demos/{name}.md")));
 }
 
 #[test]
-fn the_what_ifs_of_each_playground_match_their_transcript() {
-    check_what_ifs("playgrounds");
+fn the_what_ifs_of_each_playground_with_a_tab_match_their_transcript() {
+    check_what_ifs("playgrounds", playground::tabs().iter().map(|it| it.file.to_owned()));
 }
 
 #[test]

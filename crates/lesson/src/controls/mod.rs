@@ -96,6 +96,13 @@ impl Controls {
         self.all.iter().map(|control| control.state(world, &context)).collect()
     }
 
+    /// Returns the index of the first button or switch, which is highlighted as the thing to do next.
+    pub fn first_button(&self) -> Option<usize> {
+        self.all
+            .iter()
+            .position(|it| matches!(it.kind, ControlKind::Button | ControlKind::Switch(_)))
+    }
+
     /// Returns the index of the field or slider with this name, or else of the file picker.
     pub fn named(&self, name: &str) -> Option<usize> {
         let named = self.all.iter().enumerate().filter(|(_, control)| control.name == name);

@@ -114,7 +114,7 @@ fn main_difference(change: &Change, sides: Sides<'_>, remarks: &[Remark]) -> Str
         .zip(after)
         .is_some_and(|(before, after)| !differs([before, after], MIN_LATENCY_DIFFERENCE));
     let same = if change.kind == "latency" && is_as_fast {
-        "the counts and the publish latency are the same"
+        "the counts are the same, and the publish latency is about the same"
     } else {
         "the counts are the same"
     };

@@ -5,29 +5,10 @@ use crate::client::kv::{Bucket, Op, OpKind};
 use crate::client::{Behaviour, Call};
 use crate::kernel::Span;
 
-use super::{ClientSpec, FirstAction, FirstStep, Role, Scene, Topology, app, client, console_call};
+use super::{ClientSpec, Role, Scene, Topology, app, client, console_call};
 
-pub(super) const SCENE: Scene = Scene {
-    name: "config-bucket",
-    title: "A configuration bucket",
-    about: "The bucket config is the stream KV_config. Every key is a subject, and every revision is \
-            a message. The app api watches db.> and sees every change. The apps admin and deploy write to \
-            the bucket.",
-    first_step: FirstStep {
-        label: "Change db.host",
-        hint: "and see api get the new value.",
-        action: FirstAction::Publish("admin"),
-    },
-    tries: &[
-        "Press Publish on admin. db.host gets a new revision, and api sees it.",
-        "Select a revision of db.host. Which message of the stream is it?",
-        "Delete a key: `nats kv del config db.port -f`. What remains of the key? What remains after `nats \
-         kv purge config db.port -f`?",
-        "Update an old revision: `nats kv update config db.host mine 1`. Why is it rejected?",
-        "Let a key expire: `nats kv create config lease me --ttl 8s`. Which apps see that the key is gone?",
-    ],
-    topology: config_bucket,
-};
+pub(super) const SCENE: Scene =
+    Scene { name: "config-bucket", title: "A configuration bucket", topology: config_bucket };
 
 /// Returns a bucket with three replicas, a service that watches it, and two applications that write.
 pub fn config_bucket() -> Topology {

@@ -1,4 +1,5 @@
-//! Ready-made scenes: each has a topology, a title, and things to try.
+//! Ready-made worlds. Playgrounds have taken their place in the menus, but lessons, addresses and links still
+//! name them, so they never change.
 
 mod config_bucket;
 mod empty;
@@ -34,36 +35,8 @@ pub struct Scene {
     pub name: &'static str,
     /// Its name as users see it.
     pub title: &'static str,
-    /// Its description, in two sentences.
-    pub about: &'static str,
-    /// The one thing to try on arrival.
-    pub first_step: FirstStep,
-    /// Things to try, in order.
-    pub tries: &'static [&'static str],
     /// Its topology.
     pub topology: fn() -> Topology,
-}
-
-/// The first thing to try in a scene: a button, and a few words on what to look for.
-#[derive(Debug, Clone, Copy)]
-pub struct FirstStep {
-    /// The text of the button.
-    pub label: &'static str,
-    /// The words beside it.
-    pub hint: &'static str,
-    /// What the button does.
-    pub action: FirstAction,
-}
-
-/// The action of a scene's first step.
-#[derive(Debug, Clone, Copy)]
-pub enum FirstAction {
-    /// Lets time run.
-    Play,
-    /// Presses *Publish* on the application of this name.
-    Publish(&'static str),
-    /// Runs this line of the console.
-    Command(&'static str),
 }
 
 /// All scenes; the first is the default.
@@ -76,16 +49,6 @@ pub const ALL: &[Scene] = &[
     two_regions::SCENE,
     super_cluster::SCENE,
     whole_picture::SCENE,
-    empty::ONE_REGION,
-    empty::TWO_REGIONS,
-];
-
-/// The scenes that menus offer. Playgrounds have taken the place of the others, which keep their URLs.
-pub const LISTED: &[Scene] = &[
-    three_retentions::SCENE,
-    whole_picture::SCENE,
-    one_order::SCENE,
-    super_cluster::SCENE,
     empty::ONE_REGION,
     empty::TWO_REGIONS,
 ];
@@ -157,7 +120,6 @@ mod tests {
             assert_eq!(topology.validate(), Ok(()), "{}", scene.name);
             assert!(topology.clients.iter().any(|client| client.name == "cli"), "{}", scene.name);
             assert!(ALL[..n].iter().all(|other| other.name != scene.name));
-            assert!(!scene.tries.is_empty());
             let written = serde_json::to_string(&topology).unwrap();
             assert_eq!(Topology::from_json(&written), Ok(topology), "{}", scene.name);
         }

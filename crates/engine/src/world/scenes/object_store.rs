@@ -3,28 +3,10 @@
 use crate::client::object::{BucketConfig, Content, ObjectMeta, Op, OpKind};
 use crate::client::{Call, Draft};
 
-use super::{FirstAction, FirstStep, Role, Scene, Topology, client, console_call};
+use super::{Role, Scene, Topology, client, console_call};
 
-pub(super) const SCENE: Scene = Scene {
-    name: "object-store",
-    title: "An object store",
-    about: "The object store assets is the stream OBJ_assets with three replicas. An object consists of \
-        chunks, and of one meta message that describes the object. One upload was interrupted: its chunks \
-            are still there, but they belong to no object.",
-    first_step: FirstStep {
-        label: "Store a file",
-        hint: "and see it become chunks.",
-        action: FirstAction::Command("object put assets model.pkl --size 400KiB"),
-    },
-    tries: &[
-        "Select the store. Which server has which chunk?",
-        "Read an object: `nats object get assets logo.svg`. The client joins the chunks, and checks the digest.",
-        "Select a chunk of logo.svg. Which message of the stream is it?",
-        "Kill a server, add an object, and restart the server. Which chunks did it miss?",
-        "Find the chunks without a meta message. How could they be removed?",
-    ],
-    topology: object_store,
-};
+pub(super) const SCENE: Scene =
+    Scene { name: "object-store", title: "An object store", topology: object_store };
 
 /// The ID of the interrupted upload.
 const INTERRUPTED_UPLOAD: &str = "Q7xCmP0vTn2RkYw5uLd9Ze";

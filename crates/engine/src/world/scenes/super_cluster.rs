@@ -5,27 +5,10 @@ use serde_json::json;
 use crate::kernel::{LinkSpec, Span};
 use crate::world::{Cluster, ClusterLink};
 
-use super::{ClientSpec, FirstAction, FirstStep, Role, Scene, Topology, api, client};
+use super::{ClientSpec, Role, Scene, Topology, api, client};
 
-pub(super) const SCENE: Scene = Scene {
-    name: "super-cluster",
-    title: "A super-cluster",
-    about: "Gateways join three regions into one JetStream with one meta leader. Each region stores its \
-        own orders. ALL-ORDERS copies them, and needs only the names of their streams.",
-    first_step: FirstStep {
-        label: "Publish an order",
-        hint: "in Europe, and follow it into ALL-ORDERS.",
-        action: FirstAction::Publish("shop-eu"),
-    },
-    tries: &[
-        "Press Publish on shop-eu. The order is stored in eu-west, and only its copy crosses a gateway.",
-        "Select a gateway and cut it. Publish at both ends, then heal it.",
-        "Select ORDERS-AP and move it to another region. Its shop keeps publishing.",
-        "Let one region go dark: the other six servers are a majority, so there is still a meta leader. \
-         Then kill two more servers.",
-    ],
-    topology: super_cluster,
-};
+pub(super) const SCENE: Scene =
+    Scene { name: "super-cluster", title: "A super-cluster", topology: super_cluster };
 
 /// The regions, each with the short name of its servers, its shop and its stream.
 const REGIONS: [(&str, &str); 3] = [("us-east", "us"), ("eu-west", "eu"), ("ap-south", "ap")];

@@ -4,26 +4,11 @@ use crate::client::Behaviour;
 use crate::client::app_config::{Publisher, Worker};
 use crate::kernel::Span;
 
-use super::{FirstAction, FirstStep, Role, Scene, Topology, api, app, client, consumer_request};
+use super::{Role, Scene, Topology, api, app, client, consumer_request};
 
 pub(super) const SCENE: Scene = Scene {
     name: "three-retentions",
     title: "Limits, interest, work queue",
-    about: "The shop publishes every order to three streams, which keep messages by different rules. \
-            LIMITS keeps the last ten. INTEREST keeps an order until both billing and mail have \
-            acknowledged it. WORK keeps it until one worker has acknowledged it.",
-    first_step: FirstStep {
-        label: "Start the shop",
-        hint: "and see which stream grows.",
-        action: FirstAction::Play,
-    },
-    tries: &[
-        "Press Play. Which stream grows, and which is almost always empty?",
-        "Switch off the app mail, and INTEREST grows. What does WORK do when you switch off both packers?",
-        "Switch them on again. Which messages are still there for them?",
-        "Delete the consumer mail: `nats consumer rm INTEREST mail -f`. What happens to the orders that \
-         it had not delivered yet?",
-    ],
     topology: three_retentions,
 };
 

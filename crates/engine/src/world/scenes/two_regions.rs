@@ -5,29 +5,10 @@ use crate::client::{Behaviour, Call};
 use crate::kernel::{LinkSpec, Span};
 use crate::world::{Cluster, ClusterLink};
 
-use super::{
-    ClientSpec, FirstAction, FirstStep, Role, Scene, Setup, Topology, api, app, client,
-    console_call,
-};
+use super::{ClientSpec, Role, Scene, Setup, Topology, api, app, client, console_call};
 
-pub(super) const SCENE: Scene = Scene {
-    name: "two-regions",
-    title: "Two regions, one ocean",
-    about: "The region us-east stores the stream ORDERS, and eu-west has a mirror of it. Each region is a \
-        separate JetStream domain. Leaf links with a latency of 45 ms connect them.",
-    first_step: FirstStep {
-        label: "Publish an order",
-        hint: "and follow it across the ocean.",
-        action: FirstAction::Publish("checkout"),
-    },
-    tries: &[
-        "Press Publish on checkout and follow the order across the ocean into the mirror.",
-        "Press Publish on web in eu-west. The order crosses the ocean, and so does its ack.",
-        "Open Faults and press Cut us-east–eu-west. Publish an order, then heal the link. The mirror catches up.",
-        "Select the leaf link and raise its latency. How long does the next order take to reach the mirror?",
-    ],
-    topology: two_regions,
-};
+pub(super) const SCENE: Scene =
+    Scene { name: "two-regions", title: "Two regions, one ocean", topology: two_regions };
 
 pub(super) const HUB: &str = "us-east";
 const LEAF: &str = "eu-west";

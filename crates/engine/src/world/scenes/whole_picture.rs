@@ -12,30 +12,10 @@ use crate::nats::api::{Discard, External, Retention, Storage, SubjectTransform};
 use crate::nats::go_json::is_default;
 use crate::world::{Cluster, ClusterLink};
 
-use super::{ClientSpec, FirstAction, FirstStep, Role, Scene, Setup, Topology, app, client};
+use super::{ClientSpec, Role, Scene, Setup, Topology, app, client};
 
-pub(super) const SCENE: Scene = Scene {
-    name: "whole-picture",
-    title: "The whole picture",
-    about: "Three regions take orders and process tasks independently. Each region mirrors the \
-            orders of the other two, and analytics collects all of them in one stream. The bucket \
-            config and the object store assets of us-east are mirrored everywhere. Leaf links connect \
-            the regions, but do not carry orders.>, tasks.> or the acks of tasks.",
-    first_step: FirstStep {
-        label: "Start the shops",
-        hint: "then click an order to follow it.",
-        action: FirstAction::Play,
-    },
-    tries: &[
-        "Press Play. Every order is stored in its own region, then copied to two mirrors and to ORDERS-GLOBAL.",
-        "Pause, select an order in a stream, and press Follow. Does HIGH-VALUE-ORDERS copy the order?",
-        "Select a leaf link. It does not carry orders.>, tasks.> or $JS.ACK.TASKS.>. What would happen if it did?",
-        "Take a whole region down: `fault dark ap-south`. Which of its data do the others have? Then open Faults and press Heal all.",
-        "Type at another region's console: `cli-eu-west> nats kv put config db.host mine`. Which region \
-         stores the value?",
-    ],
-    topology: whole_picture,
-};
+pub(super) const SCENE: Scene =
+    Scene { name: "whole-picture", title: "The whole picture", topology: whole_picture };
 
 /// A region: its name, its short name, and its latency to the hub.
 struct Region {

@@ -4,27 +4,10 @@ use crate::client::Behaviour;
 use crate::client::app_config::{Publisher, Worker};
 use crate::kernel::Span;
 
-use super::{FirstAction, FirstStep, Role, Scene, Topology, api, app, client};
+use super::{Role, Scene, Topology, api, app, client};
 
-pub(super) const SCENE: Scene = Scene {
-    name: "work-queue",
-    title: "A work queue",
-    about: "The shop publishes tasks to TASKS, a work queue with three replicas. Three workers share \
-            one consumer. Each task goes to one of them, and leaves the stream when that worker \
-            acknowledges it.",
-    first_step: FirstStep {
-        label: "Start the shop",
-        hint: "and follow a task to its worker.",
-        action: FirstAction::Play,
-    },
-    tries: &[
-        "Press Play and follow one task: from the shop to the stream and to a worker, until it is removed.",
-        "Select a worker and set Processing time to 5s. Which workers receive the tasks now?",
-        "Kill a worker that is working on a task. After the ack wait of 5 s, another worker gets the task.",
-        "Set Crash before ack to 100% for one worker. What happens to its tasks?",
-    ],
-    topology: work_queue,
-};
+pub(super) const SCENE: Scene =
+    Scene { name: "work-queue", title: "A work queue", topology: work_queue };
 
 /// Returns a work queue with three replicas, a publisher, and three workers that share a pull consumer.
 pub fn work_queue() -> Topology {

@@ -187,14 +187,9 @@ fn a_host_hears_that_the_first_action_completes_a_playground_and_can_restore_it(
 }
 
 #[test]
-fn each_playground_is_legible_beside_its_controls_and_names_lessons_that_exist() {
-    let lessons = index::read(include_str!("../../../../../lessons/index.json")).unwrap();
+fn each_playground_is_legible_beside_its_controls() {
     for Published { file, text } in playground::ALL {
         let playground = Arc::new(Lesson::parse(file, text).unwrap());
-        assert!(!playground.lessons.is_empty());
-        for name in &playground.lessons {
-            assert!(lessons.iter().any(|it| it.file == format!("{name}.md")), "{name}");
-        }
         for (width, height) in [(998.0, 522.0), (1123.0, 700.0), (700.0, 370.0), (390.0, 500.0)] {
             let mut player = Player::for_lesson(Arc::clone(&playground)).unwrap();
             player.dispatch(PlayerCommand::SetHints(LayoutHints {

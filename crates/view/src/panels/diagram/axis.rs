@@ -10,6 +10,9 @@ const MIN_IDLE_TIME: Span = Span::millis(5);
 /// The cursor's rightmost place, as a part of the width.
 const MAX_CURSOR_FRACTION: f64 = 0.78;
 
+/// The least factor by which the latest exchange of messages is narrowed to fit the axis.
+const MIN_SCALE: f64 = 0.35;
+
 /// A time in which nothing is under way, drawn shorter than it is.
 #[derive(Debug, Clone, PartialEq)]
 pub(crate) struct IdleStretch {
@@ -41,17 +44,25 @@ impl Axis {
         width: f64,
     ) -> Self {
         let mut axis = Self { left: x0, right: x0 + width, ..Self::default() };
+        let is_idle =
+            |n: usize, gap: Span| idle(n) && gap >= MIN_IDLE_TIME && busy_width(gap) > IDLE_WIDTH;
+        // The messages since the last idle stretch belong together, so they should all be in view.
+        let gaps = times.windows(2).enumerate().filter(|(_, pair)| pair[1] <= cursor).rev();
+        let gaps = gaps.map(|(n, pair)| (n, pair[1].since(pair[0])));
+        let latest = gaps.take_while(|(n, gap)| !is_idle(*n, *gap));
+        let needed: f64 = latest.map(|(_, gap)| busy_width(gap)).sum();
+        let room = MAX_CURSOR_FRACTION * width - IDLE_WIDTH;
+        let scale = if needed > room && needed * MIN_SCALE <= room { room / needed } else { 1.0 };
         let mut x = 0.0;
         let mut idle_gaps = Vec::new();
         for (n, &at) in times.iter().enumerate() {
             if let Some(&(before, _)) = axis.knots.last() {
                 let gap = at.since(before);
-                let gap_width = busy_width(gap);
-                if idle(n - 1) && gap >= MIN_IDLE_TIME && gap_width > IDLE_WIDTH {
+                if is_idle(n - 1, gap) {
                     idle_gaps.push(IdleStretch { x, w: IDLE_WIDTH, span: gap });
                     x += IDLE_WIDTH;
                 } else {
-                    x += gap_width;
+                    x += busy_width(gap) * scale;
                 }
             }
             axis.knots.push((at, x));
@@ -163,6 +174,13 @@ mod tests {
                 "{cursor}: {x}"
             );
         }
+    }
+
+    #[test]
+    fn the_latest_exchange_is_narrowed_to_stay_in_view() {
+        let times = [ms(0), ms(200), ms(201), ms(202), ms(402)];
+        let axis = Axis::new(&times, |_| false, ms(450), 100.0, 290.0);
+        assert_eq!(axis.window().0, ms(0));
     }
 
     #[test]

@@ -1,7 +1,6 @@
-//! The tabs of the playgrounds, and the menu of the other scenes.
+//! The tabs of the playgrounds, and the menu of those that have no tab.
 
 use leptos::prelude::*;
-use windtunnel_engine::world::scenes;
 use windtunnel_lesson::page;
 use windtunnel_lesson::playground::{self, Published};
 
@@ -9,34 +8,29 @@ use crate::state::lesson_loader::LessonLoader;
 use crate::widgets::popover::Popover;
 use crate::widgets::translation::phrase;
 
-/// The tabs and the menu. Where the tabs do not fit, the menu has the playgrounds too, and is named after
+/// The tabs and the menu. Where the tabs do not fit, the menu has all playgrounds, and is named after
 /// the current place.
 #[component]
-pub(crate) fn SceneMenu(
+pub(crate) fn PlaygroundTabs(
     /// The title of the playground or scene that is shown.
     title: Memo<String>,
 ) -> impl IntoView {
     let loader = expect_context::<LessonLoader>();
     let done = Trigger::new();
-    let playgrounds =
-        move |class| playground::ALL.map(|it| link(loader, it, class, done)).collect_view();
-    // Each scene is a page of its own, so that the browser's Back button returns to the current one.
-    let scenes = scenes::LISTED.iter().map(|scene| {
-        view! { <a class="btn ghost" href=page::for_scene(scene.name)>{scene.title}</a> }
-    });
-    let is_built_in_playground =
-        move || loader.playground.with(|it| it.as_ref().is_some_and(|it| !it.is_third_party));
+    let links = move |targets: &[Published], class| {
+        targets.iter().map(|it| link(loader, *it, class, done)).collect_view()
+    };
     let button = view! {
         <span class="places__title">{move || phrase(title.get())}</span>
         <span class="places__more">"More"</span>
         <span aria-hidden="true">"▾"</span>
     };
     view! {
-        <nav class="places" class:on-tab=is_built_in_playground aria-label="Playgrounds and scenes" data-testid="scenes">
-            {playgrounds("places__tab")}
+        <nav class="places" aria-label="Playgrounds" data-testid="scenes">
+            {links(playground::tabs(), "places__tab")}
             <Popover class="places__menu" button=button.into_any() done>
-                {playgrounds("btn ghost places__item")}
-                {scenes.collect_view()}
+                {links(playground::tabs(), "btn ghost places__item")}
+                {links(playground::more(), "btn ghost")}
             </Popover>
         </nav>
     }

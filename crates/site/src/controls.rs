@@ -1,0 +1,67 @@
+//! Controls as static HTML, with the classes of the live ones in `src/controls`. `boot.js` hands what the
+//! visitor does with them to the live control that has the same `data-control`.
+
+use maud::{Markup, html};
+use windtunnel_lesson::controls::{Control, ControlKind, ControlState};
+use windtunnel_view::model::controls::ControlsView;
+
+/// Draws the controls for which `is_shown` holds, in their states.
+pub(crate) fn list(view: &ControlsView, is_shown: impl Fn(&Control) -> bool) -> Markup {
+    let all = view.controls.all.iter().zip(&view.states).enumerate();
+    let first_button = view.controls.first_button();
+    html! {
+        div .controls role="group" aria-label="Controls" {
+            @for (index, (control, state)) in all.filter(|(_, (control, _))| is_shown(control)) {
+                (one(index, control, state, first_button == Some(index)))
+            }
+        }
+    }
+}
+
+fn one(index: usize, control: &Control, state: &ControlState, is_first_button: bool) -> Markup {
+    let id = format!("still-control-{index}");
+    let label = &control.label;
+    let value = match state {
+        ControlState::Value(value) => value,
+        ControlState::Local | ControlState::Switch(_) => &control.start,
+    };
+    let (class, content) = match &control.kind {
+        ControlKind::Heading => return html! { h3 .controls__heading { (label) } },
+        ControlKind::Switch(switch) if switch.label_when_on.is_none() => {
+            let is_on = *state == ControlState::Switch(true);
+            let input = html! { input type="checkbox" role="switch" checked[is_on]; };
+            ("control--button", html! { label .check { (input) (label) } })
+        }
+        ControlKind::Button | ControlKind::Switch(_) => (
+            "control--button",
+            html! { button type="button" .btn.pri[is_first_button] { (label) } },
+        ),
+        // Browsers open a file picker only at once after a click, so this one cannot wait.
+        ControlKind::File => {
+            ("control--file", html! { button type="button" .btn disabled { (label) } })
+        }
+        ControlKind::Field => {
+            let field = html! {
+                label for=(id) { (label) }
+                form .control__row {
+                    input type="text" id=(id) value=(value) autocomplete="off" autocapitalize="off" spellcheck="false";
+                    @if !control.actions.is_empty() {
+                        button type="submit" .btn aria-label={ "Apply: " (label) } { "Apply" }
+                    }
+                }
+            };
+            ("control--field", field)
+        }
+        ControlKind::Slider(steps) => {
+            let labels: Vec<&str> = steps.all().iter().map(|step| step.label.as_str()).collect();
+            let slider = html! {
+                label for=(id) { (label) }
+                b aria-hidden="true" translate="no" { (steps.label(value)) }
+                input type="range" id=(id) min="0" max=(labels.len() - 1) value=(steps.nearest(value))
+                    autocomplete="off" aria-valuetext=(steps.label(value)) data-labels=(labels.join("|"));
+            };
+            ("control--slider", slider)
+        }
+    };
+    html! { div .control.(class).main[control.is_main] data-control=(index) { (content) } }
+}

@@ -1,0 +1,98 @@
+//! A playground before the engine has loaded. It has the elements and classes of the live page in `src/pages`,
+//! so the same style sheets lay it out, and nothing moves when the engine takes over.
+
+use maud::{Markup, html};
+use windtunnel_lesson::{Lesson, page, playground};
+use windtunnel_player::Player;
+use windtunnel_player::drawer::DrawerTab;
+use windtunnel_view::shapes::Icon;
+
+use crate::controls;
+use crate::picture::{MEDIUM, NARROW, SMALL, WIDE_PLAYGROUND, brand, icon};
+
+/// Returns the frame of a playground, with its `text` and its player's first moment.
+pub(crate) fn frame(playground: &Lesson, text: &Markup, player: &mut Player) -> Markup {
+    let controls = player.view_model().controls.map(|view| controls::list(&view, |_| true));
+    html! {
+        div .page.still__frame.needs-styles hidden {
+            (header(playground))
+            div .workspace {
+                section .playground aria-label="Playground" {
+                    div .playground__main {
+                        div .playground__text { h2 { (playground.title) } (text) }
+                        (controls.unwrap_or_default())
+                    }
+                    div .playground__foot {}
+                    button type="button" .btn.playground__more aria-label="More controls" hidden { "More" }
+                }
+                div .stage.still__picture translate="no" {
+                    @for size in [MEDIUM, NARROW, SMALL, WIDE_PLAYGROUND] { (size.draw(player)) }
+                }
+                div .work__caption {
+                    div .caption { div .caption__lines { p .caption__text { (playground.summary) } } }
+                }
+                div .work__bar inert { (playback_bar()) }
+                div .drawer inert {
+                    div .drawer__row {
+                        div .drawer__tabs { @for tab in DrawerTab::ALL { button type="button" { (tab.name()) } } }
+                    }
+                }
+            }
+        }
+    }
+}
+
+fn header(current: &Lesson) -> Markup {
+    let link = |class: &str, target: playground::Published| {
+        let is_current = (*target.file == *current.file).then_some("page");
+        html! { a class=(class) href=(page::for_lesson(target.file)) aria-current=[is_current] { (target.title()) } }
+    };
+    let menu = |content: Markup| html! { span .popover.menu-button { span .popover__button { (content) } } };
+    html! {
+        div .header.workbar {
+            div .header__place {
+                (brand())
+                h1 .unseen { (current.title) }
+                nav .places aria-label="Playgrounds" {
+                    @for tab in playground::tabs() { (link("places__tab", *tab)) }
+                    details .popover.places__menu {
+                        summary .popover__button {
+                            span .places__title { (current.title) }
+                            span .places__more { "More" }
+                            span aria-hidden="true" { "▾" }
+                        }
+                        div .popover__panel {
+                            @for tab in playground::tabs() { (link("btn ghost places__item", *tab)) }
+                            @for other in playground::more() { (link("btn ghost", *other)) }
+                        }
+                    }
+                }
+            }
+            div .header__about {}
+            div .header__menus inert {
+                (menu(html! { (icon(Icon::Plus)) "Add" })) (menu(html! { "Faults" })) (menu(html! { "What if…" }))
+            }
+            div .header__page inert {
+                span .btn.ghost.header__tools { "Tools" }
+                span .btn.ghost.header__present { "Present" }
+                span .btn.ghost.header__share { "Share" }
+                span .popover.more { span .popover__button { (icon(Icon::More)) } }
+            }
+        }
+    }
+}
+
+fn playback_bar() -> Markup {
+    html! {
+        div .playback {
+            div .playback__row {
+                div .playback__buttons {
+                    span .round { (icon(Icon::Back)) }
+                    span .round.play { (icon(Icon::Play)) }
+                    span .round { (icon(Icon::Forward)) }
+                }
+                div .timeline { div .timeline__track {} }
+            }
+        }
+    }
+}

@@ -1,0 +1,103 @@
+//! The small pictures of the start page's topics. They are drawn by hand, and show no run of the engine.
+
+use maud::{Markup, html};
+
+/// The size of a cell, and the distance from one to the next.
+const CELL_WIDTH: u32 = 44;
+const CELL_HEIGHT: u32 = 24;
+const CELL_PITCH: u32 = 48;
+
+/// Returns the picture for the playground with this name; an empty one if there is none.
+pub(crate) fn picture(name: &str) -> Markup {
+    let parts = match name {
+        "key-value" => key_value(),
+        "objects" => objects(),
+        "work-queue" => work_queue(),
+        "mirror" => mirror(),
+        "sources" => sources(),
+        "replicas" => replicas(),
+        _ => html! {},
+    };
+    html! { svg .topic__picture viewBox="0 0 340 100" aria-hidden="true" translate="no" { (parts) } }
+}
+
+fn key_value() -> Markup {
+    html! {
+        @for (y, key) in [(8, "db.host"), (38, "db.port"), (68, "debug")] {
+            text .name x="10" y=(y + 16) { (key) }
+        }
+        (plate(90, 8, 54, "blue", "rev 1"))
+        (plate(150, 38, 54, "teal", "rev 2"))
+        (plate(210, 68, 54, "violet", "rev 3"))
+        (plate(270, 8, 54, "blue solid", "rev 4"))
+    }
+}
+
+fn objects() -> Markup {
+    html! {
+        (plate(28, 10, 284, "teal", "model.pkl, 768 KiB"))
+        (arrow(170, 34, 64))
+        (cells(28, 66, &["teal"; 6]))
+    }
+}
+
+fn work_queue() -> Markup {
+    html! {
+        (cells(52, 10, &["blue"; 5]))
+        (arrow(74, 34, 64))
+        (arrow(218, 34, 64))
+        (plate(52, 66, 110, "plain", "worker-1"))
+        (plate(178, 66, 110, "red", "✕ worker-2"))
+    }
+}
+
+fn mirror() -> Markup {
+    html! {
+        (cells(28, 10, &["blue"; 6]))
+        (arrow(242, 34, 64))
+        (cells(28, 66, &["blue", "blue", "blue", "blue", "expected", "expected"]))
+    }
+}
+
+fn sources() -> Markup {
+    html! {
+        @for (x, tint) in [(8, "blue"), (124, "teal"), (240, "violet")] {
+            (cells(x, 10, &[tint; 2]))
+            (arrow(x + 46, 34, 64))
+        }
+        (cells(28, 66, &["blue", "teal", "violet", "teal", "blue", "violet"]))
+    }
+}
+
+fn replicas() -> Markup {
+    html! {
+        @for (y, server, held) in [(8, "n1", 5), (38, "n2", 5), (68, "n3", 2)] {
+            text .name x="30" y=(y + 16) { (server) }
+            (cells(62, y, &["blue"; 5][..held]))
+        }
+        text .down x="166" y="84" { "✕ down" }
+    }
+}
+
+/// Draws a row of numbered cells, each with its class.
+fn cells(x: u32, y: u32, classes: &[&str]) -> Markup {
+    html! {
+        @for (n, class) in (0..).zip(classes) {
+            (plate(x + n * CELL_PITCH, y, CELL_WIDTH, class, &format!("#{}", n + 1)))
+        }
+    }
+}
+
+fn plate(x: u32, y: u32, width: u32, class: &str, label: &str) -> Markup {
+    html! {
+        g class=(class) {
+            rect x=(x) y=(y) width=(width) height=(CELL_HEIGHT) rx="6" {}
+            text x=(x + 8) y=(y + 16) { (label) }
+        }
+    }
+}
+
+/// Draws an arrow downwards.
+fn arrow(x: u32, from: u32, to: u32) -> Markup {
+    html! { path d={ "M" (x) " " (from) "V" (to) "m-5 -7l5 7l5 -7" } {} }
+}
