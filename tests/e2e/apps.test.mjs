@@ -43,10 +43,10 @@ test("an app is added to a scene, and the scene is left for another", async ({ p
     expect(await accessibilityFindings(page)).toEqual([]);
   });
 
-  await test.step("another scene is one choice away", async () => {
+  await test.step("a playground is one choice away", async () => {
     await page.getByTestId("scenes").locator("summary").click();
-    await page.locator('.places__menu a[href="scene-three-retentions.html"]').click();
-    await page.waitForURL(/scene-three-retentions\.html$/);
+    await page.locator('.places__menu a[href="playground-retention.html"]').click();
+    await page.waitForURL(/playground-retention\.html$/);
     await started(page);
     for (const stream of ["LIMITS", "INTEREST", "WORK"]) {
       await expect(page.getByRole("button", { name: new RegExp(`^stream ${stream},`) })).toBeVisible();

@@ -14,6 +14,8 @@ const result = (place) => place.getByTestId("test-result");
 async function slide(page, name, key, times) {
   for (let step = 0; step < times; step += 1) {
     await page.getByRole("slider", { name }).press(key);
+    // Without the focus, it does not wait for another key.
+    await page.getByRole("slider", { name }).blur();
     await rest(page);
   }
 }
@@ -24,7 +26,7 @@ test("a challenge fails, shows its harm, and is solved with its controls", { tag
   await open(page, "challenge-bill-every-order.html");
   await button(page, "Run the tests").click();
   await expect(result(page)).toHaveText("1 of 4 tests passes");
-  await expect(page.getByTestId("goal")).toContainText("Order 1 was billed twice");
+  await expect(page.getByTestId("goal")).toContainText("Order 1 was billed more than once");
 
   await button(page, "Watch: A payment takes 8 s").click();
   await expect(page.locator(".harm-badge")).toContainText("1 done twice");

@@ -11,6 +11,8 @@ const SIZES = [
   { width: 700, height: 520 },
   { width: 358, height: 640 },
 ];
+/** The buttons that lead through a lesson at every size. */
+const WAY = ".way .btn:not(.way__tab)";
 const EMBED = "embed=1&start=auto";
 /** The lessons of the default run: with a stream, a bucket, two regions and a program. */
 const REPRESENTATIVES = /^(a-worker-dies|put-get-revision|a-mirror-across-the-ocean|repair-a-counter)/;
@@ -122,7 +124,7 @@ for (const { file } of LESSONS) {
         const selector = await toPress(page);
         const step = await page.locator(".read h2").textContent();
         steps.add(step);
-        await expectFits(page, step, ".way .btn", ...(selector ? [".way__next"] : []));
+        await expectFits(page, step, WAY, ...(selector ? [".way__next"] : []));
         if (!selector) break;
         await press(page, selector);
       }
@@ -137,12 +139,27 @@ test("the task and Next stay in view with the console, the inspector and a form"
   await press(page, await toPress(page));
   expect(await toPress(page)).toMatch(/goal/);
   await openTab(page, "Console");
-  await expectFits(page, "the console", ".way .btn", "#console-input");
+  await expectFits(page, "the console", WAY, "#console-input");
   expect(await accessibilityFindings(page)).toEqual([]);
   await select(page, '.stage__svg [aria-label^="stream KV_config,"]', "config");
-  await expectFits(page, "the inspector", ".way .btn", ".inspector__close", ".side__task");
+  await expectFits(page, "the inspector", WAY, ".inspector__close", ".side__task");
   await button(inspector(page), "Put").click();
-  await expectFits(page, "a form", ".way .btn", ".form[open] .btn.pri", ".side__task");
+  await expectFits(page, "a form", WAY, ".form[open] .btn.pri", ".side__task");
+});
+
+test("on a phone, a step opens no panel, and one button leads to the console", async ({ page }) => {
+  await page.setViewportSize(SIZES[1]);
+  await open(page, `lesson-fail-over-and-back.html?${EMBED}`);
+  await page.getByRole("button", { name: /^Step 2:/ }).click();
+  expect(await toPress(page)).toMatch(/goal/);
+  await expect(page.getByRole("tab")).toHaveCount(0);
+  await expect(page.locator(".header__menus")).toBeHidden();
+  expect(await page.evaluate(misfits, [".way .btn"])).toEqual([]);
+  await button(page, "Console").click();
+  await expect(page.locator("#console-input")).toBeVisible();
+  await button(page, "Close the drawer").click();
+  await button(page, "Tools").click();
+  await expect(page.locator(".header__menus")).toBeVisible();
 });
 
 test("the text before a question can be read to its end, and the answer stays in view", async ({ page }) => {
@@ -187,7 +204,13 @@ test("a talk fits both frames, and its buttons lead through it", async ({ page }
   await open(page, `demo-split-brain.html?present=1&${EMBED}`);
   for (let press = 0; press < 3; press += 1) {
     await rest(page);
-    await expectFits(page, `after ${press} presses`, ".slide p", ".header__page .btn", ".playback .round");
+    await expectFits(
+      page,
+      `after ${press} presses`,
+      ".slide p",
+      ".header__page .btn:not(.header__tools)",
+      ".playback .round",
+    );
     await button(page, "Next").click();
   }
   await rest(page);

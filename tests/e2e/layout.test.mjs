@@ -16,6 +16,7 @@ import {
   rest,
   restart,
   select,
+  showTools,
 } from "./support/page.mjs";
 import { drawn } from "./support/wait.mjs";
 
@@ -52,7 +53,7 @@ async function expectApart(page, panel, name) {
 }
 
 for (const [width, height] of SIZES.slice(0, 2)) {
-  test(`on arrival at ${width}x${height}, the stage has the room and one thing to try`, async ({ page }) => {
+  test(`on arrival at ${width}x${height}, the stage has the room`, async ({ page }) => {
     await page.setViewportSize({ width, height });
     await open(page, "scene-one-order.html");
     const stage = await page.locator("#stage").boundingBox();
@@ -63,7 +64,8 @@ for (const [width, height] of SIZES.slice(0, 2)) {
       return all.filter((one) => isShown(one) && !one.closest(".caption__text")).length;
     });
     expect(controls).toBeGreaterThanOrEqual(15);
-    expect(controls).toBeLessThanOrEqual(24);
+    // Six of them are the tabs of the playgrounds.
+    expect(controls).toBeLessThanOrEqual(28);
     expect(await accessibilityFindings(page)).toEqual([]);
     await button(page, "checkout: publish orders.new").click();
     await expect(cells(page)).toBeVisible();
@@ -82,6 +84,7 @@ for (const [width, height] of SIZES) {
       for (const tab of [undefined, "Console"]) {
         if (tab) await expectApart(page, await openTab(page, tab), tab);
         for (const menu of [".add", ".fault-list", ".what-if", ".more", ".playback__menu"]) {
+          await showTools(page);
           const summary = page.locator(`.popover${menu} > summary`);
           await summary.click();
           await expectApart(page, page.locator(`.popover${menu} > .popover__panel`), menu);

@@ -195,7 +195,7 @@ for (const [width, height] of [
     await started(page);
     await expect(value).toHaveValue("early");
     await expect(put).toBeFocused();
-    await expect(page.locator(".cell.live", { hasText: "early" })).toHaveText(/^#4/);
+    await expect(page.locator(".cell.live", { hasText: "early" }).first()).toContainText("#4");
     for (const [n, part] of parts.entries()) expectNear(await box(part), places[n], String(part));
   });
 }

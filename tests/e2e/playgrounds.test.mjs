@@ -57,7 +57,7 @@ test.describe("with motion", () => {
     await write(page, "Value", "<b>db9");
     await expect(answer(page)).toHaveText("→ revision 4");
     await expect(caption(page)).toContainText("api gets the change: db.host is <b>db9");
-    await expect(page.locator(".last-call pre")).toContainText('kv.put("db.host", b"<b>db9")');
+    await expect(page.locator(".last-call pre")).toContainText('kv.put( "db.host", b"<b>db9", )');
     await press(page, "Update");
     await expect(answer(page)).toContainText("wrong last sequence: 4");
     await rests(page);

@@ -91,7 +91,7 @@ test("a question is marked only after its event, and open again after Page up", 
   await expect(page.locator(".harm-badge")).toContainText("2 removed unread");
   expect(await accessibilityFindings(page)).toEqual([]);
   await press(page, "PageUp");
-  await expect(slide(page).getByRole("button")).toHaveCount(3);
+  await expect(page.locator(".slide__choice")).toHaveCount(3);
   await expect(right).toHaveCount(0);
   await expect(page.locator(".harm-badge")).toHaveCount(0);
   // The presenter may enter the audience's vote.

@@ -43,10 +43,10 @@ test("the start page stays in its place, and gets the learner's progress", async
   await expect(page.locator("#theme")).toBeFocused();
   await expect(page.getByRole("link", { name: /^Put, get, revision.*✓ done/ })).toBeVisible();
   expect(await accessibilityFindings(page)).toEqual([]);
-  const next = page.getByRole("link", { name: "Go on: 2. Chunks and a digest" });
+  const next = page.getByRole("link", { name: "Go on: Chunks and a digest" });
   await expect(next).toHaveAttribute("href", "lesson-chunks-and-a-digest.html");
   await page.getByRole("button", { name: "Clear my progress" }).click();
-  await expect(page.getByRole("link", { name: "Start: put, get, revision" })).toBeVisible();
+  await expect(page.getByRole("link", { name: "Take the tour" })).toBeVisible();
 });
 
 test("a running lesson prints all its steps, and goes on afterwards", async ({ page }) => {
@@ -114,7 +114,7 @@ test("the start page leads to the guides, which need no engine, and to the licen
     await page.getByRole("link", { name: "Licences" }).getAttribute("href"),
   );
   expect(await licences.text()).toMatch(/===== serde v1[\s\S]+Permission is hereby granted/);
-  await page.getByRole("link", { name: "Put it in your course" }).click();
+  await page.locator("#guides").getByRole("link", { name: "Put it in your course" }).click();
   const pictures = page.locator(".guide img");
   await expect(pictures).toHaveCount(3);
   for (const picture of await pictures.all()) {

@@ -126,7 +126,8 @@ async fn count_combinations(
     }
     let scope =
         if tried < total { format!("{tried} of the {total}") } else { format!("all {total}") };
-    let mut what = format!("of {scope} combinations of the controls, {} pass", passing.len());
+    let verb = if passing.len() == 1 { "passes" } else { "pass" };
+    let mut what = format!("of {scope} combinations of the controls, {} {verb}", passing.len());
     if !passing.is_empty() {
         let lead = if passing.len() > MAX_NAMED_COMBINATIONS { ", such as" } else { "" };
         passing.truncate(MAX_NAMED_COMBINATIONS);

@@ -39,7 +39,7 @@ pub(crate) const WIDE_PLAYGROUND: StageSize = StageSize { width: 998.0, ..WIDE_L
 pub(crate) const HERO: StageSize = StageSize { class: "hero__wide", width: 660.0, height: 410.0 };
 /// The stage on the start page on a phone.
 pub(crate) const SMALL_HERO: StageSize =
-    StageSize { class: "hero__small", width: 356.0, height: 380.0 };
+    StageSize { class: "hero__small", width: 324.0, height: 380.0 };
 /// The stage on paper and in a file, if there are more clusters than the medium size shows unfolded.
 pub(crate) const LARGE: StageSize =
     StageSize { class: "still__paper", width: 1200.0, height: 630.0 };

@@ -45,6 +45,7 @@ pub(in crate::pages) fn PackageForm(
     let title = RwSignal::new(String::new());
     let status = RwSignal::new(Status::Idle(String::new()));
     let list = LocalResource::new(catalog::lessons);
+    let challenges = LocalResource::new(catalog::challenges);
     let draft_choices = move || {
         let drafts = store.all().into_iter().enumerate();
         let row = |(n, text): (usize, String)| {
@@ -62,6 +63,7 @@ pub(in crate::pages) fn PackageForm(
         Some(Err(why)) => why.into_any(),
         Some(Ok(lessons)) => lessons
             .into_iter()
+            .chain(challenges.get().and_then(Result::ok).unwrap_or_default())
             .map(|it| choice_checkbox(chosen, Choice::BuiltIn(it.file), it.title))
             .collect_view()
             .into_any(),

@@ -49,7 +49,7 @@ pub(super) fn Publish(store: DraftStore, verdict: RwSignal<Option<Verdict>>) -> 
                 " and put it beside your page."
             </p>
             <p>
-                "Copy this HTML into your page. It shows the title and a start button until a learner uses it."
+                "Copy this HTML into your page. It shows a start button until a learner uses it."
                 <span hidden=move || playground::is_playground(&text.read())>
                     " A tick appears when they complete the lesson, and their browser remembers it."
                 </span>

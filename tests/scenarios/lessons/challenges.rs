@@ -224,6 +224,9 @@ fn the_host_learns_whether_the_learner_has_looked_at_the_solution() {
         }
         learner.type_line(BILLING);
         run_tests(&mut learner);
+        // A look afterwards, to compare, is no help.
+        learner.lesson(LessonCommand::ShowSolution);
+        run_tests(&mut learner);
         while learner.go_on() {
             reports.extend(reporter.poll(&learner.player));
         }

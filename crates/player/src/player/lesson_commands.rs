@@ -45,7 +45,6 @@ impl Player {
         if has_passed_design && goes_on {
             self.runner.then("go to the design", Self::go_to_lesson_head);
             self.runner.then("accept the design", |player| {
-                player.playback.lesson.note_passed_tests();
                 player.playback.accept_design();
             });
         }

@@ -29,6 +29,8 @@ const RECENT_MOMENTS: usize = 8;
 const MAX_CAUSES: usize = 200;
 /// The longest part that is recorded in one go, and the time for which a fault explains the news.
 const MAX_PART_DURATION: Span = Span::secs(60);
+/// The time after an action's summary from which news gets a caption of its own.
+const LATER_NEWS: Span = Span::secs(2);
 
 /// The reason why moments are recorded.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
@@ -68,6 +70,21 @@ impl Recording {
             return pick_moments::for_action(&self.moments, self.busy);
         };
         self.moments.retain(|moment| action.causes(moment) || moment.reason == Reason::News);
+        // A replay has one part up to the next action, so news such as an election can follow the summary.
+        let is_later = |moment: &mut Moment| {
+            !(action.is_call && action.causes(moment))
+                && moment.cursor.at > summary.cursor.at + LATER_NEWS
+                && matches!(moment.role(), Role::Result | Role::Effect)
+        };
+        let later: Vec<Moment> = self.moments.extract_if(.., is_later).collect();
+        if !later.is_empty() {
+            let busy = self.busy;
+            let until = summary.cursor;
+            self.moments.retain(|moment| moment.cursor.position <= until.position);
+            let mut steps = Self { summary: Some(summary), ..self }.outcomes(until);
+            steps.extend(pick_moments::for_action(&later, busy));
+            return steps;
+        }
         let mut steps = pick_moments::for_action(&self.moments, self.busy);
         if let Some(same) = steps.iter().position(|step| step.story == summary.story) {
             steps.truncate(same + 1);

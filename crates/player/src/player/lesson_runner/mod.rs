@@ -72,7 +72,7 @@ pub(crate) struct LessonRunner {
     design: Option<TestedDesign>,
     /// The run of one of them, while it is played again.
     watch: Option<Watch>,
-    /// The tasks that the learner has done, with or without a look at the solution.
+    /// The tasks that the learner has done before any look at the solution.
     solved: BTreeSet<ItemId>,
     /// The tasks whose solution the learner has asked for.
     helped: BTreeSet<ItemId>,
@@ -275,7 +275,7 @@ impl LessonRunner {
 
     /// Returns each task that the learner has done or has had help with, and whether they did it alone.
     pub(crate) fn task_outcomes(&self) -> impl Iterator<Item = (ItemId, bool)> {
-        self.solved.union(&self.helped).map(|task| (*task, !self.helped.contains(task)))
+        self.solved.union(&self.helped).map(|task| (*task, self.solved.contains(task)))
     }
 
     /// Returns a copy of the lesson's state for [`Self::restore`].
@@ -310,9 +310,10 @@ impl LessonRunner {
     }
 
     /// Notes that the learner has passed the tests of the open task, if there is one.
-    pub(super) fn note_passed_tests(&mut self) {
+    pub(crate) fn note_passed_tests(&mut self) {
         let open = self.playthrough().filter(|play| play.goal().is_some());
-        self.solved.extend(open.map(Playthrough::place));
+        let task = open.map(Playthrough::place);
+        self.solved.extend(task.filter(|task| !self.helped.contains(task)));
     }
 
     /// Makes the next polls do the open task for the learner.
@@ -409,7 +410,7 @@ impl LessonRunner {
         let place = active.play.place();
         let is_learners_turn = active.play.goal().is_some() && !active.play.is_solving_goal();
         let polled = active.play.poll(timeline.world());
-        if is_learners_turn && active.play.place() != place {
+        if is_learners_turn && active.play.place() != place && !self.helped.contains(&place) {
             self.solved.insert(place);
         }
         let reason = match polled {

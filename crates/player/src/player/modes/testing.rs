@@ -47,6 +47,9 @@ impl Testing {
     /// Works for a slice. Returns whether all tests are done; the lesson then has their results.
     pub(crate) fn run(&mut self, playback: &mut Playback) -> bool {
         let Some(tested) = self.job.run_slice() else { return false };
+        if tested.results.iter().all(|result| result.judgement.has_passed) {
+            playback.lesson.note_passed_tests();
+        }
         playback.lesson.set_tested_design(Some(tested));
         true
     }

@@ -237,3 +237,15 @@ fn every_task_of_start_here_is_done_by_its_first_button_without_the_console() {
         }
     }
 }
+
+#[test]
+fn a_reload_still_tells_the_election_that_followed_a_crash() {
+    let Published { file, text } = Published::find("playgrounds/replicas.md").unwrap();
+    let playground = Arc::new(Lesson::parse(file, text).unwrap());
+    let mut player = Player::for_lesson(Arc::clone(&playground)).unwrap();
+    player.enter("fault crash leader ORDERS");
+    while player.tick(100.0) {}
+    let start = LessonStart::Saved(player.save_lesson().unwrap(), 0);
+    let mut again = Player::open(Source::Lesson(playground, start)).unwrap();
+    assert_eq!(again.view_model().caption.text(), player.view_model().caption.text());
+}
