@@ -111,8 +111,10 @@ fn list_package_files(sh: &Shell, folder: &Path) -> Result<()> {
     let linked = html.split('"').filter_map(|value| value.strip_prefix("./"));
     let page_assets =
         linked.filter(|name| [".css", ".js", ".wasm"].iter().any(|end| name.ends_with(end)));
-    let mut paths: Vec<String> =
-        page_assets.chain([LICENSES, "lessons/index.json", "challenges/index.json"]).map(str::to_owned).collect();
+    let mut paths: Vec<String> = page_assets
+        .chain([LICENSES, "lessons/index.json", "challenges/index.json"])
+        .map(str::to_owned)
+        .collect();
     let mut to_visit = vec!["fonts".to_owned(), "programs".to_owned()];
     while let Some(path) = to_visit.pop() {
         if folder.join(&path).is_file() {

@@ -89,7 +89,7 @@ pub(super) fn route_frame<'a>(
 pub(super) fn carried_message(frame: &Frame) -> Option<&Message> {
     let Frame::Route(RouteOp::Raft(raft)) = frame else { return frame.message() };
     let raft::Message::Append { entries, .. } = &raft.message else { return None };
-    entries.iter().filter_map(|entry| stream_content::published_in(entry)).last()
+    entries.iter().filter_map(|entry| stream_content::published_in(entry)).next_back()
 }
 
 /// Returns the path from the leader's row to a follower's, for a frame that replicates a message of the
