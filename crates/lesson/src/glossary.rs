@@ -14,7 +14,7 @@ const TEXT: &str = include_str!("../../../docs/glossary.md");
 /// The heading after which the entries describe signs, whose names are not searched for in texts.
 const SIGNS_HEADING: &str = "\n## Signs on the stage\n";
 /// The terms that are not searched for, because they mostly have their everyday meaning.
-const EVERYDAY_WORDS: [&str; 12] = [
+const EVERYDAY_WORDS: [&str; 11] = [
     "App",
     "Caption",
     "Demonstration",
@@ -23,7 +23,6 @@ const EVERYDAY_WORDS: [&str; 12] = [
     "Playground",
     "Region",
     "Request",
-    "Scene",
     "Term",
     "Update",
     "Worker",

@@ -45,7 +45,8 @@ pub(crate) fn frame(playground: &Lesson, text: &Markup, player: &mut Player) -> 
 fn header(current: &Lesson) -> Markup {
     let link = |class: &str, target: playground::Published| {
         let is_current = (*target.file == *current.file).then_some("page");
-        html! { a class=(class) href=(page::for_lesson(target.file)) aria-current=[is_current] { (target.title()) } }
+        let href = page::for_lesson(target.file);
+        html! { a class=(class) href=(href) aria-current=[is_current] { (target.title()) } }
     };
     let menu = |content: Markup| html! { span .popover.menu-button { span .popover__button { (content) } } };
     html! {

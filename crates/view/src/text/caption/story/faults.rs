@@ -1,7 +1,7 @@
 //! Stories about faults and their ends. The same fault at several places is told once.
 
 use windtunnel_engine::client::{Activity, Call, Client, Note, Outcome};
-use windtunnel_engine::kernel::{EventKind, OneShotFault, ProcId, ProcState};
+use windtunnel_engine::kernel::{EventKind, Loss, OneShotFault, ProcId, ProcState};
 use windtunnel_engine::server::Timer;
 use windtunnel_engine::world::{self, Growth, NodeInput, NodeTimer};
 
@@ -25,7 +25,7 @@ pub(super) fn of_event<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
         return Some(story);
     }
     match &cx.event.kind {
-        EventKind::Crashed { .. } => match (cx.alike().len(), cx.names().world().client(place)) {
+        EventKind::Crashed { loss } => match (cx.alike().len(), cx.names().world().client(place)) {
             (_, None) if cx.names().world().sim().will_start(place) => {
                 tell!(Topic::Restarts, "{} stops for a restart with its new configuration", me)
             }
@@ -53,7 +53,7 @@ pub(super) fn of_event<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
             }
             (2.., _) => tell!(Topic::SeveralCrash, "{} crash", Word::Alike),
             (_, Some(client)) => app_crashes(cx, client),
-            (_, None) => server_crashes(cx),
+            (_, None) => server_crashes(cx, *loss),
         },
         EventKind::Input(NodeInput::Stop) => {
             tell!(Topic::ShuttingDown, "{} is shutting down, and first hands over leadership", me)
@@ -243,7 +243,10 @@ fn app_crashes<'a>(cx: &Context<'a>, client: &'a Client) -> Option<Template<'a>>
 
 /// Returns the story of a server crash. If the server led a stream, that has no leader for a while at
 /// least.
-fn server_crashes<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
+fn server_crashes<'a>(cx: &Context<'a>, loss: Loss) -> Option<Template<'a>> {
+    if loss == Loss::Disk {
+        return tell!(Topic::Crashes, "{} crashes and loses its disk", Word::Me);
+    }
     let streams = cx.names().world().streams();
     let leaderless = streams.iter().find(|view| {
         let mut copies = view.replicas.iter();

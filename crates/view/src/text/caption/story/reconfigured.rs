@@ -80,6 +80,7 @@ fn limit<'a>(name: Word<'a>, old: &StreamConfig, new: &StreamConfig) -> Option<T
         return None;
     }
     match api::limit(new.max_msgs) {
+        Some(1) => tell!(Topic::Reconfigured, "{} now keeps at most one message", name),
         Some(max_msgs) => {
             tell!(Topic::Reconfigured, "{} now keeps at most {}", name, Word::Some("", max_msgs))
         }
