@@ -97,6 +97,7 @@ try {
   console.log("| | can be read | engine runs | with gzip |\n|---|---:|---:|---:|");
   await firstVisit("the start page", "");
   await firstVisit("a lesson", LESSON);
+  await firstVisit("a playground", "playground-key-value.html");
   await firstVisit("an untouched embed", EMBED, { starts: false });
   await secondVisit();
   await tenEmbeds("ten embeds", "/plain");

@@ -24,6 +24,7 @@ use crate::stage::Stage;
 use crate::state::handle::PlayerHandle;
 use crate::state::overlays::Overlays;
 use crate::state::progress::ProgressStore;
+use crate::state::viewport;
 use crate::widgets::definition::DefinitionPopup;
 use crate::widgets::dialog::Dialog;
 use crate::widgets::icon::{Icon, IconView};
@@ -113,7 +114,7 @@ fn show_progress() {
 fn Hero() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let stage = NodeRef::<Div>::new();
-    crate::state::viewport::watch(player, stage, NodeRef::new());
+    viewport::watch(player, viewport::Elements { stage, ..Default::default() });
     let is_playing = Memo::new(move |_| player.model.read().playback.playing);
     let is_in_view = RwSignal::new(false);
     let measure = move || {

@@ -32,7 +32,8 @@ pub(super) fn Workspace(
     provide_context(FileState::new(player, panels));
     let stage = NodeRef::new();
     let diagram = NodeRef::new();
-    viewport::watch(player, stage, diagram);
+    let timeline = NodeRef::new();
+    viewport::watch(player, viewport::Elements { stage, diagram, timeline });
     let lesson = loader.lesson;
     // The key of the lesson's column, so that each lesson gets a new one: `None` outside lessons,
     // `Some(None)` while one is loading, and then its file.
@@ -73,7 +74,7 @@ pub(super) fn Workspace(
                 <Show when=move || player.presenting.get()><TalkSlide lesson/></Show>
                 <Caption/>
             </div>
-            <div class="work__bar"><PlaybackBar/></div>
+            <div class="work__bar"><PlaybackBar timeline=timeline/></div>
             <Drawer diagram/>
             <DefinitionPopup/>
         </main>

@@ -1,5 +1,6 @@
 //! The playback bar: back, play, forward, the timeline, the speed, and a menu for everything else.
 
+use leptos::html::Div;
 use leptos::prelude::*;
 use windtunnel_player::PlayerCommand;
 use windtunnel_view::Pace;
@@ -42,7 +43,7 @@ struct PlayButton {
 }
 
 #[component]
-pub(crate) fn PlaybackBar() -> impl IntoView {
+pub(crate) fn PlaybackBar(timeline: NodeRef<Div>) -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let flag = move |select: fn(&PlaybackView) -> bool| {
         Memo::new(move |_| select(&player.model.read().playback))
@@ -79,7 +80,7 @@ pub(crate) fn PlaybackBar() -> impl IntoView {
                     </button>
                     {step_button(player, Icon::Forward, "One moment forward", can_forward, PlayerCommand::StepForward)}
                 </div>
-                <Timeline/>
+                <Timeline node_ref=timeline/>
                 <span class="playback__clock" translate="no" data-testid="clock" title="Simulated time">
                     {clock}
                 </span>

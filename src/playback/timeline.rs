@@ -1,6 +1,7 @@
 //! The timeline: a slider over the whole run, with a mark for each moment and labels where there is room.
 
 use leptos::ev::KeyboardEvent;
+use leptos::html::Div;
 use leptos::prelude::*;
 use windtunnel_player::PlayerCommand;
 use windtunnel_view::base::format::rounded;
@@ -12,7 +13,7 @@ use crate::state::handle::PlayerHandle;
 const STEPS: f64 = 1_000.0;
 
 #[component]
-pub(super) fn Timeline() -> impl IntoView {
+pub(super) fn Timeline(node_ref: NodeRef<Div>) -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let events = Memo::new(move |_| player.model.read().playback.events.clone());
     let value = Memo::new(move |_| (player.model.read().playback.fraction * STEPS).round());
@@ -37,7 +38,7 @@ pub(super) fn Timeline() -> impl IntoView {
         player.dispatch(command);
     };
     view! {
-        <div class="timeline">
+        <div class="timeline" node_ref=node_ref>
             <div class="timeline__track">
                 <div class="timeline__past" style:scale=move || format!("{} 1", value.get() / STEPS)></div>
             </div>

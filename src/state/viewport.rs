@@ -17,8 +17,17 @@ const MIN_TALK_ZOOM: f64 = 0.74;
 /// The factor by which a talk enlarges the diagram and the timeline beyond that.
 const TALK_PANEL_ZOOM: f64 = 1.1;
 
-/// Gives the player the size of stage and diagram, now and whenever it changes.
-pub(crate) fn watch(player: PlayerHandle, stage: NodeRef<Div>, diagram: NodeRef<Div>) {
+/// The elements whose size the player needs. A page may lack the diagram and the timeline.
+#[derive(Clone, Copy, Default)]
+pub(crate) struct Elements {
+    pub(crate) stage: NodeRef<Div>,
+    pub(crate) diagram: NodeRef<Div>,
+    pub(crate) timeline: NodeRef<Div>,
+}
+
+/// Gives the player the size of the elements, now and whenever it changes.
+pub(crate) fn watch(player: PlayerHandle, elements: Elements) {
+    let Elements { stage, diagram, timeline } = elements;
     let last_hints = StoredValue::new_local(None::<LayoutHints>);
     let measure = move || {
         let Some(stage) = stage.get_untracked() else { return };
@@ -47,10 +56,11 @@ pub(crate) fn watch(player: PlayerHandle, stage: NodeRef<Div>, diagram: NodeRef<
             hints.diagram_width = f64::from(diagram.client_width());
             hints.diagram_height = f64::from(diagram.client_height());
         }
-        // A low frame has no timeline. Its width changes only with that of the stage.
-        let timeline = document().query_selector(".timeline").ok().flatten();
-        if let Some(width) = timeline.map(|it| it.client_width()).filter(|width| *width > 0) {
-            hints.timeline_width = f64::from(width);
+        // A low frame hides the timeline.
+        if let Some(timeline) = timeline.get_untracked()
+            && timeline.client_width() > 0
+        {
+            hints.timeline_width = f64::from(timeline.client_width());
         }
         hints.is_talk = player.presenting.get_untracked();
         if hints.is_talk {
@@ -72,7 +82,7 @@ pub(crate) fn watch(player: PlayerHandle, stage: NodeRef<Div>, diagram: NodeRef<
         player.drawer_tab.track();
         request_animation_frame(measure);
     });
-    for element in [stage, diagram] {
+    for element in [stage, diagram, timeline] {
         // Measures in the next frame: changing the layout inside the observer could make it loop.
         use_resize_observer(element, move |_, _| request_animation_frame(measure));
     }

@@ -239,3 +239,17 @@ test("an author writes a playground with a slider for a limit, and has errors by
   await controls(preview).getByRole("switch").click();
   await expect(controls(preview).getByRole("switch")).toBeChecked();
 });
+
+test("the labels of a short timeline do not overlap", async ({ page }) => {
+  await page.setViewportSize({ width: 700, height: 520 });
+  await open(page, "playground-retention.html?embed=1&start=auto");
+  await button(controls(page), "Publish an order").click();
+  await expect(caption(page)).toContainText("INTEREST deletes it");
+  await rests(page);
+  const labels = await page.locator(".timeline__label").all();
+  const boxes = await Promise.all(labels.map((label) => label.boundingBox()));
+  expect(boxes.length).toBeGreaterThan(1);
+  for (let n = 1; n < boxes.length; n += 1) {
+    expect(boxes[n].x).toBeGreaterThanOrEqual(boxes[n - 1].x + boxes[n - 1].width);
+  }
+});
