@@ -100,7 +100,7 @@ async function inClass(page) {
 
   await page.keyboard.press("w");
   await button(page, "R1").click();
-  await page.getByTestId("difference").waitFor();
+  await page.locator(".counts.pair").first().waitFor();
   await rest(page);
   await save(page, "pictures/class-what-if.png");
 

@@ -1,4 +1,4 @@
-// The start page as somebody meets it who comes without a link: a mirror that is alive, and the ways on.
+// The start page for a first visitor: its live mirror, and its links to everything else.
 
 import { readFileSync } from "node:fs";
 import { expect, test } from "./support/fixtures.mjs";

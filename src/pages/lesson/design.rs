@@ -17,19 +17,21 @@ pub(super) fn design(player: PlayerHandle, goal: GoalView) -> AnyView {
     // While the controls work, a stream may be missing for a moment.
     let miss = Memo::new(move |_| {
         let model = player.model.read();
-        let lesson = model.lesson.as_ref().filter(|_| !model.playback.playing)?;
-        lesson
-            .miss
-            .clone()
-            .filter(|_| lesson.design.as_ref().is_some_and(|it| it.watched.is_none()))
+        let lesson = model.lesson.as_ref()?;
+        if model.playback.playing || lesson.design.as_ref()?.watched.is_some() {
+            return None;
+        }
+        lesson.miss.clone()
     });
     let send = move |command: LessonCommand| player.dispatch(PlayerCommand::Lesson(command));
     let count = Memo::new(move |_| design.read().as_ref().map_or(0, |it| it.tests.len()));
     let rows = move || (0..count.get()).map(|index| test_row(player, design, index)).collect_view();
     let shows_hint = RwSignal::new(false);
     let has_hint = hint.is_some();
-    let solution =
-        design.get_untracked().filter(|_| was_helped).map(|it| solution_lines(it.solution));
+    let solution = match design.get_untracked() {
+        Some(design) if was_helped => Some(solution_lines(design.solution)),
+        _ => None,
+    };
     view! {
         <div class="sheet goal design" class:open=!reached role="group" aria-label="Your turn" data-testid="goal">
             <h3>{words(player, task)}</h3>

@@ -1,4 +1,4 @@
-//! What a talk shows of a lesson, in the place of the caption: one question, one paragraph, or the takeaway.
+//! The text of a talk, in the place of the caption: one question, one paragraph, or the takeaway.
 
 use leptos::prelude::*;
 use windtunnel_player::{LessonCommand, PlayerCommand};

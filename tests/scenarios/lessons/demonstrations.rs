@@ -69,7 +69,7 @@ fn last_paragraph(learner: &mut Learner) -> (String, String) {
     (words.iter().map(|words| &*words.text).collect(), bold.map(|words| &*words.text).collect())
 }
 
-/// What an audience sees between two presses.
+/// The screen that an audience sees between two presses.
 #[derive(Debug, PartialEq)]
 struct Screen {
     step: usize,

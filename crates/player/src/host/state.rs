@@ -12,7 +12,7 @@ use crate::player::{LessonStart, Player, SavedLesson, Source};
 
 const DAMAGED: &str = "The state is damaged. Pass the whole text of a state message, unchanged.";
 
-/// Whether the first answer to a question was right, or a task was solved without help, by their places.
+/// True if the first answer to a question was right, or a task was solved without help; by their places.
 pub(super) type Answers = BTreeMap<ItemId, bool>;
 
 /// The decoded state of an embed. Hosts keep states for a long time, so later versions must still read this
@@ -26,7 +26,7 @@ enum EmbedState {
         step: usize,
         /// The first answer to each question, if it has one.
         answers: Vec<Option<bool>>,
-        /// Whether each task was solved without help, if that is decided.
+        /// For each task that is decided, true if it was solved without help.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         tasks: Vec<Option<bool>>,
         /// The learner's actions in the lesson's world, if there is room for them.

@@ -96,8 +96,11 @@ impl LessonRunner {
 
     /// Returns the next input of the watched run, if it is due.
     pub(super) fn poll_watch(&mut self, timeline: &Timeline) -> Option<Vec<Input>> {
+        if !timeline.at_head() {
+            return None;
+        }
         let result = self.design.as_ref()?.results.get(self.watched_test(timeline)?)?;
-        let watch = self.watch.as_mut().filter(|_| timeline.at_head())?;
+        let watch = self.watch.as_mut()?;
         let here = timeline.cursor();
         let next = result.inputs.get(watch.applied)?;
         if next.position > here.position || next.at > here.at {

@@ -34,7 +34,7 @@ fn parse_range(text: &str) -> Option<std::ops::RangeInclusive<u64>> {
     Some(first.parse().ok()?..=last.parse().ok()?)
 }
 
-/// What is drawn for the messages of one replica.
+/// The parts that are drawn for the messages of one replica.
 struct Drawn<'a> {
     cells: &'a [Cell],
     range_labels: &'a [Label],

@@ -27,7 +27,7 @@ pub(super) fn ranks(count: usize, edges: &[CopyEdge]) -> Vec<usize> {
     ranks
 }
 
-/// What decides the rank of a region, besides its copies.
+/// The facts that decide the rank of a region, besides its copies.
 pub(super) struct RegionOutline {
     pub(super) has_streams: bool,
     /// The number of regions to which it has a link.

@@ -108,6 +108,7 @@ fn app(cx: StageContext<'_>, placer: &mut LabelPlacer, place: &AppPlace, rect: R
         has_crashed && !is_low && faults::words(cx.names, cx.faults, process).len() == 1;
     let name_y = if is_low { rect.h / 2.0 + 4.0 } else { 19.0 };
     let icon_y = rect.y + if has_body { 15.0 } else { rect.h / 2.0 };
+    let fault = if is_fault_told { None } else { mark(cx.names, cx.faults, process, rect.w) };
     let mut pill = AppPill {
         selected: cx.selected.is_focus(&entity),
         highlighted: cx.hovered.process(process),
@@ -126,9 +127,7 @@ fn app(cx: StageContext<'_>, placer: &mut LabelPlacer, place: &AppPlace, rect: R
         is_off: client.is_some_and(activity::is_off),
         connected_to: world.connected_to(process),
         button,
-        mark: mark(cx.names, cx.faults, process, rect.w)
-            .filter(|_| !is_fault_told)
-            .map(|text| fault_plate(rect, others, &text)),
+        mark: fault.map(|text| fault_plate(rect, others, &text)),
         received: client.and_then(received),
         a11y: String::new(),
     };
@@ -160,13 +159,16 @@ fn fault_plate(rect: Rect, mut others: impl Iterator<Item = Rect>, text: &str) -
 /// Returns the words for an app whose button publishes to a stream of another region, to which it has no
 /// arrow. Returns none while a publish is open or has failed, which matters more.
 fn remote_target(cx: StageContext<'_>, place: &AppPlace, tone: Token) -> Option<String> {
+    if !place.uses.writes.is_empty() {
+        return None;
+    }
     let (subject, _) = cx.names.spec(place.process)?.publishes.as_ref()?;
     let stores_it = |stream: &&StreamView<'_>| {
         stream
             .config()
             .is_some_and(|it| it.subjects.iter().any(|own| subject::matches(own, subject)))
     };
-    let stream = cx.streams.iter().find(stores_it).filter(|_| place.uses.writes.is_empty())?;
+    let stream = cx.streams.iter().find(stores_it)?;
     let has_called = cx.names.world().client(place.process)?.ops().next().is_some();
     (!has_called || tone == Token::Ack)
         .then(|| format!("writes to {}", cx.names.cluster(stream.cluster)))

@@ -113,8 +113,7 @@ pub(super) fn low_label(
 ) -> Option<Label> {
     let style = TextStyle::SmallMono;
     let had = *range.start()..=last_seq(sequences.stream).min(*range.end());
-    let is_in_log =
-        matches!(sequences.at(*range.start()), Content::InLog(_) | Content::WithRival(..));
+    let is_in_log = sequences.leading_log_entries(range) > 0;
     let text = match range_text(&had) {
         _ if is_in_log => ELLIPSIS.to_owned(),
         _ if had.is_empty() => return None,
@@ -134,11 +133,9 @@ pub(super) fn labels(
     follows_cell: bool,
 ) -> Vec<Label> {
     let is_ahead = *range.start() > last_seq(sequences.stream);
-    let is_in_log =
-        |seq: &u64| matches!(sequences.at(*seq), Content::InLog(_) | Content::WithRival(..));
-    if is_in_log(range.start()) {
+    let in_log = sequences.leading_log_entries(range);
+    if in_log > 0 {
         // Log entries have no sequences yet.
-        let in_log = range.clone().take_while(is_in_log).count() as u64;
         let place = if sequences.replica.is_some() { "in its log" } else { "in a log" };
         return small_lines([format!("{} more", grouped(in_log)), place.to_owned()], rect);
     }

@@ -67,8 +67,8 @@ impl CellWords {
         let has_title = !self.title.is_empty();
         let is_bare = !has_title && self.detail.is_empty();
         let harm = self.harm.unwrap_or_default();
-        let note =
-            self.note.as_deref().filter(|_| harm.is_empty() || lines > 1).unwrap_or_default();
+        let has_room_for_note = harm.is_empty() || lines > 1;
+        let note = if has_room_for_note { self.note.as_deref().unwrap_or_default() } else { "" };
         let (title_line, detail_line) = match lines {
             ..=1 => (0, 0),
             2 if self.detail.is_empty() && note.is_empty() && harm.is_empty() => (1, 1),

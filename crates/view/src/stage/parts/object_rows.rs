@@ -111,7 +111,9 @@ impl ObjectColumns {
                 drawn.cells.push(cell);
                 x += META_WIDTH + 3.0;
             }
-            if let Some(digest) = digest(object).filter(|_| !cx.is_talk) {
+            if !cx.is_talk
+                && let Some(digest) = digest(object)
+            {
                 let label = Label {
                     anchor: Anchor::End,
                     ..in_row(digest, row, end, TextStyle::SmallMono, Token::Muted)

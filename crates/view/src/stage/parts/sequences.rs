@@ -136,10 +136,30 @@ impl<'a> Sequences<'a> {
 
     /// Returns the last sequence that has any content.
     pub(super) fn end(&self) -> u64 {
+        self.last_with_rivals().max(self.origin.map_or(0, |(_, origin)| last_seq(origin)))
+    }
+
+    /// Returns the place of the last log entry of a leader without a majority, or else `last_lost`.
+    fn last_with_rivals(&self) -> u64 {
         let entries = self.rivals.iter().map(|rival| entries_in_log(rival));
-        entries
-            .fold(self.last_lost, u64::saturating_add)
-            .max(self.origin.map_or(0, |(_, origin)| last_seq(origin)))
+        entries.fold(self.last_lost, u64::saturating_add)
+    }
+
+    /// Returns the number of log entries with which a range begins.
+    pub(super) fn leading_log_entries(&self, range: &RangeInclusive<u64>) -> u64 {
+        let start = *range.start();
+        if !matches!(self.at(start), Content::InLog(_) | Content::WithRival(..)) {
+            return 0;
+        }
+        let last = match self.replica {
+            Some(own) => stream_content::last_seq_with_log(own),
+            // Lost messages stand between these entries and those of the rivals.
+            None if start <= self.last_in_log && self.last_in_log < self.last_lost => {
+                self.last_in_log
+            }
+            None => self.last_with_rivals(),
+        };
+        last.min(*range.end()).saturating_sub(start) + 1
     }
 
     /// Returns whether the stream has a message in a range.
@@ -188,8 +208,9 @@ impl<'a> Sequences<'a> {
     /// replica's log follows them.
     pub(super) fn before_lag(&self) -> Vec<u64> {
         let own = last_seq(self.stream);
-        let replicas = self.owner.replicas.iter().filter(|_| self.replica.is_some());
-        let mut others = replicas.map(|it| it.stream).chain(self.origin.map(|(_, origin)| origin));
+        let replicas = if self.replica.is_some() { &self.owner.replicas[..] } else { &[] };
+        let mut others =
+            replicas.iter().map(|it| it.stream).chain(self.origin.map(|(_, origin)| origin));
         if others.all(|other| last_seq(other) <= own) {
             return Vec::new();
         }
@@ -204,10 +225,16 @@ impl<'a> Sequences<'a> {
         if seq > last_seq(self.stream) {
             return (seq > self.last_in_log && self.lost.contains(&seq)).then_some(Count::Lost);
         }
+        let harm = self.harm.at(seq)?;
         // A server that is down may still have an earlier message under this sequence.
         let stored_at = |stream: &Stream| stream_content::get(stream, seq).map(|it| it.at);
-        let times = || stored_at(self.stream).zip(stored_at(self.owner.best()?.stream));
-        self.harm.at(seq).filter(|_| times().is_none_or(|(own, best)| own == best))
+        if let Some(own) = stored_at(self.stream)
+            && let Some(best) = self.owner.best().and_then(|best| stored_at(best.stream))
+            && own != best
+        {
+            return None;
+        }
+        Some(harm)
     }
 
     /// Returns the harm among some sequences.
@@ -357,14 +384,11 @@ impl<'a> Sequences<'a> {
 
     /// Returns the words that even a narrow cell shows: for harm, damage or a redelivery.
     pub(super) fn trouble_words(&self, seq: u64) -> Option<CellWords> {
-        let harm = self.harm_at(seq).map(Count::state);
-        let note = self.damage_note(seq).or_else(|| self.redelivery_note(seq));
-        let note = note.filter(|_| harm.is_none());
-        (harm.is_some() || note.is_some()).then(|| CellWords {
-            harm,
-            note,
-            ..CellWords::numbered(seq)
-        })
+        if let Some(harm) = self.harm_at(seq) {
+            return Some(CellWords { harm: Some(harm.state()), ..CellWords::numbered(seq) });
+        }
+        let note = self.damage_note(seq).or_else(|| self.redelivery_note(seq))?;
+        Some(CellWords { note: Some(note), ..CellWords::numbered(seq) })
     }
 
     fn damage_note(&self, seq: u64) -> Option<String> {

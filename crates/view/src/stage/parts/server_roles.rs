@@ -25,7 +25,7 @@ const LINE_HEIGHT: f64 = 14.0;
 /// The distance by which the band of a server that is cut off exceeds its row.
 const BAND_MARGIN: f64 = 4.0;
 
-/// What [`add`] has said about a server.
+/// The facts that [`add`] has stated about a server.
 pub(super) struct ServerRole {
     /// True if the words name all its faults.
     pub(super) names_faults: bool,

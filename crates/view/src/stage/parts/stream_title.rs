@@ -64,10 +64,11 @@ pub(super) fn add(
         return;
     };
     let width = room.end - room.start;
-    let text = shortened(&words).find(|text| style.width(text) <= width);
-    let truncated =
-        || words.first().filter(|_| width >= MIN_TRUNCATED_WIDTH).map(|it| fit(it, style, width));
-    let Some(text) = text.or_else(truncated) else { return };
+    let mut text = shortened(&words).find(|text| style.width(text) <= width);
+    if text.is_none() && width >= MIN_TRUNCATED_WIDTH {
+        text = words.first().map(|first| fit(first, style, width));
+    }
+    let Some(text) = text else { return };
     // Behind an arrow they keep away from it, so that it does not seem to run through the heading.
     let (x, anchor) = if room.start > name_end + TEXT_GAP {
         (room.end, Anchor::End)
