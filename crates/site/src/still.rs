@@ -76,7 +76,7 @@ pub(crate) fn playground(playground: &Arc<Lesson>, is_draft: bool) -> Result<Pag
     } else {
         let mut player = Player::for_lesson(Arc::clone(playground))?;
         let frame = frame(playground, &text, &mut player);
-        Pictures { frame, ..Pictures::draw(&mut player, &Markup::default()) }
+        Pictures { frame: Some(frame), ..Pictures::draw(&mut player, &Markup::default()) }
     };
     let text = html! { (text) p { (playground.summary) } };
     Ok(Page {
@@ -148,13 +148,13 @@ fn body(
     text: &Markup,
 ) -> Markup {
     html! {
-        main #still .still {
+        main #still .still.has-frame[pictures.frame.is_some()] {
             h1 .still__title lang=[lang] { (title) }
             // Where a browser blocks the page's files, these would be black boxes and a dead button.
             div .still__picture.needs-styles translate="no" hidden { (pictures.markup) }
             button type="button" #start .btn.pri.still__start.needs-styles hidden { (start_label) }
             div .still__text lang=[lang] { (text) }
-            (pictures.frame)
+            @if let Some(frame) = &pictures.frame { (frame) }
         }
     }
 }
@@ -164,7 +164,7 @@ struct Pictures {
     /// All layouts, of which the style sheets show one.
     markup: Markup,
     /// The whole page of a playground, which takes the place of everything else outside embeds.
-    frame: Markup,
+    frame: Option<Markup>,
     /// The moment for the picture files.
     model: Option<ViewModel>,
 }
@@ -181,13 +181,13 @@ impl Pictures {
             (wide_layout)
         };
         let size = if is_large { LARGE } else { MEDIUM };
-        Self { markup, frame: Markup::default(), model: Some(size.lay_out(player)) }
+        Self { markup, frame: None, model: Some(size.lay_out(player)) }
     }
 
     /// Draws the logo in place of a still.
     fn logo() -> Self {
         let logo = Shape::logo().attr("role", "img").attr("aria-label", "Windtunnel");
-        Self { markup: drawing(&logo), frame: Markup::default(), model: None }
+        Self { markup: drawing(&logo), frame: None, model: None }
     }
 }
 
