@@ -25,8 +25,10 @@ async function openDeck(page, serve, html, files) {
 /** Returns what the audience sees: the heading of an ordinary slide, or else the slide of the talk. */
 async function seen(page) {
   const section = page.locator(".slides > section.present");
-  if ((await section.locator("iframe").count()) === 0) return section.innerText();
-  const frame = await (await section.locator("iframe").elementHandle()).contentFrame();
+  // One lookup that does not wait: the deck may go on to a slide without a frame at any moment.
+  const [iframe] = await section.locator("iframe").elementHandles();
+  if (!iframe) return section.innerText();
+  const frame = await iframe.contentFrame();
   if (await frame.locator("[data-testid=playback][data-busy]").count()) return "";
   return frame.getByTestId("slide").evaluate((it) => (it.closest("[hidden]") ? "" : it.textContent));
 }
