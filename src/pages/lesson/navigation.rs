@@ -62,6 +62,16 @@ pub(super) fn Navigation(
             let _ = following.try_set(Some(catalog::lesson_after(&file).await));
         });
     });
+    let tab_button = move || {
+        if is_free.get() || is_end.get() {
+            return None;
+        }
+        let tab = closed_tab.get()?;
+        let open = move |_| panels.show_tab(tab);
+        Some(
+            view! { <button type="button" class="btn way__tab" on:click=open>{tab.name()}</button> },
+        )
+    };
     view! {
         <div class="way" class:free=move || is_free.get() class:onward=move || is_end.get()>
             {move || match (is_free.get(), is_end.get()) {
@@ -72,9 +82,7 @@ pub(super) fn Navigation(
                 (false, true) => end_bar(player, following.get()).into_any(),
                 (false, false) => step_bar(player, lesson, playing).into_any(),
             }}
-            {move || closed_tab.get().filter(|_| !is_free.get() && !is_end.get()).map(|tab| view! {
-                <button type="button" class="btn way__tab" on:click=move |_| panels.show_tab(tab)>{tab.name()}</button>
-            })}
+            {tab_button}
         </div>
     }
 }
