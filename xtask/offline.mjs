@@ -9,6 +9,8 @@ import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
 
 const WORKER = "service-worker.js";
+/** The file with the id of the build, by which a page without a worker notices a new one. */
+const BUILD = "build.txt";
 /** The files that no page needs in order to start. They are kept only once they are used. */
 const OPTIONAL = /^(stills|pictures|programs)\/|\.d\.ts$/;
 /** The files with a hash in their name, which the worker can take from the browser's cache. */
@@ -18,11 +20,22 @@ const folder = process.argv[2];
 const urls = readdirSync(folder, { recursive: true })
   .map((path) => path.replaceAll("\\", "/"))
   // Hosts do not serve hidden files.
-  .filter((url) => url !== WORKER && !/(^|\/)\./.test(url) && statSync(join(folder, url)).isFile())
+  .filter(
+    (url) => ![WORKER, BUILD].includes(url) && !/(^|\/)\./.test(url) && statSync(join(folder, url)).isFile(),
+  )
   .sort();
 
+const id = createHash("sha256")
+  .update(JSON.stringify(urls.map(entry)))
+  .digest("hex")
+  .slice(0, 16);
+writeFileSync(join(folder, BUILD), id);
 for (const page of urls.filter((url) => url.endsWith(".html")).map((url) => join(folder, url))) {
-  writeFileSync(page, readFileSync(page, "utf8").replace('data-worker=""', `data-worker="${WORKER}"`));
+  const attributes = `data-worker="${WORKER}" data-build="${id}"`;
+  writeFileSync(
+    page,
+    readFileSync(page, "utf8").replace(/data-worker="[^"]*"( data-build="\w*")?/, attributes),
+  );
 }
 
 /** Returns a file as an entry of Workbox's precache manifest. */

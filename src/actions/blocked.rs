@@ -6,10 +6,12 @@ use leptos::prelude::*;
 use leptos_use_event_listener::use_event_listener;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{Event, HtmlAnchorElement};
+use windtunnel_player::PlayerCommand;
 
 use super::share;
 use crate::browser::dom::closest;
 use crate::browser::download::MAY_BE_BLOCKED;
+use crate::browser::url_options::is_package;
 use crate::state::handle::PlayerHandle;
 use crate::widgets::copy_field::CopyField;
 use crate::widgets::dialog::Dialog;
@@ -19,6 +21,8 @@ const NO_TABS: &str = "The page around this frame does not let it open tabs. Cop
      yourself.";
 const NO_DOWNLOADS: &str = "If no file was saved, the page around this frame blocks downloads. Copy this \
      address, open it, and save the file there.";
+const NO_DOWNLOADS_IN_PACKAGE: &str =
+    "If no file was saved, your learning platform blocks downloads.";
 
 /// The dialog that opens when the frame could not open a tab, or may have been unable to save a file.
 #[component]
@@ -45,6 +49,10 @@ pub(crate) fn BlockedDialog() -> impl IntoView {
         }
     });
     let _ = use_event_listener(window(), ev::Custom::<Event>::new(MAY_BE_BLOCKED), move |_| {
+        if is_package() {
+            // A package opens no links, so there is no address to offer.
+            return player.dispatch(PlayerCommand::ShowNotice(NO_DOWNLOADS_IN_PACKAGE.to_owned()));
+        }
         show(NO_DOWNLOADS, share::moment_address(player));
     });
     let text: Signal<String> = address.into();

@@ -10,7 +10,7 @@ use windtunnel_player::embed::{Embed, Subject};
 use crate::browser::url_options::site_url;
 use crate::state::catalog;
 use crate::state::handle::PlayerHandle;
-use crate::state::lesson_loader::LessonLoader;
+use crate::state::loader::Loader;
 use crate::widgets::copy_field::CopyField;
 use crate::widgets::translation::replaced;
 
@@ -31,7 +31,7 @@ pub(super) fn EmbedTab() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let moment = player.share_link();
     let text = moment.shareable();
-    let loader = expect_context::<LessonLoader>();
+    let loader = expect_context::<Loader>();
     let third_party =
         untrack(|| loader.shown_third_party()).map(|it| Subject::third_party(&it.text));
     let link = text.as_deref().ok();

@@ -18,4 +18,5 @@ pub(crate) mod link_sliders;
 pub(crate) mod names;
 pub(crate) mod present;
 pub(crate) mod save_svg;
+pub(crate) mod saved_work;
 pub(crate) mod share;

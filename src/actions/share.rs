@@ -9,7 +9,7 @@ use super::embed_tab::{EmbedTab, ONLY_CODE};
 use super::lesson_tab::LessonTab;
 use crate::browser::url_options::{base_url, site_url};
 use crate::state::handle::PlayerHandle;
-use crate::state::lesson_loader::LessonLoader;
+use crate::state::loader::Loader;
 use crate::widgets::copy_field::CopyField;
 use crate::widgets::dialog::{Dialog, checkbox};
 use crate::widgets::tabs::{Tabs, tab_id};
@@ -45,7 +45,7 @@ pub(crate) fn ShareDialog(open: RwSignal<bool>) -> impl IntoView {
 #[component]
 fn LinkTab() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
-    let loader = expect_context::<LessonLoader>();
+    let loader = expect_context::<Loader>();
     let moment = ShareLink::new(&player.share_link(), "");
     // The link to a moment cannot hold a third-party lesson as well.
     let lesson = untrack(|| loader.shown_third_party());

@@ -7,12 +7,13 @@ use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{HtmlElement, Response};
 
+use super::fetch::check_version;
 use super::url_options::site_url;
 
 const NOT_BUILT: &str = "This copy of the site cannot run programs: the folder “programs” is missing. To \
                          build it, install Node 20 or newer, run npm ci, and build the site again.";
-const NOT_LOADED: &str =
-    "The files for programs cannot be loaded. Check your connection, then reload the page.";
+const NOT_LOADED: &str = "The files for programs cannot be loaded: the connection has failed, or Windtunnel has been \
+     updated. Reload the page.";
 
 #[wasm_bindgen]
 extern "C" {
@@ -122,6 +123,7 @@ impl SandboxModule {
 }
 
 async fn load<Module: JsCast>(file: &str) -> Result<Module, &'static str> {
+    check_version()?;
     let url = format!("{}programs/{file}", site_url());
     if let Ok(module) = JsFuture::from(import_module(&url)).await {
         return Ok(module.unchecked_into());

@@ -1,10 +1,25 @@
 //! The browser's storage, for work that must not be lost silently: a write reports failure.
+//!
+//! The host of a frame can ask for its state, and can move it. So a frame has keys of its own for each host,
+//! and never sees what the user has made elsewhere.
 
 use leptos::prelude::window;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use web_sys::Storage;
 use windtunnel_player::saved::SaveError;
+
+use super::dom::root_attribute;
+use super::url_options::is_framed;
+
+/// Returns the key under which this page stores something.
+pub(crate) fn scoped_key(key: &str) -> String {
+    if !is_framed() {
+        return key.to_owned();
+    }
+    // `src/js/host.js` has put the host's origin there.
+    format!("windtunnel.frame {} {key}", root_attribute("data-host").unwrap_or_default())
+}
 
 /// One of the two kinds of storage.
 #[derive(Debug, Clone, Copy)]
@@ -18,14 +33,34 @@ pub(crate) enum Area {
 impl Area {
     /// Returns the value under a key. Returns `None` if it is missing or cannot be parsed.
     pub(crate) fn read<T: DeserializeOwned>(self, key: &str) -> Option<T> {
-        serde_json::from_str(&self.storage()?.get_item(key).ok()??).ok()
+        serde_json::from_str(&self.storage()?.get_item(&scoped_key(key)).ok()??).ok()
     }
 
     /// Stores a value as JSON. If that fails, the old value stays.
     pub(crate) fn write(self, key: &str, value: &impl Serialize) -> Result<(), SaveError> {
         let json = serde_json::to_string(value).map_err(|_| SaveError::Storage)?;
         let storage = self.storage().ok_or(SaveError::Storage)?;
-        storage.set_item(key, &json).map_err(|_| SaveError::Storage)
+        storage.set_item(&scoped_key(key), &json).map_err(|_| SaveError::Storage)
+    }
+
+    /// Removes the value under a key.
+    pub(crate) fn remove(self, key: &str) {
+        if let Some(storage) = self.storage() {
+            let _ = storage.remove_item(&scoped_key(key));
+        }
+    }
+
+    /// Returns the rest of each key that begins with a prefix.
+    pub(crate) fn keys_after(self, prefix: &str) -> Vec<String> {
+        let Some(storage) = self.storage() else { return Vec::new() };
+        let prefix = scoped_key(prefix);
+        let keys = (0..storage.length().unwrap_or(0)).filter_map(|n| storage.key(n).ok()?);
+        keys.filter_map(|key| Some(key.strip_prefix(&prefix)?.to_owned())).collect()
+    }
+
+    /// Returns whether the browser lets the page use it.
+    pub(crate) fn is_available(self) -> bool {
+        self.storage().is_some()
     }
 
     fn storage(self) -> Option<Storage> {

@@ -3,13 +3,14 @@
 //! `#s=…` (or `?s=…`, for hosts that drop fragments), or a third-party lesson as `#md=…`.
 //!
 //! The page of a lesson or a scene names it in `<html data-opens>`, which counts unless the address names
-//! something else.
+//! something else. In a SCORM package, the address cannot.
 
-use leptos::prelude::{document, window};
+use leptos::prelude::window;
 use web_sys::PerformanceNavigation;
 
 use windtunnel_lesson::third_party::link;
 
+use super::dom::root_attribute;
 use super::theme::Theme;
 
 /// The options of this page view.
@@ -41,8 +42,8 @@ pub(crate) struct UrlOptions {
     pub(crate) state: Option<String>,
     /// The fragment, if it holds a third-party lesson.
     pub(crate) markdown: Option<String>,
-    /// True if the last session of this browser is to be continued.
-    pub(crate) resume: bool,
+    /// The saved work to continue: a dot and its id, or anything else for the last session.
+    pub(crate) resume: Option<String>,
 }
 
 impl UrlOptions {
@@ -51,12 +52,13 @@ impl UrlOptions {
         !self.embed && !self.present && !self.names_something()
     }
 
-    const fn names_something(&self) -> bool {
+    /// Returns whether the address or its page chooses what to show.
+    pub(crate) const fn names_something(&self) -> bool {
         self.scene.is_some()
             || self.lesson.is_some()
             || self.state.is_some()
             || self.markdown.is_some()
-            || self.resume
+            || self.resume.is_some()
     }
 
     /// Reads the options from the page's address. Invalid options count as absent.
@@ -78,9 +80,12 @@ impl UrlOptions {
             scene: None,
             lesson: None,
             markdown: fragment.starts_with(link::PREFIX).then(|| fragment.clone()),
-            resume: get("resume").is_some(),
+            resume: get("resume"),
             state: fragment.strip_prefix("#s=").map(str::to_owned).or_else(|| get("s")),
         };
+        if is_package() {
+            options = Self { embed: true, state: None, markdown: None, resume: None, ..options };
+        }
         if !options.names_something() {
             options.scene = page_opens("scene");
             options.lesson = page_opens("lesson");
@@ -91,7 +96,7 @@ impl UrlOptions {
 
 /// Returns the name of the scene or the lesson for which this page was written.
 fn page_opens(kind: &str) -> Option<String> {
-    let opens = document().document_element()?.get_attribute("data-opens")?;
+    let opens = root_attribute("data-opens")?;
     Some(opens.strip_prefix(kind)?.strip_prefix('=')?.to_owned())
 }
 
@@ -114,10 +119,17 @@ pub(crate) fn site_url() -> String {
     url
 }
 
-/// Returns the path and the query of this page, which keep its stored data apart from that of other pages.
-pub(crate) fn path_and_query() -> String {
-    let location = window().location();
-    [location.pathname(), location.search()].map(Result::unwrap_or_default).concat()
+/// Shows another address for this page, without a new entry in the history.
+pub(crate) fn replace_address(address: &str) {
+    if let Ok(history) = window().history() {
+        let state = history.state().unwrap_or_default();
+        let _ = history.replace_state_with_url(&state, "", Some(address));
+    }
+}
+
+/// Returns whether this page is part of a SCORM package, and so plays only its own content.
+pub(crate) fn is_package() -> bool {
+    root_attribute("data-package").is_some()
 }
 
 /// Returns whether this page was reloaded or returned to.

@@ -27,7 +27,7 @@
   const options = new URLSearchParams(location.search);
   /** @param {string} name */
   const isOn = (name) => options.has(name) && options.get(name) !== "0";
-  const isEmbed = isOn("embed");
+  const isEmbed = isOn("embed") || "package" in root.dataset;
   const isFramed = top !== self;
   /** @param {string} id */
   const byId = (id) => document.getElementById(id);
@@ -162,9 +162,11 @@
     parsed.then(() => byId("loading")?.toggleAttribute("hidden", "failed" in root.dataset));
     try {
       checkBrowser();
-      expectProgress();
       // The engine draws into the body, which a cached module could otherwise overtake.
       await parsed;
+      // See updates.js.
+      await Reflect.get(globalThis, "windtunnelUpToDate");
+      expectProgress();
       await download();
       await drawn();
       await fadeOut();
@@ -179,7 +181,6 @@
     }
     takeOver();
     dispatchEvent(new Event("windtunnel:started"));
-    keepForOffline();
   }
 
   // Failures
@@ -380,13 +381,6 @@
   }
 
   // Around the engine
-
-  /** Registers the service worker, which only published builds have. The page works without it. */
-  function keepForOffline() {
-    const { worker, reload } = engine.dataset;
-    if (!worker || isEmbed || isFramed || reload.startsWith("/")) return;
-    navigator.serviceWorker?.register(worker).catch((error) => console.info("Not kept for offline:", error));
-  }
 
   /** Reloads the page when `trunk serve` has rebuilt it. Other hosts do not fill in `data-reload`. */
   function reloadAfterBuilds() {

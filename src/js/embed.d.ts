@@ -45,7 +45,7 @@ export interface Solved {
 export type Report = Envelope &
   /** The frame listens. It says so again, with `started`, when its engine runs. */
   (
-    | { type: "ready"; started: boolean }
+    | { type: "ready"; started: boolean; address?: string }
     /** A step of a lesson is shown. */
     | { type: "step"; lesson: string; step: number; of: number; title: string }
     /** The learner has answered a question for the first time. */

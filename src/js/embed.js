@@ -138,6 +138,32 @@
     }
   }
 
+  /**
+   * Returns the part of a frame's address that chooses its content. Some hosts drop the extension.
+   * @param {string} address
+   */
+  function contentOf(address) {
+    const { pathname, searchParams, hash } = new URL(address);
+    return JSON.stringify([pathname.replace(/\.html$/, ""), searchParams.get("s"), hash]);
+  }
+
+  /**
+   * Returns whether a message comes from Windtunnel's site. In a sandboxed page, the frame has no origin.
+   * @param {string} sender
+   */
+  function isOurOrigin(sender) {
+    if (sender === "null") return origin === "null";
+    const site = new URL(".", SITE).origin;
+    return sender === site || sender === site.replace("http:", "https:");
+  }
+
+  /** @type {(part: number, whole: number) => boolean} */
+  const isPartOf = (part, whole) => [part, whole].every(Number.isSafeInteger) && part >= 0 && part <= whole;
+
+  /** @param {Extract<Report, { type: "completed" }>} report */
+  const isInRange = ({ score, tasks, tested }) =>
+    isPartOf(score?.correct, score?.of) && [tasks, tested].every((it) => isPartOf(it?.solved, it?.of));
+
   /** @implements {WindTunnelElement} */
   class WindTunnel extends HTMLElement {
     static observedAttributes = [...CONTENT, "theme", "title"];
@@ -149,6 +175,8 @@
     #connection;
     /** @type {HTMLIFrameElement | undefined} */
     #frame;
+    /** @type {string | undefined} The origin of the frame, while it is at the address that we gave it. */
+    #origin;
     /** @type {HTMLElement | undefined} The line for the tick, if the element has one. */
     #tick;
     /** @type {object | undefined} The message that opens the lesson of `src`, once it is fetched. */
@@ -309,7 +337,8 @@
         if (frame !== this.#frame || this.#isListening) return;
         this.#fail(
           `Windtunnel does not answer at ${frame.src.split("?")[0]}. Check the name in this ` +
-            "element, and that this page's Content-Security-Policy allows that site in frame-src.",
+            "element, that this address is not redirected to another site, " +
+            "and that this page's Content-Security-Policy allows that site in frame-src.",
         );
       };
       frame.addEventListener("load", () => setTimeout(check, READY_TIMEOUT_MS));
@@ -355,7 +384,7 @@
       for (const { reject } of this.#stateRequests.values()) reject(new Error(why));
       this.#stateRequests.clear();
       this.#outbox = [];
-      this.#frame = this.#lesson = this.#tick = undefined;
+      this.#frame = this.#origin = this.#lesson = this.#tick = undefined;
       this.#isListening = this.#isReady = this.#isRunning = false;
       this.#root.replaceChildren();
     }
@@ -430,12 +459,11 @@
       if (!this.#isReady || !this.#isRunning) this.#outbox.push(message);
     }
 
-    /**
-     * Posts to any origin, because in a sandboxed page the frame has none. It never leaves our site.
-     * @param {object} message
-     */
+    /** @param {object} message */
     #post(message) {
-      this.#frame?.contentWindow?.postMessage({ windtunnel: 1, ...message }, "*");
+      if (!this.#origin) return;
+      const target = this.#origin === "null" ? "*" : this.#origin;
+      this.#frame?.contentWindow?.postMessage({ windtunnel: 1, ...message }, target);
     }
 
     /** Sends what has waited, once the frame listens and the lesson of `src` is here. */
@@ -448,8 +476,15 @@
     }
 
     /** @param {MessageEvent<Report>} event */
-    #receive({ source, data: message }) {
+    #receive({ source, origin: sender, data: message }) {
       if (!source || source !== this.#frame?.contentWindow || message?.windtunnel !== 1) return;
+      // A page around this one can send the frame to another site, or to other content of ours.
+      if (!isOurOrigin(sender)) return;
+      if (message.type === "ready") {
+        const isOurContent = contentOf(message.address ?? this.#frame.src) === contentOf(this.#frame.src);
+        this.#origin = isOurContent ? sender : undefined;
+      }
+      if (!this.#origin || (message.type === "completed" && !isInRange(message))) return;
       if (message.type === "height") return this.#setHeight(message.height);
       // If the engine cannot start, the frame keeps its picture and says why.
       const isRefused = message.type === "error" && message.id === "src" && this.#isRunning;

@@ -13,6 +13,10 @@
   const root = document.documentElement;
   // Where src/js/boot.js is on its way to another page, that one will speak.
   if (parent === window || "leaving" in root.dataset) return;
+  /** True in a SCORM package, which plays only its own content, for its own launch page. */
+  const isPackage = "package" in root.dataset;
+  // What the user does in the frame of one origin is stored apart from all else: see src/browser/storage.rs.
+  root.dataset.host = location.ancestorOrigins?.[0] ?? document.referrer.split("/", 3).join("/");
 
   /** @type {Field} */
   const text = { is: (value) => typeof value === "string", means: "a string" };
@@ -74,6 +78,9 @@
     parent.postMessage({ windtunnel: VERSION, ...message, ...(id !== undefined && { id }) }, "*");
   }
 
+  /** Tells the host what the frame shows, because a page further out can send it to another address. */
+  const sendReady = () => send({ type: "ready", started: engine === "running", address: location.href });
+
   /** @type {(message: Message, why: string) => void} */
   const refuse = (message, why) => send({ type: "error", message: why }, message);
 
@@ -101,8 +108,11 @@
   }
 
   /** @param {MessageEvent<Request & Record<string, unknown>>} event */
-  function receive({ source, data: message }) {
+  function receive({ source, origin: sender, data: message }) {
     if (source !== parent || message?.windtunnel === undefined) return;
+    if (isPackage && (sender !== origin || message.type === "open")) {
+      return refuse(message, "A SCORM package plays only its own content, on its own pages.");
+    }
     const why = formError(message);
     if (why) return refuse(message, why);
     if (message.type === "theme") return showTheme(message.theme);
@@ -129,7 +139,10 @@
     waiting.push(message);
     /** @param {string} key */
     const value = (key) =>
-      new RegExp(`^${key}:[ \\t]*(["']?)(.+)\\1[ \\t]*$`, "m").exec(markdown)?.[2].slice(0, 200);
+      new RegExp(`^${key}:(.{1,200})`, "m")
+        .exec(markdown)?.[1]
+        .trim()
+        .replace(/^(["'])(.+)\1$/, "$2");
     const heading = document.querySelector("#still h1");
     if (heading) heading.textContent = value("title") ?? heading.textContent;
     const summary = document.createElement("p");
@@ -166,9 +179,14 @@
   const keepsState = isOn("embed") && !isOn("present");
   for (const option of ["theme", "start"]) options.delete(option);
   const key = `windtunnel.embed ${window.name} ${location.pathname}?${options}${location.hash}`;
+  const keyInTab = `windtunnel.frame ${root.dataset.host} ${key}`;
   /** @type {{ read(): string | null, write(state: string): void }} */
   const store = window.name
-    ? { read: () => sessionStorage.getItem(key), write: (state) => sessionStorage.setItem(key, state) }
+    ? {
+        // Up to version 1.2, the key did not name the host.
+        read: () => sessionStorage.getItem(keyInTab) ?? sessionStorage.getItem(key),
+        write: (state) => sessionStorage.setItem(keyInTab, state),
+      }
     : { read: () => history.state?.[key], write: (state) => history.replaceState({ [key]: state }, "") };
 
   /**
@@ -237,7 +255,7 @@
   const windtunnelHost = {
     connect() {
       engine = "running";
-      send({ type: "ready", started: true });
+      sendReady();
     },
     take() {
       current = next();
@@ -272,6 +290,9 @@
   addEventListener("message", receive);
   addEventListener("windtunnel:failed", fail);
   narrow.addEventListener("change", sendHeight);
-  send({ type: "ready", started: false });
+  addEventListener("hashchange", () => /^#(s|md)=/.test(location.hash) && sendReady());
+  const packedLesson = document.querySelector("meta[name=lesson]")?.getAttribute("content");
+  if (packedLesson) announce({ type: "open", markdown: packedLesson });
+  sendReady();
   sendHeight();
 })();

@@ -2,7 +2,7 @@
 // CORE and OPTIONAL: the files of this build, each with its URL, revision and integrity.
 //
 // A worker serves one build, and checks each file against its hash. The next build's worker installs beside
-// it, completely or not at all, and takes over when the last page of this one has closed.
+// it, completely or not at all, and takes over when a page is reloaded (updates.js) or the last one closes.
 
 import { clientsClaim, copyResponse } from "workbox-core";
 import { PrecacheController, PrecacheRoute } from "workbox-precaching";
@@ -57,5 +57,8 @@ async function dropOldOptionalFiles() {
 }
 
 worker.addEventListener("activate", (event) => event.waitUntil(dropOldOptionalFiles()));
+worker.addEventListener("message", ({ data }) => {
+  if (data === "take over") worker.skipWaiting();
+});
 // So that the page of the first visit can go on without a network, too.
 clientsClaim();

@@ -15,8 +15,9 @@ use crate::actions::present::PresentButton;
 use crate::actions::save_svg;
 use crate::actions::share;
 use crate::browser::theme::Theme;
+use crate::browser::url_options::{is_framed, is_package};
 use crate::state::handle::PlayerHandle;
-use crate::state::lesson_loader::LessonLoader;
+use crate::state::loader::Loader;
 use crate::state::panels::Panels;
 use crate::what_if::{RunSwitch, WhatIfMenu};
 use crate::widgets::icon::{Icon, IconView};
@@ -32,8 +33,8 @@ pub(crate) fn Header(
 ) -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let panels = expect_context::<Panels>();
-    let loader = expect_context::<LessonLoader>();
-    let LessonLoader { lesson, in_lesson, playground, .. } = loader;
+    let loader = expect_context::<Loader>();
+    let Loader { lesson, in_lesson, playground, .. } = loader;
     let is_comparing = Memo::new(move |_| player.what_if.read().has_other_run());
     let title = Memo::new(move |before: Option<&String>| {
         let is_lesson = in_lesson.get();
@@ -55,7 +56,10 @@ pub(crate) fn Header(
         let is_talk = player.presenting.get() && playground.read().is_none();
         !embed && !in_lesson.get() && !is_talk && !is_comparing.get()
     });
-    let page_buttons = if embed {
+    let page_buttons = if is_package() {
+        // A package opens no links.
+        ().into_any()
+    } else if embed {
         sandbox_link(player).into_any()
     } else {
         view! {
@@ -112,7 +116,8 @@ pub(crate) fn Header(
 fn MoreMenu(theme: RwSignal<Theme>) -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let panels = expect_context::<Panels>();
-    let in_lesson = expect_context::<LessonLoader>().in_lesson;
+    let loader = expect_context::<Loader>();
+    let in_lesson = loader.in_lesson;
     let reduced = player.reduced_motion;
     let done = Trigger::new();
     // The menu's button has the focus before a dialog opens, and gets it back afterwards.
@@ -124,7 +129,7 @@ fn MoreMenu(theme: RwSignal<Theme>) -> impl IntoView {
         view! { <button type="button" class="btn ghost" aria-haspopup="dialog" on:click=show>{name}</button> }
     };
     let restart = move |_| {
-        player.restart();
+        loader.restart();
         done.notify();
     };
     let prefers_dark = use_media_query("(prefers-color-scheme: dark)");
@@ -147,6 +152,7 @@ fn MoreMenu(theme: RwSignal<Theme>) -> impl IntoView {
                 }
                 .into_any()
             }}
+            {(!is_framed()).then(|| dialog_item("Saved work", panels.saved_work))}
             <button type="button" class="btn ghost" on:click=save>"Save the stage as SVG"</button>
             {dialog_item("Keys", panels.help)}
             <ThemeButton theme/>

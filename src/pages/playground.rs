@@ -9,7 +9,7 @@ use super::lesson::{ThirdPartyNotes, prose};
 use crate::controls::{self, ControlList, LastCallCard};
 use crate::state::catalog;
 use crate::state::handle::PlayerHandle;
-use crate::state::lesson_loader::LessonLoader;
+use crate::state::loader::Loader;
 use crate::widgets::popover::Popover;
 use crate::widgets::translation::{phrase, replaced};
 
@@ -18,7 +18,7 @@ use crate::widgets::translation::{phrase, replaced};
 #[component]
 pub(super) fn PlaygroundColumn() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
-    let playground = expect_context::<LessonLoader>().playground;
+    let playground = expect_context::<Loader>().playground;
     let is_small = use_media_query("(width < 900px), (height <= 560px)");
     let shows_all = RwSignal::new(false);
     let text = move || {

@@ -4,7 +4,7 @@ use leptos::prelude::*;
 use windtunnel_lesson::page;
 use windtunnel_lesson::playground::{self, Published};
 
-use crate::state::lesson_loader::LessonLoader;
+use crate::state::loader::Loader;
 use crate::widgets::popover::Popover;
 use crate::widgets::translation::phrase;
 
@@ -15,7 +15,7 @@ pub(crate) fn PlaygroundTabs(
     /// The title of the playground or scene that is shown.
     title: Memo<String>,
 ) -> impl IntoView {
-    let loader = expect_context::<LessonLoader>();
+    let loader = expect_context::<Loader>();
     let done = Trigger::new();
     let links = move |targets: &[Published], class| {
         targets.iter().map(|it| link(loader, *it, class, done)).collect_view()
@@ -38,7 +38,7 @@ pub(crate) fn PlaygroundTabs(
 }
 
 /// Draws the link to a playground. From another playground, it opens in this page.
-fn link(loader: LessonLoader, target: Published, class: &'static str, done: Trigger) -> AnyView {
+fn link(loader: Loader, target: Published, class: &'static str, done: Trigger) -> AnyView {
     let is_current =
         move || loader.playground.with(|it| it.as_ref().is_some_and(|it| *it.file == *target.file));
     let open = move |event: web_sys::MouseEvent| {

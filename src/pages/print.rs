@@ -7,10 +7,10 @@ use leptos_use_event_listener::use_event_listener;
 use web_sys::Element;
 
 use crate::browser::dom::query;
-use crate::state::lesson_loader::LessonLoader;
+use crate::state::loader::Loader;
 
 /// Keeps the static page of a lesson, and shows it while the browser prints.
-pub(super) fn show_whole_lesson(loader: LessonLoader) {
+pub(super) fn show_whole_lesson(loader: Loader) {
     let Some(still) = query::<Element>("main#still") else { return };
     let opens = query::<Element>("[data-opens]").and_then(|it| it.get_attribute("data-opens"));
     let Some(name) = opens.as_deref().and_then(|opens| opens.strip_prefix("lesson=")) else {

@@ -6,10 +6,11 @@ use leptos::task::spawn_local;
 use leptos_use_event_listener::use_event_listener;
 use leptos_use_media_query::use_media_query;
 use wasm_bindgen::JsCast;
-use windtunnel_player::drawer::{DrawerTab, OpenPanels};
-use windtunnel_player::saved::SavedSession;
+use windtunnel_engine::world::scenes;
+use windtunnel_lesson::link::SceneRef;
+use windtunnel_player::drawer::DrawerTab;
 use windtunnel_player::what_if::WhatIf;
-use windtunnel_player::{Direction, Opened, PlayerCommand};
+use windtunnel_player::{Direction, LessonStart, Opened, PlayerCommand, Source, start_page};
 
 use super::header::Header;
 use super::help::HelpDialog;
@@ -21,23 +22,24 @@ use super::talk;
 use super::workspace::Workspace;
 use crate::actions::blocked::BlockedDialog;
 use crate::actions::present;
+use crate::actions::saved_work::SavedWorkDialog;
 use crate::actions::share::ShareDialog;
 use crate::browser::dom::query;
 use crate::browser::focus;
 use crate::browser::screen::Screen;
 use crate::browser::theme::{Theme, use_theme};
 use crate::browser::url_options::{UrlOptions, is_framed, is_revisit};
+use crate::state::autosave::Autosave;
 use crate::state::drafts::Drafts;
 use crate::state::handle::PlayerHandle;
+use crate::state::host;
 use crate::state::keys::{KeyAction, action_of};
 use crate::state::language::CodeLanguage;
-use crate::state::lesson_loader::LessonLoader;
+use crate::state::loader::Loader;
 use crate::state::opener::Opener;
 use crate::state::overlays::Overlays;
 use crate::state::panels::Panels;
 use crate::state::progress::ProgressStore;
-use crate::state::session::SessionStore;
-use crate::state::{autosave, host, initial_world};
 use crate::widgets::popover;
 
 /// The whole page.
@@ -48,25 +50,17 @@ pub(crate) fn Shell() -> impl IntoView {
     if options.write && !options.embed {
         return view! { <WritePage theme/> }.into_any();
     }
-    // In a frame, the host page chooses what is shown.
-    let sessions = (!is_framed()).then(SessionStore::new);
-    let saved = sessions.and_then(|store| store.to_restore(&options, is_revisit()));
     let opener = Opener::new();
     let first = RwSignal::new_local(None);
-    let start_arguments = StoredValue::new((options, saved));
-    spawn_local(async move {
-        let (options, saved) = start_arguments.get_value();
-        first.set(Some(initial_world::open(opener, &options, saved.as_ref()).await));
-    });
+    let is_start = options.is_start() && !is_framed();
+    spawn_local(async move { first.set(Some(open_first_world(opener, is_start).await)) });
     let content = move || {
         first.track();
-        let (options, saved) = start_arguments.get_value();
+        let options = options.clone();
         match first.try_update_untracked(Option::take).flatten() {
             // `boot.js` keeps showing the still until this element is gone.
             None => view! { <div class="unopened"></div> }.into_any(),
-            Some(Ok(first)) => {
-                view! { <WithWorld options theme first opener sessions saved/> }.into_any()
-            }
+            Some(Ok(first)) => view! { <WithWorld options theme first opener/> }.into_any(),
             Some(Err(error)) => {
                 let text = format!("The scene cannot be shown: {error}.");
                 view! { <p class="broken" role="alert">{text}</p> }.into_any()
@@ -76,6 +70,17 @@ pub(crate) fn Shell() -> impl IntoView {
     view! { {content} {opener.view()} }.into_any()
 }
 
+/// Opens the mirror of the start page, or else a small scene, which the [`Loader`] replaces.
+async fn open_first_world(opener: Opener, is_start: bool) -> Result<Opened, String> {
+    let source = if is_start && query::<web_sys::Element>(".start").is_some() {
+        let playground = start_page::playground().map_err(|why| why.to_string())?;
+        Source::Lesson(playground, LessonStart::Step(0))
+    } else {
+        Source::Scene(SceneRef::Named(scenes::ALL[0].name.to_owned()))
+    };
+    opener.open(source).await.map_err(|why| why.to_string())
+}
+
 /// The start page or the workspace, once the first world is open.
 #[component]
 fn WithWorld(
@@ -83,9 +88,6 @@ fn WithWorld(
     theme: RwSignal<Theme>,
     first: Opened,
     opener: Opener,
-    sessions: Option<SessionStore>,
-    /// The session that is continued.
-    saved: Option<SavedSession>,
 ) -> impl IntoView {
     let player = PlayerHandle::new(&options, first, opener);
     provide_context(player);
@@ -102,20 +104,17 @@ fn WithWorld(
         && !is_framed()
         && let Some(page) = query(".start")
     {
-        let can_resume = sessions.is_some_and(SessionStore::has_last);
-        return view! { <Start page theme can_resume/> }.into_any();
+        return view! { <Start page theme/> }.into_any();
     }
     let tab = options.tab.as_deref().and_then(DrawerTab::from_id);
-    let open = saved.map_or(OpenPanels { tab, height: None }, |saved| saved.panels);
-    let panels = Panels::new(open, player.drawer_tab, options.panels.as_deref());
+    player.drawer_tab.set(tab);
+    let panels = Panels::new(player.drawer_tab, options.panels.as_deref());
     provide_context(panels);
     let drafts = Drafts::new(player);
     // A reader who comes with code can paste it at once.
     drafts.wants_focus.set(tab == Some(DrawerTab::Program) && !is_framed() && !is_revisit());
     provide_context(drafts);
-    if let Some(store) = sessions {
-        autosave::watch_session(player, panels, store);
-    }
+    provide_context(Autosave::new(player, panels, drafts));
     view! { <Page options theme panels/> }.into_any()
 }
 
@@ -130,7 +129,7 @@ fn Page(options: UrlOptions, theme: RwSignal<Theme>, panels: Panels) -> impl Int
     let is_hosted_talk = options.present && is_framed();
     let shows_tools = talk::watch_pointer(player);
 
-    let loader = LessonLoader::new(player, &options);
+    let loader = Loader::new(player, &options);
     provide_context(loader);
     if is_framed() {
         host::serve(player, loader, &options);
@@ -228,6 +227,7 @@ fn Page(options: UrlOptions, theme: RwSignal<Theme>, panels: Panels) -> impl Int
                         <HelpDialog open=panels.help characters=characters/>
                         <ShareDialog open=panels.share/>
                         <LessonsDialog open=panels.lessons/>
+                        <SavedWorkDialog open=panels.saved_work/>
                     }
                 })}
         </div>

@@ -8,7 +8,7 @@ use leptos::prelude::*;
 use leptos_use_event_listener::use_event_listener;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement};
-use windtunnel_player::saved::LessonProgress;
+use windtunnel_player::saved::{LessonProgress, SavedWork};
 use windtunnel_player::{PlayerCommand, start_page};
 
 use super::header::ThemeButton;
@@ -17,6 +17,7 @@ use super::lesson_cards::{ClearProgress, progress_text};
 use super::lesson_editor::drafts::DraftStore;
 use super::lesson_editor::package::PackageForm;
 use crate::actions::context_menu::ContextMenu;
+use crate::actions::saved_work::SavedWorkDialog;
 use crate::browser::dom::query;
 use crate::browser::theme::Theme;
 use crate::controls::ControlList;
@@ -24,7 +25,7 @@ use crate::stage::Stage;
 use crate::state::handle::PlayerHandle;
 use crate::state::overlays::Overlays;
 use crate::state::progress::ProgressStore;
-use crate::state::viewport;
+use crate::state::{viewport, work_store};
 use crate::widgets::definition::DefinitionPopup;
 use crate::widgets::dialog::Dialog;
 use crate::widgets::icon::{Icon, IconView};
@@ -34,8 +35,6 @@ use crate::widgets::icon::{Icon, IconView};
 pub(crate) fn Start(
     /// The static page.
     page: Element,
-    /// True if there is a last session to continue.
-    can_resume: bool,
     theme: RwSignal<Theme>,
 ) -> impl IntoView {
     // Without `id="still"`, `boot.js` leaves the page in place when the engine starts.
@@ -45,24 +44,48 @@ pub(crate) fn Start(
     fill("#hero-scene", Hero);
     fill("#theme-place", move || view! { <ThemeButton theme/> });
     fill("#clear-progress", ClearProgress);
-    if let Some(link) = query::<HtmlElement>("#resume") {
-        link.set_hidden(!can_resume);
-    }
+    // The browser may keep this page for its Back button.
+    let _ = use_event_listener(window(), ev::pageshow, |_| offer_saved_work());
     show_progress();
-    let is_help_open = RwSignal::new(false);
-    if let Some(button) = query::<Element>("#simplified-button") {
-        let _ = use_event_listener(button, ev::click, move |_| is_help_open.set(true));
-    }
-    let is_package_open = RwSignal::new(false);
-    if let Some(button) = query::<Element>("#package-button") {
-        let _ = use_event_listener(button, ev::click, move |_| is_package_open.set(true));
-    }
+    let is_help_open = opened_by("#simplified-button");
+    let is_package_open = opened_by("#package-button");
+    let is_saved_work_open = opened_by("#saved-work-button");
+    Effect::new(move || {
+        is_saved_work_open.track();
+        offer_saved_work();
+    });
     view! {
         <DefinitionPopup/>
         <HelpDialog open=is_help_open/>
+        <SavedWorkDialog open=is_saved_work_open/>
         <Dialog open=is_package_open id="package-title" title="Download lessons" class="help">
             <Show when=move || is_package_open.get()><PackageForm store=DraftStore::new() is_for_draft=false/></Show>
         </Dialog>
+    }
+}
+
+/// Returns the signal of a dialog that a static button opens.
+fn opened_by(selector: &str) -> RwSignal<bool> {
+    let is_open = RwSignal::new(false);
+    if let Some(button) = query::<Element>(selector) {
+        let _ = use_event_listener(button, ev::click, move |_| is_open.set(true));
+    }
+    is_open
+}
+
+/// Shows the ways to saved work, if there is any.
+fn offer_saved_work() {
+    let all = work_store::all();
+    if let Some(ways) = query::<HtmlElement>(".hero__saved") {
+        ways.set_hidden(all.is_empty());
+    }
+    if let Some(link) = query::<Element>("#resume")
+        && let Some(last) = SavedWork::last(&all)
+    {
+        link.set_text_content(Some(&format!(
+            "Continue your last session in {}",
+            last.label.title()
+        )));
     }
 }
 

@@ -10,14 +10,14 @@ use super::lesson::go_to_next_lesson;
 use crate::browser::url_options::is_framed;
 use crate::state::handle::PlayerHandle;
 use crate::state::host;
-use crate::state::lesson_loader::LessonLoader;
+use crate::state::loader::Loader;
 
 /// The time for which the tools stay after the pointer has stopped, in milliseconds.
 const TOOLS_MS: u32 = 2_500;
 
 /// Handles a key of the remote control. Past its ends, a talk in a frame hands the key to its host, and a
 /// demonstration leads to its neighbour.
-pub(super) fn press(player: PlayerHandle, loader: LessonLoader, direction: Direction) {
+pub(super) fn press(player: PlayerHandle, loader: Loader, direction: Direction) {
     if player.move_talk(direction) {
         return;
     }
@@ -51,7 +51,7 @@ pub(super) fn watch_pointer(player: PlayerHandle) -> Memo<bool> {
 #[component]
 pub(super) fn RemoteButtons() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
-    let loader = expect_context::<LessonLoader>();
+    let loader = expect_context::<Loader>();
     let button = move |name: &'static str, key: &'static str, direction: Direction| {
         let on_click = move |_| press(player, loader, direction);
         view! { <button type="button" class="btn ghost" title=key on:click=on_click>{name}</button> }

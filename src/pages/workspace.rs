@@ -12,7 +12,7 @@ use crate::playback::{Caption, PlaybackBar};
 use crate::stage::live_region::LiveRegion;
 use crate::stage::play_area::PlayArea;
 use crate::state::handle::PlayerHandle;
-use crate::state::lesson_loader::LessonLoader;
+use crate::state::loader::Loader;
 use crate::state::panels::Panels;
 use crate::state::viewport;
 use crate::widgets::definition::DefinitionPopup;
@@ -27,7 +27,7 @@ pub(super) fn Workspace(
     author: bool,
 ) -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
-    let loader = expect_context::<LessonLoader>();
+    let loader = expect_context::<Loader>();
     let panels = expect_context::<Panels>();
     provide_context(FileState::new(player, panels));
     let stage = NodeRef::new();

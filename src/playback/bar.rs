@@ -9,6 +9,7 @@ use windtunnel_view::model::PlaybackView;
 use super::menu::PlaybackMenu;
 use super::timeline::Timeline;
 use crate::state::handle::PlayerHandle;
+use crate::state::loader::Loader;
 use crate::widgets::icon::{Icon, IconView};
 
 /// An `<option>` of the list of speeds.
@@ -45,6 +46,7 @@ struct PlayButton {
 #[component]
 pub(crate) fn PlaybackBar(timeline: NodeRef<Div>) -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
+    let loader = expect_context::<Loader>();
     let flag = move |select: fn(&PlaybackView) -> bool| {
         Memo::new(move |_| select(&player.model.read().playback))
     };
@@ -95,7 +97,7 @@ pub(crate) fn PlaybackBar(timeline: NodeRef<Div>) -> impl IntoView {
                         "Undo"
                     </button>
                     <Show when=move || is_playground.get()>
-                        <button type="button" class="btn" title="Begin again" on:click=move |_| player.restart()>
+                        <button type="button" class="btn" title="Begin again" on:click=move |_| loader.restart()>
                             "Reset"
                         </button>
                     </Show>

@@ -53,7 +53,12 @@ async function fetchFile({ name, url, size }, onBytes) {
   /** @param {ProgressEvent} event */
   const onProgress = ({ loaded, total }) => onBytes(Math.round(size * Math.min(1, loaded / (total || size))));
   const { status, response } = await request(url, onProgress);
-  if (status === 0) throw new Error("The download failed. Check your connection, and run the program again.");
+  if (status === 0) {
+    throw new Error(
+      "The download failed. Check your connection, and run the program again. " +
+        "If Windtunnel has been updated, reload the page.",
+    );
+  }
   if (status !== 200) {
     throw new Error(
       `The host answers ${status} for ${name}, so programs are missing. This site was built ` +

@@ -34,8 +34,8 @@ function passToSandboxedCopy(script, ports) {
   document.body.append(copy);
 }
 
-self.onmessage = ({ source, data, ports }) => {
-  if (source !== parent) return;
+self.onmessage = ({ source, origin: sender, data, ports }) => {
+  if (source !== parent || (origin !== "null" && sender !== origin)) return;
   self.onmessage = null;
   if (origin === "null") startWorker(data, [...ports]);
   else passToSandboxedCopy(data, [...ports]);

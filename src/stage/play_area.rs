@@ -7,6 +7,7 @@ use windtunnel_player::PlayerCommand;
 use super::Stage;
 use crate::actions::context_menu::ContextMenu;
 use crate::actions::faults::CutHint;
+use crate::actions::saved_work::SaveNotices;
 use crate::state::handle::PlayerHandle;
 use crate::state::opener::progress_view;
 use crate::widgets::icon::{Icon, IconView};
@@ -30,6 +31,7 @@ pub(crate) fn PlayArea(
             <CutHint/>
             <ContextMenu/>
             <div class="notices" role="alert" data-testid="notice">
+                <SaveNotices/>
                 {move || error.get().map(|text| note(text, move || error.set(None)))}
                 {move || {
                     notice.get().map(|text| note(text, move || player.dispatch(PlayerCommand::DismissNotice)))

@@ -1,7 +1,7 @@
-//! Saves the session or the state of the lesson soon after each action, and when the page is hidden or left.
-//! If that fails, the user hears of it at once.
+//! Saves the user's work in a scene, playground or lesson soon after each action, and when the page is hidden
+//! or left. If that fails, the user hears of it at once, and can download the work.
 
-use std::mem::discriminant;
+use std::mem::{Discriminant, discriminant};
 
 use gloo_timers::future::TimeoutFuture;
 use leptos::ev;
@@ -9,145 +9,279 @@ use leptos::prelude::*;
 use leptos::task::spawn_local;
 use leptos_use_event_listener::use_event_listener;
 use windtunnel_lesson::limits::Limits;
-use windtunnel_lesson::link::Link;
-use windtunnel_player::saved::{SaveError, SavedSession};
-use windtunnel_player::{PlayerCommand, SavedLesson};
+use windtunnel_lesson::link::LinkError;
+use windtunnel_player::saved::{Label, SaveError, SavedWork, Stamp};
+use windtunnel_player::{PlayerCommand, Revision};
 
+use super::drafts::Drafts;
 use super::handle::PlayerHandle;
 use super::panels::Panels;
-use super::session::SessionStore;
-use crate::browser::storage::Area;
-use crate::browser::url_options::{UrlOptions, is_framed, is_revisit, path_and_query};
+use super::progress::ProgressStore;
+use super::work_store::{self, Slot};
+use crate::browser::url_options::{UrlOptions, is_framed};
 
-/// The beginning of the key of a lesson's state, in the storage of the browser's tab. The address follows.
-const LESSON_KEY: &str = "windtunnel.lesson";
-/// The beginning of the storage key of the two runs that are compared.
-const WHAT_IF_KEY: &str = "windtunnel.what-if";
 /// The delay between an action and the save, in milliseconds. Actions in that time share one save.
 const DELAY_MS: u32 = 1_000;
 
-/// Saves the session of the sandbox from now on.
-pub(crate) fn watch_session(player: PlayerHandle, panels: Panels, store: SessionStore) {
-    keep_saved(player, move |has_acted| {
-        let Some((link, position)) = player.session() else { return Ok(()) };
-        let session =
-            SavedSession::new(&link, position, panels.open(), player.selection().as_ref())?;
-        store.save(&session, !link.inputs().is_empty(), has_acted)?;
-        if link.has_only_code { Err(SaveError::OnlyCode) } else { Ok(()) }
-    });
+/// The work on the stage, and where it is saved.
+#[derive(Clone)]
+pub(super) struct Session {
+    pub(super) slot: Slot,
+    pub(super) label: Label,
+    /// See [`SavedWork::stamp`].
+    pub(super) stamp: Option<Stamp>,
+    /// See [`SavedWork::has_changes`].
+    pub(super) has_changes: bool,
+    /// False if restoring has failed or was stopped. The slot then stays as it is until the user acts.
+    pub(super) is_whole: bool,
 }
 
-/// Saves the state of the lesson from now on. Returns the state that this tab has saved at this address
-/// before.
-pub(crate) fn watch_lesson(player: PlayerHandle) -> Option<SavedLesson> {
-    if is_kept_by_host() {
-        return None;
-    }
-    let key = StoredValue::new(lesson_key());
-    keep_saved(player, move |_| {
-        let Some(state) = player.save_lesson() else { return Ok(()) };
-        let link = state.link()?;
-        Area::Tab.write(&key.read_value(), &state)?;
-        if link.has_only_code { Err(SaveError::OnlyCode) } else { Ok(()) }
-    });
-    key.with_value(|key| Area::Tab.read(key))
-}
-
-/// Saves the state of the lesson or playground now, before another one takes its address.
-pub(crate) fn leave_lesson(player: PlayerHandle) {
-    if let Some(state) = player.save_lesson() {
-        // If it is too large, the user has been told so after their last action.
-        let _ = Area::Tab.write(&lesson_key(), &state);
-    }
-}
-
-/// Returns the key of the state of the lesson at this address.
-fn lesson_key() -> String {
-    let fragment = window().location().hash().unwrap_or_default();
-    let shared = if fragment.starts_with("#s=") { fragment.as_str() } else { "" };
-    format!("{LESSON_KEY}{}{shared}", path_and_query())
-}
-
-/// Saves the two runs that are compared from now on. Returns the link to those to show: after a reload the
-/// saved one, else the one in the address.
-pub(crate) fn watch_what_if(player: PlayerHandle, link_in_address: Option<&str>) -> Option<Link> {
-    if is_kept_by_host() {
-        return Link::decode(link_in_address?).ok();
-    }
-    let address = path_and_query();
-    let fragment = window().location().hash().unwrap_or_default();
-    let key = StoredValue::new(format!("{WHAT_IF_KEY}{address}{fragment}"));
-    let save = move || {
-        let text = player.pair_link().map(|link| link.encode_within(Limits::SAVED)).transpose()?;
-        // An empty text says that the comparison in the address was ended.
-        Area::Tab.write(&key.read_value(), &text.unwrap_or_default())
-    };
-    on_hidden(move || _ = save());
-    let is_compared = Memo::new(move |_| player.what_if.read().pair.is_some());
-    Effect::new(move || {
-        if is_compared.get() && save().is_err() {
-            player.dispatch(PlayerCommand::ShowNotice(SaveError::WhatIf.to_string()));
-        }
-    });
-    match key.with_value(|key| Area::Tab.read::<String>(key)) {
-        Some(text) if is_revisit() => Link::decode_within(&text, Limits::SAVED).ok(),
-        _ => Link::decode(link_in_address?).ok(),
-    }
-}
-
-/// Calls `save` from now on, and tells it whether the user has acted since the last call.
-fn keep_saved(player: PlayerHandle, save: impl Fn(bool) -> Result<(), SaveError> + Copy + 'static) {
-    let revision = move || player.with_own_player(|_, own| own.playback().revision());
-    let saved = StoredValue::new(revision());
-    let reported = StoredValue::new(None::<SaveError>);
-    let is_due = StoredValue::new(false);
-    let save_now = move || {
-        if player.is_partly_restored() {
-            return;
-        }
-        let has_acted = revision().has_action_since(saved.get_value());
-        saved.set_value(revision());
-        let Err(error) = save(has_acted) else { return reported.set_value(None) };
-        // Each action clears the notice, so the same error is shown again after an action, unless the user
-        // has dismissed it.
-        if let Some(earlier) = reported.get_value()
-            && discriminant(&earlier) == discriminant(&error)
-        {
-            let text = earlier.to_string();
-            if !has_acted || player.with_own_player(|_, own| own.dismissed_notice() == Some(&text))
-            {
-                return;
+impl Session {
+    /// Creates the session of content with this label, which may continue some work.
+    pub(super) fn new(slot: Slot, label: Label, work: Option<&SavedWork>, is_whole: bool) -> Self {
+        let mut session = Self { slot, label, stamp: None, has_changes: false, is_whole };
+        let Some(work) = work else { return session };
+        session.has_changes = work.has_changes;
+        // Neither a part of the work nor another text of its playground may take the place of its entry.
+        if is_whole && work.label.markdown == session.label.markdown {
+            session.stamp.clone_from(&work.stamp);
+            // Files and the work of version 1.2 have no label.
+            if !work.label.key.is_empty() {
+                session.label = work.label.clone();
             }
         }
-        player.dispatch(PlayerCommand::ShowNotice(error.to_string()));
-        reported.set_value(Some(error));
-    };
-    on_hidden(save_now);
-    Effect::new(move || {
-        player.model.track();
-        if saved.get_value() != revision() && !is_due.get_value() {
-            is_due.set_value(true);
-            spawn_local(async move {
-                TimeoutFuture::new(DELAY_MS).await;
-                // `try_set_value` returns the value if its owner is gone, as when another lesson has replaced
-                // this one.
-                if is_due.try_set_value(false).is_none() {
-                    save_now();
-                }
-            });
-        }
-    });
+        session
+    }
 }
 
-/// Returns whether this is an embed. Several may have the same address, so `src/js/host.js` keeps their
-/// states.
-fn is_kept_by_host() -> bool {
+/// A value that changes when there is something new to save.
+#[derive(Clone, Copy, PartialEq)]
+struct Version {
+    run: Revision,
+    code_edits: u64,
+    is_compared: bool,
+}
+
+impl Version {
+    fn has_action_since(self, earlier: Self) -> bool {
+        self.run.has_action_since(earlier.run) || self.code_edits != earlier.code_edits
+    }
+}
+
+/// The saving of the page, as a context.
+#[derive(Clone, Copy)]
+pub(crate) struct Autosave {
+    /// The reason why the latest work is not saved, unless the user has dismissed it.
+    pub(crate) problem: RwSignal<Option<SaveError>>,
+    /// The work of an earlier visit to this sandbox, until the user acts in this one.
+    pub(crate) offer: RwSignal<Option<SavedWork>>,
+    /// The kind of problem that the user has dismissed.
+    dismissed: StoredValue<Option<Discriminant<SaveError>>>,
+    /// None until the first content is open.
+    session: StoredValue<Option<Session>>,
+    /// The version at the last attempt to save.
+    saved: StoredValue<Option<Version>>,
+    /// The version that the user has downloaded last.
+    downloaded: StoredValue<Option<Version>>,
+    player: PlayerHandle,
+    panels: Panels,
+    drafts: Drafts,
+    progress: ProgressStore,
+}
+
+/// Returns whether this is an embed. Several may have the same address, so `src/js/host.js` keeps their runs.
+pub(super) fn is_kept_by_host() -> bool {
     is_framed() && UrlOptions::read().embed
 }
 
-/// Calls a function whenever the page is hidden or left: on a phone, a page in the background may end
-/// without further notice.
-fn on_hidden(save: impl Fn() + Copy + 'static) {
-    let _ = use_event_listener(window(), ev::pagehide, move |_| save());
-    let _ = use_event_listener(document(), ev::visibilitychange, move |_| save());
+impl Autosave {
+    /// Saves each session that begins from now on.
+    pub(crate) fn new(player: PlayerHandle, panels: Panels, drafts: Drafts) -> Self {
+        let this = Self {
+            problem: RwSignal::new(None),
+            offer: RwSignal::new(None),
+            dismissed: StoredValue::new(None),
+            session: StoredValue::new(None),
+            saved: StoredValue::new(None),
+            downloaded: StoredValue::new(None),
+            player,
+            panels,
+            drafts,
+            progress: expect_context(),
+        };
+        this.save_after_changes();
+        // On a phone, a page in the background may end without further notice.
+        let _ = use_event_listener(document(), ev::visibilitychange, move |_| this.save());
+        let _ = use_event_listener(window(), ev::pagehide, move |_| this.save());
+        let _ = use_event_listener(window(), ev::beforeunload, move |event| {
+            this.save();
+            if this.would_lose_work() {
+                // The browser then asks the user whether to leave.
+                event.prevent_default();
+            }
+        });
+        this
+    }
+
+    fn save_after_changes(self) {
+        let is_due = StoredValue::new(false);
+        Effect::new(move || {
+            self.player.model.track();
+            self.drafts.edits.track();
+            let Some(saved) = self.saved.get_value() else { return };
+            let version = self.version();
+            if version.has_action_since(saved) && self.offer.read_untracked().is_some() {
+                self.offer.set(None);
+            }
+            if version != saved && !is_due.get_value() {
+                is_due.set_value(true);
+                spawn_local(async move {
+                    TimeoutFuture::new(DELAY_MS).await;
+                    is_due.set_value(false);
+                    self.save();
+                });
+            }
+        });
+    }
+
+    /// Begins to save what is on the stage now. If that is new, offers earlier work in the same sandbox.
+    pub(super) fn begin(self, session: Session) {
+        let is_new = session.stamp.is_none() && !session.has_changes;
+        let earlier = if is_new && self.outlives_tab() { work_store::all() } else { Vec::new() };
+        self.offer.set(earlier.into_iter().find(|work| work.label.key == session.label.key));
+        self.session.set_value(Some(session));
+        self.saved.set_value(Some(self.version()));
+        self.report(Ok(()));
+        self.save();
+    }
+
+    /// Returns the current session; none until the first content is open.
+    pub(super) fn session(self) -> Option<Session> {
+        self.session.get_value()
+    }
+
+    /// Saves the work now.
+    pub(crate) fn save(self) {
+        let Some(mut session) = self.session() else { return };
+        let version = self.version();
+        if self.saved.get_value().is_some_and(|saved| version.has_action_since(saved)) {
+            session.has_changes = true;
+            session.is_whole = true;
+        }
+        self.saved.set_value(Some(version));
+        if is_kept_by_host() {
+            // A sandboxed frame has no storage. That matters only once there is code to lose.
+            if let Err(error) = session.slot.write_programs(&self.drafts.save())
+                && version.code_edits > 0
+            {
+                self.report(Err(error));
+            }
+        } else if session.is_whole {
+            let is_users_work = session.has_changes || session.stamp.is_some();
+            let result = self.write(&mut session);
+            self.report(if is_users_work { result } else { Ok(()) });
+        }
+        self.session.set_value(Some(session));
+    }
+
+    fn write(self, session: &mut Session) -> Result<(), SaveError> {
+        let mut work = self.capture(session, Limits::SAVED)?;
+        let in_browser = if self.outlives_tab() { work_store::write(&mut work) } else { Ok(()) };
+        session.stamp.clone_from(&work.stamp);
+        session.has_changes = work.has_changes;
+        let in_tab = session.slot.write(&work);
+        in_browser?;
+        if work.has_changes {
+            in_tab?;
+        } else if in_tab.is_err() {
+            // A reload then offers the entry in the browser, instead of restoring an older state.
+            session.slot.clear();
+        }
+        if self.is_in_lesson() && self.progress.has_failed.get_untracked() {
+            return Err(SaveError::Storage);
+        }
+        work.check_complete()?;
+        if self.version().is_compared && work.comparison.is_none() {
+            return Err(SaveError::WhatIf);
+        }
+        Ok(())
+    }
+
+    /// Returns the work on the stage.
+    pub(super) fn capture(self, session: &Session, limits: Limits) -> Result<SavedWork, LinkError> {
+        let player = self.player;
+        Ok(SavedWork {
+            run: player.with_own_player(|scene, own| own.save(scene, limits))?,
+            label: session.label.clone(),
+            programs: self.drafts.save(),
+            panels: self.panels.open(),
+            selection: player.selection().map(|entity| entity.id()),
+            comparison: player.pair_link().and_then(|link| link.encode_within(Limits::SAVED).ok()),
+            stamp: session.stamp.clone(),
+            has_changes: session.has_changes,
+        })
+    }
+
+    /// Shows why the latest work is not saved, or takes that notice away.
+    pub(super) fn report(self, result: Result<(), SaveError>) {
+        let problem = result.err();
+        if problem.is_none() {
+            self.dismissed.set_value(None);
+        }
+        let problem = problem.filter(|it| self.dismissed.get_value() != Some(discriminant(it)));
+        if *self.problem.read_untracked() != problem {
+            self.problem.set(problem);
+        }
+    }
+
+    /// Hides the problem for as long as it lasts.
+    pub(crate) fn dismiss(self) {
+        self.dismissed.set_value(self.problem.read_untracked().as_ref().map(discriminant));
+        self.problem.set(None);
+    }
+
+    /// Makes the browser save the work on the stage as a file.
+    pub(crate) fn download(self) {
+        let Some(session) = self.session() else { return };
+        let notice = match self.capture(&session, Limits::FILE) {
+            Err(why) => format!("This run does not fit into a file either: {why}."),
+            Ok(work) => {
+                work_store::download(&work);
+                self.downloaded.set_value(Some(self.version()));
+                if work.check_complete() == Err(SaveError::OnlyCode) {
+                    "The program's run is too long for a file too, so the file has only its code."
+                } else {
+                    "To open the file later, go to a playground of Windtunnel, and choose Saved work \
+                     in the menu ⋯."
+                }
+                .to_owned()
+            }
+        };
+        self.player.dispatch(PlayerCommand::ShowNotice(notice));
+    }
+
+    /// Returns whether the work in a sandbox is neither in the browser nor in a file.
+    pub(crate) fn would_lose_work(self) -> bool {
+        let is_downloaded =
+            self.downloaded.get_value().is_some_and(|it| !self.version().has_action_since(it));
+        let has_changes = self.session().is_some_and(|session| session.has_changes);
+        self.outlives_tab() && has_changes && !is_downloaded
+    }
+
+    /// Returns whether the work gets an entry in the browser. Of a lesson, only the progress is kept there.
+    fn outlives_tab(self) -> bool {
+        !is_framed() && !self.is_in_lesson()
+    }
+
+    fn is_in_lesson(self) -> bool {
+        self.player.with_own_player(|_, own| own.playback().playthrough().is_some())
+    }
+
+    fn version(self) -> Version {
+        Version {
+            run: self.player.with_own_player(|_, own| own.playback().revision()),
+            code_edits: self.drafts.edits.get_untracked(),
+            is_compared: self.player.what_if.read_untracked().pair.is_some(),
+        }
+    }
 }

@@ -61,6 +61,7 @@ pub(crate) fn address(file: &str) -> String {
     let page = page::for_lesson(file);
     let Ok(params) = web_sys::UrlSearchParams::new_with_str(&search) else { return page };
     params.delete("s");
+    params.delete("resume");
     match String::from(params.to_string()).as_str() {
         "" => page,
         options => format!("{page}?{options}"),

@@ -1,90 +1,26 @@
 //! The code in the tab *Program*: a draft for each program, and one for a new program.
 //!
-//! Drafts are not part of the world, so going back in time leaves them alone. The browser's tab stores them
-//! with every change, and the one that was changed last comes along to other scenes.
+//! Drafts are not part of the world, so going back in time leaves them alone. They are saved with the user's
+//! work, and the one that was changed last comes along to other playgrounds.
 
-use std::collections::BTreeMap;
-
-use codee::string::JsonSerdeCodec;
 use leptos::prelude::*;
-use leptos_use_storage::{
-    UseStorageError, UseStorageOptions, use_local_storage_with_options,
-    use_session_storage_with_options,
-};
-use serde::{Deserialize, Serialize};
 use windtunnel_diagnosis::Offer;
 use windtunnel_engine::client::user_program::Language;
+use windtunnel_player::saved::{Draft, ProgramDrafts};
 use windtunnel_player::{PlayerCommand, ProgramCommand};
 use windtunnel_view::model::lesson::ExerciseView;
 use windtunnel_view::model::{ProgramState, ProgramView, Programs};
 
 use super::handle::PlayerHandle;
-use crate::browser::url_options::{is_framed, path_and_query};
+use crate::browser::storage::Area;
+use crate::browser::url_options::is_framed;
 
-/// The storage key of the last draft. With the page's address appended, it is the key of a browser tab's
-/// drafts.
-const KEY: &str = "windtunnel.program";
-/// The notice if the browser refuses a draft.
-const CODE_NOT_SAVED: &str = "Your code cannot be saved, because this browser's storage is full.";
+/// The storage key of the draft that was changed last. A frame has none.
+const LAST_KEY: &str = "windtunnel.program";
 /// The name of the draft for a new program.
 pub(crate) const NEW_DRAFT: &str = "";
 /// The name of the draft for Python that was typed at the console.
 const FROM_CONSOLE: &str = "from the console";
-
-/// Code, and how to run it.
-#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
-pub(crate) struct Draft {
-    pub(crate) code: String,
-    pub(crate) language: Language,
-    /// The region in which to run it.
-    pub(crate) region: String,
-    /// True if it is a code sample that the user has not changed. The next sample may replace it.
-    pub(crate) is_sample: bool,
-}
-
-impl Draft {
-    fn from_program(program: &ProgramView) -> Self {
-        let code = program.fragments.last().map(|last| last.code.to_string()).unwrap_or_default();
-        Self { code, language: program.language, region: program.region.clone(), is_sample: false }
-    }
-
-    /// Returns whether it can run as the next fragment of a program.
-    pub(crate) fn suits(&self, program: &ProgramView) -> bool {
-        self.language == program.language && self.region == program.region
-    }
-
-    /// Moves the draft to the first of these regions, unless its own region is among them.
-    fn within(mut self, regions: &[String]) -> Self {
-        if !regions.contains(&self.region) {
-            self.region = regions.first().cloned().unwrap_or_default();
-        }
-        self
-    }
-}
-
-/// The drafts as they are stored, in JSON.
-#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
-struct Stored {
-    /// The name of the draft in the editor, once the user has chosen or changed a draft.
-    current: Option<String>,
-    /// True if an accepted offer runs the current draft in another region. While the resulting program
-    /// exists, the editor shows that one instead.
-    #[serde(default)]
-    follows_code: bool,
-    /// The drafts, by the names of their programs.
-    all: BTreeMap<String, Draft>,
-    /// The code with which each exercise's draft began. Another exercise may have the same name.
-    #[serde(default)]
-    starts: BTreeMap<String, String>,
-}
-
-impl Stored {
-    /// Puts a draft into the editor.
-    fn show(&mut self, name: String) {
-        self.current = Some(name);
-        self.follows_code = false;
-    }
-}
 
 /// The drafts, as a context.
 #[derive(Clone, Copy)]
@@ -99,10 +35,12 @@ pub(crate) struct Drafts {
     pub(crate) exercise: Memo<Option<ExerciseView>>,
     /// True if the editor should take the focus.
     pub(crate) wants_focus: RwSignal<bool>,
+    /// The number of changes that the user has made to any code.
+    pub(crate) edits: RwSignal<u64>,
     player: PlayerHandle,
-    stored: Signal<Stored>,
-    store: WriteSignal<Stored>,
-    store_last: WriteSignal<Option<Draft>>,
+    stored: RwSignal<ProgramDrafts>,
+    /// The draft that was changed last in this browser, before these were loaded.
+    last: RwSignal<Option<Draft>>,
 }
 
 fn find<'a>(programs: &'a Programs, name: &str) -> Option<&'a ProgramView> {
@@ -117,18 +55,10 @@ fn successor<'a>(programs: &'a Programs, name: &str) -> Option<&'a ProgramView> 
 }
 
 impl Drafts {
-    /// Reads the drafts of this tab at this address.
+    /// Creates an empty set of drafts.
     pub(crate) fn new(player: PlayerHandle) -> Self {
-        let fragment = window().location().hash().unwrap_or_default();
-        let key = format!("{KEY}{}{fragment}", path_and_query());
-        let options = UseStorageOptions::default().on_error(move |why| {
-            if matches!(why, UseStorageError::SetItemFailed(_)) && !is_framed() {
-                player.dispatch(PlayerCommand::ShowNotice(CODE_NOT_SAVED.to_owned()));
-            }
-        });
-        let (stored, store, _) =
-            use_session_storage_with_options::<Stored, JsonSerdeCodec>(key, options);
-        let (last, store_last) = Self::last();
+        let stored = RwSignal::new(ProgramDrafts::default());
+        let last = RwSignal::new(None);
         let programs = Memo::new(move |_| player.model.read().programs.clone());
         // Until the user chooses a draft, the first program is shown, such as that of a shared link.
         let name = Memo::new(move |_| {
@@ -145,14 +75,14 @@ impl Drafts {
             let stored = stored.read();
             let found = stored.all.get(&*name.read()).cloned();
             let found = found.or_else(|| program.read().as_ref().map(Draft::from_program));
-            let found =
-                found.or_else(|| if stored.current.is_none() { last.clone() } else { None });
+            let found = found.or_else(|| if stored.current.is_none() { last.get() } else { None });
             found.unwrap_or_default().within(&programs.read().regions)
         });
+        let edits = RwSignal::new(0);
         let wants_focus = RwSignal::new(false);
         let exercise = Memo::new(move |_| player.model.read().lesson.as_ref()?.exercise.clone());
         let drafts =
-            Self { name, draft, program, exercise, wants_focus, player, stored, store, store_last };
+            Self { name, draft, program, exercise, wants_focus, edits, player, stored, last };
         Effect::new(move |_| {
             exercise.track();
             untrack(|| drafts.open_exercise(None));
@@ -162,37 +92,26 @@ impl Drafts {
 
     /// Puts the exercise into the editor: this code, else what the learner has made of it so far.
     pub(crate) fn open_exercise(self, code: Option<String>) {
-        let Some(ExerciseView { program, language, region, start, .. }) = self.exercise.get()
-        else {
-            return;
-        };
-        self.store.update(|stored| {
-            let is_known =
-                stored.starts.insert(program.clone(), start.clone()).as_ref() == Some(&start);
-            if code.is_some() || !is_known || !stored.all.contains_key(&program) {
-                let draft =
-                    Draft { code: code.unwrap_or(start), language, region, is_sample: false };
-                stored.all.insert(program.clone(), draft);
-            }
-            stored.show(program);
-        });
+        if let Some(exercise) = self.exercise.get_untracked() {
+            self.stored.update(|stored| stored.open_exercise(exercise, code));
+        }
+    }
+
+    /// Replaces all drafts by those of other work.
+    pub(crate) fn load(self, drafts: ProgramDrafts) {
+        self.last.set(Area::Browser.read(LAST_KEY));
+        self.stored.set(drafts);
+        self.open_exercise(None);
+    }
+
+    /// Returns all drafts, for saving.
+    pub(crate) fn save(self) -> ProgramDrafts {
+        self.stored.get_untracked()
     }
 
     /// Returns whether the draft in the editor is that of the exercise.
     pub(crate) fn is_for_exercise(self) -> bool {
         self.exercise.read().as_ref().is_some_and(|exercise| exercise.program == *self.name.read())
-    }
-
-    /// Returns the draft that was changed last in this browser, and its store. A frame has none.
-    fn last() -> (Option<Draft>, WriteSignal<Option<Draft>>) {
-        if is_framed() {
-            let (_, unsaved) = signal(None);
-            return (None, unsaved);
-        }
-        let options = UseStorageOptions::default().listen_to_storage_changes(false);
-        let (last, store, _) =
-            use_local_storage_with_options::<Option<Draft>, JsonSerdeCodec>(KEY, options);
-        (last.get_untracked(), store)
     }
 
     /// Returns the names of all programs and drafts, except [`NEW_DRAFT`].
@@ -211,7 +130,7 @@ impl Drafts {
         let before = self.name.get_untracked();
         let draft = self.draft.get_untracked();
         let empty = Draft { code: String::new(), is_sample: false, ..draft.clone() };
-        self.store.update(|stored| {
+        self.stored.update(|stored| {
             stored.all.insert(before, draft);
             stored.all.entry(NEW_DRAFT.to_owned()).or_insert(empty);
             stored.show(name.to_owned());
@@ -222,7 +141,10 @@ impl Drafts {
     pub(crate) fn edit(self, change: impl FnOnce(&mut Draft)) {
         let mut draft = Draft { is_sample: false, ..self.draft.get_untracked() };
         change(&mut draft);
-        self.store_last.set(Some(draft.clone()));
+        if !is_framed() {
+            // This is only a copy. The user hears of it if their work cannot be saved.
+            let _ = Area::Browser.write(LAST_KEY, &draft);
+        }
         self.put(self.name.get_untracked(), draft);
     }
 
@@ -240,7 +162,7 @@ impl Drafts {
         }
         let program = self.program.get_untracked().filter(|program| draft.suits(program));
         if program.is_none() {
-            self.store.update(|stored| _ = stored.all.remove(&name));
+            self.stored.update(|stored| _ = stored.all.remove(&name));
         }
         self.start(program.as_ref(), draft);
     }
@@ -250,7 +172,7 @@ impl Drafts {
         let Some(program) = self.program.get_untracked() else { return };
         if offer.rerun_in.as_ref().is_some_and(|region| *region != program.region) {
             let name = self.player.new_program_name(program.language);
-            self.store.update(|stored| {
+            self.stored.update(|stored| {
                 stored.all.remove(&name);
                 stored.current = Some(program.name.clone());
                 stored.follows_code = true;
@@ -319,7 +241,8 @@ impl Drafts {
 
     /// Stores a draft, and puts it into the editor.
     fn put(self, name: String, draft: Draft) {
-        self.store.update(|stored| {
+        self.edits.update(|count| *count += 1);
+        self.stored.update(|stored| {
             stored.all.insert(name.clone(), draft);
             stored.show(name);
         });

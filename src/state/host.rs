@@ -1,19 +1,19 @@
 //! Executes the messages of the page around a frame, one after the other, and reports the learner's
 //! progress to it.
 
-use std::sync::Arc;
-
 use gloo_timers::future::TimeoutFuture;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 use wasm_bindgen_futures::JsFuture;
-use windtunnel_player::host::{Content, PreparedContent, Report, Reporter, Request, step_command};
+use windtunnel_player::host::{Content, Report, Reporter, Request, StateError, step_command};
+use windtunnel_player::saved::SaveError;
 use windtunnel_player::what_if::WhatIf;
-use windtunnel_player::{Direction, LessonStart, PlayerCommand, Source};
+use windtunnel_player::{Direction, PlayerCommand};
 
-use super::catalog;
+use super::autosave::{Autosave, is_kept_by_host};
+use super::content::{Start, Supplier, Target};
 use super::handle::PlayerHandle;
-use super::lesson_loader::{LessonLoader, Supplier};
+use super::loader::Loader;
 use crate::browser::host;
 use crate::browser::url_options::UrlOptions;
 
@@ -24,7 +24,7 @@ const POLL_INTERVAL_MS: u32 = 20;
 #[derive(Clone, Copy)]
 struct Connection {
     player: PlayerHandle,
-    loader: LessonLoader,
+    loader: Loader,
     reporter: StoredValue<Reporter>,
     /// True while no message waits. Progress is reported only then, so that a host that restores a state gets
     /// no report of the first step.
@@ -34,20 +34,32 @@ struct Connection {
 }
 
 /// Talks to the page around this frame from now on.
-pub(crate) fn serve(player: PlayerHandle, loader: LessonLoader, options: &UrlOptions) {
+pub(crate) fn serve(player: PlayerHandle, loader: Loader, options: &UrlOptions) {
     let reporter = StoredValue::default();
     let is_idle = RwSignal::new(false);
-    let has_world = options.scene.is_some() || options.state.is_some();
-    let is_blank = StoredValue::new(!has_world && !loader.loading.get_untracked());
+    let is_blank = StoredValue::new(!options.names_something());
     let connection = Connection { player, loader, reporter, is_idle, is_blank };
     spawn_local(connection.listen());
+    let autosave = expect_context::<Autosave>();
+    let lacks_actions = RwSignal::new(false);
+    // A talk remembers nothing anyway.
+    if is_kept_by_host() && !options.present {
+        Effect::new(move || {
+            autosave.report(if lacks_actions.get() { Err(SaveError::EmbedState) } else { Ok(()) });
+        });
+    }
     Effect::new(move || {
         player.model.track();
         if is_idle.get() {
-            let reports = reporter
-                .try_update_value(|reporter| player.with_own_player(|_, own| reporter.poll(own)));
+            let reports = reporter.try_update_value(|reporter| {
+                player.with_own_player(|scene, own| reporter.poll(scene, own))
+            });
             for report in reports.iter().flatten() {
                 host::report(&to_json(report));
+            }
+            let lacks_now = reporter.read_value().lacks_actions();
+            if lacks_now != lacks_actions.get_untracked() {
+                lacks_actions.set(lacks_now);
             }
         }
     });
@@ -108,9 +120,7 @@ impl Connection {
             Request::Next => return Ok(self.move_talk(Direction::Next).await),
             Request::Previous => return Ok(self.move_talk(Direction::Previous).await),
             Request::Open { content, base } => {
-                let is_link = matches!(content, Content::Link(_));
-                let supplier = if is_link { Supplier::Link } else { Supplier::Host };
-                self.open(content.prepare()?, supplier).await?;
+                self.open(content).await?;
                 self.loader.base.set(base);
                 self.loader.error.set(None);
                 self.is_blank.set_value(false);
@@ -121,13 +131,18 @@ impl Connection {
                 return Ok(Some(player.with_own_player(|scene, own| reporter.state(scene, own))));
             }
             Request::SetState { state } => {
-                let (source, restored_reporter) =
-                    player.with_own_player(|scene, own| Reporter::restore(scene, own, &state))?;
+                let restored =
+                    player.with_own_player(|scene, own| Reporter::restore(scene, own, &state));
+                if let Err(why @ StateError::LessonChanged) = &restored {
+                    self.loader.error.set(Some(why.to_string()));
+                }
+                let (source, restored_reporter) = restored.map_err(|why| why.to_string())?;
                 let opened = player.opener.open(source).await;
                 let opened =
                     opened.map_err(|why| format!("The state cannot be restored: {why}."))?;
                 reporter.set_value(restored_reporter);
-                player.open_world(opened);
+                player.replace_player(opened);
+                self.loader.error.set(None);
                 player.dispatch(PlayerCommand::Resume);
             }
         }
@@ -142,44 +157,15 @@ impl Connection {
         (!has_moved).then_some(Report::End { direction })
     }
 
-    async fn open(self, wanted: PreparedContent, supplier: Supplier) -> Result<(), String> {
-        let Self { player, loader, .. } = self;
-        match wanted {
-            PreparedContent::File(file) => {
-                let opened = player.open_lesson(catalog::lesson(&file).await?, None, None, None);
-                opened.await.map_err(|why| format!("The lesson cannot be opened: {why}."))
-            }
-            PreparedContent::Markdown(text, step) => {
-                let earlier_error = loader.error.get_untracked();
-                loader.open_third_party(text, supplier, step, None);
-                let opened = self.wait_until_loaded().await;
-                // A frame that already shows something keeps it, without the error. Only a blank frame shows
-                // the error.
-                if !self.is_blank.get_value() {
-                    loader.error.set(earlier_error);
-                }
-                opened
-            }
-            PreparedContent::World(source) => self.open_world(*source).await,
+    async fn open(self, content: Content) -> Result<(), String> {
+        let is_link = matches!(content, Content::Link(_));
+        let supplier = if is_link { Supplier::Link } else { Supplier::Host };
+        let target = Target { supplier, ..Target::new(content.prepare()?, Start::Switch) };
+        let result = self.loader.open(target).await;
+        // A frame that already shows something keeps it, without the error.
+        if self.is_blank.get_value() {
+            self.loader.error.set(result.clone().err());
         }
-    }
-
-    /// Opens a scene or a link, with the link's lesson and what-if.
-    async fn open_world(self, mut source: Source) -> Result<(), String> {
-        let link = if let Source::Link(link) = &source { Some(link.clone()) } else { None };
-        if let Some(link) = &link
-            && let Some(place) = &link.lesson
-        {
-            let lesson = Arc::new(catalog::lesson(&place.file).await?);
-            source = Source::Lesson(lesson, LessonStart::Link(link.clone()));
-        }
-        let what = if link.is_some() { "link" } else { "scene" };
-        let opened = self.player.opener.open(source).await;
-        self.player
-            .open_world(opened.map_err(|why| format!("The {what} cannot be opened: {why}."))?);
-        if let Some(link) = link {
-            self.player.command_what_if(|what_if, stage| what_if.open_link(stage, &link));
-        }
-        Ok(())
+        result
     }
 }

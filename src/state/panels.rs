@@ -30,20 +30,16 @@ pub(crate) struct Panels {
     pub(crate) help: RwSignal<bool>,
     pub(crate) share: RwSignal<bool>,
     pub(crate) lessons: RwSignal<bool>,
+    pub(crate) saved_work: RwSignal<bool>,
 }
 
 impl Panels {
-    /// Opens the drawer as it was saved, and no dialog. The player's handle shares the signal of the tab.
-    pub(crate) fn new(
-        open: OpenPanels,
-        tab: RwSignal<Option<DrawerTab>>,
-        offered: Option<&str>,
-    ) -> Self {
-        tab.set(open.tab);
+    /// Creates the panels, with no dialog open. The player's handle shares the signal of the tab.
+    pub(crate) fn new(tab: RwSignal<Option<DrawerTab>>, offered: Option<&str>) -> Self {
         Self {
             tab,
             offered: StoredValue::new(DrawerTab::parse_list(offered)),
-            height: RwSignal::new(open.height),
+            height: RwSignal::new(None),
             width: RwSignal::new(DEFAULT_WIDTH),
             text: RwSignal::new(false),
             inspector: RwSignal::new(false),
@@ -52,6 +48,7 @@ impl Panels {
             help: RwSignal::new(false),
             share: RwSignal::new(false),
             lessons: RwSignal::new(false),
+            saved_work: RwSignal::new(false),
         }
     }
 
@@ -82,6 +79,12 @@ impl Panels {
         if !self.tools.get_untracked() {
             self.tab.set(None);
         }
+    }
+
+    /// Opens the drawer as it was saved.
+    pub(crate) fn restore(self, open: OpenPanels) {
+        self.tab.set(open.tab);
+        self.height.set(open.height);
     }
 
     /// Returns the state of the drawer, without subscribing to changes.

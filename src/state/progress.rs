@@ -2,30 +2,41 @@
 
 use codee::string::JsonSerdeCodec;
 use leptos::prelude::*;
-use leptos_use_storage::use_local_storage;
+use leptos_use_storage::{UseStorageError, UseStorageOptions, use_local_storage_with_options};
 use windtunnel_player::saved::{LessonProgress, Progress};
+
+use crate::browser::storage::{Area, scoped_key};
 
 const KEY: &str = "windtunnel.progress";
 
-/// The stored progress, as a context. It is kept in sync with other tabs and frames, so that none overwrites
+/// The stored progress, as a context. It is kept in sync with other tabs, so that none overwrites
 /// what another has recorded.
 #[derive(Clone, Copy)]
 pub(crate) struct ProgressStore {
     pub(crate) progress: Signal<Progress>,
     store: WriteSignal<Progress>,
+    /// True if the browser has refused to store it.
+    pub(crate) has_failed: RwSignal<bool>,
 }
 
 impl ProgressStore {
     /// Reads the stored progress.
     pub(crate) fn new() -> Self {
-        let (progress, store, _) = use_local_storage::<_, JsonSerdeCodec>(KEY);
-        Self { progress, store }
+        let has_failed = RwSignal::new(!Area::Browser.is_available());
+        let options = UseStorageOptions::default().on_error(move |why| {
+            if matches!(why, UseStorageError::SetItemFailed(_)) {
+                has_failed.set(true);
+            }
+        });
+        let (progress, store, _) =
+            use_local_storage_with_options::<_, JsonSerdeCodec>(scoped_key(KEY), options);
+        Self { progress, store, has_failed }
     }
 
     /// Creates a store that ends with the page: an embed neither reads nor changes the visitor's progress.
     pub(crate) fn unsaved() -> Self {
         let (progress, store) = signal(Progress::default());
-        Self { progress: progress.into(), store }
+        Self { progress: progress.into(), store, has_failed: RwSignal::new(false) }
     }
 
     /// Stores the progress in a lesson, if it is new.

@@ -1,11 +1,19 @@
 //! Runs the review of a third-party lesson in slices: the page stays responsive, and it can be stopped.
 
 use leptos::prelude::*;
-use leptos::task::spawn_local;
 
 use windtunnel_lesson::third_party::{Audience, Review, Verdict};
 
 use super::slices::{work_briefly, yield_to_browser};
+
+/// The reason why a review has no verdict.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Interrupted {
+    /// The user has stopped it.
+    Stopped,
+    /// Another review has begun.
+    Replaced,
+}
 
 /// Runs one review at a time.
 #[derive(Clone, Copy)]
@@ -22,37 +30,33 @@ impl Reviewer {
         Self { percent: RwSignal::new(None), started: StoredValue::new(0) }
     }
 
-    /// Starts a review in place of the running one, which is dropped. `done` gets the verdict, or none if the
-    /// review is stopped.
-    pub(crate) fn start(
+    /// Reviews a text in place of the running review.
+    pub(crate) async fn review(
         self,
-        text: String,
+        text: &str,
         audience: Audience,
-        done: impl FnOnce(Option<Verdict>) + 'static,
-    ) {
+    ) -> Result<Verdict, Interrupted> {
         self.started.update_value(|started| *started += 1);
         let review_number = self.started.get_value();
         self.percent.set(Some(0));
-        spawn_local(async move {
+        yield_to_browser().await;
+        let mut review = Review::new(text, audience);
+        let mut is_finished = false;
+        loop {
             yield_to_browser().await;
-            let mut review = Review::new(&text, audience);
-            let mut is_finished = false;
-            loop {
-                yield_to_browser().await;
-                if self.started.try_get_value() != Some(review_number) {
-                    return;
-                }
-                if self.percent.get_untracked().is_none() {
-                    return done(None);
-                }
-                if is_finished {
-                    self.percent.set(None);
-                    return done(Some(review.finish()));
-                }
-                is_finished = work_briefly(|| (!review.advance()).then_some(())).is_some();
-                self.percent.set(Some(review.percent()));
+            if self.started.try_get_value() != Some(review_number) {
+                return Err(Interrupted::Replaced);
             }
-        });
+            if self.percent.get_untracked().is_none() {
+                return Err(Interrupted::Stopped);
+            }
+            if is_finished {
+                self.percent.set(None);
+                return Ok(review.finish());
+            }
+            is_finished = work_briefly(|| (!review.advance()).then_some(())).is_some();
+            self.percent.set(Some(review.percent()));
+        }
     }
 
     /// Stops the running review.

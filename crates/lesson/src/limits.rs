@@ -31,6 +31,9 @@ impl Limits {
     /// turns a second, so the turns are enough for two watchers and an hour.
     pub const SAVED: Self =
         Self { chars: 1_000_000, bytes: 8_000_000, steps: u64::MAX, turns: 30_000 };
+    /// Work that is downloaded as a file, also if it is too large for the browser's storage.
+    pub const FILE: Self =
+        Self { chars: 30_000_000, bytes: 30_000_000, steps: u64::MAX, turns: 100_000 };
     /// The state of an embed, which must fit into `cmi.suspend_data` of SCORM 1.2.
     pub const HOST_STATE: Self = Self { chars: 4_096, ..Self::LINK };
     /// A message from the host of an embed, as JSON. It may hold a link or a lesson.

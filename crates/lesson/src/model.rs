@@ -21,6 +21,9 @@ pub const DEFAULT_TIMEOUT: Span = Span::secs(60);
 pub struct Lesson {
     /// The name of its file, for messages.
     pub file: Arc<str>,
+    /// A digest of all that happens in it, without its prose. A learner's work fits every text with the same
+    /// outline.
+    pub outline: u64,
     /// True if it is not one of the lessons that are published with the page.
     pub is_third_party: bool,
     /// True if it has text and controls instead of steps. These are then the items of its only step.
@@ -99,6 +102,11 @@ pub enum Part {
 }
 
 impl Part {
+    /// Returns whether it is only read, so that adding or removing it changes nothing that happens.
+    pub const fn is_prose(&self) -> bool {
+        matches!(self, Self::Prose(_) | Self::Code(_))
+    }
+
     /// Returns its exercise, if it is a `program` block.
     pub fn exercise(&self) -> Option<&Exercise> {
         if let Self::Goal(goal) = self { goal.exercise.as_deref() } else { None }
@@ -151,6 +159,12 @@ pub struct ItemId {
 }
 
 impl Lesson {
+    /// Returns whether work that was saved with this file name and outline belongs to this lesson. The file
+    /// name of a third-party lesson changes with every word of it.
+    pub fn is_saved_as(&self, file: &str, outline: Option<u64>) -> bool {
+        *self.file == *file || (self.is_third_party && outline == Some(self.outline))
+    }
+
     /// Returns the item at a place; none past the end of its step.
     pub fn item(&self, id: ItemId) -> Option<&Item> {
         self.steps.get(id.step)?.items.get(id.item)

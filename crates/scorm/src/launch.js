@@ -102,13 +102,28 @@ const place = { state: read("cmi.suspend_data"), step: Number(read("cmi.core.les
 let hasResumed = false;
 let isRunning = false;
 
+/** False if the platform sandboxes this page. The frame then has no origin either. */
+const hasOrigin = origin !== "null";
+
 /**
- * Posts to any origin, because the frame has none if the platform sandboxes this page.
- * @param {object} message
+ * Returns whether a message is from the lesson. A page around the platform can send the frame elsewhere.
+ * @param {MessageEvent} event
  */
+function isFromLesson(event) {
+  const lesson = frame.contentWindow;
+  if (!lesson || event.source !== lesson || event.origin !== origin) return false;
+  // Some hosts redirect to the address without its extension.
+  const page = new URL(frame.src).pathname;
+  return !hasOrigin || [lesson.location.pathname, `${lesson.location.pathname}.html`].includes(page);
+}
+
+/** @type {(part: number, whole: number) => boolean} */
+const isPartOf = (part, whole) => [part, whole].every(Number.isSafeInteger) && part >= 0 && part <= whole;
+
+/** @param {object} message */
 function send(message) {
   // Its result must not be returned. After such a tail call, WebKit may not know which window has sent.
-  frame.contentWindow?.postMessage({ windtunnel: 1, ...message }, "*");
+  frame.contentWindow?.postMessage({ windtunnel: 1, ...message }, hasOrigin ? origin : "*");
 }
 
 /** @type {{ [R in Report as R["type"]]?: (report: R) => void }} */
@@ -119,7 +134,6 @@ const HANDLERS = {
     hasResumed = false;
     // What the frame remembers in this tab may be another attempt, or another learner's.
     if (!isSite) send({ type: "setState", state: "" });
-    if (frame.dataset.markdown) send({ type: "open", markdown: frame.dataset.markdown, id: "open" });
     if (place.state) send({ type: "setState", state: place.state, id: "resume" });
     else if (place.step > 1) send({ type: "step", step: place.step });
     // Messages are handled in order, so the reply to this one comes when all above is done.
@@ -138,11 +152,12 @@ const HANDLERS = {
     }
   },
   completed({ score: questions, tested }) {
+    if (!isPartOf(questions?.correct, questions?.of) || !isPartOf(tested?.solved, tested?.of)) return;
     // A task with tests counts as a question.
     const correct = questions.correct + tested.solved;
     const of = questions.of + tested.of;
     // A learner who has kept only the step arrives without the answers that earned the score.
-    const earned = Number(read("cmi.core.score.raw")) || 0;
+    const earned = Math.min(Number(read("cmi.core.score.raw")) || 0, 100);
     const score = {
       "cmi.core.score.min": 0,
       "cmi.core.score.max": 100,
@@ -150,17 +165,17 @@ const HANDLERS = {
     };
     save({ ...(of > 0 && score), "cmi.core.lesson_status": "completed", "cmi.core.exit": "" });
   },
-  error({ id, message }) {
+  error({ id }) {
     // If the engine cannot start, the frame says why.
     if (!isRunning) return;
-    if (id === "open") notify(`This lesson cannot be opened. Please tell its author: ${message}`);
     // The author has changed the lesson since. The step is still worth keeping.
     if (id === "resume" && place.step > 1) send({ type: "step", step: place.step });
   },
 };
 
-addEventListener("message", ({ source, data }) => {
-  if (source !== frame.contentWindow || data?.windtunnel !== 1) return;
+addEventListener("message", (event) => {
+  const { data } = event;
+  if (!isFromLesson(event) || data?.windtunnel !== 1) return;
   /** @type {Report["type"]} */
   const type = data.type;
   HANDLERS[type]?.(data);

@@ -14,6 +14,7 @@ use std::io::{self, Cursor, Write};
 use zip::ZipWriter;
 use zip::write::SimpleFileOptions;
 
+pub use pages::restrict_page;
 use unit::PROGRAMS;
 pub use unit::Unit;
 
@@ -27,6 +28,13 @@ pub enum Content {
     Text(String),
     /// The content of the site's file with this path.
     SiteFile(String),
+    /// A page of the site, which must go through [`restrict_page`].
+    SitePage {
+        /// Its path in the site.
+        file: String,
+        /// The author's own lesson that it plays, if any.
+        markdown: Option<String>,
+    },
 }
 
 /// Returns the files of a package by their paths in it. `listed` is the text of [`FILE_LIST`].
@@ -44,13 +52,16 @@ pub fn plan(title: &str, units: &[Unit], listed: &str) -> BTreeMap<String, Conte
     let shared: Vec<String> = files.keys().cloned().collect();
     let mut items = Vec::new();
     for (n, unit) in units.iter().enumerate() {
-        let unit_files: BTreeMap<_, _> = unit.files(listed).iter().map(|path| copy(path)).collect();
+        let mut unit_files: BTreeMap<_, _> =
+            unit.files(listed).iter().map(|path| copy(path)).collect();
+        let page = Content::SitePage { file: unit.site_page(), markdown: unit.markdown.clone() };
+        unit_files.insert(unit.packed_page(n), page);
         items.push(manifest::Item {
             title: &unit.lesson.title,
             launch: pages::launch_file(n),
             files: unit_files.keys().cloned().collect(),
         });
-        files.insert(pages::launch_file(n), Content::Text(pages::launch(unit)));
+        files.insert(pages::launch_file(n), Content::Text(pages::launch(unit, n)));
         files.extend(unit_files);
     }
     files.insert(
@@ -133,7 +144,16 @@ mod tests {
 
     #[test]
     fn nothing_in_an_own_lesson_becomes_html() {
-        let files = format!("{:?}", planned(&TEMPLATE.replace("My first", "\"><img>"), true));
-        assert!(files.contains("&quot;&gt;&lt;img&gt;") && !files.contains("<img>"));
+        let text = TEMPLATE.replace("My first", "\"><img>");
+        let files = planned(&text, true);
+        let page = restrict_page("<html><head></head>", Some(&text));
+        for html in [
+            format!("{:?}", files["launch-1.html"]),
+            format!("{:?}", files["index.html"]),
+            format!("{:?}", files["imsmanifest.xml"]),
+            page,
+        ] {
+            assert!(html.contains("&quot;&gt;&lt;img&gt;") && !html.contains("<img>"));
+        }
     }
 }

@@ -12,8 +12,16 @@ pub(crate) fn launch_file(index: usize) -> String {
     format!("launch-{}.html", index + 1)
 }
 
-/// Returns the page that frames a lesson.
-pub(crate) fn launch(unit: &Unit) -> String {
+/// Returns a page of the site that plays only its own content, or this lesson. A package lies on a school's
+/// domain, where no link or message may put a stranger's text. `src/js/host.js` reads what is added.
+pub fn restrict_page(page: &str, markdown: Option<&str>) -> String {
+    let lesson = html! { @if let Some(text) = markdown { meta name="lesson" content=(text); } };
+    let page = page.replacen("<html", "<html data-package", 1);
+    page.replacen("</head>", &format!("{}</head>", lesson.into_string()), 1)
+}
+
+/// Returns the page that frames the lesson with this index.
+pub(crate) fn launch(unit: &Unit, index: usize) -> String {
     let title = &unit.lesson.title;
     let panels = if unit.languages().is_empty() { PANELS_WITHOUT_PROGRAM } else { "" };
     let body = html! {
@@ -23,9 +31,8 @@ pub(crate) fn launch(unit: &Unit) -> String {
             p #notice role="alert" hidden {}
             p #back hidden { a href="index.html" { "All lessons" } }
             iframe #lesson title=(title) allow="fullscreen; clipboard-write"
-                data-page={ "site/" (unit.page()) }
-                data-options={ "embed=1" (panels) }
-                data-markdown=[&unit.markdown] {}
+                data-page=(unit.packed_page(index))
+                data-options={ "embed=1" (panels) } {}
         }
         script src="launch.js" {}
     };

@@ -20,11 +20,20 @@ pub struct Unit {
 
 impl Unit {
     /// Returns the page of the site that shows it.
-    pub(crate) fn page(&self) -> String {
+    pub(crate) fn site_page(&self) -> String {
         if self.markdown.is_some() {
             page::EMBED.to_owned()
         } else {
             page::for_lesson(&self.lesson.file)
+        }
+    }
+
+    /// Returns the path of that page in the package, given the index of the lesson.
+    pub(crate) fn packed_page(&self, index: usize) -> String {
+        if self.markdown.is_some() {
+            format!("site/own-{}.html", index + 1)
+        } else {
+            format!("site/{}", self.site_page())
         }
     }
 
@@ -34,7 +43,7 @@ impl Unit {
         items.filter_map(|item| Some(item.part.exercise()?.language)).collect()
     }
 
-    /// Returns the files of the site that it needs, and other lessons may not.
+    /// Returns the files of the site that its page needs, and other lessons may not.
     pub(crate) fn files(&self, listed: &str) -> Vec<String> {
         let languages = self.languages();
         let runtimes = listed.lines().filter(|path| {
@@ -45,6 +54,6 @@ impl Unit {
             }
         });
         let source = self.markdown.is_none().then(|| index::path(&self.lesson.file));
-        runtimes.map(str::to_owned).chain(source).chain([self.page()]).collect()
+        runtimes.map(str::to_owned).chain(source).collect()
     }
 }

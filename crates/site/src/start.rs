@@ -103,7 +103,11 @@ fn hero(first_lesson: &LessonSummary, player: &mut Player) -> Markup {
                 p .hero__ways {
                     a .btn.pri href=(page::for_lesson(playground::ALL[0].file)) { "Open the playgrounds" }
                     a #next-lesson .btn href=(page::for_lesson(&first_lesson.file)) { "Take the tour" }
-                    a #resume .btn.ghost href="?resume" hidden { "Continue your last session" }
+                }
+                p .hero__saved hidden {
+                    a #resume href="?resume" { "Continue your last session" }
+                    " · "
+                    button type="button" #saved-work-button .start__link aria-haspopup="dialog" { "Saved work" }
                 }
                 p .hero__note { "Nothing to install. Checked against nats-server 2.15.1." }
             }

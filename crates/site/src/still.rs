@@ -4,7 +4,6 @@ use std::sync::Arc;
 
 use anyhow::Result;
 use maud::{Markup, html};
-use windtunnel_engine::world::World;
 use windtunnel_engine::world::scenes::Scene;
 use windtunnel_lesson::index::{CHALLENGE_FOLDER, DEMO_FOLDER};
 use windtunnel_lesson::prose::{Block, StyledText, Target};
@@ -102,7 +101,7 @@ pub(crate) fn scene(scene: &Scene, is_draft: bool) -> Result<Page> {
     let pictures = if is_draft {
         Pictures::logo()
     } else {
-        let mut player = Player::new(World::new((scene.topology)())?);
+        let mut player = Player::for_scene(scene.name)?;
         let wide_layout = WIDE_SCENE.draw(&mut player);
         Pictures::draw(&mut player, &wide_layout)
     };

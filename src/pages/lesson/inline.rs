@@ -11,7 +11,7 @@ use crate::actions::entity_link::entity_link;
 use crate::actions::follow::follow_link;
 use crate::browser::url_options::UrlOptions;
 use crate::state::handle::PlayerHandle;
-use crate::state::lesson_loader::LessonLoader;
+use crate::state::loader::Loader;
 use crate::widgets::definition;
 use crate::widgets::translation::phrase;
 
@@ -67,11 +67,12 @@ fn styled_span(player: PlayerHandle, words: WordsView) -> AnyView {
 }
 
 /// Draws a link to a page. A relative URL is resolved against the lesson's address; without one, the text
-/// says that the link cannot be opened.
+/// says that the link cannot be opened. A third party's link is followed by its host.
 fn page_link(url: String, text: String, class: &'static str) -> AnyView {
-    let loader = use_context::<LessonLoader>();
-    let lesson = loader.and_then(|loader| loader.lesson.get_untracked());
-    if lesson.is_some_and(|view| !view.is_third_party) && Url::new(&url).is_err() {
+    let loader = use_context::<Loader>();
+    let is_third_party = loader.is_some_and(|it| untrack(|| it.shown_third_party()).is_some());
+    let is_in_lesson = loader.is_some_and(|loader| loader.lesson.read_untracked().is_some());
+    if is_in_lesson && !is_third_party && Url::new(&url).is_err() {
         return site_link(&url, text, class);
     }
     let base = loader.map(|loader| loader.base);
@@ -84,7 +85,12 @@ fn page_link(url: String, text: String, class: &'static str) -> AnyView {
             return phrase(format!("{text} ({url} cannot be opened from here)"));
         };
         let text = text.clone();
-        view! { <a href=absolute.href() target="_blank" rel="noopener noreferrer" class=class>{text}</a> }
+        // Anyone can give a link the text of another address. `<bdi>` keeps that text from reversing the host.
+        let host = is_third_party.then(|| {
+            let host = if absolute.protocol() == "mailto:" { absolute.pathname() } else { absolute.host() };
+            view! { " "<bdi class="quiet link-host" dir="ltr" translate="no">{format!("({host})")}</bdi> }
+        });
+        view! { <a href=absolute.href() target="_blank" rel="noopener noreferrer" class=class><bdi>{text}</bdi></a>{host} }
             .into_any()
     };
     link.into_any()

@@ -23,8 +23,9 @@ use windtunnel_view::ViewModel;
 use windtunnel_view::model::lesson::{NextStep, Panels as NeededPanels};
 
 use crate::browser::screen::Screen;
+use crate::browser::url_options::UrlOptions;
 use crate::state::handle::PlayerHandle;
-use crate::state::lesson_loader::CurrentLesson;
+use crate::state::loader::CurrentLesson;
 use crate::state::panels::Panels;
 use navigation::Navigation;
 use text::Text;
@@ -49,10 +50,14 @@ pub(super) fn LessonColumn(
     // about all steps. On a phone, the learner opens it.
     let current = Memo::new(move |_| lesson.get().map(|view| (view.step, view.panels)));
     Effect::new(move |before: Option<Option<usize>>| {
-        let (step, needed) = current.get().unzip();
-        let kept = panels.tab.get_untracked().filter(|tab| *tab == DrawerTab::Results);
+        // What is loading may turn out to be a sandbox, whose drawer is not this column's to close.
+        let (step, needed) = current.get()?;
+        let before = before.flatten();
+        let requested = if before.is_none() { UrlOptions::read().tab } else { None };
+        let is_kept = |tab: &DrawerTab| *tab == DrawerTab::Results || requested == Some(tab.id());
+        let kept = panels.tab.get_untracked().filter(is_kept);
         let is_talk = player.presenting.get_untracked();
-        let tab = needed.and_then(|needed| tab_for(needed, is_talk)).or(kept);
+        let tab = tab_for(needed, is_talk).or(kept);
         if !screen.is_phone() {
             panels.tab.set(tab);
         } else if before.is_some_and(|before| before != step) {
@@ -61,7 +66,7 @@ pub(super) fn LessonColumn(
         if before.is_some_and(|before| before != step) && player.selection().is_some() {
             player.select(None);
         }
-        step
+        Some(step)
     });
     // In a small frame, the drawer gives its room to a question.
     let has_question =

@@ -13,7 +13,7 @@ use crate::browser::dom::query;
 use crate::browser::url_options::{UrlOptions, is_framed};
 use crate::state::catalog;
 use crate::state::handle::PlayerHandle;
-use crate::state::lesson_loader::LessonLoader;
+use crate::state::loader::Loader;
 use crate::state::panels::Panels;
 use crate::state::progress::ProgressStore;
 use crate::widgets::translation::phrase;
@@ -34,8 +34,13 @@ pub(super) fn Navigation(
     let is_end = Memo::new(move |_| is_at_end(lesson));
     // The lesson after this one: `None` while the list is loading, and `Some(None)` if there is none.
     let following = RwSignal::new(None::<Option<LessonSummary>>);
+    // The steps in a share link are not the learner's progress.
+    let is_shared_run = UrlOptions::read().state.is_some();
     Effect::new(move |_| {
-        let Some(view) = lesson.get().filter(|view| !view.is_third_party) else { return };
+        let Some(view) = lesson.get() else { return };
+        if view.is_third_party || is_shared_run {
+            return;
+        }
         let reached = view.steps.iter().filter(|step| step.entered).count();
         let has_passed = matches!(view.test, TestState::Passed { .. });
         let progress = match view.next {
@@ -184,7 +189,7 @@ fn next_lesson_link(following: Option<Option<LessonSummary>>) -> AnyView {
         Some(Some(next)) => {
             let name = format!("Next: {}", next.label());
             let player = expect_context::<PlayerHandle>();
-            let loader = expect_context::<LessonLoader>();
+            let loader = expect_context::<Loader>();
             let address = catalog::address(&next.file);
             let follow = move |event: web_sys::MouseEvent| {
                 if player.presenting.get_untracked() {
@@ -199,7 +204,7 @@ fn next_lesson_link(following: Option<Option<LessonSummary>>) -> AnyView {
         // In a frame, the host page decides what comes next.
         Some(None) if is_framed() => ().into_any(),
         Some(None) => {
-            view! { <a class="btn pri" href="./#lessons">{phrase("All lessons")}</a> }.into_any()
+            view! { <a class="btn pri" href="./#learn">{phrase("All lessons")}</a> }.into_any()
         }
     }
 }

@@ -2,13 +2,13 @@
 
 use leptos::prelude::*;
 
-use crate::state::lesson_loader::LessonLoader;
+use crate::state::loader::Loader;
 use crate::widgets::translation::replaced;
 
 /// The progress of the check, the mark of a lesson from a link, and a warning if the check has found errors.
 #[component]
 pub(in crate::pages) fn ThirdPartyNotes() -> impl IntoView {
-    let loader = expect_context::<LessonLoader>();
+    let loader = expect_context::<Loader>();
     let errors = Memo::new(move |_| loader.shown_third_party().map(|lesson| lesson.errors));
     let kind = move || if loader.playground.read().is_some() { "playground" } else { "lesson" };
     let mark = move || {

@@ -1,73 +1,120 @@
 //! The drafts in the browser's storage, and the ways in which a whole text gets in and out: a file that is
 //! chosen, dropped, pasted or downloaded.
 
-use codee::string::JsonSerdeCodec;
+use leptos::ev;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
-use leptos_use_storage::use_local_storage;
-use wasm_bindgen::JsValue;
+use leptos_use_event_listener::use_event_listener;
 use wasm_bindgen_futures::JsFuture;
 use windtunnel_lesson::playground;
 use windtunnel_lesson::third_party::{TEMPLATE, check_size, link};
-use windtunnel_player::lesson_editor::{self, Drafts};
+use windtunnel_player::lesson_editor::{self, Drafts, OpenDraft};
 
+use crate::browser::dom::confirm;
 use crate::browser::download;
-use crate::browser::url_options::{UrlOptions, path_and_query};
+use crate::browser::storage::Area;
+use crate::browser::url_options::{UrlOptions, replace_address};
 use crate::widgets::translation::phrase;
 
 const KEY: &str = "windtunnel.drafts";
+const INVITATION: &str = "Change this text, or paste or drop a Markdown file.";
 
-/// The stored drafts. They are kept in sync with other tabs, so that no tab overwrites another's work.
+/// The stored drafts, and the one in this tab's editor.
 #[derive(Clone, Copy)]
 pub(in crate::pages) struct DraftStore {
     /// The text in the editor.
     pub(super) text: Memo<String>,
-    drafts: Signal<Drafts>,
-    store: WriteSignal<Drafts>,
+    /// The other drafts, the latest first.
+    earlier: Memo<Vec<String>>,
+    open: RwSignal<OpenDraft>,
+    stored: RwSignal<Drafts>,
     /// The sentence that says what was opened last, or why it was not.
     note: RwSignal<String>,
 }
 
+fn read_stored() -> Drafts {
+    Area::Browser.read(KEY).unwrap_or_default()
+}
+
 impl DraftStore {
     pub(in crate::pages) fn new() -> Self {
-        let (drafts, store, _) = use_local_storage::<Drafts, JsonSerdeCodec>(KEY);
-        let text = Memo::new(move |_| drafts.read().text.clone());
-        Self { text, drafts, store, note: RwSignal::default() }
+        let stored = RwSignal::new(read_stored());
+        let _ = use_event_listener(window(), ev::storage, move |_| stored.set(read_stored()));
+        let open = RwSignal::new(OpenDraft::latest(&stored.read_untracked()));
+        let text = Memo::new(move |_| open.read().text().to_owned());
+        let earlier =
+            Memo::new(move |_| open.with(|open| open.apply_to(stored.get()).except(open.text())));
+        Self { text, earlier, open, stored, note: RwSignal::default() }
     }
 
     /// Returns the text in the editor, and the earlier ones.
     pub(in crate::pages) fn all(self) -> Vec<String> {
-        let Drafts { text, earlier } = self.drafts.get();
-        std::iter::once(text).chain(earlier).collect()
+        std::iter::once(self.text.get()).chain(self.earlier.get()).collect()
     }
 
-    /// Opens the lesson or the template that the address names, and removes it from the address: a reload
-    /// must not undo the edits.
-    pub(super) fn take_linked(self) {
+    /// Shows the lesson or the template that the address names. It becomes a draft when the author edits it.
+    pub(super) fn open_linked(self) {
         let options = UrlOptions::read();
-        match options.markdown.map(|fragment| link::decode(&fragment)) {
-            Some(Ok((text, _))) => self.replace(&text, "the lesson from the link"),
-            Some(Err(why)) => self.note.set(why),
-            None if options.new_playground => self.start_playground(),
+        let (text, what) = match options.markdown.map(|fragment| link::decode(&fragment)) {
+            Some(Ok((text, _))) => (text, "the lesson from the link"),
+            Some(Err(why)) => return self.note.set(why),
+            None if options.new_playground => {
+                (playground::TEMPLATE.to_owned(), "the template of a playground")
+            }
             None => return,
-        }
-        if let Ok(history) = window().history() {
-            let address = path_and_query().replace("write=playground", "write");
-            let _ = history.replace_state_with_url(&JsValue::NULL, "", Some(&address));
-        }
+        };
+        self.open.set(OpenDraft::linked(&text));
+        let has_others = !self.earlier.read_untracked().is_empty();
+        let others =
+            if has_others { " Your own texts are under “Earlier drafts”." } else { "" };
+        self.note.set(format!("Opened {what}. It becomes your draft when you change it.{others}"));
+    }
+
+    /// Lets the browser ask before the page is left with a text that is not saved.
+    pub(super) fn guard_unsaved(self) {
+        let _ = use_event_listener(window(), ev::beforeunload, move |event| {
+            if self.open.read_untracked().has_unsaved_work() {
+                event.prevent_default();
+            }
+        });
     }
 
     /// Stores what the author has typed.
-    pub(super) fn edit(self, text: String) {
-        self.store.update(|drafts| drafts.text = text);
+    pub(super) fn edit(self, text: &str) {
+        self.change(|open| open.edit(text));
+        self.leave_link();
     }
 
     /// Puts another text into the editor, and says so.
     fn replace(self, text: &str, what: &str) {
-        let is_kept = self.store.try_update(|drafts| drafts.replace(text)) == Some(true);
-        let kept =
-            if is_kept { " Your previous text is kept under “Earlier drafts”." } else { "" };
+        let before = self.text.get_untracked();
+        self.change(|open| open.open(text));
+        self.leave_link();
+        let is_kept = self.earlier.read_untracked().contains(&before);
+        let kept = if is_kept { " Your previous text is under “Earlier drafts”." } else { "" };
         self.note.set(format!("Opened {what}.{kept}"));
+    }
+
+    /// Makes a change, and stores it on top of what other tabs have stored.
+    fn change(self, change: impl FnOnce(&mut OpenDraft)) {
+        let mut open = self.open.get_untracked();
+        change(&mut open);
+        let drafts = open.apply_to(read_stored());
+        if Area::Browser.write(KEY, &drafts).is_ok() {
+            open.mark_stored();
+            self.stored.set(drafts);
+        }
+        self.open.set(open);
+    }
+
+    /// Removes a lesson or template from the address, so that a reload shows the author's version.
+    fn leave_link(self) {
+        let options = UrlOptions::read();
+        if options.markdown.is_some() || options.new_playground {
+            let query = window().location().search().unwrap_or_default();
+            replace_address(&query.replace("write=playground", "write"));
+            self.note.set(String::new());
+        }
     }
 
     /// Puts the template of a playground into the editor.
@@ -143,12 +190,23 @@ pub(super) fn DraftButtons(store: DraftStore) -> impl IntoView {
         // Without this, choosing the same file again would fire no event.
         input.set_value("");
     };
-    let earlier = Memo::new(move |_| store.drafts.read().earlier.clone());
+    let earlier = store.earlier;
+    let is_unsaved = Memo::new(move |_| store.open.read().has_unsaved_work());
     let chosen = RwSignal::new(0_usize);
     // This needs its own button, because in a `<select>` each press of an arrow key fires `change`.
     let bring_back = move |_| {
         if let Some(text) = earlier.get_untracked().get(chosen.get_untracked()) {
             store.replace(text, "the earlier draft");
+            chosen.set(0);
+        }
+    };
+    let delete = move |_| {
+        let Some(text) = earlier.get_untracked().get(chosen.get_untracked()).cloned() else {
+            return;
+        };
+        if confirm(&format!("Delete the earlier draft “{}”?", lesson_editor::title(&text))) {
+            store.change(|open| open.delete(text));
+            store.note.set("Deleted the earlier draft.".to_owned());
             chosen.set(0);
         }
     };
@@ -179,11 +237,21 @@ pub(super) fn DraftButtons(store: DraftStore) -> impl IntoView {
                     <select translate="no" on:change=choose>{options}</select>
                 </label>
                 <button type="button" class="btn" on:click=bring_back>"Bring it back"</button>
+                <button type="button" class="btn ghost" on:click=delete>"Delete it"</button>
             </span>
+            <div class="write__unsaved" role="alert">
+                <Show when=move || is_unsaved.get()>
+                    <p class="notice">
+                        "Your latest changes are not saved, because this browser's storage is full or turned off."
+                        <button type="button" class="btn pri" on:click=move |_| store.download()>"Download this draft"</button>
+                    </p>
+                </Show>
+            </div>
             <p class="quiet" role="status">
                 {move || phrase(match store.note.get() {
-                    note if note.is_empty() => "Change this text, or paste or drop a Markdown file. Your draft stays in this browser.".to_owned(),
-                    note => note,
+                    note if !note.is_empty() => note,
+                    _ if is_unsaved.get() || !Area::Browser.is_available() => INVITATION.to_owned(),
+                    _ => format!("{INVITATION} Your draft stays in this browser."),
                 })}
             </p>
         </div>

@@ -38,7 +38,7 @@ pub(super) fn Editor(
                     autocapitalize="off"
                     node_ref=field
                     prop:value=move || store.text.get()
-                    on:input=move |event| store.edit(event_target_value(&event))
+                    on:input=move |event| store.edit(&event_target_value(&event))
                     on:paste=move |event| store.take_pasted(&event)
                 ></textarea>
             </div>

@@ -20,8 +20,7 @@ use windtunnel_player::lesson_editor;
 use super::header::{Brand, ThemeButton};
 use crate::browser::theme::Theme;
 use crate::browser::url_options::site_url;
-use crate::state::review::Reviewer;
-use crate::state::slices::yield_to_browser;
+use crate::state::review::{Interrupted, Reviewer};
 use crate::widgets::tabs::{Tabs, tab_id};
 use crate::widgets::translation::phrase;
 use drafts::{DraftButtons, DraftStore};
@@ -40,11 +39,8 @@ const TABS: &[&str] = &[PREVIEW, FORMAT, PUBLISH];
 pub(super) fn WritePage(theme: RwSignal<Theme>) -> impl IntoView {
     document().set_title("Write a lesson · Windtunnel");
     let store = DraftStore::new();
-    // The storage takes changes only once it has been read, which happens in an effect.
-    spawn_local(async move {
-        yield_to_browser().await;
-        store.take_linked();
-    });
+    store.open_linked();
+    store.guard_unsaved();
     let text = store.text;
     let field = NodeRef::<Textarea>::new();
     let reviewer = Reviewer::new();
@@ -53,7 +49,12 @@ pub(super) fn WritePage(theme: RwSignal<Theme>) -> impl IntoView {
     // The fragment with the last text that could be played.
     let playable = RwSignal::new(None::<String>);
     let check = move |text: String| {
-        reviewer.start(text.clone(), Audience::Author, move |new_verdict| {
+        spawn_local(async move {
+            let new_verdict = match reviewer.review(&text, Audience::Author).await {
+                Ok(verdict) => Some(verdict),
+                Err(Interrupted::Stopped) => None,
+                Err(Interrupted::Replaced) => return,
+            };
             let focused = field.get_untracked().filter(|field| field.matches(":focus") == Ok(true));
             let caret = focused.and_then(|field| field.selection_start().ok()?).unwrap_or(0);
             if let Some(step) = new_verdict

@@ -7,7 +7,7 @@ use leptos::task::spawn_local;
 use windtunnel_lesson::playground;
 use windtunnel_lesson::third_party::{Audience, Review, TEMPLATE};
 use windtunnel_player::lesson_editor;
-use windtunnel_scorm::{Archive, Content, FILE_LIST, Unit, plan};
+use windtunnel_scorm::{Archive, Content, FILE_LIST, Unit, plan, restrict_page};
 
 use super::drafts::DraftStore;
 use crate::browser::download;
@@ -173,6 +173,9 @@ async fn pack(
         let bytes = match content {
             Content::Text(text) => text.clone().into_bytes(),
             Content::SiteFile(file) => fetch_bytes(file).await?,
+            Content::SitePage { file, markdown } => {
+                restrict_page(&fetch_text(file).await?, markdown.as_deref()).into_bytes()
+            }
         };
         archive.add(path, &bytes, yield_to_browser).await.map_err(failed)?;
         report_percent(100 * (n + 1) / files.len())?;

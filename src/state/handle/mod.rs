@@ -2,7 +2,6 @@
 
 mod animation;
 mod console;
-mod lesson;
 mod results;
 mod what_if;
 mod workers;
@@ -10,7 +9,6 @@ mod workers;
 use std::sync::Arc;
 
 use leptos::prelude::*;
-use leptos::task::spawn_local;
 use windtunnel_console::Form;
 use windtunnel_engine::client::OpId;
 use windtunnel_engine::client::object::File;
@@ -21,7 +19,7 @@ use windtunnel_lesson::limits::Limits;
 use windtunnel_lesson::link::{Link, SceneRef};
 use windtunnel_player::drawer::DrawerTab;
 use windtunnel_player::what_if::{WhatIf, WhatIfModel};
-use windtunnel_player::{Direction, LessonStart, Opened, Player, PlayerCommand, Revision, Source};
+use windtunnel_player::{Direction, Opened, Player, PlayerCommand};
 use windtunnel_view::actions::run_until;
 use windtunnel_view::actions::table::MenuAction;
 use windtunnel_view::query::calls::Calls;
@@ -38,8 +36,6 @@ struct PlayerState {
     /// The scene in which the session began.
     scene: SceneRef,
     player: Player,
-    /// The player's first revision, if the saved session was only partly restored.
-    partly_restored: Option<Revision>,
     /// The time of the last animation frame, in milliseconds.
     last_ms: Option<f64>,
     /// True while the next animation frame is requested.
@@ -52,8 +48,6 @@ struct PlayerState {
     working: bool,
     /// The workers of the user's programs.
     workers: Workers,
-    /// The playgrounds of the other tabs, as they were left.
-    other_tabs: Vec<Opened>,
 }
 
 /// A handle to the player, for every component.
@@ -77,7 +71,7 @@ pub(crate) struct PlayerHandle {
     /// The fraction of a starting worker's files that has arrived, from 0 to 1; `None` if no worker is
     /// starting.
     pub(crate) runtime_progress: RwSignal<Option<f64>>,
-    /// Notifies when the host of a frame has put another world on the stage.
+    /// Notifies when another world has been put on the stage.
     pub(crate) opened: Trigger,
     /// Opens other worlds, beside the one on the stage.
     pub(crate) opener: Opener,
@@ -87,13 +81,12 @@ pub(crate) struct PlayerHandle {
 impl PlayerHandle {
     /// Creates the handle of the page's first player.
     pub(crate) fn new(options: &UrlOptions, first: Opened, opener: Opener) -> Self {
-        let Opened { mut player, scene, is_whole } = first;
+        let Opened { mut player, scene, .. } = first;
         let reduced_motion = options.reduce_motion;
         player.dispatch(PlayerCommand::SetReducedMotion(reduced_motion));
         let model = RwSignal::new(Arc::new(player.view_model()));
         let state = PlayerState {
             scene,
-            partly_restored: (!is_whole).then(|| player.playback().revision()),
             player,
             last_ms: None,
             looping: false,
@@ -101,7 +94,6 @@ impl PlayerHandle {
             what_if: WhatIf::default(),
             working: false,
             workers: Workers::default(),
-            other_tabs: Vec::new(),
         };
         Self {
             model,
@@ -128,25 +120,20 @@ impl PlayerHandle {
         })
     }
 
-    fn replace_player(self, opened: Opened) {
-        let Opened { scene, mut player, is_whole } = opened;
-        player.dispatch(PlayerCommand::SetReducedMotion(self.reduced_motion.get_untracked()));
+    /// Shows another player, and returns the one before.
+    pub(super) fn replace_player(self, mut opened: Opened) -> Opened {
+        let reduced_motion = self.reduced_motion.get_untracked();
+        opened.player.dispatch(PlayerCommand::SetReducedMotion(reduced_motion));
         self.state.update_value(|state| {
-            player.dispatch(PlayerCommand::SetHints(state.player.view().hints()));
+            opened.player.dispatch(PlayerCommand::SetHints(state.player.view().hints()));
             state.what_if = WhatIf::default();
             state.workers.terminate_all();
-            let scene = std::mem::replace(&mut state.scene, scene);
-            state.partly_restored = (!is_whole).then(|| player.playback().revision());
-            let player = std::mem::replace(&mut state.player, player);
-            state.keep_tab(Opened { scene, player, is_whole: true });
+            std::mem::swap(&mut state.scene, &mut opened.scene);
+            std::mem::swap(&mut state.player, &mut opened.player);
         });
         self.refresh();
-    }
-
-    /// Shows another player.
-    pub(crate) fn open_world(self, opened: Opened) {
-        self.replace_player(opened);
         self.opened.notify();
+        Opened { is_whole: true, ..opened }
     }
 
     /// Reads the user's own player and its scene, even while a what-if is on the stage.
@@ -158,34 +145,15 @@ impl PlayerHandle {
         })
     }
 
-    /// Returns the session as a link with everything that follows this moment, and the position of this
-    /// moment. None in a lesson, which is saved by itself.
-    pub(crate) fn session(self) -> Option<(Link, u64)> {
-        self.with_own_player(|scene, player| player.playback().save(scene.clone()))
-    }
-
-    /// Returns whether restoring has failed or was stopped, and the user has done nothing since.
-    pub(crate) fn is_partly_restored(self) -> bool {
-        self.state
-            .with_value(|state| state.partly_restored == Some(state.player.playback().revision()))
-    }
-
-    /// Begins the scene or the playground again; nothing of the session is left.
-    pub(crate) fn restart(self) {
-        self.command_what_if(WhatIf::end);
-        if self.model.read_untracked().lesson.is_some() {
-            return;
-        }
-        let source = self.state.with_value(|state| match state.player.playback().playground() {
-            Some(playground) => Source::Lesson(Arc::clone(playground), LessonStart::Step(0)),
-            None => Source::Scene(state.scene.clone()),
-        });
-        spawn_local(async move {
-            if let Ok(opened) = self.opener.open(source).await {
-                self.replace_player(opened);
-                self.dispatch(PlayerCommand::Resume);
+    /// Returns the language that the lesson or playground states for its text.
+    pub(crate) fn lesson_lang(self) -> Memo<Option<String>> {
+        Memo::new(move |_| {
+            let model = self.model.read();
+            match &model.lesson {
+                Some(lesson) => lesson.lang.clone(),
+                None => model.playground.as_ref()?.lang.clone(),
             }
-        });
+        })
     }
 
     /// Returns the conditions to run to that make sense for the selected thing.

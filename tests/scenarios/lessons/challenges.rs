@@ -9,6 +9,8 @@ use windtunnel_engine::kernel::block_on;
 use windtunnel_lesson::attempt::{self, Attempt};
 use windtunnel_lesson::controls::{ControlKind, ControlState, Values};
 use windtunnel_lesson::index::{self, LessonSummary};
+use windtunnel_lesson::limits::Limits;
+use windtunnel_lesson::link::SceneRef;
 use windtunnel_lesson::{Lesson, Part, design, design_check, wrong_answers};
 use windtunnel_player::host::{Report, Reporter, Solved};
 use windtunnel_player::{LessonCommand, LessonStart, Player, PlayerCommand, Source, pacing};
@@ -44,7 +46,9 @@ fn run_tests(learner: &mut Learner) -> Vec<bool> {
 }
 
 fn reloaded(learner: &Learner, lesson: &Arc<Lesson>) -> Learner {
-    let stored = serde_json::to_string(&learner.player.save_lesson().unwrap()).unwrap();
+    let stored =
+        serde_json::to_string(&learner.player.save(&SceneRef::default(), Limits::SAVED).unwrap())
+            .unwrap();
     let start = LessonStart::Saved(serde_json::from_str(&stored).unwrap(), 0);
     let player = Player::open(Source::Lesson(Arc::clone(lesson), start)).unwrap();
     Learner { player, did: Vec::new() }

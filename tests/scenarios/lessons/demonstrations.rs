@@ -10,6 +10,8 @@ use windtunnel_engine::world::StreamView;
 use windtunnel_engine::world::faults::CRASH;
 use windtunnel_engine::world::results::{Count, Downtime, Measure};
 use windtunnel_lesson::index::{self, DEMO_FOLDER, LessonSummary};
+use windtunnel_lesson::limits::Limits;
+use windtunnel_lesson::link::SceneRef;
 use windtunnel_lesson::prose::Block;
 use windtunnel_lesson::{Autoplay, Lesson, Part};
 use windtunnel_player::{Direction, LessonCommand, LessonStart, Player, PlayerCommand, Source};
@@ -257,7 +259,7 @@ fn a_step_begins_again_after_a_reload() {
     let before = last_paragraph(&mut learner);
     learner.player.dispatch(PlayerCommand::NextPart);
     assert!(learner.player.runner().is_showing());
-    let state = learner.player.save_lesson().unwrap();
+    let state = learner.player.save(&SceneRef::default(), Limits::SAVED).unwrap();
     learner.player =
         Player::open(Source::Lesson(Arc::clone(&lesson), LessonStart::Saved(state, 0))).unwrap();
     assert_eq!(last_paragraph(&mut learner), before);

@@ -94,7 +94,7 @@ fn open(name: &str) -> Player {
         Some(Published { file, text }) => {
             Player::for_lesson(Arc::new(Lesson::parse(file, text).unwrap())).unwrap()
         }
-        None => Player::new(World::new(scenes::named(name).expect(name)).unwrap()),
+        None => Player::for_scene(name).unwrap(),
     }
 }
 

@@ -7,6 +7,7 @@ mod controls;
 mod exercise;
 mod front_matter;
 mod markdown;
+mod outline;
 mod snippet;
 mod steps;
 mod test;
@@ -51,7 +52,8 @@ fn read(file: &str, text: &str) -> Result<Lesson, Vec<Diagnostic>> {
             if is_playground && let Some(step) = steps.first_mut() {
                 step.title.clone_from(&front.title);
             }
-            Ok(Lesson { steps, ..front })
+            let lesson = Lesson { steps, ..front };
+            Ok(Lesson { outline: outline::digest(&lesson, text), ..lesson })
         }
         (front, steps) => {
             Err(front.err().into_iter().chain(steps.err().unwrap_or_default()).collect())

@@ -1,5 +1,6 @@
 //! The world in which a run began, as the front matter of a lesson: a scene's name, or else all its parts.
 
+use crate::player::UNFOLDED_SCENE;
 use windtunnel_console::command_for;
 use windtunnel_engine::client::Behaviour;
 use windtunnel_engine::kernel::Meter;
@@ -32,8 +33,7 @@ pub(super) async fn from_topology(
         scenes::ALL.iter().find(|it| Topology { seed, ..(it.topology)() } == *topology)
     {
         // This scene opens unfolded, and a lesson only if it says so.
-        let is_unfolded = topology.clients == scenes::one_order().clients;
-        let servers = if is_unfolded { "servers: yes\n" } else { "" };
+        let servers = if scene.name == UNFOLDED_SCENE { "servers: yes\n" } else { "" };
         return Ok(FrontMatter {
             keys: format!("scene: {}\nseed: {seed}\n{servers}", scene.name),
             ..FrontMatter::default()

@@ -8,14 +8,15 @@ use serde::{Deserialize, Serialize};
 use windtunnel_engine::world::scenes;
 use windtunnel_lesson::index::{CHALLENGE_FOLDER, DEMO_FOLDER};
 use windtunnel_lesson::limits::Limits;
-use windtunnel_lesson::link::{Link, SceneRef};
+use windtunnel_lesson::link::Link;
 use windtunnel_lesson::playground;
 use windtunnel_lesson::{page, third_party};
 
+use super::player::Player;
 use super::player::command::{Direction, LessonCommand, PlayerCommand};
-use super::player::{Player, Source};
 
 pub use reporter::Reporter;
+pub use state::StateError;
 
 /// A message from the host.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
@@ -142,14 +143,16 @@ pub struct Solved {
 }
 
 /// A [`Content`], as far as it can be prepared without the browser.
-#[derive(Debug)]
+#[derive(Debug, Clone)]
 pub enum PreparedContent {
     /// The lesson in this file, which has yet to be fetched.
     File(String),
     /// A third-party lesson, which has yet to be checked, and the index of the step at which it opens.
     Markdown(String, usize),
-    /// A scene or a link, which may also lead into a lesson or to a what-if.
-    World(Box<Source>),
+    /// The scene with this name.
+    Scene(String),
+    /// A shared moment, which may also lead into a lesson or to a what-if.
+    Link(Box<Link>),
 }
 
 impl Request {
@@ -183,7 +186,7 @@ impl Content {
             Self::Markdown(text) => Ok(PreparedContent::Markdown(text, 0)),
             Self::Scene(name) => {
                 scenes::find(&name).ok_or_else(|| scenes::unknown(&name))?;
-                Ok(PreparedContent::World(Box::new(Source::Scene(SceneRef::Named(name)))))
+                Ok(PreparedContent::Scene(name))
             }
             Self::Link(address) => {
                 if let Some(start) = address.find(third_party::link::PREFIX) {
@@ -193,7 +196,7 @@ impl Content {
                 let text = address.rsplit("s=").next().unwrap_or_default();
                 let link = Link::decode(text)
                     .map_err(|why| format!("The link cannot be opened: {why}."))?;
-                Ok(PreparedContent::World(Box::new(Source::Link(link))))
+                Ok(PreparedContent::Link(Box::new(link)))
             }
         }
     }

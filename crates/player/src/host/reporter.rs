@@ -6,7 +6,7 @@ use std::sync::Arc;
 use windtunnel_lesson::link::SceneRef;
 use windtunnel_lesson::{ItemId, Lesson, Playthrough, WaitReason, page};
 
-use super::state::{self, Answers};
+use super::state::{self, Answers, StateError};
 use super::{Report, Score, Solved};
 use crate::player::{ActionState, Player, Revision, Source};
 
@@ -35,6 +35,8 @@ pub struct Reporter {
     revision: Option<Revision>,
     /// True if the effects of an action were under way in that state.
     was_pending: bool,
+    /// True if the latest state had no room for the user's actions.
+    lacks_actions: bool,
 }
 
 impl Reporter {
@@ -49,9 +51,9 @@ impl Reporter {
     }
 
     /// Returns the reports since the last call. Call it after every command and tick.
-    pub fn poll(&mut self, player: &Player) -> Vec<Report> {
+    pub fn poll(&mut self, scene: &SceneRef, player: &Player) -> Vec<Report> {
         if let Some(playground) = player.playback().playground() {
-            return self.poll_playground(player, playground);
+            return self.poll_playground(scene, player, playground);
         }
         let Some(play) = player.playback().playthrough() else { return Vec::new() };
         let lesson = play.lesson();
@@ -93,13 +95,23 @@ impl Reporter {
         }
         let logged = is_at_rest.then(|| player.playback().revision());
         if std::mem::replace(&mut self.logged, logged) != logged || !reports.is_empty() {
-            reports
-                .push(Report::State { state: state::encode_lesson(player, play, &self.answers) });
+            reports.push(self.report_state(scene, player, lesson));
         }
         if is_at_rest && play.pending_wait() == Some(WaitReason::End) {
             reports.extend(self.report_completion(lesson));
         }
         reports
+    }
+
+    /// Returns whether the latest state that was reported had no room for the user's actions.
+    pub const fn lacks_actions(&self) -> bool {
+        self.lacks_actions
+    }
+
+    fn report_state(&mut self, scene: &SceneRef, player: &Player, lesson: &Lesson) -> Report {
+        let state = state::encode_lesson(scene, player, lesson, &self.answers);
+        self.lacks_actions = state.lacks_actions;
+        Report::State { state: state.text }
     }
 
     /// Returns the report that a lesson is completed, unless the host has had the very same one.
@@ -121,7 +133,12 @@ impl Reporter {
 
     /// Reports the state of a playground after each action and again after its effects. The first action also
     /// counts as completing the playground.
-    fn poll_playground(&mut self, player: &Player, playground: &Lesson) -> Vec<Report> {
+    fn poll_playground(
+        &mut self,
+        scene: &SceneRef,
+        player: &Player,
+        playground: &Lesson,
+    ) -> Vec<Report> {
         if self.file.as_ref() != Some(&playground.file) {
             *self = Self { file: Some(Arc::clone(&playground.file)), ..Self::default() };
         }
@@ -136,7 +153,7 @@ impl Reporter {
         let is_pending = player.playback().action_state() == ActionState::Spreading;
         let has_ended = std::mem::replace(&mut self.was_pending, is_pending) && !is_pending;
         if has_ended || before.is_none_or(|before| revision.has_action_since(before)) {
-            reports.push(Report::State { state: state::encode_playground(player, playground) });
+            reports.push(self.report_state(scene, player, playground));
         }
         if !player.playback().inputs().is_empty() {
             reports.extend(self.report_completion(playground));
@@ -146,10 +163,9 @@ impl Reporter {
 
     /// Returns the state of a player that began in this scene, or an error if that is too large.
     pub fn state(&self, scene: &SceneRef, player: &Player) -> Report {
-        let state = match (player.playback().playthrough(), player.playback().playground()) {
-            (Some(play), _) => Ok(state::encode_lesson(player, play, &self.answers)),
-            (_, Some(playground)) => Ok(state::encode_playground(player, playground)),
-            (None, None) => state::encode_scene(scene, player),
+        let state = match player.playback().lesson_or_playground() {
+            Some(lesson) => Ok(state::encode_lesson(scene, player, lesson, &self.answers).text),
+            None => state::encode_scene(scene, player),
         };
         match state {
             Ok(state) => Report::State { state },
@@ -164,7 +180,11 @@ impl Reporter {
     ///
     /// # Errors
     /// The state is damaged, or belongs to something else.
-    pub fn restore(scene: &SceneRef, shown: &Player, text: &str) -> Result<(Source, Self), String> {
+    pub fn restore(
+        scene: &SceneRef,
+        shown: &Player,
+        text: &str,
+    ) -> Result<(Source, Self), StateError> {
         let (source, answers) = state::restore(scene, shown, text)?;
         Ok((source, Self { answers, ..Self::default() }))
     }

@@ -8,9 +8,27 @@ use windtunnel_lesson::limits::{Limits, PackError};
 use windtunnel_lesson::link::{Link, LinkError, SceneRef};
 use windtunnel_lesson::{ItemId, Lesson, Playthrough, page};
 
-use crate::player::{LessonStart, Player, SavedLesson, Source};
+use crate::player::{LessonStart, Player, SavedRun, Source};
 
-const DAMAGED: &str = "The state is damaged. Pass the whole text of a state message, unchanged.";
+/// The reason why a state cannot be restored.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub enum StateError {
+    /// It is truncated or altered.
+    #[error("The state is damaged. Pass the whole text of a state message, unchanged.")]
+    Damaged,
+    /// It exceeds a limit.
+    #[error("The state cannot be restored: {0}.")]
+    TooLarge(PackError),
+    /// It belongs to the content with this description.
+    #[error("The state belongs to {0}. Open that first.")]
+    OtherContent(String),
+    /// More than the prose of the lesson differs from when it was saved. The learner should hear of that.
+    #[error(
+        "Your saved work cannot be restored: this lesson has changed since, or the work belongs to \
+         another one."
+    )]
+    LessonChanged,
+}
 
 /// True if the first answer to a question was right, or a task was solved without help; by their places.
 pub(super) type Answers = BTreeMap<ItemId, bool>;
@@ -22,6 +40,8 @@ pub(super) type Answers = BTreeMap<ItemId, bool>;
 enum EmbedState {
     Lesson {
         file: String,
+        /// See [`Lesson::outline`]; none up to version 1.2.
+        outline: Option<u64>,
         /// The index of the step that is shown.
         step: usize,
         /// The first answer to each question, if it has one.
@@ -30,19 +50,19 @@ enum EmbedState {
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         tasks: Vec<Option<bool>>,
         /// The learner's actions in the lesson's world, if there is room for them.
-        saved: Option<SavedLesson>,
+        saved: Option<SavedRun>,
     },
     /// The text of a link.
     Scene(String),
 }
 
 impl EmbedState {
-    fn decode(text: &str) -> Result<Self, String> {
+    fn decode(text: &str) -> Result<Self, StateError> {
         let json = Limits::HOST_STATE.unpack(text).map_err(|why| match why {
-            PackError::Damaged => DAMAGED.to_owned(),
-            why => format!("The state cannot be restored: {why}."),
+            PackError::Damaged => StateError::Damaged,
+            why => StateError::TooLarge(why),
         })?;
-        serde_json::from_slice(&json).map_err(|_| DAMAGED.to_owned())
+        serde_json::from_slice(&json).map_err(|_| StateError::Damaged)
     }
 
     /// Returns the packed text, or the limit that it exceeds.
@@ -51,39 +71,39 @@ impl EmbedState {
     }
 }
 
-/// Encodes the state of a lesson. If that is too long, it keeps only the step and the answers.
-pub(super) fn encode_lesson(player: &Player, play: &Playthrough, answers: &Answers) -> String {
-    let lesson = play.lesson();
-    let encode_with = |saved| {
-        let tasks = lesson.goals().map(|(task, _)| answers.get(&task).copied()).collect();
-        let answers =
-            lesson.predictions().map(|(question, _)| answers.get(&question).copied()).collect();
-        EmbedState::Lesson {
-            file: lesson.file.to_string(),
-            step: play.chosen_step(),
-            answers,
-            tasks,
-            saved,
-        }
-        .encode()
-    };
-    encode_with(player.save_lesson()).or_else(|_| encode_with(None)).unwrap_or_default()
+/// The text of a state.
+pub(super) struct Encoded {
+    pub(super) text: String,
+    /// True if there was no room for the user's actions.
+    pub(super) lacks_actions: bool,
 }
 
-/// Returns the state of a playground: with the user's actions, if there is room for them.
-pub(super) fn encode_playground(player: &Player, playground: &Lesson) -> String {
-    let file = playground.file.to_string();
+/// Encodes the state of a lesson or playground that began in `scene`. If that is too long, it leaves out the
+/// starting world, and then the user's actions.
+pub(super) fn encode_lesson(
+    scene: &SceneRef,
+    player: &Player,
+    lesson: &Lesson,
+    answers: &Answers,
+) -> Encoded {
     let encode_with = |saved| {
-        EmbedState::Lesson {
-            file: file.clone(),
-            step: 0,
-            answers: Vec::new(),
-            tasks: Vec::new(),
+        let state = EmbedState::Lesson {
+            file: lesson.file.to_string(),
+            outline: Some(lesson.outline),
+            step: player.playback().playthrough().map_or(0, Playthrough::chosen_step),
+            answers: lesson.predictions().map(|(id, _)| answers.get(&id).copied()).collect(),
+            tasks: lesson.goals().map(|(id, _)| answers.get(&id).copied()).collect(),
             saved,
-        }
-        .encode()
+        };
+        state.encode()
     };
-    encode_with(player.save_lesson()).or_else(|_| encode_with(None)).unwrap_or_default()
+    for scene in [scene, &SceneRef::default()] {
+        let Ok(saved) = player.save(scene, Limits::SAVED) else { break };
+        if let Ok(text) = encode_with(Some(saved)) {
+            return Encoded { text, lacks_actions: false };
+        }
+    }
+    Encoded { text: encode_with(None).unwrap_or_default(), lacks_actions: true }
 }
 
 /// Returns the state of a scene at this moment, or the limit that it exceeds.
@@ -97,21 +117,21 @@ pub(super) fn restore(
     scene: &SceneRef,
     shown: &Player,
     text: &str,
-) -> Result<(Source, Answers), String> {
+) -> Result<(Source, Answers), StateError> {
     let state = (!text.is_empty()).then(|| EmbedState::decode(text)).transpose()?;
-    let belongs_to = |what: &str| format!("The state belongs to {what}. Open that first.");
-    match (
-        state,
-        shown.playback().playthrough().map(Playthrough::lesson).or(shown.playback().playground()),
-    ) {
+    let belongs_to = |what: &str| StateError::OtherContent(what.to_owned());
+    match (state, shown.playback().lesson_or_playground()) {
         (None, Some(lesson)) => Ok((at_step(lesson, 0, None), Answers::new())),
         (None, None) => Ok((Source::Scene(scene.clone()), Answers::new())),
-        (Some(EmbedState::Lesson { file, step, answers, tasks, saved }), Some(lesson))
-            if file == *lesson.file =>
+        (Some(EmbedState::Lesson { file, outline, step, answers, tasks, saved }), Some(lesson))
+            if lesson.is_saved_as(&file, outline) =>
         {
             let questions: Vec<_> = lesson.predictions().map(|(question, _)| question).collect();
             if step >= lesson.steps.len() || answers.len() != questions.len() {
-                return Err("The lesson has changed since this state was saved.".to_owned());
+                return Err(StateError::LessonChanged);
+            }
+            if saved.as_ref().is_some_and(|saved| saved.link(Limits::SAVED).is_err()) {
+                return Err(StateError::Damaged);
             }
             let tasks = lesson.goals().map(|(task, _)| task).zip(tasks);
             let answers = questions.into_iter().zip(answers).chain(tasks);
@@ -119,11 +139,14 @@ pub(super) fn restore(
                 answers.filter_map(|(question, answer)| Some((question, answer?))).collect();
             Ok((at_step(lesson, step, saved), answers))
         }
+        (Some(EmbedState::Lesson { .. }), Some(lesson)) if lesson.is_third_party => {
+            Err(StateError::LessonChanged)
+        }
         (Some(EmbedState::Lesson { file, .. }), _) => {
             Err(belongs_to(&format!("the lesson {:?}", page::name(&file))))
         }
         (Some(EmbedState::Scene(link)), lesson) => {
-            let link = Link::decode(&link).map_err(|_| DAMAGED)?;
+            let link = Link::decode(&link).map_err(|_| StateError::Damaged)?;
             match &link.scene {
                 own if own == scene && lesson.is_none() => Ok((Source::Link(link), Answers::new())),
                 SceneRef::Named(name) => Err(belongs_to(&format!("the scene {name:?}"))),
@@ -134,7 +157,7 @@ pub(super) fn restore(
 }
 
 /// Returns the source that opens a step: in the learner's world if that was saved, else in the lesson's own.
-fn at_step(lesson: &Arc<Lesson>, step: usize, saved: Option<SavedLesson>) -> Source {
+fn at_step(lesson: &Arc<Lesson>, step: usize, saved: Option<SavedRun>) -> Source {
     let start = saved.map_or(LessonStart::Step(step), |saved| LessonStart::SavedStep(saved, step));
     Source::Lesson(Arc::clone(lesson), start)
 }

@@ -6,9 +6,11 @@ use proptest::prelude::*;
 use serde_json::json;
 use windtunnel_lesson::Lesson;
 use windtunnel_lesson::limits::Limits;
+use windtunnel_lesson::link::SceneRef;
+use windtunnel_lesson::third_party::{Audience, Review};
 
 use super::*;
-use crate::sample_lesson::small_lesson;
+use crate::sample_lesson::{LESSON, small_lesson};
 use LessonCommand::{Again, Back, Choose, DoIt, GoTo, Next};
 
 /// A player with its host.
@@ -30,17 +32,12 @@ impl Embed {
     }
 
     fn of_scene(name: &str) -> Self {
-        match Content::Scene(name.to_owned()).prepare() {
-            Ok(PreparedContent::World(source)) => {
-                Self::new(SceneRef::Named(name.to_owned()), Player::open(*source).unwrap())
-            }
-            other => panic!("{other:?}"),
-        }
+        Self::new(SceneRef::Named(name.to_owned()), Player::for_scene(name).unwrap())
     }
 
     /// Returns the new reports, apart from states.
     fn poll_reports(&mut self) -> Vec<Report> {
-        let mut reports = self.reporter.poll(&self.player);
+        let mut reports = self.reporter.poll(&self.scene, &self.player);
         reports.retain(|report| {
             let Report::State { state } = report else { return true };
             self.state.clone_from(state);
@@ -73,7 +70,8 @@ impl Embed {
     }
 
     fn set_state(&mut self, state: &str) -> Result<Vec<Report>, String> {
-        let (source, reporter) = Reporter::restore(&self.scene, &self.player, state)?;
+        let (source, reporter) =
+            Reporter::restore(&self.scene, &self.player, state).map_err(|why| why.to_string())?;
         (self.player, self.reporter) = (Player::open(source).unwrap(), reporter);
         Ok(self.play_to_rest())
     }
@@ -111,7 +109,7 @@ fn the_host_hears_each_step_each_answer_and_the_end_once() {
     assert_eq!(embed.act(DoIt), [completed(1)]);
     assert_eq!(embed.act(Back), [step(1)]);
     assert_eq!(embed.act(Next), [step(2)]);
-    assert_eq!(embed.reporter.poll(&embed.player), []);
+    assert_eq!(embed.reporter.poll(&embed.scene, &embed.player), []);
 }
 
 #[test]
@@ -178,6 +176,54 @@ fn the_state_that_comes_with_a_step_leads_to_that_step() {
     }
 }
 
+fn third_party_embed(text: &str) -> Embed {
+    Embed::for_lesson(&Review::new(text, Audience::Learner).finish().lesson.unwrap())
+}
+
+#[test]
+fn work_is_kept_when_only_the_prose_of_its_lesson_changes() {
+    let longer = LESSON
+        .replace("## First", "## Other\n\nOne more.\n\nAnd another.")
+        .replace("```goal", "Try it.\n\nGo on.\n\n```goal");
+    let reword_choice = |line: &str| {
+        let end = if line.starts_with("- [") { ": I think" } else { "" };
+        format!("{line}{end}\n")
+    };
+    let longer: String = longer.lines().map(reword_choice).collect();
+    for (before, after) in [(LESSON, &*longer), (&longer, LESSON)] {
+        let mut embed = third_party_embed(before);
+        embed.act(Choose(if before == LESSON { 1 } else { 3 }, Some(1)));
+        embed.act(Next);
+        for line in ["nats kv add mine", "nats pub -J orders.new mine"] {
+            embed.player.enter(line);
+            embed.play_to_rest();
+            let mut later = third_party_embed(after);
+            later.set_state(&embed.state).unwrap();
+            assert_eq!(later.player.world().digest(), embed.player.world().digest());
+            let [now, then] =
+                [&later, &embed].map(|it| it.player.playback().playthrough().unwrap());
+            assert_eq!((now.step(), now.answers().count()), (then.step(), 1));
+            assert_ne!(now.chosen_texts(), [""]);
+            assert_eq!(later.player.view_model().notice, None);
+        }
+    }
+}
+
+#[test]
+fn the_learner_hears_if_work_does_not_fit_a_changed_lesson() {
+    let changed = LESSON.replace("orders.new", "orders.other");
+    let state = third_party_embed(LESSON).get_state();
+    let why = third_party_embed(&changed).set_state(&state).unwrap_err();
+    assert_eq!(why, StateError::LessonChanged.to_string());
+
+    let mut built_in = Embed::for_lesson(&small_lesson());
+    built_in.act(Choose(1, Some(0)));
+    built_in.act(Next);
+    let mut later = Embed::for_lesson(&Arc::new(Lesson::parse("test.md", &changed).unwrap()));
+    assert_eq!(later.set_state(&built_in.state).unwrap(), [step(2)]);
+    assert!(later.player.view_model().notice.is_some());
+}
+
 /// Returns a text that cannot be packed into a state.
 fn noise() -> String {
     (1..=700_u64).map(|n| format!("{:x}", n.pow(3).wrapping_mul(0x9e37_79b9_7f4a_7c15))).collect()
@@ -193,6 +239,7 @@ fn a_state_that_would_be_too_long_keeps_step_and_score() {
     assert!(
         embed.player.playback().link(SceneRef::default()).encode().len() > Limits::HOST_STATE.chars
     );
+    assert!(embed.reporter.lacks_actions());
     let state = embed.get_state();
     assert!(state.len() <= Limits::HOST_STATE.chars);
     let mut later = Embed::for_lesson(&small_lesson());
@@ -260,7 +307,7 @@ fn each_kind_of_content_opens_or_says_why_not() {
     let Embed { scene, player, .. } = Embed::of_scene("one-order");
     let link = player.playback().link(scene).encode();
     for before in ["", "https://example.org/?panels=none#s=", "./?s="] {
-        assert!(matches!(open("link", &format!("{before}{link}")), Ok(PreparedContent::World(..))));
+        assert!(matches!(open("link", &format!("{before}{link}")), Ok(PreparedContent::Link(..))));
     }
     let own = format!("./{}", third_party::link::encode("d", 2));
     assert!(matches!(open("link", &own), Ok(PreparedContent::Markdown(text, 2)) if text == "d"));

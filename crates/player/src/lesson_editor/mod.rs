@@ -1,49 +1,15 @@
 //! The page *Write a lesson*: the author's drafts, the lines of the editor, and the guide to the format.
 
+mod drafts;
 pub mod guide;
 
-use serde::{Deserialize, Serialize};
 use windtunnel_lesson::Lesson;
-use windtunnel_lesson::playground;
-use windtunnel_lesson::third_party::{TEMPLATE, Verdict};
+use windtunnel_lesson::third_party::Verdict;
 
-/// The number of earlier drafts that are kept.
-const MAX_EARLIER_DRAFTS: usize = 20;
+pub use drafts::{Drafts, OpenDraft};
+
 /// The number of lines that get a number. No lesson has that many, but a text that is pasted may have.
 const MAX_NUMBERED_LINES: usize = 3_000;
-
-/// The author's drafts, as the browser stores them.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Drafts {
-    /// The text in the editor.
-    pub text: String,
-    /// The texts that were in the editor before, the latest first.
-    pub earlier: Vec<String>,
-}
-
-impl Default for Drafts {
-    fn default() -> Self {
-        Self { text: TEMPLATE.to_owned(), earlier: Vec::new() }
-    }
-}
-
-impl Drafts {
-    /// Puts another text into the editor. Keeps the previous text among the earlier drafts unless it is
-    /// empty, a template or unchanged, and returns whether it was kept.
-    pub fn replace(&mut self, text: &str) -> bool {
-        // Drop a byte order mark, and use `\n` for line breaks, as a text area does.
-        let text = text.trim_start_matches('\u{feff}').replace("\r\n", "\n");
-        let before = std::mem::replace(&mut self.text, text);
-        self.earlier.retain(|earlier| *earlier != self.text && *earlier != before);
-        let is_template = before == TEMPLATE || before == playground::TEMPLATE;
-        let is_kept = !before.trim().is_empty() && !is_template && before != self.text;
-        if is_kept {
-            self.earlier.insert(0, before);
-            self.earlier.truncate(MAX_EARLIER_DRAFTS);
-        }
-        is_kept
-    }
-}
 
 /// Returns the title in a text, even if the text has errors.
 pub fn title(text: &str) -> &str {
@@ -134,17 +100,7 @@ fn has_exercise(lesson: &Lesson) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use windtunnel_lesson::third_party::{Audience, Review};
-
-    #[test]
-    fn no_draft_is_lost_when_another_replaces_it() {
-        let mut drafts = Drafts::default();
-        assert!(!drafts.replace("one\r\n"), "the template is no work");
-        assert!(drafts.replace("two") && drafts.replace(TEMPLATE));
-        assert_eq!(drafts.earlier, ["two", "one\n"]);
-        drafts.replace("one\n");
-        assert_eq!((drafts.text.as_str(), drafts.earlier), ("one\n", vec!["two".to_owned()]));
-    }
+    use windtunnel_lesson::third_party::{Audience, Review, TEMPLATE};
 
     #[test]
     fn a_file_is_named_after_the_title() {

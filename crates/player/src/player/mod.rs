@@ -17,6 +17,7 @@
 //! An [`Opening`] makes a player of a scene, a link, saved work or a lesson, in slices too.
 
 mod action_state;
+mod bookmark;
 pub(crate) mod command;
 mod design;
 mod feedback;
@@ -38,8 +39,10 @@ mod queries;
 mod recorder;
 mod replay;
 mod runner;
+mod saved_run;
 mod seek;
 mod session;
+mod source;
 mod summary;
 mod talk;
 mod terminal;
@@ -66,14 +69,17 @@ use timeline::{Destination, END_OF_BRANCH, Timeline};
 use timeline_scale::Scale;
 
 pub(crate) use action_state::ActionState;
+pub use opening::Opening;
 pub(crate) use opening::open;
-pub use opening::{LessonStart, OpenError, Opened, Opening, Source};
 pub use playback::Playback;
 pub(crate) use queries::ToldStory;
 pub(crate) use replay::Status;
 pub use replay::is_talk;
 pub use runner::Runner;
-pub use session::{Revision, SavedLesson};
+pub use saved_run::SavedRun;
+pub use session::Revision;
+pub use source::{LessonStart, OpenError, Opened, Source};
+pub(crate) use view_state::UNFOLDED_SCENE;
 pub use view_state::ViewState;
 
 /// The longest time a tick can advance. A longer gap does not mean a slow machine: the page was hidden.
@@ -94,8 +100,6 @@ pub struct Player {
     /// True if the terminal's latest command has applied inputs to the world.
     awaits_effects: bool,
     notice: Option<String>,
-    /// The notice that the user has dismissed last.
-    dismissed_notice: Option<String>,
     /// The files that programs can open.
     files: Vec<Content>,
     /// The screen time for which the player has waited for a worker's reply, in milliseconds.
@@ -122,7 +126,6 @@ impl Player {
             terminal: Terminal::default(),
             awaits_effects: false,
             notice: None,
-            dismissed_notice: None,
             files: Vec::new(),
             worker_wait_ms: 0.0,
             slide: 0,
@@ -275,9 +278,7 @@ impl Player {
                 self.playback.preferences.reduced_motion = reduced
             }
             PlayerCommand::ShowNotice(notice) => self.notice = Some(notice),
-            PlayerCommand::DismissNotice => {
-                self.dismissed_notice = self.notice.take().or(self.dismissed_notice.take());
-            }
+            PlayerCommand::DismissNotice => self.notice = None,
             PlayerCommand::ShowDetails(shown) => view.show_details(shown),
         }
     }
@@ -354,11 +355,6 @@ impl Player {
     /// Returns the state of the view, for the settings that have no command.
     pub const fn view_mut(&mut self) -> &mut ViewState {
         &mut self.view
-    }
-
-    /// Returns the notice that the user has dismissed last.
-    pub fn dismissed_notice(&self) -> Option<&str> {
-        self.dismissed_notice.as_deref()
     }
 
     /// Returns the world at the current moment.

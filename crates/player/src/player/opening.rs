@@ -9,22 +9,24 @@ use std::sync::Arc;
 
 use windtunnel_engine::client::Outcome;
 use windtunnel_engine::kernel::{Job, Meter, Work, block_on};
-use windtunnel_engine::world::{TopologyError, World};
+use windtunnel_engine::world::World;
 use windtunnel_lesson::index::DEMO_FOLDER;
 use windtunnel_lesson::link::{LessonPosition, Link, LinkError, SceneRef};
-use windtunnel_lesson::{Lesson, LessonEvent, Playthrough, prose};
+use windtunnel_lesson::{Lesson, LessonEvent, Playthrough};
 use windtunnel_view::model::Busy;
 use windtunnel_view::query::files;
+use windtunnel_view::stage::layout::Unfolding;
 
+use super::bookmark::find_choices;
 use super::command::LessonCommand;
 use super::lesson_runner::{LessonRunner, PrepareUntil};
 use super::modes::{Mode, Showing, Until};
 use super::playback::Playback;
-use super::policy::Content;
 use super::replay::{Replay, Status, is_talk};
 use super::timeline::Timeline;
 use super::undo::UndoStack;
-use super::{Player, SavedLesson};
+use super::view_state::UNFOLDED_SCENE;
+use super::{LessonStart, OpenError, Opened, Player, SavedRun, Source};
 
 /// The notice if a recorded session does not lead to exactly the same world.
 const VERSION_NOTICE: &str = "This session was recorded with another version of the simulator. What you see \
@@ -34,74 +36,12 @@ const ONLY_CODE_NOTICE: &str = "The program's run was too long to keep, so only 
 /// The notice if a link was made in a lesson that began in another world.
 const OTHER_LESSON_NOTICE: &str =
     "The lesson has changed since this link was made. You see the shared run, without the lesson.";
+/// The notice if the learner's actions no longer lead through a lesson.
+const ACTIONS_LOST_NOTICE: &str = "Your earlier run of this lesson cannot be repeated. You are at the same \
+     step, but without your own changes.";
 /// The notice if the user has stopped the opening before its end.
 const STOPPED_NOTICE: &str =
     "You stopped restoring, so this is the run up to that point. Reload to get all of it.";
-
-/// Something that can be opened.
-#[derive(Debug, Clone)]
-pub enum Source {
-    /// The beginning of a scene.
-    Scene(SceneRef),
-    /// The moment of a share link, without its lesson.
-    Link(Link),
-    /// All of a session.
-    Saved {
-        /// A link to its end.
-        link: Link,
-        /// The position to show.
-        shown: u64,
-        /// True if it is a talk: see [`is_talk`].
-        is_talk: bool,
-    },
-    /// A place in a lesson or a playground.
-    Lesson(Arc<Lesson>, LessonStart),
-}
-
-/// The place at which a lesson opens.
-#[derive(Debug, Clone)]
-pub enum LessonStart {
-    /// The beginning of the step with this index, in the lesson's own world.
-    Step(usize),
-    /// The place of a share link. If the lesson has changed since, the session is put beside it.
-    Link(Link),
-    /// The place where it was left. A learner's world that cannot be reproduced is replaced by the lesson's
-    /// own. If the state belongs to another lesson, it opens at the step with this index.
-    Saved(SavedLesson, usize),
-    /// The step with this index: in the learner's world if the state leads there, else in the lesson's own.
-    SavedStep(SavedLesson, usize),
-}
-
-/// The reason why something cannot be opened.
-#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-pub enum OpenError {
-    /// The link names an unknown scene, or its world cannot be built.
-    #[error(transparent)]
-    Link(#[from] LinkError),
-    /// The world of the scene or lesson cannot be built.
-    #[error(transparent)]
-    World(#[from] TopologyError),
-    /// A call of its setup is invalid, for this reason.
-    #[error("a call of its setup is refused: {0}")]
-    Setup(Arc<str>),
-    /// The messages of the session do not fit into memory.
-    #[error("its messages need more than the {} MB of memory that a run may have", World::MAX_MEMORY / 1_000_000)]
-    TooLarge,
-    /// The user stopped it before there was a world.
-    #[error("you stopped it")]
-    Stopped,
-}
-
-/// A player at its first moment.
-#[derive(Debug)]
-pub struct Opened {
-    /// The player. Its notice says what is missing, if anything.
-    pub player: Player,
-    /// The scene in which its session began.
-    pub scene: SceneRef,
-    /// False if only a part was restored. The saved work should then not be overwritten without need.
-    pub is_whole: bool,
-}
 
 /// A job that opens a [`Source`], one slice at a time.
 #[derive(Debug)]
@@ -170,6 +110,14 @@ impl Player {
         block_on(async |meter| Ok(open(source, meter, &Status::default()).await?.player))
     }
 
+    /// Opens the scene with this name.
+    ///
+    /// # Errors
+    /// The scene is unknown.
+    pub fn for_scene(name: &str) -> Result<Self, OpenError> {
+        Self::open(Source::Scene(SceneRef::Named(name.to_owned())))
+    }
+
     /// Opens a lesson at its beginning.
     ///
     /// # Errors
@@ -192,12 +140,11 @@ pub(crate) async fn open(
     let mut opened = match source {
         Source::Scene(scene) => {
             let world = World::build(scene.topology()?, meter, World::MAX_SETUP).await?;
-            Opened { player: Player::new(world), scene, is_whole: true }
+            Opened { player: opener.player(world, &scene), scene, is_whole: true }
         }
         Source::Link(link) => Box::pin(opener.open_link(link)).await?,
         Source::Saved { link, shown, is_talk } => {
-            let content = if is_talk { Content::Talk } else { Content::Sandbox };
-            Box::pin(opener.replay_session(link, shown, content)).await?
+            Box::pin(opener.replay_session(link, shown, is_talk)).await?
         }
         Source::Lesson(lesson, start) if lesson.is_playground => {
             Box::pin(opener.open_playground(lesson, start)).await?
@@ -241,8 +188,8 @@ struct Opener<'a> {
 impl Opener<'_> {
     async fn open_link(self, link: Link) -> Result<Opened, OpenError> {
         let shown = link.position;
-        let content = if is_talk(&link.inputs(), shown) { Content::Talk } else { Content::Sandbox };
-        let mut opened = self.replay_session(link, shown, content).await?;
+        let is_talk = is_talk(&link.inputs(), shown);
+        let mut opened = self.replay_session(link, shown, is_talk).await?;
         // The actions in a link are someone else's.
         opened.player.playback.undo = UndoStack::default();
         Ok(opened)
@@ -259,15 +206,16 @@ impl Opener<'_> {
             LessonStart::Link(link) => opener.open_link(link).await?,
             LessonStart::Step(_) => opener.new_playground(&playground).await?,
             LessonStart::Saved(saved, _) | LessonStart::SavedStep(saved, _) => {
-                let new = opener.new_playground(&playground).await?;
-                match saved.link_in(&playground) {
-                    Some(mut link) => {
-                        link.scene = new.scene;
-                        let shown = saved.shown.unwrap_or(link.position);
-                        opener.replay_session(link, shown, Content::Sandbox).await?
-                    }
-                    None => new,
+                let Some(mut link) = saved.link_in(&playground) else {
+                    return opener.new_playground(&playground).await;
+                };
+                // Work of version 1.2 has no starting world, and the state of an embed may have no room
+                // for it.
+                if link.scene == SceneRef::default() {
+                    link.scene = opener.new_playground(&playground).await?.scene;
                 }
+                let shown = saved.shown.unwrap_or(link.position);
+                opener.replay_session(link, shown, saved.is_talk).await?
             }
         })
     }
@@ -275,11 +223,14 @@ impl Opener<'_> {
     async fn new_playground(self, playground: &Lesson) -> Result<Opened, OpenError> {
         let world = playground.build_world(self.meter).await?;
         let scene = SceneRef::Own(Box::new(world.topology().clone()));
-        Ok(Opened { player: self.player(world), scene, is_whole: true })
+        Ok(Opened { player: self.player(world, &scene), scene, is_whole: true })
     }
 
-    fn player(self, world: World) -> Player {
+    fn player(self, world: World, scene: &SceneRef) -> Player {
         let mut player = Player::new(world);
+        if matches!(scene, SceneRef::Named(name) if name == UNFOLDED_SCENE) {
+            player.view.set_unfolding(Unfolding::WhileSmall);
+        }
         if let Some(playground) = self.playground {
             player.set_playground(Arc::clone(playground));
         }
@@ -291,13 +242,13 @@ impl Opener<'_> {
         self,
         link: Link,
         shown: u64,
-        content: Content,
+        is_talk: bool,
     ) -> Result<Opened, OpenError> {
         let world = World::build(link.scene.topology()?, self.meter, World::MAX_SETUP).await;
         let world = world.map_err(LinkError::from)?;
         check_setup(&world)?;
-        let mut player = self.player(world);
-        player.playback.timeline.set_talk(content == Content::Talk);
+        let mut player = self.player(world, &link.scene);
+        player.playback.timeline.set_talk(is_talk);
         self.replay(&link, async |replay| replay.run(&mut player.playback).await).await;
         // The digest of a link is that of the world at its position.
         self.show(&mut player, link.position).await;
@@ -394,7 +345,7 @@ impl Opener<'_> {
     ) -> Player {
         let mut player = new_player();
         if !self
-            .replay(link, async |it| it.run_in_lesson(&mut player.playback, place, &[]).await)
+            .replay(link, async |it| it.run_in_lesson(&mut player.playback, place, None, &[]).await)
             .await
         {
             player = new_player();
@@ -411,25 +362,36 @@ impl Opener<'_> {
         self,
         new_player: impl Fn() -> Player,
         lesson: &Lesson,
-        saved: &SavedLesson,
+        saved: &SavedRun,
     ) -> Option<Player> {
         let link = saved.link_in(lesson)?;
         let place = link.lesson.as_ref()?;
-        let answers = lesson.predictions().zip(&saved.choices).map(|((_, ask), text)| {
-            ask.choices.iter().position(|choice| prose::plain(&choice.label) == *text)
-        });
-        let answers: Vec<Option<usize>> = answers.collect();
+        let bookmark = saved.bookmark_in(lesson);
+        let mut answers = find_choices(lesson, &saved.choices);
+        let mut finished = saved.finished;
+        if let Some(bookmark) = bookmark {
+            bookmark.complete_choices(&mut answers);
+            finished = bookmark.finished_items(lesson, saved.furthest);
+        }
+        let mut notice = link.has_only_code.then_some(ONLY_CODE_NOTICE);
         let mut player = new_player();
         let playback = &mut player.playback;
-        if self.replay(&link, async |it| it.run_in_lesson(playback, place, &answers).await).await {
+        if self
+            .replay(&link, async |it| it.run_in_lesson(playback, place, bookmark, &answers).await)
+            .await
+        {
             self.resume(&mut player, &link).await;
         } else {
             // `finished` counts items of the furthest step. Go to the end of the last of them, or else to the
             // step's beginning.
-            let last_finished = saved.finished.checked_sub(1);
+            let last_finished = finished.checked_sub(1);
             let event =
                 last_finished.map_or(LessonEvent::Entered(saved.furthest), LessonEvent::Passed);
             player = self.open_after_event(new_player(), saved.furthest, event).await;
+            let mut repeated = player.playback.inputs().iter();
+            if !link.inputs().iter().all(|own| repeated.any(|it| it.input == own.input)) {
+                notice = Some(ACTIONS_LOST_NOTICE);
+            }
         }
         if saved.has_passed {
             player.return_to_lesson();
@@ -440,7 +402,7 @@ impl Opener<'_> {
             player.dispatch_lesson(LessonCommand::GoTo(saved.step));
             self.settle(&mut player).await;
         }
-        player.notice = link.has_only_code.then(|| ONLY_CODE_NOTICE.to_owned());
+        player.notice = notice.map(str::to_owned);
         Some(player)
     }
 

@@ -3,9 +3,10 @@
 
 use std::sync::Arc;
 
-use windtunnel_lesson::Lesson;
 use windtunnel_lesson::controls::{Controls, Values};
+use windtunnel_lesson::{Lesson, Playthrough};
 use windtunnel_view::Pace;
+use windtunnel_view::stage::layout::Unfolding;
 
 use super::Player;
 use super::input::Action;
@@ -16,6 +17,11 @@ impl Playback {
     /// Returns the playground that is being played, if any.
     pub const fn playground(&self) -> Option<&Arc<Lesson>> {
         self.playground.as_ref()
+    }
+
+    /// Returns the lesson or playground that is being played; none in a scene.
+    pub fn lesson_or_playground(&self) -> Option<&Arc<Lesson>> {
+        self.playthrough().map(Playthrough::lesson).or(self.playground())
     }
 
     /// Returns the controls that are in view.
@@ -33,7 +39,7 @@ impl Player {
     /// Configures the player for a playground, which begins in real time.
     pub(crate) fn set_playground(&mut self, playground: Arc<Lesson>) {
         if playground.shows_servers {
-            self.view.show_servers();
+            self.view.set_unfolding(Unfolding::Always);
         }
         self.playback.playground = Some(playground);
         self.playback.preferences.pace = Pace::Clock { factor: 1.0 };

@@ -7,6 +7,7 @@ use windtunnel_engine::world::{Input, World};
 use windtunnel_lesson::WaitReason;
 use windtunnel_lesson::link::LessonPosition;
 
+use super::bookmark::Bookmark;
 use super::modes::{AtTurn, Lookahead, Outcome, Until};
 use super::playback::Playback;
 use super::recorder::Purpose;
@@ -59,6 +60,7 @@ impl Replay<'_> {
         self,
         playback: &mut Playback,
         place: &LessonPosition,
+        bookmark: Option<&Bookmark>,
         answers: &[Option<usize>],
     ) -> bool {
         let mut checked_inputs = 0;
@@ -78,7 +80,10 @@ impl Replay<'_> {
             let Some(play) = playback.lesson.playthrough() else { return false };
             let waiting = play.waiting();
             let lets_time_pass = matches!(waiting, Some(WaitReason::Goal(_) | WaitReason::Engine));
-            let has_read = play.log().len() >= place.marks;
+            let has_read = match bookmark {
+                Some(bookmark) => bookmark.is_reached_by(play),
+                None => play.log().len() >= place.marks,
+            };
             if has_read && place.left.is_some_and(|left| left <= here) {
                 playback.undo = UndoStack::default();
                 playback.leave_lesson();

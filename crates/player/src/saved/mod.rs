@@ -1,12 +1,14 @@
 //! What the browser keeps between visits, and the rules for changing it. The page only stores it, as JSON.
 
+mod programs;
 mod progress;
-mod session;
+mod work;
 
 use windtunnel_lesson::link::LinkError;
 
+pub use programs::{Draft, ProgramDrafts};
 pub use progress::{LessonProgress, Progress};
-pub use session::{SavedSession, Sessions, Visit};
+pub use work::{Label, SavedWork, Stamp};
 
 /// The reason why the latest work is not saved. What was saved before stays.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -18,8 +20,7 @@ pub enum SaveError {
     Unreadable(#[from] LinkError),
     /// The browser's storage is full or turned off.
     #[error(
-        "Your latest work cannot be saved, because this browser's storage is full or turned off. Use \
-         Share to keep it."
+        "Your latest work cannot be saved, because this browser's storage is full or turned off."
     )]
     Storage,
     /// The code of the programs is saved, but their run is too long to save.
@@ -31,4 +32,17 @@ pub enum SaveError {
     /// The comparison of two runs is too large, or the browser has refused it.
     #[error("This comparison cannot be saved. After a reload, choose the what-if again.")]
     WhatIf,
+    /// The run is saved, but not the contents of the user's own files in it.
+    #[error("Your file is not saved with your work. After a reload, random bytes take its place.")]
+    Files,
+    /// The state of an embed has no room for the user's actions.
+    #[error("You have done more than this page can save. If you leave it, your actions are lost.")]
+    EmbedState,
+}
+
+impl SaveError {
+    /// Returns whether a download would keep what is not saved.
+    pub const fn offers_download(&self) -> bool {
+        !matches!(self, Self::WhatIf | Self::Files)
+    }
 }

@@ -12,7 +12,7 @@ use windtunnel_view::panels::inspect::{DEFAULT_ROWS, inspect};
 use crate::{Player, PlayerCommand};
 
 fn player() -> Player {
-    let mut player = Player::new(World::new(one_order()).unwrap());
+    let mut player = Player::for_scene("one-order").unwrap();
     player.dispatch(PlayerCommand::SetReducedMotion(true));
     let checkout = player.world().process("checkout").unwrap();
     player.dispatch(PlayerCommand::Publish(checkout));

@@ -38,7 +38,7 @@ fn clusters_are_folded_where_there_is_no_room_for_all_their_lanes() {
     assert_eq!(names, ["us-east", "eu-west"]);
     assert!(tight.lanes.iter().all(|lane| lane.kind == LaneKind::Cluster));
     assert_eq!(tight.folds[0].a11y, "5 lanes of us-east");
-    let mut one = Player::new(World::new(one_order()).unwrap());
+    let mut one = Player::for_scene("one-order").unwrap();
     let hints = LayoutHints { diagram_height: 70.0, ..LayoutHints::default() };
     one.dispatch(PlayerCommand::SetHints(hints));
     let one = diagram(&mut one);

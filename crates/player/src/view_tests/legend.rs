@@ -9,7 +9,7 @@ use crate::{Player, PlayerCommand};
 
 #[test]
 fn the_legend_explains_what_is_on_the_stage() {
-    let mut player = Player::new(World::new(one_order()).unwrap());
+    let mut player = Player::for_scene("one-order").unwrap();
     let legend = player.view_model().stage.legend.clone();
     for sign in [Sign::Leader, Sign::MetaLeader] {
         assert!(legend.signs.contains(&sign), "{sign:?}");

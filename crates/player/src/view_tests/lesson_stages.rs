@@ -151,7 +151,7 @@ fn a_full_stream_looks_full_and_says_so() {
 
 #[test]
 fn keys_values_and_objects_keep_their_names_among_many_streams() {
-    let mut player = Player::new(World::new(scenes::one_order()).unwrap());
+    let mut player = Player::for_scene("one-order").unwrap();
     let mut call = |call: Call| {
         player.dispatch(PlayerCommand::ApplyInput(Input::Call { client: "cli".to_owned(), call }));
         player.dispatch(PlayerCommand::RunToIdle);

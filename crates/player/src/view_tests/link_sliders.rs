@@ -67,7 +67,7 @@ fn one_input_changes_all_links_between_two_clusters_and_reset_takes_it_back() {
 
 #[test]
 fn a_link_within_a_cluster_and_one_to_an_app_are_tuned_alone() {
-    let mut player = Player::new(World::new(one_order()).unwrap());
+    let mut player = Player::for_scene("one-order").unwrap();
     player.dispatch(PlayerCommand::SetReducedMotion(true));
     for (a, b) in [("us-east/n1", "us-east/n2"), ("us-east/n1", "checkout")] {
         let tuned = sliders(&mut player, a, b);

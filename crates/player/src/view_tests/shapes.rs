@@ -9,8 +9,8 @@ use windtunnel_view::{Entity, LayoutHints};
 
 use crate::{Player, PlayerCommand};
 
-fn player(topology: Topology) -> Player {
-    let mut player = Player::new(World::new(topology).unwrap());
+fn player(scene: &str) -> Player {
+    let mut player = Player::for_scene(scene).unwrap();
     let hints = LayoutHints {
         width: 1100.0,
         height: 700.0,
@@ -74,7 +74,7 @@ fn every_scene_is_drawn_with_named_parts_and_valid_attributes() {
 
 #[test]
 fn a_crashed_server_is_drawn_as_down_and_keeps_the_focus() {
-    let mut player = player(scenes::one_order());
+    let mut player = player("one-order");
     let server = player.view_model().stage.servers[1].clone();
     let id = server.entity.id();
     assert_eq!(with_class(&topology(&player.view_model().stage, &id, ""), "down"), []);
@@ -89,7 +89,7 @@ fn a_crashed_server_is_drawn_as_down_and_keeps_the_focus() {
 
 #[test]
 fn a_published_message_flies_over_the_stage_and_becomes_a_cell_and_an_arrow() {
-    let mut player = player(scenes::one_order());
+    let mut player = player("one-order");
     let stage = player.view_model().stage;
     let publisher = stage.apps.iter().find(|app| app.button.is_some()).unwrap().process;
     let cells = with_class(&topology(&stage, "", ""), "cell").len();

@@ -14,8 +14,8 @@ use windtunnel_view::{Class, Entity, Symbol, Token};
 
 use crate::{Player, PlayerCommand};
 
-fn player(topology: Topology) -> Player {
-    let mut player = Player::new(World::new(topology).unwrap());
+fn player(scene: &str) -> Player {
+    let mut player = Player::for_scene(scene).unwrap();
     player.dispatch(PlayerCommand::SetReducedMotion(true));
     player
 }
@@ -46,7 +46,7 @@ fn assert_no_overlap(parts: &[(&str, Rect)]) {
 #[test]
 fn name_cross_and_words_of_a_dead_server_are_apart() {
     for (width, height) in [(792.0, 500.0), (820.0, 360.0), (360.0, 420.0)] {
-        let mut player = player(one_order());
+        let mut player = player("one-order");
         let hints = LayoutHints { width, height, ..LayoutHints::default() };
         player.dispatch(PlayerCommand::SetHints(hints));
         let process = "us-east/n1".to_owned();
@@ -63,7 +63,7 @@ fn name_cross_and_words_of_a_dead_server_are_apart() {
 
 #[test]
 fn consumers_at_the_same_message_are_all_named() {
-    let mut player = player(three_retentions());
+    let mut player = player("three-retentions");
     let stage = player.view_model().stage;
     let named = |stream_row: &&StreamRow| stream_row.name.text == "INTEREST";
     let stream_row = stage.stream_rows.iter().find(named).unwrap();
@@ -77,7 +77,7 @@ fn consumers_at_the_same_message_are_all_named() {
 
 #[test]
 fn a_server_has_what_is_in_its_log() {
-    let mut player = player(one_order());
+    let mut player = player("one-order");
     let checkout = player.world().process("checkout").unwrap();
     player.dispatch(PlayerCommand::Publish(checkout));
     // The order is safe as soon as checkout has its ack: by then two servers have it, whether others know or
@@ -111,7 +111,7 @@ fn watchers(player: &mut Player) -> Vec<Entity> {
 
 #[test]
 fn a_client_that_has_read_a_key_is_not_shown_as_a_watcher() {
-    let mut player = player(config_bucket());
+    let mut player = player("config-bucket");
     let before = watchers(&mut player);
     let history = kv::Op {
         act: kv::OpKind::History,
@@ -127,7 +127,7 @@ fn a_client_that_has_read_a_key_is_not_shown_as_a_watcher() {
 #[test]
 fn what_another_branch_made_is_not_on_the_stage() {
     use windtunnel_engine::client::object::{Content, Op};
-    let mut player = player(object_store());
+    let mut player = player("object-store");
     let put = |player: &mut Player, name: &str| {
         let call = Call::Object(Op::put("assets", name, Content::Text("Hello".into())).into());
         run(player, Input::Call { client: "cli".to_owned(), call });
@@ -151,7 +151,7 @@ fn what_another_branch_made_is_not_on_the_stage() {
 
 #[test]
 fn streams_and_apps_of_another_branch_keep_no_place() {
-    let mut player = player(one_order());
+    let mut player = player("one-order");
     let place = |player: &mut Player, name: &str| {
         let stage = player.view_model().stage;
         stage
@@ -171,7 +171,7 @@ fn streams_and_apps_of_another_branch_keep_no_place() {
 
 #[test]
 fn a_message_that_is_rejected_is_red_and_a_cross() {
-    let mut player = player(config_bucket());
+    let mut player = player("config-bucket");
     let message = Draft {
         subject: "$KV.config.db.host".to_owned(),
         headers: vec![("Nats-Expected-Last-Subject-Sequence".to_owned(), "1".to_owned())],
@@ -202,7 +202,7 @@ fn a_message_that_is_rejected_is_red_and_a_cross() {
 /// The leader that is left does not know yet that it has no majority.
 #[test]
 fn a_stream_that_has_just_lost_its_quorum_is_labelled() {
-    let mut player = player(one_order());
+    let mut player = player("one-order");
     let leader = player.world().stream(ClusterId(0), "ORDERS").unwrap().leader();
     let followers: Vec<String> = player
         .world()
@@ -249,7 +249,7 @@ fn in_a_folded_region_an_order_travels_on_the_arrows_and_hops_unfold_it() {
 
 #[test]
 fn the_menus_mean_the_streams_that_are_in_use() {
-    let mut player = player(one_order());
+    let mut player = player("one-order");
     player.enter("nats stream add A --subjects a --retention work --defaults");
     while player.tick(100.0) {}
     player.enter("nats pub -J orders.new tea");

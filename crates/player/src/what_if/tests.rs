@@ -15,7 +15,7 @@ struct Page {
 
 impl Page {
     fn new() -> Self {
-        let player = Player::new(World::new(scenes::one_order()).unwrap());
+        let player = Player::for_scene("one-order").unwrap();
         Self { scene: SceneRef::Named("one-order".to_owned()), player, what_if: WhatIf::default() }
     }
 

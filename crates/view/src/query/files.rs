@@ -208,7 +208,7 @@ pub fn describe_missing<'a>(inputs: impl Iterator<Item = &'a Input>) -> Option<S
         return None;
     }
     Some(format!(
-        "Links cannot contain files. The content of {} was replaced with random bytes.",
+        "Links and saved work cannot contain files. The content of {} was replaced with random bytes.",
         descriptions.join(" and ")
     ))
 }

@@ -17,7 +17,7 @@ pub(super) type ShownCaptions = Vec<(String, f64)>;
 const FRAME_MS: u32 = 50;
 
 pub(super) fn player() -> Player {
-    Player::new(World::new(one_order()).unwrap())
+    Player::for_scene("one-order").unwrap()
 }
 
 /// Plays for at most this many seconds of screen time, or until the player rests. Returns the captions shown.

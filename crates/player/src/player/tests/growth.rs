@@ -9,7 +9,7 @@ use super::actions::watch_seconds;
 use super::*;
 
 pub(super) fn one_order() -> Player {
-    Player::new(World::new(scenes::one_order()).unwrap())
+    Player::for_scene("one-order").unwrap()
 }
 
 /// Returns the line of an action, with these values in the fields of these names.

@@ -15,7 +15,7 @@ use crate::LessonCommand;
 #[test]
 fn no_label_runs_over_another_at_any_hop_and_size() {
     for (width, height) in [(792.0, 500.0), (820.0, 360.0), (360.0, 420.0), (1280.0, 640.0)] {
-        let mut player = Player::new(World::new(one_order()).unwrap());
+        let mut player = Player::for_scene("one-order").unwrap();
         player.dispatch(PlayerCommand::SetReducedMotion(true));
         let hints = LayoutHints { width, height, ..LayoutHints::default() };
         player.dispatch(PlayerCommand::SetHints(hints));
@@ -36,7 +36,7 @@ fn no_label_runs_over_another_at_any_hop_and_size() {
 
 #[test]
 fn the_rows_show_the_stream_of_the_last_action_or_the_selected_one() {
-    let mut player = Player::new(World::new(one_order()).unwrap());
+    let mut player = Player::for_scene("one-order").unwrap();
     player.dispatch(PlayerCommand::SetReducedMotion(true));
     let in_rows = |player: &mut Player| {
         let model = player.view_model();

@@ -158,15 +158,12 @@ impl Page {
 
     /// Saves as the page does, restores that, and compares.
     fn assert_restorable(&self) {
-        if let Some(saved) = self.player.save_lesson() {
-            let lesson = Arc::clone(self.player.playback.playthrough().unwrap().lesson());
-            let again = Self::open(Source::Lesson(lesson, LessonStart::Saved(saved, 0)));
+        let saved = self.player.save(&self.scene, Limits::SAVED).unwrap();
+        let lesson = self.player.playback.lesson_or_playground().cloned();
+        let mut again = Self::open(Source::from_saved(saved, lesson).unwrap());
+        if self.player.playback.playthrough().is_some() {
             return assert!(again.player.playback.playthrough().is_some());
         }
-        let (link, shown) = self.player.playback.save(self.scene.clone()).unwrap();
-        let link = Link::decode_within(&link.encode_within(Limits::SAVED).unwrap(), Limits::SAVED)
-            .unwrap();
-        let mut again = Self::open(Source::Saved { link, shown, is_talk: false });
         assert_eq!(again.player.playback.inputs(), self.player.playback.inputs());
         assert_eq!(again.player.world().digest(), self.player.world().digest());
         assert_eq!(again.player.view_model().notice, None);

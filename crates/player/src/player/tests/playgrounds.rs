@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use windtunnel_lesson::controls::{ControlKind, ControlState, Values};
+use windtunnel_lesson::limits::Limits;
 use windtunnel_lesson::link::SceneRef;
 use windtunnel_lesson::playground::{self, Published};
 use windtunnel_lesson::{Lesson, WaitReason, index};
@@ -156,7 +157,7 @@ fn controls_follow_undo_the_console_and_a_reload() {
     outcome(&mut player, "Cut the link", &[]);
     player.enter("link us-east eu-west --latency 45ms");
     watch(&mut player);
-    let start = LessonStart::Saved(player.save_lesson().unwrap(), 0);
+    let start = LessonStart::Saved(player.save(&SceneRef::default(), Limits::SAVED).unwrap(), 0);
     let reloaded = Player::open(Source::Lesson(lesson("mirror"), start)).unwrap();
     for mut player in [player, reloaded] {
         assert_eq!(state(&mut player, "Latency"), value("45ms"));
@@ -245,7 +246,7 @@ fn a_reload_still_tells_the_election_that_followed_a_crash() {
     let mut player = Player::for_lesson(Arc::clone(&playground)).unwrap();
     player.enter("fault crash leader ORDERS");
     while player.tick(100.0) {}
-    let start = LessonStart::Saved(player.save_lesson().unwrap(), 0);
+    let start = LessonStart::Saved(player.save(&SceneRef::default(), Limits::SAVED).unwrap(), 0);
     let mut again = Player::open(Source::Lesson(playground, start)).unwrap();
     assert_eq!(again.view_model().caption.text(), player.view_model().caption.text());
 }

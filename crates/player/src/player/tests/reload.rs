@@ -4,6 +4,8 @@ use std::sync::Arc;
 
 use windtunnel_engine::world::ClusterId;
 use windtunnel_lesson::Lesson;
+use windtunnel_lesson::limits::Limits;
+use windtunnel_lesson::link::SceneRef;
 use windtunnel_view::model::lesson::{LessonView, NextStep};
 
 use super::*;
@@ -20,7 +22,8 @@ fn panel(player: &mut Player) -> LessonView {
 }
 
 fn reloaded(player: &Player, lesson: &Arc<Lesson>) -> Player {
-    let stored = serde_json::to_string(&player.save_lesson().unwrap()).unwrap();
+    let stored =
+        serde_json::to_string(&player.save(&SceneRef::default(), Limits::SAVED).unwrap()).unwrap();
     let start = LessonStart::Saved(serde_json::from_str(&stored).unwrap(), 0);
     Player::open(Source::Lesson(Arc::clone(lesson), start)).unwrap()
 }

@@ -13,7 +13,7 @@ use super::*;
 use crate::player::feedback::ANNOUNCE_MS;
 
 fn player() -> Player {
-    let mut player = Player::new(World::new(one_order()).unwrap());
+    let mut player = Player::for_scene("one-order").unwrap();
     player.dispatch(PlayerCommand::SetReducedMotion(true));
     // From now on, an action waits for the user's steps.
     player.dispatch(PlayerCommand::HopForward);
@@ -156,7 +156,7 @@ fn any_hop_can_be_sought_in_any_order() {
 
 #[test]
 fn playing_shows_a_few_moments_slowly_and_comes_to_rest() {
-    let mut player = Player::new(World::new(one_order()).unwrap());
+    let mut player = Player::for_scene("one-order").unwrap();
     press(&mut player);
     assert!(player.view_model().playback.playing, "what was asked for plays by itself");
     let mut ms = 0.0;
@@ -327,7 +327,7 @@ fn raft_and_heartbeats_are_shown_or_hidden_together_on_stage_diagram_and_wire() 
 
 #[test]
 fn announcements_are_at_least_half_a_second_apart() {
-    let mut player = Player::new(World::new(one_order()).unwrap());
+    let mut player = Player::for_scene("one-order").unwrap();
     press(&mut player);
     let mut last = player.view_model().announcement.serial;
     let mut since = 0.0;

@@ -11,8 +11,8 @@ use super::*;
 /// The most presses from a fault, or its end, to its effect.
 const MAX_STEPS_TO_EFFECT: usize = 3;
 
-fn player(topology: Topology) -> Player {
-    Player::new(World::new(topology).unwrap())
+fn player(scene: &str) -> Player {
+    Player::for_scene(scene).unwrap()
 }
 
 /// Steps forward, and returns the caption there.
@@ -57,7 +57,7 @@ fn publish(player: &mut Player) {
 
 #[test]
 fn a_dead_workers_task_is_redelivered_a_few_steps_later() {
-    let mut player = player(work_queue());
+    let mut player = player("work-queue");
     let worker = player.world().process("worker-1").unwrap();
     let works = |player: &Player| {
         let client = player.world().client(worker).unwrap();
@@ -79,7 +79,7 @@ fn a_dead_workers_task_is_redelivered_a_few_steps_later() {
 
 #[test]
 fn a_mirror_is_in_step_when_its_region_has_returned() {
-    let mut player = player(two_regions());
+    let mut player = player("two-regions");
     apply_input(&mut player, CRASH.at("eu-west"));
     settle(&mut player);
     for _ in 0..3 {
@@ -94,7 +94,7 @@ fn a_mirror_is_in_step_when_its_region_has_returned() {
 
 #[test]
 fn an_order_is_stored_acknowledged_and_copied() {
-    let mut player = player(two_regions());
+    let mut player = player("two-regions");
     step(&mut player);
     publish(&mut player);
     let seen = steps_to(&mut player, &["ORDERS_MIRROR"]);
@@ -111,7 +111,7 @@ fn an_order_is_stored_acknowledged_and_copied() {
 /// The leader is killed at the moment that is shown, although the events after it were run ahead.
 #[test]
 fn an_action_happens_at_the_moment_that_the_user_sees() {
-    let mut player = player(one_order());
+    let mut player = player("one-order");
     publish(&mut player);
     steps_to(&mut player, &["so it is stored"]);
     let seen = (player.world().position(), player.world().now());
@@ -124,7 +124,7 @@ fn an_action_happens_at_the_moment_that_the_user_sees() {
 
 #[test]
 fn nothing_starts_the_clock_while_the_user_goes_from_hop_to_hop() {
-    let mut player = player(one_order());
+    let mut player = player("one-order");
     player.dispatch(PlayerCommand::HopForward);
     let sides = [vec!["us-east/n1".to_owned()], vec!["us-east/n2".to_owned()]];
     let partition = Input::Fault(faults::partition(&sides, false));
@@ -153,7 +153,7 @@ fn nothing_starts_the_clock_while_the_user_goes_from_hop_to_hop() {
 
 #[test]
 fn page_down_steps_after_typing_too() {
-    let mut player = player(one_order());
+    let mut player = player("one-order");
     player.enter("nats pub -J orders.new mine");
     player.tick(16.0);
     assert!(player.view_model().playback.playing);
@@ -172,7 +172,7 @@ fn without_any_worker_or_quorum_a_step_is_still_short() {
     let apart = [1, 2, 3].map(|n| vec![format!("us-east/n{n}"), format!("worker-{n}")]);
     let workers = [1, 2, 3].map(|n| CRASH.at(format!("worker-{n}")));
     for faults in [workers.to_vec(), vec![Input::Fault(faults::partition(&apart, false))]] {
-        let mut player = player(work_queue());
+        let mut player = player("work-queue");
         player.dispatch(PlayerCommand::SeekTime(player.world().now() + Span::secs(4)));
         settle(&mut player);
         player.dispatch(PlayerCommand::StepForward);
@@ -192,7 +192,7 @@ fn without_any_worker_or_quorum_a_step_is_still_short() {
 #[test]
 fn three_clicks_lead_to_a_duplicate_after_a_timeout() {
     for (ids, duplicates) in [("no", 1), ("yes", 0)] {
-        let mut player = player(one_order());
+        let mut player = player("one-order");
         let run = |player: &mut Player| {
             player.dispatch(PlayerCommand::SeekTime(player.world().now() + Span::secs(12)));
             settle(player);
@@ -216,7 +216,7 @@ fn three_clicks_lead_to_a_duplicate_after_a_timeout() {
 
 #[test]
 fn a_typed_command_ends_the_wait_for_a_condition() {
-    let mut player = player(one_order());
+    let mut player = player("one-order");
     // Its heartbeats make the wait longer than a slice.
     player.enter("nats consumer add ORDERS idle --pull --defaults");
     settle(&mut player);
@@ -231,7 +231,7 @@ fn a_typed_command_ends_the_wait_for_a_condition() {
 
 #[test]
 fn the_player_runs_until_a_condition_holds() {
-    let mut player = player(one_order());
+    let mut player = player("one-order");
     let leader = player.world().stream(ClusterId(0), "ORDERS").unwrap().leader().unwrap();
     let name = player.world().name(leader).to_owned();
     player.dispatch(PlayerCommand::StepForward);
@@ -257,7 +257,7 @@ fn the_player_runs_until_a_condition_holds() {
 /// With motion, the effects of an action are played, and playing skips what is idle.
 #[test]
 fn time_waits_for_an_answer_by_hand() {
-    let mut player = player(one_order());
+    let mut player = player("one-order");
     for line in [
         "nats consumer add ORDERS hand --pull --wait 30s --replicas 1 --defaults",
         "nats pub -J orders.new mine",
@@ -286,7 +286,7 @@ fn time_waits_for_an_answer_by_hand() {
 #[test]
 fn a_watch_prints_the_current_values_at_once() {
     for reduced in [true, false] {
-        let mut player = player(config_bucket());
+        let mut player = player("config-bucket");
         player.dispatch(PlayerCommand::SetReducedMotion(reduced));
         player.enter("nats kv watch config");
         settle(&mut player);
@@ -299,7 +299,7 @@ fn a_watch_prints_the_current_values_at_once() {
 /// The CLI asks for the state of the consumer before and after, which is not what a program does.
 #[test]
 fn the_code_for_a_message_that_did_not_come_still_takes_one() {
-    let mut player = player(one_order());
+    let mut player = player("one-order");
     for line in [
         "nats consumer add ORDERS hand --pull --defaults",
         "nats consumer next ORDERS hand --timeout 1s",

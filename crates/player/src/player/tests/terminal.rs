@@ -8,7 +8,7 @@ use windtunnel_view::Pace;
 use super::*;
 
 fn player() -> Player {
-    Player::new(World::new(one_order()).unwrap())
+    Player::for_scene("one-order").unwrap()
 }
 
 /// Ticks until the player rests. A running clock never rests, so then it ticks until the terminal asks a

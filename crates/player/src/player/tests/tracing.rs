@@ -19,7 +19,7 @@ fn lit(stage: &Stage) -> Vec<String> {
 
 #[test]
 fn the_path_of_a_traced_message_is_highlighted_and_captioned() {
-    let mut player = Player::new(World::new(one_order()).unwrap());
+    let mut player = Player::for_scene("one-order").unwrap();
     player.enter("nats trace orders.new");
     let mut seen: Vec<(String, usize)> = Vec::new();
     let mut has_highlighted_packet = false;

@@ -10,7 +10,7 @@ mod traffic;
 use std::sync::Arc;
 
 use windtunnel_engine::kernel::Time;
-use windtunnel_engine::world::{ClusterId, Topology, scenes};
+use windtunnel_engine::world::{ClusterId, Topology};
 use windtunnel_lesson::Lesson;
 use windtunnel_view::actions::link_sliders;
 use windtunnel_view::base::entity::Entity;
@@ -37,6 +37,8 @@ use super::timeline::Timeline;
 use cache::{Cached, Focus, WorldKey};
 use stage::Subject;
 
+/// The scene whose subject is the hops between servers, so that it opens with them in view.
+pub(crate) const UNFOLDED_SCENE: &str = "one-order";
 /// The shortest time for which the summary of an action stays, in screen milliseconds.
 const MIN_SUMMARY_MS: f64 = 6_000.0;
 
@@ -90,9 +92,6 @@ impl ViewState {
     pub(super) fn new(topology: &Topology, lesson: Option<&Lesson>) -> Self {
         let unfolding = match lesson {
             Some(lesson) if lesson.shows_servers => Unfolding::Always,
-            // A link or a what-if may have the scene `one_order` with another seed or other streams, so only
-            // the clients are compared.
-            None if topology.clients == scenes::one_order().clients => Unfolding::WhileSmall,
             _ => Unfolding::OnRequest,
         };
         let mut slots = Slots::default();
@@ -102,10 +101,10 @@ impl ViewState {
         Self { slots, unfolding, rows: DEFAULT_ROWS, ..Self::default() }
     }
 
-    /// Unfolds all regions that the user has not folded.
-    pub(super) const fn show_servers(&mut self) {
-        self.unfolding = Unfolding::Always;
-        self.slots.unfolding = Unfolding::Always;
+    /// Sets when the regions that the user has not folded show their servers.
+    pub(super) const fn set_unfolding(&mut self, unfolding: Unfolding) {
+        self.unfolding = unfolding;
+        self.slots.unfolding = unfolding;
     }
 
     pub(super) const fn selection(&self) -> Option<&Entity> {

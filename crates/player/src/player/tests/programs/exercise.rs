@@ -3,6 +3,8 @@
 use std::sync::Arc;
 
 use windtunnel_engine::client::user_program::Language;
+use windtunnel_lesson::limits::Limits;
+use windtunnel_lesson::link::SceneRef;
 use windtunnel_lesson::{Lesson, check};
 use windtunnel_view::model::lesson::{LessonView, NextStep, TestState, WordsView};
 
@@ -158,7 +160,7 @@ fn a_program_that_never_rests_fails() {
 #[test]
 fn a_reload_keeps_the_place_and_runs_nothing() {
     let reload = |page: &Page| {
-        let saved = page.player.save_lesson().unwrap();
+        let saved = page.player.save(&SceneRef::default(), Limits::SAVED).unwrap();
         let mut page = Page::with_player(
             Player::open(crate::Source::Lesson(
                 lesson(LESSON),

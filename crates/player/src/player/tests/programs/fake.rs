@@ -190,7 +190,7 @@ pub(crate) struct Page {
 
 impl Page {
     pub(crate) fn new() -> Self {
-        Self::with_player(Player::new(World::new(scenes::one_order()).unwrap()))
+        Self::with_player(Player::for_scene("one-order").unwrap())
     }
 
     pub(crate) const fn with_player(player: Player) -> Self {

@@ -14,6 +14,7 @@ use windtunnel_engine::world::faults::{CRASH, PAUSE, partition};
 use windtunnel_engine::world::results::Count;
 use windtunnel_engine::world::what_if::Change;
 use windtunnel_engine::world::{ClusterId, Input, WorkerCommand};
+use windtunnel_lesson::limits::Limits;
 use windtunnel_lesson::link::{Link, SceneRef};
 use windtunnel_view::model::ProgramState;
 use windtunnel_view::{Entity, Pace};
@@ -356,10 +357,10 @@ fn a_link_has_only_the_code_if_the_replies_do_not_fit() {
     let mut other = Page::with_player(Player::open(crate::Source::Link(link.clone())).unwrap());
     assert!(link.is_reproduced_by(other.player.world()));
     assert_eq!((other.program().fragments.len(), &*other.printed()), (2, ""));
-    let (saved, shown) = page.player.playback.save(scene()).unwrap();
+    let saved = page.player.save(&scene(), Limits::SAVED).unwrap();
     for player in [
         &mut other.player,
-        &mut Player::open(crate::Source::Saved { link: saved, shown, is_talk: false }).unwrap(),
+        &mut Player::open(crate::Source::from_saved(saved, None).unwrap()).unwrap(),
     ] {
         assert!(player.view_model().notice.unwrap().contains("only its code"));
     }

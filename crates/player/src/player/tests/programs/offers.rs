@@ -5,6 +5,7 @@ use windtunnel_diagnosis::Offer;
 use windtunnel_engine::client::user_program::Failure;
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::world::{ClusterId, World, scenes};
+use windtunnel_lesson::limits::Limits;
 use windtunnel_lesson::link::SceneRef;
 use windtunnel_view::model::FragmentNumbers;
 
@@ -143,7 +144,8 @@ fn half_an_hour_of_two_polling_watchers_is_saved() {
     page.start("connect\nsleep 125\nagain");
     page.play(1);
     page.go_to(page.player.world().now() + Span::secs(1_800));
-    let (link, _) = page.player.playback.save(SceneRef::Named("one-order".into())).unwrap();
+    let saved = page.player.save(&SceneRef::Named("one-order".into()), Limits::SAVED).unwrap();
+    let link = saved.link(Limits::SAVED).unwrap();
     assert!(!link.has_only_code && link.inputs().len() > 14_000, "{}", link.inputs().len());
 }
 

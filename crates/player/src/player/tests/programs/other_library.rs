@@ -3,6 +3,7 @@
 
 use windtunnel_engine::client::user_program::Stream;
 use windtunnel_engine::world::what_if::Change;
+use windtunnel_lesson::limits::Limits;
 use windtunnel_view::model::ProgramState;
 
 use super::fake::Page;
@@ -17,8 +18,8 @@ fn restored(version: &'static str, code: &str) -> Page {
     let mut old = Page { version, ..Page::new() };
     old.start(code);
     old.settle();
-    let (link, shown) = old.player.playback.save(scene()).unwrap();
-    let player = Player::open(Source::Saved { link, shown, is_talk: false }).unwrap();
+    let saved = old.player.save(&scene(), Limits::SAVED).unwrap();
+    let player = Player::open(Source::from_saved(saved, None).unwrap()).unwrap();
     let mut page = Page::with_player(player);
     assert_eq!(page.player.view_model().notice, None, "the replay needs no library");
     page

@@ -1,0 +1,89 @@
+//! The code in the tab *Program*, as it is saved. Unlike code that has run, it is not part of the world.
+
+use std::collections::BTreeMap;
+
+use serde::{Deserialize, Serialize};
+use windtunnel_engine::client::user_program::Language;
+use windtunnel_view::model::ProgramView;
+use windtunnel_view::model::lesson::ExerciseView;
+
+/// Code, and how to run it.
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+pub struct Draft {
+    /// The text in the editor.
+    pub code: String,
+    /// The language of the code.
+    pub language: Language,
+    /// The region in which to run it.
+    pub region: String,
+    /// True if it is a code sample that the user has not changed. The next sample may replace it.
+    pub is_sample: bool,
+}
+
+impl Draft {
+    /// Returns the last fragment of a program.
+    pub fn from_program(program: &ProgramView) -> Self {
+        let code = program.fragments.last().map(|last| last.code.to_string()).unwrap_or_default();
+        Self { code, language: program.language, region: program.region.clone(), is_sample: false }
+    }
+
+    /// Returns whether it can run as the next fragment of a program.
+    pub fn suits(&self, program: &ProgramView) -> bool {
+        self.language == program.language && self.region == program.region
+    }
+
+    /// Moves the draft to the first of these regions, unless its own region is among them.
+    #[must_use]
+    pub fn within(mut self, regions: &[String]) -> Self {
+        if !regions.contains(&self.region) {
+            self.region = regions.first().cloned().unwrap_or_default();
+        }
+        self
+    }
+}
+
+/// The drafts as they are stored, in JSON.
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+pub struct ProgramDrafts {
+    /// The name of the draft in the editor, once the user has chosen or changed a draft.
+    pub current: Option<String>,
+    /// True if an accepted offer runs the current draft in another region. While the resulting program
+    /// exists, the editor shows that one instead.
+    #[serde(default)]
+    pub follows_code: bool,
+    /// The drafts, by the names of their programs.
+    pub all: BTreeMap<String, Draft>,
+    /// The code with which each exercise's draft began. Another exercise may have the same name.
+    #[serde(default)]
+    starts: BTreeMap<String, String>,
+}
+
+impl ProgramDrafts {
+    /// Puts a draft into the editor.
+    pub fn show(&mut self, name: String) {
+        self.current = Some(name);
+        self.follows_code = false;
+    }
+
+    /// Puts an exercise into the editor: this code, else what the learner has made of it so far. If the
+    /// exercise now begins with other code, the learner's draft stays under another name.
+    pub fn open_exercise(&mut self, exercise: ExerciseView, code: Option<String>) {
+        let ExerciseView { program, language, region, start, .. } = exercise;
+        let earlier_start = self.starts.insert(program.clone(), start.clone());
+        if earlier_start.as_ref() != Some(&start)
+            && let Some(draft) = self.all.remove(&program)
+            && earlier_start.as_ref() != Some(&draft.code)
+        {
+            let mut name = format!("earlier {program}");
+            while self.all.contains_key(&name) {
+                name.push('+');
+            }
+            self.all.insert(name, draft);
+        }
+        if code.is_some() || !self.all.contains_key(&program) {
+            let draft = Draft { code: code.unwrap_or(start), language, region, is_sample: false };
+            self.all.insert(program.clone(), draft);
+        }
+        self.show(program);
+    }
+}

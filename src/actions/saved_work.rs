@@ -1,0 +1,197 @@
+//! Saved work as the user sees it: the offer to continue, the warning that something is not saved, and the
+//! list of all work in this browser.
+
+use js_sys::{Date, JSON};
+use leptos::prelude::*;
+use leptos::task::spawn_local;
+use wasm_bindgen_futures::JsFuture;
+use windtunnel_lesson::limits::Limits;
+use windtunnel_player::saved::{SaveError, SavedWork};
+
+use crate::browser::dom::{confirm, query};
+use crate::browser::focus;
+use crate::browser::url_options::is_framed;
+use crate::state::autosave::Autosave;
+use crate::state::content::resume_address;
+use crate::state::handle::PlayerHandle;
+use crate::state::loader::Loader;
+use crate::state::panels::Panels;
+use crate::state::work_store;
+use crate::widgets::dialog::Dialog;
+use crate::widgets::translation::{phrase, replaced};
+
+/// The most bytes of a file: a run, with room for its code and its comparison.
+const MAX_FILE_BYTES: usize = Limits::FILE.chars + Limits::SAVED.bytes + 2 * Limits::SAVED.chars;
+
+/// The notices above the stage that are about saving.
+#[component]
+pub(crate) fn SaveNotices() -> impl IntoView {
+    let autosave = expect_context::<Autosave>();
+    let loader = expect_context::<Loader>();
+    let panels = expect_context::<Panels>();
+    let presenting = expect_context::<PlayerHandle>().presenting;
+    let offer = move || {
+        if presenting.get() {
+            return None;
+        }
+        let work = autosave.offer.get()?;
+        let text = match changed_at(&work) {
+            Some(time) => format!("You have saved work here, from {time}."),
+            None => "You have saved work here.".to_owned(),
+        };
+        let accept = move |_| {
+            focus::move_to_stage();
+            loader.continue_work(work.clone());
+        };
+        Some(view! {
+            <p class="notice notice--offer">
+                {phrase(text)}
+                <span class="notice__buttons">
+                    <button type="button" class="btn pri" on:click=accept>"Continue"</button>
+                    <button type="button" class="btn ghost" on:click=move |_| autosave.offer.set(None)>"Not now"</button>
+                </span>
+            </p>
+        })
+    };
+    let problem = move || {
+        let problem = autosave.problem.get()?;
+        let lacks_download = !problem.offers_download();
+        let can_make_room =
+            problem == SaveError::Storage && !is_framed() && !work_store::all().is_empty();
+        Some(view! {
+            <p class="notice">
+                {phrase(problem.to_string())}
+                <span class="notice__buttons">
+                    <button type="button" class="btn pri" hidden=lacks_download on:click=move |_| autosave.download()>
+                        "Download"
+                    </button>
+                    <button type="button" class="btn" hidden=!can_make_room on:click=move |_| panels.saved_work.set(true)>
+                        "Make room"
+                    </button>
+                    <button type="button" class="btn ghost" on:click=move |_| autosave.dismiss()>"Dismiss"</button>
+                </span>
+            </p>
+        })
+    };
+    view! { {offer} {problem} }.into_any()
+}
+
+/// The dialog with all work in this browser.
+#[component]
+pub(crate) fn SavedWorkDialog(open: RwSignal<bool>) -> impl IntoView {
+    view! {
+        <Dialog open id="saved-work-title" title="Saved work" class="help saved">
+            <Show when=move || open.get()><WorkList open/></Show>
+        </Dialog>
+    }
+}
+
+#[component]
+fn WorkList(open: RwSignal<bool>) -> impl IntoView {
+    // The start page has neither.
+    let loader = use_context::<Loader>();
+    let autosave = use_context::<Autosave>();
+    let list = move || {
+        if let Some(autosave) = autosave {
+            autosave.save();
+        }
+        work_store::all()
+    };
+    let all = RwSignal::new(untrack(list));
+    let resume = move |work: SavedWork| {
+        let Some(loader) = loader else {
+            let _ = window().location().assign(&resume_address(&work));
+            return;
+        };
+        if autosave.is_some_and(Autosave::would_lose_work)
+            && !confirm("Your current work is not saved. Replace it?")
+        {
+            return;
+        }
+        open.set(false);
+        loader.continue_work(work);
+    };
+    let delete = move |work: &SavedWork| {
+        if confirm(&format!("Delete “{}” from this browser?", work.label.title())) {
+            work_store::delete(work);
+            all.set(list());
+            if let Some(close) = query::<web_sys::HtmlElement>(".saved .help__head button") {
+                let _ = close.focus();
+            }
+        }
+    };
+    let row = move |work: SavedWork| {
+        let title = work.label.title();
+        let details = details(&work);
+        let name = |verb: &str| format!("{verb} {title}, {details}");
+        let work = StoredValue::new(work);
+        view! {
+            <li>
+                <span><b>{title.clone()}</b><small>{details.clone()}</small></span>
+                <button type="button" class="btn" aria-label=name("Continue") on:click=move |_| resume(work.get_value())>
+                    "Continue"
+                </button>
+                <button type="button" class="btn ghost" aria-label=name("Download") on:click=move |_| work.with_value(work_store::download)>
+                    "Download"
+                </button>
+                <button type="button" class="btn ghost" aria-label=name("Delete") on:click=move |_| delete(&work.get_value())>
+                    "Delete"
+                </button>
+            </li>
+        }
+    };
+    let error = RwSignal::new(String::new());
+    let choose_file = move |event: web_sys::Event| {
+        let input = event_target::<web_sys::HtmlInputElement>(&event);
+        let Some(file) = input.files().and_then(|files| files.get(0)) else { return };
+        // Without this, choosing the same file again would fire no event.
+        input.set_value("");
+        spawn_local(async move {
+            match read_file(&file).await {
+                Ok(work) => resume(work),
+                Err(why) => _ = error.try_set(format!("{} was not opened: {why}.", file.name())),
+            }
+        });
+    };
+    view! {
+        <p class="quiet">
+            "Your work in playgrounds is saved in this browser. A browser can clear its data, so download "
+            "what you must not lose."
+        </p>
+        <p hidden=move || !all.read().is_empty()>"Nothing is saved yet."</p>
+        <ul class="saved__list">{replaced(move || all.get().into_iter().map(row).collect_view())}</ul>
+        <label class="btn" hidden=loader.is_none()>
+            "Open a downloaded file"
+            <input type="file" class="unseen" accept=".json" on:change=choose_file/>
+        </label>
+        <p role="alert">{move || phrase(error.get())}</p>
+    }
+    .into_any()
+}
+
+/// Reads downloaded work. The error is a clause.
+async fn read_file(file: &web_sys::File) -> Result<SavedWork, String> {
+    if file.size() > MAX_FILE_BYTES as f64 {
+        return Err(format!("it is too large: the limit is {} MB", MAX_FILE_BYTES / 1_000_000));
+    }
+    let text = JsFuture::from(file.text()).await.ok().and_then(|text| text.as_string());
+    SavedWork::from_file(&text.ok_or("it cannot be read")?)
+}
+
+/// Returns what tells some work from other work with the same title.
+fn details(work: &SavedWork) -> String {
+    let mut parts = Vec::from_iter(changed_at(work));
+    if work.label.is_from_link {
+        parts.push("from a link".to_owned());
+    }
+    let bytes = serde_json::to_vec(work).unwrap_or_default().len();
+    parts.push(format!("{} kB", bytes.div_ceil(1_000)));
+    parts.join(" · ")
+}
+
+/// Returns the local time of the user's last change, such as "31 Dec 2026, 14:05".
+fn changed_at(work: &SavedWork) -> Option<String> {
+    let date = Date::new(&(work.stamp.as_ref()?.changed_at? as f64).into());
+    let format = JSON::parse(r#"{"dateStyle":"medium","timeStyle":"short"}"#).ok()?;
+    Some(date.to_locale_string("en-GB", &format).into())
+}

@@ -1,0 +1,170 @@
+//! What the page is asked to show: by its address, a tab, its host or saved work. `loader.rs` opens it.
+
+use std::sync::Arc;
+
+use windtunnel_engine::world::scenes;
+use windtunnel_lesson::Lesson;
+use windtunnel_lesson::link::{Link, SceneRef};
+use windtunnel_lesson::third_party::{self, Audience, Finding};
+use windtunnel_player::host::{Content, PreparedContent};
+use windtunnel_player::saved::SavedWork;
+use windtunnel_player::{LessonStart, Source};
+
+use super::review::Reviewer;
+use super::{catalog, work_store};
+use crate::browser::url_options::UrlOptions;
+
+/// A third-party lesson that was opened.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct ThirdParty {
+    pub(crate) text: String,
+    /// The errors that the review has found in the lesson.
+    pub(crate) errors: Vec<Finding>,
+    pub(crate) supplier: Supplier,
+}
+
+/// The way by which a third-party lesson has arrived.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Supplier {
+    /// A link, which anyone can make. The lesson must not pass for one of ours.
+    Link,
+    /// The page around the frame, whose own content it is.
+    Host,
+}
+
+/// The state in which content opens.
+pub(super) enum Start {
+    /// The page has just loaded. After a reload it is as it was, and a lesson goes on where the learner is.
+    Visit,
+    /// The beginning, or the moment of a link. One of our playgrounds is as this tab has left it.
+    Switch,
+    /// The state of this work.
+    Work(Box<SavedWork>),
+}
+
+/// Something to open.
+pub(super) struct Target {
+    pub(super) content: PreparedContent,
+    pub(super) supplier: Supplier,
+    pub(super) start: Start,
+    /// The relative address that the page gets, if that changes.
+    pub(super) address: Option<String>,
+}
+
+/// The files of a [`Target`], fetched and checked.
+#[derive(Default)]
+pub(super) struct Fetched {
+    /// Its lesson or playground; none for a scene.
+    pub(super) lesson: Option<Arc<Lesson>>,
+    pub(super) third_party: Option<ThirdParty>,
+}
+
+impl Target {
+    /// Creates a target that leaves the address as it is.
+    pub(super) const fn new(content: PreparedContent, start: Start) -> Self {
+        Self { content, supplier: Supplier::Link, start, address: None }
+    }
+
+    /// Returns the scene that is shown if nothing else can be.
+    pub(super) fn first_scene() -> Self {
+        Self::new(PreparedContent::Scene(scenes::ALL[0].name.to_owned()), Start::Visit)
+    }
+
+    /// Returns what an address names. The error is a sentence.
+    pub(super) fn from_address(options: &UrlOptions) -> Result<Self, String> {
+        let content = if let Some(fragment) = &options.markdown {
+            let (text, step) = third_party::link::decode(fragment)?;
+            PreparedContent::Markdown(text, step)
+        } else if let Some(text) = &options.state {
+            Content::Link(text.clone()).prepare()?
+        } else if let Some(id) = &options.resume {
+            return Self::from_work(work_to_resume(id).ok_or("There is no saved work here.")?);
+        } else if let Some(name) = &options.lesson {
+            Content::Lesson(name.clone()).prepare()?
+        } else if let Some(name) = &options.scene {
+            Content::Scene(name.clone()).prepare()?
+        } else {
+            return Ok(Self::first_scene());
+        };
+        Ok(Self::new(content, Start::Visit))
+    }
+
+    /// Returns the target that continues some work on its own page. The error is a sentence.
+    pub(super) fn from_work(work: SavedWork) -> Result<Self, String> {
+        let content = work.content().map_err(not_restored)?;
+        let address = Some(SavedWork::address(&content));
+        Ok(Self { address, ..Self::new(content, Start::Work(Box::new(work))) })
+    }
+
+    /// Returns the file of our lesson or playground that it shows, if any.
+    pub(super) fn file(&self) -> Option<&str> {
+        match &self.content {
+            PreparedContent::File(file) => Some(file),
+            PreparedContent::Link(link) => Some(&link.lesson.as_ref()?.file),
+            PreparedContent::Markdown(..) | PreparedContent::Scene(_) => None,
+        }
+    }
+
+    /// Returns its share link, if it is one.
+    pub(super) fn link(&self) -> Option<&Link> {
+        if let PreparedContent::Link(link) = &self.content { Some(link) } else { None }
+    }
+
+    /// Fetches our lesson, or checks a third party's. The error is a sentence.
+    pub(super) async fn fetch(&self, reviewer: Reviewer) -> Result<Fetched, String> {
+        if let PreparedContent::Markdown(text, _) = &self.content {
+            let verdict = reviewer.review(text, Audience::Learner).await;
+            let verdict =
+                verdict.map_err(|_| "You stopped the check, so the lesson was not opened.")?;
+            let errors = verdict.errors().cloned().collect();
+            let third_party = ThirdParty { text: text.clone(), errors, supplier: self.supplier };
+            return Ok(Fetched { lesson: Some(verdict.lesson?), third_party: Some(third_party) });
+        }
+        let Some(file) = self.file() else { return Ok(Fetched::default()) };
+        Ok(Fetched { lesson: Some(Arc::new(catalog::lesson(file).await?)), third_party: None })
+    }
+
+    /// Returns the source that opens it without saved work. Our lessons open at the step with this index.
+    pub(super) fn source(&self, lesson: Option<Arc<Lesson>>, step: usize) -> Source {
+        match (self.content.clone(), lesson) {
+            (PreparedContent::Link(link), Some(lesson)) => {
+                Source::Lesson(lesson, LessonStart::Link(*link))
+            }
+            (PreparedContent::Markdown(_, step), Some(lesson)) => {
+                let last = lesson.steps.len().saturating_sub(1);
+                Source::Lesson(lesson, LessonStart::Step(step.min(last)))
+            }
+            (_, Some(lesson)) => Source::Lesson(lesson, LessonStart::Step(step)),
+            (PreparedContent::Link(link), None) => Source::Link(*link),
+            (PreparedContent::Scene(name), None) => Source::Scene(SceneRef::Named(name)),
+            (_, None) => Source::Scene(SceneRef::default()),
+        }
+    }
+
+    /// Returns the word for it in an error.
+    pub(super) const fn noun(&self) -> &'static str {
+        match self.content {
+            PreparedContent::File(_) | PreparedContent::Markdown(..) => "lesson",
+            PreparedContent::Scene(_) => "scene",
+            PreparedContent::Link(_) => "link",
+        }
+    }
+}
+
+/// Returns the address that continues some work in this browser. The dot keeps an empty id apart from none.
+pub(crate) fn resume_address(work: &SavedWork) -> String {
+    format!("?resume=.{}", work.stamp.as_ref().map_or("", |stamp| &stamp.id))
+}
+
+/// Returns the work that the option `resume` names.
+fn work_to_resume(option: &str) -> Option<SavedWork> {
+    match option.strip_prefix('.') {
+        Some(id) => work_store::read(id),
+        None => SavedWork::last(&work_store::all()).cloned(),
+    }
+}
+
+/// Returns the sentence for work that cannot be restored.
+pub(super) fn not_restored(why: impl std::fmt::Display) -> String {
+    format!("Your saved work cannot be restored: {why}.")
+}

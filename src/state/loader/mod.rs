@@ -1,0 +1,238 @@
+//! The one way in which a scene, playground, link or lesson gets onto the stage, with the user's saved work
+//! in it. Playgrounds and demonstrations replace each other without a new page, which would end the full
+//! screen.
+
+mod open;
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use leptos::ev;
+use leptos::prelude::*;
+use leptos::task::spawn_local;
+use leptos_use_event_listener::use_event_listener;
+use windtunnel_lesson::limits::Limits;
+use windtunnel_player::host::PreparedContent;
+use windtunnel_player::saved::{Label, SavedWork};
+use windtunnel_player::what_if::WhatIf;
+use windtunnel_player::{LessonStart, Opened, PlayerCommand, Source};
+use windtunnel_view::LessonView;
+use windtunnel_view::model::controls::PlaygroundView;
+
+use super::autosave::{Autosave, Session};
+use super::catalog;
+use super::content::{Start, Supplier, Target, ThirdParty};
+use super::drafts::Drafts;
+use super::handle::PlayerHandle;
+use super::panels::Panels;
+use super::progress::ProgressStore;
+use super::review::Reviewer;
+use super::work_store::Slot;
+use crate::browser::url_options::UrlOptions;
+
+/// The current lesson, for the parts of the page.
+pub(crate) type CurrentLesson = Memo<Option<Arc<LessonView>>>;
+
+/// One of our playgrounds, as it was when another one replaced it.
+struct OtherTab {
+    work: SavedWork,
+    /// Its player; none if it had programs, whose workers have ended.
+    opened: Option<Opened>,
+}
+
+/// The content of the page, as a context.
+#[derive(Clone, Copy)]
+pub(crate) struct Loader {
+    /// The lesson, once it is loaded.
+    pub(crate) lesson: CurrentLesson,
+    /// The playground, if one is shown.
+    pub(crate) playground: Memo<Option<Arc<PlaygroundView>>>,
+    /// True if a lesson is shown, or may be on its way.
+    pub(crate) in_lesson: Memo<bool>,
+    /// The reason why something could not be opened.
+    pub(crate) error: RwSignal<Option<String>>,
+    /// True while the first content is being opened, or a third party's is being checked.
+    pub(crate) loading: RwSignal<bool>,
+    /// The check of a third-party lesson.
+    pub(crate) reviewer: Reviewer,
+    /// The address of a third-party lesson's file, for its relative links, if the host has given one.
+    pub(crate) base: RwSignal<Option<String>>,
+    /// The third-party lesson that was opened last.
+    third_party: RwSignal<Option<ThirdParty>>,
+    /// The file of our lesson or playground that is shown or on its way.
+    file: StoredValue<Option<String>>,
+    /// The number of openings that were begun. Only the latest reaches the stage.
+    openings: StoredValue<u64>,
+    /// The demonstrations that led here, the latest last.
+    earlier: StoredValue<Vec<SavedWork>>,
+    /// The playgrounds that were left, by their files.
+    other_tabs: StoredValue<BTreeMap<String, OtherTab>, LocalStorage>,
+    player: PlayerHandle,
+    panels: Panels,
+    drafts: Drafts,
+    progress: ProgressStore,
+    autosave: Autosave,
+}
+
+impl Loader {
+    /// Begins to open what the address names.
+    pub(crate) fn new(player: PlayerHandle, options: &UrlOptions) -> Self {
+        let loading = RwSignal::new(true);
+        let lesson: CurrentLesson = Memo::new(move |_| player.model.read().lesson.clone());
+        let playground = Memo::new(move |_| player.model.read().playground.clone());
+        let this = Self {
+            lesson,
+            playground,
+            in_lesson: Memo::new(move |_| {
+                lesson.read().is_some() || (loading.get() && playground.read().is_none())
+            }),
+            error: RwSignal::new(None),
+            loading,
+            reviewer: Reviewer::new(),
+            base: RwSignal::new(None),
+            third_party: RwSignal::new(None),
+            file: StoredValue::new(None),
+            openings: StoredValue::new(0),
+            earlier: StoredValue::new(Vec::new()),
+            other_tabs: StoredValue::new_local(BTreeMap::new()),
+            player,
+            panels: expect_context(),
+            drafts: expect_context(),
+            progress: expect_context(),
+            autosave: expect_context(),
+        };
+        this.show(Target::from_address(options));
+        // The author's preview changes only the fragment. Outside an embed, `boot.js` reloads for that.
+        let _ = use_event_listener(window(), ev::hashchange, move |_| {
+            let options = UrlOptions::read();
+            if options.embed && options.markdown.is_some() {
+                this.show(Target::from_address(&options));
+            }
+        });
+        this
+    }
+
+    /// Returns the lesson that is shown, if it is a third party's.
+    pub(crate) fn shown_third_party(self) -> Option<ThirdParty> {
+        let is_shown = self
+            .lesson
+            .with(|view| view.as_ref().is_some_and(|view| view.is_third_party))
+            || self.playground.with(|view| view.as_ref().is_some_and(|view| view.is_third_party));
+        if is_shown { self.third_party.get() } else { None }
+    }
+
+    /// Returns whether the lesson that is shown has arrived in a link.
+    pub(crate) fn is_from_link(self) -> bool {
+        self.shown_third_party().is_some_and(|lesson| lesson.supplier == Supplier::Link)
+    }
+
+    /// Returns whether the page shows our lesson or playground with this file.
+    pub(crate) fn shows(self, file: &str) -> bool {
+        self.file.read_value().as_deref() == Some(file)
+    }
+
+    /// Shows another of our playgrounds, if one of them is shown. Returns whether that is so.
+    pub(crate) fn switch_playground(self, file: &str) -> bool {
+        if self.playground.read_untracked().as_ref().is_none_or(|it| it.is_third_party) {
+            return false;
+        }
+        if !self.shows(file) {
+            self.player.command_what_if(WhatIf::end);
+            self.show_file(file.to_owned(), Start::Switch);
+        }
+        true
+    }
+
+    /// Goes on to another demonstration.
+    pub(crate) fn open_next_demonstration(self, file: String) {
+        // Ignores a second press while the demonstration is being loaded.
+        if !self.shows(&file) {
+            self.earlier.write_value().extend(self.current_work());
+            self.show_file(file, Start::Switch);
+        }
+    }
+
+    /// Returns to the demonstration that has led to this one, if there is one.
+    pub(crate) fn go_back(self) {
+        let Some(work) = self.earlier.write_value().pop() else { return };
+        if let Ok(PreparedContent::File(file)) = work.content() {
+            self.show_file(file, Start::Work(Box::new(work)));
+        }
+    }
+
+    /// Continues saved work. Work in the third-party playground that is shown gets its present text.
+    pub(crate) fn continue_work(self, work: SavedWork) {
+        let shown = self.autosave.session().filter(|it| it.label.key == work.label.key);
+        self.show(match shown.and_then(|session| session.label.markdown) {
+            Some(text) => {
+                Ok(Target::new(PreparedContent::Markdown(text, 0), Start::Work(Box::new(work))))
+            }
+            None => Target::from_work(work),
+        });
+    }
+
+    /// Begins the scene or the playground again, as new work. The code in the editor stays.
+    pub(crate) fn restart(self) {
+        let Self { player, autosave, .. } = self;
+        player.command_what_if(WhatIf::end);
+        if self.lesson.read_untracked().is_some() {
+            return;
+        }
+        let source = player.with_own_player(|scene, own| match own.playback().playground() {
+            Some(playground) => Source::Lesson(Arc::clone(playground), LessonStart::Step(0)),
+            None => Source::Scene(scene.clone()),
+        });
+        spawn_local(async move {
+            let Ok(opened) = player.opener.open(source).await else { return };
+            autosave.save();
+            player.replace_player(opened);
+            player.dispatch(PlayerCommand::Resume);
+            if let Some(session) = autosave.session() {
+                autosave.begin(Session {
+                    stamp: None,
+                    has_changes: false,
+                    is_whole: true,
+                    ..session
+                });
+                autosave.offer.set(None);
+            }
+        });
+    }
+
+    fn show_file(self, file: String, start: Start) {
+        let address = Some(catalog::address(&file));
+        self.show(Ok(Target { address, ..Target::new(PreparedContent::File(file), start) }));
+    }
+
+    /// Opens a target, or shows why that is not possible.
+    fn show(self, target: Result<Target, String>) {
+        self.error.set(None);
+        spawn_local(async move {
+            let Err(why) = async { self.open(target?).await }.await else { return };
+            self.error.set(Some(why));
+            if self.autosave.session().is_none() {
+                self.keep_first_scene();
+            }
+        });
+    }
+
+    /// Lets the user work in the scene with which the page has started, if nothing else can be opened.
+    fn keep_first_scene(self) {
+        let content = Target::first_scene().content;
+        let label = Label::new(&content, None);
+        // The slot of this address may hold work that a reload can still restore.
+        let slot = Slot::new(Some(&SavedWork::address(&content)), &content, &label);
+        self.autosave.begin(Session {
+            slot,
+            label,
+            stamp: None,
+            has_changes: false,
+            is_whole: false,
+        });
+        self.loading.set(false);
+    }
+
+    fn current_work(self) -> Option<SavedWork> {
+        self.autosave.capture(&self.autosave.session()?, Limits::FILE).ok()
+    }
+}

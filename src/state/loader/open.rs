@@ -1,0 +1,207 @@
+//! The steps of an opening: the content is fetched, the work to continue is chosen, the world is built beside
+//! the stage, and only then does it replace the one that is shown.
+
+use leptos::prelude::*;
+use windtunnel_lesson::Lesson;
+use windtunnel_lesson::index::DEMO_FOLDER;
+use windtunnel_lesson::limits::Limits;
+use windtunnel_lesson::link::Link;
+use windtunnel_player::host::PreparedContent;
+use windtunnel_player::saved::{Label, LessonProgress, SavedWork};
+use windtunnel_player::what_if::WhatIf;
+use windtunnel_player::{OpenError, Opened, PlayerCommand, Source};
+use windtunnel_view::Entity;
+
+use super::{Loader, OtherTab};
+use crate::browser::url_options::{is_revisit, replace_address};
+use crate::state::autosave::{Session, is_kept_by_host};
+use crate::state::content::{Fetched, Start, Target, ThirdParty, not_restored};
+use crate::state::work_store::Slot;
+
+/// Content that is ready for the stage.
+struct Loaded {
+    opened: Opened,
+    third_party: Option<ThirdParty>,
+    slot: Slot,
+    label: Label,
+    /// The work that it continues.
+    work: Option<SavedWork>,
+}
+
+impl Loader {
+    /// Opens a target. If that fails, the page stays as it is, and the error is a sentence.
+    pub(in crate::state) async fn open(self, target: Target) -> Result<(), String> {
+        let number = self.openings.get_value() + 1;
+        self.openings.set_value(number);
+        let file_before = self.file.get_value();
+        self.file.set_value(target.file().map(str::to_owned));
+        if matches!(target.content, PreparedContent::Markdown(..)) {
+            self.loading.set(true);
+        }
+        let loaded = self.load(&target).await;
+        if self.openings.get_value() != number {
+            return Ok(());
+        }
+        self.loading.set(false);
+        if loaded.is_err() {
+            self.file.set_value(file_before);
+        }
+        self.put_on_stage(&target, loaded?);
+        Ok(())
+    }
+
+    async fn load(self, target: &Target) -> Result<Loaded, String> {
+        let Fetched { lesson, third_party } = target.fetch(self.reviewer).await?;
+        let label = Label::new(&target.content, lesson.as_deref());
+        let slot = Slot::new(target.address.as_deref(), &target.content, &label);
+        let in_slot = || if is_kept_by_host() { None } else { slot.read() };
+        let mut step = 0;
+        let mut kept = None;
+        let work = match &target.start {
+            Start::Work(work) => Some((**work).clone()),
+            Start::Visit => {
+                step = lesson.as_ref().map_or(0, |lesson| self.reached_step(lesson));
+                in_slot().filter(|work| self.visit_continues(lesson.as_deref(), work))
+            }
+            Start::Switch => match self.other_tabs.write_value().get_mut(&label.key) {
+                Some(tab) => {
+                    kept = tab.opened.take();
+                    Some(tab.work.clone())
+                }
+                None if target.address.is_some()
+                    && lesson.as_ref().is_some_and(|it| it.is_playground) =>
+                {
+                    in_slot()
+                }
+                None => None,
+            },
+        };
+        let opener = self.player.opener;
+        let mut notice = None;
+        if let Some(work) = work {
+            let restored: Result<Opened, OpenError> = match kept {
+                Some(opened) => Ok(opened),
+                None => {
+                    async {
+                        opener.open(Source::from_saved(work.run.clone(), lesson.clone())?).await
+                    }
+                    .await
+                }
+            };
+            match restored {
+                Ok(opened) => {
+                    return Ok(Loaded { opened, third_party, slot, label, work: Some(work) });
+                }
+                Err(why) if matches!(target.start, Start::Work(_)) => {
+                    return Err(not_restored(why));
+                }
+                Err(why) => notice = Some(not_restored(why)),
+            }
+        }
+        let opened = opener.open(target.source(lesson, step)).await;
+        let mut opened =
+            opened.map_err(|why| format!("The {} cannot be opened: {why}.", target.noun()))?;
+        if let Some(notice) = notice {
+            opened.is_whole = false;
+            opened.player.dispatch(PlayerCommand::ShowNotice(notice));
+        }
+        Ok(Loaded { opened, third_party, slot, label, work: None })
+    }
+
+    /// Returns whether this visit goes on with the work that the tab has at its address.
+    fn visit_continues(self, lesson: Option<&Lesson>, work: &SavedWork) -> bool {
+        if is_revisit() {
+            return true;
+        }
+        let Some(lesson) = lesson.filter(|lesson| !lesson.is_playground) else {
+            // A sandbox starts fresh, unless the tab has the only copy of the work.
+            return work.has_changes;
+        };
+        if self.is_new_talk() || lesson.file.starts_with(DEMO_FOLDER) {
+            return false;
+        }
+        match self.progress.progress.read_untracked().get(&lesson.file) {
+            Some(LessonProgress::Reached { .. }) => true,
+            // A link to a finished lesson leads to its beginning.
+            Some(LessonProgress::Done) => false,
+            None => lesson.is_third_party || work.run.is_in_first_step(),
+        }
+    }
+
+    /// Returns the index of the step that the learner has reached on an earlier visit.
+    fn reached_step(self, lesson: &Lesson) -> usize {
+        match self.progress.progress.read_untracked().get(&lesson.file) {
+            Some(LessonProgress::Reached { step, of })
+                if of == lesson.steps.len() && !self.is_new_talk() =>
+            {
+                step.saturating_sub(1)
+            }
+            _ => 0,
+        }
+    }
+
+    /// Returns whether a talk begins, which must not have the answers of its rehearsal.
+    fn is_new_talk(self) -> bool {
+        self.player.presenting.get_untracked() && !is_revisit()
+    }
+
+    fn put_on_stage(self, target: &Target, loaded: Loaded) {
+        let Loaded { opened, third_party, slot, label, work } = loaded;
+        let player = self.player;
+        let is_sandbox = opened.player.playback().playthrough().is_none();
+        let session = Session::new(slot, label, work.as_ref(), opened.is_whole);
+        self.replace_player(opened);
+        self.third_party.set(third_party);
+        if let Some(address) = &target.address {
+            replace_address(address);
+        }
+        // The moment of a link stays in view.
+        if work.is_some() || target.link().is_none() {
+            player.dispatch(PlayerCommand::Resume);
+        }
+        let mut comparison = target.link().cloned();
+        if let Some(work) = &work {
+            let text = work.comparison.as_ref();
+            comparison = text.and_then(|text| Link::decode_within(text, Limits::SAVED).ok());
+            if is_sandbox && !matches!(target.start, Start::Switch) {
+                self.panels.restore(work.panels);
+                player.select(work.selection.as_deref().and_then(Entity::from_id));
+            }
+        }
+        if !is_kept_by_host() {
+            self.drafts.load(work.map(|work| work.programs).unwrap_or_default());
+        } else if self.autosave.session().is_none() {
+            self.drafts.load(session.slot.read_programs());
+        }
+        if let Some(link) = comparison {
+            player.command_what_if(|what_if, stage| what_if.open_link(stage, &link));
+        }
+        self.autosave.begin(session);
+        if matches!(target.start, Start::Work(_)) {
+            self.autosave.offer.set(None);
+        }
+    }
+
+    /// Saves the work on the stage, and shows another player. One of our playgrounds is kept for its tab.
+    fn replace_player(self, opened: Opened) {
+        if self.player.what_if.read_untracked().pair.is_some() {
+            self.player.command_what_if(WhatIf::end);
+        }
+        self.autosave.save();
+        let work = self.current_work();
+        let left = self.player.replace_player(opened);
+        let mut tabs = self.other_tabs.write_value();
+        if let Some(playground) = left.player.playback().playground()
+            && !playground.is_third_party
+            && let Some(work) = work
+        {
+            let file = playground.file.to_string();
+            let has_programs = left.player.world().programs().next().is_some();
+            tabs.insert(
+                file,
+                OtherTab { work, opened: if has_programs { None } else { Some(left) } },
+            );
+        }
+        tabs.retain(|file, _| !self.shows(file));
+    }
+}

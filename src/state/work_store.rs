@@ -1,0 +1,128 @@
+//! The places of saved work: a slot for each address in the tab, an entry for each piece in the browser, and
+//! files. A value that cannot be parsed counts as absent.
+
+use std::cmp::Reverse;
+
+use js_sys::{Date, Math};
+use leptos::prelude::window;
+use leptos::task::spawn_local;
+use web_sys::Url;
+use windtunnel_player::host::PreparedContent;
+use windtunnel_player::lesson_editor::file_stem;
+use windtunnel_player::saved::{Label, ProgramDrafts, SaveError, SavedWork, Stamp};
+
+use crate::browser::download;
+use crate::browser::storage::Area;
+
+/// The beginning of the key of a slot or an entry. The one entry of versions 1.0 to 1.2 has an empty id.
+const KEY: &str = "windtunnel.session";
+/// The beginning of the key under which versions 1.0 to 1.2 kept a lesson or playground in the tab.
+const OLD_LESSON_KEY: &str = "windtunnel.lesson";
+/// The beginning of the key of code that is kept without its run: in an embed, and up to version 1.2.
+const PROGRAMS_KEY: &str = "windtunnel.program";
+
+/// The place in which this tab keeps its work at one address, for a reload.
+#[derive(Debug, Clone, Default)]
+pub(super) struct Slot {
+    key: String,
+    old_key: String,
+    programs_key: String,
+}
+
+impl Slot {
+    /// Returns the slot for content at a relative address, or else at that of the page.
+    pub(super) fn new(address: Option<&str>, content: &PreparedContent, label: &Label) -> Self {
+        let here = window().location().href().unwrap_or_default();
+        let Ok(url) = Url::new_with_base(address.unwrap_or(&here), &here) else {
+            return Self::default();
+        };
+        let page = url.pathname() + &url.search();
+        let fragment = url.hash();
+        let shared = if fragment.starts_with("#s=") { fragment.as_str() } else { "" };
+        let key = match content {
+            // A reworded text has another fragment, but the same label.
+            PreparedContent::Markdown(_, step) => format!("{KEY}{page}#{} {step}", label.key),
+            _ => format!("{KEY}{page}{shared}"),
+        };
+        Self {
+            key,
+            old_key: format!("{OLD_LESSON_KEY}{page}{shared}"),
+            programs_key: format!("{PROGRAMS_KEY}{page}{fragment}"),
+        }
+    }
+
+    pub(super) fn read(&self) -> Option<SavedWork> {
+        // Beside a lesson, version 1.2 may have saved the scene that it showed while loading.
+        let mut work: SavedWork =
+            Area::Tab.read(&self.old_key).or_else(|| Area::Tab.read(&self.key))?;
+        if work.programs == ProgramDrafts::default() {
+            work.programs = self.read_programs();
+        }
+        Some(work)
+    }
+
+    pub(super) fn write(&self, work: &SavedWork) -> Result<(), SaveError> {
+        Area::Tab.write(&self.key, work)?;
+        Area::Tab.remove(&self.old_key);
+        Ok(())
+    }
+
+    pub(super) fn clear(&self) {
+        Area::Tab.remove(&self.key);
+    }
+
+    pub(super) fn read_programs(&self) -> ProgramDrafts {
+        Area::Tab.read(&self.programs_key).unwrap_or_default()
+    }
+
+    pub(super) fn write_programs(&self, programs: &ProgramDrafts) -> Result<(), SaveError> {
+        Area::Tab.write(&self.programs_key, programs)
+    }
+}
+
+/// Returns all work in this browser, the latest first.
+pub(crate) fn all() -> Vec<SavedWork> {
+    let mut all: Vec<_> = Area::Browser.keys_after(KEY).iter().filter_map(|id| read(id)).collect();
+    all.sort_by_key(|work| Reverse(work.stamp.as_ref().and_then(|stamp| stamp.changed_at)));
+    all
+}
+
+/// Returns the work in the entry with this id.
+pub(super) fn read(id: &str) -> Option<SavedWork> {
+    let mut work: SavedWork = Area::Browser.read(&format!("{KEY}{id}"))?;
+    work.stamp.get_or_insert_with(|| Stamp { id: id.to_owned(), changed_at: None });
+    Some(work)
+}
+
+/// Writes work to its entry if that is due, and notes it in the work.
+pub(super) fn write(work: &mut SavedWork) -> Result<(), SaveError> {
+    let now = Date::now() as u64;
+    // Two tabs may save in the same millisecond.
+    let id = format!("-{now:x}{:x}", (Math::random() * f64::from(u32::MAX)) as u32);
+    let stored = work.stamp.as_ref().and_then(|own| read(&own.id)?.stamp);
+    let Some(stamp) = work.next_stamp(stored, Stamp { id, changed_at: Some(now) }) else {
+        return Ok(());
+    };
+    let key = format!("{KEY}{}", stamp.id);
+    // A comparison would double the size, and is quickly made again.
+    let entry =
+        SavedWork { stamp: Some(stamp), has_changes: false, comparison: None, ..work.clone() };
+    Area::Browser.write(&key, &entry)?;
+    work.stamp = entry.stamp;
+    work.has_changes = false;
+    Ok(())
+}
+
+/// Deletes the entry of some work.
+pub(crate) fn delete(work: &SavedWork) {
+    if let Some(stamp) = &work.stamp {
+        Area::Browser.remove(&format!("{KEY}{}", stamp.id));
+    }
+}
+
+/// Makes the browser save work as a file.
+pub(crate) fn download(work: &SavedWork) {
+    let name = format!("{}.windtunnel.json", file_stem(&work.label.title()));
+    let json = serde_json::to_vec(work).unwrap_or_default();
+    spawn_local(download::save(name, vec![json.into()], |_| true));
+}
