@@ -1,12 +1,9 @@
 // A challenge as a learner meets it, and homework with tests as its author checks and collects it.
 
-import { readFileSync } from "node:fs";
 import { accessibilityFindings } from "./support/accessibility.mjs";
+import { coursePage, frameOf, HOMEWORK, start } from "./support/course.mjs";
 import { expect, test } from "./support/fixtures.mjs";
 import { button, open, rest, visit } from "./support/page.mjs";
-
-const GUIDE = readFileSync(new URL("../../docs/course.md", import.meta.url), "utf8");
-const HOMEWORK = /````markdown\n([\s\S]*?)````/.exec(GUIDE)[1];
 
 const result = (place) => place.getByTestId("test-result");
 
@@ -53,4 +50,39 @@ test("the editor checks the homework of the guide", async ({ page }) => {
   await expect(page.getByText(/the start fails 2 of 2 tests/i)).toBeVisible();
   await expect(page.getByText(/the solution passes 2 of 2 tests/i)).toBeVisible();
   await expect(page.getByText(/of all 9 combinations of the controls, 2 pass/i)).toBeVisible();
+});
+
+test("homework outlives a change of its prose, and the learner hears if more has changed", async ({
+  page,
+  serve,
+  baseURL,
+}) => {
+  const pages = {
+    "/homework.md": HOMEWORK,
+    "/": coursePage(`<link rel="icon" href="data:,"><script src="${baseURL}embed.js"></script>
+      <wind-tunnel src="homework.md"></wind-tunnel>`),
+  };
+  await page.goto((await serve({ pages })).origin);
+  const begin = async () => {
+    const frame = await frameOf(page);
+    await start(frame);
+    return frame;
+  };
+  const frame = await begin();
+  await slide(frame, "Replicas", "ArrowRight", 2);
+  await slide(frame, "Most orders", "ArrowRight", 1);
+
+  pages["/homework.md"] = HOMEWORK.replace("Keep four orders", "Store four orders").replace(
+    "```controls",
+    "A new paragraph.\n\n```controls",
+  );
+  await page.reload();
+  const reworded = await begin();
+  await expect(reworded.getByRole("slider", { name: "Replicas" })).toHaveAttribute("aria-valuetext", "3");
+  await button(reworded, "Run the tests").click();
+  await expect(result(reworded)).toContainText("2 of 2 tests pass");
+
+  pages["/homework.md"] = HOMEWORK.replace("messages >= 4", "messages >= 3");
+  await page.reload();
+  await expect((await begin()).getByTestId("notice")).toContainText("Your saved work cannot be restored");
 });

@@ -7,6 +7,7 @@ import { atStep, coursePage, folderWith, frameOf, learn, start } from "./support
 import { expect, test } from "./support/fixtures.mjs";
 import { DIST } from "./support/host.mjs";
 import { open } from "./support/page.mjs";
+import { code } from "./support/program.mjs";
 
 const read = (file) => readFileSync(new URL(`../compatibility/${file}`, import.meta.url), "utf8");
 const lines = (file) => read(file).trim().split("\n");
@@ -64,4 +65,30 @@ test("a lesson's file plays in a host that hears and speaks version 1", async ({
     .locator("iframe")
     .evaluate((it) => it.contentWindow.postMessage({ windtunnel: 1, type: "step", step: 1 }, "*"));
   await atStep(frame, "Store an order");
+});
+
+test("the work that version 1.2 has saved opens", async ({ page }) => {
+  await page.goto("guide-limits.html");
+  await page.evaluate(
+    ({ local, session }) => {
+      Object.assign(localStorage, local);
+      Object.assign(sessionStorage, session);
+    },
+    JSON.parse(read("storage.json")),
+  );
+  // Every page is then a reload of one that the old version has left.
+  await page.addInitScript(() => Object.defineProperty(performance.navigation, "type", { value: 1 }));
+  for (const [address, bucket] of [
+    ["scene-empty.html", "KV_scene"],
+    ["?resume", "KV_scene"],
+    ["lesson-work-queue.html", "KV_lesson"],
+    ["playground-empty.html", "KV_playground"],
+  ]) {
+    await open(page, address);
+    await expect(page.locator(".stage__svg"), address).toContainText(bucket);
+  }
+  await page.getByRole("tab", { name: "Program" }).click();
+  await expect.poll(() => code(page)).toBe("print('playground')");
+  await page.goto("?write");
+  await expect(page.getByRole("textbox").first()).toHaveValue("My draft");
 });

@@ -164,7 +164,7 @@ test("dropped files go into an object store, but not into a sealed one or into a
     expect(link.length).toBeLessThan(2_000);
     await page.goto("about:blank");
     await page.goto(link);
-    const told = /Links cannot contain files\. The content of photo\.png .* was replaced/;
+    const told = /Links and saved work cannot contain files\. The content of photo\.png .* was replaced/;
     await expect(page.getByText(told).first()).toBeVisible();
   });
 });

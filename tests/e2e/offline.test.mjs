@@ -1,13 +1,14 @@
 // After one visit the published site works without a network, and an update never mixes two builds.
 
 import { execFileSync } from "node:child_process";
-import { cpSync, readFileSync, writeFileSync } from "node:fs";
+import { appendFileSync, cpSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { hideServiceWorkers } from "./support/browser.mjs";
 import { folderWith } from "./support/course.mjs";
 import { expect, test } from "./support/fixtures.mjs";
 import { DIST } from "./support/host.mjs";
-import { visit } from "./support/page.mjs";
+import { button, enter, visit } from "./support/page.mjs";
 import { started } from "./support/wait.mjs";
 
 const PICTURE = "stills/scene-one-order.png";
@@ -96,11 +97,12 @@ test("the runtime of a language is fetched only when it is used, and then works 
   }
 });
 
-/** Returns a later build, in which a lesson and a picture have changed, and which has another page. */
+/** Returns a later build, in which a lesson, a picture and a script have changed, with another page. */
 function laterBuild() {
   const folder = folderWith({});
   cpSync(DIST, folder, { recursive: true });
   for (const file of [LESSON, UNUSED, "new.html"]) writeFileSync(join(folder, file), "later");
+  appendFileSync(join(folder, "programs/sandbox.js"), "\n// later");
   const script = fileURLToPath(new URL("../../xtask/offline.mjs", import.meta.url));
   execFileSync(process.execPath, [script, folder]);
   return folder;
@@ -148,6 +150,41 @@ test("an update is taken whole or not at all, and an open page keeps its build",
   await host.stop();
   await page.goto(`${host.url}new.html`);
   expect(await get(page, LESSON)).toBe("later");
+});
+
+test("an open page offers a new version, and one reload brings all of it with the work", async ({
+  page,
+  serve,
+}) => {
+  let folder = DIST;
+  const host = await serve({ read: (file) => readFileSync(join(folder, file)) });
+  await firstVisit(page, host);
+  const other = await page.context().newPage();
+  await visit(other, `${host.url}playground-mirror.html`);
+  await visit(page, `${host.url}playground-empty.html`);
+  await enter(page, "nats kv add mine");
+  folder = laterBuild();
+  await page.evaluate(() => document.dispatchEvent(new Event("visibilitychange")));
+  await button(page, "Reload").click();
+  const build = readFileSync(join(folder, "build.txt"), "utf8");
+  await expect(page.locator("#engine")).toHaveAttribute("data-build", build);
+  await started(page);
+  await expect(page.locator(".stage__svg")).toContainText("KV_mine");
+  expect(await get(page, LESSON)).toBe("later");
+  expect(await page.evaluate(runProgram, "javascript")).toBe("42\n");
+  await expect(button(page, "Reload")).toBeHidden();
+
+  await expect(button(other, "Reload")).toBeVisible();
+  await other.getByRole("tab", { name: "Program" }).click();
+  await expect(other.getByText("Windtunnel has been updated"), "it mixes no versions").toBeVisible();
+});
+
+test("a page without a service worker offers a new version too", async ({ page }) => {
+  await page.addInitScript(hideServiceWorkers);
+  await visit(page, "playground-empty.html");
+  await page.route("build.txt", (route) => route.fulfill({ body: "0123" }));
+  await page.evaluate(() => document.dispatchEvent(new Event("visibilitychange")));
+  await expect(button(page, "Reload")).toBeVisible();
 });
 
 test("the development server's page registers no service worker", async ({ page, serve, problems }) => {

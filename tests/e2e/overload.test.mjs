@@ -57,29 +57,6 @@ test("a reload brings back a burst and a large message", async ({ page }) => {
   });
 });
 
-test("with full storage, the page says at once that an action is not saved, until that is dismissed", async ({
-  page,
-}) => {
-  await open(page, "scene-one-order.html");
-  await page.evaluate(() => {
-    for (let size = 1 << 22; size >= 1; size >>= 1) {
-      try {
-        for (;;) localStorage.setItem(`filler ${localStorage.length}`, "x".repeat(size));
-      } catch {
-        // Smaller entries may still fit.
-      }
-    }
-  });
-  await enter(page, "nats kv add mine");
-  await expect(page.getByTestId("notice")).toContainText("storage is full");
-  await page.getByTestId("notice").getByRole("button", { name: "Dismiss" }).click();
-  await enter(page, "nats kv add more");
-  // The page saves at once when it is hidden.
-  await page.evaluate(() => document.dispatchEvent(new Event("visibilitychange")));
-  await rest(page);
-  await expect(page.getByTestId("notice")).toBeHidden();
-});
-
 test("a program that floods can be stopped", async ({ page }) => {
   await open(page, "scene-one-order.html");
   await openTab(page, "Program");

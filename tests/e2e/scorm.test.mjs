@@ -4,7 +4,16 @@
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { accessibilityFindings } from "./support/accessibility.mjs";
-import { atStep, COURSE_WINDOW, folderWith, frameOf, learn, start } from "./support/course.mjs";
+import {
+  atStep,
+  COURSE_WINDOW,
+  folderWith,
+  fragment,
+  frameOf,
+  learn,
+  start,
+  TEMPLATE,
+} from "./support/course.mjs";
 import { expect, test } from "./support/fixtures.mjs";
 import { button, enter, fault, open, publishAndRest, rest, visit } from "./support/page.mjs";
 import { control, editor } from "./support/program.mjs";
@@ -156,6 +165,47 @@ test.describe("a package with two lessons", () => {
     await expect(frame.getByRole("heading", { name: "My first lesson" })).toBeVisible();
     await frame.waitForLoadState();
     expect(await leave(page), "a preview records nothing").toBe(undefined);
+  });
+
+  test("no link and no message makes it play other content", async ({ page }) => {
+    const markdown = TEMPLATE.replace("Store an order", "Log in again");
+    await visit(page, `course/site/lesson-a-worker-dies.html?write&start=auto${fragment(markdown)}`);
+    await atStep(page, "A worker takes a task");
+    await page.goto("course/launch-2.html");
+    const frame = await frameOf(page);
+    await page.evaluate(
+      (markdown) => window[0].postMessage({ windtunnel: 1, type: "open", markdown }, "*"),
+      markdown,
+    );
+    await start(frame);
+    await atStep(frame, "Store an order");
+  });
+
+  test("a score counts only if it is in range, and comes from the lesson's own page", async ({
+    page,
+    serve,
+  }) => {
+    const stranger = await serve({ pages: { "/": "<!doctype html>" } });
+    const frame = await begin(page, (await enrol(page)).items[0]);
+    const launch = page.frame("sco");
+    await launch.evaluate(() => {
+      globalThis.arrived = 0;
+      addEventListener("message", ({ data }) => (arrived += data.type === "completed"));
+    });
+    const complete = (correct) =>
+      frame.evaluate((correct) => {
+        const report = { type: "completed", score: { correct, of: 4 }, tested: { solved: 0, of: 0 } };
+        parent.postMessage({ windtunnel: 1, ...report }, "*");
+      }, correct);
+    await complete(1);
+    await complete(28);
+    await launch.waitForFunction(() => arrived === 2);
+    for (const elsewhere of [stranger.origin, new URL("index.html", launch.url()).href]) {
+      await frame.goto(elsewhere);
+      await complete(4);
+    }
+    await launch.waitForFunction(() => arrived === 4);
+    expect((await leave(page)).core.score.raw).toBe("25");
   });
 
   test("without a platform, the lesson plays and says that nothing is saved", async ({ page }) => {

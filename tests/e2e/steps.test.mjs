@@ -186,7 +186,7 @@ test("a reload keeps the session, and another day it can be continued", async ({
   await same();
   await visit(page, "./");
   await page.getByRole("link", { name: "Continue your last session" }).click();
-  await page.waitForURL(/resume/);
+  await page.waitForURL(/scene-one-order/);
   await same();
   // An address that names something begins anew, and so does the button.
   await visit(page, "scene-one-order.html");

@@ -52,7 +52,7 @@ test("damaged entries count as absent, and a damaged session is reported", async
     "windtunnel.session": '{"link":"?","position":7,"panels":{}}',
   });
   await visit(page, "?resume");
-  await expect(page.getByText("Your last session cannot be restored: this link is damaged")).toBeVisible();
+  await expect(page.getByText("Your saved work cannot be restored: this link is damaged")).toBeVisible();
   expect(await language(page)).toBe("Python");
   await expect(page.locator("html")).not.toHaveAttribute("data-theme");
 });

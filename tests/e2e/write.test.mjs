@@ -2,14 +2,12 @@
 // an embed are tested natively.
 
 import { readFileSync } from "node:fs";
-import { deflateRawSync } from "node:zlib";
 import { accessibilityFindings } from "./support/accessibility.mjs";
-import { TEMPLATE } from "./support/course.mjs";
+import { fragment, TEMPLATE } from "./support/course.mjs";
 import { AS_SHOWN, expect, test } from "./support/fixtures.mjs";
 import { button, visit } from "./support/page.mjs";
 import { drawn, started } from "./support/wait.mjs";
 
-const fragment = (text) => `#md=1.${deflateRawSync(text).toString("base64url")}`;
 const editor = (page) => page.getByRole("textbox", { name: "Your lesson, in Markdown" });
 const preview = (page) => page.frameLocator("iframe");
 const heading = (place, name) => place.getByRole("heading", { name, exact: true });
@@ -102,7 +100,7 @@ topology:
 ---
 ## <script>alert(1)</script>
 
-\\<img src="https://example.org/a.png"> [a link](https://example.org/)
+\\<img src="https://example.org/a.png"> [a link](https://school.example@example.org/)
 `;
 
 test("a third-party lesson is only text, and no progress in ours", async ({ page }) => {
@@ -112,6 +110,7 @@ test("a third-party lesson is only text, and no progress in ours", async ({ page
   await expect(page.getByRole("link", { name: "All lessons" })).toBeVisible();
   await expect(page.locator("img")).toHaveCount(0);
   await expect(page.getByRole("link", { name: "a link" })).toHaveAttribute("target", "_blank");
+  await expect(page.getByTestId("beat"), "a link shows its real host").toContainText("a link (example.org)");
   expect(await page.evaluate(() => `${localStorage["windtunnel.progress"]}`)).not.toMatch(/done/);
   expect(await accessibilityFindings(page)).toEqual([]);
 });

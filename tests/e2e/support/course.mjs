@@ -4,6 +4,7 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
+import { deflateRawSync } from "node:zlib";
 import { expect } from "@playwright/test";
 import { drawn } from "./wait.mjs";
 
@@ -11,6 +12,15 @@ const read = (file) => readFileSync(new URL(`../../../docs/${file}`, import.meta
 
 /** The lesson that an author begins with: a task, then a question whose second choice is right. */
 export const TEMPLATE = read("lesson-template.md");
+
+/** The playground that an author begins with. */
+export const PLAYGROUND = read("playground-template.md");
+
+/** The challenge in the guide for authors: two sliders, and two tests. */
+export const HOMEWORK = /````markdown\n([\s\S]*?)````/.exec(read("course.md"))[1];
+
+/** Returns the fragment of a link that holds a lesson. */
+export const fragment = (text) => `#md=1.${deflateRawSync(text).toString("base64url")}`;
 
 /** The blocks of code in the guide, each with the name that follows its language. */
 export const EXAMPLES = Array.from(
