@@ -115,6 +115,11 @@ const ABOUT: &[Guide] = &[
         text: include_str!("../../../docs/testing.md"),
     },
     Guide {
+        name: "security",
+        about: "what is trusted, what is stored, and what a score proves",
+        text: include_str!("../../../SECURITY.md"),
+    },
+    Guide {
         name: "speed",
         about: "how fast and how large it is",
         text: include_str!("../../../docs/speed.md"),
