@@ -38,7 +38,14 @@ async function enterAndLeave(page, line) {
 }
 
 test("a bucket shows its keys, their history and its watchers", { tag: "@main" }, async ({ page }) => {
-  await open(page, "scene-config-bucket.html");
+  await open(page, "playground-key-value.html");
+  const put = async (value) => {
+    await page.getByRole("textbox", { name: "Value", exact: true }).fill(value);
+    await button(page, "Put").click();
+    await rest(page);
+  };
+  // With a second value for db.host, there are more messages than keys.
+  await put("db2");
 
   await test.step("the stream's messages and the keys are seen together", async () => {
     await expect(messages(page, "live")).toHaveCount(4);
@@ -67,22 +74,18 @@ test("a bucket shows its keys, their history and its watchers", { tag: "@main" }
   });
 
   await test.step("who watches a bucket is seen below it and in the inspector", async () => {
-    await expect(page.locator(".app", { hasText: "api" })).toHaveText(/watches db\.>/);
+    await expect(page.locator(".app", { hasText: "api" })).toHaveText(/watches db\.\*/);
     await select(page, ".stream-row__box", "config");
-    await expect(await tab(page, "Keys")).toHaveText(/api\s+db\.>/, AS_SHOWN);
+    await expect(await tab(page, "Keys")).toHaveText(/api\s+db\.\*/, AS_SHOWN);
   });
 
   await test.step("a key gets a revision; the history stays as a row of cells", async () => {
-    await button(page, "admin: publish $KV.config.db.host").click();
-    await run(page);
+    await put("db3");
     const row = await page.locator(".stream-row").first().textContent();
     expect(row).toMatch(/db\.host/);
     await expect(inRows(page, "live"), "one value a key").toHaveCount(3);
     await expect(page.locator(".cell.old"), "db.host was something before").toHaveCount(2);
-    await expect(page.locator(".stream-row__box")).toHaveAttribute(
-      "aria-label",
-      /db\.host: db-\d+\.internal/,
-    );
+    await expect(page.locator(".stream-row__box")).toHaveAttribute("aria-label", /db\.host: db3/);
     expect(await accessibilityFindings(page)).toEqual([]);
   });
 });

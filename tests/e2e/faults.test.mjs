@@ -37,7 +37,7 @@ async function why(page) {
 }
 
 test("a leader is killed and links are cut, and one press heals them", { tag: "@main" }, async ({ page }) => {
-  await open(page, "scene-one-order.html");
+  await open(page, "playground-replicas.html");
 
   await test.step("the leader dies: an election, told step by step, and why it came to that", async () => {
     await publishAndRest(page);

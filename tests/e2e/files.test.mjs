@@ -22,7 +22,11 @@ function made(size, seed) {
 
 /** Selects the store, so that the place for files is there. */
 async function store(page) {
-  await page.locator('[data-entity^="t:"]').first().click();
+  // On its name, because a message may be in its middle.
+  await page
+    .locator('[data-entity^="t:"]')
+    .first()
+    .click({ position: { x: 20, y: 8 } });
   await expect(page.getByTestId("drop")).toBeVisible();
 }
 
@@ -47,7 +51,7 @@ async function download(page, act) {
 test("an object store takes a file up to its limit, and gives it back", { tag: "@main" }, async ({
   page,
 }) => {
-  await open(page, "scene-object-store.html");
+  await open(page, "playground-objects.html");
   await store(page);
 
   await test.step("a chosen file is stored and had back, byte for byte", async () => {

@@ -16,7 +16,7 @@ import {
 } from "./support/page.mjs";
 
 test("a message is followed on the stage and in the inspector", { tag: "@main" }, async ({ page }) => {
-  await open(page, "scene-one-order.html");
+  await open(page, "playground-replicas.html");
 
   await test.step("a message that is published by hand lights up, and is followed by keyboard", async () => {
     await enter(page, "nats stream add COPY --mirror ORDERS --defaults");
@@ -28,7 +28,7 @@ test("a message is followed on the stage and in the inspector", { tag: "@main" }
     await expect(page.locator(`.cell.lit${ONCE}`)).toHaveCount(0);
     await expect(button(page, "Stop following")).toBeFocused();
     await page.keyboard.press("ArrowRight");
-    await expect(page.getByTestId("outlook")).toContainText("moment 2 of 5");
+    await expect(page.getByTestId("outlook")).toContainText("moment 2 of 4");
 
     await button(page, "Stop following").press("Enter");
     await expect(page.locator(`.cell.lit${ONCE}`)).toHaveCount(2);
@@ -38,7 +38,7 @@ test("a message is followed on the stage and in the inspector", { tag: "@main" }
     await restart(page);
     await enter(page, `nats stream add BIG --source '{"name":"ORDERS","filter_subject":"*.big"}' --defaults`);
     await enter(page, "nats pub -J orders.new tea");
-    await cells(page).click();
+    await cells(page).last().click();
     const journey = inspector(page).getByRole("region", { name: "Journey" });
     await expect(page.getByTestId("status")).toContainText(
       /Sourced by BIG.*Filtered out: its subject orders\.new does not match \*\.big/,

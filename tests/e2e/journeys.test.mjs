@@ -101,11 +101,11 @@ test("the first scene rests, can be inspected, and shows an order on its way", a
 });
 
 test("the console runs the real CLI's commands, typed or pasted", { tag: "@main" }, async ({ page }) => {
-  await open(page, "scene-one-order.html");
+  await open(page, "playground-replicas.html");
 
   await test.step("an order is published by typing", async () => {
     await type(page, `nats pub -J orders.new '{"id":101}'`);
-    await printed(page, /Sequence: 1/);
+    await printed(page, /Sequence: 3/);
     const text = output(page);
     await expect(text).toHaveText(/Published 10 bytes to "orders\.new"/, AS_SHOWN);
     await expect(text).toHaveText(/Stored in Stream: ORDERS/, AS_SHOWN);
@@ -380,7 +380,7 @@ test("with less motion wanted, an order is stored at once, or followed hop by ho
 
 test("a link brings back the very moment", { tag: "@main" }, async ({ page }) => {
   await page.emulateMedia({ reducedMotion: "no-preference" });
-  await open(page, "scene-one-order.html");
+  await open(page, "playground-replicas.html");
   await publishAndRest(page);
   await hopBack(page);
   const moment = async () => [

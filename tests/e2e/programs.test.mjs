@@ -77,7 +77,7 @@ test("a sample runs in both languages, and nothing is loaded for programs before
   tag: "@main",
 }, async ({ page, serve }) => {
   const host = await serve();
-  await visit(page, `${host.url}scene-one-order.html`);
+  await visit(page, `${host.url}playground-replicas.html`);
   const calls = page.getByTestId("calls");
   await select(page, '.stream-row [aria-label^="stream ORDERS,"]', "ORDERS");
   expect(JSON.stringify(host.served)).not.toMatch(/programs\//);
@@ -90,7 +90,7 @@ test("a sample runs in both languages, and nothing is loaded for programs before
     await calls.getByLabel("Call").selectOption({ index: 1 });
     await button(calls, "Run").click();
     await ends(page, `${name} has finished`);
-    await expect(printed(page)).toHaveText(/us-east\.\n0\b/);
+    await expect(printed(page)).toHaveText(/us-east\.\n2\b/);
   }
   expect(JSON.stringify(host.served)).toMatch(/programs\/editor\.js/);
   await page.getByLabel("Program to show").selectOption("js-1");

@@ -198,7 +198,7 @@ test("an improvised run becomes a lesson with a question, and a package that is 
   tag: "@main",
 }, async ({ page, serve }) => {
   await page.setViewportSize({ width: 1280, height: 720 });
-  await open(page, `${(await serve()).url}scene-one-order.html`);
+  await open(page, `${(await serve()).url}playground-replicas.html`);
   await publishAndRest(page);
   await fault(page, "Kill leader n2 of ORDERS");
   await rest(page);
@@ -215,7 +215,7 @@ test("an improvised run becomes a lesson with a question, and a package that is 
   await expect(draft).toHaveValue(/fault crash us-east\/n2/);
   await page.reload();
   await expect(draft, "it is kept before the first edit").toHaveValue(/fault crash/);
-  const question = "```ask\nHow many?\n- [ ] 1: one\n- [x] 2: two\nanswer: stream ORDERS messages\n```";
+  const question = "```ask\nHow many?\n- [ ] 3: three\n- [x] 4: four\nanswer: stream ORDERS messages\n```";
   await draft.fill(`${await draft.inputValue()}\n> My note.\n\n${question}\n`);
   await page.getByRole("tab", { name: "Publish" }).click();
   await downloadInto(page, join(folder, "run"));

@@ -47,7 +47,7 @@ test("a world in a browser is the same as natively, going straight or back and f
 test("an order is followed forwards and back, by hops, on the timeline and in the diagram", {
   tag: "@main",
 }, async ({ page }) => {
-  await open(page, "scene-one-order.html");
+  await open(page, "playground-replicas.html");
 
   await test.step("one step over an operation goes to its end, and steps back undo it one by one", async () => {
     await publishAndFollow(page);
@@ -61,14 +61,14 @@ test("an order is followed forwards and back, by hops, on the timeline and in th
     }
     expect(said.length, said.join("\n")).toBeGreaterThanOrEqual(8);
     expect(said.length, said.join("\n")).toBeLessThan(40);
-    await expect(cells(page)).toHaveCount(0);
+    await expect(cells(page)).toHaveCount(2);
     await expect(timeline(page)).toHaveAttribute("aria-valuetext", "The beginning");
     for (const expected of said.reverse()) {
       await hopForward(page);
       expect(await details(page)).toBe(expected);
     }
     expect(await status(page)).toEqual(end);
-    await expect(cells(page)).toHaveCount(1);
+    await expect(cells(page)).toHaveCount(3);
   });
 
   await test.step("scrubbing by keyboard says where one is", async () => {
@@ -85,10 +85,10 @@ test("an order is followed forwards and back, by hops, on the timeline and in th
   await test.step("scrubs to the beginning and the end", async () => {
     const [end, result] = [await clock(page).innerText(), await caption(page).innerText()];
     await timeline(page).fill("0");
-    await expect(cells(page)).toHaveCount(0);
+    await expect(cells(page)).toHaveCount(2);
     await expect(clock(page)).not.toHaveText(end, AS_SHOWN);
     await timeline(page).fill("1000");
-    await expect(cells(page)).toHaveCount(1);
+    await expect(cells(page)).toHaveCount(3);
     await expect(timeline(page)).toHaveAttribute("aria-valuetext", result);
   });
 

@@ -154,8 +154,12 @@ export const undo = (page) => playback(page, "Undo the last thing done");
 /** Runs until every request is answered, without showing the way there, and rests. */
 export const run = (page) => playback(page, "every request is answered");
 
-/** Presses the button of the first application on the stage that publishes. */
-export const publish = (page) => button(page.locator(".stage__svg"), /^\S+: publish /).click();
+/** Presses a playground's control for an order, or the button of the first application that publishes. */
+export function publish(page) {
+  const control = button(page.locator(".playground"), "Publish an order");
+  const onStage = button(page.locator(".stage__svg"), /^\S+: publish /);
+  return control.or(onStage).first().click();
+}
 
 /** Publishes one order from the application checkout and waits until it is stored. */
 export async function publishAndRest(page) {

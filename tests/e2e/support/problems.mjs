@@ -13,10 +13,12 @@ export class Problems {
   lines = [];
   #allowed = [];
   #hosts;
+  #forbidsScenes;
 
-  /** `hosts()` returns the hosts that are not foreign. */
-  constructor(hosts) {
+  /** `hosts()` returns the hosts that are not foreign. With `forbidsScenes`, loading a scene is a problem. */
+  constructor(hosts, { forbidsScenes = false } = {}) {
     this.#hosts = hosts;
+    this.#forbidsScenes = forbidsScenes;
   }
 
   /** Declares that the test provokes the problems that match. */
@@ -58,6 +60,10 @@ export class Problems {
       const url = request.url();
       const own = ["data:", "blob:", ...this.#hosts().map(({ origin }) => `${origin}/`)];
       if (!own.some((start) => url.startsWith(start))) this.lines.push(`foreign request: ${url}`);
+      // An embed or a talk that names nothing fetches the page of the default scene, so it counts too.
+      if (this.#forbidsScenes && /\/scene-[\w-]+\.html/.test(url)) {
+        this.lines.push(`the start page leads to no scene, so use a playground instead of ${url}`);
+      }
     });
   }
 }
