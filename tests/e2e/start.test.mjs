@@ -1,8 +1,9 @@
 // The start page for a first visitor: its live mirror, and its links to everything else.
 
 import { readFileSync } from "node:fs";
-import { expect, test } from "./support/fixtures.mjs";
-import { button, visit } from "./support/page.mjs";
+import { AS_SHOWN, expect, test } from "./support/fixtures.mjs";
+import { button, rest, visit } from "./support/page.mjs";
+import { editor } from "./support/program.mjs";
 import { drawn, started } from "./support/wait.mjs";
 
 const LESSONS = JSON.parse(readFileSync(new URL("../../lessons/index.json", import.meta.url), "utf8"));
@@ -88,4 +89,145 @@ test("a link in the query of the start page opens a scene", async ({ page }) => 
   await visit(page, "?s=99.AAAA");
   await expect(page.getByTestId("play")).toBeVisible();
   await expect(page.locator(".start")).toHaveCount(0);
+});
+
+const heading = (page, name) => page.getByRole("heading", { name, exact: true });
+const dialog = (page, name) => page.getByRole("dialog", { name, exact: true });
+
+/** Waits until the engine has started, and shows what has this title. */
+async function opens(page, title) {
+  await started(page);
+  await expect(page.getByRole("heading", { level: 1 })).toHaveText(title);
+}
+
+async function opensPlayground(page, title) {
+  await opens(page, title);
+  await expect(page.getByRole("group", { name: "Controls" })).toBeVisible();
+}
+
+async function opensLesson(page, title) {
+  await opens(page, title);
+  await expect(page.getByTestId("lesson-next")).toBeVisible();
+}
+
+async function opensDraft(page, title, text) {
+  await opens(page, title);
+  await expect(page.getByRole("textbox", { name: "Your lesson, in Markdown" })).toHaveValue(text);
+}
+
+test("each kind of link on the start page gives what its label promises", { tag: "@main" }, async ({
+  page,
+  context,
+}) => {
+  await visit(page, "./");
+  const known = [];
+
+  /** Declares the links that match to be of one kind, and tries the first. */
+  function tryFirst(kind, selector, act) {
+    known.push(selector);
+    return test.step(kind, () => act(page.locator(`.start ${selector}`).first()));
+  }
+
+  /** Follows a link in a new tab, which saves loading the start page again. `check` also gets the label. */
+  const follow = (kind, selector, check) =>
+    tryFirst(kind, selector, async (link) => {
+      const label = await link.evaluate((it) => it.ariaLabel ?? it.firstChild.textContent);
+      const [tab] = await Promise.all([
+        context.waitForEvent("page"),
+        link.click({ modifiers: ["ControlOrMeta", "Shift"] }),
+      ]);
+      await check(tab, label);
+      await tab.close();
+    });
+
+  const openDialog = (name, selector, text) =>
+    tryFirst(name, selector, async (opener) => {
+      await opener.click();
+      await expect(dialog(page, name)).toContainText(text, AS_SHOWN);
+      await dialog(page, name).press("Escape");
+      await expect(dialog(page, name)).toBeHidden();
+    });
+
+  await test.step("a first visitor has no work to continue", async () => {
+    await expect(page.locator("#resume")).toBeHidden();
+    await expect(page.locator("#saved-work-button")).toBeHidden();
+  });
+
+  await tryFirst("Skip to the topics", ".skip", async (link) => {
+    await link.press("Enter");
+    await page.keyboard.press("Tab");
+    await expect(page.getByRole("link", { name: /^Play: / }).first()).toBeFocused();
+  });
+  await tryFirst("a section", '.start__nav a[href^="#"]', async (link) => {
+    await link.click();
+    await expect(page.locator(":target > h2")).toContainText(await link.innerText());
+    await expect(page.locator(":target > h2")).toBeInViewport();
+  });
+  await openDialog("What is simplified", "#simplified-button", "nats-server");
+  await openDialog("Download lessons", "#package-button", "Download the zip");
+
+  const playgrounds = ':is(.topic, .start__more) a[href^="playground-"][href$=".html"]';
+  await follow("a playground", playgrounds, (tab, label) =>
+    opensPlayground(tab, label.replace("Play: ", "")),
+  );
+  await follow("Take the tour", "#next-lesson", (tab) => opensLesson(tab, LESSONS[0].title));
+  await follow("a lesson", '.topic__lesson[href^="lesson-"][href$=".html"]', opensLesson);
+  await follow("a challenge", '.topic__lesson[href^="challenge-"][href$=".html"]', async (tab, label) => {
+    await opens(tab, label);
+    await expect(button(tab, "Run the tests")).toBeVisible();
+  });
+  await follow("a talk", '#talks a[href$=".html?present=1"]', async (tab, label) => {
+    await opens(tab, label);
+    await expect(tab.locator(".page.present")).toBeVisible();
+  });
+  await follow("Run Python or JavaScript", 'a:text-is("Run Python or JavaScript")', async (tab) => {
+    await expect(editor(tab)).toBeVisible();
+    await expect(tab.getByLabel("Runs as")).toContainText("Python");
+    await expect(tab.getByLabel("Runs as")).toContainText("JavaScript");
+  });
+  await follow("Write a lesson", 'a:text-is("Write a lesson")', (tab, label) =>
+    opensDraft(tab, label, /title: My first lesson/),
+  );
+  await follow("Write a playground", 'a:text-is("Write a playground")', (tab, label) =>
+    opensDraft(tab, label, /title: My playground/),
+  );
+  await follow("a guide", 'main a[href^="guide-"][href$=".html"]', (tab, label) =>
+    expect(heading(tab, label)).toBeVisible(),
+  );
+  await follow("a part of a guide", 'a:text-is("Put it on your slides")', (tab) =>
+    expect(heading(tab, "Slides")).toBeInViewport(),
+  );
+  await follow("the version", 'footer a:has-text("Windtunnel")', async (tab, label) => {
+    await expect(heading(tab, "Changelog")).toBeVisible();
+    await expect(tab.getByRole("heading", { name: label.replace("Windtunnel ", "") })).toBeVisible();
+  });
+  await follow("Licences", 'a:text-is("Licences")', (tab) =>
+    expect(tab.locator("body")).toContainText("Apache License"),
+  );
+
+  const work = (tab) => tab.locator(".rows .cell.live", { hasText: "mine" });
+  await tryFirst("Open the playgrounds", 'a:text-is("Open the playgrounds")', async (link) => {
+    await link.click();
+    await page.waitForURL(/playground-/);
+    await opensPlayground(page, "Key-value");
+    await expect(page.getByRole("navigation", { name: "Playgrounds" })).toBeVisible();
+    await page.getByRole("textbox", { name: "Value", exact: true }).fill("mine");
+    await button(page, "Put").click();
+    await expect(work(page)).toBeVisible();
+    await rest(page);
+    await visit(page, "./");
+  });
+  await openDialog("Saved work", '#saved-work-button:text-is("Saved work")', "Key-value");
+  await follow("Continue your last session", "#resume", async (tab) => {
+    await opensPlayground(tab, "Key-value");
+    await expect(work(tab)).toBeVisible();
+  });
+  await follow("the logo", "a.brand", (tab) => opens(tab, "See JetStream flow. Then break it."));
+
+  await test.step("there is no other kind of link", async () => {
+    // These change the page, and lead nowhere.
+    const controls = ["#hero-scene button", "#theme", "#clear-progress button"];
+    const others = page.locator(`.start :is(a, button):not(${[...known, ...controls, "dialog *"]})`);
+    expect(await others.allTextContents(), "each of these needs a step above").toEqual([]);
+  });
 });
