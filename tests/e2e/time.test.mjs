@@ -15,7 +15,6 @@ import {
   openMenu,
   openTab,
   playback,
-  publishAndFollow,
   publishAndRest,
   rest,
   restart,
@@ -50,7 +49,10 @@ test("an order is followed forwards and back, by hops, on the timeline and in th
   await open(page, "playground-replicas.html");
 
   await test.step("one step over an operation goes to its end, and steps back undo it one by one", async () => {
-    await publishAndFollow(page);
+    // A control plays to its end, like a typed line, so the hops begin after an undo.
+    await publishAndRest(page);
+    await undo(page);
+    await hopForward(page);
     await playback(page, "the next request is answered");
     expect(await details(page)).toMatch(/checkout gets the ack/);
     const end = await status(page);
