@@ -15,7 +15,7 @@ use crate::util::{TEST_PROFILE, build_binary, executable, root};
 const ATTEMPTS: usize = 3;
 
 /// Runs nats-py on both servers, starts both with all options of the bridge, and lets nats-py and the
-/// engine's own client read each other's data.
+/// engine's own client read each other's data. Then checks who can reach the bridge.
 pub(crate) fn python(sh: &Shell) -> Result<()> {
     let servers = servers(sh)?;
     let [_, bridge] = &servers;
@@ -26,6 +26,7 @@ pub(crate) fn python(sh: &Shell) -> Result<()> {
         run_client(python_script(sh, "api_tour.py")?, program)
     })?;
     python_script(sh, "interop.py")?.arg(bridge).run()?;
+    python_script(sh, "bridge_access.py")?.arg(bridge).run()?;
     Ok(())
 }
 

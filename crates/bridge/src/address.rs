@@ -1,6 +1,6 @@
-//! Addresses as text, for the log and for clients.
+//! Addresses as text, for the log, for clients, and in HTTP requests.
 
-use std::net::SocketAddr;
+use std::net::{IpAddr, SocketAddr};
 
 /// Returns `host:port`, with brackets around an IPv6 address.
 pub(crate) fn address(host: &str, port: u16) -> String {
@@ -14,4 +14,16 @@ pub(crate) fn local_address(host: &str, port: u16) -> String {
         Ok(any) if any.ip().is_unspecified() => address("::1", port),
         _ => address(host, port),
     }
+}
+
+/// Returns whether a `Host` header has an IP address, `localhost` or the configured host. Any other name may
+/// be that of a web page whose owner lets it resolve to this machine (DNS rebinding).
+pub(crate) fn is_own_host(header: &str, configured: &str) -> bool {
+    let host = match header.rsplit_once(':') {
+        Some((host, port)) if port.parse::<u16>().is_ok() => host,
+        _ => header,
+    };
+    host.trim_matches(['[', ']']).parse::<IpAddr>().is_ok()
+        || host.eq_ignore_ascii_case("localhost")
+        || host.eq_ignore_ascii_case(configured)
 }

@@ -3,7 +3,7 @@
 //! console, such as `bridge fault FILE slow-disk us/n1 50ms`. `bridge type FILE LINE` runs a console line.
 //!
 //! The port is on the loopback interface, and its address is in `FILE.control`. A connection carries one line
-//! of JSON in each direction.
+//! of JSON in each direction. So a web page cannot use the port: the first line of HTTP is never JSON.
 
 use std::fs;
 use std::io::{self, BufRead, BufReader, Write};
@@ -14,7 +14,7 @@ use std::time::Duration;
 
 use anyhow::{Context, Error, Result, bail};
 use serde::{Deserialize, Serialize};
-use tokio::io::{AsyncBufReadExt, AsyncWriteExt};
+use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpListener;
 use tokio::task::spawn_local;
 use tokio::time::{sleep, timeout};
@@ -26,7 +26,7 @@ use windtunnel_engine::world::faults::{CORRUPT_MESSAGE, CRASH, CUT, LAME_DUCK, P
 use super::console_client;
 use super::engine::ServerName;
 use super::links;
-use super::serve::Bridge;
+use super::serve::{Bridge, next_connection};
 use super::shutdown;
 
 /// The faults that the bridge implements itself. Any other kind is passed to the console.
@@ -41,6 +41,8 @@ const KINDS: [&str; 9] = [
     "restore_link",
     "corrupt_message",
 ];
+/// The maximum size of a request with its line break, in bytes.
+const MAX_REQUEST: u64 = 1 << 20;
 /// The time after which a fault is given up.
 const TIMEOUT: Duration = Duration::from_secs(50);
 /// The pause after a fault, in which all servers learn of it. The tests give a real cluster the same pause.
@@ -113,7 +115,8 @@ pub(crate) async fn serve(bridge: &Rc<Bridge>, topology: &Path) -> io::Result<()
     fs::write(address_file(topology), listener.local_addr()?.to_string())?;
     let bridge = Rc::clone(bridge);
     spawn_local(async move {
-        while let Ok((stream, _)) = listener.accept().await {
+        loop {
+            let (stream, _) = next_connection(&listener, &bridge.log).await;
             spawn_local(respond(Rc::clone(&bridge), stream));
         }
     });
@@ -121,18 +124,25 @@ pub(crate) async fn serve(bridge: &Rc<Bridge>, topology: &Path) -> io::Result<()
 }
 
 async fn respond(bridge: Rc<Bridge>, mut stream: tokio::net::TcpStream) -> Result<()> {
-    let mut line = String::new();
-    tokio::io::BufReader::new(&mut stream).read_line(&mut line).await?;
-    let result = match serde_json::from_str(&line)? {
-        Request::Fault(fault) => apply_named_fault(&bridge, &fault).await.map(|()| String::new()),
-        Request::ConsoleFault(line) => {
-            apply_console_fault(&bridge, &line).await.map(|()| String::new())
-        }
-        Request::Type(line) => console_client::run_line(&bridge, &line).await,
-    };
+    let result = run_request(&bridge, &mut stream).await;
     bridge.engine.borrow_mut().save()?;
     let response: Response = result.map_err(|error| format!("{error:#}"));
     Ok(stream.write_all(format!("{}\n", serde_json::to_string(&response)?).as_bytes()).await?)
+}
+
+/// Reads a request and runs it. Returns the text to print.
+async fn run_request(bridge: &Rc<Bridge>, stream: &mut tokio::net::TcpStream) -> Result<String> {
+    let mut line = Vec::new();
+    tokio::io::BufReader::new(stream.take(MAX_REQUEST)).read_until(b'\n', &mut line).await?;
+    if !line.ends_with(b"\n") {
+        bail!("a request must be a line of at most {MAX_REQUEST} bytes");
+    }
+    match serde_json::from_slice(&line)? {
+        Request::Fault(fault) => apply_named_fault(bridge, &fault).await?,
+        Request::ConsoleFault(line) => apply_console_fault(bridge, &line).await?,
+        Request::Type(line) => return console_client::run_line(bridge, &line).await,
+    }
+    Ok(String::new())
 }
 
 /// Applies one of the [`KINDS`] of faults.

@@ -13,14 +13,17 @@ use windtunnel_engine::nats::api::{API_LEVEL, SERVER_VERSION};
 use windtunnel_engine::nats::time::{go_duration, rfc3339};
 use windtunnel_engine::server::Server;
 
+use super::address::is_own_host;
 use super::connz::connz;
 use super::engine::{Engine, MAX_PENDING, ServerName};
-use super::serve::Bridge;
+use super::serve::{Bridge, next_connection};
 
 /// The maximum size of a request line and its headers, in bytes.
 const MAX_HEAD: usize = 16 << 10;
 /// One second, in nanoseconds.
 const SECOND: u64 = 1_000_000_000;
+const TEXT: &str = "text/plain; charset=utf-8";
+const JSON: &str = "application/json";
 
 /// The state that the monitoring pages show.
 pub(crate) struct Monitor {
@@ -45,11 +48,10 @@ impl Monitor {
         let monitor = Rc::new(self);
         spawn_local(async move {
             loop {
+                let (stream, _) = next_connection(&listener, &monitor.bridge.log).await;
+                let monitor = Rc::clone(&monitor);
                 // An error on one connection does not affect the others.
-                if let Ok((stream, _)) = listener.accept().await {
-                    let monitor = Rc::clone(&monitor);
-                    spawn_local(async move { monitor.respond(stream).await });
-                }
+                spawn_local(async move { monitor.respond(stream).await });
             }
         });
     }
@@ -68,13 +70,21 @@ impl Monitor {
             let request = String::from_utf8_lossy(&head[..end]).into_owned();
             head.drain(..end);
             let path = request.split(' ').nth(1).unwrap_or("/");
-            let is_last_request = request.to_ascii_lowercase().contains("connection: close")
+            let is_allowed = self.allows_host(&request);
+            // The body of a refused request could pose as the next request.
+            let is_last_request = !is_allowed
+                || request.to_ascii_lowercase().contains("connection: close")
                 || request.lines().next().is_some_and(|line| line.ends_with("HTTP/1.0"));
-            let Response { status, content_type, body } = self.page(path);
+            let Response { status, content_type, body } = if is_allowed {
+                self.page(path)
+            } else {
+                let body = "the Host must be localhost, an IP address or the configured host\n";
+                Response { status: "403 Forbidden", content_type: TEXT, body: body.to_owned() }
+            };
             let connection = if is_last_request { "Connection: close\r\n" } else { "" };
+            // There is no CORS header, unlike in nats-server, so that no other site can read the answer.
             let answer = format!(
-                "HTTP/1.1 {status}\r\nAccess-Control-Allow-Origin: *\r\n\
-                 Content-Type: {content_type}\r\n\
+                "HTTP/1.1 {status}\r\nContent-Type: {content_type}\r\n\
                  {connection}Content-Length: {}\r\n\r\n{body}",
                 body.len()
             );
@@ -85,9 +95,15 @@ impl Monitor {
         }
     }
 
+    /// Returns whether a request is meant for this machine. One without a `Host` comes from no browser.
+    fn allows_host(&self, request: &str) -> bool {
+        let mut headers = request.lines().filter_map(|line| line.split_once(':'));
+        headers.all(|(name, value)| {
+            !name.eq_ignore_ascii_case("host") || is_own_host(value.trim(), &self.http_host)
+        })
+    }
+
     fn page(&self, path: &str) -> Response {
-        const TEXT: &str = "text/plain; charset=utf-8";
-        const JSON: &str = "application/json";
         let engine = self.bridge.engine.borrow();
         let world = engine.world();
         let process = world.process(&self.server_name.process());

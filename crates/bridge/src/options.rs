@@ -40,7 +40,8 @@ impl Default for Options {
     fn default() -> Self {
         Self {
             name: None,
-            host: "0.0.0.0".to_owned(),
+            // Not all interfaces, as for nats-server: the bridge has no authentication.
+            host: "127.0.0.1".to_owned(),
             port: 4222,
             http_host: None,
             http_port: None,

@@ -22,6 +22,20 @@ use super::log::Log;
 const READ_BUFFER: usize = 64 << 10;
 /// The time that a client gets to close a connection that the server has closed.
 const LINGER: Duration = Duration::from_secs(1);
+/// The pause after a connection could not be accepted.
+const ACCEPT_PAUSE: Duration = Duration::from_millis(10);
+
+/// Waits for a connection. An error most likely means that file descriptors have run out, so it tries again,
+/// like nats-server.
+pub(crate) async fn next_connection(listener: &TcpListener, log: &Log) -> (TcpStream, SocketAddr) {
+    loop {
+        match listener.accept().await {
+            Ok(connection) => return connection,
+            Err(error) => log.error(format!("Error accepting a client connection: {error}")),
+        }
+        tokio::time::sleep(ACCEPT_PAUSE).await;
+    }
+}
 
 /// The state that all tasks share.
 pub(crate) struct Bridge {
@@ -113,18 +127,10 @@ impl Bridge {
 
     async fn accept(self: Rc<Self>, server_name: ServerName, listener: TcpListener) {
         loop {
-            match listener.accept().await {
-                Ok((stream, peer)) => {
-                    // A listener for IPv6 has clients with IPv4 addresses, too.
-                    let peer = SocketAddr::new(peer.ip().to_canonical(), peer.port());
-                    self.add_client(&server_name, stream, peer);
-                }
-                Err(error) => {
-                    // Most likely out of file descriptors. Like nats-server, try again.
-                    self.log.error(format!("Error accepting a client connection: {error}"));
-                    tokio::time::sleep(Duration::from_millis(10)).await;
-                }
-            }
+            let (stream, peer) = next_connection(&listener, &self.log).await;
+            // A listener for IPv6 has clients with IPv4 addresses, too.
+            let peer = SocketAddr::new(peer.ip().to_canonical(), peer.port());
+            self.add_client(&server_name, stream, peer);
         }
     }
 

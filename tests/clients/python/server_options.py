@@ -83,7 +83,7 @@ def flag_spellings():
 
 
 def monitoring():
-    with Server("-p", "-1", "-m", "-1", "-js", "-sd", "DIR/js", "-n", "watched") as s:
+    with Server("-a", "0.0.0.0", "-p", "-1", "-m", "-1", "-js", "-sd", "DIR/js", "-n", "watched") as s:
         host, port = s.wait_ready()
         url = s.monitor()
         c = Client((host, port))
