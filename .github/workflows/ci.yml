@@ -12,7 +12,7 @@ permissions:
 
 env:
   # Pinned here and not in rust-toolchain.toml, which would force a download on every machine.
-  RUST_VERSION: "1.95.0"
+  RUSTUP_TOOLCHAIN: "1.95.0"
 
 jobs:
   # Needs nothing but Rust.
@@ -20,11 +20,11 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 60
     steps:
-      - uses: actions/checkout@v4
-      - uses: dtolnay/rust-toolchain@master
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
-          toolchain: ${{ env.RUST_VERSION }}
-      - uses: Swatinem/rust-cache@v2
+          persist-credentials: false
+      - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --no-self-update --profile minimal
+      - uses: Swatinem/rust-cache@6323deb102c322ba6fcbdcafc7e3dddab59af2b6 # v2.9.2
       - run: cargo test --locked --no-fail-fast
 
   # The same on other systems, with the sweeps that xtask-test runs on Linux. Does not block publishing.
@@ -36,11 +36,12 @@ jobs:
     runs-on: ${{ matrix.os }}
     timeout-minutes: 60
     steps:
-      - uses: actions/checkout@v4
-      - uses: dtolnay/rust-toolchain@master
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
-          toolchain: ${{ env.RUST_VERSION }}
-      - uses: Swatinem/rust-cache@v2
+          persist-credentials: false
+      - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --no-self-update --profile minimal
+        shell: bash
+      - uses: Swatinem/rust-cache@6323deb102c322ba6fcbdcafc7e3dddab59af2b6 # v2.9.2
       - run: cargo test --locked --no-fail-fast -- --include-ignored
 
   # The licences of all crates, and the known vulnerabilities of crates and npm packages. Does not block
@@ -49,10 +50,12 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 15
     steps:
-      - uses: actions/checkout@v4
-      - uses: EmbarkStudios/cargo-deny-action@v2
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
-          rust-version: ${{ env.RUST_VERSION }}
+          persist-credentials: false
+      - uses: EmbarkStudios/cargo-deny-action@91bf2b620e09e18d6eb78b92e7861937469acedb # v2.0.17
+        with:
+          rust-version: ${{ env.RUSTUP_TOOLCHAIN }}
           arguments: --workspace --locked
           command: check licenses advisories
       # Also after cargo-deny has failed, so that both report.
@@ -64,29 +67,24 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 90
     steps:
-      - uses: actions/checkout@v4
-      - uses: dtolnay/rust-toolchain@master
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
-          toolchain: ${{ env.RUST_VERSION }}
-          components: clippy, rustfmt
-          targets: wasm32-unknown-unknown
-      - uses: actions/setup-node@v4
+          persist-credentials: false
+      - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --no-self-update --profile minimal --component clippy,rustfmt --target wasm32-unknown-unknown
+      - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
           node-version: 22
           cache: npm
-      - uses: actions/setup-python@v5
+      - uses: actions/setup-python@ece7cb06caefa5fff74198d8649806c4678c61a1 # v6.3.0
         with:
           python-version: "3.12"
-      - uses: Swatinem/rust-cache@v2
+      - uses: Swatinem/rust-cache@6323deb102c322ba6fcbdcafc7e3dddab59af2b6 # v2.9.2
       # After rust-cache, so that it is saved first: rust-cache empties the folders in target/ that it does
       # not know.
-      - uses: actions/cache@v4
+      - uses: actions/cache@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
         with:
           path: target/tools
-          key: tools-${{ runner.os }}-${{ hashFiles('xtask/src/*tools.rs', 'tests/e2e/mkdocs/requirements.txt') }}
-      - uses: taiki-e/install-action@v2
-        with:
-          tool: cargo-binstall
+          key: tools-${{ runner.os }}-${{ hashFiles('xtask/src/*tools.rs', 'xtask/wasm-bindgen/**', 'tests/e2e/mkdocs/requirements.txt') }}
       # The image has Chrome and Firefox. Without a terminal, xtask cannot ask whether it may use sudo.
       - run: |
           sudo apt-get update
@@ -100,12 +98,12 @@ jobs:
           # Link previews need the whole address of their pictures. For a domain of your own, set the variable.
           SITE_URL: ${{ vars.SITE_URL || format('https://{0}.github.io/{1}/', github.repository_owner, github.event.repository.name) }}
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:
           name: traces
           path: target/playwright
       - if: github.event_name != 'pull_request'
-        uses: actions/upload-pages-artifact@v3
+        uses: actions/upload-pages-artifact@fc324d3547104276b827a68afc52ff2a11cc49c9 # v5.0.0
         with:
           path: dist
 
@@ -124,4 +122,4 @@ jobs:
       url: ${{ steps.deployment.outputs.page_url }}
     steps:
       - id: deployment
-        uses: actions/deploy-pages@v4
+        uses: actions/deploy-pages@cd2ce8fcbc39b97be8ca5fce6e763baed58fa128 # v5.0.0

@@ -10,29 +10,27 @@ permissions:
 
 env:
   # The same as in ci.yml.
-  RUST_VERSION: "1.95.0"
+  RUSTUP_TOOLCHAIN: "1.95.0"
 
 jobs:
   build:
     runs-on: ubuntu-latest
     timeout-minutes: 60
     steps:
-      - uses: actions/checkout@v4
-      - uses: dtolnay/rust-toolchain@master
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
-          toolchain: ${{ env.RUST_VERSION }}
-          targets: wasm32-unknown-unknown
-      - uses: actions/setup-node@v4
+          persist-credentials: false
+      - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --no-self-update --profile minimal --target wasm32-unknown-unknown
+      - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
           node-version: 22
-      - run: npm ci
       - run: cargo xtask build
       # In a folder, so that unpacking scatters nothing. The site works below any path.
       - run: |
           cp LICENSE dist/
           mv dist windtunnel
           zip -r -9 windtunnel-site.zip windtunnel
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:
           name: site
           path: windtunnel-site.zip
@@ -46,7 +44,7 @@ jobs:
     permissions:
       contents: write
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
         with:
           name: site
       - run: gh release upload "$TAG" windtunnel-site.zip --clobber

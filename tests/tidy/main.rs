@@ -223,6 +223,22 @@ fn the_page_never_blocks(file: &File) -> Vec<String> {
     })
 }
 
+/// Checks that workflows name each action by a commit, since a tag or a branch can be moved to other code.
+fn actions_are_pinned(file: &File) -> Vec<String> {
+    const COMMIT_DIGITS: usize = 40;
+    if !file.path.starts_with(".github/") {
+        return Vec::new();
+    }
+    let is_pinned = |line: &str| {
+        let Some((_, reference)) = line.split_once('@') else { return false };
+        let Some((commit, _)) = reference.split_once(" # v") else { return false };
+        commit.len() == COMMIT_DIGITS && commit.chars().all(|digit| digit.is_ascii_hexdigit())
+    };
+    file.lines_where("must have the form ACTION@COMMIT # vVERSION", |line| {
+        line.contains("uses:") && !is_pinned(line)
+    })
+}
+
 type Rule = fn(&File) -> Vec<String>;
 
 const RULES: &[Rule] = &[
@@ -234,6 +250,7 @@ const RULES: &[Rule] = &[
     lines_are_short,
     nothing_names_a_machine,
     the_page_never_blocks,
+    actions_are_pinned,
 ];
 
 /// Returns the text files of the repository.
@@ -289,6 +306,13 @@ fn found(rule: Rule, path: &str, text: &str) -> usize {
 fn simulating_at_once_in_the_page_is_noticed() {
     assert_eq!(found(the_page_never_blocks, "src/main.rs", "World::new(topology)"), 1);
     assert_eq!(found(the_page_never_blocks, "tests/swarm.rs", "World::new(topology)"), 0);
+}
+
+#[test]
+fn an_action_without_a_commit_is_noticed() {
+    let found = |text: &str| found(actions_are_pinned, ".github/workflows/a.yml", text);
+    assert_eq!(found("- uses: a/b@master\n- uses: a/b@abc123 # v1\n  uses: docker://a"), 3);
+    assert_eq!(found(&format!("- uses: a/b@{} # v1.0.0", "0a".repeat(20))), 0);
 }
 
 #[test]
