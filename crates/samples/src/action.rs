@@ -11,8 +11,8 @@ use windtunnel_engine::nats::time::go_duration;
 use windtunnel_engine::world::World;
 
 use super::build::{
-    PublishKind, StoreKind, bucket_or_store, consumer, key_code, message, number, of_consumer,
-    of_stream, publish, purge, sent, stream, work,
+    PublishKind, StoreKind, bucket_or_store, consumer, first_message, key_code, message, number,
+    of_consumer, of_stream, publish, purge, sent, stream, work,
 };
 use super::calls::{Call, bucket, consumer as pull, core, object as store, stream as js};
 use super::code::Code;
@@ -220,13 +220,13 @@ fn code_of(client: &Client, id: OpId, op: &OpRecord) -> Option<Code> {
     let mut domain = op.call.domain();
     let code = match &*op.call {
         ClientCall::Publish { message, count } => {
-            Some(publish(message, PublishKind::Core).repeated(*count))
+            Some(publish(&first_message(message), PublishKind::Core).repeated(*count))
         }
         ClientCall::JsPublish { message, count, .. }
         | ClientCall::JsPublishAll { message, count, .. } => {
-            Some(publish(message, PublishKind::JetStream).repeated(*count))
+            Some(publish(&first_message(message), PublishKind::JetStream).repeated(*count))
         }
-        ClientCall::Request { message, .. } => Some(sent(&core::REQUEST, message)),
+        ClientCall::Request { message, .. } => Some(sent(&core::REQUEST, &first_message(message))),
         ClientCall::Subscribe { subject, queue, max } => {
             let subject = Value::Text(subject.clone());
             let code = Code::new(&core::SUBSCRIBE, vec![("subject", subject)]);

@@ -22,6 +22,8 @@ use super::value::Value;
 
 /// The size from which a payload is too long for code, in bytes.
 const PAYLOAD_LIMIT: usize = 2_000;
+/// The local file of an object whose name is not safe as a path.
+const FALLBACK_FILE: &str = "object.bin";
 
 /// Returns a call as code, with the names and values of this world, or nothing if they do not exist. `before`
 /// is an earlier world: the code changes what already existed then, and creates the rest.
@@ -259,7 +261,17 @@ fn published(world: &World, pattern: &str) -> Option<Draft> {
             }
         }
     }
-    last.map(|(_, draft)| draft.clone())
+    last.map(|(_, draft)| first_message(draft))
+}
+
+/// Returns the first message of a call that numbers its messages.
+pub(super) fn first_message(draft: &Draft) -> Draft {
+    let mut first = draft.clone();
+    let headers = first.headers.iter_mut().map(|(_, value)| value);
+    for text in [&mut first.subject, &mut first.text].into_iter().chain(headers) {
+        *text = text.replace("{{Count}}", "1");
+    }
+    first
 }
 
 /// The way in which a message is published.
@@ -286,10 +298,8 @@ pub(super) fn publish(draft: &Draft, kind: PublishKind) -> Code {
 
 /// Returns a call that sends a message.
 pub(super) fn sent(call: &'static Call, draft: &Draft) -> Code {
-    // The sample shows the first message of a command that numbers its messages.
-    let fill = |text: &str| text.replace("{{Count}}", "1");
-    let payload = Value::Payload(fill(&draft.text));
-    Code::new(call, vec![("subject", Value::Text(fill(&draft.subject))), ("value", payload)])
+    let payload = Value::Payload(draft.text.clone());
+    Code::new(call, vec![("subject", text(&draft.subject)), ("value", payload)])
 }
 
 /// Returns an operation on a key of a bucket; nothing if it needs a value and the key never had one.
@@ -360,12 +370,22 @@ pub(super) fn object(store: &str, name: &str, call: ObjectCall, meta: &ObjectMet
     let code =
         |call: &'static Call| Code::new(call, vec![("bucket", text(store)), ("name", text(name))]);
     match call {
-        ObjectCall::Put => with_meta(code(&obj::PUT), meta),
-        ObjectCall::Get => code(&obj::GET),
+        ObjectCall::Put => with_meta(with_file(code(&obj::PUT), name), meta),
+        ObjectCall::Get => with_file(code(&obj::GET), name),
         ObjectCall::Info => code(&obj::INFO),
         ObjectCall::List => code(&obj::LIST),
         ObjectCall::Delete => code(&obj::DELETE),
     }
+}
+
+/// Adds the local file of an object. A stranger may have chosen the object's name, so it must not lead to a
+/// hidden file, or out of the current folder.
+fn with_file(code: Code, name: &str) -> Code {
+    let is_visible = |part: &str| !part.is_empty() && !part.starts_with('.');
+    if name.split('/').all(is_visible) && !name.contains(['\\', ':']) {
+        return code.with("file", Some(text(name)));
+    }
+    code.with("file", Some(text(FALLBACK_FILE))).with("renamed", Some(Value::Nothing))
 }
 
 /// Adds what a put says about its object.
@@ -383,7 +403,8 @@ fn with_meta(code: Code, meta: &ObjectMeta) -> Code {
         .with("lists", has_headers.then_some(Value::Lists(lists)))
         .with("metadata", (!meta.metadata.is_empty()).then(|| Value::Pairs(meta.metadata.clone())))
         .with("chunk", chunk.map(|size| number(size.into())));
-    let form = if code.values.len() > plain_value_count { "meta" } else { "plain" };
+    let needs_meta = code.values.len() > plain_value_count || code.value("renamed").is_some();
+    let form = if needs_meta { "meta" } else { "plain" };
     code.with(form, Some(Value::Nothing))
 }
 

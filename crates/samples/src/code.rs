@@ -7,7 +7,11 @@ use super::calls::{Call, Cells, optional_part_names, with_optional_parts};
 use super::language::Language;
 use super::layout::{Layout, Line, Literals, WIDTH, command, parse};
 use super::notes::{NOTES, Note};
+use super::shell;
 use super::value::{Assignment, Field, Value};
+
+/// The commands whose arguments the CLI reads as Go templates.
+const TEMPLATE_COMMANDS: [&str; 2] = ["nats pub ", "nats request "];
 
 /// A call with its values. It becomes text only in the language that is shown.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -216,7 +220,7 @@ impl Code {
         with_optional_parts(template, |name| self.value(name).is_some())
     }
 
-    fn value(&self, name: &str) -> Option<&Value> {
+    pub(super) fn value(&self, name: &str) -> Option<&Value> {
         self.values.iter().find(|(own, _)| *own == name).map(|(_, value)| value)
     }
 
@@ -243,7 +247,9 @@ impl Code {
         }
         let template = self.call.cells.for_language(language);
         for name in optional_part_names(self.call.cells.for_language(Language::Cli)) {
-            if self.value(name).is_some() && !template.contains(&["~", name, ":"].concat()) {
+            // The client libraries always take the name of an object apart from its file.
+            let is_covered = name == "renamed" || template.contains(&["~", name, ":"].concat());
+            if self.value(name).is_some() && !is_covered {
                 names.push(name);
             }
         }
@@ -251,8 +257,15 @@ impl Code {
         if self.value("metadata").is_some() && !template.contains("~metadata:") {
             names.push("metadata");
         }
+        if language == Language::Cli
+            && self.values.iter().any(|(_, value)| value.argument().contains('\0'))
+        {
+            names.push("the data from a NUL byte on, which no argument can hold");
+        }
         for name in names {
-            comments.push_str(&[language.comment(), " Not included: ", name, "\n"].concat());
+            // The name of an unknown option comes from a request.
+            let name = shell::comment_text(name);
+            comments.push_str(&[language.comment(), " Not included: ", &name, "\n"].concat());
         }
         if let Some(Value::Number(count)) = self.value("messages") {
             comments.push_str(&format!("{} The first of {count} messages.\n", language.comment()));
@@ -279,62 +292,56 @@ impl Code {
     /// command with its arguments, then each flag with its value.
     fn unbreakable_chunks(&self, line: &str) -> Vec<String> {
         let mut chunks: Vec<String> = Vec::new();
-        // A value that begins with `-`, and all later ones, go to the end, after `--`.
+        // A value that looks like an option, and all later ones, go to the end, after `--`.
         let mut after_double_dash = String::new();
         let mut previous_was_flag = false;
+        let takes_templates = TEMPLATE_COMMANDS.iter().any(|command| line.starts_with(command));
         for word in line.split(' ') {
-            let value = word.strip_prefix('$').and_then(|name| self.value(name));
-            let argument = match value.map(|value| (value.flags(), value)) {
-                Some((Some(flags), _)) => {
-                    chunks.extend(flags);
-                    continue;
-                }
-                Some((None, value)) => value.word(),
-                None if word == "$answer" => self
-                    .answer
-                    .map(|answer| answer.for_language(Language::Cli))
-                    .unwrap_or_default()
-                    .to_owned(),
-                // An unknown value is shown as its name in capitals.
-                None => match word.strip_prefix('$') {
-                    Some(name) => name.to_ascii_uppercase(),
-                    None => word.to_owned(),
-                },
+            let follows_flag = std::mem::replace(&mut previous_was_flag, word.starts_with("--"));
+            let Some(value) = word.strip_prefix('$').and_then(|name| self.value(name)) else {
+                push_word(&mut chunks, self.fixed_word(word));
+                continue;
             };
-            // The value of a flag stays with it.
-            let follows_flag = std::mem::replace(
-                &mut previous_was_flag,
-                value.is_none() && word.starts_with("--"),
-            );
-            if follows_flag
-                && value.is_some()
-                && let Some(flag) = chunks.last_mut()
-            {
-                flag.push(if argument.starts_with('-') { '=' } else { ' ' });
-                flag.push_str(&argument);
+            if let Some(flags) = value.flags() {
+                chunks.extend(flags);
                 continue;
             }
-            let looks_like_flag =
-                value.is_some() && argument.trim_start_matches(['\'', '"']).starts_with('-');
-            if looks_like_flag || (value.is_some() && !after_double_dash.is_empty()) {
+            let mut argument = value.argument();
+            if takes_templates {
+                argument = shell::escape_template(&argument);
+            }
+            if follows_flag && let Some(flag) = chunks.last_mut() {
+                *flag = shell::flag(flag, &argument);
+            } else if shell::looks_like_option(&argument) || !after_double_dash.is_empty() {
                 after_double_dash.push_str(if after_double_dash.is_empty() { "-- " } else { " " });
-                after_double_dash.push_str(&argument);
-                continue;
-            }
-            if !argument.starts_with("--")
-                && let Some(word) = chunks.last_mut()
-            {
-                word.push(' ');
-                word.push_str(&argument);
+                after_double_dash.push_str(&shell::quote(&argument));
             } else {
-                chunks.push(argument);
+                push_word(&mut chunks, shell::quote(&argument));
             }
         }
-        chunks.extend(self.domain.as_ref().map(|domain| format!("--js-domain {domain}")));
+        chunks.extend(self.domain.as_ref().map(|domain| shell::flag("--js-domain", domain)));
         if !after_double_dash.is_empty() {
             chunks.push(after_double_dash);
         }
         chunks
+    }
+
+    /// Returns the text for a word of the CLI's template that has no value.
+    fn fixed_word(&self, word: &str) -> String {
+        match word.strip_prefix('$') {
+            Some("answer") => self.answer.map_or("", |answer| answer.cli).to_owned(),
+            // An unknown value is shown as its name in capitals.
+            Some(name) => name.to_ascii_uppercase(),
+            None => word.to_owned(),
+        }
+    }
+}
+
+/// Appends a word to the last chunk of a command. A flag begins a new chunk.
+fn push_word(chunks: &mut Vec<String>, word: String) {
+    match chunks.last_mut() {
+        Some(chunk) if !word.starts_with("--") => chunk.extend([" ", &word]),
+        _ => chunks.push(word),
     }
 }
 

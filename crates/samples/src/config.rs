@@ -8,7 +8,8 @@ use serde_json::Value as Json;
 
 use super::layout::folded;
 use super::options::{EXTERNAL, SOURCE, TRANSFORM, Table, UNNAMED, WORDS};
-use super::value::{ConfigOption, Field, SPANS, TEXTS, Value, shell_word};
+use super::shell;
+use super::value::{ConfigOption, Field, SPANS, TEXTS, Value};
 
 /// The default time for which a stream remembers message IDs, in nanoseconds.
 const DEFAULT_DUPLICATE_WINDOW: i64 = 120_000_000_000;
@@ -131,22 +132,29 @@ pub(super) fn value(option: &ConfigOption, json: &Json) -> Value {
             Value::List(opening, items.iter().map(|item| value(option, item)).collect())
         }
         Json::Object(_) => {
-            // The CLI takes a source as JSON, but the source of a bucket by its name.
-            // Only the origins of buckets lack a name in Python (`!`).
-            let text = match (option.names.python, at(json, "name").as_str()) {
-                ("!", Some(name)) => {
-                    let mut text = shell_word(name.trim_start_matches("KV_"));
-                    let api = at(at(json, "external"), "api").as_str().unwrap_or_default();
-                    if let Some(domain) = api.split('.').nth(1) {
-                        text.push_str(" --mirror-domain ");
-                        text.push_str(domain);
-                    }
-                    text
-                }
-                // The server writes `deliver` even if it is empty, so it is removed here.
-                _ => shell_word(&folded(&json.to_string().replace(",\"deliver\":\"\"", ""))),
-            };
-            Value::Object(nested.object_start, options(&nested.fields, json, None), text)
+            let fields = options(&nested.fields, json, None);
+            Value::Object(nested.object_start, fields, origin_flags(option, json))
         }
     }
+}
+
+/// Returns the CLI's flags for a mirror or source: that of a stream as JSON, that of a bucket by its name.
+fn origin_flags(option: &ConfigOption, origin: &Json) -> String {
+    let flag = format!("--{}", option.names.cli);
+    // Only the origins of buckets lack a name in Python (`!`).
+    if let ("!", Some(name)) = (option.names.python, at(origin, "name").as_str()) {
+        let mut flags = shell::flag(&flag, name.trim_start_matches("KV_"));
+        let api = at(at(origin, "external"), "api").as_str().unwrap_or_default();
+        if let Some(domain) = api.split('.').nth(1) {
+            flags.extend([" ", &shell::flag("--mirror-domain", domain)]);
+        }
+        return flags;
+    }
+    // The server writes `deliver` even if it is empty, so it is removed here.
+    let json = origin.to_string().replace(",\"deliver\":\"\"", "");
+    let lines = folded(&json);
+    if json.contains(shell::needs_escape) || serde_json::from_str::<Json>(&lines).is_err() {
+        return shell::flag(&flag, &json);
+    }
+    format!("{flag} {}", shell::single_quote(&lines))
 }

@@ -275,12 +275,12 @@ pub(super) fn command(words: &[String], max_width: usize) -> String {
     text
 }
 
-/// Returns JSON with line breaks between its fields if a line gets too long.
+/// Returns JSON with line breaks between its fields if a line gets too long. The result may be invalid if a
+/// string ends with a comma.
 pub(super) fn folded(json: &str) -> String {
     let mut out = String::new();
     // The JSON begins after an indented flag, which takes about this many columns.
     let mut width = 16;
-    // Names and subjects contain no comma before a quotation mark.
     let fields = json.split_inclusive(",\"").collect::<Vec<_>>();
     for (n, field) in fields.iter().enumerate() {
         // The quotation mark belongs to the next field.

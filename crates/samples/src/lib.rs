@@ -5,12 +5,13 @@
 //! * `options`: the options of configurations by language; `config` finds those of a configuration, and
 //!   `value` writes them and all other values.
 //! * `language`: the program around a call; `layout`: lines that fit.
+//! * [`shell`]: data in command lines, also for the console.
 //! * `notes`: forms of a call that are often printed, and fail.
 //! * `build`: a [`Snippet`] of a world as [`Code`]; `action`: the same for a call that a client made.
 //!
 //! The test step `lessons` runs the programs that lessons show, and those for the calls that
 //! `tests/clients/samples.md` makes, on the real nats-server. Those in Go are compiled; the commands of the
-//! CLI are only parsed, by this page's console.
+//! CLI are only parsed, by this page's console. `tests/clients/python/hostile.py` runs samples with hostile data.
 
 mod action;
 mod build;
@@ -21,6 +22,7 @@ mod language;
 mod layout;
 mod notes;
 mod options;
+pub mod shell;
 mod snippet;
 #[cfg(test)]
 mod tests;

@@ -303,3 +303,19 @@ fn a_flag_keeps_its_value() {
         .with("description", Some(value::Value::Text("-x".to_owned())));
     assert_eq!(cli(&described), "nats object put files a --description=-x\n");
 }
+
+#[test]
+fn the_name_of_an_object_leads_to_no_private_file() {
+    for name in ["/etc/passwd", "../key", ".ssh/id_rsa", "a/.profile", "C:key"] {
+        let code = |call| build::object("b", name, call, &Default::default());
+        let put = code(ObjectCall::Put);
+        assert_eq!(cli(&put), format!("nats object put b object.bin --name {name}\n"));
+        assert_eq!(
+            cli(&code(ObjectCall::Get)),
+            format!("nats object get b {name} --output object.bin\n")
+        );
+        for text in Language::ALL.map(|language| put.text(language)) {
+            assert!(text.contains("object.bin") && text.matches(name).count() == 1, "{text}");
+        }
+    }
+}

@@ -8,6 +8,7 @@ use super::Language;
 use super::calls::Cells;
 use super::calls::core::HEADER;
 use super::layout::{Line, Piece, group, parse};
+use super::shell::{self, needs_escape};
 
 /// A value in a call.
 ///
@@ -29,7 +30,7 @@ pub(super) enum Value {
     Nothing,
     /// A list, with the code that opens it.
     List(&'static Cells, Vec<Self>),
-    /// An object: the code that opens it, its fields, and its form as one word of a CLI command.
+    /// An object: the code that opens it, its fields, and its form as flags of a CLI command.
     Object(&'static Cells, Vec<Field>, String),
     /// Options, each an item.
     Fields(Vec<Field>),
@@ -228,7 +229,7 @@ impl Value {
             }
             Self::Headers(headers) => {
                 for (name, value) in headers {
-                    flags.push(format!("-H {}", shell_word(&format!("{name}:{value}"))));
+                    flags.push(shell::header_flag(name, &shell::escape_template(value)));
                 }
             }
             _ => return None,
@@ -265,15 +266,25 @@ impl Value {
         }
     }
 
-    /// Returns it as one word of a command.
-    pub(super) fn word(&self) -> String {
+    /// Returns it as an argument of a command, without quotes.
+    pub(super) fn argument(&self) -> String {
         match self {
-            Self::Text(text) | Self::Payload(text) => shell_word(text),
+            Self::Text(text) | Self::Payload(text) => text.clone(),
             Self::Number(number) => number.to_string(),
             Self::Span(nanos) => go_duration(u64::try_from(*nanos).unwrap_or_default()),
             Self::Word(names) => names.for_language(Language::Cli).to_owned(),
-            Self::Object(_, _, word) => word.clone(),
+            Self::List(_, values) => {
+                values.iter().map(Self::argument).collect::<Vec<_>>().join(",")
+            }
             _ => String::new(),
+        }
+    }
+
+    /// Returns it as the value of a flag, with the flag.
+    fn flag(&self, name: &str) -> String {
+        match self {
+            Self::Object(_, _, flags) => flags.clone(),
+            _ => shell::flag(&format!("--{name}"), &self.argument()),
         }
     }
 }
@@ -342,48 +353,27 @@ impl Field {
         if name.is_empty() {
             return;
         }
-        let mut add = |parts: [&str; 3], value: &str| {
-            words.push(["--", parts[0], parts[1], parts[2], value].concat());
-        };
         match &self.value {
             Value::Nothing | Value::Flag(false) => {
-                add(["no-", name.trim_end_matches('-'), ""], "");
+                words.push(format!("--no-{}", name.trim_end_matches('-')));
             }
-            Value::Flag(true) => add(["", name, ""], ""),
+            Value::Flag(true) => words.push(format!("--{name}")),
             // A name such as `transform-` is the prefix of a flag for each field.
             Value::Object(_, fields, _) if name.ends_with('-') => {
                 for field in fields {
-                    add([name, field.name(Language::Cli), " "], &field.value.word());
+                    words.push(field.value.flag(&[name, field.name(Language::Cli)].concat()));
                 }
             }
             Value::List(opening, values) if **opening == SPANS => {
                 words.extend(linear_backoff_flags(values))
             }
             Value::List(_, values) if matches!(values.first(), Some(Value::Object(..))) => {
-                for value in values {
-                    add([name, " ", ""], &value.word());
-                }
+                words.extend(values.iter().map(|value| value.flag(name)));
             }
-            value => {
-                let value = match value {
-                    Value::List(_, values) => {
-                        let mut texts = String::new();
-                        for value in values {
-                            if let Value::Text(text) = value {
-                                texts.push_str(if texts.is_empty() { "" } else { "," });
-                                texts.push_str(text);
-                            }
-                        }
-                        shell_word(&texts)
-                    }
-                    value => value.word(),
-                };
-                // An empty value is left out: a single filter is emptied when several replace it, and those
-                // have their own flag.
-                if value != "''" {
-                    add([name, if value.starts_with('-') { "=" } else { " " }, ""], &value);
-                }
-            }
+            // An empty value is left out: a single filter is emptied when several replace it, and those have
+            // their own flag.
+            Value::Text(_) | Value::List(..) if self.value.argument().is_empty() => {}
+            value => words.push(value.flag(name)),
         }
     }
 }
@@ -415,7 +405,7 @@ fn linear_backoff_flags(waits: &[Value]) -> Vec<String> {
 /// possible, which is easier to read than escapes.
 pub(super) fn string_literal(language: Language, text: &str) -> String {
     let suits_other_quotes =
-        text.contains('"') && !text.contains(|c: char| c == '\\' || c.is_control());
+        text.contains('"') && !text.contains(|c: char| c == '\\' || needs_escape(c));
     let (open, close) = match language {
         Language::Go => ("`", "`"),
         Language::Rust => ("r#\"", "\"#"),
@@ -431,6 +421,10 @@ pub(super) fn string_literal(language: Language, text: &str) -> String {
             '\\' => literal.push_str("\\\\"),
             '\n' => literal.push_str("\\n"),
             '\0'..' ' | '\u{7f}' => literal.push_str(&format!("\\x{:02x}", letter as u32)),
+            _ if needs_escape(letter) && language == Language::Rust => {
+                literal.extend(letter.escape_unicode())
+            }
+            _ if needs_escape(letter) => literal.push_str(&format!("\\u{:04x}", letter as u32)),
             other => literal.push(other),
         }
     }
@@ -462,12 +456,6 @@ fn span(language: Language, nanos: i64) -> String {
         _ if rest == 0 => whole.to_string(),
         _ => format!("{whole}.{rest:09}").trim_end_matches('0').to_owned(),
     }
-}
-
-/// Returns a word of a command line, quoted if a shell needs it.
-pub(super) fn shell_word(text: &str) -> String {
-    let quoted = shlex::try_quote(text).map(std::borrow::Cow::into_owned);
-    quoted.unwrap_or_else(|_| string_literal(Language::Cli, text))
 }
 
 #[cfg(test)]
@@ -510,13 +498,6 @@ mod tests {
             "3600 | time.Hour | nanos(3600000) | Duration::from_secs(3600)"
         );
         assert_eq!(all(0), "0 | 0 | 0 | Duration::from_secs(0)");
-    }
-
-    #[test]
-    fn words_are_quoted_for_a_shell() {
-        assert_eq!(shell_word("orders.new"), "orders.new");
-        assert_eq!(shell_word("orders.>"), "'orders.>'");
-        assert_eq!(shell_word(r#"{"id":1}"#), r#"'{"id":1}'"#);
     }
 
     #[test]

@@ -62,25 +62,25 @@ pub(crate) static PUT: Call = Call {
         python: "~meta:meta = ObjectMeta(~~description:description=$description,~\
                  ~headers:headers={$lists},~\
                  ~chunk:options=ObjectMetaOptions(max_chunk_size=$chunk)~~meta:)\n~\
-                 with open($name, \"rb\") as file:\n\
+                 with open($file, \"rb\") as file:\n\
                  \tinfo = await obj.put($name, file~meta:, meta=meta~)\n\
                  print(info.size, info.chunks, info.digest)",
-        go: "~plain:info, err := obj.PutFile(ctx, $name)?\n~\
-             ~meta:file, err := os.Open($name)?\n\
+        go: "~plain:info, err := obj.PutFile(ctx, $file)?\n~\
+             ~meta:file, err := os.Open($file)?\n\
              defer file.Close()\n\
              meta := jetstream.ObjectMeta{Name: $name,~~description:Description: $description,~\
              ~headers:Headers: nats.Header{$lists},~~metadata:Metadata: map[string]string{$metadata},~\
              ~chunk:Opts: &jetstream.ObjectMetaOptions{ChunkSize: $chunk}~~meta:}\n\
              info, err := obj.Put(ctx, meta, file)?\n~\
              fmt.Println(info.Size, info.Chunks, info.Digest)",
-        javascript: "const file = await readFile($name);\n\
+        javascript: "const file = await readFile($file);\n\
                      ~headers:const header = headers();\n$headers\n~\
                      const meta = { name: $name,~description:description: $description,~\
                      ~headers:headers: header,~~metadata:metadata: { $metadata },~\
                      ~chunk:options: { max_chunk_size: $chunk }~ };\n\
                      const info = await obj.putBlob(meta, file);\n\
                      console.log(info.size, info.chunks, info.digest);",
-        rust: "let mut file = tokio::fs::File::open($name).await?;\n\
+        rust: "let mut file = tokio::fs::File::open($file).await?;\n\
                ~headers:let mut headers = async_nats::HeaderMap::new();\n$headers\n~\
                ~meta:let meta = object_store::ObjectMetadata { name: $name.into(),~\
                ~description:description: Some($description.into()),~~headers:headers: Some(headers),~\
@@ -88,7 +88,8 @@ pub(crate) static PUT: Call = Call {
                ~meta:..Default::default() };\n~\
                let info = obj.put(~plain:$name~~meta:meta~, &mut file).await?;\n\
                println!(\"{} {} {:?}\", info.size, info.chunks, info.digest);",
-        cli: "nats object put $bucket $name~description: --description $description~~headers: $headers~\
+        cli: "nats object put $bucket $file~renamed: --name $name~\
+              ~description: --description $description~~headers: $headers~\
               ~chunk: --chunk-size $chunk~",
     },
 };
@@ -108,7 +109,7 @@ pub(crate) static GET: Call = Call {
         rust: "let mut data = Vec::new();\n\
                tokio::io::copy(&mut obj.get($name).await?, &mut data).await?;\n\
                println!(\"{}\", data.len());",
-        cli: "nats object get $bucket $name",
+        cli: "nats object get $bucket $name~renamed: --output $file~",
     },
 };
 
