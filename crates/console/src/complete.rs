@@ -1,6 +1,7 @@
 //! Completion with the Tab key.
 
 use windtunnel_engine::client::object::name::bucket_of;
+use windtunnel_samples::shell;
 
 use super::commands::{Command, Flag, Kind, NATS};
 use super::facts::Facts;
@@ -151,7 +152,7 @@ fn split_last_word(line: &str) -> (usize, Vec<String>) {
         }
     }
     let before = &line[..start];
-    let words = shlex::split(before)
+    let words = shell::split(before)
         .unwrap_or_else(|| before.split_whitespace().map(str::to_owned).collect());
     (start, words)
 }

@@ -55,7 +55,7 @@ mod tests;
 
 pub use change::{Change, LinkChange, NewApp, with_full_names};
 pub use complete::Completion;
-pub use echo::nats_line;
+pub use echo::LineBuilder;
 pub use entry::{CommandState, ConsoleEntry, Output};
 pub use facts::{Facts, StreamFacts};
 pub use form::Form;
@@ -74,4 +74,5 @@ pub use session::{Session, Submission, TypedCommand, command_for};
 pub use suggest::nearest;
 pub use terminal::Terminal;
 pub use usage::{Hint, UsageError};
+pub use windtunnel_samples::shell::quote;
 pub use world_facts::{domain, facts, origin};

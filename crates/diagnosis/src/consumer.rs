@@ -1,6 +1,6 @@
 //! Explains why a consumer is missing, has refused a request, or has nothing to deliver.
 
-use windtunnel_console::{capitalized, nats_line, nearest};
+use windtunnel_console::{LineBuilder, capitalized, nearest};
 use windtunnel_engine::client::Call;
 use windtunnel_engine::jetstream::consumer::{Hold, PullRefusal};
 use windtunnel_engine::kernel::Span;
@@ -62,7 +62,7 @@ impl ConsumerCause {
         let Self { stream, name, reason } = self;
         let says = Explanation::new;
         let capitalized_stream = capitalized(&stream.to_string());
-        let info = nats_line(&["consumer", "info", &stream.name, name]);
+        let info = LineBuilder::new("nats consumer info").arg(&stream.name).arg(name).build();
         match reason {
             ConsumerReason::Missing { similar: Some(similar), .. } => says(format!(
                 "{capitalized_stream} has no consumer {name}. Hint: {similar} has a similar name."
@@ -74,7 +74,7 @@ impl ConsumerCause {
             })
             .remedy(
                 format!("Create {name}"),
-                stream.line(&["consumer", "add", &stream.name, name, "--pull", "--defaults"]),
+                stream.line("nats consumer add").arg(&stream.name).arg(name).add("--pull").add("--defaults").build(),
             ),
             ConsumerReason::Expired { threshold } => says(format!(
                 "The server has deleted the consumer {name}, because no app asked it for messages within \
@@ -87,12 +87,12 @@ impl ConsumerCause {
                 if filters.is_empty() { "all subjects".to_owned() } else { code_list(filters) },
                 if *is_push { String::new() } else { format!(" Let all workers pull from {name}.") }
             ))
-            .clue(nats_line(&["consumer", "report", &stream.name]), "Filter"),
+            .clue(LineBuilder::new("nats consumer report").arg(&stream.name).build(), "Filter"),
             ConsumerReason::Differs { differences } => says(format!(
                 "The consumer {name} exists with other settings: {}.",
                 describe_differences(differences)
             ))
-            .clue(format!("{info} --json"), "config"),
+            .clue(LineBuilder::new("nats consumer info").arg(&stream.name).arg(name).add("--json").build(), "config"),
             ConsumerReason::RefusedPull { refusal } => {
                 says(format!("{name} has refused the pull request: {}.", describe_refusal(refusal)))
             }
@@ -210,8 +210,12 @@ pub(super) fn explain_no_delivery(
     let stream = StreamRef::from_view(world, view);
     let config = consumer.config()?;
     let remedy = |label: &str, verb: &str, flags: &[&str]| {
-        let line = stream.line(&[&["consumer", verb, view.name, consumer.name], flags].concat());
-        Some(Remedy { label: label.to_owned(), line })
+        let mut line = stream.line("nats consumer");
+        line.add(verb).arg(view.name).arg(consumer.name);
+        for flag in flags {
+            line.add(flag);
+        }
+        Some(Remedy { label: label.to_owned(), line: line.build() })
     };
     let notable = tally.notable.as_ref();
     let next = match notable.map(|it| it.status) {

@@ -1,7 +1,7 @@
 //! Explains a publish or a plain request whose subject has no receiver, or whose stream answers in an
 //! unexpected way.
 
-use windtunnel_console::{capitalized, ibytes, nats_line, nearest};
+use windtunnel_console::{LineBuilder, capitalized, ibytes, nearest};
 use windtunnel_engine::client::Call;
 use windtunnel_engine::client::kv::Operation;
 use windtunnel_engine::jetstream::stream::MSG_ID;
@@ -99,7 +99,7 @@ impl PublishCause {
                 let may_start_service = *expected != Expected::Ack && similar.is_none();
                 let service = Remedy {
                     label: "Start a service".to_owned(),
-                    line: nats_line(&["reply", subject, "ok"]),
+                    line: LineBuilder::new("nats reply").arg(subject).arg("ok").build(),
                 };
                 says(problem + &hint.unwrap_or_default())
                     .optional_remedy(stream.map(|new| new.create(&[wildcard_for(subject)])))
@@ -181,7 +181,7 @@ impl PublishCause {
             ))
             .remedy(
                 "Add a consumer",
-                stream.line(&["consumer", "add", &stream.name, free_name, "--pull", "--defaults"]),
+                stream.line("nats consumer add").arg(&stream.name).arg(free_name).add("--pull").add("--defaults").build(),
             )
             .clue(stream.info(), "Retention"),
             Self::StreamAnsweredFirst { stream, subject } => says(format!(

@@ -172,12 +172,20 @@ fn explain_missing_domain(world: &World, mirror: &StreamRef) -> Option<SourcingC
 fn add_mirror(mirror: &StreamRef, domain: &str) -> String {
     let name = &mirror.name;
     match BucketKind::from_stream_name(name) {
-        Some(BucketKind::Bucket(bucket)) => {
-            mirror.line(&["kv", "add", bucket, "--mirror", bucket, "--mirror-domain", domain])
-        }
+        Some(BucketKind::Bucket(bucket)) => mirror
+            .line("nats kv add")
+            .arg(bucket)
+            .flag("--mirror", bucket)
+            .flag("--mirror-domain", domain)
+            .build(),
         _ => {
             let origin = serde_json::json!({ "name": name, "domain": domain }).to_string();
-            mirror.line(&["stream", "add", name, "--mirror", &origin, "--defaults"])
+            mirror
+                .line("nats stream add")
+                .arg(name)
+                .flag("--mirror", &origin)
+                .add("--defaults")
+                .build()
         }
     }
 }

@@ -2,7 +2,7 @@
 
 use serde::Serialize;
 use serde_json::Value;
-use windtunnel_console::{capitalized, nats_line};
+use windtunnel_console::{LineBuilder, capitalized};
 use windtunnel_engine::jetstream::stream::{Limits, check_update};
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::nats::api::StreamConfig;
@@ -114,21 +114,17 @@ impl StreamCause {
                 match update {
                     Ok(body) => says(text).remedy(
                         "Update it instead",
-                        stream.line(&[
-                            "request",
-                            &format!("$JS.API.STREAM.UPDATE.{}", stream.name),
-                            body,
-                        ]),
+                        stream.line("nats request").template_arg(&format!("$JS.API.STREAM.UPDATE.{}", stream.name)).template_arg(body).build(),
                     ),
                     Err(why) => says(format!("{text} An update would be refused too: {why}.")),
                 }
-                .clue(format!("{} --json", stream.info()), "config")
+                .clue(LineBuilder::new("nats stream info").arg(&stream.name).add("--json").build(), "config")
             }
             Self::SubjectOverlap { subject, other, other_subject } => says(format!(
                 "`{subject}` overlaps with `{other_subject}`, which belongs to {other}. A subject can \
                  belong to only one stream. To copy the messages of that stream, use it as a source."
             ))
-            .clue(nats_line(&["stream", "ls", "--subject", subject]), "Name"),
+            .clue(LineBuilder::new("nats stream ls --subject").arg(subject).build(), "Name"),
             Self::ReservedSubject { subject, reserved } => {
                 let mut text = format!(
                     "`{subject}` overlaps with `{reserved}`, where the servers receive requests. The \

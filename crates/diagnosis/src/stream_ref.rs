@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use windtunnel_console::{console_for, nats_line};
+use windtunnel_console::{LineBuilder, console_for};
 use windtunnel_engine::nats::api::{StreamConfig, StreamSource};
 use windtunnel_engine::nats::subject::{matches, overlaps};
 use windtunnel_engine::world::bucket::{BucketKind, SubjectKind};
@@ -57,25 +57,27 @@ impl StreamRef {
         BucketKind::from_stream_name(&self.name).is_none()
     }
 
-    /// Returns the line of a `nats` command that runs in its region.
-    pub(super) fn line(&self, words: &[&str]) -> String {
-        let line = nats_line(words);
-        self.console.as_ref().map_or_else(|| line.clone(), |console| format!("{console}> {line}"))
+    /// Begins the line of a command, such as `nats stream add`, that runs in its region.
+    pub(super) fn line(&self, command: &str) -> LineBuilder {
+        match &self.console {
+            Some(console) => LineBuilder::new(&format!("{console}> {command}")),
+            None => LineBuilder::new(command),
+        }
     }
 
     /// Returns the line that sets one flag of its configuration.
     pub(super) fn edit(&self, flag: &str) -> String {
-        self.line(&["stream", "edit", &self.name, flag, "--force"])
+        self.line("nats stream edit").arg(&self.name).add(flag).add("--force").build()
     }
 
     /// Returns the line that deletes the stream.
     pub(super) fn remove(&self) -> String {
-        self.line(&["stream", "rm", &self.name, "--force"])
+        self.line("nats stream rm").arg(&self.name).add("--force").build()
     }
 
     /// Returns the `nats stream info` command for the stream, as typed for a real server.
     pub(super) fn info(&self) -> String {
-        nats_line(&["stream", "info", &self.name])
+        LineBuilder::new("nats stream info").arg(&self.name).build()
     }
 
     /// Returns the remedy that creates the stream. A plain stream gets `subjects`, or `NAME.*` in lower case
@@ -84,11 +86,14 @@ impl StreamRef {
         let default_subjects = [format!("{}.*", self.name.to_lowercase())];
         let subjects = if subjects.is_empty() { &default_subjects } else { subjects }.join(",");
         let line = match BucketKind::from_stream_name(&self.name) {
-            Some(BucketKind::Bucket(name)) => self.line(&["kv", "add", name]),
-            Some(BucketKind::Store(name)) => self.line(&["object", "add", name]),
-            None => {
-                self.line(&["stream", "add", &self.name, "--subjects", &subjects, "--defaults"])
-            }
+            Some(BucketKind::Bucket(name)) => self.line("nats kv add").arg(name).build(),
+            Some(BucketKind::Store(name)) => self.line("nats object add").arg(name).build(),
+            None => self
+                .line("nats stream add")
+                .arg(&self.name)
+                .flag("--subjects", &subjects)
+                .add("--defaults")
+                .build(),
         };
         Remedy { label: format!("Create {self}"), line }
     }
@@ -98,11 +103,11 @@ impl StreamRef {
         Some(match SubjectKind::parse(subject) {
             Some(SubjectKind::Key { bucket, key }) => Remedy {
                 label: format!("Put a value into {key}"),
-                line: self.line(&["kv", "put", bucket, key, "sample"]),
+                line: self.line("nats kv put").arg(bucket).arg(key).arg("sample").build(),
             },
             None if !subject.starts_with('$') => Remedy {
                 label: format!("Publish on {subject}"),
-                line: self.line(&["pub", "-J", subject, "sample"]),
+                line: self.line("nats pub -J").template_arg(subject).arg("sample").build(),
             },
             _ => return None,
         })
@@ -244,7 +249,12 @@ pub(super) fn sample_steps(
         return Vec::new();
     };
     let subjects = [config.subjects.as_slice(), std::slice::from_ref(&free)].concat().join(",");
-    let line = stream.line(&["stream", "edit", &stream.name, "--subjects", &subjects, "--force"]);
+    let line = stream
+        .line("nats stream edit")
+        .arg(&stream.name)
+        .flag("--subjects", &subjects)
+        .add("--force")
+        .build();
     let edit = Remedy { label: format!("Give {} the subject {free}", stream.name), line };
     [edit].into_iter().chain(stream.publish(&example_subject(&free))).collect()
 }

@@ -1,6 +1,6 @@
 //! Explains why a core NATS subscription gets nothing, or why a plain publish does not reach it.
 
-use windtunnel_console::{nats_line, nearest};
+use windtunnel_console::{LineBuilder, nearest};
 use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::nats::subject::matches;
 use windtunnel_engine::world::results::{Published, Subscribed};
@@ -42,7 +42,10 @@ impl SubscriptionCause {
                     "Nothing arrives until a message is published on `{subject}`.{}",
                     earlier.unwrap_or_default()
                 ))
-                .remedy(format!("Publish on {sample}"), nats_line(&["pub", &sample, "sample"]))
+                .remedy(
+                    format!("Publish on {sample}"),
+                    LineBuilder::new("nats pub").template_arg(&sample).arg("sample").build(),
+                )
             }
             Self::CameLater { subject } => Explanation::new(format!(
                 "The last message on `{subject}` was published before this subscription was \

@@ -26,26 +26,26 @@ pub(super) fn add_kv_command(words: &mut LineBuilder, op: &Op) -> Option<()> {
     };
     words.add("kv").add(command);
     if op.act != OpKind::Buckets {
-        words.add(&op.bucket);
+        words.arg(&op.bucket);
     }
     if !op.key.is_empty() {
-        words.add(&op.key);
+        words.arg(&op.key);
     }
     let revision = op.revision.map(|revision| revision.to_string());
     match op.act {
         OpKind::Put | OpKind::Create => {
-            words.add(&op.value);
+            words.arg(&op.value);
         }
         OpKind::Update => {
-            words.add(&op.value).optional_arg(revision.as_deref());
+            words.arg(&op.value).optional_arg(revision.as_deref());
         }
         OpKind::Get => {
-            words.flag("--revision", revision.as_deref());
+            words.optional_flag("--revision", revision.as_deref());
         }
         OpKind::Watch | OpKind::Keys => match op.keys.as_slice() {
             [] => {}
             [key] => {
-                words.add(key);
+                words.arg(key);
             }
             _ => return None,
         },
@@ -55,12 +55,12 @@ pub(super) fn add_kv_command(words: &mut LineBuilder, op: &Op) -> Option<()> {
         OpKind::Add => {
             let config = op.config.as_deref().cloned().unwrap_or_default();
             let unless_one = |n: u32| (n != 1).then(|| n.to_string());
-            words.flag("--history", unless_one(config.history).as_deref());
-            words.flag("--replicas", unless_one(config.replicas).as_deref());
+            words.optional_flag("--history", unless_one(config.history).as_deref());
+            words.optional_flag("--replicas", unless_one(config.replicas).as_deref());
             let ttl = (config.ttl != Span::ZERO).then(|| go_duration(config.ttl.as_nanos()));
-            words.flag("--ttl", ttl.as_deref());
+            words.optional_flag("--ttl", ttl.as_deref());
             let ttl = config.marker_ttl.map(|ttl| go_duration(ttl.as_nanos()));
-            words.flag("--marker-ttl", ttl.as_deref());
+            words.optional_flag("--marker-ttl", ttl.as_deref());
         }
         _ => {}
     }
@@ -83,23 +83,23 @@ pub(super) fn add_object_command(words: &mut LineBuilder, op: &object::Op) -> Op
         OpKind::Link => "link",
         OpKind::Update => return None,
     };
-    words.add(verb).add(&op.bucket);
+    words.add(verb).arg(&op.bucket);
     if !op.name.is_empty() {
-        words.add(&op.name);
+        words.arg(&op.name);
     }
     match &op.content {
         Some(Content::Text(text)) if op.act == OpKind::Put => {
-            words.add("--text").add(text);
+            words.flag("--text", text);
         }
         Some(Content::Generated { size, .. }) if op.act == OpKind::Put => {
-            words.add("--size").add(&size.to_string());
+            words.flag("--size", &size.to_string());
         }
         _ => {}
     }
     if let (OpKind::Link, Some(to)) = (op.act, &op.link) {
-        words.add(&to.bucket);
+        words.arg(&to.bucket);
         if !to.name.is_empty() {
-            words.add(&to.name);
+            words.arg(&to.name);
         }
     }
     if matches!(op.act, OpKind::Remove | OpKind::Delete | OpKind::Seal | OpKind::Put) {

@@ -4,6 +4,7 @@ use windtunnel_engine::client::Behaviour;
 use windtunnel_engine::nats::time::go_duration;
 use windtunnel_engine::world::faults::ValueKind;
 use windtunnel_engine::world::{ClientSpec, ClusterLink, Fault, Growth, Input, LinkKind};
+use windtunnel_samples::shell;
 
 use super::line_builder::LineBuilder;
 
@@ -20,20 +21,20 @@ pub(super) fn change_line(input: &Input) -> Option<String> {
         Input::Link { a, b, .. } => ("link", &[a, b]),
         Input::ChangeSetting { client, setting, value } => ("app set", &[client, setting, value]),
         Input::MoveClient { client, cluster, fallbacks } if fallbacks.len() < 2 => {
-            let mut words = LineBuilder("app move".to_owned());
+            let mut words = LineBuilder::new("app move");
             words
-                .add(client)
-                .add(cluster)
-                .flag("--fallback", fallbacks.first().map(String::as_str));
-            return Some(words.0);
+                .arg(client)
+                .arg(cluster)
+                .optional_flag("--fallback", fallbacks.first().map(String::as_str));
+            return Some(words.build());
         }
         Input::AddClient(spec) => return add_app_line(spec),
         Input::Grow(growth) => return Some(growth_line(growth)),
         _ => return None,
     };
-    let mut words = LineBuilder(line.to_owned());
+    let mut words = LineBuilder::new(line);
     for name in names {
-        words.add(name);
+        words.arg(name);
     }
     if let Input::Link { spec, .. } = input {
         // A line can give the loss only as a whole percentage.
@@ -42,12 +43,12 @@ pub(super) fn change_line(input: &Input) -> Option<String> {
         if hundredfold % denominator != 0 {
             return None;
         }
-        words.add("--latency").add(&go_duration(spec.latency.as_nanos()));
-        words.add("--jitter").add(&go_duration(spec.jitter.as_nanos()));
-        words.add("--loss").add(&format!("{}%", hundredfold / denominator));
-        words.add("--bandwidth").add(&spec.bandwidth.to_string());
+        words.flag("--latency", &go_duration(spec.latency.as_nanos()));
+        words.flag("--jitter", &go_duration(spec.jitter.as_nanos()));
+        words.flag("--loss", &format!("{}%", hundredfold / denominator));
+        words.flag("--bandwidth", &spec.bandwidth.to_string());
     }
-    Some(words.0)
+    Some(words.build())
 }
 
 /// Returns the line that adds an app, with every setting that differs from the default.
@@ -55,68 +56,71 @@ fn add_app_line(spec: &ClientSpec) -> Option<String> {
     let behaviour = spec.behaviour.as_ref()?;
     let defaults = Behaviour::from_kind(behaviour.kind()).ok()?;
     let value = |behaviour: &Behaviour, name: &str| behaviour.get(name).ok();
-    let mut words = LineBuilder("app add".to_owned());
-    words.add(behaviour.kind()).add(&spec.name).add("--cluster").add(&spec.cluster);
+    let mut words = LineBuilder::new("app add");
+    words.arg(behaviour.kind()).arg(&spec.name).flag("--cluster", &spec.cluster);
     for setting in behaviour.settings() {
         let its_value = value(behaviour, setting.name)?;
         // `running` is always written: a line without any `--set` would give the app the settings that suit
         // the streams, not the defaults.
         if setting.name == "running" || value(&defaults, setting.name).as_ref() != Some(&its_value)
         {
-            words.add("--set").add(&format!("{}={its_value}", setting.name));
+            words.flag("--set", &format!("{}={its_value}", setting.name));
         }
     }
-    Some(words.0)
+    Some(words.build())
 }
 
 /// Returns the line that grows a world.
 fn growth_line(growth: &Growth) -> String {
     let link = |words: &mut LineBuilder, link: &ClusterLink| {
-        words.add("--link").add(if link.kind == LinkKind::Gateway { "gateway" } else { "leaf" });
-        words.add("--latency").add(&go_duration(link.link.latency.as_nanos()));
+        words.flag("--link", if link.kind == LinkKind::Gateway { "gateway" } else { "leaf" });
+        words.flag("--latency", &go_duration(link.link.latency.as_nanos()));
     };
-    let mut words = LineBuilder("region".to_owned());
+    let mut words = LineBuilder::new("region");
     match growth {
         Growth::AddRegion { name, servers, link: first } => {
-            words.add("add").add(name).add("--force").add("--servers").add(&servers.to_string());
+            words.add("add").arg(name).add("--force").flag("--servers", &servers.to_string());
             match first {
-                Some(first) => link(words.add("--to").add(&first.to), first),
+                Some(first) => link(words.flag("--to", &first.to), first),
                 None => {
-                    words.add("--link").add("none");
+                    words.flag("--link", "none");
                 }
             }
         }
         Growth::AddServer { cluster } => {
-            words.add("add-server").add(cluster).add("--force");
+            words.add("add-server").arg(cluster).add("--force");
         }
-        Growth::AddLink { link: new } => link(words.add("link").add(&new.from).add(&new.to), new),
+        Growth::AddLink { link: new } => link(words.add("link").arg(&new.from).arg(&new.to), new),
         Growth::Deny { a, b, subjects } => {
             let subjects = subjects.join(",");
             words
                 .add("deny")
-                .add(a)
-                .add(b)
+                .arg(a)
+                .arg(b)
                 .optional_arg(Some(&*subjects).filter(|all| !all.is_empty()));
         }
         // No command tags a server; in real NATS, too, it is an edit of the configuration file.
-        Growth::Tag { .. } => return format!("# {}", growth.sentence()),
+        Growth::Tag { .. } => return format!("# {}", shell::comment_text(&growth.sentence())),
         Growth::Retire { server } => {
-            return format!("nats server cluster peer-remove {server} --force");
+            return LineBuilder::new("nats server cluster peer-remove")
+                .arg(server)
+                .add("--force")
+                .build();
         }
     }
-    words.0
+    words.build()
 }
 
 /// Returns the line that injects a fault.
 fn fault_line(fault: &Fault) -> String {
-    let mut words = LineBuilder("fault".to_owned());
+    let mut words = LineBuilder::new("fault");
     words.add(fault.kind.name);
     for name in &fault.at {
-        words.add(name);
+        words.arg(name);
     }
     let is_switch_on = match fault.kind.value_kind {
         ValueKind::Duration(_) | ValueKind::Offset(..) => {
-            words.add(&go_duration(fault.value.unsigned_abs()));
+            words.arg(&go_duration(fault.value.unsigned_abs()));
             fault.value < 0
         }
         _ => fault.value != 0,
@@ -125,5 +129,5 @@ fn fault_line(fault: &Fault) -> String {
         words.add(&format!("--{}", switch.name));
     }
     words.optional_arg(fault.stream.as_deref());
-    words.0
+    words.build()
 }

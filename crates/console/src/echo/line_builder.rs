@@ -1,48 +1,78 @@
-//! Builds a command line, word by word.
+//! Builds a command line, word by word, so that no name or payload can become a flag or a shell's syntax.
 
 use windtunnel_engine::client::Draft;
+use windtunnel_samples::shell;
+
+/// The placeholder for the number of a message, which the client fills in.
+pub(crate) const COUNT_PLACEHOLDER: &str = "{{Count}}";
 
 /// A command line under construction.
-pub(crate) struct LineBuilder(pub(crate) String);
+#[derive(Debug)]
+pub struct LineBuilder {
+    words: String,
+    /// The first argument that looks like an option, and all later ones. They come last, after `--`.
+    after_double_dash: String,
+}
 
 impl LineBuilder {
-    pub(crate) fn new() -> Self {
-        Self("nats".to_owned())
+    /// Begins a line with a command such as `nats stream info`, which is not quoted.
+    pub fn new(command: &str) -> Self {
+        Self { words: command.to_owned(), after_double_dash: String::new() }
     }
 
-    /// Adds a word, in quotes if it needs them.
-    pub(crate) fn add(&mut self, word: &str) -> &mut Self {
-        let needs_no_quotes = |c: char| c.is_ascii_alphanumeric() || "-_./:=,@%+".contains(c);
-        self.0.push(' ');
-        if !word.is_empty() && word.chars().all(needs_no_quotes) {
-            self.0.push_str(word);
-        } else {
-            self.0.push('\'');
-            self.0.push_str(&word.replace('\'', r"'\''"));
-            self.0.push('\'');
-        }
+    /// Adds a word of the command itself: a subcommand, a switch or a number.
+    pub fn add(&mut self, word: &str) -> &mut Self {
+        self.words.extend([" ", &shell::quote(word)]);
         self
+    }
+
+    /// Adds an argument, which may be any text.
+    pub fn arg(&mut self, value: &str) -> &mut Self {
+        if self.after_double_dash.is_empty() && !shell::looks_like_option(value) {
+            return self.add(value);
+        }
+        self.after_double_dash.extend([" ", &shell::quote(value)]);
+        self
+    }
+
+    /// Adds an argument that the CLI reads as a template. Only `{{Count}}` keeps its meaning, as in a call.
+    pub fn template_arg(&mut self, text: &str) -> &mut Self {
+        self.arg(&template(text))
+    }
+
+    /// Adds a flag with its value, which may be any text.
+    pub fn flag(&mut self, name: &str, value: &str) -> &mut Self {
+        self.words.extend([" ", &shell::flag(name, value)]);
+        self
+    }
+
+    /// Returns the line.
+    pub fn build(&self) -> String {
+        let separator = if self.after_double_dash.is_empty() { "" } else { " --" };
+        [&self.words, separator, &self.after_double_dash].concat()
     }
 
     /// Adds an argument, if there is one.
     pub(super) fn optional_arg(&mut self, value: Option<&str>) -> &mut Self {
         if let Some(value) = value {
-            self.add(value);
+            self.arg(value);
         }
         self
     }
 
     /// Adds a flag with its value, if there is a value.
-    pub(super) fn flag(&mut self, name: &str, value: Option<&str>) -> &mut Self {
+    pub(crate) fn optional_flag(&mut self, name: &str, value: Option<&str>) -> &mut Self {
         if let Some(value) = value {
-            self.add(name).add(value);
+            self.flag(name, value);
         }
         self
     }
 
-    pub(super) fn headers(&mut self, message: &Draft) -> &mut Self {
+    /// Adds the subject, the body and the headers of a message.
+    pub(super) fn message(&mut self, message: &Draft) -> &mut Self {
+        self.template_arg(&message.subject).template_arg(&message.text);
         for (name, value) in &message.headers {
-            self.add("-H").add(&format!("{name}:{value}"));
+            self.words.extend([" ", &shell::header_flag(name, &template(value))]);
         }
         self
     }
@@ -50,17 +80,14 @@ impl LineBuilder {
     /// Adds `--count`, unless it has its default value.
     pub(super) fn count(&mut self, count: u64, default: u64) -> &mut Self {
         if count != default {
-            self.add("--count").add(&count.to_string());
+            self.flag("--count", &count.to_string());
         }
         self
     }
 }
 
-/// Returns the line of a `nats` command, with quotes where a word needs them.
-pub fn nats_line(words: &[&str]) -> String {
-    let mut line = LineBuilder::new();
-    for word in words {
-        line.add(word);
-    }
-    line.0
+/// Returns the CLI's template for a text in which only `{{Count}}` is a placeholder.
+fn template(text: &str) -> String {
+    let parts: Vec<String> = text.split(COUNT_PLACEHOLDER).map(shell::escape_template).collect();
+    parts.join(COUNT_PLACEHOLDER)
 }

@@ -6,11 +6,12 @@ mod line_builder;
 
 use windtunnel_engine::client::{Answer, Call, Deliver};
 use windtunnel_engine::world::Input;
+use windtunnel_samples::shell;
 
 use bucket::{add_kv_command, add_object_command};
 use fault::change_line;
-pub(super) use line_builder::LineBuilder;
-pub use line_builder::nats_line;
+pub(crate) use line_builder::COUNT_PLACEHOLDER;
+pub use line_builder::LineBuilder;
 
 /// Returns the line that would do the same as an input, if there is one. It names the client that acts.
 ///
@@ -18,42 +19,44 @@ pub use line_builder::nats_line;
 /// that another operation received: it is typed as `answer`, which finds the operation by itself.
 pub(crate) fn echo(input: &Input) -> Option<String> {
     match input {
-        Input::Call { client, call } => Some(format!("{client}> {}", call_line(call)?)),
+        Input::Call { client, call } => {
+            Some(format!("{}> {}", shell::quote(client), call_line(call)?))
+        }
         _ => change_line(input),
     }
 }
 
 fn call_line(call: &Call) -> Option<String> {
-    let mut words = LineBuilder::new();
+    let mut words = LineBuilder::new("nats");
     match call {
         Call::Publish { message, count } => {
-            words.add("pub").add(&message.subject).add(&message.text);
-            words.headers(message).flag("--reply", message.reply.as_deref());
+            words.add("pub").message(message);
+            words.optional_flag("--reply", message.reply.as_deref());
             words.count(u64::from(*count), 1);
         }
         Call::JsPublish { message, count, .. } => {
-            words.add("pub").add(&message.subject).add(&message.text);
-            words.headers(message).count(u64::from(*count), 1).add("-J");
+            words.add("pub").message(message);
+            words.count(u64::from(*count), 1).add("-J");
         }
         Call::Request { message, replies, .. } => {
-            words.add("request").add(&message.subject).add(&message.text).headers(message);
+            words.add("request").message(message);
             if *replies != 1 {
                 // The CLI writes "any number of replies" as 0.
                 let replies = if *replies == u32::MAX { 0 } else { *replies };
-                words.add("--replies").add(&replies.to_string());
+                words.flag("--replies", &replies.to_string());
             }
         }
         Call::Api { subject, body } => return Some(api_line(subject, body)),
         Call::Subscribe { subject, queue, max } => {
-            words.add("sub").add(subject).flag("--queue", queue.as_deref());
+            words.add("sub").arg(subject).optional_flag("--queue", queue.as_deref());
             words.count(max.unwrap_or(0), 0);
         }
         Call::Reply { subject, queue, body, max } => {
-            words.add("reply").add(subject).flag("--queue", queue.as_deref());
+            words.add("reply").arg(subject).optional_flag("--queue", queue.as_deref());
             words.optional_arg(body.as_deref()).count(max.unwrap_or(0), 0);
         }
         Call::Next { stream, consumer, batch, answer, .. } => {
-            words.add("consumer").add("next").add(stream).add(consumer);
+            words.add("consumer").add("next").arg(stream).arg(consumer);
             match answer {
                 Some(Answer::Ack) => {}
                 Some(Answer::Nak { .. }) => drop(words.add("--nak")),
@@ -63,7 +66,7 @@ fn call_line(call: &Call) -> Option<String> {
             words.count(u64::from(*batch), 1);
         }
         Call::Consume { stream, consumer, answer, .. } => {
-            words.add("consumer").add("sub").add(stream).add(consumer.as_deref()?);
+            words.add("consumer").add("sub").arg(stream).arg(consumer.as_deref()?);
             if answer.is_none() {
                 words.add("--no-ack");
             }
@@ -72,23 +75,23 @@ fn call_line(call: &Call) -> Option<String> {
             words.add("sub");
             match filters.as_slice() {
                 [] => {}
-                [filter] => drop(words.add(filter)),
+                [filter] => drop(words.arg(filter)),
                 _ => return None,
             }
-            words.add("--stream").add(stream);
+            words.flag("--stream", stream);
             match deliver {
                 Deliver::All => drop(words.add("--all")),
                 Deliver::New => drop(words.add("--new")),
                 Deliver::Last => drop(words.add("--last")),
                 Deliver::LastPerSubject => drop(words.add("--last-per-subject")),
                 Deliver::Sequence(seq) => {
-                    words.add("--start-sequence").add(&seq.to_string());
+                    words.flag("--start-sequence", &seq.to_string());
                 }
             }
             words.count(max.unwrap_or(0), 0);
         }
         Call::Backup { stream, directory, consumers, .. } => {
-            words.add("stream").add("backup").add(stream).add(directory);
+            words.add("stream").add("backup").arg(stream).arg(directory);
             if !consumers {
                 words.add("--no-consumers");
             }
@@ -98,8 +101,8 @@ fn call_line(call: &Call) -> Option<String> {
                 return None;
             }
             let replicas = change.get("num_replicas").map(ToString::to_string);
-            words.add("stream").add("restore").add(directory);
-            words.flag("--replicas", replicas.as_deref());
+            words.add("stream").add("restore").arg(directory);
+            words.optional_flag("--replicas", replicas.as_deref());
         }
         Call::Flush => drop(words.add("rtt")),
         Call::Kv(op) => add_kv_command(&mut words, op)?,
@@ -108,47 +111,47 @@ fn call_line(call: &Call) -> Option<String> {
             return None;
         }
     }
-    words.flag("--js-domain", call.domain());
-    Some(words.0)
+    words.optional_flag("--js-domain", call.domain());
+    Some(words.build())
 }
 
 /// Returns a call to the API as its command if there is a simple one, else as a request.
 fn api_line(subject: &str, body: &str) -> String {
-    let mut words = LineBuilder::new();
+    let mut words = LineBuilder::new("nats");
     let tokens: Vec<&str> =
         subject.strip_prefix("$JS.API.").map(|rest| rest.split('.').collect()).unwrap_or_default();
     match tokens.as_slice() {
         ["STREAM", "INFO", stream] if body.is_empty() => {
-            words.add("stream").add("info").add(stream);
+            words.add("stream").add("info").arg(stream);
         }
         ["STREAM", "DELETE", stream] => {
-            words.add("stream").add("rm").add(stream).add("-f");
+            words.add("stream").add("rm").arg(stream).add("-f");
         }
         ["STREAM", "PURGE", stream] if body.is_empty() => {
-            words.add("stream").add("purge").add(stream).add("-f");
+            words.add("stream").add("purge").arg(stream).add("-f");
         }
         ["STREAM", "MSG", "DELETE", stream] => {
             let body = serde_json::from_str::<serde_json::Value>(body).ok();
             let seq = body.and_then(|body| Some(body.get("seq")?.to_string()));
-            words.add("stream").add("rmm").add(stream).optional_arg(seq.as_deref()).add("-f");
+            words.add("stream").add("rmm").arg(stream).optional_arg(seq.as_deref()).add("-f");
         }
         ["STREAM", "LEADER", "STEPDOWN", stream] if body.is_empty() => {
-            words.add("stream").add("cluster").add("step-down").add(stream);
+            words.add("stream").add("cluster").add("step-down").arg(stream);
         }
         ["CONSUMER", "INFO", stream, consumer] => {
-            words.add("consumer").add("info").add(stream).add(consumer);
+            words.add("consumer").add("info").arg(stream).arg(consumer);
         }
         ["CONSUMER", "DELETE", stream, consumer] => {
-            words.add("consumer").add("rm").add(stream).add(consumer).add("-f");
+            words.add("consumer").add("rm").arg(stream).arg(consumer).add("-f");
         }
         ["CONSUMER", "LEADER", "STEPDOWN", stream, consumer] if body.is_empty() => {
-            words.add("consumer").add("cluster").add("step-down").add(stream).add(consumer);
+            words.add("consumer").add("cluster").add("step-down").arg(stream).arg(consumer);
         }
         _ => {
-            words.add("request").add(subject).add(body);
+            words.add("request").template_arg(subject).template_arg(body);
         }
     }
-    words.0
+    words.build()
 }
 
 #[cfg(test)]

@@ -231,8 +231,8 @@ impl Form {
     fn add_source_command(&self) -> Option<String> {
         let name = &self.arguments().next()?.value;
         let (_, sources) = self.targets.iter().find(|(target, _)| target == name)?;
-        let mut line = LineBuilder("nats stream edit".to_owned());
-        line.add(name);
+        let mut line = LineBuilder::new("nats stream edit");
+        line.arg(name);
         for source in sources {
             parts::add(&mut line, "source", source);
         }
@@ -240,39 +240,26 @@ impl Form {
             parts::write(&self.fields, flag, &mut line);
         }
         line.add("--force");
-        Some(line.0)
+        Some(line.build())
     }
 
     fn command(&self) -> String {
         let is_given = |field: &Field| field.is_argument() && !field.can_be_left_out();
         let last_given_arg = self.fields.iter().rposition(is_given);
-        let mut args = LineBuilder(String::new());
-        let mut flags = LineBuilder(String::new());
-        // An argument that looks like a flag makes all arguments go last, after `--`.
-        let mut dashes = "";
+        let mut line = LineBuilder::new(&self.path.join(" "));
         for (n, field) in self.fields.iter().enumerate() {
-            match field.flag_name() {
-                None if Some(n) > last_given_arg || !field.is_argument() => {}
-                None => {
-                    args.add(&field.value);
-                    if field.value.len() > 1 && field.value.starts_with('-') {
-                        dashes = " --";
-                    }
-                }
-                Some(name) => {
-                    // The first field of a flag writes it for all of them.
-                    let is_same = |other: &Field| other.flag_name() == Some(name);
-                    if self.fields.iter().position(is_same) == Some(n) {
-                        parts::write(&self.fields, name, &mut flags);
-                    }
-                }
+            if field.is_argument() && Some(n) <= last_given_arg {
+                line.arg(&field.value);
             }
         }
-        let path = self.path.join(" ");
-        match dashes {
-            "" => format!("{path}{}{}", args.0, flags.0),
-            _ => format!("{path}{}{dashes}{}", flags.0, args.0),
+        for (n, field) in self.fields.iter().enumerate() {
+            let Some(name) = field.flag_name() else { continue };
+            // The first field of a flag writes it for all of them.
+            if self.fields.iter().position(|other| other.flag_name() == Some(name)) == Some(n) {
+                parts::write(&self.fields, name, &mut line);
+            }
         }
+        line.build()
     }
 }
 

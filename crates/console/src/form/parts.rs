@@ -67,12 +67,7 @@ fn prefixed(prefix: &str, filter: &str) -> String {
 
 /// Adds a flag with a value.
 pub(super) fn add(line: &mut LineBuilder, name: &str, value: &str) {
-    // A value with a dash in front would be read as a flag.
-    if value.starts_with('-') {
-        line.add(&format!("--{name}={value}"));
-    } else {
-        line.add(&format!("--{name}")).add(value);
-    }
+    line.flag(&format!("--{name}"), value);
 }
 
 /// Returns an origin as the console reads it: its name, or its settings as JSON. The name may follow its

@@ -7,6 +7,7 @@
 use windtunnel_engine::client::kv;
 use windtunnel_engine::nats::api::StreamSource;
 use windtunnel_engine::nats::{go_json, subject};
+use windtunnel_samples::shell;
 
 use crate::commands::{Command, Kind, NATS};
 use crate::echo::LineBuilder;
@@ -60,7 +61,7 @@ impl Template {
     pub fn parse(line: &str) -> Result<Self, String> {
         let mut placeholders = Vec::new();
         let marked = mark_placeholders(line, &mut placeholders)?;
-        let words = shlex::split(&marked).ok_or_else(|| UsageError::OpenQuote.to_string())?;
+        let words = shell::split(&marked).ok_or_else(|| UsageError::OpenQuote.to_string())?;
         let (client, words) = split_prompt(&words);
         let words = classify(words);
         let mut fixed = words.iter().filter(|word| word.place == Place::Fixed);
@@ -98,7 +99,8 @@ impl Template {
             }
             filled.push(Word { text, place: word.place.clone() });
         }
-        let prompt = self.client.as_ref().map(|client| format!("{client}> ")).unwrap_or_default();
+        let prompt =
+            self.client.as_ref().map(|client| shell::quote(client) + "> ").unwrap_or_default();
         Ok(prompt + to_line(&filled).trim_start())
     }
 }
@@ -252,27 +254,17 @@ fn check_filters(json: &str) -> Result<(), String> {
     }
 }
 
-/// Writes the words as a line. If an argument looks like a flag, all arguments come last, after `--`.
+/// Writes the words as a line.
 fn to_line(words: &[Word]) -> String {
-    let is_argument = |word: &&Word| matches!(word.place, Place::Argument(_));
-    let needs_dashes = words.iter().filter(is_argument).any(|word| word.text.starts_with('-'));
-    let mut line = LineBuilder(String::new());
-    for word in words.iter().filter(|word| !needs_dashes || !is_argument(word)) {
+    let mut line = LineBuilder::new("");
+    for word in words {
         match word.place {
-            Place::FlagValue(name, _) if word.text.starts_with('-') => {
-                line.add(&format!("--{name}={}", word.text))
-            }
-            Place::FlagValue(name, _) => line.add(&format!("--{name}")).add(&word.text),
-            Place::Fixed | Place::Argument(_) => line.add(&word.text),
+            Place::FlagValue(name, _) => line.flag(&format!("--{name}"), &word.text),
+            Place::Argument(_) => line.arg(&word.text),
+            Place::Fixed => line.add(&word.text),
         };
     }
-    if needs_dashes {
-        line.add("--");
-        for word in words.iter().filter(is_argument) {
-            line.add(&word.text);
-        }
-    }
-    line.0
+    line.build()
 }
 
 #[cfg(test)]
@@ -321,7 +313,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn any_value_stays_one_argument(value in "[-'\"\\\\ {}>#&|;$a1é]{0,8}|--help|-f") {
+        fn any_value_stays_one_argument(value in "[-'\"\\\\ {}>#&|;$@\n\x15a1é]{0,8}|--help|-f") {
             let put = invocation("web> nats kv put config key {value}", &value);
             prop_assert_eq!(put.args, ["config", "key", &value]);
             prop_assert_eq!(put.client.as_deref(), Some("web"));

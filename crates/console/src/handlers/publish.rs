@@ -1,6 +1,7 @@
 //! `nats pub` and `nats request`.
 
 use super::Invocation;
+use crate::echo::COUNT_PLACEHOLDER;
 use crate::format::{comma, quoted};
 use windtunnel_engine::client::cli_template::{self, Values};
 use windtunnel_engine::client::{Call, Draft, Outcome};
@@ -8,6 +9,7 @@ use windtunnel_engine::kernel::{Span, Time};
 use windtunnel_engine::nats::Message;
 use windtunnel_engine::nats::api::PubAck;
 use windtunnel_engine::nats::time::go_duration;
+use windtunnel_samples::shell::LITERAL_BRACES;
 
 use super::message::{header_lines, print_body};
 use super::run::describe_failure;
@@ -23,8 +25,6 @@ const MAX_RANDOM_BYTES: u64 = 100_000;
 const MAX_FOREGROUND_WAIT: Span = Span::secs(20);
 /// The default time that a request waits.
 const DEFAULT_TIMEOUT: Span = Span::secs(5);
-/// The placeholder for the number of a message, which the client fills in.
-const COUNT_PLACEHOLDER: &str = "{{Count}}";
 /// The servers' `max_payload` in bytes. The CLI sends nothing larger.
 pub(super) const MAX_PAYLOAD: usize = 1 << 20;
 
@@ -271,7 +271,16 @@ fn filled(invocation: &Invocation, values: &Values<'_>) -> Draft {
     let mut rng = invocation.rng().fork(values.count);
     let headers = message.headers.iter_mut().map(|(_, value)| value);
     for text in [&mut message.subject, &mut message.text].into_iter().chain(headers) {
-        *text = cli_template::fill(text, values, &mut rng);
+        let mut filled = String::new();
+        for (n, part) in text.split(LITERAL_BRACES).enumerate() {
+            // Each part can grow to megabytes, and such a message is refused anyway.
+            if filled.len() > MAX_PAYLOAD {
+                break;
+            }
+            filled.push_str(if n > 0 { "{{" } else { "" });
+            filled.push_str(&cli_template::fill(part, values, &mut rng));
+        }
+        *text = filled;
     }
     message
 }

@@ -3,6 +3,7 @@
 use serde_json::{Map, Value};
 
 use super::Invocation;
+use crate::echo::LineBuilder;
 use crate::format::{comma, ibytes, quoted};
 use windtunnel_engine::client::{Call, Outcome};
 use windtunnel_engine::jetstream::backup::s2;
@@ -52,7 +53,8 @@ pub(crate) fn backup(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResul
         go_duration(took),
         ibytes(unpacked as u64)
     ));
-    run.hint(format!("To restore it: `nats stream restore {directory}`"));
+    let line = LineBuilder::new("nats stream restore").arg(directory).build();
+    run.hint(format!("To restore it: `{line}`"));
     Ok(())
 }
 

@@ -3,6 +3,7 @@
 use serde::Serialize;
 
 use super::Invocation;
+use crate::echo::LineBuilder;
 use crate::format::pretty_json;
 use windtunnel_engine::nats::api::response::{StreamPurgeResponse, SuccessResponse};
 use windtunnel_engine::nats::api::{StreamConfig, StreamInfo, to_json_text};
@@ -157,7 +158,8 @@ pub(crate) fn rmm(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
     let Some(seq) = invocation.arg(1).and_then(|id| id.parse().ok()).filter(|seq| *seq > 0) else {
         let stop = run.fail("positive message ID required");
         let name = invocation.arg(0).unwrap_or("ORDERS");
-        run.hint(format!("Give the sequence of the message: nats stream rmm {name} 5 -f"));
+        let line = LineBuilder::new("nats stream rmm").arg(name).arg("5").add("-f").build();
+        run.hint(format!("Give the sequence of the message: {line}"));
         return Err(stop);
     };
     let stream = pick(run, invocation, "could not load Stream")?;

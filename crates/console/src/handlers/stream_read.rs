@@ -5,6 +5,7 @@ use serde::Serialize;
 
 use super::Invocation;
 use super::run::ApiFailure;
+use crate::echo::LineBuilder;
 use crate::format::{comma, go_time, pretty_json};
 use windtunnel_engine::kernel::Time;
 use windtunnel_engine::nats::Headers;
@@ -168,8 +169,13 @@ pub(crate) fn view(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult 
         run.log(run.now(), "Reached apparent end of data");
         return Ok(());
     }
-    let filter = invocation.text("subject").map(|s| format!(" --subject {s}")).unwrap_or_default();
-    run.hint(format!("Next page: `nats stream view {name} {size} --id {seq}{filter}`"));
+    let line = LineBuilder::new("nats stream view")
+        .arg(name)
+        .arg(&size.to_string())
+        .flag("--id", &seq.to_string())
+        .optional_flag("--subject", invocation.text("subject"))
+        .build();
+    run.hint(format!("Next page: `{line}`"));
     Ok(())
 }
 

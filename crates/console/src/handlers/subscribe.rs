@@ -10,6 +10,7 @@ use windtunnel_engine::nats::Message;
 use windtunnel_engine::nats::api::response::StreamNamesResponse;
 use windtunnel_engine::nats::api::to_json_text;
 use windtunnel_engine::nats::time::{go_duration, rfc3339, utc};
+use windtunnel_samples::shell;
 
 use super::message::{header_lines, print_received};
 use super::run::describe_failure;
@@ -188,7 +189,7 @@ pub(crate) fn reply(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult
 
 /// Returns the output of the command of `nats reply`, with its templates.
 fn echo_output(run: &mut Run<'_>, command: &str) -> HandlerResult<String> {
-    match shlex::split(command).unwrap_or_default().split_first() {
+    match shell::split(command).unwrap_or_default().split_first() {
         Some((program, words)) if program == "echo" => Ok(words.join(" ") + "\n"),
         _ => {
             let stop = run.fail("--command can run only echo here");

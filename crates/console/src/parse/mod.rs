@@ -13,6 +13,7 @@ use super::commands::{
 use super::handlers::{Invocation, Verb};
 use super::suggest::nearest;
 use super::usage::UsageError;
+use windtunnel_samples::shell;
 
 mod python;
 mod value;
@@ -54,7 +55,7 @@ pub fn parse(line: &str) -> Result<Parsed, UsageError> {
 }
 
 fn read(line: &str) -> Result<Parsed, UsageError> {
-    let Some(words) = shlex::split(line) else {
+    let Some(words) = shell::split(line) else {
         return Err(UsageError::OpenQuote);
     };
     let (client, words) = split_prompt(&words);

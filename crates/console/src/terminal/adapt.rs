@@ -4,6 +4,7 @@
 use crate::commands::{CREDENTIALS, real};
 use crate::parse::{Parsed, parse};
 use crate::usage::UsageError;
+use windtunnel_samples::shell;
 
 /// The programs that run the rest of their line.
 const WRAPPERS: &[&str] =
@@ -86,7 +87,7 @@ pub(super) fn bench(words: &[&str]) -> Option<String> {
     };
     let mut line = format!("nats bench {command}");
     if !subject.is_empty() {
-        line.extend([" ", &shlex::try_quote(subject).ok()?]);
+        line.extend([" ", &shell::quote(subject)]);
     }
     if is_js && has_clients("pub") && value("stream").is_none() {
         line += " --create";
@@ -94,7 +95,7 @@ pub(super) fn bench(words: &[&str]) -> Option<String> {
     for name in ["msgs", "size", "server", "context"].iter().chain(specific_flags) {
         match value(name) {
             Some("") => line.extend([" --", name]),
-            Some(value) => line.extend([" --", name, " ", &shlex::try_quote(value).ok()?]),
+            Some(value) => line.extend([" --", name, " ", &shell::quote(value)]),
             None => {}
         }
     }

@@ -4,6 +4,7 @@
 use std::str::Lines;
 
 use crate::commands::NATS;
+use windtunnel_samples::shell;
 
 use super::adapt::{is_assignment, is_name, takes_anything, wrapper_length};
 
@@ -245,7 +246,7 @@ fn command(tokens: &[Token], lines: &mut Lines<'_>) -> Command {
                 kept.push(word);
                 continue;
             };
-            let path = shlex::split(name).map_or_else(|| name.to_owned(), |words| words.concat());
+            let path = shell::split(name).map_or_else(|| name.to_owned(), |words| words.concat());
             match sign {
                 "<" => command.input = Some(Source::File(path)),
                 "<<" | "<<-" => {

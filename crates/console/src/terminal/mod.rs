@@ -13,6 +13,7 @@ use std::sync::Arc;
 
 use windtunnel_engine::client::object::File;
 use windtunnel_engine::world::{Input, World};
+use windtunnel_samples::shell;
 
 use super::entry::{CommandState, EarlierWork};
 use super::line::{Line, LineKind};
@@ -20,7 +21,7 @@ use super::parse::{Parsed, parse};
 use super::question::{Purpose, Question, is_yes};
 use super::session::{Label, Session, base_name, new_file};
 use block::Command;
-use programs::{Plan, is_filter, plan, print, quote};
+use programs::{Plan, is_filter, plan, print};
 
 /// The commands that a person has typed and that have not ended.
 #[derive(Debug, Clone, Default)]
@@ -124,7 +125,7 @@ impl Terminal {
         match (answer, &mut self.current) {
             (Some(answer), Some((_, phase))) => *phase = Phase::Answered(answer),
             _ => {
-                let name = shlex::try_quote(&file.name).unwrap_or_default();
+                let name = shell::quote(&file.name);
                 let example = match name.rsplit('.').next() {
                     Some("json") => format!("nats stream add NAME --config {name}"),
                     _ => format!("nats object put BUCKET {name}"),
@@ -268,9 +269,9 @@ impl Terminal {
             Err(why) => return reject(Line::hint(why)),
         };
         let words = match &question.purpose {
-            Purpose::Argument => quote(&answer),
+            Purpose::Argument => shell::quote(&answer),
             Purpose::Flag(_) if answer.is_empty() => String::new(),
-            Purpose::Flag(flag) => format!("--{flag}={}", quote(&answer)),
+            Purpose::Flag(flag) => format!("--{flag}={}", shell::quote(&answer)),
             Purpose::Confirmation => "--force".to_owned(),
             Purpose::Defaults => "--defaults".to_owned(),
             Purpose::File { instead: Some(words), .. } if typed.trim().is_empty() => {

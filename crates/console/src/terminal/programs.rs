@@ -7,6 +7,7 @@ use crate::line::Line;
 use crate::parse::{Parsed, parse};
 use crate::session::{Session, new_file};
 use windtunnel_engine::client::object::File;
+use windtunnel_samples::shell;
 
 use super::adapt;
 use super::block::{Command, Source, Unsupported};
@@ -149,7 +150,7 @@ fn plan_program(program: &str, input: Option<Arc<File>>, session: &Session) -> P
         return plan;
     }
     let program = without_prefix(program);
-    let words = shlex::split(program).unwrap_or_default();
+    let words = shell::split(program).unwrap_or_default();
     let words: Vec<&str> = words.iter().map(String::as_str).collect();
     let text = |text: String| Plan::Output(new_file("", text));
     match words.as_slice() {
@@ -230,7 +231,7 @@ fn with_stdin(line: &str, input: &File) -> Plan {
     // The input replaces the argument that follows the given ones.
     let value_prefix = match (command.verb, command.args.len()) {
         (Verb::ObjectPut, 1) if !input.name.is_empty() => {
-            return enter(format!("{line} {}", quote(&input.name)));
+            return enter(format!("{line} {}", shell::quote(&input.name)));
         }
         (Verb::ObjectPut, 1) => "--text=",
         (Verb::Publish | Verb::Request, 1) | (Verb::KvPut, 2) => "-- ",
@@ -243,7 +244,7 @@ fn with_stdin(line: &str, input: &File) -> Plan {
         }
     };
     match text_of(input) {
-        Some(text) => enter(format!("{line} {value_prefix}{}", quote(text))),
+        Some(text) => enter(format!("{line} {value_prefix}{}", shell::quote(text))),
         None => refuse_non_text(input),
     }
 }
@@ -260,11 +261,6 @@ pub(super) fn print(output: &File) -> Vec<Line> {
     text.lines().take(MAX_LINES).map(Line::plain).chain(more).collect()
 }
 
-/// Returns a text as one word of a line.
-pub(super) fn quote(text: &str) -> String {
-    format!("'{}'", text.replace('\'', r"'\''"))
-}
-
 fn text_of(file: &File) -> Option<&str> {
     if file.size > MAX_TEXT_BYTES {
         return None;
@@ -275,7 +271,10 @@ fn text_of(file: &File) -> Option<&str> {
 fn refuse_non_text(file: &File) -> Plan {
     refuse(
         "the input has to be text of up to 1 MiB here",
-        format!("An object store accepts any file: nats object put BUCKET {}", file.name),
+        format!(
+            "An object store accepts any file: nats object put BUCKET {}",
+            shell::quote(&file.name)
+        ),
     )
 }
 

@@ -112,7 +112,7 @@ Cluster Information:
             ("nats kv del CONFIG -f", "Bucket CONFIG was removed. (The real CLI prints nothing.)"),
             (
                 "nats kv get CONFIG x",
-                "nats: error: nats: bucket not found\n'nats kv ls' lists all buckets. 'nats kv add CONFIG' creates this one.",
+                "nats: error: nats: bucket not found\n`nats kv ls` lists all buckets. `nats kv add CONFIG` creates this one.",
             ),
             ("nats kv ls", "No Key-Value buckets found"),
         ],
@@ -148,7 +148,7 @@ fn a_watch_shows_current_values_and_updates() {
     let last = console.session.entries().last().expect("an entry");
     let output = console.session.render(last, &console.world);
     let texts: Vec<&str> = output.lines.iter().map(|line| line.text.as_str()).collect();
-    let hint = "'nats kv ls' lists all buckets. 'nats kv add NOPE' creates this one.";
+    let hint = "`nats kv ls` lists all buckets. `nats kv add NOPE` creates this one.";
     assert_eq!(texts, ["nats: error: nats: bucket not found", hint]);
 }
 

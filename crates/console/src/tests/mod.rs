@@ -12,6 +12,7 @@ mod kv;
 mod mirrors;
 mod natscli;
 mod object;
+mod quoting;
 mod terminal;
 mod trace;
 mod tutorials;

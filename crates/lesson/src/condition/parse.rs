@@ -2,6 +2,7 @@
 
 use super::selector::Property;
 use super::{Condition, Kind, Operator, Query, Term, Test, Value};
+use windtunnel_samples::shell;
 
 /// The keywords that begin a query; a right side that begins with one is a query, anything else is a value.
 const NOUNS: &[&str] = &[
@@ -12,7 +13,7 @@ const NOUNS: &[&str] = &[
 /// Parses one condition.
 pub(super) fn condition(text: &str, line: u32) -> Result<Condition, String> {
     let text = text.trim();
-    let Some(words) = shlex::split(text) else {
+    let Some(words) = shell::split(text) else {
         return Err("a quote is not closed".to_owned());
     };
     let words: Vec<&str> = words.iter().map(String::as_str).collect();

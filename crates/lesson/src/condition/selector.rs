@@ -6,6 +6,7 @@ use std::fmt;
 use crate::error::unknown;
 use windtunnel_engine::nats::subject;
 use windtunnel_engine::world::{AmbiguousName, World};
+use windtunnel_samples::shell;
 
 use super::attributes::{Attribute, SelectorKind};
 use super::{Value, bucket, lookup};
@@ -330,7 +331,7 @@ impl fmt::Display for Selector {
             Self::Link(a, b) => format!("{a} {b}"),
             Self::Key(cluster, bucket, key) => format!("{cluster}/{bucket} {key}"),
             Self::Object(cluster, store, name) => {
-                let name = shlex::try_quote(name).unwrap_or(name.into());
+                let name = shell::quote(name);
                 format!("{cluster}/{store} {name}")
             }
         };

@@ -6,6 +6,7 @@ use crate::error::{Diagnostic, ParseResult, unknown};
 use crate::script::change_settings;
 use windtunnel_engine::client::Behaviour;
 use windtunnel_engine::world::{ClientSpec, Role};
+use windtunnel_samples::shell;
 
 const KINDS: &[&str] = &Behaviour::KINDS;
 /// The kind of an app that does nothing by itself.
@@ -14,7 +15,7 @@ const CLIENT: &str = "client";
 /// Parses the line of a new app.
 pub(super) fn app(line_number: u32, line: &str) -> ParseResult<ClientSpec> {
     let error = |what: String| Diagnostic::new(line_number, what);
-    let words = shlex::split(line).ok_or_else(|| error("a quote is not closed".to_owned()))?;
+    let words = shell::split(line).ok_or_else(|| error("a quote is not closed".to_owned()))?;
     let [name, place, kind, settings @ ..] = words.as_slice() else {
         let form = "NAME CLUSTER[/SERVER] KIND SETTING=VALUE…";
         return Err(error(format!("an app is written {form}, not {line:?}")));
@@ -75,7 +76,7 @@ pub(super) fn setting_changes(
     line_number: u32,
     line: &str,
 ) -> ParseResult<(String, Vec<(String, String)>)> {
-    let words = shlex::split(line).ok_or(Diagnostic::new(line_number, "a quote is not closed"))?;
+    let words = shell::split(line).ok_or(Diagnostic::new(line_number, "a quote is not closed"))?;
     match words.as_slice() {
         [app, settings @ ..] if !settings.is_empty() => Ok((
             app.clone(),

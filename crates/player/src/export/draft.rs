@@ -1,6 +1,7 @@
 //! The text of a lesson that is made of a run's actions: its setup, a step that shows the beginning, and a
 //! step for each later action.
 
+use windtunnel_console::{LineBuilder, quote};
 use windtunnel_engine::client::Call;
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::nats::time::go_duration;
@@ -139,10 +140,15 @@ impl<'a> Draft<'a> {
             .map(|n| format!("- [{}] {n}\n", if n == messages { 'x' } else { ' ' }));
         let choices: String = choices.collect();
         let Some(last) = self.rest.last() else { return };
-        let question =
-            format!("Next, {}. How many messages does `{stream}` hold then?", escaped(&last.title));
-        self.question =
-            Some(format!("```ask\n{question}\n{choices}answer: stream {stream} messages\n```"));
+        let question = format!(
+            "Next, {}. How many messages does {} hold then?",
+            escaped(&last.title),
+            code_span(stream)
+        );
+        self.question = Some(format!(
+            "```ask\n{question}\n{choices}answer: stream {} messages\n```",
+            quote(stream)
+        ));
     }
 
     /// Returns a sentence for each part of the run that the draft leaves out.
@@ -163,7 +169,7 @@ impl<'a> Draft<'a> {
             self.front.setup.iter().map(|it| without_default_prompt(it).to_owned()),
         );
         let remarks: String =
-            remarks.iter().map(|it| format!("# {}\n", it.replace('\n', " "))).collect();
+            remarks.iter().map(|it| format!("# {}\n", it.replace(['\n', '\r'], " "))).collect();
         let mut blocks = vec![
             format!("---\n{PLACEHOLDER_KEYS}{}{setup}{remarks}---", self.front.keys),
             "## The beginning".to_owned(),
@@ -210,8 +216,10 @@ impl<'a> Draft<'a> {
     fn run_block(&self, action: &Action) -> Option<String> {
         let winners: &[Leader] =
             if self.elections == Elections::Settled { &action.elected } else { &[] };
-        let wins: String =
-            winners.iter().map(|it| format!("fault win {} {}\n", it.server, it.stream)).collect();
+        let wins: String = winners
+            .iter()
+            .map(|it| LineBuilder::new("fault win").arg(&it.server).arg(&it.stream).build() + "\n")
+            .collect();
         Some(format!("```run\n{wins}{}\n```", without_default_prompt(action.line.as_ref()?)))
     }
 
@@ -223,7 +231,7 @@ impl<'a> Draft<'a> {
         let awaited: &[Leader] = if self.elections == Elections::Free { &[] } else { elected };
         for Leader { stream, server, .. } in awaited {
             let (cluster, _) = server.split_once('/')?;
-            lines += &format!("stream {cluster}/{stream} leader == {server}\n");
+            lines += &format!("stream {cluster}/{} leader == {server}\n", quote(stream));
         }
         if elapsed > DEFAULT_TIMEOUT {
             lines += &format!("within: {}\n", go_duration(elapsed.as_nanos()));
@@ -268,12 +276,19 @@ fn without_default_prompt(line: &str) -> &str {
 fn text(action: &Action) -> String {
     let span = |span: &CaptionSpan| match span {
         CaptionSpan::Text(words) => escaped(words),
-        name if name.text().contains(['`', '\n']) || name.text().is_empty() => escaped(name.text()),
-        name => format!("`{}`", name.text()),
+        name => code_span(name.text()),
     };
     let sentences: Vec<String> =
         action.captions.iter().map(|it| it.spans.iter().map(span).collect()).collect();
     if sentences.is_empty() { format!("{}.", escaped(&action.title)) } else { sentences.join(" ") }
+}
+
+/// Returns a name as a code span, or as plain words if it could end the span.
+fn code_span(name: &str) -> String {
+    if name.is_empty() || name.contains(['`', '\n', '\r']) {
+        return escaped(name);
+    }
+    format!("`{name}`")
 }
 
 /// Returns words as Markdown that shows them as they are.
@@ -282,7 +297,7 @@ fn escaped(words: &str) -> String {
         .chars()
         .map(|letter| match letter {
             '\\' | '`' | '*' | '[' | '<' => format!("\\{letter}"),
-            '\n' => " ".to_owned(),
+            '\n' | '\r' => " ".to_owned(),
             _ => letter.to_string(),
         })
         .collect()

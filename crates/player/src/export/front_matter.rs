@@ -1,6 +1,6 @@
 //! The world in which a run began, as the front matter of a lesson: a scene's name, or else all its parts.
 
-use windtunnel_console::command_for;
+use windtunnel_console::{command_for, quote};
 use windtunnel_engine::client::Behaviour;
 use windtunnel_engine::kernel::Meter;
 use windtunnel_engine::nats::time::go_duration;
@@ -99,8 +99,7 @@ fn link(link: &ClusterLink) -> String {
 }
 
 fn app(spec: &ClientSpec) -> String {
-    let assignment =
-        |name: &str, value: &str| format!(" {name}='{}'", value.replace('\'', r"'\''"));
+    let assignment = |name: &str, value: &str| format!(" {name}={}", quote(value));
     let description = match (&spec.behaviour, &spec.publishes) {
         (Some(behaviour), _) => {
             let default = Behaviour::from_kind(behaviour.kind()).ok();

@@ -11,7 +11,7 @@ mod tests;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use windtunnel_console::console_for;
+use windtunnel_console::{LineBuilder, console_for};
 use windtunnel_engine::kernel::{Job, Meter, Span, Work};
 use windtunnel_engine::world::results::Count;
 use windtunnel_engine::world::{TopologyError, World};
@@ -162,7 +162,8 @@ fn step_downs(leaders: &[Leader], world: &World) -> Vec<String> {
         view.replicas.iter().find(|replica| replica.server == wanted)?;
         let console = console_for(world, *cluster, "cli");
         let server = world.short_name(wanted);
-        Some(format!("{console}> nats stream cluster step-down {stream} --preferred {server}"))
+        let mut line = LineBuilder::new(&format!("{console}> nats stream cluster step-down"));
+        Some(line.arg(stream).flag("--preferred", server).build())
     };
     leaders.iter().filter_map(command).collect()
 }

@@ -2,8 +2,9 @@
 
 use std::sync::Arc;
 
+use windtunnel_engine::client::{Call, Draft};
 use windtunnel_engine::kernel::{Rng, block_on};
-use windtunnel_engine::world::ClusterId;
+use windtunnel_engine::world::{ClusterId, Setup, scenes};
 use windtunnel_lesson::Lesson;
 use windtunnel_lesson::link::SceneRef;
 
@@ -230,4 +231,23 @@ fn a_wait_of_the_setup_after_an_election_is_kept() {
     let waits = beginning.lines().filter_map(|line| line.strip_prefix("elapsed >= "));
     let waits: Vec<u64> = waits.filter_map(windtunnel_engine::nats::time::parse_duration).collect();
     assert!(waits.len() == 2 && waits[1] >= waits[0] + 2_000_000_000, "{markdown}");
+}
+
+#[test]
+fn line_breaks_in_the_data_of_a_world_add_nothing_to_its_lesson() {
+    let text = "a'\n---\n## Injected\n";
+    let mut topology = scenes::one_order();
+    let app = topology.clients.iter_mut().find(|it| it.publishes.is_some()).unwrap();
+    let publishes = Some(("orders.new".to_owned(), text.to_owned()));
+    app.publishes.clone_from(&publishes);
+    let message = Draft { subject: "a".to_owned(), text: text.to_owned(), ..Draft::default() };
+    topology
+        .setup
+        .push(Setup { client: app.name.clone(), call: Call::Publish { message, count: 1 } });
+    let player = Player::open(Source::Scene(SceneRef::Own(topology.into()))).unwrap();
+
+    let markdown = exported(&player, None).markdown;
+    assert!(!markdown.contains("\n## Injected"), "{markdown}");
+    let lesson = Lesson::parse("a.md", &markdown).unwrap();
+    assert!(lesson.topology.clients.iter().any(|it| it.publishes == publishes), "{markdown}");
 }

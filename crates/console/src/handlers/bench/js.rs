@@ -2,6 +2,7 @@
 
 use serde::Serialize;
 
+use crate::echo::LineBuilder;
 use crate::format::comma;
 use crate::handlers::Invocation;
 use crate::handlers::run::describe_failure;
@@ -186,7 +187,8 @@ fn fail_with_too_few(run: &mut Run<'_>, stream: &str, done: u64, wanted: u64) ->
     let done = comma(done.into());
     let wanted = comma(wanted.into());
     let stop = run.fail(format!("only {done} of {wanted} messages came"));
-    run.hint(format!("Publish some first: nats bench js pub sync SUBJECT --stream {stream}"));
+    let line = LineBuilder::new("nats bench js pub sync SUBJECT").flag("--stream", stream).build();
+    run.hint(format!("Publish some first: {line}"));
     stop
 }
 

@@ -1,5 +1,6 @@
 //! `nats bench js pub …`
 
+use crate::echo::LineBuilder;
 use crate::format::comma;
 use crate::handlers::Invocation;
 use crate::handlers::run::describe_failure;
@@ -184,7 +185,8 @@ fn create_stream(run: &mut Run<'_>, invocation: &Invocation, stream: &str) -> Ha
     let created: Result<StreamInfo, String> =
         run.api(&format!("STREAM.CREATE.{stream}"), to_json_text(&config))?;
     let what = format!(
-        "could not create the stream. If you want to delete and re-define the stream use `nats stream delete {stream}`"
+        "could not create the stream. If you want to delete and re-define the stream use `{}`",
+        LineBuilder::new("nats stream delete").arg(stream).build()
     );
     run.check(&what, created)?;
     Ok(())

@@ -2,6 +2,7 @@
 
 use serde::Serialize;
 
+use crate::echo::LineBuilder;
 use crate::format::pretty_json;
 use crate::handlers::Invocation;
 use crate::handlers::differences::print_differences;
@@ -32,7 +33,9 @@ pub(crate) fn add(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
         let why = "cannot prompt for user input without a terminal";
         let stop = run.fail(format!("could not request durable name: {why}"));
         let stream = invocation.arg(0).unwrap_or("ORDERS");
-        run.hint(format!("Give the consumer a name: `nats consumer add {stream} worker --pull`"));
+        let line =
+            LineBuilder::new("nats consumer add").arg(stream).arg("worker").add("--pull").build();
+        run.hint(format!("Give the consumer a name: `{line}`"));
         return Err(stop);
     }
     if !name.is_empty() && !is_token(name) {

@@ -1,5 +1,6 @@
 //! `nats consumer next` and `nats consumer sub`: receive the messages of a consumer.
 
+use crate::echo::LineBuilder;
 use crate::format::{clock, comma, quoted};
 use crate::handlers::Invocation;
 use crate::handlers::message::header_lines;
@@ -184,7 +185,8 @@ fn explain_empty_pull(
         Err(why) => run.fail(format!("could not load consumer {}: {why}", quoted(name))),
         Ok(info) if info.config.is_push() => {
             let stop = run.fail(format!("consumer {} is not a Pull consumer", quoted(name)));
-            run.hint(format!("Use 'nats consumer sub {stream} {name}' instead."));
+            let line = LineBuilder::new("nats consumer sub").arg(stream).arg(name).build();
+            run.hint(format!("Use `{line}` instead."));
             stop
         }
         Ok(_) => run.fail(format!("no message received: {why}")),

@@ -1,5 +1,6 @@
 //! `nats kv put`, `create`, `update`, `del`, `purge` and `revert`: commands that change a key.
 
+use crate::echo::LineBuilder;
 use crate::handlers::Invocation;
 use windtunnel_engine::client::kv::{KvResult, Op, OpKind};
 use windtunnel_engine::kernel::Span;
@@ -17,7 +18,9 @@ fn value_arg<'l>(
     invocation.arg(2).ok_or_else(|| {
         let stop = run.fail("there is no input to read a value from");
         let [bucket, key] = [0, 1].map(|n| invocation.arg(n).unwrap_or_default());
-        run.hint(format!("Add the value: nats kv {command} {bucket} {key} VALUE"));
+        let line =
+            LineBuilder::new("nats kv").add(command).arg(bucket).arg(key).arg("VALUE").build();
+        run.hint(format!("Add the value: {line}"));
         stop
     })
 }

@@ -5,6 +5,7 @@ pub(crate) mod key;
 pub(crate) mod read;
 
 use super::Invocation;
+use crate::echo::LineBuilder;
 use windtunnel_engine::client::kv::{KvEntry, KvError, KvResult, Op, OpKind};
 use windtunnel_engine::client::{Call, InvalidCall, Outcome};
 use windtunnel_engine::nats::api::{ApiError, ServerTime, StreamInfo};
@@ -52,9 +53,8 @@ fn print_failure(run: &mut Run<'_>, act: OpKind, bucket: &str, outcome: &Outcome
     });
     match outcome {
         Outcome::Kv(Err(KvError::BucketNotFound)) => {
-            run.hint(format!(
-                "'nats kv ls' lists all buckets. 'nats kv add {bucket}' creates this one."
-            ));
+            let line = LineBuilder::new("nats kv add").arg(bucket).build();
+            run.hint(format!("`nats kv ls` lists all buckets. `{line}` creates this one."));
         }
         Outcome::Invalid(InvalidCall { rule: Some(rule), .. }) => {
             run.hint(format!("{}.", crate::format::capitalized(rule)))

@@ -438,6 +438,6 @@ fn an_empty_pull_prints_its_reason() {
     let (_, output) = drive("nats c next ORDERS worker", &[Outcome::NoResponders, push]);
     assert_eq!(
         output,
-        "nats: error: consumer \"worker\" is not a Pull consumer\nUse 'nats consumer sub ORDERS worker' instead."
+        "nats: error: consumer \"worker\" is not a Pull consumer\nUse `nats consumer sub ORDERS worker` instead."
     );
 }

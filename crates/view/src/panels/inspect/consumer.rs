@@ -4,6 +4,7 @@
 use std::sync::Arc;
 
 use serde_json::json;
+use windtunnel_console::LineBuilder;
 use windtunnel_engine::kernel::{ProcState, Time};
 use windtunnel_engine::nats::api::{ConsumerConfig, ConsumerInfo, SequenceInfo};
 use windtunnel_engine::world::{ClusterId, ConsumerView, MessageStatus, StreamReader};
@@ -301,7 +302,12 @@ pub(super) fn of_stream(names: Names<'_>, cluster: ClusterId, stream: &Arc<str>)
     });
     let rows: Vec<Row> = rows.collect();
     if rows.is_empty() {
-        let line = format!("nats consumer add {stream} worker --pull --defaults");
+        let line = LineBuilder::new("nats consumer add")
+            .arg(stream)
+            .arg("worker")
+            .add("--pull")
+            .add("--defaults")
+            .build();
         return Section::Note(format!("No consumers. To add one: `{line}`"));
     }
     table("", vec!["Consumer", "Kind", "Pending", "Ack pending", "Ack floor"], rows, "")

@@ -196,7 +196,10 @@ impl Chart {
     pub fn csv(&self) -> String {
         // A spreadsheet would take a text that begins with one of these for a formula.
         let quoted = |text: &str| {
-            format!("\"{}\"", text.trim_start_matches(['=', '+', '-', '@']).replace('"', "\"\""))
+            format!(
+                "\"{}\"",
+                text.trim_start_matches(['=', '+', '-', '@', '\t', '\r']).replace('"', "\"\"")
+            )
         };
         let names: Vec<String> = self.lines.iter().map(|line| quoted(&line.name)).collect();
         let mut csv = format!("Time (s),{},Faults\r\n", names.join(","));
