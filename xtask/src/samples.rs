@@ -19,8 +19,18 @@ pub(crate) fn check(sh: &Shell) -> Result<()> {
     let folder = root().join("target").join("samples");
     cmd!(sh, "{lesson} programs {folder} {lessons...} tests/clients/samples.md").quiet().run()?;
     compile_go(sh, &folder.join("go"))?;
+    run_with_hostile_data(sh)?;
     run_as_fragments(sh, &folder)?;
     run_on_real_server(sh, &folder)
+}
+
+/// Runs samples with hostile names and payloads in Bash and in all four languages.
+fn run_with_hostile_data(sh: &Shell) -> Result<()> {
+    clients::python_script(sh, "hostile.py")?
+        .args([build_binary(sh, "show-calls", TEST_PROFILE)?, tools::go(sh)?])
+        .env("GOCACHE", tools::folder().join("go-cache"))
+        .run()?;
+    Ok(())
 }
 
 /// Runs the Python and JavaScript samples in the page's sandbox, against the engine.
