@@ -9,7 +9,7 @@ use xshell::{Shell, cmd};
 
 use crate::clients::{build_rust_client, run_client};
 use crate::requirements::{self, Requirement, WASM_TARGET, require};
-use crate::rust_tools::WASM_TEST_RUNNER;
+use crate::rust_tools::{Purpose, WASM_TEST_RUNNER};
 use crate::tools;
 use crate::util::{BENCH_PROFILE, build_binary, cargo};
 
@@ -69,7 +69,7 @@ fn bench_built_page(sh: &Shell, script: &str) -> Result<()> {
 
 fn bench_in_browser(sh: &Shell) -> Result<()> {
     require(sh, &[Requirement::WasmTarget, Requirement::Browser, Requirement::ChromeDriver])?;
-    WASM_TEST_RUNNER.install(sh)?;
+    WASM_TEST_RUNNER.install(sh, Purpose::Development)?;
     let capabilities = tools::folder().join("webdriver.json");
     let browser = format!("{:?}", requirements::browser()?);
     let template = sh.read_file("webdriver.json")?;

@@ -10,8 +10,8 @@ use flate2::write::GzEncoder;
 use xshell::{Cmd, Shell, cmd};
 
 use crate::requirements::{Requirement, WASM_TARGET, require};
-use crate::rust_tools::{TRUNK, WASM_BINDGEN};
-use crate::util::{cargo_home, files_ending_in, target};
+use crate::rust_tools::{Purpose, TRUNK, WASM_BINDGEN};
+use crate::util::{cargo, cargo_home, files_ending_in, target};
 
 /// The size of the .wasm file after gzip, in bytes, above which a build fails. It is not a budget: it only
 /// catches accidents, such as debug information or a huge dependency.
@@ -29,14 +29,20 @@ pub(crate) fn serve(sh: &Shell, port: u16, open: bool) -> Result<()> {
         println!("The first build takes about 10 minutes on two cores. Later ones take seconds.");
     }
     let open = open.then_some("--open");
-    trunk(sh)?.args(["serve", "--port", &port.to_string()]).args(open).run()?;
+    trunk(sh, Purpose::Development)?
+        .args(["serve", "--port", &port.to_string()])
+        .args(open)
+        .run()?;
     Ok(())
 }
 
 /// Builds the whole site into [`TEST_SITE`], with the module that [`serve`] shows.
 pub(crate) fn build_for_tests(sh: &Shell) -> Result<()> {
     sh.create_dir(TEST_SITE)?;
-    trunk(sh)?.args(["build", "--locked", "--dist", TEST_SITE]).env(WHOLE_SITE, "1").run()?;
+    trunk(sh, Purpose::Development)?
+        .args(["build", "--locked", "--dist", TEST_SITE])
+        .env(WHOLE_SITE, "1")
+        .run()?;
     Ok(())
 }
 
@@ -52,8 +58,10 @@ pub(crate) fn build(sh: &Shell) -> Result<()> {
     // Cargo appends this variable to the flags in .cargo/config.toml, but splits it at spaces.
     let can_remap = !remaps.concat().contains(' ');
     let flags = if can_remap { remaps.join(" ") } else { String::new() };
-    trunk(sh)?
-        .args(["build", "--release", "--locked"])
+    // Trunk checks no checksum of a tool that it downloads, so it runs offline, and Cargo with it.
+    cargo(sh, "fetch").run()?;
+    trunk(sh, Purpose::Publishing)?
+        .args(["build", "--release", "--locked", "--offline"])
         .env("CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUSTFLAGS", flags)
         .run()?;
     print_sizes(sh)?;
@@ -76,14 +84,14 @@ pub(crate) fn build(sh: &Shell) -> Result<()> {
 }
 
 /// Returns a call of Trunk, with the tools that every build needs.
-fn trunk(sh: &Shell) -> Result<Cmd<'_>> {
+fn trunk(sh: &Shell, purpose: Purpose) -> Result<Cmd<'_>> {
     require(sh, &[Requirement::WasmTarget])?;
     // Trunk refuses the usual NO_COLOR=1.
     if sh.var_os("NO_COLOR").is_some() {
         sh.set_var("NO_COLOR", "true");
     }
-    TRUNK.install(sh)?;
-    WASM_BINDGEN.install(sh)?;
+    TRUNK.install(sh, purpose)?;
+    WASM_BINDGEN.install(sh, purpose)?;
     Ok(cmd!(sh, "trunk --skip-version-check"))
 }
 

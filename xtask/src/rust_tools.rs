@@ -1,32 +1,41 @@
-//! The pinned tools that are written in Rust. Compiling one takes minutes, so a prebuilt binary is tried
-//! first.
+//! The pinned tools that are written in Rust. For publishing, they are compiled from their lock files. That
+//! takes minutes and needs every locked version, so development also accepts other sources.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
-use anyhow::{Result, ensure};
+use anyhow::{Result, bail};
 use xshell::{Cmd, Shell, cmd};
 
 use crate::tools::{self, prepend_to_path};
-use crate::util::{has_version, probe};
+use crate::util::{executable, has_version};
 
-/// The manifest of a page without code. Stripping removes the list of WebAssembly features; with that list,
-/// wasm-bindgen's CLI would expect its library in the module.
-const EMPTY_PAGE_MANIFEST: &str = r#"
-package = { name = "empty-page", edition = "2024" }
-profile.dev.strip = true
-[workspace]
-"#;
+/// What a tool is needed for.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Purpose {
+    Development,
+    Publishing,
+}
 
-/// A program from crates.io.
+/// A way to install a tool.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Installer {
+    Binstall,
+    Conda,
+    /// `cargo install --locked`: the only one that checks all code against recorded checksums.
+    CargoLocked,
+    /// `cargo install` with any compatible dependencies, for a mirror that lacks a locked version.
+    CargoUnlocked,
+}
+
+/// A program that Cargo can install.
 pub(crate) struct RustTool {
     package: &'static str,
+    /// Its folder in this repository; `None` if it comes from crates.io.
+    path: Option<&'static str>,
     program: &'static str,
     version: &'static str,
-    is_on_conda_forge: bool,
-    /// True if Trunk downloads it when a build needs it.
-    is_known_to_trunk: bool,
-    /// The Cargo features to compile it with, instead of its default ones.
-    features: &'static [&'static str],
+    /// The installers that have it prebuilt.
+    prebuilt: &'static [Installer],
     /// The dependencies in which it spends its time. Optimising the others would only delay the first start.
     hot_crates: &'static [&'static str],
     /// The time to compile it on two cores.
@@ -35,23 +44,20 @@ pub(crate) struct RustTool {
 
 pub(crate) const TRUNK: RustTool = RustTool {
     package: "trunk",
+    path: None,
     program: "trunk",
     version: "0.21.14",
-    is_on_conda_forge: true,
-    is_known_to_trunk: false,
-    // Without TLS, it cannot download wasm-bindgen.
-    features: &["rustls"],
+    prebuilt: &[Installer::Binstall, Installer::Conda],
     hot_crates: &["seahash"],
     minutes: 4,
 };
 
 pub(crate) const WASM_BINDGEN: RustTool = RustTool {
-    package: "wasm-bindgen-cli",
+    package: "windtunnel-wasm-bindgen",
+    path: Some("xtask/wasm-bindgen"),
     program: "wasm-bindgen",
     version: "0.2.130",
-    is_on_conda_forge: false,
-    is_known_to_trunk: true,
-    features: &[],
+    prebuilt: &[],
     hot_crates: &[
         "walrus",
         "wasmparser",
@@ -62,108 +68,103 @@ pub(crate) const WASM_BINDGEN: RustTool = RustTool {
     minutes: 2,
 };
 
-pub(crate) const WASM_TEST_RUNNER: RustTool =
-    RustTool { program: "wasm-bindgen-test-runner", is_known_to_trunk: false, ..WASM_BINDGEN };
+pub(crate) const WASM_TEST_RUNNER: RustTool = RustTool {
+    package: "wasm-bindgen-cli",
+    path: None,
+    program: "wasm-bindgen-test-runner",
+    prebuilt: &[Installer::Binstall],
+    ..WASM_BINDGEN
+};
 
 impl RustTool {
-    /// Puts the program on the shell's PATH, or into Trunk's cache. Unless it is there already, it is
-    /// downloaded or, failing that, compiled into `target/tools`.
-    pub(crate) fn install(&self, sh: &Shell) -> Result<()> {
-        let is_installed = || has_version(sh, self.program, self.version);
-        if is_installed() {
+    /// Puts the program on the shell's PATH. Unless it is there already, it is installed into `target/tools`.
+    pub(crate) fn install(&self, sh: &Shell, purpose: Purpose) -> Result<()> {
+        let Self { program, version, minutes, .. } = self;
+        if has_version(sh, program, version) {
             return Ok(());
         }
-        let folder = tools::folder().join(self.program);
-        prepend_to_path(sh, &folder.join("bin"))?;
-        if is_installed() {
-            return Ok(());
+        let installers = self.installers(purpose);
+        for &installer in &installers {
+            let folder = self.folder(installer);
+            if self.runs_from(sh, &folder) {
+                return prepend_to_path(sh, &folder.join("bin"));
+            }
         }
-        if self.is_known_to_trunk && self.download_with_trunk(sh)? {
-            return Ok(());
-        }
-        for download in self.downloads(sh, &folder) {
+        println!(
+            "Installing {program} {version}. Compiling it takes about {minutes} minutes on two cores."
+        );
+        for installer in installers {
+            let Some(command) = self.command(sh, installer) else { continue };
+            let folder = self.folder(installer);
             // Conda refuses a folder that another installer has used.
             sh.remove_path(&folder)?;
             // A downloaded program may not run here, for example with an older C library.
-            if download.run().is_ok() && is_installed() {
-                return Ok(());
+            if command.run().is_ok() && self.runs_from(sh, &folder) {
+                return prepend_to_path(sh, &folder.join("bin"));
             }
         }
-        self.compile(sh, &folder)?;
-        ensure!(is_installed(), "{} was compiled, but does not run", self.program);
-        Ok(())
+        bail!("{program} {version} cannot be installed; put a copy that you trust on the PATH")
     }
 
-    /// Lets Trunk download the program, unless it has done so before. Returns whether Trunk can now run it.
-    ///
-    /// Trunk downloads only during a build, and `trunk serve` does not exit when that fails. So this builds
-    /// an empty page, which takes a second.
-    fn download_with_trunk(&self, sh: &Shell) -> Result<bool> {
-        let Self { program, version, .. } = self;
-        let _folder = sh.push_dir(sh.create_dir(tools::folder().join("empty-page"))?);
-        sh.write_file("Cargo.toml", EMPTY_PAGE_MANIFEST)?;
-        sh.write_file("Trunk.toml", format!("tools.{} = {version:?}", program.replace('-', "_")))?;
-        sh.write_file("index.html", "<html><head></head><body></body></html>")?;
-        sh.write_file("src/main.rs", "fn main() {}")?;
-        // On Linux, this keeps the download with the other tools. Elsewhere, Trunk's cache has a fixed place.
-        let cache = tools::folder().join("downloads");
-        println!("Asking Trunk for {program} {version}");
-        let build = cmd!(sh, "trunk --skip-version-check build").env("XDG_CACHE_HOME", &cache);
-        if probe(build).is_none() {
-            println!("Trunk could not download {program}, or could not run it");
-            return Ok(false);
+    /// Returns the installers to try, in order.
+    fn installers(&self, purpose: Purpose) -> Vec<Installer> {
+        if purpose == Purpose::Publishing {
+            return vec![Installer::CargoLocked];
         }
-        prepend_to_path(sh, &cache.join(format!("trunk/{program}-{version}")))?;
-        Ok(true)
+        [self.prebuilt, &[Installer::CargoLocked, Installer::CargoUnlocked]].concat()
     }
 
-    /// Returns the commands with which this machine can download the program.
-    fn downloads<'a>(&self, sh: &'a Shell, folder: &Path) -> Vec<Cmd<'a>> {
+    /// Returns the folder for an installer. Locked tools are kept apart, so that publishing finds no others.
+    fn folder(&self, installer: Installer) -> PathBuf {
+        if installer == Installer::CargoLocked {
+            return tools::folder().join("locked").join(self.program);
+        }
+        tools::folder().join(self.program)
+    }
+
+    /// Returns whether the pinned version is installed in a folder, and runs.
+    fn runs_from(&self, sh: &Shell, folder: &Path) -> bool {
+        has_version(sh, executable(&folder.join("bin"), self.program), self.version)
+    }
+
+    /// Returns the command of an installer; `None` if this machine lacks the installer.
+    fn command<'a>(&self, sh: &'a Shell, installer: Installer) -> Option<Cmd<'a>> {
         let Self { package, version, .. } = self;
-        let mut commands = Vec::new();
-        if which::which("cargo-binstall").is_ok() {
-            let binstall = cmd!(sh, "cargo binstall {package}@{version} --root {folder}");
-            commands.push(binstall.args(["--no-confirm", "--disable-strategies=compile"]));
-        }
-        if self.is_on_conda_forge
-            && let Ok(conda) = which::which("micromamba").or_else(|_| which::which("conda"))
-        {
-            let create = cmd!(sh, "{conda} create {package}={version} --prefix {folder}");
-            commands.push(create.args([
-                "--yes",
-                "--quiet",
-                "--override-channels",
-                "--channel=conda-forge",
-            ]));
-        }
-        commands
+        let folder = self.folder(installer);
+        Some(match installer {
+            Installer::Binstall => {
+                which::which("cargo-binstall").ok()?;
+                cmd!(sh, "cargo binstall {package}@{version} --root {folder}")
+                    .args(["--no-confirm", "--disable-strategies=compile"])
+            }
+            Installer::Conda => {
+                let conda = which::which("micromamba").or_else(|_| which::which("conda")).ok()?;
+                cmd!(sh, "{conda} create {package}={version} --prefix {folder} --yes --quiet")
+                    .args(["--override-channels", "--channel=conda-forge"])
+            }
+            Installer::CargoLocked => self.cargo_install(sh, &folder).arg("--locked"),
+            Installer::CargoUnlocked => self.cargo_install(sh, &folder),
+        })
     }
 
-    fn compile(&self, sh: &Shell, folder: &Path) -> Result<()> {
-        let Self { package, program, version, minutes, .. } = self;
-        println!(
-            "Compiling {program} {version}: only once, and about {minutes} minutes on two cores"
-        );
-        let disabled = ["debug", "debug-assertions", "overflow-checks", "incremental"];
-        let disabled =
-            disabled.iter().map(|setting| format!("--config=profile.dev.{setting}=false"));
+    /// Returns the command that compiles the program into a folder.
+    fn cargo_install<'a>(&self, sh: &'a Shell, folder: &Path) -> Cmd<'a> {
+        let Self { package, program, version, .. } = self;
+        let install = match self.path {
+            Some(path) => cmd!(sh, "cargo install --path {path} --target-dir target/tool-builds"),
+            None => cmd!(sh, "cargo install {package}@{version}"),
+        };
+        let disabled = ["debug", "debug-assertions", "overflow-checks", "incremental"]
+            .map(|setting| format!("--config=profile.dev.{setting}=false"));
         let optimised = self
             .hot_crates
             .iter()
             .map(|name| format!("--config=profile.dev.package.{name}.opt-level=2"));
-        let profile: Vec<String> = disabled.chain(optimised).collect();
-        let install = || {
-            cmd!(sh, "cargo install {package}@{version} --bin {program} --root {folder}")
-                .args(["--debug", "--force", "--no-default-features"])
-                .args(self.features.iter().map(|name| format!("--features={name}")))
-                .args(&profile)
-        };
-        if install().arg("--locked").run().is_err() {
-            // A mirror of the registry may lack one of the locked versions.
-            println!("Trying again with other compatible versions of its dependencies");
-            install().run()?;
-        }
-        Ok(())
+        install
+            .args(["--bin", program, "--debug", "--no-default-features", "--root"])
+            .arg(folder)
+            .args(disabled)
+            .args(optimised)
     }
 }
 
@@ -175,6 +176,24 @@ mod tests {
     /// The version of wasm-opt, which npm installs and Trunk checks.
     const WASM_OPT: &str = "132";
 
+    #[test]
+    fn only_development_installs_or_finds_unlocked_tools() {
+        let sh = Shell::new().unwrap();
+        for tool in [TRUNK, WASM_BINDGEN] {
+            assert_eq!(tool.installers(Purpose::Development).pop(), Some(Installer::CargoUnlocked));
+            for installer in tool.installers(Purpose::Publishing) {
+                let command = tool.command(&sh, installer).unwrap().to_string();
+                assert!(
+                    command.starts_with("cargo install") && command.ends_with("--locked"),
+                    "{command}"
+                );
+                for other in tool.installers(Purpose::Development) {
+                    assert_eq!(tool.folder(other) == tool.folder(installer), other == installer);
+                }
+            }
+        }
+    }
+
     /// If the versions disagree, Trunk ignores the tools that it is given and tries to download others.
     #[test]
     fn all_files_pin_the_same_versions() {
@@ -185,6 +204,8 @@ mod tests {
             ("Trunk.toml", format!("wasm_bindgen = \"{bindgen}\"")),
             ("Trunk.toml", format!("wasm_opt = \"version_{WASM_OPT}\"")),
             ("Cargo.lock", format!("name = \"wasm-bindgen\"\nversion = \"{bindgen}\"")),
+            ("xtask/wasm-bindgen/Cargo.toml", format!("version = \"{bindgen}\"")),
+            ("xtask/wasm-bindgen/Cargo.toml", format!("-cli-support = \"={bindgen}\"")),
             ("package.json", format!("\"binaryen\": \"{WASM_OPT}.")),
         ] {
             let text = std::fs::read_to_string(root().join(file)).unwrap();

@@ -85,6 +85,7 @@ const STEPS: &[Step] = &[
         requires: &[Linters],
         run: |sh| {
             cmd!(sh, "cargo fmt --all --check").run()?;
+            cmd!(sh, "cargo fmt --check --manifest-path xtask/wasm-bindgen/Cargo.toml").run()?;
             Ok(cmd!(sh, "cargo fmt --check --manifest-path tests/clients/rust/Cargo.toml").run()?)
         },
     },

@@ -30,7 +30,7 @@ pub(crate) fn node_packages(sh: &Shell) -> Result<()> {
     let lock = sh.read_file("package-lock.json")?;
     if !sh.read_file(stamp).is_ok_and(|installed| installed == lock) {
         let npm = npm()?;
-        cmd!(sh, "{npm} ci --no-audit --no-fund").run()?;
+        cmd!(sh, "{npm} ci --ignore-scripts --no-audit --no-fund").run()?;
         sh.write_file(stamp, lock)?;
     }
     prepend_to_path(sh, &root().join("node_modules").join(".bin"))
@@ -109,14 +109,18 @@ fn pip_install(sh: &Shell, package: &str, version: &str) -> Result<PathBuf> {
     Ok(folder)
 }
 
-/// Replaces a folder by these packages from PyPI, without their dependencies.
+/// Replaces a folder by these packages from PyPI, without their dependencies. It takes only wheels, because
+/// building a package would install unpinned build tools.
 fn pip(sh: &Shell, folder: &Path, packages: &[&str]) -> Result<()> {
     let python = python(sh)?;
     sh.remove_path(folder)?;
-    cmd!(sh, "{python} -m pip install --no-deps --target {folder} {packages...}")
-        .env("PIP_ROOT_USER_ACTION", "ignore")
-        .env("PIP_DISABLE_PIP_VERSION_CHECK", "1")
-        .run()?;
+    cmd!(
+        sh,
+        "{python} -m pip install --no-deps --only-binary=:all: --target {folder} {packages...}"
+    )
+    .env("PIP_ROOT_USER_ACTION", "ignore")
+    .env("PIP_DISABLE_PIP_VERSION_CHECK", "1")
+    .run()?;
     Ok(())
 }
 

@@ -77,8 +77,8 @@ pub(crate) fn probe(command: Cmd<'_>) -> Option<String> {
     command.quiet().ignore_stderr().read().ok()
 }
 
-/// Returns whether a program on the shell's PATH has this version.
-pub(crate) fn has_version(sh: &Shell, program: &str, version: &str) -> bool {
-    probe(cmd!(sh, "{program} --version"))
+/// Returns whether a program runs and has this version.
+pub(crate) fn has_version(sh: &Shell, program: impl AsRef<Path>, version: &str) -> bool {
+    probe(sh.cmd(program).arg("--version"))
         .is_some_and(|output| output.split_whitespace().any(|word| word == version))
 }
