@@ -5,7 +5,7 @@ use windtunnel_engine::client::Behaviour;
 use windtunnel_engine::kernel::Meter;
 use windtunnel_engine::nats::time::go_duration;
 use windtunnel_engine::world::{
-    ClientSpec, ClusterLink, Input, LinkKind, Role, Topology, TopologyError, World, scenes,
+    ClientSpec, Cluster, ClusterLink, Input, LinkKind, Role, Topology, TopologyError, World, scenes,
 };
 use windtunnel_lesson::Lesson;
 use windtunnel_view::query::calls::is_lookup;
@@ -42,19 +42,21 @@ pub(super) async fn from_topology(
     }
     let clusters =
         topology.clusters.iter().map(|it| format!("{}: {}", it.name, it.servers.join(" ")));
-    let keys = [
+    let mut keys = [
         format!("seed: {seed}\n"),
         section("topology", clusters),
         section("links", topology.links.iter().map(link)),
         section("apps", topology.clients.iter().filter(|it| it.role != Role::Console).map(app)),
     ]
     .concat();
+    if let Some(usual) = parse_topology(&keys) {
+        let pairs = topology.clusters.iter().zip(&usual.clusters);
+        keys += &section("latency", pairs.flat_map(|(own, usual)| latencies(own, usual)));
+    }
     // Parse the keys back, to find out whether they describe the topology completely.
-    let parsed = Lesson::parse("", &format!("---\ntitle: a\nsummary: a\n{keys}---\n## a\na"));
+    let parsed = parse_topology(&keys);
     let mut front = FrontMatter { keys, ..FrontMatter::default() };
-    if !parsed.is_ok_and(|it| {
-        it.topology.clusters == topology.clusters && it.topology.links == topology.links
-    }) {
+    if !parsed.is_some_and(|it| it.clusters == topology.clusters && it.links == topology.links) {
         front.left_out.push(
             "Servers and links have the usual settings, not all those of your run.".to_owned(),
         );
@@ -75,6 +77,30 @@ pub(super) async fn from_topology(
         }
     }
     Ok(front)
+}
+
+/// Returns the topology that some keys of a front matter describe.
+fn parse_topology(keys: &str) -> Option<Topology> {
+    let lesson = Lesson::parse("", &format!("---\ntitle: a\nsummary: a\n{keys}---\n## a\na"));
+    Some(lesson.ok()?.topology)
+}
+
+/// Returns a line for each kind of link in a cluster that differs from the usual one.
+fn latencies(cluster: &Cluster, usual: &Cluster) -> Vec<String> {
+    let mut lines = Vec::new();
+    for (kind, own, usual) in
+        [("", cluster.route, usual.route), (" apps", cluster.access, usual.access)]
+    {
+        if own == usual {
+            continue;
+        }
+        let mut line = format!("{}{kind}: {}", cluster.name, go_duration(own.latency.as_nanos()));
+        if own.bandwidth > 0 {
+            line += &format!(" bandwidth={}", own.bandwidth);
+        }
+        lines.push(line);
+    }
+    lines
 }
 
 /// Returns a key with lines below it; nothing if there are none.

@@ -7,6 +7,7 @@ use windtunnel_engine::kernel::{Rng, block_on};
 use windtunnel_engine::world::{ClusterId, Setup, scenes};
 use windtunnel_lesson::Lesson;
 use windtunnel_lesson::link::SceneRef;
+use windtunnel_lesson::playground::Published;
 
 use super::*;
 use crate::{LessonCommand, Player, PlayerCommand, Source};
@@ -250,4 +251,14 @@ fn line_breaks_in_the_data_of_a_world_add_nothing_to_its_lesson() {
     assert!(!markdown.contains("\n## Injected"), "{markdown}");
     let lesson = Lesson::parse("a.md", &markdown).unwrap();
     assert!(lesson.topology.clients.iter().any(|it| it.publishes == publishes), "{markdown}");
+}
+
+#[test]
+fn a_lesson_made_in_a_playground_has_its_latencies() {
+    for file in ["playgrounds/replicas.md", "playgrounds/objects.md"] {
+        let playground = Lesson::parse(file, Published::find(file).unwrap().text).unwrap();
+        let clusters = playground.topology.clusters.clone();
+        let export = exported(&Player::for_lesson(Arc::new(playground)).unwrap(), None);
+        assert_eq!(Lesson::parse("a.md", &export.markdown).unwrap().topology.clusters, clusters);
+    }
 }
