@@ -35,10 +35,9 @@ pub(crate) fn SaveNotices() -> impl IntoView {
             return None;
         }
         let work = autosave.offer.get()?;
-        let text = match changed_at(&work) {
-            Some(time) => format!("You have saved work here, from {time}."),
-            None => "You have saved work here.".to_owned(),
-        };
+        let text = format!("You have saved work here: {}.", details(&work));
+        let is_only_one =
+            work_store::all().iter().filter(|it| it.label.key == work.label.key).count() <= 1;
         let accept = move |_| {
             focus::move_to_stage();
             loader.continue_work(work.clone());
@@ -48,6 +47,9 @@ pub(crate) fn SaveNotices() -> impl IntoView {
                 {phrase(text)}
                 <span class="notice__buttons">
                     <button type="button" class="btn pri" on:click=accept>"Continue"</button>
+                    <button type="button" class="btn" hidden=is_only_one on:click=move |_| panels.saved_work.set(true)>
+                        "Show all"
+                    </button>
                     <button type="button" class="btn ghost" on:click=move |_| autosave.offer.set(None)>"Not now"</button>
                 </span>
             </p>
@@ -103,16 +105,15 @@ fn WorkList(open: RwSignal<bool>) -> impl IntoView {
             let _ = window().location().assign(&resume_address(&work));
             return;
         };
-        if autosave.is_some_and(Autosave::would_lose_work)
-            && !confirm("Your current work is not saved. Replace it?")
-        {
-            return;
-        }
         open.set(false);
         loader.continue_work(work);
     };
     let delete = move |work: &SavedWork| {
-        if confirm(&format!("Delete “{}” from this browser?", work.label.title())) {
+        if confirm(&format!(
+            "Delete “{}” ({}) from this browser?",
+            work.label.title(),
+            details(work)
+        )) {
             work_store::delete(work);
             all.set(list());
             if let Some(close) = query::<web_sys::HtmlElement>(".saved .help__head button") {
@@ -122,7 +123,9 @@ fn WorkList(open: RwSignal<bool>) -> impl IntoView {
     };
     let row = move |work: SavedWork| {
         let title = work.label.title();
-        let details = details(&work);
+        let origin = if work.label.is_from_link { " · from a link or file" } else { "" };
+        let size = serde_json::to_vec(&work).unwrap_or_default().len().div_ceil(1_000);
+        let details = format!("{}{origin} · {size} kB", details(&work));
         let name = |verb: &str| format!("{verb} {title}, {details}");
         let work = StoredValue::new(work);
         view! {
@@ -155,8 +158,8 @@ fn WorkList(open: RwSignal<bool>) -> impl IntoView {
     };
     view! {
         <p class="quiet">
-            "Your work in playgrounds is saved in this browser. A browser can clear its data, so download "
-            "what you must not lose."
+            "Your work in playgrounds, challenges and programs is saved in this browser. A browser can "
+            "clear its data, so download what you must not lose."
         </p>
         <p hidden=move || !all.read().is_empty()>"Nothing is saved yet."</p>
         <ul class="saved__list">{replaced(move || all.get().into_iter().map(row).collect_view())}</ul>
@@ -180,13 +183,10 @@ async fn read_file(file: &web_sys::File) -> Result<SavedWork, String> {
 
 /// Returns what tells some work from other work with the same title.
 fn details(work: &SavedWork) -> String {
-    let mut parts = Vec::from_iter(changed_at(work));
-    if work.label.is_from_link {
-        parts.push("from a link".to_owned());
+    match changed_at(work) {
+        Some(time) => format!("{} · {time}", work.summary()),
+        None => "from an earlier version".to_owned(),
     }
-    let bytes = serde_json::to_vec(work).unwrap_or_default().len();
-    parts.push(format!("{} kB", bytes.div_ceil(1_000)));
-    parts.join(" · ")
 }
 
 /// Returns the local time of the user's last change, such as "31 Dec 2026, 14:05".

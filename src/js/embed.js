@@ -482,7 +482,9 @@
       if (!isOurOrigin(sender)) return;
       if (message.type === "ready") {
         const isOurContent = contentOf(message.address ?? this.#frame.src) === contentOf(this.#frame.src);
-        this.#origin = isOurContent ? sender : undefined;
+        // A simulator that has shown other content is not trusted again.
+        if (!isOurContent) this.#origin = undefined;
+        else if (!message.started) this.#origin = sender;
       }
       if (!this.#origin || (message.type === "completed" && !isInRange(message))) return;
       if (message.type === "height") return this.#setHeight(message.height);

@@ -78,8 +78,10 @@
     parent.postMessage({ windtunnel: VERSION, ...message, ...(id !== undefined && { id }) }, "*");
   }
 
+  /** The address from which the content has come. A fragment that is no link does not change that. */
+  let address = location.href;
   /** Tells the host what the frame shows, because a page further out can send it to another address. */
-  const sendReady = () => send({ type: "ready", started: engine === "running", address: location.href });
+  const sendReady = () => send({ type: "ready", started: engine === "running", address });
 
   /** @type {(message: Message, why: string) => void} */
   const refuse = (message, why) => send({ type: "error", message: why }, message);
@@ -290,7 +292,11 @@
   addEventListener("message", receive);
   addEventListener("windtunnel:failed", fail);
   narrow.addEventListener("change", sendHeight);
-  addEventListener("hashchange", () => /^#(s|md)=/.test(location.hash) && sendReady());
+  addEventListener("hashchange", ({ newURL }) => {
+    if (!/^#(s|md)=/.test(new URL(newURL).hash)) return;
+    address = newURL;
+    sendReady();
+  });
   const packedLesson = document.querySelector("meta[name=lesson]")?.getAttribute("content");
   if (packedLesson) announce({ type: "open", markdown: packedLesson });
   sendReady();

@@ -7,7 +7,9 @@ use gloo_timers::future::TimeoutFuture;
 use leptos::ev;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
-use leptos_use_event_listener::use_event_listener;
+use leptos_use_event_listener::{
+    UseEventListenerOptions, use_event_listener, use_event_listener_with_options,
+};
 use windtunnel_lesson::limits::Limits;
 use windtunnel_lesson::link::LinkError;
 use windtunnel_player::saved::{Label, SaveError, SavedWork, Stamp};
@@ -18,6 +20,7 @@ use super::handle::PlayerHandle;
 use super::panels::Panels;
 use super::progress::ProgressStore;
 use super::work_store::{self, Slot};
+use crate::browser::dom::confirm;
 use crate::browser::url_options::{UrlOptions, is_framed};
 
 /// The delay between an action and the save, in milliseconds. Actions in that time share one save.
@@ -50,6 +53,7 @@ impl Session {
                 session.label = work.label.clone();
             }
         }
+        session.label.is_from_link |= work.label.is_from_link;
         session
     }
 }
@@ -73,7 +77,7 @@ impl Version {
 pub(crate) struct Autosave {
     /// The reason why the latest work is not saved, unless the user has dismissed it.
     pub(crate) problem: RwSignal<Option<SaveError>>,
-    /// The work of an earlier visit to this sandbox, until the user acts in this one.
+    /// The work of an earlier visit to this content, until the user acts in this one.
     pub(crate) offer: RwSignal<Option<SavedWork>>,
     /// The kind of problem that the user has dismissed.
     dismissed: StoredValue<Option<Discriminant<SaveError>>>,
@@ -83,6 +87,10 @@ pub(crate) struct Autosave {
     saved: StoredValue<Option<Version>>,
     /// The version that the user has downloaded last.
     downloaded: StoredValue<Option<Version>>,
+    /// True if the latest save has left out the run of a program.
+    lacks_run: StoredValue<bool>,
+    /// True once the user has touched the page. Until then, all that a lesson does is its own doing.
+    is_touched: StoredValue<bool>,
     player: PlayerHandle,
     panels: Panels,
     drafts: Drafts,
@@ -104,12 +112,24 @@ impl Autosave {
             session: StoredValue::new(None),
             saved: StoredValue::new(None),
             downloaded: StoredValue::new(None),
+            lacks_run: StoredValue::new(false),
+            is_touched: StoredValue::new(false),
             player,
             panels,
             drafts,
             progress: expect_context(),
         };
         this.save_after_changes();
+        for name in ["click", "input", "keydown"] {
+            let event = ev::Custom::<web_sys::Event>::new(name);
+            let options = UseEventListenerOptions::default().capture(true);
+            let _ = use_event_listener_with_options(
+                window(),
+                event,
+                move |_| this.is_touched.set_value(true),
+                options,
+            );
+        }
         // On a phone, a page in the background may end without further notice.
         let _ = use_event_listener(document(), ev::visibilitychange, move |_| this.save());
         let _ = use_event_listener(window(), ev::pagehide, move |_| this.save());
@@ -130,7 +150,7 @@ impl Autosave {
             self.drafts.edits.track();
             let Some(saved) = self.saved.get_value() else { return };
             let version = self.version();
-            if version.has_action_since(saved) && self.offer.read_untracked().is_some() {
+            if self.has_acted() && self.offer.read_untracked().is_some() {
                 self.offer.set(None);
             }
             if version != saved && !is_due.get_value() {
@@ -144,10 +164,10 @@ impl Autosave {
         });
     }
 
-    /// Begins to save what is on the stage now. If that is new, offers earlier work in the same sandbox.
+    /// Begins to save what is on the stage now. If that is new, offers earlier work in the same content.
     pub(super) fn begin(self, session: Session) {
         let is_new = session.stamp.is_none() && !session.has_changes;
-        let earlier = if is_new && self.outlives_tab() { work_store::all() } else { Vec::new() };
+        let earlier = if is_new && !is_framed() { work_store::all() } else { Vec::new() };
         self.offer.set(earlier.into_iter().find(|work| work.label.key == session.label.key));
         self.session.set_value(Some(session));
         self.saved.set_value(Some(self.version()));
@@ -164,7 +184,7 @@ impl Autosave {
     pub(crate) fn save(self) {
         let Some(mut session) = self.session() else { return };
         let version = self.version();
-        if self.saved.get_value().is_some_and(|saved| version.has_action_since(saved)) {
+        if self.has_acted() {
             session.has_changes = true;
             session.is_whole = true;
         }
@@ -179,6 +199,7 @@ impl Autosave {
         } else if session.is_whole {
             let is_users_work = session.has_changes || session.stamp.is_some();
             let result = self.write(&mut session);
+            self.lacks_run.set_value(is_users_work && result == Err(SaveError::OnlyCode));
             self.report(if is_users_work { result } else { Ok(()) });
         }
         self.session.set_value(Some(session));
@@ -186,6 +207,7 @@ impl Autosave {
 
     fn write(self, session: &mut Session) -> Result<(), SaveError> {
         let mut work = self.capture(session, Limits::SAVED)?;
+        work.check_code_size()?;
         let in_browser = if self.outlives_tab() { work_store::write(&mut work) } else { Ok(()) };
         session.stamp.clone_from(&work.stamp);
         session.has_changes = work.has_changes;
@@ -213,6 +235,7 @@ impl Autosave {
         Ok(SavedWork {
             run: player.with_own_player(|scene, own| own.save(scene, limits))?,
             label: session.label.clone(),
+            streams: player.with_own_player(|_, own| own.playback().stream_names()),
             programs: self.drafts.save(),
             panels: self.panels.open(),
             selection: player.selection().map(|entity| entity.id()),
@@ -260,17 +283,36 @@ impl Autosave {
         self.player.dispatch(PlayerCommand::ShowNotice(notice));
     }
 
-    /// Returns whether the work in a sandbox is neither in the browser nor in a file.
-    pub(crate) fn would_lose_work(self) -> bool {
+    /// Saves the work before it is replaced. If that fails, returns whether the user agrees to lose it.
+    pub(super) fn may_replace(self) -> bool {
+        self.save();
+        !self.would_lose_work() || confirm("Your current work is not saved. Replace it?")
+    }
+
+    /// Returns whether the work is neither in the browser nor in a file.
+    fn would_lose_work(self) -> bool {
         let is_downloaded =
             self.downloaded.get_value().is_some_and(|it| !self.version().has_action_since(it));
         let has_changes = self.session().is_some_and(|session| session.has_changes);
-        self.outlives_tab() && has_changes && !is_downloaded
+        self.outlives_tab() && (has_changes || self.lacks_run.get_value()) && !is_downloaded
     }
 
-    /// Returns whether the work gets an entry in the browser. Of a lesson, only the progress is kept there.
+    /// Returns whether the work gets an entry in the browser. That of a lesson does only if the learner
+    /// designs something or writes code in it.
     fn outlives_tab(self) -> bool {
-        !is_framed() && !self.is_in_lesson()
+        let is_for_building = self.player.with_own_player(|_, own| {
+            let lesson = own.playback().playthrough().map(|play| play.lesson());
+            lesson.is_none_or(|lesson| lesson.goals().any(|(_, goal)| goal.is_tested()))
+        });
+        !is_framed() && (is_for_building || self.drafts.has_own_code())
+    }
+
+    /// Returns whether the user has acted since the last attempt to save.
+    fn has_acted(self) -> bool {
+        if self.is_in_lesson() && !self.is_touched.get_value() {
+            return false;
+        }
+        self.saved.get_value().is_some_and(|saved| self.version().has_action_since(saved))
     }
 
     fn is_in_lesson(self) -> bool {

@@ -104,6 +104,11 @@ impl Drafts {
         self.open_exercise(None);
     }
 
+    /// Returns whether any draft is more than a sample.
+    pub(crate) fn has_own_code(self) -> bool {
+        self.stored.read_untracked().all.values().any(|it| !it.is_sample && !it.code.is_empty())
+    }
+
     /// Returns all drafts, for saving.
     pub(crate) fn save(self) -> ProgramDrafts {
         self.stored.get_untracked()

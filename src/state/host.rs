@@ -1,7 +1,6 @@
 //! Executes the messages of the page around a frame, one after the other, and reports the learner's
 //! progress to it.
 
-use gloo_timers::future::TimeoutFuture;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 use wasm_bindgen_futures::JsFuture;
@@ -16,9 +15,6 @@ use super::handle::PlayerHandle;
 use super::loader::Loader;
 use crate::browser::host;
 use crate::browser::url_options::UrlOptions;
-
-/// The time between two checks of whether a lesson has loaded, in milliseconds.
-const POLL_INTERVAL_MS: u32 = 20;
 
 /// The engine's end of the protocol.
 #[derive(Clone, Copy)]
@@ -39,7 +35,14 @@ pub(crate) fn serve(player: PlayerHandle, loader: Loader, options: &UrlOptions) 
     let is_idle = RwSignal::new(false);
     let is_blank = StoredValue::new(!options.names_something());
     let connection = Connection { player, loader, reporter, is_idle, is_blank };
-    spawn_local(connection.listen());
+    // This follows the first content without a pause, so that the still stays until the host's is open too.
+    let mut is_listening = false;
+    Effect::new(move || {
+        if !is_listening && !loader.loading.get() {
+            is_listening = true;
+            spawn_local(connection.listen());
+        }
+    });
     let autosave = expect_context::<Autosave>();
     let lacks_actions = RwSignal::new(false);
     // A talk remembers nothing anyway.
@@ -76,11 +79,10 @@ fn to_json(report: &Report) -> String {
 
 impl Connection {
     async fn listen(self) {
-        let loaded = self.wait_until_loaded().await;
         if host::connect().is_err() {
             return;
         }
-        if let Err(message) = loaded {
+        if let Some(message) = self.loader.error.get_untracked() {
             host::report(&to_json(&Report::Error { message }));
         }
         loop {
@@ -93,14 +95,6 @@ impl Connection {
             self.is_idle.set(true);
             let _ = JsFuture::from(host::arrival()).await;
         }
-    }
-
-    /// Waits until no lesson is being loaded. Fails if the last one could not be.
-    async fn wait_until_loaded(self) -> Result<(), String> {
-        while self.loader.loading.get_untracked() {
-            TimeoutFuture::new(POLL_INTERVAL_MS).await;
-        }
-        self.loader.error.get_untracked().map_or(Ok(()), Err)
     }
 
     /// Executes a message, and returns its reply if it has one.

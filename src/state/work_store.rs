@@ -99,7 +99,7 @@ pub(super) fn write(work: &mut SavedWork) -> Result<(), SaveError> {
     let now = Date::now() as u64;
     // Two tabs may save in the same millisecond.
     let id = format!("-{now:x}{:x}", (Math::random() * f64::from(u32::MAX)) as u32);
-    let stored = work.stamp.as_ref().and_then(|own| read(&own.id)?.stamp);
+    let stored = work.stamp.as_ref().and_then(|own| read(&own.id));
     let Some(stamp) = work.next_stamp(stored, Stamp { id, changed_at: Some(now) }) else {
         return Ok(());
     };

@@ -35,6 +35,12 @@ test("a challenge fails, shows its harm, and is solved with its controls", { tag
   await expect(result(page)).toHaveText("Before your last change, 1 of 4 passed");
   await slide(page, "Most deliveries", "ArrowLeft", 1);
   await slide(page, "Most orders without", "ArrowLeft", 1);
+  // Another day, in another tab.
+  await page.goto("guide-limits.html");
+  await page.evaluate(() => sessionStorage.clear());
+  await open(page, "challenge-bill-every-order.html");
+  await button(page.getByTestId("notice"), "Continue").click();
+  await expect(page.getByTestId("notice")).toBeHidden();
   await page.reload();
   await button(page, "Run the tests").click();
   await expect(result(page)).toHaveText("4 of 4 tests pass. Press Next to go on.");

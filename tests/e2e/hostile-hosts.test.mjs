@@ -57,7 +57,12 @@ test("the element hears only its own content, and only scores that are in range"
   await complete(7);
   await frame.goto(`${host.origin}/other`);
   await complete(2);
-  await frame.goto(`${baseURL}embed.html?embed=1${fragment(TEMPLATE)}`);
+  await frame.goto(`${baseURL}lesson-work-queue.html?embed=1${fragment(TEMPLATE)}`);
+  // Taking the link out of the address again wins no trust back.
+  await frame.evaluate(() => {
+    location.replace("#");
+    windtunnelHost.connect();
+  });
   await complete(3);
   await page.waitForFunction(() => arrived === 4);
   expect(await page.evaluate(() => scores)).toEqual([1]);

@@ -5,13 +5,13 @@ import { accessibilityFindings } from "./support/accessibility.mjs";
 import { fragment, PLAYGROUND, TEMPLATE } from "./support/course.mjs";
 import { expect, test } from "./support/fixtures.mjs";
 import { button, enter, more, open, openTab, rest, visit } from "./support/page.mjs";
-import { code, editor } from "./support/program.mjs";
+import { code, paste } from "./support/program.mjs";
 import { started } from "./support/wait.mjs";
 
 const EMPTY = "playground-empty.html";
 
 const notice = (page) => page.getByTestId("notice");
-const bucket = (page, name) => page.locator(".stage__svg").getByText(`KV_${name}`).first();
+const bucket = (page, name) => page.locator(".stream-row", { hasText: `KV_${name}` });
 const draft = (page) => page.getByRole("textbox", { name: "Your lesson, in Markdown" });
 const list = (page) => page.getByRole("dialog", { name: "Saved work" });
 
@@ -54,7 +54,7 @@ test("a later visit starts fresh, and continues the world and the code on reques
   await open(earlier, EMPTY);
   await enter(earlier, "nats kv add mine");
   await openTab(earlier, "Program");
-  await editor(earlier).fill("print(1)");
+  await paste(earlier, "print(1)");
   await earlier.goto("about:blank");
   await earlier.close();
 
@@ -67,7 +67,7 @@ test("a later visit starts fresh, and continues the world and the code on reques
     await enter(page, "nats kv add other");
     await expect(notice(page)).toBeHidden();
     await openTab(page, "Program");
-    await editor(page).fill("print(2)");
+    await paste(page, "print(2)");
     await more(page, "Saved work");
     await expect(list(page).getByRole("listitem")).toHaveCount(2);
     expect(await accessibilityFindings(page)).toEqual([]);
@@ -147,7 +147,7 @@ for (const [state, breakStorage] of Object.entries({ full: fillStorage, denied: 
     // The page saves at once when it is hidden.
     await page.evaluate(() => document.dispatchEvent(new Event("visibilitychange")));
     await rest(page);
-    await expect(notice(page)).toBeHidden();
+    await expect(notice(page)).not.toContainText("storage is full");
 
     await open(page, "playground-mirror.html");
     expect(questions).toHaveLength(2);

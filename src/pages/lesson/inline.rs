@@ -87,7 +87,7 @@ fn page_link(url: String, text: String, class: &'static str) -> AnyView {
         let text = text.clone();
         // Anyone can give a link the text of another address. `<bdi>` keeps that text from reversing the host.
         let host = is_third_party.then(|| {
-            let host = if absolute.protocol() == "mailto:" { absolute.pathname() } else { absolute.host() };
+            let host = if absolute.protocol() == "mailto:" { absolute.href() } else { absolute.host() };
             view! { " "<bdi class="quiet link-host" dir="ltr" translate="no">{format!("({host})")}</bdi> }
         });
         view! { <a href=absolute.href() target="_blank" rel="noopener noreferrer" class=class><bdi>{text}</bdi></a>{host} }

@@ -251,7 +251,7 @@ pub(super) fn DraftButtons(store: DraftStore) -> impl IntoView {
                 {move || phrase(match store.note.get() {
                     note if !note.is_empty() => note,
                     _ if is_unsaved.get() || !Area::Browser.is_available() => INVITATION.to_owned(),
-                    _ => format!("{INVITATION} Your draft stays in this browser."),
+                    _ => format!("{INVITATION} Your draft stays in this browser; download it to be safe."),
                 })}
             </p>
         </div>

@@ -162,6 +162,9 @@ impl Loader {
 
     /// Continues saved work. Work in the third-party playground that is shown gets its present text.
     pub(crate) fn continue_work(self, work: SavedWork) {
+        if !self.autosave.may_replace() {
+            return;
+        }
         let shown = self.autosave.session().filter(|it| it.label.key == work.label.key);
         self.show(match shown.and_then(|session| session.label.markdown) {
             Some(text) => {
@@ -175,7 +178,7 @@ impl Loader {
     pub(crate) fn restart(self) {
         let Self { player, autosave, .. } = self;
         player.command_what_if(WhatIf::end);
-        if self.lesson.read_untracked().is_some() {
+        if self.lesson.read_untracked().is_some() || !autosave.may_replace() {
             return;
         }
         let source = player.with_own_player(|scene, own| match own.playback().playground() {

@@ -14,7 +14,7 @@ export async function code(page) {
 }
 
 /** Pastes code over that in the editor. */
-async function paste(page, text) {
+export async function paste(page, text) {
   await editor(page).press("ControlOrMeta+a");
   await editor(page).evaluate((element, text) => {
     const clipboardData = new DataTransfer();

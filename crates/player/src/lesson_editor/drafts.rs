@@ -5,6 +5,9 @@ use serde::{Deserialize, Serialize};
 use windtunnel_lesson::playground;
 use windtunnel_lesson::third_party::TEMPLATE;
 
+/// The bytes that an edit can always remove without leaving an earlier draft.
+const MAX_SMALL_EDIT_BYTES: usize = 100;
+
 /// The author's drafts, as the browser stores them.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Drafts {
@@ -81,12 +84,17 @@ impl OpenDraft {
         self.added.push(self.text.clone());
     }
 
-    /// Replaces the text in the editor by its next version.
+    /// Replaces the text in the editor by its next version. An edit that removes most of a text may be a slip,
+    /// so that text stays as an earlier draft.
     pub fn edit(&mut self, text: &str) {
-        if self.added.last() == Some(&self.text) {
-            self.added.pop();
-        } else if !self.is_linked {
-            self.removed.push(self.text.clone());
+        let removed_bytes = self.text.len().saturating_sub(text.len());
+        let may_be_slip = removed_bytes > text.len().max(MAX_SMALL_EDIT_BYTES);
+        if !self.is_linked && !may_be_slip {
+            if self.added.last() == Some(&self.text) {
+                self.added.pop();
+            } else {
+                self.removed.push(self.text.clone());
+            }
         }
         self.open(text);
     }
@@ -156,6 +164,15 @@ mod tests {
             store(&mut tab, &mut drafts);
         }
         assert_eq!(drafts.except(""), ["theirs!!", "mine"]);
+    }
+
+    #[test]
+    fn a_text_that_is_typed_over_stays() {
+        let mine = "word ".repeat(50);
+        let drafts = Drafts { text: mine.clone(), earlier: Vec::new() };
+        let mut tab = OpenDraft::latest(&drafts);
+        tab.edit("c");
+        assert_eq!(tab.apply_to(drafts).except("c"), [mine]);
     }
 
     #[test]

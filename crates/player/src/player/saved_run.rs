@@ -56,6 +56,25 @@ impl SavedRun {
         self.furthest == 0
     }
 
+    /// Returns whether saving this in place of an earlier run of a sandbox would lose some of that one, as
+    /// after an action in the past. A lesson goes back only when the learner takes a step again.
+    pub(crate) fn drops_part_of(&self, earlier: &Self) -> bool {
+        if self.shown.is_none() || self.link == earlier.link {
+            return false;
+        }
+        let (Ok(now), Ok(then)) = (self.link(Limits::SAVED), earlier.link(Limits::SAVED)) else {
+            return true;
+        };
+        let [actions_now, actions_then] = [&now, &then].map(|link| {
+            let mut inputs = link.inputs();
+            inputs.retain(|logged| !logged.input.is_reply());
+            inputs
+        });
+        now.scene != then.scene
+            || (now.has_only_code && !then.has_only_code)
+            || !actions_now.starts_with(&actions_then)
+    }
+
     /// Returns the saved link; none if it is damaged, or belongs to another lesson.
     pub(super) fn link_in(&self, lesson: &Lesson) -> Option<Link> {
         let link = self.link(Limits::FILE).ok()?;

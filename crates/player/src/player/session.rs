@@ -40,6 +40,15 @@ impl Playback {
         }
     }
 
+    /// Returns the names of the streams at the end of this branch, sorted and each once.
+    pub fn stream_names(&self) -> Vec<String> {
+        let streams = self.timeline.history().head().streams();
+        let mut names: Vec<String> = streams.iter().map(|stream| stream.name.to_string()).collect();
+        names.sort();
+        names.dedup();
+        names
+    }
+
     /// Returns each task that the learner has done or has had help with, and whether they did it alone.
     pub(crate) fn task_outcomes(&self) -> impl Iterator<Item = (ItemId, bool)> {
         self.lesson.task_outcomes()

@@ -17,8 +17,10 @@ use crate::drawer::OpenPanels;
 use crate::host::PreparedContent;
 use crate::player::SavedRun;
 
-/// The most characters of a title.
-const MAX_TITLE_CHARS: usize = 80;
+/// The most characters of a title or name in a list.
+const MAX_NAME_CHARS: usize = 80;
+/// The most streams that a summary names.
+const MAX_NAMED_STREAMS: usize = 3;
 /// The most drafts of programs in a file.
 const MAX_DRAFTS: usize = 1_000;
 
@@ -31,6 +33,8 @@ pub struct SavedWork {
     pub run: SavedRun,
     /// The content in which it was made.
     pub label: Label,
+    /// The names of its streams, by which the user can tell it from other work.
+    pub streams: Vec<String>,
     /// The code in the tab *Program*.
     pub programs: ProgramDrafts,
     /// The drawer's open tab and its height.
@@ -52,7 +56,7 @@ pub struct Label {
     title: String,
     /// A name by which a later visit to the same content finds the work.
     pub key: String,
-    /// True if the work began with someone's link.
+    /// True if the work began with a link or a file, which may be anyone's.
     pub is_from_link: bool,
     /// The text of a third-party lesson or playground.
     pub markdown: Option<String>,
@@ -102,8 +106,12 @@ impl Label {
         if self.title.is_empty() {
             return "Sandbox".to_owned();
         }
-        self.title.chars().take(MAX_TITLE_CHARS).collect()
+        shorten(&self.title)
     }
+}
+
+fn shorten(name: &str) -> String {
+    name.chars().take(MAX_NAME_CHARS).collect()
 }
 
 fn digest(seed: u64, text: &str) -> String {
@@ -113,7 +121,7 @@ fn digest(seed: u64, text: &str) -> String {
 }
 
 impl SavedWork {
-    /// Reads a file that was downloaded. It may be anyone's, so it continues no entry of this browser.
+    /// Reads a file that was downloaded. It may be anyone's, so it gets an entry only when the user acts.
     ///
     /// # Errors
     /// The reason why it cannot be opened, as a clause.
@@ -131,9 +139,9 @@ impl SavedWork {
             ));
         }
         Ok(Self {
-            label: Label { markdown: work.label.markdown, ..Label::default() },
+            label: Label { markdown: work.label.markdown, is_from_link: true, ..Label::default() },
             stamp: None,
-            has_changes: true,
+            has_changes: false,
             ..work
         })
     }
@@ -154,6 +162,31 @@ impl SavedWork {
         })
     }
 
+    /// Returns its contents in a few words, such as "ORDERS, TASKS, code".
+    pub fn summary(&self) -> String {
+        let mut parts: Vec<String> =
+            self.streams.iter().take(MAX_NAMED_STREAMS).map(|it| shorten(it)).collect();
+        if self.streams.is_empty() {
+            parts.push("no streams".to_owned());
+        }
+        if self.streams.len() > MAX_NAMED_STREAMS {
+            parts.push(format!("{} more", self.streams.len() - MAX_NAMED_STREAMS));
+        }
+        if self.programs.all.values().any(|draft| !draft.code.is_empty()) {
+            parts.push("code".to_owned());
+        }
+        parts.join(", ")
+    }
+
+    /// Checks that its code leaves room in the browser for other work.
+    ///
+    /// # Errors
+    /// The limit that it exceeds.
+    pub fn check_code_size(&self) -> Result<(), LinkError> {
+        Ok(Limits::SAVED
+            .check_length(&serde_json::to_string(&self.programs).unwrap_or_default())?)
+    }
+
     /// Checks that its run holds all that the user has done.
     ///
     /// # Errors
@@ -170,10 +203,12 @@ impl SavedWork {
     }
 
     /// Returns the stamp with which to write it to the browser; none if it must not be written. `stored` is
-    /// the stamp that its entry has now, and `new` that of a new entry.
-    pub fn next_stamp(&self, stored: Option<Stamp>, new: Stamp) -> Option<Stamp> {
-        // If another tab has changed the entry, each goes on with its own.
-        let own = stored.filter(|stored| self.stamp.as_ref() == Some(stored));
+    /// what its entry holds now, and `new` the stamp of a new entry.
+    pub fn next_stamp(&self, stored: Option<Self>, new: Stamp) -> Option<Stamp> {
+        // The entry stays as it is if another tab has changed it, or if it holds something that this lacks.
+        let continued =
+            stored.filter(|it| it.stamp == self.stamp && !self.run.drops_part_of(&it.run));
+        let own = continued.and_then(|stored| stored.stamp);
         if !self.has_changes {
             return own;
         }
@@ -206,7 +241,7 @@ mod tests {
     use windtunnel_lesson::playground::TEMPLATE;
 
     use super::*;
-    use crate::{Player, Source};
+    use crate::{Player, PlayerCommand, Source};
 
     fn stamp(id: &str, changed_at: u64) -> Stamp {
         Stamp { id: id.to_owned(), changed_at: Some(changed_at) }
@@ -214,8 +249,9 @@ mod tests {
 
     #[test]
     fn only_an_action_creates_an_entry_and_only_its_own_tab_changes_it() {
-        let next = |own, stored, has_changes| {
+        let next = |own, stored: Option<Stamp>, has_changes| {
             let work = SavedWork { stamp: own, has_changes, ..SavedWork::default() };
+            let stored = stored.map(|it| SavedWork { stamp: Some(it), ..SavedWork::default() });
             work.next_stamp(stored, stamp("new", 9))
         };
         let own = || Some(stamp("a", 1));
@@ -230,6 +266,24 @@ mod tests {
     }
 
     #[test]
+    fn an_action_in_the_past_leaves_the_entry_with_the_later_actions() {
+        let scene = SceneRef::Named("empty".to_owned());
+        let mut player = Player::for_scene("empty").unwrap();
+        let enter = |player: &mut Player, line| {
+            player.enter(line);
+            while player.tick(100.0) {}
+            let run = player.save(&scene, Limits::SAVED).unwrap();
+            SavedWork { run, stamp: Some(stamp("a", 1)), has_changes: true, ..SavedWork::default() }
+        };
+        let first = enter(&mut player, "nats kv add one");
+        let second = enter(&mut player, "nats kv add two");
+        assert_eq!(second.next_stamp(Some(first), stamp("new", 2)), Some(stamp("a", 2)));
+        player.dispatch(PlayerCommand::Undo);
+        let other = enter(&mut player, "nats stream ls");
+        assert_eq!(other.next_stamp(Some(second), stamp("new", 2)), Some(stamp("new", 2)));
+    }
+
+    #[test]
     fn work_keeps_its_starting_world_when_its_playground_changes() {
         let playground = |text: &str| Arc::new(Lesson::parse("playgrounds/a.md", text).unwrap());
         let mut player = Player::for_lesson(playground(TEMPLATE)).unwrap();
@@ -239,7 +293,7 @@ mod tests {
         let run = player.save(&scene, Limits::SAVED).unwrap();
         let work = SavedWork { run, stamp: Some(stamp("a", 1)), ..SavedWork::default() };
         let read = SavedWork::from_file(&serde_json::to_string(&work).unwrap()).unwrap();
-        assert_eq!(read.stamp, None);
+        assert_eq!(read.next_stamp(Some(work), stamp("new", 2)), None, "a file is not stored");
 
         let changed = playground(&TEMPLATE.replace("topology:", "seed: 77\ntopology:"));
         assert_ne!(changed.topology.seed, player.world().topology().seed);
