@@ -3,6 +3,8 @@
 //! Labels are placed in the order of their importance; one that would cover something is left out of the
 //! picture (it is still in the inspector).
 
+use std::ops::Range;
+
 use crate::base::palette::Token;
 use crate::model::{Anchor, Chip, ChipLook, Label, Pill, Point, Rect, TextStyle};
 
@@ -121,35 +123,44 @@ pub(crate) fn pick_most_urgent<T, K: Ord>(
 
 /// Returns as much of a text as fits into a width, with an ellipsis if something is missing.
 pub(crate) fn fit(text: &str, style: TextStyle, width: f64) -> String {
-    if style.width(text) <= width {
+    let head: Vec<char> = text.chars().take(too_many_chars(style, width)).collect();
+    if style.width(&String::from_iter(&head)) <= width {
         return text.to_owned();
     }
-    let mut kept: String = text.to_owned();
-    while !kept.is_empty() {
-        kept.pop();
-        let shortened = format!("{}…", kept.trim_end());
-        if style.width(&shortened) <= width {
-            return shortened;
-        }
-    }
-    String::new()
+    longest_fitting(0..head.len(), style, width, |kept| {
+        format!("{}…", String::from_iter(&head[..kept]).trim_end())
+    })
 }
 
 /// Shortens a name in the middle, because its beginning and end say most.
 pub(crate) fn fit_name(name: &str, style: TextStyle, width: f64) -> String {
-    if style.width(name) <= width {
+    let head: Vec<char> = name.chars().take(too_many_chars(style, width)).collect();
+    if style.width(&String::from_iter(&head)) <= width {
         return name.to_owned();
     }
-    let chars: Vec<char> = name.chars().collect();
-    let shortened_to = |kept: usize| -> String {
-        let head = kept.div_ceil(2);
-        let tail = kept / 2;
-        let head = chars.iter().take(head);
-        let tail = chars.iter().skip(chars.len() - tail);
-        head.chain(&['…']).chain(tail).collect()
-    };
-    let candidates = (1..chars.len()).rev().map(shortened_to);
-    candidates.into_iter().find(|text| style.width(text) <= width).unwrap_or_default()
+    let reversed_tail: Vec<char> = name.chars().rev().take(head.len()).collect();
+    longest_fitting(1..head.len(), style, width, |kept| {
+        let tail = reversed_tail[..kept / 2].iter().rev();
+        head[..kept.div_ceil(2)].iter().chain(&['…']).chain(tail).collect()
+    })
+}
+
+/// Returns a number of characters that never fits into a width, so that no more of a text need be read.
+fn too_many_chars(style: TextStyle, width: f64) -> usize {
+    let narrowest = style.width("i");
+    (width / narrowest + 2.0) as usize
+}
+
+/// Returns the text for the greatest length that fits, or an empty one. Texts must widen with their length.
+fn longest_fitting(
+    lengths: Range<usize>,
+    style: TextStyle,
+    width: f64,
+    shortened_to: impl Fn(usize) -> String,
+) -> String {
+    let lengths: Vec<usize> = lengths.collect();
+    let fitting = lengths.partition_point(|kept| style.width(&shortened_to(*kept)) <= width);
+    lengths[..fitting].last().copied().map(shortened_to).unwrap_or_default()
 }
 
 #[cfg(test)]
