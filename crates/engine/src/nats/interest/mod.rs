@@ -80,7 +80,7 @@ impl<T: Clone + Ord> Interest<T> {
         if !self.contains(pattern, queue, value) {
             return false;
         }
-        Arc::make_mut(&mut self.root).remove(Some(pattern), queue, value);
+        Arc::make_mut(&mut self.root).remove(pattern, queue, value);
         self.cache.clear();
         true
     }
@@ -133,7 +133,7 @@ impl<T: Clone + Ord> Interest<T> {
         let mut plain = Vec::new();
         let mut queues: BTreeMap<&Subject, Vec<T>> = BTreeMap::new();
         if !has_empty_token(subject) {
-            self.root.visit(Some(subject), &mut |node| {
+            self.root.visit(subject, &mut |node| {
                 plain.extend_from_slice(&node.plain);
                 for (queue, members) in &node.queues {
                     queues.entry(queue).or_default().extend_from_slice(members);
@@ -153,7 +153,7 @@ impl<T: Clone + Ord> Interest<T> {
 
     /// Returns whether anybody subscribes to this subject, by any pattern.
     pub(crate) fn has_interest(&self, subject: &str) -> bool {
-        !has_empty_token(subject) && self.root.visit(Some(subject), &mut |_| true)
+        !has_empty_token(subject) && self.root.visit(subject, &mut |_| true)
     }
 
     /// Returns whether anybody has subscribed to exactly this pattern, as a member of this queue group or

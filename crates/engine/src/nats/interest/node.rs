@@ -1,10 +1,11 @@
-//! The trie of the interest index: one node per pattern, one edge per token.
+//! The trie of the interest index: one node per pattern, one edge per token. Nothing here recurses, so the
+//! depth of a pattern cannot overflow the stack.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::nats::Subject;
-use crate::nats::subject::next_token;
+use crate::nats::subject::{next_token, tokens};
 
 #[derive(Debug, Clone)]
 pub(super) struct Node<T> {
@@ -31,6 +32,26 @@ impl<T> Default for Node<T> {
     }
 }
 
+impl<T> Node<T> {
+    fn take_children(&mut self) -> impl Iterator<Item = Arc<Self>> + use<T> {
+        std::mem::take(&mut self.literal)
+            .into_values()
+            .chain(self.any.take())
+            .chain(self.rest.take())
+    }
+}
+
+impl<T> Drop for Node<T> {
+    fn drop(&mut self) {
+        let mut orphans: Vec<_> = self.take_children().collect();
+        while let Some(orphan) = orphans.pop() {
+            if let Some(mut node) = Arc::into_inner(orphan) {
+                orphans.extend(node.take_children());
+            }
+        }
+    }
+}
+
 impl<T: Clone + Ord> Node<T> {
     pub(super) fn child(&self, token: &str) -> Option<&Arc<Self>> {
         match token {
@@ -49,56 +70,79 @@ impl<T: Clone + Ord> Node<T> {
         Arc::make_mut(child)
     }
 
-    fn is_empty(&self) -> bool {
-        self.plain.is_empty()
-            && self.queues.is_empty()
-            && self.literal.is_empty()
-            && self.any.is_none()
-            && self.rest.is_none()
+    /// Returns whether it has more than one child or subscription, so that it outlives the loss of one.
+    fn has_several_uses(&self) -> bool {
+        let children = self.literal.len() + self.any.iter().len() + self.rest.iter().len();
+        children + self.plain.len() + self.queues.values().flatten().take(2).count() > 1
     }
 
     /// Calls `found` with every node whose pattern matches the subject, until it returns true. Returns
-    /// whether it did. `subject` is the part that is not matched yet; `None` if all of it is.
+    /// whether it did.
     pub(super) fn visit<'a>(
         &'a self,
-        subject: Option<&str>,
+        subject: &str,
         found: &mut impl FnMut(&'a Self) -> bool,
     ) -> bool {
-        let Some(subject) = subject else {
-            return !(self.plain.is_empty() && self.queues.is_empty()) && found(self);
-        };
-        let (token, rest) = next_token(subject);
-        self.rest.as_ref().is_some_and(|child| found(child))
-            || self.any.as_ref().is_some_and(|child| child.visit(rest, found))
-            || self.literal.get(token).is_some_and(|child| child.visit(rest, found))
+        // Each node comes with the part of the subject that is not matched yet. Only a fork allocates.
+        let mut next = Some((self, Some(subject)));
+        let mut forks = Vec::new();
+        while let Some((node, unmatched)) = next.take().or_else(|| forks.pop()) {
+            let Some(unmatched) = unmatched else {
+                if !(node.plain.is_empty() && node.queues.is_empty()) && found(node) {
+                    return true;
+                }
+                continue;
+            };
+            if node.rest.as_ref().is_some_and(|child| found(child)) {
+                return true;
+            }
+            let (token, rest) = next_token(unmatched);
+            for child in node.any.iter().chain(node.literal.get(token)) {
+                forks.extend(next.replace((child, rest)));
+            }
+        }
+        false
     }
 
     /// Removes a subscription that exists, and the nodes it leaves empty.
-    pub(super) fn remove(&mut self, pattern: Option<&str>, queue: Option<&str>, value: &T) {
-        let Some(pattern) = pattern else {
-            let values = match queue {
-                None => &mut self.plain,
-                Some(queue) => self.queues.entry(queue.into()).or_default(),
-            };
-            if let Ok(at) = values.binary_search(value) {
-                values.remove(at);
+    pub(super) fn remove(&mut self, pattern: &str, queue: Option<&str>, value: &T) {
+        let kept_depth = self.depth_with_other_uses(pattern);
+        let mut path = tokens(pattern);
+        let node = path.by_ref().take(kept_depth).fold(self, Self::child_mut);
+        match path.next() {
+            Some("*") => node.any = None,
+            Some(">") => node.rest = None,
+            Some(token) => drop(node.literal.remove(token)),
+            None => node.remove_value(queue, value),
+        }
+    }
+
+    /// Returns the depth of the last node on a subscription's path that is needed without it.
+    fn depth_with_other_uses(&self, pattern: &str) -> usize {
+        let mut deepest = 0;
+        let mut node = self;
+        for (index, token) in tokens(pattern).enumerate() {
+            let Some(child) = node.child(token) else { break };
+            if child.has_several_uses() {
+                deepest = index + 1;
             }
-            if values.is_empty()
-                && let Some(queue) = queue
-            {
-                self.queues.remove(queue);
-            }
-            return;
+            node = child;
+        }
+        deepest
+    }
+
+    fn remove_value(&mut self, queue: Option<&str>, value: &T) {
+        let values = match queue {
+            None => &mut self.plain,
+            Some(queue) => self.queues.entry(queue.into()).or_default(),
         };
-        let (token, rest) = next_token(pattern);
-        let child = self.child_mut(token);
-        child.remove(rest, queue, value);
-        if child.is_empty() {
-            match token {
-                "*" => self.any = None,
-                ">" => self.rest = None,
-                _ => drop(self.literal.remove(token)),
-            }
+        if let Ok(at) = values.binary_search(value) {
+            values.remove(at);
+        }
+        if values.is_empty()
+            && let Some(queue) = queue
+        {
+            self.queues.remove(queue);
         }
     }
 

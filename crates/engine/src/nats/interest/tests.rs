@@ -180,3 +180,13 @@ fn an_invalid_pattern_is_not_taken() {
     }
     assert!(index.is_empty());
 }
+
+#[test]
+fn a_very_deep_pattern_does_not_overflow_the_stack() {
+    let pattern = vec!["a"; 100_000].join(".");
+    let mut interest = Interest::default();
+    assert!(interest.insert(&pattern, None, 1));
+    assert!(interest.has_interest(&pattern));
+    assert!(interest.remove(&pattern, None, &1));
+    assert!(interest.is_empty());
+}
