@@ -134,8 +134,8 @@ impl StoredLog {
         while let Some(entry) = self.read::<InputRecord<'_>>()? {
             if !entry.replay(world) {
                 return Err(self.refusal(&format!(
-                    "is from another version of the bridge, or lacks lines: the replay differs at \
-                     line {}",
+                    "is from another version of the bridge, lacks lines, or has a request beyond the limits \
+                     in docs/limits.md: the replay differs at line {}",
                     self.lines
                 )));
             }

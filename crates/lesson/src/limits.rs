@@ -10,6 +10,9 @@ use windtunnel_engine::kernel::Work;
 /// The size in bytes up to which a text is compressed as well as possible. Beyond it, speed matters more.
 const MAX_BEST_COMPRESSION_BYTES: usize = 200_000;
 
+/// The most clients that a link or saved work may add. Those that are removed again stay in the world.
+pub(crate) const MAX_ADDED_CLIENTS: usize = 1_000;
+
 /// The limits of one kind of text.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Limits {

@@ -10,10 +10,11 @@ use serde::{Deserialize, Serialize, Serializer};
 use windtunnel_engine::client::user_program::ProgramInput;
 use windtunnel_engine::kernel::{LoggedInput, Time};
 use windtunnel_engine::nats::go_json::is_default;
+use windtunnel_engine::nats::limits::{LimitError, check_count};
 use windtunnel_engine::world::what_if::{Change, Run};
 use windtunnel_engine::world::{Input, JetStreamId, Role, Topology, TopologyError, World, scenes};
 
-use super::limits::{Limits, PackError, pack};
+use super::limits::{Limits, MAX_ADDED_CLIENTS, PackError, pack};
 
 /// The version of links that this page writes, and the only one that it reads.
 pub const VERSION: u32 = 5;
@@ -174,6 +175,9 @@ pub enum LinkError {
     /// It exceeds a limit of size.
     #[error(transparent)]
     TooLarge(PackError),
+    /// An input has a name, subject or list that is too large.
+    #[error(transparent)]
+    Limit(#[from] LimitError),
     /// It is truncated or altered.
     #[error("this link is damaged; copy the whole link, from beginning to end")]
     Damaged,
@@ -335,12 +339,22 @@ impl Link {
         }
         let link: Self =
             serde_json::from_slice(&limits.unpack(body)?).map_err(|_| LinkError::Damaged)?;
+        link.check_inputs()?;
         let last_input_position =
             link.inputs.iter().fold(0, |sum: u64, delta| sum.saturating_add(delta.steps));
         match link.position.max(last_input_position) {
             found if found > limits.steps => Err(LinkError::TooFar { found, limit: limits.steps }),
             _ => Ok(link),
         }
+    }
+
+    fn check_inputs(&self) -> Result<(), LimitError> {
+        let mut added_clients = 0;
+        for delta in &self.inputs {
+            delta.input.check_limits()?;
+            added_clients += usize::from(matches!(delta.input, Input::AddClient(_)));
+        }
+        check_count("a session", added_clients, MAX_ADDED_CLIENTS, "added apps")
     }
 
     /// Returns the session up to the position that is shown, as a run.

@@ -17,6 +17,7 @@ use windtunnel_engine::client::{Call, Dialect, Draft, OpId, Outcome};
 use windtunnel_engine::kernel::{Span, Time};
 use windtunnel_engine::nats::Message;
 use windtunnel_engine::nats::api::ApiError;
+use windtunnel_engine::nats::limits::check_fields;
 
 use super::Invocation;
 
@@ -284,7 +285,10 @@ impl<'a> Run<'a> {
         call: impl FnOnce() -> Call,
     ) -> HandlerResult<&'a OpView<'a>> {
         let Some(view) = self.ops.get(self.used) else {
-            return Err(Stop::Issue(Box::new(call().in_domain(self.domain)), self.at));
+            let call = call().in_domain(self.domain);
+            // The world would refuse such a call, and the command would wait for ever.
+            check_fields(&call).map_err(|limit| self.fail(limit))?;
+            return Err(Stop::Issue(Box::new(call), self.at));
         };
         self.used += 1;
         Ok(view)

@@ -1,6 +1,7 @@
 //! Checks calls before anything is sent.
 
 use crate::kernel::Span;
+use crate::nats::limits::check_subject;
 use crate::nats::subject::{has_no_empty_token, is_valid_pattern};
 
 use super::draft::MAX_COUNT;
@@ -78,7 +79,10 @@ pub(super) fn check(call: &Call) -> Result<(), InvalidCall> {
         Call::Object(op) => Ok(op.check()?),
         Call::Upload(upload) => {
             upload.check()?;
-            upload.then.iter().try_for_each(|last| check_message_size(last.size()))?;
+            if let Some(last) = &upload.then {
+                check_message_size(last.size())?;
+                check_subject("a subject", &last.subject).map_err(|limit| limit.to_string())?;
+            }
             // The subject is repeated with every chunk, so it must fit that many times.
             check_total_size(
                 &Draft { subject: upload.subject.clone(), ..Draft::default() },
@@ -142,6 +146,8 @@ fn check_message_size(bytes: u64) -> Result<(), InvalidCall> {
 }
 
 fn check_publish_subject(subject: &str) -> Result<(), InvalidCall> {
+    // The input was within the limits, but a template or the name of an object makes a longer subject.
+    check_subject("a subject", subject).map_err(|limit| limit.to_string())?;
     if has_no_empty_token(subject) && !subject.contains(char::is_whitespace) {
         return Ok(());
     }

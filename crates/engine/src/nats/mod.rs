@@ -10,6 +10,7 @@ pub mod go_json;
 mod headers;
 mod id;
 pub(crate) mod interest;
+pub mod limits;
 mod message;
 pub mod protocol;
 pub mod subject;

@@ -1,8 +1,8 @@
 //! Subjects and wildcard patterns: validity, matching, overlap, containment.
 //!
 //! A subject is dot-separated tokens, case-sensitive. In a pattern a token `*` stands for exactly
-//! one token and a last token `>` for one or more; `e*` or `b>` are ordinary tokens. Everything here
-//! works on `&str` without allocating: these are the innermost loops of a server.
+//! one token and a last token `>` for one or more; `e*` or `b>` are ordinary tokens. The functions
+//! work on `&str` without allocating: they are the innermost loops of a server.
 
 use std::iter::successors;
 use std::sync::Arc;
@@ -98,6 +98,36 @@ pub fn overlaps(a: &str, b: &str) -> bool {
         }
         a = rest_a;
         b = rest_b;
+    }
+}
+
+/// Patterns that are compared with many others, and so are split into tokens only once.
+pub(crate) struct Patterns<'a>(Vec<(&'a str, Vec<&'a str>)>);
+
+impl<'a> Patterns<'a> {
+    pub(crate) fn new(patterns: &'a [String]) -> Self {
+        Self(patterns.iter().map(|pattern| (pattern.as_str(), tokens(pattern).collect())).collect())
+    }
+
+    /// Returns those for which [`overlaps`] holds, with their indexes.
+    pub(crate) fn overlapping(&self, other: &str) -> impl Iterator<Item = (usize, &'a str)> {
+        let other: Vec<&str> = tokens(other).collect();
+        let found =
+            self.0.iter().enumerate().filter(move |(_, (_, own))| tokens_overlap(own, &other));
+        found.map(|(index, (pattern, _))| (index, *pattern))
+    }
+}
+
+fn tokens_overlap(mut a: &[&str], mut b: &[&str]) -> bool {
+    loop {
+        match (a, b) {
+            ([], []) | ([">"], [_, ..]) | ([_, ..], [">"]) => return true,
+            ([x, rest_a @ ..], [y, rest_b @ ..]) if *x == "*" || *y == "*" || x == y => {
+                a = rest_a;
+                b = rest_b;
+            }
+            _ => return false,
+        }
     }
 }
 
@@ -225,6 +255,7 @@ mod tests {
             let common = all_subjects().iter().any(|s| matches(&a, s) && matches(&b, s));
             prop_assert_eq!(overlaps(&a, &b), common);
             prop_assert_eq!(overlaps(&b, &a), common);
+            prop_assert_eq!(Patterns::new(&[a]).overlapping(&b).count(), usize::from(common));
         }
 
         #[test]

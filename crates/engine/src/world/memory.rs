@@ -34,8 +34,9 @@ impl Memory {
             EventKind::Arrived { .. } | EventKind::Dropped { .. } => {
                 self.in_flight = self.in_flight.saturating_sub(1);
             }
-            EventKind::Note(Note::Server(server::Note::Stored { .. })) => {
-                self.messages += BYTES_PER_REPLICA;
+            EventKind::Note(Note::Server(server::Note::Stored { subject, .. })) => {
+                // A transform can make a subject far longer than the one that was published.
+                self.messages += BYTES_PER_REPLICA.max(subject.len() as u64);
             }
             _ => {}
         }

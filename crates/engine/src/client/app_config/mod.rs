@@ -16,6 +16,8 @@ pub mod worker;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
+use crate::nats::limits::check_fields;
+
 pub use activity::{Activity, AppTimer, Counters, KvAppData, KvAppEvent, StepDown};
 pub use kv_app::{Job, KvApp};
 pub use publisher::Publisher;
@@ -130,6 +132,7 @@ impl Behaviour {
     /// # Errors
     /// The text says what is wrong with one of them, and what would be right.
     pub fn check(&self) -> Result<(), String> {
+        check_fields(self).map_err(|limit| limit.to_string())?;
         match self {
             Self::Publisher(publisher) => publisher.check(),
             Self::Worker(worker) => worker.check(),

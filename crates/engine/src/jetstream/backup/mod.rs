@@ -19,6 +19,7 @@ use crate::kernel::Time;
 use crate::nats::Headers;
 use crate::nats::api::{StreamConfig, StreamState, limit};
 use crate::nats::go_json;
+use crate::nats::limits::check_subject;
 
 use archive::{ArchiveEntry, Reader, write_entry};
 
@@ -122,6 +123,8 @@ impl Backup {
     pub fn check(&self, config: &StreamConfig, max_payload: u64) -> Result<()> {
         let max_msg_size = limit(i64::from(config.max_msg_size));
         for message in &self.messages {
+            check_subject("a subject", &message.subject)
+                .map_err(|limit| BackupError(limit.to_string()))?;
             let headers = message.headers.as_ref().map_or(0, Headers::len);
             let size = (headers + message.payload.len()) as u64;
             let exceeded_limit = if size > max_payload {

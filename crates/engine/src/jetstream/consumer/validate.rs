@@ -4,6 +4,7 @@
 use crate::nats::api::{
     AckPolicy, ApiError, ConsumerConfig, DeliverPolicy, PriorityPolicy, Retention, StreamConfig,
 };
+use crate::nats::limits::check_fields;
 use crate::nats::subject::{is_literal, is_subset, is_valid_pattern};
 use crate::nats::time::go_duration;
 
@@ -121,6 +122,7 @@ fn raise_to_minimum(
 /// The first error.
 pub(super) fn check(config: &ConsumerConfig, stream: &StreamConfig) -> Result<(), ApiError> {
     check_names(config)?;
+    check_fields(config)?;
     check_replicas(config, stream)?;
     if config.backoff.iter().any(|wait| *wait < 0) {
         return Err(ApiError::BACKOFF_NEGATIVE);

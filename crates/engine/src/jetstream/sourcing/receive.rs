@@ -1,6 +1,7 @@
 //! Deliveries of an origin's consumer: messages, heartbeats and flow control requests.
 
 use crate::kernel::{Rng, Time};
+use crate::nats::limits::LimitError;
 use crate::nats::subject::matches;
 use crate::nats::{Delivery, Headers, Message, Subject};
 
@@ -27,8 +28,17 @@ pub struct Incoming {
     pub seq: u64,
     /// The time at which the origin stored it.
     pub at: Time,
-    /// The message, with the subject and the headers that it gets here.
-    pub message: Message,
+    message: Result<Message, LimitError>,
+}
+
+impl Incoming {
+    /// Returns the message, with the subject and the headers that it gets here.
+    ///
+    /// # Errors
+    /// A transform makes its subject too long or too deep.
+    pub(crate) fn message(&self) -> Result<&Message, LimitError> {
+        self.message.as_ref().map_err(LimitError::clone)
+    }
 }
 
 impl Sourcing {
@@ -132,7 +142,7 @@ impl Sourcing {
     }
 
     /// Returns the message as it is to be stored.
-    fn incoming(&self, seq: u64, message: &Message, rng: &mut Rng) -> Message {
+    fn incoming(&self, seq: u64, message: &Message, rng: &mut Rng) -> Result<Message, LimitError> {
         let is_source = self.kind == Kind::Source;
         let is_dropped = |name: &str| {
             name.starts_with("Nats-Expected-")
@@ -146,15 +156,17 @@ impl Sourcing {
                 Some(Headers::appended(headers.as_ref(), &[("Nats-Stream-Source", source_value)]));
         }
         let matching = self.transforms.iter().find(|(src, _)| matches(src, &message.subject));
-        let subject =
-            matching.and_then(|(_, transform)| transform.as_ref()?.apply(&message.subject, rng));
+        let subject = match matching {
+            Some((_, Some(transform))) => transform.apply(&message.subject, rng)?,
+            _ => None,
+        };
         let subject = subject.map_or_else(|| message.subject.clone(), Subject::from);
-        Message {
+        Ok(Message {
             subject,
             reply: None,
             headers,
             payload: message.payload.clone(),
             answered_by: None,
-        }
+        })
     }
 }

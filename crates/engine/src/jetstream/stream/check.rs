@@ -44,6 +44,7 @@ impl Candidate<'_> {
     /// Runs the checks in the order in which a stream with one replica does.
     pub(super) fn check_unreplicated(&self) -> Result<Verdict, ApiError> {
         self.check_not_sealed()?;
+        self.check_limits()?;
         self.check_message_size(None)?;
         self.check_increment()?;
         self.check_expected_stream()?;
@@ -73,6 +74,7 @@ impl Candidate<'_> {
     /// message.
     pub(super) fn check_replicated(&self) -> Result<Verdict, ApiError> {
         self.check_not_sealed()?;
+        self.check_limits()?;
         self.check_message_size(None)?;
         self.check_increment()?;
         self.check_expected_stream()?;
@@ -101,6 +103,7 @@ impl Candidate<'_> {
     /// Checks a message that the origin already accepted.
     pub(super) fn check_copied(&self) -> Result<(), ApiError> {
         self.check_not_sealed()?;
+        self.check_limits()?;
         self.check_message_size(None)
     }
 

@@ -12,6 +12,7 @@ use serde_json::json;
 use super::Stream;
 use crate::jetstream::store::StoredMessage;
 use crate::nats::Message;
+use crate::nats::limits::MAX_DIGITS;
 
 /// The header with the totals of the origins that a counter includes.
 pub(super) const SOURCES: &str = "Nats-Counter-Sources";
@@ -30,6 +31,10 @@ pub(super) struct Total {
 pub(super) fn number(text: &str) -> Option<BigInt> {
     // num-bigint allows underscores between digits; Go does not.
     if text.contains('_') {
+        return None;
+    }
+    // No sum of increments gets this long, but any payload can be copied into a counter.
+    if text.len() > 2 * MAX_DIGITS {
         return None;
     }
     text.parse().ok()
@@ -108,6 +113,7 @@ mod tests {
         for text in ["", "-", "+", "1.5", "one", "1_0", " 1", "-+1", "+-1", "++1"] {
             assert_eq!(number(text), None, "{text}");
         }
+        assert_eq!(number(&"9".repeat(3 * MAX_DIGITS)), None);
         let big = Total::default().plus(number("18446744073709551616").unwrap());
         assert_eq!(&big.to_payload()[..], b"{\"val\":\"18446744073709551616\"}");
         assert_eq!(value_of(b"{\"val\":\"-3\"}"), number("-3"));

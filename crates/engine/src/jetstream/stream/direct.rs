@@ -8,6 +8,7 @@ use bytes::Bytes;
 use crate::jetstream::store::StoredMessage;
 use crate::nats::Headers;
 use crate::nats::api::{ClientTime, DirectGetRequest};
+use crate::nats::limits::{LimitError, check_count, check_subject};
 use crate::nats::time::rfc3339;
 
 use super::Stream;
@@ -66,6 +67,15 @@ struct Matches<'a> {
     total: u64,
 }
 
+/// Checks the number and the sizes of the subjects in a request.
+fn check_limits(request: &DirectGetRequest) -> Result<(), LimitError> {
+    check_count("multi_last", request.multi_last.len(), MAX_SUBJECTS, "entries")?;
+    for subject in request.multi_last.iter().chain([&request.last_by_subj, &request.next_by_subj]) {
+        check_subject("a subject", subject)?;
+    }
+    Ok(())
+}
+
 impl Stream {
     /// Returns the response to a `DIRECT.GET.<stream>.<subject>`, whose body may only ask to omit headers.
     pub(crate) fn direct_last(&self, subject: &str, request: &DirectGetRequest) -> DirectReply {
@@ -104,6 +114,9 @@ impl Stream {
             || (request.up_to_seq > 0 && request.up_to_time.is_some());
         if has_conflict {
             return vec![DirectReply::bad_request()];
+        }
+        if let Err(limit) = check_limits(request) {
+            return vec![DirectReply::status(408, &format!("Bad Request: {limit}"), &[])];
         }
         if has_multi_last {
             return self.direct_multi(request);

@@ -7,6 +7,7 @@ use std::sync::Arc;
 use crate::kernel::{Rng, Time};
 use crate::nats::Message;
 use crate::nats::api::ApiError;
+use crate::nats::limits::LimitError;
 
 use super::atomic_batch::Abandoned;
 use super::check::{Candidate, Verdict};
@@ -82,7 +83,10 @@ impl Stream {
         arrival: Arrival<'_>,
         rng: &mut Rng,
     ) -> PublishDecision {
-        let message = &*self.transformed(message, rng);
+        let message = &*match self.transformed(message, rng) {
+            Ok(message) => message,
+            Err(limit) => return PublishDecision::refused(limit.into()),
+        };
         let known = KnownHeaders::from_message(message);
         if known.batch_id.is_some() {
             return self.check_batch_message(leader, message, &known, arrival);
@@ -121,12 +125,16 @@ impl Stream {
     }
 
     /// Returns the message with its transformed subject.
-    pub(super) fn transformed<'a>(&self, message: &'a Message, rng: &mut Rng) -> Cow<'a, Message> {
-        let subject = self.transform.as_ref().and_then(|t| t.apply(&message.subject, rng));
-        match subject {
+    pub(super) fn transformed<'a>(
+        &self,
+        message: &'a Message,
+        rng: &mut Rng,
+    ) -> Result<Cow<'a, Message>, LimitError> {
+        let Some(transform) = &self.transform else { return Ok(Cow::Borrowed(message)) };
+        Ok(match transform.apply(&message.subject, rng)? {
             Some(subject) => Cow::Owned(Message { subject: subject.into(), ..message.clone() }),
             None => Cow::Borrowed(message),
-        }
+        })
     }
 
     /// Returns a checked message as it is to be stored.

@@ -29,7 +29,7 @@ impl Stream {
         let transform = self.republish.as_ref()?;
         // The transform may choose a random subject; seeded with the sequence, it is the same on every
         // replica.
-        let subject = transform.apply(&stored.subject, &mut Rng::new(stored.seq))?;
+        let subject = transform.apply(&stored.subject, &mut Rng::new(stored.seq)).ok()??;
         let mut pairs = vec![
             ("Nats-Stream", self.config.name.clone()),
             ("Nats-Subject", stored.subject.to_string()),

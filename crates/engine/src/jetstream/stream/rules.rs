@@ -1,6 +1,8 @@
 //! The individual rules for a message; [`super::check`] has their order.
 
+use crate::kernel::Rng;
 use crate::nats::api::{ApiError, Discard, Limit, Refusal, limit};
+use crate::nats::limits::{LimitError, MAX_DIGITS, check_count, check_subject};
 use crate::nats::{Headers, Message};
 
 use super::Stream;
@@ -36,6 +38,28 @@ impl Stream {
 impl Candidate<'_> {
     pub(super) fn check_not_sealed(&self) -> Result<(), ApiError> {
         if self.stream.config.sealed { Err(ApiError::STREAM_SEALED) } else { Ok(()) }
+    }
+
+    /// Checks the simulator's own limits: of each subject that the message has or leads to, and of its
+    /// increment.
+    pub(super) fn check_limits(&self) -> Result<(), LimitError> {
+        let known = &self.known;
+        check_subject("a subject", &self.message.subject)?;
+        let in_headers = [
+            known.expected_last_subject,
+            known.schedule_target,
+            known.schedule_source,
+            known.scheduler,
+        ];
+        for subject in in_headers.into_iter().flatten() {
+            check_subject("a subject in a header", subject)?;
+        }
+        // Once the message is stored, there is no one to tell that it cannot be republished.
+        if let Some(republish) = &self.stream.republish {
+            republish.apply(&self.message.subject, &mut Rng::new(0))?;
+        }
+        let digits = known.increment.unwrap_or_default().trim_start_matches(['+', '-']);
+        check_count("an increment", digits.len(), MAX_DIGITS, "digits")
     }
 
     /// Checks that an increment is a number, and that nothing conflicts with it.

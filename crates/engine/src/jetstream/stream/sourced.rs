@@ -25,7 +25,7 @@ impl Stream {
         arrival: Arrival<'_>,
         rng: &mut Rng,
     ) -> Result<StreamCommand, ApiError> {
-        let message = self.transformed(&incoming.message, rng).into_owned();
+        let message = self.transformed(incoming.message()?, rng)?.into_owned();
         let candidate = self.candidate(leader, &message, arrival);
         candidate.check_copied()?;
         let wanted = candidate.is_wanted();
@@ -49,7 +49,7 @@ impl Stream {
         arrival: Arrival<'_>,
         rng: &mut Rng,
     ) -> Result<Option<StreamCommand>, ApiError> {
-        let message = &*self.transformed(&incoming.message, rng);
+        let message = &*self.transformed(incoming.message()?, rng)?;
         let candidate = self.candidate(leader, message, arrival);
         candidate.check_copied()?;
         if candidate.duplicate_of().is_some() || candidate.check_no_duplicate_in_flight().is_err() {

@@ -5,7 +5,8 @@ use crate::nats::api::{
     ApiError, Discard, PersistMode, Refusal, Retention, Storage, StreamConfig, StreamCreateRequest,
     SubjectTransform, remove_version,
 };
-use crate::nats::subject::{is_subset, is_valid_pattern, overlaps};
+use crate::nats::limits::check_fields;
+use crate::nats::subject::{Patterns, is_subset, is_valid_pattern, overlaps};
 use crate::nats::transform::Transform;
 
 use super::validate_sources::{ConfigLookup, check_mirror, check_origins, check_sources};
@@ -67,6 +68,7 @@ pub fn normalise_update(
     if metadata > MAX_METADATA_BYTES {
         return refuse("stream metadata exceeds maximum size of 131072 bytes");
     }
+    check_fields(&config)?;
     fill_in(&mut config, pedantic)?;
     if config.num_replicas > MAX_REPLICAS {
         return refuse("maximum replicas is 5");
@@ -291,6 +293,7 @@ fn reserved_overlap(subject: &str) -> Option<&'static str> {
 
 fn check_subjects(config: &StreamConfig) -> Result<(), ApiError> {
     let refuse = |why: String| Err(ApiError::invalid_config(why));
+    let patterns = Patterns::new(&config.subjects);
     for (index, subject) in config.subjects.iter().enumerate() {
         if !is_valid_pattern(subject) {
             return refuse("invalid subject".to_owned());
@@ -304,8 +307,7 @@ fn check_subjects(config: &StreamConfig) -> Result<(), ApiError> {
             return refuse("capturing all subjects requires replicas of 1".to_owned());
         }
         // The same subject twice overlaps with itself.
-        let mut others = config.subjects.iter().enumerate().filter(|(other, _)| *other != index);
-        if let Some((_, other)) = others.find(|(_, other)| overlaps(other, subject)) {
+        if let Some((_, other)) = patterns.overlapping(subject).find(|(other, _)| *other != index) {
             return refuse(format!("subject \"{subject}\" overlaps with \"{other}\""));
         }
     }

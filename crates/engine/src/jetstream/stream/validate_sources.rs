@@ -119,12 +119,13 @@ pub(super) fn check_sources(config: &StreamConfig) -> Result<(), ApiError> {
     if !config.sources.is_empty() && config.allow_msg_schedules {
         return Err(ApiError::SOURCE_WITH_SCHEDULES);
     }
-    for (index, source) in config.sources.iter().enumerate() {
+    let mut source_ids = BTreeSet::new();
+    let mut origin_ids = BTreeSet::new();
+    for source in &config.sources {
         if !is_stream_name(&source.name) {
             return Err(ApiError::SOURCE_INVALID_NAME);
         }
-        let id = source_id(source);
-        if config.sources[..index].iter().any(|other| source_id(other) == id) {
+        if !source_ids.insert(source_id(source)) {
             return Err(ApiError::SOURCE_DUPLICATE);
         }
         if !source.filter_subject.is_empty() && !source.subject_transforms.is_empty() {
@@ -140,9 +141,8 @@ pub(super) fn check_sources(config: &StreamConfig) -> Result<(), ApiError> {
         }
         check_consumer(source, ApiError::SOURCE_CONSUMER_INVALID)?;
         // One consumer cannot serve two sources.
-        let origin = source.consumer.as_ref().map(|_| origin_id(source));
-        let shared = |other: &StreamSource| Some(origin_id(other)) == origin;
-        if config.sources[..index].iter().any(shared) {
+        let is_shared = !origin_ids.insert(origin_id(source));
+        if is_shared && source.consumer.is_some() {
             return Err(ApiError::SOURCE_CONSUMER_DUPLICATE);
         }
     }

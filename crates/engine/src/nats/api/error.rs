@@ -7,6 +7,7 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use crate::nats::Message;
+use crate::nats::limits::LimitError;
 
 use super::Refusal;
 
@@ -55,6 +56,17 @@ impl ApiError {
     pub fn in_answer(message: &Message) -> Option<Self> {
         message.answered_by?;
         Self::in_response(&message.payload)
+    }
+
+    /// Returns the error with a limit of the simulator after its text.
+    pub(crate) fn with_limit(self, limit: &LimitError) -> Self {
+        Self { description: format!("{}: {limit}", self.description).into(), ..self }
+    }
+}
+
+impl From<LimitError> for ApiError {
+    fn from(limit: LimitError) -> Self {
+        Self::BAD_REQUEST.with_limit(&limit)
     }
 }
 

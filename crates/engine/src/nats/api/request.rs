@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{ApiError, ClientTime, Placement, StreamConfig};
 use crate::nats::go_json::{self, is_default};
+use crate::nats::limits::check_subject;
 
 impl From<go_json::Error> for ApiError {
     fn from(error: go_json::Error) -> Self {
@@ -162,15 +163,18 @@ pub(crate) struct RestoreRequest {
     pub(crate) state: IgnoredAny,
 }
 
-/// Defines how the bodies of requests are read: `required`, `optional` or `strict`.
+/// Defines how the bodies of requests are read: `required`, `optional` or `strict`. The fields in
+/// parentheses are subjects, whose size is checked.
 macro_rules! decoded {
-    ($($request:ident: $decode_body:ident),+ $(,)?) => {
+    ($($request:ident: $decode_body:ident $(($($subject:ident),+))?),+ $(,)?) => {
         $(
             impl $request {
                 /// Reads a body.
                 #[allow(unreachable_pub, reason = "other crates decode only some of the requests")]
                 pub fn decode(body: &[u8]) -> Result<Self, ApiError> {
-                    $decode_body(body)
+                    let request: Self = $decode_body(body)?;
+                    $($(check_subject(stringify!($subject), &request.$subject)?;)+)?
+                    Ok(request)
                 }
             }
         )+
@@ -179,15 +183,17 @@ macro_rules! decoded {
 pub(super) use decoded;
 
 decoded! {
-    StreamCreateRequest: strict, StreamListRequest: optional, StreamInfoRequest: optional,
-    MsgGetRequest: required, MsgDeleteRequest: required, StepdownRequest: optional,
-    SnapshotRequest: required, RestoreRequest: required,
+    StreamCreateRequest: strict, StreamListRequest: optional(subject),
+    StreamInfoRequest: optional(subjects_filter), MsgGetRequest: required(last_by_subj, next_by_subj),
+    MsgDeleteRequest: required, StepdownRequest: optional,
+    SnapshotRequest: required(deliver_subject), RestoreRequest: required,
 }
 
 impl PurgeRequest {
     /// Reads an optional body.
     pub fn decode(body: &[u8]) -> Result<Self, ApiError> {
         let request: Self = optional(body)?;
+        check_subject("filter", &request.filter)?;
         if request.seq > 0 && request.keep > 0 {
             return Err(ApiError::BAD_REQUEST);
         }

@@ -1,10 +1,9 @@
 //! Parses the bytes of a client as nats-server does.
 
 use super::ProtocolError;
-use super::line::{
-    InputBuffer, Line, MAX_CONTROL_LINE, PendingMessage, Verb, parse_size, split_arguments, text,
-};
+use super::line::{InputBuffer, Line, PendingMessage, Verb, parse_size, split_arguments, text};
 use crate::nats::go_json;
+use crate::nats::limits::MAX_CONTROL_LINE;
 use crate::nats::protocol::{ClientOp, ConnectOptions};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

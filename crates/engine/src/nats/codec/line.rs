@@ -7,9 +7,6 @@ use bytes::{Buf as _, Bytes, BytesMut};
 use super::ProtocolError;
 use crate::nats::{Headers, Message, Subject};
 
-/// The maximum number of bytes that nats-server accepts on one line after the verb and its separator.
-pub(crate) const MAX_CONTROL_LINE: usize = 4096;
-
 /// The size below which payloads are copied out of the buffer: a few bytes in a message store should not
 /// keep a whole read buffer alive.
 const COPY_BELOW_BYTES: usize = 512;

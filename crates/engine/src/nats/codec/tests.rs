@@ -5,8 +5,8 @@ use bytes::Bytes;
 use proptest::prelude::*;
 use proptest::sample::Index;
 
-use super::line::MAX_CONTROL_LINE;
 use super::*;
+use crate::nats::limits::MAX_CONTROL_LINE;
 use crate::nats::protocol::{ClientOp, ConnectOptions, ServerInfo, ServerOp};
 use crate::nats::{Headers, Message};
 

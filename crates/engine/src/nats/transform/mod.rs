@@ -14,6 +14,7 @@ use std::fmt::Write as _;
 pub use error::{DestinationError, TransformError};
 
 use self::function::{Function, Token};
+use super::limits::{LimitError, MAX_SUBJECT_BYTES, check_count, check_subject};
 use super::subject::{is_valid_subject, matches, tokens};
 use crate::kernel::Rng;
 
@@ -80,12 +81,17 @@ impl Transform {
 
     /// Returns the new subject. `None` if `subject` does not match the source, or is not a literal subject.
     /// Uses `rng` for the function `random` only.
-    pub fn apply(&self, subject: &str, rng: &mut Rng) -> Option<String> {
+    ///
+    /// # Errors
+    ///
+    /// The new subject would be too long or too deep.
+    pub fn apply(&self, subject: &str, rng: &mut Rng) -> Result<Option<String>, LimitError> {
+        const WHAT: &str = "a transformed subject";
         if !is_valid_subject(subject) || !matches(&self.source, subject) {
-            return None;
+            return Ok(None);
         }
         if self.parts.is_empty() {
-            return Some(subject.to_owned());
+            return Ok(Some(subject.to_owned()));
         }
         let subject_tokens: Vec<&str> = tokens(subject).collect();
         let mut result = Vec::with_capacity(subject.len() + self.destination.len());
@@ -103,12 +109,15 @@ impl Transform {
                     result.extend_from_slice(rest.join(".").as_bytes());
                 }
             }
+            check_count(WHAT, result.len(), MAX_SUBJECT_BYTES, "bytes")?;
         }
         // Functions cut by bytes, as the server's do, and may cut a character in two.
-        Some(match String::from_utf8(result) {
+        let result = match String::from_utf8(result) {
             Ok(result) => result,
             Err(e) => String::from_utf8_lossy(e.as_bytes()).into_owned(),
-        })
+        };
+        check_subject(WHAT, &result)?;
+        Ok(Some(result))
     }
 }
 

@@ -7,7 +7,7 @@ use crate::kernel::Rng;
 
 fn apply(source: &str, destination: &str, subject: &str) -> Option<String> {
     let transform = Transform::new(source, destination).unwrap();
-    transform.apply(subject, &mut Rng::new(1))
+    transform.apply(subject, &mut Rng::new(1)).unwrap()
 }
 
 fn error(source: &str, destination: &str) -> String {
@@ -95,7 +95,7 @@ fn random_numbers_are_drawn_from_the_given_generator() {
     assert!(transform.is_random() && !Transform::new("*", "b.$1").unwrap().is_random());
     let run = |seed| -> Vec<_> {
         let mut rng = Rng::new(seed);
-        (0..20).map(|_| transform.apply("a", &mut rng).unwrap()).collect()
+        (0..20).map(|_| transform.apply("a", &mut rng).unwrap().unwrap()).collect()
     };
     assert_eq!(run(1), run(1));
     assert_ne!(run(1), run(2));
@@ -161,7 +161,7 @@ proptest! {
         subject in "[abé.-]{0,8}",
     ) {
         if let Ok(transform) = Transform::new(&source, &destination) {
-            let result = transform.apply(&subject, &mut Rng::new(1));
+            let result = transform.apply(&subject, &mut Rng::new(1)).unwrap();
             let is_for = matches(transform.source(), &subject) && is_valid_subject(&subject);
             prop_assert_eq!(result.is_some(), is_for);
         }

@@ -152,6 +152,7 @@ impl Call<'_> {
         config: ConsumerConfig,
         stream: &Assignment,
     ) -> Result<(ConsumerAssignment, ProcId)> {
+        self.cluster.check_room_for_consumers(1)?;
         let place = self.cluster.place_consumer(self.now, rng, &config, stream)?;
         let Placement { peers, group, preferred } = place;
         let config = Arc::new(config);

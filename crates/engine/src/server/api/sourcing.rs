@@ -39,6 +39,8 @@ impl Call<'_> {
                 context,
             );
         }
+        let hidden = self.stream(stream)?.consumers.values().filter(|hosted| hosted.is_hidden());
+        self.cluster.check_room_for_consumers(hidden.count() + 1)?;
         let name: Arc<str> = if name.is_empty() {
             rng.base62(GENERATED_NAME_LEN).into()
         } else {

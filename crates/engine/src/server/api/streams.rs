@@ -69,6 +69,7 @@ impl Call<'_> {
             return Ok(self.answer_existing_stream(name, existing));
         }
         check_filters(&config)?;
+        self.cluster.check_room_for_stream(&config)?;
         self.cluster.assignments.check_subjects(&config)?;
         let Placement { peers, group, preferred } =
             self.cluster.place(self.now, rng, &config, self.requester.server)?;
@@ -123,6 +124,7 @@ impl Call<'_> {
             return Err(ApiError::STREAM_OFFLINE);
         }
         let config = check_update(&existing.config, config, cluster.limits_for(name))?;
+        cluster.check_room_for_stream(&config)?;
         // In a cluster, the meta leader checks the subjects first.
         if cluster.config.is_clustered() {
             cluster.assignments.check_subjects(&config)?;

@@ -11,6 +11,7 @@ mod placement;
 mod reconcile;
 #[cfg(test)]
 mod tests;
+mod totals;
 mod upkeep;
 
 use std::sync::Arc;

@@ -12,7 +12,7 @@ use crate::jetstream::backup::Backup;
 use crate::kernel::{ProcId, Time};
 use crate::nats::Subject;
 use crate::nats::api::{ConsumerConfig, Refusal, StreamConfig};
-use crate::nats::subject::overlaps;
+use crate::nats::subject::{Patterns, overlaps};
 
 pub(super) use home::{home_of_consumer, replicas_of};
 pub use moves::{Desired, Move, MoveStep};
@@ -199,13 +199,12 @@ impl MetaState {
 
     /// Checks that no other stream stores some of these subjects already.
     pub(crate) fn check_subjects(&self, config: &StreamConfig) -> Result<(), Refusal> {
+        let patterns = Patterns::new(&config.subjects);
         for (name, other) in self.streams.iter().filter(|(name, _)| ***name != *config.name) {
             for other_subject in &other.config.subjects {
-                if let Some(subject) =
-                    config.subjects.iter().find(|own| overlaps(other_subject, own))
-                {
+                if let Some((_, subject)) = patterns.overlapping(other_subject).next() {
                     return Err(Refusal::SubjectOverlap {
-                        subject: subject.clone(),
+                        subject: subject.to_owned(),
                         other: Arc::clone(name),
                         other_subject: other_subject.clone(),
                     });

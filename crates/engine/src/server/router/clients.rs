@@ -6,8 +6,9 @@ use std::sync::Arc;
 
 use crate::kernel::{ConnId, ProcId, Time};
 use crate::nats::api::{API_LEVEL, SERVER_VERSION};
+use crate::nats::limits::{MAX_SUBSCRIPTIONS, MAX_TOKENS};
 use crate::nats::protocol::{ClientOp, ConnectOptions, ServerInfo, ServerOp, Sid};
-use crate::nats::subject::{has_no_empty_token, is_literal, is_valid_pattern, matches};
+use crate::nats::subject::{has_no_empty_token, is_literal, is_valid_pattern, matches, tokens};
 use crate::nats::{Headers, Message, NO_RESPONDERS, Subject};
 
 use super::domain::subject_without_domain;
@@ -254,8 +255,8 @@ impl Clients {
                 }
             }
             ClientOp::Sub { subject, queue, sid } => {
-                if !is_valid_pattern(&subject) || queue.as_deref() == Some("_sys_") {
-                    send_error(cx, conn, "Invalid Subject");
+                if let Err(error) = client.check_subscription(&subject, queue.as_deref()) {
+                    send_error(cx, conn, &error);
                     return Vec::new();
                 }
                 if verbose {
@@ -381,6 +382,23 @@ impl Clients {
 }
 
 impl ClientConn {
+    /// Checks a new subscription. The errors are those of a real server that has `max_subscription_tokens` and
+    /// `max_subscriptions`.
+    fn check_subscription(&self, subject: &str, queue: Option<&str>) -> Result<(), String> {
+        if !is_valid_pattern(subject) || queue == Some("_sys_") {
+            return Err("Invalid Subject".to_owned());
+        }
+        if tokens(subject).count() > MAX_TOKENS {
+            return Err(format!(
+                "Permissions Violation for Subscription to {subject:?}, too many tokens"
+            ));
+        }
+        if self.subs.len() >= MAX_SUBSCRIPTIONS {
+            return Err("maximum subscriptions exceeded".to_owned());
+        }
+        Ok(())
+    }
+
     fn unsubscribe(&mut self, conn: ConnId, sid: &Sid) -> Vec<Change> {
         self.subs.remove(sid).map(|sub| sub.end(conn, sid)).into_iter().collect()
     }

@@ -12,6 +12,7 @@ use crate::kernel::{ConnId, ProcId, Time};
 use crate::nats::api::{
     FeatureFlags, SERVER_VERSION, TraceEvent, TraceStep, TracedMessage, TracingServer, to_json,
 };
+use crate::nats::limits::check_subject;
 use crate::nats::subject::{has_no_empty_token, is_literal};
 use crate::nats::{
     Answerer, Headers, Message, Subject, TRACE_DEST, TRACE_DISABLED, TRACE_HOP, TRACE_ONLY,
@@ -122,7 +123,11 @@ impl Router {
         };
         let only = headers.get(TRACE_ONLY).unwrap_or_default().trim_end();
         let only = ["1", "true", "on"].iter().any(|yes| only.eq_ignore_ascii_case(yes));
-        if !is_literal(dest) || !has_no_empty_token(dest) || dest.contains([' ', '\t']) {
+        if !is_literal(dest)
+            || !has_no_empty_token(dest)
+            || dest.contains([' ', '\t'])
+            || check_subject(TRACE_DEST, dest).is_err()
+        {
             return if only { Err(TraceError) } else { Ok(None) };
         }
         let request = TracedMessage { header: header_lists(headers), msgsize: message.size() };

@@ -126,6 +126,8 @@ impl Receiving {
         if cluster.assignments.get(&config.name).is_some() {
             return Err(ApiError::STREAM_NAME_EXISTS_RESTORE);
         }
+        cluster.check_room_for_stream(&config)?;
+        cluster.check_room_for_consumers(content.consumers.len())?;
         if cluster.assignments.check_subjects(&config).is_err() {
             let why = "error adding stream: subjects overlap with an existing stream (10065)";
             return Err(ApiError::restore_failed(why));

@@ -14,6 +14,7 @@ use serde::{Deserialize, Serialize};
 use crate::client::user_program::ProgramInput;
 use crate::client::{Behaviour, Call, base64_bytes};
 use crate::kernel::LinkSpec;
+use crate::nats::limits::{LimitError, check_fields};
 
 use super::topology::{ClientSpec, Growth};
 
@@ -129,6 +130,18 @@ pub enum Input {
 }
 
 impl Input {
+    /// Checks the sizes of its names, subjects and lists, which is possible without a world.
+    ///
+    /// # Errors
+    /// The first limit that is exceeded.
+    pub fn check_limits(&self) -> Result<(), LimitError> {
+        match self {
+            // These carry the bytes of a connection, which are checked when they are parsed.
+            Self::Bytes { .. } | Self::Read { .. } | Self::Program { .. } => Ok(()),
+            _ => check_fields(self),
+        }
+    }
+
     /// Returns whether it is the reply of a program's worker, rather than an action of the user.
     pub const fn is_reply(&self) -> bool {
         matches!(self, Self::Program { does: ProgramInput::Reply(_), .. })

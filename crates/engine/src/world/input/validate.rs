@@ -4,6 +4,7 @@
 use crate::client::user_program::ProgramInput;
 use crate::client::{Behaviour, Client};
 use crate::kernel::{ProcId, ProcState, Span};
+use crate::nats::limits::LimitError;
 
 use crate::world::{ClusterId, TopologyError, World, limits};
 
@@ -41,6 +42,9 @@ pub enum InputError {
     /// A change of the topology that is not possible now.
     #[error("{0}")]
     Growth(String),
+    /// A name, subject or list that is too large.
+    #[error(transparent)]
+    Limit(#[from] LimitError),
     /// A number that is too large.
     #[error("{0}")]
     Number(String),
@@ -248,6 +252,7 @@ impl World {
     /// # Errors
     /// The reason why it is invalid.
     pub fn check(&self, input: &Input) -> Result<(), InputError> {
+        input.check_limits()?;
         match input {
             Input::Call { client, .. } => {
                 let (process, _) = self.find_client(client)?;

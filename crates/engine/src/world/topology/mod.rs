@@ -15,6 +15,7 @@ use crate::client::app_config::Job;
 use crate::client::{Behaviour, Call};
 use crate::kernel::{LinkSpec, Span, Time};
 use crate::nats::go_json::is_default;
+use crate::nats::limits::{LimitError, check_count, check_fields, check_subject};
 use crate::server::ServerSettings;
 
 pub use cluster_link::{ClusterLink, LinkKind};
@@ -188,6 +189,9 @@ pub enum TopologyError {
         /// The number of its servers.
         servers: usize,
     },
+    /// A name, subject or list that is too large.
+    #[error(transparent)]
+    Limit(#[from] LimitError),
     /// A number that is too small or too large.
     #[error("{0}")]
     Number(String),
@@ -305,6 +309,8 @@ impl Topology {
             1..=MAX_CLUSTERS => {}
             n => return Err(TopologyError::TooManyClusters(n)),
         }
+        check_fields(&self.clusters)?;
+        check_fields(&self.links)?;
         let mut clusters = BTreeSet::new();
         for cluster in &self.clusters {
             check_new_name(&mut clusters, "cluster", &cluster.name)?;
@@ -326,10 +332,12 @@ impl Topology {
         cluster_link::check(self)?;
         let mut clients = BTreeSet::new();
         for client in &self.clients {
+            check_fields(client)?;
             check_new_name(&mut clients, "client", &client.name)?;
             self.validate_client(client)?;
         }
         for setup in &self.setup {
+            check_fields(setup)?;
             if !clients.contains(setup.client.as_str()) {
                 let client = "the setup".to_owned();
                 let name = setup.client.clone();
@@ -344,6 +352,11 @@ impl Topology {
     /// # Errors
     /// The reason why it cannot.
     pub(crate) fn check_new_client(&self, client: &ClientSpec) -> Result<(), TopologyError> {
+        // The connections of the bridge are not drawn, and stay in the list when they are closed.
+        if client.role != Role::Wire {
+            let apps = self.clients.iter().filter(|known| known.role != Role::Wire).count();
+            check_count("a world", apps + 1, numbers::MAX_ITEMS, "apps")?;
+        }
         let known = self.clients.iter().find(|known| known.name == client.name);
         let mut names = known.iter().map(|known| known.name.as_str()).collect();
         check_new_name(&mut names, "client", &client.name)?;
@@ -355,6 +368,9 @@ impl Topology {
     /// # Errors
     /// The reason why it is not possible.
     fn validate_client(&self, client: &ClientSpec) -> Result<(), TopologyError> {
+        if let Some((subject, _)) = &client.publishes {
+            check_subject("a subject", subject)?;
+        }
         let unknown = |what, name: &str| {
             let client = client.name.clone();
             let name = name.to_owned();

@@ -15,7 +15,7 @@ const MIN_PING_INTERVAL: Span = Span::millis(10);
 /// The maximum payload that a server can be configured with, as in the real one: 64 MiB.
 const MAX_PAYLOAD: usize = 64 << 20;
 /// The maximum number of clients, and of setup calls, in a topology.
-const MAX_ITEMS: usize = 200;
+pub(super) const MAX_ITEMS: usize = 200;
 
 /// Checks the numbers of a topology; its other properties are checked by `Topology::validate`.
 pub(super) fn check(topology: &Topology) -> Result<(), String> {
