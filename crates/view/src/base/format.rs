@@ -211,7 +211,7 @@ pub fn list(words: &[String]) -> String {
 
 /// Truncates a text to at most `max_chars` characters, including the ellipsis.
 pub(crate) fn short(text: &str, max_chars: usize) -> String {
-    if text.chars().count() <= max_chars {
+    if text.len() <= max_chars || text.chars().nth(max_chars).is_none() {
         return text.to_owned();
     }
     let mut truncated: String = text.chars().take(max_chars.saturating_sub(1)).collect();

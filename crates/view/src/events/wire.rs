@@ -33,6 +33,8 @@ const MAX_LINE_CHARS: usize = 4_000;
 /// The number of bytes of a body that are searched for line breaks. A longer body is usually a binary chunk
 /// of an object.
 const MAX_BYTES_SPLIT: usize = 16 << 10;
+/// The highest number of lines that are split off a body. The rest is shown as one more.
+const MAX_LINES_SPLIT: usize = 100;
 
 /// A frame as text.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -154,6 +156,9 @@ fn split_into_lines(bytes: &[u8]) -> WireText {
     let mut body = Vec::new();
     let mut from = 0;
     for at in 0..rest.len().saturating_sub(1).min(MAX_BYTES_SPLIT) {
+        if body.len() == MAX_LINES_SPLIT {
+            break;
+        }
         if rest.get(at..at + 2) == Some(b"\r\n") && at >= from {
             body.push(escaped(&rest[from..at], MAX_LINE_CHARS));
             from = at + 2;

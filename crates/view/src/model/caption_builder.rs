@@ -5,8 +5,12 @@ use windtunnel_engine::world::ClusterId;
 
 use super::{Caption, CaptionSpan};
 use crate::base::entity::Entity;
+use crate::base::format::short;
 use crate::base::names::{GroupOwner, Names};
 use crate::base::traffic_class::Class;
+
+/// The most characters that are added at once. Only a quoted payload or name is that long.
+const MAX_PIECE_CHARS: usize = 1_000;
 
 /// Returns the owner of a generated inbox, whose name means nothing to people; none for other subjects.
 pub(crate) fn inbox_owner(subject: &str) -> Option<&'static str> {
@@ -38,11 +42,12 @@ impl CaptionBuilder {
     /// Adds words.
     #[must_use]
     pub(crate) fn text(mut self, text: &str) -> Self {
+        let text = short(text, MAX_PIECE_CHARS);
         // Adjacent texts are merged into one span.
         if let Some(CaptionSpan::Text(last)) = self.caption.spans.last_mut() {
-            last.push_str(text);
+            last.push_str(&text);
         } else if !text.is_empty() {
-            self.caption.spans.push(CaptionSpan::Text(text.to_owned()));
+            self.caption.spans.push(CaptionSpan::Text(text));
         }
         self
     }
@@ -50,7 +55,7 @@ impl CaptionBuilder {
     /// Adds code.
     #[must_use]
     pub(crate) fn code(mut self, code: &str) -> Self {
-        self.caption.spans.push(CaptionSpan::Code(code.to_owned()));
+        self.caption.spans.push(CaptionSpan::Code(short(code, MAX_PIECE_CHARS)));
         self
     }
 
@@ -77,7 +82,7 @@ impl CaptionBuilder {
     /// Adds the name of a thing.
     #[must_use]
     pub(crate) fn entity(mut self, entity: Entity, name: &str) -> Self {
-        self.caption.spans.push(CaptionSpan::Entity { entity, text: name.to_owned() });
+        self.caption.spans.push(CaptionSpan::Entity { entity, text: short(name, MAX_PIECE_CHARS) });
         self
     }
 

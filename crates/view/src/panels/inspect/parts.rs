@@ -8,7 +8,7 @@ use windtunnel_engine::world::Input;
 use windtunnel_engine::world::faults::{CRASH, PAUSE};
 
 use crate::base::entity::Entity;
-use crate::base::format::brief;
+use crate::base::format::{brief, short};
 use crate::base::palette::Token;
 use crate::model::{Action, ActionKind, Badge, Fact, Row, Section, Stat};
 
@@ -16,9 +16,14 @@ use crate::model::{Action, ActionKind, Badge, Fact, Row, Section, Stat};
 pub(super) const MAX_TABLE_ROWS: usize = 60;
 /// The highest number of characters of a payload in a table.
 pub(super) const MAX_DATA_CHARS: usize = 80;
+/// The highest number of characters of a fact or a cell: enough for any subject or description.
+const MAX_VALUE_CHARS: usize = 5_000;
+/// The highest number of characters of an answer of the API.
+const MAX_JSON_CHARS: usize = 100_000;
 
 pub(super) fn fact(name: &str, value: impl ToString) -> Fact {
-    Fact { name: name.to_owned(), value: value.to_string(), was: None, entity: None }
+    let value = short(&value.to_string(), MAX_VALUE_CHARS);
+    Fact { name: short(name, MAX_VALUE_CHARS), value, was: None, entity: None }
 }
 
 pub(super) fn linked_fact(name: &str, value: impl ToString, entity: Entity) -> Fact {
@@ -42,6 +47,9 @@ pub(super) fn table(
 ) -> Section {
     let more = rows.len().saturating_sub(MAX_TABLE_ROWS);
     rows.truncate(MAX_TABLE_ROWS);
+    for cell in rows.iter_mut().flat_map(|row| &mut row.cells) {
+        *cell = short(cell, MAX_VALUE_CHARS);
+    }
     Section::Table {
         title: Some(title.to_owned()).filter(|title| !title.is_empty()),
         columns,
@@ -74,7 +82,11 @@ pub(super) fn state_badge(state: Option<ProcState>) -> Badge {
 pub(super) fn json(title: &str, text: &str) -> Section {
     let pretty = serde_json::from_str::<Value>(text)
         .map_or_else(|_| text.to_owned(), |value| format!("{value:#}"));
-    Section::Code { title: Some(title.to_owned()), text: pretty, json: true }
+    Section::Code {
+        title: Some(title.to_owned()),
+        text: short(&pretty, MAX_JSON_CHARS),
+        json: true,
+    }
 }
 
 /// Returns the actions for a process.

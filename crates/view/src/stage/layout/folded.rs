@@ -7,7 +7,7 @@ use std::ops::Range;
 use super::cards::{self, CardGroup, name_order};
 use super::form::{Collapsed, Form, Stretch};
 use super::slots::{ClusterSlots, Side, StreamSlot};
-use super::streams::{LINE_GAP, StreamRowPlace, USUAL_KEYS, key_rows};
+use super::streams::{LINE_GAP, StreamRowPlace, USUAL_KEYS, key_rows, name_room};
 use super::{ClusterLayout, FOLD_BUTTON_SIZE, Point, REGION_PADDING, Rect, readers};
 use crate::model::TextStyle;
 
@@ -124,6 +124,7 @@ impl<'a> Folded<'a> {
     /// upper margin.
     pub(super) fn place(&self, cell: Rect, top: f64, stretch: Stretch) -> ClusterLayout {
         let Self { cluster, form, .. } = *self;
+        let name_room = name_room(cluster);
         let left = cell.x + REGION_PADDING;
         let mut stream_rows = vec![StreamRowPlace::default(); cluster.streams.len()];
         let mut apps =
@@ -141,7 +142,7 @@ impl<'a> Folded<'a> {
                 let stream = &cluster.streams[column.slot];
                 let corner = Point::new(left + column.x, top);
                 let stream_row = if row.are_lines {
-                    StreamRowPlace::line(cluster, corner, column.w)
+                    StreamRowPlace::line(name_room, corner, column.w)
                 } else {
                     let cell_lines =
                         form.cell_lines.max(if column.w < NARROW_STREAM_WIDTH { 2 } else { 1 });
@@ -241,7 +242,7 @@ impl<'a> Folded<'a> {
                 _ => x_between_arrows.unwrap_or(width / 2.0),
             }
         };
-        slots.sort_by_key(|slot| {
+        slots.sort_by_cached_key(|slot| {
             let app = &cluster.apps[*slot];
             (centre(slot) as i64, app.side == Side::Any, name_order(&app.name))
         });

@@ -24,6 +24,9 @@ const USED_PORT_COST: f64 = 1_000.0;
 const OVERLAP_COST_FACTOR: f64 = 6.0;
 /// The cost factor for running so close to an obstacle that the arrow crosses the arrow tips there.
 const NEAR_OBSTACLE_COST_FACTOR: f64 = 2.0;
+/// The most crossings that are searched for all arrows of a picture. Each arrow adds lines to the grid of the
+/// next, so the work is cubic in their number.
+const MAX_SEARCHED_CROSSINGS: usize = 300_000;
 
 /// A place at which an arrow may begin or end.
 #[derive(Debug, Clone, Copy)]
@@ -61,11 +64,13 @@ pub(crate) struct Router {
     obstacles: Vec<Rect>,
     /// The paths that have been routed so far.
     drawn: Vec<Vec<Point>>,
+    /// The number of crossings in the grids of all searches so far.
+    searched_crossings: usize,
 }
 
 impl Router {
     pub(crate) fn new(bounds: Rect, obstacles: Vec<Rect>) -> Self {
-        Self { bounds, obstacles, drawn: Vec::new() }
+        Self { bounds, obstacles, drawn: Vec::new(), searched_crossings: 0 }
     }
 
     /// Returns the x nearest to `wanted` at which an arrow can run vertically from the box `from` to `to_y`.
@@ -126,7 +131,8 @@ impl Router {
         Some(self.add(&[Point::new(x, from.bottom()), turn, to.outside, to.at]))
     }
 
-    /// Returns the cheapest path from any port in `from` to any in `to`; a straight line if there is none.
+    /// Returns the cheapest path from any port in `from` to any in `to`; a straight line if there is none,
+    /// or if the picture is too crowded to search.
     pub(crate) fn around(&mut self, from: &[Port], to: &[Port], walls: &[Rect]) -> Path {
         // An arrow that ends where another begins would look like one that passes.
         let mut to = to.to_vec();
@@ -136,9 +142,18 @@ impl Router {
             }
         }
         let to = to.as_slice();
-        let found = Grid::new(self, from, to, walls).search(from, to);
+        let found = self.search(from, to, walls);
         let direct = || from.iter().take(1).chain(to.first()).map(|port| port.at).collect();
         self.add(&found.unwrap_or_else(direct))
+    }
+
+    fn search(&mut self, from: &[Port], to: &[Port], walls: &[Rect]) -> Option<Vec<Point>> {
+        if self.searched_crossings > MAX_SEARCHED_CROSSINGS {
+            return None;
+        }
+        let grid = Grid::new(self, from, to, walls);
+        self.searched_crossings += grid.costs.len();
+        grid.search(from, to)
     }
 
     /// Records a path, so that later arrows avoid it.

@@ -90,11 +90,9 @@ impl StreamRowPlace {
         Self { rect: Rect { h: cells_height + below, ..rows }, cells_height, replicas, ..single }
     }
 
-    /// Places a collapsed stream. If the region's longest name leaves too little room beside it, all names
-    /// stand above their lines.
-    pub(super) fn line(cluster: &ClusterSlots, corner: Point, width: f64) -> Self {
-        let names = cluster.streams.iter().map(|it| TextStyle::Name.width(&it.name) + 8.0);
-        let longest = names.fold(0.0, f64::max);
+    /// Places a collapsed stream. If `longest`, the region's [`name_room`], leaves too little room beside it,
+    /// all names stand above their lines.
+    pub(super) fn line(longest: f64, corner: Point, width: f64) -> Self {
         let (beside, above) =
             if longest > width - MIN_LINE_WIDTH { (0.0, TITLE_HEIGHT) } else { (longest, 0.0) };
         Self {
@@ -112,6 +110,11 @@ impl StreamRowPlace {
         let Rect { x, y, w, h } = self.rect;
         Rect::new(x - self.beside, y - above, w + self.beside, h + above)
     }
+}
+
+/// Returns the width that the longest name of a region's streams needs.
+pub(super) fn name_room(cluster: &ClusterSlots) -> f64 {
+    cluster.streams.iter().map(|it| TextStyle::Name.width(&it.name) + 8.0).fold(0.0, f64::max)
 }
 
 /// Returns the height of a row of cells with this many lines of text, with their margins.

@@ -7,7 +7,9 @@ use super::cards::CARD_GAP;
 use super::form::{Form, Stretch};
 use super::readers::width_below;
 use super::slots::{ClusterSlots, StreamSlot};
-use super::streams::{ConsumerBar, LINE_GAP, StreamRowPlace, TITLE_HEIGHT, cells_height};
+use super::streams::{
+    ConsumerBar, LINE_GAP, StreamRowPlace, TITLE_HEIGHT, cells_height, name_room,
+};
 use super::{ClusterLayout, Point, REGION_PADDING, Rect, app_column};
 
 /// The height of a panel's first line.
@@ -84,11 +86,12 @@ pub(super) fn place(
         bottom = below_bars;
         stream_rows[slot] = place;
     }
+    let name_room = name_room(cluster);
     let lines_x = columns.servers_x - radius;
     let others = (0..cluster.streams.len()).filter(|slot| Some(*slot) != in_rows);
     for (n, slot) in others.enumerate() {
         let corner = Point::new(lines_x, bottom + if n == 0 { form.arrow } else { LINE_GAP });
-        stream_rows[slot] = StreamRowPlace::line(cluster, corner, columns.right - lines_x);
+        stream_rows[slot] = StreamRowPlace::line(name_room, corner, columns.right - lines_x);
         bottom = stream_rows[slot].rect.bottom();
     }
 

@@ -210,14 +210,14 @@ fn relatives<'a>(
 ) -> Vec<Sequences<'a>> {
     let mirrors = || cx.flows.iter().filter(|flow| flow.is_mirror());
     let origin = mirrors().find(|flow| flow.has_destination(own));
+    let is_mirror_of_same = |flow: &&Flow<'_>| {
+        flow.has_origin(own) || origin.is_some_and(|it| it.origin_entity() == flow.origin_entity())
+    };
+    let mirrors_of_same: Vec<_> = mirrors().filter(is_mirror_of_same).collect();
     let is_relative = |other: &StreamView<'_>| {
-        let is_mirror_of_same = |flow: &&Flow<'_>| {
-            flow.has_origin(own)
-                || origin.is_some_and(|it| it.origin_entity() == flow.origin_entity())
-        };
         let mut promoted = cx.divergences.iter().filter_map(|it| it.other(own.cluster, own.name));
         origin.is_some_and(|flow| flow.has_origin(other))
-            || mirrors().filter(is_mirror_of_same).any(|flow| flow.has_destination(other))
+            || mirrors_of_same.iter().any(|flow| flow.has_destination(other))
             || promoted.any(|it| (it.cluster, it.name) == (other.cluster, other.name))
     };
     let columns = |it: &StreamRowPlace| (it.rect.x, it.rect.w, it.cells_height, it.is_line);
