@@ -22,6 +22,7 @@ mod injected_faults;
 mod lame_duck;
 mod leaf_links;
 mod lessons;
+mod limits;
 mod machine_faults;
 mod message_status;
 mod mirrors;

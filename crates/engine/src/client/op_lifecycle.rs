@@ -4,6 +4,7 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 use crate::nats::Message;
+use crate::nats::limits::{MAX_OPEN_CALLS, check_count};
 use crate::nats::protocol::ClientOp;
 
 use super::check::check;
@@ -72,12 +73,21 @@ impl Client {
         self.add_op(op, record);
         let note = cx.note(Note::OpStarted { op, call: Arc::clone(&call) });
         let before = cx.because(note);
-        match check(&call) {
+        // A behaviour limits its own calls, and a cancellation makes room.
+        let needs_room = !own && part_of.is_none() && !matches!(*call, Call::Cancel { .. });
+        let room = if needs_room { self.check_open_calls() } else { Ok(()) };
+        match room.and_then(|()| check(&call)) {
             Ok(()) => self.begin(cx, op),
             Err(why) => self.end(cx, op, Outcome::Invalid(why)),
         }
         cx.because(before);
         op
+    }
+
+    fn check_open_calls(&self) -> Result<(), InvalidCall> {
+        let open = self.ops.iter().filter(|(_, op)| op.outcome.is_none() && !op.own).count();
+        check_count("an app", open, MAX_OPEN_CALLS, "open calls")
+            .map_err(|limit| limit.to_string().into())
     }
 
     /// Returns an operation that has not ended, with the state of its kind and the client's backups.

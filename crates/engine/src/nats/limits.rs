@@ -20,6 +20,11 @@ const MAX_ENTRIES: usize = 256;
 const MAX_TOTAL_BYTES: usize = 64 << 10;
 /// The most subscriptions of a connection, as with nats-server's `max_subscriptions`.
 pub(crate) const MAX_SUBSCRIPTIONS: usize = 10_000;
+/// The most calls of a built-in client that have not ended, subscriptions included.
+pub(crate) const MAX_OPEN_CALLS: usize = 2_000;
+/// The most messages that a server sends to clients in one step. A batch of messages for many subscriptions
+/// would otherwise take the product of both, and a step cannot be interrupted.
+pub(crate) const MAX_DELIVERIES_PER_STEP: usize = 50_000;
 /// The most digits of a counter's increment. Reading a number takes quadratic time.
 pub(crate) const MAX_DIGITS: usize = 1_000;
 /// The most streams of one JetStream.

@@ -4,6 +4,7 @@
 //! one token and a last token `>` for one or more; `e*` or `b>` are ordinary tokens. The functions
 //! work on `&str` without allocating: they are the innermost loops of a server.
 
+use std::collections::BTreeMap;
 use std::iter::successors;
 use std::sync::Arc;
 
@@ -101,32 +102,53 @@ pub fn overlaps(a: &str, b: &str) -> bool {
     }
 }
 
-/// Patterns that are compared with many others, and so are split into tokens only once.
-pub(crate) struct Patterns<'a>(Vec<(&'a str, Vec<&'a str>)>);
+// The numbers of `*` and `>` in `Patterns`.
+const ANY: usize = 0;
+const REST: usize = 1;
+
+/// Patterns that are compared with many others. Their tokens are numbered, so that the work for a pair does
+/// not depend on the lengths of its tokens.
+pub(crate) struct Patterns<'a> {
+    numbers: BTreeMap<&'a str, usize>,
+    patterns: Vec<(&'a str, Vec<usize>)>,
+}
 
 impl<'a> Patterns<'a> {
     pub(crate) fn new(patterns: &'a [String]) -> Self {
-        Self(patterns.iter().map(|pattern| (pattern.as_str(), tokens(pattern).collect())).collect())
+        let mut numbers = BTreeMap::from([("*", ANY), (">", REST)]);
+        let mut number = |token: &'a str| {
+            let unused = numbers.len();
+            *numbers.entry(token).or_insert(unused)
+        };
+        let numbered =
+            |pattern: &'a String| (pattern.as_str(), tokens(pattern).map(&mut number).collect());
+        let patterns = patterns.iter().map(numbered).collect();
+        Self { numbers, patterns }
     }
 
     /// Returns those for which [`overlaps`] holds, with their indexes.
     pub(crate) fn overlapping(&self, other: &str) -> impl Iterator<Item = (usize, &'a str)> {
-        let other: Vec<&str> = tokens(other).collect();
-        let found =
-            self.0.iter().enumerate().filter(move |(_, (_, own))| tokens_overlap(own, &other));
+        let unused = self.numbers.len();
+        let other: Vec<usize> =
+            tokens(other).map(|token| self.numbers.get(token).copied().unwrap_or(unused)).collect();
+        let found = self
+            .patterns
+            .iter()
+            .enumerate()
+            .filter(move |(_, (_, own))| Self::overlap(own, &other));
         found.map(|(index, (pattern, _))| (index, *pattern))
     }
-}
 
-fn tokens_overlap(mut a: &[&str], mut b: &[&str]) -> bool {
-    loop {
-        match (a, b) {
-            ([], []) | ([">"], [_, ..]) | ([_, ..], [">"]) => return true,
-            ([x, rest_a @ ..], [y, rest_b @ ..]) if *x == "*" || *y == "*" || x == y => {
-                a = rest_a;
-                b = rest_b;
+    fn overlap(mut a: &[usize], mut b: &[usize]) -> bool {
+        loop {
+            match (a, b) {
+                ([], []) | ([REST], [_, ..]) | ([_, ..], [REST]) => return true,
+                ([x, rest_a @ ..], [y, rest_b @ ..]) if *x == *y || *x == ANY || *y == ANY => {
+                    a = rest_a;
+                    b = rest_b;
+                }
+                _ => return false,
             }
-            _ => return false,
         }
     }
 }

@@ -167,6 +167,7 @@ impl Server {
 
     /// Handles an event.
     pub fn handle(&mut self, cx: &mut Context<'_>, stimulus: ServerStimulus) {
+        self.cluster.router.clients.begin_step();
         let sync_interval = self.cluster.config.sync_interval();
         self.disk.sync_if_due(cx.now(), sync_interval, &mut self.streams);
         match stimulus {

@@ -270,7 +270,7 @@ impl World {
         let topology = Arc::make_mut(&mut self.topology);
         if let Some(at) = topology.clients.iter().position(|spec| spec.name == name) {
             let spec = topology.clients.remove(at);
-            Arc::make_mut(&mut self.removed).push((process, spec));
+            Arc::make_mut(&mut self.removed).insert(process, spec);
         }
         Arc::make_mut(&mut self.names).remove(name.as_str());
         self.sim.remove(process)

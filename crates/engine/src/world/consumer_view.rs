@@ -126,16 +126,19 @@ impl<'a> ConsumerView<'a> {
 impl World {
     /// Returns all consumers, by cluster, stream and name.
     pub fn consumers(&self) -> Vec<ConsumerView<'_>> {
-        self.consumers_where(|_| true)
+        self.consumers_where(|_, _| true)
     }
 
-    /// Returns the consumers of the streams whose names are wanted.
-    fn consumers_where(&self, is_wanted: impl Fn(&str) -> bool) -> Vec<ConsumerView<'_>> {
+    /// Returns the consumers that are wanted, given their stream's name and their own.
+    fn consumers_where(&self, is_wanted: impl Fn(&str, &str) -> bool) -> Vec<ConsumerView<'_>> {
         let mut views: BTreeMap<(JetStreamId, &str, &str), ConsumerView<'_>> = BTreeMap::new();
         for (server, state, node) in self.servers() {
             let jetstream = self.jetstream_of(server);
-            for (stream, hosted) in node.streams().filter(|(name, _)| is_wanted(name)) {
+            for (stream, hosted) in node.streams() {
                 for (name, hosted_consumer) in &hosted.consumers {
+                    if !is_wanted(stream, name) {
+                        continue;
+                    }
                     let HostedConsumer { consumer, group, leading, .. } = hosted_consumer;
                     let view = views.entry((jetstream, &**stream, &**name)).or_insert_with(|| {
                         ConsumerView {
@@ -168,7 +171,7 @@ impl World {
 
     /// Returns the consumers of the stream that a name means in a cluster, by name.
     pub fn consumers_of(&self, cluster: ClusterId, stream: &str) -> Vec<ConsumerView<'_>> {
-        let all = self.consumers_where(|it| it == stream).into_iter();
+        let all = self.consumers_where(|it, _| it == stream).into_iter();
         let jetstream = self.topology.jetstream_of(cluster);
         all.filter(|view| view.jetstream == jetstream).collect()
     }
@@ -180,7 +183,9 @@ impl World {
         stream: &str,
         name: &str,
     ) -> Option<ConsumerView<'_>> {
-        self.consumers_of(cluster, stream).into_iter().find(|view| **view.name == *name)
+        let jetstream = self.topology.jetstream_of(cluster);
+        let named = self.consumers_where(|of, it| it == name && of == stream);
+        named.into_iter().find(|view| view.jetstream == jetstream)
     }
 
     /// Returns what `$JS.API.CONSUMER.INFO` would answer now, as its leader (or best replica) knows it.

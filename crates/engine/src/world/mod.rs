@@ -80,7 +80,7 @@ pub struct World {
     /// For each process, its name without the cluster.
     short_names: Arc<Vec<Arc<str>>>,
     /// The clients that were removed, with their specifications.
-    removed: Arc<Vec<(ProcId, ClientSpec)>>,
+    removed: Arc<BTreeMap<ProcId, ClientSpec>>,
     /// The servers that were retired.
     retired: Arc<Vec<ProcId>>,
     /// For each JetStream whose servers had to restart, the earliest time at which the next one may.
@@ -230,15 +230,14 @@ impl World {
     }
     /// Returns whether a client was removed, or a server retired.
     pub fn is_removed(&self, process: ProcId) -> bool {
-        self.retired.contains(&process)
-            || self.removed.iter().any(|(removed, _)| *removed == process)
+        self.retired.contains(&process) || self.removed.contains_key(&process)
     }
     fn processes(&self) -> impl Iterator<Item = (ProcId, ProcState)> {
         self.sim.slots().iter().enumerate().map(|(n, slot)| (ProcId(n as u32), slot.state))
     }
     /// Returns the client's specification in the topology, or its last one if it was removed.
     pub fn client_spec(&self, process: ProcId) -> Option<&ClientSpec> {
-        if let Some((_, spec)) = self.removed.iter().find(|(removed, _)| *removed == process) {
+        if let Some(spec) = self.removed.get(&process) {
             return Some(spec);
         }
         let name = self.name(process);

@@ -6,7 +6,7 @@ use crate::nats::api::{
     DeliverPolicy, PriorityPolicy, Refusal, Retention, Storage, StreamConfig, add_version, limit,
     remove_version,
 };
-use crate::nats::subject::overlaps;
+use crate::nats::subject::Patterns;
 
 use super::validate::{check, check_backoff, fill_in};
 
@@ -163,11 +163,15 @@ fn check_filters_unique(
     config: &ConsumerConfig,
     others: &[&ConsumerConfig],
 ) -> Result<(), Refusal> {
+    let filters: Vec<String> = config.filters().map(str::to_owned).collect();
+    if filters.is_empty() {
+        return Ok(());
+    }
+    let mine = Patterns::new(&filters);
     for other in others.iter().filter(|other| !other.direct && !other.sourcing) {
         let is_other_unfiltered = other.filters().next().is_none();
-        if config
-            .filters()
-            .any(|mine| is_other_unfiltered || other.filters().any(|theirs| overlaps(mine, theirs)))
+        if is_other_unfiltered
+            || other.filters().any(|theirs| mine.overlapping(theirs).next().is_some())
         {
             let other = Box::new(ConsumerConfig::clone(other));
             return Err(Refusal::WorkQueueOverlap { other, is_unfiltered: false });

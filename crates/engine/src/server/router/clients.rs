@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use crate::kernel::{ConnId, ProcId, Time};
 use crate::nats::api::{API_LEVEL, SERVER_VERSION};
-use crate::nats::limits::{MAX_SUBSCRIPTIONS, MAX_TOKENS};
+use crate::nats::limits::{MAX_DELIVERIES_PER_STEP, MAX_SUBSCRIPTIONS, MAX_TOKENS};
 use crate::nats::protocol::{ClientOp, ConnectOptions, ServerInfo, ServerOp, Sid};
 use crate::nats::subject::{has_no_empty_token, is_literal, is_valid_pattern, matches, tokens};
 use crate::nats::{Headers, Message, NO_RESPONDERS, Subject};
@@ -107,6 +107,8 @@ pub struct Clients {
     recently_closed: VecDeque<(Time, Arc<ClientConn>)>,
     in_msgs: u64,
     in_bytes: u64,
+    /// The number of messages delivered in the current step.
+    step_deliveries: usize,
 }
 
 impl Deref for Clients {
@@ -122,7 +124,21 @@ impl Clients {
         let all = BTreeMap::new();
         let connected = 0;
         let recently_closed = VecDeque::new();
-        Self { config, server_id, all, connected, recently_closed, in_msgs: 0, in_bytes: 0 }
+        Self {
+            config,
+            server_id,
+            all,
+            connected,
+            recently_closed,
+            in_msgs: 0,
+            in_bytes: 0,
+            step_deliveries: 0,
+        }
+    }
+
+    /// Starts to count the deliveries of a new step.
+    pub(crate) const fn begin_step(&mut self) {
+        self.step_deliveries = 0;
     }
 
     pub(super) fn opened(&mut self, cx: &mut Context<'_>, conn: ConnId, peer: ProcId) {
@@ -368,6 +384,12 @@ impl Clients {
     ) -> Option<Vec<Change>> {
         let client = self.all.get_mut(&conn)?;
         let sub = client.subs.get_mut(sid)?;
+        self.step_deliveries += 1;
+        if self.step_deliveries > MAX_DELIVERIES_PER_STEP {
+            // A real server also closes a connection for which too much is waiting (`max_pending`).
+            send_error(cx, conn, "Slow Consumer");
+            return Some(self.disconnect(cx, conn));
+        }
         sub.delivered += 1;
         let ended = sub.max.is_some_and(|max| sub.delivered >= max);
         let mut message = message.clone();
