@@ -4,7 +4,7 @@
 use serde_json::{Value, json};
 use windtunnel_console::{CommandState, Session};
 use windtunnel_engine::client::Call;
-use windtunnel_engine::kernel::{LoggedInput, Span};
+use windtunnel_engine::kernel::{LoggedInput, Span, Time};
 use windtunnel_engine::server::{Note, SourcingNote};
 use windtunnel_engine::world::{ClientSpec, Input, Role, World, scenes};
 use windtunnel_lesson::link::{Link, SceneRef};
@@ -265,6 +265,14 @@ fn the_names_and_apps_of_a_world_are_limited() {
     assert_names(&Link::decode(&link).unwrap_err(), "at most 1000 added apps");
     topology.clusters[0].domain = Some(deep(65));
     assert_names(&topology.validate().unwrap_err(), TOO_DEEP);
+}
+
+#[test]
+fn a_link_cannot_have_a_flood_of_operations_in_one_input() {
+    let input = Input::Bytes { client: "c".to_owned(), bytes: b"PING\r\n".repeat(11_000) };
+    let link =
+        Link::up_to(SceneRef::default(), &[LoggedInput { position: 0, at: Time::ZERO, input }], 1);
+    assert_names(&Link::decode(&link.encode()).map(drop).unwrap_err(), "at most 65536 bytes");
 }
 
 #[test]

@@ -12,6 +12,8 @@ const MAX_BEST_COMPRESSION_BYTES: usize = 200_000;
 
 /// The most clients that a link or saved work may add. Those that are removed again stay in the world.
 pub(crate) const MAX_ADDED_CLIENTS: usize = 1_000;
+/// The most bytes that a connection from outside gets in one input of a link. They are all parsed at once.
+pub(crate) const MAX_WIRE_BYTES: usize = 64 << 10;
 
 /// The limits of one kind of text.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -14,7 +14,7 @@ use windtunnel_engine::nats::limits::{LimitError, check_count};
 use windtunnel_engine::world::what_if::{Change, Run};
 use windtunnel_engine::world::{Input, JetStreamId, Role, Topology, TopologyError, World, scenes};
 
-use super::limits::{Limits, MAX_ADDED_CLIENTS, PackError, pack};
+use super::limits::{Limits, MAX_ADDED_CLIENTS, MAX_WIRE_BYTES, PackError, pack};
 
 /// The version of links that this page writes, and the only one that it reads.
 pub const VERSION: u32 = 5;
@@ -352,6 +352,9 @@ impl Link {
         let mut added_clients = 0;
         for delta in &self.inputs {
             delta.input.check_limits()?;
+            if let Input::Bytes { bytes, .. } = &delta.input {
+                check_count("an input of a connection", bytes.len(), MAX_WIRE_BYTES, "bytes")?;
+            }
             added_clients += usize::from(matches!(delta.input, Input::AddClient(_)));
         }
         check_count("a session", added_clients, MAX_ADDED_CLIENTS, "added apps")
