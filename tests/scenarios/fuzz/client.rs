@@ -7,6 +7,7 @@ use windtunnel_engine::world::faults::CRASH;
 use windtunnel_engine::world::{ClientSpec, Input, Topology, World};
 
 use super::look::look;
+use super::work::bounded;
 
 /// The most steps that one call of [`run_for`] may take. More are taken as an endless loop.
 const MAX_STEPS: u32 = 200_000;
@@ -54,7 +55,7 @@ impl RawClient {
     }
 
     fn apply_input(&mut self, input: Input) {
-        self.world.try_apply_input(&input).unwrap();
+        bounded("an input", || self.world.try_apply_input(&input)).unwrap();
     }
 
     /// Lets some time pass, and restarts the servers. Returns whether JetStream has fulfilled any request.
@@ -114,7 +115,7 @@ impl RawClient {
 pub(super) fn run_for(world: &mut World, span: Span) {
     let end = world.now() + span;
     let mut steps = 0;
-    while world.next_at().is_some_and(|next| next <= end) && world.step() {
+    while world.next_at().is_some_and(|next| next <= end) && bounded("a step", || world.step()) {
         steps += 1;
         assert!(steps < MAX_STEPS, "no end at {}", world.now().0);
     }

@@ -1,32 +1,105 @@
 //! Uses a world like the page does: selects and draws everything in it, and plays the last hops.
 
 use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
 
 use windtunnel_engine::kernel::EventId;
 use windtunnel_engine::world::{ClusterId, World};
-use windtunnel_player::{Player, PlayerCommand};
-use windtunnel_view::Entity;
+use windtunnel_lesson::link::Link;
+use windtunnel_player::{Opening, Player, PlayerCommand, Source};
+use windtunnel_view::shapes::{self, Shape};
+use windtunnel_view::{Entity, ViewModel};
+
+use super::work::bounded;
 
 /// The number of last events that are selected.
 const EVENTS: u64 = 6;
 /// The highest number of things that are selected.
 const MAX_ENTITIES: usize = 30;
+/// The number of things from which a world is slow to draw, and how many of them are selected.
+const CROWD: usize = 200;
+const MAX_ENTITIES_OF_CROWD: usize = 8;
+/// The most SVG elements of a picture.
+const MAX_SHAPES: usize = 50_000;
+/// The most bytes of a caption.
+const MAX_CAPTION_BYTES: usize = 20_000;
+/// The most lines of one frame in the wire view.
+const MAX_FRAME_LINES: usize = 500;
+/// The most bytes of the inspector's contents, as `Debug` writes them.
+const MAX_INSPECTION_BYTES: usize = 800_000;
+
+/// Returns the time of a device so slow that each slice ends as early as it can, in milliseconds.
+fn slow_device_ms() -> u64 {
+    static NOW_MS: AtomicU64 = AtomicU64::new(0);
+    NOW_MS.fetch_add(1_000, Ordering::Relaxed)
+}
+
+/// Opens a link slice by slice, and looks at it. Returns its world, unless it is refused.
+pub(super) fn open(link: Link) -> Option<World> {
+    let mut opening = Opening::new(Source::Link(link)).with_clock(slow_device_ms);
+    loop {
+        if let Some(opened) = bounded("a slice of the opening", || opening.run_slice()) {
+            let player = opened.ok()?.player;
+            let world = player.world().clone();
+            explore(player);
+            return Some(world);
+        }
+    }
+}
 
 /// Draws a world with each thing in it selected once.
 pub(super) fn look(world: &World) {
-    let mut player = Player::new(world.clone());
-    for entity in entities_of(world).into_iter().take(MAX_ENTITIES) {
-        player.dispatch(PlayerCommand::Select(Some(entity.clone())));
-        let _ = player.view_model();
+    explore(bounded("a new player", || Player::new(world.clone())));
+}
+
+fn explore(mut player: Player) {
+    draw(&view_after(&mut player, PlayerCommand::ShowDetails(true)));
+    let entities = entities_of(player.world());
+    // Spread over the list, so that many things of one kind do not crowd out the others.
+    let count = if entities.len() < CROWD {
+        entities.len().min(MAX_ENTITIES)
+    } else {
+        MAX_ENTITIES_OF_CROWD
+    };
+    for entity in (0..count).map(|n| &entities[n * entities.len() / count]) {
+        let model = view_after(&mut player, PlayerCommand::Select(Some(entity.clone())));
+        let bytes = format!("{:?}", model.inspection).len();
+        assert!(bytes <= MAX_INSPECTION_BYTES, "the inspector has {bytes} bytes for {entity:?}");
         player.dispatch(PlayerCommand::MoreRows);
-        player.dispatch(PlayerCommand::SwitchView(entity));
-        let _ = player.view_model();
+        view_after(&mut player, PlayerCommand::SwitchView(entity.clone()));
     }
     for command in [PlayerCommand::HopForward, PlayerCommand::StepOver, PlayerCommand::Play] {
-        player.dispatch(command);
-        player.tick(50.0);
-        let _ = player.view_model();
+        bounded("a command", || player.dispatch(command));
+        bounded("a tick", || player.tick(50.0));
+        bounded("the view", || player.view_model());
     }
+}
+
+fn view_after(player: &mut Player, command: PlayerCommand) -> ViewModel {
+    let what = format!("the view after {command:?}");
+    bounded(&what, || {
+        player.dispatch(command);
+        player.view_model()
+    })
+}
+
+fn draw(model: &ViewModel) {
+    for caption in model.details.iter().chain([&model.caption]) {
+        let text = caption.text();
+        assert!(text.len() <= MAX_CAPTION_BYTES, "a caption has {} bytes: {text:.80}", text.len());
+    }
+    for frame in model.wire.iter() {
+        assert!(frame.body.len() <= MAX_FRAME_LINES, "a frame has {} lines", frame.body.len());
+    }
+    let stage = bounded("the stage", || shapes::topology(&model.stage, "", ""));
+    let motion = bounded("the motion", || shapes::motion(&model.motion));
+    let diagram = bounded("the diagram", || shapes::diagram(&model.diagram));
+    let counts = [stage, motion, diagram].map(|shapes| count_shapes(&shapes));
+    assert!(counts.iter().sum::<usize>() <= MAX_SHAPES, "the picture has {counts:?} elements");
+}
+
+fn count_shapes(shapes: &[Shape]) -> usize {
+    shapes.iter().map(|shape| 1 + count_shapes(&shape.children)).sum()
 }
 
 fn entities_of(world: &World) -> Vec<Entity> {

@@ -1,8 +1,10 @@
 //! The fuzz targets: all code that reads input from outside.
 
 mod client;
+mod hostile_links;
 mod look;
 mod samples;
+mod work;
 
 use std::sync::Arc;
 
@@ -16,12 +18,12 @@ use windtunnel_engine::nats::codec::{ClientParser, ServerParser};
 use windtunnel_engine::world::{Topology, World, scenes};
 use windtunnel_lesson::link::{Link, VERSION};
 use windtunnel_lesson::{Autoplay, Lesson, LessonEvent, Part, advice};
-use windtunnel_player::{Player, Source};
 use windtunnel_samples::Language;
 use windtunnel_testing::fuzzer::Target;
 
 use client::{RawClient, run_for};
-use look::look;
+use look::{look, open};
+use work::bounded;
 
 /// The highest number of steps that a lesson or a link is played.
 const MAX_PLAYED_STEPS: u64 = 4_000;
@@ -89,13 +91,13 @@ fn console() {
         let text = String::from_utf8_lossy(input);
         let mut understood = false;
         for line in text.lines().take(12) {
-            let _ = session.complete(line, &world);
-            for input in session.enter(line, &world) {
+            bounded("completing", || session.complete(line, &world));
+            for input in bounded("entering", || session.enter(line, &world)) {
                 world.try_apply_input(&input).unwrap();
             }
             session.run(&mut world, Span::millis(300));
             let Some(entry) = session.entries().last() else { continue };
-            let output = session.render(entry, &world);
+            let output = bounded("the output", || session.render(entry, &world));
             assert_ne!(output.state, CommandState::NotYet, "{line}");
             understood |= output.state != CommandState::Failed;
             for input in session.interrupt(&world) {
@@ -113,12 +115,14 @@ fn console() {
 fn lesson() {
     let run = |input: &[u8]| {
         let text = String::from_utf8_lossy(input);
-        let Ok(lesson) = Lesson::parse("fuzz.md", &text) else { return false };
-        let _ = advice::for_text(&lesson);
+        let Ok(lesson) = bounded("parsing", || Lesson::parse("fuzz.md", &text)) else {
+            return false;
+        };
+        bounded("the advice", || advice::for_text(&lesson));
         let Ok(mut autoplay) = Autoplay::new(&Arc::new(lesson)) else { return false };
         let initial = autoplay.history().cursor().clone();
         while autoplay.history().cursor().position() < initial.position() + MAX_PLAYED_STEPS
-            && autoplay.advance(&mut |_| {})
+            && bounded("a step", || autoplay.advance(&mut |_| {}))
         {}
         let world = autoplay.history().cursor();
         look(world);
@@ -146,14 +150,11 @@ fn link() {
     let run = |input: &[u8]| {
         let _ = Link::decode(&String::from_utf8_lossy(input));
         let text = format!("{VERSION}.{}", URL_SAFE_NO_PAD.encode(compress_to_vec(input, 1)));
-        let Ok(link) = Link::decode(&text) else { return false };
+        let Ok(link) = bounded("decoding", || Link::decode(&text)) else { return false };
         // Opened like on the page, but not played as far.
         let shortened =
             Link::up_to(link.scene.clone(), &link.inputs(), link.position.min(MAX_PLAYED_STEPS));
-        let Ok(mut player) = Player::open(Source::Link(shortened)) else { return false };
-        let _ = player.view_model();
-        look(player.world());
-        let mut world = player.world().clone();
+        let Some(mut world) = open(shortened) else { return false };
         run_for(&mut world, Span::secs(1));
         assert!(Link::decode(&link.encode()).is_ok());
         true

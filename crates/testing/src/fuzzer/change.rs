@@ -197,7 +197,7 @@ fn numbers(text: &[u8]) -> Vec<Place> {
 }
 
 /// Returns the places of words, numbers included.
-fn words(text: &[u8]) -> Vec<Place> {
+pub(super) fn words(text: &[u8]) -> Vec<Place> {
     let is_part = |byte: &u8| byte.is_ascii_alphanumeric() || matches!(byte, b'_' | b'-' | b'$');
     let mut found = Vec::new();
     let mut from = 0;
@@ -211,7 +211,7 @@ fn words(text: &[u8]) -> Vec<Place> {
 }
 
 /// Returns the places of lines, each with its end.
-fn lines(text: &[u8]) -> Vec<Place> {
+pub(super) fn lines(text: &[u8]) -> Vec<Place> {
     let mut from = 0;
     let place = |line: &[u8]| {
         from += line.len();

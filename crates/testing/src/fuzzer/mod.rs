@@ -3,10 +3,11 @@
 //! tries first.
 //!
 //! The test command tries a few hundred inputs of each target, always the same. `cargo xtask fuzz TARGET`
-//! runs for any time, from any seed.
+//! runs for any time, from any seed. Odd seeds inflate the samples instead, which takes longer.
 #![allow(clippy::disallowed_types, reason = "an input that does not end is noticed in real time")]
 
 mod change;
+mod inflate;
 
 use std::cell::Cell;
 use std::fs;
@@ -22,6 +23,8 @@ use proptest::test_runner::{Config, RngAlgorithm, TestError, TestRng, TestRunner
 const INPUT_TIMEOUT: Duration = Duration::from_secs(60);
 /// The number of attempts to shorten a failing input.
 const MAX_SHRINK_ATTEMPTS: u32 = 1_500;
+/// The most bytes of all attempts to shorten a failing input: an inflated one is slow to try.
+const MAX_SHRINK_BYTES: usize = 10_000_000;
 
 /// A target of fuzzing.
 pub struct Target<'a> {
@@ -66,7 +69,7 @@ impl Target<'_> {
                 let file = save_failure(name, &input);
                 let text = String::from_utf8_lossy(&input);
                 eprintln!(
-                    "{name}, seed {seed}: this input fails, and is kept as {}:\n{text}",
+                    "{name}, seed {seed}: this input fails, and is kept as {}:\n{text:.2000}",
                     file.display()
                 );
                 (self.run)(&input);
@@ -84,9 +87,15 @@ impl Target<'_> {
     pub fn tries(&self, seed: u64) -> Result<(), Vec<u8>> {
         let mut key = [0; 32];
         key[..8].copy_from_slice(&seed.to_le_bytes());
+        let inflates = !seed.is_multiple_of(2);
+        let inputs = if inflates {
+            inflate::inputs(&self.samples).boxed()
+        } else {
+            change::inputs(&self.samples).boxed()
+        };
         let config = Config {
             cases: self.cases,
-            max_shrink_iters: MAX_SHRINK_ATTEMPTS,
+            max_shrink_iters: if inflates { 0 } else { MAX_SHRINK_ATTEMPTS },
             failure_persistence: None,
             ..Config::default()
         };
@@ -94,16 +103,17 @@ impl Target<'_> {
         let understood = Cell::new(0);
         let rng = TestRng::from_seed(RngAlgorithm::ChaCha, &key);
         let mut runner = TestRunner::new_with_rng(config, rng);
-        let result = runner.run(&change::inputs(&self.samples), |input| {
+        let result = runner.run(&inputs, |input| {
             let result = self.try_input(&current_input, &input);
             prop_assert!(result.is_some());
             understood.set(understood.get() + u32::from(result == Some(true)));
             Ok(())
         });
+        // Invalid inputs prove nothing, so some must be valid. Most inflated ones exceed a limit.
+        let too_few = self.cases / if inflates { 20 } else { 8 };
         let problem = match result {
             Err(TestError::Fail(_, input)) => return Err(self.shorten(&current_input, input)),
-            Ok(()) if understood.get() > self.cases / 8 => return Ok(()),
-            // Invalid inputs prove nothing, so more than an eighth must be valid.
+            Ok(()) if understood.get() > too_few => return Ok(()),
             Ok(()) => format!("only {} inputs were understood", understood.get()),
             Err(TestError::Abort(why)) => why.to_string(),
         };
@@ -151,7 +161,7 @@ impl Target<'_> {
     /// Shortens an input as long as it still fails, in the same or another way.
     fn shorten(&self, current_input: &CurrentInput, input: Vec<u8>) -> Vec<u8> {
         let mut best = input;
-        let mut tries = MAX_SHRINK_ATTEMPTS;
+        let mut tries = (MAX_SHRINK_BYTES / best.len().max(1)).min(MAX_SHRINK_ATTEMPTS as usize);
         let mut size = best.len().div_ceil(2);
         while size > 0 {
             let mut at = 0;
