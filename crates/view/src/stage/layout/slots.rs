@@ -197,8 +197,9 @@ impl StreamSlot {
         for row in rows.iter_mut().filter(|row| exists(row)) {
             row.since = Some(row.since.map_or(events, |since| since.min(events)));
         }
-        let placed: BTreeSet<&str> = rows.iter().map(|row| row.id.as_str()).collect();
-        let new: Vec<&str> = names.iter().copied().filter(|name| !placed.contains(name)).collect();
+        // Two objects can have one name, if their metas were published by hand.
+        let mut placed: BTreeSet<&str> = rows.iter().map(|row| row.id.as_str()).collect();
+        let new: Vec<&str> = names.iter().copied().filter(|name| placed.insert(name)).collect();
         let gone = rows.iter().enumerate().filter(|(_, row)| !exists(row));
         let mut gone: VecDeque<usize> = gone.map(|(index, _)| index).collect();
         for name in new {
