@@ -1,9 +1,10 @@
 //! Subjects and wildcard patterns: validity, matching, overlap, containment.
 //!
 //! A subject is dot-separated tokens, case-sensitive. In a pattern a token `*` stands for exactly
-//! one token and a last token `>` for one or more; `e*` or `b>` are ordinary tokens. Everything here
-//! works on `&str` without allocating: these are the innermost loops of a server.
+//! one token and a last token `>` for one or more; `e*` or `b>` are ordinary tokens. The functions
+//! work on `&str` without allocating: they are the innermost loops of a server.
 
+use std::collections::BTreeMap;
 use std::iter::successors;
 use std::sync::Arc;
 
@@ -98,6 +99,57 @@ pub fn overlaps(a: &str, b: &str) -> bool {
         }
         a = rest_a;
         b = rest_b;
+    }
+}
+
+// The numbers of `*` and `>` in `Patterns`.
+const ANY: usize = 0;
+const REST: usize = 1;
+
+/// Patterns that are compared with many others. Their tokens are numbered, so that the work for a pair does
+/// not depend on the lengths of its tokens.
+pub(crate) struct Patterns<'a> {
+    numbers: BTreeMap<&'a str, usize>,
+    patterns: Vec<(&'a str, Vec<usize>)>,
+}
+
+impl<'a> Patterns<'a> {
+    pub(crate) fn new(patterns: &'a [String]) -> Self {
+        let mut numbers = BTreeMap::from([("*", ANY), (">", REST)]);
+        let mut number = |token: &'a str| {
+            let unused = numbers.len();
+            *numbers.entry(token).or_insert(unused)
+        };
+        let numbered =
+            |pattern: &'a String| (pattern.as_str(), tokens(pattern).map(&mut number).collect());
+        let patterns = patterns.iter().map(numbered).collect();
+        Self { numbers, patterns }
+    }
+
+    /// Returns those for which [`overlaps`] holds, with their indexes.
+    pub(crate) fn overlapping(&self, other: &str) -> impl Iterator<Item = (usize, &'a str)> {
+        let unused = self.numbers.len();
+        let other: Vec<usize> =
+            tokens(other).map(|token| self.numbers.get(token).copied().unwrap_or(unused)).collect();
+        let found = self
+            .patterns
+            .iter()
+            .enumerate()
+            .filter(move |(_, (_, own))| Self::overlap(own, &other));
+        found.map(|(index, (pattern, _))| (index, *pattern))
+    }
+
+    fn overlap(mut a: &[usize], mut b: &[usize]) -> bool {
+        loop {
+            match (a, b) {
+                ([], []) | ([REST], [_, ..]) | ([_, ..], [REST]) => return true,
+                ([x, rest_a @ ..], [y, rest_b @ ..]) if *x == *y || *x == ANY || *y == ANY => {
+                    a = rest_a;
+                    b = rest_b;
+                }
+                _ => return false,
+            }
+        }
     }
 }
 
@@ -225,6 +277,7 @@ mod tests {
             let common = all_subjects().iter().any(|s| matches(&a, s) && matches(&b, s));
             prop_assert_eq!(overlaps(&a, &b), common);
             prop_assert_eq!(overlaps(&b, &a), common);
+            prop_assert_eq!(Patterns::new(&[a]).overlapping(&b).count(), usize::from(common));
         }
 
         #[test]
