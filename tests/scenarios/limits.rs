@@ -3,7 +3,7 @@
 
 use serde_json::{Value, json};
 use windtunnel_console::{CommandState, Session};
-use windtunnel_engine::client::Call;
+use windtunnel_engine::client::{Call, Draft};
 use windtunnel_engine::kernel::{LoggedInput, Span, Time};
 use windtunnel_engine::server::{Note, SourcingNote};
 use windtunnel_engine::world::{ClientSpec, Input, Role, World, scenes};
@@ -292,4 +292,16 @@ fn a_command_beyond_a_limit_fails() {
         assert_eq!(output.state, CommandState::Failed, "{line:.30}");
         assert_names(&format!("{:?}", output.lines), limit);
     }
+}
+
+#[test]
+fn empty_headers_count_too() {
+    let headers = vec![(String::new(), String::new()); 1_001];
+    let message = Draft { subject: "a".to_owned(), headers, ..Draft::default() };
+    let mut world = World::new(scenes::one_order()).unwrap();
+    let cli = world.process("cli").unwrap();
+    let call = Call::Publish { message, count: 1 };
+    let applied = world.try_apply_input(&Input::Call { client: "cli".to_owned(), call });
+    let outcome = world.client(cli).unwrap().ops().last().map(|(_, op)| op.outcome.clone());
+    assert_names(&format!("{applied:?} {outcome:?}"), "at most 1000 headers");
 }

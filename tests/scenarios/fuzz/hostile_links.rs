@@ -3,6 +3,7 @@
 
 use serde_json::{Value, json};
 use windtunnel_engine::kernel::{LoggedInput, Span};
+use windtunnel_engine::world::faults::partition;
 use windtunnel_engine::world::{Input, World, scenes};
 use windtunnel_lesson::link::{Link, SceneRef};
 
@@ -87,6 +88,10 @@ links! {
         [2, 60, 150]
             .map(|n| publish(500, json!({ "subject": format!("{n}.{}", "x".repeat(1_900)) })))
             .concat(),
+    ];
+    a_partition_that_repeats_its_names: [
+        many(40, |n| app(&format!("a{n}"))),
+        vec![json!(Input::Fault(partition(&many(40, |n| vec![format!("a{n}"); 256]), false)))],
     ];
     long_subscriptions: [[4_000, 200_000].map(|n| subscribe(&"x".repeat(n))).to_vec()];
     many_subscriptions: [many(2_500, |_| subscribe("orders.>")), order()];

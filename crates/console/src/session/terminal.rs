@@ -14,6 +14,8 @@ use super::{Session, fixed};
 
 /// The largest downloaded object that later commands can name, in bytes. It is copied and hashed at once.
 const MAX_KEPT_BYTES: u64 = 4 << 20;
+/// The most bytes that redirections may write. Each entry keeps its version of a file, so all count.
+const MAX_WRITTEN_BYTES: u64 = 16 << 20;
 
 /// The text that an entry shows above its output.
 #[derive(Debug)]
@@ -96,18 +98,31 @@ impl Session {
     pub(crate) fn write(&mut self, index: usize, path: &str, appends: bool, new: &[u8]) {
         let old =
             if appends { self.file(path).and_then(|file| file.bytes.as_deref()) } else { None };
-        let file = new_file(base_name(path), [old.unwrap_or_default(), new].concat());
-        self.add_file(Arc::clone(&file));
+        let old = old.unwrap_or_default();
+        let earlier: u64 =
+            self.entries.iter().filter_map(|it| Some(it.written.as_ref()?.size)).sum();
+        let name = base_name(path);
+        let mut written = None;
+        let line = if earlier + (old.len() + new.len()) as u64 > MAX_WRITTEN_BYTES {
+            let limit = ibytes(MAX_WRITTEN_BYTES);
+            Line::error(format!("{name} was not written: the console can write {limit} in total."))
+        } else {
+            let file = written.insert(new_file(name, [old, new].concat()));
+            self.add_file(Arc::clone(file));
+            Line::hint(format!(
+                "Saved as {} ({}), for later commands.",
+                file.name,
+                ibytes(file.size)
+            ))
+        };
         let Some(entry) = self.entries.get_mut(index) else { return };
         if let EntryKind::Fixed(Output { lines, .. })
         | EntryKind::Applied(Output { lines, .. })
         | EntryKind::Handler { finished: Some((_, Output { lines, .. })), .. } = &mut entry.kind
         {
-            let size = ibytes(file.size);
-            let name = &file.name;
-            lines.push(Line::hint(format!("Saved as {name} ({size}), for later commands.")));
+            lines.push(line);
         }
-        entry.written = Some(file);
+        entry.written = written;
     }
 
     /// Keeps the object that an entry has downloaded as a file, if it is small.

@@ -216,6 +216,12 @@ fn a_block_runs_in_order_and_waits_at_a_question() {
 }
 
 #[test]
+fn a_file_cannot_double_without_end() {
+    let line = format!("echo aaaaaaa > f{}", "; cat f >> f".repeat(22));
+    user().follows(&[(&line, "the console can write 16 MiB")]);
+}
+
+#[test]
 fn text_comes_from_pipes_and_goes_to_files() {
     user().follows(&[
         ("echo hi | nats pub a", "Published 3 bytes"),

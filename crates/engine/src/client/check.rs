@@ -1,7 +1,7 @@
 //! Checks calls before anything is sent.
 
 use crate::kernel::Span;
-use crate::nats::limits::check_subject;
+use crate::nats::limits::{self, MAX_HEADERS, check_subject};
 use crate::nats::subject::{has_no_empty_token, is_valid_pattern};
 
 use super::draft::MAX_COUNT;
@@ -35,7 +35,7 @@ pub(super) fn check(call: &Call) -> Result<(), InvalidCall> {
             if *timeout == Span::ZERO {
                 return Err("a request needs a timeout of more than nothing".into());
             }
-            check_message_size(message.size())?;
+            check_message(message)?;
             check_publish_subject(&message.subject)
         }
         Call::Api { subject, body } => {
@@ -80,7 +80,7 @@ pub(super) fn check(call: &Call) -> Result<(), InvalidCall> {
         Call::Upload(upload) => {
             upload.check()?;
             if let Some(last) = &upload.then {
-                check_message_size(last.size())?;
+                check_message(last)?;
                 check_subject("a subject", &last.subject).map_err(|limit| limit.to_string())?;
             }
             // The subject is repeated with every chunk, so it must fit that many times.
@@ -125,14 +125,22 @@ fn check_count(verb: &str, count: u32) -> Result<(), InvalidCall> {
 
 /// Limits the size of all messages of a call: they are kept in memory, with their subjects and headers.
 fn check_total_size(message: &Draft, count: u32) -> Result<(), InvalidCall> {
-    check_message_size(message.size())?;
-    let bytes = message.size() * u64::from(count);
+    check_message(message)?;
+    // Even an empty header has a colon, a space and a line break.
+    let framing = ": \r\n".len() * message.headers.len();
+    let bytes = (message.size() + framing as u64) * u64::from(count);
     // The margin lets payloads of exactly that size have usual subjects and headers.
     if bytes <= MAX_SIZE + (MAX_SIZE >> 6) {
         return Ok(());
     }
     let found = bytes.div_ceil(1 << 20);
     Err(format!("publish at most {} MiB at once, not {found} MiB", MAX_SIZE >> 20).into())
+}
+
+fn check_message(message: &Draft) -> Result<(), InvalidCall> {
+    limits::check_count("a message", message.headers.len(), MAX_HEADERS, "headers")
+        .map_err(|limit| limit.to_string())?;
+    check_message_size(message.size())
 }
 
 /// Limits the size of one message, which is made and sent in one step.

@@ -25,6 +25,8 @@ pub(crate) const MAX_OPEN_CALLS: usize = 2_000;
 /// The most messages that a server sends to clients in one step. A batch of messages for many subscriptions
 /// would otherwise take the product of both, and a step cannot be interrupted.
 pub(crate) const MAX_DELIVERIES_PER_STEP: usize = 50_000;
+/// The most headers of a message that a built-in client sends.
+pub(crate) const MAX_HEADERS: usize = 1_000;
 /// The most digits of a counter's increment. Reading a number takes quadratic time.
 pub(crate) const MAX_DIGITS: usize = 1_000;
 /// The most streams of one JetStream.

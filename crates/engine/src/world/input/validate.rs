@@ -1,6 +1,8 @@
 //! The checks of inputs: the things they name must exist and be of the right kind. An invalid input is
 //! rejected before anything happens.
 
+use std::collections::BTreeSet;
+
 use crate::client::user_program::ProgramInput;
 use crate::client::{Behaviour, Client};
 use crate::kernel::{ProcId, ProcState, Span};
@@ -186,6 +188,12 @@ impl World {
         &self,
         sides: &[Vec<String>],
     ) -> Result<Vec<(ProcId, ProcId)>, InputError> {
+        // A name that is repeated would multiply the pairs.
+        let mut sides = sides.to_vec();
+        for side in &mut sides {
+            let mut seen = BTreeSet::new();
+            side.retain(|name| seen.insert(name.clone()));
+        }
         let mut groups: Vec<Vec<ProcId>> = Vec::new();
         for side in sides.iter().filter(|side| !side.is_empty()) {
             let mut members = Vec::new();
