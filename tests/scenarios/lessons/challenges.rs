@@ -221,7 +221,7 @@ fn the_host_learns_whether_the_learner_has_looked_at_the_solution() {
     for (looks, solved) in [(false, 1), (true, 0)] {
         let mut learner = Learner::new(&billing());
         let mut reporter = Reporter::default();
-        let mut reports = reporter.poll(&learner.player);
+        let mut reports = reporter.poll(&SceneRef::default(), &learner.player);
         if looks {
             learner.lesson(LessonCommand::ShowSolution);
             learner.lesson(LessonCommand::Again);
@@ -232,7 +232,7 @@ fn the_host_learns_whether_the_learner_has_looked_at_the_solution() {
         learner.lesson(LessonCommand::ShowSolution);
         run_tests(&mut learner);
         while learner.go_on() {
-            reports.extend(reporter.poll(&learner.player));
+            reports.extend(reporter.poll(&SceneRef::default(), &learner.player));
         }
         let Some(Report::Completed { tasks, tested, .. }) = reports.pop() else {
             panic!("{reports:?}")

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use windtunnel_console::LineKind;
 use windtunnel_engine::client::object::Content;
 use windtunnel_engine::kernel::Span;
-use windtunnel_engine::world::{World, scenes};
+use windtunnel_engine::world::World;
 use windtunnel_lesson::Lesson;
 use windtunnel_lesson::controls::{ControlKind, Values};
 use windtunnel_lesson::playground::Published;

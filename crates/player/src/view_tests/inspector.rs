@@ -2,7 +2,6 @@
 
 use windtunnel_engine::client::{Answer, Call, Draft};
 use windtunnel_engine::kernel::{EventId, ProcId};
-use windtunnel_engine::world::scenes::one_order;
 use windtunnel_engine::world::{ClusterId, Input, World};
 use windtunnel_view::base::entity::Entity;
 use windtunnel_view::model::TimerKind;

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use windtunnel_engine::world::scenes::{one_order, two_regions};
+use windtunnel_engine::world::scenes::two_regions;
 use windtunnel_engine::world::{ClusterId, World};
 use windtunnel_view::LayoutHints;
 use windtunnel_view::model::{Diagram, LaneKind};

@@ -2,7 +2,7 @@
 
 use windtunnel_engine::world::World;
 use windtunnel_engine::world::faults::CRASH;
-use windtunnel_engine::world::scenes::{object_store, one_order, work_queue};
+use windtunnel_engine::world::scenes::{object_store, work_queue};
 use windtunnel_view::model::Sign;
 
 use crate::{Player, PlayerCommand};

@@ -1,7 +1,7 @@
 //! The sliders of a selected link, and the inputs that they make.
 
 use windtunnel_engine::world::World;
-use windtunnel_engine::world::scenes::{one_order, two_regions};
+use windtunnel_engine::world::scenes::two_regions;
 use windtunnel_view::Entity;
 use windtunnel_view::model::{LinkKind, LinkProperty, LinkSliders, Rect, SLIDERS_SIZE};
 

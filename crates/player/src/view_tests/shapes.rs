@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use windtunnel_engine::world::faults::CRASH;
-use windtunnel_engine::world::{Topology, World, scenes};
+use windtunnel_engine::world::scenes;
 use windtunnel_view::shapes::{Shape, background, diagram, motion, topology};
 use windtunnel_view::{Entity, LayoutHints};
 
@@ -49,7 +49,7 @@ fn tab_stops(shapes: &[Shape]) -> Vec<&str> {
 #[test]
 fn every_scene_is_drawn_with_named_parts_and_valid_attributes() {
     for scene in scenes::ALL {
-        let stage = player((scene.topology)()).view_model().stage;
+        let stage = player(scene.name).view_model().stage;
         let shapes = [background(), topology(&stage, "", "")].concat();
         assert_eq!(with_class(&shapes, "cluster").len(), (scene.topology)().clusters.len());
         assert_eq!(tab_stops(&shapes).len(), 1, "{}", scene.name);
@@ -111,7 +111,7 @@ fn a_published_message_flies_over_the_stage_and_becomes_a_cell_and_an_arrow() {
 fn no_line_lies_above_the_name_of_a_cluster_or_the_text_on_a_link() {
     let mut labels = 0;
     for scene in scenes::ALL {
-        let shapes = topology(&player((scene.topology)()).view_model().stage, "", "");
+        let shapes = topology(&player(scene.name).view_model().stage, "", "");
         let kinds = shapes.iter().filter_map(|shape| attr(shape, "class")?.split(' ').next());
         let above: Vec<_> =
             kinds.skip_while(|kind| !["cluster", "link__pill"].contains(kind)).collect();

@@ -2,10 +2,8 @@
 
 use windtunnel_engine::client::{Call, Draft, kv};
 use windtunnel_engine::world::faults::CRASH;
-use windtunnel_engine::world::scenes::{
-    config_bucket, object_store, one_order, three_retentions, two_regions,
-};
-use windtunnel_engine::world::{ClusterId, Input, Topology, World};
+use windtunnel_engine::world::scenes::two_regions;
+use windtunnel_engine::world::{ClusterId, Input, World};
 use windtunnel_view::actions::add_app::new_app;
 use windtunnel_view::actions::add_menu::GROUPS;
 use windtunnel_view::actions::quick_faults::quick_faults;

@@ -1,7 +1,7 @@
 //! The pair, as the page uses it.
 
+use windtunnel_engine::world::ClusterId;
 use windtunnel_engine::world::faults::CRASH;
-use windtunnel_engine::world::{ClusterId, World, scenes};
 use windtunnel_lesson::link::{Link, SceneRef};
 
 use super::{OnStage, SEEDS, WhatIf};

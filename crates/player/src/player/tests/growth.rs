@@ -2,8 +2,8 @@
 #![allow(clippy::unwrap_used, reason = "what goes wrong here is to stop the test")]
 
 use windtunnel_console::{CommandState, consequences};
+use windtunnel_engine::world::ClusterId;
 use windtunnel_engine::world::faults::CRASH;
-use windtunnel_engine::world::{ClusterId, scenes};
 
 use super::actions::watch_seconds;
 use super::*;

@@ -3,7 +3,6 @@
 use std::sync::Arc;
 
 use windtunnel_engine::world::ClusterId;
-use windtunnel_engine::world::scenes::one_order;
 use windtunnel_lesson::Lesson;
 use windtunnel_view::LayoutHints;
 use windtunnel_view::model::lesson::{LessonItem, NextStep};

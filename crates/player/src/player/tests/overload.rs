@@ -1,8 +1,6 @@
 //! Oversized and interrupted work, through each entry point of the player: no call does more than its budget,
 //! and every save can be restored.
 
-use std::sync::Arc;
-
 use windtunnel_engine::client::{Call, Draft};
 use windtunnel_engine::kernel::{BranchId, Rng, Work};
 use windtunnel_engine::world::faults::{CRASH, PAUSE};

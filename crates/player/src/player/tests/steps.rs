@@ -2,8 +2,7 @@
 
 use windtunnel_engine::client::Activity;
 use windtunnel_engine::world::faults::{CRASH, LOSE_ACK, PAUSE};
-use windtunnel_engine::world::scenes::{config_bucket, one_order, two_regions, work_queue};
-use windtunnel_engine::world::{ClusterId, Topology, faults};
+use windtunnel_engine::world::{ClusterId, faults};
 use windtunnel_view::query::stream_content;
 
 use super::*;

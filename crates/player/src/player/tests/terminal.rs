@@ -2,7 +2,7 @@
 
 use windtunnel_engine::client::object::Content;
 use windtunnel_engine::world::ClusterId;
-use windtunnel_engine::world::scenes::{one_order, work_queue};
+use windtunnel_engine::world::scenes::work_queue;
 use windtunnel_view::Pace;
 
 use super::*;

@@ -1,6 +1,5 @@
 //! A message traced at the console is followed on the stage: its path is highlighted and described.
 
-use windtunnel_engine::world::scenes::one_order;
 use windtunnel_view::model::Stage;
 
 use super::*;

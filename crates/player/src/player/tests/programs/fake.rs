@@ -10,7 +10,7 @@ use serde_json::json;
 use windtunnel_engine::client::user_program::protocol::{Effect, EffectKind, Event, Request};
 use windtunnel_engine::client::user_program::{Language, Reply, Source, Stream};
 use windtunnel_engine::kernel::{Span, Time};
-use windtunnel_engine::world::{WorkerCommand, WorkerId, World, scenes};
+use windtunnel_engine::world::{WorkerCommand, WorkerId};
 use windtunnel_view::model::ProgramView;
 
 use crate::{Player, PlayerCommand, ProgramCommand};
