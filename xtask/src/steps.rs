@@ -111,7 +111,13 @@ const STEPS: &[Step] = &[
         suite: Suite::Extended,
         lane: Lane::Engine,
         requires: &[],
-        run: |sh| Ok(cargo(sh, "test").args(["--quiet", "--tests", "--", "--ignored"]).run()?),
+        run: |sh| {
+            let skip = (!is_full(sh)).then_some("--skip=hostile_links::large_worlds");
+            Ok(cargo(sh, "test")
+                .args(["--quiet", "--tests", "--", "--ignored"])
+                .args(skip)
+                .run()?)
+        },
     },
     Step {
         name: "lint-rust",

@@ -94,62 +94,15 @@ links! {
         vec![json!(Input::Fault(partition(&many(40, |n| vec![format!("a{n}"); 256]), false)))],
     ];
     long_subscriptions: [[4_000, 200_000].map(|n| subscribe(&"x".repeat(n))).to_vec()];
-    many_subscriptions: [many(2_500, |_| subscribe("orders.>")), order()];
     a_stream_with_many_subjects:
         [vec![stream("S", json!({ "subjects": many(20_000, |n| format!("s.{n}")) }))]];
-    many_streams_with_many_subjects: many(10, |n| vec![stream(&format!("S{n}"), json!({
-        "subjects": many(250, |m| format!("{}{n}.{m}", "abc.".repeat(60))),
-    }))]);
-    many_streams: [many(600, |n| stream(&format!("S{n}"), json!({}))), order()];
-    many_consumers:
-        [many(1_100, |n| consumer(&format!("C{n}"), json!({ "num_replicas": 1 }))), order()];
-    many_mirrors: [
-        many(200, |n| stream(&format!("S{n}"), json!({ "mirror": { "name": "ORDERS" } }))),
-        order(),
-    ];
-    a_long_chain_of_sources: [many(200, |n| stream(&format!("S{n}"), json!({
-        "sources": [{ "name": format!("S{}", n + 1) }],
-    })))];
-    streams_that_source_all_earlier_ones: [
-        many(60, |n| stream(&format!("S{n}"), json!({
-            "sources": many(n, |m| json!({ "name": format!("S{m}") })),
-        }))),
-    ];
     many_apps: [many(5_000, |n| app(&format!("app-{n}"))), order()];
-    many_removed_apps: [
-        many(1_000, |_| [app("a"), json!({ "input": "remove_client", "client": "a" })]).concat(),
-        order(),
-    ];
-    many_connections: [many(1_000, |n| json!({
-        "input": "add_client", "name": format!("w{n}"), "cluster": "us-east", "role": "wire",
-    }))];
-    many_workers_of_many_streams: [
-        many(190, |n| stream(&format!("S{n}"), json!({}))),
-        many(190, |n| json!({
-            "input": "add_client", "name": format!("w{n}"), "cluster": "us-east", "role": "worker",
-            "behaviour": { "does": "worker", "stream": format!("S{n}"), "consumer": "c", "create": {} },
-        })),
-    ];
-    many_publishers_to_many_streams: [
-        many(190, |n| stream(&format!("S{n}"), json!({}))),
-        many(190, |n| json!({
-            "input": "add_client", "name": format!("p{n}"), "cluster": "us-east",
-            "behaviour": { "does": "publisher", "subject": format!("S{}", n * 7 % 190) },
-        })),
-    ];
-    an_error_that_quotes_a_long_request:
-        [vec![consumer("C", json!({ "ack_policy": "x".repeat(900_000) }))]];
     a_long_reply: [
         vec![call(json!({ "call": "reply", "subject": "ask" }))],
         vec![call(json!({
             "call": "request", "timeout": 1_000_000_000,
             "message": { "subject": "ask", "padding": 900_000 },
         }))],
-    ];
-    a_long_value_is_read: [
-        vec![call(json!({ "call": "kv", "act": "add", "bucket": "b" }))],
-        publish(1, json!({ "subject": "$KV.b.k", "padding": 900_000 })),
-        vec![call(json!({ "call": "kv", "act": "get", "bucket": "b", "key": "k" }))],
     ];
     much_metadata: [vec![stream("S", json!({
         "description": "a ".repeat(2_000),
@@ -159,25 +112,80 @@ links! {
         "subject": "orders.new",
         "headers": many(count, |n| (n.to_string(), "v")),
     })));
-    long_payloads: ["x", "\n", "a ", "[", "{\"a\":"].map(|text| {
-        publish(10, json!({ "subject": "orders.new", "text": text.repeat(900_000 / text.len()) }))
-    });
-    long_keys_and_values: [
-        vec![call(json!({ "call": "kv", "act": "add", "bucket": "b" }))],
-        vec![call(json!({ "call": "kv", "act": "watch", "bucket": "b" }))],
-        publish(300, json!({
-            "subject": format!("$KV.b.{}{{{{Count}}}}", "k".repeat(3_900)),
-            "padding": 100_000,
-        })),
-    ];
-    a_forged_object: [
-        vec![call(json!({ "call": "object", "act": "add", "bucket": "b" }))],
-        publish(20, json!({
-            "subject": "$O.b.M.{{Count}}",
-            "text": json!({
-                "name": "n".repeat(500_000) + "{{Count}}", "bucket": "b", "nuid": "x",
-                "size": u32::MAX, "chunks": u32::MAX,
-            }).to_string(),
-        })),
-    ];
+}
+
+/// These take minutes together, so of the test commands only `--full` runs them.
+mod large_worlds {
+    use super::*;
+
+    links! {
+        many_subscriptions: [many(2_500, |_| subscribe("orders.>")), order()];
+        many_streams_with_many_subjects: many(10, |n| vec![stream(&format!("S{n}"), json!({
+            "subjects": many(250, |m| format!("{}{n}.{m}", "abc.".repeat(60))),
+        }))]);
+        many_streams: [many(600, |n| stream(&format!("S{n}"), json!({}))), order()];
+        many_consumers:
+            [many(1_100, |n| consumer(&format!("C{n}"), json!({ "num_replicas": 1 }))), order()];
+        many_mirrors: [
+            many(200, |n| stream(&format!("S{n}"), json!({ "mirror": { "name": "ORDERS" } }))),
+            order(),
+        ];
+        a_long_chain_of_sources: [many(200, |n| stream(&format!("S{n}"), json!({
+            "sources": [{ "name": format!("S{}", n + 1) }],
+        })))];
+        streams_that_source_all_earlier_ones: [
+            many(60, |n| stream(&format!("S{n}"), json!({
+                "sources": many(n, |m| json!({ "name": format!("S{m}") })),
+            }))),
+        ];
+        many_removed_apps: [
+            many(1_000, |_| [app("a"), json!({ "input": "remove_client", "client": "a" })]).concat(),
+            order(),
+        ];
+        many_connections: [many(1_000, |n| json!({
+            "input": "add_client", "name": format!("w{n}"), "cluster": "us-east", "role": "wire",
+        }))];
+        many_workers_of_many_streams: [
+            many(190, |n| stream(&format!("S{n}"), json!({}))),
+            many(190, |n| json!({
+                "input": "add_client", "name": format!("w{n}"), "cluster": "us-east", "role": "worker",
+                "behaviour": { "does": "worker", "stream": format!("S{n}"), "consumer": "c", "create": {} },
+            })),
+        ];
+        many_publishers_to_many_streams: [
+            many(190, |n| stream(&format!("S{n}"), json!({}))),
+            many(190, |n| json!({
+                "input": "add_client", "name": format!("p{n}"), "cluster": "us-east",
+                "behaviour": { "does": "publisher", "subject": format!("S{}", n * 7 % 190) },
+            })),
+        ];
+        an_error_that_quotes_a_long_request:
+            [vec![consumer("C", json!({ "ack_policy": "x".repeat(900_000) }))]];
+        a_long_value_is_read: [
+            vec![call(json!({ "call": "kv", "act": "add", "bucket": "b" }))],
+            publish(1, json!({ "subject": "$KV.b.k", "padding": 900_000 })),
+            vec![call(json!({ "call": "kv", "act": "get", "bucket": "b", "key": "k" }))],
+        ];
+        long_payloads: ["x", "\n", "a ", "[", "{\"a\":"].map(|text| {
+            publish(10, json!({ "subject": "orders.new", "text": text.repeat(900_000 / text.len()) }))
+        });
+        long_keys_and_values: [
+            vec![call(json!({ "call": "kv", "act": "add", "bucket": "b" }))],
+            vec![call(json!({ "call": "kv", "act": "watch", "bucket": "b" }))],
+            publish(300, json!({
+                "subject": format!("$KV.b.{}{{{{Count}}}}", "k".repeat(3_900)),
+                "padding": 100_000,
+            })),
+        ];
+        a_forged_object: [
+            vec![call(json!({ "call": "object", "act": "add", "bucket": "b" }))],
+            publish(20, json!({
+                "subject": "$O.b.M.{{Count}}",
+                "text": json!({
+                    "name": "n".repeat(500_000) + "{{Count}}", "bucket": "b", "nuid": "x",
+                    "size": u32::MAX, "chunks": u32::MAX,
+                }).to_string(),
+            })),
+        ];
+    }
 }
