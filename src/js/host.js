@@ -181,6 +181,8 @@
   const keepsState = isOn("embed") && !isOn("present");
   for (const option of ["theme", "start"]) options.delete(option);
   const key = `windtunnel.embed ${window.name} ${location.pathname}?${options}${location.hash}`;
+  // The engine keeps the code of programs beside the state.
+  if (isOn("embed")) root.dataset.stateKey = key;
   const keyInTab = `windtunnel.frame ${root.dataset.host} ${key}`;
   /** @type {{ read(): string | null, write(state: string): void }} */
   const store = window.name

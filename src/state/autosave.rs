@@ -158,7 +158,10 @@ impl Autosave {
                 spawn_local(async move {
                     TimeoutFuture::new(DELAY_MS).await;
                     is_due.set_value(false);
-                    self.save();
+                    // A step that is being shown would be saved as the end of the one before it.
+                    if !self.player.with_own_player(|_, own| own.is_showing_step()) {
+                        self.save();
+                    }
                 });
             }
         });
@@ -180,6 +183,11 @@ impl Autosave {
         self.session.get_value()
     }
 
+    /// Returns whether the work on the stage began with a link or a file.
+    pub(crate) fn is_from_link(self) -> bool {
+        self.session.read_value().as_ref().is_some_and(|session| session.label.is_from_link)
+    }
+
     /// Saves the work now.
     pub(crate) fn save(self) {
         let Some(mut session) = self.session() else { return };
@@ -190,9 +198,8 @@ impl Autosave {
         }
         self.saved.set_value(Some(version));
         if is_kept_by_host() {
-            // A sandboxed frame has no storage. That matters only once there is code to lose.
-            if let Err(error) = session.slot.write_programs(&self.drafts.save())
-                && version.code_edits > 0
+            if version.code_edits > 0
+                && let Err(error) = session.slot.write_programs(&self.drafts.save())
             {
                 self.report(Err(error));
             }
@@ -286,7 +293,7 @@ impl Autosave {
     /// Saves the work before it is replaced. If that fails, returns whether the user agrees to lose it.
     pub(super) fn may_replace(self) -> bool {
         self.save();
-        !self.would_lose_work() || confirm("Your current work is not saved. Replace it?")
+        !self.would_lose_work() || confirm("Your current work is not saved. Leave it anyway?")
     }
 
     /// Returns whether the work is neither in the browser nor in a file.

@@ -6,7 +6,7 @@
 use leptos::prelude::*;
 use windtunnel_diagnosis::Offer;
 use windtunnel_engine::client::user_program::Language;
-use windtunnel_player::saved::{Draft, ProgramDrafts};
+use windtunnel_player::saved::{Draft, Label, ProgramDrafts};
 use windtunnel_player::{PlayerCommand, ProgramCommand};
 use windtunnel_view::model::lesson::ExerciseView;
 use windtunnel_view::model::{ProgramState, ProgramView, Programs};
@@ -17,6 +17,8 @@ use crate::browser::url_options::is_framed;
 
 /// The storage key of the draft that was changed last. A frame has none.
 const LAST_KEY: &str = "windtunnel.program";
+/// The most bytes of that draft. No list shows it, so it must not fill the storage.
+const MAX_LAST_BYTES: usize = 50_000;
 /// The name of the draft for a new program.
 pub(crate) const NEW_DRAFT: &str = "";
 /// The name of the draft for Python that was typed at the console.
@@ -41,6 +43,8 @@ pub(crate) struct Drafts {
     stored: RwSignal<ProgramDrafts>,
     /// The draft that was changed last in this browser, before these were loaded.
     last: RwSignal<Option<Draft>>,
+    /// False if the code may have come with a link, a file or a host. It then stays in this work.
+    is_users_own: StoredValue<bool>,
 }
 
 fn find<'a>(programs: &'a Programs, name: &str) -> Option<&'a ProgramView> {
@@ -81,8 +85,18 @@ impl Drafts {
         let edits = RwSignal::new(0);
         let wants_focus = RwSignal::new(false);
         let exercise = Memo::new(move |_| player.model.read().lesson.as_ref()?.exercise.clone());
-        let drafts =
-            Self { name, draft, program, exercise, wants_focus, edits, player, stored, last };
+        let drafts = Self {
+            name,
+            draft,
+            program,
+            exercise,
+            wants_focus,
+            edits,
+            player,
+            stored,
+            last,
+            is_users_own: StoredValue::new(false),
+        };
         Effect::new(move |_| {
             exercise.track();
             untrack(|| drafts.open_exercise(None));
@@ -98,7 +112,8 @@ impl Drafts {
     }
 
     /// Replaces all drafts by those of other work.
-    pub(crate) fn load(self, drafts: ProgramDrafts) {
+    pub(crate) fn load(self, drafts: ProgramDrafts, label: &Label) {
+        self.is_users_own.set_value(!label.is_from_link && !is_framed());
         self.last.set(Area::Browser.read(LAST_KEY));
         self.stored.set(drafts);
         self.open_exercise(None);
@@ -146,7 +161,7 @@ impl Drafts {
     pub(crate) fn edit(self, change: impl FnOnce(&mut Draft)) {
         let mut draft = Draft { is_sample: false, ..self.draft.get_untracked() };
         change(&mut draft);
-        if !is_framed() {
+        if self.is_users_own.get_value() && draft.code.len() <= MAX_LAST_BYTES {
             // This is only a copy. The user hears of it if their work cannot be saved.
             let _ = Area::Browser.write(LAST_KEY, &draft);
         }
@@ -178,7 +193,7 @@ impl Drafts {
         if offer.rerun_in.as_ref().is_some_and(|region| *region != program.region) {
             let name = self.player.new_program_name(program.language);
             self.stored.update(|stored| {
-                stored.all.remove(&name);
+                stored.set_aside(&name, &[]);
                 stored.current = Some(program.name.clone());
                 stored.follows_code = true;
             });
@@ -228,6 +243,10 @@ impl Drafts {
         let Draft { code, language, region, .. } = draft.clone();
         let name = program.map(|program| program.name.clone());
         let name = name.unwrap_or_else(|| self.player.new_program_name(language));
+        if program.is_none() {
+            // After Reset or Undo, a name is free in the world but may still have a draft.
+            self.stored.update(|stored| stored.set_aside(&name, &[&code]));
+        }
         let has_this_code_pending = |program: &ProgramView| {
             program.fragments.last().is_some_and(|last| !last.is_done && *last.code == *code)
         };

@@ -11,6 +11,7 @@ use windtunnel_player::host::PreparedContent;
 use windtunnel_player::lesson_editor::file_stem;
 use windtunnel_player::saved::{Label, ProgramDrafts, SaveError, SavedWork, Stamp};
 
+use crate::browser::dom::root_attribute;
 use crate::browser::download;
 use crate::browser::storage::Area;
 
@@ -44,10 +45,12 @@ impl Slot {
             PreparedContent::Markdown(_, step) => format!("{KEY}{page}#{} {step}", label.key),
             _ => format!("{KEY}{page}{shared}"),
         };
+        // Several embeds may have one address. `src/js/host.js` tells them apart.
+        let place = root_attribute("data-state-key").unwrap_or_else(|| format!("{page}{fragment}"));
         Self {
             key,
             old_key: format!("{OLD_LESSON_KEY}{page}{shared}"),
-            programs_key: format!("{PROGRAMS_KEY}{page}{fragment}"),
+            programs_key: format!("{PROGRAMS_KEY}{place}"),
         }
     }
 

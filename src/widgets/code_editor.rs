@@ -6,9 +6,14 @@ use leptos::prelude::*;
 use leptos::task::spawn_local;
 use wasm_bindgen::prelude::*;
 use windtunnel_engine::client::user_program::Language;
+use windtunnel_view::base::format::short;
 use windtunnel_view::panels::editing::LineMarks;
 
 use crate::browser::programs::{Editor, load_editor};
+
+/// The most characters of code that are shown outside the editor. The editor lays out only what is in view,
+/// but the browser all of a plain text, and a link can hold megabytes.
+pub(crate) const MAX_PLAIN_CODE_CHARS: usize = 10_000;
 
 /// The editor, which fills its parent. Until it has loaded, or if it cannot, the code is shown as text.
 #[component]
@@ -86,7 +91,7 @@ pub(crate) fn CodeEditor(
             view! {
                 <div class="code-editor__text" tabindex="0">
                     <p role="status">{move || failure.get().unwrap_or("Loading the editor…")}</p>
-                    <pre>{code}</pre>
+                    <pre>{move || short(&code.read(), MAX_PLAIN_CODE_CHARS)}</pre>
                 </div>
             }
         })

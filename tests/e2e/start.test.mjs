@@ -202,7 +202,7 @@ test("each kind of link on the start page gives what its label promises", { tag:
     await expect(heading(tab, "Changelog")).toBeVisible();
     await expect(tab.getByRole("heading", { name: label.replace("Windtunnel ", "") })).toBeVisible();
   });
-  // For a text file, the browser asks the host for an icon. Other missing files are still reported by address.
+  // For a text file, the browser asks the host for an icon. Other missing files are still reported.
   problems.allow(/^error: Failed to load resource.* 404/);
   await follow("Licences", 'a:text-is("Licences")', (tab) =>
     expect(tab.locator("body")).toContainText("Apache License"),

@@ -2,8 +2,8 @@
 
 import { readFileSync } from "node:fs";
 import { accessibilityFindings } from "./support/accessibility.mjs";
-import { fragment, PLAYGROUND, TEMPLATE } from "./support/course.mjs";
-import { expect, test } from "./support/fixtures.mjs";
+import { coursePage, fragment, frameOf, PLAYGROUND, TEMPLATE } from "./support/course.mjs";
+import { expect, fullUnless, test } from "./support/fixtures.mjs";
 import { button, enter, more, open, openTab, rest, visit } from "./support/page.mjs";
 import { code, paste } from "./support/program.mjs";
 import { started } from "./support/wait.mjs";
@@ -106,6 +106,45 @@ test("work in a shared run or a linked playground replaces no other", async ({ p
   await expect(page.locator(".playground__text")).toContainText("Each stream");
 });
 
+test("two embeds with one address each keep their own code", async ({ page, serve, baseURL }) => {
+  const address = `${baseURL}${EMPTY}?embed=1&start=auto&tab=program`;
+  const frames = ["one", "two"].map(
+    (name) => `<iframe name="${name}" src="${address}" width="700" height="520"></iframe>`,
+  );
+  const pages = { "/": coursePage(`<link rel="icon" href="data:,">${frames.join("")}`) };
+  await page.goto((await serve({ pages })).origin);
+  for (const nth of [0, 1]) {
+    const frame = await frameOf(page, nth);
+    await started(frame);
+    await paste(frame, `print(${nth})`);
+  }
+  await page.reload();
+  for (const nth of [0, 1]) {
+    const frame = await frameOf(page, nth);
+    await started(frame);
+    expect(await code(frame)).toBe(`print(${nth})`);
+  }
+});
+
+test("very long code is not laid out as a whole, and takes no room in the browser", async ({
+  page,
+  problems,
+}) => {
+  await open(page, EMPTY);
+  await enter(page, "nats kv add mine");
+  await more(page, "Saved work");
+  const work = JSON.parse(readFileSync(await download(page, /^Download Empty/), "utf8"));
+  const long = { code: "x = 1\n".repeat(20_000), language: "python", region: "", is_sample: false };
+  Object.assign(work, { programs: { current: "", all: { "": long } }, panels: { tab: "Program" } });
+  problems.allow(/ERR_FAILED/);
+  // Without the editor, the plain text stays in view.
+  await page.route("**/programs/editor.js", (route) => route.abort());
+  const file = { name: "a.json", mimeType: "application/json", buffer: Buffer.from(JSON.stringify(work)) };
+  await page.getByLabel("Open a downloaded file").setInputFiles(file);
+  await expect(page.locator(".code-editor__text pre")).toHaveText(/^x = 1.*…$/s);
+  expect(await page.evaluate(() => JSON.stringify(localStorage).length)).toBeLessThan(10_000);
+});
+
 test("links to the editor change no draft", async ({ page }) => {
   await visit(page, "?write");
   await draft(page).fill("mine");
@@ -124,36 +163,40 @@ test("links to the editor change no draft", async ({ page }) => {
 });
 
 for (const [state, breakStorage] of Object.entries({ full: fillStorage, denied: denyStorage })) {
-  test(`with ${state} storage, the page says so at once and offers a download`, async ({ page }) => {
-    await page.addInitScript(breakStorage);
-    const questions = [];
-    page.on("dialog", (question) => {
-      questions.push(question.type());
-      question.accept();
-    });
-    await visit(page, "?write");
-    await draft(page).fill(`${TEMPLATE}\nMine.`);
-    await expect(page.getByText("Your latest changes are not saved")).toBeVisible();
-    await expect(page.getByText("Your draft stays in this browser")).toBeHidden();
-    expect(readFileSync(await download(page, "Download this draft"), "utf8")).toContain("Mine.");
+  test(
+    `with ${state} storage, the page says so at once and offers a download`,
+    fullUnless(state === "full"),
+    async ({ page }) => {
+      await page.addInitScript(breakStorage);
+      const questions = [];
+      page.on("dialog", (question) => {
+        questions.push(question.type());
+        question.accept();
+      });
+      await visit(page, "?write");
+      await draft(page).fill(`${TEMPLATE}\nMine.`);
+      await expect(page.getByText("Your latest changes are not saved")).toBeVisible();
+      await expect(page.getByText("Your draft stays in this browser")).toBeHidden();
+      expect(readFileSync(await download(page, "Download this draft"), "utf8")).toContain("Mine.");
 
-    await open(page, EMPTY);
-    expect(questions).toEqual(["beforeunload"]);
-    await enter(page, "nats kv add mine");
-    await expect(notice(page)).toContainText("storage is full");
-    const file = await download(page, "Download");
-    await button(notice(page), "Dismiss").click();
-    await enter(page, "nats kv add more");
-    // The page saves at once when it is hidden.
-    await page.evaluate(() => document.dispatchEvent(new Event("visibilitychange")));
-    await rest(page);
-    await expect(notice(page)).not.toContainText("storage is full");
+      await open(page, EMPTY);
+      expect(questions).toEqual(["beforeunload"]);
+      await enter(page, "nats kv add mine");
+      await expect(notice(page)).toContainText("storage is full");
+      const file = await download(page, "Download");
+      await button(notice(page), "Dismiss").click();
+      await enter(page, "nats kv add more");
+      // The page saves at once when it is hidden.
+      await page.evaluate(() => document.dispatchEvent(new Event("visibilitychange")));
+      await rest(page);
+      await expect(notice(page)).not.toContainText("storage is full");
 
-    await open(page, "playground-mirror.html");
-    expect(questions).toHaveLength(2);
-    await more(page, "Saved work");
-    await page.getByLabel("Open a downloaded file").setInputFiles(file);
-    await expect(bucket(page, "mine")).toBeVisible();
-    await expect(page).toHaveURL(new RegExp(`${EMPTY}$`));
-  });
+      await open(page, "playground-mirror.html");
+      expect(questions).toHaveLength(2);
+      await more(page, "Saved work");
+      await page.getByLabel("Open a downloaded file").setInputFiles(file);
+      await expect(bucket(page, "mine")).toBeVisible();
+      await expect(page).toHaveURL(new RegExp(`${EMPTY}$`));
+    },
+  );
 }

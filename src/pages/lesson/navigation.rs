@@ -11,6 +11,7 @@ use super::CurrentLesson;
 use super::text::go_to_open_part;
 use crate::browser::dom::query;
 use crate::browser::url_options::{UrlOptions, is_framed};
+use crate::state::autosave::Autosave;
 use crate::state::catalog;
 use crate::state::handle::PlayerHandle;
 use crate::state::loader::Loader;
@@ -34,11 +35,11 @@ pub(super) fn Navigation(
     let is_end = Memo::new(move |_| is_at_end(lesson));
     // The lesson after this one: `None` while the list is loading, and `Some(None)` if there is none.
     let following = RwSignal::new(None::<Option<LessonSummary>>);
-    // The steps in a share link are not the learner's progress.
-    let is_shared_run = UrlOptions::read().state.is_some();
+    let autosave = expect_context::<Autosave>();
     Effect::new(move |_| {
         let Some(view) = lesson.get() else { return };
-        if view.is_third_party || is_shared_run {
+        // The steps in a link or a file may be anyone's.
+        if view.is_third_party || autosave.is_from_link() {
             return;
         }
         let reached = view.steps.iter().filter(|step| step.entered).count();

@@ -5,12 +5,14 @@ use leptos::prelude::*;
 use windtunnel_engine::client::user_program::{
     Fragment, Hint, Language, Output, Piece, Source, Stream,
 };
+use windtunnel_view::base::format::short;
 use windtunnel_view::model::{FragmentNumbers, ProgramState, ProgramView};
 use windtunnel_view::panels::editing::{example, line_at};
 
 use crate::actions::diagnosis::diagnosis_with_offers;
 use crate::state::drafts::{Drafts, NEW_DRAFT};
 use crate::state::handle::PlayerHandle;
+use crate::widgets::code_editor::MAX_PLAIN_CODE_CHARS;
 
 /// The output scrolls along with new lines while it is within this many pixels of its end.
 const NEAR_END: i32 = 30;
@@ -241,7 +243,7 @@ fn earlier_fragment(fragment: Fragment, numbers: &FragmentNumbers) -> impl IntoV
     let error = fragment
         .error
         .map(|error| view! { <pre class="error">{numbers.renumber(&error.text)}</pre> });
-    view! { <pre>{fragment.code}</pre>{error} }
+    view! { <pre>{short(&fragment.code, MAX_PLAIN_CODE_CHARS)}</pre>{error} }
 }
 
 fn piece_view(piece: Piece, numbers: Memo<FragmentNumbers>) -> AnyView {

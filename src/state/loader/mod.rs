@@ -136,7 +136,7 @@ impl Loader {
         if self.playground.read_untracked().as_ref().is_none_or(|it| it.is_third_party) {
             return false;
         }
-        if !self.shows(file) {
+        if !self.shows(file) && self.autosave.may_replace() {
             self.player.command_what_if(WhatIf::end);
             self.show_file(file.to_owned(), Start::Switch);
         }

@@ -169,9 +169,9 @@ impl Loader {
             }
         }
         if !is_kept_by_host() {
-            self.drafts.load(work.map(|work| work.programs).unwrap_or_default());
+            self.drafts.load(work.map(|work| work.programs).unwrap_or_default(), &session.label);
         } else if self.autosave.session().is_none() {
-            self.drafts.load(session.slot.read_programs());
+            self.drafts.load(session.slot.read_programs(), &session.label);
         }
         if let Some(link) = comparison {
             player.command_what_if(|what_if, stage| what_if.open_link(stage, &link));

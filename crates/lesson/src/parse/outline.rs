@@ -85,7 +85,7 @@ mod tests {
 
     #[test]
     fn the_outline_changes_with_what_happens_but_not_with_the_wording_or_the_version() {
-        const OUTLINE: u64 = 0;
+        const OUTLINE: u64 = 10_581_614_228_454_735_593;
         assert_eq!(outline_with("## A server dies", "## Boom\n\nA new paragraph."), OUTLINE);
         assert_eq!(outline_with("title: ", "title: New "), OUTLINE);
         assert_ne!(outline_with("ORDERS", "SALES"), OUTLINE);

@@ -50,7 +50,7 @@ enum EmbedState {
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         tasks: Vec<Option<bool>>,
         /// The learner's actions in the lesson's world, if there is room for them.
-        saved: Option<SavedRun>,
+        saved: Option<Box<SavedRun>>,
     },
     /// The text of a link.
     Scene(String),
@@ -99,7 +99,7 @@ pub(super) fn encode_lesson(
     };
     for scene in [scene, &SceneRef::default()] {
         let Ok(saved) = player.save(scene, Limits::SAVED) else { break };
-        if let Ok(text) = encode_with(Some(saved)) {
+        if let Ok(text) = encode_with(Some(Box::new(saved))) {
             return Encoded { text, lacks_actions: false };
         }
     }
@@ -137,7 +137,7 @@ pub(super) fn restore(
             let answers = questions.into_iter().zip(answers).chain(tasks);
             let answers =
                 answers.filter_map(|(question, answer)| Some((question, answer?))).collect();
-            Ok((at_step(lesson, step, saved), answers))
+            Ok((at_step(lesson, step, saved.map(|saved| *saved)), answers))
         }
         (Some(EmbedState::Lesson { .. }), Some(lesson)) if lesson.is_third_party => {
             Err(StateError::LessonChanged)

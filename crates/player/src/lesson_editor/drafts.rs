@@ -84,11 +84,11 @@ impl OpenDraft {
         self.added.push(self.text.clone());
     }
 
-    /// Replaces the text in the editor by its next version. An edit that removes most of a text may be a slip,
+    /// Replaces the open text by its next version. An edit that removes most of a text may be a slip,
     /// so that text stays as an earlier draft.
     pub fn edit(&mut self, text: &str) {
-        let removed_bytes = self.text.len().saturating_sub(text.len());
-        let may_be_slip = removed_bytes > text.len().max(MAX_SMALL_EDIT_BYTES);
+        let may_be_slip =
+            removed_bytes(&self.text, text) > MAX_SMALL_EDIT_BYTES.max(self.text.len() / 2);
         if !self.is_linked && !may_be_slip {
             if self.added.last() == Some(&self.text) {
                 self.added.pop();
@@ -126,6 +126,13 @@ impl OpenDraft {
     pub fn has_unsaved_work(&self) -> bool {
         self.added.iter().any(|text| is_work(text))
     }
+}
+
+/// Returns the length of the part of a text that an edit has deleted or replaced.
+fn removed_bytes(old: &str, new: &str) -> usize {
+    let same_start = old.bytes().zip(new.bytes()).take_while(|(a, b)| a == b).count();
+    let same_end = old.bytes().rev().zip(new.bytes().rev()).take_while(|(a, b)| a == b).count();
+    old.len().saturating_sub(same_start + same_end)
 }
 
 /// Returns a text as a text area has it: without a byte order mark, and with `\n` for line breaks.
@@ -170,9 +177,11 @@ mod tests {
     fn a_text_that_is_typed_over_stays() {
         let mine = "word ".repeat(50);
         let drafts = Drafts { text: mine.clone(), earlier: Vec::new() };
-        let mut tab = OpenDraft::latest(&drafts);
-        tab.edit("c");
-        assert_eq!(tab.apply_to(drafts).except("c"), [mine]);
+        for other in ["c".to_owned(), "pasted".repeat(50)] {
+            let mut tab = OpenDraft::latest(&drafts);
+            tab.edit(&other);
+            assert_eq!(tab.apply_to(drafts.clone()).except(&other), [mine.as_str()]);
+        }
     }
 
     #[test]

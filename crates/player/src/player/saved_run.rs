@@ -56,10 +56,10 @@ impl SavedRun {
         self.furthest == 0
     }
 
-    /// Returns whether saving this in place of an earlier run of a sandbox would lose some of that one, as
-    /// after an action in the past. A lesson goes back only when the learner takes a step again.
+    /// Returns whether saving this in place of an earlier run would lose some of that one, as
+    /// after an action in the past. What was tried beside a lesson, such as a test, does not count.
     pub(crate) fn drops_part_of(&self, earlier: &Self) -> bool {
-        if self.shown.is_none() || self.link == earlier.link {
+        if self.link == earlier.link {
             return false;
         }
         let (Ok(now), Ok(then)) = (self.link(Limits::SAVED), earlier.link(Limits::SAVED)) else {
@@ -67,7 +67,8 @@ impl SavedRun {
         };
         let [actions_now, actions_then] = [&now, &then].map(|link| {
             let mut inputs = link.inputs();
-            inputs.retain(|logged| !logged.input.is_reply());
+            let left = link.lesson.as_ref().and_then(|place| place.left);
+            inputs.retain(|it| !it.input.is_reply() && left.is_none_or(|left| it.position < left));
             inputs
         });
         now.scene != then.scene
@@ -101,6 +102,11 @@ impl Player {
         let (link, place) = self.place_in_lesson().unwrap_or_else(|| self.place_in_sandbox(scene));
         let link = link.without_program_run_if_over(limits).encode_within(limits)?;
         Ok(SavedRun { link, ..place })
+    }
+
+    /// Returns whether a lesson is showing the moments of its step.
+    pub fn is_showing_step(&self) -> bool {
+        self.playback.is_in_lesson() && self.runner.shows_highlights()
     }
 
     /// Returns the link of a scene or playground, and the rest of its saved form.

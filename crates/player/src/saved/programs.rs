@@ -65,25 +65,53 @@ impl ProgramDrafts {
         self.follows_code = false;
     }
 
-    /// Puts an exercise into the editor: this code, else what the learner has made of it so far. If the
-    /// exercise now begins with other code, the learner's draft stays under another name.
+    /// Puts an exercise into the editor: this code, else what the learner has made of it. If other code
+    /// takes the place of the learner's own, that is set aside.
     pub fn open_exercise(&mut self, exercise: ExerciseView, code: Option<String>) {
-        let ExerciseView { program, language, region, start, .. } = exercise;
-        let earlier_start = self.starts.insert(program.clone(), start.clone());
-        if earlier_start.as_ref() != Some(&start)
-            && let Some(draft) = self.all.remove(&program)
-            && earlier_start.as_ref() != Some(&draft.code)
-        {
-            let mut name = format!("earlier {program}");
-            while self.all.contains_key(&name) {
-                name.push('+');
-            }
-            self.all.insert(name, draft);
+        let ExerciseView { program, language, region, start, solution } = exercise;
+        let earlier_start = self.starts.insert(program.clone(), start.clone()).unwrap_or_default();
+        if code.is_some() || earlier_start != start {
+            self.set_aside(&program, &[&earlier_start, &solution]);
         }
-        if code.is_some() || !self.all.contains_key(&program) {
-            let draft = Draft { code: code.unwrap_or(start), language, region, is_sample: false };
-            self.all.insert(program.clone(), draft);
-        }
+        let draft = Draft { code: code.unwrap_or(start), language, region, is_sample: false };
+        self.all.entry(program.clone()).or_insert(draft);
         self.show(program);
+    }
+
+    /// Frees a name for other code. The user's own draft stays under a new name, unless its code is among
+    /// those that are `kept` elsewhere.
+    pub fn set_aside(&mut self, name: &str, kept: &[&str]) {
+        let Some(draft) = self.all.remove(name) else { return };
+        if draft.is_sample || draft.code.is_empty() || kept.contains(&draft.code.as_str()) {
+            return;
+        }
+        let mut names = (1_u32..).map(|number| format!("{name}, earlier draft {number}"));
+        if let Some(free) = names.find(|name| !self.all.contains_key(name)) {
+            self.all.insert(free, draft);
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_look_at_the_solution_keeps_the_learners_code() {
+        let exercise = ExerciseView {
+            program: "app".to_owned(),
+            language: Language::Python,
+            region: String::new(),
+            start: "start".to_owned(),
+            solution: "solution".to_owned(),
+        };
+        let mut drafts = ProgramDrafts::default();
+        drafts.open_exercise(exercise.clone(), None);
+        drafts.all.get_mut("app").unwrap().code = "mine".to_owned();
+        for code in [None, Some("solution"), Some("start"), Some("solution")] {
+            drafts.open_exercise(exercise.clone(), code.map(str::to_owned));
+        }
+        let codes: Vec<&str> = drafts.all.values().map(|draft| draft.code.as_str()).collect();
+        assert_eq!(codes, ["solution", "mine"]);
     }
 }

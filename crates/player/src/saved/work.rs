@@ -23,6 +23,8 @@ const MAX_NAME_CHARS: usize = 80;
 const MAX_NAMED_STREAMS: usize = 3;
 /// The most drafts of programs in a file.
 const MAX_DRAFTS: usize = 1_000;
+/// The most bytes of the name of such a draft.
+const MAX_DRAFT_NAME_BYTES: usize = 128;
 
 /// A piece of work, as JSON. The sessions and lesson states of versions 1.0 to 1.2 have some of its fields.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -130,6 +132,12 @@ impl SavedWork {
             .map_err(|_| "it is not work that was downloaded from Windtunnel")?;
         if work.programs.all.len() > MAX_DRAFTS {
             return Err(format!("it has too many programs: the limit is {MAX_DRAFTS}"));
+        }
+        let mut names = work.programs.all.keys().chain(&work.programs.current);
+        if names.any(|name| name.len() > MAX_DRAFT_NAME_BYTES) {
+            return Err(format!(
+                "the name of a program can have at most {MAX_DRAFT_NAME_BYTES} bytes"
+            ));
         }
         let programs = serde_json::to_string(&work.programs).unwrap_or_default();
         if programs.len() > Limits::SAVED.bytes {
@@ -241,7 +249,8 @@ mod tests {
     use windtunnel_lesson::playground::TEMPLATE;
 
     use super::*;
-    use crate::{Player, PlayerCommand, Source};
+    use crate::sample_lesson::small_lesson;
+    use crate::{LessonCommand, Player, PlayerCommand, Source};
 
     fn stamp(id: &str, changed_at: u64) -> Stamp {
         Stamp { id: id.to_owned(), changed_at: Some(changed_at) }
@@ -284,6 +293,22 @@ mod tests {
     }
 
     #[test]
+    fn taking_a_step_again_leaves_the_entry_with_the_learners_actions() {
+        let mut player = Player::for_lesson(small_lesson()).unwrap();
+        let saved = |player: &mut Player| {
+            while player.tick(100.0) {}
+            player.save(&SceneRef::default(), Limits::SAVED).unwrap()
+        };
+        player.dispatch(PlayerCommand::Lesson(LessonCommand::GoTo(1)));
+        let untouched = saved(&mut player);
+        player.enter("nats kv add mine");
+        let own = saved(&mut player);
+        assert!(!own.drops_part_of(&untouched));
+        player.dispatch(PlayerCommand::Lesson(LessonCommand::Again));
+        assert!(saved(&mut player).drops_part_of(&own));
+    }
+
+    #[test]
     fn work_keeps_its_starting_world_when_its_playground_changes() {
         let playground = |text: &str| Arc::new(Lesson::parse("playgrounds/a.md", text).unwrap());
         let mut player = Player::for_lesson(playground(TEMPLATE)).unwrap();
@@ -314,7 +339,10 @@ mod tests {
 
     #[test]
     fn other_files_are_refused() {
-        for text in ["", "{}", "[]", r#"{"link":7}"#] {
+        let mut long_name = SavedWork::default();
+        long_name.programs.show("x".repeat(5_000));
+        let long_name = serde_json::to_string(&long_name).unwrap();
+        for text in ["", "{}", "[]", r#"{"link":7}"#, &long_name] {
             assert!(SavedWork::from_file(text).is_err(), "{text}");
         }
     }

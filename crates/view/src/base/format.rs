@@ -210,7 +210,7 @@ pub fn list(words: &[String]) -> String {
 }
 
 /// Truncates a text to at most `max_chars` characters, including the ellipsis.
-pub(crate) fn short(text: &str, max_chars: usize) -> String {
+pub fn short(text: &str, max_chars: usize) -> String {
     if text.len() <= max_chars || text.chars().nth(max_chars).is_none() {
         return text.to_owned();
     }
