@@ -8,7 +8,7 @@ import { coursePage, example, folderWith, frameOf } from "./support/course.mjs";
 import { expect, test } from "./support/fixtures.mjs";
 import { DIST } from "./support/host.mjs";
 import { rest } from "./support/page.mjs";
-import { started } from "./support/wait.mjs";
+import { drawn, started } from "./support/wait.mjs";
 
 const REVEAL = fileURLToPath(new URL("../../node_modules/reveal.js", import.meta.url));
 
@@ -99,6 +99,9 @@ test("a page that scrolls keeps its keys", async ({ page, serve }) => {
   const html = `<script src="windtunnel/embed.js"></script>
     <wind-tunnel demo="workers-away" present></wind-tunnel><p style="height: 2000px">Text</p>`;
   await openDeck(page, serve, coursePage(html));
+  // A page does not scroll before it has been drawn.
+  await started(await frameOf(page));
+  await drawn(page);
   await page.keyboard.press("PageDown");
   await page.waitForFunction(() => scrollY > 0);
 });
