@@ -1,4 +1,4 @@
-//! What the page is asked to show: by its address, a tab, its host or saved work. `loader.rs` opens it.
+//! The content that an address, a tab, a host or saved work asks the page to show. `loader` opens it.
 
 use std::sync::Arc;
 

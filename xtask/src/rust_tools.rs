@@ -9,7 +9,7 @@ use xshell::{Cmd, Shell, cmd};
 use crate::tools::{self, prepend_to_path};
 use crate::util::{executable, has_version};
 
-/// What a tool is needed for.
+/// The purpose for which a tool is installed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Purpose {
     Development,
