@@ -20,7 +20,7 @@ fn publish(text: &str, count: u32) -> Input {
         text: format!("{{\"id\":\"{text}-{{{{Count}}}}\"}}"),
         ..Draft::default()
     };
-    let call = Call::JsPublish { message, count, retries: 2 };
+    let call = Call::JsPublish { message, count, retries: 2, timeout: None };
     Input::Call { client: "checkout".to_owned(), call }
 }
 

@@ -61,7 +61,7 @@ fn the_same_payload_from_another_client_is_no_retry() {
     cluster.wire(wire).publish("s.x", Some("_INBOX.1"), "a");
     cluster.run_for(Span::secs(6));
     let message = Draft { subject: "s.x".into(), text: "a".into(), ..Draft::default() };
-    cluster.client(APP).call(Call::JsPublish { message, count: 1, retries: 0 });
+    cluster.client(APP).call(Call::JsPublish { message, count: 1, retries: 0, timeout: None });
     assert_eq!(
         counts(&cluster),
         [(Published, 2), (Acknowledged, 1), (Unanswered, 1), (StoredAnyway, 1)]

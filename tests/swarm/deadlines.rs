@@ -70,7 +70,7 @@ impl Storm {
     fn publish_with(&mut self, subject: &str, headers: Vec<(&str, String)>) {
         let headers = headers.into_iter().map(|(name, value)| (name.to_owned(), value)).collect();
         let message = Draft { subject: subject.to_owned(), headers, ..Draft::default() };
-        let call = Call::JsPublish { message, count: 1, retries: 2 };
+        let call = Call::JsPublish { message, count: 1, retries: 2, timeout: None };
         self.apply_input(Input::Call { client: CLIENT.to_owned(), call });
     }
 }

@@ -145,7 +145,7 @@ impl Storm {
         let message = Draft { subject, text, ..Draft::default() };
         self.apply_input(Input::Call {
             client,
-            call: Call::JsPublish { message, count, retries: 2 },
+            call: Call::JsPublish { message, count, retries: 2, timeout: None },
         });
     }
 

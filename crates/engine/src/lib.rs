@@ -9,7 +9,7 @@
 //! let mut world = World::new(scenes::one_order())?;
 //!
 //! let message = Draft { subject: "orders.new".into(), text: "hi".into(), ..Draft::default() };
-//! let call = Call::JsPublish { message, count: 1, retries: 0 };
+//! let call = Call::JsPublish { message, count: 1, retries: 0, timeout: None };
 //! world.try_apply_input(&Input::Call { client: "checkout".into(), call })?;
 //!
 //! // Time is virtual: this returns at once, and does the same on every run.

@@ -410,7 +410,7 @@ mod tests {
                 text: serde_json::json!({ "id": n }).to_string(),
                 ..Draft::default()
             };
-            let call = Call::JsPublish { message, count: 1, retries: 2 };
+            let call = Call::JsPublish { message, count: 1, retries: 2, timeout: None };
             history.apply_input(Input::Call { client: "checkout".to_owned(), call });
             for _ in 0..40 {
                 history.forward();

@@ -179,20 +179,30 @@ impl<'a> App<'a> {
 
     /// Publishes a message with headers to `s.x`, once.
     pub(crate) fn publish_with(&mut self, headers: &[(&str, &str)]) -> Outcome {
-        self.call(Call::JsPublish { message: draft("s.x", headers), count: 1, retries: 0 })
+        self.call(Call::JsPublish {
+            message: draft("s.x", headers),
+            count: 1,
+            retries: 0,
+            timeout: None,
+        })
     }
 
     /// Publishes messages to a subject; each must be acknowledged at the third attempt at the latest.
     pub(crate) fn publish_to(&mut self, subject: &str, count: u32, headers: &[(&str, &str)]) {
         let message = draft(subject, headers);
-        let outcome = self.call(Call::JsPublish { message, count, retries: 2 });
+        let outcome = self.call(Call::JsPublish { message, count, retries: 2, timeout: None });
         assert!(matches!(outcome, Outcome::Acked { .. }), "{outcome:?}");
     }
 
     /// Publishes this many messages to `s.x` at the same moment, and waits for the outcomes.
     pub(crate) fn publish_at_once(&mut self, count: u32) {
         for _ in 0..count {
-            self.start(Call::JsPublish { message: draft("s.x", &[]), count: 1, retries: 0 });
+            self.start(Call::JsPublish {
+                message: draft("s.x", &[]),
+                count: 1,
+                retries: 0,
+                timeout: None,
+            });
         }
         self.cluster.world.run_idle(Span::secs(5));
     }

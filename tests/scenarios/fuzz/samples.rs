@@ -143,7 +143,7 @@ fn inputs_for(world: &World) -> Vec<Input> {
     let process = names[1].clone();
     let message =
         Draft { subject: "orders.new".into(), text: "{{Count}}".into(), ..Draft::default() };
-    let call = Call::JsPublish { message, count: 3, retries: 2 };
+    let call = Call::JsPublish { message, count: 3, retries: 2, timeout: None };
     vec![
         Input::Call { client: client.clone(), call },
         CORRUPT_MESSAGE.at(process.clone()),

@@ -5,6 +5,7 @@ mod fault;
 mod line_builder;
 
 use windtunnel_engine::client::{Answer, Call, Deliver};
+use windtunnel_engine::nats::time::go_duration;
 use windtunnel_engine::world::Input;
 use windtunnel_samples::shell;
 
@@ -34,9 +35,12 @@ fn call_line(call: &Call) -> Option<String> {
             words.optional_flag("--reply", message.reply.as_deref());
             words.count(u64::from(*count), 1);
         }
-        Call::JsPublish { message, count, .. } => {
+        Call::JsPublish { message, count, timeout, .. } => {
             words.add("pub").message(message);
             words.count(u64::from(*count), 1).add("-J");
+            if let Some(timeout) = timeout {
+                words.flag("--timeout", &go_duration(timeout.0));
+            }
         }
         Call::Request { message, replies, .. } => {
             words.add("request").message(message);
@@ -176,7 +180,7 @@ mod tests {
         let orders = || "orders.*".to_owned();
         for (call, line) in [
             (
-                Call::JsPublish { message: message.clone(), count: 2, retries: 2 },
+                Call::JsPublish { message: message.clone(), count: 2, retries: 2, timeout: None },
                 r#"checkout> nats pub orders.new '{"id":{{Count}}}' -H 'A:it'\''s' --count 2 -J"#,
             ),
             (

@@ -123,8 +123,10 @@ fn send(
         }
         return Ok(());
     }
+    let timeout = run.timeout();
     // The CLI sends each message once; only applications' clients retry.
-    let view = run.start_op_with(|| Call::JsPublish { message: message(), count, retries: 0 })?;
+    let view =
+        run.start_op_with(|| Call::JsPublish { message: message(), count, retries: 0, timeout })?;
     run.advance_past(view);
     let ended = view.ended.unwrap_or(view.started);
     let acks: &[Message] = match view.outcome {

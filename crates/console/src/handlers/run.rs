@@ -189,6 +189,11 @@ impl<'a> Run<'a> {
         self.dialect
     }
 
+    /// Returns the command's `--timeout`, unless that is the default.
+    pub(crate) const fn timeout(&self) -> Option<Span> {
+        self.timeout
+    }
+
     /// Returns the virtual time that the handler has reached: the end of its last operation.
     pub(crate) fn now(&self) -> Time {
         self.at

@@ -41,7 +41,10 @@ pub(crate) fn publish_unacked(mut world: World) -> World {
 
 /// Publishes one message after the other, each after the acknowledgement of the previous one.
 pub(crate) fn acked(mut world: World) -> World {
-    run(&mut world, Call::JsPublish { message: draft(), count: MESSAGES, retries: 0 });
+    run(
+        &mut world,
+        Call::JsPublish { message: draft(), count: MESSAGES, retries: 0, timeout: None },
+    );
     assert_eq!(stored(&world), u64::from(MESSAGES));
     world
 }
@@ -50,7 +53,7 @@ pub(crate) fn acked(mut world: World) -> World {
 pub(crate) fn history() -> History {
     let mut history = History::new(world(&["n1", "n2", "n3"], 3), KEYFRAME_INTERVAL);
     while history.cursor().sim().trace().len() < EVENTS {
-        let call = Call::JsPublish { message: draft(), count: 1_000, retries: 0 };
+        let call = Call::JsPublish { message: draft(), count: 1_000, retries: 0, timeout: None };
         history.apply_input(Input::Call { client: "app".to_owned(), call });
         while history.cursor().open_ops() > 0 && history.forward() {}
     }

@@ -7,7 +7,9 @@ use crate::kernel::{Digest, Fold, Span};
 use crate::nats::Message;
 use crate::nats::go_json::is_default;
 
-use super::{Answer, ConsumerDraft, Deliver, Draft, OpId, ReadOptions, Upload, kv, object};
+use super::{
+    API_TIMEOUT, Answer, ConsumerDraft, Deliver, Draft, OpId, ReadOptions, Upload, kv, object,
+};
 
 /// A call: one operation of a client, from the first byte it sends to its last answer.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
@@ -31,6 +33,9 @@ pub enum Call {
         /// The number of retries after "no responders" before giving up (Go's client: 2, 250 ms apart).
         #[serde(default = "default_retries")]
         retries: u32,
+        /// The time to wait for each acknowledgement; `None`: [`API_TIMEOUT`].
+        #[serde(skip_serializing_if = "Option::is_none")]
+        timeout: Option<Span>,
     },
     /// Publish several messages to a stream at once, and wait until all are acknowledged.
     JsPublishAll {
@@ -311,6 +316,16 @@ impl Call {
                 | Self::Backup { .. }
                 | Self::Restore { .. }
         )
+    }
+
+    /// Returns the time for which it waits for an answer.
+    pub(super) const fn timeout(&self) -> Span {
+        match self {
+            Self::Request { timeout, .. } | Self::JsPublish { timeout: Some(timeout), .. } => {
+                *timeout
+            }
+            _ => API_TIMEOUT,
+        }
     }
 
     /// Returns its [`ReadOptions`], if it is an ordered read that has them.

@@ -17,6 +17,9 @@ const MAX_MESSAGE_BYTES: u64 = 8 << 20;
 /// The text says what is wrong, and what would be right.
 pub(super) fn check(call: &Call) -> Result<(), InvalidCall> {
     call.domain().iter().try_for_each(|domain| check_name("domain", domain))?;
+    if call.timeout() == Span::ZERO {
+        return Err("a request needs a timeout of more than nothing".into());
+    }
     match call {
         Call::Publish { message, count } | Call::JsPublish { message, count, .. } => {
             check_count("publish", *count)?;
@@ -31,10 +34,7 @@ pub(super) fn check(call: &Call) -> Result<(), InvalidCall> {
             }
             check_publish_subject(&message.subject)
         }
-        Call::Request { message, timeout, .. } => {
-            if *timeout == Span::ZERO {
-                return Err("a request needs a timeout of more than nothing".into());
-            }
+        Call::Request { message, .. } => {
             check_message(message)?;
             check_publish_subject(&message.subject)
         }

@@ -5,6 +5,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
 
 use crate::kernel::Span;
+use crate::nats::api::AckPolicy;
 
 /// The position at which a consumer starts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
@@ -67,6 +68,9 @@ pub struct ConsumerDraft {
     /// The interval of a push consumer's heartbeats while it has nothing to deliver.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub idle_heartbeat: Option<Span>,
+    /// The ack policy, if it is not the usual one for this kind of consumer.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub ack_policy: Option<AckPolicy>,
 }
 
 /// A request to `$JS.API` that creates a consumer.
@@ -77,12 +81,15 @@ pub(crate) struct CreateRequest {
 
 impl ConsumerDraft {
     /// Returns the fields of its configuration.
-    pub(super) fn config(&self, ack_policy: &str) -> Map<String, Value> {
+    pub(super) fn config(&self, usual_ack_policy: &str) -> Map<String, Value> {
         let mut config = Map::new();
         let mut set = |name: &str, value: Value| {
             config.insert(name.to_owned(), value);
         };
-        set("ack_policy", Value::from(ack_policy));
+        set(
+            "ack_policy",
+            self.ack_policy.map_or_else(|| json!(usual_ack_policy), |policy| json!(policy)),
+        );
         set("deliver_policy", Value::from(self.deliver.policy()));
         if let Deliver::Sequence(seq) = self.deliver {
             set("opt_start_seq", Value::from(seq));

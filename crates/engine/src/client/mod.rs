@@ -82,7 +82,7 @@ const CONNECT_TIMEOUT: Span = Span::secs(2);
 /// The largest payload in bytes until a server says otherwise (nats-server: 1 MiB).
 const MAX_PAYLOAD: u64 = 1 << 20;
 /// The timeout of a JetStream call (nats.go and nats-py: 5 s).
-const API_TIMEOUT: Span = Span::secs(5);
+pub const API_TIMEOUT: Span = Span::secs(5);
 /// The delay before a publish that found no responders is retried (nats.go: 250 ms).
 const RETRY_WAIT: Span = Span::millis(250);
 

@@ -227,10 +227,7 @@ impl Client {
                 states.consuming.get_or_insert_default().timed_out(&mut op)
             }
             call => {
-                let after = match call {
-                    Call::Request { timeout, .. } => *timeout,
-                    _ => API_TIMEOUT,
-                };
+                let after = call.timeout();
                 let mut replies = std::mem::take(&mut op.progress.replies);
                 let awaited = std::mem::take(&mut op.progress.awaited);
                 replies.extend(awaited.into_iter().filter_map(|(_, ack)| ack));

@@ -3,6 +3,7 @@
 
 use std::sync::Arc;
 
+use crate::kernel::Span;
 use crate::nats::api::ApiError;
 use crate::nats::{Headers, Message, NO_RESPONDERS, Subject};
 
@@ -49,6 +50,17 @@ impl Client {
         })
     }
 
+    /// Returns the timeout that a publish with this reply subject has, if that is not the default.
+    pub(crate) fn own_ack_timeout(&self, reply: &Subject) -> Option<Span> {
+        let mut records = self.pending.iter().filter_map(|op| self.ops.get(op));
+        records.find_map(|record| match *record.call {
+            Call::JsPublish { timeout, .. } if record.progress.reply.as_ref() == Some(reply) => {
+                timeout
+            }
+            _ => None,
+        })
+    }
+
     /// Returns the message of a JetStream publish that waits for a connection before its first try.
     pub(crate) fn unsent_message(&self, op: OpId) -> Option<Message> {
         let record = self.ops.get(&op).filter(|record| record.progress.waits_for_connection)?;
@@ -61,12 +73,12 @@ impl OpenOp<'_> {
     /// Publishes the current message, and waits for its acknowledgement.
     pub(super) fn publish_next(&mut self, message: &Draft) {
         let message = message.fill(self.progress.done + 1, None);
-        self.request(message, API_TIMEOUT);
+        self.request(message, self.call.timeout());
     }
 
     /// Handles the acknowledgement of the current message.
     pub(super) fn on_ack(&mut self, ack: Message) -> Next {
-        let Call::JsPublish { message, count, retries } = self.call else { return Next::Wait };
+        let Call::JsPublish { message, count, retries, .. } = self.call else { return Next::Wait };
         if is_no_responders(&ack) {
             if self.progress.tries >= *retries {
                 return Next::End(Outcome::NoResponders);

@@ -17,6 +17,7 @@ fn publish(text: &str) -> Input {
     Input::Call {
         client: "checkout".to_owned(),
         call: Call::JsPublish {
+            timeout: None,
             message: Draft {
                 subject: "orders.new".to_owned(),
                 text: text.to_owned(),

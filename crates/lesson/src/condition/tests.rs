@@ -14,7 +14,7 @@ fn world() -> World {
         text: "hello world".to_owned(),
         ..Draft::default()
     };
-    let call = Call::JsPublish { message, count: 2, retries: 2 };
+    let call = Call::JsPublish { message, count: 2, retries: 2, timeout: None };
     let input = Input::Call { client: "checkout".to_owned(), call };
     world.try_apply_input(&input).unwrap_or_else(|why| panic!("{why}"));
     assert!(world.run_idle(Span::secs(5)));
@@ -147,7 +147,7 @@ fn the_attributes_of_a_key_come_from_its_last_message() {
         let subject = format!("$KV.config.{key}");
         let headers = headers.into_iter().collect();
         let message = Draft { subject, text: text.to_owned(), headers, ..Draft::default() };
-        make_call(Call::JsPublish { message, count: 1, retries: 2 });
+        make_call(Call::JsPublish { message, count: 1, retries: 2, timeout: None });
     }
     for text in [
         "key us-east/config db.host exists",

@@ -55,7 +55,8 @@ fn publish(text: &str) -> Input {
         text: text.to_owned(),
         ..Default::default()
     };
-    let call = windtunnel_engine::client::Call::JsPublish { message, count: 1, retries: 0 };
+    let call =
+        windtunnel_engine::client::Call::JsPublish { message, count: 1, retries: 0, timeout: None };
     Input::Call { client: "shop".to_owned(), call }
 }
 

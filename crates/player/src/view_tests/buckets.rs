@@ -27,7 +27,7 @@ fn publish(player: &mut Player, subject: &str, headers: &[(&str, &str)], text: &
         text: text.to_owned(),
         ..Draft::default()
     };
-    let call = Call::JsPublish { message, count: 1, retries: 0 };
+    let call = Call::JsPublish { message, count: 1, retries: 0, timeout: None };
     player.dispatch(PlayerCommand::ApplyInput(Input::Call { client: "admin".to_owned(), call }));
     player.dispatch(PlayerCommand::RunToIdle);
     while player.is_active() {

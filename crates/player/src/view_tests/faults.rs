@@ -16,7 +16,7 @@ use crate::{Player, PlayerCommand};
 fn a_damaged_message_has_a_crack_and_says_where() {
     let mut world = World::new(scenes::one_order()).unwrap();
     let message = Draft { subject: "orders.new".to_owned(), ..Draft::default() };
-    let call = Call::JsPublish { message, count: 3, retries: 0 };
+    let call = Call::JsPublish { message, count: 3, retries: 0, timeout: None };
     world.try_apply_input(&Input::Call { client: "checkout".to_owned(), call }).unwrap();
     world.run_until(world.now() + Span::secs(2));
     let leader = world.stream(ClusterId(0), "ORDERS").unwrap().leader();

@@ -144,7 +144,7 @@ fn with_consumer() -> Player {
     for n in 0..2 {
         let message =
             Draft { subject: "orders.new".into(), text: n.to_string(), ..Draft::default() };
-        give("checkout", Call::JsPublish { message, count: 1, retries: 0 });
+        give("checkout", Call::JsPublish { message, count: 1, retries: 0, timeout: None });
     }
     let body = r#"{"stream_name":"ORDERS","config":{"durable_name":"work","ack_policy":"explicit",
         "ack_wait":30000000000}}"#;

@@ -169,7 +169,7 @@ fn keys_values_and_objects_keep_their_names_among_many_streams() {
             text: format!("value{n}"),
             ..Default::default()
         };
-        call(Call::JsPublish { message, count: 1, retries: 0 });
+        call(Call::JsPublish { message, count: 1, retries: 0, timeout: None });
     }
     call(Call::Object(
         Op::put("files", "reports/summary.pdf", Content::Text("Hello".into())).into(),

@@ -176,7 +176,7 @@ fn a_message_that_is_rejected_is_red_and_a_cross() {
         text: "stale".to_owned(),
         ..Draft::default()
     };
-    let call = Call::JsPublish { message, count: 1, retries: 0 };
+    let call = Call::JsPublish { message, count: 1, retries: 0, timeout: None };
     // After a step by one hop, an action waits for more steps.
     player.dispatch(PlayerCommand::HopForward);
     player.dispatch(PlayerCommand::ApplyInput(Input::Call { client: "admin".to_owned(), call }));

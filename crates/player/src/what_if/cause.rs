@@ -76,7 +76,7 @@ pub(super) fn explain(
                 spoken(gap.length())
             )
         }
-        Aspect::Done | Aspect::Other => return None,
+        Aspect::Done | Aspect::Read | Aspect::Other => return None,
     };
     Some(format!("{clause}."))
 }
@@ -174,12 +174,14 @@ fn loss(change: &Change, run: &Judged) -> Option<String> {
 fn for_message(which: Count, message: &TrackedMessage, run: &Judged) -> Option<String> {
     match which {
         Count::StoredTwice => stored_retry(message, run),
-        Count::RemovedUnread | Count::Undone | Count::Missed => {
-            message.placements.iter().find_map(|place| {
+        Count::RemovedUnread | Count::Undone | Count::Missed => message
+            .placements
+            .iter()
+            .find_map(|place| {
                 let is_limit = matches!(place.removal.as_ref()?.cause, RemovalCause::Limit(_));
                 if is_limit { removal(place) } else { None }
             })
-        }
+            .or_else(|| foreign_ack(message, run)),
         Count::DoneTwice | Count::DeliveredAgain => redelivery(message, run),
         Count::GivenUp => find_deliveries(message, run, |consumer, deliveries| {
             Some(format!(
@@ -202,6 +204,16 @@ fn for_message(which: Count, message: &TrackedMessage, run: &Judged) -> Option<S
         }),
         _ => None,
     }
+}
+
+fn foreign_ack(message: &TrackedMessage, run: &Judged) -> Option<String> {
+    find_deliveries(message, run, |consumer, deliveries| {
+        let cluster = run.world.topology().clusters.get(deliveries.end?.meant_for?.0)?;
+        Some(format!(
+            "a task got an ack that was meant for the consumer {consumer} in {}",
+            cluster.name
+        ))
+    })
 }
 
 fn stored_retry(message: &TrackedMessage, run: &Judged) -> Option<String> {

@@ -7,6 +7,7 @@ use windtunnel_engine::world::what_if::{Change, Remark, RemarkKind, Target, kind
 use windtunnel_view::base::format::{self, grouped};
 use windtunnel_view::text::caption::describe_input;
 
+use super::compare_reads::{orphans, reads};
 use super::compare_times::{
     downtime, election_hit_by_chance, latency, takeover, time_to_give_up, wait,
 };
@@ -24,7 +25,8 @@ pub(super) fn differences(
     let mut all = open_work(sides);
     all.extend(majority(sides));
     all.extend(takeover(sides));
-    all.extend(acks(sides));
+    all.extend(orphans(sides).or_else(|| acks(sides)));
+    all.extend(reads(sides));
     all.extend(deliveries(sides));
     all.extend(TOPICS.iter().filter_map(|topic| count(topic, sides)));
     all.extend(failed_requests(sides, remarks));

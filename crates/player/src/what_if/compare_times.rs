@@ -72,7 +72,10 @@ pub(super) fn election_hit_by_chance(change: &Change, sides: Sides<'_>) -> Optio
     }) else {
         return None;
     };
-    if before.abs_diff(after) != 1 || change.is_seed() || change.kind == kinds::RETRIES.name {
+    let is_aimed_at_it = [&kinds::RETRIES, &kinds::TIMEOUT, &kinds::ACTION_GAP, &kinds::ACTION]
+        .iter()
+        .any(|kind| kind.name == change.kind);
+    if before.abs_diff(after) != 1 || change.is_seed() || is_aimed_at_it {
         return None;
     }
     let clause = format!(

@@ -20,7 +20,7 @@ pub(super) enum Gravity {
 pub(super) enum Direction {
     Better,
     Worse,
-    /// Whether it is better depends on what one wants.
+    /// Better or worse, depending on what one wants.
     Neither,
 }
 
@@ -37,7 +37,9 @@ pub(super) enum Aspect {
     Kept,
     /// The app that has the key for which electors compete.
     Election,
-    /// Whether a stream always has a running majority.
+    /// The result of a fetch or another read by hand.
+    Read,
+    /// The loss of a running majority of a stream's replicas.
     Majority,
     Other,
 }

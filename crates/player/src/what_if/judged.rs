@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use windtunnel_engine::kernel::{Meter, Span};
+use windtunnel_engine::world::bucket::ObjectStore;
 use windtunnel_engine::world::results::{Count, Results, StreamKey, TrackedMessage};
 use windtunnel_engine::world::what_if::{Repeated, Run, Script};
 use windtunnel_engine::world::{Input, World};
@@ -125,6 +126,16 @@ impl Judged {
             *counts.entry(&place.subject).or_default() += 1;
         }
         counts.into_values().max().unwrap_or(0)
+    }
+
+    /// Returns the number of chunks in all object stores that belong to no object.
+    pub(super) fn orphaned_chunks(&self) -> u64 {
+        let streams = self.world.streams();
+        let stores = streams.iter().filter(|stream| stream.name.starts_with("OBJ_"));
+        let uploads = stores
+            .filter_map(|it| it.best())
+            .flat_map(|it| ObjectStore::from_stream(it.stream).orphans);
+        uploads.map(|upload| upload.chunks.len() as u64).sum()
     }
 
     /// Returns a few words on what has stopped, or goes on without end.

@@ -54,7 +54,10 @@ impl Leads {
             add(Relevance::Harm, &[&kinds::MESSAGE_IDS, &kinds::DUPLICATE_WINDOW, &kinds::RETRIES]);
         }
         if has(Count::Unanswered) {
-            add(Relevance::Delay, &[&kinds::RETRIES]);
+            add(Relevance::Delay, &[&kinds::RETRIES, &kinds::TIMEOUT]);
+        }
+        if has(Count::Undone) {
+            add(Relevance::Harm, &[&kinds::CONSUMER_NAME]);
         }
         if has(Count::DoneTwice) {
             add(Relevance::Harm, &[&kinds::IN_PROGRESS]);

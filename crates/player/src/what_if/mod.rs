@@ -8,6 +8,7 @@
 
 mod cause;
 mod compare;
+mod compare_reads;
 mod compare_times;
 mod difference;
 mod elections;

@@ -203,5 +203,7 @@ fn settings(change: &Change, run: &Run) -> [String; 2] {
     if before.is_empty() {
         return [subject, change.label()];
     }
-    [before, after].map(|value| format!("{} {value} ({subject})", kind.name))
+    let name =
+        if kind.api_name().is_some() { kind.name.to_owned() } else { format!("{}:", kind.title) };
+    [before, after].map(|value| format!("{name} {value} ({subject})"))
 }

@@ -8,7 +8,7 @@ use super::difference::{Aspect, Difference, Direction, Gravity};
 use super::judged::{Judged, Sides};
 use super::model::Verdict;
 use super::open_work::Open;
-use super::topics::TOPICS;
+use super::topics::{TOPICS, counted};
 use super::{cause, compare};
 
 /// The second sentence if a retry is left out.
@@ -65,7 +65,13 @@ pub(super) fn judge(change: &Change, sides: Sides<'_>, remarks: &[Remark]) -> Ve
             let reason = cost(first, others)
                 .or_else(|| remaining(first, same?))
                 .or_else(|| has_no_retry.then(|| NO_RETRY.to_owned()))
-                .or_else(|| cause(&first.aspect));
+                .or_else(|| cause(&first.aspect))
+                .or_else(|| {
+                    Some(format!(
+                        "Now {}.",
+                        others.iter().find(|it| it.aspect == Aspect::Read)?.clause
+                    ))
+                });
             verdict(&first.clause, reason)
         }
         (None, ..) => verdict("the outcome is the same", cause::without_difference(change, sides)),
@@ -177,6 +183,11 @@ fn same_trouble([original, changed]: Sides<'_>) -> Option<SameTrouble> {
             aspect,
             clause: format!("{} here too", stop.describe()),
         });
+    }
+    let chunks = changed.orphaned_chunks();
+    if chunks > 0 && chunks == original.orphaned_chunks() {
+        let clause = format!("{} still left without an object", counted(chunks, "chunk"));
+        return Some(SameTrouble { gravity: Gravity::Harm, aspect: Aspect::Other, clause });
     }
     TOPICS.iter().find_map(|topic| {
         let gravity = Gravity::for_count(topic.count);

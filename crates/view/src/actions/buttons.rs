@@ -30,7 +30,7 @@ pub fn publish(world: &World, process: ProcId) -> Option<Input> {
         text: text.replace("{{Count}}", &number),
         ..Draft::default()
     };
-    let call = Call::JsPublish { message, count: 1, retries: RETRIES };
+    let call = Call::JsPublish { message, count: 1, retries: RETRIES, timeout: None };
     Some(Input::Call { client: world.name(process).to_owned(), call })
 }
 

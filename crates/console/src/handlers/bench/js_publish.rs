@@ -96,7 +96,8 @@ pub(crate) fn publish(
     let draft = message(invocation, &bench);
     let took = match mode {
         PublishMode::Sync => {
-            let call = |message, count| Call::JsPublish { message, count, retries: 0 };
+            let call =
+                |message, count| Call::JsPublish { message, count, retries: 0, timeout: None };
             publish_parts(run, &bench, &draft, call, |outcome| check_publish(mode, outcome))?
         }
         PublishMode::Async | PublishMode::Batch => {

@@ -35,6 +35,9 @@ pub struct Publisher {
     /// sets this to change only one of the two.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub retries_until_ack: Option<bool>,
+    /// The time for which it waits for an acknowledgement, if a what-if has changed that.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub timeout: Option<Span>,
 }
 
 impl Default for Publisher {
@@ -50,6 +53,7 @@ impl Default for Publisher {
             acknowledged: true,
             retries: 0,
             retries_until_ack: None,
+            timeout: None,
         }
     }
 }

@@ -108,7 +108,7 @@ impl RunningPublisher<'_> {
         self.state.last = Some(cx.now());
         self.publish_after(cx, self.settings.every);
         let call = if self.settings.acknowledged {
-            Call::JsPublish { message, count: 1, retries: RETRIES }
+            Call::JsPublish { message, count: 1, retries: RETRIES, timeout: self.settings.timeout }
         } else {
             Call::Publish { message, count: 1 }
         };

@@ -114,7 +114,7 @@ impl<'a> Script<'a> {
     pub(super) fn publish(&mut self, message: Draft) -> StepResult<PubAck> {
         let count = 1;
         let retries = self.retries;
-        match self.ask(Call::JsPublish { message, count, retries })? {
+        match self.ask(Call::JsPublish { message, count, retries, timeout: None })? {
             Outcome::Acked { acks, .. } => {
                 Ok(acks.last().and_then(|ack| PubAck::parse(&ack.payload)).unwrap_or_default())
             }

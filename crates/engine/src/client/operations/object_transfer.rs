@@ -50,7 +50,7 @@ pub(super) fn put(op: &Op, script: &mut Script<'_>) -> StepResult<ObjectResult> 
     if !is_go {
         let publish_meta = || {
             let message = meta_message(op, &object_info(op, id, now, &digest));
-            Call::JsPublish { message, count: 1, retries: 0 }
+            Call::JsPublish { message, count: 1, retries: 0, timeout: None }
         };
         let outcome = script.ask_with(publish_meta)?;
         check_published(op, script, &subject, outcome)?;

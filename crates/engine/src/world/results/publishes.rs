@@ -192,7 +192,9 @@ impl Publishes {
             }
         }
         let correlation = Correlation::from_message(message);
-        let mut deadline = world.now() + ACK_TIMEOUT;
+        let own_timeout =
+            message.reply.as_ref().and_then(|reply| world.client(client)?.own_ack_timeout(reply));
+        let mut deadline = world.now() + own_timeout.unwrap_or(ACK_TIMEOUT);
         if let (Some(program), Correlation::Reply(reply), true) =
             (world.program(client), &correlation, attempt.is_awaited)
         {

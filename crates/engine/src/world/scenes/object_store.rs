@@ -42,7 +42,12 @@ pub fn object_store() -> Topology {
     for text in ["0".repeat(64), "1".repeat(64)] {
         let subject = format!("$O.assets.C.{INTERRUPTED_UPLOAD}");
         let message = Draft { subject, text, ..Draft::default() };
-        topology.setup.push(console_call(Call::JsPublish { message, count: 1, retries: 0 }));
+        topology.setup.push(console_call(Call::JsPublish {
+            message,
+            count: 1,
+            retries: 0,
+            timeout: None,
+        }));
     }
     topology
 }

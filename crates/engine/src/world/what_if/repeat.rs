@@ -103,8 +103,8 @@ impl Repeat {
         change: Option<&Change>,
         meter: &Meter,
     ) -> Result<Self, String> {
-        let first_tries = script.first_tries.clone();
-        let mut plan = Plan { first_tries, ..Plan::from_run(&script.run) };
+        let mut plan = Plan::from_run(&script.run);
+        plan.first_tries.clone_from(&script.first_tries);
         let overridden =
             change.map_or(Ok(Vec::new()), |change| change.apply(&script.run, &mut plan))?;
         if let Some(change) = change
@@ -251,6 +251,10 @@ impl Repeat {
 
     /// Begins to wait for the next action.
     fn await_trigger(&mut self) {
+        if let Some(gap) = self.plan.gaps.get(&self.next) {
+            self.due = self.runner.world.now() + *gap;
+            return;
+        }
         let trigger = self.trigger();
         let calls: Vec<usize> =
             trigger.calls.iter().copied().filter(|n| self.runner.is_open(*n)).collect();
@@ -360,9 +364,11 @@ impl Repeat {
                 self.server_mapping.leave_out(&original.input, &action.roles);
             }
             let is_simultaneous = self.next > 0 && action.trigger.gap == Span::ZERO;
+            let mut victims =
+                self.plan.victims.remove(&self.next).unwrap_or_default().iter().copied();
             for input in planned {
                 let world = &self.runner.world;
-                let victim = self.plan.victims.get(&self.next).copied();
+                let victim = victims.next();
                 let translated = match (&input, victim) {
                     (Input::Fault(fault), Some(victim)) => {
                         self.server_mapping.redirect(world, fault, victim)

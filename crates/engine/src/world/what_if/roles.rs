@@ -177,6 +177,8 @@ pub(super) struct ServerMapping {
     /// For the last fault of a family on an original server, the server that was hit instead; `None` if the
     /// fault was left out.
     chosen: BTreeMap<(FaultFamily, String), Option<String>>,
+    /// The server to which the what-if has already redirected its fault.
+    redirected_to: Option<String>,
 }
 
 impl ServerMapping {
@@ -246,7 +248,8 @@ impl ServerMapping {
         let followers = fullest
             .iter()
             .flat_map(|stream| &stream.replicas)
-            .filter(|it| it.state == ProcState::Up && Some(it.server) != leader);
+            .filter(|it| it.state == ProcState::Up && Some(it.server) != leader)
+            .filter(|it| self.redirected_to.as_deref() != Some(world.name(it.server)));
         let name = match victim {
             Victim::All => cluster,
             Victim::Leader => world.name(leader.ok_or("there is no leader")?),
@@ -254,9 +257,12 @@ impl ServerMapping {
             Victim::Follower => world
                 .name(followers.max_by_key(|it| it.server).ok_or("there is no follower")?.server),
         };
+        // The original's restart names one thing, so after two victims it restarts the cluster.
+        let is_second = self.redirected_to.replace(name.to_owned()).is_some();
+        let to_restart = if is_second { cluster } else { name };
         self.chosen.insert(
             (FaultFamily::from_fault(fault), fault.target_name().to_owned()),
-            Some(name.to_owned()),
+            Some(to_restart.to_owned()),
         );
         Ok(Input::Fault(Fault { at: vec![name.to_owned()], ..fault.clone() }))
     }

@@ -291,7 +291,7 @@ fn an_outage_ends_when_a_mirror_of_another_name_has_taken_over() {
     );
     let message =
         Draft { subject: "orders.new".into(), text: "in vain".into(), ..Draft::default() };
-    let call = Call::JsPublish { message, count: 1, retries: 0 };
+    let call = Call::JsPublish { message, count: 1, retries: 0, timeout: None };
     world.try_apply_input(&Input::Call { client: "checkout".into(), call }).unwrap();
     pass(&mut world, 1);
 

@@ -28,7 +28,7 @@ fn world(first_ack: FirstAck) -> World {
 /// Publishes the order, and lets six seconds pass.
 fn publish(world: &mut World) {
     let message = Draft { subject: "orders.new".into(), text: "one".into(), ..Draft::default() };
-    let call = Call::JsPublish { message, count: 1, retries: 0 };
+    let call = Call::JsPublish { message, count: 1, retries: 0, timeout: None };
     world.try_apply_input(&Input::Call { client: "checkout".into(), call }).unwrap();
     world.run_until(world.now() + Span::secs(6));
 }
@@ -73,7 +73,7 @@ fn the_headline_names_the_publishes_that_no_stream_took() {
     assert_eq!(headline, "0 messages lost, 0 stored twice, 1 unanswered");
     let headers = vec![("Nats-Expected-Stream".to_owned(), "OTHER".to_owned())];
     let message = Draft { subject: "orders.new".into(), headers, ..Draft::default() };
-    let call = Call::JsPublish { message, count: 1, retries: 0 };
+    let call = Call::JsPublish { message, count: 1, retries: 0, timeout: None };
     world.run_until(world.now() + Span::secs(10));
     world.try_apply_input(&Input::Call { client: "checkout".into(), call }).unwrap();
     world.run_until(world.now() + Span::secs(1));

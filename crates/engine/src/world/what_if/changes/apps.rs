@@ -1,6 +1,6 @@
 //! The settings of built-in apps that decide what becomes of a message.
 
-use crate::client::{Answer, Behaviour, Call};
+use crate::client::{API_TIMEOUT, Answer, Behaviour, Call};
 use crate::kernel::Span;
 use crate::world::Topology;
 
@@ -21,6 +21,17 @@ pub static RETRIES: ChangeKind = ChangeKind {
     },
     caveat: |_| "",
     scope: Scope::Run { subject: |_, app| app.to_owned(), visit: visit_retries },
+};
+
+/// The time for which a publish waits for its ack. The only target is the empty string.
+pub static TIMEOUT: ChangeKind = ChangeKind {
+    name: "timeout",
+    title: "Timeout of a publish",
+    value_type: ValueType::Time { range: Span::millis(1)..=Span::secs(120), zero: None },
+    ready: &["1 s", "30 s"],
+    label: |value| format!("with a timeout of {value}"),
+    caveat: |_| "",
+    scope: Scope::Run { subject: |_, _| "all publishers".to_owned(), visit: visit_timeout },
 };
 
 /// The time that a worker needs for a message. The target is its name.
@@ -166,6 +177,27 @@ fn visit_nak_delay(plan: &mut Plan, visitor: &mut Visitor<'_>) {
             && !worker.nak.is_zero()
         {
             visit(&mut worker.nak_delay);
+        }
+    });
+}
+
+fn visit_timeout(plan: &mut Plan, visitor: &mut Visitor<'_>) {
+    let mut visit = |timeout: &mut Option<Span>| {
+        if let Some(nanos) = visitor.visit("", None, timeout.unwrap_or(API_TIMEOUT).0) {
+            *timeout = Some(Span(nanos));
+        }
+    };
+    plan.for_each_call(|place, call| {
+        if let (Some(_), Call::JsPublish { timeout, .. }) = (place.action, call) {
+            visit(timeout);
+        }
+    });
+    plan.for_each_behaviour(|_, behaviour| {
+        if let Behaviour::Publisher(publisher) = behaviour
+            && publisher.running
+            && publisher.acknowledged
+        {
+            visit(&mut publisher.timeout);
         }
     });
 }

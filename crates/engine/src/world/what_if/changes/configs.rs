@@ -7,7 +7,7 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::{Map, Value};
 
-use crate::client::{Behaviour, Call, Draft, kv, object};
+use crate::client::{Behaviour, Call, ConsumerDraft, Draft, kv, object};
 use crate::world::bucket::BucketKind;
 use crate::world::what_if::run::{jetstream_name, links};
 
@@ -38,8 +38,6 @@ pub(super) enum Owner {
     Bucket,
     ObjectStore,
     Consumer,
-    /// A consumer that a worker creates for itself. It always has explicit acks.
-    WorkersConsumer,
 }
 
 impl Owner {
@@ -56,8 +54,8 @@ impl Owner {
 #[derive(Debug, Clone, Copy)]
 pub(super) struct ConfigPlace<'a> {
     pub(super) owner: Owner,
-    /// `cluster/STREAM` or `cluster/STREAM/consumer`. In a super-cluster, a stream has the cluster in which
-    /// it begins, wherever it moves and whoever asks, and a consumer that of its first creator.
+    /// `cluster/STREAM` or `cluster/STREAM/consumer`. In a super-cluster, the first request for the stream
+    /// or consumer decides the cluster, so the target stays the same if the stream moves.
     pub(super) target: &'a str,
     /// The index of the input; `None` for the topology and the setup.
     pub(super) action: Option<usize>,
@@ -128,10 +126,9 @@ pub(super) fn for_each_config(plan: &mut Plan, mut edit: impl FnMut(ConfigPlace<
     let mut created = BTreeSet::new();
     plan.for_each_call(|place, call| {
         let Some(configured) = Configured::from_call(call) else { return };
-        let owner = match (&configured, &*call) {
-            (Configured::Stream(name), _) => Owner::from_stream_name(name),
-            (Configured::Consumer { .. }, Call::Consume { .. }) => Owner::WorkersConsumer,
-            (Configured::Consumer { .. }, _) => Owner::Consumer,
+        let owner = match &configured {
+            Configured::Stream(name) => Owner::from_stream_name(name),
+            Configured::Consumer { .. } => Owner::Consumer,
         };
         edit_call(call, owner, |config| {
             let mut named = configured;
@@ -150,9 +147,8 @@ pub(super) fn for_each_config(plan: &mut Plan, mut edit: impl FnMut(ConfigPlace<
         let target = find_target(place, &format!("{}/{}", worker.stream, worker.consumer), None);
         // A worker creates its consumer only if it is not there.
         if !created.contains(&target) && worker.create.is_some() {
-            let place =
-                ConfigPlace { owner: Owner::WorkersConsumer, target: &target, action: None };
-            edit_typed(&mut worker.create, |config| edit(place, config));
+            let place = ConfigPlace { owner: Owner::Consumer, target: &target, action: None };
+            edit_draft(&mut worker.create, |config| edit(place, config));
         }
     });
 }
@@ -161,7 +157,7 @@ fn edit_call(call: &mut Call, owner: Owner, edit: impl FnOnce(&mut Config)) {
     match call {
         Call::Kv(op) => edit_typed(&mut op.config, edit),
         Call::Object(op) => edit_typed(&mut op.config, edit),
-        Call::Consume { create, .. } => edit_typed(create, edit),
+        Call::Consume { create, .. } => edit_draft(create, edit),
         _ if owner == Owner::Consumer => edit_consumer_request(call, edit),
         _ => edit_body(call, edit),
     }
@@ -189,6 +185,15 @@ fn edit_consumer_request(call: &mut Call, edit: impl FnOnce(&mut Config)) {
     {
         *subject = shorter.to_owned();
     }
+}
+
+/// Lets a function edit a consumer that an app creates. Unlike in the API, its acks are explicit by default.
+fn edit_draft(draft: &mut Option<Box<ConsumerDraft>>, edit: impl FnOnce(&mut Config)) {
+    edit_typed(draft, |config| {
+        config.entry("ack_policy").or_insert("explicit".into());
+        edit(config);
+        config.retain(|key, value| key != "ack_policy" || value != "explicit");
+    });
 }
 
 /// Lets a function edit the configuration of a bucket or worker. It stays as it is if nothing changes.

@@ -62,12 +62,34 @@ pub static FAULT_KIND: ChangeKind = ChangeKind {
 pub static FAULT_VICTIM: ChangeKind = ChangeKind {
     name: "fault_victim",
     title: "Fault hits",
-    value_type: ValueType::Choice(&["the leader", "a follower", "all servers"]),
-    ready: &["the leader", "a follower", "all servers"],
+    value_type: ValueType::Choice(&[
+        "the leader",
+        "a follower",
+        "all servers",
+        "the leader and a follower",
+        "two followers",
+    ]),
+    ready: &[
+        "the leader",
+        "a follower",
+        "the leader and a follower",
+        "two followers",
+        "all servers",
+    ],
     label: |value| format!("with the fault on {value}"),
     caveat: |_| "",
     scope: Scope::Run { subject, visit: set_victim },
 };
+
+/// The victims, in the order of [`FAULT_VICTIM`]'s words. The leader comes last, because it is needed to find
+/// a follower.
+const VICTIMS: [&[Victim]; 5] = [
+    &[Victim::Leader],
+    &[Victim::Follower],
+    &[Victim::All],
+    &[Victim::Follower, Victim::Leader],
+    &[Victim::Follower, Victim::Follower],
+];
 
 /// Visits each fault for which `value` returns its current value. Returns the inputs of the one to change,
 /// and its new value.
@@ -158,9 +180,11 @@ fn set_victim(plan: &mut Plan, visitor: &mut Visitor<'_>) {
             && hit_cluster(&plan.topology, fault).is_some_and(|it| it.servers.len() > 1)
     };
     if let Some((actions, index)) = visit_if(plan, visitor, has_others)
-        && let Some(victim) = [Victim::Leader, Victim::Follower, Victim::All].get(index as usize)
+        && let Some(victims) = VICTIMS.get(index as usize)
     {
-        plan.victims.insert(actions.start, *victim);
+        plan.victims.insert(actions.start, victims);
+        let fault = &mut plan.inputs[actions.start];
+        *fault = fault.iter().cycle().take(victims.len()).cloned().collect();
         plan.inputs[actions.start + 1..actions.end].fill(Vec::new());
     }
 }

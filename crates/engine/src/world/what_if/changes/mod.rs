@@ -1,12 +1,13 @@
 //! The things that a what-if can change, as a table.
 //!
-//! A change visits every place where a run sets its value: in the topology, in the setup, and in the inputs,
-//! whether they came from a command, a form or a lesson. The same visit lists what can be changed, and makes
-//! the change. All `settings` of streams and consumers share one visit, that of `field`. A new kind is a row,
-//! and a line in [`CHANGES`].
+//! Each kind of change has a function that visits all places where a run sets its value: the topology, the
+//! setup and the inputs. That function is used both to list the targets and to change one. The rows in
+//! `settings` share the function in `field`. To add a kind, write its row and list it in [`CHANGES`].
 
+mod actions;
 mod apps;
 mod configs;
+mod consumer_name;
 mod faults;
 mod field;
 mod kind;
@@ -34,7 +35,11 @@ pub use value::Value;
 
 /// The kinds of changes.
 pub mod kinds {
-    pub use super::apps::{BATCH, FAILURE, IN_PROGRESS, NAK_DELAY, PROCESSING, RETRIES, SERVER};
+    pub use super::actions::{ACTION, ACTION_GAP};
+    pub use super::apps::{
+        BATCH, FAILURE, IN_PROGRESS, NAK_DELAY, PROCESSING, RETRIES, SERVER, TIMEOUT,
+    };
+    pub use super::consumer_name::CONSUMER_NAME;
     pub use super::faults::{FAULT, FAULT_KIND, FAULT_LENGTH, FAULT_VICTIM, FREEZE};
     pub use super::latency::LATENCY;
     pub use super::message_ids::MESSAGE_IDS;
@@ -63,7 +68,9 @@ pub static CHANGES: &[&ChangeKind] = &[
     &kinds::MAX_DELIVER,
     &kinds::MAX_ACK_PENDING,
     &kinds::BACKOFF,
+    &kinds::CONSUMER_NAME,
     &kinds::MESSAGE_IDS,
+    &kinds::TIMEOUT,
     &kinds::RETRIES,
     &kinds::PROCESSING,
     &kinds::IN_PROGRESS,
@@ -78,6 +85,8 @@ pub static CHANGES: &[&ChangeKind] = &[
     &kinds::FAULT_VICTIM,
     &kinds::FAULT_KIND,
     &kinds::FREEZE,
+    &kinds::ACTION_GAP,
+    &kinds::ACTION,
     &kinds::SEED,
 ];
 
@@ -140,7 +149,7 @@ impl ChangeKind {
     /// Returns the change of a thing to a value that was typed.
     ///
     /// # Errors
-    /// What is wrong with the text, and what would be right.
+    /// The text is not a valid value. The message names the valid values.
     pub fn read(&self, run: &Run, target: &str, text: &str) -> Result<Change, String> {
         let value =
             self.value_type.parse(text.trim()).ok_or_else(|| self.value_type.expectation())?;
@@ -187,7 +196,7 @@ impl ChangeKind {
     /// Checks that a target can have a value.
     ///
     /// # Errors
-    /// What would be right.
+    /// The value has the wrong type or is out of range. The message names the valid values.
     pub fn check(&self, run: &Run, target: &str, value: &Value) -> Result<(), String> {
         if !self.value_type.accepts(value) {
             return Err(self.value_type.expectation());

@@ -6,7 +6,7 @@ use std::ops::Range;
 use serde_json::{Map, Value};
 
 use crate::client::{Behaviour, Call, Draft};
-use crate::kernel::Span;
+use crate::kernel::{Span, Time};
 use crate::world::what_if::roles::Victim;
 use crate::world::what_if::run::{Run, clusters};
 use crate::world::{ClientSpec, Input, Topology};
@@ -23,8 +23,13 @@ pub(in crate::world::what_if) struct Plan {
     pub(in crate::world::what_if) first_tries: BTreeMap<usize, usize>,
     /// The fault that is healed after a given time, if there is one.
     pub(in crate::world::what_if) timed_fault: Option<TimedFault>,
-    /// The servers that a fault hits in the place of its own, by the index of its input.
-    pub(in crate::world::what_if) victims: BTreeMap<usize, Victim>,
+    /// The servers that a fault hits in the place of its own, by the index of its input. The plan has a
+    /// copy of that input for each of them.
+    pub(in crate::world::what_if) victims: BTreeMap<usize, &'static [Victim]>,
+    /// The times that inputs wait in the place of their triggers, by their indexes.
+    pub(in crate::world::what_if) gaps: BTreeMap<usize, Span>,
+    /// The time of each input in the original run.
+    original_times: Vec<Time>,
 }
 
 /// A fault with a given length.
@@ -56,7 +61,15 @@ impl Plan {
             first_tries: BTreeMap::new(),
             timed_fault: None,
             victims: BTreeMap::new(),
+            gaps: BTreeMap::new(),
+            original_times: run.inputs.iter().map(|logged| logged.at).collect(),
         }
+    }
+
+    /// Returns the time between an input and the one before it in the original run.
+    pub(super) fn original_gap(&self, action: usize) -> Option<Span> {
+        let before = self.original_times.get(action.checked_sub(1)?)?;
+        Some(self.original_times.get(action)?.since(*before))
     }
 
     /// Adds servers to a cluster until it has this many. They are set up like its others.

@@ -5,12 +5,11 @@ use std::ops::RangeInclusive;
 
 use crate::kernel::Span;
 
-use super::configs::Owner::{self, Bucket, Consumer, ObjectStore, Stream, WorkersConsumer};
+use super::configs::Owner::{self, Bucket, Consumer, ObjectStore, Stream};
 use super::kind::{ChangeKind, Field, Scope};
 use super::value::{NONE, ValueType};
 
 const ALL_STREAMS: &[Owner] = &[Stream, Bucket, ObjectStore];
-const CONSUMERS: &[Owner] = &[Consumer, WorkersConsumer];
 const MAX_COUNT: u64 = 1_000_000;
 const LIMIT: ValueType = ValueType::Count(0..=MAX_COUNT);
 const AGES: RangeInclusive<Span> = Span::millis(100)..=Span::secs(1_000 * 3_600);
@@ -195,7 +194,7 @@ pub static DELIVER_POLICY: ChangeKind = ChangeKind {
     ready: &["all", "last", "new"],
     label: |value| format!("with the deliver policy {value}"),
     caveat: |_| "",
-    scope: field("deliver_policy", CONSUMERS, 0),
+    scope: field("deliver_policy", &[Consumer], 0),
 };
 
 /// The subjects that a consumer delivers.
@@ -212,7 +211,7 @@ pub static FILTER: ChangeKind = ChangeKind {
         }
     },
     caveat: |_| "",
-    scope: field("filter_subjects", CONSUMERS, 0),
+    scope: field("filter_subjects", &[Consumer], 0),
 };
 
 /// The ack policy.
@@ -237,7 +236,7 @@ pub static ACK_WAIT: ChangeKind = ChangeKind {
     ready: &["1 s", "5 s", "30 s"],
     label: |value| format!("with an ack wait of {value}"),
     caveat: |_| "",
-    scope: field("ack_wait", CONSUMERS, Span::secs(30).0),
+    scope: field("ack_wait", &[Consumer], Span::secs(30).0),
 };
 
 /// The most deliveries of one message.
@@ -257,7 +256,7 @@ pub static MAX_DELIVER: ChangeKind = ChangeKind {
         "1" => "With a single delivery, the message of a worker that dies is given up.",
         _ => "",
     },
-    scope: field("max_deliver", CONSUMERS, 0),
+    scope: field("max_deliver", &[Consumer], 0),
 };
 
 /// The most messages that wait for their acks.
@@ -268,7 +267,7 @@ pub static MAX_ACK_PENDING: ChangeKind = ChangeKind {
     ready: &["1", "10", "1000"],
     label: |value| format!("with max_ack_pending {value}"),
     caveat: |_| "All workers of a consumer share this limit.",
-    scope: field("max_ack_pending", CONSUMERS, 1_000),
+    scope: field("max_ack_pending", &[Consumer], 1_000),
 };
 
 /// The times between the deliveries of a message, in the place of the ack wait.
@@ -285,5 +284,5 @@ pub static BACKOFF: ChangeKind = ChangeKind {
         }
     },
     caveat: |_| "",
-    scope: field("backoff", CONSUMERS, 0),
+    scope: field("backoff", &[Consumer], 0),
 };

@@ -53,7 +53,7 @@ impl Recorder {
 
     fn publish(&mut self) -> &mut Self {
         let message = Draft { subject: "orders.new".to_owned(), ..Draft::default() };
-        self.call("checkout", Call::JsPublish { message, count: 1, retries: 0 })
+        self.call("checkout", Call::JsPublish { message, count: 1, retries: 0, timeout: None })
     }
 
     fn wait(&mut self, seconds: u64) -> &mut Self {
@@ -110,7 +110,7 @@ fn a_retry_stays_a_retry_when_message_ids_are_switched() {
     let mut recorder = Recorder::new(scenes::one_order());
     let headers = vec![("Nats-Msg-Id".to_owned(), "order-1".to_owned())];
     let message = Draft { subject: "orders.new".to_owned(), headers, ..Draft::default() };
-    let call = Call::JsPublish { message, count: 1, retries: 0 };
+    let call = Call::JsPublish { message, count: 1, retries: 0, timeout: None };
     let script = recorder.call("checkout", call.clone()).call("checkout", call).script();
     assert_eq!(counts(&script.world), [1, 0]);
     assert_eq!(counts(&repeat(&script, &change("message_ids", "", 0)).world), [1, 1]);

@@ -1,0 +1,90 @@
+//! Renames a consumer whose stream and name also exist in another JetStream domain. Only then does a name
+//! matter: the subject of an ack has both names, but not the domain.
+
+use std::collections::BTreeSet;
+
+use crate::client::{Behaviour, Call, Draft};
+
+use super::configs::{Owner, for_each_config};
+use super::field::Target;
+use super::kind::{ChangeKind, Scope, Visitor};
+use super::plan::Plan;
+use super::value::{Value, ValueType};
+
+/// Appends the name of its cluster to the name of a consumer. The target is `cluster/STREAM/consumer`.
+pub static CONSUMER_NAME: ChangeKind = ChangeKind {
+    name: "consumer_name",
+    title: "Consumer name",
+    value_type: ValueType::Choice(&["a name of its own"]),
+    ready: &["a name of its own"],
+    label: |_| "with different consumer names".to_owned(),
+    caveat: |_| "",
+    scope: Scope::Run {
+        subject: |run, target| Target::parse(target).map(|it| it.describe(run)).unwrap_or_default(),
+        visit,
+    },
+};
+
+fn visit(plan: &mut Plan, visitor: &mut Visitor<'_>) {
+    let mut ids = BTreeSet::new();
+    for_each_config(plan, |place, _| {
+        if place.owner == Owner::Consumer {
+            ids.insert(place.target.to_owned());
+        }
+    });
+    for id in &ids {
+        let Some(target) = Target::parse(id) else { continue };
+        let others = ids.iter().filter(|other| *other != id);
+        let has_namesake = others
+            .filter_map(|other| Target::parse(other))
+            .any(|other| other.stream == target.stream && other.consumer == target.consumer);
+        if has_namesake && visitor.visit_value(id, None, &Value::AsRecorded).is_some() {
+            rename(plan, id);
+        }
+    }
+}
+
+/// Renames a consumer in its configuration, in the calls that use it, and in its workers.
+fn rename(plan: &mut Plan, id: &str) {
+    let Some(Target { cluster, stream, consumer: Some(old) }) = Target::parse(id) else { return };
+    let new = format!("{old}-{cluster}");
+    for_each_config(plan, |place, config| {
+        for (key, value) in config {
+            if place.target == id && ["name", "durable_name"].contains(&key.as_str()) {
+                *value = new.clone().into();
+            }
+        }
+    });
+    plan.for_each_call(|place, call| {
+        if place.cluster != cluster {
+            return;
+        }
+        match call {
+            Call::Api { subject, .. } | Call::Request { message: Draft { subject, .. }, .. }
+                if subject.contains(".API.CONSUMER.") =>
+            {
+                let mut tokens: Vec<&str> = subject.split('.').collect();
+                if let Some(index) = tokens.windows(2).position(|names| names == [stream, old]) {
+                    tokens[index + 1] = &new;
+                    *subject = tokens.join(".");
+                }
+            }
+            Call::Next { stream: its_stream, consumer, .. }
+            | Call::Consume { stream: its_stream, consumer: Some(consumer), .. }
+                if its_stream == stream && consumer == old =>
+            {
+                consumer.clone_from(&new);
+            }
+            _ => {}
+        }
+    });
+    plan.for_each_behaviour(|place, behaviour| {
+        if let Behaviour::Worker(worker) = behaviour
+            && place.cluster == cluster
+            && worker.stream == stream
+            && worker.consumer == old
+        {
+            worker.consumer.clone_from(&new);
+        }
+    });
+}
