@@ -10,6 +10,7 @@ pub(crate) struct Screen {
     phone: Signal<bool>,
     low: Signal<bool>,
     cramped: Signal<bool>,
+    lacks_column: Signal<bool>,
     wide_and_low: Signal<bool>,
 }
 
@@ -21,6 +22,7 @@ impl Screen {
             phone: use_media_query("(width <= 600px)"),
             low: use_media_query("(height <= 640px)"),
             cramped: use_media_query("(width <= 600px) and (height <= 740px)"),
+            lacks_column: use_media_query("(width < 900px), (height <= 560px)"),
             wide_and_low: use_media_query("(width >= 1100px) and (aspect-ratio >= 17 / 10)"),
         }
     }
@@ -38,6 +40,11 @@ impl Screen {
     /// Returns whether stage, drawer and a lesson's question are too high together.
     pub(crate) fn is_cramped(self) -> bool {
         self.cramped.get()
+    }
+
+    /// Returns whether a playground has room for its column.
+    pub(crate) fn has_column(self) -> bool {
+        !self.lacks_column.get()
     }
 
     /// Returns whether the stage has more width to spare than height.

@@ -12,5 +12,6 @@ pub(crate) mod print;
 pub(crate) mod shell;
 mod splitter;
 pub(crate) mod start;
-pub(crate) mod talk;
+pub(crate) mod tab_list;
+mod talk;
 mod workspace;

@@ -1,42 +1,66 @@
 //! The parts of the page that hold controls: the column of a playground, and the bar of a lesson's step.
 
 use leptos::prelude::*;
-use leptos_use_media_query::use_media_query;
 use windtunnel_lesson::page;
+use windtunnel_player::drawer::DrawerTab;
 
 use super::lesson::{ThirdPartyNotes, prose};
+use super::tab_list::{TabList, offered_tabs, tab_id};
+use crate::browser::screen::Screen;
 use crate::controls::{self, ControlList, LastCallCard};
+use crate::panels::console::Console;
+use crate::panels::program::ProgramTab;
 use crate::state::catalog;
 use crate::state::handle::PlayerHandle;
 use crate::state::loader::Loader;
+use crate::state::panels::Panels;
 use crate::widgets::popover::Popover;
 use crate::widgets::translation::{phrase, replaced};
 
 /// The text, the controls and the last call of a playground. In a small window, only the main controls stand
 /// in a bar below the stage, until the user asks for more.
 #[component]
-pub(super) fn PlaygroundColumn() -> impl IntoView {
+pub(super) fn PlaygroundColumn(
+    /// True if the console and the program open here, in the place of the controls.
+    has_tabs: Memo<bool>,
+) -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let playground = expect_context::<Loader>().playground;
-    let is_small = use_media_query("(width < 900px), (height <= 560px)");
+    let panels = expect_context::<Panels>();
+    let screen = expect_context::<Screen>();
+    let open =
+        Memo::new(move |_| panels.tab.get().filter(|tab| tab.is_for_typing() && has_tabs.get()));
+    let is_typing = move || open.get().is_some();
+    let tabs = Memo::new(move |_| {
+        let for_typing = offered_tabs(player, panels).into_iter().filter(|tab| tab.is_for_typing());
+        std::iter::once(None).chain(for_typing.map(Some)).collect::<Vec<_>>()
+    });
+    let shows_tabs = move || has_tabs.get() && tabs.read().len() > 1;
     let shows_all = RwSignal::new(false);
     let text = move || {
         let playground = playground.get()?;
         let blocks = playground.text.iter().map(|block| prose::block(player, block.clone()));
         Some(view! {
-            <h2>{playground.title.clone()}</h2>
+            <h2 class="playground__title">{playground.title.clone()}</h2>
             {blocks.collect_view()}
         })
     };
     view! {
-        <section class="playground" class:bar=move || is_small.get() && !shows_all.get() aria-label="Playground">
-            <div class="playground__main">
+        <section
+            class="playground"
+            class:bar=move || !screen.has_column() && !shows_all.get()
+            class:typing=is_typing
+            aria-label="Playground"
+        >
+            <Show when=shows_tabs><TabList name="Ways to act" tabs open/></Show>
+            {replaced(move || open.get().map(panel))}
+            <div class="playground__main" hidden=is_typing>
                 <div class="playground__text" lang=player.lesson_lang()>
                     <ThirdPartyNotes/>{replaced(text)}
                 </div>
                 <ControlList/>
             </div>
-            <div class="playground__foot">
+            <div class="playground__foot" hidden=is_typing>
                 <LastCallCard/>
                 {replaced(move || {
                     playground.get().map(|playground| lesson_links(playground.lessons.clone()))
@@ -45,7 +69,7 @@ pub(super) fn PlaygroundColumn() -> impl IntoView {
             <button
                 type="button"
                 class="btn playground__more"
-                hidden=move || !is_small.get()
+                hidden=move || screen.has_column()
                 aria-expanded=move || shows_all.get().to_string()
                 aria-label=move || if shows_all.get() { "Show less" } else { "More controls" }
                 on:click=move |_| shows_all.update(|all| *all = !*all)
@@ -55,6 +79,25 @@ pub(super) fn PlaygroundColumn() -> impl IntoView {
         </section>
     }
     .into_any()
+}
+
+/// Draws the console or the program.
+fn panel(tab: DrawerTab) -> impl IntoView {
+    let contents = if tab == DrawerTab::Console {
+        view! { <Console/> }.into_any()
+    } else {
+        view! { <ProgramTab/> }.into_any()
+    };
+    view! {
+        <div
+            class="playground__panel"
+            translate=tab.is_verbatim().then_some("no")
+            role="tabpanel"
+            aria-labelledby=tab_id(Some(tab))
+        >
+            {contents}
+        </div>
+    }
 }
 
 /// Draws the list of the lessons and challenges with these names; nothing if there are none.

@@ -7,6 +7,7 @@ use super::drawer::Drawer;
 use super::lesson::{LessonColumn, TalkSlide, TaskReminder};
 use super::playground::{PlaygroundColumn, StepControls};
 use crate::actions::files::FileState;
+use crate::browser::screen::Screen;
 use crate::inspector::side_panel::SidePanel;
 use crate::playback::{Caption, PlaybackBar};
 use crate::stage::live_region::LiveRegion;
@@ -50,6 +51,9 @@ pub(super) fn Workspace(
             panels.width.update(|width| *width = (*width).min(WIDTH_BESIDE_CONTROLS));
         }
     });
+    let screen = expect_context::<Screen>();
+    let column_has_tabs =
+        Memo::new(move |_| is_playground.get() && screen.has_column() && !player.presenting.get());
     let is_loading = move || column.get() == Some(None);
     // A guided stage hides the placeholder for a new stream, which would distract from most steps.
     let is_guided = Memo::new(move |_| {
@@ -66,7 +70,7 @@ pub(super) fn Workspace(
         >
             <LiveRegion/>
             {move || column.get().map(|_| view! { <LessonColumn lesson author/> })}
-            <Show when=move || is_playground.get()><PlaygroundColumn/></Show>
+            <Show when=move || is_playground.get()><PlaygroundColumn has_tabs=column_has_tabs/></Show>
             <PlayArea stage error=loader.error/>
             <SidePanel><TaskReminder lesson/></SidePanel>
             <Show when=move || !is_playground.get()><StepControls/></Show>
@@ -75,7 +79,7 @@ pub(super) fn Workspace(
                 <Caption/>
             </div>
             <div class="work__bar"><PlaybackBar timeline=timeline/></div>
-            <Drawer diagram/>
+            <Drawer diagram column_has_tabs/>
             <DefinitionPopup/>
         </main>
     }

@@ -1,45 +1,18 @@
 //! The console: a prompt for the `nats` command language.
 
-use std::sync::Arc;
-
 use leptos::html::{Div, Textarea};
 use leptos::prelude::*;
-use leptos::task::spawn_local;
-use windtunnel_console::{CommandState, Line, LineKind};
-use windtunnel_engine::client::object::File;
-use windtunnel_player::drawer::DrawerTab;
 
+use super::console_entry::{Entry, PrintedEntry};
 use super::console_question::{give_files, question, waiting};
-use crate::actions::command_link::with_command_links;
-use crate::actions::diagnosis::diagnosis_view;
-use crate::actions::names::named_phrase;
-use crate::browser::download::save;
 use crate::browser::focus;
-use crate::state::drafts::Drafts;
 use crate::state::handle::PlayerHandle;
-use crate::state::panels::Panels;
-use crate::widgets::translation::phrase;
 
 /// The most lines of a pasted block that the input shows at once.
 const MAX_INPUT_ROWS: usize = 5;
 
 /// The room above a command that is scrolled to, in pixels.
 const SCROLL_MARGIN: i32 = 6;
-
-/// A typed line with its output, as it is drawn.
-#[derive(Clone, PartialEq)]
-struct PrintedEntry {
-    /// The position at which it was typed; `None` if it has started no operation.
-    position: Option<u64>,
-    prompt: String,
-    typed: String,
-    lines: Vec<Line>,
-    running: bool,
-    is_python: bool,
-    /// The line's position, and the name of the object that it downloaded.
-    download: Option<(u64, String)>,
-    written: Option<Arc<File>>,
-}
 
 #[component]
 pub(crate) fn Console() -> impl IntoView {
@@ -50,29 +23,8 @@ pub(crate) fn Console() -> impl IntoView {
     let input = NodeRef::<Textarea>::new();
     let printed = Memo::new(move |_| {
         player.console_version.track();
-        player
-            .console_lines()
-            .into_iter()
-            .map(|(entry, output)| {
-                let running =
-                    matches!(output.state, CommandState::Running | CommandState::Listening);
-                // A downloaded object can be saved.
-                let download = if running { None } else { player.download_of_line(entry.position) };
-                let download = download.map(|(name, _)| (entry.position, name));
-                let (client, typed) = entry.prompt();
-                let prompt = if entry.is_answer { "?".to_owned() } else { format!("{client}>") };
-                PrintedEntry {
-                    position: entry.has_ops().then_some(entry.position),
-                    prompt,
-                    typed: typed.to_owned(),
-                    lines: output.lines,
-                    running,
-                    is_python: entry.is_python,
-                    download,
-                    written: entry.written.clone(),
-                }
-            })
-            .collect::<Vec<_>>()
+        let lines = player.console_lines().into_iter();
+        lines.map(|(entry, output)| PrintedEntry::new(player, &entry, output)).collect::<Vec<_>>()
     });
     let diagnosed = Memo::new(move |_| player.console_diagnosis());
     let diagnosed_line =
@@ -85,9 +37,6 @@ pub(crate) fn Console() -> impl IntoView {
     let is_asking = move || asked.with_untracked(Option::is_some);
     // The line that a lesson is about is marked and scrolled to.
     let lesson_line = Memo::new(move |_| player.model.read().lesson.as_ref()?.line.clone());
-    let is_lesson_line = move |text: &str| {
-        lesson_line.with(|lesson_line| lesson_line.as_ref().is_some_and(|it| text.contains(it)))
-    };
     Effect::new(move |_| {
         printed.track();
         diagnosed_line.track();
@@ -203,56 +152,13 @@ pub(crate) fn Console() -> impl IntoView {
                 <p class="console__line hint" hidden=move || !printed.with(Vec::is_empty)>
                     "The nats command line. Try: stream ls · help · or paste commands from a tutorial"
                 </p>
-                {move || {
-                    printed
-                        .get()
-                        .into_iter()
-                        .map(|entry| {
-                            let PrintedEntry { position, prompt, typed, lines, running, .. } = entry;
-                            let PrintedEntry { is_python, download, written, .. } = entry;
-                            let is_remark = typed.is_empty();
-                            let offer = is_python.then(|| program_button(typed.clone()));
-                            view! {
-                                <div class="console__entry">
-                                    <div class="console__typed" translate="no" hidden=is_remark>
-                                        <span class="console__prompt">{prompt}</span>
-                                        {typed}
-                                    </div>
-                                    {lines
-                                        .into_iter()
-                                        .map(|Line { kind, text, .. }| {
-                                            let class = match kind {
-                                                LineKind::Plain => "console__line",
-                                                LineKind::Error => "console__line error",
-                                                LineKind::Hint => "console__line hint",
-                                            };
-                                            let marked = is_lesson_line(&text);
-                                            let text = match kind {
-                                                LineKind::Hint => {
-                                                    with_command_links(player, &text).into_any()
-                                                }
-                                                _ => text.into_any(),
-                                            };
-                                            view! {
-                                                <div class=class translate="no" class:marked=marked>
-                                                    {text}
-                                                </div>
-                                            }
-                                        })
-                                        .collect_view()}
-                                    {download.map(|(position, name)| save_button(player, position, &name))}
-                                    {written.map(file_button)}
-                                    {offer}
-                                    {move || {
-                                        let is_shown = position.is_some() && diagnosed_line.get() == position;
-                                        is_shown.then(|| diagnosis_view(player, diagnosis))
-                                    }}
-                                    {running.then(|| view! { <div class="console__line hint">"…"</div> })}
-                                </div>
-                            }
-                        })
-                        .collect_view()
-                }}
+                <For each=move || 0..printed.read().len() key=|index| *index let:index>
+                    {
+                        // Only an entry that changes is drawn again, so an unfolded report stays open.
+                        let entry = Memo::new(move |_| printed.read().get(index).cloned());
+                        move || entry.get().map(|entry| view! { <Entry entry lesson_line diagnosed_line diagnosis/> })
+                    }
+                </For>
             </div>
             <div class="console__options" translate="no" hidden=move || options.with(Vec::is_empty)>
                 {move || options.get().into_iter().map(|option| view! { <span>{option}</span> }).collect_view()}
@@ -302,40 +208,4 @@ fn scroll_to_last_entry(output: &web_sys::HtmlElement) {
     let wanted_top =
         marked.or_else(|| find(".console__entry:last-child").map(|last| top(last) - SCROLL_MARGIN));
     output.set_scroll_top(wanted_top.map_or(end, |wanted_top| wanted_top.min(end)));
-}
-
-/// Returns the button that saves the object downloaded by a line.
-fn save_button(player: PlayerHandle, position: u64, name: &str) -> impl IntoView + use<> {
-    let download = move |_| {
-        if let Some((name, chunks)) = player.download_of_line(position) {
-            spawn_local(save(name, chunks, |_| true));
-        }
-    };
-    view! {
-        <button type="button" class="btn" data-testid="console-save" on:click=download>
-            {named_phrase(player, format!("Download {name}"))}
-        </button>
-    }
-}
-
-/// Returns the button that opens a line of Python in the tab *Program*, if the page has that tab.
-fn program_button(line: String) -> impl IntoView {
-    let drafts = expect_context::<Drafts>();
-    let panels = expect_context::<Panels>();
-    let open = move |_| {
-        drafts.open_console_line(&line);
-        panels.show_tab(DrawerTab::Program);
-    };
-    panels.offers(DrawerTab::Program).then(
-        || view! { <button type="button" class="btn" on:click=open>"Open in Program"</button> },
-    )
-}
-
-/// Returns the button that saves a file that a line wrote.
-fn file_button(file: Arc<File>) -> impl IntoView {
-    let label = format!("Download {}", file.name);
-    let download = move |_| {
-        spawn_local(save(file.name.clone(), file.bytes.iter().cloned().collect(), |_| true));
-    };
-    view! { <button type="button" class="btn" on:click=download>{phrase(label)}</button> }
 }

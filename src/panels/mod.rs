@@ -2,6 +2,7 @@
 
 pub(crate) mod code;
 pub(crate) mod console;
+mod console_entry;
 mod console_question;
 pub(crate) mod diagram;
 pub(crate) mod legend;

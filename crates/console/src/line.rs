@@ -12,6 +12,8 @@ pub struct Line {
     pub kind: LineKind,
     /// The text as it is shown, with the prefix of an error.
     pub text: String,
+    /// True if it belongs to the report after a change, which the page folds to its first line.
+    pub is_report: bool,
     /// The prefix of an error, with which `text` begins.
     prefix: &'static str,
 }
@@ -35,24 +37,29 @@ impl Line {
 
     /// Creates a line as the CLI prints it.
     pub(crate) fn plain(text: impl Into<String>) -> Self {
-        Self { kind: LineKind::Plain, text: text.into(), prefix: "" }
+        Self { kind: LineKind::Plain, text: text.into(), is_report: false, prefix: "" }
+    }
+
+    /// Creates a line of the report after a change.
+    pub(crate) fn report(text: String) -> Self {
+        Self { is_report: true, ..Self::plain(text) }
     }
 
     /// Creates an error as the CLI prints it.
     pub(crate) fn error(text: impl std::fmt::Display) -> Self {
         let prefix = "nats: error: ";
-        Self { kind: LineKind::Error, text: format!("{prefix}{text}"), prefix }
+        Self { kind: LineKind::Error, text: format!("{prefix}{text}"), is_report: false, prefix }
     }
 
     /// Creates an error of this console, about something that is no command of the CLI.
     pub(crate) fn own_error(text: &str) -> Self {
         let prefix = "error: ";
-        Self { kind: LineKind::Error, text: format!("{prefix}{text}"), prefix }
+        Self { kind: LineKind::Error, text: format!("{prefix}{text}"), is_report: false, prefix }
     }
 
     /// Creates a remark of this console.
     pub(crate) fn hint(text: impl Into<String>) -> Self {
-        Self { kind: LineKind::Hint, text: text.into(), prefix: "" }
+        Self { kind: LineKind::Hint, text: text.into(), is_report: false, prefix: "" }
     }
 }
 

@@ -34,5 +34,5 @@ pub use explanation::{Clue, Remedy};
 pub use facts::Facts;
 pub use find::absence::is_watched;
 pub use offer::{Offer, offers};
-pub use session::diagnose_session;
+pub use session::{diagnose_session, silent_failure};
 pub use stream_ref::StreamRef;

@@ -4,7 +4,9 @@ use windtunnel_console::{CommandState, ConsoleEntry, LineKind, Output, Session};
 use windtunnel_engine::world::World;
 use windtunnel_engine::world::results::CallId;
 
+use crate::cause::publish::PublishCause;
 use crate::cause::{consumer, stream};
+use crate::facts::Role;
 use crate::{Caller, Cause, Diagnosis, Ending, Facts};
 
 /// The number of latest lines whose diagnosis is shown. It is more than one because a remedy is a line too,
@@ -39,6 +41,20 @@ pub fn diagnose_session<'a>(
         }
     }
     None
+}
+
+/// Returns the recorded reason why a line that printed no error has not stored its message. Unlike a
+/// diagnosis, it stays when other lines follow, or the cause is resolved.
+pub fn silent_failure(entry: &ConsoleEntry, world: &World, facts: &Facts) -> Option<String> {
+    let app = world.process(&entry.client)?;
+    entry.op_ids().find_map(|op| {
+        let fact = facts.entry(world, app, CallId::Op(op), Role::Surprise)?.fact.as_ref()?;
+        let is_silent = matches!(
+            fact.cause,
+            Cause::Publish(PublishCause::Unnoticed { .. } | PublishCause::NoInterest { .. })
+        );
+        is_silent.then(|| fact.explanation().text.clone())
+    })
 }
 
 fn diagnose(

@@ -225,6 +225,16 @@ pub(super) fn add_domain(world: &World, cluster: ClusterId, domain: &str) -> Opt
     add_region(world, world.cluster_id(domain).unwrap_or(cluster), Some(domain))
 }
 
+/// The number of a stream's latest messages whose subjects are compared with a filter.
+const MAX_COMPARED_MESSAGES: usize = 100;
+
+/// Returns whether a word of a filter is one letter away from the word of a subject. Short words and numbers
+/// often differ that little on purpose.
+fn misses_by_typo(filter: &str, subject: &str) -> bool {
+    let is_word = |token: &str| token.len() > 2 && token.chars().all(char::is_alphabetic);
+    filter.split('.').zip(subject.split('.')).any(|(a, b)| is_word(a) && is_misspelling(a, b))
+}
+
 /// Returns the first of the [`sample_steps`].
 pub(super) fn first_sample_step(
     world: &World,
@@ -253,6 +263,14 @@ pub(super) fn sample_steps(
     let view = origin.as_ref().unwrap_or(view);
     let stream = StreamRef::from_view(world, view);
     let Some((config, replica)) = view.config().zip(view.best()) else { return Vec::new() };
+    // A message on the subject of a misspelt filter would hide the typing error.
+    let latest = || replica.stream.store().iter_back_from(u64::MAX).take(MAX_COMPARED_MESSAGES);
+    let is_near_miss = |subject: &str| filters.iter().any(|filter| misses_by_typo(filter, subject));
+    if !latest().any(|it| passes_filters(filters, &it.subject))
+        && latest().any(|it| is_near_miss(&it.subject))
+    {
+        return Vec::new();
+    }
     // In a bucket, a new value for a known key is a clearer example than a new key.
     let last = if stream.is_plain() { None } else { replica.stream.store().last() };
     if let Some(subject) = sample_subject(config, filters, last.map(|it| it.subject.to_string())) {

@@ -15,6 +15,9 @@ use crate::press::{Press, PressError};
 /// The folder of the published playgrounds. The names of their files begin with it.
 pub const FOLDER: &str = "playgrounds/";
 
+/// The file of the playground for tutorials, which opens on its console.
+pub const EMPTY: &str = "playgrounds/empty.md";
+
 /// The link between an app and its server, unless the file says otherwise. A playground runs in real time,
 /// and a message on a faster link could not be seen.
 pub(crate) const APP_LINK: LinkSpec = LinkSpec::latency(Span::millis(200));

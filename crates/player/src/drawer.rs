@@ -36,6 +36,16 @@ impl DrawerTab {
         }
     }
 
+    /// Returns whether the user acts by typing there. In a playground, it takes the room of the controls.
+    pub const fn is_for_typing(self) -> bool {
+        matches!(self, Self::Console | Self::Program)
+    }
+
+    /// Returns whether it shows code or traffic, which a browser must not translate.
+    pub const fn is_verbatim(self) -> bool {
+        matches!(self, Self::Program | Self::Sequence | Self::Wire)
+    }
+
     /// Returns the tab's name in the URL options `panels` and `tab`.
     pub fn id(self) -> String {
         self.name().to_lowercase()

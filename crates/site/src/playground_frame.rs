@@ -18,8 +18,12 @@ pub(crate) fn frame(playground: &Lesson, text: &Markup, player: &mut Player) -> 
             (header(playground))
             div .workspace {
                 section .playground aria-label="Playground" {
+                    div .drawer__tabs inert {
+                        button type="button" aria-selected="true" { "Controls" }
+                        @for tab in DrawerTab::ALL.iter().filter(|tab| tab.is_for_typing()) { (tab_button(*tab)) }
+                    }
                     div .playground__main {
-                        div .playground__text { h2 { (playground.title) } (text) }
+                        div .playground__text { h2 .playground__title { (playground.title) } (text) }
                         (controls.unwrap_or_default())
                     }
                     div .playground__foot {}
@@ -34,12 +38,16 @@ pub(crate) fn frame(playground: &Lesson, text: &Markup, player: &mut Player) -> 
                 div .work__bar inert { (playback_bar()) }
                 div .drawer inert {
                     div .drawer__row {
-                        div .drawer__tabs { @for tab in DrawerTab::ALL { button type="button" { (tab.name()) } } }
+                        div .drawer__tabs { @for tab in DrawerTab::ALL { (tab_button(*tab)) } }
                     }
                 }
             }
         }
     }
+}
+
+fn tab_button(tab: DrawerTab) -> Markup {
+    html! { button type="button" .for-typing[tab.is_for_typing()] { (tab.name()) } }
 }
 
 fn header(current: &Lesson) -> Markup {

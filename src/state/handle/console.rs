@@ -87,6 +87,11 @@ impl PlayerHandle {
         self.state.with_value(|state| state.player.playback().console_diagnosis())
     }
 
+    /// Returns why a line that printed no error has not stored its message, if that is so.
+    pub(crate) fn silent_failure(self, entry: &ConsoleEntry) -> Option<String> {
+        self.state.with_value(|state| state.player.playback().silent_failure(entry))
+    }
+
     /// Returns the output of every console line with this text at this moment, oldest first.
     pub(crate) fn outputs(self, line: &str) -> Vec<Output> {
         let lines = self.console_lines().into_iter();

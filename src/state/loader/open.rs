@@ -2,10 +2,11 @@
 //! the stage, and only then does it replace the one that is shown.
 
 use leptos::prelude::*;
-use windtunnel_lesson::Lesson;
 use windtunnel_lesson::index::DEMO_FOLDER;
 use windtunnel_lesson::limits::Limits;
 use windtunnel_lesson::link::Link;
+use windtunnel_lesson::{Lesson, playground};
+use windtunnel_player::drawer::DrawerTab;
 use windtunnel_player::host::PreparedContent;
 use windtunnel_player::saved::{Label, LessonProgress, SavedWork};
 use windtunnel_player::what_if::WhatIf;
@@ -13,7 +14,7 @@ use windtunnel_player::{OpenError, Opened, PlayerCommand, Source};
 use windtunnel_view::Entity;
 
 use super::{Loader, OtherTab};
-use crate::browser::url_options::{is_revisit, replace_address};
+use crate::browser::url_options::{is_framed, is_revisit, replace_address};
 use crate::state::autosave::{Session, is_kept_by_host};
 use crate::state::content::{Fetched, Start, Target, ThirdParty, not_restored};
 use crate::state::work_store::Slot;
@@ -158,6 +159,19 @@ impl Loader {
         // The moment of a link stays in view.
         if work.is_some() || target.link().is_none() {
             player.dispatch(PlayerCommand::Resume);
+        }
+        if matches!(target.start, Start::Switch) && target.address.is_some() {
+            // The controls of the new playground come into view.
+            self.panels.tab.update(|open| _ = open.take_if(|tab| tab.is_for_typing()));
+        }
+        let is_for_tutorials = target.file() == Some(playground::EMPTY) && !is_framed();
+        let is_restored = work.is_some() && !matches!(target.start, Start::Switch);
+        if is_for_tutorials
+            && !is_restored
+            && self.panels.open().tab.is_none()
+            && self.panels.offers(DrawerTab::Console)
+        {
+            player.prompt.set(Some(String::new()));
         }
         let mut comparison = target.link().cloned();
         if let Some(work) = &work {

@@ -111,9 +111,9 @@ export async function playback(page, name) {
   await rest(page);
 }
 
-/** Opens a tab of the drawer, unless it is open, and returns its panel. */
+/** Opens a tab of the drawer or of a playground's column, unless it is open, and returns its panel. */
 export async function openTab(page, name) {
-  const drawer = page.getByRole("region", { name: "Drawer" });
+  const drawer = page.getByRole("region", { name: /^(Drawer|Playground)$/ });
   const tab = drawer.getByRole("tab", { name, exact: true });
   if (!(await tab.isVisible())) await showTools(page);
   if ((await tab.getAttribute("aria-selected")) !== "true") {
@@ -123,10 +123,11 @@ export async function openTab(page, name) {
   return drawer.getByRole("tabpanel", { name, exact: true });
 }
 
-/** Closes the drawer if it is open. */
+/** Closes the drawer if it is open, or brings a playground's controls back. */
 export async function closeDrawer(page) {
   const tab = page.getByRole("region", { name: "Drawer" }).getByRole("tab", { selected: true });
-  if ((await tab.count()) > 0) await tab.click();
+  const controls = page.getByRole("tab", { name: "Controls", selected: false });
+  if ((await tab.or(controls).count()) > 0) await tab.or(controls).click();
   await drawn(page);
 }
 

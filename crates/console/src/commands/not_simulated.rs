@@ -83,10 +83,12 @@ pub(crate) fn instead_of_flag(name: &str) -> &'static str {
     match name {
         "interactive" => "give the changes as flags",
         "translate" => "there are no other programs to run here",
-        "durable" => "use 'nats consumer add', then 'nats consumer next' or 'nats consumer sub'",
         "output" => "create it, then save its settings: add '--json > FILE' to 'info'",
         "version" => "this console follows natscli 0.4",
-        "atomic" => "use 'nats bench js pub atomic'",
+        "atomic" => {
+            "publish one message at a time, or watch a batch with 'nats bench js pub atomic'"
+        }
+        "send-on" => "publish one message at a time",
         _ if name.starts_with("schedule-") => {
             "set the headers Nats-Schedule and Nats-Schedule-Target with -H"
         }

@@ -5,7 +5,7 @@ use windtunnel_engine::client::Call;
 use windtunnel_engine::kernel::Time;
 use windtunnel_engine::nats::Message;
 
-use super::subscribe::{dropped_count, end_with_subscription};
+use super::received::{dropped_count, end_with_subscription};
 use super::{HandlerResult, OpView, Run, advisory};
 
 const ADVISORIES: &str = "$JS.EVENT.ADVISORY.>";

@@ -16,6 +16,7 @@ pub(super) mod mapping;
 mod message;
 pub(super) mod object;
 pub(super) mod publish;
+mod received;
 mod replication;
 pub(super) mod rtt;
 mod run;
@@ -28,6 +29,7 @@ pub(super) mod stream_find;
 pub(super) mod stream_list;
 pub(super) mod stream_read;
 pub(super) mod subscribe;
+mod subscribe_stream;
 pub(super) mod trace;
 mod verb;
 

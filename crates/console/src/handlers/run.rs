@@ -247,6 +247,11 @@ impl<'a> Run<'a> {
         self.lines.extend(lines.into_iter().map(Line::plain));
     }
 
+    /// Prints the long report that follows an `add` or an `edit`.
+    pub(crate) fn print_report(&mut self, lines: Vec<String>) {
+        self.lines.extend(lines.into_iter().map(Line::report));
+    }
+
     /// Prints a line as in the CLI's log, with the time in front.
     pub(crate) fn log(&mut self, at: Time, text: impl AsRef<str>) {
         self.print(format!("{} {}", clock(at), text.as_ref()).trim_end());
@@ -351,7 +356,11 @@ impl<'a> Run<'a> {
     }
 
     /// Calls the JetStream API and returns the outcome.
-    fn request(&mut self, endpoint: &str, body: impl Into<String>) -> HandlerResult<&'a Outcome> {
+    pub(super) fn request(
+        &mut self,
+        endpoint: &str,
+        body: impl Into<String>,
+    ) -> HandlerResult<&'a Outcome> {
         let subject = match self.domain {
             Some(domain) => format!("$JS.{domain}.API.{endpoint}"),
             None => format!("$JS.API.{endpoint}"),

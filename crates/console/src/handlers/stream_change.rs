@@ -200,6 +200,6 @@ fn print_info(run: &mut Run<'_>, invocation: &Invocation, info: &StreamInfo, det
     if invocation.is_on("json") {
         run.print_all(pretty_json(info));
     } else {
-        run.print_all(show::stream(info, detail));
+        run.print_report(show::stream(info, detail));
     }
 }

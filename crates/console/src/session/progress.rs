@@ -19,7 +19,10 @@ const MAX_POLLED_OPS: usize = 256;
 /// Returns whether a command only prints what its subscription receives. This is checked after every step, so
 /// it avoids running the handler, which would print all messages.
 fn only_listens(entry: &ConsoleEntry, world: &World) -> bool {
-    let EntryKind::Handler { ops, .. } = &entry.kind else { return false };
+    let EntryKind::Handler { ops, invocation, .. } = &entry.kind else { return false };
+    if invocation.is_on("terminate-at-end") {
+        return false;
+    }
     let last = ops.last().filter(|last| last.position < world.position());
     let record = last.and_then(|last| {
         let (_, client) = world_facts::client(world, &entry.client)?;

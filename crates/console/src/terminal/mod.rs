@@ -7,6 +7,7 @@
 mod adapt;
 mod block;
 mod programs;
+mod shell_hints;
 
 use std::collections::VecDeque;
 use std::sync::Arc;

@@ -9,8 +9,8 @@ use crate::session::{Session, new_file};
 use windtunnel_engine::client::object::File;
 use windtunnel_samples::shell;
 
-use super::adapt;
 use super::block::{Command, Source, Unsupported};
+use super::{adapt, shell_hints};
 
 /// The largest file that is printed or becomes part of a line, in bytes: a server's default `max_payload`.
 const MAX_TEXT_BYTES: u64 = 1 << 20;
@@ -87,7 +87,9 @@ pub(super) fn plan(command: &Command, session: &Session) -> Plan {
     ) {
         // A program's variables do not matter if it cannot run here anyway.
         (Some(Unsupported::Variable(_)), Some(plan)) => return plan,
-        (Some(unsupported), _) => return explain(unsupported),
+        (Some(unsupported), _) => {
+            return Plan::Print(shell_hints::explain(unsupported, &command.text));
+        }
         (None, _) => {}
     }
     let mut programs = &command.programs[..];
@@ -157,9 +159,13 @@ fn plan_program(program: &str, input: Option<Arc<File>>, session: &Session) -> P
         ["echo", "-n", words @ ..] => text(words.join(" ")),
         ["echo", "-e", words @ ..] => text(unescape(&words.join(" ")) + "\n"),
         ["echo", words @ ..] => text(words.join(" ") + "\n"),
-        ["printf", "%s", word] => text((*word).to_owned()),
+        ["printf", format, words @ ..]
+            if format.matches('%').count() == 1 && format.contains("%s") =>
+        {
+            text(words.iter().map(|word| unescape(format).replace("%s", word)).collect())
+        }
         ["printf", format] if !format.contains('%') => text(unescape(format)),
-        ["printf", ..] => refuse("printf has no formats here", "Use echo."),
+        ["printf", ..] => refuse("printf takes only a single %s here", "Use echo."),
         ["cat"] => input.map_or_else(|| text(String::new()), Plan::Output),
         ["cat", path] => match session.file(path) {
             Some(file) => Plan::Output(Arc::clone(file)),
@@ -280,25 +286,6 @@ fn refuse_non_text(file: &File) -> Plan {
 
 fn unescape(text: &str) -> String {
     text.replace("\\n", "\n").replace("\\t", "\t")
-}
-
-fn explain(unsupported: &Unsupported) -> Plan {
-    match unsupported {
-        Unsupported::Assignment => Plan::Print(vec![Line::hint(
-            "Skipped: there are no shell variables here. Addresses and credentials need none.",
-        )]),
-        Unsupported::Variable(word) => refuse(
-            &format!("shell variables and $(…) do not work here: {word}"),
-            "Type the value itself. In single quotes, $ is an ordinary character.",
-        ),
-        Unsupported::Placeholder(word) => {
-            refuse(&format!("{word} is a placeholder"), "Type your own value in its place.")
-        }
-        Unsupported::Compound => refuse(
-            "shell loops, conditions and functions do not work here",
-            "To repeat a message: `nats pub demo 'message {{Count}}' --count 10`",
-        ),
-    }
 }
 
 fn refuse(error: &str, hint: impl Into<String>) -> Plan {

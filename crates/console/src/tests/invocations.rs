@@ -142,7 +142,7 @@ const CONSUMERS: &[(&str, &str)] = &[
     ("nats bench js ordered --stream ORDERS --msgs 10", "Starting JetStream ordered"),
     (
         "nats sub 'orders.*' --all --count 10",
-        "Subscribing to JetStream Stream holding messages with subject orders.* starting with the first message received",
+        "Subscribing to subject orders.* from first received message",
     ),
     (
         "nats consumer sub ORDERS pusher --no-ack",

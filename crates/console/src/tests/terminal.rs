@@ -324,3 +324,46 @@ fn a_line_of_python_is_kept_for_the_tab_program() {
     let entries = user.session.entries().iter().filter(|entry| entry.is_python);
     assert_eq!(entries.map(|entry| entry.line.as_str()).collect::<Vec<_>>(), [connect, python]);
 }
+
+#[test]
+fn sub_reads_a_stream_to_its_end_through_a_consumer_or_directly() {
+    user().follows(&[
+        (
+            "s add LOG --subjects 'log.*' --defaults; pub -J log.a 'line {{Count}}' --count 3",
+            "Sequence: 3",
+        ),
+        ("sub --stream LOG --durable tail", "nats consumer add LOG tail"),
+        (
+            "c add LOG tail --pull --defaults; sub --stream LOG --durable tail -T",
+            "seq: 3 / pending: 0",
+        ),
+        ("c info LOG tail", "Outstanding Acks: 0"),
+        // It has ended, so it does not take the next message.
+        ("pub -J log.b late; c info LOG tail", "Unprocessed Messages: 1"),
+        ("sub log.b --all -T --raw && echo ended", "late\nended"),
+        ("sub log.b -T", "only supported for JetStream"),
+        (
+            "s rmm LOG 2 -f; sub --stream LOG --direct --count 2",
+            "[#2] Received JetStream message (direct): stream: LOG seq 3",
+        ),
+        ("sub --stream LOG --direct --last", "There are no more messages."),
+        ("s edit LOG --no-allow-direct -f; sub --stream LOG --direct", "allow_direct is not set"),
+    ]);
+}
+
+#[test]
+fn the_advice_for_shell_syntax_fits_the_command_in_it() {
+    let worker = "app add worker --stream ORDERS --set consumer=mail";
+    user().follows(&[
+        ("while :; do nats c next ORDERS mail; done", worker),
+        (&format!("{worker} && {worker} && echo both"), "both"),
+        (
+            "for i in 1 2; do nats pub log.a $i; done",
+            "`nats pub log.a 'message {{Count}}' --count 10`",
+        ),
+        ("if nats s info LOG; then echo yes; fi", "by itself: `nats s info LOG`"),
+        ("N=$(nats s ls | wc -l)", "Run `nats s ls`"),
+        (r"printf '<%s>\n' a b", "<a>\n<b>"),
+        (r"printf '%s\n' a b | nats pub log.a --atomic", "one message at a time"),
+    ]);
+}

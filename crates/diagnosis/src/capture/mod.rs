@@ -12,14 +12,16 @@ use std::sync::Arc;
 use windtunnel_engine::client;
 use windtunnel_engine::client::user_program::ProgramNote;
 use windtunnel_engine::jetstream::api::Endpoint;
-use windtunnel_engine::server::Frame;
+use windtunnel_engine::server::{self, Frame};
 use windtunnel_engine::world::results::{Answered, AtEvent, CallId, Reason};
 use windtunnel_engine::world::{Addressee, EventKind, Note, World};
 
 use crate::cause::Cause;
+use crate::cause::publish::{NotKept, PublishCause};
 use crate::explanation::Found;
 use crate::facts::{Fact, Facts, Role};
 use crate::find::subscription;
+use crate::stream_ref::StreamRef;
 use asked::{Asked, Finding};
 
 impl Facts {
@@ -30,6 +32,7 @@ impl Facts {
             match &at.event().kind {
                 EventKind::Sent { frame: Frame::Client(_), .. } => _ = self.capture_near_miss(at),
                 EventKind::Sent { .. } => _ = self.capture_answer(at),
+                EventKind::Note(Note::Server(note)) => _ = self.capture_unnoticed(at, note),
                 EventKind::Arrived { .. } => _ = self.capture_second_answer(at),
                 EventKind::Note(Note::Client(client::Note::OpEnded { op, outcome }))
                     if world.client(app).is_some_and(|client| client.outermost(*op) == *op) =>
@@ -91,6 +94,39 @@ impl Facts {
             let found = Found { cause, moment: Some(published.event) };
             self.add_surprise(at, published.call?, Arc::new(Fact::new(at, app, None, found)));
         }
+        Some(())
+    }
+
+    /// Captures a plain publish by hand whose message a stream does not keep.
+    fn capture_unnoticed(&mut self, at: AtEvent<'_>, note: &server::Note) -> Option<()> {
+        /// Enough for the hops of a publish through several clusters.
+        const MAX_HOPS_BACK: usize = 40;
+        let (name, why) = match note {
+            server::Note::Rejected { stream, error } => {
+                (stream, NotKept::Rejected(error.description.to_string()))
+            }
+            server::Note::Duplicate { stream, seq } => (stream, NotKept::Duplicate(*seq)),
+            server::Note::Unwanted { stream, .. } => (stream, NotKept::Unwanted),
+            _ => return None,
+        };
+        let world = at.world();
+        let event = at.event();
+        let mut causes = world.sim().trace().causes(event.id).take(MAX_HOPS_BACK);
+        let (app, op, call) = causes.find_map(|cause| match &cause.kind {
+            EventKind::Note(Note::Client(client::Note::OpStarted { op, call, .. })) => {
+                Some((cause.place, CallId::Op(*op), call))
+            }
+            _ => None,
+        })?;
+        let is_plain =
+            matches!(&**call, client::Call::Publish { message, .. } if message.reply.is_none());
+        if !is_plain || op.is_automatic(world, app) {
+            return None;
+        }
+        let stream = StreamRef::new(world, world.cluster_of(event.place)?, name);
+        let cause = Cause::Publish(PublishCause::Unnoticed { stream, why });
+        let found = Found { cause, moment: Some(event.id) };
+        self.add_surprise(at, op, Arc::new(Fact::new(at, app, None, found)));
         Some(())
     }
 

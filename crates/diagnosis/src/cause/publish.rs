@@ -23,6 +23,17 @@ pub enum Expected {
     Either,
 }
 
+/// The reason why a stream has not kept a message.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum NotKept {
+    /// It rejected the message with this error text.
+    Rejected(String),
+    /// The message with this sequence had the same ID.
+    Duplicate(u64),
+    /// It has interest retention, and no consumer wanted the message.
+    Unwanted,
+}
+
 /// The reason for the answer to a publish, or for the lack of one.
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[cfg_attr(test, derive(strum::IntoStaticStr, strum::VariantNames))]
@@ -39,6 +50,8 @@ pub enum PublishCause {
     },
     /// The stream is configured to send no acks.
     NoAck { stream: StreamRef, is_stored: bool },
+    /// The stream has not kept a message whose publisher asked for no ack.
+    Unnoticed { stream: StreamRef, why: NotKept },
     /// The stream has reached a limit, and discards new messages.
     Full { stream: StreamRef, limit: Limit },
     /// The message is larger than the stream allows. Sizes are in bytes.
@@ -59,6 +72,22 @@ pub enum PublishCause {
     NoInterest { stream: StreamRef, subject: String },
     /// A stream has answered a request before the service did.
     StreamAnsweredFirst { stream: StreamRef, subject: String },
+}
+
+impl NotKept {
+    fn describe(&self, stream: &StreamRef) -> String {
+        let stream = stream.capitalized();
+        match self {
+            Self::Rejected(error) => format!(
+                "{stream} rejected a message: `{error}`. A plain publish gets no answer, \
+                 so only `-J` shows this error."
+            ),
+            Self::Duplicate(seq) => {
+                format!("{stream} ignored a message with the ID of message {seq}.")
+            }
+            Self::Unwanted => format!("{stream} dropped a message that no consumer wanted."),
+        }
+    }
 }
 
 impl PublishCause {
@@ -90,6 +119,7 @@ impl PublishCause {
                 });
                 says(problem + &hint.unwrap_or_default())
             }
+            Self::Unnoticed { stream, why } => says(why.describe(stream)),
             Self::NoAck { stream, is_stored } => says(format!(
                 "{} {} `no_ack` was set, so it sent no ack.",
                 stream.capitalized(),

@@ -7,7 +7,7 @@ use std::cell::RefCell;
 use std::sync::Arc;
 
 use windtunnel_console::TRACE_INBOX_PREFIX;
-use windtunnel_engine::client::Note as ClientNote;
+use windtunnel_engine::client::{Call, Delivery, Note as ClientNote, OpRecord};
 use windtunnel_engine::kernel::{EventId, EventKind, Time};
 use windtunnel_engine::world::{Input, Note, World};
 use windtunnel_lesson::{Lesson, Playthrough, Press};
@@ -335,11 +335,21 @@ impl Playback {
 fn concerns_console(world: &World, first: EventId) -> bool {
     world.sim().trace().since(first).any(|event| match &event.kind {
         EventKind::Note(Note::Client(ClientNote::OpEnded { .. })) => true,
-        EventKind::Note(Note::Client(ClientNote::Received { subject, .. })) => {
-            subject.starts_with(TRACE_INBOX_PREFIX)
+        EventKind::Note(Note::Client(ClientNote::Received { subject, op })) => {
+            let record = world.client(event.place).and_then(|client| client.op(*op));
+            subject.starts_with(TRACE_INBOX_PREFIX) || record.is_some_and(has_read_to_end)
         }
         _ => false,
     })
+}
+
+/// Returns whether a command has just got the last message that its consumer has.
+fn has_read_to_end(record: &OpRecord) -> bool {
+    if record.own || !matches!(*record.call, Call::Consume { .. } | Call::Ordered { .. }) {
+        return false;
+    }
+    let last = record.received.back().and_then(|(_, message)| Delivery::from_message(message));
+    last.is_some_and(|delivery| delivery.pending == 0)
 }
 
 #[cfg(test)]

@@ -144,6 +144,11 @@ impl Playback {
         Some((entry.position, diagnosis))
     }
 
+    /// Returns why a line that printed no error has not stored its message, if that is so.
+    pub fn silent_failure(&self, entry: &ConsoleEntry) -> Option<String> {
+        windtunnel_diagnosis::silent_failure(entry, self.timeline.world(), self.timeline.facts())
+    }
+
     /// Returns the console's lines and their output at this moment: those of the lesson and of the
     /// learner, in the order of typing.
     pub fn console_output(&self) -> Vec<(ConsoleEntry, Output)> {

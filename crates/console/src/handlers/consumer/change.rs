@@ -180,6 +180,6 @@ fn print_info(run: &mut Run<'_>, invocation: &Invocation, info: &ConsumerInfo) {
     if invocation.is_on("json") {
         run.print_all(pretty_json(info));
     } else {
-        run.print_all(show::consumer(info, Detail::Full));
+        run.print_report(show::consumer(info, Detail::Full));
     }
 }

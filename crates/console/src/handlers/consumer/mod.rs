@@ -59,7 +59,7 @@ pub(super) fn pick(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult<
 }
 
 /// Requests the info of a consumer.
-fn load(
+pub(super) fn load(
     run: &mut Run<'_>,
     stream: &str,
     name: &str,

@@ -39,7 +39,7 @@ fn change(
 ) -> HandlerResult {
     execute(run, Op { config: Some(Box::new(bucket)), ..op(act, invocation) })?;
     let info = status(run, invocation)?;
-    run.print_all(block(info));
+    run.print_report(block(info));
     Ok(())
 }
 

@@ -10,7 +10,7 @@ use windtunnel_engine::client::kv::{KvEntry, KvResult, Op, OpKind, Operation};
 use windtunnel_engine::client::{Call, Outcome};
 use windtunnel_engine::nats::api::response::encode_base64;
 
-use super::super::subscribe::{NumberedMessage, end_with_subscription, numbered_messages};
+use super::super::received::{NumberedMessage, end_with_subscription, numbered_messages};
 use super::super::{HandlerResult, Run};
 use super::{created, entries, execute, key_op, op, print_failure};
 

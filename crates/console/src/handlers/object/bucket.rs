@@ -33,7 +33,7 @@ pub(crate) fn add(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
     };
     let created = Op { config: Some(config.into()), ..op(OpKind::Add, bucket, "") };
     match try_execute(run, created)? {
-        Ok(_) => print_bucket(run, bucket),
+        Ok(_) => print_report(run, bucket),
         Err(ObjectError::BucketExists) => Err(run.fail(name_in_use_error(bucket))),
         Err(why) => Err(print_failure(run, &why)),
     }
@@ -51,7 +51,7 @@ pub(crate) fn edit(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult 
     let endpoint = format!("STREAM.UPDATE.{}", name::stream(bucket));
     let updated: Result<StreamInfo, String> = run.api(&endpoint, to_json_text(&config))?;
     run.check("", updated)?;
-    print_bucket(run, bucket)
+    print_report(run, bucket)
 }
 
 fn apply_flags(config: &mut StreamConfig, invocation: &Invocation) {
@@ -96,15 +96,27 @@ pub(crate) fn seal(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult 
     confirm(run, invocation, &format!("Really seal Bucket {bucket}, for ever"))?;
     execute(run, op(OpKind::Seal, bucket, ""))?;
     run.print(format!("{bucket} has been sealed"));
-    print_bucket(run, bucket)
+    print_report(run, bucket)
 }
 
 /// Requests the current state of a bucket and shows it.
 pub(super) fn print_bucket(run: &mut Run<'_>, bucket: &str) -> HandlerResult {
-    match try_execute(run, op(OpKind::Status, bucket, ""))? {
-        Ok((ObjectResult::Bucket(info), _)) => run.print_all(show::bucket(bucket, &info)),
-        Ok(_) => {}
-        Err(why) => return Err(print_failure(run, &why)),
-    }
+    let lines = describe(run, bucket)?;
+    run.print_all(lines);
     Ok(())
+}
+
+/// Shows a bucket after a change.
+fn print_report(run: &mut Run<'_>, bucket: &str) -> HandlerResult {
+    let lines = describe(run, bucket)?;
+    run.print_report(lines);
+    Ok(())
+}
+
+fn describe(run: &mut Run<'_>, bucket: &str) -> HandlerResult<Vec<String>> {
+    match try_execute(run, op(OpKind::Status, bucket, ""))? {
+        Ok((ObjectResult::Bucket(info), _)) => Ok(show::bucket(bucket, &info)),
+        Ok(_) => Ok(Vec::new()),
+        Err(why) => Err(print_failure(run, &why)),
+    }
 }

@@ -2,11 +2,11 @@
 
 use crate::format::{comma, ibytes};
 use crate::handlers::Invocation;
+use crate::handlers::received::{NumberedMessage, end_with_subscription, numbered_messages};
 use crate::handlers::run::describe_failure;
 use crate::handlers::show::{ago, date};
 use crate::handlers::stream::select_bucket;
 use crate::handlers::stream_list::all_streams;
-use crate::handlers::subscribe::{NumberedMessage, end_with_subscription, numbered_messages};
 use crate::handlers::{HandlerResult, Run};
 use crate::table::Table;
 use windtunnel_engine::client::object::{ObjectError, ObjectInfo, ObjectResult, Op, OpKind, name};

@@ -43,3 +43,33 @@ fn only_the_region_that_is_cut_off_says_so() {
         assert!(region.a11y.contains(said), "{}", region.a11y);
     }
 }
+
+#[test]
+fn the_reason_for_a_silent_failure_outlasts_the_rest_of_its_block() {
+    let mut player = Player::new(scenes::one_order()).unwrap();
+    player.type_text(
+        "nats s add LOG --subjects log --max-msgs 1 --discard new --defaults
+         nats pub log a; nats pub log b
+         nats s edit LOG --max-msgs 9 -f; nats pub log c; nats s rm LOG -f",
+    );
+    while player.tick(1_000.0) {}
+    let lines = player.playback.console_output();
+    let explained =
+        lines.iter().filter(|(entry, _)| player.playback.silent_failure(entry).is_some());
+    assert_eq!(lines.len(), 6);
+    assert_eq!(explained.map(|(entry, _)| &*entry.line).collect::<Vec<_>>(), ["nats pub log b"]);
+}
+
+#[test]
+fn no_sample_message_is_offered_for_a_misspelt_filter() {
+    for (filter, offers) in [("orders.paied", 0), ("orders.packed", 1)] {
+        let mut player = Player::new(scenes::one_order()).unwrap();
+        player.type_text(&format!(
+            "pub -J orders.paid a; c add ORDERS w --pull --filter {filter} --defaults"
+        ));
+        while player.tick(1_000.0) {}
+        let world = player.world();
+        let found = windtunnel_diagnosis::diagnose_consumer(world, &world.consumers()[0]).unwrap();
+        assert_eq!(found.remedies.len(), offers, "{filter}");
+    }
+}
