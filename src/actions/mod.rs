@@ -20,3 +20,4 @@ pub(crate) mod present;
 pub(crate) mod save_svg;
 pub(crate) mod saved_work;
 pub(crate) mod share;
+pub(crate) mod zip;

@@ -99,9 +99,6 @@ pub(crate) fn ControlList(
     /// True if the answer to their last call follows them.
     #[prop(optional)]
     shows_answer: bool,
-    /// Decides which of them are drawn; all, unless it is given.
-    #[prop(default = |_| true)]
-    is_shown: fn(&Control) -> bool,
 ) -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let view = current(player);
@@ -118,8 +115,7 @@ pub(crate) fn ControlList(
             is_used: RwSignal::new(false),
             terms: StoredValue::new(TermMarker::for_language(lang.get_untracked().as_deref())),
         };
-        let shown = controls.all.iter().enumerate().filter(|(_, it)| is_shown(it));
-        let drawn = shown.map(|(index, it)| control(block, index, it));
+        let drawn = controls.all.iter().enumerate().map(|(index, it)| control(block, index, it));
         Some(view! {
             <div class="controls" role="group" aria-label="Controls" lang=lang>{drawn.collect_view()}</div>
             <Show when=move || shows_answer && block.is_used.get()><AnswerLine/></Show>

@@ -9,8 +9,8 @@ use leptos_use_event_listener::use_event_listener;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement};
 use windtunnel_lesson::page;
+use windtunnel_player::PlayerCommand;
 use windtunnel_player::saved::{LessonProgress, SavedWork};
-use windtunnel_player::{PlayerCommand, start_page};
 
 use super::header::ThemeButton;
 use super::help::HelpDialog;
@@ -18,7 +18,9 @@ use super::lesson_cards::{ClearProgress, progress_text};
 use super::lesson_editor::drafts::DraftStore;
 use super::lesson_editor::package::PackageForm;
 use crate::actions::context_menu::ContextMenu;
+use crate::actions::names::named_phrase;
 use crate::actions::saved_work::SavedWorkDialog;
+use crate::actions::zip::SiteForm;
 use crate::browser::dom::query;
 use crate::browser::theme::Theme;
 use crate::controls::ControlList;
@@ -50,6 +52,7 @@ pub(crate) fn Start(
     show_progress();
     let is_help_open = opened_by("#simplified-button");
     let is_package_open = opened_by("#package-button");
+    let is_site_open = opened_by("#site-button");
     let is_saved_work_open = opened_by("#saved-work-button");
     Effect::new(move || {
         is_saved_work_open.track();
@@ -61,6 +64,9 @@ pub(crate) fn Start(
         <SavedWorkDialog open=is_saved_work_open/>
         <Dialog open=is_package_open id="package-title" title="Download lessons" class="help">
             <Show when=move || is_package_open.get()><PackageForm store=DraftStore::new() is_for_draft=false/></Show>
+        </Dialog>
+        <Dialog open=is_site_open id="site-title" title="Download this site" class="help">
+            <Show when=move || is_site_open.get()><SiteForm/></Show>
         </Dialog>
     }
 }
@@ -166,17 +172,19 @@ fn Hero() -> impl IntoView {
         false
     });
     let label = move || if is_playing.get() { "Pause" } else { "Play" };
+    let caption = Memo::new(move |_| player.model.read().caption.text());
     let toggle = move |_| player.dispatch(PlayerCommand::Toggle);
     view! {
         <div class="stage" node_ref=stage>
             <Stage files=false/>
             <ContextMenu/>
         </div>
+        <p class="hero__caption">{move || named_phrase(player, caption.get())}</p>
         <div class="hero__play">
             <button type="button" id="hero-play" class="round play" aria-label=label title=label on:click=toggle>
                 {move || if is_playing.get() { Icon::Pause.view() } else { Icon::Play.view() }}
             </button>
-            <ControlList is_shown=start_page::shows/>
+            <ControlList/>
         </div>
     }
 }

@@ -1,13 +1,14 @@
 // Talks on the slides of a deck, with only the two keys of a remote control: in the real reveal.js, and in a
 // deck that speaks the protocol itself. Both are examples of docs/embedding.md.
 
-import { symlinkSync } from "node:fs";
+import { readdirSync, symlinkSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { coursePage, example, folderWith, frameOf } from "./support/course.mjs";
 import { expect, test } from "./support/fixtures.mjs";
 import { DIST } from "./support/host.mjs";
-import { rest } from "./support/page.mjs";
+import { button, rest, visit } from "./support/page.mjs";
+import { downloadInto } from "./support/scorm.mjs";
 import { drawn, started } from "./support/wait.mjs";
 
 const REVEAL = fileURLToPath(new URL("../../node_modules/reveal.js", import.meta.url));
@@ -121,4 +122,28 @@ test("another deck sends the two keys as messages, and hears of both ends", asyn
   await expect(page.getByRole("status")).toHaveText("Go to the previous slide");
   await page.keyboard.press("PageDown");
   await expect(page.getByRole("status")).toHaveText("Go to the next slide");
+});
+
+test("the downloaded site plays an instructor's own file in a deck, without a network", async ({
+  page,
+  serve,
+}) => {
+  const own = { "index.html": example("reveal"), "my-failure.md": example("small-lesson") };
+  const folder = folderWith({ ...own, "favicon.ico": "" });
+  symlinkSync(REVEAL, join(folder, "reveal.js"), "junction");
+  await page.emulateMedia({ reducedMotion: "reduce" });
+  await visit(page, "./");
+  await button(page, "Download this site").click();
+  await downloadInto(page, folder);
+  const files = (root) => readdirSync(root, { recursive: true }).filter((path) => !path.startsWith(".")).sort();
+  expect(files(join(folder, "windtunnel"))).toEqual(files(DIST));
+
+  const { url } = await serve({ dist: folder, prefix: "/", cors: false });
+  const outside = [];
+  page.on("request", (request) => request.url().startsWith(url) || outside.push(request.url()));
+  await page.goto(`${url}#/2`);
+  await started(await frameOf(page, 1));
+  await expect.poll(() => seen(page)).toContain("How many servers store it?");
+  expect((await walk(page, "PageDown", "Questions?")).join()).toContain("NATS dropped the order");
+  expect(outside.filter((address) => address.startsWith("http"))).toEqual([]);
 });

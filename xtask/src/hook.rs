@@ -30,6 +30,7 @@ pub(crate) fn finish_site(sh: &Shell) -> Result<()> {
     }
     licenses::write(sh, &folder.join(LICENSES))?;
     list_package_files(sh, folder)?;
+    list_site_files(sh, folder, is_complete_site)?;
     if is_complete_site {
         let offline = cmd!(sh, "node xtask/offline.mjs {folder}").quiet();
         offline.run().context("the service worker needs Node, and `npm ci`")?;
@@ -115,18 +116,37 @@ fn list_package_files(sh: &Shell, folder: &Path) -> Result<()> {
         .chain([LICENSES, "lessons/index.json", "challenges/index.json"])
         .map(str::to_owned)
         .collect();
-    let mut to_visit = vec!["fonts".to_owned(), "programs".to_owned()];
-    while let Some(path) = to_visit.pop() {
-        if folder.join(&path).is_file() {
-            paths.push(path);
+    let is_in_package = |path: &String| path.starts_with("fonts/") || path.starts_with("programs/");
+    paths.extend(all_files(sh, folder)?.into_iter().filter(is_in_package));
+    Ok(sh.write_file(folder.join("package-files.txt"), paths.join("\n"))?)
+}
+
+/// Lists the files of a copy of the site. The service worker comes later, because it has the list's hash.
+fn list_site_files(sh: &Shell, folder: &Path, is_complete_site: bool) -> Result<()> {
+    const LIST: &str = "site-files.txt";
+    let mut paths = all_files(sh, folder)?;
+    paths.push(LIST.to_owned());
+    if is_complete_site {
+        paths.extend(["build.txt", "service-worker.js"].map(str::to_owned));
+    }
+    Ok(sh.write_file(folder.join(LIST), paths.join("\n"))?)
+}
+
+/// Returns the paths of the files below a folder, without hidden ones, which hosts do not serve.
+fn all_files(sh: &Shell, folder: &Path) -> Result<Vec<String>> {
+    let mut paths = Vec::new();
+    for entry in sh.read_dir(folder)? {
+        let name = entry.file_name().unwrap_or_default().to_string_lossy().into_owned();
+        if name.starts_with('.') {
             continue;
         }
-        // Without Node, there is no folder `programs`.
-        for entry in sh.read_dir(folder.join(&path)).unwrap_or_default() {
-            to_visit.push(format!("{path}/{}", entry.file_name().unwrap_or_default().display()));
+        if entry.is_dir() {
+            paths.extend(all_files(sh, &entry)?.iter().map(|path| format!("{name}/{path}")));
+        } else {
+            paths.push(name);
         }
     }
-    Ok(sh.write_file(folder.join("package-files.txt"), paths.join("\n"))?)
+    Ok(paths)
 }
 
 /// Gives a value to an attribute that `Trunk.toml` has left empty in index.html.

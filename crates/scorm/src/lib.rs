@@ -2,7 +2,7 @@
 //!
 //! It holds a launch page for each lesson, and in the folder `site` those files of the built site that these
 //! pages frame. `launch.js` talks to the learning platform. This crate reads no files: [`plan`] names them,
-//! and the page fetches them and gives them to an [`Archive`].
+//! and the page fetches them and gives them to an [`Archive`]. [`plan_site`] does the same for the whole site.
 
 mod manifest;
 mod pages;
@@ -20,6 +20,9 @@ pub use unit::Unit;
 
 /// The file of the site that lists what a package may need besides its lessons, a path on each line.
 pub const FILE_LIST: &str = "package-files.txt";
+
+/// The file of the site that lists all its files, a path on each line.
+pub const SITE_FILE_LIST: &str = "site-files.txt";
 
 /// The content of a file in the package.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -68,6 +71,16 @@ pub fn plan(title: &str, units: &[Unit], listed: &str) -> BTreeMap<String, Conte
         "imsmanifest.xml".to_owned(),
         Content::Text(manifest::write(title, &items, &shared)),
     );
+    files
+}
+
+/// Returns the files of a copy of the whole site, whose pages play any lesson. `listed` is the text of
+/// [`SITE_FILE_LIST`].
+pub fn plan_site(listed: &str) -> BTreeMap<String, Content> {
+    let copy = |path: &str| (format!("windtunnel/{path}"), Content::SiteFile(path.to_owned()));
+    let mut files: BTreeMap<_, _> = listed.lines().map(copy).collect();
+    files
+        .insert("README.txt".to_owned(), Content::Text(include_str!("site-readme.txt").to_owned()));
     files
 }
 

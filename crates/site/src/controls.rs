@@ -2,15 +2,14 @@
 //! visitor does with them to the live control that has the same `data-control`.
 
 use maud::{Markup, html};
-use windtunnel_lesson::controls::{Control, ControlKind, ControlState, Controls, Values};
+use windtunnel_lesson::controls::{ControlKind, ControlState, Controls, Values};
 use windtunnel_view::model::controls::ControlsView;
 
-/// Draws the controls for which `is_shown` holds, in their states.
-pub(crate) fn list(view: &ControlsView, is_shown: impl Fn(&Control) -> bool) -> Markup {
-    let all = view.controls.all.iter().zip(&view.states).enumerate();
+/// Draws the controls in their states.
+pub(crate) fn list(view: &ControlsView) -> Markup {
     html! {
         div .controls role="group" aria-label="Controls" {
-            @for (index, (_, state)) in all.filter(|(_, (control, _))| is_shown(control)) {
+            @for (index, state) in view.states.iter().enumerate() {
                 (one(&view.controls, index, state))
             }
         }

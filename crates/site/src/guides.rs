@@ -25,7 +25,7 @@ pub(crate) const GROUPS: &[(Option<&str>, &[Guide])] = &[
 ];
 
 /// What a new user reads.
-const FIRST: &[Guide] = &[
+pub(crate) const FIRST: &[Guide] = &[
     Guide {
         name: "explore",
         about: "store a value, follow its message, and crash a server",
@@ -49,7 +49,7 @@ const FIRST: &[Guide] = &[
 ];
 
 /// One guide for each thing that an author can write.
-const AUTHORS: &[Guide] = &[
+pub(crate) const AUTHORS: &[Guide] = &[
     Guide {
         name: "write-a-lesson",
         about: "record a run, and add questions and tasks",

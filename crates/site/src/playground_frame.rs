@@ -12,7 +12,7 @@ use crate::picture::{MEDIUM, NARROW, SMALL, WIDE_PLAYGROUND, brand, icon};
 
 /// Returns the frame of a playground, with its `text` and its player's first moment.
 pub(crate) fn frame(playground: &Lesson, text: &Markup, player: &mut Player) -> Markup {
-    let controls = player.view_model().controls.map(|view| controls::list(&view, |_| true));
+    let controls = player.view_model().controls.map(|view| controls::list(&view));
     html! {
         div .page.still__frame.needs-styles hidden {
             (header(playground))

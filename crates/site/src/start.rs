@@ -2,12 +2,13 @@
 //!
 //! It stays when the engine runs. `src/pages/start.rs` then brings the elements with an id to life.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use anyhow::{Context, Result};
+use anyhow::{Context, Result, ensure};
 use maud::{Markup, html};
 use windtunnel_lesson::course::Route;
-use windtunnel_lesson::index::{CHALLENGE_FOLDER, LessonSummary};
+use windtunnel_lesson::index::{CHALLENGE_FOLDER, DEMO_FOLDER, LessonSummary};
 use windtunnel_lesson::{Lesson, page, playground};
 use windtunnel_player::{Player, start_page};
 use windtunnel_view::shapes::Icon;
@@ -19,6 +20,43 @@ use crate::{controls, guides, topic_pictures};
 
 /// The number of a topic's lessons that are in view before the reader asks for more.
 const FIRST_LESSONS: usize = 2;
+
+/// Talks in which the same kind of thing fails.
+struct TalkGroup {
+    title: &'static str,
+    /// The names of their files, without folder and ending.
+    names: &'static [&'static str],
+}
+
+const TALK_GROUPS: [TalkGroup; 4] = [
+    TalkGroup {
+        title: "A publish fails",
+        names: &["a-first-stream", "duplicate-after-a-timeout", "full-stream", "broken-upload"],
+    },
+    TalkGroup {
+        title: "A worker fails",
+        names: &["worker-dies", "slow-worker", "poison-task", "workers-away", "two-candidates"],
+    },
+    TalkGroup {
+        title: "A server fails",
+        names: &[
+            "leader-dies-before-the-ack",
+            "quorum-lost",
+            "split-brain",
+            "power-cut",
+            "a-rolling-upgrade",
+        ],
+    },
+    TalkGroup {
+        title: "It fails across regions",
+        names: &[
+            "region-goes-dark",
+            "fail-over-and-back",
+            "leaf-links-or-gateways",
+            "one-ack-two-queues",
+        ],
+    },
+];
 
 /// Returns the start page.
 pub(crate) fn page(catalog: &Catalog) -> Result<Page> {
@@ -36,11 +74,11 @@ pub(crate) fn page(catalog: &Catalog) -> Result<Page> {
                     (more(catalog, others))
                     div #clear-progress {}
                 }))
+                (section("talks", "Teach", "Failures to show in class", &talks(catalog)?))
                 div .start__pair {
-                    (section("talks", "Teach", "Failures to show in class", &talks(catalog)))
                     (section("embed", "Embed", "", &embed()))
+                    (section("guides", "Guides", "", &guide_links()))
                 }
-                (section("guides", "Guides", "", &guide_links()))
             }
             footer .start__footer {
                 a href=(page::for_guide("changelog")) { "Windtunnel " (env!("CARGO_PKG_VERSION")) }
@@ -81,7 +119,7 @@ fn header() -> Markup {
 
 fn hero(first_lesson: &LessonSummary, player: &mut Player) -> Markup {
     let controls = player.view_model().controls;
-    let controls = controls.map(|view| controls::list(&view, start_page::shows));
+    let controls = controls.map(|view| controls::list(&view));
     html! {
         section .hero aria-labelledby="hero-title" {
             div .hero__words {
@@ -95,6 +133,7 @@ fn hero(first_lesson: &LessonSummary, player: &mut Player) -> Markup {
                 div .stage.hero__still.needs-styles translate="no" hidden {
                     (patterns()) (HERO.draw(player)) (SMALL_HERO.draw(player))
                 }
+                p .hero__caption { (player.view_model().caption.text()) }
                 div .hero__play {
                     button type="button" #hero-play .round.play aria-label="Play" { (icon(Icon::Play)) }
                     (controls.unwrap_or_default())
@@ -184,16 +223,33 @@ fn more(catalog: &Catalog, playgrounds: &[Arc<Lesson>]) -> Markup {
     }
 }
 
-fn talks(catalog: &Catalog) -> Markup {
+fn talks(catalog: &Catalog) -> Result<Markup> {
     let lessons = catalog.lessons.iter().filter(|entry| entry.demonstration);
-    html! {
-        ul .start__card.start__links {
-            @for entry in catalog.demonstrations.iter().chain(lessons) {
-                @let address = page::for_lesson(&entry.file) + "?present=1";
-                li { a href=(address) title=(entry.summary) { (entry.title) } }
+    let talks = catalog.demonstrations.iter().chain(lessons);
+    let talks: BTreeMap<&str, &LessonSummary> =
+        talks.map(|it| (page::name(&it.file).trim_start_matches(DEMO_FOLDER), it)).collect();
+    for name in talks.keys() {
+        ensure!(TALK_GROUPS.iter().any(|it| it.names.contains(name)), "add {name} to TALK_GROUPS");
+    }
+    Ok(html! {
+        div .start__card.start__talks {
+            @for group in &TALK_GROUPS {
+                div {
+                    h3 { (group.title) }
+                    ul .start__links {
+                        @for entry in group.names.iter().filter_map(|name| talks.get(name)) {
+                            @let address = page::for_lesson(&entry.file) + "?present=1";
+                            li { a href=(address) title=(entry.summary) { (entry.title) } }
+                        }
+                    }
+                }
+            }
+            p {
+                a href={ (page::for_guide("class")) "#a-class-of-90-minutes" } { "An outline for 90 minutes" }
+                button type="button" #site-button .start__link aria-haspopup="dialog" { "Download this site" }
             }
         }
-    }
+    })
 }
 
 fn embed() -> Markup {
@@ -218,9 +274,10 @@ fn embed() -> Markup {
 fn guide_links() -> Markup {
     html! {
         ul .start__card.start__links {
-            @for guide in guides::all() {
+            @for guide in guides::FIRST.iter().chain(guides::AUTHORS) {
                 li { a href=(page::for_guide(guide.name)) title=(guide.about) { (guide.title()) } }
             }
+            li { a href=(page::for_guide("features")) { "Reference" } }
         }
     }
 }

@@ -3,15 +3,14 @@
 use std::sync::Arc;
 
 use leptos::prelude::*;
-use leptos::task::spawn_local;
 use windtunnel_lesson::playground;
 use windtunnel_lesson::third_party::{Audience, Review, TEMPLATE};
 use windtunnel_player::lesson_editor;
-use windtunnel_scorm::{Archive, Content, FILE_LIST, Unit, plan, restrict_page};
+use windtunnel_scorm::{FILE_LIST, Unit, plan};
 
 use super::drafts::DraftStore;
-use crate::browser::download;
-use crate::browser::fetch::{fetch_bytes, fetch_text};
+use crate::actions::zip::{Zip, download_button};
+use crate::browser::fetch::fetch_text;
 use crate::state::catalog;
 use crate::state::slices::{work_briefly, yield_to_browser};
 use crate::widgets::translation::phrase;
@@ -25,16 +24,6 @@ enum Choice {
     BuiltIn(String),
 }
 
-/// The state of packing.
-#[derive(Clone, PartialEq)]
-enum Status {
-    /// Nothing is being packed. The text says how the last attempt ended.
-    Idle(String),
-    /// This percentage of the files is packed.
-    Packing(usize),
-    Stopping,
-}
-
 #[component]
 pub(in crate::pages) fn PackageForm(
     store: DraftStore,
@@ -43,7 +32,6 @@ pub(in crate::pages) fn PackageForm(
 ) -> impl IntoView {
     let chosen = RwSignal::new(Vec::from_iter(is_for_draft.then_some(Choice::Draft(0))));
     let title = RwSignal::new(String::new());
-    let status = RwSignal::new(Status::Idle(String::new()));
     let list = LocalResource::new(catalog::lessons);
     let challenges = LocalResource::new(catalog::challenges);
     let draft_choices = move || {
@@ -75,24 +63,7 @@ pub(in crate::pages) fn PackageForm(
             format!("{} (playground)", it.title()),
         )
     });
-    let is_idle = move || matches!(*status.read(), Status::Idle(_));
-    let press = move |_| {
-        if !is_idle() {
-            return status.set(Status::Stopping);
-        }
-        status.set(Status::Packing(0));
-        let work = pack(title.get(), chosen.get(), store.all(), status);
-        spawn_local(async move {
-            status.try_set(Status::Idle(work.await.unwrap_or_else(|why| why)));
-        });
-    };
-    let status_view = move || match status.get() {
-        Status::Idle(outcome) => phrase(outcome),
-        Status::Packing(done) => {
-            view! { <progress aria-label="Packing" max="100" value=done/> }.into_any()
-        }
-        Status::Stopping => phrase("Stopping…"),
-    };
+    let contents = move || plan_package(title.get(), chosen.get(), store.all());
     view! {
         <div class="package">
             <p>
@@ -108,13 +79,7 @@ pub(in crate::pages) fn PackageForm(
                 "Title of the course "
                 <input placeholder=UNTITLED on:input=move |event| title.set(event_target_value(&event))/>
             </label>
-            <p>
-                <button type="button" class="btn pri" on:click=press>
-                    {move || phrase(if is_idle() { "Download the zip" } else { "Stop" })}
-                </button>
-                " "
-                <span role="status">{status_view}</span>
-            </p>
+            {download_button(contents)}
         </div>
     }
     .into_any()
@@ -138,23 +103,14 @@ fn choice_checkbox(chosen: RwSignal<Vec<Choice>>, this_choice: Choice, title: St
     .into_any()
 }
 
-/// Makes the zip and lets the browser save it. Both `Ok` and `Err` hold a sentence for the user.
-async fn pack(
+/// Returns the contents of a package, or a sentence that says what is wrong.
+async fn plan_package(
     title: String,
     chosen: Vec<Choice>,
     drafts: Vec<String>,
-    status: RwSignal<Status>,
-) -> Result<String, String> {
-    let report_percent = |done: usize| match status.try_get_untracked() {
-        Some(Status::Packing(_)) => {
-            status.set(Status::Packing(done));
-            Ok(())
-        }
-        _ => Err("Stopped.".to_owned()),
-    };
+) -> Result<Zip, String> {
     let mut units = Vec::new();
     for choice in chosen {
-        report_percent(0)?;
         units.push(match choice {
             Choice::BuiltIn(file) => Unit { lesson: catalog::lesson(&file).await?, markdown: None },
             Choice::Draft(n) => review_draft(drafts.get(n).ok_or("That draft is gone.")?).await?,
@@ -167,24 +123,7 @@ async fn pack(
         (_, given) => given,
     };
     let files = plan(title, &units, &fetch_text(FILE_LIST).await?);
-    let failed = |why| format!("The zip cannot be made: {why}.");
-    let mut archive = Archive::default();
-    for (n, (path, content)) in files.iter().enumerate() {
-        let bytes = match content {
-            Content::Text(text) => text.clone().into_bytes(),
-            Content::SiteFile(file) => fetch_bytes(file).await?,
-            Content::SitePage { file, markdown } => {
-                restrict_page(&fetch_text(file).await?, markdown.as_deref()).into_bytes()
-            }
-        };
-        archive.add(path, &bytes, yield_to_browser).await.map_err(failed)?;
-        report_percent(100 * (n + 1) / files.len())?;
-    }
-    let zip = archive.finish().map_err(failed)?;
-    let name = format!("{}.zip", lesson_editor::file_stem(title));
-    let outcome = format!("Made {name} ({:.1} MB).", zip.len() as f64 / 1e6);
-    download::save(name, vec![zip.into()], |_| true).await;
-    Ok(outcome)
+    Ok(Zip { name: format!("{}.zip", lesson_editor::file_stem(title)), files })
 }
 
 /// Plays a draft as a learner's page will, so that no package has a lesson with an error.

@@ -115,7 +115,7 @@ impl Icon {
             Self::PlusOne => "M1.5 8h5M4 5.5v5M9.5 5L12 3.5V13M9.5 13h5",
             Self::Close => "M4 4l8 8M12 4l-8 8",
             Self::Copy => "M5 5h8v9H5zM3 11V2h8",
-            Self::Theme => "M8 2.5a5.5 5.5 0 1 0 0 11zM8 2.5v11",
+            Self::Theme => "M13.5 9.6A5.7 5.7 0 1 1 6.4 2.5a5.2 5.2 0 0 0 7.1 7.1z",
             Self::Share => "M6 4H3v9h9v-3M9 2.5h4.5V7M13 3L7 9",
             Self::Skip => "M2 4l5 4-5 4zM8 4l5 4-5 4z",
             Self::Stream => "M1.5 5h13v6h-13zM6 5v6M10 5v6",

@@ -1,0 +1,109 @@
+//! Packs files of the site as a zip, with progress, and lets the browser save it.
+
+use std::collections::BTreeMap;
+
+use leptos::prelude::*;
+use leptos::task::spawn_local;
+use windtunnel_scorm::{Archive, Content, SITE_FILE_LIST, plan_site, restrict_page};
+
+use crate::browser::download;
+use crate::browser::fetch::{fetch_bytes, fetch_text};
+use crate::state::slices::yield_to_browser;
+use crate::widgets::translation::phrase;
+
+/// A zip that is to be made.
+pub(crate) struct Zip {
+    /// The name of its file.
+    pub(crate) name: String,
+    /// Its files, by their paths in it.
+    pub(crate) files: BTreeMap<String, Content>,
+}
+
+/// The state of packing.
+#[derive(Clone, PartialEq)]
+enum Status {
+    /// Nothing is being packed. The text says how the last attempt ended.
+    Idle(String),
+    /// This percentage of the files is packed.
+    Packing(usize),
+    Stopping,
+}
+
+/// The form that downloads the whole site.
+#[component]
+pub(crate) fn SiteForm() -> impl IntoView {
+    let contents = || async {
+        let files = plan_site(&fetch_text(SITE_FILE_LIST).await?);
+        Ok(Zip { name: "windtunnel.zip".to_owned(), files })
+    };
+    view! {
+        <div class="package">
+            <p>
+                "One zip with all pages, the script for slides, Python and JavaScript. It needs no network, "
+                "and it plays your own lessons too. Its README has the command that serves it."
+            </p>
+            {download_button(contents)}
+        </div>
+    }
+}
+
+/// Draws the button that makes a zip or stops that, and its status. `contents` fails with a sentence.
+pub(crate) fn download_button<F>(contents: impl Fn() -> F + 'static) -> AnyView
+where
+    F: Future<Output = Result<Zip, String>> + 'static,
+{
+    let status = RwSignal::new(Status::Idle(String::new()));
+    let is_idle = move || matches!(*status.read(), Status::Idle(_));
+    let press = move |_| {
+        if !is_idle() {
+            return status.set(Status::Stopping);
+        }
+        status.set(Status::Packing(0));
+        let zip = contents();
+        spawn_local(async move {
+            let outcome = async { pack(zip.await?, status).await };
+            status.try_set(Status::Idle(outcome.await.unwrap_or_else(|why| why)));
+        });
+    };
+    let status_view = move || match status.get() {
+        Status::Idle(outcome) => phrase(outcome),
+        Status::Packing(done) => {
+            view! { <progress aria-label="Packing" max="100" value=done/> }.into_any()
+        }
+        Status::Stopping => phrase("Stopping…"),
+    };
+    view! {
+        <p>
+            <button type="button" class="btn pri" on:click=press>
+                {move || phrase(if is_idle() { "Download the zip" } else { "Stop" })}
+            </button>
+            " "
+            <span role="status">{status_view}</span>
+        </p>
+    }
+    .into_any()
+}
+
+/// Makes the zip and lets the browser save it. Both `Ok` and `Err` hold a sentence for the user.
+async fn pack(Zip { name, files }: Zip, status: RwSignal<Status>) -> Result<String, String> {
+    let failed = |why| format!("The zip cannot be made: {why}.");
+    let mut archive = Archive::default();
+    for (n, (path, content)) in files.iter().enumerate() {
+        let bytes = match content {
+            Content::Text(text) => text.clone().into_bytes(),
+            Content::SiteFile(file) => fetch_bytes(file).await?,
+            Content::SitePage { file, markdown } => {
+                restrict_page(&fetch_text(file).await?, markdown.as_deref()).into_bytes()
+            }
+        };
+        archive.add(path, &bytes, yield_to_browser).await.map_err(failed)?;
+        if !matches!(status.try_get_untracked(), Some(Status::Packing(_))) {
+            return Err("Stopped.".to_owned());
+        }
+        status.set(Status::Packing(100 * (n + 1) / files.len()));
+    }
+    let zip = archive.finish().map_err(failed)?;
+    let outcome = format!("Made {name} ({:.1} MB).", zip.len() as f64 / 1e6);
+    download::save(name, vec![zip.into()], |_| true).await;
+    Ok(outcome)
+}
