@@ -228,6 +228,10 @@ fn add_links(entry: &Setting<'_>, topology: &mut Topology) -> ParseResult<()> {
     let mut leafs = Vec::new();
     for &(line_number, line) in &entry.below {
         let link = parse_link(line_number, line)?;
+        // So far, the only leaf links are those of a scene, which a line may replace.
+        topology
+            .links
+            .retain(|old| old.kind != LinkKind::Leaf || old.from != link.from || old.to != link.to);
         match link.kind {
             LinkKind::Gateway => topology.links.push(link),
             LinkKind::Leaf => leafs.push((line_number, link)),

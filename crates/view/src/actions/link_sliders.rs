@@ -4,7 +4,9 @@ use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::world::World;
 
 use crate::base::names::Names;
-use crate::model::{LinkLine, LinkSliders, Point, Rect, SLIDERS_SIZE, ServerHex, Stage};
+use crate::model::{
+    BAND_CLEARANCE, LinkLine, LinkSliders, Point, Rect, SLIDERS_SIZE, ServerHex, Stage,
+};
 
 /// The distance of the sliders from their link.
 const GAP: f64 = 14.0;
@@ -57,17 +59,16 @@ fn place(stage: &Stage, line: &LinkLine) -> Point {
     let mut best: Option<(f64, Point)> = None;
     for along in [0.5, 0.6, 0.4, 0.7, 0.3, 0.8, 0.2] {
         let at = line.path.point(along);
-        let corners: Vec<Point> = match line.band {
-            Some(band) => [-band.clearance - GAP - w, band.clearance + GAP]
+        let corners: Vec<Point> = if line.is_band {
+            [-BAND_CLEARANCE - GAP - w, BAND_CLEARANCE + GAP]
                 .map(|offset| Point::new(at.x + offset, at.y - h / 2.0))
-                .into(),
-            None => {
-                let above_or_below = [GAP, -GAP - h, 3.0 * GAP, -3.0 * GAP - h]
-                    .map(|offset| Point::new(at.x - w / 2.0, at.y + offset));
-                let beside = [-GAP - w, ACROSS_SERVERS]
-                    .map(|offset| Point::new(at.x + offset, at.y - h / 2.0));
-                above_or_below.into_iter().chain(beside).collect()
-            }
+                .into()
+        } else {
+            let above_or_below = [GAP, -GAP - h, 3.0 * GAP, -3.0 * GAP - h]
+                .map(|offset| Point::new(at.x - w / 2.0, at.y + offset));
+            let beside =
+                [-GAP - w, ACROSS_SERVERS].map(|offset| Point::new(at.x + offset, at.y - h / 2.0));
+            above_or_below.into_iter().chain(beside).collect()
         };
         for Point { x, y } in corners {
             let x = x.min(stage.bounds.w - w - EDGE_MARGIN).max(EDGE_MARGIN);

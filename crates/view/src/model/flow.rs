@@ -2,6 +2,8 @@
 
 use std::sync::Arc;
 
+use windtunnel_engine::world::ClusterId;
+
 use windtunnel_engine::kernel::ProcId;
 
 use crate::base::entity::Entity;
@@ -17,8 +19,6 @@ pub struct FlowLine {
     pub entity: Entity,
     /// The stream at its start; none if that does not exist.
     pub origin: Option<Entity>,
-    /// The name of the origin's consumer that delivers the copies, if there is one.
-    pub consumer: Option<Arc<str>>,
     /// True if a stream at one of its ends is collapsed to a line.
     pub joins_lines: bool,
     /// The path of the line.
@@ -52,4 +52,17 @@ pub struct AppArrow {
     pub message_path: Path,
     /// True if the app is down, cut off, switched off or without its consumer: the arrow is dotted.
     pub is_idle: bool,
+}
+
+/// The way on which messages travel from a stream to its mirror or aggregate.
+#[derive(Debug, Clone, PartialEq)]
+pub struct CopyPath {
+    /// The name of the consumer that delivers them.
+    pub(crate) consumer: Arc<str>,
+    pub(crate) origin: Entity,
+    /// The region of the copy.
+    pub(crate) to: ClusterId,
+    pub(crate) path: Path,
+    /// True if labels beside it leave room only for a message's sequence.
+    pub(crate) is_brief: bool,
 }

@@ -1,5 +1,7 @@
 //! Points, boxes and labels. A unit is a CSS pixel at the drawing's natural size.
 
+use unicode_width::UnicodeWidthChar;
+
 use crate::base::palette::Token;
 
 /// A position or a direction in SVG user units.
@@ -213,7 +215,7 @@ impl TextStyle {
     /// Returns the estimated width of a text; it errs on the wide side.
     pub fn width(self, text: &str) -> f64 {
         let ems = match self {
-            Self::Mono | Self::SmallMono => 0.61 * text.chars().count() as f64,
+            Self::Mono | Self::SmallMono => text.chars().map(mono_width).sum(),
             Self::Small => text.chars().map(letter_width).sum(),
             Self::Title | Self::Name | Self::Strong => {
                 1.05 * text.chars().map(letter_width).sum::<f64>()
@@ -224,7 +226,7 @@ impl TextStyle {
 }
 
 /// Returns the width of a letter of the proportional face, in ems.
-const fn letter_width(letter: char) -> f64 {
+fn letter_width(letter: char) -> f64 {
     match letter {
         'i' | 'j' | 'l' | 'I' | ' ' | '.' | ',' | ':' | '\'' | '·' => 0.3,
         'f' | 'r' | 't' | '/' => 0.4,
@@ -232,8 +234,20 @@ const fn letter_width(letter: char) -> f64 {
         'm' | 'w' | 'M' | 'W' | '%' | '…' | '→' => 0.93,
         'a'..='z' => 0.6,
         'A'..='Z' => 0.72,
+        _ if is_wide(letter) => WIDE_LETTER_EMS,
         _ => 0.66,
     }
+}
+
+/// The width of a Chinese, Japanese or Korean letter, or of an emoji, which is the widest of these.
+const WIDE_LETTER_EMS: f64 = 1.25;
+
+fn mono_width(letter: char) -> f64 {
+    if is_wide(letter) { WIDE_LETTER_EMS } else { 0.61 }
+}
+
+fn is_wide(letter: char) -> bool {
+    !letter.is_ascii() && letter.width() == Some(2)
 }
 
 impl Label {

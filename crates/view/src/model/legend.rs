@@ -13,8 +13,6 @@ const MAX_SUBJECTS_PER_COLOUR: usize = 3;
 pub enum Sign {
     /// The crown of the server that leads a stream.
     Leader,
-    /// The number beside the crown of a server that leads several streams.
-    LeaderCount,
     /// The star of the server that leads a cluster or a super-cluster.
     MetaLeader,
     /// The double line between two clusters of a super-cluster.
@@ -69,9 +67,8 @@ pub enum Sign {
 
 impl Sign {
     /// All signs, the most informative first.
-    pub const ALL: [Self; 27] = [
+    pub const ALL: [Self; 26] = [
         Self::Leader,
-        Self::LeaderCount,
         Self::MetaLeader,
         Self::Gateway,
         Self::LeafLink,
@@ -130,7 +127,6 @@ impl Sign {
             Self::Marker => ("marker", "the key was deleted or has expired"),
             Self::Orphan => ("orphaned chunk", "belongs to no object"),
             Self::Lost => ("rejected update", "the key had changed"),
-            Self::LeaderCount => ("number beside a crown", "how many streams this server leads"),
         }
     }
 
@@ -147,7 +143,6 @@ impl Sign {
         let mut servers = stage.servers.iter();
         match self {
             Self::Leader => servers.any(|server| server.crowned),
-            Self::LeaderCount => servers.any(|server| server.leads.is_some()),
             Self::MetaLeader => servers.any(ServerHex::has_star),
             Self::Gateway => has_link(LinkKind::Gateway),
             Self::LeafLink => has_link(LinkKind::Leaf) && has_link(LinkKind::Gateway),

@@ -39,12 +39,8 @@ pub enum LinkState {
     BlockedBoth,
 }
 
-/// A link that is drawn as a wide, pale band around an arrow.
-#[derive(Debug, Clone, Copy, PartialEq)]
-pub struct Band {
-    /// The distance from its middle to its label, which leaves room for the messages on the arrow.
-    pub clearance: f64,
-}
+/// The distance from the middle of a band to its label, which leaves room for the sequence of a message.
+pub(crate) const BAND_CLEARANCE: f64 = 24.0;
 
 /// A link: a curve between two processes, or straight legs between two regions.
 #[derive(Debug, Clone, PartialEq)]
@@ -62,8 +58,8 @@ pub struct LinkLine {
     pub names: [Arc<str>; 2],
     /// Its path, from the first end to the second.
     pub path: Path,
-    /// The band as which it is drawn, if the arrow of a mirror or source runs along it.
-    pub band: Option<Band>,
+    /// True if it is drawn as a wide, pale band, because the arrow of a mirror or source runs along it.
+    pub is_band: bool,
     /// Whether frames pass.
     pub state: LinkState,
     /// True if a connection is open on it; a link without one is drawn fainter.

@@ -50,7 +50,7 @@ pub use diagram::{
     Arrow, ArrowState, Diagram, FoldHead, IdleGap, Lane, LaneKind, Mark, MarkKind, Tick,
 };
 pub use faults::{ActiveFault, FaultLevel, FaultLevels, Faults};
-pub use flow::{AppArrow, FlowLine};
+pub use flow::{AppArrow, CopyPath, FlowLine};
 pub use fold::{AppCount, FoldButton, HarmBadge, Health};
 pub use fragment_numbers::FragmentNumbers;
 pub use geometry::{Anchor, Label, LayoutHints, Pill, Point, Rect, TextStyle};
@@ -62,7 +62,8 @@ pub use inspection::{
 pub use journey::{Following, JourneyRow, JourneyView, StatusLine};
 pub use lane::{ConsumerLane, LaneMark, MarkCount, MarkLook, MarkState, MarkStyle};
 pub use legend::{Legend, Sign};
-pub use link::{Band, LinkKind, LinkLine, LinkState};
+pub(crate) use link::BAND_CLEARANCE;
+pub use link::{LinkKind, LinkLine, LinkState};
 pub use link_sliders::{LinkProperty, LinkSliders, SLIDERS_SIZE};
 pub use motion::{Motion, Packet, Pulse};
 pub use path::Path;

@@ -33,6 +33,8 @@ pub struct Stage {
     pub links: Vec<LinkLine>,
     /// Mirrors and sources, as lines between streams.
     pub flows: Vec<FlowLine>,
+    /// The ways of copies, also where no arrow is drawn.
+    pub copy_paths: Vec<super::CopyPath>,
     /// The arrows between the apps and the streams of folded regions.
     pub arrows: Vec<AppArrow>,
     /// Servers.
@@ -56,6 +58,12 @@ pub struct Stage {
 }
 
 impl Stage {
+    /// Returns whether so many streams are collapsed to lines that no one can follow the details.
+    pub fn is_overview(&self) -> bool {
+        const MIN_LINES: usize = 10;
+        self.stream_rows.iter().filter(|row| row.is_collapsed()).count() >= MIN_LINES
+    }
+
     /// Returns the panel of a cluster.
     pub fn cluster(&self, id: ClusterId) -> Option<&ClusterPanel> {
         self.clusters.get(id.0)
@@ -184,8 +192,6 @@ pub struct ServerHex {
     pub crowned: bool,
     /// The place of its crown or, if it is down, of a cross.
     pub sign: Rect,
-    /// In a folded region: the number of streams that it leads, if there are several.
-    pub leads: Option<Label>,
     /// In an unfolded region: its role, and below that its term and its faults.
     pub words: Vec<Label>,
     /// In an unfolded region: the red band behind it and its row, if it is cut off from the majority.

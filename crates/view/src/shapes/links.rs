@@ -21,7 +21,7 @@ pub(super) fn link(link: &LinkLine, focusable: impl Fn(Shape) -> Shape) -> Shape
         ("lossy", link.state == LinkState::Lossy),
         ("cut", link.state == LinkState::Cut),
         ("blocked", is_blocked(link.state)),
-        ("band", link.band.is_some()),
+        ("band", link.is_band),
         ("loose", !link.connected),
         ("selected", link.selected),
         ("hot", link.highlighted),
@@ -29,9 +29,9 @@ pub(super) fn link(link: &LinkLine, focusable: impl Fn(Shape) -> Shape) -> Shape
     let path_data = link.path.svg_data();
     let (gap, ticks) = fault_sign(link);
     // A gateway is a double line. In a band, these are the edges, so that the arrow runs between them.
-    let core = match (link.kind, link.band) {
-        (LinkKind::Gateway, None) => Some(Shape::path("link__core", path_data.clone())),
-        (LinkKind::Gateway, Some(_)) => Some(Shape::path("link__edges", band_edges(link))),
+    let core = match (link.kind, link.is_band) {
+        (LinkKind::Gateway, false) => Some(Shape::path("link__core", path_data.clone())),
+        (LinkKind::Gateway, true) => Some(Shape::path("link__edges", band_edges(link))),
         _ => None,
     };
     Shape::entity(&link.entity, classes(kind, &flags))
@@ -98,7 +98,7 @@ const fn is_blocked(state: LinkState) -> bool {
 fn fault_sign(link: &LinkLine) -> (String, String) {
     // Faults between regions get longer ticks, so that they stand out.
     let half_length = match link.kind {
-        _ if link.band.is_some() => 22.0,
+        _ if link.is_band => 22.0,
         LinkKind::Leaf | LinkKind::Gateway => 11.0,
         LinkKind::Route | LinkKind::Access => 6.5,
     };

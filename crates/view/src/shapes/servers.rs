@@ -52,7 +52,6 @@ pub(super) fn server(server: &ServerHex, focusable: impl Fn(Shape) -> Shape) -> 
         .child(Shape::path("server__star", star))
         .child(Shape::path("server__cross", cross))
         .child(Shape::label(&server.name))
-        .children(server.leads.as_ref().map(|text| Shape::label(text).sign(Sign::LeaderCount)))
         .children(server.words.iter().map(|text| Shape::label(text).explained_by(ROLE)))
         .children(server.mark.as_ref().map(|mark| Shape::pill("wrong", mark)))
 }

@@ -18,7 +18,6 @@ pub(super) const LANE_SIGNS: &str = "signs-in-a-lane";
 pub(super) const fn entry_id(sign: Sign) -> &'static str {
     match sign {
         Sign::Leader => "crown",
-        Sign::LeaderCount => "number-beside-a-crown",
         Sign::MetaLeader => "star",
         Sign::Gateway => "double-line-between-regions",
         Sign::LeafLink => "single-line-between-regions",

@@ -37,7 +37,6 @@ pub fn symbol_path(symbol: Symbol, r: f64) -> (String, bool) {
 pub const fn sign_path(sign: Sign) -> (&'static str, &'static str) {
     match sign {
         Sign::Leader => ("M-5.5 4l1.8-8 3.7 4.5L3.7-4l1.8 8z", "sign crown"),
-        Sign::LeaderCount => ("M-3-2.5a3 3 0 1 1 5 2L-3 5h6.5", "sign link-sign"),
         Sign::MetaLeader => {
             ("M0-5.5l1.6 3.4 3.7.5-2.7 2.6.7 3.7L0 3l-3.3 1.7.7-3.7-2.7-2.6 3.7-.5z", "sign crown")
         }

@@ -51,7 +51,7 @@ pub(crate) fn labels(model: &ViewModel) -> Vec<(&Label, Rect)> {
     }
     for server in &stage.servers {
         boxed_labels.push((&server.name, server.rect()));
-        boxed_labels.extend(server.leads.iter().chain(&server.words).map(|it| (it, stage.bounds)));
+        boxed_labels.extend(server.words.iter().map(|it| (it, stage.bounds)));
         pills.extend(&server.mark);
     }
     for app in &stage.apps {

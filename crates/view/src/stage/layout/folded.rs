@@ -208,7 +208,7 @@ impl<'a> Folded<'a> {
             radius: SERVER_RADIUS,
             servers: self
                 .servers()
-                .map(|x| Point::new(cell.x + x, cell.y + self.head - 14.0))
+                .map(|x| Point::new(cell.x + x, cell.y + self.head - 12.0))
                 .collect(),
             rows: Vec::new(),
             stream_rows,
@@ -367,7 +367,10 @@ fn column_rows(cluster: &ClusterSlots, width: f64, form: &Form) -> Vec<ColumnRow
     let mut slots: Vec<usize> = (0..cluster.streams.len()).collect();
     slots.sort_by_key(|slot| {
         let stream = &cluster.streams[*slot];
-        (group_key(slot), stream.bucket().is_some(), name_order(&stream.name))
+        // The lines of a stream and of its mirrors have the same order in all regions.
+        let original = if is_line(stream) { stream.original.as_ref() } else { None };
+        let original = original.map(|(cluster, name)| (name_order(name), *cluster));
+        (group_key(slot), stream.bucket().is_some(), original, name_order(&stream.name))
     });
     let is_compared = |slot: &mut usize| {
         let stream = &cluster.streams[*slot];

@@ -195,6 +195,8 @@ mod tests {
     #[test]
     fn a_text_is_cut_to_its_room() {
         assert_eq!(fit("ORDERS", TextStyle::Mono, 100.0), "ORDERS");
+        // Each of these letters needs a whole em.
+        assert_eq!(fit("订单已经发货", TextStyle::Mono, 5.0 * TextStyle::Mono.size()), "订单已…");
         let cut = fit("orders.new.and.more", TextStyle::Mono, 60.0);
         assert!(cut.ends_with('…') && TextStyle::Mono.width(&cut) <= 60.0, "{cut}");
         let cut = fit_name("HIGH-VALUE-ORDERS", TextStyle::Mono, 80.0);

@@ -106,6 +106,8 @@ pub(crate) struct StreamSlot {
     pub(crate) lanes: LaneSlots,
     /// The streams of its region from which it has last copied.
     pub(crate) origins: Vec<Arc<str>>,
+    /// The region and the name of the stream that it mirrors, or else its own.
+    pub(crate) original: Option<(ClusterId, Arc<str>)>,
     /// Its rank among the streams of its region: it stands below those of a lower one.
     pub(super) rank: usize,
     /// True if the last action or the lesson's step is about it.
@@ -319,6 +321,7 @@ impl Slots {
             created: Time::ZERO,
             lanes: LaneSlots::default(),
             origins: Vec::new(),
+            original: None,
             rank: 0,
             is_topic: false,
         }));

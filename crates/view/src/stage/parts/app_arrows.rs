@@ -11,11 +11,11 @@ use super::flows::entry_ports;
 use super::places::AppPlace;
 use crate::model::{AppArrow, AppPill, ConsumerForm, Path, Point, Rect, Stage, StreamRow, UpState};
 use crate::query::bucket::Watcher;
-use crate::stage::layout::routing::{Port, Router};
+use crate::stage::layout::routing::{OBSTACLE_DISTANCE, Port, Router};
 use crate::stage::layout::{ClusterLayout, StreamRowPlace};
 
-/// The horizontal distance up to which an arrow is drawn straight, without a sideways leg.
-const MAX_STRAIGHT_OFFSET: f64 = 18.0;
+/// The width at each end of a card from which no arrow leaves.
+const CORNER_WIDTH: f64 = 14.0;
 /// The distance from its app at which a message appears, so that it does not cover the app's text.
 const START_OFFSET: f64 = 8.0;
 /// The depth to which a message sinks into the frame when it lands at its cell.
@@ -60,13 +60,11 @@ pub(super) fn draw(
                     [frame.right(), card.rect.x].map(|x| Point::new(x, card.rect.centre().y));
                 Some(to_reader(router.add(&ends)))
             } else if card.rect.y > frame.y && card.rect.right() > frame.x && reads.is_some() {
-                let path = arrow_straight_down(router, frame, card.rect);
-                if let Some(path) = &path
-                    && lane.is_none()
-                {
+                let path = arrow_to_reader(router, frame, card.rect);
+                if lane.is_none() {
                     add_consumer(cx, stream, card, path.point(0.0), stream_row);
                 }
-                path.map(to_reader)
+                Some(to_reader(path))
             } else if writes || reads.is_some() {
                 let path = if place.is_compared && card.rect.right() < frame.x {
                     arrow_from_left(router, card.rect, place)
@@ -103,12 +101,22 @@ fn is_cut_off(cx: StageContext<'_>, app: ProcId) -> bool {
         .is_some_and(Link::is_faulty)
 }
 
-/// Returns the arrow from one box straight down to the middle of another, if nothing is between them.
-fn arrow_straight_down(router: &mut Router, from: Rect, to: Rect) -> Option<Path> {
-    let x = router
-        .straight(from, to.y, to.centre().x, &[])
-        .filter(|x| (to.x..to.right()).contains(x))?;
-    Some(router.add(&[Point::new(x, from.bottom()), Point::new(x, to.y)]))
+/// Returns the arrow from a stream down to a card: straight if nothing is between them.
+fn arrow_to_reader(router: &mut Router, stream: Rect, card: Rect) -> Path {
+    let middle = card.centre().x;
+    if let Some(x) = router.straight(stream, card.y, middle, &[])
+        && (card.x..card.right()).contains(&x)
+    {
+        return router.add(&[Point::new(x, stream.bottom()), Point::new(x, card.y)]);
+    }
+    let exits = [stream.x + CORNER_WIDTH, stream.centre().x, stream.right() - CORNER_WIDTH];
+    let [left, right] = Port::at_sides(card, 0.0);
+    let top = Port {
+        at: Point::new(middle, card.y),
+        outside: Point::new(middle, card.y - OBSTACLE_DISTANCE),
+        cost: 0.0,
+    };
+    router.around(&exits.map(|x| Port::below(stream, x, 0.0)), &[top, left, right], &[])
 }
 
 /// Returns whether a card stands at the end of a lane.
@@ -169,9 +177,9 @@ fn arrow_from_above(
     place: &StreamRowPlace,
     stream_row: &StreamRow,
 ) -> Path {
-    let ports = entry_ports(place, stream_row);
     let x = card.centre().x;
-    let x = if (ports[0].at.x - x).abs() < MAX_STRAIGHT_OFFSET { ports[0].at.x } else { x };
+    let ports = entry_ports(place, stream_row, x);
+    let x = if (ports[0].at.x - x).abs() < card.w / 2.0 - CORNER_WIDTH { ports[0].at.x } else { x };
     router.down(card, x, ports[0], &[]).unwrap_or_else(|| {
         let [left, right] = Port::at_sides(card, SIDE_EXIT_COST);
         router.around(&[Port::below(card, x, 0.0), left, right], &ports, &[])

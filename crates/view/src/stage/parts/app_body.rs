@@ -195,17 +195,19 @@ fn add_tasks(
         cx,
         place,
         tasks,
-        Rect::new(rect.x + PAD, rect.y + BODY_TOP, rect.w - 2.0 * PAD, 20.0),
+        Rect::new(rect.x + PAD, rect.y + BODY_TOP - 1.0, rect.w - 2.0 * PAD, 20.0),
         card,
     );
     let Some(activity) = card.activity.take() else { return };
-    let status = |text: &str| body_line(card, text, rect.h - 11.0, activity.style, activity.tone);
+    // Without a task, the state takes its place.
+    let status_y = if tasks.is_empty() { BODY_TOP + 18.0 } else { rect.h - 12.0 };
+    let status = |text: &str| body_line(card, text, status_y, activity.style, activity.tone);
     let long_or_short = |long: &str, short: &str| {
         status(if activity.style.width(long) <= rect.w - 2.0 * PAD { long } else { short })
     };
     match (&mut timer, client.and_then(Client::activity)) {
         (Some(timer), _) => {
-            timer.bar = Rect { y: rect.y + BODY_TOP + 25.0, h: 4.0, ..timer.bar };
+            timer.bar = Rect { y: rect.bottom() - 7.5, h: 3.5, ..timer.bar };
             let words = match tasks.len() {
                 ..=1 => vec!["Working,".to_owned()],
                 held => {

@@ -7,7 +7,7 @@ use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::world::bucket::SubjectKind;
 use windtunnel_engine::world::{ClientSpec, Role, World};
 
-use crate::base::format::escaped;
+use crate::base::format::{count, escaped};
 use crate::base::names::Names;
 use crate::base::palette::Token;
 use crate::model::caption_builder::inbox_owner;
@@ -119,10 +119,12 @@ fn activity_text(
     let subscribed = subscribed.or_else(|| watch_text(client?));
     subscribed.unwrap_or_else(|| {
         match role {
-            Role::Publisher => "client",
+            Role::Publisher | Role::Console if client.is_some_and(|it| it.open_ops() > 0) => {
+                "waiting"
+            }
+            Role::Publisher | Role::Console => "idle",
             Role::Subscriber => "subscriber",
             Role::Worker => "worker",
-            Role::Console => "nats",
             Role::Wire => "from outside",
             Role::Program => "program",
         }
@@ -207,6 +209,9 @@ fn last_call_text(client: &Client) -> Option<String> {
         Some(Outcome::Kv(Ok(KvResult::Revision(revision)))) => format!("got revision {revision}"),
         Some(Outcome::Kv(Ok(KvResult::Entry(entry)))) => {
             format!("got {} = {}", entry.key, escaped(&entry.value, MAX_VALUE_CHARS))
+        }
+        Some(Outcome::Kv(Ok(KvResult::Entries(entries)))) => {
+            format!("got {}", count(entries.len() as u64, "revision"))
         }
         Some(Outcome::Kv(Err(_))) => "got an error".to_owned(),
         Some(Outcome::Replies(replies)) => format!("got {}", replies.first()?.text()),

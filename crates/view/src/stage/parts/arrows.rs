@@ -37,6 +37,7 @@ pub(super) fn draw(
         stream_title::add(cx, placer, place.stream, &crossing_xs, stream_row);
     }
     flows::add_labels(cx, placer, &mut stage.flows);
+    stage.copy_paths = flows::copy_paths(cx, stage);
 }
 
 /// Returns the things that arrows pass around. Slots count even while they are empty, so that an arrow keeps

@@ -110,7 +110,8 @@ pub(super) fn add_note(
     panel.warning = Some(on_lower_edge(panel.rect, &warning, placer));
 }
 
-/// Adds the latency between a region's apps and their servers, if it is long enough to be seen.
+/// Adds the latency between a region's apps and their servers, if it is long enough to be seen, and either
+/// differs from the region's own or belongs to the selection.
 fn add_app_latency(
     cx: StageContext<'_>,
     cluster: ClusterId,
@@ -125,6 +126,11 @@ fn add_app_latency(
     let Some(longest) = latencies.last().filter(|longest| **longest >= MIN_SHOWN_LATENCY) else {
         return;
     };
+    let usual = world.topology().clusters[cluster].access.latency;
+    let has_selected_app = matches!(cx.attention.selection, Some(Entity::App(app)) if world.cluster_of(*app) == Some(cluster));
+    if *longest == usual && !panel.selected && !has_selected_app {
+        return;
+    }
     let time = format!("{}{}", if latencies.len() > 1 { "up to " } else { "" }, brief(*longest));
     let beside = Point::new(panel.name.rect().right() + 10.0, panel.name.at.y);
     let below = Point::new(panel.name.at.x, panel.name.at.y + 14.0);
@@ -164,6 +170,10 @@ pub(super) fn on_lower_edge(panel: Rect, plate: &Pill, placer: &mut LabelPlacer)
     } else {
         left
     };
+    // The cards of a crowded region reach almost to its edge.
+    let lower = pill.moved(Point::new(0.0, pill.rect.h / 3.0));
+    let pill =
+        if !placer.is_free(&pill.rect) && placer.is_free(&lower.rect) { lower } else { pill };
     placer.take(pill.rect);
     pill
 }

@@ -9,7 +9,9 @@ use crate::base::entity::Entity;
 use crate::base::format::grouped;
 use crate::base::palette::Token;
 use crate::events::related::Related;
-use crate::model::{Anchor, FlowLine, Label, Path, Pill, Point, Rect, Stage, StreamRow, TextStyle};
+use crate::model::{
+    Anchor, CopyPath, FlowLine, Label, Path, Pill, Point, Rect, Stage, StreamRow, TextStyle,
+};
 use crate::query::flow::Flow;
 use crate::stage::layout::StreamRowPlace;
 use crate::stage::layout::labels::{LabelPlacer, fit, plate};
@@ -33,6 +35,9 @@ const SPOT_STEP: f64 = 6.0;
 const MAX_SPOTS_PER_LEG: usize = 40;
 /// The length of the arrow from an origin that does not exist.
 const STUB_LENGTH: f64 = 22.0;
+
+/// The distance from the first cell of an empty stream within which an arrow stays straight.
+const EMPTY_STREAM_REACH: f64 = 130.0;
 
 /// A stream at an end of an arrow.
 #[derive(Clone, Copy)]
@@ -81,7 +86,6 @@ pub(super) fn draw(cx: StageContext<'_>, router: &mut Router, stage: &Stage) -> 
             FlowLine {
                 entity: flow.entity(),
                 origin: from.and(flow.origin_entity()),
-                consumer: flow.view.and_then(|source| source.consumer().cloned()),
                 path: match from {
                     Some(from) => route(cx, router, from, to),
                     None => stub(router, to),
@@ -108,7 +112,7 @@ fn route(cx: StageContext<'_>, router: &mut Router, from: End<'_>, to: End<'_>) 
     let copy = to.place.rect;
     let overlap = origin.x.max(copy.x)..origin.right().min(copy.right());
     let x = f64::midpoint(overlap.start, overlap.end);
-    let ports = entry_ports(to.place, to.stream_row);
+    let mut ports = entry_ports(to.place, to.stream_row, x);
     if !from.place.is_line && !to.place.is_line {
         if let Some(path) = router.down(origin, x, ports[0], &walls) {
             return path;
@@ -122,12 +126,53 @@ fn route(cx: StageContext<'_>, router: &mut Router, from: End<'_>, to: End<'_>) 
             return router.add(&[Point::new(x, origin.y), Point::new(x, copy.bottom())]);
         }
     }
-    router.around(&exit_ports(from.place, x), &ports, &walls)
+    let mut exits = exit_ports(from.place, x);
+    if from.cluster != to.cluster && from.place.is_line && to.place.is_line {
+        lead_out_of(cx.layout.clusters[from.cluster].panel, &mut exits);
+        lead_out_of(cx.layout.clusters[to.cluster].panel, &mut ports);
+    }
+    router.around(&exits, &ports, &walls)
+}
+
+/// Lets the ports near the sides of a panel reach beyond it, so that no arrow runs along its frame.
+fn lead_out_of(panel: Rect, ports: &mut [Port]) {
+    let distance = 2.0 * OBSTACLE_DISTANCE;
+    for port in ports {
+        if port.outside.x < panel.x + distance {
+            port.outside.x = panel.x - distance;
+        } else if port.outside.x > panel.right() - distance {
+            port.outside.x = panel.right() + distance;
+        }
+    }
+}
+
+/// Returns the way of the copies of each flow: its arrow or, if that is not drawn, a straight line from cell
+/// to cell.
+pub(super) fn copy_paths(cx: StageContext<'_>, stage: &Stage) -> Vec<CopyPath> {
+    let inlet = |stream: &Entity| {
+        let row = stage.stream_rows.iter().find(|row| row.entity == *stream)?;
+        Some(Point::new(row.inlet_x, row.rect.centre().y))
+    };
+    let copy_path = |flow: &Flow<'_>| {
+        let origin = flow.origin_entity()?;
+        let copy = Entity::Stream { cluster: flow.cluster, name: Arc::clone(flow.stream) };
+        let arrow = stage.flows.iter().find(|line| line.entity == flow.entity());
+        let path = match arrow {
+            Some(line) => line.path.clone(),
+            None => Path::Legs(vec![inlet(&origin)?, inlet(&copy)?]),
+        };
+        let has_room = flow.origin_cluster == Some(flow.cluster)
+            && arrow.is_some_and(|line| line.plate.is_none() && !line.joins_lines);
+        let consumer = Arc::clone(flow.view?.consumer()?);
+        Some(CopyPath { consumer, origin, to: flow.cluster, path, is_brief: !has_room })
+    };
+    cx.flows.iter().filter_map(copy_path).collect()
 }
 
 /// Returns the short arrow into a stream whose origin does not exist.
 fn stub(router: &mut Router, to: End<'_>) -> Path {
-    let Port { mut at, mut outside, .. } = entry_ports(to.place, to.stream_row)[0];
+    let Port { mut at, mut outside, .. } =
+        entry_ports(to.place, to.stream_row, to.stream_row.inlet_x)[0];
     if !to.place.is_line {
         // Its red tip must not lie on that of a healthy arrow.
         let has_room = at.x + 3.0 * STUB_LENGTH < to.place.rect.right();
@@ -147,14 +192,24 @@ pub(super) fn exit_ports(place: &StreamRowPlace, x: f64) -> Vec<Port> {
     ports
 }
 
-/// Returns the ports at which an arrow can enter a stream, the best first.
-pub(super) fn entry_ports(place: &StreamRowPlace, stream_row: &StreamRow) -> Vec<Port> {
+/// Returns the ports at which an arrow can enter a stream, the best first. An arrow that comes down at
+/// `from_x` stays straight if it still hits the cell that is being written.
+pub(super) fn entry_ports(
+    place: &StreamRowPlace,
+    stream_row: &StreamRow,
+    from_x: f64,
+) -> Vec<Port> {
     let mut ports = sides(place);
     if place.is_line {
         ports.reverse();
         return ports;
     }
-    let x = stream_row.inlet_x.max(title_end(stream_row) + 10.0).min(place.rect.right() - 8.0);
+    let reach = stream_row
+        .cells
+        .last()
+        .map_or(EMPTY_STREAM_REACH, |cell| cell.rect.w / 2.0 - OBSTACLE_DISTANCE);
+    let x = if (from_x - stream_row.inlet_x).abs() < reach { from_x } else { stream_row.inlet_x };
+    let x = x.max(title_end(stream_row) + 10.0).min(place.rect.right() - 8.0);
     let outside = Point::new(
         x,
         place.with_title().y

@@ -24,6 +24,9 @@ const LABEL_POSITIONS: [f64; 9] = [0.5, 0.38, 0.62, 0.28, 0.72, 0.2, 0.8, 0.12, 
 /// The distance from a line to the text of its fault, whose sign is on the line.
 const FAULT_LABEL_DISTANCE: f64 = 16.0;
 
+/// The length from which a horizontal line has room for the word "gateway".
+const MIN_NAMED_LENGTH: f64 = 110.0;
+
 /// Draws all gateways.
 pub(super) fn draw(
     cx: StageContext<'_>,
@@ -77,9 +80,13 @@ fn gateway(
     } else {
         [0.0, -FAULT_LABEL_DISTANCE]
     };
+    // Between neighbours, a longer plate would reach their servers.
+    let is_short =
+        !line.is_band && line.path.point(0.0).distance(line.path.point(1.0)) < MIN_NAMED_LENGTH;
+    let prefix = if is_short && line.path.direction(0.5).y == 0.0 { "" } else { prefix };
     let pill = [format!("{prefix}{state_text}"), state_text].iter().find_map(|text| {
-        if let Some(band) = line.band {
-            return beside_band(placer, &line, band, text, tone);
+        if line.is_band {
+            return beside_band(placer, &line, text, tone);
         }
         let mut places =
             sides.into_iter().flat_map(|by| LABEL_POSITIONS.map(|t| line.path.beside(t, by)));

@@ -4,15 +4,12 @@ use windtunnel_engine::kernel::{LinkSpec, ProcId};
 use windtunnel_engine::world::{self, ClusterId, ClusterLink, World};
 
 use super::StageContext;
-use super::links::{MIN_BAND_CLEARANCE, has_leaf_line, line, state, with_label};
+use super::links::{has_leaf_line, line, state, with_label};
 use crate::base::entity::Entity;
 use crate::base::format::{count, link_properties};
-use crate::model::{Band, FlowLine, LinkKind, LinkLine, LinkState, Path, Point, Rect};
+use crate::model::{FlowLine, LinkKind, LinkLine, LinkState, Path, Point, Rect};
 use crate::stage::layout;
 use crate::stage::layout::labels::LabelPlacer;
-
-/// The distance from an arrow at which a label clears the chips that travel on it.
-const CHIP_CLEARANCE: f64 = 64.0;
 
 /// Two regions that one line joins.
 pub(super) struct Join<'a> {
@@ -20,7 +17,7 @@ pub(super) struct Join<'a> {
     /// The regions, the lower index first.
     pub(super) clusters: [ClusterId; 2],
     pub(super) path: Path,
-    pub(super) band: Option<Band>,
+    pub(super) is_band: bool,
 }
 
 impl Join<'_> {
@@ -50,8 +47,8 @@ pub(super) fn joins<'a>(cx: StageContext<'a>, flows: &[FlowLine]) -> Vec<Join<'a
     let links_with_paths = links.into_iter().zip(ends).zip(paths);
     let join = |((link, (first, second)), path)| {
         let clusters = [first, second];
-        let (shared, band) = along_flow(cx, clusters, flows).unzip();
-        Join { link, clusters, band, path: shared.map_or(path, Path::Legs) }
+        let shared = along_flow(cx, clusters, flows);
+        Join { link, clusters, is_band: shared.is_some(), path: shared.map_or(path, Path::Legs) }
     };
     links_with_paths.map(join).collect()
 }
@@ -63,7 +60,7 @@ fn along_flow(
     cx: StageContext<'_>,
     clusters: [ClusterId; 2],
     flows: &[FlowLine],
-) -> Option<(Vec<Point>, Band)> {
+) -> Option<Vec<Point>> {
     let [a, b] = clusters.map(|cluster| &cx.layout.clusters[cluster]);
     let edges = if a.panel.y < b.panel.y {
         [a.panel.bottom(), b.panel.y]
@@ -82,9 +79,7 @@ fn along_flow(
     };
     flows.iter().filter(joins_them).find_map(|flow| {
         let leg = flow.path.legs().map(|[from, to]| Rect::between(from, to)).find(is_across)?;
-        // Beside a label, messages show only their numbers.
-        let clearance = if flow.plate.is_some() { MIN_BAND_CLEARANCE } else { CHIP_CLEARANCE };
-        Some((edges.map(|y| Point::new(leg.x, y)).into(), Band { clearance }))
+        Some(edges.map(|y| Point::new(leg.x, y)).into())
     })
 }
 
@@ -143,7 +138,7 @@ pub(super) fn bundled_line(
     let mut drawn = LinkLine {
         bundled: others.to_vec(),
         state: line_state,
-        band: join.band,
+        is_band: join.is_band,
         ..line(cx, a, b, join.path.clone(), None)
     };
     for [a, b] in others {

@@ -10,14 +10,12 @@ use crate::base::entity::Entity;
 use crate::base::format::{link_properties, loss};
 use crate::base::palette::Token;
 use crate::model::{
-    AppPill, Band, LinkKind, LinkLine, LinkState, Path, Pill, Point, Rect, ServerHex, Stage,
-    UpState,
+    AppPill, BAND_CLEARANCE, LinkKind, LinkLine, LinkState, Path, Pill, Point, Rect, ServerHex,
+    Stage, UpState,
 };
 use crate::stage::layout::labels::{LabelPlacer, plate};
 use crate::text::caption::a11y;
 
-/// The minimum distance from the middle of a band to its label.
-pub(super) const MIN_BAND_CLEARANCE: f64 = 24.0;
 /// The minimum length of a straight link between two servers. A shorter one could not show its fault.
 const MIN_STRAIGHT_LENGTH: f64 = 18.0;
 /// The width of a hexagon, relative to the distance between its upper and its lower corner.
@@ -215,7 +213,7 @@ pub(super) fn line(
         bundled: Vec::new(),
         names: [Arc::from(world.name(a)), Arc::from(world.name(b))],
         path,
-        band: None,
+        is_band: false,
         state: link.map_or(LinkState::Ok, |link| state(link, a < b)),
         connected: false,
         pill: None,
@@ -261,14 +259,28 @@ pub(super) fn with_label(
     let is_named =
         line.kind == LinkKind::Leaf && links.any(|link| link.kind == world::LinkKind::Gateway);
     let named = if is_named { text.as_ref().map(|text| format!("leaf {text}")) } else { None };
+    // A line that passes other regions names its ends, because its label may stand beside any of them.
+    let passes_others = line.kind == LinkKind::Leaf && line.path.legs().count() > 2;
+    let [one, other] = line.ends.map(|server| cx.names.world().cluster_name(server));
+    let with_ends = if passes_others {
+        text.as_ref().map(|text| format!("{one} – {other}: {text}"))
+    } else {
+        None
+    };
     let is_passable = matches!(line.state, LinkState::Ok | LinkState::Lossy);
     let unusual_spec = if is_unusual && is_passable { spec } else { None };
     let short = unusual_spec.map(|spec| match spec.loss.numerator {
         0 => spec.latency.to_string(),
         _ => format!("{} lost", loss(&spec)),
     });
-    line.pill =
-        named.into_iter().chain(text).chain(short).find_map(|text| pill(cx, placer, &line, &text));
+    line.pill = with_ends.and_then(|text| between_regions(cx, placer, &line, &text));
+    if line.pill.is_none() {
+        line.pill = named
+            .into_iter()
+            .chain(text)
+            .chain(short)
+            .find_map(|text| pill(cx, placer, &line, &text));
+    }
     line.a11y = a11y::link(cx.names, &line, spec);
     line
 }
@@ -297,8 +309,8 @@ fn pill(
 ) -> Option<Pill> {
     let has_fault = !matches!(line.state, LinkState::Ok);
     let tone = if has_fault { Token::Fault } else { Token::Text };
-    if let Some(band) = line.band {
-        return beside_band(placer, line, band, text, tone);
+    if line.is_band {
+        return beside_band(placer, line, text, tone);
     }
     // Several positions are tried, so that the labels of crossing links do not collide. The sign of a broken
     // link is in its middle, so its label stands beside it.
@@ -315,15 +327,32 @@ fn pill(
         .find_map(|at| placer.plate_at(at, text, tone))
 }
 
-/// Returns a plate beside the band of a link, if possible clear of the messages that travel in it.
+/// Returns a plate that touches a line where that passes the gap below a region.
+fn between_regions(
+    cx: StageContext<'_>,
+    placer: &mut LabelPlacer,
+    line: &LinkLine,
+    text: &str,
+) -> Option<Pill> {
+    let tone = if line.state == LinkState::Ok { Token::Text } else { Token::Fault };
+    let leg =
+        line.path.legs().map(|[a, b]| Rect::between(a, b)).max_by(|a, b| a.h.total_cmp(&b.h))?;
+    let pill = plate(Point::default(), text, tone);
+    let inwards = (cx.layout.bounds.centre().x - leg.x).signum();
+    let gaps = cx.layout.clusters.iter().map(|it| it.panel.bottom() + pill.rect.h / 2.0 + 2.0);
+    gaps.filter(|y| (leg.y..leg.bottom()).contains(y))
+        .map(|y| pill.moved(Point::new(leg.x + inwards * pill.rect.w / 2.0, y)))
+        .find(|pill| placer.try_take(pill.rect))
+}
+
+/// Returns a plate beside the band of a link, clear of the messages that travel in it.
 pub(super) fn beside_band(
     placer: &mut LabelPlacer,
     line: &LinkLine,
-    band: Band,
     text: &str,
     tone: Token,
 ) -> Option<Pill> {
-    let distances = [band.clearance, MIN_BAND_CLEARANCE, -band.clearance, -MIN_BAND_CLEARANCE];
+    let distances = [BAND_CLEARANCE, -BAND_CLEARANCE];
     [0.5, 0.2, 0.8].into_iter().find_map(|t| {
         let pill = plate(line.path.point(t), text, tone);
         let at = |by: f64| pill.moved(Point::new(by + by.signum() * pill.rect.w / 2.0, 0.0));

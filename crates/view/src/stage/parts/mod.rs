@@ -59,7 +59,7 @@ use super::layout::labels::LabelPlacer;
 use super::layout::{Layout, Slots};
 use crate::base::names::Names;
 use crate::events::related::Related;
-use crate::model::{LayoutHints, Legend, Point, Rect, Stage, UpState};
+use crate::model::{BAND_CLEARANCE, LayoutHints, Legend, Point, Rect, Stage, UpState};
 use crate::query::flow::Flow;
 use crate::text::caption::a11y;
 
@@ -151,14 +151,10 @@ pub fn build(
     stage.links.extend(link_bundles::draw(cx, &mut placer, &joins));
     let within_regions = links::draw(cx, &mut placer, &stage);
     stage.links.extend(within_regions);
-    for link in stage.links.iter().filter(|link| link.band.is_some()) {
+    for link in stage.links.iter().filter(|link| link.is_band) {
         let [from, to] = [0.0, 1.0].map(|end| link.path.point(end));
         let middle = Rect::between(from, to);
-        placer.take(Rect {
-            x: middle.x - links::MIN_BAND_CLEARANCE / 2.0,
-            w: links::MIN_BAND_CLEARANCE,
-            ..middle
-        });
+        placer.take(Rect { x: middle.x - BAND_CLEARANCE / 2.0, w: BAND_CLEARANCE, ..middle });
     }
     flows::add_counts(cx, &mut placer, &mut stage.flows);
     links::label_selected_and_hovered(cx, &mut placer, &mut stage.links);

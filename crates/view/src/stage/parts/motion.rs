@@ -239,7 +239,7 @@ fn stage_placer(stage: &Stage) -> LabelPlacer {
     }
     for server in &stage.servers {
         placer.take(Rect::around(server.centre, server.radius));
-        for label in server.leads.iter().chain(&server.words) {
+        for label in &server.words {
             placer.take(label.rect());
         }
     }

@@ -280,31 +280,22 @@ fn route_along_flow<'a>(
         return None;
     }
     let consumer = Delivery::from_message(sent.frame.message()?)?.consumer;
-    let line = stage.flows.iter().find(|line| line.consumer.as_ref() == Some(&consumer))?;
-    let origin = stage
-        .stream_rows
-        .iter()
-        .find(|stream_row| Some(&stream_row.entity) == line.origin.as_ref())?;
-    let (
-        Entity::Stream { cluster: origin_cluster, .. },
-        Entity::Flow { cluster: copy_cluster, .. },
-    ) = (&origin.entity, &line.entity)
-    else {
-        return None;
-    };
+    let way = stage.copy_paths.iter().find(|way| way.consumer == consumer)?;
+    let origin = stage.stream_rows.iter().find(|stream_row| stream_row.entity == way.origin)?;
+    let Entity::Stream { cluster: origin_cluster, .. } = &origin.entity else { return None };
     let position = |server: ProcId| match names.world().cluster_of(server) {
         Some(cluster) if cluster == *origin_cluster => 0.0,
-        Some(cluster) if cluster == *copy_cluster => 1.0,
+        Some(cluster) if cluster == way.to => 1.0,
         _ => 0.5,
     };
     Some(PacketPath {
-        path: line.path.clone(),
-        part: if origin_cluster == copy_cluster {
+        path: way.path.clone(),
+        part: if *origin_cluster == way.to {
             0.0..1.0
         } else {
             position(ends[0])..position(ends[1])
         },
         stream: Some(origin),
-        is_brief: line.plate.is_some() || line.joins_lines,
+        is_brief: way.is_brief,
     })
 }

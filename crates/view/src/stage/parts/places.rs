@@ -8,7 +8,7 @@ use windtunnel_engine::world::bucket::BucketKind;
 use windtunnel_engine::world::{ClientSpec, ClusterId, ConsumerView, Role, StreamView};
 
 use super::consumer_words::{consumers_in_use, entity, has_lane};
-use super::context::{Attention, StreamPlace, stream_key};
+use super::context::{Attention, StreamPlace, stream_entity, stream_key};
 use super::copy_status::filtered_copies;
 use super::lane_state::LaneState;
 use crate::base::entity::Entity;
@@ -162,6 +162,11 @@ impl<'a> SlotAssigner<'a> {
                 }),
                 keys: 0,
             });
+            let is_mirror = stream.config().is_some_and(|config| config.mirror.is_some());
+            let origin = entering.clone().find_map(Flow::origin_entity);
+            let original = if is_mirror { origin } else { Some(stream_entity(stream)) };
+            // A promoted mirror keeps its row.
+            slot.original = slot.original.take().or_else(|| stream_of(&original?));
             let local = entering.filter(|flow| flow.origin_cluster == Some(stream.cluster));
             let origins: Vec<Arc<str>> =
                 local.map(|flow| flow.source.name.as_str().into()).collect();

@@ -8,13 +8,15 @@ use super::{StageContext, server_roles, stream_health, up_state};
 use crate::base::entity::Entity;
 use crate::base::palette::Token;
 use crate::model::{Anchor, Label, Point, Rect, ServerHex, TextStyle, UpState};
-use crate::stage::layout::ClusterLayout;
 use crate::stage::layout::labels::{LabelPlacer, fit, plate};
 use crate::text::caption::a11y;
 
 /// The size of the place for a crown or a cross.
 const SIGN_WIDTH: f64 = 16.0;
 const SIGN_HEIGHT: f64 = 12.0;
+
+/// The most streams with which a folded region shows their leaders unasked.
+const MAX_CROWNED_STREAMS: usize = 2;
 
 /// Draws all servers, cluster by cluster.
 pub(super) fn draw(
@@ -38,8 +40,8 @@ pub(super) fn draw(
                     has_unnamed_faults &= !role.names_faults;
                     replica_a11y = role.a11y;
                 }
-                None if cx.has_one_server() => {}
-                None => add_crown(cx, id, layout, selection, &mut hex),
+                None if cluster.servers.len() == 1 => {}
+                None => add_crown(cx, id, selection, &mut hex),
             }
             // That a server does not run is visible anyway.
             if has_unnamed_faults && hex.state == UpState::Up {
@@ -47,7 +49,7 @@ pub(super) fn draw(
                 hex.mark = Some(plate(at, "!", Token::Fault));
             }
             placer.take(hex.rect());
-            for label in hex.leads.iter().chain(&hex.words) {
+            for label in &hex.words {
                 placer.take(label.rect());
             }
             hex.a11y = a11y::server(cx.names, cx.streams, cx.faults, &hex, replica_a11y);
@@ -69,7 +71,7 @@ fn hexagon(
     let state = up_state(world.sim().state(process));
     let meta = world.server(process).and_then(|server| server.meta());
     let entity = Entity::Server(process);
-    let sign_y = centre.y - radius - SIGN_HEIGHT - 2.0;
+    let sign_y = centre.y - radius - SIGN_HEIGHT - 1.0;
     ServerHex {
         selected: cx.selected.is_focus(&entity),
         highlighted: cx.hovered.process(process),
@@ -88,7 +90,6 @@ fn hexagon(
         state,
         crowned: false,
         sign: Rect::new(centre.x - SIGN_WIDTH / 2.0, sign_y, SIGN_WIDTH, SIGN_HEIGHT),
-        leads: None,
         words: Vec::new(),
         cut_off: None,
         meta_leader: meta.is_some_and(|meta| meta.is_leader() && state != UpState::Down),
@@ -99,16 +100,11 @@ fn hexagon(
 }
 
 /// Crowns a server of a folded region if it leads any stream or, while a stream or consumer of the region is
-/// selected, that one.
-fn add_crown(
-    cx: StageContext<'_>,
-    at: ClusterId,
-    layout: &ClusterLayout,
-    selection: Option<&Entity>,
-    hex: &mut ServerHex,
-) {
+/// selected, that one. Among many streams, nearly every server leads one, which says nothing.
+fn add_crown(cx: StageContext<'_>, at: ClusterId, selection: Option<&Entity>, hex: &mut ServerHex) {
     let server = hex.process;
-    let led_streams = cx.streams.iter().filter(|stream| {
+    let is_crowded = cx.streams.iter().filter(|it| it.cluster == at).count() > MAX_CROWNED_STREAMS;
+    let mut led_streams = cx.streams.iter().filter(|stream| {
         stream.leader() == Some(server)
             || stream_health::rivals(stream).iter().any(|rival| rival.server == server)
     });
@@ -116,25 +112,13 @@ fn add_crown(
         match selection {
             Some(
                 Entity::Stream { cluster, name } | Entity::Message { cluster, stream: name, .. },
-            ) if *cluster == at => led_streams.filter(|stream| stream.name == name).count(),
+            ) if *cluster == at => led_streams.any(|stream| stream.name == name),
             // It is the consumer's own leader that delivers the messages.
             Some(Entity::Consumer { cluster, stream, name }) if *cluster == at => {
                 let consumer = cx.names.world().consumer(at, stream, name);
-                usize::from(consumer.is_some_and(|it| it.leader() == Some(server)))
+                consumer.is_some_and(|it| it.leader() == Some(server))
             }
-            _ => led_streams.count(),
+            _ => !is_crowded && led_streams.next().is_some(),
         };
-    hex.crowned = leads > 0 && hex.state == UpState::Up;
-    if leads > 1 {
-        let right = Label {
-            text: leads.to_string(),
-            at: Point::new(hex.sign.right() + 1.0, hex.sign.bottom() - 2.0),
-            anchor: Anchor::Start,
-            style: TextStyle::SmallMono,
-            tone: Token::Muted,
-        };
-        let fits = right.rect().right() <= layout.panel.right();
-        let at = Point::new(hex.sign.x - 1.0, right.at.y);
-        hex.leads = Some(if fits { right } else { Label { at, anchor: Anchor::End, ..right } });
-    }
+    hex.crowned = leads && hex.state == UpState::Up;
 }

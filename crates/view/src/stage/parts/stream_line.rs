@@ -1,5 +1,7 @@
 //! A stream that is collapsed to a line: its newest cells, or its keys or objects, and its state.
 
+use windtunnel_engine::kernel::ProcState;
+
 use super::bucket_rows::{Contents, Entry};
 use super::fullness::Usage;
 use super::harm::Tally;
@@ -36,7 +38,11 @@ pub(super) fn fill(
         tone,
     };
     let harm = Tally::in_stream(cx, stream).first().map(|worst| (vec![worst.text()], Token::Fault));
-    let status = flow_status::status_texts(cx, stream);
+    // A region that is down says so once, for all its streams.
+    let world = cx.names.world();
+    let is_dark =
+        world.processes_of(stream.cluster).all(|it| world.sim().state(it) == Some(ProcState::Down));
+    let status = if is_dark { None } else { flow_status::status_texts(cx, stream) };
     let is_failing = status.as_ref().is_some_and(|(_, tone)| *tone == Token::Fault);
     let (states, tone) =
         if is_failing { status } else { harm.or(status) }.unwrap_or((Vec::new(), Token::Ack));
@@ -89,6 +95,7 @@ pub(super) fn fill(
         }
         None => {
             let row = cells::draw(cx, sequences, &[], rest, 0.0);
+            stream_row.inlet_x = row.inlet_x;
             stream_row.cells = row.cells;
             stream_row.range_labels = row.range_labels;
             stream_row.harm_ranges = row.harm_ranges;
