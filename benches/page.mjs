@@ -1,6 +1,7 @@
-// Measures the built page in headless Chromium, with the scene `whole-picture`: the cost of a frame, the
-// memory after an hour, the speed of the engine and the size of the module. `cargo xtask bench --page` runs
-// it; $DIST names another build than dist/, and $PARTS some of size, frames and hour.
+// Measures the built page in headless Chromium: the cost of a frame on the start page and in playgrounds,
+// the memory after an hour, the speed of the engine and the size of the module. `cargo xtask bench --page`
+// runs it. $DIST names another build than dist/, $BEFORE an earlier build whose frames are measured in turn
+// with these, and $PARTS some of size, frames and hour.
 //
 // Times are CPU time of the page's thread, and each frame lasts 1/60 s for the page, however long it really
 // takes. So every run does the same work, and other load on the machine matters little.
@@ -54,7 +55,7 @@ async function open(address, session) {
   });
   const devtools = await context.newCDPSession(page);
   await devtools.send("Performance.enable", { timeDomain: "threadTicks" });
-  await page.goto(host.url + address);
+  await page.goto(address);
   await started(page);
   async function metrics() {
     const [{ metrics }, frames] = await Promise.all([
@@ -76,7 +77,7 @@ async function play(page, pace) {
   await page.getByTestId("play").click();
 }
 
-/** Prints the milliseconds per frame of a page that plays. */
+/** Prints the milliseconds per frame of a page that plays, and returns their total. */
 async function measureFrames(what, { page, metrics }) {
   async function after(count) {
     const end = (await metrics()).frames + count;
@@ -91,6 +92,7 @@ async function measureFrames(what, { page, metrics }) {
   const parts = `script ${script.toFixed(1)}, style ${style.toFixed(1)}, layout ${layout.toFixed(1)}`;
   const all = `with painting and all else ${ms("TaskDuration").toFixed(1)}`;
   console.log(`a frame ${what}: ${(script + style + layout).toFixed(1)} ms (${parts}; ${all})`);
+  return ms("TaskDuration");
 }
 
 function size() {
@@ -104,25 +106,36 @@ function size() {
   console.log(`the module: ${raw} MB, ${packed} MB with gzip`);
 }
 
+/** The pages whose frames are measured, each with the button that makes it busy. */
+const PAGES = [
+  { what: "of the start page", address: "" },
+  { what: "of Work queue", address: "playground-work-queue.html", button: "Add five" },
+  { what: "of The whole picture, shops open", address: `playground-${SCENE}.html`, button: /^Open .* shops/ },
+];
+
+async function framesOf({ what, address, button }, { url }) {
+  const opened = await open(url + address);
+  if (button) await opened.page.getByRole("button", { name: button }).click();
+  const total = await measureFrames(what, opened);
+  await opened.close();
+  return total;
+}
+
 async function frames() {
-  for (const [what, pace, tab] of [
-    ["at the default speed"],
-    ["at clock 1x", "clock-1"],
-    ["at clock 1x, with the sequence diagram", "clock-1", "Sequence"],
-  ]) {
-    const opened = await open(`scene-${SCENE}.html`);
-    // A page without that tab always shows the diagram.
-    for (const one of tab ? await opened.page.getByRole("tab", { name: tab }).all() : []) await one.click();
-    await play(opened.page, pace);
-    await measureFrames(what, opened);
-    await opened.close();
+  const earlier = process.env.BEFORE && (await startHost({ dist: process.env.BEFORE }));
+  for (const one of PAGES) {
+    const total = await framesOf(one, host);
+    if (!earlier) continue;
+    const before = await framesOf({ ...one, what: "of the same, before" }, earlier);
+    console.log(`ratio to before: ${(total / before).toFixed(2)}`);
   }
+  if (earlier) await earlier.stop();
 }
 
 /** Restores a saved session of an hour: that takes the same steps as playing it, and keeps the same. */
 async function hour() {
   const body = deflateRawSync(JSON.stringify({ s: SCENE, p: HOUR, d: "" })).toString("base64url");
-  const opened = await open("?resume=1", { link: `5.${body}`, position: HOUR, panels: {} });
+  const opened = await open(`${host.url}?resume=1`, { link: `5.${body}`, position: HOUR, panels: {} });
   const { page, metrics } = opened;
   async function memory(when) {
     const module = await page.evaluate(() => bench.memory.buffer.byteLength);

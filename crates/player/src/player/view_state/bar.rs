@@ -28,6 +28,8 @@ use crate::player::timeline_scale::Scale;
 
 /// The speed of the clock from which on a frame between two servers arrives within one picture.
 const MIN_FAST_CLOCK_FACTOR: f64 = 0.1;
+/// The screen time between two drawings of the cells of an overview. Its messages move in every frame.
+const OVERVIEW_REDRAW_INTERVAL: Span = Span::millis(125);
 /// The line below the caption after the last part of a talk.
 const END_OF_TALK: &str = "That was the last part of this talk.";
 
@@ -249,11 +251,12 @@ fn build(
 
 /// Returns the number of the short slice of screen time that the clock is in, while it runs too fast
 /// to follow each step by eye.
-pub(super) fn clock_slice(playback: &Playback, runner: &Runner) -> Option<u64> {
+pub(super) fn clock_slice(playback: &Playback, runner: &Runner, is_overview: bool) -> Option<u64> {
     let policy = playback.policy();
     let (Mode::Clock(_), Pace::Clock { factor }) = (&runner.mode, policy.pace) else { return None };
     let now = playback.timeline.world().now();
-    let slice_ns = policy.redraw_interval.0 as f64;
+    let interval = if is_overview { OVERVIEW_REDRAW_INTERVAL } else { policy.redraw_interval };
+    let slice_ns = interval.0 as f64;
     (factor >= MIN_FAST_CLOCK_FACTOR).then(|| (now.0 as f64 / (factor * slice_ns)) as u64)
 }
 

@@ -63,6 +63,11 @@ impl<K: PartialEq, V: Clone> Cached<K, V> {
         self.0.as_ref().map(|(key, _)| key)
     }
 
+    /// Returns the cached part.
+    pub(super) fn last(&self) -> Option<&V> {
+        self.0.as_ref().map(|(_, part)| part)
+    }
+
     /// Returns the part for a key, and computes it unless it is cached. `source` is the data that the key
     /// identifies, such as the timeline for a [`WorldKey`].
     pub(super) fn get<S>(&mut self, key: K, source: S, compute: fn(&K, S) -> V) -> V {

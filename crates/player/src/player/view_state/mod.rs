@@ -183,7 +183,8 @@ impl ViewState {
         is_playing: bool,
     ) -> ViewModel {
         let policy = playback.policy();
-        self.slice = bar::clock_slice(playback, runner);
+        let is_overview = self.stage.last().is_some_and(|stage| stage.is_overview());
+        self.slice = bar::clock_slice(playback, runner, is_overview);
         // The publishes of a lesson or a talk are not the user's.
         let lit = playback.timeline.highlighted_message(self.focus.selection.as_ref());
         let (lit, following) =
@@ -295,11 +296,22 @@ impl ViewState {
         if !policy.tells_hops() {
             flights.retain(|flight| !playback.timeline.is_unrelated_to_followed(flight.sent));
         }
+        // In a running overview, acks, pulls and pulses would hide the way of the messages.
+        let shows_only_messages = self.slice.is_some()
+            && stage.is_overview()
+            && !playback.timeline.filter().shows_inner();
+        if shows_only_messages {
+            flights.retain(motion::Flight::carries_message);
+        }
         let selected = Related::new(world, &self.focus.selection);
         let pointed = Related::new(world, &self.focus.hover);
         Motion {
             packets: motion::packets(world, stage, &flights, &selected, &pointed, reduced_motion),
-            pulses: playback.feedback.pulses(world, stage, reduced_motion),
+            pulses: if shows_only_messages {
+                Vec::new()
+            } else {
+                playback.feedback.pulses(world, stage, reduced_motion)
+            },
             countdowns: countdowns::countdowns(world.now(), stage, reduced_motion),
         }
     }

@@ -23,6 +23,8 @@ mod slots;
 mod streams;
 mod unfolded;
 
+use std::sync::Arc;
+
 use windtunnel_engine::world::ClusterId;
 
 use crate::model::{LayoutHints, Point, Rect};
@@ -111,6 +113,31 @@ impl ClusterLayout {
     /// Returns the cards of all its apps.
     pub(crate) fn cards(&self) -> impl Iterator<Item = Rect> + Clone {
         self.apps.iter().flat_map(|group| group.cards.iter().chain(&group.count)).copied()
+    }
+}
+
+/// The last layout, with what it was computed from. Finding one means trying many forms and scales, and most
+/// pictures have the layout of the one before.
+#[derive(Debug, Clone, PartialEq)]
+struct LastLayout {
+    slots: Slots,
+    hints: LayoutHints,
+    layout: Arc<Layout>,
+}
+
+impl Slots {
+    /// Returns their layout, which is computed only if something has changed.
+    pub(crate) fn layout(&mut self, hints: LayoutHints) -> Arc<Layout> {
+        let last =
+            self.last_layout.take().filter(|last| last.hints == hints && last.slots == *self);
+        let last = last.unwrap_or_else(|| {
+            Box::new(LastLayout {
+                slots: self.clone(),
+                hints,
+                layout: Arc::new(Layout::new(self, hints)),
+            })
+        });
+        Arc::clone(&self.last_layout.insert(last).layout)
     }
 }
 

@@ -154,6 +154,7 @@ pub struct Slots {
     /// The ranks of the regions, keyed by the number of regions, and fixed when that number first occurs.
     region_ranks: BTreeMap<usize, Vec<usize>>,
     pub(crate) tints: Tints,
+    pub(super) last_layout: Option<Box<super::LastLayout>>,
 }
 
 impl Row {

@@ -55,8 +55,8 @@ use std::sync::Arc;
 use windtunnel_engine::kernel::ProcState;
 use windtunnel_engine::world::{ClusterId, World};
 
+use super::layout::Slots;
 use super::layout::labels::LabelPlacer;
-use super::layout::{Layout, Slots};
 use crate::base::names::Names;
 use crate::events::related::Related;
 use crate::model::{BAND_CLEARANCE, LayoutHints, Legend, Point, Rect, Stage, UpState};
@@ -105,7 +105,7 @@ pub fn build(
     let placed = assigner.place_streams(slots, &app_places, attention);
     let contents = bucket_rows::contents(names, &placed, slots);
     slots.tints.set_origins(assigner.origins());
-    let layout = Layout::new(slots, hints);
+    let layout = slots.layout(hints);
 
     let selection = attention.selection.map(|entity| names.with_current_cluster(entity));
     let selected = Related::new(world, &selection);

@@ -51,6 +51,13 @@ pub struct Flight {
     pub(crate) class: Class,
 }
 
+impl Flight {
+    /// Returns whether it takes a message to a stream, to a copy or to an app.
+    pub const fn carries_message(&self) -> bool {
+        matches!(self.class, Class::Publish | Class::Mirror | Class::Deliver)
+    }
+}
+
 /// Returns the visible frames in flight, in the order of their arrivals.
 pub fn flights(world: &World, filter: &Filter) -> Vec<Flight> {
     let trace = world.sim().trace();
