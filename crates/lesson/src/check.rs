@@ -22,7 +22,7 @@ pub struct Report {
     /// The steps that were entered, in order.
     pub steps: Vec<StepTime>,
     /// The result of every check, answer, goal and wait that was reached, and all other errors, by line.
-    pub outcomes: Vec<Outcome>,
+    pub outcomes: Vec<CheckedLine>,
     /// The number of steps the engine took.
     pub engine_steps: u64,
     /// The digest of the world at the end.
@@ -40,7 +40,7 @@ pub struct StepTime {
 
 /// The result of one statement of a lesson.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Outcome {
+pub struct CheckedLine {
     /// The line of the file.
     pub line: u32,
     /// True if it is correct.
@@ -220,9 +220,9 @@ impl Checker {
         if play.waiting() != Some(WaitReason::End) && failures.is_empty() {
             failures.push(Diagnostic::new(line(&play), "the lesson does not come to its end"));
         }
-        let mut outcomes: Vec<Outcome> = failures
+        let mut outcomes: Vec<CheckedLine> = failures
             .into_iter()
-            .map(|Diagnostic { line, what }| Outcome { line, is_ok: false, what })
+            .map(|Diagnostic { line, what }| CheckedLine { line, is_ok: false, what })
             .collect();
         let failed_lines: Vec<u32> = outcomes.iter().map(|outcome| outcome.line).collect();
         outcomes.extend(
@@ -396,9 +396,9 @@ fn step_times(play: &Playthrough, history: &History) -> Vec<StepTime> {
 }
 
 /// Returns the lesson's statements that were reached.
-fn statements(play: &Playthrough) -> Vec<Outcome> {
+fn statements(play: &Playthrough) -> Vec<CheckedLine> {
     let mut outcomes = Vec::new();
-    let mut record = |line, what: String| outcomes.push(Outcome { line, is_ok: true, what });
+    let mut record = |line, what: String| outcomes.push(CheckedLine { line, is_ok: true, what });
     for (_, item, _) in play.passed_items() {
         match &item.part {
             Part::Check(conditions) => {

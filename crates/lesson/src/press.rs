@@ -291,7 +291,7 @@ fn not_met(condition: &Condition) -> String {
         _ => None,
     };
     let limit = TIMEOUTS.condition;
-    match event.and_then(|event| event.help.split(';').next()) {
+    match event.map(|event| event.help) {
         Some(meaning) => format!("Within {limit}, this did not happen: {meaning}."),
         None => format!("What this control waits for did not happen within {limit}."),
     }

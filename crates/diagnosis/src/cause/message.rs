@@ -101,9 +101,9 @@ impl MessageCause {
                 "{capitalized_what} was not in {stream}, and had not been removed recently."
             )),
             Fate::OtherSubject { subject } => says(format!(
-                "{} had {what} under its origin's subject `{subject}`, where clients do not look for it. A \
-                 mirror or source needs a subject transform if its name differs from that of its \
-                 origin.",
+                "{} had {what} under its origin's subject `{subject}`, where clients do not \
+                 look for it. A mirror or source needs a subject transform if its name \
+                 differs from that of its origin.",
                 capitalized(&stream.to_string())
             )),
             Fate::Removed(removal) if removal.cause == RemovalCause::Unwanted => {
@@ -113,8 +113,8 @@ impl MessageCause {
                 says(format!("{capitalized_what} was in {stream}, and {}.", removal_clause(past, removal)))
             }
             Fate::ObjectDeleted { by } => says(format!(
-                "{} had deleted {what} from {stream}. A delete purges the chunks, also for links to the \
-                 object.",
+                "{} had deleted {what} from {stream}. A delete purges the chunks, also for \
+                 links to the object.",
                 by.as_deref().unwrap_or("A request")
             )),
             Fate::Marked { revision, marker, by } => {
@@ -140,7 +140,8 @@ impl MessageCause {
                 numbers(seqs)
             )),
             Fate::SentAgain { seqs, by, window: Some(window) } => says(format!(
-                "This message was stored as {}: when {by} sent it again, the stream no longer knew its ID. \
+                "This message was stored as {}: when {by} sent it again, the stream no longer \
+                 knew its ID. \
                  The stream's `duplicate_window` was {window}.",
                 numbers(seqs)
             ))

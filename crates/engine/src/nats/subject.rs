@@ -41,6 +41,12 @@ pub fn is_valid_pattern(pattern: &str) -> bool {
     start < bytes.len()
 }
 
+/// Returns whether a text can name a stream, and so be a token in the subjects of the API.
+pub(crate) fn is_stream_name(name: &str) -> bool {
+    const FORBIDDEN: [char; 10] = [' ', '\t', '\r', '\n', '\u{c}', '.', '*', '>', '\\', '/'];
+    !name.is_empty() && !name.contains(FORBIDDEN)
+}
+
 /// Returns whether `subject` has no wildcard token. It may still be invalid.
 pub fn is_literal(subject: &str) -> bool {
     !subject.bytes().any(|b| b == b'*' || b == b'>')

@@ -24,13 +24,10 @@ const fn event(name: &'static str, help: &'static str) -> EventName {
 
 /// All events with a name. `docs/lessons.md` explains each; a test checks this.
 pub const EVENTS: &[EventName] = &[
-    event("stored", "a server stored a message; each replica counts"),
-    event(
-        "removed",
-        "a server removed messages; words: limit, age, deleted, purged, rollup, consumed",
-    ),
+    event("stored", "a server stored a message"),
+    event("removed", "a server removed messages"),
     event("duplicate", "a stream recognised a message ID and ignored the duplicate"),
-    event("rejected", "a stream rejected a message; its error code is a word"),
+    event("rejected", "a stream rejected a message"),
     event("committed", "a leader knows that a majority has an entry of its log"),
     event("elected", "a server became the leader of a group"),
     event("deposed", "a server stopped being the leader of a group"),
@@ -43,19 +40,13 @@ pub const EVENTS: &[EventName] = &[
         "a leaf link held back a message because its configuration denies the subject",
     ),
     event("follows", "a mirror or source was connected to its origin"),
-    event("copied", "a mirror or source copied a message; its sequence is a word"),
+    event("copied", "a mirror or source copied a message"),
     event("not-copied", "a mirror or source could not store a message"),
     event("silent", "a mirror or source has heard nothing from its origin for too long"),
     event("consumer-created", "a server created its replica of a consumer"),
     event("consumer-deleted", "a server deleted its replica of a consumer"),
-    event(
-        "delivered",
-        "a consumer delivered a message for the first time; with an app's name: that worker got it",
-    ),
-    event(
-        "redelivered",
-        "a consumer delivered a message again; with an app's name: that worker got it; words: ack-wait, nak",
-    ),
+    event("delivered", "a consumer delivered a message for the first time"),
+    event("redelivered", "a consumer delivered a message again"),
     event("acked", "a consumer received an ack"),
     event("naked", "a consumer received a NAK"),
     event("terminated", "a consumer received a term: it will not deliver that message again"),

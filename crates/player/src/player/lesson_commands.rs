@@ -8,6 +8,7 @@ use super::command::LessonCommand;
 use super::lesson_runner::{Divergence, PrepareUntil};
 use super::modes::{Mode, Showing, Until};
 use super::playback::Playback;
+use super::talk::WantedSlide;
 use super::timeline::{Cursor, Destination};
 use super::undo::UndoEntry;
 
@@ -31,7 +32,7 @@ impl Player {
             return;
         }
         if command != LessonCommand::Return {
-            self.slide = 0;
+            self.slide = WantedSlide::Index(0);
         }
         // Every lesson command runs on the lesson's branch, so end any test and return there first.
         let has_passed = self.playback.lesson.end_test();

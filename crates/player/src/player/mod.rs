@@ -106,8 +106,7 @@ pub struct Player {
     files: Vec<Content>,
     /// The screen time for which the player has waited for a worker's reply, in milliseconds.
     worker_wait_ms: f64,
-    /// The index of the slide that a talk shows where the lesson waits. Beyond the last, it shows the last.
-    slide: usize,
+    slide: talk::WantedSlide,
 }
 
 impl Player {
@@ -131,7 +130,7 @@ impl Player {
             dropped_edit: None,
             files: Vec::new(),
             worker_wait_ms: 0.0,
-            slide: 0,
+            slide: talk::WantedSlide::Index(0),
         }
     }
 
@@ -155,7 +154,7 @@ impl Player {
             return;
         }
         if matches!(command, PlayerCommand::Cancel | PlayerCommand::Interrupt)
-            && self.runner.is_busy()
+            && (self.runner.is_working() || matches!(self.runner.mode, Mode::Run(_)))
         {
             self.stop_work();
         }

@@ -57,17 +57,12 @@ impl Runner {
 
     /// Returns whether the player is showing or computing the next events, so that the user has to wait.
     pub fn is_showing(&self) -> bool {
-        !self.mode.is_paused() || self.is_playing() || !self.requests.is_empty()
+        !self.mode.is_paused() || self.plays_on || !self.requests.is_empty()
     }
 
     /// Returns whether time stands still, and may go on by itself if a lesson needs that.
     pub(super) fn is_resting(&self) -> bool {
-        matches!(self.mode, Mode::Paused) && !self.is_playing()
-    }
-
-    /// Returns whether the player is simulating as fast as it can.
-    pub(super) fn is_busy(&self) -> bool {
-        self.is_working() || matches!(self.mode, Mode::Run(_))
+        matches!(self.mode, Mode::Paused) && !self.plays_on
     }
 
     /// Returns whether highlights are being shown.

@@ -19,6 +19,13 @@ struct Stop {
     has_answer: bool,
 }
 
+/// The slide that a talk shows where its lesson waits.
+#[derive(Debug, Clone, Copy)]
+pub(super) enum WantedSlide {
+    Index(usize),
+    Last,
+}
+
 impl Player {
     /// Returns whether a talk can go on in a direction. If not, the key belongs to what surrounds the talk.
     pub fn has_talk_step(&self, direction: Direction) -> bool {
@@ -36,10 +43,12 @@ impl Player {
     pub(super) fn move_talk(&mut self, direction: Direction) {
         match (direction, self.current_stop()) {
             (Direction::Next, Some(stop)) if stop.index + 1 < stop.slides.len() => {
-                self.slide = stop.index + 1;
+                self.slide = WantedSlide::Index(stop.index + 1);
             }
             (Direction::Next, _) => self.next_part(),
-            (Direction::Previous, Some(stop)) if stop.index > 0 => self.slide = stop.index - 1,
+            (Direction::Previous, Some(stop)) if stop.index > 0 => {
+                self.slide = WantedSlide::Index(stop.index - 1)
+            }
             (Direction::Previous, Some(stop)) if stop.is_first_step && !stop.has_answer => {}
             (Direction::Previous, _) => self.go_to_previous_stop(),
         }
@@ -47,7 +56,7 @@ impl Player {
 
     /// Shows the last slide of the place where the lesson waits, as after arriving from behind.
     pub(super) const fn show_last_slide(&mut self) {
-        self.slide = usize::MAX;
+        self.slide = WantedSlide::Last;
     }
 
     /// Returns the slide for this view of the lesson. A question stays while its outcome is played.
@@ -90,7 +99,10 @@ impl Player {
         }
         let slides = lesson.slides();
         Some(Stop {
-            index: self.slide.min(slides.len() - 1),
+            index: match self.slide {
+                WantedSlide::Index(index) if index < slides.len() => index,
+                _ => slides.len() - 1,
+            },
             slides,
             is_first_step: lesson.step == 0,
             is_end: lesson.next == NextStep::End,

@@ -7,7 +7,8 @@ use windtunnel_engine::world::Input;
 use windtunnel_engine::world::faults::POWER_CUT;
 use windtunnel_engine::world::forecast::Unfinished;
 use windtunnel_engine::world::results::{
-    Count, Deliveries, Downtime, Outcome, Placement, RedeliveryReason, RemovalCause, TrackedMessage,
+    Count, Deliveries, Downtime, Placement, PublishOutcome, RedeliveryReason, RemovalCause,
+    TrackedMessage,
 };
 use windtunnel_engine::world::what_if::{Change, Value, kinds};
 use windtunnel_view::base::format::{brief, count, size, spoken};
@@ -190,7 +191,9 @@ fn for_message(which: Count, message: &TrackedMessage, run: &Judged) -> Option<S
             ))
         }),
         Count::Rejected => match &message.outcome {
-            Outcome::Rejected(error) => Some(format!("the publisher got the error “{error}”")),
+            PublishOutcome::Rejected(error) => {
+                Some(format!("the publisher got the error “{error}”"))
+            }
             _ => None,
         },
         Count::Unanswered => Some(match message.originals().next() {

@@ -8,7 +8,7 @@ use windtunnel_engine::client::Behaviour;
 use windtunnel_engine::client::app_config::Job;
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::world::World;
-use windtunnel_engine::world::results::{Count, Outcome, Results, TrackedMessage};
+use windtunnel_engine::world::results::{Count, PublishOutcome, Results, TrackedMessage};
 
 /// The writes of the electors of a run.
 #[derive(Debug, Default)]
@@ -46,7 +46,7 @@ impl Elections {
             let last = last_writes.get(&*message.subject).copied();
             let own = own_writes.insert(Arc::clone(&app), message);
             match message.outcome {
-                Outcome::Rejected(_) => {
+                PublishOutcome::Rejected(_) => {
                     elections.rejected += 1;
                     if own
                         .is_some_and(|own| own.is_acknowledged() && is_removed_before(own, message))
@@ -54,14 +54,14 @@ impl Elections {
                         elections.failed_renewal.get_or_insert(app);
                     }
                 }
-                Outcome::Acknowledged => {
+                PublishOutcome::Acknowledged => {
                     if let Some(last) = last.filter(|last| last.client != message.client) {
                         let after = message.published.at.since(last.published.at);
                         elections.takeover.get_or_insert(Takeover { app, after });
                     }
                     last_writes.insert(&message.subject, message);
                 }
-                Outcome::Sent | Outcome::Unanswered => {}
+                PublishOutcome::Sent | PublishOutcome::Unanswered => {}
             }
         }
         elections

@@ -7,7 +7,6 @@
 //! other (see [`OpRecord::part_of`]), with its own events; its cause is the end of the previous step.
 
 mod kv;
-mod kv_writes;
 mod object;
 mod object_transfer;
 

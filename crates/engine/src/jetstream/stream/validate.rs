@@ -6,7 +6,7 @@ use crate::nats::api::{
     SubjectTransform, remove_version,
 };
 use crate::nats::limits::check_fields;
-use crate::nats::subject::{Patterns, is_subset, is_valid_pattern, overlaps};
+use crate::nats::subject::{Patterns, is_stream_name, is_subset, is_valid_pattern, overlaps};
 use crate::nats::transform::Transform;
 
 use super::validate_sources::{ConfigLookup, check_mirror, check_origins, check_sources};
@@ -129,11 +129,6 @@ pub(super) fn check_resources(config: &StreamConfig, limits: Limits) -> Result<(
     };
     // A stream without a limit reserves nothing, but some storage must be left.
     if limits.clustered || (left > 0 && config.max_bytes <= left) { Ok(()) } else { Err(error) }
-}
-
-pub(super) fn is_stream_name(name: &str) -> bool {
-    const FORBIDDEN: [char; 10] = [' ', '\t', '\r', '\n', '\u{c}', '.', '*', '>', '\\', '/'];
-    !name.is_empty() && !name.contains(FORBIDDEN)
 }
 
 fn fill_in(config: &mut StreamConfig, pedantic: bool) -> Result<(), ApiError> {

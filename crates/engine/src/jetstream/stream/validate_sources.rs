@@ -5,10 +5,8 @@ use std::sync::Arc;
 
 use crate::jetstream::sourcing::{origin_id, source_id};
 use crate::nats::api::{ApiError, StreamConfig, StreamSource, SubjectTransform};
-use crate::nats::subject::{is_literal, is_subset, is_valid_pattern, overlaps};
+use crate::nats::subject::{is_literal, is_stream_name, is_subset, is_valid_pattern, overlaps};
 use crate::nats::transform::Transform;
-
-use super::validate::is_stream_name;
 
 /// Returns the configuration of a stream that this cluster knows, by name.
 pub(crate) type ConfigLookup<'a> = &'a dyn Fn(&str) -> Option<Arc<StreamConfig>>;

@@ -1,7 +1,7 @@
 //! The counts of the results, as a table: each row has the count's name, its meaning, and the messages that
 //! it counts.
 
-use super::{HistoryPoint, Outcome, TrackedMessage};
+use super::{HistoryPoint, PublishOutcome, TrackedMessage};
 
 /// A number in the results.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -120,7 +120,8 @@ impl Count {
                 state: "rejected",
                 meaning: "The publisher got an error, and no retry got an ack. The message is not stored.",
                 moment: |message| {
-                    matches!(message.outcome, Outcome::Rejected(_)).then_some(message.answered)
+                    matches!(message.outcome, PublishOutcome::Rejected(_))
+                        .then_some(message.answered)
                 },
             },
             Self::Unanswered => Row {
@@ -129,7 +130,7 @@ impl Count {
                 state: "unanswered",
                 meaning: "No answer came in time. The publisher cannot tell whether the message was stored.",
                 moment: |message| {
-                    (message.outcome == Outcome::Unanswered).then_some(message.answered)
+                    (message.outcome == PublishOutcome::Unanswered).then_some(message.answered)
                 },
             },
             Self::StoredAnyway => Row {
@@ -139,7 +140,7 @@ impl Count {
                 meaning: "The publisher got no answer, but the stream stored the message anyway.",
                 moment: |message| {
                     let stored = message.originals().next()?;
-                    (message.outcome == Outcome::Unanswered).then_some(stored.moment)
+                    (message.outcome == PublishOutcome::Unanswered).then_some(stored.moment)
                 },
             },
             Self::Lost => Row {

@@ -58,7 +58,7 @@ pub struct HistoryPoint {
 
 /// What a publisher knows about its message.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Outcome {
+pub enum PublishOutcome {
     /// It waits for an answer, or has not asked for one.
     Sent,
     /// It got this error.
@@ -73,7 +73,7 @@ pub enum Outcome {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct EarlierOutcome {
     /// The error, or the lack of an answer.
-    pub outcome: Outcome,
+    pub outcome: PublishOutcome,
     /// The moment of that outcome.
     pub moment: HistoryPoint,
 }
@@ -201,7 +201,7 @@ pub struct TrackedMessage {
     /// True if the ack of one of them has said that the stream had the message already.
     pub is_deduplicated: bool,
     /// What its publisher knows.
-    pub outcome: Outcome,
+    pub outcome: PublishOutcome,
     /// The moment of that outcome.
     pub answered: HistoryPoint,
     /// The number of its publishes up to that outcome.
@@ -269,7 +269,7 @@ impl HistoryPoint {
     }
 }
 
-impl Outcome {
+impl PublishOutcome {
     /// Returns its precedence: of the outcomes of several tries, the highest counts. `Unanswered` outranks
     /// `Rejected`, because the try that got no answer may have been stored.
     const fn rank(&self) -> u8 {
@@ -291,7 +291,7 @@ impl TrackedMessage {
             published: moment,
             tries: 1,
             is_deduplicated: false,
-            outcome: Outcome::Sent,
+            outcome: PublishOutcome::Sent,
             answered: moment,
             answered_tries: 0,
             earlier_outcomes: Vec::new(),
@@ -363,14 +363,14 @@ impl TrackedMessage {
 
     /// Returns whether its publisher got an ack.
     pub fn is_acknowledged(&self) -> bool {
-        self.outcome == Outcome::Acknowledged
+        self.outcome == PublishOutcome::Acknowledged
     }
 
     /// Adds the outcome of a try.
-    pub(super) fn add_outcome(&mut self, outcome: Outcome, moment: HistoryPoint) {
+    pub(super) fn add_outcome(&mut self, outcome: PublishOutcome, moment: HistoryPoint) {
         if outcome.rank() > self.outcome.rank() {
             let earlier = std::mem::replace(&mut self.outcome, outcome);
-            if earlier != Outcome::Sent {
+            if earlier != PublishOutcome::Sent {
                 self.earlier_outcomes
                     .push(EarlierOutcome { outcome: earlier, moment: self.answered });
             }

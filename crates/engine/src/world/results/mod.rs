@@ -63,8 +63,8 @@ pub use faults::FaultSpan;
 pub use harm::{FinishedTask, StreamHarm};
 pub use message_locations::AckedMessage;
 pub use messages::{
-    EarlierOutcome, HistoryPoint, Miss, MissedCopy, Outcome, Placement, RemovalCause, Removed,
-    StreamKey, TrackedMessage,
+    EarlierOutcome, HistoryPoint, Miss, MissedCopy, Placement, PublishOutcome, RemovalCause,
+    Removed, StreamKey, TrackedMessage,
 };
 pub use past::Past;
 pub use periods::{Downtime, Period};

@@ -17,7 +17,7 @@ use super::outages::{Outages, Publisher};
 use super::placements::Placements;
 use super::programs::{Awaited, SHORTEST_TIMEOUT, earliest_timeout};
 use super::subjects::Subjects;
-use super::{APP_MSG_ID, HistoryPoint, Outcome, TrackedMessage};
+use super::{APP_MSG_ID, HistoryPoint, PublishOutcome, TrackedMessage};
 
 /// The time for which a client waits for an ack. Frames do not show when it gives up; this is the default of
 /// nats.go, nats-py and the simulated clients.
@@ -324,7 +324,7 @@ impl Publishes {
             self.attempts.insert(key, Attempt { is_awaited: false, ..attempt.clone() });
         }
         let Answer::Stream(ack) = answer else {
-            self.fail(messages, &attempt, Outcome::Rejected("no responders".into()), moment);
+            self.fail(messages, &attempt, PublishOutcome::Rejected("no responders".into()), moment);
             return None;
         };
         // A stream answers in order, so the program must have given up its earlier overdue publishes.
@@ -341,7 +341,7 @@ impl Publishes {
         }
         let ids = self.take_answered_messages(&attempt);
         if let Some(error) = ack.error {
-            let outcome = Outcome::Rejected((*error.description).into());
+            let outcome = PublishOutcome::Rejected((*error.description).into());
             for id in ids {
                 messages.update(id, |message| message.add_outcome(outcome.clone(), moment));
             }
@@ -354,7 +354,7 @@ impl Publishes {
         for id in ids {
             messages.update(id, |message| {
                 newly_acked += u64::from(!message.is_acknowledged());
-                message.add_outcome(Outcome::Acknowledged, moment);
+                message.add_outcome(PublishOutcome::Acknowledged, moment);
                 message.is_deduplicated |= ack.duplicate;
                 if promises_sequence {
                     let stream = ack.stream.as_str().into();
@@ -384,7 +384,7 @@ impl Publishes {
         &mut self,
         messages: &mut Messages,
         attempt: &Attempt,
-        outcome: Outcome,
+        outcome: PublishOutcome,
         moment: HistoryPoint,
     ) {
         for id in self.take_answered_messages(attempt) {
@@ -473,7 +473,7 @@ impl Publishes {
         // The publish stays, because a stream may still store it.
         let given_up = attempt.clone();
         attempt.message = attempt.repeated_as.or(attempt.message);
-        self.fail(messages, &given_up, Outcome::Unanswered, moment);
+        self.fail(messages, &given_up, PublishOutcome::Unanswered, moment);
         if let (Some(id), Some(retry)) = (given_up.message, given_up.repeated_as)
             && let Some(earlier) = messages.take(id)
         {

@@ -21,14 +21,14 @@ const MAX_STEPS: usize = 100;
 #[derive(Debug, Clone)]
 pub struct Journey {
     /// The steps in order of time. The first is the publish, if a client has published the message.
-    pub steps: Vec<Step>,
+    pub steps: Vec<TracedStep>,
     /// True if steps from the trace may be missing.
     pub is_partial: bool,
 }
 
 /// One event in a message's journey.
 #[derive(Debug, Clone)]
-pub struct Step {
+pub struct TracedStep {
     pub moment: HistoryPoint,
     pub story: Story,
 }
@@ -43,12 +43,12 @@ impl Journey {
         let events = trace.since(first_event_at(known, published));
         let found = events.filter_map(|event| {
             let story = search.read(event, index)?;
-            Some(Step {
+            Some(TracedStep {
                 moment: HistoryPoint { at: event.at, position: index.position_of(event.id) },
                 story,
             })
         });
-        let from_trace: Vec<Step> = found.take(MAX_STEPS).collect();
+        let from_trace: Vec<TracedStep> = found.take(MAX_STEPS).collect();
         let is_partial = from_trace.len() == MAX_STEPS
             || known.position() < end.position()
             || trace.iter().next().is_some_and(|oldest| oldest.at > published);
@@ -72,10 +72,11 @@ fn first_event_at(world: &World, at: Time) -> EventId {
 }
 
 /// Returns the publish, the answer to it, and the steps at each place where the message is stored.
-fn from_record(past: Past<'_>, tracked: &TrackedMessage) -> Vec<Step> {
+fn from_record(past: Past<'_>, tracked: &TrackedMessage) -> Vec<TracedStep> {
     let mut steps = Vec::new();
-    let mut add =
-        |moment, story: Option<Story>| steps.extend(story.map(|story| Step { moment, story }));
+    let mut add = |moment, story: Option<Story>| {
+        steps.extend(story.map(|story| TracedStep { moment, story }))
+    };
     add(tracked.published, words::published(past, tracked));
     for placement in tracked.earlier_placements.iter().chain(&tracked.placements) {
         let renamed = (placement.subject != tracked.subject).then_some(&*placement.subject);

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use windtunnel_diagnosis::status::describe_removal;
 use windtunnel_engine::nats::Delivery;
 use windtunnel_engine::world::Event;
-use windtunnel_engine::world::results::{Outcome, Past, Placement, Removed, TrackedMessage};
+use windtunnel_engine::world::results::{Past, Placement, PublishOutcome, Removed, TrackedMessage};
 
 use crate::base::entity::Entity;
 use crate::model::caption_builder::CaptionBuilder;
@@ -22,7 +22,7 @@ fn story(label: &str, sentence: CaptionBuilder) -> Story {
         process: None,
         weight: MIN_NOTABLE_WEIGHT,
         label: label.to_owned(),
-        role: Role::Step,
+        role: Role::TracedStep,
     }
 }
 
@@ -53,20 +53,20 @@ pub(super) fn published(past: Past<'_>, tracked: &TrackedMessage) -> Option<Stor
 pub(super) fn answered(
     past: Past<'_>,
     tracked: &TrackedMessage,
-    outcome: &Outcome,
+    outcome: &PublishOutcome,
 ) -> Option<Story> {
     let start = publisher(past, tracked)?;
     Some(match outcome {
-        Outcome::Sent => return None,
-        Outcome::Acknowledged if tracked.answered_tries > 1 => story(
+        PublishOutcome::Sent => return None,
+        PublishOutcome::Acknowledged if tracked.answered_tries > 1 => story(
             "ack",
             start.text(&format!(" gets the ack, after {} tries. Equal publishes after a failure count as tries of one", tracked.answered_tries)),
         ),
-        Outcome::Acknowledged => story("ack", start.text(" gets the ack")),
-        Outcome::Rejected(error) => {
+        PublishOutcome::Acknowledged => story("ack", start.text(" gets the ack")),
+        PublishOutcome::Rejected(error) => {
             story("error", start.fault().text(" gets the error ").code(error))
         }
-        Outcome::Unanswered => story("no ack", start.fault().text(" has received no ack")),
+        PublishOutcome::Unanswered => story("no ack", start.fault().text(" has received no ack")),
     })
 }
 

@@ -2,7 +2,7 @@
 
 use windtunnel_engine::kernel::Time;
 use windtunnel_engine::world::results::{
-    CountedMessage, Downtime, Outcome, Period, Placement, TrackedMessage,
+    CountedMessage, Downtime, Period, Placement, PublishOutcome, TrackedMessage,
 };
 
 use super::{Chart, Figure, Runs, period_length};
@@ -135,10 +135,10 @@ fn story(message: &TrackedMessage) -> String {
             String::new()
         };
         let outcome = match &message.outcome {
-            Outcome::Sent => String::new(),
-            Outcome::Rejected(error) => format!(" and got the error \"{error}\""),
-            Outcome::Unanswered => " and got no answer".to_owned(),
-            Outcome::Acknowledged => " and got an ack".to_owned(),
+            PublishOutcome::Sent => String::new(),
+            PublishOutcome::Rejected(error) => format!(" and got the error \"{error}\""),
+            PublishOutcome::Unanswered => " and got no answer".to_owned(),
+            PublishOutcome::Acknowledged => " and got an ack".to_owned(),
         };
         sentences.push(match message.tries {
             0 => format!("{client} had no connection to send it."),

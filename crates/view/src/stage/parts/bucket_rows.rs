@@ -6,7 +6,7 @@ use windtunnel_engine::kernel::{ProcId, ProcState, Time};
 use windtunnel_engine::world::bucket::{
     Bucket, BucketKind, Key, Object, ObjectStore, SubjectKind, Upload,
 };
-use windtunnel_engine::world::results::Outcome;
+use windtunnel_engine::world::results::PublishOutcome;
 use windtunnel_engine::world::{ClusterId, StreamView, World};
 
 use super::cell_text::CellWords;
@@ -202,8 +202,8 @@ fn program_upload_start(world: &World, app: ProcId) -> Option<Time> {
     let is_chunk =
         |subject: &str| matches!(SubjectKind::parse(subject), Some(SubjectKind::Chunk { .. }));
     let mut latest = world.latest_messages_of(app);
-    let last =
-        latest.find(|message| is_chunk(&message.subject) || message.outcome != Outcome::Sent)?;
+    let last = latest
+        .find(|message| is_chunk(&message.subject) || message.outcome != PublishOutcome::Sent)?;
     let first = latest.take_while(|message| message.subject == last.subject).last().unwrap_or(last);
     is_chunk(&last.subject).then_some(first.published.at)
 }

@@ -31,7 +31,7 @@ use super::series::Buckets;
 use super::stream_logs::StreamLogs;
 use super::traffic::AllTraffic;
 use super::waits::Waits;
-use super::{HistoryPoint, Outcome};
+use super::{HistoryPoint, PublishOutcome};
 
 /// Everything that the results of a world are computed from.
 #[derive(Debug, Clone, Default)]
@@ -253,7 +253,7 @@ impl Record {
         for (_, id) in self.unsent.extract_if(.., |(client, op), _| should_end(*client, *op)) {
             self.messages.update(id, |message| {
                 if message.tries == 0 {
-                    message.add_outcome(Outcome::Rejected("no connection".into()), moment);
+                    message.add_outcome(PublishOutcome::Rejected("no connection".into()), moment);
                 }
             });
         }

@@ -1,5 +1,4 @@
-//! The scripts of key-value operations, one for each kind, with the requests of the real clients. Reads and
-//! buckets are here, writes in `kv_writes`.
+//! The scripts that look up, change and read a bucket, with the requests of the real clients.
 
 use serde::de::DeserializeOwned;
 use serde_json::json;
@@ -11,7 +10,7 @@ use crate::nats::Message;
 use crate::nats::api::response::{EmptyResponse, MsgGetResponse, StreamListResponse};
 use crate::nats::api::{ApiError, StreamInfo};
 
-use super::{Script, StepResult, Stop, kv_writes as writes};
+use crate::client::operations::{Script, StepResult, Stop};
 
 /// The time after which the server deletes the consumer of a nats-py watch without a subscriber (5 min).
 const WATCH_INACTIVE_THRESHOLD: Span = Span::secs(300);
@@ -21,30 +20,6 @@ pub(super) const WATCH_INFOS: u32 = 1;
 
 /// The number of `CONSUMER.INFO` requests that nats-py sends when it lists keys.
 const KEYS_INFOS: u32 = 2;
-
-/// Runs the script of an operation.
-pub(in crate::client) fn run(op: &Op, script: &mut Script<'_>) -> StepResult<Outcome> {
-    script.retries = match op.dialect {
-        Dialect::Python => 0,
-        Dialect::Go => 2,
-    };
-    let result = match op.act {
-        OpKind::Add | OpKind::Edit => create_or_edit(op, script),
-        OpKind::Remove => remove(op, script),
-        OpKind::Status => status(op, script),
-        OpKind::Buckets => buckets(script),
-        OpKind::Get => get(op, script),
-        OpKind::Keys => keys(op, script),
-        OpKind::Entries => latest_values(op, script),
-        OpKind::History => history(op, script),
-        OpKind::Watch => watch(op, script),
-        OpKind::Put | OpKind::Update => writes::put(op, script),
-        OpKind::Create => writes::create(op, script),
-        OpKind::Delete | OpKind::Purge => writes::delete(op, script),
-        OpKind::PurgeDeletes => writes::purge_deletes(op, script),
-    };
-    Ok(Outcome::Kv(Ok(result?)))
-}
 
 /// The result of a part of a script. Its errors are values, so that the caller can continue.
 pub(super) type Result<T> = std::result::Result<T, KvError>;
@@ -115,7 +90,7 @@ fn info(op: &Op, script: &mut Script<'_>) -> StepResult<StreamInfo> {
 
 /// Creates or changes a bucket. Before that, Go's client requests the account's info; nats-py does so only if
 /// there is a marker TTL.
-fn create_or_edit(op: &Op, script: &mut Script<'_>) -> StepResult<KvResult> {
+pub(super) fn create_or_edit(op: &Op, script: &mut Script<'_>) -> StepResult<KvResult> {
     let default_config = Bucket::default();
     let config = op.config.as_deref().unwrap_or(&default_config);
     if op.dialect == Dialect::Go || config.marker_ttl.is_some() {
@@ -129,19 +104,19 @@ fn create_or_edit(op: &Op, script: &mut Script<'_>) -> StepResult<KvResult> {
     Ok(KvResult::Bucket(Box::new(info)))
 }
 
-fn remove(op: &Op, script: &mut Script<'_>) -> StepResult<KvResult> {
+pub(super) fn remove(op: &Op, script: &mut Script<'_>) -> StepResult<KvResult> {
     let answered = script.api(&format!("STREAM.DELETE.{}", op.stream()), String::new())?;
     answer::<EmptyResponse>(answered)?;
     Ok(KvResult::Done)
 }
 
-fn status(op: &Op, script: &mut Script<'_>) -> StepResult<KvResult> {
+pub(super) fn status(op: &Op, script: &mut Script<'_>) -> StepResult<KvResult> {
     bind(op, script)?;
     Ok(KvResult::Bucket(Box::new(info(op, script)?)))
 }
 
 /// Lists all buckets, as Go's `KeyValueStores` does.
-fn buckets(script: &mut Script<'_>) -> StepResult<KvResult> {
+pub(super) fn buckets(script: &mut Script<'_>) -> StepResult<KvResult> {
     let mut buckets: Vec<StreamInfo> = Vec::new();
     loop {
         let body = json!({ "offset": buckets.len(), "subject": "$KV.*.>" }).to_string();
@@ -209,7 +184,7 @@ pub(super) fn entry(
     Ok(Ok(KvEntry { key: key.to_owned(), ..entry }))
 }
 
-fn get(op: &Op, script: &mut Script<'_>) -> StepResult<KvResult> {
+pub(super) fn get(op: &Op, script: &mut Script<'_>) -> StepResult<KvResult> {
     let bucket = bind(op, script)?;
     let entry = entry(op, script, &bucket, &op.key, op.revision)??;
     match entry.operation {
@@ -261,7 +236,7 @@ pub(super) fn to_end(headers_only: bool, infos: u32) -> ReadOptions {
 
 /// Lists the keys. nats-py gets all keys and selects those that contain one of the texts; Go's client lets
 /// the server filter by patterns.
-fn keys(op: &Op, script: &mut Script<'_>) -> StepResult<KvResult> {
+pub(super) fn keys(op: &Op, script: &mut Script<'_>) -> StepResult<KvResult> {
     let bucket = bind(op, script)?;
     let patterns = if op.dialect == Dialect::Go { op.keys.as_slice() } else { &[] };
     let headers_only = true;
@@ -283,7 +258,7 @@ fn keys(op: &Op, script: &mut Script<'_>) -> StepResult<KvResult> {
 }
 
 /// Returns the last values of all keys, or of those that match the patterns, read one by one as the CLI does.
-fn latest_values(op: &Op, script: &mut Script<'_>) -> StepResult<KvResult> {
+pub(super) fn latest_values(op: &Op, script: &mut Script<'_>) -> StepResult<KvResult> {
     let bucket = bind(op, script)?;
     let headers_only = true;
     let call =
@@ -304,7 +279,7 @@ fn latest_values(op: &Op, script: &mut Script<'_>) -> StepResult<KvResult> {
 }
 
 /// Returns all values of a key.
-fn history(op: &Op, script: &mut Script<'_>) -> StepResult<KvResult> {
+pub(super) fn history(op: &Op, script: &mut Script<'_>) -> StepResult<KvResult> {
     let bucket = bind(op, script)?;
     let key = std::slice::from_ref(&op.key);
     let call = ordered(op, &bucket, key, Deliver::All, to_end(op.meta_only, WATCH_INFOS));
@@ -316,7 +291,7 @@ fn history(op: &Op, script: &mut Script<'_>) -> StepResult<KvResult> {
     }
 }
 
-fn watch(op: &Op, script: &mut Script<'_>) -> StepResult<KvResult> {
+pub(super) fn watch(op: &Op, script: &mut Script<'_>) -> StepResult<KvResult> {
     let bucket = bind(op, script)?;
     let deliver = match op.revision {
         Some(revision) => Deliver::Sequence(revision),

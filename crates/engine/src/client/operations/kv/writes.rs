@@ -10,8 +10,10 @@ use crate::nats::api::response::EmptyResponse;
 use crate::nats::api::{ApiError, PubAck};
 use crate::nats::time::go_duration;
 
-use super::kv::{BoundBucket, Result, WATCH_INFOS, answer, bind, entries, entry, ordered, to_end};
-use super::{Script, StepResult};
+use super::bucket::{
+    BoundBucket, Result, WATCH_INFOS, answer, bind, entries, entry, ordered, to_end,
+};
+use crate::client::operations::{Script, StepResult};
 
 /// The default age from which markers are removed (nats-py, Go: 30 min).
 const DEFAULT_MARKER_AGE: Span = Span::secs(30 * 60);
