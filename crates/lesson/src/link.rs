@@ -75,9 +75,9 @@ pub struct LinkedWhatIf {
     /// True if the changed run is on the stage.
     #[serde(rename = "b")]
     pub shows_changed: bool,
-    /// The position that is shown, in the run on the stage.
+    /// The position that is shown, in the run on the stage; none for both outcomes side by side.
     #[serde(rename = "p")]
-    pub position: u64,
+    pub position: Option<u64>,
 }
 
 /// A place in a lesson.

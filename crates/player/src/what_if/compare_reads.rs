@@ -48,7 +48,8 @@ pub(super) fn reads([original, changed]: Sides<'_>) -> Option<Difference> {
 /// Compares the numbers of chunks that belong to no object.
 pub(super) fn orphans(sides: Sides<'_>) -> Option<Difference> {
     let [before, after] = sides.map(|side| side.orphaned_chunks());
-    if before == after {
+    // Their number only tells when an upload broke off.
+    if (before == 0) == (after == 0) {
         return None;
     }
     Some(Difference {

@@ -34,7 +34,7 @@ use super::player::Player;
 use super::player::command::PlayerCommand;
 use job::{Compared, Goal, Job, Outcome};
 use judged::Trial;
-use pair::{BOTH_ENDS, Pair, Parked};
+use pair::{Pair, Parked};
 use seeds::SeedRuns;
 use source::Source;
 
@@ -74,7 +74,7 @@ impl WhatIf {
         self.seed_runs = None;
         let source = self.original(stage.scene, stage.player);
         stage.player.dispatch(PlayerCommand::DismissNotice);
-        let goal = Goal::Compare(LinkedWhatIf { change, shows_changed: true, position: BOTH_ENDS });
+        let goal = Goal::Compare(LinkedWhatIf { change, shows_changed: true, position: None });
         self.start(stage, source, goal);
     }
 
@@ -120,7 +120,7 @@ impl WhatIf {
         seed_runs.asked_at = None;
         let source = seed_runs.source.clone();
         let change = Change::seed(seed);
-        let goal = Goal::Compare(LinkedWhatIf { change, shows_changed: true, position: BOTH_ENDS });
+        let goal = Goal::Compare(LinkedWhatIf { change, shows_changed: true, position: None });
         self.start(stage, Ok(source), goal);
     }
 
@@ -355,7 +355,8 @@ impl WhatIf {
         if wanted.shows_changed {
             pair.switch(stage);
         } else {
-            stage.player.dispatch(PlayerCommand::SeekPosition(wanted.position));
+            let position = wanted.position.unwrap_or(pair.shown().run.end);
+            stage.player.dispatch(PlayerCommand::SeekPosition(position));
         }
         self.pair = Some(pair);
     }

@@ -15,9 +15,6 @@ use super::{remarks, verdict};
 use crate::player::command::PlayerCommand;
 use crate::player::{self, Opened, Player, Status};
 
-/// The position in a link that stands for the ends of both runs, side by side.
-pub(super) const BOTH_ENDS: u64 = u64::MAX;
-
 /// The session on the stage.
 #[derive(Debug)]
 pub struct OnStage<'a> {
@@ -117,7 +114,8 @@ impl Pair {
         let [before, after] = judged;
         let results = [before.results, after.results];
         let judged = [original.continued(before.run), changed.continued(after.run)];
-        let position = if wanted.shows_changed { wanted.position } else { u64::MAX };
+        let position = if wanted.shows_changed { wanted.position } else { None };
+        let position = position.unwrap_or(judged[1].run.end);
         let hidden = Parked::open(&judged[1], position, meter).await?;
         Ok(Self {
             original,
@@ -125,7 +123,7 @@ impl Pair {
             judged,
             change,
             shows_changed: false,
-            shows_both: wanted.position == BOTH_ENDS,
+            shows_both: wanted.position.is_none(),
             worlds: [before.world, after.world],
             hidden,
             results,
@@ -180,7 +178,7 @@ impl Pair {
     pub(super) fn link(&self, position: u64) -> Link {
         let change = self.change.clone();
         let shows_changed = self.shows_changed;
-        let position = if self.shows_both { BOTH_ENDS } else { position };
+        let position = if self.shows_both { None } else { Some(position) };
         let mut link = self.original.link();
         link.what_if = Some(LinkedWhatIf { change, shows_changed, position });
         link

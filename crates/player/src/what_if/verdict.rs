@@ -51,13 +51,12 @@ pub(super) fn judge(change: &Change, sides: Sides<'_>, remarks: &[Remark]) -> Ve
         }
         (first, Some(same), _) if first.is_none_or(|(first, _)| same.outweighs(first)) => {
             let other = first.map(|(first, _)| format!("Now {}.", first.clause));
+            // An age limit may still take effect after the run.
+            if let Some(sentence) = cause::unreached_age(change, sides[1]) {
+                return verdict(&same.clause, Some(sentence));
+            }
             let clause = format!("{}: the change does not prevent that", same.clause);
-            verdict(
-                &clause,
-                other
-                    .or_else(|| cause::unreached_age(change, sides[1]))
-                    .or_else(|| cause(&same.aspect)),
-            )
+            verdict(&clause, other.or_else(|| cause(&same.aspect)))
         }
         (Some((first, others)), same, _) => {
             let has_no_retry =
@@ -185,7 +184,7 @@ fn same_trouble([original, changed]: Sides<'_>) -> Option<SameTrouble> {
         });
     }
     let chunks = changed.orphaned_chunks();
-    if chunks > 0 && chunks == original.orphaned_chunks() {
+    if chunks > 0 && original.orphaned_chunks() > 0 {
         let clause = format!("{} still left without an object", counted(chunks, "chunk"));
         return Some(SameTrouble { gravity: Gravity::Harm, aspect: Aspect::Other, clause });
     }

@@ -77,7 +77,12 @@ pub static FAULT_VICTIM: ChangeKind = ChangeKind {
         "all servers",
     ],
     label: |value| format!("with the fault on {value}"),
-    caveat: |_| "",
+    caveat: |value| match value {
+        "the leader and a follower" | "two followers" => {
+            "With two servers hit, the outcome can depend on who wins the election. Try 100 seeds."
+        }
+        _ => "",
+    },
     scope: Scope::Run { subject, visit: set_victim },
 };
 
