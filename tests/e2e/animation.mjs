@@ -6,11 +6,11 @@ import { fileURLToPath } from "node:url";
 import { crc32 } from "node:zlib";
 import { hideServiceWorkers, launch, SURROUNDINGS } from "./support/browser.mjs";
 import { startHost } from "./support/host.mjs";
-import { caption } from "./support/page.mjs";
+import { button, caption } from "./support/page.mjs";
 import { PATIENCE, started } from "./support/wait.mjs";
 
 const FILE = process.argv[2] ?? fileURLToPath(new URL("../../docs/playground.png", import.meta.url));
-const SIZE = { width: 960, height: 600 };
+const SIZE = { width: 1100, height: 720 };
 /** How much time passes on the page from frame to frame, and how long a frame is shown. */
 const STEP_MS = 100;
 const SHOWN_MS = 80;
@@ -77,7 +77,7 @@ try {
   page.setDefaultTimeout(PATIENCE);
   await page.addInitScript(hideServiceWorkers);
   const cutter = await browser.newPage();
-  await page.goto(`${host.url}playground-mirror.html?embed=1&start=auto&theme=light`);
+  await page.goto(`${host.url}playground-streams.html?embed=1&start=auto&theme=light`);
   await started(page);
   await page.locator(".server").first().waitFor();
   await page.clock.install();
@@ -93,15 +93,12 @@ try {
       else frames.at(-1).ms += SHOWN_MS;
     }
   };
-  const slide = (name, step) => page.getByRole("slider", { name }).fill(String(step));
 
   await pass(600);
-  await page.getByRole("button", { name: "Publish an order" }).dispatchEvent("click");
-  await pass(2400);
-  await slide("Latency", 15);
-  await pass(1000);
-  await slide("Orders per second", 3);
-  await pass(4000);
+  for (const name of ["Publish", "Fetch the next", "Ack"]) {
+    await button(page, name).dispatchEvent("click");
+    await pass(2400);
+  }
   frames.at(-1).ms += 1000;
 
   const film = animation(SIZE, frames);

@@ -135,7 +135,10 @@ test("the downloaded site plays an instructor's own file in a deck, without a ne
   await visit(page, "./");
   await button(page, "Download this site").click();
   await downloadInto(page, folder);
-  const files = (root) => readdirSync(root, { recursive: true }).filter((path) => !path.startsWith(".")).sort();
+  const files = (root) =>
+    readdirSync(root, { recursive: true })
+      .filter((path) => !path.startsWith("."))
+      .sort();
   expect(files(join(folder, "windtunnel"))).toEqual(files(DIST));
 
   const { url } = await serve({ dist: folder, prefix: "/", cors: false });

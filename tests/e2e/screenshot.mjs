@@ -56,7 +56,9 @@ async function putValue(page) {
 }
 
 async function readme(page) {
-  await putValue(page);
+  await go(page, "playground-streams.html");
+  await button(page, "Publish").click();
+  await rest(page);
   await save(page, "screenshot.png");
 }
 

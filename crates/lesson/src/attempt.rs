@@ -6,7 +6,7 @@ use windtunnel_engine::world::World;
 
 use super::autoplay::Autoplay;
 use super::budget::Budget;
-use super::check::Outcome;
+use super::check::CheckedLine;
 use super::compare::first_difference;
 use super::design;
 use super::model::{ActionKind, DEFAULT_TIMEOUT, Goal, ItemId, LessonAction, Miss, Part};
@@ -184,13 +184,13 @@ impl OpenTask<'_> {
     }
 
     /// Plays the example of each miss that the task states: it must get that reason, and no tick.
-    pub fn check_misses(&self) -> Vec<Outcome> {
+    pub fn check_misses(&self) -> Vec<CheckedLine> {
         let misses = self.goal.misses.iter();
         misses.map(|miss| self.judge_miss(miss, &self.play_out(&miss.example))).collect()
     }
 
     /// Returns whether the example of a miss, played to its end, has got that reason and no tick.
-    pub(super) fn judge_miss(&self, miss: &Miss, run: &AttemptRun) -> Outcome {
+    pub(super) fn judge_miss(&self, miss: &Miss, run: &AttemptRun) -> CheckedLine {
         let reason_before_attempt = self.play.miss(self.world).and_then(|reason| reason.line);
         let problem = match self.result(run) {
             _ if run.budget_error.is_some() => run.budget_error.clone(),
@@ -206,7 +206,7 @@ impl OpenTask<'_> {
         };
         let is_ok = problem.is_none();
         let what = problem.unwrap_or_else(|| format!("miss: {}", plain(&miss.reason)));
-        Outcome { line: miss.line, is_ok, what }
+        CheckedLine { line: miss.line, is_ok, what }
     }
 }
 

@@ -7,7 +7,7 @@ use windtunnel_console::Session;
 use windtunnel_engine::kernel::Meter;
 
 use crate::attempt::{self, OpenTask};
-use crate::check::Outcome;
+use crate::check::CheckedLine;
 use crate::condition::Context;
 use crate::controls::{Control, ControlKind, ControlState, Controls, Values};
 use crate::design::{Design, LoggedWorld, Rule, run_test};
@@ -46,12 +46,12 @@ pub async fn check(
     max_combinations: usize,
     progress: &Progress,
     meter: &Meter,
-) -> Vec<Outcome> {
+) -> Vec<CheckedLine> {
     let mut outcomes = Vec::new();
     for task in attempt::tasks(author).iter().filter(|task| !task.goal.tests.is_empty()) {
         progress.percent.set(0);
         let mut note =
-            |is_ok: bool, what: String| outcomes.push(Outcome { line: task.line, is_ok, what });
+            |is_ok: bool, what: String| outcomes.push(CheckedLine { line: task.line, is_ok, what });
         let tests = task.goal.tests.len();
         let rule = Rule::new(&task.play, task.world, meter).await;
         if matches!(rule, Rule::WholeWorld) {

@@ -7,7 +7,7 @@ use leptos::prelude::*;
 use leptos::task::spawn_local;
 use windtunnel_engine::kernel::{Job, Meter};
 use windtunnel_engine::world::World;
-use windtunnel_lesson::check::Outcome;
+use windtunnel_lesson::check::CheckedLine;
 use windtunnel_lesson::third_party::Verdict;
 use windtunnel_lesson::{Autoplay, Lesson, Playthrough, design_check};
 use windtunnel_player::lesson_editor::has_design_task;
@@ -28,7 +28,7 @@ pub(super) fn TestCheck(verdict: RwSignal<Option<Verdict>>) -> impl IntoView {
 
 fn check_view(lesson: Arc<Lesson>) -> impl IntoView {
     let percent = RwSignal::new(None::<usize>);
-    let outcomes = RwSignal::new(Vec::<Outcome>::new());
+    let outcomes = RwSignal::new(Vec::<CheckedLine>::new());
     let runs = StoredValue::new(0_u64);
     let toggle = move |_| {
         runs.update_value(|runs| *runs += 1);
@@ -51,7 +51,7 @@ fn check_view(lesson: Arc<Lesson>) -> impl IntoView {
             }
         });
     };
-    let row = |Outcome { line, is_ok, what }: Outcome| {
+    let row = |CheckedLine { line, is_ok, what }: CheckedLine| {
         let place =
             if is_ok { format!("✓ Line {line}:") } else { format!("Error in line {line}:") };
         view! { <li class:wrong=!is_ok><b>{place}</b>" "{what}</li> }
@@ -70,13 +70,13 @@ fn check_view(lesson: Arc<Lesson>) -> impl IntoView {
 }
 
 /// Returns the work of playing a lesson that has passed its review, and of checking its tests.
-fn check_job(lesson: Arc<Lesson>, progress: Rc<design_check::Progress>) -> Job<Vec<Outcome>> {
+fn check_job(lesson: Arc<Lesson>, progress: Rc<design_check::Progress>) -> Job<Vec<CheckedLine>> {
     let meter = Meter::default();
     meter.set_clock(|| now_ms() as u64);
     Job::new(meter, async move |meter| {
         let world = match World::build(lesson.topology.clone(), meter, World::MAX_SETUP).await {
             Ok(world) => world,
-            Err(why) => return vec![Outcome { line: 1, is_ok: false, what: why.to_string() }],
+            Err(why) => return vec![CheckedLine { line: 1, is_ok: false, what: why.to_string() }],
         };
         let mut author = Autoplay::from(Playthrough::new(lesson, &world), world);
         while author.advance(&mut |_| {}) {

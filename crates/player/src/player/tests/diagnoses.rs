@@ -46,7 +46,7 @@ fn only_the_region_that_is_cut_off_says_so() {
 
 #[test]
 fn the_reason_for_a_silent_failure_outlasts_the_rest_of_its_block() {
-    let mut player = Player::new(scenes::one_order()).unwrap();
+    let mut player = player();
     player.type_text(
         "nats s add LOG --subjects log --max-msgs 1 --discard new --defaults
          nats pub log a; nats pub log b
@@ -63,7 +63,7 @@ fn the_reason_for_a_silent_failure_outlasts_the_rest_of_its_block() {
 #[test]
 fn no_sample_message_is_offered_for_a_misspelt_filter() {
     for (filter, offers) in [("orders.paied", 0), ("orders.packed", 1)] {
-        let mut player = Player::new(scenes::one_order()).unwrap();
+        let mut player = player();
         player.type_text(&format!(
             "pub -J orders.paid a; c add ORDERS w --pull --filter {filter} --defaults"
         ));

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::task::Poll;
 
 use windtunnel_diagnosis::Ending;
-use windtunnel_engine::kernel::BranchId;
+use windtunnel_engine::kernel::{BranchId, Span};
 use windtunnel_engine::world::forecast::Unfinished;
 use windtunnel_engine::world::{Input, Role};
 use windtunnel_lesson::WaitReason;

@@ -22,7 +22,7 @@ fn story(label: &str, sentence: CaptionBuilder) -> Story {
         process: None,
         weight: MIN_NOTABLE_WEIGHT,
         label: label.to_owned(),
-        role: Role::TracedStep,
+        role: Role::Step,
     }
 }
 

@@ -189,7 +189,8 @@ impl StreamSlot {
         needs.labels = needs.labels.max(current.labels);
         // Of the status rows, only the first stays reserved when its reader has gone.
         needs.statuses = needs.statuses.min(1).max(current.statuses);
-        needs.cells = needs.cells.max(current.cells);
+        // Only "few or many" matters, and a higher count would ask for a new layout with each message.
+        needs.cells = needs.cells.max(current.cells).min(super::FEW_CELLS + 1);
         needs.keys = needs.keys.max(current.keys);
     }
 
