@@ -3,7 +3,7 @@
 
 import { accessibilityFindings } from "./support/accessibility.mjs";
 import { expect, test } from "./support/fixtures.mjs";
-import { button, caption, inspector, open, visit } from "./support/page.mjs";
+import { button, caption, inspector, open, openTab, output, visit } from "./support/page.mjs";
 import { drawn, started } from "./support/wait.mjs";
 
 const controls = (page) => page.getByRole("group", { name: "Controls" });
@@ -192,6 +192,28 @@ test("each tab keeps its world through other tabs, a reload and a link, until Re
   await expect(answer(page)).toHaveCount(0);
   await page.getByText("Take a lesson").click();
   await expect(page.getByRole("link", { name: "Delete is not purge" })).toBeVisible();
+});
+
+test("Empty cluster opens on a console of 80 columns, which folds the report of an add", async ({ page }) => {
+  await page.setViewportSize({ width: 1366, height: 768 });
+  await open(page, "playground-empty.html");
+  await expect(page.locator("#console-input")).toBeFocused();
+  await expect(controls(page)).toBeHidden();
+  await page.keyboard.insertText("nats stream add LOG --subjects log --defaults");
+  await page.keyboard.press("Enter");
+  await rests(page);
+  const setting = output(page).getByText("Retention: Limits");
+  await expect(setting).toBeHidden();
+  await output(page).getByText("more lines").click();
+  const wide = "x".repeat(80);
+  await page.locator("#console-input").fill(`echo ${wide}`);
+  await page.keyboard.press("Enter");
+  const line = output(page).getByText(wide, { exact: true });
+  expect(await line.evaluate((it) => it.scrollWidth - it.clientWidth)).toBe(0);
+  await expect(setting).toBeVisible();
+  expect(await accessibilityFindings(page)).toEqual([]);
+  await openTab(page, "Controls");
+  await expect(button(controls(page), "Publish")).toBeVisible();
 });
 
 test("a playground is the sandbox: inspector, what-if and talk keep its controls", async ({ page }) => {

@@ -13,9 +13,18 @@ const MIN_CORNER_DISTANCE: f64 = 24.0;
 /// The distance between lines that leave a panel at the same side.
 const LINE_GAP: f64 = 9.0;
 
-/// Returns a line for each pair of panels, from the first to the second.
-pub(crate) fn joins(view: Rect, panels: &[Rect], pairs: &[(ClusterId, ClusterId)]) -> Vec<Path> {
+/// Returns a line for each pair of panels, from the first to the second. Those with bends keep off the
+/// `arrows`.
+pub(crate) fn joins(
+    view: Rect,
+    panels: &[Rect],
+    pairs: &[(ClusterId, ClusterId)],
+    arrows: &[&Path],
+) -> Vec<Path> {
     let mut router = Router::new(view, panels.to_vec());
+    for arrow in arrows {
+        router.add(arrow.points());
+    }
     let mut add_straight = |&(from, to): &(ClusterId, ClusterId)| {
         let line =
             straight_line(panels[from], panels[to]).filter(|line| !is_blocked(panels, *line))?;
@@ -81,7 +90,7 @@ mod tests {
             |path: &Path| path.legs().map(|[from, _]| from).chain([path.point(1.0)]).collect();
         let pairs: Vec<_> = pairs.iter().map(|&(a, b)| (ClusterId(a), ClusterId(b))).collect();
         let laid_out: Vec<Vec<Point>> =
-            super::joins(VIEW, panels, &pairs).iter().map(points).collect();
+            super::joins(VIEW, panels, &pairs, &[]).iter().map(points).collect();
         let legs = |path: &[Point]| path.windows(2).map(|leg| (leg[0], leg[1])).collect::<Vec<_>>();
         for (n, path) in laid_out.iter().enumerate() {
             for (a, b) in legs(path) {

@@ -62,5 +62,8 @@ pub(super) fn message_chip(
     };
     let entity = seq.map(|seq| Entity::Message { cluster: *cluster, stream: stream.name, seq });
     let is_solid = entity.is_some_and(|entity| stage.solid.contains(&entity));
-    Some(chip(at, &text, tone, if is_solid { ChipLook::Solid } else { ChipLook::Pale }, HEIGHT))
+    let chip =
+        chip(at, &text, tone, if is_solid { ChipLook::Solid } else { ChipLook::Pale }, HEIGHT);
+    let x_in_view = chip.rect.x.min(stage.bounds.right() - chip.rect.w).max(0.0);
+    Some(chip.moved(Point::new(x_in_view - chip.rect.x, 0.0)))
 }

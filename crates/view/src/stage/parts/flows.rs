@@ -18,7 +18,7 @@ use crate::stage::layout::labels::{LabelPlacer, fit, plate};
 use crate::stage::layout::routing::{OBSTACLE_DISTANCE, Port, Router};
 
 /// Up to this many arrows, all are drawn, even between streams that are collapsed to lines.
-const MAX_ALWAYS_DRAWN: usize = 4;
+pub(super) const MAX_ALWAYS_DRAWN: usize = 4;
 /// The maximum number of arrows that are drawn.
 const MAX_ARROWS: usize = 24;
 /// The cost of leaving or entering a stream at its side, as a detour in pixels.
@@ -37,7 +37,7 @@ const MAX_SPOTS_PER_LEG: usize = 40;
 const STUB_LENGTH: f64 = 22.0;
 
 /// The distance from the first cell of an empty stream within which an arrow stays straight.
-const EMPTY_STREAM_REACH: f64 = 130.0;
+const EMPTY_STREAM_REACH: f64 = 250.0;
 
 /// A stream at an end of an arrow.
 #[derive(Clone, Copy)]
@@ -246,7 +246,8 @@ pub(super) fn add_labels(cx: StageContext<'_>, placer: &mut LabelPlacer, lines: 
                 place.is_line
                     && cx.flows.iter().filter(|it| it.has_destination(stream)).count() == 1
             });
-        if is_shown_in_line {
+        // Arrows between collapsed streams run together, where a label would belong to none of them.
+        if is_shown_in_line || (lines[n].joins_lines && !lines[n].highlighted) {
             continue;
         }
         let Some(text) = flow.label() else { continue };

@@ -4,6 +4,7 @@ use windtunnel_engine::kernel::{LinkSpec, ProcId};
 use windtunnel_engine::world::{self, ClusterId, ClusterLink, World};
 
 use super::StageContext;
+use super::flows::MAX_ALWAYS_DRAWN;
 use super::links::{has_leaf_line, line, state, with_label};
 use crate::base::entity::Entity;
 use crate::base::format::{count, link_properties};
@@ -43,7 +44,10 @@ pub(super) fn joins<'a>(cx: StageContext<'a>, flows: &[FlowLine]) -> Vec<Join<'a
         })
         .unzip();
     let panels: Vec<Rect> = layouts.iter().map(|cluster| cluster.panel).collect();
-    let paths = layout::links::joins(cx.layout.bounds, &panels, &ends);
+    // Among more flows, arrows come and go with the pointer, and must not move the links.
+    let lasting = if cx.flows.len() <= MAX_ALWAYS_DRAWN { flows } else { &[] };
+    let arrows: Vec<&Path> = lasting.iter().map(|flow| &flow.path).collect();
+    let paths = layout::links::joins(cx.layout.bounds, &panels, &ends, &arrows);
     let links_with_paths = links.into_iter().zip(ends).zip(paths);
     let join = |((link, (first, second)), path)| {
         let clusters = [first, second];
