@@ -20,7 +20,9 @@ pub(crate) fn frame(playground: &Lesson, text: &Markup, player: &mut Player) -> 
                 section .playground aria-label="Playground" {
                     div .drawer__tabs inert {
                         button type="button" aria-selected="true" { "Controls" }
-                        @for tab in DrawerTab::ALL.iter().filter(|tab| tab.is_for_typing()) { (tab_button(*tab)) }
+                        @for tab in DrawerTab::ALL.iter().filter(|tab| tab.is_for_typing()) {
+                            (tab_button(*tab))
+                        }
                     }
                     div .playground__main {
                         div .playground__text { h2 .playground__title { (playground.title) } (text) }

@@ -352,7 +352,8 @@ fn the_guide_explains_every_attribute_and_event() {
         assert!(row.is_some_and(|row| row.contains(help)), "no row for {line} {help}");
     }
     for event in EVENTS {
-        let line = format!("| `{}` | {} |", event.name, event.help);
+        // The guide may go on with details, for which the editor's list has no room.
+        let line = format!("| `{}` | {}", event.name, event.help);
         assert!(guide.contains(&line), "no row {line}");
     }
 }

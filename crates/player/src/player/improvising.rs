@@ -32,14 +32,17 @@ impl Player {
     /// Returns the complete reference run, if a what-if is about that and not about the run so far: in a
     /// demonstration to which the user has done nothing, and for a dropped edit.
     pub(crate) fn whole_story(&self) -> Option<&Autoplay> {
-        let is_demo = self.playback.playthrough()?.lesson().file.starts_with(DEMO_FOLDER);
         let left = self.playback.lesson.left_at(&self.playback.timeline).unwrap_or(u64::MAX);
         let has_acted =
             self.playback.inputs().iter().any(|it| it.position >= left && is_action(it));
-        if has_acted || !(is_demo || self.offered_what_if().is_some()) {
+        if has_acted || !(self.is_demo() || self.offered_what_if().is_some()) {
             return None;
         }
         self.playback.lesson.whole_run()
+    }
+
+    fn is_demo(&self) -> bool {
+        self.playback.playthrough().is_some_and(|play| play.lesson().file.starts_with(DEMO_FOLDER))
     }
 
     /// Returns whether the speaker has left the lesson or the recorded run that they present.
@@ -50,7 +53,8 @@ impl Player {
 
     /// Leaves the current branch through `go_back`, and then says which of its actions the talk lacks.
     pub(super) fn go_back_with_notice(&mut self, go_back: impl FnOnce(&mut Self)) {
-        if !self.is_beside_talk() {
+        // A demonstration is often shown to a room without being presented.
+        if !self.is_beside_talk() && !self.is_demo() {
             return go_back(self);
         }
         let run = self.playback.run();

@@ -97,7 +97,7 @@ pub(super) fn without_difference(change: &Change, [_, changed]: Sides<'_>) -> Op
     }
     match changed.describe_open_work() {
         Some(open) => Some(format!("At the end, {open}.")),
-        None if changed.count(Count::Published) > 0 => {
+        None if changed.count(Count::Published) > 0 && changed.count(Count::RemovedUnread) == 0 => {
             Some("No message is harmed in either run.".to_owned())
         }
         None => None,

@@ -2,7 +2,7 @@
 
 use windtunnel_console::capitalized;
 use windtunnel_engine::world::results::Count;
-use windtunnel_engine::world::what_if::{Change, Configured, Remark, RemarkKind};
+use windtunnel_engine::world::what_if::{Change, Configured, Remark, RemarkKind, Target};
 
 use super::difference::{Aspect, Difference, Direction, Gravity};
 use super::judged::{Judged, Sides};
@@ -43,14 +43,18 @@ pub(super) fn judge(change: &Change, sides: Sides<'_>, remarks: &[Remark]) -> Ve
             it.direction != Direction::Neither || !matches!(it.aspect, Aspect::Open(_))
         });
     }
-    let same = same_trouble(sides);
+    let same = same_trouble(change, sides);
     let cause = |aspect| cause::explain(aspect, change, sides);
     match (differences.split_first(), same, undecided) {
         (None, _, Some(open)) => {
             verdict("the outcome is still open", Some(format!("At the end, {}.", open.describe())))
         }
         (first, Some(same), _) if first.is_none_or(|(first, _)| same.outweighs(first)) => {
-            let other = first.map(|(first, _)| format!("Now {}.", first.clause));
+            // That an unanswered message is no longer stored is said better by its cause.
+            let is_news = |it: &&Difference| {
+                it.aspect != Aspect::Count(Count::StoredAnyway) || it.direction == Direction::Worse
+            };
+            let other = differences.iter().find(is_news).map(|it| format!("Now {}.", it.clause));
             // An age limit may still take effect after the run.
             if let Some(sentence) = cause::unreached_age(change, sides[1]) {
                 return verdict(&same.clause, Some(sentence));
@@ -173,8 +177,9 @@ impl SameTrouble {
     }
 }
 
-/// Returns the gravest trouble that both runs have.
-fn same_trouble([original, changed]: Sides<'_>) -> Option<SameTrouble> {
+/// Returns the gravest trouble that both runs have. A limit of another stream than the changed one is
+/// left out.
+fn same_trouble(change: &Change, [original, changed]: Sides<'_>) -> Option<SameTrouble> {
     if let Some(stop) = changed.open.iter().find(|it| it.is_stop() && original.open.contains(it)) {
         let aspect = Aspect::Open(stop.clone());
         return Some(SameTrouble {
@@ -198,6 +203,9 @@ fn same_trouble([original, changed]: Sides<'_>) -> Option<SameTrouble> {
         if topic.count == Count::RemovedUnread
             && let Some(stream) = changed.only_stream_with(topic.count)
         {
+            if Target::parse(&change.target).is_some_and(|target| target.stream != &*stream.name) {
+                return None;
+            }
             clause += &format!(" from {}", stream.name);
         }
         Some(SameTrouble { gravity, aspect: Aspect::Count(topic.count), clause })

@@ -62,7 +62,8 @@ pub struct CopyPath {
     pub(crate) origin: Entity,
     /// The region of the copy.
     pub(crate) to: ClusterId,
-    pub(crate) path: Path,
+    /// The line from the origin to the copy.
+    pub path: Path,
     /// True if labels beside it leave room only for a message's sequence.
     pub(crate) is_brief: bool,
 }

@@ -64,7 +64,10 @@ fn packet(packet: &Packet) -> Shape {
     let flags = [("held", packet.held), ("hot", packet.highlighted)];
     let group = Shape::entity(&Entity::Event(packet.sent), classes("packet", &flags));
     if let Some(chip) = &packet.chip {
-        return group.child(Shape::chip(chip));
+        // One attribute moves it, so the browser need not lay out its text in every frame.
+        let Rect { x, y, .. } = chip.rect;
+        let shape = Shape::chip(&chip.moved(Point::new(-x, -y)));
+        return group.child(shape.attr("transform", format!("translate({} {})", px(x), px(y))));
     }
     let tone = packet.tone.var();
     let x = packet.at.x;

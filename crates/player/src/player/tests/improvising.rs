@@ -6,7 +6,7 @@ use windtunnel_engine::kernel::Span;
 use windtunnel_lesson::Lesson;
 use windtunnel_view::LayoutHints;
 
-use crate::{Direction, Player, PlayerCommand};
+use crate::{Direction, LessonCommand, Player, PlayerCommand};
 
 /// Returns the talk about a slow worker, at the moment when that has begun its task.
 fn talk() -> Player {
@@ -62,4 +62,15 @@ fn a_dropped_fault_gets_a_notice() {
     page_down(&mut player);
     assert!(player.view_model().notice.unwrap().contains("worker-1"));
     assert_eq!(player.offered_what_if(), None);
+}
+
+#[test]
+fn a_demonstration_gives_the_notice_even_if_it_is_not_presented() {
+    let text = include_str!("../../../../../demos/slow-worker.md");
+    let lesson = Lesson::parse("demos/slow-worker.md", text).unwrap();
+    let mut player = Player::for_lesson(Arc::new(lesson)).unwrap();
+    enter(&mut player, "fault crash worker-1");
+    player.dispatch(PlayerCommand::Lesson(LessonCommand::GoTo(2)));
+    while player.tick(100.0) {}
+    assert!(player.view_model().notice.unwrap().contains("worker-1"));
 }

@@ -142,7 +142,7 @@ fn messages_that_travel_together_all_show_their_numbers() {
     player.enter("checkout> nats pub -J orders.new tea --count 3");
     let model = play_in_real_time(&mut player, 0.6).pop().unwrap();
     let chips: Vec<_> = model.motion.packets.iter().flat_map(|packet| &packet.chip).collect();
-    assert_eq!(texts(chips.iter().flat_map(|chip| &chip.label)), ["#3", "#2", "#1 orders.new"]);
+    assert_eq!(texts(chips.iter().flat_map(|chip| &chip.label)), ["#3", "#2", "#1"]);
     assert!(chips.array_windows().all(|[a, b]| !a.rect.overlaps(&b.rect)));
 }
 
@@ -161,7 +161,7 @@ fn a_mirror_has_the_same_numbers_below_its_origin_and_expects_those_on_their_way
 }
 
 #[test]
-fn in_the_whole_picture_copies_stay_on_their_arrows_and_busy_workers_show_it() {
+fn in_the_whole_picture_copies_stay_on_their_paths_and_busy_workers_show_it() {
     let mut player = player_of(scenes::whole_picture());
     let frames = play_in_real_time(&mut player, 4.0);
     assert!(frames.iter().any(|model| model.stage.apps.iter().any(|app| app.timer.is_some())));
@@ -170,7 +170,9 @@ fn in_the_whole_picture_copies_stay_on_their_arrows_and_busy_workers_show_it() {
     let mut copies = 0;
     for model in play_in_real_time(&mut player, 4.0) {
         let flows = model.stage.flows.iter().map(|flow| &flow.path);
-        let paths: Vec<_> = flows.chain(model.stage.links.iter().map(|link| &link.path)).collect();
+        let links = model.stage.links.iter().map(|link| &link.path);
+        let copy_paths = model.stage.copy_paths.iter().map(|copy| &copy.path);
+        let paths: Vec<_> = flows.chain(links).chain(copy_paths).collect();
         let region = |process| player.world().cluster_of(process);
         for packet in model.motion.packets.iter().filter(|it| region(it.from) != region(it.to)) {
             copies += 1;

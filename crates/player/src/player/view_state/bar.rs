@@ -37,6 +37,8 @@ const END_OF_TALK: &str = "That was the last part of this talk.";
 #[derive(Debug, Default)]
 pub(super) struct BarCache {
     marks: Cached<MarksKey, Arc<Vec<TimelineEvent>>>,
+    /// The time that is shown during a slice of a fast clock.
+    clock: Cached<WorldKey, String>,
     paused: Cached<PausedKey, PausedStatus>,
 }
 
@@ -94,7 +96,12 @@ impl ViewState {
             Arc::new(Scale::new(timeline).events(key.passed, key.seen, key.width))
         });
         if !runner.mode.is_paused() || is_playing {
-            let bar = build(playback, runner, marks, PausedStatus::default());
+            let mut bar = build(playback, runner, marks, PausedStatus::default());
+            if self.slice.is_some() {
+                let key = self.world_key(timeline);
+                bar.clock =
+                    self.bar.clock.get(key, timeline.world(), |_, world| clock(world.now()));
+            }
             return PlaybackView { playing: is_playing, ..bar };
         }
         let key = PausedKey {

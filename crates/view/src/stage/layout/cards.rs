@@ -162,7 +162,7 @@ pub(super) fn preferred_size(app: &AppSlot, cards: CardSize) -> Rect {
         _ if cards != CardSize::Full => (230.0, TWO_LINE_CARD_HEIGHT),
         CardBody::Chunks => (330.0, 72.0),
         CardBody::Values(lines) => (260.0, 32.0 + lines as f64 * VALUE_LINE_HEIGHT),
-        CardBody::Tasks => (210.0, 74.0),
+        CardBody::Tasks => (240.0, 74.0),
     };
     Rect::new(0.0, 0.0, f64::max(w, min_card_width(app) + 30.0), h)
 }

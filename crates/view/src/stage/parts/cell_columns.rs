@@ -115,8 +115,8 @@ fn removed_harm(family: &[&Sequences<'_>], first: u64, rect: Rect, share: f64) -
     }
     let height = rect.h - 2.0 * CELL_GAP;
     let cell_width = |seq| {
-        let has_room_for_relation = false;
-        let words = family.iter().filter_map(|it| it.words(seq, has_room_for_relation));
+        let has_room_for_notes = false;
+        let words = family.iter().filter_map(|it| it.words(seq, has_room_for_notes));
         words.map(|words| words.width(height)).fold(ROOMY_CELL_WIDTH.min(rect.w / 4.0), f64::max)
     };
     cell_ranges::removed_harm(family, first, (rect.w - CELL_GAP) * share, cell_width)

@@ -127,7 +127,10 @@ fn add_app_latency(
         return;
     };
     let usual = world.topology().clusters[cluster].access.latency;
-    let has_selected_app = matches!(cx.attention.selection, Some(Entity::App(app)) if world.cluster_of(*app) == Some(cluster));
+    let has_selected_app = match cx.attention.selection {
+        Some(Entity::App(app)) => world.cluster_of(*app) == Some(cluster),
+        _ => false,
+    };
     if *longest == usual && !panel.selected && !has_selected_app {
         return;
     }

@@ -208,7 +208,9 @@ pub(super) fn entry_ports(
         .cells
         .last()
         .map_or(EMPTY_STREAM_REACH, |cell| cell.rect.w / 2.0 - OBSTACLE_DISTANCE);
-    let x = if (from_x - stream_row.inlet_x).abs() < reach { from_x } else { stream_row.inlet_x };
+    // A straight arrow would cut the title of a bucket short, which names its limits.
+    let is_straight = stream_row.card.is_none() && (from_x - stream_row.inlet_x).abs() < reach;
+    let x = if is_straight { from_x } else { stream_row.inlet_x };
     let x = x.max(title_end(stream_row) + 10.0).min(place.rect.right() - 8.0);
     let outside = Point::new(
         x,

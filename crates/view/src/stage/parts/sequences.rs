@@ -312,18 +312,14 @@ impl<'a> Sequences<'a> {
     }
 
     /// Returns all words for the cell of a sequence; none if it has only its number.
-    pub(super) fn words(&self, seq: u64, has_room_for_relation: bool) -> Option<CellWords> {
+    pub(super) fn words(&self, seq: u64, has_room_for_notes: bool) -> Option<CellWords> {
         let Self { cx, owner, .. } = *self;
         let with_title =
             |title: &str| CellWords { title: title.to_owned(), ..CellWords::numbered(seq) };
         let words = match self.at(seq) {
             Content::Stored(message) => {
                 let relation = || {
-                    if has_room_for_relation {
-                        cell_notes::relation(cx, owner, message)
-                    } else {
-                        None
-                    }
+                    if has_room_for_notes { cell_notes::relation(cx, owner, message) } else { None }
                 };
                 let mut words = self.describe(seq, &message.subject, &message.payload);
                 match self.contents {
@@ -381,6 +377,8 @@ impl<'a> Sequences<'a> {
                 );
                 CellWords { detail, ..with_title(if is_solid { "removed" } else { "" }) }
             }
+            // In a single line, these words would push the stored messages out of view.
+            Content::Expected { .. } if !has_room_for_notes => return None,
             Content::Expected { is_in_flight: true } => with_title("on its way"),
             Content::Expected { is_in_flight: false } => with_title("not copied"),
             Content::Lost | Content::Removed | Content::Nothing => {

@@ -253,7 +253,7 @@ pub static MAX_DELIVER: ChangeKind = ChangeKind {
         }
     },
     caveat: |value| match value {
-        "1" => "With a single delivery, the message of a worker that dies is given up.",
+        "1" => "With a single delivery, any message that gets no ack in time is given up.",
         _ => "",
     },
     scope: field("max_deliver", &[Consumer], 0),
