@@ -47,6 +47,14 @@ impl ActionState {
 impl Playback {
     /// Returns how far the latest action has come at the cursor. May use the rest of the slice.
     pub(crate) fn action_state(&self) -> ActionState {
+        self.action_state_with(|| self.pending())
+    }
+
+    /// Returns the same for a caller that may know already what is pending, which is slow to find.
+    pub(super) fn action_state_with(
+        &self,
+        pending: impl FnOnce() -> Poll<Vec<Pending>>,
+    ) -> ActionState {
         let world = self.world();
         if self.is_command_running() || self.is_spreading() {
             return ActionState::Spreading;
@@ -55,7 +63,7 @@ impl Playback {
         if !busy && self.timeline.has_flights() {
             return ActionState::InFlight;
         }
-        let Poll::Ready(pending) = self.pending() else { return ActionState::Unknown };
+        let Poll::Ready(pending) = pending() else { return ActionState::Unknown };
         let goes_on = busy
             || self.is_console_asleep()
             || self.lesson.waits_for_engine(&self.timeline)

@@ -92,6 +92,7 @@ impl Pair {
         let change = wanted.change;
         let mut notes = remarks::following_settings(&change, sides);
         notes.extend(remarks::short_ack_wait(&change, sides[1]));
+        notes.extend(remarks::hit_servers(&repeated.remarks));
         notes.push(change.caveat().to_owned());
         let mut remarks = remarks::for_actions(&original.run, &repeated.remarks);
         // Another seed is meant to have other leaders.

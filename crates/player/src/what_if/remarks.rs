@@ -78,6 +78,17 @@ pub(super) fn stopped_apps(sides: Sides<'_>) -> Option<String> {
     Some(format!("To let both runs settle, {} {verb} stopped at the end.", format::list(&apps)))
 }
 
+/// Returns the sentence that names the servers which a change has chosen by their roles.
+pub(super) fn hit_servers(remarks: &[Remark]) -> Option<String> {
+    let hit = remarks.iter().filter_map(|remark| match &remark.kind {
+        RemarkKind::Redirected(name) => Some(name.split_once('/')?.1.to_owned()),
+        _ => None,
+    });
+    let mut servers: Vec<String> = hit.collect();
+    servers.sort();
+    (!servers.is_empty()).then(|| format!("The fault hits {}.", format::list(&servers)))
+}
+
 /// Returns a sentence for each action that went another way, each once. Those that did not happen come first.
 pub(super) fn for_actions(original: &Run, remarks: &[Remark]) -> Vec<String> {
     let mut remarks: Vec<&Remark> = remarks.iter().collect();
@@ -97,11 +108,12 @@ pub(super) fn for_actions(original: &Run, remarks: &[Remark]) -> Vec<String> {
             RemarkKind::NeedlessRetry => {
                 format!("{action} is not repeated, because it gets its ack.")
             }
+            RemarkKind::Redirected(_) => continue,
             RemarkKind::Overridden => format!("{action} no longer changes this setting."),
             RemarkKind::OtherLibrary(change) => change.to_string(),
             RemarkKind::Moved(input) => {
                 format!(
-                    "{action} becomes “{}”: the servers have other roles.",
+                    "{action} becomes “{}”: the roles are different here.",
                     describe_input(input)
                 )
             }

@@ -25,10 +25,10 @@ pub(super) fn cluster(cluster: &ClusterPanel, focusable: impl Fn(Shape) -> Shape
     let health_area = Rect::new(cluster.rect.x + 10.0, cluster.rect.y + 10.0, 20.0, 20.0);
     Shape::entity(&cluster.entity, classes("cluster", &class_flags(cluster)))
         .child(hit_area(health_area).explained_by(HEALTH))
+        .child(health(cluster.health, cluster.rect).explained_by(HEALTH))
         .child(focusable(Shape::rect("cluster__name", cluster.name.rect().grow(4.0), 7.0)))
         .child(Shape::label(&cluster.name))
         .children(cluster.note.as_ref().map(Shape::label))
-        .child(health(cluster.health, cluster.rect).explained_by(HEALTH))
         .children(cluster.more_apps.iter().map(|count| Shape::pill("cluster__apps", &count.pill)))
 }
 

@@ -7,7 +7,8 @@
 //!    its servers had at that moment (`roles`). That needs only the run, so it works from any share link.
 //! 2. A [`Repeat`] replays the script in a world with a [`Change`]. Without one, it gives the same digest.
 
-pub(crate) mod changes;
+pub(crate) mod busy_worker;
+mod changes;
 mod remark;
 mod repeat;
 mod roles;

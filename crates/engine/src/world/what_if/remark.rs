@@ -19,8 +19,10 @@ pub struct Remark {
 /// The way in which an action differs.
 #[derive(Debug, Clone, PartialEq)]
 pub enum RemarkKind {
-    /// It hit other servers, which had the same roles. This is the input that was applied instead.
+    /// It hit other processes, which had the same roles. This is the input that was applied instead.
     Moved(Input),
+    /// The change has let it hit the server or cluster with this full name.
+    Redirected(String),
     /// It no longer applies, for this reason.
     Skipped(String),
     /// It was done, but failed for this reason.

@@ -385,7 +385,9 @@ impl Repeat {
                     });
                 match checked {
                     Ok(translated) => {
-                        if translated != input && victim.is_none() {
+                        if let (Input::Fault(fault), Some(_)) = (&translated, victim) {
+                            self.remark(RemarkKind::Redirected(fault.target_name().to_owned()));
+                        } else if translated != input {
                             self.remark(RemarkKind::Moved(translated.clone()));
                         }
                         self.apply(self.with_translated_op(translated));

@@ -11,6 +11,8 @@ use crate::kernel::{ProcId, ProcState};
 use crate::world::faults::{PAUSE, Target};
 use crate::world::{ClusterId, Fault, Growth, Input, World};
 
+use super::busy_worker;
+
 /// The faults that one kind of input heals.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum FaultFamily {
@@ -128,6 +130,8 @@ pub(super) struct Roles {
     affected: Vec<String>,
     /// The apps that a partition left on the side of their server.
     with_their_server: Vec<String>,
+    /// True if the fault hit a worker during a task.
+    hits_busy_worker: bool,
 }
 
 impl Roles {
@@ -154,6 +158,7 @@ impl Roles {
         };
         Self {
             victims,
+            hits_busy_worker: busy_worker::is_busy(world, fault.target_name()),
             affected: active.iter().flat_map(target_names).map(str::to_owned).collect(),
             with_their_server: target_names(fault)
                 .filter(is_with_its_server)
@@ -169,6 +174,8 @@ pub(super) enum Victim {
     Leader,
     Follower,
     All,
+    /// The server to which the app of the fault is connected.
+    AppServer,
 }
 
 /// The servers that stand in for those of the original run.
@@ -206,6 +213,9 @@ impl ServerMapping {
                         roles,
                         is_simultaneous,
                     )?;
+                }
+                if fault.kind.target == Target::Process && roles.victims.is_empty() {
+                    self.choose_worker(world, fault, roles);
                 }
                 Input::Fault(self.translate_fault(world, fault, roles)?)
             }
@@ -252,6 +262,12 @@ impl ServerMapping {
             .filter(|it| self.redirected_to.as_deref() != Some(world.name(it.server)));
         let name = match victim {
             Victim::All => cluster,
+            Victim::AppServer => {
+                // The app is hit as well, and its restart remains its own.
+                let server =
+                    server_of(world, fault.target_name()).ok_or("the app has no connection")?;
+                return Ok(fault.kind.at(world.name(server)));
+            }
             Victim::Leader => world.name(leader.ok_or("there is no leader")?),
             // The last server is the least likely to have apps, which would lose their connections too.
             Victim::Follower => world
@@ -316,6 +332,18 @@ impl ServerMapping {
         let best = free.max_by_key(|server| victim.similarity(world, *server));
         self.chosen.insert(key, Some(best.map_or(&*victim.name, |id| world.name(id)).to_owned()));
         Ok(())
+    }
+
+    /// Chooses the stand-in of a worker that was busy in the original, and forgets an earlier one.
+    fn choose_worker(&mut self, world: &World, fault: &Fault, roles: &Roles) {
+        let key = (FaultFamily::from_fault(fault), fault.target_name().to_owned());
+        if roles.hits_busy_worker
+            && let Some(other) = busy_worker::stand_in(world, fault.target_name())
+        {
+            self.chosen.insert(key, Some(other.to_owned()));
+        } else {
+            self.chosen.remove(&key);
+        }
     }
 
     fn translate_fault(

@@ -109,8 +109,11 @@ impl Clock {
             return false;
         }
         self.unchecked_ms = 0.0;
-        self.note_wait(playback);
-        match playback.action_state() {
+        let pending = playback.pending();
+        if let Poll::Ready(pending) = &pending {
+            self.note_wait(pending, playback.world().now());
+        }
+        match playback.action_state_with(|| pending) {
             // Do not end the part yet: all effects of an action belong to the same part.
             ActionState::Spreading => false,
             ActionState::AtRest if !self.runs_until_paused => {
@@ -124,9 +127,7 @@ impl Clock {
         }
     }
 
-    fn note_wait(&mut self, playback: &Playback) {
-        let Poll::Ready(pending) = playback.pending() else { return };
-        let now = playback.world().now();
+    fn note_wait(&mut self, pending: &[Pending], now: Time) {
         let is_long = |it: &Pending| {
             let counts_down = match &it.awaited {
                 Awaited::Work(work) => work.deadline().is_some(),
@@ -134,7 +135,7 @@ impl Clock {
             };
             it.due.time().is_some_and(|end| !counts_down || end > now + LAST_SECONDS)
         };
-        let wait = pending.into_iter().find(is_long);
+        let wait = pending.iter().find(|it| is_long(it)).cloned();
         if wait.as_ref().map(|it| &it.awaited) != self.wait.as_ref().map(|it| &it.awaited) {
             self.wait_began = self.time;
         }

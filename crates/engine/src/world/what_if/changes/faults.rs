@@ -86,6 +86,17 @@ pub static FAULT_VICTIM: ChangeKind = ChangeKind {
     scope: Scope::Run { subject, visit: set_victim },
 };
 
+/// Lets the server of an app crash with it, as if they shared a machine.
+pub static SHARED_CRASH: ChangeKind = ChangeKind {
+    name: "shared_crash",
+    title: "Also crashes",
+    value_type: ValueType::Choice(&["its server"]),
+    ready: &["its server"],
+    label: |_| "with a crash of its server too".to_owned(),
+    caveat: |_| "A restart of the app does not restart that server.",
+    scope: Scope::Run { subject, visit: crash_server_too },
+};
+
 /// The victims, in the order of [`FAULT_VICTIM`]'s words. The leader comes last, because it is needed to find
 /// a follower.
 const VICTIMS: [&[Victim]; 5] = [
@@ -191,6 +202,16 @@ fn set_victim(plan: &mut Plan, visitor: &mut Visitor<'_>) {
         let fault = &mut plan.inputs[actions.start];
         *fault = fault.iter().cycle().take(victims.len()).cloned().collect();
         plan.inputs[actions.start + 1..actions.end].fill(Vec::new());
+    }
+}
+
+fn crash_server_too(plan: &mut Plan, visitor: &mut Visitor<'_>) {
+    let crashes_app =
+        |fault: &Fault| *fault.kind == CRASH && hit_cluster(&plan.topology, fault).is_none();
+    if let Some((actions, _)) = visit_if(plan, visitor, crashes_app) {
+        // The first of the two crashes goes to the server, while the app's connection still names it.
+        plan.victims.insert(actions.start, &[Victim::AppServer]);
+        plan.inputs[actions.start].extend_from_within(..);
     }
 }
 

@@ -40,7 +40,7 @@ pub mod kinds {
         BATCH, FAILURE, IN_PROGRESS, NAK_DELAY, PROCESSING, RETRIES, SERVER, TIMEOUT,
     };
     pub use super::consumer_name::CONSUMER_NAME;
-    pub use super::faults::{FAULT, FAULT_KIND, FAULT_LENGTH, FAULT_VICTIM, FREEZE};
+    pub use super::faults::{FAULT, FAULT_KIND, FAULT_LENGTH, FAULT_VICTIM, FREEZE, SHARED_CRASH};
     pub use super::latency::LATENCY;
     pub use super::message_ids::MESSAGE_IDS;
     pub use super::settings::*;
@@ -85,6 +85,7 @@ pub static CHANGES: &[&ChangeKind] = &[
     &kinds::FAULT_VICTIM,
     &kinds::FAULT_KIND,
     &kinds::FREEZE,
+    &kinds::SHARED_CRASH,
     &kinds::ACTION_GAP,
     &kinds::ACTION,
     &kinds::SEED,

@@ -14,6 +14,7 @@ use super::{
     CHANGES, Change, Configured, RemarkKind, Repeat, Repeated, Run, Script, Timing, Value, kinds,
 };
 
+mod app_faults;
 mod settings;
 
 /// Records a run from inputs that a test applies.

@@ -1,0 +1,42 @@
+//! Faults that hit an app in a repeated run.
+
+use crate::client::Behaviour;
+use crate::client::app_config::Worker;
+use crate::kernel::Span;
+use crate::world::faults::CRASH;
+use crate::world::what_if::RemarkKind;
+use crate::world::{ClientSpec, Input, Role, scenes};
+
+use super::{Recorder, change, repeat};
+
+#[test]
+fn a_server_can_crash_with_its_app() {
+    let mut recorder = Recorder::new(scenes::one_order());
+    let world = &recorder.world;
+    let server =
+        world.name(world.connected_to(world.process("checkout").unwrap()).unwrap()).to_owned();
+    let script = recorder.apply(CRASH.at("checkout")).wait(1).script();
+    let repeated = repeat(&script, &change("shared_crash", "0", 0));
+    let inputs: Vec<_> = repeated.run.inputs.into_iter().map(|it| it.input).collect();
+    assert_eq!(inputs, [CRASH.at(&server), CRASH.at("checkout")]);
+    assert_eq!(repeated.remarks[0].kind, RemarkKind::Redirected(server));
+}
+
+#[test]
+fn the_crash_of_a_busy_worker_hits_the_worker_that_is_busy_now() {
+    let mut recorder = Recorder::new(scenes::one_order());
+    for name in ["first", "second"] {
+        let worker = Worker {
+            stream: "ORDERS".to_owned(),
+            consumer: "shared".to_owned(),
+            processing: Span::secs(10),
+            ..Worker::default()
+        };
+        let behaviour = Some(Behaviour::Worker(Box::new(worker)));
+        let app = ClientSpec { behaviour, ..ClientSpec::new(name, "us-east", Role::Worker) };
+        recorder.apply(Input::AddClient(app)).wait(1);
+    }
+    let script = recorder.publish().publish().wait(1).apply(CRASH.at("second")).wait(1).script();
+    let repeated = repeat(&script, &change("max_ack_pending", "us-east/ORDERS/shared", 1));
+    assert_eq!(repeated.run.inputs.last().unwrap().input, CRASH.at("first"));
+}
