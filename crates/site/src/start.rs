@@ -39,17 +39,12 @@ const TALK_GROUPS: [TalkGroup; 4] = [
     },
     TalkGroup {
         title: "A server fails",
-        names: &[
-            "leader-dies-before-the-ack",
-            "quorum-lost",
-            "split-brain",
-            "power-cut",
-            "a-rolling-upgrade",
-        ],
+        names: &["leader-dies-before-the-ack", "quorum-lost", "power-cut", "a-rolling-upgrade"],
     },
     TalkGroup {
-        title: "It fails across regions",
+        title: "The network or a region fails",
         names: &[
+            "split-brain",
             "region-goes-dark",
             "fail-over-and-back",
             "leaf-links-or-gateways",

@@ -162,7 +162,12 @@ impl Playback {
         let times = [self.lesson.wakes_at(&self.timeline), self.timeline.console().wakes_at(world)];
         let wake = times.into_iter().flatten().filter(|at| *at > world.now()).min();
         if self.timeline.next_at().is_some_and(|next| wake.is_none_or(|wake| next <= wake)) {
-            return self.advance().is_some();
+            let has_advanced = self.advance().is_some();
+            // An event at the very time for which a command waits must not make it oversleep.
+            if wake == Some(self.world().now()) {
+                self.poll_console();
+            }
+            return has_advanced;
         }
         let Some(wake) = wake else { return false };
         self.timeline.idle_until(wake);

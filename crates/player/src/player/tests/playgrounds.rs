@@ -251,3 +251,11 @@ fn a_reload_still_tells_the_election_that_followed_a_crash() {
     let mut again = Player::open(Source::Lesson(playground, start)).unwrap();
     assert_eq!(again.view_model().caption.text(), player.view_model().caption.text());
 }
+
+/// The setup of *The whole picture* asks the farthest region a question, so that its mirrors have the time to
+/// connect.
+#[test]
+fn the_whole_picture_opens_healthy() {
+    let stage = open("whole-picture").view_model().stage;
+    assert!(stage.clusters.iter().all(|it| it.health == windtunnel_view::model::Health::Well));
+}

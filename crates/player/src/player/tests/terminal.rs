@@ -138,3 +138,16 @@ fn a_dropped_file_does_not_interrupt_a_run() {
     player.give_file(&file);
     assert!(matches!(player.runner.mode, Mode::Run(_)), "{:?}", player.runner.mode);
 }
+
+#[test]
+fn a_publisher_keeps_its_pace_when_a_timer_falls_on_the_end_of_its_sleep() {
+    let mut player = super::playgrounds::open("empty");
+    for line in ["nats stream add S --subjects s --defaults", "nats pub s x --count 10 --sleep 1s"]
+    {
+        player.type_text(line);
+        while player.tick(100.0) {}
+    }
+    let publishes: Vec<_> = player.playback.inputs().iter().rev().take(10).collect();
+    let length = publishes[0].at.since(publishes[9].at);
+    assert_eq!(length.0 / 1_000_000_000, 9);
+}

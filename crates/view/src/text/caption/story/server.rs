@@ -290,7 +290,7 @@ fn rejected_update<'a>(cx: &Context<'a>, stream: &str, loss: &Loss) -> Option<Te
     // Nobody was first if the update expects a revision that the key has not reached.
     let winner = if found > loss.expected { writer(cx, stream, found) } else { None };
     match (winner, loss.expected) {
-        (None, 0) => {
+        (winner, 0) if winner.is_none_or(|winner| winner == loss.by) => {
             tell!(
                 Topic::CreateTooLate,
                 "The key {} already exists, so {} cannot create it",
