@@ -141,7 +141,7 @@ fn a_dropped_file_does_not_interrupt_a_run() {
 
 #[test]
 fn a_publisher_keeps_its_pace_when_a_timer_falls_on_the_end_of_its_sleep() {
-    let mut player = super::playgrounds::open("empty");
+    let mut player = playgrounds::open("empty");
     for line in ["nats stream add S --subjects s --defaults", "nats pub s x --count 10 --sleep 1s"]
     {
         player.type_text(line);

@@ -38,7 +38,7 @@ impl ViewState {
         let start = timeline.history().start().now();
         let since = if playback.playground.is_some() { Some(start) } else { presses.last_at() };
         let key =
-            ControlsKey { world: self.world_key(timeline), controls: Arc::clone(controls), since };
+            ControlsKey { world: WorldKey::exact(timeline), controls: Arc::clone(controls), since };
         let view = self.controls.get(key, timeline.world(), |key, world| {
             Arc::new(ControlsView {
                 controls: Arc::clone(&key.controls),

@@ -37,6 +37,7 @@ fn the_crash_of_a_busy_worker_hits_the_worker_that_is_busy_now() {
         recorder.apply(Input::AddClient(app)).wait(1);
     }
     let script = recorder.publish().publish().wait(1).apply(CRASH.at("second")).wait(1).script();
-    let repeated = repeat(&script, &change("max_ack_pending", "us-east/ORDERS/shared", 1));
+    // Without the first publish, the only task goes to the first worker.
+    let repeated = repeat(&script, &change("action", "2", 0));
     assert_eq!(repeated.run.inputs.last().unwrap().input, CRASH.at("first"));
 }
