@@ -165,6 +165,7 @@ test("each kind of link on the start page gives what its label promises", { tag:
   });
   await openDialog("What is simplified", "#simplified-button", "nats-server");
   await openDialog("Download lessons", "#package-button", "Download the zip");
+  await openDialog("Download this site", "#site-button", "Download the zip");
 
   const playgrounds = ':is(.topic, .start__more) a[href^="playground-"][href$=".html"]';
   await follow("a playground", playgrounds, (tab, label) =>
@@ -196,6 +197,9 @@ test("each kind of link on the start page gives what its label promises", { tag:
   );
   await follow("a part of a guide", 'a:text-is("Put it on your slides")', (tab) =>
     expect(heading(tab, "Slides")).toBeInViewport(),
+  );
+  await follow("the outline", 'a:text-is("An outline for 90 minutes")', (tab) =>
+    expect(heading(tab, "A class of 90 minutes")).toBeInViewport(),
   );
   await follow("the version", 'footer a:has-text("Windtunnel")', async (tab, label) => {
     await expect(heading(tab, "Changelog")).toBeVisible();
