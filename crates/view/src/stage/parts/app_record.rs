@@ -50,7 +50,7 @@ pub(super) fn add_failed_publishes(cx: StageContext<'_>, card: &mut AppPill) {
     };
     let name_end = card.name.rect().right() + GAP;
     let texts =
-        [text, format!("{} not acked", grouped(total)), format!("{} failed", grouped(total))];
+        [text, format!("{} not acked", grouped(total)), format!("{} unacked", grouped(total))];
     let beside_name = texts.iter().take(2).cloned().map(label).find(|it| it.rect().x > name_end);
     match (beside_name, &mut card.activity) {
         (Some(label), _) if card.words.is_empty() && card.chips.is_empty() => {
