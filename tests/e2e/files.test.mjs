@@ -208,6 +208,12 @@ test("64 MiB go in and out in slices, with a bar that moves and a button that en
   const choose = page.getByLabel("Choose a file for assets");
   await choose.setInputFiles(path);
   const wanted = page.getByRole("button", { name: /^Download windtunnel/ });
+  // On a busy machine, the whole upload takes minutes. It has only failed if its bar stands still.
+  for (const percent of [20, 40, 60, 80]) {
+    const hasReached = (percent) =>
+      Object.entries(bars).some(([label, told]) => label.startsWith("Uploading") && told.at(-1) >= percent);
+    await page.waitForFunction(hasReached, percent);
+  }
   await expect(wanted).toBeVisible();
   const file = await download(page, () => wanted.click());
   expect(digest(file.bytes)).toBe(digest(bytes));
