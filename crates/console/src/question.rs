@@ -13,7 +13,7 @@ pub struct Question {
     pub text: String,
     /// The possible answers; none if the answer is free text.
     pub choices: Vec<String>,
-    /// The answer that an empty line gives. Without one, an answer is required.
+    /// The answer that an empty line gives. Without one, an empty line only takes a single choice.
     pub default: Option<String>,
     pub(super) purpose: Purpose,
 }
@@ -98,6 +98,9 @@ impl Question {
             choices => format!("Answer with one of these: {}.", choices.join(", ")),
         };
         if typed.is_empty() {
+            if let [only] = self.choices.as_slice() {
+                return Ok(only.clone());
+            }
             return self.default.clone().ok_or_else(wanted);
         }
         if self.choices.is_empty() || self.choices.iter().any(|choice| choice == typed) {

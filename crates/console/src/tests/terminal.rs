@@ -71,7 +71,8 @@ fn missing_names_are_chosen_from_a_list() {
         ("nats consumer info ORDERS", r#"? Select a Consumer ["w"]"#),
         ("1", "Information for Consumer ORDERS > w"),
         ("nats kv info", r#"? Select a Bucket ["prefs"]"#),
-        ("prefs", "Bucket prefs"),
+        // Enter takes the only choice.
+        ("", "Bucket prefs"),
         ("nats object info", r#"? Select a Bucket ["pics"]"#),
         // A command in place of an answer cancels the question.
         ("nats stream get", "Cancelled.\n? Select a Stream"),

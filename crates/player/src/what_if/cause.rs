@@ -84,7 +84,7 @@ pub(super) fn explain(
 
 /// Returns what a reader must know about two runs with the same outcome.
 pub(super) fn without_difference(change: &Change, [_, changed]: Sides<'_>) -> Option<String> {
-    if let Some(sentence) = unreached_age(change, changed) {
+    if let Some(sentence) = unused_rule(change, changed) {
         return Some(sentence);
     }
     if change.kind == kinds::LATENCY.name
@@ -104,8 +104,29 @@ pub(super) fn without_difference(change: &Change, [_, changed]: Sides<'_>) -> Op
     }
 }
 
-/// Returns the sentence that a new age limit has removed nothing yet, if that is so.
-pub(super) fn unreached_age(change: &Change, changed: &Judged) -> Option<String> {
+/// Returns the sentence that a new age limit or retention has removed nothing yet, if that is so.
+pub(super) fn unused_rule(change: &Change, changed: &Judged) -> Option<String> {
+    unreached_age(change, changed).or_else(|| unused_retention(change, changed))
+}
+
+fn unused_retention(change: &Change, changed: &Judged) -> Option<String> {
+    if change.kind != kinds::RETENTION.name || kinds::RETENTION.format(&change.value) == "limits" {
+        return None;
+    }
+    let stream = change.stream(&changed.world)?;
+    let mut causes = changed.world.stream_log(&stream)?.removed.keys();
+    if causes.any(|cause| {
+        matches!(cause, RemovalCause::Dequeued | RemovalCause::Unneeded | RemovalCause::Unwanted)
+    }) {
+        return None;
+    }
+    Some(format!(
+        "{} would remove a message that its consumers have acked, but this run has no such message.",
+        stream.name
+    ))
+}
+
+fn unreached_age(change: &Change, changed: &Judged) -> Option<String> {
     if ![kinds::MAX_AGE.name, kinds::TTL.name].contains(&&*change.kind)
         || change.value == Value::Number(0)
     {

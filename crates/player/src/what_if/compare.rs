@@ -99,7 +99,14 @@ fn majority([original, changed]: Sides<'_>) -> Option<Difference> {
     let (direction, clause) = if changed.lost_majorities.contains(stream) {
         (Direction::Worse, format!("{} stops until enough of its replicas run again", stream.name))
     } else {
-        (Direction::Better, format!("a majority of the replicas of {} keeps running", stream.name))
+        let mut clause = format!("a majority of the replicas of {} keeps running", stream.name);
+        // Alone, that would read as if no publisher noticed the fault.
+        if let [Some(_), Some(failing)] =
+            [original, changed].map(|side| side.results.periods(Downtime::FailedPublishes).first())
+        {
+            clause += &format!(", but a publish of {} still fails", failing.name());
+        }
+        (Direction::Better, clause)
     };
     Some(Difference { gravity: Gravity::Rejections, direction, aspect: Aspect::Majority, clause })
 }

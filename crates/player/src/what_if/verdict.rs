@@ -55,8 +55,8 @@ pub(super) fn judge(change: &Change, sides: Sides<'_>, remarks: &[Remark]) -> Ve
                 it.aspect != Aspect::Count(Count::StoredAnyway) || it.direction == Direction::Worse
             };
             let other = differences.iter().find(is_news).map(|it| format!("Now {}.", it.clause));
-            // An age limit may still take effect after the run.
-            if let Some(sentence) = cause::unreached_age(change, sides[1]) {
+            // A rule that has had no occasion to act may still help in another run.
+            if let Some(sentence) = cause::unused_rule(change, sides[1]) {
                 return verdict(&same.clause, Some(sentence));
             }
             let clause = format!("{}: the change does not prevent that", same.clause);

@@ -65,9 +65,11 @@ fn settings_summary(values: &BTreeMap<String, String>, room: usize) -> String {
 pub(crate) fn is_off(client: &Client) -> bool {
     let is_publisher =
         client.app().is_some_and(|app| matches!(**app.behaviour(), Behaviour::Publisher(_)));
-    let is_used =
-        || client.ops().any(|(_, op)| !op.own && matches!(*op.call, Call::JsPublish { .. }));
-    client.activity() == Some(Activity::Off) && !(is_publisher && is_used())
+    client.activity() == Some(Activity::Off) && !(is_publisher && has_published_by_hand(client))
+}
+
+fn has_published_by_hand(client: &Client) -> bool {
+    client.ops().any(|(_, op)| !op.own && matches!(*op.call, Call::JsPublish { .. }))
 }
 
 /// Describes the current activity: "working on 7".
@@ -84,6 +86,8 @@ pub(crate) fn words(client: &Client) -> Option<String> {
             0 | 1 => format!("working on {}", task_words(&task)),
             n => format!("working on {}, has {n}", task_words(&task)),
         },
+        // The app counts only the messages that it has published by itself.
+        Activity::Done if has_published_by_hand(client) => "done".to_owned(),
         Activity::Done => format!("done: {}", count(program.counters().published, "message")),
         Activity::Crashed { tasks } => match tasks.as_slice() {
             [] => "crashed".to_owned(),

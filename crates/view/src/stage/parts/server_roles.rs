@@ -79,10 +79,13 @@ pub(super) fn add(
     {
         details.push(Detail { text: format!("leads {name}"), tone: Token::Text });
     }
-    // Before the first flush, all messages are alike, and their rings say enough.
+    // Before the first flush, all messages are alike, and their rings say enough. After it, a replica without
+    // a count would seem to have everything on disk.
+    let is_partly_flushed =
+        |it: &Replica<'_>| (1..last_seq(it.stream)).contains(&unsynced(world, it));
     if let Some(replica) = replica
         && let messages @ 1.. = unsynced(world, replica)
-        && messages < last_seq(replica.stream)
+        && stream.is_some_and(|it| it.replicas.iter().any(is_partly_flushed))
     {
         let text = format!("{} not on disk", grouped(messages));
         details.push(Detail { text, tone: Token::Faint });

@@ -79,7 +79,7 @@ pub static FAULT_VICTIM: ChangeKind = ChangeKind {
     label: |value| format!("with the fault on {value}"),
     caveat: |value| match value {
         "the leader and a follower" | "two followers" => {
-            "With two servers hit, the outcome can depend on who wins the election. Try 100 seeds."
+            "This is one run. Other seeds show whether the winner of the election matters."
         }
         _ => "",
     },
@@ -93,7 +93,7 @@ pub static SHARED_CRASH: ChangeKind = ChangeKind {
     value_type: ValueType::Choice(&["its server"]),
     ready: &["its server"],
     label: |_| "with a crash of its server too".to_owned(),
-    caveat: |_| "A restart of the app does not restart that server.",
+    caveat: |_| "This change adds no restart of that server.",
     scope: Scope::Run { subject, visit: crash_server_too },
 };
 

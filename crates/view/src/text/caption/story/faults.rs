@@ -41,7 +41,9 @@ pub(super) fn of_event<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
                     return Some(story);
                 }
                 let cluster = Word::Cluster(cx.cluster());
-                if leaves_apps_behind(cx) {
+                if *loss == Loss::Unsynced {
+                    tell!(Topic::ClusterCrashes, "All servers of {} lose power", cluster)
+                } else if leaves_apps_behind(cx) {
                     tell!(
                         Topic::ClusterCrashes,
                         "All servers of {} crash. Its apps keep running",
@@ -50,6 +52,9 @@ pub(super) fn of_event<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
                 } else {
                     tell!(Topic::ClusterCrashes, "All servers of {} crash", cluster)
                 }
+            }
+            (2.., _) if *loss == Loss::Unsynced => {
+                tell!(Topic::SeveralCrash, "{} lose power", Word::Alike)
             }
             (2.., _) => tell!(Topic::SeveralCrash, "{} crash", Word::Alike),
             (_, Some(client)) => app_crashes(cx, client),
@@ -246,6 +251,9 @@ fn app_crashes<'a>(cx: &Context<'a>, client: &'a Client) -> Option<Template<'a>>
 fn server_crashes<'a>(cx: &Context<'a>, loss: Loss) -> Option<Template<'a>> {
     if loss == Loss::Disk {
         return tell!(Topic::Crashes, "{} crashes and loses its disk", Word::Me);
+    }
+    if loss == Loss::Unsynced {
+        return tell!(Topic::Crashes, "{} loses power", Word::Me);
     }
     let streams = cx.names().world().streams();
     let leaderless = streams.iter().find(|view| {
