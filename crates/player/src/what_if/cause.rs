@@ -120,6 +120,9 @@ fn unused_retention(change: &Change, changed: &Judged) -> Option<String> {
     }) {
         return None;
     }
+    if changed.world.consumer_logs(&stream).is_empty() {
+        return Some(format!("{} has no consumer whose acks would remove a message.", stream.name));
+    }
     Some(format!(
         "{} would remove a message that its consumers have acked, but this run has no such message.",
         stream.name

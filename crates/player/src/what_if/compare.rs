@@ -104,7 +104,7 @@ fn majority([original, changed]: Sides<'_>) -> Option<Difference> {
         if let [Some(_), Some(failing)] =
             [original, changed].map(|side| side.results.periods(Downtime::FailedPublishes).first())
         {
-            clause += &format!(", but a publish of {} still fails", failing.name());
+            clause += &format!(", but publishes of {} still fail for a time", failing.name());
         }
         (Direction::Better, clause)
     };

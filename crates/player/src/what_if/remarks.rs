@@ -16,7 +16,7 @@ pub(super) fn following_settings(change: &Change, sides: Sides<'_>) -> Vec<Strin
     let [before, after] = sides.map(|side| &side.run.topology.clusters);
     for (old, new) in before.iter().zip(after).filter(|(old, new)| old.servers != new.servers) {
         sentences.push(format!(
-            "For that, {} has {} servers, not {}.",
+            "For these replicas, {} has {} servers, not {}.",
             new.name,
             new.servers.len(),
             old.servers.len()

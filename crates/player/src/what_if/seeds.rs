@@ -107,12 +107,9 @@ impl SeedRuns {
         } else {
             "Other seeds".to_owned()
         };
-        let is_always_same = self.trials.chunk_by(|a, b| a.outcomes == b.outcomes).count() == 1;
-        let verdict = if is_always_same {
-            "the outcome is always the same"
-        } else {
-            "the outcome depends on luck"
-        };
+        let are_alike = self.trials.chunk_by(|a, b| a.outcomes == b.outcomes).count() == 1;
+        let verdict =
+            if are_alike { "all these runs end alike" } else { "the outcome depends on luck" };
         let title = format!("{seeds}: {verdict}.");
         SeedsModel { title, outcomes, remarks: self.remarks.clone(), asked_at: self.asked_at }
     }

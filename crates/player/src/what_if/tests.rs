@@ -126,7 +126,7 @@ fn seeds_are_counted_for_the_run_on_the_stage_and_lead_into_one() {
     page.choose("R1");
     page.command(WhatIf::try_seeds);
     let mut seeds = page.what_if.model().seeds.unwrap();
-    assert_eq!(seeds.title, "Other seeds, with R1: the outcome is always the same.");
+    assert_eq!(seeds.title, "Other seeds, with R1: all these runs end alike.");
     assert!(seeds.answer().text().contains("is killed” came up to"), "{}", seeds.answer().text());
     let first = seeds.outcomes.remove(0);
     let all = format!("A message was only on unreachable servers in {SEEDS} of {SEEDS} runs.");

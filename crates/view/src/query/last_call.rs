@@ -58,7 +58,8 @@ fn answer(outcome: &Outcome) -> Answer {
     }
     Answer::Value(match outcome {
         Outcome::Sent { .. } => "sent, without an ack".to_owned(),
-        Outcome::Acked { acks, .. } => acks.last().and_then(ack).unwrap_or_else(done),
+        // The code beside it shows the first of several messages.
+        Outcome::Acked { acks, .. } => acks.first().and_then(ack).unwrap_or_else(done),
         Outcome::Fetched { messages, .. } => count(messages.len() as u64, "message"),
         Outcome::Kv(Ok(result)) => describe_kv_result(result),
         Outcome::Object(Ok(result)) => describe_object_result(result),

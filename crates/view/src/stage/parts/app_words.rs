@@ -117,11 +117,17 @@ fn activity_text(
         subjects.find(|subject| inbox_owner(subject).is_none()).map(str::to_owned)
     });
     let subscribed = subscribed.or_else(|| watch_text(client?));
+    let has_published = client.and_then(last_call).is_some_and(|op| {
+        matches!(*op.call, Call::Publish { .. })
+            && matches!(op.outcome.as_deref(), Some(Outcome::Sent { .. }))
+    });
     subscribed.unwrap_or_else(|| {
         match role {
             Role::Publisher | Role::Console if client.is_some_and(|it| it.open_ops() > 0) => {
                 "waiting"
             }
+            // A command with `--sleep` may only be pausing between two messages.
+            Role::Publisher | Role::Console if has_published => "has published",
             Role::Publisher | Role::Console => "idle",
             Role::Subscriber => "subscriber",
             Role::Worker => "worker",

@@ -249,7 +249,8 @@ pub(super) fn add_labels(cx: StageContext<'_>, placer: &mut LabelPlacer, lines: 
                     && cx.flows.iter().filter(|it| it.has_destination(stream)).count() == 1
             });
         // Arrows between collapsed streams run together, where a label would belong to none of them.
-        if is_shown_in_line || (lines[n].joins_lines && !lines[n].highlighted) {
+        // They also pass other regions, so a highlight alone does not say whose label it is.
+        if is_shown_in_line || (lines[n].joins_lines && !lines[n].selected) {
             continue;
         }
         let Some(text) = flow.label() else { continue };

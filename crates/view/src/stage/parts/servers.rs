@@ -15,9 +15,6 @@ use crate::text::caption::a11y;
 const SIGN_WIDTH: f64 = 16.0;
 const SIGN_HEIGHT: f64 = 12.0;
 
-/// The most streams with which a folded region shows their leaders unasked.
-const MAX_CROWNED_STREAMS: usize = 2;
-
 /// Draws all servers, cluster by cluster.
 pub(super) fn draw(
     cx: StageContext<'_>,
@@ -99,11 +96,11 @@ fn hexagon(
     }
 }
 
-/// Crowns a server of a folded region if it leads any stream or, while a stream or consumer of the region is
-/// selected, that one. Among many streams, nearly every server leads one, which says nothing.
+/// Crowns a server of a folded region if it leads the region's only stream, or its selected stream or
+/// consumer. The crowns of several streams would look like rival leaders.
 fn add_crown(cx: StageContext<'_>, at: ClusterId, selection: Option<&Entity>, hex: &mut ServerHex) {
     let server = hex.process;
-    let is_crowded = cx.streams.iter().filter(|it| it.cluster == at).count() > MAX_CROWNED_STREAMS;
+    let has_several = cx.streams.iter().filter(|it| it.cluster == at).count() > 1;
     let mut led_streams = cx.streams.iter().filter(|stream| {
         stream.leader() == Some(server)
             || stream_health::rivals(stream).iter().any(|rival| rival.server == server)
@@ -118,7 +115,7 @@ fn add_crown(cx: StageContext<'_>, at: ClusterId, selection: Option<&Entity>, he
                 let consumer = cx.names.world().consumer(at, stream, name);
                 consumer.is_some_and(|it| it.leader() == Some(server))
             }
-            _ => !is_crowded && led_streams.next().is_some(),
+            _ => !has_several && led_streams.next().is_some(),
         };
     hex.crowned = leads && hex.state == UpState::Up;
 }

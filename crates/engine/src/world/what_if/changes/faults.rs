@@ -79,7 +79,7 @@ pub static FAULT_VICTIM: ChangeKind = ChangeKind {
     label: |value| format!("with the fault on {value}"),
     caveat: |value| match value {
         "the leader and a follower" | "two followers" => {
-            "This is one run. Other seeds show whether the winner of the election matters."
+            "If two of three replicas lose data and elect one of them, acked messages can be lost."
         }
         _ => "",
     },

@@ -42,7 +42,7 @@ pub(super) fn of_event<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
                 }
                 let cluster = Word::Cluster(cx.cluster());
                 if *loss == Loss::Unsynced {
-                    tell!(Topic::ClusterCrashes, "All servers of {} lose power", cluster)
+                    tell!(Topic::SeveralLosePower, "All servers of {} lose power", cluster)
                 } else if leaves_apps_behind(cx) {
                     tell!(
                         Topic::ClusterCrashes,
@@ -54,7 +54,7 @@ pub(super) fn of_event<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
                 }
             }
             (2.., _) if *loss == Loss::Unsynced => {
-                tell!(Topic::SeveralCrash, "{} lose power", Word::Alike)
+                tell!(Topic::SeveralLosePower, "{} lose power", Word::Alike)
             }
             (2.., _) => tell!(Topic::SeveralCrash, "{} crash", Word::Alike),
             (_, Some(client)) => app_crashes(cx, client),
@@ -253,7 +253,7 @@ fn server_crashes<'a>(cx: &Context<'a>, loss: Loss) -> Option<Template<'a>> {
         return tell!(Topic::Crashes, "{} crashes and loses its disk", Word::Me);
     }
     if loss == Loss::Unsynced {
-        return tell!(Topic::Crashes, "{} loses power", Word::Me);
+        return tell!(Topic::LosesPower, "{} loses power", Word::Me);
     }
     let streams = cx.names().world().streams();
     let leaderless = streams.iter().find(|view| {
