@@ -263,8 +263,8 @@ impl Suite {
             Self::Main => {
                 "On two cores, the first run takes 7 to 15 minutes after `serve`, and twice that without it."
             }
-            Self::Extended => "On two cores, this takes 15 to 30 minutes after `cargo xtask test`.",
-            Self::Full => "On two cores, this takes about an hour from a clean clone.",
+            Self::Extended => "On two cores, this takes 25 to 45 minutes after `cargo xtask test`.",
+            Self::Full => "On two cores, this takes about 90 minutes from a clean clone.",
         }
     }
 }
