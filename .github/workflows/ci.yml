@@ -65,7 +65,7 @@ jobs:
   # Everything: lints, the real nats-server, official clients, and the page in a browser.
   xtask-test:
     runs-on: ubuntu-latest
-    timeout-minutes: 120
+    timeout-minutes: 90
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
