@@ -231,8 +231,20 @@ fn address(link: &str) -> Option<String> {
         "lesson-template" => Some("./?write".to_owned()),
         "playground-template" => Some("./?write=playground".to_owned()),
         _ if all().any(|guide| guide.name == name) => Some(page::for_guide(&name) + fragment),
-        _ => None,
+        _ => lesson_address(&name),
     }
+}
+
+/// Returns the page of a lesson, talk, challenge or playground, given its path in the repository. The path
+/// may end in options, such as `?present=1`.
+fn lesson_address(path: &str) -> Option<String> {
+    let (path, options) = path.split_at(path.find('?').unwrap_or(path.len()));
+    let file = match path.split_once('/')? {
+        ("lessons", file) => file,
+        ("demos" | "challenges" | "playgrounds", _) => path,
+        _ => return None,
+    };
+    Some(page::for_lesson(file) + options)
 }
 
 #[cfg(test)]

@@ -26,6 +26,17 @@ fn assert_pictures_fit(page: &Page) {
 }
 
 #[test]
+fn the_outline_for_a_class_links_to_pages_that_exist() {
+    let pages = pages(&Catalog::read(root()).unwrap(), false).unwrap();
+    let guide = &pages.iter().find(|it| it.file == "guide-class.html").unwrap().body.0;
+    assert!(guide.contains("href=\"demo-worker-dies.html?present=1\""));
+    let files = guide.split("<a href=\"").skip(1).filter_map(|it| it.split(['"', '?', '#']).next());
+    for file in files.filter(|file| file.contains(".html")) {
+        assert!(pages.iter().any(|page| page.file == file), "{file}");
+    }
+}
+
+#[test]
 fn every_page_is_linked_and_has_a_picture_that_needs_no_browser() {
     let pages = pages(&Catalog::read(root()).unwrap(), false).unwrap();
     let sheets = fs::read_dir(root().join("style")).unwrap().map(|file| file.unwrap().path());
