@@ -37,13 +37,22 @@ pub(crate) fn Console() -> impl IntoView {
     let is_asking = move || asked.with_untracked(Option::is_some);
     // The line that a lesson is about is marked and scrolled to.
     let lesson_line = Memo::new(move |_| player.model.read().lesson.as_ref()?.line.clone());
+    // An earlier command that only counts up must not take the scroll position from the reader.
+    let line_counts =
+        Memo::new(move |_| printed.read().iter().map(PrintedEntry::line_count).collect::<Vec<_>>());
+    let last = Memo::new(move |_| printed.read().last().cloned());
+    // The number of the entry whose end stays in view, because its output has arrived bit by bit.
+    let followed = StoredValue::new(None);
     Effect::new(move |_| {
-        printed.track();
+        let number = line_counts.read().len();
+        let follows = last.read().as_ref().is_some_and(PrintedEntry::is_printing)
+            || followed.get_value() == Some(number);
+        followed.set_value(follows.then_some(number));
         diagnosed_line.track();
         lesson_line.track();
         asked.track();
         if let Some(output) = output.get() {
-            request_animation_frame(move || scroll_to_last_entry(&output));
+            request_animation_frame(move || scroll_to_last_entry(&output, follows));
         }
     });
     Effect::new(move |_| {
@@ -194,9 +203,9 @@ pub(crate) fn Console() -> impl IntoView {
     }.into_any()
 }
 
-/// Scrolls to the last command: to its end, or to its beginning if not all of it fits, or to the marked line
-/// in it.
-fn scroll_to_last_entry(output: &web_sys::HtmlElement) {
+/// Scrolls to the last command: to its marked line, or to its end if it fits or the console `follows` it, or
+/// else to its beginning.
+fn scroll_to_last_entry(output: &web_sys::HtmlElement, follows: bool) {
     let find = |selector: &str| output.query_selector(selector).ok().flatten();
     let end = output.scroll_height() - output.client_height();
     let top = |element: web_sys::Element| {
@@ -205,7 +214,7 @@ fn scroll_to_last_entry(output: &web_sys::HtmlElement) {
     };
     let marked = find(".console__entry:last-child .marked").map(top);
     let marked = marked.map(|top| top - output.client_height() / 2);
-    let wanted_top =
-        marked.or_else(|| find(".console__entry:last-child").map(|last| top(last) - SCROLL_MARGIN));
+    let beginning = find(".console__entry:last-child").map(|last| top(last) - SCROLL_MARGIN);
+    let wanted_top = if follows { marked } else { marked.or(beginning) };
     output.set_scroll_top(wanted_top.map_or(end, |wanted_top| wanted_top.min(end)));
 }

@@ -52,6 +52,16 @@ impl PrintedEntry {
             written: entry.written.clone(),
         }
     }
+
+    /// Returns whether the command has printed something, and may print more.
+    pub(super) fn is_printing(&self) -> bool {
+        self.running && !self.lines.is_empty()
+    }
+
+    /// Returns the number of its output lines.
+    pub(super) fn line_count(&self) -> usize {
+        self.lines.len()
+    }
 }
 
 #[component]

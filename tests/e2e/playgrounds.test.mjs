@@ -3,7 +3,7 @@
 
 import { accessibilityFindings } from "./support/accessibility.mjs";
 import { expect, test } from "./support/fixtures.mjs";
-import { button, caption, inspector, open, openTab, output, visit } from "./support/page.mjs";
+import { button, caption, inspector, open, openTab, output, type, visit } from "./support/page.mjs";
 import { drawn, started } from "./support/wait.mjs";
 
 const controls = (page) => page.getByRole("group", { name: "Controls" });
@@ -214,6 +214,20 @@ test("Empty cluster opens on a console of 80 columns, which folds the report of 
   expect(await accessibilityFindings(page)).toEqual([]);
   await openTab(page, "Controls");
   await expect(button(controls(page), "Publish")).toBeVisible();
+});
+
+test("the console follows a command that keeps printing, but shows the top of a report", async ({ page }) => {
+  await page.setViewportSize({ width: 1366, height: 570 });
+  await open(page, "playground-empty.html");
+  await type(page, "nats stream add LOG --subjects log --defaults");
+  await rests(page);
+  await type(page, "nats pub log entry-{{Count}} --count 20");
+  await rests(page);
+  await type(page, "nats stream info LOG");
+  await expect(output(page).getByText("Information for Stream LOG").last()).toBeInViewport();
+  await rests(page);
+  await type(page, "nats sub --stream LOG --all");
+  await expect(output(page).getByText("entry-20")).toBeInViewport();
 });
 
 test("a playground is the sandbox: inspector, what-if and talk keep its controls", async ({ page }) => {
