@@ -86,6 +86,19 @@ fn every_gateway_of_a_mesh_has_a_text_and_crosses_no_panel() {
 }
 
 #[test]
+fn on_a_phone_no_latency_stands_inside_a_region() {
+    let mut player = Player::new(World::new(super_cluster()).unwrap());
+    let hints = LayoutHints { width: 390.0, height: 620.0, ..player.view().hints() };
+    player.dispatch(PlayerCommand::SetHints(hints));
+    let stage = player.view_model().stage;
+    assert!(gateways(&stage).iter().any(|link| link.path.legs().count() > 2));
+    for link in gateways(&stage) {
+        let plate = link.pill.as_ref().unwrap().rect;
+        assert!(stage.clusters.iter().all(|it| !it.rect.overlaps(&plate)), "{}", link.a11y);
+    }
+}
+
+#[test]
 fn a_cut_gateway_and_the_lack_of_a_meta_leader_are_shown() {
     let mut player = player(&["us", "eu"]);
     enter(&mut player, "nats server report jetstream");

@@ -117,7 +117,7 @@ impl MarkState {
     pub const fn style(self) -> MarkStyle {
         use MarkLook::{Empty, Filled, Outlined, Skipped};
         let (words, short, sign, tone, look) = match self {
-            Self::Undelivered => ("not yet delivered", "to go", "", Token::Muted, Empty),
+            Self::Undelivered => ("not yet delivered", "unread", "", Token::Muted, Empty),
             Self::AckPending => ("awaiting an ack", "no ack", "…", Token::Text, Outlined),
             Self::Redelivery => ("to redeliver", "again", "↻", Token::Deliver, Outlined),
             Self::Done => ("done", "done", "✓", Token::Ack, Filled),

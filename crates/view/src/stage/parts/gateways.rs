@@ -13,7 +13,7 @@ use windtunnel_engine::world::ClusterId;
 use super::StageContext;
 use super::clusters::on_lower_edge;
 use super::link_bundles::{Join, bundled_line, words};
-use super::links::beside_band;
+use super::links::{beside_band, between_regions};
 use crate::base::format::{count, link_properties};
 use crate::base::palette::Token;
 use crate::model::{ClusterPanel, LinkKind, LinkLine, LinkState, Point};
@@ -84,7 +84,8 @@ fn gateway(
     let is_short =
         !line.is_band && line.path.point(0.0).distance(line.path.point(1.0)) < MIN_NAMED_LENGTH;
     let prefix = if is_short && line.path.direction(0.5).y == 0.0 { "" } else { prefix };
-    let pill = [format!("{prefix}{state_text}"), state_text].iter().find_map(|text| {
+    let with_ends = between_regions(cx, placer, &line, &state_text, tone);
+    let place = |text: &String| {
         if line.is_band {
             return beside_band(placer, &line, text, tone);
         }
@@ -95,7 +96,9 @@ fn gateway(
         on_line.or_else(|| {
             LABEL_POSITIONS.iter().find_map(|t| placer.plate(line.path.point(*t), text, tone))
         })
-    });
+    };
+    let pill =
+        with_ends.or_else(|| [format!("{prefix}{state_text}"), state_text].iter().find_map(place));
     let [a, b] = join.clusters.map(|cluster| cx.names.cluster(cluster));
     let spoken_state = partly_broken.unwrap_or_else(|| words(line.state, Some(slowest)));
     Some(LinkLine {

@@ -259,21 +259,16 @@ pub(super) fn with_label(
     let is_named =
         line.kind == LinkKind::Leaf && links.any(|link| link.kind == world::LinkKind::Gateway);
     let named = if is_named { text.as_ref().map(|text| format!("leaf {text}")) } else { None };
-    // A line that passes other regions names its ends, because its label may stand beside any of them.
-    let passes_others = line.kind == LinkKind::Leaf && line.path.legs().count() > 2;
-    let [one, other] = line.ends.map(|server| cx.names.world().cluster_name(server));
-    let with_ends = if passes_others {
-        text.as_ref().map(|text| format!("{one} – {other}: {text}"))
-    } else {
-        None
-    };
     let is_passable = matches!(line.state, LinkState::Ok | LinkState::Lossy);
     let unusual_spec = if is_unusual && is_passable { spec } else { None };
     let short = unusual_spec.map(|spec| match spec.loss.numerator {
         0 => spec.latency.to_string(),
         _ => format!("{} lost", loss(&spec)),
     });
-    line.pill = with_ends.and_then(|text| between_regions(cx, placer, &line, &text));
+    if line.kind == LinkKind::Leaf {
+        let tone = if line.state == LinkState::Ok { Token::Text } else { Token::Fault };
+        line.pill = text.as_ref().and_then(|text| between_regions(cx, placer, &line, text, tone));
+    }
     if line.pill.is_none() {
         line.pill = named
             .into_iter()
@@ -327,17 +322,22 @@ fn pill(
         .find_map(|at| placer.plate_at(at, text, tone))
 }
 
-/// Returns a plate that touches a line where that passes the gap below a region.
-fn between_regions(
+/// Returns a plate for a line that passes other regions, in the gap below one of them. It names the ends of
+/// the line, because it may stand beside any region.
+pub(super) fn between_regions(
     cx: StageContext<'_>,
     placer: &mut LabelPlacer,
     line: &LinkLine,
     text: &str,
+    tone: Token,
 ) -> Option<Pill> {
-    let tone = if line.state == LinkState::Ok { Token::Text } else { Token::Fault };
+    if line.path.legs().count() <= 2 {
+        return None;
+    }
+    let [one, other] = line.ends.map(|server| cx.names.world().cluster_name(server));
     let leg =
         line.path.legs().map(|[a, b]| Rect::between(a, b)).max_by(|a, b| a.h.total_cmp(&b.h))?;
-    let pill = plate(Point::default(), text, tone);
+    let pill = plate(Point::default(), &format!("{one} – {other}: {text}"), tone);
     let inwards = (cx.layout.bounds.centre().x - leg.x).signum();
     let gaps = cx.layout.clusters.iter().map(|it| it.panel.bottom() + pill.rect.h / 2.0 + 2.0);
     gaps.filter(|y| (leg.y..leg.bottom()).contains(y))
