@@ -100,7 +100,7 @@ pub(crate) fn Stage(
                     Some(view! { <path class="stage__cut" class:copy=copies d=d></path> })
                 }}
                 <g aria-hidden="true">
-                    <Drawing class="motion" shapes=move || player.model.with(|model| motion(&model.motion))/>
+                    <Drawing class="motion" shapes=move || player.motion.with(motion)/>
                 </g>
                 // The inspector has the same sliders, and covers nothing.
                 <Show when=move || !files || player.presenting.get()><StageLinkSliders/></Show>

@@ -32,7 +32,9 @@ impl PlayerHandle {
 
     fn publish(self, state: &mut PlayerState) {
         state.player.view_mut().show_wire(state.wire_views > 0);
-        self.model.set(Arc::new(state.player.view_model()));
+        let model = state.player.view_model();
+        self.motion.set(model.motion.clone());
+        self.model.set(Arc::new(model));
     }
 
     /// Publishes the player's state, and starts the animation loop if there is something to play.
@@ -74,9 +76,13 @@ impl PlayerHandle {
             let gap = state.last_ms.map_or(FIRST_FRAME_MS, |last| now - last);
             state.last_ms = Some(now);
             updates_console = now % CONSOLE_INTERVAL_MS < gap;
+            let since = state.player.world().now();
             state.player.tick(gap.clamp(0.0, MAX_FRAME_GAP_MS));
-            // The view may begin a forecast that needs further frames.
-            self.publish(state);
+            match state.player.motion_only(since) {
+                Some(motion) => self.motion.set(motion),
+                None => self.publish(state),
+            }
+            // The view may have begun a forecast that needs further frames.
             is_active = state.player.is_active();
             state.looping = is_active;
         });

@@ -22,6 +22,7 @@ use windtunnel_player::what_if::{Still, WhatIf, WhatIfModel};
 use windtunnel_player::{Direction, Opened, Player, PlayerCommand};
 use windtunnel_view::actions::run_until;
 use windtunnel_view::actions::table::MenuAction;
+use windtunnel_view::model::Motion;
 use windtunnel_view::query::calls::Calls;
 use windtunnel_view::query::files::{self, FilePanel};
 use windtunnel_view::query::last_call::{Answer, last_call};
@@ -55,6 +56,8 @@ struct PlayerState {
 pub(crate) struct PlayerHandle {
     /// The view model to draw.
     pub(crate) model: RwSignal<Arc<ViewModel>>,
+    /// The moving parts. They can be newer than those of `model`, whose every change wakes the whole page.
+    pub(crate) motion: RwSignal<Motion>,
     /// The state of *What if…*.
     pub(crate) what_if: RwSignal<WhatIfModel>,
     /// The pictures of the two compared outcomes, if they fit side by side.
@@ -86,7 +89,7 @@ impl PlayerHandle {
         let Opened { mut player, scene, .. } = first;
         let reduced_motion = options.reduce_motion;
         player.dispatch(PlayerCommand::SetReducedMotion(reduced_motion));
-        let model = RwSignal::new(Arc::new(player.view_model()));
+        let model = player.view_model();
         let state = PlayerState {
             scene,
             player,
@@ -98,7 +101,8 @@ impl PlayerHandle {
             workers: Workers::default(),
         };
         Self {
-            model,
+            motion: RwSignal::new(model.motion.clone()),
+            model: RwSignal::new(Arc::new(model)),
             opener,
             what_if: RwSignal::default(),
             outcomes: RwSignal::default(),

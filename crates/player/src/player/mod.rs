@@ -56,10 +56,11 @@ mod view_state;
 use windtunnel_console::{LineHistory, Terminal};
 use windtunnel_engine::client::object::Content;
 use windtunnel_engine::client::{Activity, Client};
+use windtunnel_engine::kernel::Time;
 use windtunnel_engine::world::World;
 use windtunnel_view::actions::buttons;
 use windtunnel_view::base::entity::Entity;
-use windtunnel_view::model::ViewModel;
+use windtunnel_view::model::{Motion, ViewModel};
 use windtunnel_view::query::promotion::successor;
 
 use command::{PlayerCommand, ProgramCommand, Request};
@@ -334,6 +335,16 @@ impl Player {
         model.playback.busy = self.progress();
         self.show_worker(&mut model);
         model
+    }
+
+    /// Returns the moving parts, if only they need to be drawn after a tick that began at `since`. Otherwise
+    /// the page needs a new [view model](Self::view_model).
+    pub fn motion_only(&mut self, since: Time) -> Option<Motion> {
+        // While time stands still, as for a busy program, no further slice would bring the news.
+        if self.world().now() == since {
+            return None;
+        }
+        self.view.motion_within_slice(&mut self.playback, &self.runner)
     }
 
     /// Returns the playback, which knows the branch, the lesson and the console, and makes links to them.

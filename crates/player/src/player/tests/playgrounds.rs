@@ -259,3 +259,32 @@ fn the_whole_picture_opens_healthy() {
     let stage = open("whole-picture").view_model().stage;
     assert!(stage.clusters.iter().all(|it| it.health == windtunnel_view::model::Health::Well));
 }
+
+#[test]
+fn between_its_pictures_a_running_overview_needs_only_its_motion() {
+    let mut player = open("whole-picture");
+    player.dispatch(PlayerCommand::Play);
+    let mut pictures = 0;
+    let mut moving_frames = 0;
+    for _ in 0..300 {
+        let since = player.world().now();
+        player.tick(20.0);
+        let motion = player.motion_only(since);
+        let whole = player.view_model();
+        match motion {
+            Some(motion) => {
+                assert_eq!(motion, whole.motion);
+                moving_frames += usize::from(!motion.packets.is_empty());
+            }
+            None => pictures += 1,
+        }
+    }
+    assert!((29..=32).contains(&pictures), "{pictures} pictures in six seconds");
+    assert!(moving_frames > 0);
+
+    let since = player.world().now();
+    assert_eq!(player.motion_only(since), None, "time stands still");
+    player.tick(1.0);
+    player.dispatch(PlayerCommand::Pause);
+    assert_eq!(player.motion_only(since), None, "a paused picture is exact");
+}

@@ -28,8 +28,8 @@ use crate::player::timeline_scale::Scale;
 
 /// The speed of the clock from which on a frame between two servers arrives within one picture.
 const MIN_FAST_CLOCK_FACTOR: f64 = 0.1;
-/// The screen time between two drawings of the cells of an overview. Its messages move in every frame.
-const OVERVIEW_REDRAW_INTERVAL: Span = Span::millis(125);
+/// The screen time between two view models of a running overview. Its messages move in every frame.
+const OVERVIEW_REDRAW_INTERVAL: Span = Span::millis(200);
 /// The line below the caption after the last part of a talk.
 const END_OF_TALK: &str = "That was the last part of this talk.";
 

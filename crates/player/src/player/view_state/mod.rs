@@ -255,6 +255,19 @@ impl ViewState {
         }
     }
 
+    /// Returns the moving parts, if a running overview is still in the slice of its last picture.
+    pub(super) fn motion_within_slice(
+        &self,
+        playback: &mut Playback,
+        runner: &Runner,
+    ) -> Option<Motion> {
+        let stage = self.stage.last()?;
+        if !stage.is_overview() || bar::clock_slice(playback, runner, true)? != self.slice? {
+            return None;
+        }
+        Some(self.motion(playback, stage, true))
+    }
+
     /// Returns the key of the world, for a part that takes long to draw.
     fn world_key(&self, timeline: &Timeline) -> WorldKey {
         WorldKey::exact(timeline).within(self.slice)
