@@ -112,18 +112,22 @@ fn undo_leads_back_to_a_forgotten_moment_of_another_branch() {
 }
 
 #[test]
-fn a_fast_clock_draws_the_stage_ten_times_a_second_and_exactly_when_it_stops() {
-    let mut player = Player::new(World::new(whole_picture()).unwrap());
-    player.dispatch(PlayerCommand::SetPace(Pace::Clock { factor: 1.0 }));
-    player.dispatch(PlayerCommand::Play);
-    let mut stages = Vec::from_iter((0..100).map(|_| {
-        player.tick(10.0);
-        player.view_model().stage
-    }));
-    stages.dedup_by(|a, b| Arc::ptr_eq(a, b));
-    assert!((10..=11).contains(&stages.len()), "{}", stages.len());
-    player.dispatch(PlayerCommand::Pause);
-    assert!(!Arc::ptr_eq(&player.view_model().stage, stages.last().unwrap()));
+fn a_fast_clock_draws_the_stage_a_few_times_a_second_and_exactly_when_it_stops() {
+    for (scene, drawings) in [(work_queue(), 10..=11), (whole_picture(), 5..=6)] {
+        let mut player = Player::new(World::new(scene).unwrap());
+        // The first picture tells the player whether its stage is an overview.
+        player.view_model();
+        player.dispatch(PlayerCommand::SetPace(Pace::Clock { factor: 1.0 }));
+        player.dispatch(PlayerCommand::Play);
+        let mut stages = Vec::from_iter((0..100).map(|_| {
+            player.tick(10.0);
+            player.view_model().stage
+        }));
+        stages.dedup_by(|a, b| Arc::ptr_eq(a, b));
+        assert!(drawings.contains(&stages.len()), "{}", stages.len());
+        player.dispatch(PlayerCommand::Pause);
+        assert!(!Arc::ptr_eq(&player.view_model().stage, stages.last().unwrap()));
+    }
 }
 
 #[test]
