@@ -26,7 +26,7 @@ pub(crate) const WHOLE_SITE: &str = "WHOLE_SITE";
 /// Serves the page, and rebuilds it after every change.
 pub(crate) fn serve(sh: &Shell, port: u16, open: bool) -> Result<()> {
     if !target(sh).join(WASM_TARGET).join("page").exists() {
-        println!("The first build takes about 10 minutes on two cores. Later ones take seconds.");
+        println!("The first build takes 10 to 20 minutes on two cores. Later ones take seconds.");
     }
     let open = open.then_some("--open");
     trunk(sh, Purpose::Development)?

@@ -261,7 +261,7 @@ impl Suite {
     pub(crate) const fn time_estimate(self) -> &'static str {
         match self {
             Self::Main => {
-                "On two cores, the first run takes 7 to 15 minutes after `serve`, and twice that without it."
+                "On two cores, the first run takes 8 to 17 minutes after `serve`, and twice that without it."
             }
             Self::Extended => "On two cores, this takes 25 to 45 minutes after `cargo xtask test`.",
             Self::Full => "On two cores, this takes about 90 minutes from a clean clone.",
