@@ -37,7 +37,7 @@ pub(crate) fn Console() -> impl IntoView {
     let is_asking = move || asked.with_untracked(Option::is_some);
     // The line that a lesson is about is marked and scrolled to.
     let lesson_line = Memo::new(move |_| player.model.read().lesson.as_ref()?.line.clone());
-    // An earlier command that only counts up must not take the scroll position from the reader.
+    // An earlier command that only updates a count must not scroll the output.
     let line_counts =
         Memo::new(move |_| printed.read().iter().map(PrintedEntry::line_count).collect::<Vec<_>>());
     let last = Memo::new(move |_| printed.read().last().cloned());

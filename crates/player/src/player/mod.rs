@@ -340,7 +340,7 @@ impl Player {
     /// Returns the moving parts, if only they need to be drawn after a tick that began at `since`. Otherwise
     /// the page needs a new [view model](Self::view_model).
     pub fn motion_only(&mut self, since: Time) -> Option<Motion> {
-        // While time stands still, as for a busy program, no further slice would bring the news.
+        // While time stands still, the slice does not end, so other changes would never be shown.
         if self.world().now() == since {
             return None;
         }
