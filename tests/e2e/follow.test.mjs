@@ -2,24 +2,14 @@
 
 import { accessibilityFindings } from "./support/accessibility.mjs";
 import { expect, test } from "./support/fixtures.mjs";
-import {
-  button,
-  caption,
-  cells,
-  enter,
-  inspector,
-  ONCE,
-  open,
-  rest,
-  restart,
-  toEnd,
-} from "./support/page.mjs";
+import { button, caption, enter, inspector, ONCE, open, rest, toEnd } from "./support/page.mjs";
 
 test("a message is followed on the stage and in the inspector", { tag: "@main" }, async ({ page }) => {
   await open(page, "playground-replicas.html");
 
   await test.step("a message that is published by hand lights up, and is followed by keyboard", async () => {
     await enter(page, "nats stream add COPY --mirror ORDERS --defaults");
+    await enter(page, `nats stream add BIG --source '{"name":"ORDERS","filter_subject":"*.big"}' --defaults`);
     await enter(page, "nats pub -J orders.new tea");
     await expect(page.locator(`.cell.lit${ONCE}`)).toHaveCount(2);
 
@@ -35,10 +25,7 @@ test("a message is followed on the stage and in the inspector", { tag: "@main" }
   });
 
   await test.step("the inspector lists where a message has been, and why it is not elsewhere", async () => {
-    await restart(page);
-    await enter(page, `nats stream add BIG --source '{"name":"ORDERS","filter_subject":"*.big"}' --defaults`);
-    await enter(page, "nats pub -J orders.new tea");
-    await cells(page).last().click();
+    await page.locator(`.cell.lit${ONCE}`).last().click();
     const journey = inspector(page).getByRole("region", { name: "Journey" });
     await expect(page.getByTestId("status")).toContainText(
       /Sourced by BIG.*Filtered out: its subject orders\.new does not match \*\.big/,

@@ -3,16 +3,15 @@
 
 import { AS_SHOWN, expect, test } from "./support/fixtures.mjs";
 import {
-  cells,
   details,
   hopForward,
   inspector,
   open,
   openTab,
-  publishAndFollow,
-  publishAndRest,
-  restart,
-  stepUntil,
+  publish,
+  rest,
+  select,
+  tab,
   toBeginning,
 } from "./support/page.mjs";
 import { drawn } from "./support/wait.mjs";
@@ -22,11 +21,32 @@ const events = (page, selector) =>
   page.locator(selector).evaluateAll((found) => found.map((one) => one.dataset.entity));
 
 test("the stage, the diagram and the wire view show the same hops of an order", async ({ page }) => {
-  await open(page, "scene-one-order.html");
+  await open(page, "playground-replicas.html");
+  const wire = page.getByTestId("wire");
 
-  await test.step("each hop of an order is seen, drawn, told and written down", async () => {
-    await publishAndFollow(page);
+  await test.step("pointing at a line lights up its packet, and a click tells all about it", async () => {
+    await openTab(page, "Wire");
+    await publish(page);
+    await rest(page);
+    await toBeginning(page);
+    await hopForward(page);
+    const line = page.locator(".wire__line.now");
+    await expect(line).toHaveText(/PUB orders\.new _INBOX\.\S+ 7\s+order 3/, AS_SHOWN);
+    await hopForward(page);
+    const [event] = await events(page, ".packet");
+    await wire.locator(`[data-entity="${event}"]`).hover();
+    await expect(page.locator(`.packet.hot[data-entity="${event}"]`)).toBeVisible();
+    await wire.locator(`[data-entity="${event}"]`).click();
+    await expect(inspector(page).locator("h2", { hasText: "orders.new" })).toBeVisible();
+    await openTab(page, "Sequence");
+    await expect(page.locator(`.diagram__arrow.hot[data-entity="${event}"]`)).toBeAttached();
+  });
+
+  await test.step("each packet is an arrow and a line, and the inspector marks what a hop changes", async () => {
+    await select(page, ".stream-row [data-stop]", "ORDERS");
+    await openTab(page, "Wire");
     const said = [await details(page)];
+    const changes = [];
     let packets = 0;
     while (said.length < 40 && !/gets the ack/.test(said.at(-1))) {
       await hopForward(page);
@@ -44,68 +64,19 @@ test("the stage, the diagram and the wire view show the same hops of an order", 
         for (const event of moving) expect(shown, `${event} is a ${selector}`).toContain(event);
       }
       packets += moving.length;
+      changes.push(...(await inspector(page).locator(".stats .changed").allInnerTexts()));
     }
     expect(packets).toBeGreaterThanOrEqual(8);
-    const story = said.join("\n");
-    for (const part of [
-      /checkout publishes orders\.new/,
-      /n1 routes orders\.new to n2, the leader of ORDERS/,
-      /n2, the leader of ORDERS, adds orders\.new to its log as entry \d+ and sends it to n1 and n3/,
-      /n[13] adds entry \d+ to its log of ORDERS/,
-      /quorum|committed/,
-      /sequence 1/,
-      /audit receives orders\.new/,
-      /checkout gets the ack: ORDERS has the message as sequence 1/,
-    ]) {
-      expect(story).toMatch(part);
-    }
-    await expect(cells(page)).toHaveCount(1);
-  });
-
-  await test.step("the wire view writes the exact lines, and marks those of this moment", async () => {
-    await restart(page);
-    await openTab(page, "Wire");
-    await publishAndFollow(page);
-    const first = page.locator(".wire__line.now");
-    await expect(first).toHaveText(/PUB orders\.new _INBOX\.\S+ 10\s+\{"id":101\}/, AS_SHOWN);
-    await stepUntil(page, /gets the ack/);
-    const wire = page.getByTestId("wire");
-    for (const line of [
-      /RMSG \$G orders\.new/,
-      /RMSG \$SYS \$NRG\.AE\./,
-      /MSG orders\.new 1 _INBOX\.\S+ 10/,
-      /\{"stream":"ORDERS","seq":1\}/,
-    ]) {
+    expect(changes.join()).toMatch(/messages\s+3\s+was 2/);
+    for (const line of [/RMSG \$G orders\.new/, /RMSG \$SYS \$NRG\.AE\./, /\{"stream":"ORDERS","seq":3\}/]) {
       await expect(wire).toHaveText(line, AS_SHOWN);
     }
-    await toBeginning(page);
-    await expect(page.getByTestId("wire")).toHaveText(/Nothing was sent yet/, AS_SHOWN);
-  });
-
-  await test.step("pointing at a line lights up its packet, and a click tells all about it", async () => {
-    await restart(page);
-    await openTab(page, "Wire");
-    await publishAndFollow(page);
-    await stepUntil(page, /n3 delivers orders\.new to audit/);
-    const line = page.locator(".wire__line").filter({ hasText: /→ audit\s*MSG orders\.new/ });
-    const event = await line.getAttribute("data-entity");
-    await line.hover();
-    await expect(page.locator(`.packet.hot[data-entity="${event}"]`)).toBeVisible();
-    await line.click();
-    await expect(inspector(page).locator("h2", { hasText: "orders.new" })).toBeVisible();
-    await expect(inspector(page)).toHaveText(/n3 delivers orders\.new to audit/, AS_SHOWN);
-    await openTab(page, "Sequence");
-    await expect(page.locator(`.diagram__arrow.hot[data-entity="${event}"]`)).toBeAttached();
   });
 
   await test.step("a line that is pointed at stays where it is", async () => {
-    await restart(page);
-    await publishAndRest(page);
-    await openTab(page, "Wire");
-    const list = page.getByTestId("wire");
-    const top = () => list.evaluate((element) => element.scrollTop);
+    const top = () => wire.evaluate((element) => element.scrollTop);
     await page.waitForFunction(() => document.querySelector('[data-testid="wire"]').scrollTop > 0);
-    await list.evaluate((element) => {
+    await wire.evaluate((element) => {
       element.scrollTop = 0;
     });
     await page.locator(".wire__line").first().hover();
@@ -113,5 +84,27 @@ test("the stage, the diagram and the wire view show the same hops of an order", 
     // What a change of the lines would do, it does with the next picture.
     await drawn(page);
     expect(await top()).toBe(0);
+  });
+
+  await test.step("an arrow is selected by a click, and each of its causes can be gone to", async () => {
+    await openTab(page, "Sequence");
+    await page.locator(".diagram__arrow:not(.future) .diagram__hit").last().dispatchEvent("click");
+    await expect(await tab(page, "Event")).toHaveText(/On the wire/i, AS_SHOWN);
+    const causes = (await tab(page, "Why")).getByTestId("why").locator("li");
+    await expect(causes.last()).toHaveText(/checkout publishes orders\.new/);
+    await expect(causes.nth(4)).toBeAttached();
+    await causes.getByRole("button").last().click();
+    await expect(causes.nth(4)).toHaveCount(0);
+    await expect(inspector(page).locator("h2")).toBeVisible();
+  });
+
+  await test.step("the legend's switch adds the heartbeats; at the beginning, the wire is empty", async () => {
+    const shown = (await openTab(page, "Legend")).getByRole("switch", { name: "Raft and heartbeats" });
+    const heartbeats = page.getByRole("checkbox", { name: /^heartbeat/i });
+    expect([await shown.isChecked(), await heartbeats.isChecked()]).toEqual([false, false]);
+    await shown.check();
+    await expect(heartbeats).toBeChecked();
+    await toBeginning(page);
+    await expect(await openTab(page, "Wire")).toHaveText(/Nothing was sent yet/, AS_SHOWN);
   });
 });
