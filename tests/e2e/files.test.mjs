@@ -4,7 +4,7 @@ import { createHash } from "node:crypto";
 import { readFile, rm, writeFile } from "node:fs/promises";
 import { accessibilityFindings } from "./support/accessibility.mjs";
 import { AS_SHOWN, expect, test } from "./support/fixtures.mjs";
-import { button, enter, inspector, open, openTab, output, restart, type } from "./support/page.mjs";
+import { button, enter, hopForward, inspector, open, openTab, output, run, type } from "./support/page.mjs";
 import { appears } from "./support/wait.mjs";
 
 const digest = (bytes) => createHash("sha256").update(bytes).digest("hex");
@@ -83,27 +83,9 @@ test("an object store takes a file up to its limit, and gives it back", { tag: "
 });
 
 test("dropped files go into an object store, but not into a sealed one or into a link", async ({ page }) => {
-  await open(page, "scene-object-store.html");
-
-  await test.step("a dropped file goes the same way, and the console has it as well", async () => {
-    await store(page);
-    const bytes = made(50_000, 3);
-    const data = await dragged(page, "notes.bin", bytes);
-    const drop = page.getByTestId("drop");
-    await drop.dispatchEvent("dragover", { dataTransfer: data });
-    await drop.dispatchEvent("drop", { dataTransfer: data });
-    await expect(page.getByRole("button", { name: /^Download notes\.bin/ }).first()).toBeVisible();
-    await expect(await openTab(page, "Console")).toHaveText(/object put assets notes\.bin/, AS_SHOWN);
-    await type(page, "object get assets notes.bin");
-    const save = page.getByTestId("console-save");
-    await expect(save).toBeVisible();
-    const file = await download(page, () => save.click());
-    expect(digest(file.bytes)).toBe(digest(bytes));
-    expect(await accessibilityFindings(page)).toEqual([]);
-  });
+  await open(page, "playground-objects.html");
 
   await test.step("while a file is dragged the stage shows where it can be dropped, and takes it", async () => {
-    await restart(page);
     // Nothing is selected: the place in the inspector is not there.
     await expect(page.getByTestId("drop")).toHaveCount(0);
     const bytes = made(70_000, 5);
@@ -146,35 +128,57 @@ test("dropped files go into an object store, but not into a sealed one or into a
     await page.setViewportSize({ width: 1440, height: 900 });
   });
 
+  await test.step("a dropped file goes the same way, and the console has it as well", async () => {
+    const bytes = made(50_000, 3);
+    const data = await dragged(page, "notes.bin", bytes);
+    const drop = page.getByTestId("drop");
+    await drop.dispatchEvent("dragover", { dataTransfer: data });
+    await drop.dispatchEvent("drop", { dataTransfer: data });
+    await expect(page.getByRole("button", { name: /^Download notes\.bin/ }).first()).toBeVisible();
+    await expect(await openTab(page, "Console")).toHaveText(/object put assets notes\.bin/, AS_SHOWN);
+    await type(page, "object get assets notes.bin");
+    const save = page.getByTestId("console-save").filter({ hasText: "notes.bin" });
+    await expect(save).toBeVisible();
+    const file = await download(page, () => save.click());
+    expect(digest(file.bytes)).toBe(digest(bytes));
+    expect(await accessibilityFindings(page)).toEqual([]);
+  });
+
+  await test.step("an upload has a bar, and a button that ends it", async () => {
+    await run(page);
+    // After a step by one hop, the upload waits for more steps.
+    await hopForward(page);
+    await page
+      .getByTestId("drop")
+      .dispatchEvent("drop", { dataTransfer: await dragged(page, "late.bin", made(300_000, 4)) });
+    await expect(page.getByRole("progressbar", { name: "Uploading late.bin" })).toBeVisible();
+    await button(page, "Cancel: Uploading late.bin").click();
+    await run(page);
+    await expect(page.getByTestId("upload")).toHaveCount(0);
+    await expect(button(page, /^Download late\.bin/)).toHaveCount(0);
+  });
+
   await test.step("a sealed store takes no file, and says so", async () => {
-    await restart(page);
     await enter(page, "object seal assets -f");
     await expect(page.locator(".stream-row:not([data-takes])")).toBeVisible();
-    await page.locator('[data-entity^="t:"]').first().click();
     await expect(page.getByText("This store is sealed: you cannot add files.")).toBeVisible();
   });
 
   await test.step("a link holds a file by its name only, and says so", async () => {
-    await restart(page);
-    await store(page);
-    await page.getByLabel("Choose a file for assets").setInputFiles({
-      name: "photo.png",
-      mimeType: "image/png",
-      buffer: made(300_000, 1),
-    });
-    await expect(page.getByRole("button", { name: /^Download photo\.png/ })).toBeVisible();
     await page.getByRole("button", { name: /share/i }).first().click();
     const link = await page.getByTestId("share-link").inputValue();
     expect(link.length).toBeLessThan(2_000);
     await page.goto("about:blank");
     await page.goto(link);
-    const told = /Links and saved work cannot contain files\. The content of photo\.png .* was replaced/;
+    const told = /Links and saved work cannot contain files\. The content of .*card\.bin .* was replaced/;
     await expect(page.getByText(told).first()).toBeVisible();
   });
 });
 
-test("64 MiB go in and out in slices, with a bar that moves and a button that ends it", async ({ page }) => {
-  await open(page, "scene-object-store.html");
+test("64 MiB go in and out in slices, with a bar that moves and a button that ends it", {
+  tag: "@full",
+}, async ({ page }) => {
+  await open(page, "playground-objects.html");
   await store(page);
   await openTab(page, "Wire");
   // Every change of every bar, every portion that is handed to the browser, and how much the protocol lines

@@ -1,9 +1,9 @@
-// The examples that articles on JetStream show, done by pointing alone and by typing alone, on a large screen
-// and on a phone.
+// Things that articles on JetStream show, done by pointing alone: with the mouse on a large screen, and with a
+// finger on a phone. That every action works is tested natively.
 
 import { accessibilityFindings } from "./support/accessibility.mjs";
 import { expect, fullUnless, test } from "./support/fixtures.mjs";
-import { add, inspector, open, openTab, rest, restart, type } from "./support/page.mjs";
+import { add, enter, inspector, open, openTab, run } from "./support/page.mjs";
 import { drawn } from "./support/wait.mjs";
 
 const SIZES = { "a large screen": { width: 1440, height: 900 }, "a phone": { width: 390, height: 844 } };
@@ -34,16 +34,16 @@ async function press(page, name, place = inspector(page)) {
   await drawn(page);
 }
 
-/** Sends the open form, which closes when the server has done it. */
+/** Sends the open form, which closes when the server has done it. It does not wait for a countdown. */
 async function send(page) {
   await form(page).getByRole("button", { name: "Run" }).click();
   await expect(form(page)).toBeHidden();
-  await rest(page);
+  await run(page);
 }
 
 async function act(page, name, place) {
   await press(page, name, place);
-  await rest(page);
+  await run(page);
 }
 
 /** Drags from one place on the stage to another: with a finger on a touch screen, else with the mouse. */
@@ -74,7 +74,8 @@ async function middle(page, name) {
 async function suggested(page, label, value) {
   const field = form(page).getByLabel(label, { exact: true });
   await field.evaluate((input, value) => {
-    if (![...input.list.options].some((option) => option.value === value)) throw new Error(`no ${value}`);
+    if (![...input.list.options].some((option) => option.value === value))
+      throw new Error(`no ${value} in ${input.list.innerHTML}`);
     input.value = value;
     input.dispatchEvent(new Event("input", { bubbles: true }));
   }, value);
@@ -96,12 +97,11 @@ for (const [size, viewport] of Object.entries(SIZES)) {
       `pointing on ${size}: a bucket with a history, and an update that comes too late`,
       fullUnless(isPhone),
       async ({ page }) => {
-        await open(page, "scene-one-order.html");
+        await open(page, "playground-empty.html");
         await add(page, "Key-value bucket");
-        await form(page).getByRole("button", { name: "More: TTL" }).click();
-        expect(await accessibilityFindings(page)).toEqual([]);
+        await form(page).getByRole("button", { name: "More: History" }).click();
+        await expect(form(page).getByLabel("History", { exact: true })).not.toHaveValue("5");
         await send(page);
-        await pick(page, /^stream KV_settings,/);
         await press(page, "Put");
         await send(page);
         const key = inspector(page).getByTestId("holdings").locator("li").first();
@@ -119,148 +119,81 @@ for (const [size, viewport] of Object.entries(SIZES)) {
         ).toBeVisible();
         expect(await accessibilityFindings(page)).toEqual([]);
         await form(page).getByRole("button", { name: "Close" }).click();
-        for (const name of ["History", "Delete", "Purge"]) await act(page, name);
-        const lines = await said(page);
-        for (const line of ["update settings db.host db-2 1", "history settings db.host", "purge settings"]) {
-          expect(lines, line).toContain(`nats kv ${line}`);
-        }
+        await act(page, "Purge");
+        expect(await said(page)).toMatch(/kv update settings db\.host db-2 1[\s\S]*kv purge settings/);
       },
     );
 
-    test(`pointing on ${size}: an object store with a file`, fullUnless(!isPhone), async ({ page }) => {
-      await open(page, "scene-one-order.html");
-      await add(page, "Object store");
+    test(`pointing on ${size}: a work queue, answered by hand, and a worker that dies`, {
+      tag: "@full",
+    }, async ({ page }) => {
+      await open(page, "playground-replicas.html");
+      await add(page, "Stream");
+      await form(page).getByLabel("Retention", { exact: true }).selectOption("workq");
       await send(page);
-      await pick(page, /^stream OBJ_files,/);
-      await press(page, "Put object");
+      await pick(page, /stream EVENTS/);
+      for (const name of ["Publish", "Create consumer"]) {
+        await press(page, name);
+        await send(page);
+      }
+      await pick(page, /consumer workers/);
+      await act(page, "Receive a message");
+      await press(page, "NAK message 1");
+      await form(page).getByRole("button", { name: "Less: Delay" }).click();
       await send(page);
-      const object = inspector(page).getByTestId("holdings").locator("li").first();
-      await press(page, "Describe", object);
-      await send(page);
-      for (const name of ["Show details", "Get"]) await act(page, name, object);
-      await act(page, "List objects");
-      expect(await said(page)).toMatch(/model\.bin[\s\S]*512 KiB/);
+      await act(page, "Receive a message");
+      await act(page, "Ack message 1");
+      expect(await said(page)).toMatch(/tries: 2[\s\S]*\+ACK/);
+      await act(page, "Add worker");
+      await act(page, "Add worker");
+      await pick(page, /^app worker-1/);
+      await press(page, "Kill worker-1");
+      await expect(inspector(page).getByRole("button", { name: "Restart worker-1" })).toBeVisible();
     });
 
     test(
-      `pointing on ${size}: a work queue, answered by hand, and a worker that dies`,
-      fullUnless(!isPhone),
-      async ({ page }) => {
-        await open(page, "scene-one-order.html");
-        await add(page, "Stream");
-        await form(page).getByLabel("Retention", { exact: true }).selectOption("workq");
-        await send(page);
-        await pick(page, /stream EVENTS/);
-        for (const name of ["Publish", "Create consumer"]) {
-          await press(page, name);
-          await send(page);
-        }
-        await pick(page, /consumer workers/);
-        await act(page, "Receive a message");
-        await press(page, "NAK message 1");
-        await form(page).getByRole("button", { name: "Less: Delay" }).click();
-        await send(page);
-        await act(page, "Receive a message");
-        await act(page, "Ack message 1");
-        expect(await said(page)).toMatch(/tries: 2[\s\S]*\+ACK/);
-        await act(page, "Add worker");
-        await act(page, "Add worker");
-        await pick(page, /^app worker-1/);
-        await press(page, "Kill worker-1");
-        await expect(inspector(page).getByRole("button", { name: "Restart worker-1" })).toBeVisible();
-      },
-    );
-
-    test(
-      `pointing on ${size}: a mirror in another region, and a source with a transform`,
+      `dragging on ${size}: a link gets another latency, and a stream a mirror`,
       fullUnless(isPhone),
       async ({ page }) => {
-        await open(page, "scene-two-regions.html");
+        await open(page, "playground-mirror.html");
+        const from = await page
+          .locator(".link .link__hit")
+          .first()
+          .evaluate((path) => {
+            const { x, y } = path
+              .getPointAtLength(path.getTotalLength() / 2)
+              .matrixTransform(path.getScreenCTM());
+            return { x, y };
+          });
+        await drag(page, from, { x: from.x + 60, y: from.y });
+        // A level line has no height, which Playwright takes for hidden.
+        await expect(page.locator(".link.selected")).toBeAttached();
+        expect(await said(page)).toMatch(/link .* --latency/);
+
+        await uncover(page);
         await drag(page, await middle(page, /^stream ORDERS,/), await middle(page, /cluster eu-west/));
-        await suggested(page, "Mirror filter", "orders.new");
+        await suggested(page, "Mirror filter", "orders.>");
         await send(page);
-        await pick(page, /^stream ORDERS-COPY/);
+        await expect(onStage(page, /^stream ORDERS-COPY/)).toBeAttached();
         await add(page, "Stream");
         await send(page);
-        await pick(page, /^stream EVENTS/);
         await press(page, "Add source");
         await suggested(page, "Source transform", "us-east.>");
         await send(page);
         expect(await said(page)).toMatch(/stream edit EVENTS --source/);
       },
     );
-
-    test(`pulling a link on ${size}: it stays selected, and its latency changes`, async ({ page }) => {
-      await open(page, "scene-two-regions.html");
-      const from = await page
-        .locator(".link .link__hit")
-        .first()
-        .evaluate((path) => {
-          const { x, y } = path
-            .getPointAtLength(path.getTotalLength() / 2)
-            .matrixTransform(path.getScreenCTM());
-          return { x, y };
-        });
-      await drag(page, from, { x: from.x + 60, y: from.y });
-      // A level line has no height, which Playwright takes for hidden.
-      await expect(page.locator(".link.selected")).toBeAttached();
-      expect(await said(page)).toMatch(/link .* --latency/);
-    });
-
-    test(`typing on ${size}: the same`, fullUnless(!isPhone), async ({ page }) => {
-      await open(page, "scene-two-regions.html");
-      for (const [line, answer] of [
-        ["kv add settings --history 5 --ttl 1h", "Key-Value Store Bucket settings"],
-        ["kv put settings db.host db-1", "db-1"],
-        ["kv get settings db.host", "settings > db.host"],
-        ["kv update settings db.host db-2 1", "db-2"],
-        ["kv update settings db.host db-3 1", "wrong last sequence: 2"],
-        ["kv history settings db.host", "db-1"],
-        ["kv del settings db.host -f", "marked as deleted"],
-        ["kv purge settings db.host -f", "was removed"],
-        ["object add models", "models"],
-        ["object put models --name faces.bin --size 500KB -H Version:2", "faces.bin"],
-        ["object ls models", "faces.bin"],
-        ["object get models faces.bin", "faces.bin"],
-        ["stream add TASKS --subjects 'tasks.>' --retention workq --defaults", "Stream TASKS was created"],
-        ["consumer add TASKS workers --wait 2s --defaults", "workers"],
-        ["pub tasks.resize picture -J", "Stored in Stream: TASKS"],
-        ["consumer next TASKS workers --no-ack", "picture"],
-        ["answer nak --delay 1s", "-NAK"],
-        ["consumer next TASKS workers --no-ack", "tries: 2"],
-        ["answer ack", "+ACK"],
-        ["app add worker anna --stream TASKS", ""],
-        ["app set anna processing 5s", ""],
-        ["fault crash anna", ""],
-        ["fault ls", "anna"],
-        [
-          `nats --domain eu-west stream add COPY --mirror '{"name":"TASKS","domain":"us-east"}'`,
-          "COPY was created",
-        ],
-      ]) {
-        await type(page, line);
-        await page.waitForFunction(
-          ([line, answer]) => {
-            const entries = [...document.querySelectorAll(".console__entry")];
-            const last = entries.at(-1)?.innerText ?? "";
-            return last.includes(line) && last.includes(answer) && !last.endsWith("…");
-          },
-          [line, answer],
-        );
-      }
-    });
   });
 }
 
 test("the controls of forms and of the inspector keep their values and the focus", async ({ page }) => {
-  await open(page, "scene-one-order.html");
+  await open(page, "playground-empty.html");
 
   await test.step("a button says what it does now, and the stage has the focus after a menu", async () => {
-    const lines = ["pub orders.new a -J", "pub orders.new b -J", "consumer add ORDERS workers --defaults"];
-    for (const line of lines) {
-      await type(page, line);
-      await rest(page);
-    }
+    await enter(page, "stream add ORDERS --subjects orders.new --defaults");
+    await enter(page, "pub orders.new a -J --count 2");
+    await enter(page, "consumer add ORDERS workers --wait 1h --defaults");
+    await openTab(page, "Controls");
     await pick(page, /consumer workers/);
     await act(page, "Receive a message");
     await expect(inspector(page).getByRole("button", { name: "Ack message 1" })).toBeVisible();
@@ -278,7 +211,6 @@ test("the controls of forms and of the inspector keep their values and the focus
   });
 
   await test.step("a number is dragged back to where it was, and the button released outside", async () => {
-    await restart(page);
     await add(page, "Key-value bucket");
     const field = form(page).getByLabel("History", { exact: true });
     const { x, y, width, height } = await field.boundingBox();

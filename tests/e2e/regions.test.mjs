@@ -1,8 +1,23 @@
-// Regions as people run them: a newcomer grows a world, loses a region and reads the cost, by pointing alone.
+// Many regions: a newcomer grows a world, loses a region and reads the cost; four regions on a phone.
 
 import { accessibilityFindings } from "./support/accessibility.mjs";
 import { AS_SHOWN, expect, test } from "./support/fixtures.mjs";
-import { add, button, fault, inspector, open, openTab, publish, rest, select } from "./support/page.mjs";
+import {
+  add,
+  button,
+  enter,
+  fault,
+  inspector,
+  open,
+  openTab,
+  output,
+  pause,
+  publish,
+  rest,
+  select,
+  timeline,
+} from "./support/page.mjs";
+import { drawn } from "./support/wait.mjs";
 
 const REGION = "In which region?";
 const form = (page) => page.getByTestId("form");
@@ -28,10 +43,10 @@ async function order(page) {
   await rest(page);
 }
 
-test("a newcomer builds three regions, loses one, keeps taking orders and reads the cost", async ({
-  page,
-}) => {
-  await open(page, "scene-one-order.html");
+test("a newcomer builds three regions, loses one, keeps taking orders and reads the cost", {
+  tag: "@full",
+}, async ({ page }) => {
+  await open(page, "playground-replicas.html");
   for (const regions of [2, 3]) {
     await add(page, "Region");
     await form(page).getByLabel("Servers", { exact: true }).fill("1");
@@ -46,7 +61,7 @@ test("a newcomer builds three regions, loses one, keeps taking orders and reads 
   await select(page, stream("ALL"), "ALL");
   await expect(inspector(page).getByText("us-east.orders.new").first()).toBeVisible();
 
-  // The second order is acknowledged, but not copied.
+  // The next order is acknowledged, but not copied.
   await fault(page, "Cut us-east–eu-west");
   await rest(page);
   await order(page);
@@ -62,12 +77,75 @@ test("a newcomer builds three regions, loses one, keeps taking orders and reads 
   await order(page);
 
   const results = await openTab(page, "Results");
-  for (const count of ["Acknowledged publishes: 3", "Left behind: 1", "Sequences that differ: 1"]) {
+  for (const count of ["Acknowledged publishes: 5", "Left behind: 1", "Sequences that differ: 1"]) {
     await expect(button(results, count)).toBeVisible();
   }
   await expect(results).not.toHaveText(/still down/, AS_SHOWN);
-  // Both streams say so. Beside a docked inspector, they have no room to name each other.
-  await expect(page.locator(".stage__svg").getByText(/^1 (sequence )?differs/)).toHaveCount(2);
-  await expect(page.locator(stream("ORDERS-COPY"))).toHaveAccessibleName(/1 sequence differs from us-east/);
   expect(await accessibilityFindings(page)).toEqual([]);
+  await expect(page.locator(stream("ORDERS"))).toHaveAccessibleName(/1 sequence differs from eu-west/);
+  await expect(page.locator(stream("ORDERS-COPY"))).toHaveAccessibleName(/1 sequence differs from us-east/);
+});
+
+test("a world grows to many clusters, and works", { tag: "@full" }, async ({ page }) => {
+  await open(page, "playground-empty-regions.html");
+  await add(page, "Region");
+  await form(page).getByLabel("To", { exact: true }).selectOption("eu-west");
+  await expect(form(page).getByText("The servers of eu-west restart")).toBeVisible();
+  expect(await accessibilityFindings(page)).toEqual([]);
+  await button(form(page), "Run").click();
+  await expect(page.locator(".cluster").nth(2)).toBeVisible();
+  await rest(page);
+  for (const name of ["us-west", "eu-north", "ap-east", "af-south", "sa-east"]) {
+    await enter(page, `region add ${name} --servers 1`);
+    await rest(page);
+  }
+  await expect(page.locator(".cluster").nth(7)).toBeVisible();
+  await expect(page.locator(".link.leaf, .link.joined")).not.toHaveCount(0);
+  await enter(page, "nats stream add EVENTS --subjects events.> --defaults");
+  const mirror = '{"name":"EVENTS","domain":"us-east"}';
+  await enter(page, `nats --domain sa-east stream add COPY --mirror '${mirror}' --defaults`);
+  await enter(page, "nats pub -J events.new hello");
+  await enter(page, "nats --domain sa-east stream get COPY 1");
+  await expect(output(page)).toHaveText(/hello/, AS_SHOWN);
+  expect(await accessibilityFindings(page)).toEqual([]);
+});
+
+test("four regions keep their folds and their names on a phone", { tag: "@full" }, async ({ page }) => {
+  await open(page, "playground-whole-picture.html");
+  await pause(page);
+  const fold = (name) => button(page, new RegExp(`^${name}, .*: show`));
+  const unfolded = page.locator('.fold [role=button][aria-expanded="true"]');
+
+  await test.step("a folded region has a line for each stream, and says if it is dark", async () => {
+    await expect(unfolded).toHaveCount(0);
+    await expect(page.locator(".stream-row")).toHaveCount(20);
+    await expect(page.locator(".server")).toHaveCount(10);
+    await expect(fold("eu-west")).toHaveAccessibleName(/3\/3 up, 6 streams, 6 apps, .* leads/);
+    await button(page, "Kill ap-south").click();
+    await expect(page.locator(".health.dark")).toBeAttached();
+    await expect(fold("ap-south")).toHaveAccessibleName(/0\/3 up/);
+    await pause(page);
+    expect(await accessibilityFindings(page)).toEqual([]);
+  });
+
+  await test.step("a choice stays when time passes and when the window changes", async () => {
+    await fold("us-east").click();
+    await timeline(page).press("ArrowRight");
+    await page.setViewportSize({ width: 820, height: 560 });
+    await drawn(page);
+    await page.setViewportSize({ width: 390, height: 844 });
+    await pause(page);
+    await expect(unfolded).toHaveAccessibleName(/^us-east/);
+    expect(await accessibilityFindings(page)).toEqual([]);
+  });
+
+  await test.step("the longest name of a stream is whole, and what is cut is in a title", async () => {
+    await fold("us-east").press("Enter");
+    const names = page.locator(".stream-row > text:first-of-type");
+    await expect(names.filter({ hasText: /^HIGH-VALUE-ORDERS$/ })).toBeAttached();
+    const long = "A-STREAM-WITH-A-NAME-THAT-IS-LONGER-THAN-ANY-PHONE-IS-WIDE";
+    await enter(page, `stream add ${long} --subjects long --defaults`);
+    await expect(names.filter({ hasText: /^A-.+…/ })).toBeVisible();
+    await expect(page.locator(".stream-row > title", { hasText: long })).toBeAttached();
+  });
 });
