@@ -1,6 +1,6 @@
 // A sample of the native walk through all lessons (`player/tests/legibility.rs`), with real fonts.
 
-import { expect, test } from "./support/fixtures.mjs";
+import { expect, fullUnless, test } from "./support/fixtures.mjs";
 import { open, rest } from "./support/page.mjs";
 
 /** Returns the texts that overlap, leave their cell or are too small, and says if no stream is seen. */
@@ -34,16 +34,20 @@ for (const [address, width, height] of [
   ["lesson-filters.html?embed=1&start=auto", 700, 520],
   ["lesson-a-mirror-across-the-ocean.html?embed=1&start=auto", 358, 640],
 ]) {
-  test(`labels are apart and in their cells in ${address} at ${width}x${height}`, async ({ page }) => {
-    await page.setViewportSize({ width, height });
-    await open(page, address);
-    await page.evaluate(() => document.fonts.ready);
-    for (let stop = 0; stop < 3; stop++) {
-      await rest(page);
-      await page.locator('.ask.open .choice, .way__next[aria-disabled="false"]').first().click();
-      await rest(page);
-      expect(await page.locator(".stage__svg").evaluate(findings)).toEqual([]);
-    }
-    await expect(page.locator(".cell.live").first()).toBeAttached();
-  });
+  test(
+    `labels are apart and in their cells in ${address} at ${width}x${height}`,
+    fullUnless(width === 700),
+    async ({ page }) => {
+      await page.setViewportSize({ width, height });
+      await open(page, address);
+      await page.evaluate(() => document.fonts.ready);
+      for (let stop = 0; stop < 3; stop++) {
+        await rest(page);
+        await page.locator('.ask.open .choice, .way__next[aria-disabled="false"]').first().click();
+        await rest(page);
+        expect(await page.locator(".stage__svg").evaluate(findings)).toEqual([]);
+      }
+      await expect(page.locator(".cell.live").first()).toBeAttached();
+    },
+  );
 }

@@ -2,7 +2,7 @@
 
 import { accessibilityFindings } from "./support/accessibility.mjs";
 import { expect, test } from "./support/fixtures.mjs";
-import { open, restart, select } from "./support/page.mjs";
+import { inspector, open, select } from "./support/page.mjs";
 import { drawn } from "./support/wait.mjs";
 
 const stage = (page) => page.getByRole("group", { name: "Play area" });
@@ -17,13 +17,15 @@ async function box(page, name = /^server n2/) {
   return part(page, name).evaluate((element) => element.getBoundingClientRect().toJSON());
 }
 
-test("keys and the mouse zoom and pan the stage", async ({ page }) => {
-  await open(page, "scene-one-order.html");
+test.use({ hasTouch: true });
+
+test("keys, the mouse and two fingers zoom and pan the stage", async ({ page }) => {
+  await open(page, "playground-replicas.html");
 
   await test.step("keys zoom and pan, the focus comes into view, and fit shows everything again", async () => {
     const first = await box(page);
     await part(page, /^server n2/).focus();
-    for (let n = 0; n < 4; n++) await page.keyboard.press("+");
+    for (let n = 0; n < 5; n++) await page.keyboard.press("+");
     const closer = await box(page);
     expect(closer.width).toBeGreaterThan(2 * first.width);
     expect(await accessibilityFindings(page)).toEqual([]);
@@ -60,7 +62,6 @@ test("keys and the mouse zoom and pan the stage", async ({ page }) => {
   });
 
   await test.step("a line dragged from a stream follows the pointer at any zoom", async () => {
-    await restart(page);
     await control(page, "Zoom to fit").click();
     await control(page, "Zoom in").click();
     const from = middle(await box(page, /^stream ORDERS/));
@@ -70,15 +71,13 @@ test("keys and the mouse zoom and pan the stage", async ({ page }) => {
     const line = await page.locator(".stage__cut").evaluate((path) => path.getBoundingClientRect().toJSON());
     near(line.x, from.x);
     near(line.width, 120);
+    await page.mouse.up();
   });
-});
 
-test.describe(() => {
-  test.use({ hasTouch: true });
-
-  test("two fingers zoom", async ({ page }) => {
+  await test.step("on a phone, two fingers zoom", async () => {
+    await control(page, "Zoom to fit").click();
+    await control(inspector(page), "Close").click();
     await page.setViewportSize({ width: 390, height: 844 });
-    await open(page, "scene-one-order.html");
     const first = await box(page);
     const { x, y } = middle(first);
     const browser = await page.context().newCDPSession(page);
@@ -100,7 +99,7 @@ test.describe(() => {
 
 test("in an embed, the wheel is left to the page around it", async ({ page }) => {
   await page.setViewportSize({ width: 700, height: 520 });
-  await open(page, "scene-one-order.html?embed=1&start=auto");
+  await open(page, "playground-replicas.html?embed=1&start=auto");
   await control(page, "Zoom in").click();
   const turn = (svg) => svg.dispatchEvent(new WheelEvent("wheel", { deltaY: 50, cancelable: true }));
   expect(await stage(page).evaluate(turn)).toBe(true);
