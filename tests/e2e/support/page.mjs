@@ -170,14 +170,6 @@ export async function publishAndRest(page) {
   await cells(page).nth(before).waitFor({ state: "attached" });
 }
 
-/** Publishes one order, and stays at the moment at which it is sent, to follow it hop by hop. */
-export async function publishAndFollow(page) {
-  await toEnd(page);
-  await hopForward(page);
-  await publish(page);
-  await rest(page);
-}
-
 /** Types a line into the console, which it opens if need be. */
 export async function type(page, line) {
   await openTab(page, "Console");
@@ -190,23 +182,6 @@ export async function type(page, line) {
 export async function enter(page, line) {
   await type(page, line);
   await run(page);
-}
-
-/** Does the same, and goes back to before the line, to follow it hop by hop. */
-export async function typeAndFollow(page, line) {
-  await enter(page, line);
-  await undo(page);
-}
-
-/** Goes on hop by hop until the exact sentence matches, at most so often. Returns all sentences. */
-export async function stepUntil(page, pattern, most = 60) {
-  const said = [];
-  while (said.length < most) {
-    await hopForward(page);
-    said.push(await details(page));
-    if (pattern.test(said.at(-1))) return said;
-  }
-  throw new Error(`never said ${pattern}:\n${said.join("\n")}`);
 }
 
 /** Selects a part of the stage by keyboard, and waits for its inspection. */
