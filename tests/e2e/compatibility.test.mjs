@@ -6,18 +6,55 @@ import { accessibilityFindings } from "./support/accessibility.mjs";
 import { atStep, coursePage, folderWith, frameOf, learn, start } from "./support/course.mjs";
 import { expect, test } from "./support/fixtures.mjs";
 import { DIST } from "./support/host.mjs";
-import { open } from "./support/page.mjs";
+import { button, cells, open } from "./support/page.mjs";
 import { code } from "./support/program.mjs";
+import { started } from "./support/wait.mjs";
 
 const read = (file) => readFileSync(new URL(`../compatibility/${file}`, import.meta.url), "utf8");
 const lines = (file) => read(file).trim().split("\n");
 const [MOMENT, LESSON] = lines("links.txt");
+/** The problem that a visit to a scene is in all other tests. */
+const SCENE = /leads to no scene/;
 
 test("every address still exists", () => {
   expect(lines("addresses.txt").filter((file) => !existsSync(join(DIST, file)))).toEqual([]);
 });
 
-test("a link to a moment shows that moment", async ({ page }) => {
+test("a scene still opens: on its page, in the element, by a message, and in a frame that names nothing", async ({
+  page,
+  serve,
+  baseURL,
+  problems,
+}) => {
+  problems.allow(SCENE);
+  let release;
+  const released = new Promise((resolve) => (release = resolve));
+  await page.route("**/*.wasm", (route) => released.then(() => route.continue()));
+  await page.goto("scene-work-queue.html");
+  await button(page, "Start the scene").click();
+  release();
+  await started(page);
+  // Without the early click, the world would rest under reduced motion.
+  await expect(button(page, "Pause").or(cells(page)).first()).toBeVisible();
+
+  const html = `<link rel="icon" href="data:,"><script src="${baseURL}embed.js"></script>
+    <wind-tunnel scene="two-regions"></wind-tunnel><iframe id="embed" src="${baseURL}?embed=1"></iframe>
+    <iframe id="plain" sandbox="allow-scripts" src="${baseURL}" width="820" height="560"></iframe>`;
+  await page.goto((await serve({ pages: { "/": coursePage(html) } })).origin);
+  const element = page.locator("wind-tunnel");
+  const frame = await frameOf(element);
+  await start(frame);
+  await expect(frame.getByRole("heading", { level: 1 })).toHaveText(/regions/i);
+  await element.evaluate((it) => it.open({ scene: "one-order" }));
+  await expect(frame.getByRole("heading", { level: 1 })).toHaveText(/^One order/);
+
+  await expect(page.frameLocator("#embed").locator("html")).toHaveAttribute("data-opens", "scene=one-order");
+  await page.locator("#plain").scrollIntoViewIfNeeded();
+  await expect(page.frameLocator("#plain").locator("html[data-started]").getByTestId("play")).toBeVisible();
+});
+
+test("a link to a moment shows that moment", async ({ page, problems }) => {
+  problems.allow(SCENE);
   await open(page, `scene-one-order.html${MOMENT}`);
   await expect(page.getByRole("button", { name: /^stream ORDERS.* 18 messages/ })).toBeVisible();
 });
@@ -67,7 +104,8 @@ test("a lesson's file plays in a host that hears and speaks version 1", async ({
   await atStep(frame, "Store an order");
 });
 
-test("the work that version 1.2 has saved opens", async ({ page }) => {
+/** Gives the browser what version 1.2 has left in it. Every page is then a reload of one of that version. */
+async function restoreStorage(page) {
   await page.goto("guide-limits.html");
   await page.evaluate(
     ({ local, session }) => {
@@ -76,19 +114,31 @@ test("the work that version 1.2 has saved opens", async ({ page }) => {
     },
     JSON.parse(read("storage.json")),
   );
-  // Every page is then a reload of one that the old version has left.
   await page.addInitScript(() => Object.defineProperty(performance.navigation, "type", { value: 1 }));
+}
+
+test("the playground and the code that version 1.2 has saved open", async ({ page }) => {
+  await restoreStorage(page);
+  await open(page, "playground-empty.html");
+  await expect(page.locator(".stage__svg")).toContainText("KV_playground");
+  await page.getByRole("tab", { name: "Program" }).click();
+  await expect.poll(() => code(page)).toBe("print('playground')");
+});
+
+test("the scene, the lesson and the draft that version 1.2 has saved open", { tag: "@full" }, async ({
+  page,
+  problems,
+}) => {
+  problems.allow(SCENE);
+  await restoreStorage(page);
   for (const [address, bucket] of [
     ["scene-empty.html", "KV_scene"],
     ["?resume", "KV_scene"],
     ["lesson-work-queue.html", "KV_lesson"],
-    ["playground-empty.html", "KV_playground"],
   ]) {
     await open(page, address);
     await expect(page.locator(".stage__svg"), address).toContainText(bucket);
   }
-  await page.getByRole("tab", { name: "Program" }).click();
-  await expect.poll(() => code(page)).toBe("print('playground')");
   await page.goto("?write");
   await expect(page.getByRole("textbox").first()).toHaveValue("My draft");
 });

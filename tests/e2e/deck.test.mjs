@@ -1,5 +1,5 @@
-// Talks on the slides of a deck, with only the two keys of a remote control: in the real reveal.js, and in a
-// deck that speaks the protocol itself. Both are examples of docs/embedding.md.
+// Talks on the slides of a deck, with only the two keys of a remote control: in the real reveal.js, with the
+// downloaded site, and in a deck that speaks the protocol itself. Both are examples of docs/embedding.md.
 
 import { readdirSync, symlinkSync } from "node:fs";
 import { join, resolve } from "node:path";
@@ -15,11 +15,10 @@ const REVEAL = fileURLToPath(new URL("../../node_modules/reveal.js", import.meta
 
 test.use({ viewport: { width: 1280, height: 720 } });
 
-/** Serves a deck from one folder, with Windtunnel and reveal.js beside it. Any other request is an error. */
-async function openDeck(page, serve, html, files) {
-  const folder = folderWith({ "index.html": html, "favicon.ico": "", ...files });
+/** Serves a deck from one folder, with Windtunnel beside it. */
+async function openDeck(page, serve, html) {
+  const folder = folderWith({ "index.html": coursePage(html), "favicon.ico": "" });
   symlinkSync(resolve(DIST), join(folder, "windtunnel"), "junction");
-  symlinkSync(REVEAL, join(folder, "reveal.js"), "junction");
   await page.goto((await serve({ dist: folder, prefix: "/", cors: false })).url);
 }
 
@@ -50,11 +49,29 @@ async function walk(page, key, last) {
   return screens;
 }
 
-test("a remote control leads into two talks in reveal.js, through them, and out again", async ({
+test("with the downloaded site and no network, a remote control leads through two talks in reveal.js", async ({
   page,
   serve,
+  problems,
 }) => {
-  await openDeck(page, serve, example("reveal"), { "my-failure.md": example("small-lesson") });
+  // The download copies every page.
+  problems.allow(/leads to no scene/);
+  const own = { "index.html": example("reveal"), "my-failure.md": example("small-lesson") };
+  const folder = folderWith({ ...own, "favicon.ico": "" });
+  symlinkSync(REVEAL, join(folder, "reveal.js"), "junction");
+  await visit(page, "./");
+  await button(page, "Download this site").click();
+  await downloadInto(page, folder);
+  const files = (root) =>
+    readdirSync(root, { recursive: true })
+      .filter((path) => !path.startsWith("."))
+      .sort();
+  expect(files(join(folder, "windtunnel"))).toEqual(files(DIST));
+
+  const { url } = await serve({ dist: folder, prefix: "/", cors: false });
+  const outside = [];
+  page.on("request", (request) => request.url().startsWith(url) || outside.push(request.url()));
+  await page.goto(url);
   const talks = [await frameOf(page, 0), await frameOf(page, 1)];
   // They load while the first slide is shown.
   for (const talk of talks) await started(talk);
@@ -84,31 +101,42 @@ test("a remote control leads into two talks in reveal.js, through them, and out 
     expect(await page.evaluate(() => document.fullscreenElement)).toBeNull();
   });
 
-  await test.step("a talk begins anew from the slide before it, and after a reload", async () => {
+  await test.step("a talk begins anew from the slide before it", async () => {
     await page.keyboard.press("Home");
     await page.keyboard.press("PageDown");
     await expect.poll(() => seen(page)).toBe(forwards[1]);
-    await walk(page, "PageDown", forwards[3]);
-    await page.reload();
-    await started(await frameOf(page));
-    await expect.poll(() => seen(page)).toBe(forwards[1]);
-    expect(await walk(page, "PageDown", forwards[2])).toEqual(forwards.slice(1, 3));
   });
+  expect(outside.filter((address) => address.startsWith("http"))).toEqual([]);
 });
 
-test("a page that scrolls keeps its keys", async ({ page, serve }) => {
+test("a talk begins anew after a reload, and leaves the keys to a page that scrolls", {
+  tag: "@full",
+}, async ({ page, serve }) => {
   const html = `<script src="windtunnel/embed.js"></script>
-    <wind-tunnel demo="workers-away" present></wind-tunnel><p style="height: 2000px">Text</p>`;
-  await openDeck(page, serve, coursePage(html));
-  // A page does not scroll before it has been drawn.
+    <wind-tunnel demo="workers-away" present style="width: 960px"></wind-tunnel>`;
+  await openDeck(page, serve, html);
+  const slide = page.frameLocator("iframe").getByTestId("slide");
   await started(await frameOf(page));
+  const first = await slide.textContent();
+  await page.keyboard.press("PageDown");
+  await expect(slide).not.toHaveText(first);
+  await rest(await frameOf(page));
+  await page.reload();
+  await started(await frameOf(page));
+  await expect(slide).toHaveText(first);
+
+  await page.evaluate(() => (document.body.style.height = "2000px"));
+  // A page does not scroll before it has been drawn.
   await drawn(page);
   await page.keyboard.press("PageDown");
   await page.waitForFunction(() => scrollY > 0);
 });
 
-test("another deck sends the two keys as messages, and hears of both ends", async ({ page, serve }) => {
-  await openDeck(page, serve, coursePage(example("deck", "windtunnel/")));
+test("another deck sends the two keys as messages, and hears of both ends", { tag: "@full" }, async ({
+  page,
+  serve,
+}) => {
+  await openDeck(page, serve, example("deck", "windtunnel/"));
   const talk = await frameOf(page);
   await started(talk);
   await page.keyboard.press("PageUp");
@@ -122,31 +150,4 @@ test("another deck sends the two keys as messages, and hears of both ends", asyn
   await expect(page.getByRole("status")).toHaveText("Go to the previous slide");
   await page.keyboard.press("PageDown");
   await expect(page.getByRole("status")).toHaveText("Go to the next slide");
-});
-
-test("the downloaded site plays an instructor's own file in a deck, without a network", async ({
-  page,
-  serve,
-}) => {
-  const own = { "index.html": example("reveal"), "my-failure.md": example("small-lesson") };
-  const folder = folderWith({ ...own, "favicon.ico": "" });
-  symlinkSync(REVEAL, join(folder, "reveal.js"), "junction");
-  await page.emulateMedia({ reducedMotion: "reduce" });
-  await visit(page, "./");
-  await button(page, "Download this site").click();
-  await downloadInto(page, folder);
-  const files = (root) =>
-    readdirSync(root, { recursive: true })
-      .filter((path) => !path.startsWith("."))
-      .sort();
-  expect(files(join(folder, "windtunnel"))).toEqual(files(DIST));
-
-  const { url } = await serve({ dist: folder, prefix: "/", cors: false });
-  const outside = [];
-  page.on("request", (request) => request.url().startsWith(url) || outside.push(request.url()));
-  await page.goto(`${url}#/2`);
-  await started(await frameOf(page, 1));
-  await expect.poll(() => seen(page)).toContain("How many servers store it?");
-  expect((await walk(page, "PageDown", "Questions?")).join()).toContain("NATS dropped the order");
-  expect(outside.filter((address) => address.startsWith("http"))).toEqual([]);
 });

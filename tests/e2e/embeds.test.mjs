@@ -8,6 +8,7 @@ import { printed, runCode } from "./support/program.mjs";
 import { drawn, started } from "./support/wait.mjs";
 
 const LESSON = "a-worker-dies";
+const PLAIN = `lesson-${LESSON}.html?embed=1`;
 const OWN_LESSON = `---
 title: My own lesson
 summary: One question.
@@ -119,12 +120,12 @@ const TEN = [
   `lesson="${LESSON}"`,
   'lesson="work-queue" theme="dark"',
   'lesson="put-get-revision"',
-  'scene="one-order" panels="none"',
-  'scene="two-regions"',
+  'playground="replicas" panels="none"',
+  'playground="mirror"',
   'demo="power-cut"',
   'demo="leader-dies-before-the-ack"',
   'src="mine.md"',
-  "",
+  'challenge="bill-every-order"',
 ]
   .map((attributes, n) => `<wind-tunnel id="e${n}" ${attributes}></wind-tunnel>`)
   .join("");
@@ -199,30 +200,21 @@ test("an embed keeps to itself, and survives navigation", async ({ page, site, o
     const main = document.querySelector("main");
     main.replaceWith(main.cloneNode(true));
   });
-  for (const [id, step] of [
-    ["a", 5],
-    ["b", 1],
-  ]) {
-    await start(page, id);
-    expect((await hear(page, { type: "step", from: id }, "fired")).step).toBe(step);
-  }
+  await start(page, "a");
+  expect((await hear(page, { type: "step", from: "a" }, "fired")).step).toBe(5);
   expect((await hear(page, { type: "completed", from: "a" }, "fired")).score).toEqual(score);
   expect(await page.locator("#a").evaluate((embed) => embed.getState())).toMatch(/^[\w-]{20,4096}$/);
+  expect(await page.locator("#b").evaluate((embed) => embed.getState())).toBe("");
   await page.locator("#b").evaluate((embed) => embed.setAttribute("lesson", "work-queue"));
   await expect(page.frameLocator("#b iframe").getByRole("heading", { name: /^Work queue/ })).toBeVisible();
   expect(await page.evaluate(() => history.length)).toBe(entries);
 });
 
-test("an author's own file plays, and a wrong name says what to do", async ({
-  page,
-  site,
-  problems,
-  openCourse,
-}) => {
+test("an element with a wrong name or file says what to do", async ({ page, site, problems, openCourse }) => {
   problems.allow(/404/);
   await openCourse(`${script(site)}
   <wind-tunnel id="gone" src="gone.md"></wind-tunnel><wind-tunnel id="page" src="course.html"></wind-tunnel>
-  <wind-tunnel id="typo" lesson="33"></wind-tunnel><wind-tunnel id="mine" src="mine.md"></wind-tunnel>`);
+  <wind-tunnel id="typo" lesson="33"></wind-tunnel>`);
   for (const [from, reason] of [
     ["gone", /answers 404/],
     ["page", /not Markdown/],
@@ -231,12 +223,6 @@ test("an author's own file plays, and a wrong name says what to do", async ({
     expect((await hear(page, { type: "error", from }, "fired")).message).toMatch(reason);
     await expect(page.locator(`#${from}`).getByRole("alert")).toHaveText(reason, AS_SHOWN);
   }
-  await button(await start(page, "mine"), "yes").click();
-  const { score } = await hear(page, { type: "completed" }, "fired");
-  expect(score).toEqual({ correct: 1, of: 1 });
-  await page.reload();
-  await start(page, "mine");
-  expect((await hear(page, { type: "completed" }, "fired")).score).toEqual(score);
 });
 
 test("a plain frame hears its parent, and refuses what is malformed", async ({
@@ -247,7 +233,7 @@ test("a plain frame hears its parent, and refuses what is malformed", async ({
   engines,
 }) => {
   problems.allow(/404/);
-  await openCourse(iframe(site, `lesson-${LESSON}.html?embed=1`) + iframe(site, "embed.html?embed=1"));
+  await openCourse(iframe(site, PLAIN) + iframe(site, "demo-power-cut.html?embed=1"));
   const frame = await frameIn(page, "iframe >> nth=0");
   const entries = await page.evaluate(() => history.length);
   await hear(page, { type: "ready", started: false, windtunnel: 1 });
@@ -261,7 +247,7 @@ test("a plain frame hears its parent, and refuses what is malformed", async ({
   await refuses(page, { type: "constructor" }, /play, pause, step/);
   await refuses(page, { type: "play", speed: 2 }, /no field "speed"/);
   await refuses(page, { type: "step", step: "2" }, /whole number/);
-  await refuses(page, { type: "open", lesson: LESSON, scene: "one-order" }, /exactly one/);
+  await refuses(page, { type: "open", lesson: LESSON, demo: "power-cut" }, /exactly one/);
   await refuses(page, { type: "theme", theme: "blue" }, /light, dark or auto/);
   await refuses(page, { type: "setState" }, /exactly one/);
   await post(page, { type: "pause" }, { type: "theme", theme: "dark" });
@@ -280,22 +266,21 @@ test("a plain frame hears its parent, and refuses what is malformed", async ({
   await refuses(page, { type: "setState", state: state.slice(0, 30) }, /damaged/);
   await refuses(page, { type: "open", lesson: "nothing" }, /404/);
   await refuses(page, { type: "open", lesson: "../index" }, /is not the name of a lesson/);
-  await refuses(page, { type: "open", scene: "nowhere" }, /no scene/);
-  await refuses(page, { type: "open", link: "5.AAAA" }, /damaged/);
   await refuses(page, { type: "open", markdown: "Hello" }, /---/);
   expect(await getState(page)).toBe(state);
   await expect(frame.getByTestId("notice")).toHaveText("");
 
   const shows = (name) => expect(frame.getByRole("heading", { level: 1, name })).toBeAttached();
-  await post(page, { type: "open", scene: "one-order" });
-  await shows(/^One order/);
+  await post(page, { type: "open", playground: "replicas" });
+  await shows("Replicas");
   await refuses(page, { type: "setState", state }, /belongs to the lesson/);
+  await button(frame, "More controls").click();
   await enter(frame, "nats pub -J orders.new a");
   const link = frame.getByRole("link", { name: "Open in the sandbox" });
   await link.focus();
   const [address, moment] = [await link.getAttribute("href"), await getState(page)];
-  await post(page, { type: "open", scene: "two-regions" });
-  await shows(/regions/i);
+  await post(page, { type: "open", playground: "mirror" });
+  await shows("Mirror");
   await post(page, { type: "open", link: address });
   expect(await getState(page)).toBe(moment);
   await post(page, { type: "open", demo: "power-cut" });
@@ -306,9 +291,7 @@ test("a plain frame hears its parent, and refuses what is malformed", async ({
   expect(await page.evaluate(() => heard.filter(({ type }) => type === "error"))).toEqual([]);
 });
 
-const PLAIN = `lesson-${LESSON}.html?embed=1`;
-
-test("frames on two pages keep their steps apart, and a named one over a reload", async ({
+test("frames on two pages keep their steps apart, and a named one over a reload", { tag: "@full" }, async ({
   page,
   site,
   openCourse,
@@ -345,12 +328,9 @@ test("frames on two pages keep their steps apart, and a named one over a reload"
   expect(await areKept()).toEqual([false, true]);
 });
 
-test("an element keeps its picture and its messages when the download fails", async ({
-  page,
-  site,
-  problems,
-  openCourse,
-}) => {
+test("an author's own file outlives a failed download with its messages, and a reload with its score", {
+  tag: "@full",
+}, async ({ page, site, problems, openCourse }) => {
   problems.allow(/ERR_FAILED|could not start/);
   await openCourse(`${script(site)}<wind-tunnel id="mine" src="mine.md"></wind-tunnel>`);
   await page.route("**/*.wasm", (route) => route.abort());
@@ -362,6 +342,13 @@ test("an element keeps its picture and its messages when the download fails", as
   await button(frame, "Try again").click();
   await expect(button(frame, "yes")).toBeVisible();
   await page.waitForFunction(() => fired.some(({ message }) => /steps? 1/.test(message)));
+
+  await button(frame, "yes").click();
+  const { score } = await hear(page, { type: "completed" }, "fired");
+  expect(score).toEqual({ correct: 1, of: 1 });
+  await page.reload();
+  await start(page, "mine");
+  expect((await hear(page, { type: "completed" }, "fired")).score).toEqual(score);
 });
 
 const SANDBOX = 'sandbox="allow-scripts"';
@@ -373,9 +360,10 @@ test("a sandboxed frame works, and shows the links that it cannot follow", async
   openCourse,
 }) => {
   problems.allow(/allow-popups|allow-downloads/);
-  await openCourse(iframe(site, "scene-one-order.html?embed=1&start=auto", SANDBOX));
+  await openCourse(iframe(site, "playground-replicas.html?embed=1&start=auto", SANDBOX));
   const frame = await frameIn(page, "iframe");
   await started(frame);
+  await button(frame, "More controls").click();
   const dialog = frame.getByRole("dialog");
   for (const [name, send] of [
     ["BY_CLICK", () => button(dialog, "Run").click()],
@@ -409,8 +397,12 @@ test("a sandboxed frame works, and shows the links that it cannot follow", async
   await button(dialog, "Close").click();
 });
 
-test("Python runs in a sandboxed frame on another site", async ({ page, site, openCourse }) => {
-  await openCourse(iframe(site, "scene-empty.html?embed=1&start=auto&tab=program", SANDBOX), {
+test("Python runs in a sandboxed frame on another site", { tag: "@full" }, async ({
+  page,
+  site,
+  openCourse,
+}) => {
+  await openCourse(iframe(site, "playground-empty.html?embed=1&start=auto&tab=program", SANDBOX), {
     hostname: "localhost",
   });
   const frame = await frameIn(page, "iframe");
@@ -423,13 +415,14 @@ test("Python runs in a sandboxed frame on another site", async ({ page, site, op
 test("a frame plays, pauses and steps, and stands still off the screen", async ({ page, serve }) => {
   const pages = {};
   const host = await serve({ pages });
-  const body = iframe(host, "scene-one-order.html?embed=1&start=auto") + "<br>".repeat(150);
+  const body = iframe(host, "playground-work-queue.html?embed=1&start=auto") + "<br>".repeat(150);
   Object.assign(pages, courseFiles(host, body));
   await page.emulateMedia({ reducedMotion: "no-preference" });
   await page.goto(`${host.origin}/course.html`);
   const frame = await frameIn(page, "iframe");
   await started(frame);
-  await add(frame, "Publisher");
+  await post(page, { type: "pause" });
+  await rest(frame);
   await post(page, { type: "play" });
   await expect(button(frame, "Pause")).toBeVisible();
   await page.evaluate(() => scrollTo(0, 2000));

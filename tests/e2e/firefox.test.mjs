@@ -11,7 +11,7 @@ test.beforeEach(async ({ firefoxPage, problems }) => {
   await firefoxPage.setViewport({ width: 1280, height: 720 });
 });
 
-test("a lesson is taken to its end in Firefox", async ({ firefoxPage: page, site }) => {
+test("a lesson is taken to its end in Firefox", { tag: "@full" }, async ({ firefoxPage: page, site }) => {
   await page.goto(`${site.url}lesson-work-queue.html`);
   await page.waitForSelector("html[data-started]");
   await page.waitForSelector(".stage__svg .server", { visible: true });

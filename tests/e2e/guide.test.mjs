@@ -14,13 +14,15 @@ import {
   start,
   TEMPLATE,
 } from "./support/course.mjs";
-import { AS_SHOWN, expect, test } from "./support/fixtures.mjs";
+import { AS_SHOWN, expect, fullUnless, test } from "./support/fixtures.mjs";
 import { DIST } from "./support/host.mjs";
 
 /** The examples that need more than a page, and the files that run them. */
 const ELSEWHERE = { "mkdocs-config": "mkdocs", "mkdocs-page": "mkdocs", reveal: "deck", deck: "deck" };
 /** The recipes for site generators that are too large to install for a test. */
 const TRIED_BY_HAND = ["docusaurus-config", "docusaurus-page", "vitepress-config", "vitepress-page"];
+/** The examples that run by default. Other tests use the features of the rest. */
+const REPRESENTATIVES = ["element", "methods"];
 
 test.use({ viewport: COURSE_WINDOW });
 
@@ -55,6 +57,7 @@ const CHECKS = {
     const frame = await frameOf(page);
     await frame.waitForSelector("html[data-started]");
     await expect.poll(() => theme(frame)).toBe("dark");
+    await frame.getByRole("button", { name: "More controls" }).click();
     const tabs = frame.getByRole("region", { name: "Drawer" }).getByRole("tab");
     await expect(tabs).toHaveText(["Results", "Console"], AS_SHOWN);
   },
@@ -69,7 +72,7 @@ const CHECKS = {
     }
     expect(shown).toEqual([
       "lesson=a-worker-dies light",
-      "scene=work-queue dark",
+      "lesson=playgrounds/work-queue dark",
       "lesson=demos/split-brain light",
     ]);
   },
@@ -129,13 +132,17 @@ function filesOf(name, site) {
 }
 
 for (const [name, check] of Object.entries(CHECKS)) {
-  test(`the example "${name}" works`, async ({ page, site, serve }) => {
-    const folder = folderWith(filesOf(name, site));
-    symlinkSync(resolve(DIST), join(folder, "windtunnel"), "junction");
-    const course = await serve({ dist: folder, prefix: "/", cors: false });
-    await page.goto(course.url);
-    await check(page);
-  });
+  test(
+    `the example "${name}" works`,
+    fullUnless(REPRESENTATIVES.includes(name)),
+    async ({ page, site, serve }) => {
+      const folder = folderWith(filesOf(name, site));
+      symlinkSync(resolve(DIST), join(folder, "windtunnel"), "junction");
+      const course = await serve({ dist: folder, prefix: "/", cors: false });
+      await page.goto(course.url);
+      await check(page);
+    },
+  );
 }
 
 test("the guide has no example without a test", () => {

@@ -7,26 +7,34 @@ import { started } from "./support/wait.mjs";
 
 const ICON = '<link rel="icon" href="data:,">';
 
-test("a frame on the same site neither reads nor changes the visitor's work", async ({
-  page,
-  serve,
-  baseURL,
-}) => {
-  await open(page, "playground-empty.html");
-  await enter(page, "nats kv add secret");
-  await visit(page, "?write");
-  await page.getByRole("textbox").first().fill("secret");
-  const frames = ["playground-empty.html", "?resume", "?write", "lesson-work-queue.html"];
-  const html = frames.map((it) => `<iframe src="${baseURL}${it}" width="600" height="340"></iframe>`);
+/** Opens a page of the same site that frames these addresses. Returns its frames, once they have started. */
+async function frameAll(page, serve, addresses) {
+  const html = addresses.map(
+    (it) => `<iframe src="${new URL(it, page.url())}" width="600" height="340"></iframe>`,
+  );
   const host = await serve({ pages: { "/": coursePage(ICON + html.join("")) } });
   await page.goto(host.origin);
-  const [playground, resumed, editor, lesson] = page.mainFrame().childFrames();
-  for (const frame of [playground, resumed, editor, lesson]) await started(frame);
-  for (const frame of [playground, resumed]) {
+  const frames = page.mainFrame().childFrames();
+  for (const frame of frames) await started(frame);
+  return frames;
+}
+
+test("a frame on the same site does not read the visitor's work", async ({ page, serve }) => {
+  await open(page, "playground-empty.html");
+  await enter(page, "nats kv add secret");
+  for (const frame of await frameAll(page, serve, ["playground-empty.html", "./?resume"])) {
     await expect(frame.locator("body")).not.toContainText("secret");
   }
+});
+
+test("a frame on the same site neither reads the visitor's draft nor changes their progress", {
+  tag: "@full",
+}, async ({ page, serve }) => {
+  await visit(page, "?write");
+  await page.getByRole("textbox").first().fill("secret");
+  const [editor, lesson] = await frameAll(page, serve, ["./?write", "lesson-work-queue.html"]);
   await expect(editor.getByRole("textbox").first()).toHaveValue(TEMPLATE);
-  await page.evaluate(() => window[3].postMessage({ windtunnel: 1, type: "step", step: 3 }, "*"));
+  await page.evaluate(() => window[1].postMessage({ windtunnel: 1, type: "step", step: 3 }, "*"));
   await expect(lesson.locator('.step.here[aria-label^="Step 3:"]')).toBeAttached();
   await visit(page, "./");
   await expect(page.locator("#next-lesson")).toHaveText("Take the tour");

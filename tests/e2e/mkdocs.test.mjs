@@ -37,7 +37,7 @@ async function buildCourse(site, serve) {
 
 test.use({ viewport: { width: 1280, height: 800 } });
 
-test("lessons come and go with instant navigation, and follow the dark mode", async ({
+test("lessons come and go with instant navigation, and follow the dark mode", { tag: "@full" }, async ({
   page,
   site,
   serve,

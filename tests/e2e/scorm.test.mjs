@@ -80,7 +80,7 @@ function kept({ suspend_data, core: { lesson_status, lesson_location } }) {
 
 const completed = (page) => page.waitForFunction(() => committed?.core.lesson_status === "completed");
 
-test("a playground in a package is complete after its first action", async ({ page }) => {
+test("a playground in a package is complete after its first action", { tag: "@full" }, async ({ page }) => {
   await pack(folder, "play", ["Mirror (playground)"]);
   await page.goto("./");
   const manifest = readFileSync(join(folder, "play", "imsmanifest.xml"), "utf8");
@@ -145,9 +145,9 @@ test.describe("a package with two lessons", () => {
     expect(await page.evaluate(() => navigator.serviceWorker.getRegistrations())).toEqual([]);
   });
 
-  test("an author's lesson keeps its step when its state no longer fits, and stays completed", async ({
-    page,
-  }) => {
+  test("an author's lesson keeps its step when its state no longer fits, and stays completed", {
+    tag: "@full",
+  }, async ({ page }) => {
     const [, lesson] = (await enrol(page)).items;
     const old = { suspend_data: "of-another-version", core: { lesson_location: "2" } };
     let frame = await begin(page, lesson, old);
@@ -167,11 +167,15 @@ test.describe("a package with two lessons", () => {
     expect(await leave(page), "a preview records nothing").toBe(undefined);
   });
 
-  test("no link and no message makes it play other content", async ({ page }) => {
+  test("no link and no message makes it play other content, and without a platform it says that nothing is saved", async ({
+    page,
+  }) => {
     const markdown = TEMPLATE.replace("Store an order", "Log in again");
     await visit(page, `course/site/lesson-a-worker-dies.html?write&start=auto${fragment(markdown)}`);
     await atStep(page, "A worker takes a task");
     await page.goto("course/launch-2.html");
+    await expect(page.getByRole("alert").getByText("your progress is not saved")).toBeVisible();
+    expect(await accessibilityFindings(page)).toEqual([]);
     const frame = await frameOf(page);
     await page.evaluate(
       (markdown) => window[0].postMessage({ windtunnel: 1, type: "open", markdown }, "*"),
@@ -208,16 +212,9 @@ test.describe("a package with two lessons", () => {
     expect((await leave(page)).core.score.raw).toBe("25");
   });
 
-  test("without a platform, the lesson plays and says that nothing is saved", async ({ page }) => {
-    await page.goto(`course/launch-2.html`);
-    await expect(page.getByRole("alert").getByText("your progress is not saved")).toBeVisible();
-    expect(await accessibilityFindings(page)).toEqual([]);
-    const frame = page.frames()[1];
-    await start(frame);
-    await atStep(frame, "Store an order");
-  });
-
-  test("on a static host, the same files are a site that lists its lessons", async ({ page }) => {
+  test("on a static host, the same files are a site that lists its lessons", { tag: "@full" }, async ({
+    page,
+  }) => {
     await page.goto("course/");
     expect(await accessibilityFindings(page)).toEqual([]);
     await page.getByRole("link", { name: "My first lesson" }).click();
@@ -230,7 +227,7 @@ test.describe("a package with two lessons", () => {
   });
 });
 
-test("a lesson with a program brings Python, and runs it", async ({ page, serve }) => {
+test("a lesson with a program brings Python, and runs it", { tag: "@full" }, async ({ page, serve }) => {
   await visit(page, (await serve()).url);
   await button(page, "Download a SCORM package").click();
   await page.getByLabel("Repair a counter").check();
