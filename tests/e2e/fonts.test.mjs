@@ -2,7 +2,6 @@
 
 import { expect, test } from "./support/fixtures.mjs";
 import { caption, open, publishAndRest } from "./support/page.mjs";
-import { started } from "./support/wait.mjs";
 
 const LESSON = "lesson-a-worker-dies.html";
 const FONT_FILES = "**/fonts/*.woff2";
@@ -38,22 +37,14 @@ test("a lesson starts in the system's fonts, and changes to its own when they ar
   await expect.poll(() => fontsOf(page, ".playback__clock")).toEqual(["JetBrains Mono"]);
 });
 
-test("an embed loads the fonts only when it is started", async ({ page }) => {
-  const states = () => page.evaluate(() => [...document.fonts].map((font) => font.status));
-  await page.goto(`${LESSON}?embed=1`);
-  const start = page.getByRole("button", { name: "Start the lesson" });
-  await expect(start).toBeVisible();
-  expect(await states()).toEqual(["unloaded", "unloaded"]);
-  await start.click();
-  await started(page);
-  await expect.poll(states).toEqual(["loaded", "loaded"]);
-});
-
-test("a talk's caption fits if the fonts are blocked, and in a taller font", async ({ page, problems }) => {
+test("a talk's caption fits if the fonts are blocked, and in a taller font", { tag: "@full" }, async ({
+  page,
+  problems,
+}) => {
   problems.allow(/ERR_BLOCKED_BY_CLIENT/);
   await page.route(FONT_FILES, (route) => route.abort("blockedbyclient"));
   await page.setViewportSize({ width: 1920, height: 1080 });
-  await open(page, "scene-one-order.html?present=1");
+  await open(page, "playground-replicas.html?present=1");
   await publishAndRest(page);
   const overflow = () => page.locator(".caption__lines").evaluate((it) => it.scrollHeight - it.clientHeight);
   await expect(caption(page)).toBeInViewport({ ratio: 1 });

@@ -7,6 +7,7 @@ import { gzipSync } from "node:zlib";
 import { accessibilityFindings } from "./support/accessibility.mjs";
 import { test as base, expect, fullUnless, PREFIX } from "./support/fixtures.mjs";
 import { DIST } from "./support/host.mjs";
+import { button } from "./support/page.mjs";
 import { drawn, started } from "./support/wait.mjs";
 
 const LESSON = "lesson-a-worker-dies.html";
@@ -62,43 +63,44 @@ for (const [width, height] of [
   [1440, 900],
   [390, 844],
 ]) {
-  test(`a lesson can be read while the engine comes, and stays in place: ${width} px`, async ({
-    page,
-    load,
-  }) => {
-    await page.setViewportSize({ width, height });
-    const [engine, file, asked] = [gate(), gate(), gate()];
-    const read = readAfter(".md", () => {
-      asked.open();
-      return file.reached;
-    });
-    const options = { host: { read, halfway: () => engine.reached } };
-    const { host } = await load(LESSON, options);
-    await expect(page.getByRole("progressbar", { name: "Loading the simulator…" })).toBeVisible();
-    // Half of it has been sent, and no more than that comes.
-    await page.waitForFunction(() => Math.abs(document.getElementById("loaded").position - 0.5) < 0.01);
-    const texts = [
-      // On a phone, the title makes room for the steps.
-      ...(width > 600 ? [page.getByRole("heading", { name: TITLE, level: 1 })] : []),
-      page.getByRole("heading", { name: "A worker takes a task" }),
-      page.locator("p", { hasText: "The shop sends an email" }),
-    ];
-    await drawn(page);
-    const places = await Promise.all(texts.map(textAt));
-    const stage = await box(picture(page));
-    expect(await accessibilityFindings(page)).toEqual([]);
+  test(
+    `a lesson can be read while the engine comes, and stays in place: ${width} px`,
+    fullUnless(width === 1440),
+    async ({ page, load }) => {
+      await page.setViewportSize({ width, height });
+      const [engine, file, asked] = [gate(), gate(), gate()];
+      const read = readAfter(".md", () => {
+        asked.open();
+        return file.reached;
+      });
+      const options = { host: { read, halfway: () => engine.reached } };
+      const { host } = await load(LESSON, options);
+      await expect(page.getByRole("progressbar", { name: "Loading the simulator…" })).toBeVisible();
+      // Half of it has been sent, and no more than that comes.
+      await page.waitForFunction(() => Math.abs(document.getElementById("loaded").position - 0.5) < 0.01);
+      const texts = [
+        // On a phone, the title makes room for the steps.
+        ...(width > 600 ? [page.getByRole("heading", { name: TITLE, level: 1 })] : []),
+        page.getByRole("heading", { name: "A worker takes a task" }),
+        page.locator("p", { hasText: "The shop sends an email" }),
+      ];
+      await drawn(page);
+      const places = await Promise.all(texts.map(textAt));
+      const stage = await box(picture(page));
+      expect(await accessibilityFindings(page)).toEqual([]);
 
-    engine.open();
-    await asked.reached;
-    const isCovered = () => Boolean(document.elementFromPoint(100, 100).closest("#still"));
-    expect(await page.evaluate(isCovered), "the text stays until the lesson's file is there").toBeTruthy();
-    file.open();
-    await started(page);
-    await expect(page.locator("#still, #loading")).toHaveCount(0);
-    for (const [n, text] of texts.entries()) expectNear(await textAt(text), places[n], String(text));
-    expectNear(await box(page.locator(".stage__svg")), stage, "the picture");
-    expect(host.served.filter(({ file }) => file.endsWith(".css"))).toHaveLength(1);
-  });
+      engine.open();
+      await asked.reached;
+      const isCovered = () => Boolean(document.elementFromPoint(100, 100).closest("#still"));
+      expect(await page.evaluate(isCovered), "the text stays until the lesson's file is there").toBeTruthy();
+      file.open();
+      await started(page);
+      await expect(page.locator("#still, #loading")).toHaveCount(0);
+      for (const [n, text] of texts.entries()) expectNear(await textAt(text), places[n], String(text));
+      expectNear(await box(page.locator(".stage__svg")), stage, "the picture");
+      expect(host.served.filter(({ file }) => file.endsWith(".css"))).toHaveLength(1);
+    },
+  );
 }
 
 /** Runs in the page. Returns the number of pictures that are shown, and the least size of their labels. */
@@ -113,8 +115,8 @@ test.describe("without scripts", () => {
   test.use({ javaScriptEnabled: false });
 
   for (const [which, pattern] of Object.entries({
-    some: /^(index|lesson-(a-worker|putting)-.*|demo-split-brain|scene-whole-picture)\.html$/,
-    all: /^(index|lesson-|demo|scene-).*\.html$/,
+    some: /^(index|lesson-(a-worker|putting)-.*|demo-split-brain|playground-whole-picture)\.html$/,
+    all: /^(index|lesson-|demo|playground-).*\.html$/,
   })) {
     test(
       `${which} stills have labels of 11 px, framed or not`,
@@ -147,57 +149,50 @@ test.describe("without scripts", () => {
   }
 });
 
-for (const [address, name] of [
-  ["", /^Play$/],
-  ["scene-work-queue.html", /^Start/],
-]) {
-  test(`a click before the engine is not lost on ${address || "the start page"}`, async ({ page, load }) => {
-    const engine = gate();
-    const options = { host: { halfway: () => engine.reached } };
-    await page.emulateMedia({ colorScheme: "dark" });
-    const { host } = await load(address, options);
-    await page.getByRole("button", { name }).click();
-    await expect(page.getByRole("progressbar", { name: /Your click waits/ })).toBeVisible();
-    expect(await accessibilityFindings(page)).toEqual([]);
-    engine.open();
-    await started(page);
-    // Without the click, the world would rest under reduced motion.
-    await expect(
-      page.getByRole("button", { name: "Pause" }).or(page.locator(".cell.live")).first(),
-    ).toBeVisible();
-    await expect(page).toHaveURL(host.url + address);
-  });
-}
+test("a click before the engine is not lost on the start page", async ({ page, load }) => {
+  const engine = gate();
+  await page.emulateMedia({ colorScheme: "dark" });
+  const { host } = await load("", { host: { halfway: () => engine.reached } });
+  await button(page, "Play").click();
+  await expect(page.getByRole("progressbar", { name: /Your click waits/ })).toBeVisible();
+  expect(await accessibilityFindings(page)).toEqual([]);
+  engine.open();
+  await started(page);
+  // Without the click, the world would rest under reduced motion.
+  await expect(button(page, "Pause")).toBeVisible();
+  await expect(page).toHaveURL(host.url);
+});
 
 for (const [width, height] of [
   [1440, 900],
   [390, 844],
 ]) {
-  test(`a playground can be used while the engine comes, and stays in place: ${width} px`, async ({
-    page,
-    load,
-  }) => {
-    await page.setViewportSize({ width, height });
-    const engine = gate();
-    await load("playground-key-value.html", { host: { halfway: () => engine.reached } });
-    const value = page.getByRole("textbox", { name: "Value" });
-    const put = page.getByRole("button", { name: "Put", exact: true });
-    await value.fill("early");
-    await page.getByRole("button", { name: "Delete" }).click();
-    await put.click();
-    await expect(page.locator("[aria-busy]")).toHaveText("Put");
-    expect(await accessibilityFindings(page)).toEqual([]);
-    await drawn(page);
-    const parts = [value, put, page.locator(".workspace > .stage"), page.locator(".work__caption")];
-    const places = await Promise.all(parts.map(box));
+  test(
+    `a playground can be used while the engine comes, and stays in place: ${width} px`,
+    fullUnless(width === 390),
+    async ({ page, load }) => {
+      await page.setViewportSize({ width, height });
+      const engine = gate();
+      await load("playground-key-value.html", { host: { halfway: () => engine.reached } });
+      const value = page.getByRole("textbox", { name: "Value" });
+      const put = page.getByRole("button", { name: "Put", exact: true });
+      await value.fill("early");
+      await page.getByRole("button", { name: "Delete" }).click();
+      await put.click();
+      await expect(page.locator("[aria-busy]")).toHaveText("Put");
+      expect(await accessibilityFindings(page)).toEqual([]);
+      await drawn(page);
+      const parts = [value, put, page.locator(".workspace > .stage"), page.locator(".work__caption")];
+      const places = await Promise.all(parts.map(box));
 
-    engine.open();
-    await started(page);
-    await expect(value).toHaveValue("early");
-    await expect(put).toBeFocused();
-    await expect(page.locator(".cell.live", { hasText: "early" }).first()).toContainText("#4");
-    for (const [n, part] of parts.entries()) expectNear(await box(part), places[n], String(part));
-  });
+      engine.open();
+      await started(page);
+      await expect(value).toHaveValue("early");
+      await expect(put).toBeFocused();
+      await expect(page.locator(".cell.live", { hasText: "early" }).first()).toContainText("#4");
+      for (const [n, part] of parts.entries()) expectNear(await box(part), places[n], String(part));
+    },
+  );
 }
 
 test.describe(() => {
@@ -207,39 +202,48 @@ test.describe(() => {
     [700, 520, `${LESSON}?embed=1&theme=dark`, ""],
     [358, 640, `${LESSON}?embed=1`, 'sandbox="allow-scripts"'],
   ]) {
-    test(`an embed is a still until it is used: ${width}x${height} ${sandbox}`, async ({ page, load }) => {
-      const engine = gate();
-      const { host, ours } = await load(address, {
-        frame: `width="${width}" height="${height}" ${sandbox}`,
-        host: {
-          // The option `gzip` would compress the whole site, which takes seconds.
-          read: async (file) =>
-            gzipSync(await readFile(join(DIST, file)), { level: file.endsWith(".wasm") ? 1 : 6 }),
-          halfway: () => engine.reached,
-          headers: { "Cache-Control": "max-age=600", "Content-Encoding": "gzip" },
-        },
-      });
-      const start = ours.getByRole("button", { name: "Start the lesson" });
-      for (const part of [start, ours.getByRole("heading", { name: TITLE }), picture(ours)]) {
-        await expect(part).toBeVisible();
-        const { right, bottom } = await part.evaluate((it) => it.getBoundingClientRect().toJSON());
-        expect(right, `${part} is in view`).toBeLessThanOrEqual(width);
-        expect(bottom, `${part} is in view`).toBeLessThanOrEqual(height);
-      }
-      expect(await accessibilityFindings(ours)).toEqual([]);
-      const files = new Map(host.served.map(({ file, bytes }) => [file, bytes]));
-      expect([...files.keys()].filter((file) => file.startsWith("windtunnel-"))).toEqual([]);
-      const bytes = [...files.values()].reduce((sum, bytes) => sum + bytes);
-      expect(bytes).toBeLessThan(66_000);
+    test(
+      `an embed is a still until it is used: ${width}x${height} ${sandbox}`,
+      fullUnless(!sandbox),
+      async ({ page, load }) => {
+        const engine = gate();
+        const { host, ours } = await load(address, {
+          frame: `width="${width}" height="${height}" ${sandbox}`,
+          host: {
+            // The option `gzip` would compress the whole site, which takes seconds.
+            read: async (file) =>
+              gzipSync(await readFile(join(DIST, file)), { level: file.endsWith(".wasm") ? 1 : 6 }),
+            halfway: () => engine.reached,
+            headers: { "Cache-Control": "max-age=600", "Content-Encoding": "gzip" },
+          },
+        });
+        const start = ours.getByRole("button", { name: "Start the lesson" });
+        for (const part of [start, ours.getByRole("heading", { name: TITLE }), picture(ours)]) {
+          await expect(part).toBeVisible();
+          const { right, bottom } = await part.evaluate((it) => it.getBoundingClientRect().toJSON());
+          expect(right, `${part} is in view`).toBeLessThanOrEqual(width);
+          expect(bottom, `${part} is in view`).toBeLessThanOrEqual(height);
+        }
+        expect(await accessibilityFindings(ours)).toEqual([]);
+        const files = new Map(host.served.map(({ file, bytes }) => [file, bytes]));
+        expect([...files.keys()].filter((file) => file.startsWith("windtunnel-"))).toEqual([]);
+        const bytes = [...files.values()].reduce((sum, bytes) => sum + bytes);
+        expect(bytes).toBeLessThan(66_000);
+        const fonts = () => ours.evaluate(() => [...document.fonts].map((font) => font.status));
+        expect(await fonts()).toEqual(["unloaded", "unloaded"]);
 
-      await start.press("Enter");
-      await ours.waitForFunction(() => document.getElementById("loaded").position > 0.1);
-      await expect(ours.getByRole("progressbar")).toBeVisible();
-      engine.open();
-      await started(ours);
-      await expect(ours.getByRole("region", { name: "This step" }).and(ours.locator(":focus"))).toBeVisible();
-      expect(await page.evaluate(() => navigator.serviceWorker.getRegistrations())).toEqual([]);
-    });
+        await start.press("Enter");
+        await ours.waitForFunction(() => document.getElementById("loaded").position > 0.1);
+        await expect(ours.getByRole("progressbar")).toBeVisible();
+        engine.open();
+        await started(ours);
+        await expect(
+          ours.getByRole("region", { name: "This step" }).and(ours.locator(":focus")),
+        ).toBeVisible();
+        await expect.poll(fonts).toEqual(["loaded", "loaded"]);
+        expect(await page.evaluate(() => navigator.serviceWorker.getRegistrations())).toEqual([]);
+      },
+    );
   }
 });
 
@@ -257,21 +261,25 @@ for (const [what, reason, options, sandbox = ""] of [
   ["a missing module", /404 for windtunnel-.*upload/, { host: { read: readAfter(".wasm", fails) } }],
   ["a damaged module", /damaged/, { host: { read: damaged } }],
 ]) {
-  test(`an embed shows its picture, the reason and the cure: ${what}`, async ({ page, problems, load }) => {
-    const frame = `width="700" height="520" ${sandbox && `sandbox="${sandbox}"`}`;
-    // Each case provokes errors of its own.
-    problems.allow(/./);
-    await options.prepare?.(page);
-    const { ours } = await load(`${LESSON}?embed=1&start=auto`, { frame, host: options.host });
-    await expect(ours.locator("#panic, #no-script").filter({ hasText: reason })).toBeVisible();
-    await expect(ours.getByRole("link", { name: "in a new tab" })).toHaveJSProperty("href", ours.url());
-    await expect(picture(ours)).toBeVisible();
-    await expect(ours.getByRole("heading", { name: TITLE })).toBeVisible();
-    expect(await ours.getByRole("progressbar").count()).toBe(0);
-  });
+  test(
+    `an embed shows its picture, the reason and the cure: ${what}`,
+    fullUnless(/CORS|scripts|missing/.test(what)),
+    async ({ page, problems, load }) => {
+      const frame = `width="700" height="520" ${sandbox && `sandbox="${sandbox}"`}`;
+      // Each case provokes errors of its own.
+      problems.allow(/./);
+      await options.prepare?.(page);
+      const { ours } = await load(`${LESSON}?embed=1&start=auto`, { frame, host: options.host });
+      await expect(ours.locator("#panic, #no-script").filter({ hasText: reason })).toBeVisible();
+      await expect(ours.getByRole("link", { name: "in a new tab" })).toHaveJSProperty("href", ours.url());
+      await expect(picture(ours)).toBeVisible();
+      await expect(ours.getByRole("heading", { name: TITLE })).toBeVisible();
+      expect(await ours.getByRole("progressbar").count()).toBe(0);
+    },
+  );
 }
 
-test("leaving a page while the engine loads is no failure", async ({ page, load }) => {
+test("leaving a page while the engine loads is no failure", { tag: "@full" }, async ({ page, load }) => {
   let halfway = () => gate().reached;
   await load("", { host: { halfway: () => halfway() } });
   await page.waitForFunction(() => Math.abs(document.getElementById("loaded").position - 0.5) < 1e-6);

@@ -2,24 +2,24 @@
 
 import { execFileSync } from "node:child_process";
 import { appendFileSync, cpSync, readFileSync, writeFileSync } from "node:fs";
-import { basename, join } from "node:path";
+import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { hideServiceWorkers } from "./support/browser.mjs";
 import { folderWith } from "./support/course.mjs";
-import { expect, test } from "./support/fixtures.mjs";
+import { expect, fullUnless, test } from "./support/fixtures.mjs";
 import { DIST } from "./support/host.mjs";
 import { button, enter, visit } from "./support/page.mjs";
 import { started } from "./support/wait.mjs";
 
-const PICTURE = "stills/scene-one-order.png";
-const UNUSED = "stills/index.png";
+const PICTURE = "stills/playground-mirror.svg";
+const UNUSED = "stills/index.svg";
 const LESSON = "lessons/a-worker-dies.md";
 
 test.use({ hasServiceWorker: true });
 
-/** Visits the start page once, and waits until the site is kept. */
-async function firstVisit(page, host) {
-  await page.goto(host.url);
+/** Visits a page, and waits until the site is kept. */
+async function firstVisit(page, address) {
+  await page.goto(address);
   await page.waitForFunction(() => navigator.serviceWorker.controller?.state === "activated");
 }
 
@@ -34,33 +34,6 @@ const get = (page, url) =>
     url,
   );
 
-test("lessons, scenes and demonstrations work after one visit, and pictures once used", async ({
-  page,
-  serve,
-  problems,
-}) => {
-  const host = await serve();
-  await firstVisit(page, host);
-  expect(host.served.filter(({ file }) => /^(stills|pictures)\//.test(file))).toEqual([]);
-  expect(await get(page, PICTURE)).toMatch(/PNG/);
-  await host.stop();
-
-  const [demo] = JSON.parse(readFileSync(join(DIST, "demos/index.json"), "utf8"));
-  for (const [address, name] of [
-    ["lesson-a-worker-dies.html", "A worker dies before its ack"],
-    [`demo-${basename(demo.file, ".md")}.html?present=1`, demo.title],
-    ["scene-one-order.html?theme=dark", "One order, made visible"],
-  ]) {
-    await visit(page, host.url + address);
-    await expect(page.getByRole("heading", { name, level: 1 })).toBeAttached();
-    await expect(page.locator(".server").first()).toBeVisible();
-  }
-  expect(await get(page, PICTURE)).toMatch(/PNG/);
-  expect(problems.lines).toEqual([]);
-  problems.allow(/ERR_FAILED/);
-  expect(await get(page, UNUSED)).toBe(null);
-});
-
 /** Runs in the page: loads the editor, starts a worker, and returns what a program prints in it. */
 async function runProgram(language) {
   const [{ spawn }] = await Promise.all([import("./programs/sandbox.js"), import("./programs/editor.js")]);
@@ -72,30 +45,43 @@ async function runProgram(language) {
   return JSON.parse(reply).acts[0].text;
 }
 
-test("the runtime of a language is fetched only when it is used, and then works offline", async ({
-  page,
-  serve,
-}) => {
-  const host = await serve();
-  await firstVisit(page, host);
-  const servedBelow = (folder) => host.served.filter(({ file }) => file.startsWith(folder));
-  await started(page);
-  expect(servedBelow("programs/")).toEqual([]);
-  expect(await page.evaluate(runProgram, "javascript")).toBe("42\n");
-  expect(servedBelow("programs/python/")).toEqual([]);
-  expect(await page.evaluate(runProgram, "python")).toBe("42\n");
-  // The service worker keeps a file after it has answered with it.
-  const isKept = ({ file }) =>
-    page.evaluate((url) => caches.match(url, { ignoreSearch: true }).then(Boolean), file);
-  for (const file of servedBelow("programs/")) await expect.poll(() => isKept(file)).toBeTruthy();
-  await host.stop();
+for (const [language, titles] of Object.entries({
+  javascript: { "playground-replicas.html?theme=dark": "Replicas" },
+  python: {
+    "lesson-a-worker-dies.html": "A worker dies before its ack",
+    "demo-workers-away.html?present=1": "While the workers were away",
+  },
+})) {
+  test(
+    `pages work after one visit, and pictures and ${language} once they were used`,
+    fullUnless(language === "javascript"),
+    async ({ page, serve, problems }) => {
+      const host = await serve();
+      const served = (pattern) => host.served.map(({ file }) => file).filter((file) => pattern.test(file));
+      await firstVisit(page, host.url);
+      expect(served(/^(stills|pictures|programs)\//)).toEqual([]);
+      expect(await get(page, PICTURE)).toMatch(/<svg/);
+      expect(await page.evaluate(runProgram, language)).toBe("42\n");
+      expect(served(/^programs\/python\//).length > 0).toBe(language === "python");
+      // The service worker keeps a file after it has answered with it.
+      const isKept = (url) => caches.match(url, { ignoreSearch: true }).then(Boolean);
+      for (const file of served(/^(stills|programs)\//))
+        await expect.poll(() => page.evaluate(isKept, file)).toBeTruthy();
+      await host.stop();
 
-  await page.reload();
-  await started(page);
-  for (const language of ["javascript", "python"]) {
-    expect(await page.evaluate(runProgram, language)).toBe("42\n");
-  }
-});
+      for (const [address, name] of Object.entries(titles)) {
+        await visit(page, host.url + address);
+        await expect(page.getByRole("heading", { name, level: 1 })).toBeAttached();
+        await expect(page.locator(".server").first()).toBeVisible();
+      }
+      expect(await get(page, PICTURE)).toMatch(/<svg/);
+      expect(await page.evaluate(runProgram, language)).toBe("42\n");
+      expect(problems.lines).toEqual([]);
+      problems.allow(/ERR_FAILED/);
+      expect(await get(page, UNUSED)).toBe(null);
+    },
+  );
+}
 
 /** Returns a later build, in which a lesson, a picture and a script have changed, with another page. */
 function laterBuild() {
@@ -125,7 +111,7 @@ test("an update is taken whole or not at all, and an open page keeps its build",
   let folderOf = () => DIST;
   problems.allow(/404|ERR_FAILED/);
   const host = await serve({ read: (file) => readFileSync(join(folderOf(file), file)) });
-  await firstVisit(page, host);
+  await firstVisit(page, host.url);
   const earlier = readFileSync(join(DIST, LESSON), "utf8");
 
   // The upload is not complete yet.
@@ -152,15 +138,13 @@ test("an update is taken whole or not at all, and an open page keeps its build",
   expect(await get(page, LESSON)).toBe("later");
 });
 
-test("an open page offers a new version, and one reload brings all of it with the work", async ({
-  page,
-  serve,
-}) => {
+test("an open page offers a new version, and one reload brings all of it with the work", {
+  tag: "@full",
+}, async ({ page, serve }) => {
   let folder = DIST;
   const host = await serve({ read: (file) => readFileSync(join(folder, file)) });
-  await firstVisit(page, host);
   const other = await page.context().newPage();
-  await visit(other, `${host.url}playground-mirror.html`);
+  await firstVisit(other, `${host.url}playground-mirror.html`);
   await visit(page, `${host.url}playground-empty.html`);
   await enter(page, "nats kv add mine");
   folder = laterBuild();

@@ -2,20 +2,33 @@
 
 import { readFile } from "node:fs/promises";
 import { accessibilityFindings } from "./support/accessibility.mjs";
-import { expect, test } from "./support/fixtures.mjs";
-import { visit } from "./support/page.mjs";
+import { expect, fullUnless, test } from "./support/fixtures.mjs";
+import { pause, visit } from "./support/page.mjs";
 import { drawn, started } from "./support/wait.mjs";
 
 const LESSON = "lesson-a-worker-dies.html";
+const GUIDE = "guide-course.html";
 
 test.describe(() => {
   test.use({ javaScriptEnabled: false });
 
-  test("without scripts, the start page leads to a lesson's text, picture and preview", async ({ page }) => {
+  test("without scripts, the start page leads to the licences, the guides, and a lesson's text and picture", async ({
+    page,
+  }) => {
     await page.goto("./");
+    const href = await page.getByRole("link", { name: "Licences" }).getAttribute("href");
+    const licences = await page.request.get(href);
+    expect(await licences.text()).toMatch(/===== serde v1[\s\S]+Permission is hereby granted/);
+    const guide = page.locator("#guides").getByRole("link", { name: "Put it in your course" });
+    await expect(guide).toHaveAttribute("href", GUIDE);
     await page.getByRole("link", { name: /^A worker dies before/ }).click();
     await expect(page.getByRole("heading", { name: "The worker dies" })).toBeVisible();
     await expect(page.getByRole("img", { name: /TASKS/ })).toHaveCount(1);
+  });
+
+  // Only the published build has these pictures.
+  test("a lesson has a picture for link previews", { tag: "@full" }, async ({ page }) => {
+    await page.goto(LESSON);
     const preview = await page.locator('[property="og:image"]').getAttribute("content");
     const png = await (await page.request.get(preview.match(/stills\/.*/)[0])).body();
     expect([png.readUInt32BE(16), png.readUInt32BE(20)]).toEqual([1200, 630]);
@@ -88,33 +101,33 @@ function paints(root) {
   return all;
 }
 
-test("the saved stage looks like the live one, without the page's styles", async ({ page, browser }) => {
-  await page.emulateMedia({ colorScheme: "dark" });
-  for (const scene of ["whole-picture", "config-bucket"]) {
-    await visit(page, `scene-${scene}.html`);
-    const live = await page.locator(".stage__svg").evaluate(paints);
-    expect(Object.keys(live).length).toBeGreaterThan(30);
-    await page.getByLabel("More", { exact: true }).click();
-    const download = page.waitForEvent("download");
-    await page.getByRole("button", { name: "Save the stage as SVG" }).click();
-    const body = await readFile(await (await download).path());
-    const slide = await browser.newPage();
-    await slide.route("**/*", (route) => route.fulfill({ body, contentType: "image/svg+xml" }));
-    await slide.goto(`slide.svg`);
-    const saved = await slide.evaluate(`(${paints})(document)`);
-    expect(saved, scene).toEqual(live);
-    await slide.close();
-  }
-});
-
-test("the start page leads to the guides, which need no engine, and to the licences", async ({ page }) => {
-  await page.setViewportSize({ width: 390, height: 844 });
-  await visit(page, "");
-  const licences = await page.request.get(
-    await page.getByRole("link", { name: "Licences" }).getAttribute("href"),
+for (const name of ["key-value", "whole-picture"]) {
+  test(
+    `the saved stage looks like the live one, without the page's styles: ${name}`,
+    fullUnless(name === "key-value"),
+    async ({ page, browser }) => {
+      await page.emulateMedia({ colorScheme: "dark" });
+      await visit(page, `playground-${name}.html`);
+      await pause(page);
+      const live = await page.locator(".stage__svg").evaluate(paints);
+      expect(Object.keys(live).length).toBeGreaterThan(30);
+      await page.getByLabel("More", { exact: true }).click();
+      const download = page.waitForEvent("download");
+      await page.getByRole("button", { name: "Save the stage as SVG" }).click();
+      const body = await readFile(await (await download).path());
+      const slide = await browser.newPage();
+      await slide.route("**/*", (route) => route.fulfill({ body, contentType: "image/svg+xml" }));
+      await slide.goto(`slide.svg`);
+      const saved = await slide.evaluate(`(${paints})(document)`);
+      expect(saved).toEqual(live);
+      await slide.close();
+    },
   );
-  expect(await licences.text()).toMatch(/===== serde v1[\s\S]+Permission is hereby granted/);
-  await page.locator("#guides").getByRole("link", { name: "Put it in your course" }).click();
+}
+
+test("the guides fit a phone, and need no engine", async ({ page }) => {
+  await page.setViewportSize({ width: 390, height: 844 });
+  await page.goto(GUIDE);
   const pictures = page.locator(".guide img");
   await expect(pictures).toHaveCount(3);
   for (const picture of await pictures.all()) {

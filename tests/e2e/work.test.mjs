@@ -87,8 +87,8 @@ test("a later visit starts fresh, and continues the world and the code on reques
   });
 });
 
-test("work in a shared run or a linked playground replaces no other", async ({ page }) => {
-  await open(page, "scene-empty.html");
+test("work in a shared run or a linked playground replaces no other", { tag: "@full" }, async ({ page }) => {
+  await open(page, EMPTY);
   await button(page, "Share").click();
   const link = await page.getByRole("textbox", { name: "The link" }).inputValue();
   await page.keyboard.press("Escape");
@@ -106,7 +106,11 @@ test("work in a shared run or a linked playground replaces no other", async ({ p
   await expect(page.locator(".playground__text")).toContainText("Each stream");
 });
 
-test("two embeds with one address each keep their own code", async ({ page, serve, baseURL }) => {
+test("two embeds with one address each keep their own code", { tag: "@full" }, async ({
+  page,
+  serve,
+  baseURL,
+}) => {
   const address = `${baseURL}${EMPTY}?embed=1&start=auto&tab=program`;
   const frames = ["one", "two"].map(
     (name) => `<iframe name="${name}" src="${address}" width="700" height="520"></iframe>`,
@@ -128,7 +132,7 @@ test("two embeds with one address each keep their own code", async ({ page, serv
   }
 });
 
-test("very long code is not laid out as a whole, and takes no room in the browser", async ({
+test("very long code is not laid out as a whole, and takes no room in the browser", { tag: "@full" }, async ({
   page,
   problems,
 }) => {
@@ -147,7 +151,7 @@ test("very long code is not laid out as a whole, and takes no room in the browse
   expect(await page.evaluate(() => JSON.stringify(localStorage).length)).toBeLessThan(10_000);
 });
 
-test("links to the editor change no draft", async ({ page }) => {
+test("links to the editor change no draft", { tag: "@full" }, async ({ page }) => {
   await visit(page, "?write");
   await draft(page).fill("mine");
   const stored = () => page.evaluate(() => localStorage["windtunnel.drafts"]);

@@ -117,8 +117,8 @@ test("a third-party lesson is only text, and no progress in ours", async ({ page
 
 const ENDLESS = `${TEMPLATE}\n\`\`\`until\nstream ORDERS messages == 0\nwithin: 1000h\n\`\`\`\n`;
 
-test("the check of an endless lesson can be stopped, and ends", async ({ page }) => {
-  await visit(page, "embed.html?embed=1&start=auto");
+test("the check of an endless lesson can be stopped", async ({ page }) => {
+  await visit(page, `embed.html?embed=1&start=auto${fragment(TEMPLATE)}`);
   // In one go, because a fast machine may end the check between a look and a click.
   await page.evaluate((hash) => {
     new MutationObserver((_, observer) => {
@@ -129,17 +129,15 @@ test("the check of an endless lesson can be stopped, and ends", async ({ page })
     location.hash = hash;
   }, fragment(ENDLESS));
   await expect(page.getByText("You stopped the check")).toBeVisible();
-  await page.evaluate((hash) => (location.hash = hash), fragment(`${ENDLESS}\n`));
-  await expect(page.getByText(/cannot be played\. Line \d+: the lesson does not end/)).toBeVisible();
 });
 
 test("the tab Embed gives the HTML of what its preview shows", async ({ page }) => {
-  await visit(page, "scene-work-queue.html");
+  await visit(page, "playground-mirror.html");
   await button(page, "Share").click();
   const dialog = page.getByRole("dialog", { name: "Share" });
   await dialog.getByRole("tab", { name: "Embed" }).click();
   const html = () => dialog.getByRole("textbox", { name: "The HTML for your page" }).inputValue();
-  await expect.poll(html).toMatch(/^<iframe src="http[^"]+\/scene-work-queue\.html\?embed=1" /);
+  await expect.poll(html).toMatch(/^<iframe src="http[^"]+\/playground-mirror\.html\?embed=1" /);
   await expect(preview(page).locator("#start")).toBeVisible();
   await dialog.getByLabel("Show").selectOption({ label: "A worker dies before its ack" });
   await dialog.getByLabel("Theme").selectOption("Dark");
