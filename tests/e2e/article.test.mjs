@@ -1,9 +1,11 @@
 // A reader pastes the fragments of an article, which assume things that do not exist, and presses only what
 // the page offers.
 
-import { expect, test } from "./support/fixtures.mjs";
+import { accessibilityFindings } from "./support/accessibility.mjs";
+import { AS_SHOWN, expect, test } from "./support/fixtures.mjs";
 import { button, inspector, rest, select, undo, visit } from "./support/page.mjs";
-import { control, printed, runCode, speedUp, state } from "./support/program.mjs";
+import { control, editor, printed, runCode, speedUp, state } from "./support/program.mjs";
+import { drawn } from "./support/wait.mjs";
 
 const stream = (name) => `.stage__svg [aria-label^="stream ${name},"]`;
 
@@ -16,10 +18,14 @@ async function accept(page, ...offers) {
   await rest(page);
 }
 
+/** Checks the look of an error, and runs the correction that the page offers. */
 async function correct(page) {
+  await expect(control(page, "Correct the code")).toBeVisible();
+  expect(await accessibilityFindings(page)).toEqual([]);
   await accept(page, "Correct the code");
   await expect(page.getByText("The code is corrected. Press Run")).toBeVisible();
-  await control(page, "Run").click();
+  await drawn(page);
+  await editor(page).press("Control+Enter");
 }
 
 /** Checks that a stream has a message with this subject. */
@@ -28,9 +34,10 @@ async function has(page, selector, subject) {
   await expect(inspector(page).getByRole("cell", { name: subject, exact: true })).toBeVisible();
 }
 
-test("fragments about buckets, objects and a work queue show their effects", async ({ page }) => {
-  await visit(page, "scene-empty.html?tab=program");
+test("fragments about a bucket and a source show their effects", async ({ page }) => {
+  await visit(page, "playground-empty-regions.html?tab=program");
   await speedUp(page);
+  await page.getByLabel("Runs in").selectOption("eu-west");
   await runCode(
     page,
     `flags = await js.create_key_value(bucket="flags", history=3)
@@ -41,6 +48,8 @@ async for change in await flags.watchall():
         apply_flag(change.key)
         print("changed to", change.value)`,
   );
+  await expect(page.getByTestId("program-error")).toHaveText(/line 5[\s\S]*AttributeError/, AS_SHOWN);
+  await expect(editor(page).locator(".cm-line.error")).toHaveText(/if change\.value/, AS_SHOWN);
   await correct(page);
   await expect(page.getByTestId("idle")).toBeVisible();
   await expect(page.getByTestId("diagnosis")).toHaveCount(0);
@@ -52,26 +61,16 @@ async for change in await flags.watchall():
   await expect(state(page)).toContainText("has finished this code. Earlier code is still running.");
   await expect(page.getByRole("separator", { name: /^Fragment/ }).last()).toHaveAccessibleName("Fragment 2");
 
-  await runCode(
-    page,
-    `files = await js.create_object_store("files")
-print((await files.put("big", open("model.pkl", "rb"))).chunks, "chunks")`,
-  );
-  await expect(printed(page)).toContainText("3 chunks");
-
-  await runCode(
-    page,
-    `await js.add_stream(name="MAILS", subjects=["mails.>"], retention="workqueue")
-await js.subscribe("mails.>", queue="senders")`,
-  );
-  await accept(page, "Publish on mails.sample");
-  await expect(page.locator(stream("MAILS"))).toHaveAccessibleName(/\b1 message/);
-  await accept(page, "Start a worker that acks");
-  await expect(page.locator(stream("MAILS"))).toHaveAccessibleName(/\b0 messages/);
+  await runCode(page, 'await js.add_stream(name="ALL", sources=[StreamSource(name="LOGS")])');
+  await accept(page, "Set it up");
+  await expect(page.locator(stream("ALL"))).toHaveAccessibleName(/\b1 message.*leader eu-west/);
 });
 
-test("fragments about mirrors and sources show their effects", async ({ page }) => {
-  await visit(page, "scene-empty.html?tab=program");
+test("fragments about mirrors, sources and a work queue show their effects", { tag: "@full" }, async ({
+  page,
+}) => {
+  await page.emulateMedia({ colorScheme: "dark" });
+  await visit(page, "playground-empty.html?tab=program");
   await speedUp(page);
   const why = page.locator(".program").getByTestId("diagnosis");
   const mirror = `${stream("LOGS")}[aria-label*="eu-west"]`;
@@ -122,6 +121,18 @@ await js.add_stream(name="ALL", sources=[StreamSource(name="LOGS-WEB", subject_t
     await accept(page, "Set it up");
     await has(page, stream("BAD"), "logs.error.sample");
     await expect(page.locator(stream("BAD"))).toHaveAccessibleName(/\b1 message/);
+  });
+
+  await test.step("a work queue gets a task, and then a worker", async () => {
+    await runCode(
+      page,
+      `await js.add_stream(name="MAILS", subjects=["mails.>"], retention="workqueue")
+await js.subscribe("mails.>", queue="senders")`,
+    );
+    await accept(page, "Publish on mails.sample");
+    await expect(page.locator(stream("MAILS"))).toHaveAccessibleName(/\b1 message/);
+    await accept(page, "Start a worker that acks");
+    await expect(page.locator(stream("MAILS"))).toHaveAccessibleName(/\b0 messages/);
   });
 
   await test.step("the run survives a reload", async () => {

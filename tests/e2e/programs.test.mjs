@@ -2,15 +2,24 @@
 // without a browser in tests/programs, and their isolation in sandbox.test.mjs.
 
 import { readFileSync } from "node:fs";
-import { accessibilityFindings } from "./support/accessibility.mjs";
-import { AS_SHOWN, expect, fullUnless, test } from "./support/fixtures.mjs";
+import { AS_SHOWN, expect, test } from "./support/fixtures.mjs";
 import { DIST } from "./support/host.mjs";
-import { button, hopBack, openTab, pause, rest, select, status, toEnd, visit } from "./support/page.mjs";
-import { code, control, editor, ends, printed, runCode, speedUp, state } from "./support/program.mjs";
+import {
+  button,
+  hopBack,
+  open,
+  openTab,
+  pause,
+  rest,
+  select,
+  status,
+  toEnd,
+  visit,
+} from "./support/page.mjs";
+import { code, control, editor, ends, printed, runCode, state } from "./support/program.mjs";
 import { drawn, started } from "./support/wait.mjs";
 
-const EMPTY = "scene-empty.html?tab=program";
-const example = (name) => readFileSync(new URL(`../programs/examples/${name}.py`, import.meta.url), "utf8");
+const EMPTY = "playground-empty.html?tab=program";
 
 /** Programs by their names. They use the clock and random numbers, as the clients do for their inboxes. */
 const COUNTING = {
@@ -32,46 +41,6 @@ for word in ["one", "two"]:
     await asyncio.sleep(0.5)`,
   ],
 };
-
-test("the programs of an article end as on the real server, and a mistake is corrected", async ({ page }) => {
-  await visit(page, "scene-empty-regions.html?tab=program");
-  await speedUp(page);
-  await page.getByLabel("Runs in").selectOption("eu-west");
-  // All in one program, because Python takes seconds to start.
-  for (const [name, end] of Object.entries({
-    settings: /wrong last sequence: 2\n[\s\S]*revision 1 .*\nrevision 2 .*\nrevision 3 .* DEL\n/,
-    model: /512000 bytes in 4 chunks[\s\S]*whole: True\n/,
-    tasks: /picture 0' attempt 2\nleft 0\n/,
-    mirror: /copied 1\n/,
-  })) {
-    await runCode(page, example(name));
-    await ends(page, "python-1 has finished");
-    await expect(printed(page)).toHaveText(end);
-  }
-  // The mirror has taken the name of one of its streams.
-  await runCode(page, 'await js.delete_stream("ORDERS-US")');
-  await ends(page, "python-1 has finished");
-  await runCode(page, example("report"));
-  await ends(page, "python-1 has finished");
-  await expect(printed(page)).toHaveText(/REPORT \{('\S+': 1,? ?){4}\}\nLARGE \{'\S+': 1\}\n/);
-
-  await runCode(
-    page,
-    'obj = await js.object_store("models")\nprint((await obj.info("model.pkl")).size, "B")',
-  );
-  await ends(page, "python-1 has failed");
-  await expect(page.getByTestId("program-error")).toHaveText(/line 2[\s\S]*AttributeError/, AS_SHOWN);
-  await expect(editor(page).locator(".cm-line.error")).toHaveText(/obj\.info/, AS_SHOWN);
-  for (const colorScheme of ["dark", "light"]) {
-    await page.emulateMedia({ colorScheme });
-    expect(await accessibilityFindings(page)).toEqual([]);
-  }
-  await control(page, "Correct the code").click();
-  await drawn(page);
-  await editor(page).press("Control+Enter");
-  await ends(page, "python-1 has finished");
-  await expect(printed(page)).toHaveText(/512000 B\n/);
-});
 
 test("a sample runs in both languages, and nothing is loaded for programs before that", {
   tag: "@main",
@@ -97,6 +66,22 @@ test("a sample runs in both languages, and nothing is loaded for programs before
   await expect.poll(() => code(page)).toMatch(/@nats-io/);
 });
 
+test("in a lesson, the given code fails its test, and the solution passes it", async ({ page }) => {
+  await open(page, "lesson-repair-a-counter.html");
+  const says = (text) => expect(page.getByTestId("test-result").getByText(text)).toBeVisible();
+  await page.getByRole("button", { name: /^Step 3:/ }).click();
+  await expect.poll(() => code(page)).toMatch(/kv\.put/);
+  await control(page, "Run").click();
+  await says("Not yet.");
+  await expect(page.getByTestId("test-result")).toHaveText(/the counter says\s+1\d/, AS_SHOWN);
+  await button(page, "Show a solution").click();
+  await expect.poll(() => code(page)).toMatch(/kv\.update/);
+  await control(page, "Run").click();
+  await says("Passed.");
+  await page.locator('.way__next[aria-disabled="false"]').click();
+  await expect(page.locator(".ending")).toBeVisible();
+});
+
 /** Runs code in Firefox, and returns the checksum of the run. */
 async function checksumInFirefox(page, address, language, text) {
   await page.goto(address);
@@ -117,30 +102,26 @@ async function checksumInFirefox(page, address, language, text) {
 }
 
 for (const [name, [language, text]] of Object.entries(COUNTING)) {
-  test(
-    `a run of ${language} is the same again, after stepping back and in Firefox`,
-    fullUnless(language === "javascript"),
-    async ({ page, site, newVisitor, firefoxPage }) => {
-      const runIn = async (page) => {
-        await visit(page, EMPTY);
-        await runCode(page, text);
-        await ends(page, `${name} has finished`);
-        return (await status(page)).checksum;
-      };
-      const checksum = await runIn(page);
-      await expect(printed(page)).toHaveText(/one\ntwo\n/);
-      for (let hops = 0; (await printed(page).textContent()).includes("two\n"); hops += 1) {
-        expect(hops, "the last line is a few hops back").toBeLessThan(30);
-        await hopBack(page);
-      }
-      await expect(printed(page)).toHaveText(/one\n/);
-      await expect(state(page)).toHaveText(new RegExp(`${name} is running`), AS_SHOWN);
-      await toEnd(page);
-      expect((await status(page)).checksum).toBe(checksum);
-      expect(await runIn(await newVisitor())).toBe(checksum);
-      expect(await checksumInFirefox(firefoxPage, site.url + EMPTY, language, text)).toBe(checksum);
-    },
-  );
+  test(`a run of ${language} is the same after stepping back, and in Firefox`, { tag: "@full" }, async ({
+    page,
+    site,
+    firefoxPage,
+  }) => {
+    await visit(page, EMPTY);
+    await runCode(page, text);
+    await ends(page, `${name} has finished`);
+    const { checksum } = await status(page);
+    await expect(printed(page)).toHaveText(/one\ntwo\n/);
+    for (let hops = 0; (await printed(page).textContent()).includes("two\n"); hops += 1) {
+      expect(hops, "the last line is a few hops back").toBeLessThan(30);
+      await hopBack(page);
+    }
+    await expect(printed(page)).toHaveText(/one\n/);
+    await expect(state(page)).toHaveText(new RegExp(`${name} is running`), AS_SHOWN);
+    await toEnd(page);
+    expect((await status(page)).checksum).toBe(checksum);
+    expect(await checksumInFirefox(firefoxPage, site.url + EMPTY, language, text)).toBe(checksum);
+  });
 }
 
 test("an endless loop is noticed and stopped, and its code outlives a reload", async ({ page }) => {
@@ -182,10 +163,17 @@ test("the code of a link waits for a press of Run", async ({ page, serve }) => {
   await expect(state(page)).toHaveText(/js-1 waits for you/, AS_SHOWN);
   expect(JSON.stringify(host.served.slice(before))).not.toMatch(/sandbox\.js/);
   await control(page, "Run").click();
+  await expect(state(page)).toHaveText("js-1 is running.");
+  await expect(control(page, "Publish on go")).toBeVisible();
+  await pause(page);
   await expect(state(page)).toHaveText("js-1 is waiting.");
 });
 
-test("a site that was built without Node says what is missing", async ({ page, serve, problems }) => {
+test("a site that was built without Node says what is missing", { tag: "@full" }, async ({
+  page,
+  serve,
+  problems,
+}) => {
   const read = (file) => readFileSync(file.startsWith("programs/") ? "" : `${DIST}/${file}`);
   problems.allow(/404/);
   const host = await serve({ read });

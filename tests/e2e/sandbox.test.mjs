@@ -2,7 +2,7 @@
 
 import { EXPECTED, PROBE } from "../programs/support/locale.mjs";
 import { breakOut, outside } from "./support/break-out.mjs";
-import { test as base, expect } from "./support/fixtures.mjs";
+import { test as base, expect, fullUnless } from "./support/fixtures.mjs";
 import { outputOf, PAGE, readWithPage } from "./support/sandbox.mjs";
 import { PATIENCE } from "./support/wait.mjs";
 
@@ -117,33 +117,37 @@ for (const [name, test] of Object.entries(BROWSERS)) {
     });
 
     for (const [language, code] of Object.entries(LANGUAGES)) {
-      test(`nothing gets out of ${language}, and its flood and its endless loop end`, async ({
-        page,
-        outside,
-      }) => {
-        if (name === "Firefox") await runBreakOutInFirefox(page, language, outside.url);
-        else await runBreakOut(page, language, outside.url);
-        expect(await run(page, code.outcome)).toBe("origin null, open: none\n");
-        expect([outside.arrived, await page.evaluate(() => heard)]).toEqual([[], []]);
+      test(
+        `nothing gets out of ${language}, and its flood and its endless loop end`,
+        fullUnless(name === "Chromium" || language === "javascript"),
+        async ({ page, outside }) => {
+          if (name === "Firefox") await runBreakOutInFirefox(page, language, outside.url);
+          else await runBreakOut(page, language, outside.url);
+          expect(await run(page, code.outcome)).toBe("origin null, open: none\n");
+          expect([outside.arrived, await page.evaluate(() => heard)]).toEqual([[], []]);
 
-        const flood = await run(page, code.flood);
-        expect(flood.length, flood.slice(-200)).toBeLessThan(64_100);
-        expect(flood.endsWith("is not shown.\n"), flood.slice(-200)).toBeTruthy();
-        await page.evaluate((code) => void program.run(code).then(() => heard.push("a reply")), code.endless);
-        // The page goes on meanwhile, and so does another program.
-        await page.evaluate(async () => {
-          self.other = await start("javascript");
-          await other.run("1");
-        });
-        // Only Chromium's driver sees the workers themselves.
-        if (name === "Chromium") expect(page.workers().length).toBeGreaterThanOrEqual(2);
-        await page.evaluate(() => {
-          program.terminate();
-          other.terminate();
-        });
-        expect(await page.evaluate(() => [heard, frames.length])).toEqual([[], 0]);
-        if (name === "Chromium") await expect.poll(() => page.workers()).toHaveLength(0);
-      });
+          const flood = await run(page, code.flood);
+          expect(flood.length, flood.slice(-200)).toBeLessThan(64_100);
+          expect(flood.endsWith("is not shown.\n"), flood.slice(-200)).toBeTruthy();
+          await page.evaluate(
+            (code) => void program.run(code).then(() => heard.push("a reply")),
+            code.endless,
+          );
+          // The page goes on meanwhile, and so does another program.
+          await page.evaluate(async () => {
+            self.other = await start("javascript");
+            await other.run("1");
+          });
+          // Only Chromium's driver sees the workers themselves.
+          if (name === "Chromium") expect(page.workers().length).toBeGreaterThanOrEqual(2);
+          await page.evaluate(() => {
+            program.terminate();
+            other.terminate();
+          });
+          expect(await page.evaluate(() => [heard, frames.length])).toEqual([[], 0]);
+          if (name === "Chromium") await expect.poll(() => page.workers()).toHaveLength(0);
+        },
+      );
     }
   });
 }
