@@ -32,8 +32,12 @@ test("an author's lesson in a plain embed gets its tick", async ({ webkit, site,
   );
 });
 
-test("a sandboxed embed starts, and runs a program", async ({ webkit, site, openCourse }) => {
-  const address = `${site.url}scene-one-order.html?embed=1&tab=program`;
+test("a sandboxed embed starts, and runs a program", { tag: "@full" }, async ({
+  webkit,
+  site,
+  openCourse,
+}) => {
+  const address = `${site.url}playground-replicas.html?embed=1&tab=program`;
   await openCourse(`<iframe sandbox="allow-scripts" width="1200" height="700" src="${address}"></iframe>`);
   await start(webkit);
   expect(await webkit.evaluate(() => origin)).toBe("null");
@@ -44,7 +48,7 @@ test("a sandboxed embed starts, and runs a program", async ({ webkit, site, open
   expect(output).toContain("stored in ORDERS");
 });
 
-test("over HTTP, a sandboxed embed starts if the policy names the site", async ({
+test("over HTTP, a sandboxed embed starts if the policy names the site", { tag: "@full" }, async ({
   webkit,
   serve,
   openCourse,
@@ -74,7 +78,7 @@ function readFrame() {
   };
 }
 
-test("an embed whose files are all blocked is text, with a link", async ({
+test("an embed whose files are all blocked is text, with a link", { tag: "@full" }, async ({
   webkit,
   serve,
   tls,
@@ -92,7 +96,7 @@ test("an embed whose files are all blocked is text, with a link", async ({
   expect(rest).toEqual({ pictures: 0, buttons: 0 });
 });
 
-test("an embed that cannot load the engine says why, and its link starts it", async ({
+test("an embed that cannot load the engine says why, and its link starts it", { tag: "@full" }, async ({
   webkit,
   serve,
   tls,
@@ -110,7 +114,11 @@ test("an embed that cannot load the engine says why, and its link starts it", as
   await start(webkit);
 });
 
-test("a SCORM package reports a learner's score, and resumes", async ({ webkit, serve, tls }) => {
+test("a SCORM package reports a learner's score, and resumes", { tag: "@full" }, async ({
+  webkit,
+  serve,
+  tls,
+}) => {
   const folder = folderWith(PLATFORM_FILES);
   await pack(folder, "course", ["My first lesson"]);
   const platform = await serve({ dist: folder, prefix: "/", cors: false, tls });

@@ -6,7 +6,7 @@ import { started } from "../e2e/support/wait.mjs";
 import { expect, test } from "./support/fixtures.mjs";
 import { statusIn } from "./support/program.mjs";
 
-test("a lesson is taken to its end", async ({ webkit, site }) => {
+test("a lesson is taken to its end", { tag: "@full" }, async ({ webkit, site }) => {
   await webkit.goto(`${site.url}lesson-work-queue.html`);
   await started(webkit);
   await webkit.waitForSelector(".stage__svg .server");
@@ -14,8 +14,8 @@ test("a lesson is taken to its end", async ({ webkit, site }) => {
   await webkit.waitForSelector('[data-testid="next-lesson"]');
 });
 
-test("a link from Chromium leads to the same events", async ({ page, webkit }) => {
-  await open(page, "scene-one-order.html");
+test("a link from Chromium leads to the same events", { tag: "@full" }, async ({ page, webkit }) => {
+  await open(page, "playground-replicas.html");
   await publishAndRest(page);
   await fault(page, /^Kill leader/);
   await run(page);

@@ -1,6 +1,7 @@
 // Programs in WebKit: they do what they do in Chromium, and cannot leave their sandbox.
 
 import { breakOut, outside } from "../e2e/support/break-out.mjs";
+import { fullUnless } from "../e2e/support/fixtures.mjs";
 import { status, visit } from "../e2e/support/page.mjs";
 import { ends, runCode } from "../e2e/support/program.mjs";
 import { outputOf, PAGE, readWithPage } from "../e2e/support/sandbox.mjs";
@@ -9,7 +10,7 @@ import { EXPECTED, PROBE } from "../programs/support/locale.mjs";
 import { test as base, expect } from "./support/fixtures.mjs";
 import { runToEnd, statusIn } from "./support/program.mjs";
 
-const EMPTY = "scene-empty.html?tab=program";
+const EMPTY = "playground-empty.html?tab=program";
 
 /** Programs by their names. What they store depends on the clock, the zone and random numbers. */
 const PROGRAMS = {
@@ -45,27 +46,34 @@ const test = base.extend({
 });
 
 for (const [name, code] of Object.entries(PROGRAMS)) {
-  test(`${name} runs, with the same events as in Chromium`, async ({ page, webkit, site }) => {
-    await webkit.goto(site.url + EMPTY);
-    await started(webkit);
-    const { state, output } = await runToEnd(webkit, code);
-    expect(output).toContain("one 1\ntwo 2\n");
-    expect(state).toBe("has finished");
+  test(
+    `${name} runs, with the same events as in Chromium`,
+    fullUnless(name === "js-1"),
+    async ({ page, webkit, site }) => {
+      await webkit.goto(site.url + EMPTY);
+      await started(webkit);
+      const { state, output } = await runToEnd(webkit, code);
+      expect(output).toContain("one 1\ntwo 2\n");
+      expect(state).toBe("has finished");
 
-    await visit(page, EMPTY);
-    await runCode(page, code);
-    await ends(page, `${name} has finished`);
-    expect(await statusIn(webkit)).toEqual(await status(page));
-  });
+      await visit(page, EMPTY);
+      await runCode(page, code);
+      await ends(page, `${name} has finished`);
+      expect(await statusIn(webkit)).toEqual(await status(page));
+    },
+  );
 }
 
-test("a program reads dates in UTC, and has its own locale and clock", async ({ webkit, runAlone }) => {
+test("a program reads dates in UTC, and has its own locale and clock", { tag: "@full" }, async ({
+  webkit,
+  runAlone,
+}) => {
   expect(await webkit.evaluate(() => new Date().getTimezoneOffset())).not.toBe(0);
   expect(outputOf(await runAlone(PROBE))).toBe(EXPECTED);
 });
 
 // WebKit's stack traces have no lines for evaluated code, so an error has only those of `await`.
-test("an error has the line at which it was awaited", async ({ runAlone }) => {
+test("an error has the line at which it was awaited", { tag: "@full" }, async ({ runAlone }) => {
   const [{ error }] = await runAlone(
     'async function fail() {\n  throw new RangeError("no");\n}\nawait fail();',
   );
@@ -88,7 +96,10 @@ test("nothing gets out of the sandbox", async ({ webkit, runAlone, outside, prob
   expect([outside.arrived, await webkit.evaluate(() => heard)]).toEqual([[], []]);
 });
 
-test("a program shares no cache with the page or with another program", async ({ webkit, runAlone }) => {
+test("a program shares no cache with the page or with another program", { tag: "@full" }, async ({
+  webkit,
+  runAlone,
+}) => {
   await webkit.evaluate(async () => void (await caches.open("page")));
   for (const name of ["first", "second"]) {
     await runAlone(`self.outcome = undefined;
