@@ -7,12 +7,7 @@ import { chromiumOptions, SURROUNDINGS } from "./tests/e2e/support/browser.mjs";
 import { PATIENCE } from "./tests/e2e/support/wait.mjs";
 
 /** The settings of the two projects that share the tests in tests/e2e. */
-const END_TO_END = {
-  testDir: "tests/e2e",
-  fullyParallel: true,
-  // The page then shows the result of an action at once, instead of playing the way there.
-  use: { reducedMotion: "reduce" },
-};
+const END_TO_END = { testDir: "tests/e2e", fullyParallel: true };
 
 export default defineConfig({
   forbidOnly: Boolean(process.env.CI),
@@ -33,8 +28,16 @@ export default defineConfig({
   },
   projects: [
     // One test for each main task of a learner, an author and an instructor. Chromium is their only browser.
+    // They run with motion, as visitors see the page. Only those that open no playground may turn it off.
     { ...END_TO_END, name: "main-tasks", grep: /@main/, outputDir: "target/playwright/main-tasks" },
-    { ...END_TO_END, name: "page", grepInvert: /@main/, outputDir: "target/playwright/page" },
+    {
+      ...END_TO_END,
+      name: "page",
+      grepInvert: /@main/,
+      outputDir: "target/playwright/page",
+      // The page then shows the result of an action at once, instead of playing the way there.
+      use: { reducedMotion: "reduce" },
+    },
     {
       name: "webkit",
       testDir: "tests/webkit",

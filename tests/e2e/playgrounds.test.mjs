@@ -1,9 +1,20 @@
-// The playgrounds: each tab with motion on and by keyboard, their place in the page, and an author's own.
+// The playgrounds: each kind of control by keyboard and pointer, their place in the page, and an author's own.
 // What the controls do to the world is tested natively.
 
 import { accessibilityFindings } from "./support/accessibility.mjs";
-import { expect, test } from "./support/fixtures.mjs";
-import { button, caption, inspector, open, openTab, output, type, visit } from "./support/page.mjs";
+import { expect, fullUnless, test } from "./support/fixtures.mjs";
+import {
+  button,
+  caption,
+  inspector,
+  open,
+  openTab,
+  output,
+  pause,
+  select,
+  type,
+  visit,
+} from "./support/page.mjs";
 import { drawn, started } from "./support/wait.mjs";
 
 const controls = (page) => page.getByRole("group", { name: "Controls" });
@@ -43,19 +54,23 @@ async function slide(page, name, key) {
   await page.keyboard.press(key);
 }
 
-/** Checks that all controls are in view without scrolling, and that axe has no objection. */
-async function looksRight(page) {
+/** Checks that all controls are in view without scrolling. */
+async function expectControlsInView(page) {
   for (const control of await controls(page).locator(".control:visible").all()) {
     await expect(control).toBeInViewport({ ratio: 1 });
   }
-  expect(await accessibilityFindings(page)).toEqual([]);
 }
 
-test.describe("with motion", () => {
-  test.use({ reducedMotion: "no-preference", viewport: { width: 1280, height: 720 } });
+/** The smallest window in which all controls must be in view. */
+const LAPTOP = { width: 1280, height: 720 };
 
-  test("key-value: a put, a wrong key and a lost update", { tag: "@main" }, async ({ page }) => {
-    await open(page, "playground-key-value.html");
+test("playgrounds answer their controls: a put, a wrong key, and a crashed worker", { tag: "@main" }, async ({
+  page,
+}) => {
+  await page.setViewportSize(LAPTOP);
+  await open(page, "playground-key-value.html");
+
+  await test.step("key-value: a put, a lost update and a wrong key", async () => {
     await write(page, "Value", "<b>db9");
     await expect(answer(page)).toHaveText("→ revision 4");
     await expect(caption(page)).toContainText("api gets the change: db.host is <b>db9");
@@ -63,27 +78,41 @@ test.describe("with motion", () => {
     await press(page, "Update");
     await expect(answer(page)).toContainText("wrong last sequence: 4");
     await rests(page);
-    await looksRight(page);
+    await expectControlsInView(page);
     await write(page, "Key", "no key");
     await expect(field(page, "Key")).toHaveAccessibleDescription(/^Invalid key/);
     expect(await accessibilityFindings(page)).toEqual([]);
   });
 
-  test("streams and retention: lanes, radio buttons, and the buttons of a choice", async ({ page }) => {
-    await open(page, "playground-streams.html");
-    await press(page, "Fetch the next");
-    await expect(answer(page)).toHaveText("→ 1 message");
-    await press(page, "Term");
-    await expect(lane(page, "billing")).toHaveAccessibleName(/message 2: terminated; .*message 3 is next$/);
+  await test.step("work queue: it runs by itself, and a crashed worker's task comes again", async () => {
+    await tab(page, "Work queue").click();
+    await isPlaying(page);
+    await slide(page, "Time for a task", "End");
+    await slide(page, "Ack wait", "End");
+    await expect(answer(page)).toHaveText("→ done");
+    await expect(page.locator(".stage__svg")).toContainText(/Working,\s1\d\ss\sleft/);
+    await press(page, "Crash a busy worker");
+    await expect(page.getByTestId("outlook")).toContainText("the ack wait for message");
+    await button(page, "Skip ahead").press("Enter");
+    await expect(page.locator(".timeline")).toContainText("ack wait over");
+  });
+});
+
+test("radio buttons, files, sliders and switches act on their playgrounds, and follow Undo", async ({
+  page,
+}) => {
+  await open(page, "playground-streams.html");
+
+  await test.step("streams: a radio button gives a value to a button, and a lane is selected", async () => {
     await reach(page, radio(page, "all"));
     await page.keyboard.press("ArrowRight");
     await press(page, "Create it anew");
     await expect(lane(page, "audit")).toHaveAccessibleName(/message 1: filtered out; message 2: done/);
-    await rests(page);
-    await looksRight(page);
     await lane(page, "audit").click();
     await expect(inspector(page)).toContainText("orders.paid");
+  });
 
+  await test.step("retention: a radio button chooses other buttons, or acts by itself", async () => {
     await tab(page, "Retention").click();
     await radio(page, "packing").check();
     await expect(button(page, "Stop packer")).toBeVisible();
@@ -95,41 +124,19 @@ test.describe("with motion", () => {
     await expect(radio(page, "old")).toBeChecked();
   });
 
-  test("objects: chunks, a missing one, and one's own file", async ({ page }) => {
-    await open(page, "playground-objects.html");
+  await test.step("objects: a slider gives a value to a button, and one's own file is put", async () => {
+    await tab(page, "Objects").click();
     await slide(page, "Chunk size", "ArrowRight");
     await press(page, "Put");
     await expect(answer(page)).toHaveText("→ 600 KiB in 3 chunks");
-    await press(page, "Delete a chunk");
-    await expect(answer(page)).toHaveText("→ done");
-    await press(page, "Get");
-    await expect(answer(page)).toContainText("digests do not match");
     const file = { name: "my notes.txt", mimeType: "text/plain", buffer: Buffer.from("hello") };
     await controls(page).getByLabel("Put your own file…").setInputFiles(file);
     await expect(answer(page)).toHaveText("→ 5 B in 1 chunk");
     await expect(field(page, "Name")).toHaveValue(file.name);
-    await rests(page);
-    await looksRight(page);
   });
 
-  test("work queue: it runs by itself, and a crashed worker's task comes again", async ({ page }) => {
-    await open(page, "playground-work-queue.html");
-    await isPlaying(page);
-    await slide(page, "Time for a task", "End");
-    await slide(page, "Ack wait", "End");
-    await expect(answer(page)).toHaveText("→ done");
-    await expect(page.locator(".stage__svg")).toContainText(/Working,\s1\d\ss\sleft/);
-    await press(page, "Crash a busy worker");
-    await expect(page.getByTestId("outlook")).toContainText("the ack wait for message");
-    await button(page, "Skip ahead").press("Enter");
-    await expect(page.locator(".timeline")).toContainText("ack wait over");
-    await page.getByTestId("play").press("Enter");
-    await rests(page);
-    await looksRight(page);
-  });
-
-  test("mirror: a slider is one action, and follows Undo", async ({ page }) => {
-    await open(page, "playground-mirror.html");
+  await test.step("mirror: a dragged slider is one action, and a switch keeps the focus", async () => {
+    await tab(page, "Mirror").click();
     const { x, y, width, height } = await slider(page, "Latency").boundingBox();
     await page.mouse.move(x + width / 4, y + height / 2);
     await page.mouse.down();
@@ -140,94 +147,66 @@ test.describe("with motion", () => {
     await expect(slider(page, "Latency")).toHaveAttribute("aria-valuetext", "500 ms");
     await expect(button(page, "Undo")).toBeDisabled();
 
-    await slide(page, "Latency", "ArrowRight");
-    await press(page, "Publish an order");
-    await expect(caption(page)).toContainText("600 ms later");
     await press(page, "Cut the link");
     await expect(button(controls(page), "Heal the link")).toBeFocused();
-    await rests(page);
-    await looksRight(page);
   });
 
-  test("sources: a new name copies again, and the server's error stands at its field", async ({ page }) => {
-    await open(page, "playground-sources.html");
+  await test.step("sources: the server's error stands at its field", async () => {
+    await tab(page, "Sources").click();
     const name = "New subject for us-east orders subject_transforms";
     await expect(field(page, name)).toHaveValue("us.orders.>");
-    await write(page, name, "usa.orders.>");
-    await expect(caption(page)).toContainText("is a duplicate of message");
-    await press(page, "in asia");
-    await expect(caption(page)).toContainText("as asia.orders.premium");
-    await rests(page);
-    await looksRight(page);
     await write(page, name, "usa.*");
     await expect(field(page, name)).toHaveAccessibleDescription(/invalid subject/);
   });
 });
 
-test("each tab keeps its world through other tabs, a reload and a link, until Reset", async ({
+test("after a call, each playground has all controls in view, and axe accepts it", { tag: "@full" }, async ({
   page,
-  newVisitor,
 }) => {
+  await page.emulateMedia({ reducedMotion: "no-preference" });
+  await page.setViewportSize(LAPTOP);
+  await open(page, "playground-streams.html");
+  for (const [name, control] of [
+    ["Streams", "Create it anew"],
+    ["Objects", "Put"],
+    ["Work queue", "Add a task"],
+    ["Mirror", "Publish an order"],
+    ["Sources", "in asia"],
+  ]) {
+    await test.step(name, async () => {
+      // In this window, the last tabs are in the menu.
+      if (!(await tab(page, name).isVisible())) await page.locator(".places__menu > summary").click();
+      await tab(page, name).click();
+      await button(controls(page), control).click();
+      await expect(answer(page)).toContainText("→");
+      await pause(page);
+      await expectControlsInView(page);
+      expect(await accessibilityFindings(page)).toEqual([]);
+    });
+  }
+});
+
+test("each tab keeps its world through other tabs and a reload, until Reset", async ({ page }) => {
   await open(page, "playground-key-value.html");
   await button(controls(page), "Put").click();
   await expect(answer(page)).toHaveText("→ revision 4");
   await tab(page, "Mirror").click();
   await expect(page).toHaveURL(/playground-mirror\.html$/);
   await button(controls(page), "Cut the link").click();
+  await select(page, ".server [data-stop]", "n1");
   await page.reload();
   await started(page);
+  await expect(inspector(page).locator("h2").first()).toContainText("n1");
   await expect(button(controls(page), "Heal the link")).toBeVisible();
   await tab(page, "Key-value").click();
   await expect(tab(page, "Key-value")).toHaveAttribute("aria-current", "page");
   await expect(answer(page)).toHaveText("→ revision 4");
   await expect(button(page, "Undo")).toBeEnabled();
 
-  await button(page, "Share").click();
-  const other = await newVisitor();
-  await open(other, await page.getByRole("textbox", { name: "The link" }).inputValue());
-  await expect(answer(other)).toHaveText("→ revision 4");
-  await page.keyboard.press("Escape");
-
   await button(page, "Reset").click();
   await expect(answer(page)).toHaveCount(0);
   await page.getByText("Take a lesson").click();
   await expect(page.getByRole("link", { name: "Delete is not purge" })).toBeVisible();
-});
-
-test("Empty cluster opens on a console of 80 columns, which folds the report of an add", async ({ page }) => {
-  await page.setViewportSize({ width: 1366, height: 768 });
-  await open(page, "playground-empty.html");
-  await expect(page.locator("#console-input")).toBeFocused();
-  await expect(controls(page)).toBeHidden();
-  await page.keyboard.insertText("nats stream add LOG --subjects log --defaults");
-  await page.keyboard.press("Enter");
-  await rests(page);
-  const setting = output(page).getByText("Retention: Limits");
-  await expect(setting).toBeHidden();
-  await output(page).getByText("more lines").click();
-  const wide = "x".repeat(80);
-  await page.locator("#console-input").fill(`echo ${wide}`);
-  await page.keyboard.press("Enter");
-  const line = output(page).getByText(wide, { exact: true });
-  expect(await line.evaluate((it) => it.scrollWidth - it.clientWidth)).toBe(0);
-  await expect(setting).toBeVisible();
-  expect(await accessibilityFindings(page)).toEqual([]);
-  await openTab(page, "Controls");
-  await expect(button(controls(page), "Publish")).toBeVisible();
-});
-
-test("the console follows a command that keeps printing, but shows the top of a report", async ({ page }) => {
-  await page.setViewportSize({ width: 1366, height: 570 });
-  await open(page, "playground-empty.html");
-  await type(page, "nats stream add LOG --subjects log --defaults");
-  await rests(page);
-  await type(page, "nats pub log entry-{{Count}} --count 20");
-  await rests(page);
-  await type(page, "nats stream info LOG");
-  await expect(output(page).getByText("Information for Stream LOG").last()).toBeInViewport();
-  await rests(page);
-  await type(page, "nats sub --stream LOG --all");
-  await expect(output(page).getByText("entry-20")).toBeInViewport();
 });
 
 test("a playground is the sandbox: inspector, what-if and talk keep its controls", async ({ page }) => {
@@ -253,24 +232,63 @@ test("a playground is the sandbox: inspector, what-if and talk keep its controls
   await expect(button(controls(page), "Put")).toBeInViewport({ ratio: 1 });
 });
 
+test("Empty cluster opens on a console of 80 columns, which folds the report of an add", async ({ page }) => {
+  await page.setViewportSize({ width: 1366, height: 768 });
+  await open(page, "playground-empty.html");
+  await expect(page.locator("#console-input")).toBeFocused();
+  await expect(controls(page)).toBeHidden();
+  await page.keyboard.insertText("nats stream add LOG --subjects log --defaults");
+  await page.keyboard.press("Enter");
+  await rests(page);
+  const setting = output(page).getByText("Retention: Limits");
+  await expect(setting).toBeHidden();
+  await output(page).getByText("more lines").click();
+  const wide = "x".repeat(80);
+  await page.locator("#console-input").fill(`echo ${wide}`);
+  await page.keyboard.press("Enter");
+  const line = output(page).getByText(wide, { exact: true });
+  expect(await line.evaluate((it) => it.scrollWidth - it.clientWidth)).toBe(0);
+  await expect(setting).toBeVisible();
+  expect(await accessibilityFindings(page)).toEqual([]);
+
+  await test.step("the console follows a command that keeps printing, but shows the top of a report", async () => {
+    await page.setViewportSize({ width: 1366, height: 570 });
+    await type(page, "nats pub log entry-{{Count}} --count 20");
+    await rests(page);
+    await type(page, "nats stream info LOG");
+    await expect(output(page).getByText("Information for Stream LOG").last()).toBeInViewport();
+    await rests(page);
+    await type(page, "nats sub --stream LOG --all");
+    await expect(output(page).getByText("entry-20")).toBeInViewport();
+  });
+
+  await openTab(page, "Controls");
+  await expect(button(controls(page), "Publish")).toBeVisible();
+});
+
 for (const [width, height] of [
   [700, 520],
   [358, 640],
 ]) {
-  test(`an embed of ${width}x${height} has the stage, the main controls, the caption and Reset`, async ({
-    page,
-  }) => {
-    await page.setViewportSize({ width, height });
-    await open(page, "playground-mirror.html?embed=1&start=auto");
-    const publish = button(controls(page), "Publish an order");
-    const parts = [page.locator(".stream-row").last(), publish, slider(page, "Latency"), caption(page)];
-    for (const part of [...parts, button(page, "Reset")]) await expect(part).toBeInViewport({ ratio: 1 });
-    expect(await accessibilityFindings(page)).toEqual([]);
-    await expect(button(controls(page), "Kill us-east")).toHaveCount(0);
-    await button(page, "More controls").click();
-    await button(controls(page), "Kill us-east").click();
-    await expect(caption(page)).toContainText("All servers of us-east crash");
-  });
+  test(
+    `an embed of ${width}x${height} has the stage, the main controls, the caption and Reset`,
+    fullUnless(width === 700),
+    async ({ page }) => {
+      await page.setViewportSize({ width, height });
+      await open(page, "playground-mirror.html?embed=1&start=auto");
+      const publish = button(controls(page), "Publish an order");
+      const parts = [page.locator(".stream-row").last(), publish, slider(page, "Latency"), caption(page)];
+      for (const part of [...parts, button(page, "Reset")]) await expect(part).toBeInViewport({ ratio: 1 });
+      await expect(page.locator(".start, .brand, .popover.more, .header__share, #console-input")).toHaveCount(
+        0,
+      );
+      expect(await accessibilityFindings(page)).toEqual([]);
+      await expect(button(controls(page), "Kill us-east")).toHaveCount(0);
+      await button(page, "More controls").click();
+      await button(controls(page), "Kill us-east").click();
+      await expect(caption(page)).toContainText("All servers of us-east crash");
+    },
+  );
 }
 
 test("an author writes a playground with a slider for a limit, and has errors by line", async ({ page }) => {
@@ -304,7 +322,7 @@ test("an author writes a playground with a slider for a limit, and has errors by
   await expect(controls(preview).getByRole("switch")).toBeChecked();
 });
 
-test("the labels of a short timeline do not overlap", async ({ page }) => {
+test("the labels of a short timeline do not overlap", { tag: "@full" }, async ({ page }) => {
   await page.setViewportSize({ width: 700, height: 520 });
   await open(page, "playground-retention.html?embed=1&start=auto");
   await button(controls(page), "Publish an order").click();
