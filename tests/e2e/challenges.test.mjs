@@ -20,6 +20,8 @@ async function slide(page, name, key, times) {
 test("a challenge fails, shows its harm, and is solved with its controls", { tag: "@main" }, async ({
   page,
 }) => {
+  // With motion, the run of a test would be watched in real time.
+  await page.emulateMedia({ reducedMotion: "reduce" });
   await page.setViewportSize({ width: 800, height: 520 });
   await open(page, "challenge-bill-every-order.html");
   await button(page, "Run the tests").click();
@@ -60,11 +62,9 @@ test("the editor checks the homework of the guide", async ({ page }) => {
   await expect(page.getByText(/of all 9 combinations of the controls, 2 pass/i)).toBeVisible();
 });
 
-test("homework outlives a change of its prose, and the learner hears if more has changed", async ({
-  page,
-  serve,
-  baseURL,
-}) => {
+test("homework outlives a change of its prose, and the learner hears if more has changed", {
+  tag: "@full",
+}, async ({ page, serve, baseURL }) => {
   const pages = {
     "/homework.md": HOMEWORK,
     "/": coursePage(`<link rel="icon" href="data:,"><script src="${baseURL}embed.js"></script>

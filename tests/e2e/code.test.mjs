@@ -2,20 +2,21 @@
 
 import { accessibilityFindings } from "./support/accessibility.mjs";
 import { expect, test } from "./support/fixtures.mjs";
-import { open, rest, restart, select, type, visit } from "./support/page.mjs";
+import { open, rest, select, type, visit } from "./support/page.mjs";
 import { code, editor } from "./support/program.mjs";
-import { started } from "./support/wait.mjs";
 
 const STREAM = '.stream-row [aria-label^="stream ORDERS,"]';
 
 const calls = (page) => page.getByTestId("calls");
-const language = (page) => page.getByLabel("Language").first();
+const language = (page) => calls(page).getByLabel("Language");
 
 test("what is typed or selected is shown as code", async ({ page }) => {
-  await open(page, "scene-one-order.html");
+  await open(page, "playground-replicas.html");
 
   await test.step("an action appears as code, with the forms that fail", async () => {
+    // A server has no calls of its own, but there is always an example.
     await select(page, ".server [data-stop]", "n1");
+    await expect(calls(page).locator("pre", { hasText: "await " })).toBeVisible();
     await type(page, "kv add config");
     await rest(page);
     await expect(calls(page).locator("pre", { hasText: "create_key_value(" })).toBeVisible();
@@ -24,7 +25,6 @@ test("what is typed or selected is shown as code", async ({ page }) => {
   });
 
   await test.step("Python typed at the console can be opened in Program, with the keyboard", async () => {
-    await restart(page);
     const lines = ['kv = await js.key_value("config")', 'await kv.put("db.host", b"db-1")'];
     for (const line of lines) {
       await type(page, line);
@@ -36,10 +36,6 @@ test("what is typed or selected is shown as code", async ({ page }) => {
   });
 
   await test.step("the inspector shows the calls for what is selected, in any language", async () => {
-    await restart(page);
-    // A server has no calls of its own, but there is always an example.
-    await select(page, ".server [data-stop]", "n1");
-    await expect(calls(page).locator("pre", { hasText: "await " })).toBeVisible();
     await select(page, STREAM, "ORDERS");
     await expect(calls(page).locator("pre", { hasText: "await js.add_stream(" })).toBeVisible();
     for (const [name, call] of [
@@ -63,9 +59,6 @@ test("what is typed or selected is shown as code", async ({ page }) => {
     expect(copied).toMatch(/^\/\/ cargo add async-nats[\s\S]*async fn main\(\)[\s\S]*"ORDERS"/);
 
     // The choice is remembered, and applies to lessons.
-    await page.reload();
-    await started(page);
-    await expect(language(page)).toHaveValue("Rust");
     await visit(page, "lesson-work-queue.html");
     await page.locator(".ask.open .choice").first().click();
     await expect(

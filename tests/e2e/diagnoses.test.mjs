@@ -14,41 +14,10 @@ import {
   restart,
   select,
   undo,
-  visit,
 } from "./support/page.mjs";
 import { control, ends, printed, runCode, speedUp, state } from "./support/program.mjs";
 
 const why = (area) => area.getByTestId("diagnosis");
-
-test("a failed command is explained, with a remedy or a lesson", async ({ page }) => {
-  await open(page, "scene-one-order.html");
-
-  await test.step("the console and the inspector name the same cause, until its remedy has worked", async () => {
-    await enter(page, "nats stream add COPY --mirror ORDER --defaults");
-    const cause = "The stream ORDER does not exist. Hint: the stream ORDERS has a similar name.";
-    await expect(why(output(page))).toContainText(cause);
-    await select(page, '.stream-row__box[aria-label*="COPY"]', "COPY");
-    await expect(why(inspector(page))).toContainText(cause);
-    expect(await accessibilityFindings(page)).toEqual([]);
-
-    await expect(button(output(page), "Create the stream ORDER")).toHaveCount(0);
-
-    await enter(page, "nats stream add LATER --mirror SHOP --defaults");
-    await button(output(page), "Create the stream SHOP").click();
-    await rest(page);
-    await expect(output(page).getByTestId("idle")).toContainText("the stream SHOP is empty");
-    await undo(page);
-    await expect(why(output(page))).toContainText("The stream SHOP does not exist.");
-  });
-
-  await test.step("a diagnosis links to the lesson that explains it", async () => {
-    await restart(page);
-    await enter(page, "nats pub orders.new a --count 2");
-    await enter(page, "nats consumer add ORDERS c --pull --max-pending 1 --defaults");
-    for (let n = 0; n < 2; n++) await enter(page, "nats consumer next ORDERS c --no-ack");
-    await expect(why(output(page)).getByRole("link")).toHaveAttribute("href", "lesson-delivery-stops.html");
-  });
-});
 
 const MISTAKES = {
   python: [
@@ -82,29 +51,65 @@ await jsm.streams.add({ name: "S", subjects: ["s.*"] });`,
   ],
 };
 
-test("a program that fails or waits is told why", async ({ page }) => {
-  await visit(page, "scene-empty.html?tab=program");
+/** Runs each mistake of a language as a program, which must end with its cause. */
+async function expectCauses(page, mistakes) {
+  await openTab(page, "Program");
+  for (const [code, cause] of mistakes) {
+    await runCode(page, code);
+    await expect(why(page.locator(".program"))).toContainText(cause.replaceAll("`", ""));
+    await ends(page, "has failed");
+  }
+}
+
+test("a failed command or program is explained, with a remedy or a lesson", async ({ page }) => {
+  await open(page, "playground-empty.html");
   await speedUp(page);
 
-  for (const [language, mistakes] of Object.entries(MISTAKES)) {
-    await test.step(`a program in ${language} ends with the true cause of each mistake`, async () => {
-      for (const [code, cause] of mistakes) {
-        await runCode(page, code);
-        await expect(why(page.locator(".program"))).toContainText(cause.replaceAll("`", ""));
-        await ends(page, "has failed");
-      }
-    });
-    if (language === "javascript") {
-      await runCode(page, 'await js.publish("s.a", "x", { ttl: "5s" });');
-      await expect(page.getByTestId("program-error")).toContainText("TTL is disabled");
-      await expect(why(page.locator(".program")), "the cause of the error before").toHaveCount(0);
-    }
+  await test.step("the console and the inspector name the same cause, until its remedy has worked", async () => {
+    await enter(page, "nats stream add COPY --mirror SHOP --defaults");
+    const cause = "The stream SHOP does not exist.";
+    await expect(why(output(page))).toContainText(cause);
+    await select(page, '.stream-row__box[aria-label*="COPY"]', "COPY");
+    await expect(why(inspector(page))).toContainText(cause);
+    expect(await accessibilityFindings(page)).toEqual([]);
+    await button(output(page), "Create the stream SHOP").click();
+    await rest(page);
+    await expect(output(page).getByTestId("idle")).toContainText("the stream SHOP is empty");
+    await undo(page);
+    await expect(why(output(page))).toContainText(cause);
+  });
+
+  await test.step("a diagnosis links to the lesson that explains it", async () => {
+    await restart(page);
+    await speedUp(page);
+    const lines = [
+      "nats stream add ORDERS --subjects orders.new --defaults",
+      "nats pub orders.new a --count 2",
+      "nats consumer add ORDERS c --pull --max-pending 1 --defaults",
+      "nats consumer next ORDERS c --no-ack",
+      "nats consumer next ORDERS c --no-ack",
+    ];
+    await enter(page, lines.join("\n"));
+    await expect(why(output(page)).getByRole("link")).toHaveAttribute("href", "lesson-delivery-stops.html");
+  });
+
+  await test.step("no remedy creates a stream whose name is misspelt", async () => {
+    await enter(page, "nats stream add COPY --mirror ORDER --defaults");
+    await expect(why(output(page)).last()).toContainText("the stream ORDERS has a similar name");
+    await expect(button(output(page), "Create the stream ORDER")).toHaveCount(0);
+  });
+
+  await test.step("a program in JavaScript ends with the true cause of each mistake", async () => {
+    await expectCauses(page, MISTAKES.javascript);
+    await runCode(page, 'await js.publish("s.a", "x", { ttl: "5s" });');
+    await expect(page.getByTestId("program-error")).toContainText("TTL is disabled");
+    await expect(why(page.locator(".program")), "the cause of the error before").toHaveCount(0);
+  });
+
+  await test.step("a program that waits for a change is offered one", async () => {
     await restart(page);
     await speedUp(page);
     await openTab(page, "Program");
-  }
-
-  await test.step("a program that waits for a change is offered one", async () => {
     await runCode(
       page,
       `const kv = await new Kvm(nc).create("flags");
@@ -115,4 +120,10 @@ for await (const entry of await kv.watch({ key: "dark" })) console.log(entry.str
     await control(page, "Put a value into dark").click();
     await expect(printed(page)).toContainText("sample");
   });
+});
+
+test("a program in Python ends with the true cause of each mistake", { tag: "@full" }, async ({ page }) => {
+  await open(page, "playground-empty.html");
+  await speedUp(page);
+  await expectCauses(page, MISTAKES.python);
 });

@@ -46,7 +46,9 @@ test("a term of a lesson explains itself by pointer and keyboard", async ({ page
   await expect(term(page)).toBeFocused();
 });
 
-test("a sign in an embedded playground explains itself by pointer and keyboard", async ({ page }) => {
+test("a sign in an embedded playground explains itself by pointer and keyboard", { tag: "@full" }, async ({
+  page,
+}) => {
   await page.setViewportSize({ width: 700, height: 520 });
   await open(page, "playground-mirror.html?embed=1&start=auto&panels=none");
   await sign(page, "crown").hover();

@@ -98,11 +98,27 @@ async function readsOn(page, before) {
   await drawn(page);
 }
 
+/** What the learner sees: the step, its text with all answers and tasks, what it asks for, and the world. */
+const seen = async (page) => [
+  await asked(page),
+  await heading(page),
+  await page.locator(".part").allInnerTexts(),
+  await status(page),
+];
+
+async function expectSameAfterReload(page, where) {
+  const before = await seen(page);
+  await page.reload();
+  await started(page);
+  expect(await seen(page), where).toEqual(before);
+}
+
 test("a lesson is taken from beginning to end with the keyboard alone", { tag: "@main" }, async ({
   page,
 }) => {
-  const query = "lesson-a-first-stream.html";
-  await open(page, query);
+  // With motion, it would take as long as it does for a learner.
+  await page.emulateMedia({ reducedMotion: "reduce" });
+  await open(page, "lesson-a-first-stream.html");
   await expect(next(page)).toBeVisible();
   expect(await accessibilityFindings(page)).toEqual([]);
   const headings = new Set();
@@ -143,8 +159,6 @@ test("a lesson is taken from beginning to end with the keyboard alone", { tag: "
   await expect(page.locator(".topic__lesson.done", { hasText: "done" })).toBeVisible();
   await started(page);
   await expect(page.locator(".topic__lesson.done")).toHaveCount(1);
-  await page.getByRole("button", { name: "Clear my progress" }).click();
-  await expect(page.locator(".topic__lesson.done")).toHaveCount(0);
 });
 
 test("a learner looks back in a step, tries something out, and shares it", async ({ page, newVisitor }) => {
@@ -173,53 +187,35 @@ test("a learner looks back in a step, tries something out, and shares it", async
     await expect(page.locator(".part"), "a hop back takes no text away").toHaveCount(parts);
   });
 
-  await test.step("a link that is made in a lesson leads back into it, or beside it with the way back", async () => {
+  await test.step("a reload changes nothing", async () => {
     await closeMenu(page, "Playback");
     await toEnd(page);
-    await expect(next(page)).toBeVisible();
-    const before = await leave(page);
-    await page.getByRole("button", { name: "Back to the lesson" }).click();
+    await expectSameAfterReload(page, "at the end of the step");
+  });
+
+  await test.step("a link that is made beside the lesson leads there, with the way back", async () => {
+    const [title, before] = [await heading(page), await status(page)];
+    await page.locator("body").press("/");
+    await page.locator("#console-input").fill("nats pub -J tasks.mail hello");
+    await page.locator("#console-input").press("Enter");
+    await expect(page.getByText("You are trying something out")).toBeVisible();
+    await rest(page);
+    const [address, beside] = [await link(page), await status(page)];
+    expect(beside).not.toEqual(before);
+    expect(address.length).toBeLessThanOrEqual(2000);
+    await button(page, "Back to the lesson").click();
     await expect(page.getByText("You are trying something out")).toHaveCount(0);
     expect(await status(page)).toEqual(before);
-    await expect(next(page)).toBeVisible();
-    const title = await heading(page);
-    const within = await link(page);
-    const there = await leave(page);
-    const beside = await link(page);
-    const elsewhere = await status(page);
 
-    for (const [address, free, state] of [
-      [within, 0, there],
-      [beside, 1, elsewhere],
-    ]) {
-      expect(address.length).toBeLessThanOrEqual(2000);
-      const again = await newVisitor();
-      await open(again, address.slice(address.indexOf("#")));
-      const back = again.getByRole("button", { name: "Back to the lesson" });
-      await expect(free ? back : next(again)).toBeVisible();
-      expect(await heading(again)).toBe(title);
-      expect(await status(again)).toEqual(state);
-      if (free) {
-        await back.click();
-        await expect(next(again)).toBeVisible();
-        expect(await heading(again)).toBe(title);
-      }
-    }
+    const other = await newVisitor();
+    await open(other, address.slice(address.indexOf("#")));
+    await expect(button(other, "Back to the lesson")).toBeVisible();
+    expect(await status(other)).toEqual(beside);
+    await button(other, "Back to the lesson").click();
+    await expect(next(other)).toBeVisible();
+    expect(await heading(other)).toBe(title);
   });
 });
-
-/** Goes to where the lesson waits for its reader, and types something there; the state before that. */
-async function leave(page) {
-  await readStep(page);
-  const before = await status(page);
-  await page.locator("body").press("/");
-  await page.locator("#console-input").fill("nats pub -J tasks.mail hello");
-  await page.locator("#console-input").press("Enter");
-  await expect(page.getByText("You are trying something out")).toBeVisible();
-  await rest(page);
-  expect(await status(page)).not.toEqual(before);
-  return before;
-}
 
 test("each link opens its own moment, also in a tab with another one", { tag: "@full" }, async ({ page }) => {
   await open(page, "lesson-work-queue.html");
@@ -240,47 +236,28 @@ test("each link opens its own moment, also in a tab with another one", { tag: "@
   }
 });
 
-for (const every of [1, 4]) {
-  test(
-    `a lesson is the same after a reload at 1 in ${every} stops`,
-    fullUnless(every > 1),
-    async ({ page }) => {
-      await open(page, "lesson-work-queue.html");
-      await expect(next(page)).toBeVisible();
-      /** What the learner sees: the step, its text with all answers and tasks, and the world. */
-      const seen = async () => [
-        await heading(page),
-        await page.locator(".part").allInnerTexts(),
-        await status(page),
-      ];
-      for (let n = 0; n < 40; n += 1) {
-        const what = await asked(page);
-        if (n % every === 0 || what === "end") {
-          const before = await seen();
-          await page.reload();
-          await started(page);
-          expect(await asked(page)).toBe(what);
-          expect(await seen(), `after ${n} steps, at the ${what}`).toEqual(before);
-        }
-        if (what === "end") break;
-        await goOn(page, what);
-      }
-      await expect(end(page)).toBeVisible();
-      // The browser's way back from the next lesson leads to the end of this one.
-      const last = await seen();
-      await end(page).click();
-      await page.waitForURL(/lesson-a-worker-dies/);
-      await started(page);
-      await page.goBack();
-      await started(page);
-      await expect(end(page)).toBeVisible();
-      expect(await seen()).toEqual(last);
-      // A link to a finished lesson leads to its beginning.
-      await visit(page, `lesson-work-queue.html`);
-      await expect(page.locator(".step.here[aria-label^='Step 1:']")).toBeVisible();
-    },
-  );
-}
+test("a lesson is the same after a reload at every stop", { tag: "@full" }, async ({ page }) => {
+  await open(page, "lesson-work-queue.html");
+  for (let n = 0; n < 40; n += 1) {
+    const what = await asked(page);
+    await expectSameAfterReload(page, `after ${n} steps, at the ${what}`);
+    if (what === "end") break;
+    await goOn(page, what);
+  }
+  await expect(end(page)).toBeVisible();
+  // The browser's way back from the next lesson leads to the end of this one.
+  const last = await seen(page);
+  await end(page).click();
+  await page.waitForURL(/lesson-a-worker-dies/);
+  await started(page);
+  await page.goBack();
+  await started(page);
+  await expect(end(page)).toBeVisible();
+  expect(await seen(page)).toEqual(last);
+  // A link to a finished lesson leads to its beginning.
+  await visit(page, "lesson-work-queue.html");
+  await expect(page.locator(".step.here[aria-label^='Step 1:']")).toBeVisible();
+});
 
 test("words light up what they stand for, and keep the focus while the text grows", async ({ page }) => {
   await page.emulateMedia({ reducedMotion: "no-preference" });
@@ -294,14 +271,19 @@ test("words light up what they stand for, and keep the focus while the text grow
   await expect(page.locator(".word:focus")).toHaveText("TASKS", AS_SHOWN);
 });
 
-test("the end of the tour links to other lessons, but not in an embed", async ({ page }) => {
+test("in an embed, the end of the tour names other lessons without links", { tag: "@full" }, async ({
+  page,
+}) => {
   const table = page.getByTestId("beat").getByRole("table");
   await open(page, "lesson-putting-it-all-together.html?embed=1&start=auto");
   await page.getByRole("button", { name: /^Step 5:/ }).click();
   await expect(table).toContainText("Delete is not purge");
   await expect(table).not.toContainText("cannot be opened");
   await expect(table.getByRole("link")).toHaveCount(0);
+});
 
+test("the end of the tour and the list of lessons link to other lessons", async ({ page }) => {
+  const table = page.getByTestId("beat").getByRole("table");
   await open(page, "lesson-putting-it-all-together.html");
   await page.getByRole("button", { name: /^Step 5:/ }).click();
   await expect(table.getByRole("link")).toHaveCount(10);
@@ -310,20 +292,14 @@ test("the end of the tour links to other lessons, but not in an embed", async ({
     const name = LESSONS.find(({ title }) => title === text)?.file.replace(/\.md$/, "");
     expect(address, text).toBe(new URL(`lesson-${name}.html`, page.url()).href);
   }
-});
 
-test("the list of lessons opens one", async ({ page }) => {
-  await page.emulateMedia({ reducedMotion: "no-preference" });
-  await open(page, "scene-one-order.html");
   await more(page, "Lessons");
   const cards = page.locator(".card");
   await expect(cards.first()).toBeVisible();
   await expect(cards).toHaveCount(LESSONS.length + CHALLENGES);
   expect(await accessibilityFindings(page)).toEqual([]);
-  await cards.nth(1).press("Enter");
-  await page.waitForURL(/\/lesson-two-consumers-one-stream\.html$/);
-  await started(page);
-  await expect(page.getByRole("heading", { name: LESSONS[1].title, exact: true })).toBeVisible();
+  await expect(cards.nth(1)).toContainText(LESSONS[1].title);
+  await expect(cards.nth(1)).toHaveAttribute("href", "lesson-two-consumers-one-stream.html");
 });
 
 test("a lesson that is missing says so, and the page goes on", async ({ page, problems }) => {
@@ -336,7 +312,7 @@ test("a lesson that is missing says so, and the page goes on", async ({ page, pr
   await expect(page.locator(".server"), "the sandbox is there").toHaveCount(3);
 });
 
-test("a lesson that is wrong names the line", async ({ page }) => {
+test("a lesson that is wrong names the line", { tag: "@full" }, async ({ page }) => {
   await page.route("**/lessons/work-queue.md", (route) => route.fulfill({ body: BROKEN }));
   await visit(page, "lesson-work-queue.html");
   await expect(page.getByTestId("notice").getByText(/work-queue\.md:13: .*massages/)).toBeVisible();
@@ -356,7 +332,7 @@ for (const [query, viewport] of [
 ]) {
   test(
     `what is to be done is in view at ${viewport.width} px`,
-    fullUnless([1280, 390].includes(viewport.width)),
+    fullUnless(viewport.width === 1280),
     async ({ page }) => {
       const at = `${query} at ${viewport.width}`;
       await page.setViewportSize(viewport);

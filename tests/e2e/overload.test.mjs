@@ -1,8 +1,8 @@
 // Big numbers and large messages: the page goes on answering, and a reload brings the work back.
 
 import { expect, test } from "./support/fixtures.mjs";
-import { enter, open, openTab, output, rest, restart, status, type } from "./support/page.mjs";
-import { control, runCode, state } from "./support/program.mjs";
+import { enter, open, openTab, output, rest, status, type } from "./support/page.mjs";
+import { control, runCode, speedUp, state } from "./support/program.mjs";
 import { started } from "./support/wait.mjs";
 
 async function expectSameAfterReload(page) {
@@ -20,7 +20,8 @@ function interruptBurst(progress) {
   const shows = (busy) => busy.checkVisibility() && busy.textContent.includes(progress);
   if (![...document.querySelectorAll(".busy")].some(shows)) return false;
   // The stream's count, because during a burst its visible cells are those that are not committed yet.
-  if (document.querySelector('[aria-label^="stream ORDERS, 0 messages"]')) return false;
+  // The playground begins with two.
+  if (document.querySelector('[aria-label^="stream ORDERS, 2 messages"]')) return false;
   const key = new KeyboardEvent("keydown", { key: "c", ctrlKey: true, bubbles: true });
   document.querySelector("#console-input").dispatchEvent(key);
   return true;
@@ -35,45 +36,46 @@ async function storedOrders(page) {
 }
 
 test("a reload brings back a burst and a large message", async ({ page }) => {
-  await open(page, "scene-one-order.html");
+  await open(page, "playground-replicas.html");
+  await speedUp(page);
 
-  await test.step("a burst shows its progress, Ctrl+C ends it, and a reload brings back what it did", async () => {
+  await test.step("a burst shows its progress, and Ctrl+C ends it", async () => {
     await Promise.all([
       page.waitForFunction(interruptBurst, "publishes 10,000 messages"),
-      type(page, "nats pub orders.new hi --count 10000"),
+      type(page, "nats pub -J orders.new hi --count 10000"),
     ]);
     await rest(page);
-    await expectSameAfterReload(page);
     const stored = await storedOrders(page);
-    expect(stored).toBeGreaterThan(0);
+    expect(stored).toBeGreaterThan(2);
     expect(stored).toBeLessThan(10_000);
   });
 
-  await test.step("a message of 1 MB is saved with the work before it", async () => {
-    await restart(page);
-    await enter(page, "nats kv add mine");
+  await test.step("a message of 1 MB is saved with the burst before it", async () => {
     await enter(page, "nats bench pub orders.new --msgs 1 --size 1MB");
     await expectSameAfterReload(page);
   });
 });
 
-test("a program that floods can be stopped", async ({ page }) => {
-  await open(page, "scene-one-order.html");
+test("a program that floods can be stopped", { tag: "@full" }, async ({ page }) => {
+  // On a playground's slow links, most of the flood would still be on its way.
+  await open(page, "lesson-publishing-twice.html");
   await openTab(page, "Program");
   await runCode(page, 'for i in range(100000):\n    await nc.publish("orders.new", b"x")');
-  await page.locator(".cell").first().waitFor();
+  await expect(page.locator(".busy")).toContainText("publishes many messages");
   await control(page, "Stop").click();
   await rest(page);
   await expect(state(page)).toContainText(/stopped|ended|interrupted/i);
 });
 
-test("each of two tabs keeps its own work, and the one that acted last is resumed", async ({ page }) => {
+test("each of two tabs keeps its own work, and the one that acted last is resumed", { tag: "@full" }, async ({
+  page,
+}) => {
   const other = await page.context().newPage();
   for (const [tab, bucket] of [
     [page, "first"],
     [other, "second"],
   ]) {
-    await open(tab, "scene-one-order.html");
+    await open(tab, "playground-replicas.html");
     await enter(tab, `nats kv add ${bucket}`);
     await expectSameAfterReload(tab);
   }

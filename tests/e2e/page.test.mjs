@@ -1,33 +1,14 @@
-// The built page as any static host would serve it: it starts, keeps its policy, asks nobody else,
-// works framed.
+// The built page as any static host would serve it: it is accessible, keeps its policy, and asks nobody else.
 
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { accessibilityFindings } from "./support/accessibility.mjs";
-import { AS_SHOWN, expect, fullUnless, PREFIX, test } from "./support/fixtures.mjs";
+import { AS_SHOWN, expect, PREFIX, test } from "./support/fixtures.mjs";
 import { DIST, fileFor } from "./support/host.mjs";
-import { visit } from "./support/page.mjs";
-import { started } from "./support/wait.mjs";
+import { open, visit } from "./support/page.mjs";
 
-test.use({ reducedMotion: "no-preference" });
-
-function course(attributes) {
-  return `<!doctype html><html lang="en"><title>A course</title><link rel="icon" href="data:,">
-    <iframe name="ours" title="Windtunnel" width="820" height="560" ${attributes}
-      src="${PREFIX}"></iframe></html>`;
-}
-
-for (const [kind, attributes] of [
-  ["framed", ""],
-  ["sandboxed without an origin of its own", 'sandbox="allow-scripts"'],
-]) {
-  test(`starts with a scene when ${kind}`, async ({ page, serve }) => {
-    const host = await serve({ pages: { "/course.html": course(attributes) } });
-    await page.goto(`${host.origin}/course.html`);
-    await started(page.frame("ours"));
-    await expect(page.frame("ours").getByTestId("play")).toBeVisible();
-  });
-}
+const LESSONS = JSON.parse(await readFile(new URL("../../lessons/index.json", import.meta.url), "utf8"));
+const CHALLENGES = 8;
 
 test("its content security policy lets in nothing but its own files", async () => {
   const html = await readFile(join(DIST, "index.html"), "utf8");
@@ -68,6 +49,15 @@ test("the start page is accessible, and keeps its policy", async ({ page, proble
     });
   }
 
+  await test.step("with reduced motion its mirror waits, and every lesson is a key away", async () => {
+    await expect(page.locator("#hero-play")).toHaveAccessibleName("Play");
+    await expect(page.locator(".topic__lesson")).toHaveCount(LESSONS.length + CHALLENGES);
+    await expect(page.getByRole("link", { name: /^Update, and who loses/ })).toBeVisible();
+    await page.locator(".topic", { hasText: "Work queue" }).locator("summary").press("Enter");
+    await page.keyboard.press("Tab");
+    await expect(page.locator("a:focus")).toHaveAttribute("href", "lesson-acknowledged-too-late.html");
+  });
+
   await test.step("the policy is in force: an inline script does not run, a foreign request does not leave", async () => {
     expect(problems.lines, "so far it has broken no rule, and asked no one else").toEqual([]);
     problems.allow(/CSP violation|Content Security Policy/);
@@ -93,22 +83,22 @@ test.describe(() => {
   });
 });
 
-// A scene, a lesson, and both as a frame shows them.
+// A playground, a lesson, and both as a frame shows them.
 const HEADINGS = [
-  ["scene-one-order.html", /One order, made visible/],
+  ["playground-replicas.html", /Replicas/],
   ["lesson-work-queue.html", /Work queue/],
-  ["scene-one-order.html?embed=1&start=auto", /^One order, made visible$/],
+  ["playground-replicas.html?embed=1&start=auto", /^Replicas$/],
   ["lesson-work-queue.html?embed=1&start=auto", /^Work queue/],
 ];
 for (const [query, heading] of HEADINGS) {
-  for (const colorScheme of ["light", "dark"]) {
-    test(`axe accepts /${query} (${colorScheme})`, fullUnless(colorScheme === "light"), async ({ page }) => {
+  test(`axe accepts /${query} in both themes`, { tag: "@full" }, async ({ page }) => {
+    await page.emulateMedia({ reducedMotion: "no-preference" });
+    await open(page, query);
+    for (const colorScheme of ["light", "dark"]) {
       await page.emulateMedia({ colorScheme });
-      await visit(page, `./${query}`);
-      await expect(page.locator(".server").first()).toBeVisible();
       await expectAccessible(page, heading);
-    });
-  }
+    }
+  });
 }
 
 test("the test host serves nothing outside its folder", () => {

@@ -1,12 +1,15 @@
 // Talks: everything can be read from the last row, one key leads through a demonstration, and nothing shifts
-// when tools or panels appear. The order of the slides is tested natively, in tests/scenarios/lessons.
+// when tools or panels appear. The slides and stages of all demonstrations are tested natively, in
+// tests/scenarios/lessons.
 
 import { readFileSync } from "node:fs";
 import { basename } from "node:path";
 import { accessibilityFindings } from "./support/accessibility.mjs";
-import { AS_SHOWN, expect, fullUnless, test } from "./support/fixtures.mjs";
-import { button, cells, open, publish, rest } from "./support/page.mjs";
+import { AS_SHOWN, expect, test } from "./support/fixtures.mjs";
+import { button, cells, open, publishAndRest, rest } from "./support/page.mjs";
 import { drawn, started } from "./support/wait.mjs";
+
+test.use({ viewport: { width: 1280, height: 720 } });
 
 const DEMOS = JSON.parse(readFileSync(new URL("../../demos/index.json", import.meta.url), "utf8"));
 const slide = (page) => page.getByTestId("slide");
@@ -23,7 +26,7 @@ async function press(page, key) {
 async function toTakeaway(page, look) {
   for (let presses = 0; presses <= 12; presses += 1) {
     await expect(slide(page)).not.toBeEmpty();
-    await look?.(presses);
+    await look(presses);
     if (await takeaway(page).count()) return;
     await press(page, "PageDown");
   }
@@ -46,6 +49,14 @@ const sizes = (page) =>
     };
   });
 
+/** Checks that stage and slide can be read from the last row. The bounds are for a screen of 720 lines. */
+async function expectReadable(page, where) {
+  const [found, factor] = [await sizes(page), page.viewportSize().height / 720];
+  expect(found.label / factor, where).toBeGreaterThanOrEqual(found.regions > 1 ? 14 : 18);
+  expect(found.slide / factor, where).toBeGreaterThanOrEqual(30);
+  expect(found.isCutOff, where).toBe(false);
+}
+
 /** The places of the parts that an audience looks at. */
 const places = (page) =>
   page.evaluate(() =>
@@ -55,9 +66,8 @@ const places = (page) =>
   );
 
 for (const height of [720, 1080]) {
-  test(`every demonstration can be read on ${height} lines`, fullUnless(height === 720), async ({ page }) => {
-    const factor = height / 720;
-    await page.setViewportSize({ width: 1280 * factor, height });
+  test(`every demonstration can be read on ${height} lines`, { tag: "@full" }, async ({ page }) => {
+    await page.setViewportSize({ width: (height * 16) / 9, height });
     await open(page, `demo-${basename(DEMOS[0].file, ".md")}.html?present=1`);
     for (const demo of DEMOS) {
       if (demo !== DEMOS[0]) {
@@ -66,48 +76,18 @@ for (const height of [720, 1080]) {
       }
       await expect(page.locator("h1", { hasText: demo.title })).toBeAttached();
       await rest(page);
-      await toTakeaway(page, async (presses) => {
-        const found = await sizes(page);
-        const where = `${demo.file} after ${presses} presses`;
-        expect(found.label / factor, where).toBeGreaterThanOrEqual(found.regions > 1 ? 14 : 18);
-        expect(found.slide / factor, where).toBeGreaterThanOrEqual(30);
-        expect(found.isCutOff, where).toBe(false);
-      });
+      await toTakeaway(page, (presses) => expectReadable(page, `${demo.file} after ${presses} presses`));
     }
   });
 }
 
-test("a question is marked only after its event, and open again after Page up", async ({ page }) => {
-  await page.setViewportSize({ width: 1280, height: 720 });
-  await open(page, "demo-workers-away.html?present=1");
-  await press(page, "PageDown");
-  const right = page.locator(".slide__choice.right");
-  await expect(page.locator(".slide__choice")).toHaveText([/^A/, /^B/, /^C/]);
-  await expect(right).toHaveCount(0);
-  expect(await accessibilityFindings(page)).toEqual([]);
-  await press(page, "PageDown");
-  await expect(right).toContainText("orders 3 to 5");
-  await expect(right).toHaveAccessibleName(/This is what happened/);
-  await expect(page.locator(".harm-badge")).toContainText("2 removed unread");
-  expect(await accessibilityFindings(page)).toEqual([]);
-  await press(page, "PageUp");
-  await expect(page.locator(".slide__choice")).toHaveCount(3);
-  await expect(right).toHaveCount(0);
-  await expect(page.locator(".harm-badge")).toHaveCount(0);
-  // The presenter may enter the audience's vote.
-  await slide(page)
-    .getByRole("button", { name: /all five/ })
-    .click();
-  await expect(right).toBeVisible();
-  await expect(slide(page).getByRole("button", { pressed: true })).toContainText("all five");
-});
-
 test("after the last moment of a demonstration, the same key leads to the next one", {
   tag: "@main",
 }, async ({ page }) => {
-  await page.setViewportSize({ width: 1280, height: 720 });
+  // With motion, it would take as long as the talk.
+  await page.emulateMedia({ reducedMotion: "reduce" });
   await open(page, "demo-leader-dies-before-the-ack.html?present=1");
-  await toTakeaway(page);
+  await toTakeaway(page, (presses) => expectReadable(page, `after ${presses} presses`));
   await expect(page.getByTestId("next-lesson")).toBeAttached();
   // Shown once more, the last moment is followed by nothing else.
   await press(page, "ArrowLeft");
@@ -129,95 +109,108 @@ test("after the last moment of a demonstration, the same key leads to the next o
   await expect(takeaway(page)).toBeVisible();
 });
 
-for (const query of ["demo-worker-dies.html?present=1", "scene-one-order.html?present=1"]) {
-  test(`a talk is accessible, and one key opens its list of faults: ${query}`, async ({ page }) => {
-    await page.emulateMedia({ reducedMotion: "no-preference" });
-    await open(page, query);
-    expect(await accessibilityFindings(page)).toEqual([]);
-    await page.setViewportSize({ width: 1280, height: 720 });
-    await drawn(page);
-    const panel = page.locator(".fault-list .popover__panel");
-    await page.keyboard.press("f");
-    await panel.getByRole("button", { name: /^Kill leader/ }).click();
-    await expect(page.locator(".server.down")).toBeVisible();
-    await drawn(page);
-    expect(await panel.isVisible(), "it closes after use").toBe(false);
-    // A click on a thing shows what can be done with it.
-    await page.locator(".server:not(.down) .server__hex").first().click();
-    const menu = page.getByRole("menu");
-    await expect(menu.getByRole("menuitem", { name: /^Kill n/ })).toBeVisible();
-    await drawn(page);
-    const { top, bottom } = await menu.evaluate((part) => part.getBoundingClientRect().toJSON());
-    const all = await menu.evaluate((part) => part.scrollHeight <= part.clientHeight);
-    expect(top).toBeGreaterThanOrEqual(0);
-    expect(bottom).toBeLessThanOrEqual(720);
-    expect(all, "the menu needs no scrolling").toBeTruthy();
-  });
+/** Kills the leader from the list of faults, which one key opens. */
+async function breakLeader(page) {
+  const panel = page.locator(".fault-list .popover__panel");
+  await page.keyboard.press("f");
+  const first = panel.getByRole("button").first();
+  await expect(first).toHaveText(/^Kill leader n\d of ORDERS$/, AS_SHOWN);
+  await expect(panel).toBeInViewport({ ratio: 1 });
+  await first.click();
+  await expect(page.locator(".server.down")).toBeVisible();
+  await expect(panel, "it closes after use").toBeHidden();
 }
 
-test("tools appear with the pointer and panels with their keys, and nothing shifts", async ({ page }) => {
-  await page.setViewportSize({ width: 1280, height: 720 });
-  await open(page, "demo-worker-dies.html?present=1");
+/** Checks that a click on a server shows all that can be done with it. */
+async function expectWholeMenu(page) {
+  await page.locator(".server:not(.down) .server__hex").first().click();
+  const menu = page.getByRole("menu");
+  await expect(menu.getByRole("menuitem", { name: /^Kill n/ })).toBeVisible();
+  await expect(menu).toBeInViewport({ ratio: 1 });
+  const isWhole = await menu.evaluate((part) => part.scrollHeight <= part.clientHeight);
+  expect(isWhole, "the menu needs no scrolling").toBe(true);
+  await page.keyboard.press("Escape");
+}
+
+test("a speaker opens panels, asks a question, and breaks something on request", async ({ page }) => {
+  await open(page, "demo-workers-away.html?present=1");
   await expect(page.locator(".step").first()).toBeAttached();
   await rest(page);
-  const before = await places(page);
-  const bar = page.locator(".work__bar");
-  await expect(bar).toHaveCSS("opacity", "0");
-  await expect(async () => {
-    await page.mouse.move(600, 20, { steps: 2 });
-    await expect(bar).toHaveCSS("opacity", "1", { timeout: 1000 });
-  }).toPass();
-  expect(await places(page)).toEqual(before);
-  await expect(bar).toHaveCSS("opacity", "0");
-  await page.getByTestId("play").focus();
-  await expect(bar, "the keyboard asks for them too").toHaveCSS("opacity", "1");
-  await page.locator(".server").first().click();
-  await drawn(page);
-  await page.keyboard.press("Escape");
-  const tab = (name) => page.getByRole("tabpanel", { name });
-  const panels = {
-    1: page.getByTestId("beat").getByRole("heading", { level: 2 }),
-    2: page.locator(".inspector"),
-    3: tab("Sequence"),
-    4: tab("Console"),
-    5: tab("Wire"),
-    r: tab("Results"),
-  };
-  for (const [key, panel] of Object.entries(panels)) {
-    await expect(panel, `${panel} is hidden at first`).toBeHidden();
-    await page.keyboard.press(key);
-    await expect(panel).toBeVisible();
+
+  await test.step("tools appear with the pointer and panels with their keys, and nothing shifts", async () => {
+    const before = await places(page);
+    const bar = page.locator(".work__bar");
+    await expect(bar).toHaveCSS("opacity", "0");
+    await expect(async () => {
+      await page.mouse.move(600, 20, { steps: 2 });
+      await expect(bar).toHaveCSS("opacity", "1", { timeout: 1000 });
+    }).toPass();
+    expect(await places(page)).toEqual(before);
+    await expect(bar).toHaveCSS("opacity", "0");
+    await page.getByTestId("play").focus();
+    await expect(bar, "the keyboard asks for them too").toHaveCSS("opacity", "1");
+    await page.locator(".server").first().click();
     await drawn(page);
-    expect(await places(page), `with ${panel}`).toEqual(before);
-    if (key === "4") {
-      await expect(page.locator(".console__input")).toBeFocused();
-      await page.keyboard.press("Escape");
+    await page.keyboard.press("Escape");
+    const tab = (name) => page.getByRole("tabpanel", { name });
+    const panels = {
+      1: page.getByTestId("beat").getByRole("heading", { level: 2 }),
+      2: page.locator(".inspector"),
+      3: tab("Sequence"),
+      4: tab("Console"),
+      5: tab("Wire"),
+      r: tab("Results"),
+    };
+    for (const [key, panel] of Object.entries(panels)) {
+      await expect(panel, `${panel} is hidden at first`).toBeHidden();
+      await page.keyboard.press(key);
+      await expect(panel).toBeVisible();
+      await drawn(page);
+      expect(await places(page), `with ${panel}`).toEqual(before);
+      if (key === "4") {
+        await expect(page.locator(".console__input")).toBeFocused();
+        await page.keyboard.press("Escape");
+      }
+      await page.keyboard.press(key);
+      await expect(panel).toBeHidden();
     }
-    await page.keyboard.press(key);
-    await expect(panel).toBeHidden();
-  }
+  });
+
+  await test.step("a question is marked only after its event, and open again after Page up", async () => {
+    await press(page, "PageDown");
+    const right = page.locator(".slide__choice.right");
+    await expect(page.locator(".slide__choice")).toHaveText([/^A/, /^B/, /^C/]);
+    await expect(right).toHaveCount(0);
+    expect(await accessibilityFindings(page)).toEqual([]);
+    await press(page, "PageDown");
+    await expect(right).toContainText("orders 3 to 5");
+    await expect(right).toHaveAccessibleName(/This is what happened/);
+    await expect(page.locator(".harm-badge")).toContainText("2 removed unread");
+    expect(await accessibilityFindings(page)).toEqual([]);
+    await press(page, "PageUp");
+    await expect(page.locator(".slide__choice")).toHaveCount(3);
+    await expect(right).toHaveCount(0);
+    await expect(page.locator(".harm-badge")).toHaveCount(0);
+    // The presenter may enter the audience's vote.
+    await slide(page)
+      .getByRole("button", { name: /all five/ })
+      .click();
+    await expect(right).toBeVisible();
+    await expect(slide(page).getByRole("button", { pressed: true })).toContainText("all five");
+  });
+
+  await test.step("a click opens the menu of a server, and one key the faults", async () => {
+    await expectWholeMenu(page);
+    await breakLeader(page);
+  });
 });
 
-test("the sandbox has the keys for faults and for a talk", async ({ page }) => {
-  await page.setViewportSize({ width: 1280, height: 720 });
-  await page.emulateMedia({ reducedMotion: "no-preference" });
-  await open(page, "scene-one-order.html");
+test("a playground has the keys for faults and for a talk, and a link for one", async ({ page }) => {
+  await open(page, "playground-replicas.html");
+  await publishAndRest(page);
 
   await test.step("the faults stay in the window, begin with the leader, and close after use", async () => {
-    await page.keyboard.press("f");
-    const panel = page.locator(".fault-list .popover__panel");
-    const first = panel.getByRole("button").first();
-    await expect(first).toBeVisible();
-    await drawn(page);
-    const { top, bottom, right } = await panel.evaluate((part) => part.getBoundingClientRect().toJSON());
-    expect(top).toBeGreaterThanOrEqual(0);
-    expect(bottom).toBeLessThanOrEqual(720);
-    expect(right).toBeLessThanOrEqual(1280);
-    await expect(first).toHaveText(/^Kill leader n\d of ORDERS$/, AS_SHOWN);
-    await first.click();
-    await drawn(page);
-    expect(await panel.isVisible()).toBe(false);
-    await expect(page.locator(".server.down")).toBeVisible();
+    await breakLeader(page);
   });
 
   await test.step("one key or one button begins a talk anywhere, and ends it", async () => {
@@ -231,6 +224,8 @@ test("the sandbox has the keys for faults and for a talk", async ({ page }) => {
     }
     const key = () => page.keyboard.press("p");
     expect(await change(key, true)).toBe(1);
+    await expectWholeMenu(page);
+    expect(await accessibilityFindings(page)).toEqual([]);
     await page.reload();
     await started(page);
     expect(await presents(), "a reload does not end it").toBe(1);
@@ -239,28 +234,13 @@ test("the sandbox has the keys for faults and for a talk", async ({ page }) => {
     expect(await change(() => button(page, "Present").click(), true)).toBe(1);
     expect(await change(() => button(page, /Stop presenting/).click(), false)).toBe(0);
   });
-});
 
-test("a link from the beginning plays everything that was done", async ({ page }) => {
-  await open(page, "scene-one-order.html");
-  await publish(page);
-  await expect(cells(page).first()).toBeVisible();
-  await rest(page);
-  await page.getByRole("button", { name: "Share", exact: true }).click();
-  const here = await page.getByTestId("share-link").inputValue();
-  await page.getByLabel(/^From the beginning/).check();
-  const link = await page.getByTestId("share-link").inputValue();
-  await Promise.all([page.waitForEvent("load"), page.goto(here)]);
-  await started(page);
-  await expect(cells(page).first()).toBeVisible();
-  // A link that is pasted into the same tab replaces what was there.
-  await Promise.all([page.waitForEvent("load"), page.goto(link)]);
-  await started(page);
-  await expect(page.locator(".server").first()).toBeVisible();
-  await expect(cells(page), "it opens at the beginning").toHaveCount(0);
-  for (let press = 0; press < 4 && !(await cells(page).count()); press += 1) {
-    await page.keyboard.press("PageDown");
-    await rest(page);
-  }
-  await expect(cells(page), "a few presses later, the order is stored").toHaveCount(1);
+  await test.step("a link from the beginning plays everything that was done", async () => {
+    await button(page, "Share").click();
+    await page.getByLabel(/^From the beginning/).check();
+    await open(page, await page.getByTestId("share-link").inputValue());
+    await expect(cells(page), "it opens at the beginning").toHaveCount(2);
+    for (let n = 0; n < 4 && (await cells(page).count()) < 3; n += 1) await press(page, "PageDown");
+    await expect(cells(page), "a few presses later, the order is stored").toHaveCount(3);
+  });
 });

@@ -7,7 +7,6 @@ import { editor } from "./support/program.mjs";
 import { drawn, started } from "./support/wait.mjs";
 
 const LESSONS = JSON.parse(readFileSync(new URL("../../lessons/index.json", import.meta.url), "utf8"));
-const CHALLENGES = 8;
 
 const play = (page) => page.locator("#hero-play");
 
@@ -61,35 +60,6 @@ test("the start page plays a mirror that can be broken, and fits every window", 
   }
 });
 
-test("with reduced motion the mirror waits, and every lesson is a key away", async ({ page }) => {
-  await visit(page, "./");
-  await drawn(page);
-  await expect(play(page)).toHaveAccessibleName("Play");
-  // Leaving a page whose engine is under way would make it report an error.
-  const arrive = (address) => page.waitForURL(address).then(() => started(page));
-  await expect(page.locator(".topic__lesson")).toHaveCount(LESSONS.length + CHALLENGES);
-  await expect(page.getByRole("link", { name: /^Update, and who loses/ })).toBeVisible();
-  await page.locator(".topic", { hasText: "Work queue" }).locator("summary").press("Enter");
-  await page.keyboard.press("Tab");
-  await page.keyboard.press("Enter");
-  await arrive(/lesson-acknowledged-too-late/);
-  await page.locator("a.brand").click();
-  await arrive(/\/(index\.html)?(#.*)?$/);
-  await page.getByRole("link", { name: "Play: Work queue" }).click();
-  await arrive(/playground-work-queue/);
-  await expect(page.locator(".stream-row", { hasText: "TASKS" })).toBeVisible();
-  await page.getByRole("link", { name: "Retention" }).click();
-  await button(page, "Publish an order").click();
-  await expect(page.locator(".cell.live", { hasText: "order 3" }).first()).toBeVisible();
-  await expect(page).toHaveURL(/\/playground-retention\.html$/);
-});
-
-test("a link in the query of the start page opens a scene", async ({ page }) => {
-  await visit(page, "?s=99.AAAA");
-  await expect(page.getByTestId("play")).toBeVisible();
-  await expect(page.locator(".start")).toHaveCount(0);
-});
-
 const heading = (page, name) => page.getByRole("heading", { name, exact: true });
 const dialog = (page, name) => page.getByRole("dialog", { name, exact: true });
 
@@ -120,6 +90,10 @@ test("each kind of link on the start page gives what its label promises", { tag:
   problems,
 }) => {
   await visit(page, "./");
+  // The mirror would go on playing beside each new tab.
+  await expect(play(page)).toHaveAccessibleName("Pause");
+  await play(page).click();
+  await expect(play(page)).toHaveAccessibleName("Play");
   const known = [];
 
   /** Declares the links that match to be of one kind, and tries the first. */
@@ -224,14 +198,16 @@ test("each kind of link on the start page gives what its label promises", { tag:
     await button(page, "Put").click();
     await expect(work(page)).toBeVisible();
     await rest(page);
-    await visit(page, "./");
+    await page.locator("a.brand").click();
+    await page.waitForURL("./");
+    await opens(page, "See JetStream flow. Then break it.");
   });
   await openDialog("Saved work", '#saved-work-button:text-is("Saved work")', "Key-value");
   await follow("Continue your last session", "#resume", async (tab) => {
     await opensPlayground(tab, "Key-value");
     await expect(work(tab)).toBeVisible();
   });
-  await follow("the logo", "a.brand", (tab) => opens(tab, "See JetStream flow. Then break it."));
+  await tryFirst("the logo", "a.brand", (link) => expect(link).toHaveJSProperty("href", page.url()));
 
   await test.step("there is no other kind of link", async () => {
     // These change the page, and lead nowhere.

@@ -1,7 +1,18 @@
 // What the page finds in storage: left by an earlier visit, damaged, or written by another tab.
 
-import { expect, test } from "./support/fixtures.mjs";
-import { inspector, select, visit } from "./support/page.mjs";
+import { AS_SHOWN, expect, test } from "./support/fixtures.mjs";
+import {
+  caption,
+  cells,
+  clock,
+  inspector,
+  more,
+  publishAndRest,
+  rest,
+  select,
+  visit,
+} from "./support/page.mjs";
+import { started } from "./support/wait.mjs";
 
 /** Puts these entries into both the local storage and the session storage of the site. */
 async function store(page, entries) {
@@ -13,13 +24,11 @@ async function store(page, entries) {
   }, entries);
 }
 
-/** Returns the language of the code, which the inspector shows. */
-async function language(page) {
-  await select(page, ".stream-row [data-stop]");
-  return inspector(page).getByLabel("Language").inputValue();
-}
+const language = (page) => page.getByLabel("Language").first();
 
-test("progress, theme and language of an earlier visit are taken over", async ({ page }) => {
+test("progress, theme and language of an earlier visit are taken over, and changes are kept", async ({
+  page,
+}) => {
   await store(page, {
     "windtunnel.progress": JSON.stringify({
       lessons: { "put-get-revision.md": "done", "work-queue.md": { reached: { step: 2, of: 5 } } },
@@ -27,19 +36,26 @@ test("progress, theme and language of an earlier visit are taken over", async ({
     "windtunnel.theme": "dark",
     "windtunnel.language": "Go",
   });
-  await visit(page, "lesson-work-queue.html");
+  await visit(page, "lesson-work-queue.html?theme=light");
   await expect(page.locator(".step.here")).toBeVisible();
-  await visit(page, "scene-one-order.html");
-  expect(await language(page)).toBe("Go");
+  await expect(page.locator("html")).toHaveAttribute("data-theme", "light");
+  await select(page, ".stream-row [data-stop]");
+  await expect(language(page)).toHaveValue("Go");
   await visit(page, "./");
-  await expect(page.locator("html")).toHaveAttribute("data-theme", "dark");
+  await expect(page.locator("html"), "an address's theme is not stored").toHaveAttribute(
+    "data-theme",
+    "dark",
+  );
   await expect(page.getByRole("link", { name: "Go on: Work queue" })).toBeVisible();
   await expect(page.locator(".topic__lesson.done", { hasText: "Put, get" })).toBeVisible();
   await expect(page.locator(".topic__lesson", { hasText: "step 2 of 5" })).toBeVisible();
 
   await page.getByRole("button", { name: "Clear my progress" }).click();
   await expect(page.locator(".topic__lesson.done")).toHaveCount(0);
+  await page.getByRole("button", { name: /^Theme: dark/ }).click();
+  await expect(page.getByRole("button", { name: /^Theme: light/ })).toBeVisible();
   await visit(page, "./");
+  await expect(page.locator("html")).toHaveAttribute("data-theme", "light");
   await expect(page.locator(".topic__lesson").first()).toBeVisible();
   await expect(page.locator(".topic__lesson.done"), "the old progress does not come back").toHaveCount(0);
 });
@@ -53,21 +69,12 @@ test("damaged entries count as absent, and a damaged session is reported", async
   });
   await visit(page, "?resume");
   await expect(page.getByText("Your saved work cannot be restored: this link is damaged")).toBeVisible();
-  expect(await language(page)).toBe("Python");
+  await select(page, ".stream-row [data-stop]");
+  await expect(language(page)).toHaveValue("Python");
   await expect(page.locator("html")).not.toHaveAttribute("data-theme");
 });
 
-test("the user's theme is stored, that of an address is not", async ({ page }) => {
-  await visit(page, "?theme=light");
-  await expect(page.locator("html")).toHaveAttribute("data-theme", "light");
-  await visit(page, "./");
-  await page.getByRole("button", { name: /^Theme: auto/ }).click();
-  await expect(page.getByRole("button", { name: /^Theme: dark/ })).toBeVisible();
-  await visit(page, "./");
-  await expect(page.locator("html")).toHaveAttribute("data-theme", "dark");
-});
-
-test("progress in one tab does not overwrite that of another", async ({ page }) => {
+test("progress in one tab does not overwrite that of another", { tag: "@full" }, async ({ page }) => {
   const tabs = [page, await page.context().newPage()];
   await visit(tabs[0], "lesson-everything-is-a-stream.html");
   await visit(tabs[1], "lesson-work-queue.html");
@@ -77,4 +84,50 @@ test("progress in one tab does not overwrite that of another", async ({ page }) 
   }
   await visit(page, "./");
   await expect(page.locator(".topic__lesson", { hasText: "step 2 of" }).nth(1)).toBeVisible();
+});
+
+test("a reload keeps the session, and another day it can be continued", { tag: "@full" }, async ({
+  page,
+}) => {
+  const press = (key) => page.keyboard.press(key).then(() => rest(page));
+  await visit(page, "playground-replicas.html");
+  await publishAndRest(page);
+  await publishAndRest(page);
+  await press("ArrowLeft");
+  await select(page, '.server:has-text("n2") [data-stop]', "n2");
+  const seen = async () => [
+    await clock(page).innerText(),
+    await cells(page).count(),
+    await caption(page).innerText(),
+  ];
+  const before = await seen();
+  const same = async () => {
+    await started(page);
+    await expect(page.locator(".server").first()).toBeVisible();
+    await rest(page);
+    expect(await seen()).toEqual(before);
+    await expect(inspector(page).locator("h2").first()).toHaveText(/n2/, AS_SHOWN);
+  };
+  await page.reload();
+  await same();
+  await visit(page, "./");
+  await page.getByRole("link", { name: "Continue your last session" }).click();
+  await page.waitForURL(/playground-replicas/);
+  await same();
+  // An address that names something begins anew, and so does the button.
+  await visit(page, "playground-replicas.html");
+  await expect(cells(page)).toHaveCount(2);
+  await publishAndRest(page);
+  // What follows the shown moment is kept as well.
+  await press("Home");
+  await expect(cells(page)).toHaveCount(2);
+  await page.reload();
+  await started(page);
+  await press("End");
+  await expect(cells(page)).toHaveCount(3);
+  await more(page, "Start again");
+  await expect(cells(page)).toHaveCount(2);
+  await page.reload();
+  await started(page);
+  await expect(cells(page)).toHaveCount(2);
 });

@@ -62,7 +62,9 @@ test("a wrong value says what would be right, and seeds can be stopped and opene
   await expect(page.getByTestId("verdict")).toContainText("With seed 43");
 });
 
-test("a talk offers the speaker's edit as a what-if, and goes on afterwards", async ({ page }) => {
+test("a talk offers the speaker's edit as a what-if, and goes on afterwards", { tag: "@full" }, async ({
+  page,
+}) => {
   await page.setViewportSize({ width: 1280, height: 720 });
   await open(page, "demo-workers-away.html?present=1");
   await page.keyboard.press("4");
