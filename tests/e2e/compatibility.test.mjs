@@ -39,7 +39,8 @@ test("a scene still opens: on its page, in the element, by a message, and in a f
 
   const html = `<link rel="icon" href="data:,"><script src="${baseURL}embed.js"></script>
     <wind-tunnel scene="two-regions"></wind-tunnel><iframe id="embed" src="${baseURL}?embed=1"></iframe>
-    <iframe id="plain" sandbox="allow-scripts" src="${baseURL}" width="820" height="560"></iframe>`;
+    <iframe id="plain" src="${baseURL}" width="820" height="560"></iframe>
+    <iframe id="sandboxed" sandbox="allow-scripts" src="${baseURL}" width="820" height="560"></iframe>`;
   await page.goto((await serve({ pages: { "/": coursePage(html) } })).origin);
   const element = page.locator("wind-tunnel");
   const frame = await frameOf(element);
@@ -49,8 +50,10 @@ test("a scene still opens: on its page, in the element, by a message, and in a f
   await expect(frame.getByRole("heading", { level: 1 })).toHaveText(/^One order/);
 
   await expect(page.frameLocator("#embed").locator("html")).toHaveAttribute("data-opens", "scene=one-order");
-  await page.locator("#plain").scrollIntoViewIfNeeded();
-  await expect(page.frameLocator("#plain").locator("html[data-started]").getByTestId("play")).toBeVisible();
+  for (const id of ["#plain", "#sandboxed"]) {
+    await page.locator(id).scrollIntoViewIfNeeded();
+    await expect(page.frameLocator(id).locator("html[data-started]").getByTestId("play")).toBeVisible();
+  }
 });
 
 test("a link to a moment shows that moment", async ({ page, problems }) => {

@@ -1,5 +1,5 @@
-// Things that articles on JetStream show, done by pointing alone: with the mouse on a large screen, and with a
-// finger on a phone. That every action works is tested natively.
+// Things that articles on JetStream show, done by pointing alone: with the mouse on a large screen, and with
+// a finger on a phone. That every action works is tested natively.
 
 import { accessibilityFindings } from "./support/accessibility.mjs";
 import { expect, fullUnless, test } from "./support/fixtures.mjs";

@@ -1,5 +1,5 @@
-// The playgrounds: each kind of control by keyboard and pointer, their place in the page, and an author's own.
-// What the controls do to the world is tested natively.
+// The playgrounds: each kind of control by keyboard and pointer, their place in the page, and an author's
+// own. What the controls do to the world is tested natively.
 
 import { accessibilityFindings } from "./support/accessibility.mjs";
 import { expect, fullUnless, test } from "./support/fixtures.mjs";

@@ -33,6 +33,7 @@ async function toTheEnd(page) {
 test("the results of a demonstration lead to its messages and its moments", { tag: "@main" }, async ({
   page,
 }) => {
+  await page.emulateMedia({ reducedMotion: "reduce" });
   await page.setViewportSize({ width: 1280, height: 720 });
   await open(page, "demo-duplicate-after-a-timeout.html?present=1");
   await toTheEnd(page);

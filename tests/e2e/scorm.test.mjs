@@ -267,6 +267,7 @@ test("an improvised run becomes a lesson with a question, and a package that is 
   await page.getByRole("tab", { name: "Publish" }).click();
   await downloadInto(page, join(folder, "run"));
 
+  await page.emulateMedia({ reducedMotion: "reduce" });
   await page.goto("./");
   const frame = await begin(page, { course: "run", href: "launch-1.html" });
   await start(frame);

@@ -50,8 +50,8 @@ export const test = base.extend({
     }),
 
   /** Fails the test at its end if a page has done something that it should not. */
-  problems: async ({ site, ownHosts }, use, { tags }) => {
-    const problems = new Problems(() => [site, ...ownHosts], { forbidsScenes: tags.includes("@main") });
+  problems: async ({ site, ownHosts }, use) => {
+    const problems = new Problems(() => [site, ...ownHosts]);
     await use(problems);
     expect(problems.unexpected(), "errors, warnings, violations and foreign requests").toEqual([]);
   },

@@ -1,5 +1,5 @@
 // A record of everything that pages do and should not: console errors and warnings, uncaught exceptions,
-// failed requests, violations of the content security policy, and requests to foreign hosts.
+// failed requests, violations of the content security policy, foreign requests, and visits to scenes.
 
 /** Runs in a page. */
 function reportViolations() {
@@ -13,12 +13,10 @@ export class Problems {
   lines = [];
   #allowed = [];
   #hosts;
-  #forbidsScenes;
 
-  /** `hosts()` returns the hosts that are not foreign. With `forbidsScenes`, loading a scene is a problem. */
-  constructor(hosts, { forbidsScenes = false } = {}) {
+  /** `hosts()` returns the hosts that are not foreign. */
+  constructor(hosts) {
     this.#hosts = hosts;
-    this.#forbidsScenes = forbidsScenes;
   }
 
   /** Declares that the test provokes the problems that match. */
@@ -61,7 +59,7 @@ export class Problems {
       const own = ["data:", "blob:", ...this.#hosts().map(({ origin }) => `${origin}/`)];
       if (!own.some((start) => url.startsWith(start))) this.lines.push(`foreign request: ${url}`);
       // An embed or a talk that names nothing fetches the page of the default scene, so it counts too.
-      if (this.#forbidsScenes && /\/scene-[\w-]+\.html/.test(url)) {
+      if (/\/scene-[\w-]+\.html/.test(url)) {
         this.lines.push(`the start page leads to no scene, so use a playground instead of ${url}`);
       }
     });
