@@ -229,12 +229,8 @@ test("a playground fits both frames, with its menus and the drawer", async ({ pa
   }
   await openTab(page, "Results");
   await button(page, "Show less").click();
-  const expectTabFits = async (tab) => {
+  for (const tab of ["Results", "Sequence", "Wire", "Legend", "Console", "Program"]) {
     await openTab(page, tab);
     await expectFits(page, tab, ".drawer__panel", ".drawer .drawer__tabs button", ".playback .round");
-  };
-  for (const tab of ["Results", "Sequence", "Wire", "Legend", "Console"]) await expectTabFits(tab);
-  // In an embedded playground of 700x520, the tab Program leaves no room for the stage yet.
-  await open(page, "playground-replicas.html");
-  await expectTabFits("Program");
+  }
 });
