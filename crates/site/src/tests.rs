@@ -27,7 +27,7 @@ fn assert_pictures_fit(page: &Page) {
 
 #[test]
 fn the_outline_for_a_class_links_to_pages_that_exist() {
-    let pages = pages(&Catalog::read(root()).unwrap(), false).unwrap();
+    let pages = pages(&Catalog::read(root()).unwrap(), true).unwrap();
     let guide = &pages.iter().find(|it| it.file == "guide-class.html").unwrap().body.0;
     assert!(guide.contains("href=\"demo-worker-dies.html?present=1\""));
     let files = guide.split("<a href=\"").skip(1).filter_map(|it| it.split(['"', '?', '#']).next());

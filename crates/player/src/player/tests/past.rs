@@ -1,6 +1,6 @@
 //! After random later commands, edits and faults, each statement about a past event is unchanged.
 //!
-//! `PAST_SEEDS=1000..2000 cargo test --lib statements_about_the_past` tries other seeds.
+//! `PAST_SEEDS=1000..2000 cargo test -p windtunnel-player statements_about_the_past` tries other seeds.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -238,11 +238,11 @@ fn visit(seeds: std::ops::Range<u64>) {
 
 #[test]
 fn random_presses_lead_to_no_dead_end_and_their_link_replays_them() {
-    visit(0..3);
+    visit(0..1);
 }
 
 #[test]
 #[ignore = "a sweep: run it with --ignored"]
 fn random_presses_lead_to_no_dead_end_with_many_more_seeds() {
-    visit(3..20);
+    visit(1..20);
 }

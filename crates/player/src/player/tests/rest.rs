@@ -1,6 +1,6 @@
 //! What the page says about the future is true. The judge is a clone that simply runs on for some minutes.
 //!
-//! `REST_SEEDS=1000..2000 cargo test --lib many_more_visitors -- --ignored` tries other seeds.
+//! `REST_SEEDS=1000..2000 cargo test -p windtunnel-player many_more_visitors -- --ignored` tries other seeds.
 
 use std::ops::Range;
 use std::task::Poll;
