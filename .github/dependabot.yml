@@ -13,7 +13,7 @@ updates:
         patterns: ["*"]
 
   - package-ecosystem: cargo
-    directories: [/, /tests/clients/rust, /xtask/wasm-bindgen]
+    directories: [/, /tests/clients/rust]
     schedule:
       interval: monthly
     cooldown:
@@ -26,6 +26,8 @@ updates:
       - dependency-name: wasm-bindgen*
       - dependency-name: js-sys
       - dependency-name: web-sys
+      # Later versions are other back ends: see Cargo.toml.
+      - dependency-name: idna_adapter
 
   - package-ecosystem: npm
     directories: [/]

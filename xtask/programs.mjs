@@ -1,5 +1,6 @@
 // Gives a site its folder `programs`: `node xtask/programs.mjs SITE`. It has the editor, the sandbox and the
 // runtimes of src/runtime, with their licences. It is kept in target/ until one of its sources changes.
+// Without SITE, it is only made there.
 
 import { createHash } from "node:crypto";
 import * as fs from "node:fs";
@@ -135,4 +136,4 @@ const sources = SOURCES.flatMap((source) => filesAt(join(ROOT, source)));
 const stamp = digest(sources.map((path) => path + digest(fs.readFileSync(path), "hex")).join(), "hex");
 const folder = join(CACHE, `site-${stamp.slice(0, 16)}`);
 if (!fs.existsSync(folder)) await makeFolder(folder);
-fs.cpSync(folder, join(site, "programs"), { recursive: true });
+if (site) fs.cpSync(folder, join(site, "programs"), { recursive: true });

@@ -15,19 +15,7 @@ env:
   RUSTUP_TOOLCHAIN: "1.95.0"
 
 jobs:
-  # Needs nothing but Rust.
-  cargo-test:
-    runs-on: ubuntu-latest
-    timeout-minutes: 60
-    steps:
-      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
-        with:
-          persist-credentials: false
-      - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --no-self-update --profile minimal
-      - uses: Swatinem/rust-cache@6323deb102c322ba6fcbdcafc7e3dddab59af2b6 # v2.9.2
-      - run: cargo test --locked --no-fail-fast
-
-  # The same on other systems, with the sweeps that xtask-test runs on Linux. Does not block publishing.
+  # The tests that need nothing but Rust, with the sweeps, on other systems. Does not block publishing.
   cargo-test-other-systems:
     strategy:
       fail-fast: false
@@ -62,10 +50,16 @@ jobs:
       - if: ${{ !cancelled() }}
         run: npm audit --audit-level=high
 
-  # Everything: lints, the real nats-server, official clients, and the page in a browser.
-  xtask-test:
+  # All tests on Linux. Each step of `cargo xtask test` belongs to one lane, and each lane is a job.
+  test:
+    strategy:
+      fail-fast: false
+      matrix:
+        lane: [engine, page, servers]
     runs-on: ubuntu-latest
     timeout-minutes: 90
+    env:
+      LANE: ${{ matrix.lane }}
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -79,30 +73,33 @@ jobs:
         with:
           python-version: "3.12"
       - uses: Swatinem/rust-cache@6323deb102c322ba6fcbdcafc7e3dddab59af2b6 # v2.9.2
+        with:
+          key: ${{ matrix.lane }}
       # After rust-cache, so that it is saved first: rust-cache empties the folders in target/ that it does
       # not know.
       - uses: actions/cache@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
         with:
           path: target/tools
-          key: tools-${{ runner.os }}-${{ hashFiles('xtask/src/*tools.rs', 'xtask/wasm-bindgen/**', 'tests/e2e/mkdocs/requirements.txt') }}
+          key: tools-${{ matrix.lane }}-${{ hashFiles('xtask/src/*tools.rs', 'tests/e2e/mkdocs/requirements.txt') }}
       # The image has Chrome and Firefox. Without a terminal, xtask cannot ask whether it may use sudo.
-      - run: |
+      - if: matrix.lane == 'page'
+        run: |
           sudo apt-get update
           sudo apt-get install --yes --no-install-recommends webkit2gtk-driver xvfb
       - if: github.event_name == 'pull_request'
-        run: .ci/run
+        run: .ci/run --lane "$LANE"
       # Before publishing: also the long sweeps, on the fully optimised page.
       - if: github.event_name != 'pull_request'
-        run: cargo xtask test --full
+        run: cargo xtask test --full --lane "$LANE"
         env:
           # Link previews need the whole address of their pictures. For a domain of your own, set the variable.
           SITE_URL: ${{ vars.SITE_URL || format('https://{0}.github.io/{1}/', github.repository_owner, github.event.repository.name) }}
       - if: failure()
         uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:
-          name: traces
+          name: traces-${{ matrix.lane }}
           path: target/playwright
-      - if: github.event_name != 'pull_request'
+      - if: matrix.lane == 'page' && github.event_name != 'pull_request'
         uses: actions/upload-pages-artifact@fc324d3547104276b827a68afc52ff2a11cc49c9 # v5.0.0
         with:
           path: dist
@@ -110,7 +107,7 @@ jobs:
   # Publishes the very files that the browser tests have used.
   publish:
     if: github.ref == 'refs/heads/main' && github.event_name != 'pull_request'
-    needs: [cargo-test, xtask-test]
+    needs: test
     runs-on: ubuntu-latest
     timeout-minutes: 15
     permissions:

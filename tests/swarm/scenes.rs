@@ -13,7 +13,7 @@ use crate::plan::Plan;
 use crate::seeds::{run_all, seeds};
 use crate::storm::Storm;
 
-/// The number of seeds that the test command runs for each world.
+/// The number of seeds that `cargo xtask test --full` runs for each world.
 const SEEDS_PER_WORLD: u64 = 20;
 
 /// The number of messages after which the publishers of the scenes have used all their subjects.
@@ -105,7 +105,7 @@ fn every_world_of_the_page_survives_its_faults() {
         let (name, world) = &worlds[(seed % count) as usize];
         Storm::new(plan(name, world, seed))
     };
-    let seeds = seeds(0..SEEDS_PER_WORLD * count, &[]);
+    let seeds = seeds(0..windtunnel_testing::sweep_size(SEEDS_PER_WORLD) * count, &[]);
     let acknowledged = run_all(&seeds, begin, |storm| {
         storm.run()?;
         Ok(storm.acknowledged())

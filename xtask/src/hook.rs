@@ -8,7 +8,7 @@ use xshell::{Shell, cmd};
 
 use crate::page::{WHOLE_SITE, read_module};
 use crate::requirements::check_node;
-use crate::util::{TEST_PROFILE, build_binary, files_ending_in};
+use crate::util::{DEV_PROFILE, TEST_PROFILE, cargo};
 use crate::{licenses, tools};
 
 /// The file with the licences of Windtunnel and of the crates in the .wasm file.
@@ -20,9 +20,9 @@ pub(crate) fn finish_site(sh: &Shell) -> Result<()> {
     join_style_sheets(sh, folder)?;
     // The progress bar needs the size of the .wasm file; web servers report only its compressed size.
     fill_in_attribute(sh, folder, "data-size", &read_module(sh, folder)?.len().to_string())?;
-    let is_complete_site = sh.var("TRUNK_PROFILE")? == "release" || sh.var_os(WHOLE_SITE).is_some();
+    let is_complete_site = is_release(sh) || sh.var_os(WHOLE_SITE).is_some();
     write_pages(sh, folder, is_complete_site)?;
-    if let Err(error) = add_programs(sh, folder) {
+    if let Err(error) = bundle_programs(sh, Some(folder)) {
         if is_complete_site {
             return Err(error);
         }
@@ -36,6 +36,10 @@ pub(crate) fn finish_site(sh: &Shell) -> Result<()> {
         offline.run().context("the service worker needs Node, and `npm ci`")?;
     }
     Ok(())
+}
+
+fn is_release(sh: &Shell) -> bool {
+    sh.var("TRUNK_PROFILE").is_ok_and(|profile| profile == "release")
 }
 
 /// Replaces the style sheets of index.html by one that contains them all, in the same order.
@@ -66,11 +70,10 @@ fn style_sheet(line: &str) -> Option<&str> {
 /// Writes the static pages and their pictures. If `SITE_URL` is set, it is the address at which the site
 /// will be published.
 fn write_pages(sh: &Shell, folder: &Path, is_complete_site: bool) -> Result<()> {
-    // The tests use the same profile, so they reuse the crates that are compiled here.
-    let site = build_binary(sh, "site", TEST_PROFILE)?;
+    let site = |profile| cargo(sh, "run").args(["--bin=site", "--profile", profile]).quiet();
     if !is_complete_site {
         // `cargo xtask serve` waits for this after every change.
-        return Ok(cmd!(sh, "{site} {folder} --draft").quiet().run()?);
+        return Ok(site(DEV_PROFILE).args(["--", "--draft"]).arg(folder).run()?);
     }
     let url = sh.var("SITE_URL").ok().filter(|url| !url.is_empty());
     if let Some(url) = &url {
@@ -78,11 +81,8 @@ fn write_pages(sh: &Shell, folder: &Path, is_complete_site: bool) -> Result<()> 
         sh.write_file(&index, allow_own_address(&sh.read_file(&index)?, url)?)?;
     }
     let url = url.map(|url| format!("--url={url}"));
-    cmd!(sh, "{site} {folder} {url...}").quiet().run()?;
-
-    let preview = build_binary(sh, "preview", TEST_PROFILE)?;
-    let stills = files_ending_in(sh, &folder.join("stills"), ".svg")?;
-    Ok(cmd!(sh, "{preview} {stills...}").quiet().run()?)
+    let previews = is_release(sh).then_some("--features=previews");
+    Ok(site(TEST_PROFILE).args(previews).arg("--").arg(folder).args(url).run()?)
 }
 
 /// Adds the site's address wherever the page's content security policy has `'self'`. In a frame with an
@@ -98,11 +98,12 @@ fn allow_own_address(html: &str, url: &str) -> Result<String> {
     Ok(html.replace("'self'", &format!("'self' {}/", url.trim_end_matches('/'))))
 }
 
-/// Adds the folder `programs`, with the editor and the runtimes. The rest of the page works without it.
-fn add_programs(sh: &Shell, folder: &Path) -> Result<()> {
+/// Bundles the editor and the runtimes, and gives them to a site as its folder `programs`. The rest of the
+/// page works without it.
+pub(crate) fn bundle_programs(sh: &Shell, site: Option<&Path>) -> Result<()> {
     check_node(sh)?;
     tools::node_packages(sh)?;
-    Ok(cmd!(sh, "node xtask/programs.mjs {folder}").quiet().run()?)
+    Ok(cmd!(sh, "node xtask/programs.mjs {site...}").quiet().run()?)
 }
 
 /// Lists the files that a SCORM package may need, because the page cannot list folders.

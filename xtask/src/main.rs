@@ -23,7 +23,7 @@ use anyhow::Result;
 use clap::{Parser, Subcommand, value_parser};
 use xshell::{Shell, cmd};
 
-use steps::Suite;
+use steps::{Lane, Suite};
 
 /// The fuzz targets: the tests in `tests/scenarios/fuzz`, and `config` in the bridge.
 const FUZZ_TARGETS: [&str; 8] =
@@ -44,8 +44,6 @@ enum Task {
     },
     /// Build the page for publishing into dist/, with Trunk
     Build,
-    /// Print the sizes of the files in dist/
-    Size,
     /// Run the native tests, an official client and the main tasks in Chromium; installs what they need
     Test {
         /// Run the slower checks instead: lints, sweeps, the other clients and browser tests. They use the
@@ -58,6 +56,9 @@ enum Task {
         /// Run only this step, or group of steps such as "clients"; may be repeated
         #[arg(long, value_name = "STEP", value_parser = steps::names())]
         only: Vec<String>,
+        /// Run only the steps of this lane, so that several machines can share the work
+        #[arg(long, conflicts_with = "only")]
+        lane: Option<Lane>,
     },
     /// Run random worlds through random faults
     Swarm {
@@ -125,13 +126,12 @@ fn run(task: Task) -> Result<()> {
     match task {
         Task::Serve { port, no_open } => page::serve(sh, port, !no_open),
         Task::Build => page::build(sh),
-        Task::Size => page::print_sizes(sh),
         Task::Test { only, full, .. } if !only.is_empty() => {
             runner::run(sh, &steps::named(&only), full)
         }
-        Task::Test { full: true, .. } => test(sh, Suite::Full),
-        Task::Test { extended: true, .. } => test(sh, Suite::Extended),
-        Task::Test { .. } => test(sh, Suite::Main),
+        Task::Test { full: true, lane, .. } => test(sh, Suite::Full, lane),
+        Task::Test { extended: true, lane, .. } => test(sh, Suite::Extended, lane),
+        Task::Test { lane, .. } => test(sh, Suite::Main, lane),
         Task::Swarm { seeds, first } => swarm(sh, seeds, first),
         Task::Fuzz { target, minutes, seed } => fuzz(sh, &target, minutes, seed),
         Task::Versus(args) => conformance::versus(sh, &args),
@@ -143,13 +143,16 @@ fn run(task: Task) -> Result<()> {
             Ok(cmd!(sh, "{lesson} check {flag...} {files...}").quiet().run()?)
         }
         Task::Step { name } => steps::named(&[name]).iter().try_for_each(|step| (step.run)(sh)),
-        Task::FinishSite => hook::finish_site(sh),
+        Task::FinishSite => util::phase("write the site", || hook::finish_site(sh)),
     }
 }
 
-fn test(sh: &Shell, suite: Suite) -> Result<()> {
-    println!("{}", suite.time_estimate());
-    runner::run(sh, &suite.steps(), suite == Suite::Full)
+fn test(sh: &Shell, suite: Suite, lane: Option<Lane>) -> Result<()> {
+    let mut steps = suite.steps();
+    if let Some(lane) = lane {
+        steps.retain(|step| step.lane == lane);
+    }
+    runner::run(sh, &steps, suite == Suite::Full)
 }
 
 fn swarm(sh: &Shell, seeds: u64, first: u64) -> Result<()> {

@@ -1,8 +1,8 @@
 //! The page: gives Trunk its tools and calls it. `Trunk.toml` and `index.html` say how the page is built.
 
-use std::env;
 use std::io::Write;
 use std::path::Path;
+use std::{env, thread};
 
 use anyhow::{Context, Result, ensure};
 use flate2::Compression;
@@ -10,8 +10,11 @@ use flate2::write::GzEncoder;
 use xshell::{Cmd, Shell, cmd};
 
 use crate::requirements::{Requirement, WASM_TARGET, require};
-use crate::rust_tools::{Purpose, TRUNK, WASM_BINDGEN};
-use crate::util::{cargo, cargo_home, files_ending_in, target};
+use crate::rust_tools::{Purpose, TRUNK, WASM_BINDGEN_VERSION};
+use crate::util::{
+    DEV_PROFILE, build_binary, cargo, cargo_home, files_ending_in, has_version, phase, target,
+};
+use crate::{hook, tools};
 
 /// The size of the .wasm file after gzip, in bytes, above which a build fails. It is not a budget: it only
 /// catches accidents, such as debug information or a huge dependency.
@@ -20,14 +23,16 @@ const MAX_GZIP_SIZE: usize = 4_000_000;
 /// The folder of the site that the browser tests use. It is not `dist`, so that no one publishes it.
 pub(crate) const TEST_SITE: &str = "target/site";
 
-/// The variable that asks Trunk's hook for stills, previews and the service worker outside a release.
+/// The variable that asks Trunk's hook for the stills and the service worker outside a release.
 pub(crate) const WHOLE_SITE: &str = "WHOLE_SITE";
 
 /// Serves the page, and rebuilds it after every change.
 pub(crate) fn serve(sh: &Shell, port: u16, open: bool) -> Result<()> {
+    require(sh, &[Requirement::WasmTarget])?;
     if !target(sh).join(WASM_TARGET).join("page").exists() {
-        println!("The first build takes 10 to 20 minutes on two cores. Later ones take seconds.");
+        println!("The first start takes 5 to 11 minutes on two cores. Later ones take seconds.");
     }
+    compile_in_parallel(sh);
     let open = open.then_some("--open");
     trunk(sh, Purpose::Development)?
         .args(["serve", "--port", &port.to_string()])
@@ -36,8 +41,35 @@ pub(crate) fn serve(sh: &Shell, port: u16, open: bool) -> Result<()> {
     Ok(())
 }
 
+/// Compiles ahead of Trunk, which would do it one part after the other and leave cores idle. Errors are
+/// ignored: Trunk meets them again, reports them, and waits for a correction.
+fn compile_in_parallel(sh: &Shell) {
+    let [module_sh, native_sh] = [sh.clone(), sh.clone()];
+    thread::scope(|scope| {
+        scope.spawn(move || phase("compile the page", || compile_module(&module_sh)));
+        scope.spawn(move || {
+            let bindgen = (!has_wasm_bindgen(&native_sh)).then_some("--bin=wasm-bindgen");
+            // The page takes longer, so it gets the progress bar and most of the cores.
+            let build = cargo(&native_sh, "build")
+                .args(["--quiet", "--jobs=1", "--bin=site"])
+                .args(bindgen);
+            phase("compile the build tools", || Ok(build.quiet().run()?))
+        });
+        let _ = phase("install Trunk", || TRUNK.install(sh, Purpose::Development));
+        let _ = phase("bundle Python and JavaScript", || hook::bundle_programs(sh, None));
+    });
+}
+
+/// Compiles the module as Trunk does outside a release.
+fn compile_module(sh: &Shell) -> Result<()> {
+    let build = cargo(sh, "build").args(["--bin=windtunnel", "--profile=page"]);
+    Ok(build.args(["--target", WASM_TARGET]).quiet().run()?)
+}
+
 /// Builds the whole site into [`TEST_SITE`], with the module that [`serve`] shows.
 pub(crate) fn build_for_tests(sh: &Shell) -> Result<()> {
+    // First, because the tools must wait for Cargo's lock while the native tests compile.
+    compile_module(sh)?;
     sh.create_dir(TEST_SITE)?;
     trunk(sh, Purpose::Development)?
         .args(["build", "--locked", "--dist", TEST_SITE])
@@ -48,6 +80,7 @@ pub(crate) fn build_for_tests(sh: &Shell) -> Result<()> {
 
 /// Builds the page for publishing, and checks its module.
 pub(crate) fn build(sh: &Shell) -> Result<()> {
+    require(sh, &[Requirement::WasmTarget])?;
     require(sh, &[Requirement::Node])
         .context("wasm-opt, Workbox and the runtimes come from npm")?;
     // Panic messages contain the paths of source files, which would tell visitors who built the page.
@@ -59,7 +92,7 @@ pub(crate) fn build(sh: &Shell) -> Result<()> {
     let can_remap = !remaps.concat().contains(' ');
     let flags = if can_remap { remaps.join(" ") } else { String::new() };
     // Trunk checks no checksum of a tool that it downloads, so it runs offline, and Cargo with it.
-    cargo(sh, "fetch").run()?;
+    cmd!(sh, "cargo fetch --locked").run()?;
     trunk(sh, Purpose::Publishing)?
         .args(["build", "--release", "--locked", "--offline"])
         .env("CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUSTFLAGS", flags)
@@ -85,19 +118,26 @@ pub(crate) fn build(sh: &Shell) -> Result<()> {
 
 /// Returns a call of Trunk, with the tools that every build needs.
 fn trunk(sh: &Shell, purpose: Purpose) -> Result<Cmd<'_>> {
-    require(sh, &[Requirement::WasmTarget])?;
     // Trunk refuses the usual NO_COLOR=1.
     if sh.var_os("NO_COLOR").is_some() {
         sh.set_var("NO_COLOR", "true");
     }
     TRUNK.install(sh, purpose)?;
-    WASM_BINDGEN.install(sh, purpose)?;
+    if !has_wasm_bindgen(sh) {
+        build_binary(sh, "wasm-bindgen", DEV_PROFILE)?;
+        tools::prepend_to_path(sh, &target(sh).join("debug"))?;
+    }
     Ok(cmd!(sh, "trunk --skip-version-check"))
 }
 
+/// Returns whether wasm-bindgen is on the PATH, so that `xtask/wasm-bindgen` is not needed.
+fn has_wasm_bindgen(sh: &Shell) -> bool {
+    has_version(sh, "wasm-bindgen", WASM_BINDGEN_VERSION)
+}
+
 /// Prints the sizes of the files that every visitor loads.
-pub(crate) fn print_sizes(sh: &Shell) -> Result<()> {
-    let files = sh.read_dir("dist").context("`cargo xtask build` makes dist/")?;
+fn print_sizes(sh: &Shell) -> Result<()> {
+    let files = sh.read_dir("dist")?;
     println!("{:>9} {:>9}", "raw kB", "gzip kB");
     for file in files.iter().filter(|file| file.is_file()) {
         let bytes = sh.read_binary_file(file)?;

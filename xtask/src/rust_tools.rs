@@ -30,8 +30,6 @@ enum Installer {
 /// A program that Cargo can install.
 pub(crate) struct RustTool {
     package: &'static str,
-    /// Its folder in this repository; `None` if it comes from crates.io.
-    path: Option<&'static str>,
     program: &'static str,
     version: &'static str,
     /// The installers that have it prebuilt.
@@ -44,7 +42,6 @@ pub(crate) struct RustTool {
 
 pub(crate) const TRUNK: RustTool = RustTool {
     package: "trunk",
-    path: None,
     program: "trunk",
     version: "0.21.14",
     prebuilt: &[Installer::Binstall, Installer::Conda],
@@ -52,28 +49,16 @@ pub(crate) const TRUNK: RustTool = RustTool {
     minutes: 4,
 };
 
-pub(crate) const WASM_BINDGEN: RustTool = RustTool {
-    package: "windtunnel-wasm-bindgen",
-    path: Some("xtask/wasm-bindgen"),
-    program: "wasm-bindgen",
-    version: "0.2.130",
-    prebuilt: &[],
-    hot_crates: &[
-        "walrus",
-        "wasmparser",
-        "wasm-encoder",
-        "rustc-demangle",
-        "wasm-bindgen-cli-support",
-    ],
-    minutes: 2,
-};
+/// The version of wasm-bindgen, which must be that of the crate in the page.
+pub(crate) const WASM_BINDGEN_VERSION: &str = "0.2.130";
 
 pub(crate) const WASM_TEST_RUNNER: RustTool = RustTool {
     package: "wasm-bindgen-cli",
-    path: None,
     program: "wasm-bindgen-test-runner",
+    version: WASM_BINDGEN_VERSION,
     prebuilt: &[Installer::Binstall],
-    ..WASM_BINDGEN
+    hot_crates: &["walrus", "wasmparser", "wasm-encoder", "wasm-bindgen-cli-support"],
+    minutes: 2,
 };
 
 impl RustTool {
@@ -150,17 +135,13 @@ impl RustTool {
     /// Returns the command that compiles the program into a folder.
     fn cargo_install<'a>(&self, sh: &'a Shell, folder: &Path) -> Cmd<'a> {
         let Self { package, program, version, .. } = self;
-        let install = match self.path {
-            Some(path) => cmd!(sh, "cargo install --path {path} --target-dir target/tool-builds"),
-            None => cmd!(sh, "cargo install {package}@{version}"),
-        };
         let disabled = ["debug", "debug-assertions", "overflow-checks", "incremental"]
             .map(|setting| format!("--config=profile.dev.{setting}=false"));
         let optimised = self
             .hot_crates
             .iter()
             .map(|name| format!("--config=profile.dev.package.{name}.opt-level=2"));
-        install
+        cmd!(sh, "cargo install {package}@{version}")
             .args(["--bin", program, "--debug", "--no-default-features", "--root"])
             .arg(folder)
             .args(disabled)
@@ -179,17 +160,15 @@ mod tests {
     #[test]
     fn only_development_installs_or_finds_unlocked_tools() {
         let sh = Shell::new().unwrap();
-        for tool in [TRUNK, WASM_BINDGEN] {
-            assert_eq!(tool.installers(Purpose::Development).pop(), Some(Installer::CargoUnlocked));
-            for installer in tool.installers(Purpose::Publishing) {
-                let command = tool.command(&sh, installer).unwrap().to_string();
-                assert!(
-                    command.starts_with("cargo install") && command.ends_with("--locked"),
-                    "{command}"
-                );
-                for other in tool.installers(Purpose::Development) {
-                    assert_eq!(tool.folder(other) == tool.folder(installer), other == installer);
-                }
+        assert_eq!(TRUNK.installers(Purpose::Development).pop(), Some(Installer::CargoUnlocked));
+        for installer in TRUNK.installers(Purpose::Publishing) {
+            let command = TRUNK.command(&sh, installer).unwrap().to_string();
+            assert!(
+                command.starts_with("cargo install") && command.ends_with("--locked"),
+                "{command}"
+            );
+            for other in TRUNK.installers(Purpose::Development) {
+                assert_eq!(TRUNK.folder(other) == TRUNK.folder(installer), other == installer);
             }
         }
     }
@@ -198,7 +177,7 @@ mod tests {
     #[test]
     fn all_files_pin_the_same_versions() {
         let trunk = TRUNK.version;
-        let bindgen = WASM_BINDGEN.version;
+        let bindgen = WASM_BINDGEN_VERSION;
         for (file, pin) in [
             ("Trunk.toml", format!("trunk-version = \">={trunk}\"")),
             ("Trunk.toml", format!("wasm_bindgen = \"{bindgen}\"")),

@@ -4,6 +4,7 @@
 use std::path::{Path, PathBuf};
 
 use anyhow::{Result, ensure};
+use clap::ValueEnum;
 use clap::builder::{PossibleValue, PossibleValuesParser};
 use xshell::{Shell, cmd};
 
@@ -31,11 +32,11 @@ pub(crate) const BUILD_PAGE: &str = "page";
 
 /// The steps of a lane run one after the other, and the lanes in parallel: while one waits for a server or a
 /// browser, another compiles.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 pub(crate) enum Lane {
     /// The engine, compiled for this machine.
     Engine,
-    /// The page. The step [`BUILD_PAGE`] builds it, and the others test it.
+    /// The page, which the first step builds and the others test.
     Page,
     /// Steps that mostly wait for real servers.
     Servers,
@@ -85,7 +86,6 @@ const STEPS: &[Step] = &[
         requires: &[Linters],
         run: |sh| {
             cmd!(sh, "cargo fmt --all --check").run()?;
-            cmd!(sh, "cargo fmt --check --manifest-path xtask/wasm-bindgen/Cargo.toml").run()?;
             Ok(cmd!(sh, "cargo fmt --check --manifest-path tests/clients/rust/Cargo.toml").run()?)
         },
     },
@@ -256,17 +256,6 @@ impl Suite {
     pub(crate) fn steps(self) -> Vec<&'static Step> {
         STEPS.iter().filter(|step| self == Self::Full || step.suite == self).collect()
     }
-
-    /// Returns a sentence that says how long it takes.
-    pub(crate) const fn time_estimate(self) -> &'static str {
-        match self {
-            Self::Main => {
-                "On two cores, the first run takes 8 to 17 minutes after `serve`, and twice that without it."
-            }
-            Self::Extended => "On two cores, this takes 25 to 45 minutes after `cargo xtask test`.",
-            Self::Full => "On two cores, this takes about 90 minutes from a clean clone.",
-        }
-    }
 }
 
 fn lint_scripts(sh: &Shell) -> Result<()> {
@@ -353,6 +342,14 @@ mod tests {
                 assert!(!step.requires.contains(&requirement), "{}", step.name);
             }
         }
+    }
+
+    #[test]
+    fn the_workflow_has_a_job_for_each_lane() {
+        let names = Lane::value_variants().iter().filter_map(ValueEnum::to_possible_value);
+        let names: Vec<String> = names.map(|name| name.get_name().to_owned()).collect();
+        let workflow = include_str!("../../.github/workflows/ci.yml");
+        assert!(workflow.contains(&format!("lane: [{}]", names.join(", "))));
     }
 
     #[test]

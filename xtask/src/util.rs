@@ -2,11 +2,14 @@
 
 use std::env::consts::EXE_SUFFIX;
 use std::path::{Path, PathBuf};
+use std::time::Instant;
 
 use anyhow::{Context, Result, ensure};
 use xshell::{Cmd, Shell, cmd};
 
-/// The Cargo profile of the tests, and of the programs that they and Trunk's hook start.
+/// The Cargo profile that compiles soonest, for the programs that `cargo xtask serve` needs.
+pub(crate) const DEV_PROFILE: &str = "dev";
+/// The Cargo profile of the tests, and of the programs that they start.
 pub(crate) const TEST_PROFILE: &str = "test";
 /// The Cargo profile of the benchmarks.
 pub(crate) const BENCH_PROFILE: &str = "bench";
@@ -25,7 +28,8 @@ pub(crate) fn executable(folder: &Path, name: &str) -> PathBuf {
 /// Returns a Cargo command for the whole workspace. Tasks choose targets and not packages, because another
 /// choice of packages gives dependencies other features, and everything is compiled again.
 pub(crate) fn cargo<'a>(sh: &'a Shell, subcommand: &str) -> Cmd<'a> {
-    cmd!(sh, "cargo {subcommand} --locked")
+    let features = is_full(sh).then_some("--all-features");
+    cmd!(sh, "cargo {subcommand} --locked {features...}")
 }
 
 /// Builds a program of the workspace and returns its path. With the profile `test` or `bench` it reuses the
@@ -36,6 +40,16 @@ pub(crate) fn build_binary(sh: &Shell, name: &str, profile: &str) -> Result<Path
         &target(sh).join(if profile == BENCH_PROFILE { "release" } else { "debug" }),
         name,
     ))
+}
+
+/// Runs a phase of a build, and prints its name before and its duration after it.
+pub(crate) fn phase<T>(name: &str, run: impl FnOnce() -> Result<T>) -> Result<T> {
+    println!("... {name}");
+    let start = Instant::now();
+    let result = run();
+    let outcome = if result.is_ok() { "done" } else { "failed" };
+    println!("... {name}: {outcome} after {} s", start.elapsed().as_secs());
+    result
 }
 
 /// Returns whether the tests run with `--full`. The flag is passed in `$FULL`, so that tests in any language

@@ -8,6 +8,8 @@ mod guide_pictures;
 mod guides;
 mod picture;
 mod playground_frame;
+#[cfg(feature = "previews")]
+mod preview;
 mod start;
 mod still;
 #[cfg(test)]
@@ -45,10 +47,15 @@ fn main() -> Result<()> {
     let css = ColorScheme::Light.resolve(&style_sheets(&folder, &template)?);
     let painter = Painter::new(&css, ColorScheme::Light);
     fs::create_dir_all(folder.join(document::STILLS))?;
+    #[cfg(feature = "previews")]
+    let fonts = preview::fonts();
     for page in pages(&Catalog::read(&folder)?, draft)? {
         fs::write(folder.join(&page.file), page.html(&template, url.as_deref())?)?;
         let Some(model) = &page.picture else { continue };
-        fs::write(folder.join(page.still("svg")), svg::file(model, &painter))?;
+        let still = svg::file(model, &painter);
+        fs::write(folder.join(page.still("svg")), &still)?;
+        #[cfg(feature = "previews")]
+        fs::write(folder.join(page.still("png")), preview::png(&still, &fonts)?)?;
     }
     let pictures = folder.join(guide_pictures::FOLDER);
     fs::create_dir_all(&pictures)?;

@@ -15,3 +15,10 @@
 pub mod check;
 pub mod conformance;
 pub mod fuzzer;
+
+/// Returns the number of seeds for a sweep: all of `seeds` in `cargo xtask test --full`, and otherwise a
+/// quarter of them, rounded up.
+pub fn sweep_size(seeds: u64) -> u64 {
+    let is_full = std::env::var("FULL").is_ok_and(|value| value == "1");
+    if is_full { seeds } else { seeds.div_ceil(4) }
+}

@@ -102,7 +102,7 @@ fn every_lesson_is_short_and_has_predictions_something_broken_and_something_to_d
     }
 }
 
-/// The number of learners with random actions who play each lesson; `LESSON_SEEDS` overrides it.
+/// The number of learners with random actions who play each lesson in `--full`; `LESSON_SEEDS` overrides it.
 const SEEDS: u64 = 3;
 
 #[test]
@@ -116,7 +116,7 @@ fn a_lesson_comes_to_its_end_whatever_its_learner_does() {
             continue;
         }
         let lesson = read(&name, &text);
-        for seed in first..first + seeds.unwrap_or(SEEDS) {
+        for seed in first..first + seeds.unwrap_or(windtunnel_testing::sweep_size(SEEDS)) {
             let mut rng = Rng::new(seed);
             let mut learner = Learner::new(&lesson);
             learner.did.push(format!("{name}, seed {seed}"));

@@ -202,8 +202,7 @@ fn random_actions_give_a_lesson_that_passes_the_checker() {
         "nats stream purge ORDERS -f",
     ];
     let all = [&FAILOVER[..5], &FAILOVER[6..], &OTHER_LINES].concat();
-    let seeds = if std::env::var("FULL").is_ok_and(|it| it == "1") { 24 } else { 6 };
-    for seed in 0..seeds {
+    for seed in 0..windtunnel_testing::sweep_size(24) {
         let mut rng = Rng::new(seed);
         let lines: Vec<&str> = (0..10).map(|_| all[rng.below(all.len() as u64) as usize]).collect();
         let name = ["one-order", "two-regions", "work-queue"][seed as usize % 3];

@@ -1,36 +1,13 @@
 //! Turns the site's stills into the PNGs that chats and social networks show for a link.
-//!
-//! It is a program of its own so that `cargo xtask serve` does not compile an SVG renderer.
-
-use std::fs;
-use std::path::PathBuf;
 
 use anyhow::{Context, Result};
-use clap::Parser;
 use resvg::tiny_skia::{Color, Pixmap, Transform};
 use resvg::usvg::{FontdbResolver, Options, Resolvers, Tree, fontdb};
 use windtunnel_view::Token;
 use windtunnel_view::shapes::svg::{PREVIEW_HEIGHT, PREVIEW_WIDTH};
 
-/// Writes a link preview beside each SVG file.
-#[derive(Parser)]
-struct Args {
-    /// The SVG files
-    stills: Vec<PathBuf>,
-}
-
-fn main() -> Result<()> {
-    let fonts = fonts();
-    for still in Args::parse().stills {
-        let svg = fs::read_to_string(&still)
-            .with_context(|| format!("cannot read {}", still.display()))?;
-        fs::write(still.with_extension("png"), png(&svg, &fonts)?)?;
-    }
-    Ok(())
-}
-
 /// Returns the fonts. They come with this program, so the result is the same on every machine.
-fn fonts() -> FontdbResolver {
+pub(crate) fn fonts() -> FontdbResolver {
     use dejavu::{sans, sans_mono};
     let mut fonts = fontdb::Database::new();
     for font in [sans::regular(), sans::bold(), sans_mono::regular(), sans_mono::bold()] {
@@ -41,7 +18,7 @@ fn fonts() -> FontdbResolver {
 }
 
 /// Draws an SVG file as large as it fits, in the middle of a preview.
-fn png(svg: &str, fonts: &FontdbResolver) -> Result<Vec<u8>> {
+pub(crate) fn png(svg: &str, fonts: &FontdbResolver) -> Result<Vec<u8>> {
     let resolvers = Resolvers { font: fonts, ..Resolvers::default() };
     let tree = Tree::from_str(svg, &Options::default(), &resolvers)?;
     let size = tree.size();
