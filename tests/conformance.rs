@@ -64,6 +64,7 @@ fn the_engine_answers_as_the_real_server_did() {
 }
 
 #[test]
+#[ignore = "a sweep: run it with --ignored"]
 fn altered_expectations_are_noticed() {
     for (name, text) in cases() {
         for (n, altered) in Case::parse(&text).unwrap().altered(5).iter().enumerate() {

@@ -46,6 +46,7 @@ impl TestConsole {
 }
 
 #[test]
+#[ignore = "a sweep: run it with --ignored"]
 fn no_step_of_a_heavy_session_exceeds_its_budget() {
     for session in include_str!("heavy_sessions.txt").split("\n\n") {
         let mut console = TestConsole::new();

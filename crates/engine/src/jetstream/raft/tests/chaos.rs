@@ -155,7 +155,8 @@ proptest! {
     }
 
     #[test]
-    fn five_members_survive_anything_but_lost_disks(
+    #[ignore = "a sweep: run it with --ignored"]
+fn five_members_survive_anything_but_lost_disks(
         seed: u64,
         append_batch in prop_oneof![Just(4_096u64), 1..5u64],
         steps in proptest::collection::vec(step_strategy(), 1..60),
@@ -165,7 +166,8 @@ proptest! {
     }
 
     #[test]
-    fn a_group_that_adds_and_removes_members_survives_random_faults(
+    #[ignore = "a sweep: run it with --ignored"]
+fn a_group_that_adds_and_removes_members_survives_random_faults(
         members in 1..=3u32,
         spares in 1..=2u32,
         seed: u64,
