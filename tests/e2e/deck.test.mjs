@@ -101,7 +101,7 @@ test("with the downloaded site and no network, a remote control leads through tw
     expect(await page.evaluate(() => document.fullscreenElement)).toBeNull();
   });
 
-  await test.step("a talk begins anew from the slide before it", async () => {
+  await test.step("a talk restarts from the slide before it", async () => {
     await page.keyboard.press("Home");
     await page.keyboard.press("PageDown");
     await expect.poll(() => seen(page)).toBe(forwards[1]);
@@ -109,7 +109,7 @@ test("with the downloaded site and no network, a remote control leads through tw
   expect(outside.filter((address) => address.startsWith("http"))).toEqual([]);
 });
 
-test("a talk begins anew after a reload, and leaves the keys to a page that scrolls", {
+test("a talk restarts after a reload, and leaves the keys to a page that scrolls", {
   tag: "@full",
 }, async ({ page, serve }) => {
   const html = `<script src="windtunnel/embed.js"></script>

@@ -1,4 +1,4 @@
-// The built page as any static host would serve it: it is accessible, keeps its policy, and asks nobody else.
+// The built page as a static host serves it: it is accessible, keeps its policy, and asks no other host.
 
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";

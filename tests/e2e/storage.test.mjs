@@ -114,7 +114,7 @@ test("a reload keeps the session, and another day it can be continued", { tag: "
   await page.getByRole("link", { name: "Continue your last session" }).click();
   await page.waitForURL(/playground-replicas/);
   await same();
-  // An address that names something begins anew, and so does the button.
+  // An address that names something starts fresh, and so does the button.
   await visit(page, "playground-replicas.html");
   await expect(cells(page)).toHaveCount(2);
   await publishAndRest(page);

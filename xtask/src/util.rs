@@ -7,7 +7,7 @@ use std::time::Instant;
 use anyhow::{Context, Result, ensure};
 use xshell::{Cmd, Shell, cmd};
 
-/// The Cargo profile that compiles soonest, for the programs that `cargo xtask serve` needs.
+/// The unoptimised Cargo profile, for the programs that `cargo xtask serve` needs.
 pub(crate) const DEV_PROFILE: &str = "dev";
 /// The Cargo profile of the tests, and of the programs that they start.
 pub(crate) const TEST_PROFILE: &str = "test";
