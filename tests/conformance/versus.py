@@ -195,10 +195,10 @@ def main(args=None):
     ap = argparse.ArgumentParser(description=__doc__)
     ap.add_argument("--nats-server", default="nats-server")
     ap.add_argument("--replay", required=True, help="the program replay of crates/testing")
-    ap.add_argument("--seeds", type=int, default=20)
+    ap.add_argument("--seeds", type=int, default=100, help="the number of histories")
     ap.add_argument("--first", type=int, default=0, help="the first seed")
     ap.add_argument(
-        "--kinds", nargs="+", choices=KINDS, default=list(KINDS), help="of histories; seeds take turns"
+        "--kinds", "--only", nargs="+", choices=KINDS, default=list(KINDS), help="seeds take turns"
     )
     ap.add_argument(
         "--keep", metavar="FOLDER", help="for the recordings that differ, to replay them after a change"

@@ -1,8 +1,9 @@
 //! Comparisons with the real nats-server, by the scripts in `tests/conformance`: recorded cases, and random
 //! histories.
 
+use std::ffi::OsStr;
+
 use anyhow::Result;
-use clap::Args;
 use xshell::{Shell, cmd};
 
 use crate::requirements::{Requirement, require};
@@ -39,49 +40,18 @@ pub(crate) fn bridge(sh: &Shell) -> Result<()> {
     Ok(())
 }
 
-/// The arguments of `cargo xtask versus`.
-#[derive(Args)]
-pub(crate) struct VersusArgs {
-    /// The number of histories
-    #[arg(long, default_value_t = 100)]
-    seeds: u64,
-    /// The seed of the first history
-    #[arg(long, default_value_t = 0)]
-    first: u64,
-    /// Play one kind of history: everyday, settings, operations, domains, gateways or in-flight
-    #[arg(long, value_name = "KIND")]
-    only: Option<String>,
-    /// Begin no history after this many minutes
-    #[arg(long, default_value_t = 60)]
-    minutes: u64,
-    /// Fail if fewer histories were played [default: all of them]
-    #[arg(long, value_name = "N")]
-    at_least: Option<u64>,
-    /// Print differences as they are, without shrinking them to a case
-    #[arg(long)]
-    no_shrink: bool,
-}
-
 /// The histories of the step `versus`. They contain a shutdown and a crash of a single server, a shutdown in
 /// a cluster, mirrors and sources, and take half a minute on an idle machine.
-pub(crate) fn fixed_histories() -> VersusArgs {
-    let only = Some("everyday".to_owned());
-    VersusArgs { seeds: 20, first: 728, only, minutes: 15, at_least: None, no_shrink: true }
-}
+pub(crate) const FIXED_HISTORIES: &[&str] =
+    &["--kinds=everyday", "--seeds=20", "--first=728", "--minutes=15", "--no-shrink"];
 
-/// Plays random histories on the real server and on the engine, and fails if they differ.
-pub(crate) fn versus(sh: &Shell, args: &VersusArgs) -> Result<()> {
+/// Plays random histories on the real server and on the engine, and fails if they differ. `args` are those
+/// of `versus.py`.
+pub(crate) fn versus(sh: &Shell, args: &[impl AsRef<OsStr>]) -> Result<()> {
     require(sh, &[Requirement::Python])?;
     let python = tools::python(sh)?;
     let server = tools::nats_server(sh)?;
     let replay = build_binary(sh, "replay", TEST_PROFILE)?;
-    cmd!(sh, "{python} tests/conformance/versus.py --nats-server {server} --replay {replay}")
-        .arg(format!("--seeds={}", args.seeds))
-        .arg(format!("--first={}", args.first))
-        .arg(format!("--minutes={}", args.minutes))
-        .args(args.only.as_ref().map(|kind| format!("--kinds={kind}")))
-        .args(args.at_least.map(|count| format!("--at-least={count}")))
-        .args(args.no_shrink.then_some("--no-shrink"))
-        .run()?;
-    Ok(())
+    let script = "tests/conformance/versus.py";
+    Ok(cmd!(sh, "{python} {script} --nats-server {server} --replay {replay} {args...}").run()?)
 }

@@ -82,7 +82,12 @@ enum Task {
         seed: u64,
     },
     /// Play random histories on the real nats-server and on the engine, and compare them
-    Versus(conformance::VersusArgs),
+    #[command(disable_help_flag = true)]
+    Versus {
+        /// The arguments of tests/conformance/versus.py; --help lists them
+        #[arg(allow_hyphen_values = true)]
+        args: Vec<String>,
+    },
     /// Run the benchmarks
     Bench(bench::BenchArgs),
     /// Work with lessons
@@ -134,7 +139,7 @@ fn run(task: Task) -> Result<()> {
         Task::Test { lane, .. } => test(sh, Suite::Main, lane),
         Task::Swarm { seeds, first } => swarm(sh, seeds, first),
         Task::Fuzz { target, minutes, seed } => fuzz(sh, &target, minutes, seed),
-        Task::Versus(args) => conformance::versus(sh, &args),
+        Task::Versus { args } => conformance::versus(sh, &args),
         Task::Bench(args) => bench::run(sh, &args),
         Task::Lesson(LessonTask::Check { files, wrong_answers }) => {
             let files = files.iter().map(path::absolute).collect::<Result<Vec<_>, _>>()?;

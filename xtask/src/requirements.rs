@@ -171,9 +171,6 @@ pub(crate) fn check_node(sh: &Shell) -> Result<()> {
 
 /// Returns the browser for the tests: `$CHROMIUM`, or a Chromium or Chrome in a usual place.
 pub(crate) fn browser() -> Result<PathBuf> {
-    if let Some(path) = env::var_os("CHROMIUM") {
-        return which::which(path).context("$CHROMIUM names no program");
-    }
     let unix = [
         "chromium",
         "chromium-browser",
@@ -182,14 +179,7 @@ pub(crate) fn browser() -> Result<PathBuf> {
         "/Applications/Chromium.app/Contents/MacOS/Chromium",
         "/Applications/Google Chrome.app/Contents/MacOS/Google Chrome",
     ];
-    let windows = ["ProgramFiles", "ProgramFiles(x86)", "LocalAppData"]
-        .into_iter()
-        .filter_map(env::var_os)
-        .map(|folder| Path::new(&folder).join(r"Google\Chrome\Application\chrome.exe"));
-    let mut candidates = unix.into_iter().map(PathBuf::from).chain(windows);
-    candidates
-        .find_map(|candidate| which::which(candidate).ok())
-        .context("neither Chromium nor Chrome was found; install one, or set $CHROMIUM")
+    find_program("Chromium or Chrome", "CHROMIUM", &unix, r"Google\Chrome\Application\chrome.exe")
 }
 
 /// Returns the browser's driver: `$CHROMEDRIVER`, or the one on the PATH.
@@ -200,16 +190,22 @@ pub(crate) fn chromedriver() -> Result<PathBuf> {
 
 /// Returns Firefox: `$FIREFOX`, or one in a usual place.
 pub(crate) fn firefox() -> Result<PathBuf> {
-    if let Some(path) = env::var_os("FIREFOX") {
-        return which::which(path).context("$FIREFOX names no program");
-    }
     let unix = ["firefox-esr", "firefox", "/Applications/Firefox.app/Contents/MacOS/firefox"];
-    let windows = env::var_os("ProgramFiles")
-        .map(|folder| Path::new(&folder).join(r"Mozilla Firefox\firefox.exe"));
-    let mut candidates = unix.into_iter().map(PathBuf::from).chain(windows);
+    find_program("Firefox", "FIREFOX", &unix, r"Mozilla Firefox\firefox.exe")
+}
+
+/// Returns the program that an environment variable names, or else the first one in a usual place. `windows`
+/// is its path below a folder for programs.
+fn find_program(title: &str, variable: &str, unix: &[&str], windows: &str) -> Result<PathBuf> {
+    if let Some(path) = env::var_os(variable) {
+        return which::which(path).with_context(|| format!("${variable} names no program"));
+    }
+    let folders = ["ProgramFiles", "ProgramFiles(x86)", "LocalAppData"].map(env::var_os);
+    let windows = folders.into_iter().flatten().map(|folder| Path::new(&folder).join(windows));
+    let mut candidates = unix.iter().map(PathBuf::from).chain(windows);
     candidates
         .find_map(|candidate| which::which(candidate).ok())
-        .context("Firefox was not found; install it, or set $FIREFOX")
+        .with_context(|| format!("{title} was not found; install it, or set ${variable}"))
 }
 
 /// Returns WebKitGTK's driver: `$WEBKIT_DRIVER`, or the one on the PATH. Fails if its tests lack a program.

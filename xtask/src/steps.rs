@@ -130,7 +130,7 @@ const STEPS: &[Step] = &[
     Step {
         name: "doc",
         about: "`cargo doc` has no warnings",
-        suite: Suite::Extended,
+        suite: Suite::Full,
         lane: Lane::Engine,
         requires: &[],
         run: |sh| Ok(cargo(sh, "doc").arg("--no-deps").env("RUSTDOCFLAGS", "-D warnings").run()?),
@@ -152,7 +152,7 @@ const STEPS: &[Step] = &[
         run: |sh| {
             let python = tools::python(sh)?;
             cmd!(sh, "{python} -m unittest discover tests/conformance").run()?;
-            conformance::versus(sh, &conformance::fixed_histories())
+            conformance::versus(sh, conformance::FIXED_HISTORIES)
         },
     },
     Step {
@@ -353,11 +353,16 @@ mod tests {
     }
 
     #[test]
-    fn ci_runs_each_step_once_except_the_confirmation_of_the_recordings() {
+    fn ci_runs_each_step_once_except_rustdoc_and_the_confirmation_of_the_recordings() {
         let in_ci = [Suite::Main.steps(), Suite::Extended.steps()].concat();
         for step in Suite::Full.steps() {
             let runs = in_ci.iter().filter(|other| other.name == step.name).count();
-            assert_eq!(runs, usize::from(step.name != "conformance"), "{}", step.name);
+            assert_eq!(
+                runs,
+                usize::from(!["doc", "conformance"].contains(&step.name)),
+                "{}",
+                step.name
+            );
         }
     }
 }

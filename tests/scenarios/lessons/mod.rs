@@ -23,6 +23,7 @@ use windtunnel_lesson::index::LessonSummary;
 use windtunnel_lesson::{Lesson, LessonEvent, Part};
 use windtunnel_player::{MAX_READER_WAIT_MS, pacing};
 use windtunnel_samples::{self as samples, Language};
+use windtunnel_testing::sweep_size;
 
 use learner::Learner;
 
@@ -159,6 +160,7 @@ fn every_task_can_be_done_in_three_ways_and_the_lesson_goes_on() {
             for (is_right, solution) in task
                 .right
                 .iter()
+                .take(sweep_size(task.right.len() as u64) as usize)
                 .map(|solution| (true, solution))
                 .chain(task.wrong.iter().map(|solution| (false, solution)))
             {
