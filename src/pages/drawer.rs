@@ -16,7 +16,6 @@ use crate::panels::wire::Wire;
 use crate::results::ResultsTab;
 use crate::state::handle::PlayerHandle;
 use crate::state::panels::Panels;
-use crate::what_if::WhatIfSummary;
 use crate::widgets::icon::{Icon, IconView};
 use crate::widgets::translation::replaced;
 
@@ -50,7 +49,7 @@ pub(super) fn Drawer(
     let in_lesson = Memo::new(move |_| player.model.read().lesson.is_some());
     let is_about_output =
         Memo::new(move |_| player.model.read().lesson.as_ref().is_some_and(|it| it.panels.output));
-    let has_answer = Memo::new(move |_| player.what_if.read().has_answer());
+    let is_comparing = Memo::new(move |_| player.what_if.read().pair.is_some());
     let height = Memo::new(move |_| {
         let beside_task = in_lesson.get() && open_tab.get() == Some(DrawerTab::Console);
         let default_height = match open_tab.get() {
@@ -59,13 +58,13 @@ pub(super) fn Drawer(
             }
             Some(DrawerTab::Program) => PROGRAM_HEIGHT,
             _ if screen.is_small() || beside_task => LOW_HEIGHT,
-            Some(DrawerTab::Results) if has_answer.get() => TALL_HEIGHT,
+            Some(DrawerTab::Results) if is_comparing.get() => TALL_HEIGHT,
             _ => DEFAULT_HEIGHT,
         };
         panels.height.get().unwrap_or(default_height)
     });
     let contents = move |tab| match tab {
-        DrawerTab::Results => view! { <WhatIfSummary/><ResultsTab/> }.into_any(),
+        DrawerTab::Results => view! { <ResultsTab/> }.into_any(),
         DrawerTab::Sequence => {
             view! { <div class="diagram" node_ref=diagram><Diagram/></div> }.into_any()
         }

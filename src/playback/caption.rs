@@ -4,7 +4,6 @@
 use leptos::prelude::*;
 use windtunnel_player::PlayerCommand;
 use windtunnel_player::drawer::DrawerTab;
-use windtunnel_player::what_if::Verdict;
 use windtunnel_view::model::lesson::{LessonView, NextStep};
 use windtunnel_view::model::{Caption as CaptionModel, CaptionSpan, Following};
 use windtunnel_view::panels::lesson_panel::TermMarker;
@@ -40,15 +39,12 @@ pub(crate) fn Caption() -> impl IntoView {
         }
         model.lesson.as_deref().map(placeholder_text)
     });
-    // At the end of a run that is compared, the answer to the what-if matters more than the last event.
-    let answer = Memo::new(move |_| player.what_if_answer());
+    // At the end of a run that is compared, the scoreboard matters more than the last event.
+    let has_scoreboard = Memo::new(move |_| player.finished_comparison().is_some());
     show_console_during_talk(player);
     view! {
-        <div class="caption" data-testid="caption">
-            <div class="caption__verdict" role="status" data-testid="verdict">
-                {replaced(move || answer.get().map(|answer| verdict(player, answer)))}
-            </div>
-            <div class="caption__lines" hidden=move || answer.read().is_some()>
+        <div class="caption" data-testid="caption" hidden=has_scoreboard>
+            <div class="caption__lines">
                 {move || placeholder.get().map(|text| view! {
                     <p class="quiet">{named_phrase(player, text)}</p>
                 })}
@@ -63,7 +59,7 @@ pub(crate) fn Caption() -> impl IntoView {
                     })
                 }}
             </div>
-            <Show when=move || offers_follow.get() && answer.read().is_none()>{follow_button(player)}</Show>
+            <Show when=move || offers_follow.get()>{follow_button(player)}</Show>
             <button
                 type="button"
                 class="btn ghost caption__skip"
@@ -77,19 +73,6 @@ pub(crate) fn Caption() -> impl IntoView {
         </div>
     }
     .into_any()
-}
-
-/// Returns the answer to a what-if, with the note on its change.
-fn verdict(player: PlayerHandle, Verdict { headline, reason }: Verdict) -> impl IntoView {
-    let note = player.what_if.read().pair.as_ref().map(|pair| pair.note.clone());
-    let note = note.filter(|note| !note.is_empty());
-    view! {
-        <div class="caption__lines">
-            <p><strong>{named_phrase(player, headline)}</strong>" "</p>
-            {reason.map(|text| view! { <p>{named_phrase(player, text)}</p> })}
-            {note.map(|text| view! { <p class="caption__more">{named_phrase(player, text)}</p> })}
-        </div>
-    }
 }
 
 /// Opens the console whenever playback shows a command's output, so that the audience of a talk sees it.

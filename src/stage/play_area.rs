@@ -28,7 +28,7 @@ pub(crate) fn PlayArea(
     let busy = Memo::new(move |_| player.model.read().playback.busy.clone());
     let passing = Memo::new(move |_| player.model.read().playback.passing.clone());
     let comparing = Memo::new(move |_| {
-        let progress = player.what_if.read().progress.clone().filter(|it| !it.is_for_seeds)?;
+        let progress = player.what_if.read().progress.clone()?;
         Some(Busy { what: progress.what, done: Some(progress.percent as f64 / 100.0) })
     });
     let stop_comparing = move || _ = player.command_what_if(|what_if, _| what_if.stop());

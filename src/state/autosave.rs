@@ -298,6 +298,9 @@ impl Autosave {
 
     /// Returns whether the work is neither in the browser nor in a file.
     fn would_lose_work(self) -> bool {
+        if self.player.what_if.read_untracked().is_unsaved && !is_framed() {
+            return true;
+        }
         let is_downloaded =
             self.downloaded.get_value().is_some_and(|it| !self.version().has_action_since(it));
         let has_changes = self.session().is_some_and(|session| session.has_changes);

@@ -1,7 +1,7 @@
 //! The menu *What if…*: the few changes that matter in this run, and all others on request.
 
 use leptos::prelude::*;
-use windtunnel_player::what_if::{MenuChoice, MenuRow, MenuTarget, SEEDS, WhatIf};
+use windtunnel_player::what_if::{MenuChoice, MenuRow, MenuTarget};
 
 use crate::actions::names::named_phrase;
 use crate::state::handle::PlayerHandle;
@@ -14,13 +14,14 @@ pub(crate) fn WhatIfMenu() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let open = RwSignal::new(false);
     let done = Trigger::new();
-    let try_seeds = move |_| {
-        done.notify();
-        player.command_what_if(WhatIf::try_seeds);
-    };
     let contents = move || {
         if !open.get() {
             return None;
+        }
+        if player.is_preparing_talk.get() {
+            return Some(
+                view! { <p class="quiet" tabindex="0">"Preparing the talk…"</p> }.into_any(),
+            );
         }
         let menu = player.what_if_menu();
         if menu.leading.is_empty() && menu.others.is_empty() {
@@ -35,13 +36,7 @@ pub(crate) fn WhatIfMenu() -> impl IntoView {
         let has_both = !menu.leading.is_empty() && !menu.others.is_empty();
         let others = menu.others;
         let menu = view! {
-            <div class="what-if__head">
-                <p class="quiet">"Repeat the original run with one thing changed. To see what a new action does, just do it."</p>
-                <b>"Was it luck?"</b>
-                <button type="button" class="btn" title="Other leaders, other timing" on:click=try_seeds>
-                    {format!("Try {SEEDS} seeds")}
-                </button>
-            </div>
+            <p class="quiet">"Repeat the original run with one thing changed. To see what a new action does, just do it."</p>
             {rows(menu.leading)}
             <button
                 type="button"

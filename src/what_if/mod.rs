@@ -1,11 +1,14 @@
-//! *What if…* on the page: the menu, both outcomes, the switch between them, and the summary in *Results*.
+//! *What if…* on the page: the menu, both outcomes, the switch between them, and the scoreboard.
 
 mod menu;
 mod outcomes;
-mod summary;
+mod scoreboard;
 mod switch;
 
 pub(crate) use menu::WhatIfMenu;
 pub(crate) use outcomes::Outcomes;
-pub(crate) use summary::WhatIfSummary;
+pub(crate) use scoreboard::Scoreboard;
 pub(crate) use switch::RunSwitch;
+
+/// The headings of the original and of the changed run.
+const RUN_TITLES: [&str; 2] = ["As it ran", "What if"];

@@ -6,7 +6,7 @@ use leptos::prelude::*;
 use windtunnel_player::what_if::Still;
 use windtunnel_view::shapes::{background, motion, topology, view_box};
 
-use crate::actions::names::named_phrase;
+use super::RUN_TITLES;
 use crate::browser::focus;
 use crate::state::handle::PlayerHandle;
 use crate::widgets::svg::Drawing;
@@ -17,19 +17,19 @@ pub(crate) fn Outcomes() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     view! {
         <div class="outcomes" data-testid="outcomes">
-            {outcome(player, "As it ran", false)}
-            {outcome(player, "What if", true)}
+            {outcome(player, false)}
+            {outcome(player, true)}
         </div>
     }
     .into_any()
 }
 
-fn outcome(player: PlayerHandle, title: &'static str, is_changed: bool) -> AnyView {
+fn outcome(player: PlayerHandle, is_changed: bool) -> AnyView {
     let index = usize::from(is_changed);
+    let title = RUN_TITLES[index];
     let picture: Memo<Option<Arc<Still>>> =
         Memo::new(move |_| Some(Arc::clone(&player.outcomes.read().as_ref()?[index])));
     let setting = move || Some(player.what_if.read().pair.as_ref()?.settings[index].clone());
-    let alert = move || player.what_if.read().pair.as_ref()?.alerts[index].clone();
     let play = move |_| {
         player.command_what_if(|what_if, stage| what_if.play_one(stage, is_changed));
         focus::move_to_stage();
@@ -52,7 +52,6 @@ fn outcome(player: PlayerHandle, title: &'static str, is_changed: bool) -> AnyVi
                     </svg>
                 </div>
             </div>
-            {move || alert().map(|text| view! { <p class="outcome__alert">{named_phrase(player, text)}</p> })}
         </section>
     }
     .into_any()

@@ -1,11 +1,13 @@
-// What if…: from a demonstration to two runs side by side, the switch, the link, and other seeds.
+// What if…: from a demonstration to two runs side by side, the scoreboard, the switch and the link.
 
 import { accessibilityFindings } from "./support/accessibility.mjs";
-import { AS_SHOWN, expect, test } from "./support/fixtures.mjs";
-import { open, rest, visit } from "./support/page.mjs";
+import { expect, test } from "./support/fixtures.mjs";
+import { fault, open, rest, visit } from "./support/page.mjs";
 import { started } from "./support/wait.mjs";
 
 const button = (page, name) => page.getByRole("button", { name, exact: true });
+const row = (page, label) => page.getByTestId("scoreboard").getByRole("row").filter({ hasText: label });
+const values = (page, label) => row(page, label).getByRole("cell");
 const shown = (page, name) => expect(page.getByRole("button", { name, pressed: true })).toBeVisible();
 
 async function openWhatIf(page, demo) {
@@ -22,7 +24,7 @@ test("two clicks compare a demonstration with R1; a key switches, and a reload k
   expect(await accessibilityFindings(page), "the menu").toEqual([]);
   await button(page, "R1").click();
   await shown(page, "both");
-  await expect(page.getByTestId("verdict")).toHaveText(/^With R1, ORDERS has stopped/, AS_SHOWN);
+  await expect(values(page, "Stream stopped at the end")).toHaveText(["no", "yes"]);
   await expect(page.getByTestId("outcomes").getByRole("img", { name: /ORDERS/ })).toHaveCount(2);
   await expect(page.getByTestId("results")).toHaveCount(0);
   expect(await accessibilityFindings(page), "both outcomes").toEqual([]);
@@ -42,24 +44,18 @@ test("two clicks compare a demonstration with R1; a key switches, and a reload k
   await expect(page.getByText("is about to publish an order").first()).toBeVisible();
 });
 
-test("a wrong value says what would be right, and seeds can be stopped and opened", async ({ page }) => {
+test("a wrong value says what would be right, and an unsaved action in the changed run is announced", async ({ page }) => {
   await openWhatIf(page, "power-cut");
   await button(page, "Other settings").click();
   const field = page.getByRole("textbox", { name: "Latency: another value" });
   await field.fill("soon");
   await field.press("Enter");
   await expect(page.getByRole("alert").filter({ hasText: "such as 250 ms" })).toBeVisible();
-  // In one go, because the last run may end between a look and a click.
-  const stopped = page.waitForFunction(() => {
-    if (!/An acknowledged message was lost in \d+ of \d+ runs/.test(document.body.innerText)) return false;
-    document.querySelector(".what-if-summary__work button").click();
-    return true;
-  });
-  await Promise.all([stopped, button(page, "Try 100 seeds").click()]);
-  await expect(button(page, "Stop")).toHaveCount(0);
-  await expect(page.getByTestId("caption")).toContainText(/^Other seeds: .* was lost in \d+ of \d+ runs/);
-  await button(page, "Show one").first().click();
-  await expect(page.getByTestId("verdict")).toContainText("With seed 43");
+  await field.fill("5 ms");
+  await field.press("Enter");
+  await expect(row(page, "Acknowledged but lost").locator(".damage")).toHaveCount(2);
+  await fault(page, /^Kill leader/);
+  await expect(page.getByTestId("notice")).toContainText("Nothing that you do in this run is saved");
 });
 
 test("a talk offers the speaker's edit as a what-if, and goes on afterwards", { tag: "@full" }, async ({
@@ -73,8 +69,21 @@ test("a talk offers the speaker's edit as a what-if, and goes on afterwards", { 
   await rest(page);
   await page.keyboard.press("PageDown");
   await button(page, "What if it ran with max_msgs 10?").click();
-  await expect(page.getByTestId("verdict")).toContainText("no message is removed unread");
+  await expect(values(page, "Removed unread")).toHaveText(["2", "0"]);
   await expect(page.getByTestId("outcomes")).toBeVisible();
   await page.keyboard.press("PageDown");
   await expect(page.getByTestId("slide")).toBeVisible();
+});
+
+test("a presented lesson compares its whole story, and folds the rows after the fifth", async ({ page }) => {
+  await page.setViewportSize({ width: 1280, height: 720 });
+  await open(page, "lesson-a-rolling-upgrade.html?present=1");
+  await page.keyboard.press("w");
+  await button(page, "R1").click();
+  await expect(row(page, "Never sent")).toBeVisible();
+  const rows = page.getByTestId("scoreboard").locator("tbody").getByRole("row");
+  // The sixth says that there is no damage.
+  await expect(rows).toHaveCount(6);
+  await page.getByRole("button", { name: /more difference/ }).click();
+  await expect(rows).not.toHaveCount(6);
 });

@@ -39,8 +39,8 @@ impl Content {
 pub(in crate::pages) fn TalkSlide(lesson: CurrentLesson) -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let slide = Memo::new(move |_| {
-        let has_verdict = player.what_if_answer().is_some();
-        player.model.read().slide.filter(|_| !has_verdict)
+        let has_scoreboard = player.finished_comparison().is_some();
+        player.model.read().slide.filter(|_| !has_scoreboard)
     });
     let content = Memo::new(move |_| Content::new(&*lesson.get()?, slide.get()?));
     view! {

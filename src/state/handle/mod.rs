@@ -60,6 +60,8 @@ pub(crate) struct PlayerHandle {
     pub(crate) motion: RwSignal<Motion>,
     /// The state of *What if…*.
     pub(crate) what_if: RwSignal<WhatIfModel>,
+    /// True while the story of a talk, which a what-if would repeat, is not known to its end.
+    pub(crate) is_preparing_talk: RwSignal<bool>,
     /// The pictures of the two compared outcomes, if they fit side by side.
     pub(crate) outcomes: RwSignal<Option<[Arc<Still>; 2]>>,
     /// The number of changes of the console's output.
@@ -105,6 +107,7 @@ impl PlayerHandle {
             model: RwSignal::new(Arc::new(model)),
             opener,
             what_if: RwSignal::default(),
+            is_preparing_talk: RwSignal::new(false),
             outcomes: RwSignal::default(),
             console_version: RwSignal::new(0),
             reduced_motion: RwSignal::new(reduced_motion),
@@ -196,7 +199,7 @@ impl PlayerHandle {
         let is_comparing = self.what_if.read_untracked().has_other_run();
         let has_step = self.state.with_value(|state| state.player.has_talk_step(direction));
         // A remote control has no other key to end a finished comparison.
-        if direction == Direction::Next && untrack(|| self.what_if_answer()).is_some() {
+        if direction == Direction::Next && untrack(|| self.finished_comparison()).is_some() {
             self.command_what_if(WhatIf::end);
         } else if has_step || is_comparing {
             self.dispatch(PlayerCommand::Talk(direction));

@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 use windtunnel_engine::kernel::Time;
 use windtunnel_engine::world::bucket::BucketKind;
-use windtunnel_player::what_if::{PairModel, Verdict, WhatIf};
+use windtunnel_player::what_if::{PairModel, WhatIf};
 use windtunnel_view::panels::results::Runs;
 
 use super::{PlayerHandle, PlayerState};
@@ -38,20 +38,12 @@ impl PlayerHandle {
             .with_value(|state| (state.player.world().digest(), state.player.world().now(), pair))
     }
 
-    /// Returns the answer to the what-if, if the stage is at the position at which other seeds were tried, or
-    /// is paused at the end of a compared run.
-    pub(crate) fn what_if_answer(self) -> Option<Verdict> {
+    /// Returns the comparison, if the stage is paused at the end of one of its runs.
+    pub(crate) fn finished_comparison(self) -> Option<PairModel> {
         let what_if = self.what_if.read();
-        let model = self.model.read();
-        let rests_at = |end| !model.playback.playing && model.playback.position >= end;
-        let seeds = if what_if.progress.is_none() { what_if.seeds.as_ref() } else { None };
-        match (seeds, &what_if.pair) {
-            (Some(seeds), _) if seeds.asked_at == Some(model.playback.position) => {
-                Some(seeds.answer())
-            }
-            (_, Some(pair)) if rests_at(pair.end) => Some(pair.verdict.clone()),
-            _ => None,
-        }
+        let pair = what_if.pair.as_ref()?;
+        let playback = &self.model.read().playback;
+        (!playback.playing && playback.position >= pair.end).then(|| pair.clone())
     }
 
     /// Puts one of the two runs that are compared on the stage.

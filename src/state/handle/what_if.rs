@@ -6,7 +6,6 @@ use leptos::prelude::*;
 use leptos::task::spawn_local;
 use windtunnel_engine::world::what_if::Change;
 use windtunnel_lesson::link::Link;
-use windtunnel_player::drawer::DrawerTab;
 use windtunnel_player::what_if::{OnStage, WhatIf, WhatIfMenu};
 
 use super::{PlayerHandle, PlayerState};
@@ -20,13 +19,9 @@ impl PlayerHandle {
     ) -> Option<T> {
         let result = self.with_stage(command);
         self.refresh();
-        if let Some(progress) = self.what_if.with_untracked(|model| model.progress.clone()) {
-            if progress.is_for_seeds {
-                self.drawer_tab.set(Some(DrawerTab::Results));
-            } else if self.what_if.with_untracked(|model| model.seeds.is_none()) {
-                // The two outcomes need the room.
-                self.drawer_tab.set(None);
-            }
+        if self.what_if.with_untracked(|model| model.progress.is_some()) {
+            // The two outcomes need the room.
+            self.drawer_tab.set(None);
             let was_working =
                 self.state.try_update_value(|state| std::mem::replace(&mut state.working, true));
             if was_working == Some(false) {
@@ -48,6 +43,10 @@ impl PlayerHandle {
 
     /// Ends the what-if if the user has acted, and publishes its state.
     pub(super) fn refresh_what_if(self) {
+        let is_preparing = self.state.with_value(|state| state.player.is_preparing_talk());
+        if self.is_preparing_talk.get_untracked() != is_preparing {
+            self.is_preparing_talk.set(is_preparing);
+        }
         let model = self.with_stage(|what_if, stage| {
             what_if.end_if_user_acted(stage);
             what_if.model()

@@ -117,7 +117,7 @@ fn a_lesson_comes_to_its_end_whatever_its_learner_does() {
             continue;
         }
         let lesson = read(&name, &text);
-        for seed in first..first + seeds.unwrap_or(windtunnel_testing::sweep_size(SEEDS)) {
+        for seed in first..first + seeds.unwrap_or(sweep_size(SEEDS)) {
             let mut rng = Rng::new(seed);
             let mut learner = Learner::new(&lesson);
             learner.did.push(format!("{name}, seed {seed}"));

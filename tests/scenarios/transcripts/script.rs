@@ -13,7 +13,7 @@ use windtunnel_lesson::Lesson;
 use windtunnel_lesson::controls::{ControlKind, Values};
 use windtunnel_lesson::playground::Published;
 use windtunnel_player::{Player, PlayerCommand};
-use windtunnel_view::Entity;
+use windtunnel_view::{Entity, LayoutHints};
 
 use super::writer::Writer;
 
@@ -46,13 +46,14 @@ pub(super) fn play(transcript: &str) -> Played {
         let writer = writer.as_mut().expect("a script begins with: > open NAME");
         match verb {
             "open" => writer.player.dispatch(PlayerCommand::Resume),
+            "present" => present(&mut writer.player),
             "look" | "results" => {}
             "hop" => writer.hop_to_end(),
             "type" => writer.player.enter(rest),
             "what" if let Some(question) = rest.strip_prefix("if ") => {
-                super::what_if::write_verdict(writer, question);
+                super::what_if::write_scoreboard(writer, question);
             }
-            "what" => super::what_if::write_verdicts(writer),
+            "what" => super::what_if::write_scoreboards(writer),
             "remedy" => apply_remedy(&mut writer.player),
             "use" => _ = played.used_controls.insert(use_control(&mut writer.player, rest)),
             _ => {
@@ -87,9 +88,9 @@ fn split_seconds(line: &str) -> (&str, u32) {
     }
 }
 
-/// Opens a playground or a demonstration by its file, or a scene by its name.
+/// Opens a playground, a demonstration or a lesson by its file, or a scene by its name.
 fn open(name: &str) -> Player {
-    if name.starts_with("demos/") {
+    if name.starts_with("demos/") || name.starts_with("lessons/") {
         let text = fs::read_to_string(super::in_repository(name)).unwrap();
         return Player::for_lesson(Arc::new(Lesson::parse(name, &text).unwrap())).unwrap();
     }
@@ -98,6 +99,15 @@ fn open(name: &str) -> Player {
             Player::for_lesson(Arc::new(Lesson::parse(file, text).unwrap())).unwrap()
         }
         None => Player::for_scene(name).unwrap(),
+    }
+}
+
+/// Begins a talk, and waits until its whole story is known.
+fn present(player: &mut Player) {
+    let hints = LayoutHints { is_talk: true, ..player.view().hints() };
+    player.dispatch(PlayerCommand::SetHints(hints));
+    while player.is_preparing_talk() {
+        player.tick(100.0);
     }
 }
 

@@ -1,15 +1,15 @@
-//! The verdicts of *What if…* and *Try 100 seeds*, for a transcript.
+//! The scoreboards of *What if…*, for a transcript.
 
 use windtunnel_lesson::link::SceneRef;
-use windtunnel_player::what_if::{MenuRow, OnStage, WhatIf};
+use windtunnel_player::what_if::{MenuRow, OnStage, PairModel, ScoreCell, WhatIf};
 
 use super::writer::Writer;
 
-/// The number of seeds after which *Try 100 seeds* is stopped, in percent of all.
-const SEEDS_PERCENT: u64 = 4;
+/// A line of a transcript: its place, and its words.
+type Line = (&'static str, String);
 
-/// Writes the verdict for each ready value of the first thing of each leading row, and for a few seeds.
-pub(super) fn write_verdicts(writer: &mut Writer) {
+/// Writes the scoreboard for each ready value of the first thing of each leading row.
+pub(super) fn write_scoreboards(writer: &mut Writer) {
     let Writer { player, topology, .. } = writer;
     let mut scene = SceneRef::Own(Box::new(topology.clone()));
     let mut what_if = WhatIf::default();
@@ -27,33 +27,21 @@ pub(super) fn write_verdicts(writer: &mut Writer) {
             assert_eq!(
                 stage.player.world().position(),
                 pair.end,
-                "the stage shows what was judged"
+                "the stage shows what was compared"
             );
-            lines.push(("verdict", pair.verdict.text()));
-            if !pair.note.is_empty() {
-                lines.push(("", pair.note));
-            }
-            lines.extend(pair.remarks.into_iter().map(|remark| ("", remark)));
+            lines.extend(describe(pair));
             what_if.end(&mut stage);
         }
     }
-    what_if.try_seeds(&mut stage);
-    while what_if.model().progress.is_some_and(|progress| progress.percent < SEEDS_PERCENT) {
-        what_if.work(&mut stage);
-    }
-    let seeds = what_if.model().seeds.unwrap();
-    lines.push(("what if", seeds.title));
-    lines.extend(seeds.outcomes.into_iter().map(|outcome| ("verdict", outcome.sentence)));
-    what_if.end(&mut stage);
     assert_eq!(stage.player.world().digest(), digest, "the user's own run is back");
     for (place, words) in lines {
         writer.write(place, words);
     }
 }
 
-/// Writes the verdict for one change, given as its kind, its target and its value: `max_msgs ORDERS 3`.
+/// Writes the scoreboard for one change, given as its kind, its target and its value: `max_msgs ORDERS 3`.
 /// The target `first` stands for the first that the menu offers.
-pub(super) fn write_verdict(writer: &mut Writer, question: &str) {
+pub(super) fn write_scoreboard(writer: &mut Writer, question: &str) {
     let [kind, target, value] = question.splitn(3, ' ').collect::<Vec<_>>()[..] else {
         panic!("{question:?} needs a kind, a target and a value");
     };
@@ -68,5 +56,37 @@ pub(super) fn write_verdict(writer: &mut Writer, question: &str) {
     while what_if.work(&mut stage) {}
     let pair = what_if.model().pair.unwrap();
     what_if.end(&mut stage);
-    writer.write("verdict", format!("{} {}", pair.verdict.text(), pair.note).trim());
+    let note = pair.note;
+    for (place, words) in describe(pair) {
+        writer.write(place, words);
+    }
+    if !note.is_empty() {
+        writer.write("note", note);
+    }
+}
+
+/// Returns the lines of a comparison, without its note. Damage has a `!`.
+fn describe(pair: PairModel) -> Vec<Line> {
+    let with_subject = |text: &str, subject: &Option<String>| match subject {
+        Some(subject) => format!("{text} ({subject})"),
+        None => text.to_owned(),
+    };
+    let cell = |cell: &ScoreCell| {
+        let mark = if cell.is_damage { "!" } else { "" };
+        with_subject(&format!("{}{mark}", cell.text), &cell.subject)
+    };
+    let [_, changed] = pair.names;
+    let mut lines = vec![("compare", changed)];
+    lines.extend(pair.refusal.map(|sentence| ("", sentence)));
+    for row in &pair.scoreboard.rows {
+        let [original, changed] = row.cells.each_ref().map(cell);
+        let place = if row.is_folded_in_talk { "folded" } else { "" };
+        let label = with_subject(row.label, &row.subject);
+        lines.push((place, format!("{label}: {original} | {changed}")));
+    }
+    if pair.is_same {
+        lines.push(("", PairModel::NO_DIFFERENCE.to_owned()));
+    }
+    lines.extend(pair.remarks.into_iter().map(|remark| ("", remark)));
+    lines
 }

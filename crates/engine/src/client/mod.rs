@@ -140,6 +140,8 @@ pub struct Client {
     /// The operations in `ops` that its app started, or that are steps of others.
     internal: BTreeSet<OpId>,
     next_op: u64,
+    /// The messages that series of publishes have left out after a failure.
+    abandoned_messages: u64,
     /// Ended steps of calls that their scripts have not handled yet.
     parts: VecDeque<(EventId, operations::Part)>,
     /// The buckets and object stores it knows, by their streams, and whether it reads them with direct gets.
@@ -221,6 +223,7 @@ impl Client {
             pending: BTreeSet::new(),
             internal: BTreeSet::new(),
             next_op: 1,
+            abandoned_messages: 0,
             parts: VecDeque::new(),
             buckets: BTreeMap::new(),
             backups: Backups::new(),

@@ -304,6 +304,7 @@ impl Client {
         if record.outcome.is_some() {
             return;
         }
+        self.abandoned_messages += record.abandoned_messages(&outcome);
         let outcome = Arc::new(outcome);
         record.outcome = Some(Arc::clone(&outcome));
         self.pending.remove(&op);

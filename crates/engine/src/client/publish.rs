@@ -8,7 +8,9 @@ use crate::nats::api::ApiError;
 use crate::nats::{Headers, Message, NO_RESPONDERS, Subject};
 
 use super::open_op::{Next, OpenOp, Progress};
-use super::{API_TIMEOUT, Call, Client, Draft, OpId, OpRecord, Outcome, RETRY_WAIT, Timer, Upload};
+use super::{
+    API_TIMEOUT, Behaviour, Call, Client, Draft, OpId, OpRecord, Outcome, RETRY_WAIT, Timer, Upload,
+};
 
 /// Returns whether this is the answer of a server to a message that nobody receives.
 pub(super) fn is_no_responders(reply: &Message) -> bool {
@@ -33,9 +35,29 @@ impl OpRecord {
         };
         Some((done as u64, upload.messages()))
     }
+
+    /// Returns the number of messages that a series of publishes leaves out if it ends with this outcome.
+    pub(super) fn abandoned_messages(&self, outcome: &Outcome) -> u64 {
+        let Call::JsPublish { count, .. } = *self.call else { return 0 };
+        let has_failed_try = !matches!(outcome, Outcome::Acked { .. });
+        count.saturating_sub(self.progress.done + u32::from(has_failed_try)).into()
+    }
 }
 
 impl Client {
+    /// Returns the number of messages that it was meant to publish, but has not sent: those after the first
+    /// failure of a series, those that its publisher has skipped, and the rest up to that publisher's limit.
+    pub fn messages_not_sent(&self) -> u64 {
+        let Some(app) = self.app() else { return self.abandoned_messages };
+        let remaining = match &**app.behaviour() {
+            Behaviour::Publisher(publisher) if publisher.running => {
+                publisher.limit.unwrap_or(0).saturating_sub(app.counters().published)
+            }
+            _ => 0,
+        };
+        remaining.saturating_add(self.abandoned_messages + app.counters().skipped)
+    }
+
     /// Returns whether it waits for a stream's acknowledgement on this subject.
     pub(crate) fn awaits_ack(&self, reply: &Subject) -> bool {
         self.pending.iter().filter_map(|op| self.ops.get(op)).any(|record| {

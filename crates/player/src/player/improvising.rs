@@ -30,15 +30,22 @@ impl Player {
     }
 
     /// Returns the complete reference run, if a what-if is about that and not about the run so far: in a
-    /// demonstration to which the user has done nothing, and for a dropped edit.
+    /// talk or demonstration to which the user has done nothing, and for a dropped edit.
     pub(crate) fn whole_story(&self) -> Option<&Autoplay> {
         let left = self.playback.lesson.left_at(&self.playback.timeline).unwrap_or(u64::MAX);
         let has_acted =
             self.playback.inputs().iter().any(|it| it.position >= left && is_action(it));
-        if has_acted || !(self.is_demo() || self.offered_what_if().is_some()) {
+        let is_talk = self.is_demo() || self.view.hints().is_talk;
+        if has_acted || !(is_talk || self.offered_what_if().is_some()) {
             return None;
         }
         self.playback.lesson.whole_run()
+    }
+
+    /// Returns whether a lesson is presented whose story is not known to its end yet. The player plays it
+    /// ahead while it rests.
+    pub fn is_preparing_talk(&self) -> bool {
+        self.view.hints().is_talk && self.playback.lesson.has_unplayed_reference()
     }
 
     fn is_demo(&self) -> bool {

@@ -209,9 +209,10 @@ impl Player {
     /// learner's actions. If an open question has another answer in the learner's world, switches to the
     /// reference run, because the choices would not fit.
     pub(super) fn prepare_lesson(&mut self) {
+        let is_preparing_talk = self.is_preparing_talk();
         let lesson = &mut self.playback.lesson;
         let timeline = &self.playback.timeline;
-        if lesson.needs_playing_ahead() {
+        if is_preparing_talk || lesson.needs_playing_ahead() {
             lesson.play_ahead(PrepareUntil::All, timeline.filter());
         }
         let has_open_question = matches!(lesson.wait_reason(timeline), Some(WaitReason::Choice(_)));

@@ -308,8 +308,9 @@ impl Player {
     /// Returns whether the player needs animation frames: it is playing or working, or something on the
     /// screen is still fading.
     pub fn is_active(&self) -> bool {
-        let is_preparing_lesson =
-            self.runner.is_resting() && self.playback.lesson.needs_playing_ahead();
+        let needs_preparing =
+            self.is_preparing_talk() || self.playback.lesson.needs_playing_ahead();
+        let is_preparing_lesson = self.runner.is_resting() && needs_preparing;
         self.runner.is_showing()
             || self.is_fading()
             || self.is_command_due()

@@ -6,32 +6,22 @@ use std::sync::Arc;
 
 use windtunnel_engine::kernel::{self, Meter};
 use windtunnel_engine::world::Workers;
-use windtunnel_engine::world::what_if::{Change, Repeat, Repeated, Run, Script};
+use windtunnel_engine::world::what_if::{Repeat, Repeated, Run, Script};
 use windtunnel_lesson::link::{Link, LinkedWhatIf};
 
-use super::judged::{Judged, Trial};
 use super::model::Progress;
 use super::pair::{Pair, Parked};
-use super::seeds::SEEDS;
+use super::settled::SettledRun;
 use super::source::Source;
 use crate::player::Player;
 
-/// The purpose of a job.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) enum Goal {
-    /// To compare the run with a changed one, and to show a position of one of them.
-    Compare(LinkedWhatIf),
-    /// To try other seeds.
-    Seeds,
-}
-
 #[derive(Debug)]
 enum Phase {
-    /// The run is studied, if that was not done before, and the world for its repeat is built.
+    /// The run is studied, and the world for its repeat is built.
     Start(kernel::Job<Result<(Arc<Script>, Repeat), String>>),
     Repeat(Arc<Script>, Box<Repeat>),
-    /// The repeat is settled, and for a comparison the original too.
-    Settle(kernel::Job<Box<Trial>>),
+    /// Both runs are settled.
+    Settle(kernel::Job<Box<SettledRuns>>),
     /// The players for the stage are made.
     Open(kernel::Job<Result<Compared, String>>),
 }
@@ -40,11 +30,21 @@ enum Phase {
 #[derive(Debug)]
 pub(super) struct Job {
     pub(super) source: Source,
-    pub(super) goal: Goal,
+    /// The change, and what to show of the result.
+    pub(super) wanted: LinkedWhatIf,
     meter: Meter,
     /// The progress of `Script::analyse`, which studies the run, in percent.
     studied: Rc<Cell<u64>>,
     phase: Phase,
+}
+
+/// Two runs that have settled.
+#[derive(Debug)]
+pub(super) struct SettledRuns {
+    pub(super) original: SettledRun,
+    pub(super) changed: SettledRun,
+    /// The changed run before it settled, with the actions that went another way.
+    pub(super) repeated: Repeated,
 }
 
 /// Two runs that are ready to be shown.
@@ -58,48 +58,40 @@ pub(super) struct Compared {
 /// The state of a job after a slice.
 pub(super) enum Outcome {
     Working,
-    /// The repeat has settled. The job goes on with [`Job::repeat`] or [`Job::open`].
-    Judged(Box<Trial>),
+    /// Both runs have settled. The job goes on with [`Job::open`].
+    Settled(Box<SettledRuns>),
     Compared(Box<Compared>),
 }
 
 impl Job {
     /// Begins to repeat a run with a change. Its work is counted with that of the player on the stage.
-    pub(super) fn new(source: Source, goal: Goal, change: Change, stage: &Player) -> Self {
+    pub(super) fn new(source: Source, wanted: LinkedWhatIf, stage: &Player) -> Self {
         let meter = stage.world().meter().clone();
         let studied = Rc::new(Cell::new(0));
         let report = Rc::clone(&studied);
         let run = Run::clone(&source.whole);
+        let change = wanted.change.clone();
         let start = kernel::Job::new(meter.clone(), async move |meter| {
             let script = Script::analyse(run, meter, |percent| report.set(percent)).await;
-            start(Arc::new(script.map_err(|why| why.to_string())?), change, meter).await
+            let script = Arc::new(script.map_err(|why| why.to_string())?);
+            Ok((Arc::clone(&script), Repeat::start(script, Some(&change), meter).await?))
         });
-        Self { source, goal, meter, studied, phase: Phase::Start(start) }
-    }
-
-    /// Begins to repeat the run once more, with another change.
-    pub(super) fn repeat(&mut self, script: Arc<Script>, change: Change) {
-        let work = async move |meter: &Meter| start(script, change, meter).await;
-        self.phase = Phase::Start(kernel::Job::new(self.meter.clone(), work));
+        Self { source, wanted, meter, studied, phase: Phase::Start(start) }
     }
 
     /// Begins to make the player of the changed run, and that of the original if it `needs_original`.
-    pub(super) fn open(
-        &mut self,
-        wanted: LinkedWhatIf,
-        repeated: Repeated,
-        judged: [Judged; 2],
-        needs_original: bool,
-    ) {
+    pub(super) fn open(&mut self, runs: SettledRuns, needs_original: bool) {
         let source = self.source.clone();
+        let wanted = self.wanted.clone();
         self.phase = Phase::Open(kernel::Job::new(self.meter.clone(), async move |meter| {
-            let original = if needs_original {
-                Some(Parked::open(&source.continued(judged[0].run.clone()), u64::MAX, meter).await?)
+            let SettledRuns { original, changed, repeated } = runs;
+            let session = if needs_original {
+                Some(Parked::open(&source.continued(original.run.clone()), u64::MAX, meter).await?)
             } else {
                 None
             };
-            let pair = Pair::new(source, wanted, repeated, judged, meter).await?;
-            Ok(Compared { pair, original })
+            let pair = Pair::new(source, wanted, repeated, [original, changed], meter).await?;
+            Ok(Compared { pair, original: session })
         }));
     }
 
@@ -115,17 +107,16 @@ impl Job {
             }
             Phase::Repeat(script, repeat) => {
                 if repeat.run(workers) {
-                    let original =
-                        (self.goal != Goal::Seeds).then(|| Arc::clone(&self.source.whole));
+                    let run = Arc::clone(&self.source.whole);
                     let script = Arc::clone(script);
                     let repeated = repeat.finish();
                     let work =
-                        async move |meter: &Meter| settle(script, repeated, original, meter).await;
+                        async move |meter: &Meter| settle(&run, &script, repeated, meter).await;
                     self.phase = Phase::Settle(kernel::Job::new(self.meter.clone(), work));
                 }
                 Outcome::Working
             }
-            Phase::Settle(settle) => settle.run_slice().map_or(Outcome::Working, Outcome::Judged),
+            Phase::Settle(settle) => settle.run_slice().map_or(Outcome::Working, Outcome::Settled),
             Phase::Open(open) => match open.run_slice().transpose()? {
                 Some(compared) => Outcome::Compared(Box::new(compared)),
                 None => Outcome::Working,
@@ -138,60 +129,33 @@ impl Job {
         matches!(&self.phase, Phase::Repeat(_, repeat) if repeat.is_waiting())
     }
 
-    /// Returns the progress of the job, given the number of seeds that were tried.
-    pub(super) fn progress(&self, tried: u64) -> Progress {
-        let studied = self.studied.get();
+    /// Returns the progress of the job.
+    pub(super) fn progress(&self) -> Progress {
+        // There are three parts of 100 each. Settling and opening share the last, and report no progress.
         let repeated = match &self.phase {
             Phase::Start(_) => 0,
             Phase::Repeat(_, repeat) => repeat.percent(),
-            // A comparison has three phases of 100 each. Settling and opening share the last, and report no
-            // progress.
             Phase::Settle(_) => 100,
             Phase::Open(_) => 150,
         };
-        match &self.goal {
-            Goal::Compare(wanted) => Progress {
-                what: format!("Repeating the run {}", wanted.change.label()),
-                percent: (studied + repeated) / 3,
-                is_for_seeds: false,
-            },
-            Goal::Seeds => Progress {
-                what: format!("Trying {SEEDS} seeds"),
-                percent: (studied + tried * 100 + repeated) / (SEEDS + 1),
-                is_for_seeds: true,
-            },
+        Progress {
+            what: format!("Repeating the run {}", self.wanted.change.label()),
+            percent: (self.studied.get() + repeated) / 3,
         }
     }
 
-    /// Returns a link to the comparison that the job prepares; none if it tries seeds.
-    pub(super) fn link(&self) -> Option<Link> {
-        let Goal::Compare(wanted) = &self.goal else { return None };
+    /// Returns a link to the comparison that the job prepares.
+    pub(super) fn link(&self) -> Link {
         let mut link = self.source.link();
-        link.what_if = Some(wanted.clone());
-        Some(link)
+        link.what_if = Some(self.wanted.clone());
+        link
     }
 }
 
-/// Settles a repeat, and the original run if that is given.
-async fn settle(
-    script: Arc<Script>,
-    repeated: Repeated,
-    original: Option<Arc<Run>>,
-    meter: &Meter,
-) -> Box<Trial> {
+/// Settles the original run, whose script this is, and its repeat.
+async fn settle(run: &Run, script: &Script, repeated: Repeated, meter: &Meter) -> Box<SettledRuns> {
+    let original = SettledRun::new(run, &script.world, &script.lost_majorities, meter).await;
     let changed =
-        Judged::new(&repeated.run, &repeated.world, &repeated.lost_majorities, meter).await;
-    let original = match original {
-        Some(run) => Some(Judged::new(&run, &script.world, &script.lost_majorities, meter).await),
-        None => None,
-    };
-    Box::new(Trial { script, repeated, changed, original })
-}
-
-async fn start(
-    script: Arc<Script>,
-    change: Change,
-    meter: &Meter,
-) -> Result<(Arc<Script>, Repeat), String> {
-    Ok((Arc::clone(&script), Repeat::start(script, Some(&change), meter).await?))
+        SettledRun::new(&repeated.run, &repeated.world, &repeated.lost_majorities, meter).await;
+    Box::new(SettledRuns { original, changed, repeated })
 }

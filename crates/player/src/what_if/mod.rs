@@ -1,30 +1,21 @@
-//! What if…: a run beside the same run with one change, and the same run with 100 other seeds.
+//! What if…: a run beside the same run with one change.
 //!
-//! Each run is judged when it has settled, so that nothing that is only postponed counts as prevented.
+//! When both runs have settled, a [`Scoreboard`] shows their numbers.
 //!
 //! The page has one player, the one on the stage. [`WhatIf`] holds the others: the second run of the pair,
 //! and the user's own session while that is neither of the two, as in a lesson. It exchanges them with the
 //! one on the stage, and knows nothing of how they play.
 
-mod cause;
-mod compare;
-mod compare_reads;
-mod compare_times;
-mod difference;
-mod elections;
 mod job;
-mod judged;
 mod leads;
 mod menu;
 mod model;
-mod open_work;
 mod pair;
 mod remarks;
-mod seeds;
+mod scoreboard;
+mod settled;
 mod side_by_side;
 mod source;
-mod topics;
-mod verdict;
 
 use windtunnel_engine::world::results::Results;
 use windtunnel_engine::world::what_if::{CHANGES, Change};
@@ -32,20 +23,21 @@ use windtunnel_lesson::link::{Link, LinkedWhatIf, SceneRef};
 
 use super::player::Player;
 use super::player::command::PlayerCommand;
-use job::{Compared, Goal, Job, Outcome};
-use judged::Trial;
+use job::{Compared, Job, Outcome};
 use pair::{Pair, Parked};
-use seeds::SeedRuns;
 use source::Source;
 
 pub use menu::{MenuChoice, MenuRow, MenuTarget, WhatIfMenu};
-pub use model::{PairModel, Progress, SeedOutcome, SeedsModel, Verdict, WhatIfModel};
+pub use model::{PairModel, Progress, WhatIfModel};
 pub use pair::OnStage;
-pub use seeds::SEEDS;
+pub use scoreboard::{ScoreCell, ScoreRow, Scoreboard};
 pub use side_by_side::Still;
 
 /// The notice when an action ends a comparison.
 const COMPARISON_ENDED: &str = "You did something new, so the comparison has ended.";
+/// The same notice, if a lesson waits for the user's return.
+const NOT_SAVED: &str = "You did something new, so the comparison has ended. Nothing that you do in this run \
+    is saved: to go on with your own work, press Back to the original.";
 /// The reason why a run cannot be repeated while it has unapproved code from a link or a saved session.
 const NOT_APPROVED: &str =
     "It contains a program that you have not run on this page. Press Run first.";
@@ -55,7 +47,6 @@ const NOT_APPROVED: &str =
 pub struct WhatIf {
     job: Option<Job>,
     pair: Option<Pair>,
-    seed_runs: Option<SeedRuns>,
     /// The user's own session, while another one has taken its place.
     own_session: Option<Parked>,
     /// True if that session was playing when the user asked.
@@ -71,11 +62,9 @@ impl WhatIf {
             self.was_playing = stage.player.runner().is_showing();
         }
         stage.player.dispatch(PlayerCommand::Pause);
-        self.seed_runs = None;
         let source = self.original(stage.scene, stage.player);
         stage.player.dispatch(PlayerCommand::DismissNotice);
-        let goal = Goal::Compare(LinkedWhatIf { change, shows_changed: true, position: None });
-        self.start(stage, source, goal);
+        self.start(stage, source, LinkedWhatIf { change, shows_changed: true, position: None });
     }
 
     /// Begins to repeat the run with a change whose value the user has typed.
@@ -98,33 +87,11 @@ impl WhatIf {
     /// Begins to rebuild the pair of a link, if it has one.
     pub fn open_link(&mut self, stage: &mut OnStage<'_>, link: &Link) {
         if let Some(wanted) = link.what_if.clone() {
-            self.start(stage, Source::from_link(link), Goal::Compare(wanted));
+            self.start(stage, Source::from_link(link), wanted);
         }
     }
 
-    /// Begins to repeat the run on the stage with other seeds.
-    pub fn try_seeds(&mut self, stage: &mut OnStage<'_>) {
-        stage.player.dispatch(PlayerCommand::Pause);
-        let source = match &self.pair {
-            Some(pair) if pair.shows_changed && !pair.change.is_seed() => Ok(pair.changed.clone()),
-            _ => self.original(stage.scene, stage.player),
-        };
-        let position = stage.player.world().position();
-        self.seed_runs = source.clone().ok().map(|source| SeedRuns::new(source, position));
-        self.start(stage, source, Goal::Seeds);
-    }
-
-    /// Begins to compare the run whose seeds were tried with one of those.
-    pub fn open_seed(&mut self, stage: &mut OnStage<'_>, seed: u64) {
-        let Some(seed_runs) = &mut self.seed_runs else { return };
-        seed_runs.asked_at = None;
-        let source = seed_runs.source.clone();
-        let change = Change::seed(seed);
-        let goal = Goal::Compare(LinkedWhatIf { change, shows_changed: true, position: None });
-        self.start(stage, Ok(source), goal);
-    }
-
-    /// Stops the work. The seeds that were tried stay.
+    /// Stops the work.
     pub fn stop(&mut self) {
         self.job = None;
     }
@@ -204,16 +171,12 @@ impl WhatIf {
             // The user has begun to move through the run on the stage.
             pair.shows_both = false;
         }
-        let sources = [
-            self.pair.as_ref().map(Pair::shown),
-            self.job.as_ref().map(|job| &job.source),
-            self.seed_runs.as_ref().map(|seed_runs| &seed_runs.source),
-        ];
-        let Some(source) = sources.into_iter().flatten().next() else { return };
+        let of_job = self.job.as_ref().map(|job| &job.source);
+        let Some(source) = self.pair.as_ref().map(Pair::shown).or(of_job) else { return };
         if player.playback().playthrough().is_some() || source.is_played_by(player) {
             return;
         }
-        (self.job, self.seed_runs) = (None, None);
+        self.job = None;
         if let Some(pair) = self.pair.take() {
             for input in pair.inputs_to_resume(stage.player) {
                 stage.player.dispatch(PlayerCommand::ApplyInput(input));
@@ -221,7 +184,8 @@ impl WhatIf {
             if pair.shows_changed {
                 self.own_session.get_or_insert(pair.hidden);
             }
-            stage.player.dispatch(PlayerCommand::ShowNotice(COMPARISON_ENDED.to_owned()));
+            let notice = if self.is_stage_unsaved() { NOT_SAVED } else { COMPARISON_ENDED };
+            stage.player.dispatch(PlayerCommand::ShowNotice(notice.to_owned()));
         }
     }
 }
@@ -246,12 +210,11 @@ impl WhatIf {
 
     /// Returns the data that the page shows for the what-if.
     pub fn model(&self) -> WhatIfModel {
-        let tried = self.seed_runs.as_ref().map_or(0, SeedRuns::tried);
         WhatIfModel {
-            progress: self.job.as_ref().map(|job| job.progress(tried)),
+            progress: self.job.as_ref().map(Job::progress),
             pair: self.pair.as_ref().map(Pair::model),
-            seeds: if tried > 0 { self.seed_runs.as_ref().map(SeedRuns::model) } else { None },
             is_away: self.pair.is_none() && self.own_session.is_some(),
+            is_unsaved: self.is_stage_unsaved(),
         }
     }
 
@@ -263,7 +226,7 @@ impl WhatIf {
     /// Returns a link to the pair, if there is one. `player` is the one on the stage.
     pub fn link(&self, player: &Player) -> Option<Link> {
         let of_pair = self.pair.as_ref().map(|pair| pair.link(player.world().position()));
-        of_pair.or_else(|| self.job.as_ref()?.link())
+        of_pair.or_else(|| self.job.as_ref().map(Job::link))
     }
 
     /// Returns the session to save for a reload, if that is not the one on the stage: a lesson that waits,
@@ -278,6 +241,11 @@ impl WhatIf {
         own.or(original).map(|parked| (&parked.scene, &parked.player))
     }
 
+    /// Returns whether the user has acted in a run that is not the one to save.
+    fn is_stage_unsaved(&self) -> bool {
+        self.pair.is_none() && self.parked_session().is_some()
+    }
+
     fn original(&self, scene: &SceneRef, player: &Player) -> Result<Source, String> {
         let of_pair = self.pair.as_ref().map(|pair| Ok(pair.original.clone()));
         of_pair.unwrap_or_else(|| Source::from_player(scene, player))
@@ -286,15 +254,16 @@ impl WhatIf {
 
 /// The work.
 impl WhatIf {
-    fn start(&mut self, stage: &mut OnStage<'_>, source: Result<Source, String>, goal: Goal) {
-        let change = match &goal {
-            Goal::Compare(wanted) => Some(wanted.change.clone()),
-            Goal::Seeds => self.seed_runs.as_ref().and_then(SeedRuns::next_change),
-        };
+    fn start(
+        &mut self,
+        stage: &mut OnStage<'_>,
+        source: Result<Source, String>,
+        wanted: LinkedWhatIf,
+    ) {
         self.job = None;
         match source {
             Ok(source) if source.is_approved(stage.player.workers_mut()) => {
-                self.job = change.map(|change| Job::new(source, goal, change, stage.player));
+                self.job = Some(Job::new(source, wanted, stage.player));
             }
             Ok(_) => show_cannot_repeat(stage, NOT_APPROVED),
             Err(why) => show_cannot_repeat(stage, &why),
@@ -308,26 +277,16 @@ impl WhatIf {
     }
 
     fn continue_job(&mut self, stage: &mut OnStage<'_>, mut job: Job) -> Result<(), String> {
-        match (job.run_slice(stage.player.workers_mut())?, job.goal.clone()) {
-            (Outcome::Judged(trial), Goal::Seeds) => {
-                let Some(seed_runs) = &mut self.seed_runs else { return Ok(()) };
-                seed_runs.add(&trial);
-                let Some(change) = seed_runs.next_change() else { return Ok(()) };
-                job.repeat(trial.script, change);
+        match job.run_slice(stage.player.workers_mut())? {
+            Outcome::Working => {}
+            Outcome::Settled(runs) => {
+                let original = job.source.continued(runs.original.run.clone());
+                job.open(*runs, !self.has_session_of(&original, stage));
             }
-            (Outcome::Judged(trial), Goal::Compare(wanted)) => {
-                let Trial { repeated, changed, original: Some(original), .. } = *trial else {
-                    return Ok(());
-                };
-                let settled = job.source.continued(original.run.clone());
-                let needs_original = !self.has_session_of(&settled, stage);
-                job.open(wanted, repeated, [original, changed], needs_original);
-            }
-            (Outcome::Compared(compared), Goal::Compare(wanted)) => {
-                self.show_pair(stage, *compared, &wanted);
+            Outcome::Compared(compared) => {
+                self.show_pair(stage, *compared, &job.wanted);
                 return Ok(());
             }
-            (Outcome::Working | Outcome::Compared(_), _) => {}
         }
         self.job = Some(job);
         Ok(())

@@ -8,10 +8,11 @@ use windtunnel_engine::world::what_if::{Change, Repeated, Run};
 use windtunnel_engine::world::{Input, World};
 use windtunnel_lesson::link::{Link, LinkedWhatIf, SceneRef};
 
-use super::judged::Judged;
 use super::model::PairModel;
+use super::remarks;
+use super::scoreboard::Scoreboard;
+use super::settled::SettledRun;
 use super::source::Source;
-use super::{remarks, verdict};
 use crate::player::command::PlayerCommand;
 use crate::player::{self, Opened, Player, Status};
 
@@ -62,11 +63,11 @@ impl Parked {
 pub(super) struct Pair {
     /// The original run, which other changes are applied to.
     pub(super) original: Source,
-    /// The changed run, which other seeds are tried for.
-    pub(super) changed: Source,
-    /// Both of these up to the moments that were judged, as the stage plays them.
-    judged: [Source; 2],
-    pub(super) change: Change,
+    /// The changed run.
+    changed: Source,
+    /// Both of these up to the moments at which they have settled, as the stage plays them.
+    settled: [Source; 2],
+    change: Change,
     pub(super) shows_changed: bool,
     /// See [`PairModel::shows_both`].
     pub(super) shows_both: bool,
@@ -85,43 +86,35 @@ impl Pair {
         original: Source,
         wanted: LinkedWhatIf,
         repeated: Repeated,
-        judged: [Judged; 2],
+        runs: [SettledRun; 2],
         meter: &Meter,
     ) -> Result<Self, String> {
-        let sides = judged.each_ref();
+        let sides = runs.each_ref();
         let change = wanted.change;
-        let mut notes = remarks::following_settings(&change, sides);
-        notes.extend(remarks::short_ack_wait(&change, sides[1]));
-        notes.extend(remarks::hit_servers(&repeated.remarks));
-        notes.push(change.caveat().to_owned());
-        let mut remarks = remarks::for_actions(&original.run, &repeated.remarks);
-        // Another seed is meant to have other leaders.
-        if !change.is_seed() {
-            remarks.extend(remarks::other_leaders(&repeated.other_leaders));
-        }
-        remarks.extend(remarks::stopped_apps(sides));
+        let scoreboard = Scoreboard::new(sides);
         let model = PairModel {
             names: [original.name.clone(), change.label()],
             settings: settings(&change, &original.run),
-            alerts: sides.map(Judged::alert),
             shows_both: false,
             shows_changed: false,
             end: original.run.end,
-            verdict: verdict::judge(&change, sides, &repeated.remarks),
-            note: notes.join(" ").trim().to_owned(),
-            remarks,
+            refusal: remarks::refusal(&repeated.remarks),
+            is_same: !scoreboard.has_difference() && !remarks::has_failure(&repeated.remarks),
+            scoreboard,
+            remarks: remarks::all(&change, &original.run, &repeated, sides),
+            note: change.row().map_or("", |kind| kind.note),
         };
         let changed = Source::new(change.label(), repeated.run);
-        let [before, after] = judged;
+        let [before, after] = runs;
         let results = [before.results, after.results];
-        let judged = [original.continued(before.run), changed.continued(after.run)];
+        let settled = [original.continued(before.run), changed.continued(after.run)];
         let position = if wanted.shows_changed { wanted.position } else { None };
-        let position = position.unwrap_or(judged[1].run.end);
-        let hidden = Parked::open(&judged[1], position, meter).await?;
+        let position = position.unwrap_or(settled[1].run.end);
+        let hidden = Parked::open(&settled[1], position, meter).await?;
         Ok(Self {
             original,
             changed,
-            judged,
+            settled,
             change,
             shows_changed: false,
             shows_both: wanted.position.is_none(),
@@ -134,7 +127,7 @@ impl Pair {
 
     /// Returns the run on the stage.
     pub(super) const fn shown(&self) -> &Source {
-        let [original, changed] = &self.judged;
+        let [original, changed] = &self.settled;
         if self.shows_changed { changed } else { original }
     }
 

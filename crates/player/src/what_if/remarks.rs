@@ -1,17 +1,54 @@
-//! The remarks on other differences between two runs, beside the change that was asked for and its outcome.
+//! The sentences beside the scoreboard: the server's refusal, what else had to change, and the actions that
+//! failed or no longer apply.
 
-use windtunnel_engine::client::Behaviour;
-use windtunnel_engine::world::results::Count;
 use windtunnel_engine::world::what_if::{
-    CHANGES, Change, OtherLeader, Remark, RemarkKind, Run, Target, Value, kinds,
+    CHANGES, Change, Configured, OtherLeader, Remark, RemarkKind, Repeated, Run,
 };
 use windtunnel_view::base::format;
 use windtunnel_view::text::caption::describe_input;
 
-use super::judged::{Judged, Sides};
+use super::settled::SettledRun;
+
+/// The sentence for all actions that have followed a role to another process.
+const MOVED: &str = "Some actions apply to other servers or apps, which have the same roles here.";
+
+/// Returns the sentence about the first stream or consumer that the server refuses.
+pub(super) fn refusal(remarks: &[Remark]) -> Option<String> {
+    remarks.iter().find_map(|remark| {
+        let RemarkKind::Refused { configured, why } = &remark.kind else { return None };
+        let what = match configured {
+            Configured::Stream(name) => format!("the configuration of {name}"),
+            Configured::Consumer { name: Some(name), .. } => format!("the consumer {name}"),
+            Configured::Consumer { stream, name: None } => format!("a consumer of {stream}"),
+        };
+        Some(format!("The server refuses {what}: “{why}”."))
+    })
+}
+
+/// Returns whether a request fails only in the changed run.
+pub(super) fn has_failure(remarks: &[Remark]) -> bool {
+    remarks.iter().any(|it| matches!(it.kind, RemarkKind::Failed(_) | RemarkKind::Refused { .. }))
+}
+
+/// Returns all other sentences. `runs` are the original and the changed run, settled.
+pub(super) fn all(
+    change: &Change,
+    original: &Run,
+    repeated: &Repeated,
+    runs: [&SettledRun; 2],
+) -> Vec<String> {
+    let mut sentences = following_settings(change, runs);
+    sentences.extend(hit_servers(&repeated.remarks));
+    sentences.extend(for_actions(original, &repeated.remarks));
+    // Another seed is meant to have other leaders.
+    if !change.is_seed() {
+        sentences.extend(other_leaders(&repeated.other_leaders));
+    }
+    sentences
+}
 
 /// Returns a sentence for each other setting of the target that has followed the change.
-pub(super) fn following_settings(change: &Change, sides: Sides<'_>) -> Vec<String> {
+fn following_settings(change: &Change, sides: [&SettledRun; 2]) -> Vec<String> {
     let mut sentences = Vec::new();
     let [before, after] = sides.map(|side| &side.run.topology.clusters);
     for (old, new) in before.iter().zip(after).filter(|(old, new)| old.servers != new.servers) {
@@ -35,29 +72,8 @@ pub(super) fn following_settings(change: &Change, sides: Sides<'_>) -> Vec<Strin
     sentences
 }
 
-/// Returns the warning that a new ack wait is shorter than a worker's task, if this run does not show that.
-pub(super) fn short_ack_wait(change: &Change, changed: &Judged) -> Option<String> {
-    let Value::Number(wait) = change.value else { return None };
-    if change.kind != kinds::ACK_WAIT.name || changed.count(Count::DoneTwice) > 0 {
-        return None;
-    }
-    let target = Target::parse(&change.target)?;
-    changed.world.clients().find_map(|(.., client)| {
-        let Behaviour::Worker(worker) = &**client.app()?.behaviour() else { return None };
-        let uses_target =
-            worker.stream == target.stream && Some(&*worker.consumer) == target.consumer;
-        if !uses_target || worker.in_progress.is_some() || worker.processing.0 <= wait {
-            return None;
-        }
-        Some(format!(
-            "A task can take {}, so a free worker could get it meanwhile, and do it too.",
-            format::brief(worker.processing)
-        ))
-    })
-}
-
 /// Returns the sentence that names the streams whose first leader differs, although that was not asked for.
-pub(super) fn other_leaders(others: &[OtherLeader]) -> Option<String> {
+fn other_leaders(others: &[OtherLeader]) -> Option<String> {
     let clause = |OtherLeader { stream, original, changed }: &OtherLeader| {
         format!("{changed} leads {stream} at first (originally {original})")
     };
@@ -65,21 +81,8 @@ pub(super) fn other_leaders(others: &[OtherLeader]) -> Option<String> {
     (!clauses.is_empty()).then(|| format!("In the changed run, {}.", format::list(&clauses)))
 }
 
-/// Returns the sentence about the apps that were stopped so that the runs could settle, if any were.
-pub(super) fn stopped_apps(sides: Sides<'_>) -> Option<String> {
-    let mut apps: Vec<String> = sides.iter().flat_map(|side| side.stopped_apps.clone()).collect();
-    apps.sort();
-    apps.dedup();
-    let verb = match apps.len() {
-        0 => return None,
-        1 => "is",
-        _ => "are",
-    };
-    Some(format!("To let both runs settle, {} {verb} stopped at the end.", format::list(&apps)))
-}
-
 /// Returns the sentence that names the servers which a change has chosen by their roles.
-pub(super) fn hit_servers(remarks: &[Remark]) -> Option<String> {
+fn hit_servers(remarks: &[Remark]) -> Option<String> {
     let hit = remarks.iter().filter_map(|remark| match &remark.kind {
         RemarkKind::Redirected(name) => Some(name.split_once('/')?.1.to_owned()),
         _ => None,
@@ -90,10 +93,11 @@ pub(super) fn hit_servers(remarks: &[Remark]) -> Option<String> {
 }
 
 /// Returns a sentence for each action that went another way, each once. Those that did not happen come first.
-pub(super) fn for_actions(original: &Run, remarks: &[Remark]) -> Vec<String> {
+fn for_actions(original: &Run, remarks: &[Remark]) -> Vec<String> {
     let mut remarks: Vec<&Remark> = remarks.iter().collect();
     remarks.sort_by_key(|remark| matches!(remark.kind, RemarkKind::Moved(_)));
     let mut sentences: Vec<String> = Vec::new();
+    let mut has_refusal = false;
     for remark in remarks {
         let input = remark.action.and_then(|action| original.inputs.get(action));
         let action = input.map_or_else(
@@ -102,21 +106,20 @@ pub(super) fn for_actions(original: &Run, remarks: &[Remark]) -> Vec<String> {
         );
         let sentence = match &remark.kind {
             RemarkKind::Skipped(why) => format!("{action} no longer applies: {why}."),
-            RemarkKind::Failed(why) | RemarkKind::Refused { why, .. } => {
-                format!("{action} fails: {why}.")
+            RemarkKind::Failed(why) => format!("{action} fails: {why}."),
+            // The first has a sentence of its own.
+            RemarkKind::Refused { .. } if !has_refusal => {
+                has_refusal = true;
+                continue;
             }
+            RemarkKind::Refused { why, .. } => format!("{action} fails: {why}."),
             RemarkKind::NeedlessRetry => {
                 format!("{action} is not repeated, because it gets its ack.")
             }
             RemarkKind::Redirected(_) => continue,
             RemarkKind::Overridden => format!("{action} no longer changes this setting."),
             RemarkKind::OtherLibrary(change) => change.to_string(),
-            RemarkKind::Moved(input) => {
-                format!(
-                    "{action} becomes “{}”: the roles are different here.",
-                    describe_input(input)
-                )
-            }
+            RemarkKind::Moved(_) => MOVED.to_owned(),
         };
         if !sentences.contains(&sentence) {
             sentences.push(sentence);

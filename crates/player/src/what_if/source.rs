@@ -30,7 +30,7 @@ impl Source {
         Self { name, run: Arc::new(run.without_replies()), whole: Arc::new(run), scene }
     }
 
-    /// Returns the current branch of a player, to its end. For a demonstration that is all of it, however
+    /// Returns the current branch of a player, to its end. For a talk that is all of it, however
     /// much was shown: "what if it were R1?" can be asked at any time.
     pub(super) fn from_player(scene: &SceneRef, player: &Player) -> Result<Self, String> {
         if let Some(story) = player.whole_story() {
@@ -67,11 +67,6 @@ impl Source {
     /// Returns a link to its end.
     pub(super) fn link(&self) -> Link {
         Link::up_to(self.scene.clone(), &self.whole.inputs, self.run.end)
-    }
-
-    /// Returns whether it has a change already.
-    pub(super) fn is_changed(&self) -> bool {
-        self.name != ORIGINAL
     }
 
     /// Returns whether it begins in this scene.

@@ -1,14 +1,18 @@
 //! The pair, as the page uses it.
 
+use std::sync::Arc;
+
 use windtunnel_engine::client::Behaviour;
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::world::faults::CRASH;
-use windtunnel_engine::world::results::Count;
+use windtunnel_engine::world::results::{Count, Downtime};
+use windtunnel_engine::world::what_if::Change;
 use windtunnel_engine::world::{ClusterId, Input};
+use windtunnel_lesson::Lesson;
 use windtunnel_lesson::link::{Link, SceneRef};
 use windtunnel_view::LayoutHints;
 
-use super::{OnStage, SEEDS, WhatIf, WhatIfMenu};
+use super::{OnStage, WhatIf, WhatIfMenu};
 use crate::{Player, PlayerCommand};
 
 struct Page {
@@ -21,6 +25,12 @@ impl Page {
     fn new() -> Self {
         let player = Player::for_scene("one-order").unwrap();
         Self { scene: SceneRef::Named("one-order".to_owned()), player, what_if: WhatIf::default() }
+    }
+
+    fn for_lesson(file: &str, text: &str) -> Self {
+        let player = Player::for_lesson(Arc::new(Lesson::parse(file, text).unwrap())).unwrap();
+        let scene = SceneRef::Own(Box::new(player.world().topology().clone()));
+        Self { scene, player, what_if: WhatIf::default() }
     }
 
     /// Returns a page on which an order was published, and the leader was killed.
@@ -74,7 +84,7 @@ fn the_stage_switches_between_the_runs_and_ends_with_the_own_one() {
     let inputs = page.player.playback().inputs().to_vec();
     page.choose("R1");
     let pair = page.what_if.model().pair.unwrap();
-    assert!(pair.shows_both && pair.verdict.headline.contains("has stopped"), "{pair:?}");
+    assert!(pair.shows_both && pair.scoreboard.has_difference(), "{pair:?}");
     assert_eq!((pair.shows_changed, page.replicas()), (true, 1));
     assert_eq!(page.player.world().position(), pair.end);
     page.command(WhatIf::switch);
@@ -84,16 +94,6 @@ fn the_stage_switches_between_the_runs_and_ends_with_the_own_one() {
     assert_eq!(page.replicas(), 3, "only one thing is changed");
     page.command(WhatIf::end);
     assert_eq!((page.what_if.model().pair, page.player.playback().inputs()), (None, &*inputs));
-}
-
-#[test]
-fn a_what_if_says_that_a_flush_costs_nothing_in_the_simulation() {
-    let mut page = Page::after_a_kill();
-    let mut says_so = |label| {
-        page.choose(label);
-        page.what_if.model().pair.unwrap().note.contains("a flush takes no time")
-    };
-    assert_eq!([says_so("always"), says_so("memory")], [true, false]);
 }
 
 #[test]
@@ -121,20 +121,38 @@ fn a_share_link_restores_both_compared_runs() {
 }
 
 #[test]
-fn seeds_are_counted_for_the_run_on_the_stage_and_lead_into_one() {
+fn the_link_of_an_earlier_version_to_another_seed_still_opens() {
     let mut page = Page::after_a_kill();
     page.choose("R1");
-    page.command(WhatIf::try_seeds);
-    let mut seeds = page.what_if.model().seeds.unwrap();
-    assert_eq!(seeds.title, "Other seeds, with R1: all these runs end alike.");
-    assert!(seeds.answer().text().contains("is killed” came up to"), "{}", seeds.answer().text());
-    let first = seeds.outcomes.remove(0);
-    let all = format!("A message was only on unreachable servers in {SEEDS} of {SEEDS} runs.");
-    assert_eq!(first.sentence, all);
-    page.command(|what_if, stage| what_if.open_seed(stage, first.seed));
-    assert_eq!((page.player.world().topology().seed, page.replicas()), (first.seed, 1));
-    page.command(WhatIf::end);
-    assert_eq!((page.player.world().topology().seed, page.replicas()), (42, 3));
+    let mut link = page.what_if.link(&page.player).unwrap();
+    link.what_if.as_mut().unwrap().change = Change::seed(43);
+    let mut other = Page::new();
+    other.command(|what_if, stage| what_if.open_link(stage, &link));
+    assert_eq!(other.what_if.model().pair.unwrap().settings, ["seed 42", "seed 43"]);
+    assert_eq!(other.player.world().topology().seed, 43);
+}
+
+#[test]
+fn the_user_hears_that_actions_in_the_what_if_of_a_lesson_are_not_saved() {
+    let mut page =
+        Page::for_lesson("demos/power-cut.md", include_str!("../../../../demos/power-cut.md"));
+    page.choose("R1");
+    assert!(!page.what_if.model().is_unsaved);
+    page.dispatch(PlayerCommand::ApplyInput(CRASH.at("us-east/n1")));
+    assert!(page.what_if.model().is_unsaved);
+    assert_eq!(page.player.view_model().notice.as_deref(), Some(super::NOT_SAVED));
+}
+
+#[test]
+fn a_presented_lesson_compares_its_whole_story_from_its_first_slide() {
+    let text = include_str!("../../../../lessons/a-rolling-upgrade.md");
+    let mut page = Page::for_lesson("lessons/a-rolling-upgrade.md", text);
+    assert!(page.player.whole_story().is_none(), "a learner compares the steps so far");
+    page.dispatch(PlayerCommand::SetHints(LayoutHints { is_talk: true, ..LayoutHints::default() }));
+    assert!(!page.player.is_preparing_talk());
+    page.choose("R1");
+    let [(_, original), _] = page.what_if.results().unwrap();
+    assert!(original.longest(Downtime::NoLeader) > Span::secs(12), "the outage of the last step");
 }
 
 #[test]
@@ -160,7 +178,7 @@ fn both_outcomes_are_shown_where_they_fit_until_the_user_moves_in_one() {
 }
 
 #[test]
-fn a_publisher_that_was_stopped_for_the_verdict_goes_on_after_the_comparison() {
+fn a_publisher_that_was_stopped_to_settle_a_run_goes_on_after_the_comparison() {
     let mut page = Page::new();
     page.dispatch(PlayerCommand::SetReducedMotion(true));
     let behaviour = Behaviour::Publisher(Box::default());

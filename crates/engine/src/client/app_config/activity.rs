@@ -27,6 +27,9 @@ pub enum AppTimer {
 pub struct Counters {
     /// Messages published, each counted once, without retries.
     pub published: u64,
+    /// Messages that an endless publisher left out, because it was still busy with an earlier one when they
+    /// were due.
+    pub skipped: u64,
     /// Publishes that the stream acknowledged.
     pub acked: u64,
     /// Messages received.

@@ -1,6 +1,6 @@
 //! The app of a publisher: it publishes messages at a steady rate.
 
-use crate::client::app_config::{Activity, AppTimer, Counters, Publisher};
+use crate::client::app_config::{Activity, AppTimer, Behaviour, Counters, Publisher};
 use crate::client::publish::is_error;
 use crate::client::{Call, Context, Draft, OpId, Outcome, template};
 use crate::kernel::{Span, Time};
@@ -15,6 +15,9 @@ const RETRIES: u32 = 2;
 pub(super) struct PublisherState {
     /// The time of the last publish.
     last: Option<Time>,
+    /// The time at which the next message would be due if none had ever waited; none unless the publisher
+    /// runs without a limit.
+    scheduled: Option<Time>,
     next: Option<PendingTimer>,
     /// The operation it waits for.
     open: Option<OpId>,
@@ -54,7 +57,11 @@ pub(super) type RunningPublisher<'a> = Running<'a, PublisherState, Publisher>;
 
 impl RunningPublisher<'_> {
     /// Starts it, or applies changed settings: the next message is due a whole interval after the last.
-    fn reconfigure(&mut self, cx: &mut Context<'_>) {
+    fn reconfigure(&mut self, cx: &mut Context<'_>, before: Option<&Behaviour>) {
+        if let Some(Behaviour::Publisher(before)) = before {
+            self.skip_overdue(cx.now(), before.every);
+        }
+        self.state.scheduled = None;
         PendingTimer::cancel(&mut self.state.next, cx);
         self.state.is_due = false;
         if !self.settings.running {
@@ -64,11 +71,22 @@ impl RunningPublisher<'_> {
             Some(last) => (last + self.settings.every).since(cx.now()),
             None => Span::ZERO,
         };
+        if self.settings.limit.is_none() {
+            self.state.scheduled = Some(cx.now() + wait);
+        }
         if wait == Span::ZERO {
             self.publish_next(cx);
         } else {
             self.publish_after(cx, wait);
         }
+    }
+
+    /// Counts the intervals that have passed without their message, and moves the schedule past them.
+    fn skip_overdue(&mut self, now: Time, every: Span) {
+        let Some(scheduled) = &mut self.state.scheduled else { return };
+        let intervals = now.since(*scheduled).0.checked_div(every.0).unwrap_or(0);
+        self.counters.skipped += intervals;
+        *scheduled += Span(intervals * every.0);
     }
 
     fn publish_after(&mut self, cx: &mut Context<'_>, wait: Span) {
@@ -77,7 +95,7 @@ impl RunningPublisher<'_> {
 
     pub(super) fn on_event(&mut self, cx: &mut Context<'_>, event: &AppEvent) {
         match event {
-            AppEvent::Configured(_) => self.reconfigure(cx),
+            AppEvent::Configured(before) => self.reconfigure(cx, before.as_deref()),
             AppEvent::AppTimer(AppTimer::Publish, number) => {
                 if PendingTimer::fired(&mut self.state.next, *number) {
                     self.publish_next(cx);
@@ -100,6 +118,9 @@ impl RunningPublisher<'_> {
             return;
         }
         let message = to_resend.or_else(|| {
+            let every = self.settings.every;
+            self.skip_overdue(cx.now(), every);
+            self.state.scheduled = self.state.scheduled.map(|scheduled| scheduled + every);
             self.counters.published += 1;
             self.settings.message(self.client.name(), self.counters.published, cx)
         });

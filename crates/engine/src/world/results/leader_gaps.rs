@@ -40,7 +40,7 @@ impl LeaderGaps {
         for stream in previously_led.iter().flatten().map(key) {
             if subjects.has(&stream) && !self.is_led(world, &stream) {
                 let gap = Period::begin(stream.name.clone(), HistoryPoint::now(world));
-                self.open.entry(stream).or_insert(gap);
+                self.open.entry(stream).or_insert(Period { jetstream: Some(jetstream), ..gap });
             }
         }
     }

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use crate::kernel::{Span, Time};
+use crate::world::JetStreamId;
 
 use super::HistoryPoint;
 
@@ -50,6 +51,8 @@ impl Downtime {
 pub struct Period {
     /// The name of the stream. Empty for publishes to a subject that no stream has had.
     pub stream: Arc<str>,
+    /// The JetStream of a stream without a leader; `None` for failed publishes.
+    pub jetstream: Option<JetStreamId>,
     /// The name of the application whose publishes failed; `None` for a time without a leader.
     pub client: Option<Arc<str>>,
     /// The loss of the leader, or the first publish that failed or had to wait for a connection.
@@ -62,7 +65,7 @@ pub struct Period {
 
 impl Period {
     pub(super) const fn begin(stream: Arc<str>, from: HistoryPoint) -> Self {
-        Self { stream, client: None, from, to: from.at, is_over: false }
+        Self { stream, jetstream: None, client: None, from, to: from.at, is_over: false }
     }
 
     /// Returns the virtual time from its beginning to its end.

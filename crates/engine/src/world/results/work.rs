@@ -1,6 +1,7 @@
 //! The work on a message: each time that a client has finished it, and each consumer that has given it up.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 use crate::kernel::{ProcId, Span, Time};
 
@@ -69,6 +70,11 @@ impl TrackedMessage {
             first_finishes.entry(&finish.consumer).or_insert(finish.moment.at);
         }
         first_finishes.into_values().map(|at| at.since(self.published.at)).collect()
+    }
+
+    /// Returns the consumers whose clients have finished it, each as its stream and its name.
+    pub fn done_by(&self) -> BTreeSet<(&StreamKey, &Arc<str>)> {
+        self.completions().map(|it| (&it.consumer.stream, &it.consumer.name)).collect()
     }
 
     /// Returns the first finish that repeats another for the same consumer. Crashes alone do not count: a

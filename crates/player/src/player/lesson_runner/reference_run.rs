@@ -98,10 +98,14 @@ impl LessonRunner {
 
     /// Returns whether the learner has acted, and something is left to be played ahead.
     pub(crate) fn needs_playing_ahead(&self) -> bool {
-        let has_reference = self.reference.as_ref().is_none_or(|run| run.autoplay.is_over());
         let has_result = self.trial.as_ref().is_none_or(|trial| trial.fails_in.is_some());
         self.active.as_ref().is_some_and(|active| active.learner_acted)
-            && !(has_reference && has_result)
+            && (self.has_unplayed_reference() || !has_result)
+    }
+
+    /// Returns whether there is a reference run that has not been played to its end.
+    pub(crate) fn has_unplayed_reference(&self) -> bool {
+        self.reference.as_ref().is_some_and(|run| !run.autoplay.is_over())
     }
 
     /// Returns all of the reference run, once it has been played to its end.

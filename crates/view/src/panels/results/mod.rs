@@ -10,7 +10,7 @@ mod tests;
 use windtunnel_engine::kernel::{Span, Time};
 use windtunnel_engine::world::results::{Count, Downtime, Period, Results};
 
-use crate::base::format::{self, brief, grouped};
+use crate::base::format::{self, grouped, spoken};
 
 pub use axis::TimeAxis;
 pub use chart::{Chart, ChartKind};
@@ -101,7 +101,7 @@ pub struct CountRow {
 /// The value of a count in one run.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct CountCell {
-    /// The value: "1,284", "ORDERS: 5.2 s".
+    /// The value: "1,284", "ORDERS: 4.2 s".
     pub text: String,
     /// True if it says that something went wrong.
     pub is_trouble: bool,
@@ -238,10 +238,10 @@ impl Runs {
     }
 }
 
-/// Returns the length of a period, without digits that nobody cares about: "5.2 s", or "5 s so far" if a
+/// Returns the length of a period, without digits that nobody cares about: "4.2 s", or "5 s so far" if a
 /// stream still has no leader, or "at least 5 s" if no publish has had an answer since.
 pub fn period_length(period: &Period) -> String {
-    let length = brief(Span::millis(period.length().as_millis().max(1)));
+    let length = spoken(period.length().max(Span::millis(1)));
     match period.client {
         _ if period.is_over => length,
         Some(_) => format!("at least {length}"),

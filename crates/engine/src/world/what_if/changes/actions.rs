@@ -21,7 +21,7 @@ pub static ACTION_GAP: ChangeKind = ChangeKind {
     value_type: ValueType::Time { range: Span::millis(1)..=Span::secs(600), zero: Some(NO_WAIT) },
     ready: &[NO_WAIT, "30 s", "3 min"],
     label: |value| format!("with {value} before that step"),
-    caveat: |_| "",
+    note: "",
     scope: Scope::Run { subject, visit: set_gap },
 };
 
@@ -32,7 +32,7 @@ pub static ACTION: ChangeKind = ChangeKind {
     value_type: ValueType::Choice(&["left out"]),
     ready: &["left out"],
     label: |_| "without that step".to_owned(),
-    caveat: |_| "",
+    note: "",
     scope: Scope::Run { subject, visit: leave_out },
 };
 

@@ -19,7 +19,7 @@ pub static RETRIES: ChangeKind = ChangeKind {
         "1" => "with 1 retry".to_owned(),
         _ => format!("with {value} retries"),
     },
-    caveat: |_| "",
+    note: "A retry can get a missing ack. Without a message ID, it can also store the message twice.",
     scope: Scope::Run { subject: |_, app| app.to_owned(), visit: visit_retries },
 };
 
@@ -30,7 +30,8 @@ pub static TIMEOUT: ChangeKind = ChangeKind {
     value_type: ValueType::Time { range: Span::millis(1)..=Span::secs(120), zero: None },
     ready: &["1 s", "30 s"],
     label: |value| format!("with a timeout of {value}"),
-    caveat: |_| "",
+    note: "A long timeout outlasts more delays, but blocks the publisher for longer if no answer comes. \
+        After a timeout, the message may or may not be stored.",
     scope: Scope::Run { subject: |_, _| "all publishers".to_owned(), visit: visit_timeout },
 };
 
@@ -41,7 +42,8 @@ pub static PROCESSING: ChangeKind = ChangeKind {
     value_type: ValueType::Time { range: Span::millis(1)..=Span::secs(120), zero: None },
     ready: &["1 s", "10 s", "1 min"],
     label: |value| format!("with {value} for a task"),
-    caveat: |_| "",
+    note: "A task that takes longer than the ack wait can be delivered again, unless its worker reports \
+        progress.",
     scope: Scope::Run { subject: |_, app| app.to_owned(), visit: visit_processing },
 };
 
@@ -58,7 +60,8 @@ pub static IN_PROGRESS: ChangeKind = ChangeKind {
             format!("with a progress report every {value}")
         }
     },
-    caveat: |_| "",
+    note: "A progress report restarts the ack wait, so it helps only if it comes before that ends. A \
+        stuck worker that keeps reporting never gives its task back.",
     scope: Scope::Run { subject: |_, _| "all workers".to_owned(), visit: visit_in_progress },
 };
 
@@ -75,7 +78,8 @@ pub static NAK_DELAY: ChangeKind = ChangeKind {
             format!("with naks delayed by {value}")
         }
     },
-    caveat: |_| "",
+    note: "A delay gives a failing service time to recover, but later messages can overtake the delayed \
+        one.",
     scope: Scope::Run { subject: |_, _| "all naks".to_owned(), visit: visit_nak_delay },
 };
 
@@ -86,7 +90,8 @@ pub static BATCH: ChangeKind = ChangeKind {
     value_type: ValueType::Count(1..=100),
     ready: &["1", "5"],
     label: |value| format!("with batches of {value}"),
-    caveat: |_| "",
+    note: "A larger batch saves requests, but the ack wait of its messages runs while they queue at the \
+        worker.",
     scope: Scope::Run { subject: |_, _| "all workers".to_owned(), visit: visit_batch },
 };
 
@@ -97,7 +102,8 @@ pub static FAILURE: ChangeKind = ChangeKind {
     value_type: ValueType::Choice(&["crash", "nak", "term"]),
     ready: &["crash", "nak", "term"],
     label: |value| format!("with a {value} for a failed task"),
-    caveat: |_| "",
+    note: "A crash leaves the task to the ack wait, and a nak asks for it again. A term drops it for \
+        good, even if another attempt would have succeeded.",
     scope: Scope::Run { subject: |_, _| "all workers".to_owned(), visit: visit_failure },
 };
 
@@ -108,7 +114,7 @@ pub static SERVER: ChangeKind = ChangeKind {
     value_type: ValueType::Choice(&FIRST_SERVERS),
     ready: &["n1", "n2", "n3"],
     label: |value| format!("with the app on {value}"),
-    caveat: |_| "",
+    note: "Any server can fail or be cut off, so no choice of server is safe in general.",
     scope: Scope::Run { subject: |_, app| app.to_owned(), visit: visit_server },
 };
 

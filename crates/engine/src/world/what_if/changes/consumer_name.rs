@@ -18,7 +18,8 @@ pub static CONSUMER_NAME: ChangeKind = ChangeKind {
     value_type: ValueType::Choice(&["a name of its own"]),
     ready: &["a name of its own"],
     label: |_| "with different consumer names".to_owned(),
-    caveat: |_| "",
+    note: "If a stream and its consumer have the same names in two domains, an ack for one consumer can \
+        also reach the other.",
     scope: Scope::Run {
         subject: |run, target| Target::parse(target).map(|it| it.describe(run)).unwrap_or_default(),
         visit,

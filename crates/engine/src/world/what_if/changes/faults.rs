@@ -21,7 +21,7 @@ pub static FAULT: ChangeKind = ChangeKind {
     value_type: ValueType::Choice(&["left out"]),
     ready: &["left out"],
     label: |_| "without that fault".to_owned(),
-    caveat: |_| "",
+    note: "",
     scope: Scope::Run { subject, visit: leave_out },
 };
 
@@ -32,7 +32,7 @@ pub static FAULT_LENGTH: ChangeKind = ChangeKind {
     value_type: LENGTH,
     ready: &["1 s", "10 s", "3 min"],
     label: |value| format!("with the fault healed after {value}"),
-    caveat: |_| "The other actions do not move with it, so they can now come before or after its end.",
+    note: "The other actions do not move with the fault, so they can now come before or after its end.",
     scope: Scope::Run { subject, visit: set_length },
 };
 
@@ -43,7 +43,8 @@ pub static FREEZE: ChangeKind = ChangeKind {
     value_type: LENGTH,
     ready: &["1 s", "10 s", "1 min"],
     label: |value| format!("with a freeze of {value} instead"),
-    caveat: |_| "",
+    note: "A frozen process keeps its memory, and continues when the others may have moved on without \
+        it.",
     scope: Scope::Run { subject, visit: freeze },
 };
 
@@ -54,7 +55,8 @@ pub static FAULT_KIND: ChangeKind = ChangeKind {
     value_type: ValueType::Choice(&["crash", "shutdown", "power cut", "disk loss"]),
     ready: &["crash", "shutdown", "power cut", "disk loss"],
     label: |value| format!("with a {value} instead"),
-    caveat: |_| "",
+    note: "A crash keeps what was written to files, a power cut loses what was not flushed, and a disk \
+        loss erases everything. Only a shutdown lets a leader hand over.",
     scope: Scope::Run { subject, visit: set_kind },
 };
 
@@ -77,12 +79,8 @@ pub static FAULT_VICTIM: ChangeKind = ChangeKind {
         "all servers",
     ],
     label: |value| format!("with the fault on {value}"),
-    caveat: |value| match value {
-        "the leader and a follower" | "two followers" => {
-            "If two of three replicas lose data and elect one of them, acked messages can be lost."
-        }
-        _ => "",
-    },
+    note: "If a majority of the replicas lose data and elect one of them, acknowledged messages can be \
+        lost. Who is elected is a matter of chance, so one run without a loss proves nothing.",
     scope: Scope::Run { subject, visit: set_victim },
 };
 
@@ -93,7 +91,7 @@ pub static SHARED_CRASH: ChangeKind = ChangeKind {
     value_type: ValueType::Choice(&["its server"]),
     ready: &["its server"],
     label: |_| "with a crash of its server too".to_owned(),
-    caveat: |_| "This change adds no restart of that server.",
+    note: "This change adds no restart of that server.",
     scope: Scope::Run { subject, visit: crash_server_too },
 };
 

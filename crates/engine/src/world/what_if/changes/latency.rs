@@ -18,7 +18,7 @@ pub static LATENCY: ChangeKind = ChangeKind {
     value_type: ValueType::Time { range: Span::micros(10)..=Span::secs(10), zero: None },
     ready: &["5 ms", "50 ms", "500 ms"],
     label: |value| format!("with a latency of {value}"),
-    caveat: |_| "",
+    note: "",
     scope: Scope::Run { subject, visit },
 };
 

@@ -270,11 +270,6 @@ impl Change {
         self.row().map_or_else(String::new, |kind| format!("{} ({subject})", kind.title))
     }
 
-    /// Returns a warning about how to read its results, or an empty string.
-    pub fn caveat(&self) -> &'static str {
-        self.row().map_or("", |kind| (kind.caveat)(&kind.format(&self.value)))
-    }
-
     /// Changes the plan of a run. Returns the indexes of the inputs that it overrides: those that had
     /// switched the target to another value.
     pub(super) fn apply(&self, run: &Run, plan: &mut Plan) -> Result<Vec<usize>, String> {

@@ -14,6 +14,8 @@ const MAX_COUNT: u64 = 1_000_000;
 const LIMIT: ValueType = ValueType::Count(0..=MAX_COUNT);
 const AGES: RangeInclusive<Span> = Span::millis(100)..=Span::secs(1_000 * 3_600);
 const AGE: ValueType = ValueType::Time { range: AGES, zero: Some(NONE) };
+const LIMIT_NOTE: &str = "A limit bounds the stream's size. At the limit, the stream must remove messages, \
+    even unread ones, or reject new ones.";
 
 const fn field(key: &'static str, owners: &'static [Owner], default: u64) -> Scope {
     Scope::Config(Field { key, owners, default })
@@ -26,10 +28,9 @@ pub static REPLICAS: ChangeKind = ChangeKind {
     value_type: ValueType::Replicas,
     ready: &["R1", "R2", "R3", "R5"],
     label: |value| format!("with {value}"),
-    caveat: |value| match value {
-        "R1" => "A single replica acks sooner, but nothing replaces it when its server fails.",
-        _ => "",
-    },
+    note: "A stream needs a majority of its replicas: R1 and R2 stop when one is down, R3 when two are, \
+        and R5 when three are. More replicas cost storage and traffic. The length of an election is a \
+        matter of chance.",
     scope: field("num_replicas", ALL_STREAMS, 1),
 };
 
@@ -40,7 +41,8 @@ pub static STORAGE: ChangeKind = ChangeKind {
     value_type: ValueType::Choice(&["file", "memory"]),
     ready: &["file", "memory"],
     label: |value| format!("with {value} storage"),
-    caveat: |_| "",
+    note: "Memory storage is faster on a real server, but a replica loses its messages whenever its \
+        server stops.",
     scope: field("storage", ALL_STREAMS, 0),
 };
 
@@ -51,7 +53,8 @@ pub static RETENTION: ChangeKind = ChangeKind {
     value_type: ValueType::Choice(&["limits", "interest", "workqueue"]),
     ready: &["limits", "interest", "workqueue"],
     label: |value| format!("with {value} retention"),
-    caveat: |_| "",
+    note: "Interest and work queue retention remove a message once its consumers have acknowledged it. \
+        That frees space, but no later consumer can read the message.",
     scope: field("retention", &[Stream], 0),
 };
 
@@ -68,7 +71,7 @@ pub static MAX_MSGS: ChangeKind = ChangeKind {
             format!("with max_msgs {value}")
         }
     },
-    caveat: |_| "",
+    note: LIMIT_NOTE,
     scope: field("max_msgs", &[Stream], 0),
 };
 
@@ -85,7 +88,7 @@ pub static MAX_MSGS_PER_SUBJECT: ChangeKind = ChangeKind {
             format!("with at most {value} per subject")
         }
     },
-    caveat: |_| "",
+    note: LIMIT_NOTE,
     scope: field("max_msgs_per_subject", &[Stream], 0),
 };
 
@@ -102,7 +105,7 @@ pub static MAX_BYTES: ChangeKind = ChangeKind {
             format!("with room for {value}")
         }
     },
-    caveat: |_| "",
+    note: LIMIT_NOTE,
     scope: field("max_bytes", ALL_STREAMS, 0),
 };
 
@@ -119,7 +122,7 @@ pub static MAX_MSG_SIZE: ChangeKind = ChangeKind {
             format!("with messages of up to {value}")
         }
     },
-    caveat: |_| "",
+    note: "The stream rejects every message that is larger, including its headers.",
     scope: field("max_msg_size", &[Stream, Bucket], 0),
 };
 
@@ -136,7 +139,8 @@ pub static MAX_AGE: ChangeKind = ChangeKind {
             format!("with an age limit of {value}")
         }
     },
-    caveat: |_| "",
+    note: "The stream removes a message at this age, even if a consumer, mirror or source still needs \
+        it. A run that ends sooner does not show that.",
     scope: field("max_age", &[Stream], 0),
 };
 
@@ -147,7 +151,8 @@ pub static DISCARD: ChangeKind = ChangeKind {
     value_type: ValueType::Choice(&["old", "new"]),
     ready: &["old", "new"],
     label: |value| format!("with discard {value}"),
-    caveat: |_| "",
+    note: "When the stream is full, discard old removes messages, even unread ones. Discard new rejects \
+        the publish instead, so the publisher must handle the error.",
     scope: field("discard", &[Stream], 0),
 };
 
@@ -158,7 +163,8 @@ pub static DUPLICATE_WINDOW: ChangeKind = ChangeKind {
     value_type: ValueType::Time { range: AGES, zero: None },
     ready: &["1 s", "2 min", "10 min"],
     label: |value| format!("with a duplicate window of {value}"),
-    caveat: |_| "",
+    note: "A stream recognises a retry only if it has a message ID and arrives within the window. A \
+        longer window needs more memory.",
     scope: field("duplicate_window", &[Stream], Span::secs(120).0),
 };
 
@@ -169,7 +175,7 @@ pub static HISTORY: ChangeKind = ChangeKind {
     value_type: ValueType::Count(1..=64),
     ready: &["1", "5", "64"],
     label: |value| format!("with a history of {value}"),
-    caveat: |_| "",
+    note: "A longer history keeps more old values of each key, and needs more storage.",
     scope: field("max_msgs_per_subject", &[Bucket], 0),
 };
 
@@ -182,7 +188,8 @@ pub static TTL: ChangeKind = ChangeKind {
     label: |value| {
         if value == NONE { "without a TTL".to_owned() } else { format!("with a TTL of {value}") }
     },
-    caveat: |_| "",
+    note: "Everything expires this long after it was written, which can be after the end of the run. A \
+        lock with a short TTL is taken over sooner, but can expire while its owner is still working.",
     scope: field("max_age", &[Bucket, ObjectStore], 0),
 };
 
@@ -193,7 +200,7 @@ pub static DELIVER_POLICY: ChangeKind = ChangeKind {
     value_type: ValueType::Choice(&["all", "last", "new", "last_per_subject"]),
     ready: &["all", "last", "new"],
     label: |value| format!("with the deliver policy {value}"),
-    caveat: |_| "",
+    note: "A consumer never delivers the messages before its start, and they do not count as unread.",
     scope: field("deliver_policy", &[Consumer], 0),
 };
 
@@ -210,7 +217,7 @@ pub static FILTER: ChangeKind = ChangeKind {
             format!("with the filter {value}")
         }
     },
-    caveat: |_| "",
+    note: "A consumer never delivers the messages outside its filter, and they do not count as unread.",
     scope: field("filter_subjects", &[Consumer], 0),
 };
 
@@ -221,10 +228,8 @@ pub static ACK_POLICY: ChangeKind = ChangeKind {
     value_type: ValueType::Choice(&["none", "all", "explicit"]),
     ready: &["explicit", "all", "none"],
     label: |value| format!("with the ack policy {value}"),
-    caveat: |value| match value {
-        NONE => "Without acks, the message of a worker that dies is never delivered again.",
-        _ => "",
-    },
+    note: "With none, nothing is delivered again, so the message of a worker that dies is never \
+        processed. With all, an ack also covers every earlier message, finished or not.",
     scope: field("ack_policy", &[Consumer], 0),
 };
 
@@ -235,7 +240,8 @@ pub static ACK_WAIT: ChangeKind = ChangeKind {
     value_type: ValueType::Time { range: Span::millis(10)..=Span::secs(3_600), zero: None },
     ready: &["1 s", "5 s", "30 s"],
     label: |value| format!("with an ack wait of {value}"),
-    caveat: |_| "",
+    note: "A short ack wait brings a message back sooner after a crash. But if it is shorter than a \
+        task, that task can be done twice.",
     scope: field("ack_wait", &[Consumer], Span::secs(30).0),
 };
 
@@ -252,10 +258,8 @@ pub static MAX_DELIVER: ChangeKind = ChangeKind {
             format!("with max_deliver {value}")
         }
     },
-    caveat: |value| match value {
-        "1" => "With a single delivery, any message that gets no ack in time is given up.",
-        _ => "",
-    },
+    note: "A low limit stops a poison message sooner, but also gives up on a message that another \
+        delivery would have got done, as after a worker's crash.",
     scope: field("max_deliver", &[Consumer], 0),
 };
 
@@ -266,7 +270,8 @@ pub static MAX_ACK_PENDING: ChangeKind = ChangeKind {
     value_type: ValueType::Count(1..=MAX_COUNT),
     ready: &["1", "10", "1000"],
     label: |value| format!("with max_ack_pending {value}"),
-    caveat: |_| "All workers of a consumer share this limit.",
+    note: "All workers of a consumer share this limit. With a low one, fewer of them can work at once, \
+        and one missing ack can hold up the rest.",
     scope: field("max_ack_pending", &[Consumer], 1_000),
 };
 
@@ -283,6 +288,7 @@ pub static BACKOFF: ChangeKind = ChangeKind {
             format!("with the backoff {value}")
         }
     },
-    caveat: |_| "",
+    note: "A backoff replaces the ack wait. Longer steps give a failing service more time to recover, \
+        but delay the message.",
     scope: field("backoff", &[Consumer], 0),
 };

@@ -20,7 +20,8 @@ pub static SYNC_INTERVAL: ChangeKind = ChangeKind {
     },
     ready: &["always", "1 s", "2 min"],
     label: |value| format!("with sync_interval {value}"),
-    caveat: |_| "Here a flush takes no time. On a real disk, frequent flushes slow publishers down.",
+    note: "A power cut loses what a server has not flushed. Here a flush takes no time; on a real disk, \
+        frequent flushes slow publishers down.",
     scope: Scope::Run { subject: |_, cluster| cluster.to_owned(), visit: visit_sync_interval },
 };
 
@@ -31,7 +32,7 @@ pub static SEED: ChangeKind = ChangeKind {
     value_type: ValueType::Count(0..=u64::MAX),
     ready: &[],
     label: |value| format!("with seed {value}"),
-    caveat: |_| "",
+    note: "",
     scope: Scope::Run { subject: |_, _| String::new(), visit: visit_seed },
 };
 

@@ -1,0 +1,62 @@
+//! The rows that count the messages of each consumer.
+
+use std::sync::Arc;
+
+use windtunnel_engine::world::results::{ConsumerLog, Deliveries};
+use windtunnel_view::base::format::grouped;
+
+use super::reading::{Readings, Subject, Value, sums};
+use crate::what_if::settled::SettledRun;
+
+/// Returns the number of messages that the clients of each consumer have finished.
+pub(super) fn done(run: &SettledRun) -> Readings {
+    let consumers = run.world.consumers();
+    let all = consumers.iter().map(|view| (Subject::consumer(view), 0));
+    let finishes = run.messages().flat_map(|message| message.done_by()).map(|(stream, name)| {
+        (Subject::Consumer { stream: stream.clone(), name: Arc::clone(name) }, 1)
+    });
+    let mut readings = sums(all.chain(finishes));
+    if run.has_forgotten_messages() {
+        for value in readings.values_mut() {
+            if let Value::Count(count @ 1..) = *value {
+                *value = Value::AtLeast(count);
+            }
+        }
+    }
+    readings
+}
+
+/// Returns the number of redelivered messages, and the most redeliveries of one if that is more than one.
+pub(super) fn redelivered(run: &SettledRun) -> Readings {
+    read_logs(run, |log| {
+        let messages = count_in(log, |deliveries| deliveries.count > 1);
+        match log.deliveries_from(0).map(|(_, it)| it.count.saturating_sub(1)).max() {
+            Some(most @ 2..) => {
+                Value::Text(format!("{} (up to {} times)", messages.format(), grouped(most)))
+            }
+            _ => messages,
+        }
+    })
+}
+
+pub(super) fn terminated(run: &SettledRun) -> Readings {
+    read_logs(run, |log| count_in(log, |deliveries| deliveries.end.is_some_and(|end| end.is_term)))
+}
+
+/// Counts the messages of a consumer whose deliveries are wanted.
+fn count_in(log: &ConsumerLog, is_wanted: impl Fn(&Deliveries) -> bool) -> Value {
+    let count = log.deliveries_from(0).filter(|(_, it)| is_wanted(it)).count() as u64;
+    if log.detailed_from > 1 { Value::AtLeast(count) } else { Value::Count(count) }
+}
+
+/// Returns a value for each consumer.
+fn read_logs(run: &SettledRun, value: impl Fn(&ConsumerLog) -> Value) -> Readings {
+    let mut readings = Readings::new();
+    for stream in run.world.streams().iter().map(|stream| stream.key()) {
+        for log in run.world.consumer_logs(&stream) {
+            let name = Arc::clone(&log.name);
+            readings.insert(Subject::Consumer { stream: stream.clone(), name }, value(log));
+        }
+    }
+    readings
+}

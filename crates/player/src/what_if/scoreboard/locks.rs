@@ -1,0 +1,119 @@
+//! The rows for the keys for which built-in electors compete: who won, and who lost a key without noticing.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use windtunnel_engine::client::Behaviour;
+use windtunnel_engine::client::app_config::Job;
+use windtunnel_engine::kernel::Span;
+use windtunnel_engine::world::World;
+use windtunnel_engine::world::results::{PublishOutcome, StreamKey, TrackedMessage};
+
+use super::reading::{Measured, Readings, Subject, Value, sums};
+use super::times::WAIT_RESOLUTION;
+use crate::what_if::settled::SettledRun;
+
+/// The history of a key that serves as a lock.
+#[derive(Debug)]
+pub(super) struct Lock {
+    /// The stream of its bucket.
+    pub(super) stream: StreamKey,
+    first_owner: Arc<str>,
+    last_owner: Arc<str>,
+    /// The time from the last write of the first owner to the first write of the next.
+    takeover: Option<Span>,
+}
+
+/// A write of an elector.
+struct Write<'a> {
+    app: &'a Arc<str>,
+    message: &'a TrackedMessage,
+}
+
+/// Returns the locks that someone has owned.
+pub(super) fn find(run: &SettledRun) -> Vec<Lock> {
+    let mut by_key: BTreeMap<(&StreamKey, &str), Vec<Write<'_>>> = BTreeMap::new();
+    for write in writes(run).into_iter().filter(|write| write.message.is_acknowledged()) {
+        if let Some(place) = write.message.originals().next() {
+            by_key.entry((&place.stream, &place.subject)).or_default().push(write);
+        }
+    }
+    let mut locks = Vec::new();
+    for ((stream, _), writes) in by_key {
+        let Some((first, last)) = writes.first().zip(writes.last()) else { continue };
+        let handover = writes.iter().zip(&writes[1..]).find(|(old, new)| old.app != new.app);
+        locks.push(Lock {
+            stream: stream.clone(),
+            first_owner: Arc::clone(first.app),
+            last_owner: Arc::clone(last.app),
+            takeover: handover
+                .map(|(old, new)| new.message.published.at.since(old.message.published.at)),
+        });
+    }
+    locks
+}
+
+pub(super) fn first_owners(run: &SettledRun) -> Readings {
+    read_locks(run, |lock| Value::Text(lock.first_owner.to_string()))
+}
+
+pub(super) fn last_owners(run: &SettledRun) -> Readings {
+    read_locks(run, |lock| Value::Text(lock.last_owner.to_string()))
+}
+
+pub(super) fn takeovers(run: &SettledRun) -> Readings {
+    read_locks(run, |lock| match lock.takeover {
+        Some(length) => {
+            Value::Time(Measured { length, resolution: WAIT_RESOLUTION, is_open: false, at: None })
+        }
+        None => Value::Text("not in this run".to_owned()),
+    })
+}
+
+/// Counts, for each app, the renewals that were rejected because its key was gone. Until then, it believed
+/// that it led.
+pub(super) fn unnoticed_losses(run: &SettledRun) -> Readings {
+    let mut losses = Vec::new();
+    let mut previous: BTreeMap<&str, &TrackedMessage> = BTreeMap::new();
+    for Write { app, message } in writes(run) {
+        let Some(own) = previous.insert(app, message) else { continue };
+        let mut removals = own.originals().filter_map(|place| place.removal.as_ref());
+        if matches!(message.outcome, PublishOutcome::Rejected(_))
+            && own.is_acknowledged()
+            && removals.any(|removal| removal.moment < message.answered)
+        {
+            losses.push((Subject::App(Arc::clone(app)), 1));
+        }
+    }
+    sums(losses)
+}
+
+/// Returns a value for each bucket with a lock. Of several locks in a bucket, it describes the last.
+fn read_locks(run: &SettledRun, value: impl Fn(&Lock) -> Value) -> Readings {
+    find(run).iter().map(|lock| (Subject::Stream(lock.stream.clone()), value(lock))).collect()
+}
+
+/// Returns the writes of all electors, oldest first.
+fn writes(run: &SettledRun) -> Vec<Write<'_>> {
+    let electors = electors(&run.world);
+    let mut writes = Vec::new();
+    for message in run.messages() {
+        if let Some(app) = message.client.as_ref().filter(|app| electors.contains(&&***app)) {
+            writes.push(Write { app, message });
+        }
+    }
+    writes.reverse();
+    writes
+}
+
+fn electors(world: &World) -> Vec<&str> {
+    let mut electors = Vec::new();
+    for (process, _, client) in world.clients() {
+        if let Some(Behaviour::Kv(settings)) = client.app().map(|app| &**app.behaviour())
+            && settings.job == Job::Elector
+        {
+            electors.push(world.name(process));
+        }
+    }
+    electors
+}

@@ -1,0 +1,113 @@
+//! The rows that count messages by stream. Those with the label of a count of *Results* add up to that count.
+
+use std::collections::BTreeMap;
+
+use windtunnel_engine::nats::subject::matches;
+use windtunnel_engine::world::World;
+use windtunnel_engine::world::bucket::ObjectStore;
+use windtunnel_engine::world::results::{Count, RemovalCause, StreamKey, TrackedMessage};
+use windtunnel_view::base::format::grouped;
+
+use super::locks;
+use super::reading::{Readings, Subject, Value, sums};
+use crate::what_if::settled::SettledRun;
+
+/// Returns the parts of a count of the results. Messages whose stream is unknown count for the run, and so
+/// do those of a failover, which concerns two streams.
+pub(super) fn by_stream(run: &SettledRun, count: Count) -> Readings {
+    let mut parts: Vec<(StreamKey, u64)> = Vec::new();
+    if Count::HARM.contains(&count) && ![Count::Lost, Count::Missed].contains(&count) {
+        let harmed = run.world.harmed_streams();
+        parts.extend(harmed.map(|(stream, harm)| (stream.clone(), harm.count(count))));
+    } else if !Count::FAILOVER.contains(&count) {
+        let mut targets = BTreeMap::new();
+        for message in run.results.entries(count).map(|entry| entry.message) {
+            let stream = match (count, message.missed.first(), message.originals().next()) {
+                (Count::Missed, Some(missed), _) => Some(missed.copy.clone()),
+                (_, _, Some(place)) => Some(place.stream.clone()),
+                _ => targets
+                    .entry((&message.client, &message.subject))
+                    .or_insert_with(|| target(&run.world, message))
+                    .clone(),
+            };
+            parts.extend(stream.map(|stream| (stream, 1)));
+        }
+    }
+    let known: u64 = parts.iter().map(|(_, number)| number).sum();
+    let unknown = run.results.count(count).saturating_sub(known);
+    let parts = parts.into_iter().map(|(stream, number)| (Subject::Stream(stream), number));
+    let readings = sums(parts.chain([(Subject::Run, unknown)]));
+    let is_answer = matches!(count, Count::Acknowledged | Count::Rejected);
+    if is_answer { without_locks(run, readings) } else { readings }
+}
+
+/// Returns the unanswered messages, with the number of those that were stored anyway.
+pub(super) fn unanswered(run: &SettledRun) -> Readings {
+    let stored = by_stream(run, Count::StoredAnyway);
+    let mut readings = by_stream(run, Count::Unanswered);
+    for (subject, value) in &mut readings {
+        if let Value::Count(count @ 1..) = *value {
+            let stored = stored.get(subject).unwrap_or(&Value::Count(0)).format();
+            *value = Value::Text(format!("{} ({stored} stored)", grouped(count)));
+        }
+    }
+    readings
+}
+
+/// Returns the stream that has the subject of a message which no stream has stored.
+fn target(world: &World, message: &TrackedMessage) -> Option<StreamKey> {
+    let jetstream = world.jetstream_of(world.process(message.client.as_ref()?)?);
+    let streams = world.streams();
+    let with_subject = streams.iter().filter(|stream| {
+        let mut subjects = stream.config().into_iter().flat_map(|config| &config.subjects);
+        subjects.any(|filter| matches(filter, &message.subject))
+    });
+    // A subject can also reach a stream in another domain.
+    with_subject.min_by_key(|stream| stream.jetstream != jetstream).map(|stream| stream.key())
+}
+
+/// Leaves out the buckets that serve as locks. Each turn of an elector is a write, which is rejected unless
+/// it leads, so their numbers only tell how long the run was.
+fn without_locks(run: &SettledRun, mut readings: Readings) -> Readings {
+    for lock in locks::find(run) {
+        readings.remove(&Subject::Stream(lock.stream));
+    }
+    readings
+}
+
+pub(super) fn never_sent(run: &SettledRun) -> Readings {
+    let total = run.world.clients().map(|(.., client)| (Subject::Run, client.messages_not_sent()));
+    sums(total)
+}
+
+pub(super) fn removed_by_limit(run: &SettledRun) -> Readings {
+    let mut removals = Vec::new();
+    for stream in run.world.streams().iter().map(|stream| stream.key()) {
+        for (cause, number) in run.world.stream_log(&stream).iter().flat_map(|log| &log.removed) {
+            if matches!(cause, RemovalCause::Limit(_)) {
+                removals.push((Subject::Stream(stream.clone()), *number));
+            }
+        }
+    }
+    without_locks(run, sums(removals))
+}
+
+pub(super) fn held(run: &SettledRun) -> Readings {
+    let streams = run.world.streams();
+    let held = streams.iter().filter_map(|stream| {
+        Some((Subject::Stream(stream.key()), stream.best()?.stream.store().len()))
+    });
+    without_locks(run, sums(held))
+}
+
+/// Returns the number of chunks in each object store that belong to no object.
+pub(super) fn orphaned_chunks(run: &SettledRun) -> Readings {
+    let mut uploads = Vec::new();
+    for stream in run.world.streams().iter().filter(|stream| stream.name.starts_with("OBJ_")) {
+        let Some(replica) = stream.best() else { continue };
+        for upload in ObjectStore::from_stream(replica.stream).orphans {
+            uploads.push((Subject::Stream(stream.key()), upload.chunks.len() as u64));
+        }
+    }
+    sums(uploads)
+}

@@ -1,0 +1,115 @@
+//! The scoreboard: the numbers of two settled runs, side by side.
+//!
+//! It draws no conclusion. Each row of [`rows::ROWS`] measures one run without knowing the other, and the
+//! only decision here is which rows to show.
+
+mod consumers;
+mod locks;
+mod messages;
+mod names;
+mod reading;
+mod reads;
+mod rows;
+#[cfg(test)]
+mod tests;
+mod times;
+mod unfinished;
+
+use std::collections::BTreeSet;
+
+use super::settled::SettledRun;
+use names::Names;
+use reading::{Readings, Subject, Value};
+use rows::{Group, ROWS, Row};
+
+/// The label of the row that takes the place of all rows of damage if there is none.
+const NO_DAMAGE: &str = "Lost, missed or stored twice";
+/// The number of rows after which a talk folds the rest.
+const ROWS_IN_TALK: usize = 5;
+
+/// The comparison of an original and a changed run.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Scoreboard {
+    /// The rows to show, in order.
+    pub rows: Vec<ScoreRow>,
+}
+
+/// A row of the scoreboard.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ScoreRow {
+    /// What it measures: "Stored twice".
+    pub label: &'static str,
+    /// The stream, consumer or app that it is about, unless that is clear: "ORDERS in eu-west".
+    pub subject: Option<String>,
+    /// Its value in the original and in the changed run.
+    pub cells: [ScoreCell; 2],
+    /// True if someone could tell the two values apart.
+    pub differs: bool,
+    /// True if a talk shows it only on request.
+    pub is_folded_in_talk: bool,
+}
+
+/// The value of a row in one run.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ScoreCell {
+    /// The value: "1,284", "4.7 s".
+    pub text: String,
+    /// The stream or app at which a longest time was measured, unless that is clear.
+    pub subject: Option<String>,
+    /// True if it counts damage, and is not zero.
+    pub is_damage: bool,
+}
+
+impl Scoreboard {
+    /// Compares the original run with the changed one.
+    pub(super) fn new(runs: [&SettledRun; 2]) -> Self {
+        let names = Names::new(runs.map(|run| &run.world));
+        let mut rows = Vec::new();
+        for row in ROWS {
+            add_rows(&mut rows, row, &runs.map(row.read), &names);
+        }
+        if !rows.iter().flat_map(|row| &row.cells).any(|cell| cell.is_damage) {
+            let zero = ScoreCell { text: "0".to_owned(), subject: None, is_damage: false };
+            rows.push(ScoreRow {
+                label: NO_DAMAGE,
+                subject: None,
+                cells: [zero.clone(), zero],
+                differs: false,
+                is_folded_in_talk: false,
+            });
+        }
+        Self { rows }
+    }
+
+    /// Returns whether the runs differ in any row.
+    pub fn has_difference(&self) -> bool {
+        self.rows.iter().any(|row| row.differs)
+    }
+}
+
+/// Adds a row for each subject that is worth showing, given the readings of both runs.
+fn add_rows(rows: &mut Vec<ScoreRow>, row: &Row, readings: &[Readings; 2], names: &Names<'_>) {
+    let subjects: BTreeSet<&Subject> = readings.iter().flat_map(Readings::keys).collect();
+    for subject in subjects {
+        let values = readings.each_ref().map(|run| run.get(subject).unwrap_or(&row.absent));
+        let [original, changed] = values;
+        let differs = original.differs_from(changed);
+        let is_trouble = row.group != Group::Other;
+        let is_equal_trouble = is_trouble && !original.is_zero();
+        if !differs && !is_equal_trouble {
+            continue;
+        }
+        let cell = |value: &Value| ScoreCell {
+            text: value.format(),
+            subject: value.measured_at().and_then(|subject| names.name(subject)),
+            is_damage: row.group == Group::Damage && !value.is_zero(),
+        };
+        rows.push(ScoreRow {
+            label: row.label,
+            subject: names.name(subject),
+            cells: values.map(cell),
+            differs,
+            is_folded_in_talk: !is_trouble && rows.len() >= ROWS_IN_TALK,
+        });
+    }
+}

@@ -1,0 +1,60 @@
+//! The names of the things that rows are about: none if there is only one such thing, and with the region if
+//! there are several regions.
+
+use std::collections::BTreeSet;
+
+use windtunnel_engine::world::World;
+use windtunnel_engine::world::results::StreamKey;
+
+use super::reading::Subject;
+
+/// The names of the things in two runs.
+pub(super) struct Names<'a> {
+    worlds: [&'a World; 2],
+    streams: BTreeSet<StreamKey>,
+    consumers: BTreeSet<Subject>,
+}
+
+impl<'a> Names<'a> {
+    pub(super) fn new(worlds: [&'a World; 2]) -> Self {
+        let mut names = Self { worlds, streams: BTreeSet::new(), consumers: BTreeSet::new() };
+        for world in worlds {
+            names.streams.extend(world.streams().iter().map(|stream| stream.key()));
+            for consumer in world.consumers().iter().filter(|it| it.serves().is_none()) {
+                names.consumers.insert(Subject::consumer(consumer));
+            }
+        }
+        names
+    }
+
+    /// Returns the name of a subject, unless a reader could not mistake it for another.
+    pub(super) fn name(&self, subject: &Subject) -> Option<String> {
+        match subject {
+            Subject::Run => None,
+            Subject::App(app) => Some(app.to_string()),
+            Subject::Read { app, name } => Some(format!("{name}, by {app}")),
+            Subject::Stream(stream) => self.stream(stream),
+            Subject::Consumer { .. } if self.consumers.iter().eq([subject]) => None,
+            Subject::Consumer { stream, name } => Some(match self.stream(stream) {
+                Some(stream) => format!("{name} of {stream}"),
+                None => name.to_string(),
+            }),
+        }
+    }
+
+    fn stream(&self, key: &StreamKey) -> Option<String> {
+        if self.streams.iter().eq([key]) {
+            return None;
+        }
+        let topology = self.worlds[0].topology();
+        if topology.clusters.len() == 1 {
+            return Some(key.name.to_string());
+        }
+        let view = self.worlds.iter().find_map(|world| world.stream_by_key(key));
+        let cluster = view.map_or(key.jetstream.first_cluster(), |view| view.cluster);
+        Some(match topology.cluster(cluster) {
+            Some(cluster) => format!("{} in {}", key.name, cluster.name),
+            None => key.name.to_string(),
+        })
+    }
+}

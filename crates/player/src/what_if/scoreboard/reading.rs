@@ -1,0 +1,124 @@
+//! What a row reads from one run: a value for each stream, consumer or app that it is about.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use windtunnel_engine::kernel::Span;
+use windtunnel_engine::world::ConsumerView;
+use windtunnel_engine::world::results::StreamKey;
+use windtunnel_view::base::format::{grouped, spoken};
+
+/// The values of a row in one run.
+pub(super) type Readings = BTreeMap<Subject, Value>;
+
+/// The thing that a value is about. It is the same in both runs.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Subject {
+    Stream(StreamKey),
+    Consumer {
+        stream: StreamKey,
+        name: Arc<str>,
+    },
+    App(Arc<str>),
+    /// The consumer, key or object that an app has read.
+    Read {
+        app: Arc<str>,
+        name: String,
+    },
+    /// The run, or that part of it for which no stream is known.
+    Run,
+}
+
+/// The value of a row for one subject.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) enum Value {
+    Flag(bool),
+    Count(u64),
+    /// A count from a record that has forgotten old messages.
+    AtLeast(u64),
+    Time(Measured),
+    Text(String),
+    /// The run has nothing to measure.
+    Missing,
+}
+
+/// A length of time.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) struct Measured {
+    pub(super) length: Span,
+    /// The least difference that someone could notice. A tenth of the length is never noticed either.
+    pub(super) resolution: Span,
+    /// True if it may have gone on after the end of the measurement.
+    pub(super) is_open: bool,
+    /// The place of the measurement, if the row takes the longest of several.
+    pub(super) at: Option<Subject>,
+}
+
+impl Subject {
+    pub(super) fn consumer(view: &ConsumerView<'_>) -> Self {
+        let stream = StreamKey { jetstream: view.jetstream, name: Arc::clone(view.stream) };
+        Self::Consumer { stream, name: Arc::clone(view.name) }
+    }
+}
+
+impl Measured {
+    /// Returns whether it is certainly and noticeably longer than another time.
+    fn exceeds(&self, other: &Self) -> bool {
+        let least = self.resolution.0.max(self.length.0 / 10);
+        !other.is_open
+            && self.length.0.saturating_sub(other.length.0) >= least
+            && spoken(self.length) != spoken(other.length)
+    }
+}
+
+impl Value {
+    pub(super) const fn is_zero(&self) -> bool {
+        matches!(self, Self::Flag(false) | Self::Count(0) | Self::AtLeast(0) | Self::Missing)
+    }
+
+    /// Returns whether someone could tell it from another value.
+    pub(super) fn differs_from(&self, other: &Self) -> bool {
+        match (self, other) {
+            (Self::Time(a), Self::Time(b)) => a.exceeds(b) || b.exceeds(a),
+            // The counts say that there was nothing to measure.
+            (Self::Time(_), Self::Missing) | (Self::Missing, Self::Time(_)) => false,
+            _ => self != other && !(self.is_zero() && other.is_zero()),
+        }
+    }
+
+    pub(super) const fn measured_at(&self) -> Option<&Subject> {
+        match self {
+            Self::Time(time) => time.at.as_ref(),
+            _ => None,
+        }
+    }
+
+    pub(super) fn format(&self) -> String {
+        match self {
+            Self::Flag(true) => "yes".to_owned(),
+            Self::Flag(false) => "no".to_owned(),
+            Self::Count(count) => grouped(*count),
+            Self::AtLeast(count) => format!("at least {}", grouped(*count)),
+            Self::Time(time) if time.length == Span::ZERO => "0 s".to_owned(),
+            Self::Time(time) if time.is_open => format!("at least {}", spoken(time.length)),
+            Self::Time(time) => spoken(time.length),
+            Self::Text(text) => text.clone(),
+            Self::Missing => "none".to_owned(),
+        }
+    }
+}
+
+/// Returns the sum of the numbers for each subject.
+pub(super) fn sums(numbers: impl IntoIterator<Item = (Subject, u64)>) -> Readings {
+    let mut sums: BTreeMap<Subject, u64> = BTreeMap::new();
+    for (subject, number) in numbers {
+        let sum = sums.entry(subject).or_default();
+        *sum = sum.saturating_add(number);
+    }
+    sums.into_iter().map(|(subject, sum)| (subject, Value::Count(sum))).collect()
+}
+
+/// Returns "yes" for each subject.
+pub(super) fn flags(subjects: impl IntoIterator<Item = Subject>) -> Readings {
+    subjects.into_iter().map(|subject| (subject, Value::Flag(true))).collect()
+}

@@ -1,0 +1,91 @@
+//! The rows for the answers to the user's own reads: fetches, gets and histories.
+
+use std::collections::BTreeMap;
+
+use windtunnel_engine::client::kv::{KvEntry, KvError, KvResult, OpKind, Operation};
+use windtunnel_engine::client::object::ObjectResult;
+use windtunnel_engine::client::{Call, Delivery, Outcome};
+use windtunnel_engine::nats::Message;
+use windtunnel_view::base::format::{count, size};
+
+use super::reading::{Readings, Subject, Value};
+use crate::what_if::settled::SettledRun;
+
+/// The number of the latest answers that a cell lists, and of the messages that an answer names.
+const MAX_LISTED: usize = 3;
+
+pub(super) fn fetches(run: &SettledRun) -> Readings {
+    answers(run, |call, _| match call {
+        Call::Next { consumer, .. } => Some(consumer.to_string()),
+        _ => None,
+    })
+}
+
+pub(super) fn gets(run: &SettledRun) -> Readings {
+    answers(run, |call, outcome| match (call, outcome) {
+        (Call::Kv(op), _) if op.act == OpKind::Get => Some(op.key.to_string()),
+        (Call::Object(op), Outcome::Object(Ok(ObjectResult::Downloaded(_)))) => {
+            Some(op.name.to_string())
+        }
+        _ => None,
+    })
+}
+
+pub(super) fn histories(run: &SettledRun) -> Readings {
+    answers(run, |call, _| match call {
+        Call::Kv(op) if op.act == OpKind::History => Some(op.key.to_string()),
+        _ => None,
+    })
+}
+
+/// Returns the latest answers that each app got, for the calls in which `read` finds the name of something.
+fn answers(run: &SettledRun, read: impl Fn(&Call, &Outcome) -> Option<String>) -> Readings {
+    let mut answers: BTreeMap<Subject, Vec<String>> = BTreeMap::new();
+    for (process, _, client) in run.world.clients() {
+        for (_, op) in client.ops().filter(|(_, op)| !op.own && op.part_of.is_none()) {
+            if let Some(outcome) = &op.outcome
+                && let Some(name) = read(&op.call, outcome)
+            {
+                let subject = Subject::Read { app: run.world.name(process).into(), name };
+                answers.entry(subject).or_default().push(describe(outcome));
+            }
+        }
+    }
+    answers.into_iter().map(|(subject, all)| (subject, Value::Text(join_latest(&all)))).collect()
+}
+
+fn join_latest(answers: &[String]) -> String {
+    let left_out = answers.len().saturating_sub(MAX_LISTED);
+    let latest = answers[left_out..].join(", then ");
+    if left_out == 0 { latest } else { format!("… {latest}") }
+}
+
+fn describe(outcome: &Outcome) -> String {
+    match outcome {
+        Outcome::Fetched { messages, .. } => describe_fetch(messages),
+        Outcome::Kv(Ok(KvResult::Entry(entry))) => format!("revision {}", entry.revision),
+        Outcome::Kv(Ok(KvResult::Entries(entries))) => describe_history(entries),
+        Outcome::Kv(Err(KvError::KeyNotFound)) => "not found".to_owned(),
+        Outcome::Object(Ok(ObjectResult::Downloaded(download))) => size(download.info.size),
+        _ => "an error".to_owned(),
+    }
+}
+
+fn describe_fetch(messages: &[Message]) -> String {
+    let deliveries = messages.iter().filter_map(Delivery::from_message);
+    let sequences: Vec<String> = deliveries.map(|it| format!("#{}", it.stream_seq)).collect();
+    match sequences.len() {
+        0 => "nothing".to_owned(),
+        1..=MAX_LISTED => sequences.join(" "),
+        many => count(many as u64, "message"),
+    }
+}
+
+fn describe_history(entries: &[KvEntry]) -> String {
+    let values = entries.iter().filter(|entry| entry.operation == Operation::Put).count() as u64;
+    match entries.len() as u64 - values {
+        0 => count(values, "value"),
+        markers if values == 0 => count(markers, "delete marker"),
+        markers => format!("{} and {}", count(values, "value"), count(markers, "delete marker")),
+    }
+}

@@ -1,0 +1,117 @@
+//! The rows of the scoreboard, in their order. Each is a label and a function of one run.
+
+use windtunnel_engine::world::results::Count;
+
+use super::reading::{Readings, Value};
+use super::{consumers, locks, messages, reads, times, unfinished};
+use crate::what_if::settled::SettledRun;
+
+/// The kinds of rows that are shown by different rules.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Group {
+    /// What is stopped or unfinished at the end. Shown even if it is equal, unless it is zero.
+    Unfinished,
+    /// What cannot be undone. Shown like [`Self::Unfinished`], and in red.
+    Damage,
+    /// Shown only if the runs differ.
+    Other,
+}
+
+/// A row of the scoreboard.
+pub(super) struct Row {
+    pub(super) group: Group,
+    pub(super) label: &'static str,
+    pub(super) read: Read,
+    /// The value for a subject that only the other run has a reading for.
+    pub(super) absent: Value,
+}
+
+type Read = fn(&SettledRun) -> Readings;
+
+const fn stopped(label: &'static str, read: Read) -> Row {
+    Row { group: Group::Unfinished, label, read, absent: Value::Flag(false) }
+}
+
+const fn open(label: &'static str, read: Read) -> Row {
+    Row { group: Group::Unfinished, label, read, absent: Value::Count(0) }
+}
+
+const fn damage(label: &'static str, read: Read) -> Row {
+    Row { group: Group::Damage, label, read, absent: Value::Count(0) }
+}
+
+const fn count(label: &'static str, read: Read) -> Row {
+    Row { group: Group::Other, label, read, absent: Value::Count(0) }
+}
+
+const fn flag(label: &'static str, read: Read) -> Row {
+    Row { group: Group::Other, label, read, absent: Value::Flag(false) }
+}
+
+const fn measure(label: &'static str, read: Read) -> Row {
+    Row { group: Group::Other, label, read, absent: Value::Missing }
+}
+
+/// Returns a row that has the label and the numbers of a count of *Results*.
+macro_rules! results {
+    ($row:ident, $count:ident) => {
+        $row(Count::$count.label(), |run| messages::by_stream(run, Count::$count))
+    };
+}
+
+/// All rows.
+pub(super) static ROWS: &[Row] = &[
+    // What is stopped or unfinished at the end.
+    stopped("Program still running, so counts can change", unfinished::programs),
+    stopped("Stream stopped at the end", unfinished::streams),
+    stopped("Consumer stopped at the end", unfinished::consumers),
+    stopped("Blocked by max ack pending at the end", unfinished::blocked_consumers),
+    stopped("App cannot work at the end", unfinished::apps),
+    stopped("Still trying to publish at the end", unfinished::publishers),
+    stopped("Still busy when the run was cut off", unfinished::run),
+    results!(open, Unreachable),
+    open("Still being redelivered at the end", unfinished::redeliveries),
+    open("Still waiting for an ack at the end", unfinished::acks),
+    open("Not yet delivered at the end", unfinished::backlog),
+    open("Not yet copied at the end", unfinished::copies),
+    // Damage.
+    results!(damage, Lost),
+    results!(damage, RemovedUnread),
+    results!(damage, Undone),
+    results!(damage, Missed),
+    results!(damage, DoneTwice),
+    results!(damage, StoredTwice),
+    results!(damage, GivenUp),
+    results!(damage, LostUpdates),
+    results!(damage, LeftBehind),
+    results!(damage, Diverged),
+    results!(damage, Repeated),
+    results!(damage, Skipped),
+    damage("Orphaned chunks", messages::orphaned_chunks),
+    damage("Lock lost unnoticed", locks::unnoticed_losses),
+    // What became of the messages.
+    results!(count, Acknowledged),
+    results!(count, Rejected),
+    count(Count::Unanswered.label(), messages::unanswered),
+    count("Never sent", messages::never_sent),
+    count("Removed by a limit", messages::removed_by_limit),
+    measure("Held at the end", messages::held),
+    // What the consumers did.
+    measure("Done", consumers::done),
+    measure(Count::DeliveredAgain.label(), consumers::redelivered),
+    measure("Terminated", consumers::terminated),
+    // Times.
+    measure("Longest time without a leader", times::without_leader),
+    flag("Too few replicas running for a time", times::without_majority),
+    measure("Longest time that publishes failed", times::failed_publishes),
+    measure("Longest time until a message was done", times::until_done),
+    measure("Longest time until a message was given up", times::until_given_up),
+    measure("Usual time of a publish", times::usual_publish),
+    // Answers to reads, and who won a race.
+    measure("Fetched", reads::fetches),
+    measure("Read", reads::gets),
+    measure("History", reads::histories),
+    measure("First to get the lock", locks::first_owners),
+    measure("Last to have the lock", locks::last_owners),
+    measure("Time until another app took the lock", locks::takeovers),
+];

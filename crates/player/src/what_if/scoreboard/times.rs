@@ -1,0 +1,81 @@
+//! The rows for outages, waits and the time of a publish.
+
+use std::sync::Arc;
+
+use windtunnel_engine::kernel::Span;
+use windtunnel_engine::world::results::{Count, Downtime, PublishOutcome, StreamKey};
+
+use super::reading::{Measured, Readings, Subject, Value, flags};
+use crate::what_if::settled::SettledRun;
+
+/// The least difference that someone notices in an outage or a wait.
+pub(super) const WAIT_RESOLUTION: Span = Span::millis(500);
+/// The least difference that someone notices in the time of a publish.
+const PUBLISH_RESOLUTION: Span = Span::millis(10);
+
+pub(super) fn without_leader(run: &SettledRun) -> Readings {
+    // A run ends when nothing more happens, so the length of a gap that still lasts says nothing.
+    if run.results.periods(Downtime::NoLeader).iter().any(|gap| !gap.is_over) {
+        return Readings::from([(Subject::Run, Value::Text("until the end".to_owned()))]);
+    }
+    longest_outage(run, Downtime::NoLeader)
+}
+
+pub(super) fn without_majority(run: &SettledRun) -> Readings {
+    flags(run.lost_majorities.iter().cloned().map(Subject::Stream))
+}
+
+pub(super) fn failed_publishes(run: &SettledRun) -> Readings {
+    longest_outage(run, Downtime::FailedPublishes)
+}
+
+fn longest_outage(run: &SettledRun, measure: Downtime) -> Readings {
+    let longest = run.results.periods(measure).first();
+    let at = longest.and_then(|period| match &period.client {
+        Some(app) => {
+            let has_others = run.messages().any(|message| message.client.as_ref() != Some(app));
+            has_others.then(|| Subject::App(Arc::clone(app)))
+        }
+        None => {
+            let name = Arc::clone(&period.stream);
+            Some(Subject::Stream(StreamKey { jetstream: period.jetstream?, name }))
+        }
+    });
+    let time = Measured {
+        length: run.results.longest(measure),
+        resolution: WAIT_RESOLUTION,
+        is_open: longest.is_some_and(|period| !period.is_over),
+        at,
+    };
+    Readings::from([(Subject::Run, Value::Time(time))])
+}
+
+/// Returns the longest time from a publish until a consumer's client had finished the message.
+pub(super) fn until_done(run: &SettledRun) -> Readings {
+    let longest = run.messages().flat_map(|message| message.waits()).max();
+    reading(longest, WAIT_RESOLUTION, run.has_forgotten_messages())
+}
+
+pub(super) fn until_given_up(run: &SettledRun) -> Readings {
+    let given_up = run.results.entries(Count::GivenUp);
+    let longest = given_up.map(|it| it.moment.at.since(it.message.published.at)).max();
+    reading(longest, WAIT_RESOLUTION, run.has_forgotten_messages())
+}
+
+/// Returns the median time from a publish until its publisher had an answer or gave up, without the setup. A
+/// mean would mostly tell how many publishes a fault has hit.
+pub(super) fn usual_publish(run: &SettledRun) -> Readings {
+    let ended = run
+        .messages()
+        .filter(|it| it.outcome != PublishOutcome::Sent && it.published.at >= run.results.start);
+    let mut times: Vec<Span> = ended.map(|it| it.answered.at.since(it.published.at)).collect();
+    times.sort_unstable();
+    let median = times.get(times.len().saturating_sub(1) / 2).copied();
+    reading(median, PUBLISH_RESOLUTION, false)
+}
+
+fn reading(length: Option<Span>, resolution: Span, is_open: bool) -> Readings {
+    let Some(length) = length else { return Readings::new() };
+    let time = Measured { length, resolution, is_open, at: None };
+    Readings::from([(Subject::Run, Value::Time(time))])
+}

@@ -1,0 +1,60 @@
+//! A run as it is compared: continued until it has settled, so that nothing postponed counts as prevented.
+
+use std::collections::BTreeSet;
+
+use windtunnel_engine::kernel::{Meter, ProcId};
+use windtunnel_engine::world::World;
+use windtunnel_engine::world::results::{Count, Results, StreamKey, TrackedMessage};
+use windtunnel_engine::world::what_if::Run;
+
+/// A run that has settled.
+#[derive(Debug)]
+pub(super) struct SettledRun {
+    /// The run up to that moment, with the inputs that have stopped its publishers.
+    pub(super) run: Run,
+    /// The world at that moment.
+    pub(super) world: World,
+    /// The results of that world.
+    pub(super) results: Results,
+    /// The streams that had no running majority at some time.
+    pub(super) lost_majorities: BTreeSet<StreamKey>,
+    /// True if there were still effects when the time for settling was over.
+    pub(super) has_reached_limit: bool,
+    /// A user's program that was still running.
+    pub(super) running_program: Option<ProcId>,
+}
+
+impl SettledRun {
+    /// Settles the world at the end of a run.
+    pub(super) async fn new(
+        run: &Run,
+        world: &World,
+        lost_majorities: &BTreeSet<StreamKey>,
+        meter: &Meter,
+    ) -> Self {
+        let settled = world.settled(meter).await;
+        Self {
+            run: Run {
+                topology: run.topology.clone(),
+                inputs: [run.inputs.as_slice(), &settled.inputs].concat(),
+                end: settled.world.position(),
+            },
+            results: settled.world.results(),
+            world: settled.world,
+            lost_majorities: lost_majorities.clone(),
+            has_reached_limit: settled.has_reached_limit,
+            running_program: settled.running_program,
+        }
+    }
+
+    /// Returns the messages that clients have published, newest first. A long run forgets old ones that no
+    /// stream has.
+    pub(super) fn messages(&self) -> impl Iterator<Item = &TrackedMessage> {
+        self.results.entries(Count::Published).map(|entry| entry.message)
+    }
+
+    /// Returns whether [`Self::messages`] lacks some.
+    pub(super) fn has_forgotten_messages(&self) -> bool {
+        (self.messages().count() as u64) < self.results.count(Count::Published)
+    }
+}

@@ -1,0 +1,97 @@
+//! The scoreboard of a comparison: a table with a column for each run, and the few sentences around it.
+
+use leptos::prelude::*;
+use windtunnel_player::what_if::{PairModel, ScoreCell, ScoreRow};
+use windtunnel_view::base::format::count;
+
+use super::RUN_TITLES;
+use crate::actions::names::named_phrase;
+use crate::state::handle::PlayerHandle;
+use crate::widgets::translation::{phrase, replaced};
+
+/// The number of remarks that are shown without being asked for.
+const MAX_UNFOLDED_REMARKS: usize = 2;
+
+/// The scoreboard, in the place of the caption. It is empty unless a compared run rests at its end.
+#[component]
+pub(crate) fn Scoreboard() -> impl IntoView {
+    let player = expect_context::<PlayerHandle>();
+    let pair = Memo::new(move |_| player.finished_comparison());
+    view! {
+        <div class="scoreboard-place" role="status">
+            {replaced(move || pair.get().map(|pair| board(player, pair)))}
+        </div>
+    }
+    .into_any()
+}
+
+fn board(player: PlayerHandle, pair: PairModel) -> AnyView {
+    let PairModel { scoreboard, settings, refusal, is_same, remarks, note, .. } = pair;
+    let is_unfolded = RwSignal::new(false);
+    let is_folding = move || player.presenting.get() && !is_unfolded.get();
+    let folded = scoreboard.rows.iter().filter(|row| row.is_folded_in_talk).count() as u64;
+    let row = move |ScoreRow { label, subject, cells, differs, is_folded_in_talk }| {
+        let is_quiet = !differs && !cells.iter().any(|cell: &ScoreCell| cell.is_damage);
+        let [original, changed] = cells.map(cell);
+        view! {
+            <tr class:quiet=is_quiet hidden=move || is_folded_in_talk && is_folding()>
+                <th scope="row">{label}{subject.map(subject_view)}</th>
+                {original}
+                {changed}
+            </tr>
+        }
+    };
+    let head = |(title, setting): (&'static str, String)| {
+        view! { <th scope="col">{title}{subject_view(setting)}</th> }
+    };
+    view! {
+        <section class="scoreboard" aria-label="Scoreboard" tabindex="0" data-testid="scoreboard">
+            {refusal.map(|text| view! { <p><strong>{named_phrase(player, text)}</strong></p> })}
+            // The pictures have these headings above the same columns.
+            <table>
+                <thead class:unseen=move || player.shows_outcomes()>
+                    <tr><td></td>{RUN_TITLES.into_iter().zip(settings).map(head).collect_view()}</tr>
+                </thead>
+                <tbody>{scoreboard.rows.into_iter().map(row).collect_view()}</tbody>
+            </table>
+            <button
+                type="button"
+                class="btn ghost"
+                hidden=move || folded == 0 || !player.presenting.get()
+                aria-expanded=move || is_unfolded.get().to_string()
+                on:click=move |_| is_unfolded.update(|is_unfolded| *is_unfolded = !*is_unfolded)
+            >
+                {phrase(count(folded, "more difference"))}
+            </button>
+            {is_same.then(|| view! { <p><strong>{PairModel::NO_DIFFERENCE}</strong></p> })}
+            {(!note.is_empty()).then(|| view! { <p>{note}</p> })}
+            {remark_list(player, remarks)}
+            <p class="scoreboard__small">{PairModel::ONE_RUN}</p>
+        </section>
+    }
+    .into_any()
+}
+
+fn cell(ScoreCell { text, subject, is_damage }: ScoreCell) -> impl IntoView {
+    view! { <td class:damage=is_damage>{text}{subject.map(subject_view)}</td> }
+}
+
+fn subject_view(name: String) -> impl IntoView {
+    view! { " "<small translate="no">{name}</small> }
+}
+
+fn remark_list(player: PlayerHandle, mut remarks: Vec<String>) -> impl IntoView {
+    let paragraphs = move |texts: Vec<String>| {
+        let paragraph =
+            |text| view! { <p class="scoreboard__small">{named_phrase(player, text)}</p> };
+        texts.into_iter().map(paragraph).collect_view()
+    };
+    let more = remarks.split_off(remarks.len().min(MAX_UNFOLDED_REMARKS));
+    view! {
+        {paragraphs(remarks)}
+        {(!more.is_empty()).then(|| {
+            let summary = format!("{} more", more.len());
+            view! { <details><summary class="scoreboard__small">{summary}</summary>{paragraphs(more)}</details> }
+        })}
+    }
+}
