@@ -35,6 +35,10 @@ impl PlayerHandle {
         let model = state.player.view_model();
         self.motion.set(model.motion.clone());
         self.model.set(Arc::new(model));
+        let is_preparing_talk = state.player.is_preparing_talk();
+        if self.is_preparing_talk.get_untracked() != is_preparing_talk {
+            self.is_preparing_talk.set(is_preparing_talk);
+        }
     }
 
     /// Publishes the player's state, and starts the animation loop if there is something to play.

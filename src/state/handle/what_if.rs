@@ -43,10 +43,6 @@ impl PlayerHandle {
 
     /// Ends the what-if if the user has acted, and publishes its state.
     pub(super) fn refresh_what_if(self) {
-        let is_preparing = self.state.with_value(|state| state.player.is_preparing_talk());
-        if self.is_preparing_talk.get_untracked() != is_preparing {
-            self.is_preparing_talk.set(is_preparing);
-        }
         let model = self.with_stage(|what_if, stage| {
             what_if.end_if_user_acted(stage);
             what_if.model()

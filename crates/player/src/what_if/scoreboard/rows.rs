@@ -102,7 +102,7 @@ pub(super) static ROWS: &[Row] = &[
     measure("Terminated", consumers::terminated),
     // Times.
     measure("Longest time without a leader", times::without_leader),
-    flag("Too few replicas running for a time", times::without_majority),
+    flag("Too few running replicas at some point", times::without_majority),
     measure("Longest time that publishes failed", times::failed_publishes),
     measure("Longest time until a message was done", times::until_done),
     measure("Longest time until a message was given up", times::until_given_up),
