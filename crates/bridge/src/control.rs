@@ -15,7 +15,6 @@ use std::time::Duration;
 use anyhow::{Context, Error, Result, bail};
 use serde::{Deserialize, Serialize};
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt};
-use tokio::net::TcpListener;
 use tokio::task::spawn_local;
 use tokio::time::{sleep, timeout};
 use windtunnel_console as console;
@@ -26,7 +25,8 @@ use windtunnel_engine::world::faults::{CORRUPT_MESSAGE, CRASH, CUT, LAME_DUCK, P
 use super::console_client;
 use super::engine::ServerName;
 use super::links;
-use super::serve::{Bridge, next_connection};
+use super::listener::{DEFAULT_HOST, Listener};
+use super::serve::Bridge;
 use super::shutdown;
 
 /// The faults that the bridge implements itself. Any other kind is passed to the console.
@@ -111,12 +111,12 @@ fn send(topology: &str, request: &Request) -> Result<String> {
 
 /// Opens the control port, and serves its requests concurrently.
 pub(crate) async fn serve(bridge: &Rc<Bridge>, topology: &Path) -> io::Result<()> {
-    let listener = TcpListener::bind(("127.0.0.1", 0)).await?;
-    fs::write(address_file(topology), listener.local_addr()?.to_string())?;
+    let listener = Listener::bind(Some(DEFAULT_HOST), 0).await?;
+    fs::write(address_file(topology), format!("{DEFAULT_HOST}:{}", listener.port()))?;
     let bridge = Rc::clone(bridge);
     spawn_local(async move {
         loop {
-            let (stream, _) = next_connection(&listener, &bridge.log).await;
+            let (stream, _) = listener.next_connection(&bridge.log).await;
             spawn_local(respond(Rc::clone(&bridge), stream));
         }
     });

@@ -145,7 +145,7 @@ Usage: bridge [options]
 
 A simulated NATS server, or several, behind real TCP ports. The options are nats-server's own:
 
-    -a, --addr, --net <host>         Bind to host address (default: 127.0.0.1)
+    -a, --addr, --net <host>         Bind to host address (default: 127.0.0.1 and ::1)
     -p, --port <port>                Use port for clients (default: 4222, -1 for any that is free)
     -n, --name, --server_name <name> Server name (default: auto)
     -P, --pid <file>                 File to store PID

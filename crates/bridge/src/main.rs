@@ -33,6 +33,7 @@ mod engine;
 mod flags;
 mod input_log;
 mod links;
+mod listener;
 mod log;
 mod monitor;
 mod options;

@@ -5,7 +5,7 @@ use std::rc::Rc;
 
 use serde_json::{Value, json};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
-use tokio::net::{TcpListener, TcpStream};
+use tokio::net::TcpStream;
 use tokio::task::spawn_local;
 use windtunnel_engine::kernel::Time;
 use windtunnel_engine::nats::api::Storage;
@@ -16,7 +16,8 @@ use windtunnel_engine::server::Server;
 use super::address::is_own_host;
 use super::connz::connz;
 use super::engine::{Engine, MAX_PENDING, ServerName};
-use super::serve::{Bridge, next_connection};
+use super::listener::Listener;
+use super::serve::Bridge;
 
 /// The maximum size of a request line and its headers, in bytes.
 const MAX_HEAD: usize = 16 << 10;
@@ -44,11 +45,11 @@ struct Response {
 
 impl Monitor {
     /// Spawns a task that answers HTTP requests on this listener.
-    pub(crate) fn serve(self, listener: TcpListener) {
+    pub(crate) fn serve(self, listener: Listener) {
         let monitor = Rc::new(self);
         spawn_local(async move {
             loop {
-                let (stream, _) = next_connection(&listener, &monitor.bridge.log).await;
+                let (stream, _) = listener.next_connection(&monitor.bridge.log).await;
                 let monitor = Rc::clone(&monitor);
                 // An error on one connection does not affect the others.
                 spawn_local(async move { monitor.respond(stream).await });

@@ -8,13 +8,16 @@ use windtunnel_engine::server::{JetStreamSettings, ServerSettings};
 
 use super::conf::{self, ConfEntry, ConfError, Value};
 use super::flags::Flags;
+use super::listener::DEFAULT_HOST;
 use super::unsupported;
 
 /// The options of the bridge.
 #[derive(Debug, Clone, PartialEq)]
 pub(crate) struct Options {
     pub(crate) name: Option<String>,
-    pub(crate) host: String,
+    /// Without one, the bridge listens on the loopback addresses. nats-server listens on all interfaces, but
+    /// the bridge has no authentication.
+    pub(crate) host: Option<String>,
     /// -1 means any free port.
     pub(crate) port: i32,
     pub(crate) http_host: Option<String>,
@@ -40,8 +43,7 @@ impl Default for Options {
     fn default() -> Self {
         Self {
             name: None,
-            // Not all interfaces, as for nats-server: the bridge has no authentication.
-            host: "127.0.0.1".to_owned(),
+            host: None,
             port: 4222,
             http_host: None,
             http_port: None,
@@ -87,9 +89,7 @@ impl Options {
 
     fn apply_flags(&mut self, flags: &Flags) {
         let path = |text: &Option<String>| text.as_ref().map(PathBuf::from);
-        if let Some(host) = &flags.host {
-            self.host.clone_from(host);
-        }
+        self.host = flags.host.clone().or(self.host.take());
         self.notices.extend(flags.notices.iter().cloned());
         self.port = flags.port.unwrap_or(self.port);
         self.http_port = flags.http_port.or(self.http_port).filter(|port| *port != 0);
@@ -108,10 +108,10 @@ impl Options {
         match entry.key.as_str() {
             "listen" => {
                 let (host, port) = entry.address()?;
-                self.host = host.unwrap_or(std::mem::take(&mut self.host));
+                self.host = host.or(self.host.take());
                 self.port = port;
             }
-            "host" | "net" => self.host = entry.text()?,
+            "host" | "net" => self.host = Some(entry.text()?),
             "port" => self.port = entry.port()?,
             "server_name" => {
                 let name = entry.text()?;
@@ -242,7 +242,7 @@ impl Options {
     /// Returns the configuration of the simulated server, once its port is known.
     pub(crate) fn settings(&self, port: u16) -> ServerSettings {
         ServerSettings {
-            host: self.host.clone(),
+            host: self.host.as_deref().unwrap_or(DEFAULT_HOST).to_owned(),
             port,
             jetstream: self.jetstream.then(|| self.js.clone()),
             ..self.settings.clone()

@@ -8,34 +8,21 @@ use std::net::SocketAddr;
 use std::rc::Rc;
 use std::time::Duration;
 
+use tokio::net::TcpStream;
 use tokio::net::tcp::OwnedReadHalf;
-use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::Notify;
 use tokio::task::{AbortHandle, spawn_local};
 use tokio::time::{sleep_until, timeout};
 use windtunnel_engine::world::Input;
 
 use super::engine::{ConnId, Engine, ServerName};
+use super::listener::Listener;
 use super::log::Log;
 
 /// The maximum number of bytes that are read from one client before the others get their turn.
 const READ_BUFFER: usize = 64 << 10;
 /// The time that a client gets to close a connection that the server has closed.
 const LINGER: Duration = Duration::from_secs(1);
-/// The pause after a connection could not be accepted.
-const ACCEPT_PAUSE: Duration = Duration::from_millis(10);
-
-/// Waits for a connection. An error most likely means that file descriptors have run out, so it tries again,
-/// like nats-server.
-pub(crate) async fn next_connection(listener: &TcpListener, log: &Log) -> (TcpStream, SocketAddr) {
-    loop {
-        match listener.accept().await {
-            Ok(connection) => return connection,
-            Err(error) => log.error(format!("Error accepting a client connection: {error}")),
-        }
-        tokio::time::sleep(ACCEPT_PAUSE).await;
-    }
-}
 
 /// The state that all tasks share.
 pub(crate) struct Bridge {
@@ -45,14 +32,14 @@ pub(crate) struct Bridge {
     wake: Notify,
     /// Notified after the driver has polled the engine.
     polled: Notify,
-    listeners: RefCell<BTreeMap<ServerName, Listener>>,
+    listeners: RefCell<BTreeMap<ServerName, ClientPort>>,
     /// The buffer into which all sockets are read.
     scratch: RefCell<Vec<u8>>,
 }
 
 /// The port of a server.
-struct Listener {
-    address: SocketAddr,
+struct ClientPort {
+    addresses: Vec<SocketAddr>,
     /// The task that accepts clients; none while the port is closed.
     accepting: Option<AbortHandle>,
 }
@@ -70,17 +57,12 @@ impl Bridge {
     }
 
     /// Accepts the clients of a server from now on.
-    pub(crate) fn listen(
-        self: &Rc<Self>,
-        server_name: ServerName,
-        listener: TcpListener,
-    ) -> io::Result<()> {
-        let address = listener.local_addr()?;
+    pub(crate) fn listen(self: &Rc<Self>, server_name: ServerName, listener: Listener) {
+        let addresses = listener.addresses().to_vec();
         let accepting =
             spawn_local(Rc::clone(self).accept(server_name.clone(), listener)).abort_handle();
-        let listening = Listener { address, accepting: Some(accepting) };
+        let listening = ClientPort { addresses, accepting: Some(accepting) };
         self.listeners.borrow_mut().insert(server_name, listening);
-        Ok(())
     }
 
     /// Closes the port of a server.
@@ -94,13 +76,12 @@ impl Bridge {
 
     /// Opens the port of a server again.
     pub(crate) async fn reopen_port(self: &Rc<Self>, server_name: &ServerName) -> io::Result<()> {
-        let address_if_closed =
-            |listening: &Listener| listening.accepting.is_none().then_some(listening.address);
-        let address = self.listeners.borrow().get(server_name).and_then(address_if_closed);
-        match address {
-            Some(address) => self.listen(server_name.clone(), TcpListener::bind(address).await?),
-            None => Ok(()),
-        }
+        let addresses = match self.listeners.borrow().get(server_name) {
+            Some(ClientPort { addresses, accepting: None }) => addresses.clone(),
+            _ => return Ok(()),
+        };
+        self.listen(server_name.clone(), Listener::rebind(&addresses).await?);
+        Ok(())
     }
 
     /// Returns the servers that have ports.
@@ -125,9 +106,9 @@ impl Bridge {
         self.polled.notified().await;
     }
 
-    async fn accept(self: Rc<Self>, server_name: ServerName, listener: TcpListener) {
+    async fn accept(self: Rc<Self>, server_name: ServerName, listener: Listener) {
         loop {
-            let (stream, peer) = next_connection(&listener, &self.log).await;
+            let (stream, peer) = listener.next_connection(&self.log).await;
             // A listener for IPv6 has clients with IPv4 addresses, too.
             let peer = SocketAddr::new(peer.ip().to_canonical(), peer.port());
             self.add_client(&server_name, stream, peer);

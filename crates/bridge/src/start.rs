@@ -5,7 +5,6 @@ use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
 use anyhow::{Context, Result, anyhow};
-use tokio::net::TcpListener;
 use tokio::task::spawn_local;
 use windtunnel_engine::kernel::Rng;
 use windtunnel_engine::nats::api::{API_LEVEL, SERVER_VERSION};
@@ -17,6 +16,7 @@ use super::clock::unix_ns;
 use super::control;
 use super::engine::{Engine, ServerName};
 use super::input_log::{FILE_NAME, StoredLog};
+use super::listener::{DEFAULT_HOST, Listener};
 use super::log::Log;
 use super::monitor::Monitor;
 use super::options::Options;
@@ -40,9 +40,10 @@ pub(crate) async fn server(options: &Options) -> Result<()> {
     for notice in &options.notices {
         log.warn(notice);
     }
-    let client_listener = bind(&log, &options.host, options.port).await?;
-    let port = client_listener.local_addr()?.port();
-    let http_host = options.http_host.as_ref().unwrap_or(&options.host);
+    let client_listener = bind(&log, options.host.as_deref(), options.port).await?;
+    let host = options.host.as_deref().unwrap_or(DEFAULT_HOST);
+    let port = client_listener.port();
+    let http_host = options.http_host.as_deref().or(options.host.as_deref());
     let monitor = match options.http_port {
         Some(port) => Some(bind(&log, http_host, port).await?),
         None => None,
@@ -58,10 +59,10 @@ pub(crate) async fn server(options: &Options) -> Result<()> {
     if options.jetstream {
         announce_jetstream(&bridge.log, options, port);
     }
-    let mut ports = vec![("nats", format!("nats://{}", local_address(&options.host, port)))];
+    let mut ports = vec![("nats", format!("nats://{}", local_address(host, port)))];
     if let Some(listener) = monitor {
-        let http_port = listener.local_addr()?.port();
-        let http_host = http_host.clone();
+        let http_port = listener.port();
+        let http_host = http_host.unwrap_or(DEFAULT_HOST).to_owned();
         bridge.log.info(format!("Starting http monitor on {}", address(&http_host, http_port)));
         ports.push(("monitoring", format!("http://{}", local_address(&http_host, http_port))));
         let store_dir = store_dir(options).map(|dir| dir.display().to_string()).unwrap_or_default();
@@ -69,8 +70,8 @@ pub(crate) async fn server(options: &Options) -> Result<()> {
         let server_name = server_name.clone();
         Monitor { bridge, server_name, http_host, http_port, store_dir, start }.serve(listener);
     }
-    let listening = address(&options.host, port);
-    bridge.listen(server_name, client_listener)?;
+    let listening = address(host, port);
+    bridge.listen(server_name, client_listener);
     let ports_file = write_files(options, &ports)?;
     bridge.log.info(format!("Listening for client connections on {listening}"));
     bridge.log.info("Server is ready");
@@ -87,7 +88,7 @@ pub(crate) async fn topology(file: &Path, options: &Options) -> Result<()> {
     let stored = open_store(&log, options)?;
     let mut listeners = Vec::new();
     for port in ports {
-        let listener = bind(&log, &port.host, i32::from(port.port)).await?;
+        let listener = bind(&log, Some(&port.host), i32::from(port.port)).await?;
         log.info(format!(
             "Listening for client connections of {} on {}",
             port.server_name.server,
@@ -98,7 +99,7 @@ pub(crate) async fn topology(file: &Path, options: &Options) -> Result<()> {
     let engine = start_engine(&log, topology, stored)?;
     let bridge = Bridge::new(engine, log);
     for (server_name, listener) in listeners {
-        bridge.listen(server_name, listener)?;
+        bridge.listen(server_name, listener);
     }
     control::serve(&bridge, file).await.context("cannot open the control port")?;
     write_files(options, &[])?;
@@ -154,19 +155,12 @@ fn open_log(options: &Options) -> Result<Log> {
 }
 
 /// Listens on a host and port; the port -1 means any free one.
-async fn bind(log: &Log, host: &str, port: i32) -> Result<TcpListener> {
+async fn bind(log: &Log, host: Option<&str>, port: i32) -> Result<Listener> {
     // To the operating system, the port 0 means any free one.
     let port = u16::try_from(port).unwrap_or(0);
-    // For nats-server, 0.0.0.0 means all addresses, including those of IPv6. This is not done on Windows,
-    // where an IPv6 socket would refuse IPv4 clients.
-    if cfg!(unix)
-        && host == "0.0.0.0"
-        && let Ok(listener) = TcpListener::bind(("::", port)).await
-    {
-        return Ok(listener);
-    }
-    TcpListener::bind((host, port)).await.map_err(|error| {
-        let what = format!("Error listening on port: {}, {error}", address(host, port));
+    Listener::bind(host, port).await.map_err(|error| {
+        let address = address(host.unwrap_or(DEFAULT_HOST), port);
+        let what = format!("Error listening on port: {address}, {error}");
         log.fatal(&what);
         anyhow!(what)
     })
@@ -248,23 +242,4 @@ fn server_id(seed: u64) -> String {
     let mut id = String::from("N");
     id.extend((0..55).map(|_| char::from(ALPHABET[rng.below(32) as usize])));
     id
-}
-
-#[cfg(test)]
-mod tests {
-    use tokio::net::TcpStream;
-
-    use super::*;
-
-    #[tokio::test]
-    async fn listening_on_all_addresses_includes_ipv6() {
-        let log = Log::new(None, false, false).unwrap();
-        let listener = bind(&log, "0.0.0.0", -1).await.unwrap();
-        let port = listener.local_addr().unwrap().port();
-        TcpStream::connect(("127.0.0.1", port)).await.unwrap();
-        // Some machines have no IPv6.
-        if cfg!(unix) && TcpListener::bind(("::1", 0)).await.is_ok() {
-            TcpStream::connect(("::1", port)).await.unwrap();
-        }
-    }
 }

@@ -46,6 +46,14 @@ class SingleServer(unittest.TestCase):
         varz = json.loads(exchange(self.monitor, http("GET", "localhost")).split("\r\n\r\n")[1])
         self.assertEqual({self.host, varz["host"], varz["http_host"]}, {"127.0.0.1"})
 
+    def test_all_ports_are_on_the_loopback_address_of_ipv6_too(self):
+        try:
+            socket.create_server(("::1", 0), family=socket.AF_INET6).close()
+        except OSError:
+            self.skipTest("this machine has no IPv6")
+        for port in (self.port, self.monitor):
+            socket.create_connection(("::1", port), timeout=30).close()
+
     def test_the_monitor_answers_its_own_hosts_without_cors(self):
         for host in ("localhost", "LOCALHOST:1", "127.0.0.1:8222", "[::1]", "[::1]:8222"):
             answer = exchange(self.monitor, http("GET", host))
