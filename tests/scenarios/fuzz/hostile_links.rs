@@ -123,7 +123,7 @@ mod large_worlds {
         many_streams_with_many_subjects: many(10, |n| vec![stream(&format!("S{n}"), json!({
             "subjects": many(250, |m| format!("{}{n}.{m}", "abc.".repeat(60))),
         }))]);
-        many_streams: [many(600, |n| stream(&format!("S{n}"), json!({}))), order()];
+        many_streams: [many(700, |n| stream(&format!("S{n}"), json!({}))), order()];
         many_consumers:
             [many(1_100, |n| consumer(&format!("C{n}"), json!({ "num_replicas": 1 }))), order()];
         many_mirrors: [

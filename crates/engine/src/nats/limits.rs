@@ -29,8 +29,9 @@ pub(crate) const MAX_DELIVERIES_PER_STEP: usize = 50_000;
 pub(crate) const MAX_HEADERS: usize = 1_000;
 /// The most digits of a counter's increment. Reading a number takes quadratic time.
 pub(crate) const MAX_DIGITS: usize = 1_000;
-/// The most streams of one JetStream.
-pub(crate) const MAX_STREAMS: usize = 500;
+/// The most streams of one JetStream. Tests of client libraries create 512, to fill two pages of
+/// `STREAM.LIST`.
+pub(crate) const MAX_STREAMS: usize = 600;
 /// The most consumers of all its streams.
 pub(crate) const MAX_CONSUMERS: usize = 2_000;
 /// The most subjects of all its streams. Each new one is compared with all of them.
