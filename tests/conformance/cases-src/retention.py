@@ -29,6 +29,13 @@ def holds(c, messages, consumers):
     )
 
 
+def restart(c):
+    c.fault("stop_server", server="main-0")
+    c.fault("start_server", server="main-0")
+    c.connect()
+    c.sleep(1500)
+
+
 def next_worker(c):
     """The message is still there, and goes when the next worker has done it."""
     c.sleep(1500)
@@ -56,10 +63,7 @@ def _(c):
     c.api("CONSUMER.DELETE.Q.W")
     c.req("q.b", "only copied")
     holds(c, 1, consumers=1)
-    c.fault("stop_server", server="main-0")
-    c.fault("start_server", server="main-0")
-    c.connect()
-    c.sleep(1500)
+    restart(c)
     holds(c, 1, consumers=1)
 
 
@@ -118,3 +122,36 @@ def _(c):
     holds(c, 1, consumers=1)
     c.ack("job")
     holds(c, 0, consumers=1)
+
+
+@case("worker-widened-restart", "consumers", "retention")
+def _(c):
+    """A work queue keeps a message that its worker has skipped, also after a wider filter and a restart."""
+    c.connect()
+    c.stream("Q", ["q.*"], retention="workqueue")
+    c.consumer("Q", "W", ack_policy="explicit", filter_subject="q.a")
+    c.req("q.b", "skipped")
+    c.req("q.a", "job")
+    c.sub("in", "in")
+    c.pull("in", "Q", "W", batch=1)
+    c.expect("in", capture=acks("job"))
+    c.ack("job")
+    holds(c, 1, consumers=1)
+    c.consumer("Q", "W", ack_policy="explicit", filter_subject="q.*")
+    restart(c)
+    c.info("Q")
+    c.cinfo("Q", "W")
+
+
+@case("interest-unwanted-restart", "consumers", "retention")
+def _(c):
+    """A restart removes nothing from a stream with interest retention, even if no consumer needs it."""
+    c.connect()
+    c.stream("Q", ["q.*"])
+    c.consumer("Q", "W", ack_policy="explicit", filter_subject="q.a")
+    c.req("q.b", "wanted by nobody")
+    c.update("Q", ["q.*"], retention="interest")
+    c.consumer("Q", "MEMORY", ack_policy="explicit", filter_subject="q.c", mem_storage=True)
+    c.req("q.c", "wanted by a consumer that ends with its server")
+    restart(c)
+    c.info("Q")

@@ -1,8 +1,8 @@
 //! Removal of messages that no consumer needs any more, from streams with work queue or interest retention.
 //!
 //! Every replica of a consumer knows which messages it still needs. Only the stream's leader removes
-//! messages: it takes the removal through the stream's log, so that all replicas stay the same. A new
-//! leader checks all messages once, because the previous one may not have finished.
+//! messages: it takes the removal through the stream's log, so that all replicas stay the same. In a
+//! cluster, a new leader checks all messages once, because the previous one may not have finished.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
