@@ -199,15 +199,40 @@ fn the_streams_consumers_and_sources_of_a_jetstream_are_limited() {
         let body = json!({ "stream_name": stream, "config": { "durable_name": name } });
         api(&format!("CONSUMER.CREATE.{stream}.{name}"), &body.to_string())
     };
-    for stream in names(500) {
+    for stream in names(600) {
         app.create_stream(&json!({ "name": stream }).to_string());
+    }
+    for stream in names(500) {
         for name in names(4) {
-            app.start(consumer(&stream, &name));
+            app.call(consumer(&stream, &name));
         }
     }
-    assert_names(&app.api("STREAM.CREATE.S", r#"{"name":"S"}"#), "at most 500 streams");
+    assert_names(&app.api("STREAM.CREATE.S", r#"{"name":"S"}"#), "at most 600 streams");
     let body = r#"{"stream_name":"n0","config":{}}"#;
     assert_names(&app.api("CONSUMER.CREATE.n0", body), "at most 2000 consumers");
+}
+
+#[test]
+fn two_full_pages_of_streams_are_within_the_limits() {
+    let mut cluster = Cluster::with_servers(1);
+    let mut app = cluster.client(APP);
+    for stream in names(512) {
+        app.create_stream(&json!({ "name": stream }).to_string());
+    }
+    let second_page = app.api("STREAM.LIST", r#"{"offset":256}"#);
+    assert_eq!(second_page["streams"].as_array().map(Vec::len), Some(256));
+}
+
+#[test]
+fn requests_at_the_same_instant_cannot_reserve_the_same_storage() {
+    let mut cluster = Cluster::with_servers(3);
+    for name in names(2) {
+        // A server has 1 TiB.
+        let config = json!({ "name": name, "num_replicas": 3, "max_bytes": 600_u64 << 30 });
+        cluster.client(APP).start(api(&format!("STREAM.CREATE.{name}"), &config.to_string()));
+    }
+    cluster.run_for(Span::secs(1));
+    assert_eq!(cluster.world.streams().len(), 1);
 }
 
 #[test]

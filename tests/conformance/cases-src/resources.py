@@ -3,6 +3,7 @@
 from goldenlib.dsl import CLUSTER3, case, sec
 
 SMALL = {"clusters": [{"name": "main", "servers": 1, "max_store": 1 << 20}]}
+SMALL_CLUSTER = {"clusters": [{"name": "us-east", "servers": 3, "max_store": 1 << 20}]}
 
 
 @case("consumer-inactive-after-expired-pull", "consumers", "consumer")
@@ -58,3 +59,45 @@ def _(c):
 def _(c):
     """So does the reset of a replicated consumer."""
     reset_to_third(c, num_replicas=3)
+
+
+def reservations(c, settle=0, **cfg):
+    """Each server has 1 MiB of each kind of storage."""
+    c.connect()
+    for storage in ("file", "memory"):
+        first, second = f"{storage}1", f"{storage}2"
+        c.stream(first, storage=storage, max_bytes=900 * 10**12, **cfg)
+        c.stream(first, storage=storage, max_bytes=600_000, **cfg)
+        if settle:
+            c.sleep(settle)
+        c.note("two reservations that only together exceed the storage")
+        c.stream(second, storage=storage, max_bytes=600_000, **cfg)
+        c.stream(second, storage=storage, max_bytes=400_000, **cfg)
+        c.update(second, storage=storage, max_bytes=600_000, **cfg)
+        c.update(first, storage=storage, max_bytes=300_000, **cfg)
+        c.update(second, storage=storage, max_bytes=600_000, **cfg)
+
+
+@case("reserve-beyond-storage", "streams", "stream", topo=SMALL)
+def _(c):
+    """A server refuses a max_bytes that exceeds what the other streams have left of its storage."""
+    reservations(c)
+
+
+@case("cluster-reserve-beyond-storage", "cluster", "cluster", topo=SMALL_CLUSTER)
+def _(c):
+    """A cluster finds no servers for such a stream, and refuses such an update as a single server does."""
+    reservations(c, settle=3000, num_replicas=3)
+
+
+@case("cluster-reserve-per-server", "cluster", "cluster", topo=SMALL_CLUSTER)
+def _(c):
+    """A stream reserves storage only on its own servers, and gets more replicas only where there is room."""
+    c.connect()
+    for name in ("A", "B", "C", "D"):
+        c.stream(name, max_bytes=600_000)
+        # the meta leader learns of reservations from the servers' reports
+        c.sleep(3000)
+    c.update("A", max_bytes=600_000, num_replicas=2)
+    c.update("A", max_bytes=900 * 10**12)
+    c.stream("UNLIMITED", num_replicas=3)

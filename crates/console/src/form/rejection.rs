@@ -38,7 +38,10 @@ fn fields_of(err_code: u16) -> &'static [&'static str] {
             &["consumer"],
         ),
         (&[ApiError::MIRROR_WITH_SUBJECTS, ApiError::STREAM_SUBJECT_OVERLAP], &["subjects"]),
-        (&[ApiError::no_peers(ANY_TEXT)], &["replicas", "tag", "tags", "cluster"]),
+        (
+            &[ApiError::no_peers(ANY_TEXT)],
+            &["replicas", "tag", "tags", "cluster", "max-bytes", "max-bucket-size"],
+        ),
         (
             &[
                 ApiError::INSUFFICIENT_RESOURCES,

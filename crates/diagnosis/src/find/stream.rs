@@ -2,7 +2,7 @@
 
 use serde::Serialize;
 use serde_json::Value;
-use windtunnel_engine::jetstream::stream::{Limits, check_update};
+use windtunnel_engine::jetstream::stream::check_update;
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::nats::api::StreamConfig;
 use windtunnel_engine::world::results::StreamKey;
@@ -115,8 +115,7 @@ pub(crate) fn conflict(
     body: &[u8],
 ) -> StreamCause {
     let clustered = world.meta_group(view.cluster).is_some();
-    let limits = Limits { clustered, memory: i64::MAX, storage: i64::MAX };
-    let update = check_update(existing, requested.clone(), limits)
+    let update = check_update(existing, requested.clone(), clustered)
         .map(|_| String::from_utf8_lossy(body).into_owned())
         .map_err(|why| why.description.to_string());
     let differences = differences(existing, requested);

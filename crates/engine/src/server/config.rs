@@ -27,6 +27,9 @@ pub struct ServerConfig {
     pub gateways: Vec<GatewayRemote>,
     /// The tags of those servers of the cluster and super-cluster that have any.
     pub tags: BTreeMap<ProcId, Vec<String>>,
+    /// The JetStream settings of those servers, if they have any. Real servers report their storage limits to
+    /// each other.
+    pub jetstreams: BTreeMap<ProcId, JetStreamSettings>,
     /// For each stream in the [`ServerSettings::leads_first`] of one of those servers, that server.
     pub first_leaders: BTreeMap<String, ProcId>,
     /// True if it listens for leaves.
@@ -118,6 +121,11 @@ impl ServerConfig {
         self.settings.jetstream.clone().unwrap_or_default()
     }
 
+    /// Returns the JetStream settings of a server of its JetStream.
+    pub(crate) fn jetstream_of(&self, server: ProcId) -> JetStreamSettings {
+        self.jetstreams.get(&server).cloned().unwrap_or_default()
+    }
+
     /// Returns the interval at which the server's disk is flushed; zero if every write is flushed.
     pub fn sync_interval(&self) -> Span {
         self.settings.jetstream.as_ref().map_or(Span::ZERO, |config| config.sync_interval)
@@ -137,6 +145,7 @@ impl ServerConfig {
             leafs: Vec::new(),
             gateways: Vec::new(),
             tags: BTreeMap::new(),
+            jetstreams: BTreeMap::new(),
             first_leaders: BTreeMap::new(),
             accepts_leafs: true,
             retired: BTreeMap::new(),

@@ -32,6 +32,7 @@ impl ServerConfig {
         let mut config = Self {
             retired: file.retired.clone(),
             tags: file.tags.clone(),
+            jetstreams: file.jetstreams.clone(),
             first_leaders: file.first_leaders.clone(),
             ..self.clone()
         };

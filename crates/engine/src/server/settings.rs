@@ -5,6 +5,7 @@ use serde::{Deserialize, Serialize};
 
 use super::MAX_PAYLOAD;
 use crate::kernel::Span;
+use crate::nats::api::Storage;
 
 /// The configuration of one server.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -49,6 +50,16 @@ pub struct JetStreamSettings {
     pub sync_interval: Span,
     /// The maximum number of consumers for streams without a limit of their own; -1 for no maximum.
     pub default_max_consumers: i64,
+}
+
+impl JetStreamSettings {
+    /// Returns the maximum bytes for the streams with this kind of storage.
+    pub(crate) const fn limit(&self, storage: Storage) -> u64 {
+        match storage {
+            Storage::Memory => self.max_memory,
+            Storage::File => self.max_storage,
+        }
+    }
 }
 
 impl Default for ServerSettings {

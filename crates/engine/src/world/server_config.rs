@@ -48,6 +48,10 @@ impl World {
                 .filter(|(_, own)| !own.tags.is_empty())
                 .map(|(server, own)| (server, own.tags.clone()))
                 .collect(),
+            jetstreams: self
+                .settings_in(cluster)
+                .filter_map(|(server, own)| Some((server, own.jetstream.clone()?)))
+                .collect(),
             first_leaders: self
                 .settings_in(cluster)
                 .flat_map(|(server, own)| {

@@ -58,7 +58,6 @@ pub(crate) use store::ROLLUP;
 pub use store::Replacement;
 pub(crate) use update::check_consumer_limits;
 pub use update::check_update;
-pub use validate::Limits;
 pub(crate) use validate::normalise;
 pub use validate::normalise_update;
 pub(crate) use validate_sources::check_filters;

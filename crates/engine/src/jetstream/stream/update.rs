@@ -2,17 +2,17 @@
 
 use crate::nats::api::{ApiError, ConsumerConfig, ConsumerLimits, Retention, StreamConfig};
 
-use super::validate::{COUNTER_WITH_TTL, Limits, check_replicas, check_resources};
+use super::validate::{COUNTER_WITH_TTL, check_replicas};
 
 /// Checks the change from one normalised configuration to another. If it seals the stream, the result also
 /// denies everything that would change it, as in the server.
 ///
 /// # Errors
-/// The first setting that cannot be changed, or that is beyond the server's `limits`.
+/// The first setting that cannot be changed, or that needs a cluster.
 pub fn check_update(
     old: &StreamConfig,
     new: StreamConfig,
-    limits: Limits,
+    is_clustered: bool,
 ) -> Result<StreamConfig, ApiError> {
     let refuse = |why: &str| Err(ApiError::invalid_config(why));
     // Normalisation may have turned TTLs on for delete markers. The real server notices the conflict only in
@@ -20,7 +20,7 @@ pub fn check_update(
     if new.allow_msg_counter && new.allow_msg_ttl {
         return refuse(COUNTER_WITH_TTL);
     }
-    check_replicas(&new, limits)?;
+    check_replicas(&new, is_clustered)?;
     if new.storage != old.storage {
         return refuse("stream configuration update can not change storage type");
     }
@@ -55,7 +55,6 @@ pub fn check_update(
     if old.persist_mode != new.persist_mode {
         return refuse("stream configuration update can not change persist mode");
     }
-    check_resources(&new, limits)?;
     let mut new = new;
     if new.sealed {
         new.max_age = 0;

@@ -20,37 +20,22 @@ const MIN_AGE_NS: i64 = 100_000_000;
 const MIN_MARKER_TTL_NS: i64 = 1_000_000_000;
 pub(super) const COUNTER_WITH_TTL: &str = "counter stream cannot use message TTLs";
 
-/// The limits of the account and the server.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Limits {
-    /// True if the server is a member of a cluster.
-    pub clustered: bool,
-    /// The memory that other streams leave, in bytes; negative if they use too much.
-    pub memory: i64,
-    /// The file storage that other streams leave, in bytes.
-    pub storage: i64,
-}
-
 /// Checks the configuration of a new stream and fills in defaults; `find_stream` looks up the other streams.
 ///
 /// # Errors
 /// The first error.
 pub(crate) fn normalise(
     request: StreamCreateRequest,
-    limits: Limits,
+    is_clustered: bool,
     find_stream: ConfigLookup<'_>,
 ) -> Result<StreamConfig, ApiError> {
     let config = normalise_update(request, find_stream)?;
-    check_replicas(&config, limits)?;
-    // If the name is taken, the caller reports that, and not a lack of resources.
-    if find_stream(&config.name).is_none() {
-        check_resources(&config, limits)?;
-    }
+    check_replicas(&config, is_clustered)?;
     Ok(config)
 }
 
-/// Checks a configuration and fills in defaults, without the server's limits: an update is checked against
-/// those only after its stream was found (see [`check_update`](super::check_update)).
+/// Checks a configuration and fills in defaults, without asking for a cluster: an update is checked for
+/// that only after its stream was found (see [`check_update`](super::check_update)).
 ///
 /// # Errors
 /// The first error.
@@ -101,8 +86,8 @@ pub fn normalise_update(
 }
 
 /// Checks that a stream of several replicas has a cluster.
-pub(super) fn check_replicas(config: &StreamConfig, limits: Limits) -> Result<(), ApiError> {
-    if config.num_replicas > 1 && !limits.clustered {
+pub(super) fn check_replicas(config: &StreamConfig, is_clustered: bool) -> Result<(), ApiError> {
+    if config.num_replicas > 1 && !is_clustered {
         let replicas = config.num_replicas.unsigned_abs();
         return Err(Refusal::TooFewServers { servers: 1, replicas, placement: None }.into());
     }
@@ -118,17 +103,6 @@ fn check_name(name: &str) -> Result<(), ApiError> {
         return Err(ApiError::invalid_config("stream name is too long, maximum allowed is 255"));
     }
     Ok(())
-}
-
-/// Checks that a server without a cluster has the storage that the stream reserves. In a cluster the
-/// placement checks that.
-pub(super) fn check_resources(config: &StreamConfig, limits: Limits) -> Result<(), ApiError> {
-    let (left, error) = match config.storage {
-        Storage::File => (limits.storage, ApiError::STORAGE_RESOURCES_EXCEEDED),
-        Storage::Memory => (limits.memory, ApiError::MEMORY_RESOURCES_EXCEEDED),
-    };
-    // A stream without a limit reserves nothing, but some storage must be left.
-    if limits.clustered || (left > 0 && config.max_bytes <= left) { Ok(()) } else { Err(error) }
 }
 
 fn fill_in(config: &mut StreamConfig, pedantic: bool) -> Result<(), ApiError> {

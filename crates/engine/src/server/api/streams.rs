@@ -39,8 +39,13 @@ impl Call<'_> {
     }
 
     fn normalised(&self, request: StreamCreateRequest) -> Result<StreamConfig> {
-        let limits = self.cluster.limits_for(&request.config.name);
-        normalise(request, limits, &|name| self.config_of(name))
+        let is_clustered = self.cluster.config.is_clustered();
+        let config = normalise(request, is_clustered, &|name| self.config_of(name))?;
+        // In a cluster, the placement checks the storage. If the name is taken, the caller reports that.
+        if !is_clustered && self.config_of(&config.name).is_none() {
+            self.cluster.check_storage(&config, &[self.cluster.config.me])?;
+        }
+        Ok(config)
     }
 
     pub(super) fn create_stream(&self, rng: &mut Rng, name: &str) -> Result<Outcome> {
@@ -123,7 +128,10 @@ impl Call<'_> {
         if cluster.is_stream_offline(name, self.now) {
             return Err(ApiError::STREAM_OFFLINE);
         }
-        let config = check_update(&existing.config, config, cluster.limits_for(name))?;
+        let config = check_update(&existing.config, config, cluster.config.is_clustered())?;
+        if config.max_bytes > existing.config.max_bytes {
+            cluster.check_storage(&config, &existing.peers)?;
+        }
         cluster.check_room_for_stream(&config)?;
         // In a cluster, the meta leader checks the subjects first.
         if cluster.config.is_clustered() {

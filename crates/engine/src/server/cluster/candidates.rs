@@ -1,4 +1,5 @@
-//! The servers that a stream may live on: those of one cluster that have the tags of its placement.
+//! The servers that a stream may live on: those of one cluster that have the tags of its placement, and
+//! the storage that it reserves.
 
 use std::collections::BTreeSet;
 use std::fmt;
@@ -13,6 +14,8 @@ use super::Cluster;
 pub(super) struct Rejections<'a> {
     /// True if a cluster has enough servers, but no quorum of them is up.
     pub(super) offline: bool,
+    /// True if a server lacked the storage that the stream reserves.
+    lacks_storage: bool,
     /// The highest number of eligible servers in any one cluster.
     eligible: u64,
     /// Tags that a server lacked.
@@ -26,6 +29,9 @@ impl fmt::Display for Rejections<'_> {
         f.write_str("no suitable peers for placement")?;
         if self.offline {
             f.write_str(", peer offline")?;
+        }
+        if self.lacks_storage {
+            f.write_str(", insufficient storage")?;
         }
         for (what, tags) in [("not matched", &self.missing), ("excluded", &self.excluded)] {
             if !tags.is_empty() {
@@ -41,7 +47,7 @@ impl Rejections<'_> {
     /// Returns the error for a stream that cannot be placed.
     pub(super) fn error(&self, config: &StreamConfig) -> ApiError {
         let replicas = config.num_replicas.unsigned_abs();
-        if self.offline || self.eligible >= replicas {
+        if self.offline || self.lacks_storage || self.eligible >= replicas {
             return ApiError::no_peers(self);
         }
         let placement = Some(self.to_string());
@@ -65,7 +71,7 @@ impl Cluster {
 
     /// Returns the servers of a cluster that match the tags of a stream's placement, in any letter case. A
     /// tag that begins with `!` excludes the servers that have it. Each other server is rejected at the first
-    /// tag that it does not match.
+    /// tag that it does not match. So is one without the storage for the stream's `max_bytes`.
     pub(super) fn candidates<'a>(
         &self,
         cluster: &str,
@@ -86,7 +92,13 @@ impl Cluster {
             }
             true
         };
-        let eligible: Vec<ProcId> = self.config.servers_in(cluster).filter(matches).collect();
+        let mut eligible: Vec<ProcId> = self.config.servers_in(cluster).filter(matches).collect();
+        if config.max_bytes > 0 {
+            let matching = eligible.len();
+            let assignments = self.proposed_assignments();
+            eligible.retain(|server| self.has_storage(*server, config, &assignments));
+            rejections.lacks_storage |= eligible.len() < matching;
+        }
         rejections.eligible = rejections.eligible.max(eligible.len() as u64);
         eligible
     }

@@ -9,6 +9,7 @@ mod moves;
 mod offline;
 mod placement;
 mod reconcile;
+mod storage;
 #[cfg(test)]
 mod tests;
 mod totals;

@@ -2,7 +2,6 @@
 
 use std::sync::Arc;
 
-use crate::jetstream::stream::Limits;
 use crate::kernel::{ProcId, Rng, Time};
 use crate::nats::api::{ApiError, ConsumerConfig, Storage, StreamConfig};
 use crate::server::meta::{Assignment, replicas_of};
@@ -22,25 +21,6 @@ pub(crate) struct Placement {
 }
 
 impl Cluster {
-    /// Returns the limits for one stream: those in the configuration, less what other streams have reserved.
-    pub(crate) fn limits_for(&self, stream: &str) -> Limits {
-        let js = self.config.jetstream();
-        let bytes = |max: u64| i64::try_from(max).unwrap_or(i64::MAX);
-        let mut limits = Limits {
-            clustered: self.config.is_clustered(),
-            memory: bytes(js.max_memory),
-            storage: bytes(js.max_storage),
-        };
-        for (_, other) in self.assignments.streams().filter(|(name, _)| &***name != stream) {
-            let promised = other.config.max_bytes.max(0);
-            match other.config.storage {
-                Storage::Memory => limits.memory = limits.memory.saturating_sub(promised),
-                Storage::File => limits.storage = limits.storage.saturating_sub(promised),
-            }
-        }
-        limits
-    }
-
     /// Returns these servers in two parts: those that are online, and the others.
     fn partition_online(
         &self,

@@ -45,7 +45,7 @@ impl Cluster {
 
     /// Returns the streams as they are once all proposed changes are committed. Without those, any number of
     /// simultaneous requests would find room.
-    fn proposed_assignments(&self) -> MetaState {
+    pub(super) fn proposed_assignments(&self) -> MetaState {
         let mut state = self.assignments.clone();
         let Some(raft) = self.meta_raft() else { return state };
         for index in raft.applied() + 1..=raft.last_index() {

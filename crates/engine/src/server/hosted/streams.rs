@@ -166,10 +166,7 @@ impl Streams {
     pub(crate) fn exceed_storage_of(&self, stream: &str, cluster: &Cluster) -> bool {
         let Some(hosted) = self.all.get(stream) else { return false };
         let storage = hosted.stream.config().storage;
-        let limit = match storage {
-            Storage::Memory => cluster.config.jetstream().max_memory,
-            Storage::File => cluster.config.jetstream().max_storage,
-        };
+        let limit = cluster.config.jetstream().limit(storage);
         let alike = self.all.values().filter(|it| it.stream.config().storage == storage);
         alike.map(|it| it.stream.store().bytes()).sum::<u64>() > limit
     }

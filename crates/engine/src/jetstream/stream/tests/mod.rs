@@ -36,8 +36,8 @@ fn config(change: impl FnOnce(&mut StreamConfig)) -> StreamConfig {
     config.no_ack = true;
     config.storage = Storage::Memory;
     change(&mut config);
-    let limits = Limits { clustered: true, memory: 1 << 30, storage: 1 << 30 };
-    normalise(StreamCreateRequest { config, pedantic: false }, limits, &|_| None).unwrap()
+    let is_clustered = true;
+    normalise(StreamCreateRequest { config, pedantic: false }, is_clustered, &|_| None).unwrap()
 }
 
 fn message(subject: &str, headers: &[(&str, &str)], payload: &str) -> Message {
