@@ -107,6 +107,53 @@ fn a_consumer_forgets_what_was_not_flushed_as_well() {
 }
 
 #[test]
+fn a_power_failure_does_not_bring_back_a_deleted_consumer_of_the_same_name() {
+    let mut cluster = Cluster::with_servers(1).stream("S", "");
+    cluster.client("app").publish(2);
+    cluster.client("app").create_consumer("S", "c");
+    cluster.client("app").api("CONSUMER.RESET.S.c", r#"{"seq":3}"#);
+    cluster.run_for(Span::secs(125));
+    cluster.client("app").api("CONSUMER.DELETE.S.c", "");
+    cluster.client("app").create_consumer("S", "c");
+    cluster.server("n1").cut_power();
+    cluster.server("n1").restart();
+    cluster.run_for(Span::secs(5));
+    assert_eq!(cluster.client("app").api("CONSUMER.INFO.S.c", "")["num_pending"], 2);
+}
+
+#[test]
+fn a_power_failure_does_not_give_a_new_group_the_log_of_an_earlier_one() {
+    let mut cluster = Cluster::with_servers(3).stream("S", R3);
+    cluster.client("app").create_consumer("S", "c");
+    // The flushed logs get a higher term than the new groups will have.
+    for _ in 0..3 {
+        cluster.client("app").api("STREAM.LEADER.STEPDOWN.S", "");
+        cluster.client("app").api("CONSUMER.LEADER.STEPDOWN.S.c", "");
+        cluster.run_for(Span::secs(2));
+    }
+    cluster.client("app").publish(3);
+    for server in ["n1", "n2", "n3"] {
+        cluster.server(server).stop();
+        cluster.run_for(Span::secs(2));
+        cluster.server(server).restart();
+        cluster.run_for(Span::secs(10));
+    }
+    let mut founder = String::new();
+    for replicas in [1, 3] {
+        founder = cluster.leader("S");
+        let config = format!(r#"{{"name":"S","subjects":["s.>"],"num_replicas":{replicas}}}"#);
+        cluster.client("app").update_stream(&config);
+        cluster.run_for(Span::secs(5));
+    }
+    cluster.client("app").publish(2);
+    cluster.server(&founder).cut_power();
+    cluster.server(&founder).restart();
+    cluster.run_for(Span::secs(30));
+    assert_eq!(cluster.last_seqs("S"), [5, 5, 5]);
+    check::has_converged(&cluster.world).unwrap();
+}
+
+#[test]
 fn a_slow_disk_delays_acknowledgements() {
     let mut cluster = Cluster::with_servers(1).stream("S", "");
     let quick = cluster.client("app").time_to_publish();

@@ -48,6 +48,28 @@ impl HostedStream {
         self.synced.as_ref().map_or(0, |synced| synced.stream.store().last_seq())
     }
 
+    /// Forgets the flushed log of the stream or of one of its consumers, which is founding a new group. A power
+    /// failure would otherwise give that group the log of an earlier one.
+    pub(super) fn forget_synced_log(&mut self, consumer: Option<&str>) {
+        let Some(synced) = self.synced.as_mut().map(Arc::make_mut) else { return };
+        let Some(consumer) = consumer else {
+            synced.raft = None;
+            return;
+        };
+        if let Some((_, raft)) = synced.consumers.get_mut(consumer) {
+            *raft = None;
+        }
+    }
+
+    /// Forgets what was flushed of an earlier replica of a consumer with this name.
+    pub(super) fn forget_synced_consumer(&mut self, name: &str) {
+        if let Some(synced) = &mut self.synced
+            && synced.consumers.contains_key(name)
+        {
+            Arc::make_mut(synced).consumers.remove(name);
+        }
+    }
+
     /// Keeps only what was flushed to disk, after a power failure.
     pub(crate) fn lose_unsynced(&mut self, now: Time) {
         let synced = self.synced.clone();

@@ -32,6 +32,7 @@ impl Streams {
         group: Arc<str>,
     ) {
         let Some(hosted) = self.get_mut(stream) else { return };
+        hosted.forget_synced_log(consumer.as_deref());
         let Some(consumer) = consumer else {
             let state = GroupState::Stream(Box::new(hosted.stream.clone()));
             let founder = Member::bootstrap(cx, me, &group, state);
@@ -89,6 +90,7 @@ impl Streams {
         let ConsumerId { stream, name } = hosted.id();
         let Some(stream) = self.get_mut(&stream) else { return false };
         cx.note(hosted.note(ConsumerNote::Created));
+        stream.forget_synced_consumer(&name);
         stream.consumers.insert(name, hosted);
         true
     }
