@@ -102,6 +102,10 @@ impl Cursor {
             return Lookup::End { skipped: false };
         }
         if let Some(message) = store.next_of_any(filters, self.next_sseq) {
+            debug_assert!(
+                message.seq >= self.next_sseq,
+                "new messages are delivered in stream order, which the ack floor relies on"
+            );
             self.next_sseq = message.seq;
             return Lookup::Found(message);
         }

@@ -171,6 +171,10 @@ impl PendingAcks {
     /// Takes the next message out of the queue and counts its redelivery. Returns it with that count.
     pub(super) fn next_redelivery(&mut self) -> Option<(u64, u64)> {
         let sseq = self.queue.pop()?;
+        debug_assert!(
+            self.pending.get(&sseq).is_some(),
+            "only a pending message is redelivered: an ack, a term or max_deliver is final"
+        );
         let count = self.redeliveries(sseq).saturating_add(1);
         self.redelivered.insert(sseq, count);
         Some((sseq, count))

@@ -35,6 +35,11 @@ impl RedeliveryQueue {
         self.by_position.insert(self.next_position, sseq);
         self.positions.insert(sseq, self.next_position);
         self.next_position += 1;
+        debug_assert_eq!(
+            self.by_position.len(),
+            self.positions.len(),
+            "each queued message has one position, or its ack could not take it out of the queue"
+        );
     }
 
     /// Removes and returns the first message.

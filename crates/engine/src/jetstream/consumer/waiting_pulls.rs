@@ -86,6 +86,10 @@ impl WaitingPulls {
             _ => None,
         };
         self.requests.insert(index.unwrap_or(self.requests.len()), request);
+        debug_assert!(
+            self.requests.len() <= self.max,
+            "at most max_waiting requests wait, which bounds what clients can make a server keep"
+        );
     }
 
     /// Chooses a request for a message of `size` bytes, and subtracts the message from it. Ends the requests
@@ -146,6 +150,14 @@ impl WaitingPulls {
         mut request: PullRequest,
         size: i64,
     ) -> Receiver {
+        debug_assert!(
+            !request.is_expired(cx.now),
+            "an expired request gets no message, because its client has stopped waiting"
+        );
+        debug_assert!(
+            request.bytes <= 0 || size <= request.bytes,
+            "a request gets at most its max_bytes, because its client has sized a buffer by that"
+        );
         if request.bytes > 0 {
             request.bytes = request.bytes.saturating_sub(size);
             if request.bytes == 0 {

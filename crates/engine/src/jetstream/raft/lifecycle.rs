@@ -93,6 +93,7 @@ impl<E: Clone, S: Clone> Raft<E, S> {
         {
             out.push(Output::InstallSnapshot { snapshot: snapshot.clone(), index: start_index });
         }
+        self.assert_invariants();
     }
 
     /// Restarts the member without its disk. It knows the members of the group and nothing else; the state it
@@ -149,6 +150,7 @@ impl<E: Clone, S: Clone> Raft<E, S> {
         (_, self.disk.peers_before) = self.peers_up_to(up_to);
         self.disk.log.compact(up_to);
         self.disk.snapshot = Some(snapshot);
+        self.assert_invariants();
         true
     }
 

@@ -88,7 +88,11 @@ impl<E> Log<E> {
 
     /// Appends an entry. Its index must be the next one.
     pub(super) fn push(&mut self, entry: Arc<LogEntry<E>>) {
-        debug_assert_eq!(entry.index, self.last().index + 1, "a log has no gaps");
+        debug_assert_eq!(
+            entry.index,
+            self.last().index + 1,
+            "a log has no gaps (Raft, section 5.3)"
+        );
         self.end = Position { term: entry.term, index: entry.index };
         let chunks = Arc::make_mut(&mut self.chunks);
         match chunks.last_mut() {

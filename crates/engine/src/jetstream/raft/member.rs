@@ -139,6 +139,7 @@ impl<E: Clone, S: Clone> Raft<E, S> {
             None if is_from_leader => {}
             None => return,
         }
+        let ballot = self.ballot();
         let received = Envelope { now, from, term: message.term() };
         match message {
             Message::VoteRequest { last_term, last_index, .. } => {
@@ -160,6 +161,8 @@ impl<E: Clone, S: Clone> Raft<E, S> {
                 self.on_install_snapshot(received, last, &peers, snapshot, out);
             }
         }
+        self.assert_follows(ballot);
+        self.assert_invariants();
     }
 
     /// Does everything that is due at `now`. Must be called at `Raft::next_deadline` or later; an earlier
@@ -169,6 +172,7 @@ impl<E: Clone, S: Clone> Raft<E, S> {
             RoleState::Leader(_) => self.tick_leader(now, out),
             RoleState::Follower | RoleState::Candidate { .. } => self.tick_election(now, out),
         }
+        self.assert_invariants();
     }
 
     /// Returns the time at which [`Raft::tick`] has something to do next. It may change with every call of a

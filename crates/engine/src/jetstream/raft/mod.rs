@@ -15,13 +15,14 @@
 //! * A leader that has not heard from a majority for 10 s steps down; it checks that every 10 s.
 //! * There is no pre-vote: a member that gets no messages from the others raises the term again and again.
 //!
-//! Reading order: `timing`, `message`, `output`, `log`, `progress`, then `member` (the state), `members`
-//! (whose votes count), `lifecycle` (start, crash, compaction), `election`, `replication`, `follower`,
-//! `view`, `damage`.
+//! Reading order: `timing`, `message`, `output`, `log`, `progress`, then `member` (the state), `invariants`,
+//! `members` (whose votes count), `lifecycle` (start, crash, compaction), `election`, `replication`,
+//! `follower`, `view`, `damage`.
 
 mod damage;
 mod election;
 mod follower;
+mod invariants;
 mod lifecycle;
 mod log;
 mod member;

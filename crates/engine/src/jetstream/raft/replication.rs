@@ -68,6 +68,7 @@ impl<E: Clone, S: Clone> Raft<E, S> {
             }
         }
         self.advance_commit(out);
+        self.assert_invariants();
         index
     }
 

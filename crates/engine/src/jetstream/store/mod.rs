@@ -151,6 +151,8 @@ impl MessageStore {
         if seq <= self.last_seq && seq != self.next_seq() {
             return None;
         }
+        // After the sequences have wrapped around, an old message can still have this one.
+        self.remove(seq);
         let message = Arc::new(message);
         let number = match self.subjects.get_mut(&*message.subject) {
             Some(entry) => {
@@ -173,6 +175,7 @@ impl MessageStore {
         self.last_seq = seq;
         self.last_at = Some(message.at);
         self.messages.insert(seq, Arc::clone(&message));
+        self.assert_invariants();
         Some(message)
     }
 
@@ -219,7 +222,7 @@ impl MessageStore {
     pub fn remove(&mut self, seq: u64) -> Option<Arc<StoredMessage>> {
         let message = self.messages.remove(&seq)?;
         self.damaged.remove(&seq);
-        self.bytes = self.bytes.saturating_sub(message.size(self.storage));
+        self.bytes -= message.size(self.storage);
         if let Some(end) = message.expires() {
             self.ttls.remove(&(end, seq));
         }
@@ -234,6 +237,7 @@ impl MessageStore {
         if self.is_empty() {
             self.first_when_empty = self.next_seq();
         }
+        self.assert_invariants();
         Some(message)
     }
 
@@ -249,5 +253,36 @@ impl MessageStore {
             ..Self::new(self.storage, 0)
         };
         removed
+    }
+
+    /// Asserts, in debug builds, that the indexes and totals agree with the messages.
+    fn assert_invariants(&self) {
+        let count = self.messages.len();
+        debug_assert_eq!(
+            self.by_subject.len(),
+            count,
+            "each message is in the subject index once, or filters would miss or repeat it"
+        );
+        debug_assert!(
+            self.subjects.len() <= count && self.subjects.is_empty() == self.is_empty(),
+            "a subject is listed exactly while it has messages, because `num_subjects` counts the list"
+        );
+        debug_assert!(
+            self.ttls.len() <= count,
+            "a TTL is removed with its message, or it would stay due forever"
+        );
+        debug_assert!(
+            self.damaged.len() <= count,
+            "damage is removed with its message, or a restart would drop intact ones"
+        );
+        debug_assert_eq!(
+            self.bytes == 0,
+            self.is_empty(),
+            "a message frees the bytes that it took, or `max_bytes` would drift"
+        );
+        debug_assert!(
+            !self.is_empty() || self.first_seq() == self.next_seq(),
+            "an emptied stream begins at its next sequence, because consumers continue there"
+        );
     }
 }

@@ -256,3 +256,12 @@ fn a_store_begins_at_its_first_sequence_and_takes_it_only_once() {
     memory.store(message(5, "a", Ttl::Unset));
     assert!(memory.store(message(5, "a", Ttl::Unset)).is_none());
 }
+
+#[test]
+fn a_message_replaces_one_that_has_its_sequence_from_before_the_wraparound() {
+    let mut store = MessageStore::new(Storage::File, 0);
+    for (seq, subject) in [(1, "old"), (u64::MAX, "a"), (0, "a"), (1, "new")] {
+        store.store(StoredMessage { seq, ..message(1, subject, Ttl::Unset) });
+    }
+    assert_eq!((store.len(), store.count_of("old"), store.count_of("new")), (3, 0, 1));
+}

@@ -18,7 +18,7 @@ use crate::jetstream::consumer::status::unserved;
 use crate::jetstream::consumer::waiting_pulls::{Receiver, Unused};
 use crate::jetstream::store::StoredMessage;
 use crate::kernel::Time;
-use crate::nats::api::{AckPolicy, PriorityPolicy};
+use crate::nats::api::{AckPolicy, PriorityPolicy, limit};
 use crate::nats::{Headers, Message, Subject};
 
 use super::{DeliveryKind, Hold, Leader, ReadState};
@@ -182,6 +182,7 @@ impl Leader<'_, '_> {
     /// Finds a receiver for a message. If there is none now, a new message stays next, and a redelivered one
     /// goes to the end of the queue.
     fn assign_receiver(&mut self, stored: &StoredMessage, deliveries: u64) -> Option<Delivery> {
+        self.assert_may_deliver(stored.seq, deliveries);
         let sseq = stored.seq;
         let settings = self.settings;
         let is_new = deliveries == 1;
@@ -214,6 +215,25 @@ impl Leader<'_, '_> {
             self.pass(sseq);
         }
         Some(Delivery { receiver, message, sseq, stored: stored.at, deliveries })
+    }
+
+    /// Asserts, in debug builds, that the configuration allows a delivery. It can change while the pacer holds
+    /// the message, so this is true only when the receiver is chosen.
+    fn assert_may_deliver(&self, sseq: u64, deliveries: u64) {
+        let config = &self.settings.config;
+        debug_assert!(!self.settings.is_paused(self.cx.now), "a paused consumer delivers nothing");
+        debug_assert!(
+            deliveries > 1 || !self.is_full(),
+            "at max_ack_pending, only redeliveries are sent, because they add nothing to it"
+        );
+        debug_assert!(
+            limit(config.max_deliver).is_none_or(|max| deliveries <= max),
+            "a message is given up after max_deliver deliveries, or it could block its worker forever"
+        );
+        debug_assert!(
+            !self.state.acks.queue().contains(sseq),
+            "a message leaves the redelivery queue before it is sent, or it would be sent twice"
+        );
     }
 
     fn send(&mut self, delivery: Delivery) {
