@@ -37,6 +37,7 @@ mod unrestrained;
 
 use std::collections::BTreeMap;
 
+use cluster::{APP, Cluster};
 use fault_counts::KINDS;
 use plan::Plan;
 use recount::Recount;
@@ -46,7 +47,7 @@ use windtunnel_engine::kernel::Span;
 use windtunnel_engine::world::Input;
 use windtunnel_engine::world::faults::{CRASH, PAUSE, POWER_CUT};
 use windtunnel_engine::world::results::Count;
-use windtunnel_testing::check::Violation;
+use windtunnel_testing::check::{Tasks, Violation};
 
 /// The number of seeds that the test command runs.
 const SEEDS: u64 = 50;
@@ -215,6 +216,25 @@ fn a_task_that_is_deleted_before_its_ack_is_found() {
         storm.ask("c1-a", "STREAM.MSG.DELETE.TASKS-c1", &format!(r#"{{"seq":{seq}}}"#));
     });
     assert!(matches!(found, Some(Violation::TaskLost { .. })), "{found:?}");
+}
+
+#[test]
+fn max_msgs_excuses_a_missing_task_only_if_the_queue_was_full() {
+    let violation = |is_first_deleted: bool| {
+        let mut cluster =
+            Cluster::with_servers(1).stream("S", r#""retention":"workqueue","max_msgs":3"#);
+        let mut app = cluster.client(APP);
+        app.publish(1);
+        if is_first_deleted {
+            app.api("STREAM.MSG.DELETE.S", r#"{"seq":1}"#);
+        }
+        app.publish(3);
+        let mut tasks = Tasks::default();
+        tasks.watch(&cluster.world);
+        tasks.none_is_lost(&cluster.world).err()
+    };
+    assert_eq!(violation(false), None);
+    assert!(matches!(violation(true), Some(Violation::TaskLost { seq: 1, .. })));
 }
 
 #[test]

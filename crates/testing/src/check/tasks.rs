@@ -1,9 +1,9 @@
 //! A task is never lost before its ack: a message that a work queue has acknowledged to its publisher stays
-//! stored until a client has acknowledged or terminated it, or until `max_msgs` newer ones have displaced it.
+//! stored until a client has acknowledged or terminated it, or until the queue holds `max_msgs` newer ones.
 //!
 //! A client's answer counts as soon as it is sent, whether it arrives or not.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use super::Violation;
@@ -12,18 +12,28 @@ use windtunnel_engine::kernel::EventId;
 use windtunnel_engine::nats::Message;
 use windtunnel_engine::nats::api::{Discard, Retention};
 use windtunnel_engine::nats::protocol::ClientOp;
-use windtunnel_engine::server::Frame;
+use windtunnel_engine::server::{Frame, Note as ServerNote};
 use windtunnel_engine::world::results::AckedMessage;
-use windtunnel_engine::world::{EventKind, JetStreamId, Replica, World};
+use windtunnel_engine::world::{EventKind, JetStreamId, Note, Replica, World};
 
 /// A task: its JetStream, stream and sequence.
 type Task = (JetStreamId, Arc<str>, u64);
 
-/// Watches the trace of one world and remembers which messages were answered. For a world that remembers
-/// only its last events, it must be called often enough.
+/// The messages of a stream, according to the replica that is furthest ahead.
+#[derive(Debug, Clone, Default)]
+struct Queue {
+    last_seq: u64,
+    held: BTreeSet<u64>,
+    /// For each message that was removed while it was the oldest, the number of messages behind it then.
+    behind_at_removal: BTreeMap<u64, usize>,
+}
+
+/// Watches the trace of one world and remembers which messages were answered, and how full their streams were.
+/// For a world that remembers only its last events, it must be called often enough.
 #[derive(Debug, Clone, Default)]
 pub struct Tasks {
     answered: BTreeSet<Task>,
+    queues: BTreeMap<(JetStreamId, Arc<str>), Queue>,
     next_event: u64,
 }
 
@@ -33,10 +43,20 @@ impl Tasks {
         let trace = world.sim().trace();
         let from = std::mem::replace(&mut self.next_event, trace.len());
         for event in trace.since(EventId(from)) {
-            if let EventKind::Sent { frame: Frame::Client(ClientOp::Pub(message)), .. } =
-                &event.kind
-            {
-                self.read_sent(world.jetstream_of(event.place), message);
+            match &event.kind {
+                EventKind::Sent { frame: Frame::Client(ClientOp::Pub(message)), .. } => {
+                    self.read_sent(world.jetstream_of(event.place), message);
+                }
+                EventKind::Note(Note::Server(ServerNote::Stored { stream, seq, .. })) => {
+                    self.queue(world.jetstream_of(event.place), stream).store(*seq);
+                }
+                EventKind::Note(Note::Server(ServerNote::Removed { stream, messages, .. })) => {
+                    let queue = self.queue(world.jetstream_of(event.place), stream);
+                    for message in messages.iter() {
+                        queue.remove(message.id.seq);
+                    }
+                }
+                _ => {}
             }
         }
     }
@@ -81,11 +101,20 @@ impl Tasks {
     }
 
     fn may_be_removed(&self, task: &AckedMessage, replica: &Replica<'_>) -> bool {
+        self.is_answered(task) || self.is_displaced(task, replica)
+    }
+
+    /// Returns whether a task was removed from a full queue. The reason that the server gives is no evidence.
+    fn is_displaced(&self, task: &AckedMessage, replica: &Replica<'_>) -> bool {
         let config = replica.stream.config();
-        let newer = replica.stream.store().last_seq().saturating_sub(task.seq);
-        let exceeds_limit =
-            u64::try_from(config.max_msgs).is_ok_and(|most| most > 0 && newer >= most);
-        self.is_answered(task) || (config.discard == Discard::Old && exceeds_limit)
+        let Ok(max_msgs @ 1..) = usize::try_from(config.max_msgs) else { return false };
+        let queue = self.queues.get(&(task.jetstream, Arc::clone(&task.stream)));
+        let behind = queue.and_then(|queue| queue.behind_at_removal.get(&task.seq));
+        config.discard == Discard::Old && behind.is_some_and(|behind| *behind >= max_msgs)
+    }
+
+    fn queue(&mut self, jetstream: JetStreamId, stream: &Arc<str>) -> &mut Queue {
+        self.queues.entry((jetstream, Arc::clone(stream))).or_default()
     }
 
     fn is_answered(&self, task: &AckedMessage) -> bool {
@@ -95,6 +124,24 @@ impl Tasks {
     fn read_sent(&mut self, jetstream: JetStreamId, message: &Message) {
         if let Some((stream, seq)) = finished_task(message) {
             self.answered.insert((jetstream, stream, seq));
+        }
+    }
+}
+
+impl Queue {
+    fn store(&mut self, seq: u64) {
+        // The other replicas store the message later, when the first may have removed it again.
+        if seq > self.last_seq {
+            self.last_seq = seq;
+            self.held.insert(seq);
+        }
+    }
+
+    fn remove(&mut self, seq: u64) {
+        let is_oldest = self.held.first() == Some(&seq);
+        self.held.remove(&seq);
+        if is_oldest {
+            self.behind_at_removal.insert(seq, self.held.len());
         }
     }
 }
