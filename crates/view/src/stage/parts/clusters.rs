@@ -77,7 +77,7 @@ pub(super) fn add_note(
     placer: &mut LabelPlacer,
 ) {
     let tone = match panel.health {
-        Health::Well => return add_app_latency(cx, cluster, panel, placer),
+        Health::Well => return add_latencies(cx, cluster, panel, placer),
         Health::Ailing => Token::Deliver,
         Health::Dark => Token::Fault,
     };
@@ -110,34 +110,51 @@ pub(super) fn add_note(
     panel.warning = Some(on_lower_edge(panel.rect, &warning, placer));
 }
 
-/// Adds the latency between a region's apps and their servers, if it is long enough to be seen, and either
-/// differs from the region's own or belongs to the selection.
-fn add_app_latency(
+/// Adds the latencies within a region that are long enough to be seen. An unfolded region shows every hop, and
+/// its times make no sense without them. A folded one shows only that of its apps, and only if it differs from
+/// the region's own or belongs to the selection.
+fn add_latencies(
     cx: StageContext<'_>,
     cluster: ClusterId,
     panel: &mut ClusterPanel,
     placer: &mut LabelPlacer,
 ) {
-    const MIN_SHOWN_LATENCY: Span = Span::millis(50);
     let world = cx.names.world();
+    let latency = |a, b| Some(world.sim().link(a, b)?.spec.latency);
     let apps = world.apps().filter(|app| world.cluster_of(*app) == Some(cluster));
-    let links = apps.filter_map(|app| world.sim().link(app, world.connected_to(app)?));
-    let latencies: BTreeSet<Span> = links.map(|link| link.spec.latency).collect();
-    let Some(longest) = latencies.last().filter(|longest| **longest >= MIN_SHOWN_LATENCY) else {
-        return;
-    };
-    let usual = world.topology().clusters[cluster].access.latency;
-    let has_selected_app = match cx.attention.selection {
-        Some(Entity::App(app)) => world.cluster_of(*app) == Some(cluster),
-        _ => false,
-    };
-    if *longest == usual && !panel.selected && !has_selected_app {
-        return;
+    let of_apps: BTreeSet<Span> =
+        apps.filter_map(|app| latency(app, world.connected_to(app)?)).collect();
+    let mut of_servers = BTreeSet::new();
+    if panel.fold.folded {
+        let usual = world.topology().clusters[cluster].access.latency;
+        let has_selected_app = match cx.attention.selection {
+            Some(Entity::App(app)) => world.cluster_of(*app) == Some(cluster),
+            _ => false,
+        };
+        if of_apps.last() == Some(&usual) && !panel.selected && !has_selected_app {
+            return;
+        }
+    } else {
+        for a in world.processes_of(cluster) {
+            of_servers.extend(world.processes_of(cluster).filter_map(|b| latency(a, b)));
+        }
     }
-    let time = format!("{}{}", if latencies.len() > 1 { "up to " } else { "" }, brief(*longest));
+    let texts = match (format_latencies(&of_apps), format_latencies(&of_servers)) {
+        (None, None) => return,
+        (Some(apps), None) => [format!("app to server: {apps}"), format!("apps: {apps}")],
+        (None, Some(servers)) => {
+            [format!("server to server: {servers}"), format!("servers: {servers}")]
+        }
+        (Some(apps), Some(servers)) if apps == servers => {
+            [format!("each hop takes {apps}"), format!("a hop: {apps}")]
+        }
+        (Some(apps), Some(servers)) => [
+            format!("app to server: {apps} · server to server: {servers}"),
+            format!("apps: {apps} · servers: {servers}"),
+        ],
+    };
     let beside = Point::new(panel.name.rect().right() + 10.0, panel.name.at.y);
     let below = Point::new(panel.name.at.x, panel.name.at.y + 14.0);
-    let texts = [format!("app to server: {time}"), format!("apps: {time}")];
     panel.note = texts.iter().find_map(|text| {
         [beside, below].into_iter().find_map(|at| {
             let style = TextStyle::Small;
@@ -150,6 +167,16 @@ fn add_app_latency(
             })
         })
     });
+}
+
+/// Formats the longest of some latencies; `None` if it is too short to be seen.
+fn format_latencies(latencies: &BTreeSet<Span>) -> Option<String> {
+    const MIN_SHOWN_LATENCY: Span = Span::millis(50);
+    let longest = *latencies.last()?;
+    if longest < MIN_SHOWN_LATENCY {
+        return None;
+    }
+    Some(format!("{}{}", if latencies.len() > 1 { "up to " } else { "" }, brief(longest)))
 }
 
 /// Returns a plate with large text for a region that is down, centred at the origin.

@@ -165,13 +165,8 @@ fn describe_behaviour(
             out.text(&format!(" is now {}", super::kv::kind(behaviour.kind())))
         }
         [] => out.text(&format!(" is {}, switched off", super::kv::kind(behaviour.kind()))),
-        [("Running", _)] | [("Running", _), ("One every", _)] | [("One every", _)]
-            if let Behaviour::Publisher(publisher) = behaviour
-                && publisher.running =>
-        {
-            let every = brief(publisher.every);
-            out.text(&format!(" now publishes a message every {every}"))
-        }
+        // The interval is no promise: a publisher waits for each ack.
+        [("Running", _), ("One every", _)] if behaviour.is_running() => out.text(" is switched on"),
         changes => out.text(" ").text(&describe_changes(changes)),
     }
 }

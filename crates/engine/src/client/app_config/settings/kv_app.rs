@@ -2,7 +2,7 @@
 
 use super::super::kv_app::{Job, KvApp};
 use super::super::value::{self, Value};
-use super::steps::{LIMITS, OPTIONAL_TIMES, TIMES};
+use super::steps::{INTERVALS, LIMITS, OPTIONAL_TIMES, TIMES};
 use super::{AppSetting, SettingAccess, SettingKind};
 
 const ALL: &[Job] = &Job::ALL;
@@ -50,7 +50,7 @@ static KV_APP: &[(&[Job], SettingAccess<KvApp>)] = &[
         setting!(
             "every",
             "Writes every",
-            TIMES,
+            INTERVALS,
             "The time between writes. If the bucket has a TTL, the app writes three times per TTL.",
             every
         ),

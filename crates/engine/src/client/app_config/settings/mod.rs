@@ -159,8 +159,9 @@ pub fn describe_changes<T: AsRef<str>>(changes: &[(T, String)]) -> String {
         }
         [(name, value)] if name.as_ref() == publisher::PER_SECOND => match value.as_str() {
             "0" => "stops publishing".to_owned(),
-            "1" => "publishes one message a second".to_owned(),
-            rate => format!("publishes {rate} messages a second"),
+            // It waits for each ack, so it may not reach that rate.
+            "1" => "is set to one message a second".to_owned(),
+            rate => format!("is set to {rate} messages a second"),
         },
         changes => {
             let texts: Vec<String> = changes.iter().map(describe).collect();
@@ -274,7 +275,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_setting_accepts_its_own_value_and_reads_back_its_slider_steps() {
+    fn every_setting_accepts_and_reads_back_its_own_value_and_all_its_slider_steps() {
         for kind in Behaviour::KINDS {
             let defaults = Behaviour::from_kind(kind).expect("a kind");
             for setting in defaults.settings() {
@@ -284,17 +285,8 @@ mod tests {
                 assert_eq!(same.get(setting.name), Ok(text), "{kind} {}", setting.name);
                 for step in setting.kind.steps() {
                     let mut other = defaults.clone();
-                    // Not every usual time is valid for every setting.
-                    if other.set(setting.name, step).is_ok() {
-                        assert_eq!(
-                            other.get(setting.name).as_deref(),
-                            Ok(*step),
-                            "{}",
-                            setting.name
-                        );
-                    } else {
-                        assert_eq!(other, defaults, "{kind} {} {step}", setting.name);
-                    }
+                    other.set(setting.name, step).unwrap_or_else(|why| panic!("{kind}: {why}"));
+                    assert_eq!(other.get(setting.name).as_deref(), Ok(*step), "{}", setting.name);
                 }
             }
         }

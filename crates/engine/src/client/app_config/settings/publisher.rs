@@ -5,7 +5,7 @@ use crate::nats::time::parse_duration;
 
 use super::super::Publisher;
 use super::super::value::{self, Value};
-use super::steps::{LIMITS, TIMES};
+use super::steps::{INTERVALS, LIMITS};
 use super::{AppSetting, SettingAccess, SettingKind};
 
 /// The setting that is another way to write `every` and `running` together. The page does not list it.
@@ -24,7 +24,7 @@ pub(super) static PUBLISHER: &[SettingAccess<Publisher>] = &[
          {{Name}}.",
         subject
     ),
-    setting!("every", "One every", TIMES, "The time between two messages.", every),
+    setting!("every", "One every", INTERVALS, "The shortest time between two messages.", every),
     setting!(
         "ack",
         "Waits for the ack",

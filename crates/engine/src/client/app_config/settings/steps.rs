@@ -8,6 +8,10 @@ pub(super) const CHANCES: SettingKind = SettingKind::Chance(&[
 pub(super) const TIMES: SettingKind = SettingKind::Duration(&[
     "0s", "10ms", "50ms", "100ms", "200ms", "500ms", "1s", "2s", "5s", "10s", "20s", "30s", "60s",
 ]);
+/// The times between repetitions, which cannot be zero.
+pub(super) const INTERVALS: SettingKind = SettingKind::Duration(&[
+    "10ms", "50ms", "100ms", "200ms", "500ms", "1s", "2s", "5s", "10s", "20s", "30s", "60s",
+]);
 pub(super) const OPTIONAL_TIMES: SettingKind = SettingKind::Duration(&[
     "none", "100ms", "200ms", "500ms", "1s", "2s", "5s", "10s", "20s", "30s", "60s",
 ]);
