@@ -108,8 +108,8 @@ impl Server {
         if is_new {
             self.answer_created(cx, name);
         }
-        // A single server removes a message as soon as it is released, so a restart leaves nothing to catch up
-        // on. A sweep would take messages that a consumer has skipped under an earlier filter (recorded as
+        // A single server removes a message as soon as it is released, so a restart leaves nothing to catch
+        // up on. A sweep would take messages that a consumer has skipped under an earlier filter (recorded as
         // `worker-widened-restart`). A backup may come from a cluster, though.
         let may_be_behind = is_new || self.cluster.config.is_clustered();
         // An unreplicated stream without consumers is not swept. Its consumers may have been in memory and

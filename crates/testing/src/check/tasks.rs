@@ -28,8 +28,8 @@ struct Queue {
     behind_at_removal: BTreeMap<u64, usize>,
 }
 
-/// Watches the trace of one world and remembers which messages were answered, and how full their streams were.
-/// For a world that remembers only its last events, it must be called often enough.
+/// Watches the trace of one world and remembers which messages were answered, and how full their streams
+/// were. For a world that remembers only its last events, it must be called often enough.
 #[derive(Debug, Clone, Default)]
 pub struct Tasks {
     answered: BTreeSet<Task>,

@@ -48,8 +48,8 @@ impl HostedStream {
         self.synced.as_ref().map_or(0, |synced| synced.stream.store().last_seq())
     }
 
-    /// Forgets the flushed log of the stream or of one of its consumers, which is founding a new group. A power
-    /// failure would otherwise give that group the log of an earlier one.
+    /// Forgets the flushed log of the stream or of one of its consumers, which is founding a new group. A
+    /// power failure would otherwise give that group the log of an earlier one.
     pub(super) fn forget_synced_log(&mut self, consumer: Option<&str>) {
         let Some(synced) = self.synced.as_mut().map(Arc::make_mut) else { return };
         let Some(consumer) = consumer else {

@@ -110,9 +110,9 @@ pub(super) fn add_note(
     panel.warning = Some(on_lower_edge(panel.rect, &warning, placer));
 }
 
-/// Adds the latencies within a region that are long enough to be seen. An unfolded region shows every hop, and
-/// its times make no sense without them. A folded one shows only that of its apps, and only if it differs from
-/// the region's own or belongs to the selection.
+/// Adds the latencies within a region that are long enough to be seen. An unfolded region shows every hop,
+/// and its times make no sense without them. A folded one shows only that of its apps, and only if it differs
+/// from the region's own or belongs to the selection.
 fn add_latencies(
     cx: StageContext<'_>,
     cluster: ClusterId,

@@ -217,8 +217,8 @@ impl Leader<'_, '_> {
         Some(Delivery { receiver, message, sseq, stored: stored.at, deliveries })
     }
 
-    /// Asserts, in debug builds, that the configuration allows a delivery. It can change while the pacer holds
-    /// the message, so this is true only when the receiver is chosen.
+    /// Asserts, in debug builds, that the configuration allows a delivery. It can change while the pacer
+    /// holds the message, so this is true only when the receiver is chosen.
     fn assert_may_deliver(&self, sseq: u64, deliveries: u64) {
         let config = &self.settings.config;
         debug_assert!(!self.settings.is_paused(self.cx.now), "a paused consumer delivers nothing");
