@@ -15,7 +15,8 @@ use crate::storm::Storm;
 const SEEDS: u64 = 20;
 
 /// The seeds at which the recount was once wrong. 1139: a publish is sent twice. 2486: a retry is never sent.
-const REGRESSION_SEEDS: &[u64] = &[1139, 2486];
+/// 830268: an ack extended the timeout of a duplicated frame, whose late ack then hid an outage.
+const REGRESSION_SEEDS: &[u64] = &[1139, 2486, 830_268];
 
 /// The seeds with unrestrained faults that once found a defect.
 /// 1989: the results took a copy for one of a later message with the same sequence.

@@ -59,7 +59,8 @@ const SEEDS: u64 = 50;
 /// 1225058: a late flow control response acknowledged messages that a restarted consumer had not delivered,
 /// and they stayed in the work queue.
 /// 1233467: an idle source lives on the heartbeats of a second consumer, which the check did not allow.
-const REGRESSION_SEEDS: &[u64] = &[718, 71, 95, 1_225_058, 1_233_467];
+/// 830301: publishes that left together after a reconnect counted as acknowledged after their timeout.
+const REGRESSION_SEEDS: &[u64] = &[718, 71, 95, 1_225_058, 1_233_467, 830_301];
 
 /// The number of worlds with unrestrained faults that the test command runs.
 const UNRESTRAINED_SEEDS: u64 = 50;

@@ -50,12 +50,12 @@ impl Client {
         })
     }
 
-    /// Returns the timeout that a publish with this reply subject has, if that is not the default.
+    /// Returns the timeout of the publish with this reply subject, if it is one that waits for its ack alone.
     pub(crate) fn own_ack_timeout(&self, reply: &Subject) -> Option<Span> {
         let mut records = self.pending.iter().filter_map(|op| self.ops.get(op));
         records.find_map(|record| match *record.call {
-            Call::JsPublish { timeout, .. } if record.progress.reply.as_ref() == Some(reply) => {
-                timeout
+            Call::JsPublish { .. } if record.progress.reply.as_ref() == Some(reply) => {
+                Some(record.call.timeout())
             }
             _ => None,
         })

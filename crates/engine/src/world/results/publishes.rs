@@ -54,6 +54,8 @@ struct Attempt {
     batch: Option<u64>,
     /// True while the client waits for an answer.
     is_awaited: bool,
+    /// True if it is known to have a timeout of its own, which the acks of other publishes do not extend.
+    has_own_timeout: bool,
     /// True if the streams of several clusters take its subject: another may store it after the first ack.
     is_shared: bool,
     /// The stream that has stored it.
@@ -169,6 +171,8 @@ impl Publishes {
         let fast = message.reply.as_deref().and_then(parse_fast_batch_reply);
         let batch = fast.map(|it| it.batch_id).or_else(|| message.header("Nats-Batch-Id"));
         let commit = message.header("Nats-Batch-Commit");
+        let own_timeout =
+            message.reply.as_ref().and_then(|reply| world.client(client)?.own_ack_timeout(reply));
         let mut attempt = Attempt {
             message: None,
             client,
@@ -180,6 +184,7 @@ impl Publishes {
             content: content_digest(message, payload),
             batch: batch.map(|id| digest(&[id.as_bytes(), &client.0.to_le_bytes()])),
             is_awaited: message.reply.is_some() && !no_ack && (batch.is_none() || commit.is_some()),
+            has_own_timeout: own_timeout.is_some(),
             is_shared: self.subjects.is_shared(&message.subject),
             stored_in: None,
             repeated_as: None,
@@ -192,8 +197,6 @@ impl Publishes {
             }
         }
         let correlation = Correlation::from_message(message);
-        let own_timeout =
-            message.reply.as_ref().and_then(|reply| world.client(client)?.own_ack_timeout(reply));
         let mut deadline = world.now() + own_timeout.unwrap_or(ACK_TIMEOUT);
         if let (Some(program), Correlation::Reply(reply), true) =
             (world.program(client), &correlation, attempt.is_awaited)
@@ -413,8 +416,9 @@ impl Publishes {
             let Some(attempt) = self.attempts.get(&key) else { continue };
             // A client that sends the chunks of an object at once waits as long as acks keep coming.
             let last_ack = self.last_acks.get(&attempt.client);
-            let last_ack =
-                last_ack.filter(|(burst, _)| *burst == (attempt.sent.at, attempt.subject));
+            let last_ack = last_ack.filter(|(burst, _)| {
+                !attempt.has_own_timeout && *burst == (attempt.sent.at, attempt.subject)
+            });
             match last_ack.map(|(_, acked)| *acked + ACK_TIMEOUT).filter(|later| *later > at) {
                 Some(later) => {
                     self.deadlines.insert((later, event), key.0);
