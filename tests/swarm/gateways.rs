@@ -16,7 +16,8 @@ const SEEDS: u64 = 20;
 
 /// The seeds at which the recount was once wrong. 1139: a publish is sent twice. 2486: a retry is never sent.
 /// 830268: an ack extended the timeout of a duplicated frame, whose late ack then hid an outage.
-const REGRESSION_SEEDS: &[u64] = &[1139, 2486, 830_268];
+/// 830593: the engine was wrong. A stream's leader removed the messages of a consumer that had moved away.
+const REGRESSION_SEEDS: &[u64] = &[1139, 2486, 830_268, 830_593];
 
 /// The seeds with unrestrained faults that once found a defect.
 /// 1989: the results took a copy for one of a later message with the same sequence.

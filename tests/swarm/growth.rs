@@ -14,7 +14,8 @@ const SEEDS: u64 = 12;
 
 /// The seeds that once found a defect.
 /// 1253: of three members one was retired and one had lost its log, and the third was never elected.
-const REGRESSION_SEEDS: &[u64] = &[1253];
+/// 830381: a new server led an interest stream before it had its consumer, and removed all messages.
+const REGRESSION_SEEDS: &[u64] = &[1253, 830_381];
 
 /// The beginning of the names of new regions.
 const NEW_REGION_PREFIX: &str = "new";

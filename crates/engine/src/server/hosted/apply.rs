@@ -35,8 +35,8 @@ impl LedStream<'_> {
         cluster: &Cluster,
     ) -> PublishDecision {
         let replicated = self.group.is_some() && !only_traced;
-        let HostedStream { stream, leader, consumers, .. } = &mut *self.0;
-        let wanted = may_be_wanted(cluster, now, consumers);
+        let HostedStream { name, stream, leader, consumers, .. } = &mut *self.0;
+        let wanted = may_be_wanted(cluster, now, name, consumers);
         let now = cluster.clock_time(now);
         let domain = cluster.domain();
         let arrival = Arrival { now, replicated, domain, wanted: &wanted };

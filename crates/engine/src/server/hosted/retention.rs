@@ -31,15 +31,41 @@ fn releases_messages(hosted: &HostedConsumer) -> bool {
     !(hosted.is_hidden() && hosted.consumer.config().sourcing)
 }
 
+/// Returns whether the server can tell which messages the consumers of a stream need. It cannot while it is
+/// behind the meta group, or while it lacks a replica of a consumer: a stream and its consumers move to other
+/// servers one after the other.
+fn has_all_consumers(
+    cluster: &Cluster,
+    now: Time,
+    stream: &str,
+    consumers: &BTreeMap<Arc<str>, HostedConsumer>,
+) -> bool {
+    if !cluster.knows_consumers(now) {
+        return false;
+    }
+    let Some(assignment) = cluster.assignments.get(stream) else { return true };
+    for (name, assigned) in assignment.consumers.iter() {
+        // Waiting for a consumer that is not meant to be on all servers would never end.
+        let config = &assigned.config;
+        let has_fewer_replicas = (1..assignment.config.num_replicas).contains(&config.num_replicas);
+        if !config.direct && !has_fewer_replicas && !consumers.contains_key(name) {
+            return false;
+        }
+    }
+    true
+}
+
 /// Returns the check whether one of a stream's consumers may want messages on a subject. As long as a
 /// consumer may be unknown here, every message may be wanted.
 pub(super) fn may_be_wanted(
     cluster: &Cluster,
     now: Time,
+    stream: &str,
     consumers: &BTreeMap<Arc<str>, HostedConsumer>,
 ) -> impl Fn(&str) -> bool {
-    let knows_all = cluster.knows_consumers(now);
-    move |subject| !knows_all || is_wanted_by(consumers, subject)
+    move |subject| {
+        is_wanted_by(consumers, subject) || !has_all_consumers(cluster, now, stream, consumers)
+    }
 }
 
 impl HostedStream {
@@ -135,7 +161,7 @@ impl LedStream<'_> {
     /// Removes the messages that all consumers are done with, when a stream changes to interest retention;
     /// without consumers, all messages. Messages that no consumer ever wanted stay.
     pub(crate) fn sweep_for_interest(&self, now: Time, cluster: &Cluster, effects: &mut Effects) {
-        if !cluster.knows_consumers(now) {
+        if !has_all_consumers(cluster, now, &self.name, &self.consumers) {
             return;
         }
         let consumers = &self.consumers;
@@ -154,7 +180,7 @@ impl LedStream<'_> {
         if self.stream.config().retention == Retention::Limits {
             return false;
         }
-        let knows_all = cluster.knows_consumers(cx.now());
+        let knows_all = has_all_consumers(cluster, cx.now(), &self.name, &self.consumers);
         if !knows_all {
             cx.set_timer(SWEEP_RETRY_DELAY, Timer::Sweep(Arc::clone(&self.name)));
         }

@@ -65,7 +65,7 @@ impl LedStream<'_> {
         let Some(HostedSourcing { sourcing, proposed, .. }) = sourcings.get_mut(id) else {
             return;
         };
-        let wanted = may_be_wanted(cluster, cx.now(), consumers);
+        let wanted = may_be_wanted(cluster, cx.now(), name, consumers);
         let now = cluster.clock_time(cx.now());
         let domain = cluster.domain();
         let arrival = Arrival { now, replicated: next_index.is_some(), domain, wanted: &wanted };

@@ -55,10 +55,13 @@ impl HostedStream {
         effects: &mut Effects,
     ) {
         self.expiry = None;
-        let Self { stream, consumers, leading, .. } = self;
+        let Self { name, stream, consumers, leading, .. } = self;
         let now = cx.now();
-        let Expired { gone, commands } =
-            stream.due(cluster.clock_time(now), *leading, &may_be_wanted(cluster, now, consumers));
+        let Expired { gone, commands } = stream.due(
+            cluster.clock_time(now),
+            *leading,
+            &may_be_wanted(cluster, now, name, consumers),
+        );
         if !commands.is_empty() {
             // No timer is set until these commands are applied, or they would be proposed again.
             self.expiring = self.next_index().map(|next| next + commands.len() as u64 - 1);
