@@ -23,9 +23,7 @@ pub(crate) fn WhatIfMenu() -> impl IntoView {
             return None;
         }
         let menu = player.what_if_menu();
-        if menu.leading.is_empty() && menu.others.is_empty() {
-            let text =
-                "Nothing has happened yet. Publish a message or kill a server, then come back.";
+        if let Some(text) = menu.refusal {
             return Some(view! { <p class="quiet" tabindex="0">{text}</p> }.into_any());
         }
         let rows = move |rows: Vec<MenuRow>| {
@@ -68,7 +66,7 @@ pub(crate) fn WhatIfMenu() -> impl IntoView {
 #[component]
 fn Row(row: MenuRow, done: Trigger) -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
-    let MenuRow { kind, title, api_name, takes_text, targets } = row;
+    let MenuRow { kind, title, api_name, takes_text, targets, has_unlisted } = row;
     let chosen = RwSignal::new(0_usize);
     let target_view = match targets.as_slice() {
         [only] => {
@@ -83,6 +81,7 @@ fn Row(row: MenuRow, done: Trigger) -> impl IntoView {
             view! {
                 <select translate="no" aria-label=format!("{title}: which") on:change=choose>
                     {options}
+                    {has_unlisted.then(|| view! { <option disabled=true>"(too many to list them all)"</option> })}
                 </select>
             }
             .into_any()

@@ -9,7 +9,7 @@ use crate::nats::{Headers, Message, Subject};
 pub(super) const MAX_COUNT: u32 = 10_000;
 
 /// A message to send.
-#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Default, Serialize, Deserialize)]
 pub struct Draft {
     /// Where it is published.
     pub subject: String,

@@ -80,6 +80,7 @@ impl World {
             removed: Arc::default(),
             retired: Arc::default(),
             next_restarts: Arc::default(),
+            rejected: Arc::default(),
             record: Some(Box::default()),
             meter: meter.clone(),
             memory: super::memory::Memory::default(),

@@ -85,6 +85,8 @@ pub struct World {
     retired: Arc<Vec<ProcId>>,
     /// For each JetStream whose servers had to restart, the earliest time at which the next one may.
     next_restarts: Arc<BTreeMap<JetStreamId, Time>>,
+    /// The positions of the inputs that were invalid, in order.
+    rejected: Arc<Vec<u64>>,
     /// What its results are computed from; `None` if they are not wanted.
     record: Option<Box<results::Record>>,
     meter: Meter,
@@ -293,6 +295,11 @@ impl World {
         Ok(event)
     }
 
+    /// Returns whether the input at a position of its history was invalid, and so did nothing.
+    fn has_rejected(&self, position: u64) -> bool {
+        self.rejected.binary_search(&position).is_ok()
+    }
+
     /// Updates the record of the results, if there is one. It is taken out meanwhile, so that `update` can
     /// read the world.
     fn with_record(&mut self, update: impl FnOnce(&mut results::Record, &Self)) {
@@ -333,8 +340,10 @@ impl Machine for World {
     }
     fn apply_input(&mut self, input: &Input) {
         let before = self.position();
-        // Inputs are checked before they get into a history; an invalid one does nothing.
-        let _ = self.try_apply_input(input);
+        // The user's inputs are checked before they get into a history, but those of a link can be invalid.
+        if self.try_apply_input(input).is_err() {
+            Arc::make_mut(&mut self.rejected).push(before);
+        }
         if self.position() == before {
             // The input has had no effect, as when it heals a link that works. The position must still
             // advance, or the history would execute the input again and again.

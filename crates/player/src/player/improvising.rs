@@ -2,7 +2,7 @@
 //! an edited setting is offered as a what-if.
 
 use windtunnel_engine::kernel::LoggedInput;
-use windtunnel_engine::world::what_if::{CHANGES, Change, Run};
+use windtunnel_engine::world::what_if::{CHANGES, Change, Run, Survey};
 use windtunnel_engine::world::{Input, World};
 use windtunnel_lesson::Autoplay;
 use windtunnel_lesson::index::DEMO_FOLDER;
@@ -97,11 +97,13 @@ fn is_action(logged: &LoggedInput<Input>) -> bool {
 
 /// Returns the change of the first setting that a stream or consumer has differently after an edit.
 fn edited_setting(run: &Run, before: &World, after: &World) -> Option<Change> {
-    CHANGES.iter().find_map(|kind| {
-        kind.offers(run).into_iter().find_map(|offer| {
+    run.check_size().ok()?;
+    let mut survey = Survey::new(run, after);
+    CHANGES.iter().filter(|kind| kind.api_name().is_some()).find_map(|kind| {
+        survey.offers(kind).listed.into_iter().find_map(|offer| {
             let value = kind.value_in(after, &offer.target)?;
             let is_edited = kind.value_in(before, &offer.target)? != value;
-            (is_edited && kind.check(run, &offer.target, &value).is_ok())
+            (is_edited && survey.check(kind, &offer.target, &value).is_ok())
                 .then(|| kind.change(&offer.target, value))
         })
     })

@@ -114,6 +114,7 @@ impl Job {
                 Outcome::Working
             }
             Phase::Repeat(script, repeat) => {
+                repeat.check_memory()?;
                 if repeat.run(workers) {
                     let original =
                         (self.goal != Goal::Seeds).then(|| Arc::clone(&self.source.whole));

@@ -71,13 +71,15 @@ impl Leads {
     /// Returns the place of a target's setting among those that lead, if it has one.
     pub(super) fn rank(&self, world: &World, kind: &ChangeKind, target: &str) -> Option<usize> {
         let target = Target::parse(target);
-        let stream = target
-            .and_then(|it| Some(world.stream(world.cluster_id(it.cluster)?, it.stream)?.key()));
+        let stream = target.and_then(|it| {
+            let jetstream = world.topology().jetstream_of(world.cluster_id(it.cluster)?);
+            Some(StreamKey { jetstream, name: it.stream.into() })
+        });
         let consumer = target.and_then(|it| it.consumer);
-        self.0.iter().position(|lead| {
-            let is_target = lead.stream == stream && lead.consumer.as_deref() == consumer;
-            lead.kind == kind.name && (lead.stream.is_none() || is_target)
-        })
+        let is_target = |lead: &Lead| lead.stream == stream && lead.consumer.as_deref() == consumer;
+        self.0
+            .iter()
+            .position(|lead| lead.kind == kind.name && (lead.stream.is_none() || is_target(lead)))
     }
 
     fn add(

@@ -1,21 +1,28 @@
 //! The menu *What if…*: the changes that apply to a run, with ready values.
 
 use windtunnel_engine::world::World;
-use windtunnel_engine::world::what_if::{CHANGES, Change, ChangeKind, Offer, Run, Value};
+use windtunnel_engine::world::what_if::{
+    CHANGES, Change, ChangeKind, Offer, Offers, Survey, Value,
+};
+use windtunnel_view::base::format::short;
 
 use super::leads::Leads;
 use super::source::Source;
 
 /// The most rows with which the menu begins.
 const MAX_LEADING_ROWS: usize = 5;
+/// The most characters of a target's name, and of the list of its values.
+const MAX_LABEL_CHARS: usize = 200;
 
 /// The changes with which a run can be repeated.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct WhatIfMenu {
     /// The few kinds of changes that matter most in this run.
     pub leading: Vec<MenuRow>,
-    /// All other kinds that apply. Both lists are empty if nothing has happened yet.
+    /// All other kinds that apply.
     pub others: Vec<MenuRow>,
+    /// The reason why the run cannot be repeated, if it cannot. Both lists are empty then.
+    pub refusal: Option<String>,
 }
 
 /// A kind of change.
@@ -31,6 +38,8 @@ pub struct MenuRow {
     pub takes_text: bool,
     /// The things that it can change, at least one.
     pub targets: Vec<MenuTarget>,
+    /// True if the run has too many such things to list them all.
+    pub has_unlisted: bool,
 }
 
 /// A thing that can be changed.
@@ -55,12 +64,12 @@ pub struct MenuChoice {
 
 /// Returns the menu for a run. `world` is the one at its end.
 pub(super) fn build(source: &Source, world: &World) -> WhatIfMenu {
-    let run = &source.run;
+    let mut survey = Survey::new(&source.run, world);
     let leads = Leads::new(world);
     let by_programs = source.whole.configured_by_programs();
     let mut rows = Vec::new();
     for kind in CHANGES {
-        let mut offers = kind.offers(run);
+        let Offers { listed: mut offers, has_unlisted } = survey.offers(kind);
         if kind.api_name().is_some() {
             offers.retain(|offer| {
                 offer.target.split_once('/').is_none_or(|(_, path)| !by_programs.contains(path))
@@ -71,7 +80,7 @@ pub(super) fn build(source: &Source, world: &World) -> WhatIfMenu {
         });
         let Some(first) = offers.first() else { continue };
         let rank = leads.rank(world, kind, &first.target);
-        let targets = offers.into_iter().map(|offer| target(kind, run, offer)).collect();
+        let targets = offers.into_iter().map(|offer| target(kind, &survey, offer)).collect();
         let takes_text = kind.takes_text();
         rows.push((
             rank,
@@ -81,6 +90,7 @@ pub(super) fn build(source: &Source, world: &World) -> WhatIfMenu {
                 api_name: kind.api_name(),
                 takes_text,
                 targets,
+                has_unlisted,
             },
         ));
     }
@@ -90,16 +100,16 @@ pub(super) fn build(source: &Source, world: &World) -> WhatIfMenu {
     for wanted in ranks.into_iter().take(MAX_LEADING_ROWS) {
         leading.extend(rows.extract_if(.., |(rank, _)| *rank == Some(wanted)).map(|(_, row)| row));
     }
-    WhatIfMenu { leading, others: rows.into_iter().map(|(_, row)| row).collect() }
+    WhatIfMenu { leading, others: rows.into_iter().map(|(_, row)| row).collect(), refusal: None }
 }
 
-fn target(kind: &ChangeKind, run: &Run, offer: Offer) -> MenuTarget {
+fn target(kind: &ChangeKind, survey: &Survey<'_>, offer: Offer) -> MenuTarget {
     let mut values: Vec<String> = offer.values.iter().map(|value| kind.format(value)).collect();
     values.retain(|value| !value.is_empty());
-    let subject = kind.subject(run, &offer.target);
+    let subject = short(&survey.subject(kind, &offer.target), MAX_LABEL_CHARS);
     let label = match values.as_slice() {
         [] => subject,
-        _ => format!("{subject} ({})", values.join(", then ")),
+        _ => format!("{subject} ({})", short(&values.join(", then "), MAX_LABEL_CHARS)),
     };
     let choice = |value: &Value| MenuChoice {
         label: kind.format(value),

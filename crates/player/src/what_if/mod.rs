@@ -230,7 +230,10 @@ impl WhatIf {
 impl WhatIf {
     /// Returns the changes that apply to the run.
     pub fn menu(&self, scene: &SceneRef, player: &Player) -> WhatIfMenu {
-        let Ok(source) = self.original(scene, player) else { return WhatIfMenu::default() };
+        let source = match self.original(scene, player) {
+            Ok(source) => source,
+            Err(why) => return WhatIfMenu { refusal: Some(why), ..WhatIfMenu::default() },
+        };
         let world = match (&self.pair, player.whole_story()) {
             (Some(pair), _) => &pair.worlds[0],
             (None, Some(story)) => story.history().head(),

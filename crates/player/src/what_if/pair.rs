@@ -7,6 +7,7 @@ use windtunnel_engine::world::results::Results;
 use windtunnel_engine::world::what_if::{Change, Repeated, Run};
 use windtunnel_engine::world::{Input, World};
 use windtunnel_lesson::link::{Link, LinkedWhatIf, SceneRef};
+use windtunnel_view::base::format::short;
 
 use super::judged::Judged;
 use super::model::PairModel;
@@ -198,7 +199,7 @@ fn settings(change: &Change, run: &Run) -> [String; 2] {
     let offer = kind.offers(run).into_iter().find(|offer| offer.target == change.target);
     let before: Vec<String> =
         offer.iter().flat_map(|it| &it.values).map(|value| kind.format(value)).collect();
-    let before = before.join(", then ");
+    let before = short(&before.join(", then "), 200);
     if before.is_empty() {
         return [subject, change.label()];
     }

@@ -10,6 +10,9 @@ use windtunnel_view::text::caption::describe_input;
 
 use super::judged::{Judged, Sides};
 
+/// The most actions that are named. In a long run, thousands can go another way.
+const MAX_ACTION_REMARKS: usize = 30;
+
 /// Returns a sentence for each other setting of the target that has followed the change.
 pub(super) fn following_settings(change: &Change, sides: Sides<'_>) -> Vec<String> {
     let mut sentences = Vec::new();
@@ -118,9 +121,14 @@ pub(super) fn for_actions(original: &Run, remarks: &[Remark]) -> Vec<String> {
                 )
             }
         };
-        if !sentences.contains(&sentence) {
-            sentences.push(sentence);
+        if sentences.contains(&sentence) {
+            continue;
         }
+        if sentences.len() == MAX_ACTION_REMARKS {
+            sentences.push("Further actions go differently too, and are not listed.".to_owned());
+            break;
+        }
+        sentences.push(sentence);
     }
     sentences
 }

@@ -11,6 +11,9 @@ use crate::player::Player;
 
 /// The name of a run that has no change.
 const ORIGINAL: &str = "original";
+/// The reason why a run without steps cannot be repeated.
+const NOTHING_YET: &str =
+    "Nothing has happened yet. Publish a message or kill a server, then come back.";
 
 /// A run, with its name and its scene.
 #[derive(Debug, Clone)]
@@ -36,17 +39,22 @@ impl Source {
         if let Some(story) = player.whole_story() {
             return Ok(Self::new(ORIGINAL.to_owned(), story.run()));
         }
-        match player.playback().positions() {
-            (start, end) if start == end => Err("Nothing has happened yet.".to_owned()),
-            (_, end) => {
-                Self::from_link(&Link::up_to(scene.clone(), player.playback().inputs(), end))
-            }
+        let (start, end) = player.playback().positions();
+        if start == end {
+            return Err(NOTHING_YET.to_owned());
         }
+        let topology = scene.topology().map_err(|why| why.to_string())?;
+        let inputs = player.playback().inputs().iter().take_while(|logged| logged.position < end);
+        Self::original(scene, Run { topology, inputs: inputs.cloned().collect(), end })
     }
 
     pub(super) fn from_link(link: &Link) -> Result<Self, String> {
-        let run = link.run().map_err(|why| why.to_string())?;
-        Ok(Self { scene: link.scene.clone(), ..Self::new(ORIGINAL.to_owned(), run) })
+        Self::original(&link.scene, link.run().map_err(|why| why.to_string())?)
+    }
+
+    fn original(scene: &SceneRef, run: Run) -> Result<Self, String> {
+        run.check_size().map_err(|why| why.to_string())?;
+        Ok(Self { scene: scene.clone(), ..Self::new(ORIGINAL.to_owned(), run) })
     }
 
     /// Returns a longer run with the same name and scene.

@@ -65,7 +65,8 @@ impl Page {
 #[test]
 fn there_is_nothing_to_repeat_before_something_has_happened() {
     let page = Page::new();
-    assert_eq!(page.what_if.menu(&page.scene, &page.player), WhatIfMenu::default());
+    let WhatIfMenu { leading, others, refusal } = page.what_if.menu(&page.scene, &page.player);
+    assert!(leading.is_empty() && others.is_empty() && refusal.is_some());
 }
 
 #[test]

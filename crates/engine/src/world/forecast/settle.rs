@@ -52,6 +52,7 @@ impl World {
             }
             if forecast.clone.now() > limit
                 || forecast.clone.position() > world.position() + MAX_STEPS
+                || forecast.clone.memory() > self.memory().max(Self::MAX_MEMORY)
             {
                 has_reached_limit = forecast.has_recent_effect();
                 break;

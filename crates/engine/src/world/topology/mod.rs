@@ -25,7 +25,7 @@ pub use id::{ClusterId, JetStreamId};
 /// The maximum number of servers in a cluster.
 pub(super) const MAX_SERVERS: usize = 5;
 /// The maximum number of clusters in a topology.
-const MAX_CLUSTERS: usize = 8;
+pub(super) const MAX_CLUSTERS: usize = 8;
 /// The maximum length of the name of a cluster, server or client, in bytes.
 const MAX_NAME_LEN: usize = 64;
 

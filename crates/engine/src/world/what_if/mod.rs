@@ -18,10 +18,12 @@ mod script;
 mod timing;
 mod trigger;
 
-pub use changes::{CHANGES, Change, ChangeKind, Configured, Offer, Target, Value, kinds};
+pub use changes::{
+    CHANGES, Change, ChangeKind, Configured, Offer, Offers, Survey, Target, Value, kinds,
+};
 pub use remark::{Remark, RemarkKind};
 pub use repeat::{OtherLeader, Repeat, Repeated};
-pub use run::Run;
+pub use run::{Run, TooLarge};
 pub use script::Script;
 pub use timing::Timing;
 

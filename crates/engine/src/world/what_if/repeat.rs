@@ -4,20 +4,20 @@
 //! of the world runs ahead. The parts of a trigger that do not occur are ignored. With nothing to wait for,
 //! the action comes after the same time as in the original.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
-use crate::client::Call;
 use crate::client::user_program::LibraryChange;
+use crate::client::{Call, OpId};
 use crate::kernel::{LoggedInput, Machine, Meter, ProcId, Span, Time, block_on};
 use crate::world::results::StreamKey;
 use crate::world::{Gate, Input, Workers, World};
 
-use super::changes::{Change, Configured, Plan};
+use super::changes::{self, Change, Configured, Plan};
 use super::remark::{Remark, RemarkKind};
 use super::roles::ServerMapping;
 use super::run::Run;
-use super::runner::Runner;
+use super::runner::{EndedCall, Runner};
 use super::script::{FailedCall, Script, check_applies, setup_failures};
 use super::trigger::{Awaited, KeyEvent, Trigger, is_election};
 
@@ -77,6 +77,12 @@ pub struct Repeat {
     start: Time,
     server_mapping: ServerMapping,
     inputs: Vec<LoggedInput<Input>>,
+    /// The operation that each action has begun.
+    operations: BTreeMap<usize, OpId>,
+    /// The calls that have ended, by the index of their action. The runner has the latest.
+    calls: BTreeMap<usize, EndedCall>,
+    /// The inputs that the current action still needs to heal all links. There can be thousands.
+    heals: VecDeque<Input>,
     remarks: Vec<Remark>,
     /// The index of the next action; after the last one comes the end of the run.
     next: usize,
@@ -103,10 +109,8 @@ impl Repeat {
         change: Option<&Change>,
         meter: &Meter,
     ) -> Result<Self, String> {
-        let mut plan = Plan::from_run(&script.run);
-        plan.first_tries.clone_from(&script.first_tries);
-        let overridden =
-            change.map_or(Ok(Vec::new()), |change| change.apply(&script.run, &mut plan))?;
+        let mut plan =
+            changes::plan(&script.run, &script.world, script.first_tries.clone(), change)?;
         if let Some(change) = change
             && change.affects_placement()
             && let Some(stream) = change.stream(&script.world)
@@ -119,6 +123,7 @@ impl Repeat {
         failures.retain(|why| !script.setup_failures.contains(why));
         failures.dedup();
         let failed = failures.into_iter().map(|call| (None, RemarkKind::from(call)));
+        let overridden = std::mem::take(&mut plan.overridden);
         let overridden =
             overridden.into_iter().map(|action| (Some(action), RemarkKind::Overridden));
         let start = world.now();
@@ -130,6 +135,9 @@ impl Repeat {
             start,
             server_mapping: ServerMapping::default(),
             inputs: Vec::new(),
+            operations: BTreeMap::new(),
+            calls: BTreeMap::new(),
+            heals: VecDeque::new(),
             remarks: failed
                 .chain(overridden)
                 .map(|(action, kind)| Remark { action, kind })
@@ -158,6 +166,7 @@ impl Repeat {
         block_on(async |meter| {
             let mut repeat = Self::start(script, change, meter).await?;
             while !repeat.run(&mut Workers::default()) {
+                repeat.check_memory()?;
                 meter.pause().await;
             }
             Ok(repeat.finish())
@@ -177,7 +186,10 @@ impl Repeat {
                 Gate::Answered(input) => Some(input),
                 Gate::Closed => return false,
             };
-            if self.lookahead.is_some() {
+            if let Some(heal) = self.heals.pop_front() {
+                self.apply(heal);
+                self.end_action_if_complete();
+            } else if self.lookahead.is_some() {
                 self.look_ahead();
             } else if !self.step_towards_action() {
                 if self.next == self.script.actions.len() {
@@ -187,6 +199,26 @@ impl Repeat {
             }
         }
         false
+    }
+
+    /// Checks that the run may go on. A change can make it far larger than the original, so this must be
+    /// called after each slice.
+    ///
+    /// # Errors
+    /// It needs too much memory.
+    pub fn check_memory(&self) -> Result<(), String> {
+        if self.runner.world.memory() > self.max_memory() {
+            return Err(format!(
+                "With this change, its messages need more than the {} MB of memory that a run may have.",
+                World::MAX_MEMORY / 1_000_000
+            ));
+        }
+        Ok(())
+    }
+
+    /// Returns the memory that the run may use. The last step of the original may have exceeded the limit.
+    fn max_memory(&self) -> u64 {
+        World::MAX_MEMORY.max(self.script.world.memory())
     }
 
     /// Returns whether it last stopped because a worker has to reply.
@@ -203,7 +235,7 @@ impl Repeat {
     /// Returns the new run, after [`Self::run`] has come to its end.
     pub fn finish(&self) -> Repeated {
         let mut remarks = self.remarks.clone();
-        for (action, call) in &self.runner.calls {
+        for (action, call) in self.calls.iter().chain(&self.runner.ended) {
             let had_failed =
                 self.script.calls.get(action).is_some_and(|original| original.failure.is_some());
             if !had_failed && let Some(failure) = call.failure.clone() {
@@ -274,11 +306,13 @@ impl Repeat {
     /// Lets the lookahead take a step. Whenever a part of the trigger occurs, its world becomes the main one.
     fn look_ahead(&mut self) {
         let after_election = self.least_wait_after_election();
+        let max_memory = self.max_memory();
         let Some(lookahead) = &mut self.lookahead else { return };
         let now = lookahead.runner.world.now();
         lookahead.overdue_steps += u32::from(now > self.unchanged_due);
         if now > self.unchanged_due + MAX_EXTRA_WAIT
             || lookahead.overdue_steps > MAX_EXTRA_STEPS
+            || lookahead.runner.world.memory() > max_memory
             || !lookahead.runner.step()
         {
             self.lookahead = None;
@@ -353,6 +387,8 @@ impl Repeat {
 
     /// Does the next action, as far as it applies.
     fn execute_action(&mut self) {
+        self.calls.extend(std::mem::take(&mut self.runner.ended));
+        self.inputs.append(&mut self.runner.answers);
         let script = Arc::clone(&self.script);
         let planned = self.plan.inputs.get_mut(self.next).map(std::mem::take).unwrap_or_default();
         if self.is_needless_retry() {
@@ -390,14 +426,21 @@ impl Repeat {
                         } else if translated != input {
                             self.remark(RemarkKind::Moved(translated.clone()));
                         }
-                        self.apply(self.with_translated_op(translated));
+                        self.apply(self.with_translated_op(translated, action.refers_to));
                     }
                     Err(why) => self.remark(RemarkKind::Skipped(why)),
                 }
             }
             if action.heals_last_link {
-                self.heal_links();
+                self.heals = heals_of_links(&self.runner.world);
             }
+        }
+        self.end_action_if_complete();
+    }
+
+    fn end_action_if_complete(&mut self) {
+        if !self.heals.is_empty() {
+            return;
         }
         self.runner.end_action();
         self.next += 1;
@@ -407,40 +450,20 @@ impl Repeat {
     /// Returns whether the next action repeats a publish that had no ack in the original, but has one now.
     fn is_needless_retry(&self) -> bool {
         let Some(first_try) = self.script.first_tries.get(&self.next) else { return false };
-        let [had_ack, has_ack] = [&self.script.calls, &self.runner.calls]
+        let [had_ack, has_ack] = [&self.script.calls, &self.calls]
             .map(|calls| calls.get(first_try).is_some_and(|call| call.is_acknowledged));
         has_ack && !had_ack
     }
 
-    /// Translates the `OpId` in an input that refers to an earlier call into that call's ID in this run.
-    fn with_translated_op(&self, mut input: Input) -> Input {
-        let Input::Call { client, call: Call::Cancel { op } | Call::Answer { op, .. } } =
-            &mut input
-        else {
-            return input;
-        };
-        let is_of_client = |action: usize| {
-            let original = self.script.run.inputs.get(action).map(|logged| &logged.input);
-            matches!(original, Some(Input::Call { client: caller, .. }) if caller == client)
-        };
-        let mut earlier = self.script.calls.range(..self.next).rev();
-        let original_call = earlier.find(|(action, call)| call.op == *op && is_of_client(**action));
-        if let Some(own) = original_call.and_then(|(action, _)| self.runner.calls.get(action)) {
-            *op = own.op;
+    /// Translates the `OpId` in an input that refers to the call of an earlier action into that call's ID in
+    /// this run.
+    fn with_translated_op(&self, mut input: Input, refers_to: Option<usize>) -> Input {
+        if let Input::Call { call: Call::Cancel { op } | Call::Answer { op, .. }, .. } = &mut input
+            && let Some(own) = refers_to.and_then(|action| self.operations.get(&action))
+        {
+            *op = *own;
         }
         input
-    }
-
-    /// Heals the links that are still broken: a partition with other sides has other links.
-    fn heal_links(&mut self) {
-        let world = &self.runner.world;
-        let broken = world.sim().links().filter(|(_, link)| link.is_faulty());
-        let name = |process| world.name(process).to_owned();
-        let heals: Vec<_> =
-            broken.map(|((a, b), _)| Input::Heal { a: name(a), b: name(b) }).collect();
-        for heal in heals {
-            self.apply(heal);
-        }
     }
 
     fn apply(&mut self, input: Input) {
@@ -448,7 +471,9 @@ impl Repeat {
         let at = self.runner.world.now();
         let timed = self.plan.timed_fault.as_ref().filter(|it| it.actions.contains(&self.next));
         let earlier_faults = timed.map(|_| self.runner.world.faults()).unwrap_or_default();
-        self.runner.apply(self.next, &input);
+        if let Some(op) = self.runner.apply(self.next, &input) {
+            self.operations.insert(self.next, op);
+        }
         if let Some(timed) = timed {
             self.runner.heal_after(timed.length, &earlier_faults);
             self.earliest_end = at + timed.length + TIME_AFTER_HEAL;
@@ -459,6 +484,13 @@ impl Repeat {
     fn remark(&mut self, kind: RemarkKind) {
         self.remarks.push(Remark { action: Some(self.next), kind });
     }
+}
+
+/// Returns the inputs that heal the links that are still broken: a partition with other sides has other links.
+fn heals_of_links(world: &World) -> VecDeque<Input> {
+    let broken = world.sim().links().filter(|(_, link)| link.is_faulty());
+    let name = |process| world.name(process).to_owned();
+    broken.map(|((a, b), _)| Input::Heal { a: name(a), b: name(b) }).collect()
 }
 
 /// Lets a stream begin on the server that led it first in the original run. With other replicas, it would

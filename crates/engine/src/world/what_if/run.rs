@@ -1,11 +1,18 @@
-//! A run as data.
+//! A run as data, and the limits of a run that can be repeated.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
+use std::io;
+
+use serde::Serialize;
 
 use crate::client::user_program::{Library, ProgramInput};
 use crate::kernel::LoggedInput;
-use crate::world::topology::MAX_SERVERS;
-use crate::world::{Cluster, ClusterLink, Growth, Input, LinkKind, Topology};
+use crate::world::{ClientSpec, Input, Topology};
+
+/// The most inputs of a run that can be repeated, without the replies of programs.
+const MAX_ACTIONS: usize = 50_000;
+/// The most bytes of those inputs and the topology as JSON: as many as a share link holds.
+const MAX_BYTES: usize = 4_000_000;
 
 /// Everything that defines a run, bit for bit.
 #[derive(Debug, Clone, PartialEq)]
@@ -40,60 +47,68 @@ impl Run {
         libraries
     }
 
-    /// Returns all clusters that it ever has: see [`clusters`].
-    pub(super) fn clusters(&self) -> Vec<Cluster> {
-        clusters(&self.topology, self.inputs.iter().map(|logged| &logged.input))
-    }
-}
-
-/// Returns the links between clusters that a world has after some inputs.
-pub(super) fn links<'a>(
-    topology: &Topology,
-    inputs: impl Iterator<Item = &'a Input>,
-) -> Vec<ClusterLink> {
-    let added = inputs.filter_map(|input| match input {
-        Input::Grow(Growth::AddRegion { link: Some(link), .. } | Growth::AddLink { link }) => {
-            Some(link.clone())
+    /// Checks that it is small enough to be repeated. The menu and the beginning of a repeat read all of its
+    /// actions at once, and cannot pause.
+    ///
+    /// # Errors
+    /// The limit that it exceeds.
+    pub fn check_size(&self) -> Result<(), TooLarge> {
+        let actions = self.inputs.iter().map(|logged| &logged.input).filter(|it| !it.is_reply());
+        if actions.clone().count() > MAX_ACTIONS {
+            return Err(TooLarge::Actions);
         }
-        _ => None,
-    });
-    topology.links.iter().cloned().chain(added).collect()
-}
-
-/// Returns a name for the JetStream of a cluster: the alphabetically first name of the clusters that share
-/// it.
-pub(super) fn jetstream_name<'a>(links: &'a [ClusterLink], cluster: &'a str) -> &'a str {
-    let mut joined = BTreeSet::from([cluster]);
-    let gateways = links.iter().filter(|link| link.kind == LinkKind::Gateway);
-    let ends = gateways.map(|link| [&*link.from, &*link.to]);
-    while let Some(more) = ends.clone().find(|[a, b]| joined.contains(a) != joined.contains(b)) {
-        joined.extend(more);
-    }
-    joined.first().copied().unwrap_or(cluster)
-}
-
-/// Returns the clusters that a world has after some inputs, each with as many servers as it ever had, and
-/// with the domain that it has or would get.
-pub(super) fn clusters<'a>(
-    topology: &Topology,
-    inputs: impl Iterator<Item = &'a Input>,
-) -> Vec<Cluster> {
-    let mut clusters = topology.clusters.clone();
-    for input in inputs {
-        match input {
-            Input::Grow(Growth::AddRegion { name, servers, .. }) if *servers <= MAX_SERVERS => {
-                clusters.push(Cluster::new(name.clone(), vec![String::new(); *servers]));
-            }
-            Input::Grow(Growth::AddServer { cluster }) => {
-                for grown in clusters.iter_mut().filter(|one| one.name == *cluster) {
-                    grown.servers.push(String::new());
+        let apps = self.topology.clients.iter();
+        let mut app_bytes: BTreeMap<&str, usize> =
+            apps.map(|app| (app.name.as_str(), json_len(app))).collect();
+        let mut total = json_len(&self.topology);
+        for input in actions {
+            let mut bytes = json_len(input);
+            if let Input::AddClient(ClientSpec { name: client, .. })
+            | Input::SetBehaviour { client, .. }
+            | Input::ChangeSetting { client, .. } = input
+            {
+                let largest = app_bytes.entry(client).or_default();
+                *largest = bytes.max(*largest);
+                // A change can replace a single setting by the app's complete behaviour.
+                if matches!(input, Input::ChangeSetting { .. }) {
+                    bytes = *largest;
                 }
             }
-            _ => {}
+            total += bytes;
+            if total > MAX_BYTES {
+                return Err(TooLarge::Bytes);
+            }
         }
+        Ok(())
     }
-    for cluster in &mut clusters {
-        cluster.domain.get_or_insert_with(|| cluster.name.clone());
+}
+
+/// The limit that keeps a run from being repeated.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
+pub enum TooLarge {
+    /// It has too many inputs.
+    #[error("A what-if can repeat at most {MAX_ACTIONS} actions, and this run has more.")]
+    Actions,
+    /// Its inputs are too large.
+    #[error("A what-if can repeat at most {} MB of actions, and this run has more.", MAX_BYTES / 1_000_000)]
+    Bytes,
+}
+
+/// Returns the length of a value's JSON, without keeping the text.
+fn json_len(value: &impl Serialize) -> usize {
+    let mut counter = ByteCounter(0);
+    serde_json::to_writer(&mut counter, value).map_or(0, |()| counter.0)
+}
+
+struct ByteCounter(usize);
+
+impl io::Write for ByteCounter {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        self.0 += bytes.len();
+        Ok(bytes.len())
     }
-    clusters
+
+    fn flush(&mut self) -> io::Result<()> {
+        Ok(())
+    }
 }

@@ -9,13 +9,15 @@ use crate::client::{self, Call, OpId, Outcome};
 use crate::kernel::{EventId, LoggedInput, Machine, ProcId, ProcState, Span, Time};
 use crate::nats::api::ApiError;
 use crate::world::results::StreamKey;
-use crate::world::{Event, EventKind, Fault, Input, Note, World};
+use crate::world::{Event, EventKind, Fault, Input, KEYFRAME_INTERVAL, Note, World};
 
-/// A call that an action has made.
+/// The effort after which a world forgets its old events, which a long run has no room for. Triggers need
+/// only the latest.
+const FORGET_INTERVAL: u64 = 100 * KEYFRAME_INTERVAL;
+
+/// The end of a call that an action has made.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) struct MadeCall {
-    pub(super) op: OpId,
-    pub(super) has_ended: bool,
+pub(super) struct EndedCall {
     /// True if it was a publish, and all its messages got their acks.
     pub(super) is_acknowledged: bool,
     /// The reason why it failed. A publish has none: the results count those.
@@ -34,17 +36,24 @@ struct OpenCall {
 pub(super) type Leaders = BTreeMap<StreamKey, ProcId>;
 
 /// A world, and the state of the calls that were made in it.
+///
+/// A repeat clones it for nearly every action. So its owner takes `ended` and `answers` out of it, which
+/// would otherwise grow with the run.
 #[derive(Debug, Clone)]
 pub(super) struct Runner {
     pub(super) world: World,
-    /// The calls, by the index of their action.
-    pub(super) calls: BTreeMap<usize, MadeCall>,
+    /// The calls that have ended, by the index of their action.
+    pub(super) ended: BTreeMap<usize, EndedCall>,
+    /// The actions whose calls have not ended.
+    open_actions: BTreeSet<usize>,
     /// The calls that have not ended, by client and operation.
     open: BTreeMap<(ProcId, OpId), OpenCall>,
     /// The time of the last step.
     last_step_at: Time,
     /// The number of steps at that time since the last action.
     steps: u64,
+    /// The effort at which the world last forgot old events.
+    forgot_at: u64,
     /// The first event of the last step or input.
     first_event: EventId,
     /// The input that ends the turn of a program, if one is due. It is the next step.
@@ -64,10 +73,12 @@ pub(super) struct Runner {
 impl Runner {
     pub(super) fn new(world: World) -> Self {
         Self {
-            calls: BTreeMap::new(),
+            ended: BTreeMap::new(),
+            open_actions: BTreeSet::new(),
             open: BTreeMap::new(),
             last_step_at: world.now(),
             steps: 0,
+            forgot_at: 0,
             first_event: EventId(world.sim().trace().len()),
             answer: None,
             heals: VecDeque::new(),
@@ -89,9 +100,12 @@ impl Runner {
 
     /// Heals the faults that were not among these earlier ones, after a time.
     pub(super) fn heal_after(&mut self, length: Span, earlier: &[Fault]) {
-        let faults = self.world.faults();
-        self.heals
-            .extend(faults.iter().filter(|fault| !earlier.contains(fault)).filter_map(Fault::heal));
+        let earlier: BTreeSet<_> = earlier.iter().map(sort_key).collect();
+        for fault in self.world.faults() {
+            if !earlier.contains(&sort_key(&fault)) {
+                self.heals.extend(fault.heal());
+            }
+        }
         self.heals_at = self.world.now() + length;
     }
 
@@ -115,6 +129,10 @@ impl Runner {
     /// Takes a step. Returns false if there is none.
     pub(super) fn step(&mut self) -> bool {
         let Some(at) = self.next_at() else { return false };
+        if self.world.effort() > self.forgot_at + FORGET_INTERVAL {
+            self.forgot_at = self.world.effort();
+            self.world.forget();
+        }
         self.steps = self.steps_at(at) + 1;
         self.last_step_at = at;
         self.first_event = EventId(self.world.sim().trace().len());
@@ -131,9 +149,10 @@ impl Runner {
         has_stepped
     }
 
-    /// Applies an input of the action with this index.
-    pub(super) fn apply(&mut self, action: usize, input: &Input) {
+    /// Applies an input of the action with this index. If it is a call, returns the ID of its operation.
+    pub(super) fn apply(&mut self, action: usize, input: &Input) -> Option<OpId> {
         self.first_leaders = Arc::new(self.first_leaders());
+        let mut begun = None;
         if let Input::Call { client, call } = input
             && self.world.check(input).is_ok()
             && let Some(process) = self.world.process(client)
@@ -141,10 +160,8 @@ impl Runner {
         {
             let is_publish = matches!(call, Call::JsPublish { .. } | Call::JsPublishAll { .. });
             self.open.insert((process, op), OpenCall { action, is_publish });
-            self.calls.insert(
-                action,
-                MadeCall { op, has_ended: false, is_acknowledged: false, failure: None },
-            );
+            self.open_actions.insert(action);
+            begun = Some(op);
         }
         self.first_event = EventId(self.world.sim().trace().len());
         // A server that is shut down goes on for a moment, so the state before the next input counts too.
@@ -152,6 +169,7 @@ impl Runner {
         self.world.apply_input(input);
         self.note_lost_majorities();
         self.note_ended_calls();
+        begun
     }
 
     fn note_lost_majorities(&mut self) {
@@ -191,14 +209,9 @@ impl Runner {
         self.world.sim().trace().since(self.first_event)
     }
 
-    /// Returns the actions whose calls have not ended.
-    pub(super) fn open_calls(&self) -> impl Iterator<Item = usize> {
-        self.open.values().map(|call| call.action)
-    }
-
     /// Returns whether an action has made a call that has not ended.
     pub(super) fn is_open(&self, action: usize) -> bool {
-        self.calls.get(&action).is_some_and(|call| !call.has_ended)
+        self.open_actions.contains(&action)
     }
 
     fn note_ended_calls(&mut self) {
@@ -209,15 +222,20 @@ impl Runner {
             if let EventKind::Note(Note::Client(client::Note::OpEnded { op, outcome })) =
                 &event.kind
                 && let Some(OpenCall { action, is_publish }) = self.open.remove(&(event.place, *op))
-                && let Some(call) = self.calls.get_mut(&action)
             {
-                call.has_ended = true;
-                call.is_acknowledged =
+                let is_acknowledged =
                     matches!(**outcome, Outcome::Acked { .. }) && outcome.error().is_none();
-                call.failure = if is_publish { None } else { CallFailure::from_outcome(outcome) };
+                let failure = if is_publish { None } else { CallFailure::from_outcome(outcome) };
+                self.open_actions.remove(&action);
+                self.ended.insert(action, EndedCall { is_acknowledged, failure });
             }
         }
     }
+}
+
+/// Returns a key by which different faults have an order.
+fn sort_key(fault: &Fault) -> (&str, &[String], i64, Option<&str>) {
+    (fault.kind.name, &fault.at, fault.value, fault.stream.as_deref())
 }
 
 /// The reason why a call failed.

@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
-use crate::client::Call;
 use crate::client::user_program::Library;
+use crate::client::{Call, OpId};
 use crate::kernel::{Link, LoggedInput, Machine, Meter, ProcState, Span, block_on};
 use crate::world::faults::CRASH;
 use crate::world::results::{Count, HistoryPoint, StreamKey};
@@ -12,7 +12,7 @@ use crate::world::{Input, TopologyError, World};
 use super::changes::Configured;
 use super::roles::Roles;
 use super::run::Run;
-use super::runner::{CallFailure, Leaders, MadeCall, Runner};
+use super::runner::{CallFailure, EndedCall, Leaders, Runner};
 use super::trigger::{Trigger, TriggerFinder};
 
 /// The intent of an input.
@@ -24,6 +24,8 @@ pub(super) struct Action {
     pub(super) applied: bool,
     /// True if it healed the last broken link.
     pub(super) heals_last_link: bool,
+    /// The earlier action whose call it cancels or answers.
+    pub(super) refers_to: Option<usize>,
 }
 
 /// A call that has failed.
@@ -49,7 +51,8 @@ pub struct Script {
     pub(super) actions: Vec<Action>,
     /// What happened between the last input and the end.
     pub(super) ending: Trigger,
-    pub(super) calls: BTreeMap<usize, MadeCall>,
+    /// The calls that have ended, by the index of their action.
+    pub(super) calls: BTreeMap<usize, EndedCall>,
     pub(super) setup_failures: Vec<FailedCall>,
     pub(super) first_leaders: Leaders,
     /// For each input that was the retry of a publish, the index of its first try.
@@ -96,6 +99,9 @@ struct Analysis {
     start: HistoryPoint,
     finder: TriggerFinder,
     actions: Vec<Action>,
+    calls: BTreeMap<usize, EndedCall>,
+    /// For each client and operation, the last action that has begun it.
+    operations: BTreeMap<(String, OpId), usize>,
     setup_failures: Vec<FailedCall>,
     libraries: BTreeMap<String, Library>,
 }
@@ -108,6 +114,8 @@ impl Analysis {
             start: HistoryPoint::now(&runner.world),
             finder: TriggerFinder::new(&runner),
             actions: Vec::new(),
+            calls: BTreeMap::new(),
+            operations: BTreeMap::new(),
             setup_failures: setup_failures(&runner.world),
             libraries: run.libraries(),
             run: run.without_replies(),
@@ -143,16 +151,18 @@ impl Analysis {
         (done * 100 / self.run.end.saturating_sub(self.start.position).max(1)).min(100)
     }
 
-    fn finish(self) -> Script {
+    fn finish(mut self) -> Script {
+        let ending = self.finder.finish(&self.runner);
+        self.calls.extend(std::mem::take(&mut self.runner.ended));
         Script {
-            ending: self.finder.finish(&self.runner),
+            ending,
             duration: self.runner.world.now().since(self.start.at),
             first_leaders: self.runner.first_leaders(),
             first_tries: first_tries(&self.run, &self.runner.world),
             run: self.run,
             world: self.runner.world,
             actions: self.actions,
-            calls: self.runner.calls,
+            calls: self.calls,
             lost_majorities: self.runner.lost_majorities,
             setup_failures: self.setup_failures,
             libraries: self.libraries,
@@ -163,13 +173,28 @@ impl Analysis {
         let finder = std::mem::replace(&mut self.finder, TriggerFinder::new(&self.runner));
         let trigger = finder.finish(&self.runner);
         let world = &self.runner.world;
-        let roles = Roles::new(world, input);
+        let action = self.actions.len();
+        // A link may claim a position that the run has passed.
+        self.run.inputs[action].position = world.position();
+        let roles =
+            if world.check(input).is_ok() { Roles::new(world, input) } else { Roles::default() };
         let applied = check_applies(world, input).is_ok();
-        self.runner.apply(self.actions.len(), input);
+        let refers_to = match input {
+            Input::Call { client, call: Call::Cancel { op } | Call::Answer { op, .. } } => {
+                self.operations.get(&(client.clone(), *op)).copied()
+            }
+            _ => None,
+        };
+        if let Some(op) = self.runner.apply(action, input)
+            && let Input::Call { client, .. } = input
+        {
+            self.operations.insert((client.clone(), op), action);
+        }
+        self.calls.extend(std::mem::take(&mut self.runner.ended));
         self.runner.end_action();
         let heals_last_link = matches!(input, Input::Heal { .. })
             && !self.runner.world.sim().links().any(|(_, link)| link.is_faulty());
-        self.actions.push(Action { trigger, roles, applied, heals_last_link });
+        self.actions.push(Action { trigger, roles, applied, heals_last_link, refers_to });
         self.finder = TriggerFinder::new(&self.runner);
     }
 }
@@ -181,7 +206,7 @@ fn first_tries(run: &Run, world: &World) -> BTreeMap<usize, usize> {
     let messages = results.entries(Count::Published);
     let tries: BTreeMap<u64, u32> =
         messages.map(|it| (it.moment.position, it.message.tries)).collect();
-    let mut retried = Vec::new();
+    let mut retried = BTreeMap::new();
     let mut first_tries = BTreeMap::new();
     for (action, logged) in run.inputs.iter().enumerate() {
         let Input::Call {
@@ -192,13 +217,11 @@ fn first_tries(run: &Run, world: &World) -> BTreeMap<usize, usize> {
             continue;
         };
         match tries.get(&(logged.position + 1)) {
-            Some(2..) => retried.push((action, client, message)),
+            Some(2..) => _ = retried.insert((client, message), action),
             Some(_) => {}
             // It has begun no new message.
             None => {
-                let first =
-                    retried.iter().rfind(|(_, by, first)| *by == client && *first == message);
-                first_tries.extend(first.map(|(first, ..)| (action, *first)));
+                first_tries.extend(retried.get(&(client, message)).map(|first| (action, *first)))
             }
         }
     }

@@ -148,7 +148,6 @@ struct Occurrence {
 #[derive(Debug)]
 pub(super) struct TriggerFinder {
     since: Time,
-    open_calls: Vec<usize>,
     /// True if an app publishes without end: events then follow each other whatever the user does.
     is_busy: bool,
     /// The key events so far, by the sequence of their message: a burst has too many to search them all.
@@ -174,8 +173,7 @@ impl TriggerFinder {
                     && !program.is_fresh(runner.world.now())
             });
         let since = runner.world.now();
-        let open_calls = runner.open_calls().collect();
-        Self { since, open_calls, is_busy, seen: BTreeMap::new(), last: None, last_effect: None }
+        Self { since, is_busy, seen: BTreeMap::new(), last: None, last_effect: None }
     }
 
     /// Looks at the last step.
@@ -194,7 +192,8 @@ impl TriggerFinder {
         }
     }
 
-    /// Returns the trigger of an action that happens now.
+    /// Returns the trigger of an action that happens now. The runner has only those ended calls that have
+    /// ended since the last action.
     pub(super) fn finish(self, runner: &Runner) -> Trigger {
         let now = runner.world.now();
         let elections =
@@ -206,7 +205,7 @@ impl TriggerFinder {
         if let Some(Occurrence { key_event, times, at }) = just_now.or(self.last_effect) {
             events.push(Awaited { key_event, times, delay: Some(now.since(at)) });
         }
-        let calls = self.open_calls.into_iter().filter(|action| !runner.is_open(*action)).collect();
+        let calls = runner.ended.keys().copied().collect();
         Trigger { gap: now.since(self.since), calls, events, steps: runner.steps_at(now) }
     }
 

@@ -3,9 +3,9 @@
 use crate::client::{Answer, Call, kv, object};
 use crate::kernel::Span;
 use crate::world::Input;
-use crate::world::what_if::run::Run;
 
 use super::kind::{ChangeKind, Scope, Visitor};
+use super::outline::Outline;
 use super::plan::Plan;
 use super::value::{Value, ValueType};
 
@@ -68,20 +68,13 @@ fn offered(plan: &Plan) -> Vec<usize> {
     latest
 }
 
-fn subject(run: &Run, target: &str) -> String {
-    let texts: Vec<Option<String>> = run.inputs.iter().map(|it| describe(&it.input)).collect();
-    let Ok(action) = target.parse::<usize>() else { return String::new() };
-    let Some(Some(text)) = texts.get(action) else { return String::new() };
-    let count = |texts: &[Option<String>]| texts.iter().flatten().filter(|it| *it == text).count();
-    match count(&texts) {
-        1 => text.clone(),
-        all => format!("{text} ({} of {all})", count(&texts[..=action])),
-    }
+fn subject(outline: &Outline<'_>, target: &str) -> String {
+    outline.action_label(target)
 }
 
 /// Returns an action in a few words. Returns none for one that a viewer would not take for a step of the
 /// story, such as the lookup with which a command begins.
-fn describe(input: &Input) -> Option<String> {
+pub(super) fn describe(input: &Input) -> Option<String> {
     let switched = |client: &str, is_on: bool| {
         format!("{client} {}", if is_on { "is set to run" } else { "is switched off" })
     };

@@ -9,7 +9,6 @@ use serde_json::{Map, Value};
 
 use crate::client::{Behaviour, Call, ConsumerDraft, Draft, kv, object};
 use crate::world::bucket::BucketKind;
-use crate::world::what_if::run::{jetstream_name, links};
 
 use super::plan::{Place, Plan, api_subject, edit_body};
 
@@ -59,6 +58,14 @@ pub(super) struct ConfigPlace<'a> {
     pub(super) target: &'a str,
     /// The index of the input; `None` for the topology and the setup.
     pub(super) action: Option<usize>,
+}
+
+/// A configuration as the original run has it. See [`ConfigPlace`] for the fields.
+#[derive(Debug)]
+pub(super) struct RecordedConfig {
+    pub(super) owner: Owner,
+    pub(super) target: String,
+    pub(super) config: Config,
 }
 
 /// The stream, or the consumer of a stream, that a call creates or updates.
@@ -113,13 +120,30 @@ impl Configured {
     }
 }
 
+/// Returns the configurations of a plan that has not been changed. They are parsed only once, although half
+/// of all kinds of changes read them.
+pub(super) fn recorded_configs(plan: &mut Plan) -> &[RecordedConfig] {
+    if plan.configs.is_none() {
+        let mut configs = Vec::new();
+        for_each_config(plan, |ConfigPlace { owner, target, .. }, config| {
+            configs.push(RecordedConfig {
+                owner,
+                target: target.to_owned(),
+                config: config.clone(),
+            });
+        });
+        plan.configs = Some(configs);
+    }
+    plan.configs.as_deref().unwrap_or_default()
+}
+
 /// Lets a function edit each configuration of a stream or a named consumer.
 pub(super) fn for_each_config(plan: &mut Plan, mut edit: impl FnMut(ConfigPlace<'_>, &mut Config)) {
-    let links = links(&plan.topology, plan.inputs.iter().flatten());
+    let regions = plan.regions.clone();
     let mut targets: BTreeMap<String, String> = BTreeMap::new();
     let mut find_target = |place: Place<'_>, path: &str, placed: Option<&str>| {
-        let jetstream = jetstream_name(&links, place.cluster);
-        let placed = placed.filter(|cluster| jetstream_name(&links, cluster) == jetstream);
+        let jetstream = regions.jetstream_name(place.cluster);
+        let placed = placed.filter(|cluster| regions.jetstream_name(cluster) == jetstream);
         let first = || format!("{}/{path}", placed.unwrap_or(place.cluster));
         targets.entry(format!("{jetstream}/{path}")).or_insert_with(first).clone()
     };

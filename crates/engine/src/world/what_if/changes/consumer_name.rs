@@ -1,12 +1,12 @@
 //! Renames a consumer whose stream and name also exist in another JetStream domain. Only then does a name
 //! matter: the subject of an ack has both names, but not the domain.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use crate::client::{Behaviour, Call, Draft};
 
-use super::configs::{Owner, for_each_config};
-use super::field::Target;
+use super::configs::{Owner, for_each_config, recorded_configs};
+use super::field::{Target, subject};
 use super::kind::{ChangeKind, Scope, Visitor};
 use super::plan::Plan;
 use super::value::{Value, ValueType};
@@ -19,28 +19,26 @@ pub static CONSUMER_NAME: ChangeKind = ChangeKind {
     ready: &["a name of its own"],
     label: |_| "with different consumer names".to_owned(),
     caveat: |_| "",
-    scope: Scope::Run {
-        subject: |run, target| Target::parse(target).map(|it| it.describe(run)).unwrap_or_default(),
-        visit,
-    },
+    scope: Scope::Run { subject, visit },
 };
 
 fn visit(plan: &mut Plan, visitor: &mut Visitor<'_>) {
-    let mut ids = BTreeSet::new();
-    for_each_config(plan, |place, _| {
-        if place.owner == Owner::Consumer {
-            ids.insert(place.target.to_owned());
-        }
-    });
+    let consumers = recorded_configs(plan).iter().filter(|it| it.owner == Owner::Consumer);
+    let ids: BTreeSet<&str> = consumers.map(|it| it.target.as_str()).collect();
+    let without_cluster = |id| Target::parse(id).map(|it| (it.stream, it.consumer));
+    let mut uses: BTreeMap<_, usize> = BTreeMap::new();
     for id in &ids {
-        let Some(target) = Target::parse(id) else { continue };
-        let others = ids.iter().filter(|other| *other != id);
-        let has_namesake = others
-            .filter_map(|other| Target::parse(other))
-            .any(|other| other.stream == target.stream && other.consumer == target.consumer);
+        *uses.entry(without_cluster(id)).or_default() += 1;
+    }
+    let mut wanted = None;
+    for id in ids {
+        let has_namesake = uses.get(&without_cluster(id)).is_some_and(|count| *count > 1);
         if has_namesake && visitor.visit_value(id, None, &Value::AsRecorded).is_some() {
-            rename(plan, id);
+            wanted = Some(id.to_owned());
         }
+    }
+    if let Some(id) = wanted {
+        rename(plan, &id);
     }
 }
 

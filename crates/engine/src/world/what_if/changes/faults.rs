@@ -5,10 +5,10 @@ use std::ops::Range;
 use crate::kernel::Span;
 use crate::world::faults::{CRASH, FaultKind, LOSE_DISK, PAUSE, POWER_CUT, STOP, Target, WIN};
 use crate::world::what_if::roles::{Victim, is_heal};
-use crate::world::what_if::run::Run;
 use crate::world::{Cluster, Fault, Input, Topology};
 
 use super::kind::{ChangeKind, Scope, Visitor};
+use super::outline::Outline;
 use super::plan::{Plan, TimedFault};
 use super::value::{Value, ValueType};
 
@@ -114,14 +114,13 @@ fn visit(
     visitor: &mut Visitor<'_>,
     value: impl Fn(&Input) -> Option<Value>,
 ) -> Option<(Range<usize>, u64)> {
-    let inputs: Vec<&Input> = plan.inputs.iter().flatten().collect();
-    let mut faults = faults(&plan.topology, &inputs);
+    let mut faults: Vec<(Range<usize>, &Input)> = (plan.faults.iter())
+        .filter_map(|range| Some((range.clone(), plan.inputs[range.start].first()?)))
+        .collect();
     // The choice of an election's winner only prepares the fault that a story is about.
-    faults.sort_by_key(
-        |(range, _)| matches!(inputs[range.start], Input::Fault(it) if *it.kind == WIN),
-    );
-    faults.into_iter().find_map(|(range, _)| {
-        let current = value(inputs[range.start])?;
+    faults.sort_by_key(|(_, first)| matches!(first, Input::Fault(it) if *it.kind == WIN));
+    faults.into_iter().find_map(|(range, first)| {
+        let current = value(first)?;
         match visitor.visit_value(&range.start.to_string(), Some(range.start), &current)? {
             Value::Number(wanted) => Some((range, *wanted)),
             _ => None,
@@ -230,66 +229,68 @@ const fn breaks_links(fault: &Fault) -> bool {
 
 /// Returns whether a run would mean the same with more servers. A new server would escape a fault that names
 /// all servers, or the links between them.
-pub(super) fn allows_more_servers(run: &Run) -> bool {
-    let inputs: Vec<&Input> = run.inputs.iter().map(|logged| &logged.input).collect();
+pub(super) fn allows_more_servers(inputs: &[Option<&Input>], faults: &[Range<usize>]) -> bool {
     let depends_on_servers = |input: &&Input| match input {
         Input::Fault(fault) => breaks_links(fault) && fault.at.iter().any(|end| end.contains('/')),
         Input::Grow(_) | Input::Link { .. } => true,
         _ => false,
     };
-    let hits_all = |(actions, _): &(Range<usize>, String)| actions.len() > 1;
-    !inputs.iter().any(depends_on_servers) && !faults(&run.topology, &inputs).iter().any(hits_all)
+    !inputs.iter().flatten().any(depends_on_servers) && faults.iter().all(|it| it.len() == 1)
 }
 
-fn subject(run: &Run, target: &str) -> String {
-    let inputs: Vec<&Input> = run.inputs.iter().map(|logged| &logged.input).collect();
-    let faults_in_run = faults(&run.topology, &inputs);
-    let Some((own_range, text)) =
-        faults_in_run.iter().find(|(range, _)| range.start.to_string() == target)
-    else {
-        return String::new();
-    };
-    let same_text = || faults_in_run.iter().filter(|(_, other)| other == text);
-    match same_text().count() {
-        1 => text.clone(),
-        count => {
-            let number = same_text().filter(|(other, _)| other.start <= own_range.start).count();
-            format!("{text} ({number} of {count})")
-        }
-    }
+fn subject(outline: &Outline<'_>, target: &str) -> String {
+    outline.fault_label(target)
 }
 
-/// Returns the faults among inputs, each with its indexes and in words.
-fn faults(topology: &Topology, inputs: &[&Input]) -> Vec<(Range<usize>, String)> {
+/// Returns the faults among inputs, each as the indexes of its inputs.
+pub(super) fn find(topology: &Topology, inputs: &[Option<&Input>]) -> Vec<Range<usize>> {
     let mut found = Vec::new();
     let mut next = 0;
     while let Some(rest @ [first, ..]) = inputs.get(next..) {
-        let (count, text) = whole_cluster_fault(topology, rest).unwrap_or_else(|| match first {
-            Input::Fault(fault) if !is_heal(fault) => (1, Some(fault.sentence())),
-            Input::Link { a, b, .. } => (1, Some(format!("the link {a} – {b} changes"))),
-            _ => (1, None),
-        });
-        found.extend(text.map(|text| (next..next + count, text)));
+        let count = match first {
+            Some(Input::Fault(fault)) if !is_heal(fault) => {
+                whole_cluster_fault(topology, fault, rest).unwrap_or(1)
+            }
+            Some(Input::Link { .. }) => 1,
+            _ => {
+                next += 1;
+                continue;
+            }
+        };
+        found.push(next..next + count);
         next += count;
     }
     found
 }
 
-/// Returns the number of inputs at the front that give each server of a cluster the same fault, and that
-/// fault in words: a region that goes dark is one fault.
-fn whole_cluster_fault(topology: &Topology, inputs: &[&Input]) -> Option<(usize, Option<String>)> {
-    let Input::Fault(first) = inputs.first()? else { return None };
-    if is_heal(first) {
-        return None;
+/// Returns a fault in words, given its inputs.
+pub(super) fn describe(inputs: &[Option<&Input>]) -> Option<String> {
+    match inputs {
+        [Some(Input::Link { a, b, .. })] => Some(format!("the link {a} – {b} changes")),
+        [Some(Input::Fault(fault))] => Some(fault.sentence()),
+        [Some(Input::Fault(first)), ..] => {
+            let (cluster, _) = first.target_name().split_once('/')?;
+            Some(Fault { at: vec![format!("all of {cluster}")], ..first.clone() }.sentence())
+        }
+        _ => None,
     }
+}
+
+/// Returns the number of inputs at the front, if they give each server of a cluster the same fault as the
+/// first: a region that goes dark is one fault.
+fn whole_cluster_fault(
+    topology: &Topology,
+    first: &Fault,
+    inputs: &[Option<&Input>],
+) -> Option<usize> {
     let (name, _) = first.target_name().split_once('/')?;
     let servers = &topology.clusters.iter().find(|cluster| cluster.name == name)?.servers;
-    let fault_at = |name: String| Fault { at: vec![name], ..first.clone() };
-    let front = inputs.get(..servers.len()).filter(|front| front.len() > 1)?;
-    let is_hit =
-        |server: &String| front.contains(&&Input::Fault(fault_at(format!("{name}/{server}"))));
-    if !servers.iter().all(is_hit) {
-        return None;
-    }
-    Some((front.len(), Some(fault_at(format!("all of {name}")).sentence())))
+    let front = inputs.get(..servers.len())?;
+    let hits = |input: &Input, server: &str| {
+        let Input::Fault(Fault { kind, at, value, stream }) = input else { return false };
+        (*kind, *value, stream) == (first.kind, first.value, &first.stream)
+            && matches!(&at[..], [only] if only.split_once('/') == Some((name, server)))
+    };
+    let is_hit = |server: &String| front.iter().flatten().any(|input| hits(input, server));
+    if servers.iter().all(is_hit) { Some(front.len().max(1)) } else { None }
 }

@@ -10,8 +10,11 @@ use crate::client::user_program::protocol::EffectKind;
 use crate::world::what_if::run::Run;
 use crate::world::{Input, World};
 
-use super::configs::{Config, Configured, Owner, for_each_config};
+use super::configs::{
+    Config, Configured, Owner, RecordedConfig, for_each_config, recorded_configs,
+};
 use super::kind::{Field, Visitor};
+use super::outline::Outline;
 use super::plan::Plan;
 use super::value::{Value, ValueType};
 
@@ -32,23 +35,33 @@ impl<'a> Target<'a> {
         let mut names = text.split('/');
         Some(Self { cluster: names.next()?, stream: names.next()?, consumer: names.next() })
     }
+}
 
-    /// Returns it in words, without the cluster if the run has only one.
-    pub(super) fn describe(self, run: &Run) -> String {
-        let name = match self.consumer {
-            Some(consumer) => format!("{consumer} of {}", self.stream),
-            None => self.stream.to_owned(),
-        };
-        if run.clusters().len() == 1 { name } else { format!("{name} in {}", self.cluster) }
-    }
+/// Returns a stream or consumer in words, without the cluster if the run has only one.
+pub(super) fn subject(outline: &Outline<'_>, target: &str) -> String {
+    let Some(Target { cluster, stream, consumer }) = Target::parse(target) else {
+        return String::new();
+    };
+    let name = match consumer {
+        Some(consumer) => format!("{consumer} of {stream}"),
+        None => stream.to_owned(),
+    };
+    if outline.regions.clusters.len() == 1 { name } else { format!("{name} in {cluster}") }
 }
 
 impl Field {
     /// Passes each configuration that has this field to the visitor, and stores any new value.
     pub(super) fn visit(&self, value_type: &ValueType, plan: &mut Plan, visitor: &mut Visitor<'_>) {
+        if visitor.is_read_only() {
+            for RecordedConfig { owner, target, config } in recorded_configs(plan) {
+                if self.owners.contains(owner) && !self.is_overridden(config, *owner) {
+                    visitor.visit_value(target, None, &self.read(value_type, config));
+                }
+            }
+            return;
+        }
         for_each_config(plan, |place, config| {
-            let is_hidden = visitor.is_read_only() && self.is_overridden(config, place.owner);
-            if is_hidden || !self.owners.contains(&place.owner) {
+            if !self.owners.contains(&place.owner) {
                 return;
             }
             let current = self.read(value_type, config);

@@ -1,8 +1,7 @@
 //! The rows of the table of changes.
 
-use crate::world::what_if::run::Run;
-
 use super::configs::Owner;
+use super::outline::Outline;
 use super::plan::Plan;
 use super::value::{Value, ValueType};
 
@@ -31,7 +30,7 @@ pub(super) enum Scope {
     /// Anything else.
     Run {
         /// Returns a target in words: "between the servers of us-east".
-        subject: fn(&Run, &str) -> String,
+        subject: fn(&Outline<'_>, &str) -> String,
         /// Passes each place that sets a value to the visitor, in the order of time, and stores any new
         /// value.
         visit: fn(&mut Plan, &mut Visitor<'_>),

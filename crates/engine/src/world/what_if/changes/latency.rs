@@ -4,11 +4,12 @@
 //! leaders, and a setup that would time out over a slow link does not get in the way.
 
 use crate::kernel::{LinkSpec, Span};
-use crate::world::what_if::run::{Run, clusters, links};
-use crate::world::{ClientSpec, Cluster, ClusterLink, Growth, Input, Role};
+use crate::world::{ClientSpec, Growth, Input, Role};
 
 use super::kind::{ChangeKind, Scope, Visitor};
+use super::outline::Outline;
 use super::plan::Plan;
+use super::regions::Regions;
 use super::value::ValueType;
 
 /// Its target is the names of the two ends, with a space between; its value is in nanoseconds.
@@ -22,7 +23,7 @@ pub static LATENCY: ChangeKind = ChangeKind {
     scope: Scope::Run { subject, visit },
 };
 
-fn subject(_: &Run, target: &str) -> String {
+fn subject(_: &Outline<'_>, target: &str) -> String {
     match target.split_once(' ') {
         Some((a, b)) if a == b => format!("between the servers of {a}"),
         Some((a, b)) => format!("between {a} and {b}"),
@@ -31,9 +32,7 @@ fn subject(_: &Run, target: &str) -> String {
 }
 
 fn visit(plan: &mut Plan, visitor: &mut Visitor<'_>) {
-    let Plan { topology, opening, inputs, .. } = plan;
-    let clusters = clusters(topology, inputs.iter().flatten());
-    let links = links(topology, inputs.iter().flatten());
+    let Plan { topology, opening, inputs, regions, .. } = plan;
     for link in &topology.links {
         if let Some(spec) = visit_link(visitor, &link.from, &link.to, None, link.link) {
             opening.push(Input::Link { a: link.from.clone(), b: link.to.clone(), spec });
@@ -50,20 +49,19 @@ fn visit(plan: &mut Plan, visitor: &mut Visitor<'_>) {
             opening.extend(others.map(|b| Input::Link { a: name(a), b: name(b), spec }));
         }
     }
-    opening.extend(
-        topology.clients.iter().filter_map(|app| visit_client_link(&clusters, visitor, app)),
-    );
+    opening
+        .extend(topology.clients.iter().filter_map(|app| visit_client_link(regions, visitor, app)));
     for (action, inputs) in inputs.iter_mut().enumerate() {
         match inputs.first_mut() {
             Some(Input::AddClient(app)) => {
-                let link = visit_client_link(&clusters, visitor, app);
+                let link = visit_client_link(regions, visitor, app);
                 inputs.extend(link);
             }
             Some(Input::MoveClient { client, cluster, .. }) => {
                 let known = topology.clients.iter().find(|app| app.name == *client);
                 let app =
                     ClientSpec::new(client, cluster, known.map(|app| app.role).unwrap_or_default());
-                inputs.extend(visit_client_link(&clusters, visitor, &app));
+                inputs.extend(visit_client_link(regions, visitor, &app));
             }
             Some(Input::Grow(
                 Growth::AddRegion { link: Some(link), .. } | Growth::AddLink { link },
@@ -72,7 +70,7 @@ fn visit(plan: &mut Plan, visitor: &mut Visitor<'_>) {
                 link.link = new.unwrap_or(link.link);
             }
             Some(Input::Link { a, b, spec }) => {
-                let (from, to) = link_ends(&clusters, &links, a, b);
+                let (from, to) = link_ends(regions, a, b);
                 if let Some(new) = visit_link(visitor, from, to, Some(action), *spec) {
                     *spec = new;
                 }
@@ -84,14 +82,14 @@ fn visit(plan: &mut Plan, visitor: &mut Visitor<'_>) {
 
 /// Visits the links of an app to its cluster, and returns the input that changes them.
 fn visit_client_link(
-    clusters: &[Cluster],
+    regions: &Regions,
     visitor: &mut Visitor<'_>,
     app: &ClientSpec,
 ) -> Option<Input> {
     if app.role == Role::Console {
         return None;
     }
-    let cluster = clusters.iter().find(|cluster| cluster.name == app.cluster)?;
+    let cluster = regions.cluster(&app.cluster)?;
     let spec = visit_link(visitor, &app.name, &cluster.name, None, cluster.access)?;
     Some(Input::Link { a: app.name.clone(), b: cluster.name.clone(), spec })
 }
@@ -110,18 +108,12 @@ fn visit_link(
 
 /// Returns the ends of the link that an input changes, as the topology names them: the clusters of two
 /// servers in different regions, or an app and its cluster.
-fn link_ends<'a>(
-    clusters: &[Cluster],
-    links: &[ClusterLink],
-    a: &'a str,
-    b: &'a str,
-) -> (&'a str, &'a str) {
+fn link_ends<'a>(regions: &Regions, a: &'a str, b: &'a str) -> (&'a str, &'a str) {
     let cluster = |name: &'a str| name.split('/').next().unwrap_or(name);
-    let is_app = |name| !clusters.iter().any(|one| one.name == cluster(name));
-    let is_link = |a, b| links.iter().any(|link| link.from == a && link.to == b);
+    let is_app = |name| regions.cluster(cluster(name)).is_none();
     match (cluster(a), cluster(b)) {
-        (one, other) if is_app(a) || is_link(one, other) => (one, other),
-        (one, other) if is_app(b) || is_link(other, one) => (other, one),
+        (one, other) if is_app(a) || regions.has_link(one, other) => (one, other),
+        (one, other) if is_app(b) || regions.has_link(other, one) => (other, one),
         _ => (a.min(b), a.max(b)),
     }
 }

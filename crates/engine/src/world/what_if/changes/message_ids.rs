@@ -2,6 +2,8 @@
 //!
 //! Publishes that were the same message stay the same message, so that the counts keep their meaning.
 
+use std::collections::BTreeMap;
+
 use crate::client::{Behaviour, Call};
 use crate::jetstream::stream::MSG_ID;
 use crate::world::results::APP_MSG_ID;
@@ -25,15 +27,16 @@ pub static MESSAGE_IDS: ChangeKind = ChangeKind {
 
 fn visit(plan: &mut Plan, visitor: &mut Visitor<'_>) {
     // Only a publisher that has its IDs switched on or off is an action that the change overrides.
-    let mut earlier_settings: Vec<(String, bool)> = Vec::new();
+    let mut had_ids: BTreeMap<String, bool> = BTreeMap::new();
     plan.for_each_behaviour(|place, behaviour| {
         let Behaviour::Publisher(publisher) = behaviour else { return };
-        let before = earlier_settings.iter().rev().find(|(client, _)| client == place.client);
-        let is_toggled = before.is_some_and(|(_, had_ids)| *had_ids != publisher.message_ids);
+        let before = had_ids.insert(place.client.to_owned(), publisher.message_ids);
+        let is_toggled = before.is_some_and(|before| before != publisher.message_ids);
         let action = if is_toggled { place.action } else { None };
-        earlier_settings.push((place.client.to_owned(), publisher.message_ids));
         // Otherwise the IDs would get the credit for the retries that come with them.
-        publisher.retries_until_ack.get_or_insert(publisher.message_ids);
+        if !visitor.is_read_only() {
+            publisher.retries_until_ack.get_or_insert(publisher.message_ids);
+        }
         if let Some(value) = visitor.visit("", action, publisher.message_ids.into()) {
             publisher.message_ids = value == 1;
         }

@@ -13,10 +13,15 @@ mod field;
 mod kind;
 mod latency;
 mod message_ids;
+mod outline;
 mod plan;
+mod regions;
 mod settings;
+mod survey;
 mod topology;
 mod value;
+
+use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
@@ -25,12 +30,14 @@ use crate::world::results::StreamKey;
 
 use super::run::Run;
 use kind::{Scope, Visitor};
+use outline::Outline;
 use value::ValueType;
 
 pub use configs::Configured;
 pub use field::Target;
 pub use kind::ChangeKind;
 pub(super) use plan::Plan;
+pub use survey::{Offer, Offers, Survey};
 pub use value::Value;
 
 /// The kinds of changes.
@@ -103,43 +110,10 @@ pub struct Change {
     pub value: Value,
 }
 
-/// A thing of a run that can be changed.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Offer {
-    /// The thing, as its kind names it.
-    pub target: String,
-    /// The values that it has in the run, in order.
-    pub values: Vec<Value>,
-    /// The values for the menu: those of its kind that are possible here, and would be a change.
-    pub ready: Vec<Value>,
-}
-
 impl ChangeKind {
-    /// Returns the things of a run that it can change.
+    /// Returns the things of a run that it can change. For several kinds, a [`Survey`] is quicker.
     pub fn offers(&self, run: &Run) -> Vec<Offer> {
-        let mut visitor = Visitor::default();
-        self.visit(&mut Plan::from_run(run), &mut visitor);
-        let mut offers: Vec<Offer> = Vec::new();
-        for found in visitor.found {
-            match offers.iter_mut().find(|offer| offer.target == found.target) {
-                Some(offer) if offer.values.contains(&found.value) => {}
-                Some(offer) => offer.values.push(found.value),
-                None => {
-                    let target = found.target;
-                    let values = vec![found.value];
-                    let ready =
-                        self.ready.iter().filter_map(|text| self.value_type.parse(text)).collect();
-                    offers.push(Offer { target, values, ready });
-                }
-            }
-        }
-        for Offer { target, values, ready } in &mut offers {
-            ready.retain(|value| {
-                values != std::slice::from_ref(value) && self.check(run, target, value).is_ok()
-            });
-        }
-        offers.retain(|offer| !offer.ready.is_empty() || self.takes_text());
-        offers
+        Survey::from_outline(Outline::new(run, |_| false)).offers(self).listed
     }
 
     /// Returns the change of a thing to a value.
@@ -154,7 +128,7 @@ impl ChangeKind {
     pub fn read(&self, run: &Run, target: &str, text: &str) -> Result<Change, String> {
         let value =
             self.value_type.parse(text.trim()).ok_or_else(|| self.value_type.expectation())?;
-        self.check(run, target, &value)?;
+        self.check(&Outline::new(run, |_| false), target, &value)?;
         Ok(self.change(target, value))
     }
 
@@ -177,13 +151,15 @@ impl ChangeKind {
         }
     }
 
-    /// Returns a target in words: "between the servers of us-east".
+    /// Returns a target in words: "between the servers of us-east". For many, a [`Survey`] is quicker.
     pub fn subject(&self, run: &Run, target: &str) -> String {
+        self.subject_in(&Outline::new(run, |_| false), target)
+    }
+
+    fn subject_in(&self, outline: &Outline<'_>, target: &str) -> String {
         match &self.scope {
-            Scope::Config(_) => {
-                Target::parse(target).map(|it| it.describe(run)).unwrap_or_default()
-            }
-            Scope::Run { subject, .. } => subject(run, target),
+            Scope::Config(_) => field::subject(outline, target),
+            Scope::Run { subject, .. } => subject(outline, target),
         }
     }
 
@@ -195,18 +171,15 @@ impl ChangeKind {
     }
 
     /// Checks that a target can have a value.
-    ///
-    /// # Errors
-    /// The value has the wrong type or is out of range. The message names the valid values.
-    pub fn check(&self, run: &Run, target: &str, value: &Value) -> Result<(), String> {
+    fn check(&self, outline: &Outline<'_>, target: &str, value: &Value) -> Result<(), String> {
         if !self.value_type.accepts(value) {
             return Err(self.value_type.expectation());
         }
         if let (ValueType::Replicas, Value::Number(replicas)) = (&self.value_type, value) {
             let name = Target::parse(target).map_or("", |target| target.cluster);
-            let cluster = run.clusters().into_iter().find(|cluster| cluster.name == name);
+            let cluster = outline.regions.cluster(name);
             let servers = cluster.map_or(1, |cluster| cluster.servers.len() as u64);
-            if *replicas > servers && !faults::allows_more_servers(run) {
+            if *replicas > servers && !outline.allows_more_servers {
                 return Err(format!(
                     "Each replica needs a server: {name} has room for 1 to {servers}."
                 ));
@@ -277,12 +250,12 @@ impl Change {
 
     /// Changes the plan of a run. Returns the indexes of the inputs that it overrides: those that had
     /// switched the target to another value.
-    pub(super) fn apply(&self, run: &Run, plan: &mut Plan) -> Result<Vec<usize>, String> {
+    fn apply(&self, outline: &Outline<'_>, plan: &mut Plan) -> Result<Vec<usize>, String> {
         let kind = self.row().ok_or("This page does not know this kind of change.")?;
-        kind.check(run, &self.target, &self.value)?;
+        kind.check(outline, &self.target, &self.value)?;
         if let (ValueType::Replicas, Value::Number(replicas)) = (&kind.value_type, &self.value)
             && let Some(target) = Target::parse(&self.target)
-            && faults::allows_more_servers(run)
+            && outline.allows_more_servers
         {
             plan.add_servers(target.cluster, *replicas as usize);
         }
@@ -307,4 +280,22 @@ impl Change {
     pub fn row(&self) -> Option<&'static ChangeKind> {
         CHANGES.iter().copied().find(|kind| kind.name == self.kind)
     }
+}
+
+/// Returns the plan with which a run is repeated, with a change or without one. `world` is the one at the end
+/// of the run, and `first_tries` becomes [`Plan::first_tries`].
+pub(super) fn plan(
+    run: &Run,
+    world: &World,
+    first_tries: BTreeMap<usize, usize>,
+    change: Option<&Change>,
+) -> Result<Plan, String> {
+    let outline = Outline::new(run, |position| world.has_rejected(position));
+    let mut plan = Plan::new(&outline);
+    plan.first_tries = first_tries;
+    if let Some(change) = change {
+        plan.overridden = change.apply(&outline, &mut plan)?;
+    }
+    plan.complete(&outline);
+    Ok(plan)
 }

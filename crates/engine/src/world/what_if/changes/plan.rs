@@ -8,8 +8,11 @@ use serde_json::{Map, Value};
 use crate::client::{Behaviour, Call, Draft};
 use crate::kernel::{Span, Time};
 use crate::world::what_if::roles::Victim;
-use crate::world::what_if::run::{Run, clusters};
 use crate::world::{ClientSpec, Input, Topology};
+
+use super::configs::RecordedConfig;
+use super::outline::Outline;
+use super::regions::Regions;
 
 /// The topology and the inputs with which a run is repeated.
 #[derive(Debug)]
@@ -28,6 +31,17 @@ pub(in crate::world::what_if) struct Plan {
     pub(in crate::world::what_if) victims: BTreeMap<usize, &'static [Victim]>,
     /// The times that inputs wait in the place of their triggers, by their indexes.
     pub(in crate::world::what_if) gaps: BTreeMap<usize, Span>,
+    /// The indexes of the inputs that had switched the target of the change to another value.
+    pub(in crate::world::what_if) overridden: Vec<usize>,
+    /// See [`Outline::regions`].
+    pub(super) regions: Regions,
+    /// See [`Outline::faults`].
+    pub(super) faults: Vec<Range<usize>>,
+    /// The configurations, once [`super::configs::recorded_configs`] has parsed them.
+    pub(super) configs: Option<Vec<RecordedConfig>>,
+    /// For each input that sets a single setting of an app, the behaviour that results.
+    behaviours: BTreeMap<usize, Behaviour>,
+    homes: Homes,
     /// The time of each input in the original run.
     original_times: Vec<Time>,
 }
@@ -51,18 +65,43 @@ pub(super) struct Place<'a> {
 }
 
 impl Plan {
-    pub(in crate::world::what_if) fn from_run(run: &Run) -> Self {
-        let inputs = run.inputs.iter().map(|logged| vec![logged.input.clone()]).collect();
-        let topology = run.topology.clone();
+    /// Returns the plan of the original run. Until [`Self::complete`], it lacks the inputs that the world has
+    /// rejected, so no change reads them.
+    pub(super) fn new(outline: &Outline<'_>) -> Self {
         Self {
-            topology,
+            topology: outline.topology().clone(),
             opening: Vec::new(),
-            inputs,
+            inputs: outline.inputs.iter().map(|it| it.cloned().into_iter().collect()).collect(),
             first_tries: BTreeMap::new(),
             timed_fault: None,
             victims: BTreeMap::new(),
             gaps: BTreeMap::new(),
-            original_times: run.inputs.iter().map(|logged| logged.at).collect(),
+            overridden: Vec::new(),
+            regions: outline.regions.clone(),
+            faults: outline.faults.clone(),
+            configs: None,
+            behaviours: resulting_behaviours(outline),
+            homes: Homes::new(outline),
+            original_times: outline.run.inputs.iter().map(|logged| logged.at).collect(),
+        }
+    }
+
+    /// Makes it ready to be run, after its change.
+    pub(super) fn complete(&mut self, outline: &Outline<'_>) {
+        for (action, original) in resulting_behaviours(outline) {
+            if let Some(behaviour) = self.behaviours.remove(&action)
+                && behaviour != original
+                && let [Input::ChangeSetting { client, .. }] = &self.inputs[action][..]
+            {
+                self.inputs[action] =
+                    vec![Input::SetBehaviour { client: client.clone(), behaviour }];
+            }
+        }
+        // A rejected input still takes a position, and an unchanged repeat must have the same positions.
+        for (action, logged) in outline.run.inputs.iter().enumerate() {
+            if outline.inputs[action].is_none() {
+                self.inputs[action] = vec![logged.input.clone()];
+            }
         }
     }
 
@@ -88,30 +127,21 @@ impl Plan {
         }
     }
 
-    /// Returns all inputs, each with the index of the one that it stands for.
-    pub(super) fn inputs_mut(&mut self) -> impl Iterator<Item = (usize, &mut Input)> {
-        let per_action = self.inputs.iter_mut().enumerate();
-        per_action.flat_map(|(action, inputs)| inputs.iter_mut().map(move |input| (action, input)))
-    }
-
     /// Calls a function for each call: those of the setup, then those of the inputs.
     pub(super) fn for_each_call(&mut self, mut visit: impl FnMut(Place<'_>, &mut Call)) {
-        let homes = self.homes();
-        let clusters = clusters(&self.topology, self.inputs.iter().flatten());
+        let Self { topology, inputs, regions, homes, .. } = self;
         let mut visit = |action, client: &str, call: &mut Call| {
             let domain = call.domain().or_else(|| api_subject(call)?.0);
-            let named =
-                clusters.iter().find(|one| domain.is_some() && one.domain.as_deref() == domain);
-            if let Some(cluster) =
-                named.map(|cluster| &cluster.name).or_else(|| home(&homes, client, action))
-            {
+            let mut clusters = regions.clusters.iter();
+            let named = clusters.find(|one| domain.is_some() && one.domain.as_deref() == domain);
+            if let Some(cluster) = named.map(|it| &*it.name).or_else(|| homes.get(client, action)) {
                 visit(Place { action, client, cluster }, call);
             }
         };
-        for setup in &mut self.topology.setup {
+        for setup in &mut topology.setup {
             visit(None, &setup.client, &mut setup.call);
         }
-        for (action, input) in self.inputs_mut() {
+        for (action, input) in with_actions(inputs) {
             if let Input::Call { client, call } = input {
                 visit(Some(action), client, call);
             }
@@ -121,78 +151,113 @@ impl Plan {
     /// Calls a function for each behaviour that an app gets. Where an input sets a single setting, the
     /// function gets the resulting behaviour; if it changes that, the input becomes a `SetBehaviour`.
     pub(super) fn for_each_behaviour(&mut self, mut visit: impl FnMut(Place<'_>, &mut Behaviour)) {
-        let homes = self.homes();
-        // Each app's behaviour as it is in the original run.
-        let mut originals: BTreeMap<String, Behaviour> = BTreeMap::new();
+        let Self { topology, inputs, behaviours, homes, .. } = self;
         let mut visit = |action, client: &str, behaviour: &mut Behaviour| {
-            let original = behaviour.clone();
-            if let Some(cluster) = home(&homes, client, action) {
+            if let Some(cluster) = homes.get(client, action) {
                 visit(Place { action, client, cluster }, behaviour);
             }
-            original
         };
-        for spec in &mut self.topology.clients {
+        for spec in &mut topology.clients {
             if let Some(behaviour) = &mut spec.behaviour {
-                originals.insert(spec.name.clone(), visit(None, &spec.name, behaviour));
+                visit(None, &spec.name, behaviour);
             }
         }
-        for (action, input) in self.inputs_mut() {
+        for (action, input) in with_actions(inputs) {
             match input {
                 Input::AddClient(ClientSpec { name, behaviour: Some(behaviour), .. }) => {
-                    originals.insert(name.clone(), visit(None, name, behaviour));
+                    visit(None, name, behaviour);
                 }
-                Input::SetBehaviour { client, behaviour } => {
-                    originals.insert(client.clone(), visit(Some(action), client, behaviour));
-                }
-                Input::ChangeSetting { client, setting, value } => {
-                    let Some(original) = originals.get_mut(client) else { continue };
-                    if original.set(setting, value).is_err() {
-                        continue;
-                    }
-                    let mut behaviour = original.clone();
-                    if visit(Some(action), client, &mut behaviour) != behaviour {
-                        *input = Input::SetBehaviour { client: client.clone(), behaviour };
+                Input::SetBehaviour { client, behaviour } => visit(Some(action), client, behaviour),
+                Input::ChangeSetting { client, .. } => {
+                    if let Some(behaviour) = behaviours.get_mut(&action) {
+                        visit(Some(action), client, behaviour);
                     }
                 }
                 _ => {}
             }
         }
     }
-
-    /// Returns the clusters that the clients are in, in the order in which they get there.
-    fn homes(&self) -> Vec<Home> {
-        let initial_home = |spec: &ClientSpec| Home {
-            since: None,
-            client: spec.name.clone(),
-            cluster: spec.cluster.clone(),
-        };
-        let inputs = self.inputs.iter().enumerate();
-        let inputs =
-            inputs.flat_map(|(action, inputs)| inputs.iter().map(move |input| (action, input)));
-        let later = inputs.filter_map(|(action, input)| match input {
-            Input::AddClient(spec) => Some(initial_home(spec)),
-            Input::Grow(growth) => growth.console().as_ref().map(initial_home),
-            Input::MoveClient { client, cluster, .. } => {
-                Some(Home { since: Some(action), client: client.clone(), cluster: cluster.clone() })
-            }
-            _ => None,
-        });
-        self.topology.clients.iter().map(initial_home).chain(later).collect()
-    }
 }
 
+/// Returns all inputs of a plan, each with the index of the one that it stands for.
+fn with_actions(inputs: &mut [Vec<Input>]) -> impl Iterator<Item = (usize, &mut Input)> {
+    let per_action = inputs.iter_mut().enumerate();
+    per_action.flat_map(|(action, inputs)| inputs.iter_mut().map(move |input| (action, input)))
+}
+
+/// Returns [`Plan::behaviours`] as they are in the original run.
+fn resulting_behaviours(outline: &Outline<'_>) -> BTreeMap<usize, Behaviour> {
+    let apps = outline.topology().clients.iter();
+    let mut current: BTreeMap<&str, Behaviour> =
+        apps.filter_map(|app| Some((app.name.as_str(), app.behaviour.clone()?))).collect();
+    let mut results = BTreeMap::new();
+    for (action, input) in outline.inputs.iter().enumerate() {
+        match input {
+            Some(
+                Input::AddClient(ClientSpec { name: client, behaviour: Some(behaviour), .. })
+                | Input::SetBehaviour { client, behaviour },
+            ) => {
+                current.insert(client, behaviour.clone());
+            }
+            Some(Input::ChangeSetting { client, setting, value }) => {
+                if let Some(behaviour) = current.get_mut(client.as_str())
+                    && behaviour.set(setting, value).is_ok()
+                {
+                    results.insert(action, behaviour.clone());
+                }
+            }
+            _ => {}
+        }
+    }
+    results
+}
+
+/// For each client, the clusters that it is in, in the order in which it gets there.
+#[derive(Debug, Default)]
+struct Homes(BTreeMap<String, Vec<Home>>);
+
 /// A cluster that a client is in from some input on.
+#[derive(Debug)]
 struct Home {
     /// The index of the input that moves the client there; `None` if it starts there.
     since: Option<usize>,
-    client: String,
     cluster: String,
 }
 
-/// Returns the cluster that a client is in at an input.
-fn home<'a>(homes: &'a [Home], client: &str, action: Option<usize>) -> Option<&'a String> {
-    let latest = homes.iter().rfind(|home| home.since <= action && home.client == client);
-    latest.map(|home| &home.cluster)
+impl Homes {
+    fn new(outline: &Outline<'_>) -> Self {
+        let mut homes = Self::default();
+        for spec in &outline.topology().clients {
+            homes.add_client(spec);
+        }
+        for (action, input) in outline.inputs.iter().enumerate() {
+            match input {
+                Some(Input::AddClient(spec)) => homes.add_client(spec),
+                Some(Input::Grow(growth)) => {
+                    if let Some(console) = growth.console() {
+                        homes.add_client(&console);
+                    }
+                }
+                Some(Input::MoveClient { client, cluster, .. }) => {
+                    let home = Home { since: Some(action), cluster: cluster.clone() };
+                    homes.0.entry(client.clone()).or_default().push(home);
+                }
+                _ => {}
+            }
+        }
+        homes
+    }
+
+    fn add_client(&mut self, spec: &ClientSpec) {
+        self.0.insert(spec.name.clone(), vec![Home { since: None, cluster: spec.cluster.clone() }]);
+    }
+
+    /// Returns the cluster that a client is in at an input.
+    fn get(&self, client: &str, action: Option<usize>) -> Option<&str> {
+        let homes = self.0.get(client)?;
+        let reached = homes.partition_point(|home| home.since <= action);
+        Some(&homes[..reached].last()?.cluster)
+    }
 }
 
 /// Returns the domain and the endpoint of a call to the JetStream API, such as `STREAM.CREATE.ORDERS`.

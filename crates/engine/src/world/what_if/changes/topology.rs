@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use crate::kernel::Span;
 
-use super::configs::for_each_config;
+use super::configs::{RecordedConfig, recorded_configs};
 use super::field::Target;
 use super::kind::{ChangeKind, Scope, Visitor};
 use super::plan::Plan;
@@ -44,13 +44,13 @@ fn visit_seed(plan: &mut Plan, visitor: &mut Visitor<'_>) {
 /// Visits the servers of the clusters that have a stream in files.
 fn visit_sync_interval(plan: &mut Plan, visitor: &mut Visitor<'_>) {
     let mut with_files = BTreeSet::new();
-    for_each_config(plan, |place, config| {
-        if let Some(Target { cluster, consumer: None, .. }) = Target::parse(place.target)
+    for RecordedConfig { target, config, .. } in recorded_configs(plan) {
+        if let Some(Target { cluster, consumer: None, .. }) = Target::parse(target)
             && config.get("storage").is_none_or(|storage| storage != "memory")
         {
             with_files.insert(cluster.to_owned());
         }
-    });
+    }
     for cluster in plan.topology.clusters.iter_mut().filter(|one| with_files.contains(&one.name)) {
         for server in &cluster.servers {
             let mut settings = cluster.settings.get(server).cloned().unwrap_or_default();

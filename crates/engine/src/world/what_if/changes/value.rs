@@ -34,7 +34,7 @@ const fn unit(name: &'static str, size: u64) -> Unit {
 }
 
 /// The value of a change. Links up to version 1.2 have only numbers.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(untagged)]
 pub enum Value {
     /// A count, bytes, nanoseconds, or the index of a choice. For a limit, zero means none.

@@ -1,176 +1,17 @@
-//! The roles of servers: a fault hits "the leader" or "a follower", whichever server that is in another run.
-//!
-//! An input names a server, not a role. The role is what that server was when the fault came. A repeat picks
-//! the server that is most like it, and remembers its choice for the restart or the heal.
+//! The stand-ins of a repeat: which server it has hit in the place of each server of the original run.
 
-use std::cmp::Reverse;
 use std::collections::BTreeMap;
-use std::sync::Arc;
 
-use crate::kernel::{ProcId, ProcState};
-use crate::world::faults::{PAUSE, Target};
+use crate::kernel::ProcState;
+use crate::world::faults::Target;
+use crate::world::what_if::busy_worker;
 use crate::world::{ClusterId, Fault, Growth, Input, World};
 
-use super::busy_worker;
-
-/// The faults that one kind of input heals.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum FaultFamily {
-    /// Those that a restart heals.
-    Down,
-    /// Those that a resume heals.
-    Paused,
-    /// Those that healing a link removes.
-    Links,
-    /// Those of the kind with this name, which has a heal of its own.
-    Own(&'static str),
-}
-
-impl FaultFamily {
-    fn from_fault(fault: &Fault) -> Self {
-        if *fault.kind == PAUSE {
-            return Self::Paused;
-        }
-        match fault.kind.target {
-            Target::Process | Target::Server => Self::Down,
-            Target::Link | Target::Direction | Target::Sides => Self::Links,
-            _ => Self::Own(fault.kind.name),
-        }
-    }
-}
-
-/// Something for which a server can have a role.
-#[derive(Debug, Clone)]
-enum Group {
-    Stream(Arc<str>),
-    Consumer(Arc<str>, Arc<str>),
-    /// An app, which is "led" by the server that it is connected to.
-    App(String),
-}
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Role {
-    Leader,
-    Follower,
-    Outsider,
-}
-
-impl Group {
-    fn role_of(&self, world: &World, server: ProcId) -> Role {
-        let cluster = world.cluster_of(server).unwrap_or(ClusterId::FIRST);
-        let found = match self {
-            Self::Stream(name) => world.stream(cluster, name).map(|view| {
-                (view.leader(), view.replicas.iter().any(|replica| replica.server == server))
-            }),
-            Self::Consumer(stream, name) => world.consumer(cluster, stream, name).map(|view| {
-                (view.leader(), view.replicas.iter().any(|replica| replica.server == server))
-            }),
-            Self::App(name) => Some((server_of(world, name), false)),
-        };
-        match found {
-            Some((leader, _)) if leader == Some(server) => Role::Leader,
-            Some((_, true)) => Role::Follower,
-            _ => Role::Outsider,
-        }
-    }
-}
-
-/// A server that a fault names, with its roles in order of importance: the groups that it leads come first,
-/// and streams are ordered by their last sequence, highest first.
-#[derive(Debug, Clone)]
-struct FaultTarget {
-    name: String,
-    roles: Vec<(Group, Role)>,
-}
-
-impl FaultTarget {
-    fn new(world: &World, server: ProcId, apps: &[&str]) -> Self {
-        let cluster = world.cluster_of(server);
-        let mut streams = world.streams();
-        streams.retain(|view| Some(view.cluster) == cluster);
-        streams.sort_by_key(|view| Reverse(view.best().map(|best| best.stream.store().last_seq())));
-        let consumers = world.consumers().into_iter().filter(|view| {
-            Some(view.cluster) == cluster && view.config().is_some_and(|it| it.is_durable())
-        });
-        let groups = (apps.iter().map(|app| Group::App((*app).to_owned())))
-            .chain(streams.iter().map(|view| Group::Stream(Arc::clone(view.name))))
-            .chain(consumers.map(|it| Group::Consumer(Arc::clone(it.stream), Arc::clone(it.name))));
-        let mut roles: Vec<_> = groups.map(|it| (it.clone(), it.role_of(world, server))).collect();
-        roles.sort_by_key(|(_, role)| *role != Role::Leader);
-        Self { name: world.name(server).to_owned(), roles }
-    }
-
-    /// Returns the stream whose leader was meant, if any.
-    fn leads(&self) -> Option<&str> {
-        match self.roles.first()? {
-            (Group::Stream(name), Role::Leader) => Some(name),
-            _ => None,
-        }
-    }
-
-    /// Returns a sort key for how well `server` can stand in for this one: a score for each role (2 for the
-    /// same role, 0 if only one of them leads, else 1), and then whether it is the same server.
-    fn similarity(&self, world: &World, server: ProcId) -> (Vec<u8>, bool) {
-        let score = |(group, wanted): &(Group, Role)| match (*wanted, group.role_of(world, server))
-        {
-            (wanted, found) if wanted == found => 2,
-            (Role::Leader, _) | (_, Role::Leader) => 0,
-            _ => 1,
-        };
-        (self.roles.iter().map(score).collect(), world.name(server) == self.name)
-    }
-}
-
-/// The roles of the servers and apps of a fault when it was injected. Empty for other inputs.
-#[derive(Debug, Clone, Default)]
-pub(super) struct Roles {
-    /// Its servers, leaders first.
-    victims: Vec<FaultTarget>,
-    /// The processes that had a fault of the same family already.
-    affected: Vec<String>,
-    /// The apps that a partition left on the side of their server.
-    with_their_server: Vec<String>,
-    /// True if the fault hit a worker during a task.
-    hits_busy_worker: bool,
-}
-
-impl Roles {
-    /// Returns the roles in a world, just before the input.
-    pub(super) fn new(world: &World, input: &Input) -> Self {
-        let fault = match input {
-            Input::Fault(fault) if !is_heal(fault) => fault,
-            _ => return Self::default(),
-        };
-        let is_partition = fault.kind.target == Target::Sides;
-        let mut apps: Vec<&str> = target_names(fault).collect();
-        apps.retain(|name| !is_partition && server_of(world, name).is_some());
-        let servers = target_names(fault).filter_map(|name| world.process(name));
-        let servers = servers.filter(|process| world.server(*process).is_some());
-        let mut victims: Vec<_> =
-            servers.map(|server| FaultTarget::new(world, server, &apps)).collect();
-        victims.sort_by_key(|victim| victim.leads().is_none());
-        let mut active = world.faults();
-        active.retain(|other| FaultFamily::from_fault(other) == FaultFamily::from_fault(fault));
-        let is_with_its_server = |app: &&str| {
-            let server = server_of(world, app).map(|server| world.name(server));
-            let side = |name| fault.at.iter().position(|side| side_contains(side, name));
-            is_partition && server.is_some_and(|server| side(server) == side(app))
-        };
-        Self {
-            victims,
-            hits_busy_worker: busy_worker::is_busy(world, fault.target_name()),
-            affected: active.iter().flat_map(target_names).map(str::to_owned).collect(),
-            with_their_server: target_names(fault)
-                .filter(is_with_its_server)
-                .map(str::to_owned)
-                .collect(),
-        }
-    }
-}
+use super::{FaultFamily, FaultTarget, Roles, server_of};
 
 /// The servers that a what-if lets a fault hit, by their role in the fullest stream of their cluster.
 #[derive(Debug, Clone, Copy)]
-pub(super) enum Victim {
+pub(in crate::world::what_if) enum Victim {
     Leader,
     Follower,
     All,
@@ -180,7 +21,7 @@ pub(super) enum Victim {
 
 /// The servers that stand in for those of the original run.
 #[derive(Debug, Default)]
-pub(super) struct ServerMapping {
+pub(in crate::world::what_if) struct ServerMapping {
     /// For the last fault of a family on an original server, the server that was hit instead; `None` if the
     /// fault was left out.
     chosen: BTreeMap<(FaultFamily, String), Option<String>>,
@@ -196,7 +37,7 @@ impl ServerMapping {
     ///
     /// # Errors
     /// Why there is no such server.
-    pub(super) fn translate(
+    pub(in crate::world::what_if) fn translate(
         &mut self,
         world: &World,
         input: &Input,
@@ -243,7 +84,7 @@ impl ServerMapping {
     ///
     /// # Errors
     /// There is no such server.
-    pub(super) fn redirect(
+    pub(in crate::world::what_if) fn redirect(
         &mut self,
         world: &World,
         fault: &Fault,
@@ -284,7 +125,7 @@ impl ServerMapping {
     }
 
     /// Records that a fault does not happen.
-    pub(super) fn leave_out(&mut self, input: &Input, roles: &Roles) {
+    pub(in crate::world::what_if) fn leave_out(&mut self, input: &Input, roles: &Roles) {
         let Input::Fault(fault) = input else { return };
         for victim in roles.victims.iter().filter(|it| !roles.affected.contains(&it.name)) {
             self.chosen.insert((FaultFamily::from_fault(fault), victim.name.clone()), None);
@@ -329,7 +170,7 @@ impl ServerMapping {
         let free = world
             .processes_of(cluster)
             .filter(|id| !world.is_removed(*id) && !taken.iter().any(|it| it == world.name(*id)));
-        let best = free.max_by_key(|server| victim.similarity(world, *server));
+        let best = victim.most_similar(world, cluster, free);
         self.chosen.insert(key, Some(best.map_or(&*victim.name, |id| world.name(id)).to_owned()));
         Ok(())
     }
@@ -371,23 +212,4 @@ impl ServerMapping {
         }
         Ok(Fault { at: sides.iter().map(|side| side.join(",")).collect(), ..fault.clone() })
     }
-}
-
-/// Returns whether a fault only sets a condition of a machine back to normal.
-pub(super) fn is_heal(fault: &Fault) -> bool {
-    fault.value == Fault::NO_VALUE && fault.kind.value_kind.levels().is_some()
-}
-
-/// Returns the names of all processes and clusters in a fault.
-fn target_names(fault: &Fault) -> impl Iterator<Item = &str> {
-    fault.at.iter().flat_map(|side| side.split(','))
-}
-
-fn side_contains(side: &str, name: &str) -> bool {
-    side.split(',').any(|member| member == name)
-}
-
-/// Returns the server that an app is connected to.
-fn server_of(world: &World, app: &str) -> Option<ProcId> {
-    world.connected_to(world.process(app)?)
 }
