@@ -26,8 +26,8 @@ use xshell::{Shell, cmd};
 use steps::{Lane, Suite};
 
 /// The fuzz targets: the tests in `tests/scenarios/fuzz`, and `config` in the bridge.
-const FUZZ_TARGETS: [&str; 8] =
-    ["codec", "api", "config", "console", "lesson", "link", "snapshot", "wire"];
+const FUZZ_TARGETS: [&str; 9] =
+    ["codec", "api", "config", "console", "lesson", "link", "snapshot", "what_if", "wire"];
 
 /// Builds, serves and tests Windtunnel, and installs the tools for that.
 #[derive(Parser)]

@@ -112,7 +112,7 @@ const STEPS: &[Step] = &[
         lane: Lane::Engine,
         requires: &[],
         run: |sh| {
-            let skip = (!is_full(sh)).then_some("--skip=hostile_links::large_worlds");
+            let skip = (!is_full(sh)).then_some("--skip=::large_worlds::");
             Ok(cargo(sh, "test")
                 .args(["--quiet", "--tests", "--no-fail-fast", "--", "--ignored"])
                 .args(skip)

@@ -28,11 +28,11 @@ fn open_link(groups: &[Vec<Value>]) {
     assert!(open(Link::new(SceneRef::Named("one-order".to_owned()), &inputs, &world)).is_some());
 }
 
-fn many<T>(count: usize, make: impl Fn(usize) -> T) -> Vec<T> {
+pub(super) fn many<T>(count: usize, make: impl Fn(usize) -> T) -> Vec<T> {
     (0..count).map(make).collect()
 }
 
-fn call(call: Value) -> Value {
+pub(super) fn call(call: Value) -> Value {
     json!({ "input": "call", "client": "cli", "call": call })
 }
 
@@ -41,12 +41,12 @@ fn api(endpoint: &str, body: &Value) -> Value {
     call(json!({ "call": "api", "subject": subject, "body": body.to_string() }))
 }
 
-fn stream(name: &str, mut config: Value) -> Value {
+pub(super) fn stream(name: &str, mut config: Value) -> Value {
     config["name"] = name.into();
     api(&format!("STREAM.CREATE.{name}"), &config)
 }
 
-fn consumer(name: &str, mut config: Value) -> Value {
+pub(super) fn consumer(name: &str, mut config: Value) -> Value {
     config["durable_name"] = name.into();
     let body = json!({ "stream_name": "ORDERS", "config": config });
     api(&format!("CONSUMER.CREATE.ORDERS.{name}"), &body)
@@ -64,7 +64,7 @@ fn order() -> Vec<Value> {
     publish(1, json!({ "subject": "orders.new" }))
 }
 
-fn app(name: &str) -> Value {
+pub(super) fn app(name: &str) -> Value {
     json!({ "input": "add_client", "name": name, "cluster": "us-east" })
 }
 

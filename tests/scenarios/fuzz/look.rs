@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use windtunnel_engine::kernel::EventId;
 use windtunnel_engine::world::{ClusterId, World};
 use windtunnel_lesson::link::Link;
-use windtunnel_player::{Opening, Player, PlayerCommand, Source};
+use windtunnel_player::{Opened, Opening, Player, PlayerCommand, Source};
 use windtunnel_view::shapes::{self, Shape};
 use windtunnel_view::{Entity, ViewModel};
 
@@ -34,15 +34,20 @@ fn slow_device_ms() -> u64 {
     NOW_MS.fetch_add(1_000, Ordering::Relaxed)
 }
 
-/// Opens a link slice by slice, and looks at it. Returns its world, unless it is refused.
+/// Opens a link, and looks at it. Returns its world, unless it is refused.
 pub(super) fn open(link: Link) -> Option<World> {
+    let player = open_in_slices(link)?.player;
+    let world = player.world().clone();
+    explore(player);
+    Some(world)
+}
+
+/// Opens a link slice by slice, unless it is refused.
+pub(super) fn open_in_slices(link: Link) -> Option<Opened> {
     let mut opening = Opening::new(Source::Link(link)).with_clock(slow_device_ms);
     loop {
         if let Some(opened) = bounded("a slice of the opening", || opening.run_slice()) {
-            let player = opened.ok()?.player;
-            let world = player.world().clone();
-            explore(player);
-            return Some(world);
+            return opened.ok();
         }
     }
 }

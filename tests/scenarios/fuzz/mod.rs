@@ -2,8 +2,10 @@
 
 mod client;
 mod hostile_links;
+mod hostile_what_ifs;
 mod look;
 mod samples;
+mod what_if;
 mod work;
 
 use std::sync::Arc;
@@ -23,10 +25,15 @@ use windtunnel_testing::fuzzer::Target;
 
 use client::{RawClient, run_for};
 use look::{look, open};
+use what_if::Page;
 use work::bounded;
 
 /// The highest number of steps that a lesson or a link is played.
 const MAX_PLAYED_STEPS: u64 = 4_000;
+/// The same for the link of a what-if. It leaves room for thousands of actions.
+const MAX_REPEATED_STEPS: u64 = 15_000;
+/// The highest number of slices that a what-if gets. Each has only a few steps.
+const MAX_WHAT_IF_SLICES: usize = 20_000;
 
 #[test]
 fn codec() {
@@ -145,12 +152,17 @@ fn lesson() {
     Target { name: "lesson", samples: samples::lessons(), cases: 100, run: &run }.fuzz();
 }
 
+/// Returns the link with this JSON, unless it is refused.
+fn decode(json: &[u8]) -> Option<Link> {
+    let text = format!("{VERSION}.{}", URL_SAFE_NO_PAD.encode(compress_to_vec(json, 1)));
+    bounded("decoding", || Link::decode(&text)).ok()
+}
+
 #[test]
 fn link() {
     let run = |input: &[u8]| {
         let _ = Link::decode(&String::from_utf8_lossy(input));
-        let text = format!("{VERSION}.{}", URL_SAFE_NO_PAD.encode(compress_to_vec(input, 1)));
-        let Ok(link) = bounded("decoding", || Link::decode(&text)) else { return false };
+        let Some(link) = decode(input) else { return false };
         // Opened like on the page, but not played as far.
         let shortened =
             Link::up_to(link.scene.clone(), &link.inputs(), link.position.min(MAX_PLAYED_STEPS));
@@ -160,6 +172,30 @@ fn link() {
         true
     };
     Target { name: "link", samples: samples::links(), cases: 120, run: &run }.fuzz();
+}
+
+#[test]
+fn what_if() {
+    let run = |input: &[u8]| {
+        let Some(link) = decode(input) else { return false };
+        // Repeated inputs push the later ones beyond the link's position.
+        let inputs = link.inputs();
+        let end = inputs.last().map_or(0, |last| last.position + 1).max(link.position);
+        let mut shortened = Link::up_to(link.scene, &inputs, end.min(MAX_REPEATED_STEPS));
+        shortened.what_if = link.what_if;
+        let Some(mut page) = Page::open(&shortened) else { return false };
+        let is_compared = page.compare(MAX_WHAT_IF_SLICES);
+        let menu = page.menu();
+        let targets = what_if::rows(&menu).flat_map(|row| &row.targets);
+        let choices: Vec<_> = targets.flat_map(|target| &target.choices).collect();
+        // The link's own change often names something that the fuzzer has renamed.
+        if !is_compared && !choices.is_empty() {
+            page.choose(choices[input.len() % choices.len()].change.clone());
+            page.compare(MAX_WHAT_IF_SLICES);
+        }
+        true
+    };
+    Target { name: "what_if", samples: samples::what_ifs(), cases: 60, run: &run }.fuzz();
 }
 
 #[test]

@@ -14,8 +14,9 @@ use windtunnel_engine::world::faults::{
     CLOCK, CORRUPT_LOG, CORRUPT_MESSAGE, CRASH, DUPLICATE, LOSE_ACK, LOSE_DISK, SLOW_DISK, STOP,
     WIN, partition,
 };
+use windtunnel_engine::world::what_if::CHANGES;
 use windtunnel_engine::world::{Input, World, scenes};
-use windtunnel_lesson::link::{Link, SceneRef};
+use windtunnel_lesson::link::{Link, LinkedWhatIf, SceneRef};
 
 /// The number of steps of a case in a sample.
 const STEPS_PER_SAMPLE: usize = 20;
@@ -130,6 +131,34 @@ pub(super) fn links() -> Vec<Vec<u8>> {
             world.run_until(world.now() + Span::millis(50));
         }
         samples.push(unpacked(&Link::new(scene, &inputs, &world).encode()));
+    }
+    samples
+}
+
+/// Returns the contents of links to what-ifs: one for each kind of change that applies to one run.
+pub(super) fn what_ifs() -> Vec<Vec<u8>> {
+    let mut world = World::new(scenes::one_order()).unwrap();
+    let mut inputs = Vec::new();
+    for line in include_str!("what_if_inputs.txt").lines() {
+        // The inputs of a paragraph follow each other at once, so that many copies take few steps.
+        if line.is_empty() {
+            world.run_until(world.now() + Span::millis(600));
+            continue;
+        }
+        let input: Input = serde_json::from_str(line).unwrap();
+        let logged = LoggedInput { position: world.position(), at: world.now(), input };
+        world.try_apply_input(&logged.input).unwrap();
+        inputs.push(logged);
+    }
+    let mut link = Link::new(SceneRef::Named("one-order".to_owned()), &inputs, &world);
+    let run = link.run().unwrap();
+    let mut samples = Vec::new();
+    for kind in CHANGES {
+        let Some(mut offer) = kind.offers(&run).pop() else { continue };
+        let Some(value) = offer.ready.pop() else { continue };
+        let change = kind.change(&offer.target, value);
+        link.what_if = Some(LinkedWhatIf { change, shows_changed: true, position: None });
+        samples.push(serde_json::to_vec(&link).unwrap());
     }
     samples
 }
