@@ -486,7 +486,7 @@ impl Repeat {
     }
 }
 
-/// Returns the inputs that heal the links that are still broken: a partition with other sides has other links.
+/// Returns the inputs that heal all broken links: a partition with other sides has other links.
 fn heals_of_links(world: &World) -> VecDeque<Input> {
     let broken = world.sim().links().filter(|(_, link)| link.is_faulty());
     let name = |process| world.name(process).to_owned();
