@@ -15,7 +15,6 @@ mod roles;
 mod run;
 mod runner;
 mod script;
-mod timing;
 mod trigger;
 
 pub use changes::{
@@ -25,7 +24,6 @@ pub use remark::{Remark, RemarkKind};
 pub use repeat::{OtherLeader, Repeat, Repeated};
 pub use run::{Run, TooLarge};
 pub use script::Script;
-pub use timing::Timing;
 
 #[cfg(test)]
 mod tests;

@@ -95,8 +95,6 @@ pub struct Repeat {
     lookahead: Option<Lookahead>,
     is_waiting: bool,
     has_change: bool,
-    /// True if faults come at other times: see [`super::Timing`].
-    varies_faults: bool,
 }
 
 impl Repeat {
@@ -149,7 +147,6 @@ impl Repeat {
             lookahead: None,
             is_waiting: false,
             has_change: change.is_some(),
-            varies_faults: change.is_some_and(Change::is_seed),
         };
         for input in opening {
             repeat.apply(input);
@@ -371,9 +368,6 @@ impl Repeat {
         let is_end = self.next == self.script.actions.len();
         let due =
             if is_end { self.due.max(self.unchanged_due).max(self.earliest_end) } else { self.due };
-        let timing = if self.varies_faults { self.script.timing(self.next) } else { None };
-        let due =
-            timing.map_or(due, |timing| timing.apply(due, self.plan.topology.seed, self.next));
         let due = due.max(self.runner.world.now());
         let comes_first = self.runner.next_at().is_some_and(|next| {
             next < due || (next == due && self.runner.steps_at(due) < self.trigger().steps)

@@ -24,14 +24,14 @@ pub static SYNC_INTERVAL: ChangeKind = ChangeKind {
     scope: Scope::Run { subject: |_, cluster| cluster.to_owned(), visit: visit_sync_interval },
 };
 
-/// Sets the seed. The menu offers no values, because the page tries many seeds by itself.
+/// Sets the seed. The menu does not offer it, but links of version 1.3 and earlier can have it.
 pub static SEED: ChangeKind = ChangeKind {
     name: "seed",
     title: "Seed",
     value_type: ValueType::Count(0..=u64::MAX),
     ready: &[],
     label: |value| format!("with seed {value}"),
-    caveat: |_| "",
+    caveat: |_| "Up to version 1.3, another seed also moved the faults in time, so the outcome can differ.",
     scope: Scope::Run { subject: |_, _| String::new(), visit: visit_seed },
 };
 

@@ -10,9 +10,7 @@ use crate::world::faults::{CRASH, CUT, LOSE_ACK, PAUSE};
 use crate::world::results::Count;
 use crate::world::{ClientSpec, ClusterId, Input, Role, Topology, World, scenes};
 
-use super::{
-    CHANGES, Change, Configured, RemarkKind, Repeat, Repeated, Run, Script, Timing, Value, kinds,
-};
+use super::{CHANGES, Change, Configured, RemarkKind, Repeat, Repeated, Run, Script, Value, kinds};
 
 mod app_faults;
 mod settings;
@@ -311,34 +309,13 @@ fn a_stream_stays_on_the_server_of_its_leader() {
 }
 
 #[test]
-fn other_seeds_move_a_timed_fault_within_its_interval_and_keep_the_order() {
+fn the_change_of_an_old_link_to_another_seed_is_still_repeated() {
     let mut recorder = Recorder::new(scenes::one_order());
-    let start = recorder.world.now();
-    recorder.wait(4).apply(CRASH.at("audit")).apply(CRASH.at("checkout"));
-    let script = recorder.wait(1).apply(Input::HealAll).script();
-    let half = Span::secs(2);
-    let timings = [0, 1, 2].map(|action| script.timing(action));
-    assert_eq!(timings, [Some(Timing::Varied { earlier: half, later: half }), None, None]);
-    let mut waits = std::collections::BTreeSet::new();
-    for seed in 1..=8 {
-        let unchanged = World::new(Topology { seed, ..scenes::one_order() }).unwrap();
-        let inputs = repeat(&script, &Change::seed(seed)).run.inputs;
-        waits.insert(inputs[0].at.since(unchanged.now()));
-        assert_eq!([inputs[1].at, inputs[2].at], [inputs[0].at, inputs[0].at + Span::secs(1)]);
-    }
-    assert!(
-        waits.len() == 8 && waits.iter().all(|wait| (half..=Span::secs(6)).contains(wait)),
-        "{waits:?}"
-    );
-    let slow = repeat(&script, &change("latency", "us-east us-east", Span::millis(5).0));
-    assert_eq!(slow.run.inputs.iter().rev().nth(2).unwrap().at, start + Span::secs(4));
-}
-
-#[test]
-fn a_fault_that_follows_an_event_at_once_is_tied_to_it() {
-    let mut recorder = Recorder::new(scenes::one_order());
-    let script = recorder.publish().apply(CRASH.at("audit")).script();
-    assert_eq!(script.timing(1), Some(Timing::Tied));
+    let script = recorder.wait(4).apply(CRASH.at("audit")).script();
+    let linked: Change = serde_json::from_str(r#"{"kind":"seed","target":"","value":43}"#).unwrap();
+    let start = World::new(Topology { seed: 43, ..scenes::one_order() }).unwrap().now();
+    let run = repeat(&script, &linked).run;
+    assert_eq!((run.topology.seed, run.inputs[0].at), (43, start + Span::secs(4)));
 }
 
 #[test]
