@@ -106,6 +106,7 @@ impl Job {
                 Outcome::Working
             }
             Phase::Repeat(script, repeat) => {
+                repeat.check_memory()?;
                 if repeat.run(workers) {
                     let run = Arc::clone(&self.source.whole);
                     let script = Arc::clone(script);

@@ -47,6 +47,9 @@ pub(super) fn all(
     sentences
 }
 
+/// The most actions that are named. In a long run, thousands can go another way.
+const MAX_ACTION_REMARKS: usize = 30;
+
 /// Returns a sentence for each other setting of the target that has followed the change.
 fn following_settings(change: &Change, sides: [&SettledRun; 2]) -> Vec<String> {
     let mut sentences = Vec::new();
@@ -121,9 +124,14 @@ fn for_actions(original: &Run, remarks: &[Remark]) -> Vec<String> {
             RemarkKind::OtherLibrary(change) => change.to_string(),
             RemarkKind::Moved(_) => MOVED.to_owned(),
         };
-        if !sentences.contains(&sentence) {
-            sentences.push(sentence);
+        if sentences.contains(&sentence) {
+            continue;
         }
+        if sentences.len() == MAX_ACTION_REMARKS {
+            sentences.push("Further actions go differently too, and are not listed.".to_owned());
+            break;
+        }
+        sentences.push(sentence);
     }
     sentences
 }
