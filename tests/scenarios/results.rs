@@ -2,7 +2,9 @@
 
 use windtunnel_engine::client::{Call, Draft};
 use windtunnel_engine::kernel::Span;
-use windtunnel_engine::world::faults::{CRASH, DUPLICATE, LOSE_ACK, LOSE_DISK};
+use windtunnel_engine::world::faults::{
+    CORRUPT_MESSAGE, CRASH, CRASH_AFTER_APPEND, DUPLICATE, LOSE_ACK, LOSE_DISK,
+};
 use windtunnel_engine::world::results::Count::{self, *};
 use windtunnel_engine::world::results::{Downtime, Measure};
 use windtunnel_engine::world::{World, scenes};
@@ -32,6 +34,45 @@ fn equal_publishes_that_are_both_acknowledged_are_two_messages() {
     cluster.wire(wire).exchange("PUB $JS.API.STREAM.INFO.S _INBOX.3 0\r\n\r\n");
     cluster.run_for(Span::secs(10));
     assert_eq!(counts(&cluster), [(Published, 3), (Acknowledged, 3)]);
+}
+
+#[test]
+fn a_message_without_an_answer_is_open_unless_it_asked_for_none() {
+    let (mut cluster, wire) = with_wire("");
+    cluster.apply_input(&LOSE_ACK.at("wire-0"));
+    cluster.wire(wire).publish("s.x", None, "a");
+    cluster.wire(wire).publish("s.x", Some("_INBOX.1"), "b");
+    cluster.run_for(Span::secs(1));
+    assert_eq!(counts(&cluster), [(Published, 2), (StillOpen, 1), (NoAckRequested, 1)]);
+    cluster.run_for(Span::secs(5));
+    let later = [(Published, 2), (Unanswered, 1), (NoAckRequested, 1), (StoredAnyway, 1)];
+    assert_eq!(counts(&cluster), later);
+}
+
+/// Returns a call that publishes one message, without retries.
+fn one_publish() -> Call {
+    let message = Draft { subject: "s.x".to_owned(), ..Draft::default() };
+    Call::JsPublish { message, count: 1, retries: 0, timeout: None }
+}
+
+#[test]
+fn a_publish_that_waits_for_the_ack_of_a_stream_without_acks_is_unanswered() {
+    let mut cluster = Cluster::with_servers(1).stream("S", r#""no_ack":true"#);
+    cluster.client(APP).start(one_publish());
+    cluster.run_for(Span::secs(10));
+    assert_eq!(counts(&cluster), [(Published, 1), (Unanswered, 1), (StoredAnyway, 1)]);
+}
+
+#[test]
+fn an_equal_call_that_begins_before_the_timeout_of_the_first_is_no_retry() {
+    let mut cluster = Cluster::with_servers(1).stream("S", "");
+    cluster.apply_input(&LOSE_ACK.at(APP));
+    for _ in 0..2 {
+        cluster.client(APP).start(one_publish());
+        cluster.run_for(Span::secs(3));
+    }
+    let expected = [(Published, 2), (Acknowledged, 1), (Unanswered, 1), (StoredAnyway, 1)];
+    assert_eq!(counts(&cluster), expected);
 }
 
 #[test]
@@ -145,6 +186,33 @@ fn a_lost_message_stays_lost_when_its_sequence_is_used_again_and_purged() {
     cluster.client(APP).publish(3);
     cluster.client(APP).api("STREAM.PURGE.S", "");
     assert_eq!(counts(&cluster), [(Published, 5), (Acknowledged, 5), (Lost, 2)]);
+}
+
+#[test]
+fn a_message_that_makes_room_just_before_a_crash_is_not_lost() {
+    let mut cluster = Cluster::with_servers(1).stream("S", r#""max_msgs":1"#);
+    cluster.client(APP).publish(1);
+    cluster.apply_input(&CRASH_AFTER_APPEND.at("c/n1"));
+    cluster.client(APP).start(one_publish());
+    cluster.run_for(Span::secs(1));
+    assert_eq!(cluster.last_seqs("S"), [2]);
+    assert_eq!(cluster.world.results().count(Lost), 0);
+}
+
+#[test]
+fn a_stream_knows_its_lost_messages_although_it_keeps_their_sequences() {
+    let mut cluster = Cluster::with_servers(1).stream("S", "");
+    cluster.client(APP).publish(4);
+    // The index that the server writes meanwhile keeps the last sequence.
+    cluster.run_for(Span::secs(125));
+    cluster.apply_input(&CORRUPT_MESSAGE.at("c/n1"));
+    cluster.client(APP).publish(1);
+    cluster.server("n1").crash();
+    cluster.server("n1").restart();
+    cluster.run_for(Span::secs(10));
+    let world = &cluster.world;
+    assert_eq!(world.lost_sequences(&world.streams()[0]), [2, 3, 4, 5]);
+    assert_eq!(world.results().count(Lost), 4);
 }
 
 #[test]

@@ -174,6 +174,7 @@ pub(crate) fn missed(
             let removal = message.removal.map(|it| format!(" It {}.", removal_clause(past, it)));
             format!("it was removed before it was {verb}.{}", removal.unwrap_or_default())
         }
+        Miss::Lost => format!("its stream lost it in a fault before it was {verb}."),
         Miss::SequenceReused => format!(
             "its stream was created again or has lost messages, and has used this sequence number a second \
              time. The {reader} had already passed that number, and does not go back."

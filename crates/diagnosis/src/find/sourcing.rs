@@ -108,7 +108,8 @@ pub(crate) fn no_copy(
         });
     }
     let log = world.stream_log(&view.key()).and_then(|log| log.copy(source));
-    let is_trouble = log.is_some_and(|log| log.missed > 0 || log.rejected.is_some());
+    let is_trouble =
+        world.missed_from(&view.key(), source) > 0 || log.is_some_and(|log| log.rejected.is_some());
     let has_copied = sourcing_view.is_some_and(|it| it.seq > 0 && it.seq >= source.opt_start_seq)
         && !view.best()?.stream.store().is_empty();
     if has_copied && !is_trouble {

@@ -144,6 +144,11 @@ impl<P: Process> Sim<P> {
         self.slots.iter().map(|slot| slot.backlog.len()).sum()
     }
 
+    /// Returns whether events wait for a process, because it is or was frozen.
+    pub(crate) fn has_backlog(&self, process: ProcId) -> bool {
+        self.slots.get(process.0 as usize).is_some_and(|slot| !slot.backlog.is_empty())
+    }
+
     /// Returns the link between two processes, if it was ever used or changed.
     pub fn link(&self, a: ProcId, b: ProcId) -> Option<&Link> {
         self.core.net.link(a, b)

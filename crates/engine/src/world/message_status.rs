@@ -210,7 +210,8 @@ impl Statuses<'_> {
         }
         let origin = StreamKey { jetstream, name: source.name.as_str().into() };
         let tracked = world.tracked_as(&origin, message.id);
-        let log = world.stream_log(&view.key()).and_then(|log| log.copy(source));
+        let stream_log = world.stream_log(&view.key());
+        let log = stream_log.and_then(|log| log.copy(source));
         if log.is_some_and(|log| log.has_dropped(message.id))
             && tracked.is_some_and(|it| it.missed_by(&view.key()).is_none())
         {
@@ -219,7 +220,7 @@ impl Statuses<'_> {
         // A copy that was lost in a crash, or was in an earlier stream of this name, will be made again.
         let is_valid_copy = |copy: &&Placement| {
             store.get(copy.id.seq).is_some_and(|it| it.id() == copy.id)
-                || copy.removal.as_ref().is_some_and(|it| it.cause != RemovalCause::StreamDeleted)
+                || (copy.removal.is_some() && stream_log.is_some_and(|it| copy.moment >= it.since))
         };
         // A publisher's retries are tracked as one message, but each try is copied or missed on its own.
         let is_retried = tracked.is_some_and(|it| {
@@ -231,10 +232,10 @@ impl Statuses<'_> {
         if let Some(copy) = copies.filter(is_valid_copy).filter(is_of_this_try).last() {
             return MessageStatus::Copied(Some(copy.id.seq));
         }
-        let mut misses = tracked.iter().flat_map(|it| &it.missed);
-        if let Some(miss) =
-            misses.find(|it| it.copy == view.key() && (!is_retried || it.id == message.id))
-        {
+        let misses = tracked.iter().flat_map(|it| &it.missed);
+        let mut own_misses =
+            misses.filter(|it| it.copy == view.key() && it.copy_created == best.stream.created());
+        if let Some(miss) = own_misses.find(|it| !is_retried || it.id == message.id) {
             return MessageStatus::Missed(miss.why);
         }
         // A source with another filter counts as a new one, so that filter never applied to what was gone.

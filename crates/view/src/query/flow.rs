@@ -120,6 +120,8 @@ pub struct Flow<'a> {
     pub(crate) view: Option<SourcingView<'a>>,
     /// How the copying is going.
     pub state: FlowState,
+    /// The number of the origin's messages that the receiving stream has missed for good.
+    pub(crate) missed: u64,
     /// The time since the origin was last heard from.
     pub(crate) silent: Option<Span>,
 }
@@ -158,8 +160,7 @@ impl<'a> Flow<'a> {
                 };
                 let view = sourcings.iter().find(is_this_flow).copied();
                 let origin = origin_of(world, streams, stream.cluster, source);
-                let log = world.stream_log(&stream.key()).and_then(|log| log.copy(source));
-                let missed = log.map_or(0, |log| log.missed);
+                let missed = world.missed_from(&stream.key(), source);
                 // Corrects the receiver's own state with facts that it notices late, or never.
                 let state = match (state(world, view.as_ref(), leader.is_some()), origin) {
                     (FlowState::Leaderless, _) => FlowState::Leaderless,
@@ -183,6 +184,7 @@ impl<'a> Flow<'a> {
                     source,
                     origin_cluster: world.origin_cluster(stream.cluster, source),
                     state,
+                    missed,
                     silent: view.and_then(|view| view.silent_for(world)),
                     view,
                 });

@@ -20,6 +20,7 @@ use crate::nats::Subject;
 use crate::nats::api::{ApiError, SourceInfo, StreamSource};
 use crate::nats::transform::Transform;
 
+pub(crate) use name::stream_identity;
 pub use name::{Owner, Position, origin_id, parse_source_header, source_id};
 pub use receive::{Incoming, Received};
 pub(crate) use request::ResponseOutcome;
@@ -204,6 +205,10 @@ impl Sourcing {
     /// Returns the origin's sequence of the last accepted message; 0 if there was none.
     pub fn seq(&self) -> u64 {
         self.seq
+    }
+    /// Returns the identity of the origin to which [`Self::seq`] refers; empty if it is not known.
+    pub(crate) fn identity(&self) -> &str {
+        &self.identity
     }
     /// Returns the number of messages that were pending when the last one arrived.
     pub fn lag(&self) -> u64 {

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use crate::kernel::Time;
 use crate::nats::api::StreamSource;
 use crate::nats::hash8;
 
@@ -45,6 +46,12 @@ pub struct Position {
     pub seq: u64,
     /// The identity of the origin: the hash of its creation time.
     pub identity: Arc<str>,
+}
+
+/// Returns a stream's identity, which differs from that of earlier streams with its name: a hash of its
+/// creation time.
+pub(crate) fn stream_identity(created: Time) -> String {
+    hash8(&created.unix_ns().to_string())
 }
 
 /// Returns the ID of a source within its stream: origin, filters and destinations. A source with another

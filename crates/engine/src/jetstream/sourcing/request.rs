@@ -122,6 +122,11 @@ impl Sourcing {
         self.owner.consumer(self.kind, &self.id)
     }
 
+    /// Returns the beginning of the name of every consumer that delivers to it.
+    pub(crate) fn consumer_prefix(&self) -> String {
+        self.source.consumer.as_ref().map_or_else(|| self.consumer_name(), |it| it.name.clone())
+    }
+
     fn wanted_consumer(&self, start: Start, deliver: &str) -> ConsumerConfig {
         let (deliver_policy, opt_start_seq, opt_start_time) = match start {
             Start::All => (DeliverPolicy::All, 0, None),

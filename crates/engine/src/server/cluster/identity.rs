@@ -2,9 +2,9 @@
 //! origin now.
 
 use crate::jetstream::api::{ConsumerCall, Endpoint};
-use crate::kernel::Time;
+use crate::jetstream::sourcing::stream_identity;
+use crate::nats::Headers;
 use crate::nats::api::{ApiError, ConsumerConfig};
-use crate::nats::{Headers, hash8};
 
 use super::Cluster;
 
@@ -31,7 +31,7 @@ impl Cluster {
         let Some(known) = self.assignments.get(stream) else {
             return Ok(());
         };
-        let actual = identity(known.created);
+        let actual = stream_identity(known.created);
         if actual == expected {
             return Ok(());
         }
@@ -45,12 +45,6 @@ impl Cluster {
             return None;
         }
         let known = self.assignments.get(stream)?;
-        Some(Headers::new([(IDENTITY, identity(known.created))]))
+        Some(Headers::new([(IDENTITY, stream_identity(known.created))]))
     }
-}
-
-/// Returns a stream's identity, which differs from that of earlier streams with its name: a hash of its
-/// creation time.
-fn identity(created: Time) -> String {
-    hash8(&created.unix_ns().to_string())
 }

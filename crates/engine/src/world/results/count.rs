@@ -14,6 +14,10 @@ pub enum Count {
     Rejected,
     /// Messages whose publisher cannot know whether they were stored.
     Unanswered,
+    /// Messages whose publisher still waits for a connection or an answer.
+    StillOpen,
+    /// Messages whose publisher has not asked for an ack.
+    NoAckRequested,
     /// Unanswered messages that were stored.
     StoredAnyway,
     /// Acknowledged messages that no server has.
@@ -59,11 +63,13 @@ struct Row {
 
 impl Count {
     /// All counts, in the order in which they are shown.
-    pub const ALL: [Self; 19] = [
+    pub const ALL: [Self; 21] = [
         Self::Published,
         Self::Acknowledged,
         Self::Rejected,
         Self::Unanswered,
+        Self::StillOpen,
+        Self::NoAckRequested,
         Self::StoredAnyway,
         Self::Lost,
         Self::Unreachable,
@@ -79,6 +85,14 @@ impl Count {
         Self::Diverged,
         Self::Repeated,
         Self::Skipped,
+    ];
+    /// The outcomes of a publish. Each message has exactly one, so they add up to [`Self::Published`].
+    pub const OUTCOMES: [Self; 5] = [
+        Self::Acknowledged,
+        Self::Rejected,
+        Self::Unanswered,
+        Self::StillOpen,
+        Self::NoAckRequested,
     ];
     /// The counts that are marked at their messages, the worst first.
     pub const HARM: [Self; 7] = [
@@ -102,9 +116,9 @@ impl Count {
                 state: "published",
                 meaning: "Messages for a stream, bucket or object store. Retries are not counted: a \
                     publish is a retry if it has the ID of an earlier one, or if the same app repeats \
-                    one that got no answer or no responders, with equal subject, headers and payload. A \
-                    message that appears in no other row is still waiting for a connection or an answer, \
-                    or did not ask for an ack.",
+                    one that got no answer or no responders, with equal subject, headers and payload. \
+                    Each is acknowledged, rejected, unanswered, still open, or sent without asking for \
+                    an ack.",
                 moment: |message| message.client.is_some().then_some(message.published),
             },
             Self::Acknowledged => Row {
@@ -131,6 +145,25 @@ impl Count {
                 meaning: "No answer came in time. The publisher cannot tell whether the message was stored.",
                 moment: |message| {
                     (message.outcome == PublishOutcome::Unanswered).then_some(message.answered)
+                },
+            },
+            Self::StillOpen => Row {
+                name: "still-open",
+                label: "Still open",
+                state: "still open",
+                meaning: "The publisher is waiting for a connection, or for the answer to its first try.",
+                moment: |message| {
+                    (message.has_no_outcome() && message.asks_for_ack).then_some(message.published)
+                },
+            },
+            Self::NoAckRequested => Row {
+                name: "no-ack-requested",
+                label: "No ack requested",
+                state: "sent without asking for an ack",
+                meaning: "The publisher did not ask for an ack, so it cannot tell whether the message was \
+                    stored.",
+                moment: |message| {
+                    (message.has_no_outcome() && !message.asks_for_ack).then_some(message.published)
                 },
             },
             Self::StoredAnyway => Row {
@@ -180,8 +213,8 @@ impl Count {
                 name: "missed-by-a-copy",
                 label: "Missed by a copy",
                 state: "missed by a copy",
-                meaning: "A mirror or source should have copied the message, but has continued without it \
-                    and will never copy it.",
+                meaning: "A mirror or source should have copied the message, but never will: no replica, link \
+                    or log can supply it any more, or the copy has continued without it.",
                 moment: |message| Some(message.counted_misses().next()?.moment),
             },
             Self::StoredTwice => Row {
@@ -289,7 +322,10 @@ impl Count {
 
     /// Returns whether it is zero in a run in which nothing goes wrong.
     pub const fn is_trouble(self) -> bool {
-        !matches!(self, Self::Published | Self::Acknowledged)
+        !matches!(
+            self,
+            Self::Published | Self::Acknowledged | Self::StillOpen | Self::NoAckRequested
+        )
     }
 
     pub(super) fn moment(self, message: &TrackedMessage) -> Option<HistoryPoint> {

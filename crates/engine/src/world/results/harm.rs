@@ -8,10 +8,11 @@ use std::sync::Arc;
 use rangemap::RangeInclusiveSet;
 
 use crate::jetstream::store::StoredId;
-use crate::kernel::ProcId;
+use crate::kernel::{ProcId, Time};
+use crate::nats::api::StreamSource;
 use crate::world::World;
 
-use super::{Count, StreamKey, TrackedMessage};
+use super::{Count, MissedCopy, StreamKey, TrackedMessage};
 
 /// The number of a worker's latest tasks that are kept.
 const MAX_FINISHED_TASKS: usize = 8;
@@ -21,7 +22,8 @@ const MAX_FINISHED_TASKS: usize = 8;
 pub(super) struct Mark {
     pub count: Count,
     pub stream: StreamKey,
-    pub seq: u64,
+    /// `None` if the message has no sequence there any more.
+    pub seq: Option<u64>,
 }
 
 /// The marks of one count in one stream.
@@ -30,6 +32,8 @@ struct Marked {
     seqs: RangeInclusiveSet<u64>,
     /// The stream's part of the count. A message that is stored twice has two marks, and counts once.
     messages: u64,
+    /// The messages that have a mark in this stream, wherever they count.
+    affected: u64,
 }
 
 /// The harm in one stream. Lost messages are not in it: see [`World::lost_sequences`].
@@ -38,7 +42,19 @@ pub struct StreamHarm(BTreeMap<Count, Marked>);
 
 /// The harm in all streams.
 #[derive(Debug, Clone, Default)]
-pub(super) struct HarmIndex(BTreeMap<StreamKey, Arc<StreamHarm>>);
+pub(super) struct HarmIndex {
+    streams: BTreeMap<StreamKey, Arc<StreamHarm>>,
+    /// The numbers of messages that copies have missed, also of those that count under another kind.
+    misses: BTreeMap<MissesKey, u64>,
+}
+
+/// A stream that copies, and one of its origins.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+struct MissesKey {
+    copy: StreamKey,
+    copy_created: Time,
+    origin: StreamKey,
+}
 
 /// A message that a built-in worker has finished.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -61,10 +77,16 @@ static NO_HARM: StreamHarm = StreamHarm(BTreeMap::new());
 impl StreamHarm {
     /// Returns whether no message of the stream was ever harmed.
     pub fn is_empty(&self) -> bool {
-        self.0.values().all(|marked| marked.messages == 0 && marked.seqs.is_empty())
+        self.0.values().all(|marked| marked.affected == 0 && marked.seqs.is_empty())
     }
 
-    /// Returns the stream's part of a count.
+    /// Returns the number of a count's messages that were harmed in this stream. Some of them may have been
+    /// harmed in another stream first, and be in that one's part of the count.
+    pub fn affected(&self, count: Count) -> u64 {
+        self.0.get(&count).map_or(0, |marked| marked.affected)
+    }
+
+    /// Returns the stream's part of a count. The parts of all streams add up to the count of the results.
     pub fn count(&self, count: Count) -> u64 {
         self.0.get(&count).map_or(0, |marked| marked.messages)
     }
@@ -112,24 +134,51 @@ impl HarmIndex {
             return;
         }
         for mark in before.iter().filter(|mark| !after.contains(mark)) {
-            self.marked(mark).seqs.remove(mark.seq..=mark.seq);
+            if let Some(seq) = mark.seq {
+                self.marked(mark).seqs.remove(seq..=seq);
+            }
         }
         for mark in after.iter().filter(|mark| !before.contains(mark)) {
-            self.marked(mark).seqs.insert(mark.seq..=mark.seq);
+            if let Some(seq) = mark.seq {
+                self.marked(mark).seqs.insert(seq..=seq);
+            }
         }
-        // A message counts in the stream of its first mark.
-        for marks in before.chunk_by(|a, b| a.count == b.count) {
-            let marked = self.marked(&marks[0]);
-            marked.messages = marked.messages.saturating_sub(1);
+        self.add_message(before, -1);
+        self.add_message(after, 1);
+    }
+
+    /// Adds `change` to the numbers of the streams in which a message has marks. It counts in the stream of
+    /// its first mark.
+    fn add_message(&mut self, marks: &[Mark], change: i64) {
+        for of_count in marks.chunk_by(|a, b| a.count == b.count) {
+            for (index, mark) in of_count.iter().enumerate() {
+                let marked = self.marked(mark);
+                if index == 0 {
+                    marked.messages = marked.messages.saturating_add_signed(change);
+                }
+                if of_count[..index].iter().rev().all(|earlier| earlier.stream != mark.stream) {
+                    marked.affected = marked.affected.saturating_add_signed(change);
+                }
+            }
         }
-        for marks in after.chunk_by(|a, b| a.count == b.count) {
-            self.marked(&marks[0]).messages += 1;
+    }
+
+    /// Adds `change` to the numbers of the copies that have missed a message.
+    pub(super) fn add_misses(&mut self, message: &TrackedMessage, change: i64) {
+        for MissedCopy { copy, copy_created, origin, .. } in message.harmful_misses() {
+            let key = MissesKey {
+                copy: copy.clone(),
+                copy_created: *copy_created,
+                origin: origin.clone(),
+            };
+            let misses = self.misses.entry(key).or_default();
+            *misses = misses.saturating_add_signed(change);
         }
     }
 
     /// Removes the marks of a sequence that a stream gives to another message. The counts stay.
     pub(super) fn clear(&mut self, stream: &StreamKey, seq: u64) {
-        let Some(harm) = self.0.get_mut(stream).filter(|harm| harm.at(seq).is_some()) else {
+        let Some(harm) = self.streams.get_mut(stream).filter(|harm| harm.at(seq).is_some()) else {
             return;
         };
         for marked in Arc::make_mut(harm).0.values_mut() {
@@ -138,7 +187,7 @@ impl HarmIndex {
     }
 
     fn marked(&mut self, mark: &Mark) -> &mut Marked {
-        let harm = Arc::make_mut(self.0.entry(mark.stream.clone()).or_default());
+        let harm = Arc::make_mut(self.streams.entry(mark.stream.clone()).or_default());
         harm.0.entry(mark.count).or_default()
     }
 }
@@ -161,24 +210,22 @@ impl TrackedMessage {
             marks.push(Mark { count, stream: stream.clone(), seq });
         };
         for placement in self.unread_placements() {
-            add(Count::RemovedUnread, &placement.stream, placement.id.seq);
+            add(Count::RemovedUnread, &placement.stream, Some(placement.id.seq));
         }
         if let Some(placement) = self.undone_placement() {
-            add(Count::Undone, &placement.stream, placement.id.seq);
+            add(Count::Undone, &placement.stream, Some(placement.id.seq));
         }
         for missed in self.counted_misses() {
-            add(Count::Missed, &missed.origin, missed.id.seq);
+            add(Count::Missed, &missed.origin, missed.has_sequence.then_some(missed.id.seq));
         }
-        if let Some(second) = self.second_placement() {
-            for placement in self.placements.iter().filter(|it| it.stream == second.stream) {
-                add(Count::StoredTwice, &placement.stream, placement.id.seq);
-            }
+        for placement in self.repeated_placements() {
+            add(Count::StoredTwice, &placement.stream, Some(placement.id.seq));
         }
         if let Some(second) = self.second_finish() {
-            add(Count::DoneTwice, &second.consumer.stream, second.seq);
+            add(Count::DoneTwice, &second.consumer.stream, Some(second.seq));
         }
         for given_up in self.unfinished_give_ups() {
-            add(Count::GivenUp, &given_up.consumer.stream, given_up.seq);
+            add(Count::GivenUp, &given_up.consumer.stream, Some(given_up.seq));
         }
         marks
     }
@@ -187,14 +234,37 @@ impl TrackedMessage {
 impl World {
     /// Returns the harm in a stream. Costs next to nothing.
     pub fn harm_in(&self, stream: &StreamKey) -> &StreamHarm {
-        let harm = self.record.as_ref().and_then(|record| record.messages.harm.0.get(stream));
+        let harm = self.record.as_ref().and_then(|record| record.messages.harm.streams.get(stream));
         harm.map_or(&NO_HARM, Arc::as_ref)
     }
 
     /// Returns the streams in which messages were harmed, including deleted ones.
     pub fn harmed_streams(&self) -> impl Iterator<Item = (&StreamKey, &StreamHarm)> {
-        let all = self.record.iter().flat_map(|record| &record.messages.harm.0);
+        let all = self.record.iter().flat_map(|record| &record.messages.harm.streams);
         all.map(|(stream, harm)| (stream, &**harm))
+    }
+
+    /// Returns the number of messages that a stream has missed of each present or former origin, if it has
+    /// missed any. Some of them may count as lost, removed unread or not done. Costs next to nothing.
+    pub fn misses_of<'a>(
+        &'a self,
+        copy: &'a StreamKey,
+    ) -> impl Iterator<Item = (&'a StreamKey, u64)> {
+        let created = self.stream_log(copy).map(|log| log.created);
+        let all = self.record.iter().flat_map(|record| &record.messages.harm.misses);
+        all.filter(move |(key, misses)| {
+            key.copy == *copy && Some(key.copy_created) == created && **misses > 0
+        })
+        .map(|(key, misses)| (&key.origin, *misses))
+    }
+
+    /// Returns the number of messages that a stream has missed of the origin of a mirror or source.
+    pub fn missed_from(&self, copy: &StreamKey, source: &StreamSource) -> u64 {
+        let jetstream = self.origin_jetstream(copy.jetstream.first_cluster(), source);
+        let is_origin = |origin: &StreamKey| {
+            Some(origin.jetstream) == jetstream && *origin.name == *source.name
+        };
+        self.misses_of(copy).find(|(origin, _)| is_origin(origin)).map_or(0, |(_, misses)| misses)
     }
 
     /// Returns the latest tasks that a built-in worker has finished, oldest first.

@@ -6,9 +6,9 @@ use std::sync::Arc;
 
 use crate::jetstream::raft::EntryData;
 use crate::jetstream::store::StoredId;
-use crate::jetstream::stream::Stream;
+use crate::jetstream::stream::{Publication, Stream};
 use crate::kernel::{ProcId, ProcState, Time};
-use crate::server::GroupEntry;
+use crate::server::{GroupEntry, GroupRaft, HostedStream};
 use crate::world::{ClusterId, JetStreamId, Replica, StreamView, World};
 
 use super::messages::{MessageId, StreamKey, digest};
@@ -63,8 +63,10 @@ impl World {
         let Some(record) = &self.record else { return Vec::new() };
         let streams = LazyCell::new(|| Holders::for_all_streams(self));
         let is_lost = |message: &TrackedMessage| {
+            // A message counts once, although the streams of several regions may have stored it.
+            let first = message.originals().next().or(message.placements.first());
             should_exist(message)
-                && message.originals().any(|it| it.stream == *key)
+                && first.is_some_and(|it| it.stream == *key)
                 && locate(&streams, message) == MessageLocation::Nowhere
         };
         let at_risk = record.placements.at_risk(key, last_seq);
@@ -217,13 +219,41 @@ impl<'a> Holders<'a> {
 /// Returns the times and payload digests of the messages in a replica's Raft log that are not applied yet. A
 /// follower learns only after the ack that a message is committed.
 fn unapplied(replica: &Replica<'_>) -> BTreeSet<(Time, u64)> {
-    let Some(raft) = replica.raft else { return BTreeSet::new() };
-    let entries = (raft.applied() + 1..=raft.last_index()).filter_map(|index| raft.entry(index));
-    let publications = entries.flat_map(|entry| match &entry.data {
-        EntryData::Normal(GroupEntry::Stream(command)) => command.publications(),
-        _ => &[],
-    });
+    let publications = replica.raft.into_iter().flat_map(unapplied_publications);
     publications
         .map(|publication| (publication.at, digest(&[&publication.message.payload])))
         .collect()
+}
+
+/// Returns the messages in a Raft log that are not applied yet, the newest entry first.
+pub(super) fn unapplied_publications(raft: &GroupRaft) -> impl Iterator<Item = &Publication> {
+    let indices = (raft.applied() + 1..=raft.last_index()).rev();
+    indices.filter_map(|index| raft.entry(index)).flat_map(|entry| match &entry.data {
+        EntryData::Normal(GroupEntry::Stream(command)) => command.publications(),
+        _ => &[],
+    })
+}
+
+/// Returns the replicas of a stream, including those on servers that are down.
+pub(super) fn replicas<'a>(
+    world: &'a World,
+    stream: &'a StreamKey,
+) -> impl Iterator<Item = &'a HostedStream> {
+    let own =
+        world.servers().filter(|(server, ..)| world.jetstream_of(*server) == stream.jetstream);
+    own.filter_map(|(.., server)| server.stream(&stream.name))
+}
+
+/// Returns whether a replica has a message at this place, in its store or in its Raft log.
+pub(super) fn is_on_a_replica(
+    world: &World,
+    placement: &Placement,
+    message: &TrackedMessage,
+) -> bool {
+    let StoredId { seq, at } = placement.id;
+    let is_it = |it: &Publication| it.at == at && digest(&[&it.message.payload]) == message.payload;
+    let mut logs = replicas(world, &placement.stream).filter_map(|hosted| hosted.group.as_ref());
+    replicas(world, &placement.stream)
+        .any(|it| it.stream.store().get(seq).is_some_and(|it| it.at == at))
+        || logs.any(|(_, member)| unapplied_publications(&member.raft).any(is_it))
 }

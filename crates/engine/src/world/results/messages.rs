@@ -104,6 +104,18 @@ impl Placement {
     pub const fn is_copy(&self) -> bool {
         self.origin_seq.is_some()
     }
+
+    /// Returns whether it was removed on purpose for a newer message: by a rollup, or as an old revision of a
+    /// key.
+    fn is_superseded(&self) -> bool {
+        match self.removal.as_ref().map(|removal| removal.cause) {
+            Some(RemovalCause::Replaced(_)) => true,
+            Some(RemovalCause::Limit(Limit::MessagesPerSubject(_))) => {
+                self.subject.starts_with("$KV.")
+            }
+            _ => false,
+        }
+    }
 }
 
 /// The removal of a message from a stream.
@@ -153,11 +165,13 @@ pub enum RemovalCause {
 pub enum Miss {
     /// Its stream has removed it before.
     Removed,
+    /// Its stream has lost it in a fault.
+    Lost,
     /// Its stream has gone back, and given it a sequence that the reader had passed.
     SequenceReused,
     /// The stream of the source knew its `Nats-Msg-Id` from another message.
     KnownId,
-    /// The consumer has passed it without a delivery, as it does in a purge.
+    /// The reader has passed it without a delivery, as a consumer does in a purge.
     Passed,
 }
 
@@ -166,10 +180,14 @@ pub enum Miss {
 pub struct MissedCopy {
     /// The stream that mirrors or sources one with the message.
     pub copy: StreamKey,
+    /// The time at which that stream was created. A later one of its name has missed nothing.
+    pub copy_created: Time,
     /// The stream that has or had the message.
     pub(super) origin: StreamKey,
     /// Its sequence and time there.
     pub(crate) id: StoredId,
+    /// False if the origin had given up that sequence by then, so that there is no place to mark.
+    pub(super) has_sequence: bool,
     /// The reason.
     pub why: Miss,
     /// The moment at which that became certain.
@@ -200,6 +218,8 @@ pub struct TrackedMessage {
     pub tries: u32,
     /// True if the ack of one of them has said that the stream had the message already.
     pub is_deduplicated: bool,
+    /// True if its publisher has waited for an ack, or waits for a connection to ask for one.
+    pub(super) asks_for_ack: bool,
     /// What its publisher knows.
     pub outcome: PublishOutcome,
     /// The moment of that outcome.
@@ -291,6 +311,7 @@ impl TrackedMessage {
             published: moment,
             tries: 1,
             is_deduplicated: false,
+            asks_for_ack: false,
             outcome: PublishOutcome::Sent,
             answered: moment,
             answered_tries: 0,
@@ -352,13 +373,29 @@ impl TrackedMessage {
         Some(dequeued)
     }
 
-    /// Returns the copies that it has missed, except for a removal that counts under another kind.
-    pub(super) fn counted_misses(&self) -> impl Iterator<Item = &MissedCopy> {
+    /// Returns the copies that have missed it, except where a newer message has taken its place.
+    pub(super) fn harmful_misses(&self) -> impl Iterator<Item = &MissedCopy> {
         self.missed.iter().filter(|missed| {
-            let mut counted = self.unread_placements().chain(self.undone_placement());
-            missed.why != Miss::Removed
-                || !counted.any(|it| it.id == missed.id && it.stream == missed.origin)
+            self.placement(&missed.origin, missed.id).is_none_or(|it| !it.is_superseded())
         })
+    }
+
+    /// Returns its harmful misses, except for a removal or a loss that counts under another kind.
+    pub(super) fn counted_misses(&self) -> impl Iterator<Item = &MissedCopy> {
+        self.harmful_misses().filter(|missed| match missed.why {
+            Miss::Removed => {
+                let mut counted = self.unread_placements().chain(self.undone_placement());
+                !counted.any(|it| it.id == missed.id && it.stream == missed.origin)
+            }
+            // A message that no other stream has is lost, or was never promised.
+            Miss::Lost => self.placements.iter().any(|it| it.stream != missed.origin),
+            Miss::SequenceReused | Miss::KnownId | Miss::Passed => true,
+        })
+    }
+
+    /// Returns whether a client has published it, and has neither got an answer nor given up.
+    pub(super) fn has_no_outcome(&self) -> bool {
+        self.client.is_some() && self.outcome == PublishOutcome::Sent
     }
 
     /// Returns whether its publisher got an ack.
@@ -384,10 +421,24 @@ impl TrackedMessage {
         first_repeated(self.placements.iter(), |a, b| a.stream == b.stream)
     }
 
+    /// Returns its places in the streams that have stored it more than once, grouped by stream. The stream
+    /// that was the first to do so comes first.
+    pub(super) fn repeated_placements(&self) -> Vec<&Placement> {
+        let mut places = Vec::new();
+        for (index, second) in self.placements.iter().enumerate() {
+            let is_there = |it: &&Placement| it.stream == second.stream;
+            if self.placements[..index].iter().filter(is_there).take(2).count() == 1 {
+                places.extend(self.placements.iter().filter(is_there));
+            }
+        }
+        places
+    }
+
     /// Takes over what is known about a message that turns out to be an earlier try of this one.
     pub(super) fn merge_earlier(&mut self, earlier: &Self) {
         self.published = earlier.published;
         self.tries = self.tries.saturating_add(earlier.tries);
+        self.asks_for_ack |= earlier.asks_for_ack;
         self.earlier_outcomes.extend_from_slice(&earlier.earlier_outcomes);
         self.add_outcome(earlier.outcome.clone(), earlier.answered);
         self.earlier_placements.extend_from_slice(&earlier.earlier_placements);
@@ -452,8 +503,10 @@ impl Messages {
         let Some(message) = self.by_id.get_mut(&id).map(Arc::make_mut) else { return };
         add_to_totals(&mut self.totals, message, -1);
         let marks = message.marks();
+        self.harm.add_misses(message, -1);
         change(message);
         self.harm.replace(&marks, &message.marks());
+        self.harm.add_misses(message, 1);
         add_to_totals(&mut self.totals, message, 1);
         if message.second_placement().is_some() {
             self.stored_twice.insert(id, ());
@@ -465,6 +518,7 @@ impl Messages {
         let message = self.by_id.remove(&id)?;
         add_to_totals(&mut self.totals, &message, -1);
         self.harm.replace(&message.marks(), &[]);
+        self.harm.add_misses(&message, -1);
         Some(message)
     }
 

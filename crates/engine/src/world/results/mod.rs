@@ -18,6 +18,7 @@ mod call_id;
 mod circumstances;
 mod consumer_lineage;
 mod consumer_logs;
+mod copy_log;
 mod count;
 mod deliveries;
 mod failovers;
@@ -28,6 +29,7 @@ mod leader_gaps;
 mod lost_updates;
 mod message_locations;
 mod messages;
+mod misses;
 mod outages;
 mod past;
 mod periods;
@@ -40,6 +42,7 @@ mod series;
 mod stream_logs;
 mod subjects;
 mod traffic;
+mod transit;
 mod waits;
 mod work;
 
@@ -56,6 +59,7 @@ pub use at_event::{Answered, AtEvent};
 pub use call_id::CallId;
 pub use circumstances::{Circumstance, GroupOwner};
 pub use consumer_logs::{ConsumerLog, DETAILED_MESSAGES};
+pub use copy_log::CopyLog;
 pub use count::Count;
 pub use deliveries::{Acknowledgement, Deliveries, RedeliveryReason};
 pub use failovers::{Divergence, Side};
@@ -71,7 +75,7 @@ pub use periods::{Downtime, Period};
 pub(super) use record::Record;
 pub use request::{Progress, Reason, Request};
 pub use series::Measure;
-pub use stream_logs::{CopyLog, KnownId, StreamLog};
+pub use stream_logs::{KnownId, StreamLog};
 pub use traffic::{Published, Subscribed, Traffic};
 
 /// A header that identifies a message for the results, and means nothing to a server. A what-if without
@@ -348,20 +352,21 @@ impl World {
             .filter(move |message| message.client.as_deref() == Some(self.name(app)))
     }
 
-    /// Returns the messages that are stored twice. Costs next to nothing.
+    /// Returns the messages that are stored twice, once for each stream that has done so. Costs next to nothing.
     pub fn duplicates(&self) -> Vec<Duplicate> {
         let Some(record) = &self.record else { return Vec::new() };
-        let duplicate = |message: &TrackedMessage| {
-            let stream = &message.second_placement()?.stream;
-            let in_stream =
-                message.placements.iter().filter(|placement| placement.stream == *stream);
-            let current = in_stream.filter(|placement| !record.placements.is_replaced(placement));
-            let mut seqs: Vec<u64> = current.map(|placement| placement.id.seq).collect();
-            seqs.sort_unstable();
-            let jetstream = stream.jetstream;
-            let stream = Arc::clone(&stream.name);
-            (seqs.len() > 1).then_some(Duplicate { jetstream, stream, seqs })
-        };
-        record.messages.stored_twice().filter_map(duplicate).collect()
+        let mut duplicates = Vec::new();
+        for message in record.messages.stored_twice() {
+            for places in message.repeated_placements().chunk_by(|a, b| a.stream == b.stream) {
+                let current = places.iter().filter(|it| !record.placements.is_replaced(it));
+                let mut seqs: Vec<u64> = current.map(|placement| placement.id.seq).collect();
+                seqs.sort_unstable();
+                if seqs.len() > 1 {
+                    let StreamKey { jetstream, name } = places[0].stream.clone();
+                    duplicates.push(Duplicate { jetstream, stream: name, seqs });
+                }
+            }
+        }
+        duplicates
     }
 }

@@ -5,16 +5,16 @@ use std::ops::RangeInclusive;
 use std::sync::Arc;
 
 use crate::jetstream::cow::CowMap;
-use crate::jetstream::sourcing::{parse_source_header, source_id};
+use crate::jetstream::sourcing::{Position, parse_source_header, source_id};
 use crate::jetstream::store::StoredId;
 use crate::jetstream::stream::Publication;
 use crate::kernel::{ProcId, Time};
-use crate::nats::api::{StreamConfig, StreamSource};
+use crate::nats::api::StreamConfig;
 use crate::nats::{Delivery, Message};
 use crate::world::{ClusterId, JetStreamId, World};
 
 use super::consumer_logs::ConsumerLogs;
-use super::messages::{ConsumerKey, MessageId, Messages, Removed, StreamKey, digest};
+use super::messages::{ConsumerKey, MessageId, Messages, RemovalCause, Removed, StreamKey, digest};
 use super::work::{AckState, Finish, Membership};
 use super::{HistoryPoint, Placement};
 
@@ -24,13 +24,15 @@ pub(super) struct Placements {
     streams: BTreeMap<StreamKey, CowMap<StoredId, MessageId>>,
     /// For each stream that has lost messages and rolled back, the range of sequences that it has used again.
     reused: BTreeMap<StreamKey, RangeInclusive<u64>>,
+    /// For each stream that has dropped messages from a damaged disk, the range of their sequences.
+    dropped: BTreeMap<StreamKey, RangeInclusive<u64>>,
 }
 
 /// The message of which a mirror or source has stored a copy.
-#[derive(Debug, Clone, Copy)]
-pub(super) struct Original<'a> {
+#[derive(Debug, Clone)]
+pub(super) struct Original {
     pub(super) message: MessageId,
-    pub(super) source: &'a StreamSource,
+    pub(super) origin: StreamKey,
     /// Its sequence in the origin.
     pub(super) seq: u64,
 }
@@ -69,18 +71,28 @@ impl Placements {
         later.map(|(id, message)| (*id, *message))
     }
 
-    /// Returns the messages that a stream may have lost in a rollback: those under sequences that it has used
-    /// again, or that follow `last_seq`. A message may be listed twice.
+    /// Returns the messages that a stream may have lost: those under sequences that it has used again or
+    /// dropped, or that follow `last_seq`. A message may be listed twice.
     pub(super) fn at_risk(
         &self,
         stream: &StreamKey,
         last_seq: u64,
     ) -> impl Iterator<Item = (StoredId, MessageId)> {
-        let reused = self.reused.get(stream).into_iter().flat_map(|seqs| {
+        let ranges = self.reused.get(stream).into_iter().chain(self.dropped.get(stream));
+        let earlier = ranges.flat_map(|seqs| {
             self.after(stream, seqs.start().saturating_sub(1))
                 .take_while(|(id, _)| seqs.contains(&id.seq))
         });
-        reused.chain(self.after(stream, last_seq))
+        earlier.chain(self.after(stream, last_seq))
+    }
+
+    /// Records that a replica has dropped its messages from a sequence on. It may not use those again.
+    pub(super) fn read_dropped(&mut self, stream: &StreamKey, first: u64) {
+        let Some((StoredId { seq: last, .. }, _)) = self.newest_first(stream).next() else {
+            return;
+        };
+        let known = self.dropped.entry(stream.clone()).or_insert(first..=last);
+        *known = first.min(*known.start())..=last;
     }
 
     /// Returns whether the stream has used the sequence again, for another message.
@@ -89,15 +101,21 @@ impl Placements {
         latest.is_some_and(|(id, _)| id != placement.id)
     }
 
+    /// Returns whether a stream has gone back, and come to a sequence for a second time.
+    pub(super) fn is_reused(&self, stream: &StreamKey, seq: u64) -> bool {
+        self.reused.get(stream).is_some_and(|seqs| seqs.contains(&seq))
+    }
+
     /// Returns the message that a mirror or source has copied, if this is such a copy.
-    pub(super) fn original_of<'a>(
+    pub(super) fn original_of(
         &self,
         world: &World,
+        messages: &Messages,
         cluster: ClusterId,
-        config: &'a StreamConfig,
+        config: &StreamConfig,
         seq: u64,
         Publication { message, at, .. }: &Publication,
-    ) -> Option<Original<'a>> {
+    ) -> Option<Original> {
         let origin = |source| {
             Some(StreamKey {
                 jetstream: world.origin_jetstream(cluster, source)?,
@@ -105,18 +123,24 @@ impl Placements {
             })
         };
         if let Some(mirror) = &config.mirror {
-            let message = self.get(&origin(mirror)?, StoredId { seq, at: *at })?;
-            return Some(Original { message, source: mirror, seq });
+            let origin = origin(mirror)?;
+            let message = self.get(&origin, StoredId { seq, at: *at })?;
+            return Some(Original { message, origin, seq });
         }
-        let (id, position) = parse_source_header(message.header("Nats-Stream-Source")?)?;
-        let source = config.sources.iter().find(|source| source_id(source) == id)?;
-        // Until the copy is committed, the origin may lose the message and reuse its sequence, so this
-        // prefers the message that was there at the copy's time. If the origin's clock is ahead, there is
-        // no such message, and the latest one counts.
-        let origin = origin(source)?;
-        let latest_until = |until| self.latest(&origin, position.seq, until);
-        let (_, message) = latest_until(*at).or_else(|| latest_until(Time::MAX))?;
-        Some(Original { message, source, seq: position.seq })
+        let (id, Position { seq, .. }) =
+            parse_source_header(message.header("Nats-Stream-Source")?)?;
+        let origin = origin(config.sources.iter().find(|source| source_id(source) == id)?)?;
+        // While the copy is on its way, the origin may lose the message and reuse its sequence. The payload
+        // tells the two apart, unless the stream is a counter, which stores its own total.
+        let payload = digest(&[&message.payload]);
+        let stored = self.streams.get(&origin)?.iter_back_from(&StoredId { seq, at: Time::MAX });
+        let mut candidates =
+            stored.take_while(|(id, _)| id.seq == seq).map(|(_, message)| *message);
+        let latest = candidates.next()?;
+        let has_payload =
+            |id: &MessageId| messages.get(*id).is_some_and(|it| it.payload == payload);
+        let message = std::iter::once(latest).chain(candidates).find(has_payload).unwrap_or(latest);
+        Some(Original { message, origin, seq })
     }
 
     /// Records that a message was stored. Returns whether its stream had reached its sequence before.
@@ -127,14 +151,19 @@ impl Placements {
             let known = self.reused.entry(new.stream.clone()).or_insert(seq..=seq);
             *known = seq.min(*known.start())..=seq.max(*known.end());
         }
+        self.forget_later(messages, &new);
         self.point_to(id, &new);
         messages.harm.clear(&new.stream, seq);
         messages.update(id, |message| {
             // A stream that has lost a message, and stores it again, has it only once. The same holds if it
-            // has removed the message, and gets it back from a copy.
+            // has removed the message and gets it back from a copy, or was deleted since.
             let replaced = message.placements.extract_if(.., |old| {
                 let is_gone = || {
                     self.is_replaced(old)
+                        || old
+                            .removal
+                            .as_ref()
+                            .is_some_and(|it| it.cause == RemovalCause::StreamDeleted)
                         || (old.removal.is_some() && !old.is_copy() && new.is_copy())
                 };
                 old.stream == new.stream && (old.id.seq >= new.id.seq || is_gone())
@@ -146,6 +175,22 @@ impl Placements {
             message.placements.push(new);
         });
         is_reused
+    }
+
+    /// Forgets the removed messages that had the sequence of a new one, and a later time. A mirror keeps the
+    /// times of its origin, so those of an earlier stream with its name would pass for the latest.
+    fn forget_later(&mut self, messages: &Messages, new: &Placement) {
+        let Some(stored) = self.streams.get_mut(&new.stream) else { return };
+        let mut later = Vec::new();
+        for (id, message) in stored.iter_from(&new.id).take_while(|(id, _)| id.seq == new.id.seq) {
+            let placement = messages.get(*message).and_then(|it| it.placement(&new.stream, *id));
+            if placement.is_none_or(|it| it.removal.is_some()) {
+                later.push(*id);
+            }
+        }
+        for id in later {
+            stored.remove(&id);
+        }
     }
 
     /// Records which message is stored at a placement.

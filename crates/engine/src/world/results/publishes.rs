@@ -135,7 +135,7 @@ impl Publishes {
         }
         let new =
             TrackedMessage::new(Some(world.name(client).into()), message, HistoryPoint::now(world));
-        let id = messages.add(TrackedMessage { tries: 0, ..new });
+        let id = messages.add(TrackedMessage { tries: 0, asks_for_ack: true, ..new });
         self.failed.insert(key, id);
         Some(id)
     }
@@ -157,7 +157,8 @@ impl Publishes {
             call.is_some_and(|(client, reply)| client.awaits_ack(reply))
         };
         let (stream, no_ack) = match receiver {
-            Some((stream, config)) => (Arc::clone(stream), config.no_ack),
+            // A request to a stream without acks is meant for another subscriber, unless it waits for an ack.
+            Some((stream, config)) => (Arc::clone(stream), config.no_ack && !is_for_stream()),
             None if is_for_stream() => {
                 (self.subjects.meant_stream(jetstream, &message.subject), false)
             }
@@ -185,7 +186,7 @@ impl Publishes {
             repeated_as: None,
         };
         if fast.is_none_or(|it| it.is_stored) && commit != Some("eob") {
-            let id = self.identify(messages, &attempt, message, is_duplicate);
+            let id = self.identify(world, messages, &attempt, message, is_duplicate);
             attempt.message = Some(id);
             if let Some(batch) = attempt.batch {
                 self.batches.insert((batch, id), ());
@@ -209,6 +210,7 @@ impl Publishes {
     /// Returns the message that a publish belongs to: an earlier one, or a new one.
     fn identify(
         &mut self,
+        world: &World,
         messages: &mut Messages,
         attempt: &Attempt,
         message: &Message,
@@ -226,13 +228,19 @@ impl Publishes {
         };
         let id = match known.filter(|id| messages.get(*id).is_some()) {
             Some(id) => {
-                messages.update(id, |message| message.tries = message.tries.saturating_add(1));
+                messages.update(id, |message| {
+                    message.tries = message.tries.saturating_add(1);
+                    message.asks_for_ack |= attempt.is_awaited;
+                });
                 id
             }
             None => {
                 let name = Some(Arc::clone(&attempt.client_name));
-                let id = messages.add(TrackedMessage::new(name, message, attempt.sent));
+                let new = TrackedMessage::new(name, message, attempt.sent);
+                let id = messages.add(TrackedMessage { asks_for_ack: attempt.is_awaited, ..new });
+                // The timeout of a built-in client is known, and it does not retry before that.
                 if msg_id.is_none()
+                    && world.client(attempt.client).is_none()
                     && let Some(last) = last
                     && last.sent.at + SHORTEST_TIMEOUT <= attempt.sent.at
                 {

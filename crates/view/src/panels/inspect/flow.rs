@@ -11,7 +11,7 @@ use super::parts::{
     MAX_DATA_CHARS, badge, fact, facts, json, linked_fact, one_line, row, stat, table,
 };
 use crate::base::entity::Entity;
-use crate::base::format::{age, escaped, grouped};
+use crate::base::format::{age, count, escaped, grouped};
 use crate::base::names::Names;
 use crate::base::palette::Token;
 use crate::model::{Fact, Inspection, Row, Section, Tab};
@@ -88,6 +88,12 @@ fn overview(names: Names<'_>, flow: &Flow<'_>) -> Vec<Fact> {
             filter => filter,
         },
     ));
+    if flow.missed > 0 {
+        list.push(fact(
+            "missed",
+            format!("{}, which will never arrive", count(flow.missed, "message")),
+        ));
+    }
     if flow.source.opt_start_seq > 0 {
         list.push(fact("starts at", format!("sequence {}", flow.source.opt_start_seq)));
     }

@@ -175,7 +175,8 @@ fn copies(names: Names<'_>, view: &StreamView<'_>) -> Section {
                 .to_owned(),
                 grouped(last),
                 match (stream_content::damaged(replica.stream), highest - last) {
-                    (0, 0) => "up to date".to_owned(),
+                    // Not "up to date": every replica of a mirror can lack what the mirror has missed.
+                    (0, 0) => "current".to_owned(),
                     (0, n) => format!("{} behind", grouped(n)),
                     (n, _) => format!("{} damaged", grouped(n)),
                 },

@@ -24,8 +24,6 @@ pub const SAME_MESSAGE: &str = "Two publishes are the same message if they share
 const INFERRED: &str = "For a program, a publish counts when it is sent, not when it is called. Its timeouts \
     and retries are inferred from what it sends.";
 
-/// The number of counts in the table of publishes. The tables stand side by side in a low drawer.
-const PUBLISH_COUNTS: usize = 5;
 /// The number of characters that fit above a column of counts.
 const MAX_COLUMN_HEAD_CHARS: usize = 12;
 
@@ -130,15 +128,19 @@ impl Runs {
             match count {
                 Count::LostUpdates => self.has_bucket,
                 // Shown only if not zero: most worlds cannot have them, and the drawer has little height.
-                Count::RemovedUnread | Count::Undone | Count::Missed | Count::GivenUp => {
-                    self.all.iter().any(|(_, it)| it.count(*count) > 0)
-                }
+                Count::StillOpen
+                | Count::NoAckRequested
+                | Count::RemovedUnread
+                | Count::Undone
+                | Count::Missed
+                | Count::GivenUp => self.all.iter().any(|(_, it)| it.count(*count) > 0),
                 _ => !Count::FAILOVER.contains(count),
             }
         };
-        let mut publishes: Vec<Figure> =
-            Count::ALL.into_iter().filter(is_shown).map(Figure::Count).collect();
-        let mut streams = publishes.split_off(PUBLISH_COUNTS);
+        // The tables stand side by side in a low drawer.
+        let shown = Count::ALL.into_iter().filter(is_shown).map(Figure::Count);
+        let (mut publishes, mut streams): (Vec<Figure>, Vec<Figure>) = shown
+            .partition(|figure| matches!(figure, Figure::Count(count) if *count < Count::Lost));
         publishes.push(Figure::Time(Downtime::FailedPublishes));
         streams.push(Figure::Time(Downtime::NoLeader));
         let failover =

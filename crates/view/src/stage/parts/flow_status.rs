@@ -42,6 +42,11 @@ pub(super) fn status_texts(
     if flows.is_empty() {
         return None;
     }
+    // It may have missed messages of a source that it no longer has.
+    let has_missed = cx.names.world().misses_of(&stream.key()).next().is_some();
+    if has_missed && flows.iter().all(|flow| flow.state == FlowState::InStep) {
+        return Some((vec![FlowState::Incomplete.word().to_owned()], FlowState::Incomplete.tone()));
+    }
     Some(common_status(&flows))
 }
 

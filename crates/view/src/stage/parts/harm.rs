@@ -55,7 +55,7 @@ impl Tally {
         let harm = world.harm_in(&stream_key(stream));
         Self::all(|count| match count {
             Count::Lost => world.lost_sequences(stream).len() as u64,
-            _ => harm.count(count),
+            _ => harm.affected(count),
         })
     }
 

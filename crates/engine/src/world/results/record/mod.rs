@@ -25,6 +25,7 @@ use super::harm::FinishedTasks;
 use super::leader_gaps::LeaderGaps;
 use super::lost_updates::LostUpdates;
 use super::messages::{ConsumerKey, MessageId, Messages, StreamKey};
+use super::misses::Misses;
 use super::placements::Placements;
 use super::publishes::Publishes;
 use super::series::Buckets;
@@ -52,6 +53,7 @@ pub(in crate::world) struct Record {
     pub(super) step_start: u64,
     lineages: ConsumerLineages,
     lost_updates: LostUpdates,
+    misses: Misses,
     /// The messages of the calls that wait for a connection before their first try.
     unsent: BTreeMap<(ProcId, OpId), MessageId>,
     waits: Waits,
@@ -120,6 +122,7 @@ impl Record {
         for event in trace.since(first) {
             self.read_event(world, event);
         }
+        self.misses.judge_due(world, &mut self.messages, &self.placements, &mut self.stream_logs);
         self.forget_events(world);
         // Reads each server once for a run of events at the same place.
         let mut last_place = None;
@@ -145,6 +148,7 @@ impl Record {
     fn read_event(&mut self, world: &World, event: &Event) {
         self.traffic.read(world, event, self.faults.is_any_active());
         self.circumstances.read(world, &self.traffic, event);
+        self.misses.read_event(world, &self.stream_logs, event);
         let Self { messages, publishes, placements, failovers, .. } = self;
         let place = event.place;
         let moment = HistoryPoint::now(world);

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use crate::jetstream::store::StoredId;
 use crate::jetstream::stream::{Publication, Replacement, Stream};
 use crate::kernel::Span;
-use crate::nats::api::{Limit, Retention};
+use crate::nats::api::{Limit, Retention, StreamSource};
 use crate::server::{Note, Removal, RemovedMessage, SourcingNote};
 use crate::world::bucket::BucketKind;
 use crate::world::results::messages::{ConsumerKey, RemovalCause, Removed, StreamKey};
@@ -99,6 +99,7 @@ impl Record {
                     log.deletion.get_or_insert(event.id);
                 }
             }
+            Note::MessagesDropped { seq, .. } => self.placements.read_dropped(&stream, *seq),
             Note::Duplicate { seq, .. } => {
                 let Some(replica) = replica(world, event, &stream) else { return };
                 if let Some(log) = self.stream_logs.get_mut(&stream) {
@@ -116,26 +117,42 @@ impl Record {
                 self.read_give_up(world, &key, what);
             }
             Note::Sourcing { source, what, .. } => {
-                let Self { messages, placements, stream_logs, .. } = self;
-                let Some(log) = stream_logs.copy_mut(world, &stream, source) else { return };
-                let moment = HistoryPoint::now(world);
-                match what {
-                    SourcingNote::Following { after, .. } => {
-                        let next = after.saturating_add(1);
-                        log.start.get_or_insert(next);
-                        log.advance(&stream, messages, placements, next, moment);
-                    }
-                    SourcingNote::Accepted { .. } => log.rejected = None,
-                    SourcingNote::NotAccepted { seq, error } => {
-                        log.rejected = Some((*seq, error.clone()))
-                    }
-                    SourcingNote::Duplicate { seq } => {
-                        log.read_duplicate(&stream, messages, placements, *seq, moment);
-                    }
-                    _ => {}
-                }
+                self.read_sourcing(world, event, &stream, source, what)
             }
             _ => {}
+        }
+    }
+
+    /// Reads a note about the mirror or a source of the stream `copy`.
+    fn read_sourcing(
+        &mut self,
+        world: &World,
+        event: &Event,
+        copy: &StreamKey,
+        source: &StreamSource,
+        what: &SourcingNote,
+    ) {
+        let Some(log) = self.stream_logs.copy_mut(world, copy, source) else { return };
+        match what {
+            SourcingNote::Asked => {
+                let hosted = world.server(event.place).and_then(|it| it.stream(&copy.name));
+                let mut all = hosted.iter().flat_map(|hosted| hosted.sourcings.iter());
+                if let Some(own) = all.find(|it| it.sourcing.source() == source) {
+                    log.consumer = Some(own.sourcing.consumer_prefix().into());
+                }
+            }
+            SourcingNote::Following { after, .. } => {
+                log.read_start(after.saturating_add(1), HistoryPoint::now(world));
+            }
+            SourcingNote::Accepted { .. } => log.rejected = None,
+            SourcingNote::NotAccepted { seq, error } => log.rejected = Some((*seq, error.clone())),
+            SourcingNote::Duplicate { seq } => {
+                log.read_duplicate(&self.messages, &self.placements, *seq)
+            }
+            _ => {}
+        }
+        if let Some(origin) = &log.origin {
+            self.misses.check_position(copy, origin);
         }
     }
 
@@ -150,8 +167,9 @@ impl Record {
                 stream.clone(),
                 replica,
             );
-            self.stream_logs.read_config(stream, replica, HistoryPoint::now(world));
+            self.stream_logs.read_config(world, &self.messages, &self.placements, stream, replica);
         }
+        self.misses.check_lacking(&self.stream_logs, |it| it == stream);
     }
 
     /// Records that a replica has removed a message, if it is the first to do so.
@@ -163,6 +181,10 @@ impl Record {
         id: StoredId,
         cause: RemovalCause,
     ) {
+        // The last replica's removal matters too: until then, it could supply a copy.
+        if self.stream_logs.has_copies() {
+            self.misses.check_in_origin(&self.stream_logs, stream, id.seq);
+        }
         // To purge or delete a queue that has never had a worker is no harm.
         let was_to_be_done = matches!(cause, RemovalCause::Dequeued | RemovalCause::Limit(_))
             || self.consumer_logs.for_stream(stream).next().is_some();
@@ -199,6 +221,19 @@ impl Record {
         }
     }
 
+    /// Returns whether the record knows that a stream has stored a message. A mirror keeps sequences and
+    /// times, so an earlier stream of its name may have had the very same.
+    fn is_recorded(&self, stream: &StreamKey, replica: Option<&Stream>, id: StoredId) -> bool {
+        let Some(message) = self.placements.get(stream, id) else { return false };
+        let Some(mirror) = replica.filter(|it| it.config().mirror.is_some()) else { return true };
+        let Some(log) = self.stream_logs.get(stream).filter(|it| it.created == mirror.created())
+        else {
+            return true;
+        };
+        let placement = self.messages.get(message).and_then(|it| it.placement(stream, id));
+        placement.is_none_or(|it| it.moment >= log.since)
+    }
+
     /// Records that a replica has stored a message, if it is the first to do so.
     fn read_stored(
         &mut self,
@@ -210,14 +245,15 @@ impl Record {
     ) {
         let id = StoredId { seq, at: publication.at };
         let moment = HistoryPoint::now(world);
-        if self.placements.get(stream, id).is_some() {
+        let replica = replica(world, event, stream);
+        if self.is_recorded(stream, replica, id) {
             return;
         }
-        let Self { messages, placements, stream_logs, .. } = self;
-        let replica = replica(world, event, stream);
+        let Self { messages, placements, stream_logs, misses, .. } = self;
         let original = replica.and_then(|replica| {
             placements.original_of(
                 world,
+                messages,
                 stream.jetstream.first_cluster(),
                 replica.config(),
                 seq,
@@ -225,18 +261,14 @@ impl Record {
             )
         });
         let message = original
+            .as_ref()
             .map(|original| original.message)
             .or_else(|| self.publishes.record_stored(stream, &publication.message))
             .unwrap_or_else(|| {
                 messages.add(TrackedMessage::new(None, &publication.message, moment))
             });
-        if let Some(original) = original
-            && let Some(log) = stream_logs.copy_mut(world, stream, original.source)
-        {
-            log.advance(stream, messages, placements, original.seq, moment);
-            let was_missed = log.missed > 0
-                && messages.get(message).is_some_and(|it| it.missed_by(stream).is_some());
-            log.add_copy(original.seq, was_missed);
+        if let Some(original) = &original {
+            misses.check(stream, &original.origin, original.seq);
         }
         if replica.is_some_and(|it| it.config().allow_msg_ttl)
             && publication.message.header("Nats-TTL").is_some()
@@ -256,7 +288,7 @@ impl Record {
             id,
             subject,
             moment,
-            origin_seq: original.and_then(|it| NonZeroU64::new(it.seq)),
+            origin_seq: original.as_ref().and_then(|it| NonZeroU64::new(it.seq)),
             duplicate_window: replica
                 .and_then(|it| it.config().duplicate_window())
                 .unwrap_or(Span::ZERO),
@@ -265,8 +297,9 @@ impl Record {
         if original.is_none() {
             self.lost_updates.record_stored(messages, message, &placement, &publication.message);
         }
-        if placements.add(messages, message, placement) {
-            stream_logs.read_reuse(stream, messages, placements, id, moment);
+        let is_reused = placements.add(messages, message, placement);
+        if is_reused || messages.get(message).is_some_and(|it| !it.missed.is_empty()) {
+            misses.check_in_origin(stream_logs, stream, seq);
         }
         if !publication.wanted {
             self.read_removal(world, event, stream, id, RemovalCause::Unwanted);

@@ -6,7 +6,7 @@ use windtunnel_engine::client::Call;
 use windtunnel_engine::jetstream::sourcing::Kind;
 use windtunnel_engine::kernel::{EventKind, Span};
 use windtunnel_engine::nats::Delivery;
-use windtunnel_engine::nats::api::{AckPolicy, ApiError};
+use windtunnel_engine::nats::api::{AckPolicy, ApiError, StreamSource};
 use windtunnel_engine::server::{ConsumerNote, Note, Redelivery, SourcingNote};
 use windtunnel_engine::world;
 use windtunnel_engine::world::results::StreamKey;
@@ -253,12 +253,25 @@ pub(super) fn sourcing<'a>(
     cx: &Context<'a>,
     stream: &'a Arc<str>,
     origin: &'a str,
+    source: &StreamSource,
     kind: Kind,
     what: &'a SourcingNote,
 ) -> Option<Template<'a>> {
     let name = cx.stream(stream);
     let from = Word::Code(origin);
+    let missed =
+        || cx.view(stream).map_or(0, |it| cx.names().world().missed_from(&it.key(), source));
     match what {
+        SourcingNote::Following { .. } if missed() > 0 => {
+            let messages = Word::Some("", missed());
+            tell!(
+                Topic::CopyingContinues,
+                "{} is connected to {}, but has missed {}",
+                name,
+                from,
+                messages
+            )
+        }
         SourcingNote::Following { after: 0, .. } => {
             tell!(Topic::CopyingBegins, "{} is connected to {}", name, from)
         }

@@ -25,8 +25,8 @@ pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'
     let me = Word::Me;
     match note {
         Note::Consumer { stream, consumer, what } => consumer::consumer(cx, stream, consumer, what),
-        Note::Sourcing { stream, origin, kind, what, .. } => {
-            consumer::sourcing(cx, stream, origin, *kind, what)
+        Note::Sourcing { stream, origin, source, kind, what } => {
+            consumer::sourcing(cx, stream, origin, source, *kind, what)
         }
         Note::Elected { group, .. } => stream_of(cx, group)
             .and_then(|stream| divergence::origin_returns(cx, stream))
