@@ -35,8 +35,11 @@ mod statuses;
 mod steps;
 mod terminal;
 mod tracing;
+mod true_counts;
 mod true_lanes;
 mod true_picture;
+
+use std::ops::Range;
 
 use windtunnel_engine::kernel::{LoggedInput, Span};
 use windtunnel_engine::world::Input;
@@ -48,4 +51,11 @@ fn finish_work(player: &mut Player) {
     while player.runner.is_working() {
         player.tick(0.0);
     }
+}
+
+/// Returns the seeds of a sweep: those that an environment variable names as `FIRST..END`, or else `default`.
+fn seed_range(variable: &str, default: Range<u64>) -> Range<u64> {
+    let Ok(seeds) = std::env::var(variable) else { return default };
+    let (first, end) = seeds.split_once("..").unwrap_or_else(|| panic!("{variable} is FIRST..END"));
+    first.parse().unwrap()..end.parse().unwrap()
 }

@@ -54,7 +54,7 @@ const CHANGES: [&str; 12] = [
 ];
 
 /// Returns a line with a random alternative in place of each pair of brackets.
-fn choose(pattern: &str, rng: &mut Rng) -> String {
+pub(super) fn choose(pattern: &str, rng: &mut Rng) -> String {
     let mut line = pattern.to_owned();
     while let Some(close) = line.find('>') {
         let open = line[..close].rfind('<').unwrap();
@@ -255,11 +255,9 @@ fn play(seed: u64) -> (Statements, Vec<String>) {
 
 #[test]
 fn statements_about_the_past_never_change() {
-    let seeds = std::env::var("PAST_SEEDS").unwrap_or_else(|_| "0..6".to_owned());
-    let (first, end) = seeds.split_once("..").expect("PAST_SEEDS is FIRST..END");
     let mut compared = BTreeSet::new();
     let mut failures = Vec::new();
-    for seed in first.parse().unwrap()..end.parse().unwrap() {
+    for seed in seed_range("PAST_SEEDS", 0..6) {
         let (said, log) = play(seed);
         compared.extend(said.compared);
         for (place, change) in said.changes {

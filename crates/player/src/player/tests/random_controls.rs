@@ -220,7 +220,7 @@ impl Visitor {
     }
 }
 
-fn visit(seeds: std::ops::Range<u64>) {
+fn visit(seeds: Range<u64>) {
     for seed in seeds {
         for published in playground::ALL {
             let mut visitor = Visitor::new(published, seed);

@@ -2,7 +2,6 @@
 //!
 //! `REST_SEEDS=1000..2000 cargo test -p windtunnel-player many_more_visitors -- --ignored` tries other seeds.
 
-use std::ops::Range;
 use std::task::Poll;
 
 use windtunnel_engine::client;
@@ -237,9 +236,7 @@ fn visitors_are_told_the_truth_about_what_is_to_come() {
 #[test]
 #[ignore = "a sweep: run it with --ignored"]
 fn many_more_visitors_are_told_the_truth() {
-    let seeds = std::env::var("REST_SEEDS").unwrap_or_else(|_| "10..50".to_owned());
-    let (first, end) = seeds.split_once("..").expect("REST_SEEDS is FIRST..END");
-    visit_all(first.parse().unwrap()..end.parse().unwrap());
+    visit_all(seed_range("REST_SEEDS", 10..50));
 }
 
 #[test]

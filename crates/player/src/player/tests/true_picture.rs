@@ -125,7 +125,6 @@ fn check_replica(
 fn check_stream(world: &World, row: &StreamRow) -> Result<(), String> {
     let Entity::Stream { cluster, name } = &row.entity else { return Ok(()) };
     let view = world.stream(*cluster, name).unwrap();
-    check_lanes(world, &view, row)?;
     if row.replicas.is_empty() {
         let best = view.best().unwrap();
         // A bucket may show only its keys.
@@ -158,6 +157,16 @@ fn check_stream(world: &World, row: &StreamRow) -> Result<(), String> {
 
 /// Checks a stage, and returns the kinds of harm that it shows.
 pub(super) fn check_stage(world: &World, stage: &Stage) -> Result<Vec<Count>, String> {
+    for row in &stage.stream_rows {
+        if let Entity::Stream { cluster, name } = &row.entity {
+            check_lanes(world, &world.stream(*cluster, name).unwrap(), row)?;
+        }
+    }
+    check_cells_and_badges(world, stage)
+}
+
+/// Checks a stage without the lanes of its consumers, and returns the kinds of harm that it shows.
+pub(super) fn check_cells_and_badges(world: &World, stage: &Stage) -> Result<Vec<Count>, String> {
     stage.stream_rows.iter().try_for_each(|row| check_stream(world, row))?;
     let results = world.results();
     let badges = || stage.clusters.iter().flat_map(|cluster| &cluster.harm);
@@ -213,11 +222,9 @@ fn visit(seed: u64) -> Result<Vec<Count>, String> {
 #[test]
 #[ignore = "a sweep: run it with --ignored"]
 fn cells_ranges_and_badges_are_true_of_the_streams() {
-    let seeds = std::env::var("PICTURE_SEEDS").unwrap_or_else(|_| "0..60".to_owned());
-    let (first, end) = seeds.split_once("..").expect("PICTURE_SEEDS is FIRST..END");
     let mut shown = Vec::new();
     let mut failures = Vec::new();
-    for seed in first.parse().unwrap()..end.parse().unwrap() {
+    for seed in seed_range("PICTURE_SEEDS", 0..60) {
         match visit(seed) {
             Ok(counts) => shown.extend(counts),
             Err(why) => failures.push(why),

@@ -1,0 +1,141 @@
+//! Runs in which the counts were once wrong.
+
+use std::sync::Arc;
+
+use windtunnel_engine::world::ClusterId;
+use windtunnel_engine::world::what_if::{Repeat, Run, Script, kinds};
+use windtunnel_lesson::Lesson;
+use windtunnel_lesson::controls::Values;
+use windtunnel_lesson::link::SceneRef;
+
+use super::*;
+
+fn check(world: &World) {
+    let mut recount = Recount::default();
+    recount.read(world);
+    Comparison::new(world, &recount).check().unwrap();
+    check_page(&mut Player::new(world.clone())).unwrap();
+}
+
+fn wait(player: &mut Player, seconds: u64) {
+    finish_work(player);
+    player.dispatch(PlayerCommand::SeekTime(player.world().now() + Span::secs(seconds)));
+    finish_work(player);
+}
+
+/// Returns the playground *Mirror* after some lines, each of which gets three seconds.
+fn after_lines(lines: &[&str]) -> Player {
+    let mut player = Visitor::new(Published::find("playgrounds/mirror.md").unwrap(), 0).player;
+    wait(&mut player, 5);
+    for line in lines {
+        player.enter(line);
+        wait(&mut player, 3);
+    }
+    player
+}
+
+#[test]
+fn orders_that_expire_while_europe_is_dark_are_missed() {
+    let mut run = None;
+    legibility::play("demos/region-goes-dark.md", |player| {
+        let history = player.playback.timeline.history();
+        let topology = history.start().topology().clone();
+        let inputs = player.playback.link(SceneRef::Own(Box::new(topology.clone()))).inputs();
+        run = Some(Run { topology, inputs, end: player.world().position() });
+    });
+    let run = run.unwrap();
+    let change = kinds::MAX_AGE.read(&run, "us-east/ORDERS", "5 s").unwrap();
+    let script = Arc::new(Script::from_run(run).unwrap());
+    let world = Repeat::run_to_end(script, Some(&change)).unwrap().world;
+
+    assert_eq!(world.results().count(Count::Missed), 3);
+    assert_eq!(Flow::all(&world)[0].state, FlowState::Incomplete);
+    check(&world);
+}
+
+#[test]
+fn a_message_is_missed_before_its_dark_mirror_notices() {
+    let mut player = after_lines(&["fault dark eu-west", "nats pub -J orders.new a"]);
+    assert_eq!(player.world().results().count(Count::Missed), 0);
+    player.enter("nats stream purge ORDERS -f");
+    wait(&mut player, 1);
+    assert_eq!(player.world().results().count(Count::Missed), 1);
+    check(player.world());
+
+    player.enter("fault heal all");
+    wait(&mut player, 30);
+    assert_eq!(player.world().results().count(Count::Missed), 1);
+    let mirror = Entity::Stream { cluster: ClusterId(1), name: "ORDERS".into() };
+    player.dispatch(PlayerCommand::Select(Some(mirror)));
+    let inspection = format!("{:?}", player.view_model().inspection);
+    assert!(
+        inspection.contains("missed some") && !inspection.contains("up to date"),
+        "{inspection}"
+    );
+}
+
+#[test]
+fn a_message_on_the_link_is_missed_only_when_the_link_is_cut() {
+    let lines = ["fault black-hole us-east eu-west", "nats pub -J orders.new a"];
+    let mut player = after_lines(&lines);
+    player.enter("nats stream purge ORDERS -f");
+    wait(&mut player, 1);
+    assert_eq!(player.world().results().count(Count::Missed), 0);
+    player.enter("fault cut us-east eu-west");
+    wait(&mut player, 1);
+    assert_eq!(player.world().results().count(Count::Missed), 1);
+}
+
+#[test]
+fn a_mirror_that_is_created_again_misses_nothing_that_it_copies_again() {
+    let player = after_lines(&[
+        "cli-eu-west> nats stream rm ORDERS -f",
+        r#"cli-eu-west> nats stream add ORDERS --mirror '{"name":"ORDERS","domain":"us-east"}' --defaults"#,
+        "cli-eu-west> nats stream purge ORDERS -f",
+        "cli> nats stream purge ORDERS -f",
+    ]);
+    assert_eq!(player.world().results().count(Count::Missed), 0);
+    assert_eq!(Flow::all(player.world())[0].state, FlowState::InStep);
+    check(player.world());
+}
+
+#[test]
+fn of_the_revisions_of_a_key_only_the_last_can_be_missed() {
+    let mut player = after_lines(&[
+        "nats kv add config",
+        r#"cli-eu-west> nats stream add COPY --mirror '{"name":"KV_config","domain":"us-east"}' --defaults"#,
+        "fault cut us-east eu-west",
+        "cli> nats kv put config color red",
+        "cli> nats kv put config color blue",
+    ]);
+    assert_eq!(player.world().results().count(Count::Missed), 0);
+    player.enter("cli> nats stream purge KV_config -f");
+    wait(&mut player, 1);
+    assert_eq!(player.world().results().count(Count::Missed), 1);
+}
+
+#[test]
+fn a_message_is_stored_twice_in_each_stream_that_holds_it_twice() {
+    let published = Published::find("playgrounds/sources.md").unwrap();
+    let mut visitor = Visitor::new(published, 0);
+    let controls = Lesson::parse(published.file, published.text).unwrap();
+    let controls = &controls.playground_controls().unwrap().all;
+    let publish = controls.iter().position(|it| it.label == "Publish in us").unwrap();
+    visitor.use_control(publish, Values::new());
+    for (name, value) in [("transform", "usa.>"), ("filter", ">")] {
+        wait(&mut visitor.player, 3);
+        let index = controls.iter().position(|it| it.name == name).unwrap();
+        visitor.use_control(index, Values::from([(name.to_owned(), value.to_owned())]));
+    }
+    wait(&mut visitor.player, 3);
+
+    let world = visitor.player.world();
+    check(world);
+    let marked = |name| {
+        let stream = world.stream(ClusterId(3), name).unwrap();
+        world.harm_in(&stream.key()).count_within(Count::StoredTwice, &(1..=u64::MAX))
+    };
+    // Both orders from us-east are twice in GLOBAL. HIGH-VALUE had two orders before it copied all five.
+    assert_eq!([marked("GLOBAL"), marked("HIGH-VALUE")], [4, 7]);
+    assert_eq!(world.results().count(Count::StoredTwice), 3);
+}

@@ -1,0 +1,276 @@
+//! The counts add up: after random controls, faults and changed limits in a playground or a demonstration,
+//! the results agree with a recount that does not use them, and the page agrees with the results.
+//!
+//! `COUNT_SEEDS=1000..2000 cargo test -p windtunnel-player the_counts_add_up_for_many -- --ignored` tries other
+//! seeds.
+
+mod checks;
+mod examples;
+mod publishes;
+mod recount;
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use windtunnel_console::console_for;
+use windtunnel_diagnosis::diagnose_source;
+use windtunnel_engine::kernel::{Machine, Rng};
+use windtunnel_engine::world::results::Count;
+use windtunnel_lesson::playground::{self, Published};
+use windtunnel_view::Pace;
+use windtunnel_view::query::flow::{Flow, FlowState};
+
+use super::past::choose;
+use super::random_controls::Visitor;
+use super::rest::random_fault;
+use super::true_picture::check_cells_and_badges;
+use super::*;
+use checks::Comparison;
+use recount::Recount;
+
+/// The most things that a visitor does.
+const MAX_ACTIONS: usize = 22;
+/// The time within which a mirror or source finds its origin again: it pauses for up to two minutes.
+const MAX_RECOVERY: Span = Span::secs(160);
+
+/// The playgrounds with mirrors or sources across slow links, which are chosen more often than the others.
+const WITH_COPIES: [&str; 2] = ["playgrounds/mirror.md", "playgrounds/sources.md"];
+/// The line with which every visit begins, and which follows the deletion of a copy.
+const ADD_COPY: &str = "stream add {stream}-COPY <--mirror|--source> {stream} <||--replicas 3|--storage memory> --defaults";
+/// Lines for a random stream, with `<alternatives|in|brackets>`. Some fail, as a publish to a mirror does.
+const STREAM_LINES: [&str; 15] = [
+    "pub -J {subject} '{text}-{{Count}}' --count <1|3|6>",
+    "pub -J {subject} '{text}-{{Count}}' --count <1|3|6>",
+    "pub -J {subject} {text} -H Nats-Msg-Id:{stream}-<1|2>",
+    "pub {subject} '{text}-{{Count}}' --count <1|4>",
+    "stream edit {stream} -f <--max-msgs <1|3>|--max-msgs-per-subject 1|--discard new --max-msgs 4>",
+    "stream edit {stream} -f --max-age <1s|5s> --dupe-window 1s",
+    "stream <purge {stream}|purge {stream}|rmm {stream} <1|2|4>|rm {stream}> -f",
+    "stream add {stream} --subjects {subject} --defaults",
+    ADD_COPY,
+    "stream rm {stream}-COPY -f",
+    r#"stream edit {stream}-COPY -f --source '{"name":"{stream}","filter_subject":"<{subject}|*.*>"}'"#,
+    "fault <crash {server} lose-disk|power-cut {server}|corrupt-message {server} {stream}>",
+    "fault <dark {region}|pause {server}|<cut|black-hole> {region} {other region}>",
+    "fault <duplicate {console}|lose-ack {console}|slow-disk {server} 500ms|crash-after-append {server}>",
+    "fault heal all",
+];
+
+/// The worlds in which the demonstrations rest, by file. Each is played when it is first needed.
+#[derive(Default)]
+struct Demonstrations(BTreeMap<String, Vec<World>>);
+
+impl Demonstrations {
+    fn stops(&mut self, file: &str) -> &[World] {
+        self.0.entry(file.to_owned()).or_insert_with(|| {
+            let mut stops = Vec::new();
+            legibility::play(file, |player| stops.push(player.world().clone()));
+            stops
+        })
+    }
+}
+
+/// A visitor whose world is counted again after each action.
+struct Visit {
+    visitor: Visitor,
+    has_controls: bool,
+    rng: Rng,
+    recount: Recount,
+    /// The counts that were not zero at some time.
+    seen: BTreeSet<Count>,
+}
+
+impl Visit {
+    /// Begins in a playground or, for every third seed, at a random stop of a demonstration.
+    fn new(seed: u64, demonstrations: &mut Demonstrations) -> Self {
+        let mut rng = Rng::new(seed).fork("lines");
+        let published = match seed % 3 {
+            1 => Published::find(WITH_COPIES[rng.below(2) as usize]).unwrap(),
+            _ => playground::ALL[rng.below(playground::ALL.len() as u64) as usize],
+        };
+        let mut visitor = Visitor::new(published, seed);
+        let has_controls = !seed.is_multiple_of(3);
+        if !has_controls {
+            let mut files = legibility::lesson_files();
+            files.retain(|file| file.starts_with("demos/"));
+            files.sort();
+            let file = &files[visitor.below(files.len())];
+            let stops = demonstrations.stops(file);
+            let stop = visitor.below(stops.len());
+            visitor.player = Player::new(stops[stop].clone());
+            visitor.log = vec![format!("stop {stop} of {file} with seed {seed}")];
+        }
+        visitor.player.dispatch(PlayerCommand::SetPace(Pace::Clock { factor: 1.0 }));
+        Self { visitor, has_controls, rng, recount: Recount::default(), seen: BTreeSet::new() }
+    }
+
+    /// Fills in a line for a random stream. An origin is chosen more often, because copies depend on it.
+    fn stream_line(&mut self, pattern: &str) -> Option<String> {
+        let world = self.visitor.player.world().clone();
+        let mut streams = world.streams();
+        streams.extend(world.sourcings().iter().filter_map(|it| it.origin(&world)));
+        let stream = streams.get(self.visitor.below(streams.len().max(1)))?;
+        let server = stream.replicas[self.visitor.below(stream.replicas.len())].server;
+        let subjects = &stream.config()?.subjects;
+        let subject =
+            subjects.first().map_or("orders.new", String::as_str).replace(['*', '>'], "a");
+        let regions = &world.topology().clusters;
+        let console = console_for(&world, stream.cluster, "cli");
+        let line = choose(pattern, &mut self.rng)
+            .replace("{stream}", stream.name)
+            .replace("{subject}", &subject)
+            .replace("{text}", &format!("line{}", self.visitor.log.len()))
+            .replace("{server}", world.name(server))
+            .replace("{region}", &world.cluster_name(server))
+            .replace("{other region}", &regions[self.visitor.below(regions.len())].name)
+            .replace("{console}", &console);
+        Some(if line.starts_with("fault") { line } else { format!("{console}> nats {line}") })
+    }
+
+    /// Returns a random line; none for a random control.
+    fn choose_line(&mut self) -> Option<String> {
+        let pattern = STREAM_LINES[self.visitor.below(STREAM_LINES.len())];
+        match self.visitor.below(8) {
+            0 => Some(random_fault(&mut self.visitor)),
+            1 | 2 if self.has_controls => None,
+            _ => self.stream_line(pattern),
+        }
+    }
+
+    /// Enters a line or uses a random control, and lets some time pass.
+    fn act(&mut self, line: Option<String>) {
+        let visitor = &mut self.visitor;
+        if let Some(line) = line {
+            visitor.player.enter(&line);
+            visitor.log.push(line);
+        } else if self.has_controls
+            && let Some((index, values)) = visitor.choose_control()
+        {
+            visitor.use_control(index, values);
+        }
+        finish_work(&mut visitor.player);
+        let pause = Span::millis([20, 300, 300, 2_000, 6_000][visitor.below(5)]);
+        visitor.log.push(format!("({pause})"));
+        visitor.player.dispatch(PlayerCommand::SeekTime(visitor.player.world().now() + pause));
+        finish_work(&mut visitor.player);
+    }
+
+    /// Checks a world, and returns its misses.
+    fn check(&mut self, world: &World) -> Result<BTreeSet<checks::Miss>, String> {
+        self.recount.read(world);
+        let comparison = Comparison::new(world, &self.recount);
+        comparison.check()?;
+        self.seen.extend(Count::ALL.into_iter().filter(|it| comparison.results.count(*it) > 0));
+        Ok(comparison.final_misses())
+    }
+
+    fn run(&mut self) -> Result<(), String> {
+        let mut world = self.visitor.player.world().clone();
+        let mut misses = self.check(&world)?;
+        for action in 0..MAX_ACTIONS - self.visitor.below(MAX_ACTIONS / 2) {
+            let needs_copy = action == 0
+                || self.visitor.log.iter().nth_back(1).is_some_and(|it| it.ends_with("-COPY -f"));
+            let line = if needs_copy { self.stream_line(ADD_COPY) } else { self.choose_line() };
+            self.act(line);
+            world = self.visitor.player.world().clone();
+            misses = self.check(&world)?;
+        }
+        check_page(&mut self.visitor.player)?;
+
+        self.visitor.log.push("heal a clone".to_owned());
+        let known_places = self.recount.places.len();
+        recover(&mut world);
+        let later_misses = self.check(&world)?;
+        for place in &self.recount.places[known_places..] {
+            if misses.contains(&(place.message, place.stream.clone())) {
+                return Err(format!("a missed message has arrived: {place:?}"));
+            }
+        }
+        if let Some(miss) = misses.difference(&later_misses).next() {
+            return Err(format!("{miss:?} is no longer missed"));
+        }
+        check_page(&mut Player::new(world))
+    }
+}
+
+/// Ends all faults, and lets time pass until all mirrors and sources have caught up, if they can.
+fn recover(world: &mut World) {
+    world.apply_input(&Input::HealAll);
+    let end = world.now() + MAX_RECOVERY;
+    let is_recovering = |flow: &Flow<'_>| {
+        !matches!(flow.state, FlowState::InStep | FlowState::Incomplete | FlowState::Orphaned)
+    };
+    loop {
+        world.run_until(world.now() + Span::secs(3));
+        if world.now() >= end || !Flow::all(world).iter().any(is_recovering) {
+            return;
+        }
+    }
+}
+
+/// Checks that the stage shows the counts of the results, and that a stream which has missed messages is
+/// nowhere called up to date.
+fn check_page(player: &mut Player) -> Result<(), String> {
+    let stage = player.view_model().stage;
+    let world = player.world().clone();
+    check_cells_and_badges(&world, &stage)?;
+    let results = world.results();
+    for copy in world.streams() {
+        let created = copy.best().unwrap().stream.created();
+        let mut misses = results.entries(Count::Missed).flat_map(|it| &it.message.missed);
+        if !misses.any(|it| it.copy == copy.key() && it.moment.at >= created) {
+            continue;
+        }
+        let entity = Entity::Stream { cluster: copy.cluster, name: copy.name.clone() };
+        let row = stage.stream_rows.iter().find(|row| row.entity == entity);
+        if format!("{row:?}").contains("up to date") {
+            return Err(format!(
+                "{} has missed messages, but is up to date on the stage",
+                copy.name
+            ));
+        }
+        let config = copy.config().unwrap();
+        let sources: Vec<_> = config.mirror.iter().chain(&config.sources).collect();
+        let is_diagnosed = sources.iter().any(|it| diagnose_source(&world, &copy, it).is_some());
+        let is_incomplete = stage.flows.iter().any(|flow| {
+            flow.state == FlowState::Incomplete
+                && matches!(&flow.entity, Entity::Flow { cluster, stream, .. }
+                    if *cluster == copy.cluster && stream == copy.name)
+        });
+        if is_incomplete && !is_diagnosed {
+            return Err(format!("{} has missed messages, but no diagnosis", copy.name));
+        }
+    }
+    Ok(())
+}
+
+/// Checks some seeds, and returns the counts that were not always zero.
+fn visit_all(seeds: Range<u64>) -> BTreeSet<Count> {
+    let mut demonstrations = Demonstrations::default();
+    let mut seen = BTreeSet::new();
+    let mut failures = Vec::new();
+    for seed in seeds {
+        let mut visit = Visit::new(seed, &mut demonstrations);
+        if let Err(why) = visit.run() {
+            failures.push(format!("{why}\n  {}", visit.visitor.log.join("; ")));
+        }
+        seen.append(&mut visit.seen);
+    }
+    assert!(failures.is_empty(), "{} failures:\n{}", failures.len(), failures.join("\n"));
+    seen
+}
+
+#[test]
+fn the_counts_add_up() {
+    assert!(visit_all(0..8).contains(&Count::Missed));
+}
+
+#[test]
+#[ignore = "a sweep: run it with --ignored"]
+fn the_counts_add_up_for_many_more_visitors() {
+    let seen = visit_all(seed_range("COUNT_SEEDS", 8..60));
+    // To agree on zero proves little.
+    for count in Count::OUTCOMES.into_iter().chain([Count::Lost, Count::Missed, Count::StoredTwice])
+    {
+        assert!(seen.contains(&count), "no visitor has seen {count:?}");
+    }
+}
