@@ -202,7 +202,7 @@ impl Server {
         // (index 0); a replicated stream has appended the message when it sends it to its followers.
         let is_stored = |effect: &Effect| matches!(effect, Effect::Note(Note::Stored { .. }));
         if index == 0 && effects.iter().any(is_stored) && cx.crash_if_armed() {
-            // The store has changed, so the trace gets all notes: also those of what the message has replaced.
+            // The store has changed, so the trace also gets the notes of what the message has replaced.
             let notes = effects.into_iter().filter_map(|effect| match effect {
                 Effect::Note(_) | Effect::Record(_) => Some(effect),
                 Effect::Within(note, _) => Some(Effect::Record(note)),

@@ -90,7 +90,8 @@ impl CopyLog {
         }
     }
 
-    /// Records which messages the origin has lost so far. Unlike a removal, a loss has no moment.
+    /// Records which messages the origin has lost so far. Unlike a removal, a loss has no moment. A lost
+    /// copy is left out, because the origin fetches it again.
     pub(super) fn read_losses(
         &mut self,
         world: &World,
@@ -102,6 +103,7 @@ impl CopyLog {
             if let Some(message) = messages.get(message)
                 && let Some(placement) = message.placement(origin, id)
                 && placement.removal.is_none()
+                && !placement.is_copy()
                 && !is_on_a_replica(world, placement, message)
             {
                 self.lost_before.insert(id, ());

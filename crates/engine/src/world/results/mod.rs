@@ -352,7 +352,7 @@ impl World {
             .filter(move |message| message.client.as_deref() == Some(self.name(app)))
     }
 
-    /// Returns the messages that are stored twice, once for each stream that has done so. Costs next to nothing.
+    /// Returns the messages that are stored twice, once for each such stream. Costs next to nothing.
     pub fn duplicates(&self) -> Vec<Duplicate> {
         let Some(record) = &self.record else { return Vec::new() };
         let mut duplicates = Vec::new();

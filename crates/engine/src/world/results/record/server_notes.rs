@@ -230,8 +230,9 @@ impl Record {
         else {
             return true;
         };
-        let placement = self.messages.get(message).and_then(|it| it.placement(stream, id));
-        placement.is_none_or(|it| it.moment >= log.since)
+        let Some(message) = self.messages.get(message) else { return true };
+        let mut places = message.placements.iter().chain(&message.earlier_placements);
+        places.any(|it| it.id == id && it.stream == *stream && it.moment >= log.since)
     }
 
     /// Records that a replica has stored a message, if it is the first to do so.

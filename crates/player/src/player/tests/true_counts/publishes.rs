@@ -48,6 +48,7 @@ struct Publish {
 struct UnsentCall {
     client: ProcId,
     op: OpId,
+    text: String,
     has_ended: bool,
 }
 
@@ -58,11 +59,17 @@ pub(super) struct Publishes {
     /// The answers on their way to clients.
     answers: BTreeMap<EventId, Message>,
     subjects: BTreeMap<StreamKey, Vec<String>>,
+    /// The servers that have created each stream since it was last deleted.
+    creators: BTreeMap<StreamKey, BTreeSet<ProcId>>,
+    /// The time of each stream's last deletion.
+    deleted: BTreeMap<StreamKey, Time>,
     ids: BTreeMap<(String, String), MessageId>,
     /// The timeout of each client's last JetStream publish.
     timeouts: BTreeMap<ProcId, Span>,
     connected: BTreeSet<ProcId>,
     unsent: Vec<UnsentCall>,
+    /// The messages whose first call has ended without a connection, and that were sent later.
+    sent_late: BTreeSet<MessageId>,
     duplicate_faults: BTreeSet<EventId>,
 }
 
@@ -77,6 +84,9 @@ impl Publishes {
         for publish in &self.all {
             let known = all.entry(publish.message).or_insert(publish.knowledge);
             *known = publish.knowledge.max(*known);
+            if self.sent_late.contains(&publish.message) {
+                *known = Knowledge::Rejected.max(*known);
+            }
         }
         all
     }
@@ -101,7 +111,15 @@ impl Publishes {
 
     pub(super) fn read_subjects(&mut self, world: &World) {
         for stream in world.streams() {
-            self.subjects.insert(stream.key(), stream.config().unwrap().subjects.clone());
+            // A server that is away still has a stream that was deleted.
+            let deleted = self.deleted.get(&stream.key()).copied();
+            let replicas = stream.replicas.iter().map(|it| it.stream);
+            let best = stream.best().map(|it| it.stream);
+            if let Some(current) =
+                best.into_iter().chain(replicas).find(|it| Some(it.created()) > deleted)
+            {
+                self.subjects.insert(stream.key(), current.config().subjects.clone());
+            }
         }
     }
 
@@ -142,9 +160,17 @@ impl Publishes {
                 self.duplicate_faults.insert(event.id);
             }
             EventKind::Note(Note::Client(note)) => self.read_note(place, note),
+            EventKind::Note(Note::Server(server::Note::StreamCreated { stream })) => {
+                let key = StreamKey { jetstream: world.jetstream_of(place), name: stream.clone() };
+                self.creators.entry(key).or_default().insert(place);
+            }
             EventKind::Note(Note::Server(server::Note::StreamDeleted { stream, .. })) => {
-                let jetstream = world.jetstream_of(place);
-                self.subjects.remove(&StreamKey { jetstream, name: stream.clone() });
+                let key = StreamKey { jetstream: world.jetstream_of(place), name: stream.clone() };
+                if self.creators.get(&key).is_some_and(|it| it.contains(&place)) {
+                    self.creators.remove(&key);
+                    self.subjects.remove(&key);
+                    self.deleted.insert(key, event.at);
+                }
                 self.ids.retain(|(name, _), _| **name != **stream);
             }
             _ => {}
@@ -167,8 +193,11 @@ impl Publishes {
                     _ => return,
                 };
                 self.timeouts.insert(client, timeout.unwrap_or(TIMEOUT));
-                if matches!(**call, Call::JsPublish { .. }) && !self.connected.contains(&client) {
-                    self.unsent.push(UnsentCall { client, op: *op, has_ended: false });
+                if let Call::JsPublish { message, .. } = &**call
+                    && !self.connected.contains(&client)
+                {
+                    let text = message.text.replace("{{Count}}", "1");
+                    self.unsent.push(UnsentCall { client, op: *op, text, has_ended: false });
                 }
             }
             client::Note::OpEnded { op, .. } => {
@@ -215,6 +244,13 @@ impl Publishes {
         if let Some(id) = frame.header("Nats-Msg-Id") {
             message =
                 *self.ids.entry((stream.unwrap_or_default(), id.to_owned())).or_insert(message);
+        }
+        let is_failed_call = |call: &UnsentCall| {
+            call.has_ended && call.client == client && call.text == frame.text()
+        };
+        if let Some(call) = self.unsent.iter().position(is_failed_call) {
+            self.unsent.remove(call);
+            self.sent_late.insert(message);
         }
         let mut knowledge = Knowledge::NoAckRequested;
         if frame.reply.is_some() {
