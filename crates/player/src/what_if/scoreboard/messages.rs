@@ -16,16 +16,15 @@ use crate::what_if::settled::SettledRun;
 /// do those of a failover, which concerns two streams.
 pub(super) fn by_stream(run: &SettledRun, count: Count) -> Readings {
     let mut parts: Vec<(StreamKey, u64)> = Vec::new();
-    if Count::HARM.contains(&count) && ![Count::Lost, Count::Missed].contains(&count) {
+    if Count::HARM.contains(&count) && count != Count::Lost {
         let harmed = run.world.harmed_streams();
         parts.extend(harmed.map(|(stream, harm)| (stream.clone(), harm.count(count))));
     } else if !Count::FAILOVER.contains(&count) {
         let mut targets = BTreeMap::new();
         for message in run.results.entries(count).map(|entry| entry.message) {
-            let stream = match (count, message.missed.first(), message.originals().next()) {
-                (Count::Missed, Some(missed), _) => Some(missed.copy.clone()),
-                (_, _, Some(place)) => Some(place.stream.clone()),
-                _ => targets
+            let stream = match message.originals().next() {
+                Some(place) => Some(place.stream.clone()),
+                None => targets
                     .entry((&message.client, &message.subject))
                     .or_insert_with(|| target(&run.world, message))
                     .clone(),
