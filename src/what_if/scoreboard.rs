@@ -65,8 +65,7 @@ fn board(player: PlayerHandle, pair: PairModel) -> AnyView {
             </button>
             {is_same.then(|| view! { <p><strong>{PairModel::NO_DIFFERENCE}</strong></p> })}
             {(!note.is_empty()).then(|| view! { <p>{note}</p> })}
-            {remark_list(player, remarks)}
-            <p class="scoreboard__small">{PairModel::ONE_RUN}</p>
+            {small_print(player, remarks)}
         </section>
     }
     .into_any()
@@ -80,18 +79,18 @@ fn subject_view(name: String) -> impl IntoView {
     view! { " "<small translate="no">{name}</small> }
 }
 
-fn remark_list(player: PlayerHandle, mut remarks: Vec<String>) -> impl IntoView {
-    let paragraphs = move |texts: Vec<String>| {
-        let paragraph =
-            |text| view! { <p class="scoreboard__small">{named_phrase(player, text)}</p> };
-        texts.into_iter().map(paragraph).collect_view()
-    };
+/// Returns the remarks, and the last line.
+fn small_print(player: PlayerHandle, mut remarks: Vec<String>) -> impl IntoView {
     let more = remarks.split_off(remarks.len().min(MAX_UNFOLDED_REMARKS));
+    let paragraph =
+        move |text| view! { <p class="scoreboard__small">{named_phrase(player, text)}</p> };
     view! {
-        {paragraphs(remarks)}
+        {(!remarks.is_empty()).then(|| paragraph(remarks.join(" ")))}
         {(!more.is_empty()).then(|| {
             let summary = format!("{} more", more.len());
-            view! { <details><summary class="scoreboard__small">{summary}</summary>{paragraphs(more)}</details> }
+            let more = more.into_iter().map(paragraph).collect_view();
+            view! { <details><summary class="scoreboard__small">{summary}</summary>{more}</details> }
         })}
+        <p class="scoreboard__small">{PairModel::ONE_RUN}</p>
     }
 }

@@ -10,7 +10,8 @@ use windtunnel_view::text::caption::describe_input;
 use super::settled::SettledRun;
 
 /// The sentence for all actions that have followed a role to another process.
-const MOVED: &str = "Some actions apply to other servers or apps, which have the same roles here.";
+const MOVED: &str =
+    "Some actions hit other servers or apps, because those have the same roles in this run.";
 
 /// Returns the sentence about the first stream or consumer that the server refuses.
 pub(super) fn refusal(remarks: &[Remark]) -> Option<String> {

@@ -2,10 +2,12 @@
 
 use std::sync::Arc;
 
+use windtunnel_engine::world::StreamView;
 use windtunnel_engine::world::results::{ConsumerLog, Deliveries};
 use windtunnel_view::base::format::grouped;
 
 use super::reading::{Readings, Subject, Value, sums};
+use super::unfinished::unacked;
 use crate::what_if::settled::SettledRun;
 
 /// Returns the number of messages that the clients of each consumer have finished.
@@ -26,21 +28,31 @@ pub(super) fn done(run: &SettledRun) -> Readings {
     readings
 }
 
-/// Returns the number of redelivered messages, and the most redeliveries of one if that is more than one.
+/// Returns the number of redelivered messages, with the most deliveries of one if those are more than two.
 pub(super) fn redelivered(run: &SettledRun) -> Readings {
-    read_logs(run, |log| {
+    read_logs(run, |stream, log| {
         let messages = count_in(log, |deliveries| deliveries.count > 1);
-        match log.deliveries_from(0).map(|(_, it)| it.count.saturating_sub(1)).max() {
-            Some(most @ 2..) => {
-                Value::Text(format!("{} (up to {} times)", messages.format(), grouped(most)))
+        // As on the stage, a delivery counts before it has left the server.
+        let view = run.world.consumer(stream.cluster, stream.name, &log.name);
+        let pending = view.iter().flat_map(unacked);
+        match log.deliveries_from(0).map(|(_, it)| it.count).chain(pending).max() {
+            Some(most @ 3..) => {
+                Value::Text(format!("{} (delivered up to {}×)", messages.format(), grouped(most)))
             }
             _ => messages,
         }
     })
 }
 
+pub(super) fn crashes(run: &SettledRun) -> Readings {
+    let apps = run.world.clients().filter_map(|(.., client)| client.app());
+    sums(apps.map(|app| (Subject::Run, app.counters().crashes)))
+}
+
 pub(super) fn terminated(run: &SettledRun) -> Readings {
-    read_logs(run, |log| count_in(log, |deliveries| deliveries.end.is_some_and(|end| end.is_term)))
+    read_logs(run, |_, log| {
+        count_in(log, |deliveries| deliveries.end.is_some_and(|end| end.is_term))
+    })
 }
 
 /// Counts the messages of a consumer whose deliveries are wanted.
@@ -50,12 +62,12 @@ fn count_in(log: &ConsumerLog, is_wanted: impl Fn(&Deliveries) -> bool) -> Value
 }
 
 /// Returns a value for each consumer.
-fn read_logs(run: &SettledRun, value: impl Fn(&ConsumerLog) -> Value) -> Readings {
+fn read_logs(run: &SettledRun, value: impl Fn(&StreamView<'_>, &ConsumerLog) -> Value) -> Readings {
     let mut readings = Readings::new();
-    for stream in run.world.streams().iter().map(|stream| stream.key()) {
-        for log in run.world.consumer_logs(&stream) {
+    for stream in &run.world.streams() {
+        for log in run.world.consumer_logs(&stream.key()) {
             let name = Arc::clone(&log.name);
-            readings.insert(Subject::Consumer { stream: stream.clone(), name }, value(log));
+            readings.insert(Subject::Consumer { stream: stream.key(), name }, value(stream, log));
         }
     }
     readings

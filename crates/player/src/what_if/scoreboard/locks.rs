@@ -66,7 +66,7 @@ pub(super) fn takeovers(run: &SettledRun) -> Readings {
         Some(length) => {
             Value::Time(Measured { length, resolution: WAIT_RESOLUTION, is_open: false, at: None })
         }
-        None => Value::Text("not in this run".to_owned()),
+        None => Value::Text("no takeover".to_owned()),
     })
 }
 

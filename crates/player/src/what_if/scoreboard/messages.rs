@@ -47,7 +47,7 @@ pub(super) fn unanswered(run: &SettledRun) -> Readings {
     for (subject, value) in &mut readings {
         if let Value::Count(count @ 1..) = *value {
             let stored = stored.get(subject).unwrap_or(&Value::Count(0)).format();
-            *value = Value::Text(format!("{} ({stored} stored)", grouped(count)));
+            *value = Value::Text(format!("{} ({stored} stored anyway)", grouped(count)));
         }
     }
     readings

@@ -62,6 +62,11 @@ impl Subject {
 }
 
 impl Measured {
+    /// Returns whether two outages were those of different apps.
+    fn hits_other_app(&self, other: &Self) -> bool {
+        matches!((&self.at, &other.at), (Some(Subject::App(a)), Some(Subject::App(b))) if a != b)
+    }
+
     /// Returns whether it is certainly and noticeably longer than another time.
     fn exceeds(&self, other: &Self) -> bool {
         let least = self.resolution.0.max(self.length.0 / 10);
@@ -79,7 +84,7 @@ impl Value {
     /// Returns whether someone could tell it from another value.
     pub(super) fn differs_from(&self, other: &Self) -> bool {
         match (self, other) {
-            (Self::Time(a), Self::Time(b)) => a.exceeds(b) || b.exceeds(a),
+            (Self::Time(a), Self::Time(b)) => a.exceeds(b) || b.exceeds(a) || a.hits_other_app(b),
             // The counts say that there was nothing to measure.
             (Self::Time(_), Self::Missing) | (Self::Missing, Self::Time(_)) => false,
             _ => self != other && !(self.is_zero() && other.is_zero()),

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use windtunnel_engine::kernel::Span;
-use windtunnel_engine::world::results::{Count, Downtime, PublishOutcome, StreamKey};
+use windtunnel_engine::world::results::{Count, Downtime, StreamKey};
 
 use super::reading::{Measured, Readings, Subject, Value, flags};
 use crate::what_if::settled::SettledRun;
@@ -62,13 +62,13 @@ pub(super) fn until_given_up(run: &SettledRun) -> Readings {
     reading(longest, WAIT_RESOLUTION, run.has_forgotten_messages())
 }
 
-/// Returns the median time from a publish until its publisher had an answer or gave up, without the setup. A
-/// mean would mostly tell how many publishes a fault has hit.
+/// Returns the median time from a publish to its ack, without the setup and without retries. A mean would
+/// mostly tell how many publishes a fault has hit.
 pub(super) fn usual_publish(run: &SettledRun) -> Readings {
-    let ended = run
+    let acked = run
         .messages()
-        .filter(|it| it.outcome != PublishOutcome::Sent && it.published.at >= run.results.start);
-    let mut times: Vec<Span> = ended.map(|it| it.answered.at.since(it.published.at)).collect();
+        .filter(|it| it.is_acknowledged() && it.tries == 1 && it.published.at >= run.results.start);
+    let mut times: Vec<Span> = acked.map(|it| it.answered.at.since(it.published.at)).collect();
     times.sort_unstable();
     let median = times.get(times.len().saturating_sub(1) / 2).copied();
     reading(median, PUBLISH_RESOLUTION, false)

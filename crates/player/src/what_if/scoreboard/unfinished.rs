@@ -113,7 +113,7 @@ fn count_unacked(run: &SettledRun, is_wanted: impl Fn(u64) -> bool) -> Readings 
 }
 
 /// Returns the number of deliveries of each message whose ack a consumer still expects.
-fn unacked(view: &ConsumerView<'_>) -> Vec<u64> {
+pub(super) fn unacked(view: &ConsumerView<'_>) -> Vec<u64> {
     let Some(consumer) = view.best().map(|best| best.consumer) else { return Vec::new() };
     // The consumer of a mirror or source gets reports, not acks.
     if consumer.config().ack_policy == AckPolicy::FlowControl {

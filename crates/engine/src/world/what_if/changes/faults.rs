@@ -79,8 +79,9 @@ pub static FAULT_VICTIM: ChangeKind = ChangeKind {
         "all servers",
     ],
     label: |value| format!("with the fault on {value}"),
-    note: "If a majority of the replicas lose data and elect one of them, acknowledged messages can be \
-        lost. Who is elected is a matter of chance, so one run without a loss proves nothing.",
+    note: "If one of three replicas loses data, the other two normally restore it. If two lose data, the \
+        election decides whether acknowledged messages are lost, so another run can lose them even if \
+        this one does not.",
     scope: Scope::Run { subject, visit: set_victim },
 };
 

@@ -28,9 +28,9 @@ pub static REPLICAS: ChangeKind = ChangeKind {
     value_type: ValueType::Replicas,
     ready: &["R1", "R2", "R3", "R5"],
     label: |value| format!("with {value}"),
-    note: "A stream needs a majority of its replicas: R1 and R2 stop when one is down, R3 when two are, \
-        and R5 when three are. More replicas cost storage and traffic. The length of an election is a \
-        matter of chance.",
+    note: "A stream works only for the apps that reach a majority of its replicas: R3 can spare one, R5 \
+        two, R1 and R2 none. More replicas cost storage and traffic, and do not help if all fail \
+        together. An election takes a random time.",
     scope: field("num_replicas", ALL_STREAMS, 1),
 };
 
@@ -42,7 +42,7 @@ pub static STORAGE: ChangeKind = ChangeKind {
     ready: &["file", "memory"],
     label: |value| format!("with {value} storage"),
     note: "Memory storage is faster on a real server, but a replica loses its messages whenever its \
-        server stops.",
+        server stops. It gets them back only from another replica, or a mirror from its origin.",
     scope: field("storage", ALL_STREAMS, 0),
 };
 
@@ -53,8 +53,8 @@ pub static RETENTION: ChangeKind = ChangeKind {
     value_type: ValueType::Choice(&["limits", "interest", "workqueue"]),
     ready: &["limits", "interest", "workqueue"],
     label: |value| format!("with {value} retention"),
-    note: "Interest and work queue retention remove a message once its consumers have acknowledged it. \
-        That frees space, but no later consumer can read the message.",
+    note: "Interest and work queue retention remove a message once its consumers have acknowledged it, \
+        so no later consumer can read it. The stream's limits still remove messages too.",
     scope: field("retention", &[Stream], 0),
 };
 
@@ -139,8 +139,8 @@ pub static MAX_AGE: ChangeKind = ChangeKind {
             format!("with an age limit of {value}")
         }
     },
-    note: "The stream removes a message at this age, even if a consumer, mirror or source still needs \
-        it. A run that ends sooner does not show that.",
+    note: "With an age limit, the stream removes a message even if a consumer, mirror or source still \
+        needs it. A run that ends before that age does not show this.",
     scope: field("max_age", &[Stream], 0),
 };
 
@@ -188,8 +188,9 @@ pub static TTL: ChangeKind = ChangeKind {
     label: |value| {
         if value == NONE { "without a TTL".to_owned() } else { format!("with a TTL of {value}") }
     },
-    note: "Everything expires this long after it was written, which can be after the end of the run. A \
-        lock with a short TTL is taken over sooner, but can expire while its owner is still working.",
+    note: "Without a TTL, nothing ever expires, so the lock of a dead owner is never free again. A short \
+        TTL frees it sooner, but can expire while its owner is still working. A run can end before the \
+        TTL does.",
     scope: field("max_age", &[Bucket, ObjectStore], 0),
 };
 
@@ -228,8 +229,9 @@ pub static ACK_POLICY: ChangeKind = ChangeKind {
     value_type: ValueType::Choice(&["none", "all", "explicit"]),
     ready: &["explicit", "all", "none"],
     label: |value| format!("with the ack policy {value}"),
-    note: "With none, nothing is delivered again, so the message of a worker that dies is never \
-        processed. With all, an ack also covers every earlier message, finished or not.",
+    note: "With the policy none, nothing is delivered again, so the message of a worker that dies is \
+        never processed. With the policy all, an ack also covers every earlier message, finished or \
+        not.",
     scope: field("ack_policy", &[Consumer], 0),
 };
 
@@ -258,8 +260,9 @@ pub static MAX_DELIVER: ChangeKind = ChangeKind {
             format!("with max_deliver {value}")
         }
     },
-    note: "A low limit stops a poison message sooner, but also gives up on a message that another \
-        delivery would have got done, as after a worker's crash.",
+    note: "Without a limit, a message that always fails is delivered forever, and keeps a worker busy. A \
+        low limit ends that, but also gives up on a message that another delivery would have got done, \
+        as after a crash.",
     scope: field("max_deliver", &[Consumer], 0),
 };
 
