@@ -2,6 +2,7 @@
 
 use windtunnel_engine::kernel::Time;
 use windtunnel_engine::nats::api::{Refusal, StreamSource};
+use windtunnel_engine::world::results::StreamKey;
 use windtunnel_engine::world::{MessageRef, MessageStatus, Obstacle, StreamView, World};
 
 use crate::cause::outage::OutageCause;
@@ -38,6 +39,9 @@ impl AtCopy<'_> {
                 ),
                 _ => format!("Before the start position: the {reader} begins after it."),
             },
+            MessageStatus::Missed(_) if self.has_lost_copy() => {
+                format!("Missed permanently: the {reader} lost its copy in a fault, and cannot get another.")
+            }
             MessageStatus::Missed(why) => missed(world.past(), message, why, reader, "copied"),
             MessageStatus::Waiting(_) if message.removal.is_some() => {
                 "Not copied, and the origin no longer contains it. It can only arrive if it is already on \
@@ -71,6 +75,19 @@ impl AtCopy<'_> {
             | MessageStatus::Delivered
             | MessageStatus::Done => "Copied.".to_owned(),
         }
+    }
+
+    /// Returns whether the stream had a copy of the message, and has lost it.
+    fn has_lost_copy(&self) -> bool {
+        let Self { world, message, copy, source } = *self;
+        let Some(best) = copy.best() else { return false };
+        let Some(jetstream) = world.origin_jetstream(copy.cluster, source) else { return false };
+        let origin = StreamKey { jetstream, name: source.name.as_str().into() };
+        let Some(tracked) = world.tracked_as(&origin, message.id) else { return false };
+        tracked.placements_in(copy).any(|place| {
+            let stored = best.stream.store().get(place.id.seq);
+            place.removal.is_none() && stored.is_none_or(|it| it.id() != place.id)
+        })
     }
 
     /// Returns the sentence about the removal of the copy with this sequence, after a space.

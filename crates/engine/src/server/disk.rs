@@ -166,6 +166,17 @@ impl Disk {
 }
 
 impl Server {
+    /// Returns whether a message for the mirror or a source of a stream waits in this server: for the disk,
+    /// or because its origin is here too.
+    pub(crate) fn has_queued_copies(&self, stream: &str) -> bool {
+        let for_disk = self.disk.writes.iter().filter_map(|(_, write)| match write {
+            Write::Message(target, _) => Some(target),
+            Write::Incoming(..) | Write::Outgoing(..) => None,
+        });
+        let mut targets = self.deliveries.later.iter().map(|(target, _)| target).chain(for_disk);
+        targets.any(|target| matches!(target, Target::Sourcing(name, _) if **name == *stream))
+    }
+
     /// Handles a write that is done. `None` stands for one that [`Disk::put`] has queued, and does nothing.
     pub(super) fn written(&mut self, cx: &mut Context<'_>, write: Option<Write>) {
         match write {

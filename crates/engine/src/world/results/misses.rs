@@ -47,6 +47,8 @@ struct Due {
 #[derive(Debug, Clone, Default)]
 pub(super) struct Misses {
     due: BTreeMap<Flow, Due>,
+    /// The sequences that are due again when the servers of the copy have handled their queues.
+    queued: BTreeMap<Flow, RangeInclusiveSet<u64>>,
     transit: Transit,
     /// The term of the last entries that each server has appended to each log.
     terms: Arc<BTreeMap<(ProcId, Arc<str>), u64>>,
@@ -174,7 +176,11 @@ impl Misses {
         for delivery in self.transit.remove_handled(world) {
             self.read_delivery_end(logs, &delivery);
         }
+        for (flow, seqs) in self.queued.extract_if(.., |flow, _| !flow.has_queued_copies(world)) {
+            self.due.entry(flow).or_default().seqs.extend(seqs);
+        }
         for (flow, mut due) in std::mem::take(&mut self.due) {
+            let has_queued_copies = flow.has_queued_copies(world);
             let origin_created = logs.get(&flow.origin).map_or(Time::ZERO, |log| log.created);
             let Some(log) = logs.get_mut(&flow.copy).filter(|log| log.deletion.is_none()) else {
                 continue;
@@ -186,7 +192,14 @@ impl Misses {
                 let position = copy.position(own, origin_created);
                 due.advance(copy, position);
             }
-            let judge = Judge { world, placements, transit: &self.transit, copy: &flow.copy, log };
+            let judge = Judge {
+                world,
+                placements,
+                transit: &self.transit,
+                has_queued_copies,
+                copy: &flow.copy,
+                log,
+            };
             let mut lacking = RangeInclusiveSet::new();
             for seqs in due.seqs.iter() {
                 let stored = placements.after(&flow.origin, seqs.start().saturating_sub(1));
@@ -202,7 +215,19 @@ impl Misses {
                 }
                 copy.lacking.extend(lacking.iter().cloned());
             }
+            if has_queued_copies {
+                self.queued.entry(flow).or_default().extend(lacking);
+            }
         }
+    }
+}
+
+impl Flow {
+    fn has_queued_copies(&self, world: &World) -> bool {
+        world.servers().any(|(id, _, server)| {
+            server.has_queued_copies(&self.copy.name)
+                && world.jetstream_of(id) == self.copy.jetstream
+        })
     }
 }
 
@@ -229,6 +254,8 @@ struct Judge<'a> {
     world: &'a World,
     placements: &'a Placements,
     transit: &'a Transit,
+    /// True if deliveries wait in a server of the copy. Any message that it has not passed may be among them.
+    has_queued_copies: bool,
     copy: &'a StreamKey,
     log: &'a StreamLog,
 }
@@ -300,7 +327,8 @@ impl Judge<'_> {
             && !(was_missed && removal.is_some() && self.leader_lacks(placement));
         let is_carried =
             log.consumer.as_ref().is_some_and(|it| self.transit.carries(&origin.name, *id, it));
-        if !has_passed && (is_in_origin || is_carried) {
+        let may_be_queued = self.has_queued_copies && !was_missed;
+        if !has_passed && (is_in_origin || is_carried || may_be_queued) {
             return None;
         }
         if self.is_in_log(log, placement) || self.is_fetched_again(placement, message) {

@@ -1,12 +1,13 @@
 //! Publishes and their answers, as a client sees them on the wire: decides which message a publish belongs
 //! to, and what its publisher knows.
 
+use std::cell::LazyCell;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::jetstream::cow::CowMap;
 use crate::jetstream::stream::{MSG_ID, parse_fast_batch_reply};
-use crate::kernel::{EventId, ProcId, Span, Time};
+use crate::kernel::{EventId, ProcId, ProcState, Span, Time};
 use crate::nats::api::PubAck;
 use crate::nats::{Message, NO_RESPONDERS, Subject};
 use crate::world::World;
@@ -115,6 +116,12 @@ fn message_id(message: &Message) -> Option<&str> {
 fn content_digest(message: &Message, payload: u64) -> u64 {
     let headers = message.headers.as_ref().map_or(&[][..], |headers| headers.block());
     digest(&[message.subject.as_bytes(), headers, &payload.to_le_bytes()])
+}
+
+/// Returns whether a frozen server or a blocked link may hold frames back.
+fn are_frames_held(world: &World) -> bool {
+    world.servers().any(|(id, state, _)| state == ProcState::Paused || world.sim().has_backlog(id))
+        || world.sim().links().any(|(_, link)| link.blocked.contains(&true))
 }
 
 impl Publishes {
@@ -411,14 +418,21 @@ impl Publishes {
         &mut self,
         messages: &mut Messages,
         placements: &mut Placements,
-        now: HistoryPoint,
+        world: &World,
     ) {
+        let now = HistoryPoint::now(world);
+        let are_frames_held = LazyCell::new(|| are_frames_held(world));
         while let Some((&(at, event), _)) =
             self.deadlines.first().filter(|((at, _), _)| *at <= now.at)
         {
             let Some(correlation) = self.deadlines.remove(&(at, event)) else { break };
             let key = (correlation, event);
             let Some(attempt) = self.attempts.get(&key) else { continue };
+            // A stream may still store a plain publish, and that must not look like another message.
+            if matches!(key.0, Correlation::Payload(_)) && *are_frames_held {
+                self.deadlines.insert((now.at + ACK_TIMEOUT, event), key.0);
+                continue;
+            }
             // A client that sends the chunks of an object at once waits as long as acks keep coming.
             let last_ack = self.last_acks.get(&attempt.client);
             let last_ack =
@@ -494,7 +508,10 @@ impl Publishes {
 
     /// Forgets the message IDs of a deleted stream: in a new one of the same name, they are new messages.
     pub(super) fn on_stream_deleted(&mut self, stream: &str) {
-        self.ids.remove(stream);
+        // The IDs are kept by name, which a deleted mirror can share with its origin.
+        if !self.subjects.is_taken_by(stream) {
+            self.ids.remove(stream);
+        }
     }
 
     /// Forgets the publishes of messages that are forgotten.

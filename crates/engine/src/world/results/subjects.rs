@@ -41,6 +41,11 @@ impl Subjects {
         self.current.contains_key(stream)
     }
 
+    /// Returns whether a stream of this name takes publishes, in any JetStream.
+    pub(super) fn is_taken_by(&self, name: &str) -> bool {
+        self.current.iter().any(|(key, config)| *key.name == *name && !config.subjects.is_empty())
+    }
+
     /// Returns the name of the stream that a JetStream publish is meant for: the one that takes its subject,
     /// or else one that took it. It is empty if there is none.
     pub(super) fn meant_stream(&self, jetstream: JetStreamId, subject: &str) -> Arc<str> {

@@ -161,7 +161,9 @@ impl Statements {
             // A reader can go back after a reset or a fault, and so can the stream after a fault.
             let is_back = message.removal.is_some()
                 && view.best().unwrap().stream.store().get(message.id.seq).is_some();
-            if !is_final || is_back {
+            // A copy that has gone back can miss at once what it had copied.
+            let has_lost_copy = line.text.contains("lost its copy");
+            if !is_final || is_back || has_lost_copy {
                 self.statuses.remove(&key);
                 continue;
             }

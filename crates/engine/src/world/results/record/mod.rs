@@ -115,7 +115,7 @@ impl Record {
 
     /// Reads the events since the last call.
     pub(in crate::world) fn read(&mut self, world: &World) {
-        self.publishes.time_out(&mut self.messages, &mut self.placements, HistoryPoint::now(world));
+        self.publishes.time_out(&mut self.messages, &mut self.placements, world);
         let trace = world.sim().trace();
         let first = EventId(std::mem::replace(&mut self.next, trace.len()));
         self.step_start = first.0;

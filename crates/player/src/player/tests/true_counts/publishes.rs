@@ -171,7 +171,9 @@ impl Publishes {
                     self.subjects.remove(&key);
                     self.deleted.insert(key, event.at);
                 }
-                self.ids.retain(|(name, _), _| **name != **stream);
+                if !self.subjects.iter().any(|(key, own)| key.name == *stream && !own.is_empty()) {
+                    self.ids.retain(|(name, _), _| **name != **stream);
+                }
             }
             _ => {}
         }

@@ -6,7 +6,7 @@ use windtunnel_engine::jetstream::raft::EntryData;
 use windtunnel_engine::jetstream::sourcing::parse_source_header;
 use windtunnel_engine::jetstream::store::StoredId;
 use windtunnel_engine::jetstream::stream::{Publication, StreamCommand};
-use windtunnel_engine::kernel::{EventId, ProcState};
+use windtunnel_engine::kernel::{EventId, ProcState, Span};
 use windtunnel_engine::nats::api::{Limit, StreamSource};
 use windtunnel_engine::nats::{Delivery, Message};
 use windtunnel_engine::server::{self, GroupEntry, Removal, SourcingNote};
@@ -85,7 +85,7 @@ impl Place {
             .any(|replica| self.is_in(replica) || unapplied(replica).iter().any(is_it))
     }
 
-    /// Returns whether a link, a frozen server or the log of a copy may have it.
+    /// Returns whether a link, a frozen server, or the log or the slow disk of a copy may have it.
     pub(super) fn may_be_on_its_way(&self, world: &World, copy: &StreamView<'_>) -> bool {
         let is_carried = |(sent, _): &(EventId, _)| {
             let EventKind::Sent { frame, .. } = &world.sim().trace().get(*sent).unwrap().kind
@@ -95,9 +95,12 @@ impl Place {
             let delivery = frame.message().and_then(Delivery::from_message);
             delivery.is_some_and(|it| it.stream_seq == self.id.seq && it.stored == self.id.at)
         };
+        let has_slow_disk =
+            |it: &Replica<'_>| world.server(it.server).unwrap().disk_latency() > Span::ZERO;
         let mut logged = copy.replicas.iter().flat_map(unapplied);
         logged.any(|it| it.message.payload == self.content.payload)
             || world.servers().any(|(_, state, _)| state == ProcState::Paused)
+            || copy.replicas.iter().any(has_slow_disk)
             || world.sim().in_flight().iter().any(is_carried)
     }
 }
