@@ -85,5 +85,5 @@ test("a presented lesson compares its whole story, and folds the rows after the 
   // The sixth says that there is no damage.
   await expect(rows).toHaveCount(6);
   await page.getByRole("button", { name: /more difference/ }).click();
-  await expect(rows).not.toHaveCount(6);
+  await expect(rows.nth(6)).toBeVisible();
 });

@@ -47,7 +47,7 @@ struct Due {
 #[derive(Debug, Clone, Default)]
 pub(super) struct Misses {
     due: BTreeMap<Flow, Due>,
-    /// The sequences that are due again when the servers of the copy have handled their queues.
+    /// The sequences that are due again when the servers have handled their queues.
     queued: BTreeMap<Flow, RangeInclusiveSet<u64>>,
     transit: Transit,
     /// The term of the last entries that each server has appended to each log.
@@ -223,10 +223,16 @@ impl Misses {
 }
 
 impl Flow {
+    /// Returns whether messages for the copy may wait inside a server: in a queue of one that has the copy,
+    /// or in the backlog of a frozen replica of the origin, which delivers them before it learns of their
+    /// removal.
     fn has_queued_copies(&self, world: &World) -> bool {
         world.servers().any(|(id, _, server)| {
-            server.has_queued_copies(&self.copy.name)
-                && world.jetstream_of(id) == self.copy.jetstream
+            let is_in = |stream: &StreamKey| world.jetstream_of(id) == stream.jetstream;
+            let is_frozen_origin =
+                world.sim().has_backlog(id) && server.stream(&self.origin.name).is_some();
+            (is_frozen_origin && is_in(&self.origin))
+                || (server.has_queued_copies(&self.copy.name) && is_in(&self.copy))
         })
     }
 }
@@ -254,7 +260,7 @@ struct Judge<'a> {
     world: &'a World,
     placements: &'a Placements,
     transit: &'a Transit,
-    /// True if deliveries wait in a server of the copy. Any message that it has not passed may be among them.
+    /// True if messages for the copy wait inside a server. Any that it has not passed may be among them.
     has_queued_copies: bool,
     copy: &'a StreamKey,
     log: &'a StreamLog,

@@ -265,6 +265,11 @@ fn the_counts_add_up() {
 }
 
 #[test]
+fn a_message_in_the_backlog_of_a_frozen_replica_is_not_missed() {
+    visit_all(3621..3622);
+}
+
+#[test]
 #[ignore = "a sweep: run it with --ignored"]
 fn the_counts_add_up_for_many_more_visitors() {
     let seen = visit_all(seed_range("COUNT_SEEDS", 8..60));
