@@ -153,7 +153,7 @@ fn a_presented_lesson_compares_its_whole_story_from_its_first_slide() {
     assert!(!page.player.is_preparing_talk());
     page.choose("R1");
     let [(_, original), _] = page.what_if.results().unwrap();
-    assert!(original.longest(Downtime::NoLeader) > Span::secs(12), "the outage of the last step");
+    assert!(original.longest(Downtime::FailedPublishes) > Span::secs(12), "the last outage");
 }
 
 #[test]
