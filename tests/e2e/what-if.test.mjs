@@ -44,7 +44,9 @@ test("two clicks compare a demonstration with R1; a key switches, and a reload k
   await expect(page.getByText("is about to publish an order").first()).toBeVisible();
 });
 
-test("a wrong value says what would be right, and an unsaved action in the changed run is announced", async ({ page }) => {
+test("a wrong value says what would be right, and an unsaved action in the changed run is announced", async ({
+  page,
+}) => {
   await openWhatIf(page, "power-cut");
   await button(page, "Other settings").click();
   const field = page.getByRole("textbox", { name: "Latency: another value" });

@@ -36,8 +36,8 @@ pub(super) fn by_stream(run: &SettledRun, count: Count) -> Readings {
     let unknown = run.results.count(count).saturating_sub(known);
     let parts = parts.into_iter().map(|(stream, number)| (Subject::Stream(stream), number));
     let readings = sums(parts.chain([(Subject::Run, unknown)]));
-    let is_answer = matches!(count, Count::Acknowledged | Count::Rejected);
-    if is_answer { without_locks(run, readings) } else { readings }
+    let is_routine = matches!(count, Count::Acknowledged | Count::Rejected | Count::StillOpen);
+    if is_routine { without_locks(run, readings) } else { readings }
 }
 
 /// Returns the unanswered messages, with the number of those that were stored anyway.
