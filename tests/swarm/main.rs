@@ -66,7 +66,7 @@ const REGRESSION_SEEDS: &[u64] = &[718, 71, 95, 1_225_058, 1_233_467, 830_301];
 const UNRESTRAINED_SEEDS: u64 = 50;
 
 /// The seeds with unrestrained faults that once found a defect.
-const UNRESTRAINED_REGRESSION_SEEDS: &[u64] = &[];
+const UNRESTRAINED_REGRESSION_SEEDS: &[u64] = &[940_161];
 
 fn begin(seed: u64) -> Storm {
     Storm::new(Plan::random(seed))

@@ -219,8 +219,10 @@ impl Statuses<'_> {
         }
         // A copy that was lost in a crash, or was in an earlier stream of this name, will be made again.
         let is_valid_copy = |copy: &&Placement| {
+            let is_removed =
+                copy.removal.as_ref().is_some_and(|it| it.cause != RemovalCause::StreamDeleted);
             store.get(copy.id.seq).is_some_and(|it| it.id() == copy.id)
-                || (copy.removal.is_some() && stream_log.is_some_and(|it| copy.moment >= it.since))
+                || (is_removed && stream_log.is_some_and(|it| copy.moment >= it.since))
         };
         // A publisher's retries are tracked as one message, but each try is copied or missed on its own.
         let is_retried = tracked.is_some_and(|it| {

@@ -85,7 +85,7 @@ impl Place {
             .any(|replica| self.is_in(replica) || unapplied(replica).iter().any(is_it))
     }
 
-    /// Returns whether a link, a frozen server, or the log or the slow disk of a copy may have it.
+    /// Returns whether a link, a frozen server, or the log, the queue or the slow disk of a copy may have it.
     pub(super) fn may_be_on_its_way(&self, world: &World, copy: &StreamView<'_>) -> bool {
         let is_carried = |(sent, _): &(EventId, _)| {
             let EventKind::Sent { frame, .. } = &world.sim().trace().get(*sent).unwrap().kind
@@ -97,9 +97,12 @@ impl Place {
         };
         let has_slow_disk =
             |it: &Replica<'_>| world.server(it.server).unwrap().disk_latency() > Span::ZERO;
+        // Within a server, a message takes 10 µs from its origin to a copy.
+        let is_queued = world.now().since(self.id.at) < Span::micros(10);
         let mut logged = copy.replicas.iter().flat_map(unapplied);
         logged.any(|it| it.message.payload == self.content.payload)
             || world.servers().any(|(_, state, _)| state == ProcState::Paused)
+            || is_queued
             || copy.replicas.iter().any(has_slow_disk)
             || world.sim().in_flight().iter().any(is_carried)
     }
