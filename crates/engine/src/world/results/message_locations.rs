@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use crate::jetstream::raft::EntryData;
 use crate::jetstream::store::StoredId;
-use crate::jetstream::stream::{Publication, Stream};
+use crate::jetstream::stream::{Publication, Stream, StreamCommand};
 use crate::kernel::{ProcId, ProcState, Time};
 use crate::server::{GroupEntry, GroupRaft, HostedStream};
 use crate::world::{ClusterId, JetStreamId, Replica, StreamView, World};
@@ -225,13 +225,18 @@ fn unapplied(replica: &Replica<'_>) -> BTreeSet<(Time, u64)> {
         .collect()
 }
 
-/// Returns the messages in a Raft log that are not applied yet, the newest entry first.
-pub(super) fn unapplied_publications(raft: &GroupRaft) -> impl Iterator<Item = &Publication> {
+/// Returns the commands in the Raft log of a stream that are not applied yet, the newest first.
+pub(super) fn unapplied_commands(raft: &GroupRaft) -> impl Iterator<Item = &StreamCommand> {
     let indices = (raft.applied() + 1..=raft.last_index()).rev();
-    indices.filter_map(|index| raft.entry(index)).flat_map(|entry| match &entry.data {
-        EntryData::Normal(GroupEntry::Stream(command)) => command.publications(),
-        _ => &[],
+    indices.filter_map(|index| match &raft.entry(index)?.data {
+        EntryData::Normal(GroupEntry::Stream(command)) => Some(&**command),
+        _ => None,
     })
+}
+
+/// Returns the messages in those commands.
+fn unapplied_publications(raft: &GroupRaft) -> impl Iterator<Item = &Publication> {
+    unapplied_commands(raft).flat_map(StreamCommand::publications)
 }
 
 /// Returns the replicas of a stream, including those on servers that are down.

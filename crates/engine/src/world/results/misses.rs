@@ -11,13 +11,14 @@ use std::sync::Arc;
 use rangemap::RangeInclusiveSet;
 
 use crate::jetstream::sourcing::{parse_source_header, source_id};
-use crate::jetstream::stream::Publication;
-use crate::kernel::{ProcId, Time};
+use crate::jetstream::store::StoredId;
+use crate::jetstream::stream::{Publication, StreamCommand};
+use crate::kernel::{ProcId, ProcState, Time};
 use crate::nats::Delivery;
 use crate::server::Note as ServerNote;
 use crate::world::{Event, EventKind, Note, World};
 
-use super::message_locations::{is_on_a_replica, replicas, unapplied_publications};
+use super::message_locations::{is_on_a_replica, replicas, unapplied_commands};
 use super::messages::{MessageId, Messages, StreamKey};
 use super::placements::Placements;
 use super::stream_logs::StreamLogs;
@@ -72,10 +73,11 @@ impl Misses {
         let is_upheaval = match &event.kind {
             EventKind::Sent { frame, to, .. } => {
                 if world.server(*to).is_some()
+                    && world.sim().state(*to) != Some(ProcState::Down)
                     && world.server(event.place).is_some()
                     && let Some(delivery) = frame.message().and_then(Delivery::from_message)
                 {
-                    self.transit.add(event.id, delivery);
+                    self.transit.add(event.id, *to, delivery);
                 }
                 false
             }
@@ -89,9 +91,13 @@ impl Misses {
                 }
                 false
             }
-            EventKind::Crashed { .. } | EventKind::Started | EventKind::Removed => {
+            EventKind::Crashed { .. } | EventKind::Removed => {
+                for delivery in self.transit.remove_for(event.place) {
+                    self.read_delivery_end(logs, &delivery);
+                }
                 world.server(event.place).is_some()
             }
+            EventKind::Started => world.server(event.place).is_some(),
             // The first entries of a term can replace others in the log.
             EventKind::Note(Note::Server(ServerNote::Appended { group, term, .. })) => {
                 let key = (event.place, Arc::clone(group));
@@ -382,8 +388,12 @@ impl Judge<'_> {
         };
         replicas(self.world, self.copy).any(|hosted| {
             let Some((_, member)) = &hosted.group else { return false };
-            unapplied_publications(&member.raft)
-                .any(|it| if log.is_mirror { it.at == placement.id.at } else { is_sourced(it) })
+            unapplied_commands(&member.raft).any(|command| match command {
+                StreamCommand::Copy { publication, seq } => {
+                    StoredId { seq: *seq, at: publication.at } == placement.id
+                }
+                _ => !log.is_mirror && command.publications().iter().any(is_sourced),
+            })
         })
     }
 }

@@ -12,16 +12,16 @@ use crate::world::World;
 pub(super) struct Transit {
     /// Each by its message, and the event that sent it.
     deliveries: CowMap<(StoredId, EventId), Delivery>,
-    /// The message of each such event.
-    messages: CowMap<EventId, StoredId>,
+    /// The message and the receiver of each such event.
+    messages: CowMap<EventId, (StoredId, ProcId)>,
     /// Those that have arrived, but that their server may not have handled yet.
     arrived: CowMap<(ProcId, EventId), ()>,
 }
 
 impl Transit {
-    pub(super) fn add(&mut self, sent: EventId, delivery: Delivery) {
+    pub(super) fn add(&mut self, sent: EventId, to: ProcId, delivery: Delivery) {
         let id = StoredId { seq: delivery.stream_seq, at: delivery.stored };
-        self.messages.insert(sent, id);
+        self.messages.insert(sent, (id, to));
         self.deliveries.insert((id, sent), delivery);
     }
 
@@ -34,8 +34,15 @@ impl Transit {
 
     /// Removes the delivery that an event has sent, if it has sent one.
     pub(super) fn remove(&mut self, sent: EventId) -> Option<Delivery> {
-        let id = self.messages.remove(&sent)?;
+        let (id, _) = self.messages.remove(&sent)?;
         self.deliveries.remove(&(id, sent))
+    }
+
+    /// Removes the deliveries to a server that has gone down. They are lost, although they are still on a link.
+    pub(super) fn remove_for(&mut self, server: ProcId) -> Vec<Delivery> {
+        let to_server = self.messages.iter().filter(|(_, (_, to))| *to == server);
+        let events: Vec<EventId> = to_server.map(|(sent, _)| *sent).collect();
+        events.into_iter().filter_map(|sent| self.remove(sent)).collect()
     }
 
     /// Removes the deliveries that their servers have handled, or lost in a crash.

@@ -270,6 +270,16 @@ fn a_message_in_the_backlog_of_a_frozen_replica_is_not_missed() {
 }
 
 #[test]
+fn a_message_is_missed_although_it_is_on_a_link_to_a_dead_server() {
+    visit_all(30_497..30_498);
+}
+
+#[test]
+fn a_message_is_missed_although_the_mirror_has_another_of_the_same_instant() {
+    visit_all(30_748..30_749);
+}
+
+#[test]
 #[ignore = "a sweep: run it with --ignored"]
 fn the_counts_add_up_for_many_more_visitors() {
     let seen = visit_all(seed_range("COUNT_SEEDS", 8..60));
