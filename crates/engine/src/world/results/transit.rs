@@ -38,7 +38,7 @@ impl Transit {
         self.deliveries.remove(&(id, sent))
     }
 
-    /// Removes the deliveries to a server that has gone down. They are lost, although they are still on a link.
+    /// Removes the deliveries to a server that has gone down. They are lost, although still on a link.
     pub(super) fn remove_for(&mut self, server: ProcId) -> Vec<Delivery> {
         let to_server = self.messages.iter().filter(|(_, (_, to))| *to == server);
         let events: Vec<EventId> = to_server.map(|(sent, _)| *sent).collect();
