@@ -31,10 +31,13 @@ test("an app is added, set up, killed and removed in the inspector", async ({ pa
     await expect(settings.getByRole("alert").getByText("10%")).toBeVisible();
     await expect(exact).toHaveValue("12%");
     await drawn(page);
-    const error = await settings.getByRole("alert").boundingBox();
-    const { y, height } = await exact.boundingBox();
-    expect(error.y).toBeGreaterThanOrEqual(y + height - 1);
-    expect(error.y).toBeLessThan(y + height + 30);
+    // In one frame, because the world plays on, and a diagnosis above both can come or go.
+    const gap = await settings.getByRole("alert").evaluate((error) => {
+      const field = document.getElementById("setting-crash-value");
+      return error.getBoundingClientRect().top - field.getBoundingClientRect().bottom;
+    });
+    expect(gap).toBeGreaterThanOrEqual(-1);
+    expect(gap).toBeLessThan(30);
   });
 
   await test.step("it is killed, restarted and switched off", async () => {
