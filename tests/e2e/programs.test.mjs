@@ -96,6 +96,8 @@ async function checksumInFirefox(page, address, language, text) {
   await page.click('.program .pri[aria-disabled="false"]');
   await page.waitForSelector('[data-testid="program-state"]::-p-text(has finished)');
   await page.waitForSelector('[data-testid="playback"]:not([data-busy])');
+  // The world goes on for a moment after the program has finished, and its checksum with it.
+  await page.waitForSelector("html:not([data-animating])");
   await page.click(".playback__menu > summary");
   const line = await page.waitForSelector('[data-testid="status"]');
   return await line.evaluate((element) => element.textContent.match(/checksum (\w+)/)[1]);
