@@ -52,7 +52,7 @@ pub struct PairModel {
     pub is_same: bool,
     /// The sentences about what else had to change, and about actions that failed or no longer apply.
     pub remarks: Vec<String>,
-    /// What the changed setting trades; empty if it has no cost.
+    /// The note on the trade-off of the changed setting; empty if it has no cost.
     pub note: &'static str,
 }
 

@@ -44,7 +44,7 @@ struct Due {
     is_all_lacking: bool,
 }
 
-/// What is needed to find the misses.
+/// The state of the search for missed messages.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Misses {
     due: BTreeMap<Flow, Due>,

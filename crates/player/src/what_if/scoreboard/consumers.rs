@@ -28,7 +28,7 @@ pub(super) fn done(run: &SettledRun) -> Readings {
     readings
 }
 
-/// Returns the number of redelivered messages, with the most deliveries of one if those are more than two.
+/// Returns the number of redelivered messages, and the highest delivery count if that exceeds two.
 pub(super) fn redelivered(run: &SettledRun) -> Readings {
     read_logs(run, |stream, log| {
         let messages = count_in(log, |deliveries| deliveries.count > 1);

@@ -37,7 +37,7 @@ pub struct Scoreboard {
 /// A row of the scoreboard.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ScoreRow {
-    /// What it measures: "Stored twice".
+    /// The name of the measure: "Stored twice".
     pub label: &'static str,
     /// The stream, consumer or app that it is about, unless that is clear: "ORDERS in eu-west".
     pub subject: Option<String>,

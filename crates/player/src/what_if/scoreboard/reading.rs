@@ -1,4 +1,4 @@
-//! What a row reads from one run: a value for each stream, consumer or app that it is about.
+//! The readings of a row in one run: a value for each stream, consumer or app that it is about.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;

@@ -9,9 +9,9 @@ use crate::what_if::settled::SettledRun;
 /// The kinds of rows that are shown by different rules.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Group {
-    /// What is stopped or unfinished at the end. Shown even if it is equal, unless it is zero.
+    /// Stopped or unfinished work at the end. Shown even if it is equal, unless it is zero.
     Unfinished,
-    /// What cannot be undone. Shown like [`Self::Unfinished`], and in red.
+    /// Lost, missed or repeated work. Shown like [`Self::Unfinished`], and in red.
     Damage,
     /// Shown only if the runs differ.
     Other,

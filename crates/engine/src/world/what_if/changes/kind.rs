@@ -17,7 +17,7 @@ pub struct ChangeKind {
     pub(super) ready: &'static [&'static str],
     /// Returns the name of a run, given its value in words: "with R1".
     pub(super) label: fn(&str) -> String,
-    /// What the setting trades, which one run may not show; empty if it has no cost. It must be true of every
+    /// The setting's trade-off, which one run may not show; empty if it has no cost. It must be true of every
     /// run and every value.
     pub note: &'static str,
     pub(super) scope: Scope,
