@@ -28,7 +28,7 @@ pub static REPLICAS: ChangeKind = ChangeKind {
     value_type: ValueType::Replicas,
     ready: &["R1", "R2", "R3", "R5"],
     label: |value| format!("with {value}"),
-    note: "A stream works only for the apps that reach a majority of its replicas: R3 can spare one, R5 \
+    note: "A stream acknowledges a publish only with a majority of its replicas: R3 can spare one, R5 \
         two, R1 and R2 none. More replicas cost storage and traffic, and do not help if all fail \
         together. An election takes a random time.",
     scope: field("num_replicas", ALL_STREAMS, 1),
