@@ -95,7 +95,7 @@ try {
   };
 
   await pass(600);
-  for (const name of ["Publish", "Fetch the next", "Ack"]) {
+  for (const name of ["Publish", "Fetch next", "Ack"]) {
     await button(page, name).dispatchEvent("click");
     await pass(2400);
   }

@@ -37,8 +37,8 @@ test("a challenge fails, shows its harm, and is solved with its controls", { tag
 
   await slide(page, "Ack wait", "ArrowRight", 2);
   await expect(result(page)).toHaveText("Before your last action, 2 of 5 passed");
-  await slide(page, "Most deliveries", "ArrowLeft", 1);
-  await slide(page, "Most orders without", "ArrowLeft", 1);
+  await slide(page, "Max deliver", "ArrowLeft", 1);
+  await slide(page, "Max ack pending", "ArrowLeft", 1);
   // Another day, in another tab.
   await page.goto("guide-limits.html");
   await page.evaluate(() => sessionStorage.clear());
@@ -78,7 +78,7 @@ test("homework outlives a change of its prose, and the learner hears if more has
   };
   const frame = await begin();
   await slide(frame, "Replicas", "ArrowRight", 2);
-  await slide(frame, "Most orders", "ArrowRight", 1);
+  await slide(frame, "Max messages", "ArrowRight", 1);
 
   pages["/homework.md"] = HOMEWORK.replace("Keep four orders", "Store four orders").replace(
     "```controls",

@@ -87,7 +87,7 @@ test("playgrounds answer their controls: a put, a wrong key, and a crashed worke
   await test.step("work queue: it runs by itself, and a crashed worker's task comes again", async () => {
     await tab(page, "Work queue").click();
     await isPlaying(page);
-    await slide(page, "Time for a task", "End");
+    await slide(page, "Processing time", "End");
     await slide(page, "Ack wait", "End");
     await expect(answer(page)).toHaveText("→ done");
     await expect(page.locator(".stage__svg")).toContainText(/Working,\s1\d\ss\sleft/);
@@ -106,7 +106,7 @@ test("radio buttons, files, sliders and switches act on their playgrounds, and f
   await test.step("streams: a radio button gives a value to a button, and a lane is selected", async () => {
     await reach(page, radio(page, "all"));
     await page.keyboard.press("ArrowRight");
-    await press(page, "Create it anew");
+    await press(page, "Recreate");
     await expect(lane(page, "audit")).toHaveAccessibleName(/message 1: filtered out; message 2: done/);
     await lane(page, "audit").click();
     await expect(inspector(page)).toContainText("orders.paid");
@@ -167,11 +167,11 @@ test("after a call, each playground has all controls in view, and axe accepts it
   await page.setViewportSize(LAPTOP);
   await open(page, "playground-streams.html");
   for (const [name, control] of [
-    ["Streams", "Create it anew"],
+    ["Streams", "Recreate"],
     ["Objects", "Put"],
     ["Work queue", "Add a task"],
     ["Mirror", "Publish an order"],
-    ["Sources", "in asia"],
+    ["Sources", "In Asia"],
   ]) {
     await test.step(name, async () => {
       // In this window, the last tabs are in the menu.

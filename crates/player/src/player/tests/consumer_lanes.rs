@@ -43,7 +43,7 @@ fn the_pointer_is_at_the_message_that_the_next_fetch_gets() {
     let app = player.world().process("your-app").unwrap();
     let mut pointers = Vec::new();
     for label in
-        ["Fetch the next", "Fetch the next", "Nak", "Nak", "Fetch the next", "Fetch the next"]
+        ["Fetch next", "Fetch next", "Nak", "Nak", "Fetch next", "Fetch next"]
     {
         let next = lane(&mut player, "billing").next;
         press(&mut player, label, &[]);
@@ -66,7 +66,7 @@ fn a_delivery_goes_from_its_message_through_the_lane_and_its_ack_returns_to_the_
     let card = stage.apps.iter().find(|app| app.name.text == "your-app").unwrap().rect.grow(30.0);
     let is_in = |rect: Rect, at: &Point| rect.contains(&Rect::around(*at, 0.0));
 
-    let delivery = track(&mut player, "Fetch the next", Class::Deliver);
+    let delivery = track(&mut player, "Fetch next", Class::Deliver);
     assert!(is_in(cell, &delivery[0]) && is_in(card, delivery.last().unwrap()), "{delivery:?}");
     assert!(delivery.iter().any(|at| is_in(mark, at)), "{delivery:?}");
     let ack = track(&mut player, "Ack", Class::Ack);

@@ -112,7 +112,7 @@ fn presses_do_not_wait_for_each_other() {
 #[test]
 fn a_countdown_runs_evenly_and_can_be_skipped() {
     let mut player = open("key-value");
-    press(&mut player, "Values expire after (TTL)", &[("ttl", "1m")]);
+    press(&mut player, "TTL", &[("ttl", "1m")]);
     let began = player.world().now();
     watch_seconds(&mut player, 5);
     assert_eq!(player.world().now().since(began), Span::secs(5));
@@ -125,7 +125,7 @@ fn a_countdown_runs_evenly_and_can_be_skipped() {
 #[test]
 fn the_time_for_a_task_applies_to_all_workers_and_to_a_new_one() {
     let mut player = open("work-queue");
-    press(&mut player, "Time for a task", &[("work", "1s")]);
+    press(&mut player, "Processing time", &[("work", "1s")]);
     press(&mut player, "Add a worker", &[]);
     let apps = player.world().clients().filter_map(|(.., client)| client.app());
     let times: Vec<String> =
@@ -144,7 +144,7 @@ fn with_reduced_motion_the_queue_waits_for_the_user() {
 #[test]
 fn an_error_is_shown_at_its_control_which_keeps_its_value() {
     let mut player = open("sources");
-    let label = "New subject for us-east orders";
+    let label = "Subject transform (US)";
     outcome(&mut player, label, &[("transform", "america.*")]);
     let refusal = controls(&mut player).refusal.clone().unwrap();
     assert_eq!(refusal.control, Some(index_of(&mut player, label)));

@@ -120,7 +120,7 @@ fn a_message_is_stored_twice_in_each_stream_that_holds_it_twice() {
     let mut visitor = Visitor::new(published, 0);
     let controls = Lesson::parse(published.file, published.text).unwrap();
     let controls = &controls.playground_controls().unwrap().all;
-    let publish = controls.iter().position(|it| it.label == "Publish in us").unwrap();
+    let publish = controls.iter().position(|it| it.label == "Publish in the US").unwrap();
     visitor.use_control(publish, Values::new());
     for (name, value) in [("transform", "usa.>"), ("filter", ">")] {
         wait(&mut visitor.player, 3);
