@@ -153,7 +153,7 @@ test("radio buttons, files, sliders and switches act on their playgrounds, and f
 
   await test.step("sources: the server's error stands at its field", async () => {
     await tab(page, "Sources").click();
-    const name = "New subject for us-east orders subject_transforms";
+    const name = "Subject transform (US) subject_transforms";
     await expect(field(page, name)).toHaveValue("us.orders.>");
     await write(page, name, "usa.*");
     await expect(field(page, name)).toHaveAccessibleDescription(/invalid subject/);

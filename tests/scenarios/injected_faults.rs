@@ -196,5 +196,5 @@ fn a_cluster_stands_for_its_servers_and_healing_everything_mends_everything() {
     let stream = Some(name("T"));
     let win = WIN.for_stream(name("c/n1"), stream);
     let why = cluster.world.check(&win).unwrap_err().to_string();
-    assert_eq!(why, "there is no replicated stream \"T\" in c; there are S");
+    assert_eq!(why, "there is no replicated stream \"T\" in c");
 }

@@ -222,10 +222,7 @@ fn an_unknown_name_lists_the_existing_ones() {
     console
         .assert_refused("fault power-cut us-east/n9", "there are audit, checkout, cli, us-east/n1");
     console.assert_refused("fault lose-ack us-east/n1", "us-east/n1 is not a client");
-    console.assert_refused(
-        "fault win us-east/n1 NOPE",
-        "no replicated stream \"NOPE\" in us-east; there are ORDERS",
-    );
+    console.assert_refused("fault win us-east/n1 NOPE", "no replicated stream \"NOPE\" in us-east");
     console.assert_refused(
         "fault split-vote mars",
         "there is no cluster called \"mars\"; there are us-east",

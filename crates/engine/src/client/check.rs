@@ -18,7 +18,7 @@ const MAX_MESSAGE_BYTES: u64 = 8 << 20;
 pub(super) fn check(call: &Call) -> Result<(), InvalidCall> {
     call.domain().iter().try_for_each(|domain| check_name("domain", domain))?;
     if call.timeout() == Span::ZERO {
-        return Err("a request needs a timeout of more than nothing".into());
+        return Err("a request needs a timeout greater than zero".into());
     }
     match call {
         Call::Publish { message, count } | Call::JsPublish { message, count, .. } => {
@@ -30,7 +30,7 @@ pub(super) fn check(call: &Call) -> Result<(), InvalidCall> {
             check_count("publish", *count)?;
             check_total_size(message, *count)?;
             if from.checked_add(*count).is_none() {
-                return Err(format!("messages are counted up to {}, not further", u32::MAX).into());
+                return Err(format!("message numbers cannot exceed {}", u32::MAX).into());
             }
             check_publish_subject(&message.subject)
         }
@@ -67,7 +67,7 @@ pub(super) fn check(call: &Call) -> Result<(), InvalidCall> {
             filters.iter().try_for_each(|filter| check_subscribe_subject(filter))
         }
         Call::Answer { message, .. } => match message {
-            Some(0) => Err("messages are counted from 1; there is no message 0".into()),
+            Some(0) => Err("messages are numbered from 1; there is no message 0".into()),
             _ => Ok(()),
         },
         Call::Kv(op) => op.check(),
@@ -102,8 +102,8 @@ pub(super) fn check_name(what: &str, name: &str) -> Result<(), InvalidCall> {
     let is_forbidden = |c: char| c.is_whitespace() || matches!(c, '.' | '*' | '>' | '/' | '\\');
     if name.is_empty() || name.contains(is_forbidden) {
         return Err(InvalidCall::with_rule(
-            format!("{name:?} is no {what} name"),
-            "it has no spaces, dots, *, > or slashes",
+            format!("{name:?} is not a valid {what} name"),
+            "it cannot contain spaces, dots, *, > or slashes",
         ));
     }
     Ok(())
@@ -111,7 +111,7 @@ pub(super) fn check_name(what: &str, name: &str) -> Result<(), InvalidCall> {
 
 fn check_directory_name(name: &str) -> Result<(), InvalidCall> {
     if name.is_empty() || name.contains(char::is_control) {
-        return Err(format!("{name:?} is no name of a directory").into());
+        return Err(format!("{name:?} is not a valid directory name").into());
     }
     Ok(())
 }
@@ -149,8 +149,7 @@ fn check_message_size(bytes: u64) -> Result<(), InvalidCall> {
         return Ok(());
     }
     let found = bytes.div_ceil(1 << 20);
-    Err(format!("a message can have at most {} MiB, not {found} MiB", MAX_MESSAGE_BYTES >> 20)
-        .into())
+    Err(format!("a message can be at most {} MiB, not {found} MiB", MAX_MESSAGE_BYTES >> 20).into())
 }
 
 fn check_publish_subject(subject: &str) -> Result<(), InvalidCall> {

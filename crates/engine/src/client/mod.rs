@@ -208,9 +208,9 @@ impl OpRecord {
                 || format!("operation {id} received {total} messages; there is no {number}"),
             )?;
         let reply = message.reply.as_ref().filter(|reply| reply.starts_with("$JS.ACK."));
-        reply
-            .cloned()
-            .ok_or_else(|| format!("message {number} of operation {id} came from no consumer"))
+        reply.cloned().ok_or_else(|| {
+            format!("message {number} of operation {id} did not come from a consumer")
+        })
     }
 }
 

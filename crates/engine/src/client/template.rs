@@ -69,7 +69,7 @@ fn replace(word: &str, values: &Values<'_>, rng: &mut Rng) -> Result<String, Str
     let name = parts.next().unwrap_or_default();
     let arguments: Vec<&str> = parts.collect();
     let number = |text: &str| {
-        text.parse::<u64>().map_err(|_| format!("{{{{{word}}}}}: {text:?} is no number"))
+        text.parse::<u64>().map_err(|_| format!("{{{{{word}}}}}: {text:?} is not a number"))
     };
     match (name, arguments.as_slice()) {
         ("Count", []) => Ok(values.count.to_string()),
@@ -79,7 +79,7 @@ fn replace(word: &str, values: &Values<'_>, rng: &mut Rng) -> Result<String, Str
             Ok(arguments[turn as usize].to_owned())
         }
         ("Round", [round_len]) => match number(round_len)? {
-            0 => Err(format!("{{{{{word}}}}}: a round has at least one message")),
+            0 => Err(format!("{{{{{word}}}}}: a round needs at least one message")),
             round_len => Ok((values.count.saturating_sub(1) / round_len + 1).to_string()),
         },
         ("Random", [low, high]) => {
@@ -91,9 +91,8 @@ fn replace(word: &str, values: &Values<'_>, rng: &mut Rng) -> Result<String, Str
             Ok((low + rng.below((high - low).saturating_add(1))).to_string())
         }
         _ => Err(format!(
-            "{{{{{word}}}}} means nothing; there are {{{{Count}}}}, {{{{Cycle a b c}}}}, \
-             {{{{Round 3}}}}, \
-             {{{{Random 1 9}}}} and {{{{Name}}}}"
+            "{{{{{word}}}}} is not a placeholder; choose from {{{{Count}}}}, {{{{Cycle a b c}}}}, \
+             {{{{Round 3}}}}, {{{{Random 1 9}}}} and {{{{Name}}}}"
         )),
     }
 }

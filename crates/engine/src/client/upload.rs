@@ -36,7 +36,7 @@ impl Upload {
     /// The text says which limit it exceeds.
     pub(super) fn check(&self) -> Result<(), String> {
         if self.content.size() > MAX_SIZE {
-            return Err(format!("an upload can have at most {} MiB", MAX_SIZE >> 20));
+            return Err(format!("an upload can be at most {} MiB", MAX_SIZE >> 20));
         }
         let pieces = self.pieces();
         if pieces > u64::from(MAX_COUNT) {

@@ -18,9 +18,9 @@ use crate::kernel::{ProcId, ProcState};
 use super::{Input, NodeInput, World};
 
 /// The message with which a program ends if a new worker replies differently than the previous one did.
-const NOT_REPEATABLE: &str = "It was run again up to this moment, and behaved differently than before. \
-     Perhaps it was recorded with another version of this page. Or it uses a clock or random numbers that \
-     the simulation does not control, or a file that is now missing.";
+const NOT_REPEATABLE: &str = "It behaved differently when it was replayed. It may have been recorded \
+     with another version of this page, or it may use a clock or random numbers that the simulation does \
+     not control, or a file that is now missing.";
 /// The maximum number of characters of a worker's error that are shown.
 const MAX_ERROR_CHARS: usize = 500;
 
@@ -108,8 +108,8 @@ impl Worker {
     fn why_not_repeatable(&self) -> String {
         match &self.library_change {
             Some(LibraryChange { recorded, current }) => format!(
-                "It was recorded with {recorded}. It was run again up to this moment with {current}, and \
-                 behaved differently than before."
+                "It was recorded with {recorded} and behaved differently when it was replayed with \
+                 {current}."
             ),
             None => NOT_REPEATABLE.to_owned(),
         }

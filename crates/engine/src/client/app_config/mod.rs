@@ -114,14 +114,16 @@ impl Behaviour {
     pub const fn summary(&self) -> &'static str {
         match self {
             Self::Publisher(_) => "Publishes messages at a regular interval",
-            Self::Worker(_) => "Receives messages from a consumer, processes and acknowledges them",
-            Self::Subscriber(_) => "Subscribes to a subject, or reads a stream",
+            Self::Worker(_) => {
+                "Receives messages from a consumer, then processes and acknowledges them"
+            }
+            Self::Subscriber(_) => "Subscribes to a subject or reads a stream",
             Self::Kv(app) => match app.job {
-                Job::Config => "Watches keys of a bucket, and receives every change",
+                Job::Config => "Watches keys in a bucket and receives every change",
                 Job::Service => {
                     "Renews its key regularly, so that the key expires if the app stops"
                 }
-                Job::Elector => "Competes with other electors for a key, to become their leader",
+                Job::Elector => "Competes with other electors for a key to become the leader",
                 Job::Counter => "Reads a number from a key, adds 1, and writes the result",
             },
         }

@@ -90,11 +90,11 @@ impl Publisher {
             ));
         }
         if self.every < Self::MIN_INTERVAL {
-            return Err(format!("use at least {} between two messages", Self::MIN_INTERVAL));
+            return Err(format!("use at least {} between messages", Self::MIN_INTERVAL));
         }
         if self.size > Self::MAX_SIZE {
             return Err(format!(
-                "a payload can have at most {} bytes, not {}",
+                "a payload can be at most {} bytes, not {}",
                 Self::MAX_SIZE,
                 self.size
             ));
@@ -102,7 +102,7 @@ impl Publisher {
         let bytes_per_second = u128::from(self.size) * 1_000_000_000 / u128::from(self.every.0);
         if bytes_per_second > u128::from(Self::MAX_RATE) {
             return Err(format!(
-                "that would be {} MiB a second; at most {} MiB are possible here",
+                "that would be {} MiB per second; the limit here is {} MiB",
                 bytes_per_second >> 20,
                 Self::MAX_RATE >> 20
             ));

@@ -128,7 +128,7 @@ impl Value for Ratio {
     }
 
     fn read(text: &str) -> Result<Self, String> {
-        let invalid = || format!("{text:?} is not a chance. Examples: 10%, 2.5%, 1/3");
+        let invalid = || format!("{text:?} is not a probability. Examples: 10%, 2.5%, 1/3");
         if let Some((n, of)) = text.split_once('/') {
             let number = |text: &str| text.trim().parse::<u32>().map_err(|_| invalid());
             let ratio = Self { numerator: number(n)?, denominator: number(of)? };

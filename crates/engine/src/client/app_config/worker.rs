@@ -112,13 +112,13 @@ impl Worker {
         }
         for (what, number) in [("batch", self.batch), ("max-in-flight", self.max_in_hand)] {
             if !(1..=Self::MAX_IN_HAND).contains(&number) {
-                return Err(format!("{what} is 1 to {}, not {number}", Self::MAX_IN_HAND));
+                return Err(format!("{what} must be 1 to {}, not {number}", Self::MAX_IN_HAND));
             }
         }
         for (what, ratio) in [("crash", self.crash), ("nak", self.nak), ("term", self.term)] {
             if ratio.numerator > ratio.denominator {
                 return Err(format!(
-                    "{what} is a chance: {} of {} is more than 100%",
+                    "{what} is a probability: {} of {} is more than 100%",
                     ratio.numerator, ratio.denominator
                 ));
             }

@@ -313,7 +313,7 @@ pub(in crate::client) fn check_go_only_options(
 ) -> Result<(), String> {
     match only_go.iter().find(|(_, given)| *given && dialect == Dialect::Python) {
         Some((name, _)) => Err(format!(
-            "unexpected keyword argument '{name}'; Go's client knows it, and so does the console"
+            "unexpected keyword argument '{name}'; the Go client and the console support it"
         )),
         None => Ok(()),
     }

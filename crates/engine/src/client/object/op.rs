@@ -141,17 +141,17 @@ impl Op {
                 Err("name is required".to_owned())
             }
             OpKind::Put if self.chunk_size() == 0 => {
-                Err("a chunk has at least one byte, not 0".to_owned())
+                Err("a chunk must be at least one byte".to_owned())
             }
             OpKind::Put
                 if self.content.as_ref().is_some_and(|content| content.size() > MAX_SIZE) =>
             {
                 let max_mib = MAX_SIZE >> 20;
-                Err(format!("an object may have {max_mib} MiB here, not more"))
+                Err(format!("objects are limited to {max_mib} MiB here"))
             }
             OpKind::Link => match &self.link {
                 Some(link) => name::check_bucket(&link.bucket),
-                None => Err("a link stands for an object or a bucket; say which".to_owned()),
+                None => Err("a link must point to an object or a bucket".to_owned()),
             },
             _ => Ok(()),
         }

@@ -17,7 +17,7 @@ use super::Input;
 #[expect(missing_docs, reason = "the messages explain the fields")]
 pub enum InputError {
     /// A process that does not exist.
-    #[error("there is no {what} called {name:?}; there are {known}")]
+    #[error("there is no {what} called {name:?}; available: {known}")]
     Unknown {
         /// The kind of thing that was looked for.
         what: &'static str,
@@ -36,7 +36,7 @@ pub enum InputError {
     #[error("{0} does only what its code says; choose its code and region in the Program tab")]
     IsProgram(String),
     /// A link from a process to itself.
-    #[error("a link connects two different processes, not {0} with itself")]
+    #[error("a link cannot connect {0} to itself")]
     SameEnds(String),
     /// A new client or topology that is not possible.
     #[error(transparent)]
@@ -51,7 +51,7 @@ pub enum InputError {
     #[error("{0}")]
     Number(String),
     /// A clock that would go back to a time before the simulation began.
-    #[error("the clock of {name} can go back by at most {max}: that is when the simulation began")]
+    #[error("{name}'s clock can go back by at most {max}: that is when the simulation began")]
     TooEarly {
         /// The server.
         name: String,
@@ -59,15 +59,10 @@ pub enum InputError {
         max: Span,
     },
     /// A stream that does not exist in the cluster, or is not replicated.
-    #[error("there is no replicated stream {stream:?} in {cluster}; there are {known}")]
-    NoStream {
-        stream: String,
-        cluster: String,
-        /// The streams that exist.
-        known: String,
-    },
+    #[error("there is no replicated stream {stream:?} in {cluster}")]
+    NoStream { stream: String, cluster: String },
     /// A server without anything on its disk that could be damaged.
-    #[error("there is no {what} on the disk of {name}")]
+    #[error("there is no {what} on {name}'s disk")]
     NotOnDisk {
         /// The kind of thing that was to be damaged.
         what: &'static str,
@@ -170,14 +165,12 @@ impl World {
         let at = self.find_cluster(cluster)?;
         if let Some(stream) = stream {
             let streams = self.streams();
-            let replicated =
-                || streams.iter().filter(|view| view.cluster == at && view.group.is_some());
-            if !replicated().any(|view| **view.name == *stream) {
-                let known: Vec<&str> = replicated().map(|view| &**view.name).collect();
-                let known = if known.is_empty() { "none".to_owned() } else { known.join(", ") };
+            let mut replicated =
+                streams.iter().filter(|view| view.cluster == at && view.group.is_some());
+            if !replicated.any(|view| **view.name == *stream) {
                 let stream = stream.to_owned();
                 let cluster = cluster.to_owned();
-                return Err(InputError::NoStream { stream, cluster, known });
+                return Err(InputError::NoStream { stream, cluster });
             }
         }
         Ok(self.processes_of(at).collect())

@@ -114,18 +114,16 @@ impl Count {
                 name: "published",
                 label: "Published",
                 state: "published",
-                meaning: "Messages for a stream, bucket or object store. Retries are not counted: a \
-                    publish is a retry if it has the ID of an earlier one, or if the same app repeats \
-                    one that got no answer or no responders, with equal subject, headers and payload. \
-                    Each is acknowledged, rejected, unanswered, still open, or sent without asking for \
-                    an ack.",
+                meaning: "Messages sent to a stream, bucket or object store, not counting retries. A \
+                    publish is a retry if it reuses a message ID, or if the same app resends an \
+                    identical message after getting no answer or no responders.",
                 moment: |message| message.client.is_some().then_some(message.published),
             },
             Self::Acknowledged => Row {
                 name: "acknowledged",
                 label: "Acknowledged publishes",
                 state: "acknowledged",
-                meaning: "The publisher got an ack, at once or after a retry.",
+                meaning: "The publisher got an ack, either on the first attempt or after a retry.",
                 moment: |message| message.is_acknowledged().then_some(message.answered),
             },
             Self::Rejected => Row {
@@ -151,7 +149,7 @@ impl Count {
                 name: "still-open",
                 label: "Still open",
                 state: "still open",
-                meaning: "The publisher is waiting for a connection, or for the answer to its first try.",
+                meaning: "The publisher is waiting for a connection or for a reply to its first attempt.",
                 moment: |message| {
                     (message.has_no_outcome() && message.asks_for_ack).then_some(message.published)
                 },
@@ -195,16 +193,16 @@ impl Count {
                 name: "removed-unread",
                 label: "Removed unread",
                 state: "removed unread",
-                meaning: "A limit, a purge or a delete removed the message, although a durable consumer \
-                    was still to get it. Buckets and object stores do not count.",
+                meaning: "A limit, a purge or a delete removed the message before a durable consumer \
+                    could deliver it. Buckets and object stores do not count.",
                 moment: |message| {
                     Some(message.unread_placements().next()?.removal.as_ref()?.moment)
                 },
             },
             Self::Undone => Row {
                 name: "removed-but-not-done",
-                label: "Removed but not done",
-                state: "removed but not done",
+                label: "Removed unprocessed",
+                state: "removed unprocessed",
                 meaning: "A work queue removed the task, but no worker that received it has acknowledged \
                     or terminated it.",
                 moment: |message| Some(message.undone_placement()?.removal.as_ref()?.moment),
@@ -226,35 +224,34 @@ impl Count {
             },
             Self::DeliveredAgain => Row {
                 name: "delivered-again",
-                label: "Delivered again",
-                state: "delivered again",
-                meaning: "A consumer received no ack for the message, and delivered the message again.",
+                label: "Redelivered",
+                state: "redelivered",
+                meaning: "A consumer received no ack for the message and delivered it again.",
                 moment: |message| message.redelivered,
             },
             Self::DoneTwice => Row {
                 name: "done-twice",
-                label: "Done twice",
-                state: "done twice",
-                meaning: "The workers of one consumer, or of its successor with the same name, finished the \
-                    message twice. They sent two acks, or a built-in worker died between its work and \
-                    its ack. The replay of an acknowledged message after you delete the consumer does \
-                    not count.",
+                label: "Processed twice",
+                state: "processed twice",
+                meaning: "The workers of one consumer, or of its successor with the same name, processed \
+                    the message twice. They sent two acks, or a built-in worker crashed after processing \
+                    it but before sending the ack. Replaying an acknowledged message after you delete \
+                    the consumer does not count.",
                 moment: |message| Some(message.second_finish()?.moment),
             },
             Self::GivenUp => Row {
                 name: "given-up",
-                label: "Given up",
-                state: "given up",
-                meaning: "The message has reached a consumer's max_deliver, and no worker of that consumer \
-                    has finished it.",
+                label: "Reached max deliver",
+                state: "reached max deliver",
+                meaning: "The message has reached a consumer's max_deliver, and none of that consumer's \
+                    workers has finished it.",
                 moment: |message| Some(message.unfinished_give_ups().next()?.moment),
             },
             Self::LostUpdates => Row {
                 name: "updates-lost",
                 label: "Updates lost",
                 state: "overwritten",
-                meaning: "Another app read the key before this put, and then overwrote the value of this \
-                    put.",
+                meaning: "Another app read the key before this put and then overwrote the new value.",
                 moment: |message| message.overwritten,
             },
             Self::LeftBehind => Row {
@@ -279,7 +276,7 @@ impl Count {
                 name: "repeated-by-workers",
                 label: "Repeated by workers",
                 state: "repeated",
-                meaning: "Workers finished the message in one stream, and again with their new consumer.",
+                meaning: "Workers processed the message in one stream and again with their new consumer.",
                 moment: TrackedMessage::repeated_finish,
             },
             Self::Skipped => Row {

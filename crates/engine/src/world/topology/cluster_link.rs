@@ -97,16 +97,16 @@ type End<'a> = (ClusterId, &'a Cluster);
 /// Returns the clusters that the link with the index `n` connects. Fails if an earlier link connects them.
 fn ends<'a>(topology: &'a Topology, n: usize, link: &ClusterLink) -> Result<[End<'a>; 2], String> {
     if link.from == link.to {
-        return Err("a link connects two clusters, not a cluster with itself".to_owned());
+        return Err("a link cannot connect a cluster to itself".to_owned());
     }
     if topology.links.iter().take(n).any(|other| other.other_end(&link.from) == Some(&*link.to)) {
-        return Err("the two clusters are connected already".to_owned());
+        return Err("the two clusters are already connected".to_owned());
     }
     let find = |name: &str| {
         let found = topology.clusters_with_ids().find(|(_, cluster)| cluster.name == name);
         found.ok_or_else(|| {
             let known: Vec<&str> = topology.clusters.iter().map(|c| &*c.name).collect();
-            format!("there is no cluster {name:?}; there are {}", known.join(", "))
+            format!("there is no cluster {name:?}; choose from {}", known.join(", "))
         })
     };
     Ok([find(&link.from)?, find(&link.to)?])

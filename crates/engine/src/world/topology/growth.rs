@@ -76,7 +76,7 @@ impl Growth {
             Self::Deny { a, b, subjects } => {
                 format!("the leaf link {a} – {b} is set to deny {}", subjects.join(", "))
             }
-            Self::Tag { server, .. } => format!("{server} gets other tags"),
+            Self::Tag { server, .. } => format!("{server} gets new tags"),
             Self::Retire { server } => format!("{server} is retired"),
         }
     }

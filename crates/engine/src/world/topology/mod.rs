@@ -180,7 +180,7 @@ pub enum TopologyError {
     Syntax(String),
     #[error("a topology needs at least one cluster")]
     NoCluster,
-    #[error("a topology has at most 8 clusters, but this topology has {0}")]
+    #[error("a topology can have at most 8 clusters, but this one has {0}")]
     TooManyClusters(usize),
     /// A cluster without servers, or with too many.
     #[error("cluster {cluster} has {servers} servers; it can have 1 to 5")]
@@ -197,15 +197,17 @@ pub enum TopologyError {
     Number(String),
     /// Building the world takes more events than this limit.
     #[error(
-        "the setup does not end within {0} events of the simulator; send fewer messages, or use fewer \
-         or slower apps"
+        "the setup does not finish within {0} simulator events; send fewer messages, or use fewer or \
+         slower apps"
     )]
     TooManyEvents(u64),
     /// Building the world sends more bytes than this limit.
     #[error("the setup sends more than {} MiB; use smaller messages", .0 >> 20)]
     TooManyBytes(u64),
     /// A name that cannot be used.
-    #[error("{what} name {name:?} cannot be used: use 1 to 64 of A–Z, a–z, 0–9, _ and -")]
+    #[error(
+        "{what} name {name:?} cannot be used: use 1 to 64 characters from A–Z, a–z, 0–9, _ and -"
+    )]
     BadName {
         /// The kind of thing that has the name.
         what: &'static str,

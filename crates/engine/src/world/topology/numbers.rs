@@ -20,7 +20,7 @@ pub(super) const MAX_ITEMS: usize = 200;
 /// Checks the numbers of a topology; its other properties are checked by `Topology::validate`.
 pub(super) fn check(topology: &Topology) -> Result<(), String> {
     if topology.start > LATEST_START {
-        return Err(format!("a simulation can begin before {}, not later", rfc3339(LATEST_START)));
+        return Err(format!("a simulation must begin before {}", rfc3339(LATEST_START)));
     }
     for (what, count) in [("clients", topology.clients.len()), ("calls", topology.setup.len())] {
         if count > MAX_ITEMS {

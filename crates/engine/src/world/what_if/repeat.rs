@@ -206,7 +206,7 @@ impl Repeat {
     pub fn check_memory(&self) -> Result<(), String> {
         if self.runner.world.memory() > self.max_memory() {
             return Err(format!(
-                "With this change, its messages need more than the {} MB of memory that a run may have.",
+                "With this change, the run exceeds its {} MB memory limit.",
                 World::MAX_MEMORY / 1_000_000
             ));
         }

@@ -239,7 +239,7 @@ pub(super) fn check_applies(world: &World, input: &Input) -> Result<(), String> 
         Input::Fault(fault) if *fault.kind == CRASH && fault.value == 0 => {
             let name = fault.target_name();
             let is_down = processes(name).all(|id| state(id) == Some(ProcState::Down));
-            return if is_down { Err(format!("{name} is down already")) } else { Ok(()) };
+            return if is_down { Err(format!("{name} is already down")) } else { Ok(()) };
         }
         Input::Restart { process } => {
             processes(process).any(|id| state(id) != Some(ProcState::Up) || is_stopping(id))

@@ -42,9 +42,7 @@ fn the_pointer_is_at_the_message_that_the_next_fetch_gets() {
     let mut player = open("streams");
     let app = player.world().process("your-app").unwrap();
     let mut pointers = Vec::new();
-    for label in
-        ["Fetch next", "Fetch next", "Nak", "Nak", "Fetch next", "Fetch next"]
-    {
+    for label in ["Fetch next", "Fetch next", "Nak", "Nak", "Fetch next", "Fetch next"] {
         let next = lane(&mut player, "billing").next;
         press(&mut player, label, &[]);
         watch_seconds(&mut player, 1);

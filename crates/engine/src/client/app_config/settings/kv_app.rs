@@ -49,7 +49,7 @@ static KV_APP: &[(&[Job], SettingAccess<KvApp>)] = &[
         WRITERS,
         setting!(
             "every",
-            "Writes every",
+            "Write interval",
             INTERVALS,
             "The time between writes. If the bucket has a TTL, the app writes three times per TTL.",
             every
@@ -57,7 +57,7 @@ static KV_APP: &[(&[Job], SettingAccess<KvApp>)] = &[
     ),
     (
         &[Job::Counter],
-        setting!("think", "Thinking time", TIMES, "The time between reading and writing.", think),
+        setting!("think", "Think time", TIMES, "The time between reading and writing.", think),
     ),
     (
         &[Job::Counter],

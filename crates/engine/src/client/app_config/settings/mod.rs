@@ -188,7 +188,7 @@ impl Behaviour {
             other => match Job::from_name(other) {
                 Some(job) => Ok(Self::Kv(Box::new(KvApp::new(job)))),
                 None => Err(format!(
-                    "there is no kind of app called {other:?}; there are {}",
+                    "there is no kind of app called {other:?}; choose from {}",
                     Self::KINDS.join(", ")
                 )),
             },

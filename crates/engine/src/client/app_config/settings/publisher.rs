@@ -24,10 +24,10 @@ pub(super) static PUBLISHER: &[SettingAccess<Publisher>] = &[
          {{Name}}.",
         subject
     ),
-    setting!("every", "One every", INTERVALS, "The shortest time between two messages.", every),
+    setting!("every", "Interval", INTERVALS, "The shortest time between messages.", every),
     setting!(
         "ack",
-        "Waits for the ack",
+        "Wait for ack",
         SettingKind::Switch,
         "Whether the app waits until the stream has acknowledged the message.",
         acknowledged
@@ -36,8 +36,8 @@ pub(super) static PUBLISHER: &[SettingAccess<Publisher>] = &[
         "retries",
         "Retries",
         SettingKind::Number(&["0", "1", "2", "5"]),
-        "How many times the app publishes a message again if no ack arrives. With message IDs, it retries \
-         until an ack arrives.",
+        "How many times the app retries a publish if no ack arrives. With message IDs, it retries until \
+         an ack arrives.",
         retries
     ),
     setting!(
@@ -70,7 +70,7 @@ pub(super) static PUBLISHER: &[SettingAccess<Publisher>] = &[
     ),
     setting!(
         "per-second",
-        "Messages a second",
+        "Messages per second",
         SettingKind::Text,
         "The number of messages per second, such as 0.5. The value 0 switches the app off.",
         rate,

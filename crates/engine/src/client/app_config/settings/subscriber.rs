@@ -21,7 +21,7 @@ pub(super) static SUBSCRIBER: &[SettingAccess<Subscriber>] = &[
         "subject",
         "Subjects",
         SettingKind::List,
-        "The subjects that the app subscribes to. To read all messages of a stream, leave this empty.",
+        "The subjects that the app subscribes to. To read the whole stream, leave this empty.",
         |settings| match &settings.source {
             Source::Core { subject, .. } => subject.clone(),
             Source::Ordered { filters, .. } | Source::Ephemeral { filters, .. } => filters.write(),
@@ -75,7 +75,7 @@ pub(super) static SUBSCRIBER: &[SettingAccess<Subscriber>] = &[
     ),
     setting!(
         "deliver",
-        "Deliver from",
+        "Deliver policy",
         SettingKind::Choice(&["all", "last", "new", "last-per-subject"]),
         "Where the app starts in the stream: all, last, new, last-per-subject, or a sequence number.",
         |settings| match &settings.source {
@@ -138,7 +138,7 @@ impl Source {
             "ephemeral" => Self::Ephemeral { stream, filters, deliver },
             other => {
                 return Err(format!(
-                    "there is no source called {other:?}; there are core, ordered, ordered-pull, ephemeral"
+                    "there is no source called {other:?}; choose core, ordered, ordered-pull or ephemeral"
                 ));
             }
         };

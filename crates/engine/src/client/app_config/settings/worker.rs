@@ -27,7 +27,7 @@ pub(super) static WORKER: &[SettingAccess<Worker>] = &[
         "processing",
         "Processing time",
         TIMES,
-        "The time that the worker needs to process one message.",
+        "How long the worker takes to process one message.",
         processing
     ),
     setting!(
@@ -46,30 +46,30 @@ pub(super) static WORKER: &[SettingAccess<Worker>] = &[
     ),
     setting!(
         "nak",
-        "NAK",
+        "Nak",
         CHANCES,
-        "The chance that the worker rejects a message (-NAK). The message is delivered again.",
+        "The chance that the worker rejects a message (-NAK). The message is redelivered.",
         nak
     ),
     setting!(
         "nak-delay",
-        "NAK delay",
+        "Nak delay",
         OPTIONAL_TIMES,
-        "How long a message waits after a NAK before it is delivered again.",
+        "How long a message waits after a nak before it is redelivered.",
         nak_delay
     ),
     setting!(
         "term",
         "Term",
         CHANCES,
-        "The chance that the worker terminates a message (+TERM). The message is not delivered again.",
+        "The chance that the worker terminates a message (+TERM). The message is not redelivered.",
         term
     ),
     setting!(
         "restart",
-        "Restart after own crash",
+        "Restart delay",
         OPTIONAL_TIMES,
-        "The time until the worker restarts after it has crashed by itself. If you kill the worker, it \
+        "How long the worker takes to restart after crashing on its own. If you kill the worker, it \
          stays down.",
         restart
     ),
@@ -82,7 +82,7 @@ pub(super) static WORKER: &[SettingAccess<Worker>] = &[
     ),
     setting!(
         "batch",
-        "Pull batch",
+        "Batch size",
         COUNTS,
         "How many messages the worker asks for at a time.",
         batch
@@ -96,14 +96,14 @@ pub(super) static WORKER: &[SettingAccess<Worker>] = &[
     ),
     setting!(
         "in-progress",
-        "In progress every",
+        "In-progress interval",
         OPTIONAL_TIMES,
         "How often the worker reports that it is still working (+WPI). This restarts the ack wait.",
         in_progress
     ),
     setting!(
         "create",
-        "Creates its consumer",
+        "Create consumer",
         SettingKind::Switch,
         "Creates the consumer if it does not exist.",
         |settings| settings.create.is_some().write(),
@@ -115,7 +115,7 @@ pub(super) static WORKER: &[SettingAccess<Worker>] = &[
     ),
     setting!(
         "filter",
-        "… filter",
+        "… filter subjects",
         SettingKind::List,
         "The filter subjects of the consumer that the worker creates. Leave this empty for all subjects.",
         create.filters

@@ -19,8 +19,8 @@ pub static CLOCK: FaultKind = FaultKind {
         Levels {
             name: "offset",
             field: "ahead",
-            help: "How far the clock is ahead; 0s: correct",
-            label: "Clock is",
+            help: "How far the clock is ahead (0s resets it)",
+            label: "Clock offset",
             // A difference that is small enough to pass unnoticed, and a wrong time zone.
             steps: &[-3_600 * SECOND, -60 * SECOND, 0, 60 * SECOND, 3_600 * SECOND],
             neutral: "correct",
@@ -28,12 +28,12 @@ pub static CLOCK: FaultKind = FaultKind {
         Switch { name: "behind", field: "", help: "Put the clock back instead", adds: "" },
     ),
     notes: &[
-        "Streams use the clock for the time of a message and for max_age. Elections are not",
+        "Streams use the clock for message timestamps and for max_age. Elections are not",
         "affected: they use another clock.",
     ],
     icon: "M8 2a6 6 0 1 0 0 12A6 6 0 0 0 8 2M8 5v3.2l2.2 1.6",
-    sentence: "the clock of {} is {value}",
-    healed: "the clock of {} is correct again",
+    sentence: "{}'s clock is {value}",
+    healed: "{}'s clock is correct again",
     badge: "clock {value}",
     machine: Some(MachineCondition {
         change: Condition::Clock,
@@ -50,12 +50,12 @@ pub static CLOCK: FaultKind = FaultKind {
         Example {
             command: "clock us-east/n2 1h0m0s",
             json: r#"{"input":"clock","process":"us-east/n2","ahead":3600000000000}"#,
-            state: "the clock of us-east/n2 is 1h0m0s ahead",
+            state: "us-east/n2's clock is 1h0m0s ahead",
         },
         Example {
             command: "clock us-east/n3 500ms --behind",
             json: r#"{"input":"clock","process":"us-east/n3","ahead":-500000000}"#,
-            state: "the clock of us-east/n3 is 500ms behind",
+            state: "us-east/n3's clock is 500ms behind",
         },
     ],
     ..FaultKind::new(
@@ -74,6 +74,6 @@ fn check_offset(world: &World, fault: &Fault) -> Result<(), InputError> {
         return Err(InputError::TooEarly { name: fault.target_name().to_owned(), max });
     }
     let ahead = Span(u64::try_from(fault.value).unwrap_or(0));
-    let what = "the time by which a clock is ahead";
+    let what = "a clock offset";
     limits::check_at_most(what, ahead, MAX_AHEAD).map_err(InputError::Number)
 }

@@ -40,7 +40,7 @@ pub static CORRUPT_MESSAGE: FaultKind = FaultKind {
     ..corrupt(
         "corrupt-message",
         "corrupt_message",
-        "Flip a bit of a stored message on a server's disk",
+        "Flip a bit in a stored message on a server's disk",
         |world, fault| apply(world, fault, middle_message),
     )
 };
@@ -69,7 +69,7 @@ pub static CORRUPT_LOG: FaultKind = FaultKind {
     ..corrupt(
         "corrupt-log",
         "corrupt_log",
-        "Flip a bit of a stream's Raft log on a server's disk",
+        "Flip a bit in a stream's Raft log on a server's disk",
         |world, fault| apply(world, fault, middle_entry),
     )
 };

@@ -7,24 +7,24 @@ use super::{Example, FaultKind, MenuEntry, MenuTarget, Target, one_shot};
 /// The next acknowledgement to or from an app gets lost.
 pub static LOSE_ACK: FaultKind = FaultKind {
     notes: &[
-        "This is the ack for a publish, or the ack of a worker. On a real network, the connection",
+        "This applies to a publish ack or a worker's ack. On a real network, the connection",
         "would break as well. Here, only the ack is lost.",
     ],
     icon: "M2 4h12v8H2zM5.5 5.5l5 5M10.5 5.5l-5 5",
-    sentence: "the next ack of {} will get lost",
+    sentence: "the next ack to or from {} will be dropped",
     badge: "loses an ack",
-    menu_entries: &[MenuEntry { on: MenuTarget::App, label: "Lose its next ack", value: 0 }],
+    menu_entries: &[MenuEntry { on: MenuTarget::App, label: "Drop its next ack", value: 0 }],
     active: |kind, world| one_shot::active(kind, world, OneShotFault::Lose),
     examples: &[Example {
         command: "lose-ack checkout",
         json: r#"{"input":"lose_ack","client":"checkout"}"#,
-        state: "the next ack of checkout will get lost",
+        state: "the next ack to or from checkout will be dropped",
     }],
     ..FaultKind::new(
         "lose-ack",
         "lose_ack",
         Target::App,
-        "Lose the next ack to an app, or from it",
+        "Drop the next ack to or from an app",
         |world, fault| one_shot::apply(world, fault, OneShotFault::Lose),
     )
 };

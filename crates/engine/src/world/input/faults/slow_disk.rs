@@ -14,8 +14,8 @@ pub static SLOW_DISK: FaultKind = FaultKind {
     value_kind: ValueKind::Duration(Levels {
         name: "latency",
         field: "latency",
-        help: "How long a write takes; 0s: normal",
-        label: "Disk write takes",
+        help: "How long a write takes (0s resets it)",
+        label: "Disk write time",
         // A good hard disk, a bad one, one that is failing.
         steps: &[0, 5 * MILLISECOND, 50 * MILLISECOND, 500 * MILLISECOND],
         neutral: "no time",
@@ -23,7 +23,7 @@ pub static SLOW_DISK: FaultKind = FaultKind {
     notes: &["Every write to a stream with file storage takes longer, so the acks arrive later."],
     icon: "M2.5 4.5a5.5 2.2 0 1 0 11 0 5.5 2.2 0 0 0-11 0M2.5 4.5v7a5.5 2.2 0 0 0 11 0v-7M2.5 8a5.5 2.2 0 0 0 11 0",
     sentence: "each disk write on {} takes {value}",
-    healed: "the disk of {} is fast again",
+    healed: "{}'s disk is fast again",
     badge: "disk {value}",
     machine: Some(MachineCondition {
         change: |nanos| Condition::Disk(Span(nanos.unsigned_abs())),

@@ -12,11 +12,11 @@ pub static WIN: FaultKind = FaultKind {
         "not start an election; crash the leader for that.",
     ],
     icon: "M3 13h10M3 10.5L2 4l3.5 3L8 3l2.5 4L14 4l-1 6.5z",
-    sentence: "{} will win the next election {of}",
-    badge: "will win",
+    sentence: "{} is favoured in the next election {of}",
+    badge: "favoured",
     menu_entries: &[MenuEntry {
         on: MenuTarget::Member,
-        label: "Make it win the next election",
+        label: "Favour it in the next election",
         value: 0,
     }],
     limit: |world, fault| {
@@ -31,19 +31,19 @@ pub static WIN: FaultKind = FaultKind {
         Example {
             command: "win us-east/n1",
             json: r#"{"input":"favour","process":"us-east/n1","stream":null}"#,
-            state: "us-east/n1 will win the next election in us-east",
+            state: "us-east/n1 is favoured in the next election in us-east",
         },
         Example {
             command: "win us-east/n3 ORDERS",
             json: r#"{"input":"favour","process":"us-east/n3","stream":"ORDERS"}"#,
-            state: "us-east/n3 will win the next election of ORDERS",
+            state: "us-east/n3 is favoured in the next election of ORDERS",
         },
     ],
     ..FaultKind::new(
         "win",
         "favour",
         Target::SingleServer,
-        "Make a server win the next election, if it can",
+        "Give a server a head start in the next election",
         |world, fault| {
             let winner = world.find("process", fault.target_name())?;
             let cluster = world.cluster_name(winner);

@@ -63,8 +63,8 @@ impl World {
             Growth::AddRegion { link: Some(_), .. } => consequences.extend(grown.hub_dependency()),
             Growth::AddLink { link } if self.are_connected(&link.from, &link.to) => {
                 consequences.push(Consequence::note(format!(
-                    "{} and {} reach each other already. Leaf links must not form a loop: servers that \
-                     detect a loop close a link, and try again every 30 s.",
+                    "{} and {} can already reach each other. Leaf links must not form a loop: servers \
+                     that detect a loop close a link and try again every 30 s.",
                     link.from, link.to
                 )));
             }
@@ -103,8 +103,8 @@ impl World {
     fn retirement_consequences(&self, server: ProcId) -> Vec<Consequence> {
         let name = self.name(server);
         let mut consequences = vec![Consequence::note(format!(
-            "{name} no longer counts towards a majority, and cannot come back. Other servers take over its \
-             replicas."
+            "{name} no longer counts towards a majority and cannot come back. Other servers take over \
+             its replicas."
         ))];
         let other_servers =
             self.cluster_of(server).map_or(0, |at| self.processes_of(at).count() - 1);
@@ -167,8 +167,8 @@ fn restart_note(cluster: &str, old: &ServerConfig, new: &ServerConfig) -> Conseq
         "change the subjects that a leaf link carries".to_owned()
     };
     let restarts = match old.members.len() {
-        1 => format!("The server of {cluster} restarts"),
-        _ => format!("The servers of {cluster} restart, one after the other"),
+        1 => format!("The server in {cluster} restarts"),
+        _ => format!("The servers in {cluster} restart one at a time"),
     };
     Consequence::note(format!("{restarts}: a reload cannot {change}."))
 }

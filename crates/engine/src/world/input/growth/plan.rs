@@ -97,7 +97,7 @@ impl World {
         }
         if let Some(link) = link.filter(|link| link.from != name) {
             return Err(InputError::Growth(format!(
-                "the link of the new region must begin at {name}, not at {}",
+                "the new region's link must start at {name}, not at {}",
                 link.from
             )));
         }
@@ -150,10 +150,10 @@ impl World {
         let refuse =
             |why: &str| Err(InputError::Growth(format!("{name} cannot be retired: {why}")));
         if self.sim.state(process) != Some(ProcState::Down) || self.sim.will_start(process) {
-            return refuse("it is not dead. Kill it or shut it down first");
+            return refuse("it is not down. Kill it or shut it down first");
         }
         if self.processes_of(at).count() == 1 {
-            return refuse("it is the only server of its cluster");
+            return refuse("it is the only server in its cluster");
         }
         let runs = |id: &ProcId| self.sim.state(*id) == Some(ProcState::Up);
         let metas = self.peers_of(at).filter(runs).filter_map(|id| self.server(id)?.meta());
@@ -164,8 +164,8 @@ impl World {
         });
         if !can_commit {
             return refuse(
-                "this needs a meta leader, so a majority of all servers must be running. Dead servers count \
-                 towards the total. Wait for the election, or restart more servers",
+                "this needs a meta leader, so a majority of all servers must be running. Servers that \
+                 are down count towards the total. Wait for the election, or restart more servers",
             );
         }
         Ok((at, self.short_name(process)))

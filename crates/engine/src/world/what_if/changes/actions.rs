@@ -28,7 +28,7 @@ pub static ACTION_GAP: ChangeKind = ChangeKind {
 /// Leaves out an action that is not a fault.
 pub static ACTION: ChangeKind = ChangeKind {
     name: "action",
-    title: "A step",
+    title: "Step",
     value_type: ValueType::Choice(&["left out"]),
     ready: &["left out"],
     label: |_| "without that step".to_owned(),

@@ -19,30 +19,31 @@ pub static RETRIES: ChangeKind = ChangeKind {
         "1" => "with 1 retry".to_owned(),
         _ => format!("with {value} retries"),
     },
-    note: "A retry can get a missing ack. Without a message ID, it can also store the message twice.",
+    note: "A retry can recover from a missing ack. Without a message ID, it can also store the message \
+        twice.",
     scope: Scope::Run { subject: |_, app| app.to_owned(), visit: visit_retries },
 };
 
 /// The time for which a publish waits for its ack. The only target is the empty string.
 pub static TIMEOUT: ChangeKind = ChangeKind {
     name: "timeout",
-    title: "Timeout of a publish",
+    title: "Publish timeout",
     value_type: ValueType::Time { range: Span::millis(1)..=Span::secs(120), zero: None },
     ready: &["1 s", "30 s"],
     label: |value| format!("with a timeout of {value}"),
-    note: "A long timeout outlasts more delays, but blocks the publisher for longer if no answer comes. \
-        After a timeout, the message may or may not be stored.",
+    note: "A long timeout tolerates longer delays but blocks the publisher for longer if no answer \
+        comes. After a timeout, the message may or may not be stored.",
     scope: Scope::Run { subject: |_, _| "all publishers".to_owned(), visit: visit_timeout },
 };
 
 /// The time that a worker needs for a message. The target is its name.
 pub static PROCESSING: ChangeKind = ChangeKind {
     name: "processing",
-    title: "Time for a task",
+    title: "Processing time",
     value_type: ValueType::Time { range: Span::millis(1)..=Span::secs(120), zero: None },
     ready: &["1 s", "10 s", "1 min"],
-    label: |value| format!("with {value} for a task"),
-    note: "A task that takes longer than the ack wait can be delivered again, unless its worker reports \
+    label: |value| format!("with {value} per task"),
+    note: "A task that takes longer than the ack wait can be redelivered unless its worker reports \
         progress.",
     scope: Scope::Run { subject: |_, app| app.to_owned(), visit: visit_processing },
 };
@@ -50,7 +51,7 @@ pub static PROCESSING: ChangeKind = ChangeKind {
 /// The interval at which workers report that they are still working. The only target is the empty string.
 pub static IN_PROGRESS: ChangeKind = ChangeKind {
     name: "in_progress",
-    title: "Report progress",
+    title: "In-progress interval",
     value_type: ValueType::Time { range: Span::millis(100)..=Span::secs(120), zero: Some(NONE) },
     ready: &["2 s", "10 s", "none"],
     label: |value| {
@@ -60,20 +61,20 @@ pub static IN_PROGRESS: ChangeKind = ChangeKind {
             format!("with a progress report every {value}")
         }
     },
-    note: "A progress report restarts the ack wait, so it helps only if it comes before that ends. A \
-        stuck worker that keeps reporting never gives its task back.",
+    note: "A progress report restarts the ack wait, so it helps only if it arrives before the wait \
+        expires. A stuck worker that keeps reporting never gives its task back.",
     scope: Scope::Run { subject: |_, _| "all workers".to_owned(), visit: visit_in_progress },
 };
 
 /// The delay that every nak asks for. The only target is the empty string.
 pub static NAK_DELAY: ChangeKind = ChangeKind {
     name: "nak_delay",
-    title: "Delay of a nak",
+    title: "Nak delay",
     value_type: ValueType::Time { range: Span::millis(10)..=Span::secs(3_600), zero: Some(NONE) },
     ready: &["1 s", "10 s", "none"],
     label: |value| {
         if value == NONE {
-            "without a delay of naks".to_owned()
+            "without a nak delay".to_owned()
         } else {
             format!("with naks delayed by {value}")
         }
@@ -86,11 +87,11 @@ pub static NAK_DELAY: ChangeKind = ChangeKind {
 /// The number of messages that workers fetch and hold at once. The only target is the empty string.
 pub static BATCH: ChangeKind = ChangeKind {
     name: "batch",
-    title: "Pull batch",
+    title: "Batch size",
     value_type: ValueType::Count(1..=100),
     ready: &["1", "5"],
     label: |value| format!("with batches of {value}"),
-    note: "A larger batch saves requests, but the ack wait of its messages runs while they queue at the \
+    note: "A larger batch saves requests, but the ack wait keeps running while messages queue at the \
         worker.",
     scope: Scope::Run { subject: |_, _| "all workers".to_owned(), visit: visit_batch },
 };
@@ -98,12 +99,12 @@ pub static BATCH: ChangeKind = ChangeKind {
 /// The way in which workers end a task that fails by chance. The only target is the empty string.
 pub static FAILURE: ChangeKind = ChangeKind {
     name: "failure",
-    title: "A failed task ends in",
+    title: "On task failure",
     value_type: ValueType::Choice(&["crash", "nak", "term"]),
     ready: &["crash", "nak", "term"],
     label: |value| format!("with a {value} for a failed task"),
-    note: "A crash leaves the task to the ack wait, and a nak asks for it again. A term drops it for \
-        good, even if another attempt would have succeeded.",
+    note: "After a crash, the task is not redelivered until the ack wait expires. A nak requests \
+        redelivery. A term drops the task for good, even if another attempt would have succeeded.",
     scope: Scope::Run { subject: |_, _| "all workers".to_owned(), visit: visit_failure },
 };
 
@@ -114,7 +115,7 @@ pub static SERVER: ChangeKind = ChangeKind {
     value_type: ValueType::Choice(&FIRST_SERVERS),
     ready: &["n1", "n2", "n3"],
     label: |value| format!("with the app on {value}"),
-    note: "Any server can fail or be cut off, so no choice of server is safe in general.",
+    note: "Any server can fail or be cut off, so no choice of server is always safe.",
     scope: Scope::Run { subject: |_, app| app.to_owned(), visit: visit_server },
 };
 

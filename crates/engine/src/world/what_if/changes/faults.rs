@@ -28,30 +28,29 @@ pub static FAULT: ChangeKind = ChangeKind {
 /// Heals a crash, a pause or a broken link after a time.
 pub static FAULT_LENGTH: ChangeKind = ChangeKind {
     name: "fault_length",
-    title: "Fault lasts",
+    title: "Fault duration",
     value_type: LENGTH,
     ready: &["1 s", "10 s", "3 min"],
     label: |value| format!("with the fault healed after {value}"),
-    note: "The other actions do not move with the fault, so they can now come before or after its end.",
+    note: "The other actions do not move with the fault, so they can now come before or after it ends.",
     scope: Scope::Run { subject, visit: set_length },
 };
 
 /// Pauses a process for a time, in the place of its crash.
 pub static FREEZE: ChangeKind = ChangeKind {
     name: "freeze",
-    title: "Freezes instead, for",
+    title: "Freeze instead of crash",
     value_type: LENGTH,
     ready: &["1 s", "10 s", "1 min"],
     label: |value| format!("with a freeze of {value} instead"),
-    note: "A frozen process keeps its memory, and continues when the others may have moved on without \
-        it.",
+    note: "A frozen process keeps its memory. By the time it resumes, the others may have moved on.",
     scope: Scope::Run { subject, visit: freeze },
 };
 
 /// Lets a server go down in another way.
 pub static FAULT_KIND: ChangeKind = ChangeKind {
     name: "fault_kind",
-    title: "Goes down by",
+    title: "Kind of failure",
     value_type: ValueType::Choice(&["crash", "shutdown", "power cut", "disk loss"]),
     ready: &["crash", "shutdown", "power cut", "disk loss"],
     label: |value| format!("with a {value} instead"),
@@ -63,7 +62,7 @@ pub static FAULT_KIND: ChangeKind = ChangeKind {
 /// Lets other servers go down. Their roles are those in the cluster's fullest stream.
 pub static FAULT_VICTIM: ChangeKind = ChangeKind {
     name: "fault_victim",
-    title: "Fault hits",
+    title: "Fault target",
     value_type: ValueType::Choice(&[
         "the leader",
         "a follower",
@@ -88,11 +87,11 @@ pub static FAULT_VICTIM: ChangeKind = ChangeKind {
 /// Lets the server of an app crash with it, as if they shared a machine.
 pub static SHARED_CRASH: ChangeKind = ChangeKind {
     name: "shared_crash",
-    title: "Also crashes",
+    title: "Also crash",
     value_type: ValueType::Choice(&["its server"]),
     ready: &["its server"],
-    label: |_| "with a crash of its server too".to_owned(),
-    note: "This change adds no restart of that server.",
+    label: |_| "with its server crashing too".to_owned(),
+    note: "This change does not restart that server.",
     scope: Scope::Run { subject, visit: crash_server_too },
 };
 

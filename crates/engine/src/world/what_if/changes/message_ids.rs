@@ -21,8 +21,8 @@ pub static MESSAGE_IDS: ChangeKind = ChangeKind {
     label: |value| {
         if value == "on" { "with message IDs" } else { "without message IDs" }.to_owned()
     },
-    note: "With an ID, a stream recognises a retry within its duplicate window. An ID causes no retry, \
-        and does not prevent a second delivery.",
+    note: "With an ID, a stream recognises a retry within its duplicate window. An ID neither triggers \
+        retries nor prevents redelivery.",
     scope: Scope::Run { subject: |_, _| "all publishers".to_owned(), visit },
 };
 

@@ -246,7 +246,7 @@ impl Change {
     /// Changes the plan of a run. Returns the indexes of the inputs that it overrides: those that had
     /// switched the target to another value.
     fn apply(&self, outline: &Outline<'_>, plan: &mut Plan) -> Result<Vec<usize>, String> {
-        let kind = self.row().ok_or("This page does not know this kind of change.")?;
+        let kind = self.row().ok_or("This page does not support this kind of change.")?;
         kind.check(outline, &self.target, &self.value)?;
         if let (ValueType::Replicas, Value::Number(replicas)) = (&kind.value_type, &self.value)
             && let Some(target) = Target::parse(&self.target)

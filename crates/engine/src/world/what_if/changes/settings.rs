@@ -28,9 +28,9 @@ pub static REPLICAS: ChangeKind = ChangeKind {
     value_type: ValueType::Replicas,
     ready: &["R1", "R2", "R3", "R5"],
     label: |value| format!("with {value}"),
-    note: "A stream acknowledges a publish only with a majority of its replicas: R3 can spare one, R5 \
-        two, R1 and R2 none. More replicas cost storage and traffic, and do not help if all fail \
-        together. An election takes a random time.",
+    note: "A stream acknowledges a publish only once a majority of its replicas have it: R3 can lose one \
+        replica, R5 two, R1 and R2 none. More replicas cost storage and traffic, and do not help if all \
+        fail together. Election times vary.",
     scope: field("num_replicas", ALL_STREAMS, 1),
 };
 
@@ -42,7 +42,8 @@ pub static STORAGE: ChangeKind = ChangeKind {
     ready: &["file", "memory"],
     label: |value| format!("with {value} storage"),
     note: "Memory storage is faster on a real server, but a replica loses its messages whenever its \
-        server stops. It gets them back only from another replica, or a mirror from its origin.",
+        server stops. It gets them back only from another replica or, if the stream is a mirror, from \
+        its origin.",
     scope: field("storage", ALL_STREAMS, 0),
 };
 
@@ -61,12 +62,12 @@ pub static RETENTION: ChangeKind = ChangeKind {
 /// The most messages in a stream.
 pub static MAX_MSGS: ChangeKind = ChangeKind {
     name: "max_msgs",
-    title: "Most messages",
+    title: "Max messages",
     value_type: LIMIT,
     ready: &["1", "10", "none"],
     label: |value| {
         if value == NONE {
-            "without a limit of messages".to_owned()
+            "without a message limit".to_owned()
         } else {
             format!("with max_msgs {value}")
         }
@@ -78,12 +79,12 @@ pub static MAX_MSGS: ChangeKind = ChangeKind {
 /// The most messages with one subject.
 pub static MAX_MSGS_PER_SUBJECT: ChangeKind = ChangeKind {
     name: "max_msgs_per_subject",
-    title: "Most per subject",
+    title: "Max messages per subject",
     value_type: LIMIT,
     ready: &["1", "10", "none"],
     label: |value| {
         if value == NONE {
-            "without a limit per subject".to_owned()
+            "without a per-subject limit".to_owned()
         } else {
             format!("with at most {value} per subject")
         }
@@ -95,12 +96,12 @@ pub static MAX_MSGS_PER_SUBJECT: ChangeKind = ChangeKind {
 /// The largest size of all messages.
 pub static MAX_BYTES: ChangeKind = ChangeKind {
     name: "max_bytes",
-    title: "Most bytes",
+    title: "Max bytes",
     value_type: ValueType::Size,
     ready: &["100 B", "1 MiB", "none"],
     label: |value| {
         if value == NONE {
-            "without a limit of bytes".to_owned()
+            "without a byte limit".to_owned()
         } else {
             format!("with room for {value}")
         }
@@ -112,7 +113,7 @@ pub static MAX_BYTES: ChangeKind = ChangeKind {
 /// The largest size of one message.
 pub static MAX_MSG_SIZE: ChangeKind = ChangeKind {
     name: "max_msg_size",
-    title: "Largest message",
+    title: "Max message size",
     value_type: ValueType::Size,
     ready: &["4 B", "1 KiB", "none"],
     label: |value| {
@@ -122,14 +123,14 @@ pub static MAX_MSG_SIZE: ChangeKind = ChangeKind {
             format!("with messages of up to {value}")
         }
     },
-    note: "The stream rejects every message that is larger, including its headers.",
+    note: "The stream rejects any larger message. Headers count towards the size.",
     scope: field("max_msg_size", &[Stream, Bucket], 0),
 };
 
 /// The age at which a stream removes a message.
 pub static MAX_AGE: ChangeKind = ChangeKind {
     name: "max_age",
-    title: "Longest age",
+    title: "Max age",
     value_type: AGE,
     ready: &["5 s", "1 h", "none"],
     label: |value| {
@@ -147,7 +148,7 @@ pub static MAX_AGE: ChangeKind = ChangeKind {
 /// The discard policy.
 pub static DISCARD: ChangeKind = ChangeKind {
     name: "discard",
-    title: "When full, discard",
+    title: "Discard policy",
     value_type: ValueType::Choice(&["old", "new"]),
     ready: &["old", "new"],
     label: |value| format!("with discard {value}"),
@@ -175,7 +176,7 @@ pub static HISTORY: ChangeKind = ChangeKind {
     value_type: ValueType::Count(1..=64),
     ready: &["1", "5", "64"],
     label: |value| format!("with a history of {value}"),
-    note: "A longer history keeps more old values of each key, and needs more storage.",
+    note: "A longer history keeps more old values of each key and needs more storage.",
     scope: field("max_msgs_per_subject", &[Bucket], 0),
 };
 
@@ -188,27 +189,28 @@ pub static TTL: ChangeKind = ChangeKind {
     label: |value| {
         if value == NONE { "without a TTL".to_owned() } else { format!("with a TTL of {value}") }
     },
-    note: "Without a TTL, nothing ever expires, so the lock of a dead owner is never free again. A short \
-        TTL frees it sooner, but can expire while its owner is still working. A run can end before the \
-        TTL does.",
+    note: "Without a TTL, nothing ever expires, so a crashed owner's lock is never released. A short TTL \
+        frees it sooner, but can expire while its owner is still working. A run can end before the TTL \
+        does.",
     scope: field("max_age", &[Bucket, ObjectStore], 0),
 };
 
 /// The message at which a consumer starts.
 pub static DELIVER_POLICY: ChangeKind = ChangeKind {
     name: "deliver_policy",
-    title: "Start",
+    title: "Deliver policy",
     value_type: ValueType::Choice(&["all", "last", "new", "last_per_subject"]),
     ready: &["all", "last", "new"],
-    label: |value| format!("with the deliver policy {value}"),
-    note: "A consumer never delivers the messages before its start, and they do not count as unread.",
+    label: |value| format!("with deliver policy {value}"),
+    note: "A consumer never delivers messages from before its starting point, and they do not count as \
+        unread.",
     scope: field("deliver_policy", &[Consumer], 0),
 };
 
 /// The subjects that a consumer delivers.
 pub static FILTER: ChangeKind = ChangeKind {
     name: "filter",
-    title: "Filter",
+    title: "Filter subject",
     value_type: ValueType::Subjects,
     ready: &["none"],
     label: |value| {
@@ -218,7 +220,8 @@ pub static FILTER: ChangeKind = ChangeKind {
             format!("with the filter {value}")
         }
     },
-    note: "A consumer never delivers the messages outside its filter, and they do not count as unread.",
+    note: "A consumer never delivers messages that do not match its filter, and they do not count as \
+        unread.",
     scope: field("filter_subjects", &[Consumer], 0),
 };
 
@@ -228,10 +231,9 @@ pub static ACK_POLICY: ChangeKind = ChangeKind {
     title: "Ack policy",
     value_type: ValueType::Choice(&["none", "all", "explicit"]),
     ready: &["explicit", "all", "none"],
-    label: |value| format!("with the ack policy {value}"),
-    note: "With the policy none, nothing is delivered again, so the message of a worker that dies is \
-        never processed. With the policy all, an ack also covers every earlier message, finished or \
-        not.",
+    label: |value| format!("with ack policy {value}"),
+    note: "With ack policy none, nothing is redelivered, so a message is never processed if its worker \
+        crashes. With ack policy all, an ack also covers every earlier message, finished or not.",
     scope: field("ack_policy", &[Consumer], 0),
 };
 
@@ -242,39 +244,39 @@ pub static ACK_WAIT: ChangeKind = ChangeKind {
     value_type: ValueType::Time { range: Span::millis(10)..=Span::secs(3_600), zero: None },
     ready: &["1 s", "5 s", "30 s"],
     label: |value| format!("with an ack wait of {value}"),
-    note: "A short ack wait brings a message back sooner after a crash. But if it is shorter than a \
-        task, that task can be done twice.",
+    note: "A short ack wait brings a message back sooner after a crash, but a task that outlasts it can \
+        be processed twice.",
     scope: field("ack_wait", &[Consumer], Span::secs(30).0),
 };
 
 /// The most deliveries of one message.
 pub static MAX_DELIVER: ChangeKind = ChangeKind {
     name: "max_deliver",
-    title: "Most deliveries",
+    title: "Max deliver",
     value_type: LIMIT,
     ready: &["1", "3", "10", "none"],
     label: |value| {
         if value == NONE {
-            "without a limit of deliveries".to_owned()
+            "without a delivery limit".to_owned()
         } else {
             format!("with max_deliver {value}")
         }
     },
-    note: "Without a limit, a message that always fails is delivered forever, and keeps a worker busy. A \
-        low limit ends that, but also gives up on a message that another delivery would have got done, \
-        as after a crash.",
+    note: "Without a limit, a message that always fails is redelivered forever and keeps a worker busy. \
+        A low limit prevents this, but also gives up on messages that would have succeeded on another \
+        attempt.",
     scope: field("max_deliver", &[Consumer], 0),
 };
 
 /// The most messages that wait for their acks.
 pub static MAX_ACK_PENDING: ChangeKind = ChangeKind {
     name: "max_ack_pending",
-    title: "Most without an ack",
+    title: "Max ack pending",
     value_type: ValueType::Count(1..=MAX_COUNT),
     ready: &["1", "10", "1000"],
     label: |value| format!("with max_ack_pending {value}"),
-    note: "All workers of a consumer share this limit. With a low one, fewer of them can work at once, \
-        and one missing ack can hold up the rest.",
+    note: "All workers of a consumer share this limit. If it is low, fewer of them can work at once, and \
+        one missing ack can hold up the rest.",
     scope: field("max_ack_pending", &[Consumer], 1_000),
 };
 
@@ -288,7 +290,7 @@ pub static BACKOFF: ChangeKind = ChangeKind {
         if value == NONE {
             "without a backoff".to_owned()
         } else {
-            format!("with the backoff {value}")
+            format!("with a backoff of {value}")
         }
     },
     note: "A backoff replaces the ack wait. Longer steps give a failing service more time to recover, \

@@ -13,7 +13,7 @@ use super::value::ValueType;
 /// Sets the `sync_interval` of a cluster, in nanoseconds; zero is `always`.
 pub static SYNC_INTERVAL: ChangeKind = ChangeKind {
     name: "sync_interval",
-    title: "sync_interval",
+    title: "Sync interval (sync_interval)",
     value_type: ValueType::Time {
         range: Span::millis(10)..=Span::secs(3_600),
         zero: Some("always"),

@@ -146,14 +146,17 @@ impl ValueType {
             Self::Count(range) => format!("Enter a number from 1 to {}.", range.end()),
             Self::Size => "Enter a size of up to 1 GiB, such as 500 B or 64 KiB.".to_owned(),
             Self::Time { range, .. } => {
-                format!("Enter a time {} with its unit, such as 250 ms or 2 s.", between(range))
+                format!("Enter a duration {} with its unit, such as 250 ms or 2 s.", between(range))
             }
             Self::Delays => {
-                format!("Enter up to {MAX_DELAYS} times {}, such as 1 s, 30 s.", between(&DELAYS))
+                format!(
+                    "Enter up to {MAX_DELAYS} durations {}, such as 1 s, 30 s.",
+                    between(&DELAYS)
+                )
             }
             Self::Subjects => {
                 format!(
-                    "Enter subjects such as orders.eu.>, with up to {MAX_FILTER_BYTES} bytes in all."
+                    "Enter subjects such as orders.eu.>, with up to {MAX_FILTER_BYTES} bytes in total."
                 )
             }
         }
