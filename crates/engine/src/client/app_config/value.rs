@@ -219,7 +219,7 @@ mod tests {
         }
         for text in ["2.x%", "2.+5%", "2.5.0%"] {
             let error = Ratio::read(text).expect_err(text);
-            assert!(error.contains("is not a chance"), "{error}");
+            assert!(error.contains("is not a probability"), "{error}");
         }
     }
 }

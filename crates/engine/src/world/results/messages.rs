@@ -381,7 +381,7 @@ impl TrackedMessage {
     }
 
     /// Returns its harmful misses, except for a removal or a loss that counts under another kind.
-    pub(super) fn counted_misses(&self) -> impl Iterator<Item = &MissedCopy> {
+    pub fn counted_misses(&self) -> impl Iterator<Item = &MissedCopy> {
         self.harmful_misses().filter(|missed| match missed.why {
             Miss::Removed => {
                 let mut counted = self.unread_placements().chain(self.undone_placement());

@@ -63,7 +63,7 @@ fn numbers_out_of_range_are_refused_with_their_limit() {
         assert!(why.contains(expected), "{why}");
     }
     for (json, expected) in [
-        (r#""start":18446744073709551615"#, "can begin before 2199-"),
+        (r#""start":18446744073709551615"#, "must begin before 2199-"),
         (
             r#""links":[],"seed":18446744073709551616"#,
             "seed: invalid type: floating point `1.8446744073709552e+19`, expected u64",

@@ -335,7 +335,7 @@ mod tests {
             ("running", "no", "is switched off"),
             ("running", "on", "is switched on"),
             ("in-progress", "4s", "has a new setting: in progress every 4s"),
-            ("nak-delay", "1s", "has a new setting: NAK delay 1s"),
+            ("nak-delay", "1s", "has a new setting: Nak delay 1s"),
             ("ack-wait", "5s", "has a new setting: ack wait 5s"),
         ] {
             assert_eq!(describe_changes(&[(name, value.to_owned())]), expected);

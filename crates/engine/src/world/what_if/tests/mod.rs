@@ -285,7 +285,7 @@ fn only_applicable_changes_are_offered_and_errors_name_the_valid_values() {
     for text in ["500", "1h"] {
         assert_eq!(
             read(text).unwrap_err(),
-            "Enter a time from 10 µs to 10 s with its unit, such as 250 ms or 2 s."
+            "Enter a duration from 10 µs to 10 s with its unit, such as 250 ms or 2 s."
         );
     }
     for wrong in
