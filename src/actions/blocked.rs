@@ -17,10 +17,10 @@ use crate::widgets::copy_field::CopyField;
 use crate::widgets::dialog::Dialog;
 use crate::widgets::translation::phrase;
 
-const NO_TABS: &str = "The page around this frame does not let it open tabs. Copy this address, and open it \
-     yourself.";
-const NO_DOWNLOADS: &str = "If no file was saved, the page around this frame blocks downloads. Copy this \
-     address, open it, and save the file there.";
+const NO_TABS: &str =
+    "This embed is not allowed to open tabs. Copy this address and open it yourself.";
+const NO_DOWNLOADS: &str = "If no file was saved, the host page blocks downloads. Copy this address, \
+     open it, and save the file there.";
 const NO_DOWNLOADS_IN_PACKAGE: &str =
     "If no file was saved, your learning platform blocks downloads.";
 

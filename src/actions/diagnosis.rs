@@ -53,7 +53,7 @@ pub(crate) fn diagnosis_with_offers(
             .filter(|name| !options.embed && options.lesson.as_deref() != Some(name))
     });
     let lesson_link = |name| {
-        view! { <a href=page::for_lesson(name) target="_blank">"Open the lesson on this"</a> }
+        view! { <a href=page::for_lesson(name) target="_blank">"Open the related lesson"</a> }
     };
     let moment = move || diagnosis.read().as_ref()?.moment;
     let show_moment = move |_| {

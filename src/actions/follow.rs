@@ -22,7 +22,7 @@ pub(crate) fn follow_button(player: PlayerHandle) -> impl IntoView {
         if is_active.get() {
             "Return to where you were"
         } else {
-            "Step through the moments of this one message"
+            "Step through this message's journey"
         }
     };
     view! {

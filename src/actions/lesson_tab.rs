@@ -12,9 +12,9 @@ use crate::widgets::translation::{phrase, replaced};
 
 const ABOUT: &str = "Your run becomes a lesson in Markdown, with a step for each action. In the editor, \
     you can add notes and questions, and publish it as a talk, an embed or a SCORM package.";
-const NO_ACTIONS: &str = "You have done nothing yet, so the lesson has only this world.";
-const ROUNDED: &str = "The lesson rounds its waits and shortens its setup. At its end, these counts differ. \
-    Check the numbers in its text.";
+const NO_ACTIONS: &str = "You have not done anything yet, so the lesson contains only the setup.";
+const ROUNDED: &str = "The lesson rounds its waits and shortens its setup. These final counts differ \
+    from your run. Check the numbers in its text.";
 
 /// Writes the lesson for the run as it is when the tab is opened. Leaving the tab stops that.
 #[component]
@@ -95,7 +95,7 @@ fn export_view(Export { markdown, actions, left_out, differences, .. }: Export) 
         {is_faithful.then(|| view! { <p>{success_text}</p> })}
         {list("This is not in the lesson:", left_out)}
         {list(ROUNDED, differences)}
-        <p class="quiet">"For an exact replay, take the link from the beginning instead."</p>
+        <p class="quiet">"For an exact replay, share a link from the beginning instead."</p>
     }
     .into_any()
 }

@@ -60,7 +60,7 @@ pub(crate) fn PresentButton() -> impl IntoView {
         <button
             type="button"
             class="btn ghost header__present"
-            title="Fill the screen for a talk, or leave it (P)"
+            title="Start or stop presenting (P)"
             on:click=move |_| set_presenting(player, !player.presenting.get_untracked())
         >
             {move || phrase(if player.presenting.get() { "Stop presenting" } else { "Present" })}

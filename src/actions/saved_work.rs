@@ -159,7 +159,7 @@ fn WorkList(open: RwSignal<bool>) -> impl IntoView {
     view! {
         <p class="quiet">
             "Your work in playgrounds, challenges and programs is saved in this browser. A browser can "
-            "clear its data, so download what you must not lose."
+            "clear its data, so download anything you want to keep."
         </p>
         <p hidden=move || !all.read().is_empty()>"Nothing is saved yet."</p>
         <ul class="saved__list">{replaced(move || all.get().into_iter().map(row).collect_view())}</ul>

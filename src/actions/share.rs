@@ -19,8 +19,8 @@ const LINK: &str = "Link";
 const LESSON: &str = "Lesson";
 const TABS: &[&str] = &[LINK, "Embed", LESSON];
 /// The description of a link from which nothing is left out.
-const COMPLETE_LINK: &str = "Anyone who opens this link sees exactly this moment, and can step back to see how it \
-     came about. The link contains all of it.";
+const COMPLETE_LINK: &str = "Anyone who opens this link sees exactly this moment and can step back \
+     through the run. Everything is stored in the link.";
 const NO_SERVER: &str = "Nothing is stored on a server.";
 
 #[component]

@@ -40,7 +40,7 @@ pub(crate) fn SiteForm() -> impl IntoView {
         <div class="package">
             <p>
                 "One zip with all pages, the script for slides, Python and JavaScript. It needs no network, "
-                "and it plays your own lessons too. Its README has the command that serves it."
+                "and it plays your own lessons too. Its README explains how to serve it."
             </p>
             {download_button(contents)}
         </div>
@@ -86,7 +86,7 @@ where
 
 /// Makes the zip and lets the browser save it. Both `Ok` and `Err` hold a sentence for the user.
 async fn pack(Zip { name, files }: Zip, status: RwSignal<Status>) -> Result<String, String> {
-    let failed = |why| format!("The zip cannot be made: {why}.");
+    let failed = |why| format!("The zip could not be created: {why}.");
     let mut archive = Archive::default();
     for (n, (path, content)) in files.iter().enumerate() {
         let bytes = match content {

@@ -9,7 +9,7 @@ use super::dom::root_attribute;
 /// Checks that further files of the site would be of this page's version. `src/js/updates.js` finds that out.
 pub(crate) fn check_version() -> Result<(), &'static str> {
     if root_attribute("data-outdated").is_some() {
-        return Err("Windtunnel has been updated. Reload the page to go on.");
+        return Err("Windtunnel has been updated. Reload the page to continue.");
     }
     Ok(())
 }
@@ -27,7 +27,7 @@ pub(crate) async fn fetch_bytes(path: &str) -> Result<Vec<u8>, String> {
     let response = response.map_err(|_| load_error("the connection failed"))?;
     let response: web_sys::Response = response.dyn_into().map_err(|_| load_error("no answer"))?;
     if !response.ok() {
-        return Err(load_error(&format!("the host answers {}", response.status())));
+        return Err(load_error(&format!("the host returned {}", response.status())));
     }
     let body = response.array_buffer().map_err(|_| load_error("it has no content"))?;
     let body = JsFuture::from(body).await.map_err(|_| load_error("the connection failed"))?;

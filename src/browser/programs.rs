@@ -12,8 +12,8 @@ use super::url_options::site_url;
 
 const NOT_BUILT: &str = "This copy of the site cannot run programs: the folder “programs” is missing. To \
                          build it, install Node 20 or newer, run npm ci, and build the site again.";
-const NOT_LOADED: &str = "The files for programs cannot be loaded: the connection has failed, or Windtunnel has been \
-     updated. Reload the page.";
+const NOT_LOADED: &str = "The files for programs cannot be loaded: the connection failed, or Windtunnel \
+     has been updated. Reload the page.";
 
 #[wasm_bindgen]
 extern "C" {

@@ -39,7 +39,8 @@ pub(crate) fn LastCallCard() -> impl IntoView {
             <div class="last-call__box" tabindex="0" role="group" aria-labelledby="last-call" hidden=move || refusal.read().is_some()>
                 {move || match code.get() {
                     Some(code) => view! { <pre tabindex="0" translate="no">{code}</pre> }.into_any(),
-                    None => view! { <p class="quiet">"Your next call to NATS appears here, with its answer."</p> }.into_any(),
+                    None => view! { <p class="quiet">"Your next call to NATS will appear here with its \
+                        reply."</p> }.into_any(),
                 }}
                 <AnswerLine/>
             </div>

@@ -124,7 +124,8 @@ fn draw_strip(player: PlayerHandle, cells: Vec<StripCell>, note: String) -> impl
                             StripState::Again => ("strip__cell again", "due for redelivery"),
                             StripState::Next => ("strip__cell", "not delivered yet"),
                             StripState::Other => ("strip__cell other", "not for this consumer"),
-                            StripState::Never => ("strip__cell again other", "given up or missed"),
+                            StripState::Never => ("strip__cell again other", "reached max deliver, or \
+                                missed"),
                         };
                         let name = format!("sequence {}, {state}", cell.seq);
                         view! {

@@ -95,12 +95,10 @@
   /** Fails before the download if its result could not run. */
   function checkBrowser() {
     if (location.protocol === "file:") {
-      throw new StartError(
-        "It was opened as a file. Put its folder on a web server, and open it from there.",
-      );
+      throw new StartError("It was opened as a file. Put its folder on a web server and open it from there.");
     }
     if (!("WebAssembly" in globalThis)) {
-      throw new StartError("This browser has no WebAssembly. Turn it on, or use another browser.");
+      throw new StartError("WebAssembly is not available in this browser. Enable it or use another browser.");
     }
     try {
       // The empty module.
@@ -147,7 +145,7 @@
     const response = await fetch(address(engine.content));
     if (!response.ok) {
       throw new StartError(
-        `The host answers ${response.status} for ${engine.content.replace("./", "")}. ` +
+        `The host returned ${response.status} for ${engine.content.replace("./", "")}. ` +
           "If this continues, the site's owner must upload all its files again.",
       );
     }
@@ -336,7 +334,7 @@
     pressed?.removeAttribute("aria-busy");
     pressed = element;
     pressed.setAttribute("aria-busy", "true");
-    if (!isEmbed) progressBar().labels[0].textContent = "Your click waits for the simulator…";
+    if (!isEmbed) progressBar().labels[0].textContent = "Waiting for the simulator…";
     load();
   }
 

@@ -120,7 +120,7 @@
     const response = await fetch(url).catch(() => {
       throw error("Check the connection. A file on another site needs CORS headers.");
     });
-    if (!response.ok) throw error(`The server answers ${response.status}. Check the path in src.`);
+    if (!response.ok) throw error(`The server returned ${response.status}. Check the path in src.`);
     const text = await response.text();
     if (!/^\s*<(!doctype|html)/i.test(text)) return text;
     throw error("It is a web page, not Markdown. If your site converts .md files, name it .txt.");
@@ -224,7 +224,7 @@
     disconnectedCallback() {
       this.#connection?.abort();
       this.#switches.disconnect();
-      this.#clear("The element has left the page.");
+      this.#clear("The element was removed from the page.");
       this.#connection = undefined;
     }
 
@@ -336,7 +336,7 @@
       const check = () => {
         if (frame !== this.#frame || this.#isListening) return;
         this.#fail(
-          `Windtunnel does not answer at ${frame.src.split("?")[0]}. Check the name in this ` +
+          `Windtunnel is not responding at ${frame.src.split("?")[0]}. Check the name in this ` +
             "element, that this address is not redirected to another site, " +
             "and that this page's Content-Security-Policy allows that site in frame-src.",
         );

@@ -92,7 +92,7 @@
 
   addEventListener("windtunnel:started", () => {
     if (!isOwnPage) return;
-    workers?.register(worker).catch((error) => console.info("Not kept for offline:", error));
+    workers?.register(worker).catch((error) => console.info("Not cached for offline use:", error));
     const checkIfVisible = () => {
       // Without a network, the page stays as it is.
       if (!document.hidden && navigator.onLine) check().catch(() => {});

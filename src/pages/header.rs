@@ -162,7 +162,7 @@ fn MoreMenu(theme: RwSignal<Theme>) -> impl IntoView {
                     prop:checked=move || reduced.get()
                     on:change=move |event| player.set_reduced_motion(event_target_checked(&event))
                 />
-                "Less motion"
+                "Reduce motion"
             </label>
         </Popover>
     }

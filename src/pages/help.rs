@@ -32,7 +32,7 @@ pub(crate) fn HelpDialog(
             <div node_ref=container></div>
             <p>
                 "The "<a href=page::for_guide("glossary") target="_blank">"glossary"</a>
-                " explains the terms of JetStream and the signs on the stage."
+                " explains JetStream terms and the symbols on the stage."
             </p>
             <p class="quiet">
                 "Windtunnel " {env!("CARGO_PKG_VERSION")} " · "
@@ -56,7 +56,7 @@ fn keys(characters: RwSignal<bool>) -> impl IntoView {
                 {STAGE_KEYS.iter().copied().map(row).collect_view()}
             </tbody>
         </table>
-        {checkbox(characters, "Single letters and signs are shortcuts")}
+        {checkbox(characters, "Enable single-key shortcuts")}
         <h2>"What is simplified"</h2>
     }
 }

@@ -70,7 +70,7 @@ pub(super) fn Splitter(
             class="drawer__splitter"
             role="separator"
             tabindex="0"
-            aria-label=if is_beside { "Width of the drawer" } else { "Height of the drawer" }
+            aria-label=if is_beside { "Drawer width" } else { "Drawer height" }
             aria-orientation=is_beside.then_some("vertical")
             aria-valuemin=min_size.to_string()
             aria-valuemax=max_size.to_string()

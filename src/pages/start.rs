@@ -131,7 +131,7 @@ fn show_progress() {
         let next = progress.next_lesson().and_then(|(route, name)| {
             let card = cards.get(files.iter().position(|file| page::name(file) == name)?)?;
             let title = find_in(card, "b")?.text_content()?;
-            Some((Some(format!("Go on: {title}")), Some(route.address(name))))
+            Some((Some(format!("Continue: {title}")), Some(route.address(name))))
         });
         let (text, address) = next.unwrap_or_else(|| initial_link.clone());
         button.set_text_content(text.as_deref());

@@ -89,7 +89,7 @@ fn listing(code: Code, width: usize) -> impl IntoView {
         <div class="listing">
             <pre tabindex="0" translate="no">{text}</pre>
             {run}
-            <button type="button" class="btn ghost" title="A program that runs as it is" on:click=copy>
+            <button type="button" class="btn ghost" title="A complete, runnable program" on:click=copy>
                 {Icon::Copy.view()}
                 {move || phrase(if copied.get() { "Copied" } else { "Copy the program" })}
             </button>

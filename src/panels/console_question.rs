@@ -80,8 +80,8 @@ pub(super) fn waiting(player: PlayerHandle, asked: Memo<Option<Question>>) -> im
         player.waiting_commands()
     });
     let text = move || match count.get() {
-        1 => "One more command runs after this one has been played.".to_owned(),
-        count => format!("{count} more commands run after this one has been played."),
+        1 => "One more command will run after this one.".to_owned(),
+        count => format!("{count} more commands will run after this one."),
     };
     let is_shown = Memo::new(move |_| count.get() > 0 && asked.with(Option::is_none));
     move || {

@@ -35,7 +35,7 @@ pub(crate) fn Legend() -> impl IntoView {
     view! {
         <div class="legend">
             <fieldset class="legend__part">
-                <legend class="kick">"Traffic that is shown"</legend>
+                <legend class="kick">"Traffic to show"</legend>
                 <label class="check">
                     <input
                         type="checkbox"
@@ -49,7 +49,7 @@ pub(crate) fn Legend() -> impl IntoView {
                 {replaced(move || classes.get().into_iter().map(class_row).collect_view())}
             </fieldset>
             <div class="legend__part">
-                <p class="kick">"Signs"</p>
+                <p class="kick">"Symbols"</p>
                 {replaced(move || {
                     model.with(|model| model.signs.iter().map(|kind| sign_row(*kind)).collect_view())
                 })}
@@ -77,7 +77,7 @@ fn subjects(model: &LegendModel) -> impl IntoView + use<> {
         view! { <p class="check mono" translate="no">{square}{subjects.clone()}</p> }
     });
     view! {
-        <p class="kick">"Colours of messages"</p>
+        <p class="kick">"Message colours"</p>
         {rows.collect_view()}
     }
 }

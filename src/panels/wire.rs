@@ -56,7 +56,8 @@ pub(crate) fn Wire() -> impl IntoView {
                     />
                     {move || {
                         let is_empty = lines.with(|lines| lines.is_empty());
-                        is_empty.then(|| view! { <p class="quiet">"Nothing was sent yet. Publish something."</p> })
+                        is_empty.then(|| view! { <p class="quiet">"Nothing has been sent yet. Publish \
+                            something."</p> })
                     }}
                 </div>
             </div>

@@ -90,14 +90,14 @@ pub(crate) fn PlaybackBar(timeline: NodeRef<Div>) -> impl IntoView {
                     <button
                         type="button"
                         class="btn"
-                        title="Undo the last thing done"
+                        title="Undo the last action"
                         aria-disabled=move || (!can_undo.get()).to_string()
                         on:click=move |_| player.dispatch(PlayerCommand::Undo)
                     >
                         "Undo"
                     </button>
                     <Show when=move || is_playground.get()>
-                        <button type="button" class="btn" title="Begin again" on:click=move |_| loader.restart()>
+                        <button type="button" class="btn" title="Start again" on:click=move |_| loader.restart()>
                             "Reset"
                         </button>
                     </Show>

@@ -103,11 +103,12 @@ fn runs(player: PlayerHandle, done: Trigger) -> impl IntoView {
                 aria-disabled=move || (!can_undo.get()).to_string()
                 on:click=move |_| player.dispatch(PlayerCommand::Undo)
             >
-                "Undo the last thing done"
+                "Undo the last action"
             </button>
             {move || match branches.get() {
                 list if list.len() > 1 => list.into_iter().map(item).collect_view().into_any(),
-                _ => view! { <p class="quiet">"Step back and act differently. Both runs are kept here."</p> }
+                _ => view! { <p class="quiet">"Step back and try something different. Both runs are kept \
+                    here."</p> }
                     .into_any(),
             }}
         </div>
@@ -130,7 +131,7 @@ fn details(player: PlayerHandle) -> impl IntoView {
     view! {
         <label class="check">
             <input type="checkbox" prop:checked=shown on:change=toggle/>
-            "Details: the exact sentence for each hop"
+            "Details: describe each hop"
         </label>
         <p class="quiet" data-testid="status">{move || phrase(status.get())}</p>
     }

@@ -61,7 +61,7 @@ async function fetchFile({ name, url, size }, onBytes) {
   }
   if (status !== 200) {
     throw new Error(
-      `The host answers ${status} for ${name}, so programs are missing. This site was built ` +
+      `The host returned ${status} for ${name}, so programs are missing. This site was built ` +
         "without Node, or its 'programs' folder was not uploaded completely.",
     );
   }

@@ -15,9 +15,9 @@ const MAX_REPLY_LENGTH = 64_000_000;
 const MAX_ERROR_LENGTH = 1000;
 
 const BLOCKED =
-  "The sandbox for programs does not start. Check your connection. If this continues, the browser or the " +
+  "The sandbox for programs did not start. Check your connection. If this continues, the browser or the " +
   "host's content security policy forbids it.";
-const STUCK = "The program's runtime does not start. Memory may be low. Close other programs or tabs.";
+const STUCK = "The program's runtime did not start. Memory may be low. Close other programs or tabs.";
 
 /**
  * Adds a hidden frame to the page, which starts a worker with this script and gives it the port.
@@ -104,7 +104,7 @@ export function spawn(language, { onProgress, onReady, onReply, onError }) {
       sendNext();
       onReady?.();
     } else if (state === "ready" && requests.length > 0 && typeof data?.reply === "string") {
-      if (data.reply.length > MAX_REPLY_LENGTH) return fail("The program has sent too much data at once.");
+      if (data.reply.length > MAX_REPLY_LENGTH) return fail("The program sent too much data at once.");
       requests.shift();
       sendNext();
       onReply?.(data.reply);

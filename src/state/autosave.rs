@@ -274,15 +274,15 @@ impl Autosave {
     pub(crate) fn download(self) {
         let Some(session) = self.session() else { return };
         let notice = match self.capture(&session, Limits::FILE) {
-            Err(why) => format!("This run does not fit into a file either: {why}."),
+            Err(why) => format!("This run is too large for a file as well: {why}."),
             Ok(work) => {
                 work_store::download(&work);
                 self.downloaded.set_value(Some(self.version()));
                 if work.check_complete() == Err(SaveError::OnlyCode) {
                     "The program's run is too long for a file too, so the file has only its code."
                 } else {
-                    "To open the file later, go to a playground of Windtunnel, and choose Saved work \
-                     in the menu ⋯."
+                    "To open the file later, go to any Windtunnel playground and choose Saved work from \
+                     the ⋯ menu."
                 }
                 .to_owned()
             }

@@ -89,14 +89,9 @@ pub(crate) static BINDINGS: &[Binding] = &[
     key("Home", "Home", "To the beginning", Command(PlayerCommand::First)),
     key("End", "End", "To the end", Command(PlayerCommand::Last)),
     key(".", ".", "Play or pause", Command(PlayerCommand::Toggle)),
-    key(
-        "z",
-        "Z",
-        "Undo: back to the moment before the last thing done",
-        Command(PlayerCommand::Undo),
-    ),
+    key("z", "Z", "Undo the last action", Command(PlayerCommand::Undo)),
     key("h", "H", "Show or hide Raft and heartbeats", Command(PlayerCommand::ToggleInner)),
-    key("m", "M", "Actions for what is selected", KeyAction::Actions),
+    key("m", "M", "Actions for the selection", KeyAction::Actions),
     key("a", "A", "Add something", Menu("add")),
     key("f", "F", "Faults", Menu("fault-list")),
     key(
@@ -105,8 +100,8 @@ pub(crate) static BINDINGS: &[Binding] = &[
         "What if…; while two runs are compared, switch between them",
         KeyAction::SwitchRun,
     ),
-    key("p", "P", "Present: fill the screen, for a talk", KeyAction::Present),
-    key("1", "1", "In a talk, the lesson's text", KeyAction::Text),
+    key("p", "P", "Present: fill the screen for a talk", KeyAction::Present),
+    key("1", "1", "In a talk: show or hide the lesson text", KeyAction::Text),
     key("2", "2", "In a talk: show or hide the inspector", KeyAction::Inspector),
     key("3", "3", "Show or hide the sequence diagram", Tab(DrawerTab::Sequence)),
     key("4", "4", "… the console", Tab(DrawerTab::Console)),
@@ -120,11 +115,11 @@ pub(crate) static BINDINGS: &[Binding] = &[
 
 /// The keys that the stage handles itself while it has the focus: their names, and what they do.
 pub(crate) static STAGE_KEYS: &[(&str, &str)] = &[
-    ("Arrows", "To the next thing; Enter selects it"),
+    ("Arrows", "Move to the next item; Enter selects it"),
     ("+ −", "Zoom in or out; on a selected link, change its latency"),
     ("Ctrl wheel", "Zoom at the pointer"),
     ("0", "Show everything"),
-    ("Shift arrows", "Move the picture while it is zoomed in"),
+    ("Shift arrows", "Pan while zoomed in"),
 ];
 
 /// Returns the action of a key press. Single characters have none if they are switched off.

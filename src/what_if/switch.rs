@@ -36,7 +36,7 @@ pub(crate) fn RunSwitch() -> impl IntoView {
     let runs = move || {
         let [original, changed] = names.get()?;
         Some(view! {
-            <div class="run-switch__runs" role="group" aria-label="The run on the stage">
+            <div class="run-switch__runs" role="group" aria-label="Run shown on the stage">
                 <button
                     type="button"
                     class="btn"

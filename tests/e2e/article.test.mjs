@@ -23,7 +23,7 @@ async function correct(page) {
   await expect(control(page, "Correct the code")).toBeVisible();
   expect(await accessibilityFindings(page)).toEqual([]);
   await accept(page, "Correct the code");
-  await expect(page.getByText("The code is corrected. Press Run")).toBeVisible();
+  await expect(page.getByText("The code has been corrected. Press Run")).toBeVisible();
   await drawn(page);
   await editor(page).press("Control+Enter");
 }

@@ -30,7 +30,7 @@ test("a challenge fails, shows its harm, and is solved with its controls", { tag
   await expect(page.getByTestId("goal")).toContainText("Order 1 was billed more than once");
 
   await button(page, "Watch: A payment takes 8 s").click();
-  await expect(page.locator(".harm-badge")).toContainText("1 done twice");
+  await expect(page.locator(".harm-badge")).toContainText("1 processed twice");
   expect(await accessibilityFindings(page)).toEqual([]);
   await button(page, "Return to the design").click();
   await expect(page.locator(".harm-badge")).toHaveCount(0);
@@ -47,7 +47,7 @@ test("a challenge fails, shows its harm, and is solved with its controls", { tag
   await expect(page.getByTestId("notice")).toBeHidden();
   await page.reload();
   await button(page, "Run the tests").click();
-  await expect(result(page)).toHaveText("5 of 5 tests pass. Press Next to go on.");
+  await expect(result(page)).toHaveText("5 of 5 tests pass. Press Next to continue.");
   await button(page, "Next").click();
   await expect(page.getByRole("heading", { name: "Why it works" })).toBeVisible();
 });

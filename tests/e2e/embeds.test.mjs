@@ -387,7 +387,7 @@ test("a sandboxed frame works, and shows the links that it cannot follow", async
   await page.keyboard.press("Escape");
 
   await frame.getByRole("link", { name: "Open in the sandbox" }).click();
-  await expect(dialog.getByText("does not let it open tabs")).toBeVisible();
+  await expect(dialog.getByText("is not allowed to open tabs")).toBeVisible();
   await expect(dialog.getByRole("textbox")).toHaveValue(/^http:.*\/windtunnel\/.*#s=5\./);
   await button(dialog, "Close").click();
   const results = await openTab(frame, "Results");

@@ -127,9 +127,9 @@ test("a cluster is partitioned, and a server's disk and clock are set", async ({
     await restart(page);
     await page.locator(`${server("n2")} .server__hex`).click({ button: "right" });
     const menu = page.getByRole("menu", { name: "Actions for n2" });
-    const fast = menu.getByRole("menuitemradio", { name: "Disk write takes no time" });
+    const fast = menu.getByRole("menuitemradio", { name: "Disk write time 0 ms" });
     await expect(fast).toHaveAttribute("aria-checked", "true");
-    const slow = menu.getByRole("menuitemradio", { name: "Disk write takes 500 ms" });
+    const slow = menu.getByRole("menuitemradio", { name: "Disk write time 500 ms" });
     await drawn(page);
     for (let n = 0; n < 30 && !(await slow.evaluate((item) => item === document.activeElement)); n += 1) {
       await page.keyboard.press("ArrowDown");
@@ -146,22 +146,22 @@ test("a cluster is partitioned, and a server's disk and clock are set", async ({
       inspector(page).getByRole("group", { name, exact: true }).getByRole("button", { pressed: true });
     await select(page, `${server("n2")} [data-stop]`, "n2");
     await inspector(page).getByText("More faults").press("Enter");
-    await expect(pressed("Disk write takes")).toHaveText("500 ms", AS_SHOWN);
-    const ahead = button(page, "Clock is +1 min");
+    await expect(pressed("Disk write time")).toHaveText("500 ms", AS_SHOWN);
+    const ahead = button(page, "Clock offset +1 min");
     await ahead.press("Enter");
     await expect(wrong).toHaveText(["disk 500 ms", "clock +1 min"]);
     await drawn(page);
     await expect(ahead).toBeFocused();
-    await expect(pressed("Clock is")).toHaveText("+1 min", AS_SHOWN);
+    await expect(pressed("Clock offset")).toHaveText("+1 min", AS_SHOWN);
     // No clock can show a time before the simulation began: that is said, and nothing changes.
-    const behind = button(page, "Clock is −1 min");
+    const behind = button(page, "Clock offset −1 min");
     await expect(behind).toHaveAttribute("aria-disabled", "true");
     await expect(behind).toHaveAttribute("title", /at most .*: that is when the simulation began/);
     await behind.press("Enter");
     await expect(
       page.getByText(/can go back by at most .*: that is when the simulation began/).first(),
     ).toBeVisible();
-    await expect(pressed("Clock is")).toHaveText("+1 min", AS_SHOWN);
+    await expect(pressed("Clock offset")).toHaveText("+1 min", AS_SHOWN);
   });
 
   await test.step("F lists the faults, and each has a button that heals it", async () => {
@@ -202,12 +202,12 @@ test("the stage and the inspector show the rarer faults, and their values fit a 
     await restart(page);
     await select(page, `${server("n3")} [data-stop]`, "n3");
     await inspector(page).getByText("More faults").click();
-    await button(page, "Make it win the next election").click();
-    await expect(page.locator(`${server("n3")} text`, { hasText: "will win" })).toBeVisible();
+    await button(page, "Favour it in the next election").click();
+    await expect(page.locator(`${server("n3")} text`, { hasText: "favoured" })).toBeVisible();
     await fault(page, "Kill leader n2 of ORDERS");
     await rest(page);
     await expect(await streamTab("Raft")).toHaveText(/n3\s+leader\s+2/, AS_SHOWN);
-    await fault(page, "Lose its next ack", "checkout");
+    await fault(page, "Drop its next ack", "checkout");
     await expect(page.locator('.app:has-text("checkout") .wrong', { hasText: "loses an ack" })).toBeVisible();
     await publishAndRest(page);
     await expect(page.locator(".app .wrong")).toHaveCount(0);
@@ -222,10 +222,10 @@ test("the stage and the inspector show the rarer faults, and their values fit a 
     await select(page, `${server("n2")} [data-stop]`, "n2");
     await expect(page.locator(`${server("n2")} [data-stop]`)).toHaveAccessibleName(/disk 20 ms/);
     await expect(inspector(page).locator(".badge")).toHaveText(["up", "disk 20 ms"], AS_SHOWN);
-    await expect(await tab(page, "State")).toHaveText(/disk write takes\s+20 ms/, AS_SHOWN);
+    await expect(await tab(page, "State")).toHaveText(/disk write time\s+20 ms/, AS_SHOWN);
     await inspector(page).getByText("More faults").press("Enter");
     await expect(inspector(page).locator('.dial__value[aria-pressed="true"]').first()).toHaveText("20 ms");
-    await button(page, "Disk write takes no time").press("Enter");
+    await button(page, "Disk write time 0 ms").press("Enter");
     await expect(page.locator(".wrong")).toHaveCount(0);
   });
 

@@ -138,7 +138,7 @@ for (const [size, viewport] of Object.entries(SIZES)) {
       }
       await pick(page, /consumer workers/);
       await act(page, "Receive a message");
-      await press(page, "NAK message 1");
+      await press(page, "Nak message 1");
       await form(page).getByRole("button", { name: "Less: Delay" }).click();
       await send(page);
       await act(page, "Receive a message");

@@ -111,7 +111,7 @@ test("the inspector and the drawer leave the data and the selection in sight", a
     await button(inspector(page), "Close").click();
     await drawn(page);
     expect(await stage.boundingBox()).toEqual(beside);
-    await page.getByRole("separator", { name: "Width of the drawer" }).press("ArrowLeft");
+    await page.getByRole("separator", { name: "Drawer width" }).press("ArrowLeft");
     await drawn(page);
     expect((await stage.boundingBox()).width).toBeLessThan(beside.width);
   });
@@ -151,7 +151,7 @@ test.describe(() => {
     await page.setViewportSize({ width: 1200, height: 720 });
     await open(page, "playground-replicas.html");
     const panel = await openTab(page, "Wire");
-    const edge = page.getByRole("separator", { name: "Height of the drawer" });
+    const edge = page.getByRole("separator", { name: "Drawer height" });
     /** Returns by how many pixels the drawer grows through something that is done at its edge. */
     async function growth(act) {
       const [before, { x, y, width }] = [await panel.boundingBox(), await edge.boundingBox()];

@@ -148,7 +148,7 @@ test("a lesson is taken from beginning to end with the keyboard alone", { tag: "
   expect(answered, "every question was answered").toBe(3);
   await expect(page.locator(".step.over")).toHaveCount(count);
   await expect(end(page)).toHaveText(/^Next: Two consumers, one stream/, AS_SHOWN);
-  await expect(page.getByRole("link", { name: "Read on at docs.nats.io" })).toBeVisible();
+  await expect(page.getByRole("link", { name: "Read more at docs.nats.io" })).toBeVisible();
   await expect(page.locator(".ending"), "what was learnt is in view").toBeVisible();
   await expect(page.getByTestId("code")).toHaveText(/await js\.publish\(/, AS_SHOWN);
   expect(await accessibilityFindings(page)).toEqual([]);
@@ -198,13 +198,13 @@ test("a learner looks back in a step, tries something out, and shares it", async
     await page.locator("body").press("/");
     await page.locator("#console-input").fill("nats pub -J tasks.mail hello");
     await page.locator("#console-input").press("Enter");
-    await expect(page.getByText("You are trying something out")).toBeVisible();
+    await expect(page.getByText("You are experimenting")).toBeVisible();
     await rest(page);
     const [address, beside] = [await link(page), await status(page)];
     expect(beside).not.toEqual(before);
     expect(address.length).toBeLessThanOrEqual(2000);
     await button(page, "Back to the lesson").click();
-    await expect(page.getByText("You are trying something out")).toHaveCount(0);
+    await expect(page.getByText("You are experimenting")).toHaveCount(0);
     expect(await status(page)).toEqual(before);
 
     const other = await newVisitor();
@@ -307,7 +307,7 @@ test("a lesson that is missing says so, and the page goes on", async ({ page, pr
   await page.route("**/lessons/work-queue.md", (route) => route.fulfill({ status: 404 }));
   await visit(page, "lesson-work-queue.html");
   await expect(
-    page.getByTestId("notice").getByText("lessons/work-queue.md cannot be loaded: the host answers 404"),
+    page.getByTestId("notice").getByText("lessons/work-queue.md cannot be loaded: the host returned 404"),
   ).toBeVisible();
   await expect(page.locator(".server"), "the sandbox is there").toHaveCount(3);
 });

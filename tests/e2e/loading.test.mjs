@@ -154,7 +154,7 @@ test("a click before the engine is not lost on the start page", async ({ page, l
   await page.emulateMedia({ colorScheme: "dark" });
   const { host } = await load("", { host: { halfway: () => engine.reached } });
   await button(page, "Play").click();
-  await expect(page.getByRole("progressbar", { name: /Your click waits/ })).toBeVisible();
+  await expect(page.getByRole("progressbar", { name: /Waiting for the simulator/ })).toBeVisible();
   expect(await accessibilityFindings(page)).toEqual([]);
   engine.open();
   await started(page);
@@ -255,7 +255,7 @@ const withoutWasm = (page) => page.addInitScript(() => delete globalThis.WebAsse
 for (const [what, reason, options, sandbox = ""] of [
   ["a sandbox without CORS", /allow-same-origin.*Access-Control/, { host: { cors: false } }, "allow-scripts"],
   ["a sandbox without scripts", /needs JavaScript.*allow-scripts/s, {}, "allow-forms"],
-  ["no WebAssembly", /no WebAssembly.*another browser/, { prepare: withoutWasm }],
+  ["no WebAssembly", /WebAssembly is not available.*another browser/, { prepare: withoutWasm }],
   ["a policy against WebAssembly", /policy.*'wasm-unsafe-eval'/, policy("script-src 'self'")],
   ["a policy against requests", /policy.*connect-src/, policy("connect-src 'none'")],
   ["a missing module", /404 for windtunnel-.*upload/, { host: { read: readAfter(".wasm", fails) } }],

@@ -105,6 +105,6 @@ test("the stage, the diagram and the wire view show the same hops of an order", 
     await shown.check();
     await expect(heartbeats).toBeChecked();
     await toBeginning(page);
-    await expect(await openTab(page, "Wire")).toHaveText(/Nothing was sent yet/, AS_SHOWN);
+    await expect(await openTab(page, "Wire")).toHaveText(/Nothing has been sent yet/, AS_SHOWN);
   });
 });

@@ -94,7 +94,7 @@ test("playgrounds answer their controls: a put, a wrong key, and a crashed worke
     await press(page, "Crash a busy worker");
     await expect(page.getByTestId("outlook")).toContainText("the ack wait for message");
     await button(page, "Skip ahead").press("Enter");
-    await expect(page.locator(".timeline")).toContainText("ack wait over");
+    await expect(page.locator(".timeline")).toContainText("ack wait expired");
   });
 });
 

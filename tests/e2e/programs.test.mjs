@@ -162,7 +162,7 @@ test("the code of a link waits for a press of Run", async ({ page, serve }) => {
   await rest(page);
   await openTab(page, "Program");
   await expect.poll(() => code(page)).toMatch(/begun/);
-  await expect(state(page)).toHaveText(/js-1 waits for you/, AS_SHOWN);
+  await expect(state(page)).toHaveText(/js-1 is ready/, AS_SHOWN);
   expect(JSON.stringify(host.served.slice(before))).not.toMatch(/sandbox\.js/);
   await control(page, "Run").click();
   await expect(state(page)).toHaveText("js-1 is running.");

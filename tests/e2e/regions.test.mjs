@@ -90,7 +90,7 @@ test("a world grows to many clusters, and works", { tag: "@full" }, async ({ pag
   await open(page, "playground-empty-regions.html");
   await add(page, "Region");
   await form(page).getByLabel("To", { exact: true }).selectOption("eu-west");
-  await expect(form(page).getByText("The servers of eu-west restart")).toBeVisible();
+  await expect(form(page).getByText("The servers in eu-west restart")).toBeVisible();
   expect(await accessibilityFindings(page)).toEqual([]);
   await button(form(page), "Run").click();
   await expect(page.locator(".cluster").nth(2)).toBeVisible();

@@ -56,7 +56,7 @@ test("the start page stays in its place, and gets the learner's progress", async
   await expect(page.locator("#theme")).toBeFocused();
   await expect(page.getByRole("link", { name: /^Put, get, revision.*✓ done/ })).toBeVisible();
   expect(await accessibilityFindings(page)).toEqual([]);
-  const next = page.getByRole("link", { name: "Go on: Chunks and a digest" });
+  const next = page.getByRole("link", { name: "Continue: Chunks and a digest" });
   await expect(next).toHaveAttribute("href", "lesson-chunks-and-a-digest.html?tour=1");
   await page.getByRole("button", { name: "Clear my progress" }).click();
   await expect(page.getByRole("link", { name: "Take the tour" })).toBeVisible();

@@ -172,7 +172,7 @@ test("each kind of link on the start page gives what its label promises", { tag:
   await follow("a part of a guide", 'a:text-is("Put it on your slides")', (tab) =>
     expect(heading(tab, "Slides")).toBeInViewport(),
   );
-  await follow("the outline", 'a:text-is("An outline for 90 minutes")', (tab) =>
+  await follow("the outline", 'a:text-is("A 90-minute class outline")', (tab) =>
     expect(heading(tab, "A class of 90 minutes")).toBeInViewport(),
   );
   await follow("the version", 'footer a:has-text("Windtunnel")', async (tab, label) => {

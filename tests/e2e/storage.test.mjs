@@ -46,7 +46,7 @@ test("progress, theme and language of an earlier visit are taken over, and chang
     "data-theme",
     "dark",
   );
-  await expect(page.getByRole("link", { name: "Go on: Work queue" })).toBeVisible();
+  await expect(page.getByRole("link", { name: "Continue: Work queue" })).toBeVisible();
   await expect(page.locator(".topic__lesson.done", { hasText: "Put, get" })).toBeVisible();
   await expect(page.locator(".topic__lesson", { hasText: "step 2 of 5" })).toBeVisible();
 

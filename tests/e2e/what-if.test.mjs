@@ -57,7 +57,7 @@ test("a wrong value says what would be right, and an unsaved action in the chang
   await field.press("Enter");
   await expect(row(page, "Acknowledged but lost").locator(".damage")).toHaveCount(2);
   await fault(page, /^Kill leader/);
-  await expect(page.getByTestId("notice")).toContainText("Nothing that you do in this run is saved");
+  await expect(page.getByTestId("notice")).toContainText("Nothing you do in this run is saved");
 });
 
 test("a talk offers the speaker's edit as a what-if, and goes on afterwards", { tag: "@full" }, async ({

@@ -164,7 +164,7 @@ test("links to the editor change no draft", { tag: "@full" }, async ({ page }) =
   await page.reload();
   await started(page);
   await expect(draft(page)).toHaveValue("theirs, edited");
-  await button(page, "Bring it back").click();
+  await button(page, "Restore").click();
   await expect(draft(page)).toHaveValue("mine");
 });
 

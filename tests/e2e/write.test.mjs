@@ -53,7 +53,7 @@ test("a draft is checked by line, previewed, and never lost", { tag: "@main" }, 
   }, TEMPLATE);
   await expect(editor(page)).toHaveValue(TEMPLATE);
   await page.getByLabel("Earlier drafts").selectOption({ index: 1 });
-  await button(page, "Bring it back").click();
+  await button(page, "Restore").click();
   await expect(editor(page)).toHaveValue(wrong);
 });
 

@@ -18,7 +18,7 @@ async function open(t, link, stdout) {
   const scene = new Scene(link);
   t.after(() => scene.close());
   const program = await scene.look();
-  assert.deepEqual([program.stdout, program.state, await noticeOf(scene)], [stdout, "waits for Run", null]);
+  assert.deepEqual([program.stdout, program.state, await noticeOf(scene)], [stdout, "ready to run", null]);
   return scene;
 }
 

@@ -378,7 +378,7 @@ test("what a program lacks is named", async () => {
   assert.equal(error.text, "ModuleNotFoundError: No module named 'pandas'\n");
   assert.match(hint.text, /^The package pandas is not available/);
   for (const [code, advice] of [
-    ["await kv.get('a')", /Nothing has defined kv/],
+    ["await kv.get('a')", /kv is not defined/],
     ["open('photo.jpg')", /no file photo.jpg/],
     ["os.environ['TOKEN']", /os.environ\['TOKEN'\] =/],
     ["p = argparse.ArgumentParser(); p.add_argument('subject'); p.parse_args()", /no command line/],

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Scene } from "./support/scene.mjs";
 
-const NOTHING = /^Nothing has defined \w+ here\.$/;
+const NOTHING = /^\w+ is not defined\.$/;
 
 /**
  * For each language: a first fragment, code with what it prints once it is corrected, and code that gets no

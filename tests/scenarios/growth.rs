@@ -83,7 +83,7 @@ fn with_messages(servers: usize, config: &str) -> Cluster {
 #[test]
 fn the_first_leaf_restarts_its_hub_and_the_second_does_not() {
     let mut cluster = with_messages(3, R3);
-    assert!(cluster.grow(leaf("eu", 3)).contains("restart, one after the other"));
+    assert!(cluster.grow(leaf("eu", 3)).contains("restart one at a time"));
     assert_eq!(cluster.count_exits(), 3);
     assert!(
         cluster.grow(leaf("ap", 1)).starts_with("ap reaches the other regions only through c.")
@@ -160,7 +160,7 @@ fn a_denied_subject_stays_in_its_region_once_the_leaf_has_restarted() {
         Growth::Deny { a: "c".to_owned(), b: "eu".to_owned(), subjects }
     };
     for (subjects, stored) in [(&["s.>"][..], (1, 1)), (&[], (3, 3))] {
-        assert!(cluster.grow(deny(subjects)).starts_with("The servers of eu restart"));
+        assert!(cluster.grow(deny(subjects)).starts_with("The servers in eu restart"));
         cluster.client(APP).publish(1);
         cluster.client("cli-eu").publish(1);
         cluster.run_for(Span::secs(1));

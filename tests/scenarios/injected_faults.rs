@@ -15,7 +15,7 @@ use windtunnel_engine::world::{ClusterId, Input};
 fn a_lost_acknowledgement_leaves_the_publisher_in_doubt() {
     let mut cluster = Cluster::with_servers(1).stream("S", "");
     cluster.apply_input(&LOSE_ACK.at("app"));
-    assert_eq!(cluster.faults(), ["the next ack of app will get lost"]);
+    assert_eq!(cluster.faults(), ["the next ack to or from app will be dropped"]);
     let outcome = cluster.client("app").publish_with(&[("Nats-Msg-Id", "1")]);
     assert!(matches!(outcome, Outcome::TimedOut { .. }), "{outcome:?}");
     assert_eq!(cluster.last_seqs("S"), [1], "it is stored");
@@ -73,7 +73,7 @@ fn a_chosen_server_wins_the_next_election() {
         cluster.apply_input(&WIN.for_stream(format!("c/{chosen}"), stream));
         cluster.run_for(Span::secs(30));
         assert_eq!(cluster.leader("S"), leader, "it causes no election");
-        assert_eq!(cluster.faults(), [format!("c/{chosen} will win the next election of S")]);
+        assert_eq!(cluster.faults(), [format!("c/{chosen} is favoured in the next election of S")]);
         cluster.server(&leader).crash();
         cluster.run_for(Span::secs(8));
         assert_eq!(cluster.leader("S"), chosen, "seed {seed}");
@@ -165,7 +165,7 @@ fn a_cluster_stands_for_its_servers_and_healing_everything_mends_everything() {
         "c/n3 is down",
         "c/n1 is paused",
         "each disk write on c/n2 takes 1 ms",
-        "the clock of c/n3 is 5ns ahead",
+        "c/n3's clock is 5ns ahead",
         "the link c/n1 – c/n2 is cut",
         "the link from app to c/n2 is blocked",
         "app will send its next message twice",

@@ -179,8 +179,7 @@ impl Change {
         };
         if change == LinkChange::default() {
             return Err(
-                "say what to change about the link: use --latency, --jitter, --loss or --bandwidth"
-                    .to_owned(),
+                "specify what to change: use --latency, --jitter, --loss or --bandwidth".to_owned()
             );
         }
         Ok(Self::Link { a: a.to_owned(), b: b.to_owned(), change })
@@ -302,7 +301,7 @@ fn cluster_of(world: &World, name: &str) -> Result<ClusterId, String> {
     let clusters = &world.topology().clusters;
     world.cluster_id(name).ok_or_else(|| {
         let known: Vec<&str> = clusters.iter().map(|cluster| &*cluster.name).collect();
-        format!("there is no cluster called {name:?}; there are {}", known.join(", "))
+        format!("there is no cluster called {name:?}; available: {}", known.join(", "))
     })
 }
 
@@ -328,7 +327,7 @@ fn leader_name(
     let Some(view) = found.next() else {
         let known: Vec<String> = streams.iter().map(|view| path(view.cluster, view.name)).collect();
         let known = if known.is_empty() { "none".to_owned() } else { known.join(", ") };
-        return Err(format!("there is no such stream {stream:?}; there are {known}"));
+        return Err(format!("there is no such stream {stream:?}; available: {known}"));
     };
     if let Some(other) = found.next() {
         let matching = [view, other].into_iter().chain(found);

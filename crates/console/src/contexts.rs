@@ -123,7 +123,7 @@ impl Contexts {
         let name = invocation.arg(0).unwrap_or(&current.name);
         let find = |name: &str| {
             let known = || contexts.keys().map(String::as_str).collect::<Vec<_>>().join(", ");
-            let unknown = || format!("unknown context {}; there are {}", quoted(name), known());
+            let unknown = || format!("unknown context {}; available: {}", quoted(name), known());
             contexts.get(name).cloned().ok_or_else(unknown)
         };
         let selected = match action {

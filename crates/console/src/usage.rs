@@ -109,7 +109,7 @@ pub enum UsageError {
         instead: &'static str,
     },
     /// A line of Python.
-    #[error("this console takes commands of the nats CLI, not Python")]
+    #[error("this console takes nats CLI commands, not Python")]
     Python,
     /// An unknown client.
     #[error("there is no client {}", super::format::quoted(.name))]
@@ -120,7 +120,7 @@ pub enum UsageError {
         clients: Vec<String>,
     },
     /// A user's program in place of a client.
-    #[error("{name} is a program, and does only what its code says")]
+    #[error("{name} is a program and does only what its code says")]
     Program {
         /// The program that was to run the line.
         name: String,
@@ -268,7 +268,7 @@ pub(crate) fn help(path: &[&str]) -> Vec<String> {
     }
     if !path.is_empty() && !command.flags.is_empty() {
         lines.push(String::new());
-        lines.push("'nats help' lists the flags that all commands have.".to_owned());
+        lines.push("'nats help' lists the global flags.".to_owned());
     }
     lines
 }
@@ -296,7 +296,7 @@ fn push_app_sections(lines: &mut Vec<String>) {
     push_section(lines, "Kinds of apps", kinds.collect());
     for app in apps() {
         let rows = app.settings().into_iter().flat_map(setting_help).collect();
-        push_section(lines, &format!("Settings of the kind {}", app.kind()), rows);
+        push_section(lines, &format!("Settings for {}", app.kind()), rows);
     }
 }
 
@@ -371,24 +371,23 @@ mod tests {
 
     #[test]
     fn help_is_laid_out() {
-        let expected = "\
-usage: nats reply [<flags>] <subject> [<body>]
+        let expected = "usage: nats reply [<flags>] <subject> [<body>]
 
 Answer requests.
 
 It listens until it is interrupted (Ctrl+C) or has answered --count requests.
 
 Args:
-  <subject>  Which requests, wildcards allowed
-  [<body>]   What to answer; {{Request}} or no text is the request
+  <subject>  The subject; wildcards are allowed
+  [<body>]   The reply; {{Request}} or empty text echoes the request
 
 Flags:
       --echo           Answer with the request itself
       --command=VALUE  Answer with the output of 'echo …'; {{1}} is the second token
   -q, --queue=VALUE    The queue group (default NATS-RPLY-22)
-      --count=NUMBER   End after this many requests
+      --count=NUMBER   Stop after this many requests
 
-'nats help' lists the flags that all commands have.";
+'nats help' lists the global flags.";
         assert_eq!(help(&["reply"]).join("\n"), expected);
     }
 
@@ -415,7 +414,7 @@ Flags:
             for kind in Behaviour::KINDS {
                 let app = Behaviour::from_kind(kind).expect("a kind");
                 assert!(text.contains(app.summary()), "{kind}: {text}");
-                let title = format!("Settings of the kind {kind}:");
+                let title = format!("Settings for {kind}:");
                 let section = text.split("\n\n").find(|it| it.starts_with(&title)).expect(kind);
                 let words = section.split_whitespace().collect::<Vec<_>>().join(" ");
                 for setting in app.settings() {

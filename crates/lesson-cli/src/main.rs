@@ -134,7 +134,7 @@ fn print_waits(lesson: &Arc<Lesson>) -> Result<bool> {
     }
     println!("  a reader needs {:.1} min; the lesson says {}", pacing.minutes, lesson.minutes);
     if !pacing.ended {
-        println!("  WRONG played on the page, it does not come to its end");
+        println!("  WRONG played on the page, it does not finish");
     }
     Ok(pacing.ended && pacing.waits.iter().all(|wait| wait.ms <= MAX_READER_WAIT_MS))
 }

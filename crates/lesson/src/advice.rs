@@ -60,7 +60,8 @@ pub fn for_misses(lesson: &Lesson) -> Vec<Diagnostic> {
     let tasks = items.filter(|item| item.part.tests().is_empty());
     let without_misses =
         tasks.filter(|item| matches!(&item.part, Part::Goal(goal) if goal.misses.is_empty()));
-    let what = "this task explains no mistake; add miss: with the reason for the likeliest one";
+    let what =
+        "this task does not explain any mistakes; add miss: with the reason for the likeliest one";
     without_misses.map(|item| Diagnostic::new(item.line, what)).collect()
 }
 

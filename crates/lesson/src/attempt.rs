@@ -199,7 +199,7 @@ impl OpenTask<'_> {
             }
             Attempt::Missed(Some(given)) if given.line == Some(miss.line) => None,
             Attempt::Missed(Some(given)) => {
-                Some(format!("its example gets another reason: {}", plain(&given.text)))
+                Some(format!("its example gets a different reason: {}", plain(&given.text)))
             }
             Attempt::Missed(None) => Some("its example gets no reason".to_owned()),
             _ => Some("its example reaches the goal".to_owned()),
@@ -235,8 +235,8 @@ mod tests {
         assert!(matches!(attempt("run nats pub orders.old x"), Attempt::DoneButFalse(_)));
         assert_eq!(attempt("run nats stream ls"), Attempt::Missed(None));
         for (line, said, is_dead_end) in [
-            ("run nats pub order.new x", "No stream listens to order.new", false),
-            ("run nats stream rm ORDERS -f", "The stream ORDERS is deleted", true),
+            ("run nats pub order.new x", "No stream listens on order.new", false),
+            ("run nats stream rm ORDERS -f", "The stream ORDERS was deleted", true),
             ("fault remove shop", "The app shop is removed", true),
             ("fault crash n3", "us-east/n3 is down", false),
             ("fault pause shop", "shop is paused", false),
@@ -252,7 +252,7 @@ mod tests {
         for (condition, example, said) in [
             ("stream ORDERS messages == 0", "stream purge ORDERS -f", "miss: Empty."),
             ("stream ORDERS messages == 0", "stream ls", "gets no reason"),
-            ("stream ORDERS messages == 0", "stream rm ORDERS -f", "gets another reason"),
+            ("stream ORDERS messages == 0", "stream rm ORDERS -f", "gets a different reason"),
             ("stream ORDERS messages == 0", "pub orders.new x", "reaches the goal"),
             ("stream ORDERS exists", "stream ls", "before the learner does anything"),
         ] {

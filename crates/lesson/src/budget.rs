@@ -171,7 +171,9 @@ impl Budget {
             return Err(format!("a command can publish at most {} MiB", MAX_COMMAND_BYTES >> 20));
         }
         if messages > MAX_MESSAGES {
-            return Err(format!("a command can publish {MAX_MESSAGES} messages, not {messages}"));
+            return Err(format!(
+                "a command can publish at most {MAX_MESSAGES} messages, not {messages}"
+            ));
         }
         self.published_bytes += bytes;
         Ok(())
@@ -235,8 +237,8 @@ impl Budget {
         self.events += (trace.len() - events_before).max(1);
         if self.events > events {
             return Err(format!(
-                "{part} does not end within {events} events of the simulator; wait for less, or use \
-                 fewer or slower apps"
+                "{part} does not end within {events} simulator events; wait for less, or use fewer or \
+                 slower apps"
             ));
         }
         if !self.is_strict {
@@ -279,14 +281,16 @@ pub(super) fn check_output(session: &Session, world: &World) -> Result<(), Strin
     if outputs.sum::<u64>() > MAX_OUTPUT {
         let lines = MAX_OUTPUT / LINE_COST;
         let kilobytes = MAX_OUTPUT / 1_000;
-        return Err(format!("the commands of a lesson can print {lines} lines, or {kilobytes} kB"));
+        return Err(format!(
+            "a lesson's commands can print at most {lines} lines, or {kilobytes} kB"
+        ));
     }
     Ok(())
 }
 
 fn check_at_most(limit: usize, what: &str, count: usize) -> Result<(), String> {
     if count > limit {
-        return Err(format!("a lesson can have {limit} {what}, not {count}"));
+        return Err(format!("a lesson can have at most {limit} {what}, not {count}"));
     }
     Ok(())
 }

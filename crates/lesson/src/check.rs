@@ -195,7 +195,7 @@ impl Checker {
         }
         let ends = matches!(next, PollResult::Wait(WaitReason::End | WaitReason::Stuck));
         if !self.budget.answer(&mut self.autoplay, next)? && !ends {
-            self.failures.push(Diagnostic::new(self.line(), "nothing happens any more"));
+            self.failures.push(Diagnostic::new(self.line(), "nothing more happens"));
         }
         Ok(true)
     }
@@ -218,7 +218,7 @@ impl Checker {
         failures.extend(ambiguous_names(&play));
         failures.extend(goals_reached_early(&play, &self.awaited_goals));
         if play.waiting() != Some(WaitReason::End) && failures.is_empty() {
-            failures.push(Diagnostic::new(line(&play), "the lesson does not come to its end"));
+            failures.push(Diagnostic::new(line(&play), "the lesson does not finish"));
         }
         let mut outcomes: Vec<CheckedLine> = failures
             .into_iter()

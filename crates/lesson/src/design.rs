@@ -94,8 +94,8 @@ impl LoggedWorld {
             }
             if call.has_succeeded(&self.world) != Some(true) {
                 return Err(
-                    "one of your commands fails in the world in which the task began, because it \
-                    relied on a fault or on a new server. Take this step again"
+                    "one of your commands relied on a fault or a new server, so it fails in the task's \
+                    original setup. Restart this step"
                         .to_owned(),
                 );
             }

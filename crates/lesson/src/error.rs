@@ -49,5 +49,5 @@ pub(super) fn unknown<'a>(
     // Authors may write `msg` for `message`, as the flags of the CLI do.
     let near = windtunnel_console::nearest(&word.replace("msg", "message"), known.iter().copied());
     let guess = near.map(|near| format!(" (did you mean {near}?)")).unwrap_or_default();
-    format!("{what} {word:?} is not known{guess}; there are {}", known.join(", "))
+    format!("{what} {word:?} is not known{guess}; available: {}", known.join(", "))
 }

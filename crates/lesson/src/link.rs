@@ -185,7 +185,7 @@ pub enum LinkError {
     #[error("this link needs the scene {0:?}, which does not exist here")]
     UnknownScene(String),
     /// Its own world is invalid.
-    #[error("the world of this link cannot be built: {0}")]
+    #[error("this link's simulation cannot be built: {0}")]
     Topology(#[from] TopologyError),
     /// It has too many steps.
     #[error("it has {found} steps, and the limit is {limit}")]
@@ -313,7 +313,7 @@ impl Link {
     /// A sentence that names the limit that it exceeds.
     pub fn shareable(&self) -> Result<String, String> {
         let text = self.encode_within(Limits::LINK);
-        text.map_err(|why| format!("This run does not fit into a link: {why}."))
+        text.map_err(|why| format!("This run is too large for a link: {why}."))
     }
 
     /// Parses the text of a share link.

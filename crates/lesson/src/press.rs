@@ -292,7 +292,7 @@ fn not_met(condition: &Condition) -> String {
     };
     let limit = TIMEOUTS.condition;
     match event.map(|event| event.help) {
-        Some(meaning) => format!("Within {limit}, this did not happen: {meaning}."),
-        None => format!("What this control waits for did not happen within {limit}."),
+        Some(meaning) => format!("This did not happen within {limit}: {meaning}."),
+        None => format!("This control timed out after {limit}."),
     }
 }

@@ -214,7 +214,7 @@ impl Wait {
 /// Returns the error in the output of a command that has failed.
 pub(crate) fn error_of(output: &Output) -> &str {
     let error = output.lines.iter().find(|line| line.kind == LineKind::Error);
-    error.map_or("The command has failed.", |line| line.without_prefix())
+    error.map_or("The command failed.", |line| line.without_prefix())
 }
 
 /// Returns whether the servers have found each other, and all consoles that run are connected.

@@ -54,7 +54,7 @@ pub static NOTES: [Note; 22] = [
         &bucket::CREATE_BUCKET,
         "await js.create_key_value(\"config\")",
         "await js.create_key_value(bucket=\"config\", direct=True)",
-        "the first argument without a name is a KeyValueConfig; with direct, all replicas answer reads",
+        "the first positional argument is a KeyValueConfig; with direct, all replicas answer reads",
     ),
     note(
         &bucket::PUT,
@@ -115,7 +115,7 @@ pub static NOTES: [Note; 22] = [
         &bucket::WATCH,
         "async for entry in watcher: print(entry.key)",
         "async for entry in watcher:\n    if entry is None: break\n    print(entry.key)",
-        "a None follows the current values, and the loop never ends by itself",
+        "a None follows the current values, and the loop never ends on its own",
     ),
     note(
         &bucket::WATCH,
@@ -127,7 +127,7 @@ pub static NOTES: [Note; 22] = [
         &bucket::KEYS,
         "await kv.keys(filters=[\"db.*\"])",
         "await kv.keys(filters=[\"db.\"])",
-        "a filter is a part of the key, without wildcards",
+        "a filter is a substring of the key, without wildcards",
     ),
     note(
         &object::CREATE_STORE,
@@ -139,7 +139,7 @@ pub static NOTES: [Note; 22] = [
         &object::PUT,
         "await obj.put(\"logo.png\", \"logo.png\")",
         "await obj.put(\"logo.png\", open(\"logo.png\", \"rb\"))",
-        "a text is stored as the content; it is not the path of a file",
+        "a string is stored as the content, not treated as a file path",
     ),
     note(
         &object::PUT,
@@ -157,13 +157,13 @@ pub static NOTES: [Note; 22] = [
         &object::INFO,
         "await obj.info(\"logo.png\")",
         "await obj.get_info(\"logo.png\")",
-        "the method has another name",
+        "the method has a different name",
     ),
     note(
         &object::LIST,
         "async for info in obj.list(): pass",
         "for info in await obj.list(): pass",
-        "list returns a list, with deleted objects in it",
+        "list returns a list that includes deleted objects",
     ),
     note(
         &consumer::WORK,

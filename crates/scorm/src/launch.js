@@ -65,7 +65,7 @@ if (isSite) document.getElementById("back")?.removeAttribute("hidden");
 else if (!api || !succeeded(api.LMSInitialize(""))) {
   api = undefined;
   notify(
-    "No learning platform answers, so your progress is not saved. " +
+    "No learning platform was found, so your progress is not saved. " +
       "To save it, open this lesson from your course.",
   );
 }

@@ -27,7 +27,7 @@ pub(crate) fn launch(unit: &Unit, index: usize) -> String {
     let body = html! {
         main .launch {
             h1 { (title) }
-            noscript { p { "This lesson needs JavaScript. Allow it, then open the lesson again." } }
+            noscript { p { "This lesson needs JavaScript. Enable it, then open the lesson again." } }
             p #notice role="alert" hidden {}
             p #back hidden { a href="index.html" { "All lessons" } }
             iframe #lesson title=(title) allow="fullscreen; clipboard-write"

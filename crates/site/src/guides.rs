@@ -38,12 +38,12 @@ pub(crate) const FIRST: &[Guide] = &[
     },
     Guide {
         name: "class",
-        about: "play a server crash, and answer questions about it",
+        about: "play a server crash and answer questions about it",
         text: include_str!("../../../docs/class.md"),
     },
     Guide {
         name: "glossary",
-        about: "the terms of JetStream, and the signs on the stage",
+        about: "JetStream terms and the symbols on the stage",
         text: include_str!("../../../docs/glossary.md"),
     },
 ];
@@ -52,12 +52,12 @@ pub(crate) const FIRST: &[Guide] = &[
 pub(crate) const AUTHORS: &[Guide] = &[
     Guide {
         name: "write-a-lesson",
-        about: "record a run, and add questions and tasks",
+        about: "record a run, then add questions and tasks",
         text: include_str!("../../../docs/write-a-lesson.md"),
     },
     Guide {
         name: "write-a-playground",
-        about: "a world with your own buttons and sliders",
+        about: "a simulation with your own buttons and sliders",
         text: include_str!("../../../docs/write-a-playground.md"),
     },
     Guide {
@@ -70,12 +70,12 @@ pub(crate) const AUTHORS: &[Guide] = &[
 const REFERENCE: &[Guide] = &[
     Guide {
         name: "features",
-        about: "everything that the page can do",
+        about: "everything the page can do",
         text: include_str!("../../../docs/features.md"),
     },
     Guide {
         name: "embedding",
-        about: "embeds, their events, SCORM, and a copy of your own",
+        about: "embeds, their events, SCORM and self-hosting",
         text: include_str!("../../../docs/embedding.md"),
     },
     Guide {
@@ -100,7 +100,7 @@ const REFERENCE: &[Guide] = &[
     },
     Guide {
         name: "results",
-        about: "what was lost, or done twice",
+        about: "what was lost or processed twice",
         text: include_str!("../../../docs/results.md"),
     },
     Guide {
@@ -149,7 +149,7 @@ const ABOUT: &[Guide] = &[
     },
     Guide {
         name: "changelog",
-        about: "what is new, and what stays compatible",
+        about: "what is new and what stays compatible",
         text: include_str!("../../../CHANGELOG.md"),
     },
 ];

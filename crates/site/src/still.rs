@@ -46,7 +46,7 @@ pub(crate) fn lesson(lesson: &Arc<Lesson>, is_draft: bool) -> Result<Page> {
             h2 { "What you have learnt" }
             p { (lesson.takeaway) }
         }
-        @if let Some(url) = &lesson.docs { p { a href=(url) { "Read on in the NATS documentation" } } }
+        @if let Some(url) = &lesson.docs { p { a href=(url) { "Read more in the NATS documentation" } } }
     };
     let pictures = if is_draft {
         Pictures::logo()
@@ -96,7 +96,7 @@ pub(crate) fn playground(playground: &Arc<Lesson>, is_draft: bool) -> Result<Pag
 
 /// Returns the page of a scene. A draft has no still.
 pub(crate) fn scene(scene: &Scene, is_draft: bool) -> Result<Page> {
-    let about = format!("The NATS JetStream world \"{}\", simulated in your browser.", scene.title);
+    let about = format!("The NATS JetStream scene \"{}\", simulated in your browser.", scene.title);
     let text = html! { p { (about) } };
     let pictures = if is_draft {
         Pictures::logo()

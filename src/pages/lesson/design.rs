@@ -64,7 +64,7 @@ pub(super) fn design(player: PlayerHandle, goal: GoalView) -> AnyView {
                 <button type="button" class="btn ghost" on:click=move |_| send(LessonCommand::ShowSolution)>
                     "Show a solution"
                 </button>
-                <small class="quiet">"A solution counts as help, and so does skipping."</small>
+                <small class="quiet">"If you skip or view the solution, the task is marked “with help”."</small>
             </div>
             {move || {
                 let text = hint.clone()?;
@@ -86,7 +86,7 @@ fn summary(design: &DesignView, is_reached: bool, was_skipped: bool) -> String {
     let passed = design.tests.iter().filter(|it| matches!(it.state, TestState::Passed(_))).count();
     let tests = if total == 1 { "test" } else { "tests" };
     if is_reached && was_skipped {
-        "You have skipped this task, which counts as help.".to_owned()
+        "You skipped this task, so it is marked “with help”.".to_owned()
     } else if is_untested(design) && is_reached {
         "This task is done.".to_owned()
     } else if is_untested(design) {
@@ -95,7 +95,7 @@ fn summary(design: &DesignView, is_reached: bool, was_skipped: bool) -> String {
         format!("Before your last action, {passed} of {total} passed")
     } else {
         let verb = if passed == 1 { "passes" } else { "pass" };
-        let next = if passed == total && !is_reached { ". Press Next to go on." } else { "" };
+        let next = if passed == total && !is_reached { ". Press Next to continue." } else { "" };
         format!("{passed} of {total} {tests} {verb}{next}")
     }
 }
@@ -155,7 +155,7 @@ fn solution_lines(actions: Vec<ActionText>) -> impl IntoView {
     };
     view! {
         <details class="fold" lang="en">
-            <summary>"The commands of this solution"</summary>
+            <summary>"Commands in this solution"</summary>
             <ul class="does">{actions.into_iter().map(line).collect_view()}</ul>
         </details>
     }

@@ -92,7 +92,7 @@ pub(super) fn exercise(player: PlayerHandle, goal: GoalView) -> AnyView {
                     "Hint"
                 </button>
                 <button type="button" class="btn" on:click=toggle_solution>
-                    {move || phrase(if shows_solution() { "Show the first code" } else { "Show a solution" })}
+                    {move || phrase(if shows_solution() { "Show the starter code" } else { "Show a solution" })}
                 </button>
                 <button type="button" class="btn ghost" hidden=move || reached || has_passed() on:click=skip>
                     "Skip"

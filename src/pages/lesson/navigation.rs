@@ -112,7 +112,7 @@ fn button(
 fn exploring_bar(player: PlayerHandle, onward: Option<AnyView>) -> impl IntoView {
     let class = if onward.is_some() { "btn" } else { "btn pri" };
     view! {
-        <p role="status">"You are trying something out."</p>
+        <p role="status">"You are experimenting."</p>
         {button(player, "Back to the lesson", class, LessonCommand::Return)}
         {onward}
     }
@@ -165,7 +165,7 @@ fn step_bar(player: PlayerHandle, lesson: CurrentLesson, playing: Memo<bool>) ->
             {phrase("Next")}
         </button>
         <span class="spacer"></span>
-        {button(player, "Take this step again", "btn ghost", LessonCommand::Again)}
+        {button(player, "Restart this step", "btn ghost", LessonCommand::Again)}
     }
 }
 
@@ -230,7 +230,7 @@ pub(super) fn Ending(lesson: CurrentLesson) -> impl IntoView {
                     <p class="your-turn">{phrase(heading)}</p>
                     <p lang=player.lesson_lang()>{phrase(takeaway)}</p>
                     {move || docs.get().map(further_reading_link)}
-                    {button(player, "Take this step again", "btn ghost", LessonCommand::Again)}
+                    {button(player, "Restart this step", "btn ghost", LessonCommand::Again)}
                 </div>
             }
         })
@@ -240,5 +240,5 @@ pub(super) fn Ending(lesson: CurrentLesson) -> impl IntoView {
 /// Returns the link to a page to read after the lesson. It names the site, which any author can choose.
 fn further_reading_link(url: String) -> impl IntoView {
     let site = web_sys::Url::new(&url).map(|url| url.host()).unwrap_or_default();
-    view! { <p><a href=url target="_blank" rel="noopener noreferrer">"Read on at "{site}</a></p> }
+    view! { <p><a href=url target="_blank" rel="noopener noreferrer">"Read more at "{site}</a></p> }
 }

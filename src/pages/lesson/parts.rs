@@ -198,13 +198,13 @@ fn goal(player: PlayerHandle, goal_view: GoalView) -> AnyView {
                 {replaced(move || {
                     missed.get().map(|miss| match miss {
                         Some(miss) => view! { <span>{words(player, miss.reason)}</span> }.into_any(),
-                        None => phrase("The task is still open."),
+                        None => phrase("The task is not done yet."),
                     })
                 })}
             </p>
             <div class="goal__help" lang="en" hidden=is_being_done>
                 <Show when=is_dead_end>
-                    <button type="button" class="btn pri" on:click=again>"Take this step again"</button>
+                    <button type="button" class="btn pri" on:click=again>"Restart this step"</button>
                 </Show>
                 {has_hint
                     .then(|| {

@@ -135,7 +135,7 @@ fn changed_world(player: PlayerHandle, why: String) -> impl IntoView {
     view! {
         <p class="own-cluster" role="status" data-testid="changed">
             {phrase(why)}" "
-            <button type="button" class="word" on:click=back>"Bring them back"</button>
+            <button type="button" class="word" on:click=back>"Restore my changes"</button>
         </p>
     }
 }

@@ -26,7 +26,7 @@ pub(in crate::pages) fn ThirdPartyNotes() -> impl IntoView {
         let lines = errors.into_iter().map(|error| format!("Line {}: {}", error.line, error.what));
         Some(view! {
             <details class="lesson-errors">
-                <summary>{format!("This {} has {count}. Its text may be false.", kind())}</summary>
+                <summary>{format!("This {} has {count}. Its text may be inaccurate.", kind())}</summary>
                 <ul>{lines.map(|line| view! { <li>{line}</li> }).collect_view()}</ul>
             </details>
         })

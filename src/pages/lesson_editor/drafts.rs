@@ -59,14 +59,13 @@ impl DraftStore {
             Some(Ok((text, _))) => (text, "the lesson from the link"),
             Some(Err(why)) => return self.note.set(why),
             None if options.new_playground => {
-                (playground::TEMPLATE.to_owned(), "the template of a playground")
+                (playground::TEMPLATE.to_owned(), "the playground template")
             }
             None => return,
         };
         self.open.set(OpenDraft::linked(&text));
         let has_others = !self.earlier.read_untracked().is_empty();
-        let others =
-            if has_others { " Your own texts are under “Earlier drafts”." } else { "" };
+        let others = if has_others { " Your own work is under “Earlier drafts”." } else { "" };
         self.note.set(format!("Opened {what}. It becomes your draft when you change it.{others}"));
     }
 
@@ -119,7 +118,7 @@ impl DraftStore {
 
     /// Puts the template of a playground into the editor.
     fn start_playground(self) {
-        self.replace(playground::TEMPLATE, "the template of a playground");
+        self.replace(playground::TEMPLATE, "the playground template");
     }
 
     fn open_file(self, file: web_sys::File) {
@@ -236,13 +235,14 @@ pub(super) fn DraftButtons(store: DraftStore) -> impl IntoView {
                     "Earlier drafts "
                     <select translate="no" on:change=choose>{options}</select>
                 </label>
-                <button type="button" class="btn" on:click=bring_back>"Bring it back"</button>
+                <button type="button" class="btn" on:click=bring_back>"Restore"</button>
                 <button type="button" class="btn ghost" on:click=delete>"Delete it"</button>
             </span>
             <div class="write__unsaved" role="alert">
                 <Show when=move || is_unsaved.get()>
                     <p class="notice">
-                        "Your latest changes are not saved, because this browser's storage is full or turned off."
+                        "Your latest changes are not saved because this browser's storage is full or \
+                         turned off."
                         <button type="button" class="btn pri" on:click=move |_| store.download()>"Download this draft"</button>
                     </p>
                 </Show>

@@ -57,7 +57,7 @@ pub(super) fn Findings(
     let summary = move || match verdict.read().as_ref() {
         Some(verdict) => lesson_editor::summary(verdict),
         None if reviewer.percent.read().is_some() => String::new(),
-        None => "Not checked yet. Each change of the text is checked.".to_owned(),
+        None => "Not checked yet. The text is checked after each edit.".to_owned(),
     };
     let row = move |Finding { severity, line, what }: Finding| {
         let is_error = severity == Severity::Error;

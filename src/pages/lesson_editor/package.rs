@@ -71,12 +71,12 @@ pub(in crate::pages) fn PackageForm(
                 "or unpack it on any web server."
             </p>
             <details open=!is_for_draft>
-                <summary>{move || phrase(format!("Lessons in it: {}", chosen.read().len()))}</summary>
+                <summary>{move || phrase(format!("Lessons included: {}", chosen.read().len()))}</summary>
                 <p class="quiet">"The lessons appear in the order in which you select them."</p>
                 <div class="package__lessons">{draft_choices}{built_in_choices}{playgrounds}</div>
             </details>
             <label hidden=move || chosen.read().get(1).is_none()>
-                "Title of the course "
+                "Course title "
                 <input placeholder=UNTITLED on:input=move |event| title.set(event_target_value(&event))/>
             </label>
             {download_button(contents)}

@@ -37,7 +37,7 @@ pub(super) fn Publish(store: DraftStore, verdict: RwSignal<Option<Verdict>>) -> 
             <h2 id="as-talk">"As a talk"</h2>
             <p>
                 <a class="btn" href=move || address("?present=1") target="_blank">"Open it as a talk"</a>
-                " The audience sees only the last paragraph of each step. The key 1 shows all your notes."
+                " The audience sees only the last paragraph of each step. Press 1 to see all your notes."
             </p>
         </section>
         <section aria-labelledby="own-page">
@@ -59,7 +59,7 @@ pub(super) fn Publish(store: DraftStore, verdict: RwSignal<Option<Verdict>>) -> 
                 "A page can load the file only from a web server. To try it on your computer, run "
                 <code translate="no">"python3 -m http.server"</code>" in its folder, and open "<code translate="no">"localhost:8000"</code>". Or:"
             </p>
-            {checkbox(is_inline, "Put the lesson into the HTML, so that it needs no file and no server")}
+            {checkbox(is_inline, "Include the lesson in the HTML, so no file or server is needed")}
         </section>
         <section aria-labelledby="as-link">
             <h2 id="as-link">"As a link"</h2>
@@ -69,7 +69,7 @@ pub(super) fn Publish(store: DraftStore, verdict: RwSignal<Option<Verdict>>) -> 
         <p>
             "The guide "
             <a href=page::for_guide("embedding") target="_blank">"Embedding"</a>
-            " has all options and events."
+            " lists all options and events."
         </p>
     }
     .into_any()

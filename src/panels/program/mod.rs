@@ -75,7 +75,7 @@ pub(crate) fn ProgramTab() -> impl IntoView {
         >
             <Controls/>
             <CodeEditor
-                label="Code of the program"
+                label="Program code"
                 placeholder="Paste Python or JavaScript here"
                 file=drafts.name
                 code

@@ -36,14 +36,14 @@ pub(super) fn StateLine(
             (Some(share), _) if share < 1.0 => format!("Loading {}…", draft.language.label()),
             (Some(_), _) => format!("Starting {}…", draft.language.label()),
             (None, _) if drafts.is_for_exercise() => {
-                format!("Run starts {} afresh, and tests it.", *name)
+                format!("Run restarts {} and tests it.", *name)
             }
             (None, Some(program)) if !draft.suits(program) => {
-                format!("Run starts a new program, beside {}.", *name)
+                format!("Run starts a new program alongside {}.", *name)
             }
             (None, Some(program)) => state_sentence(program, player.model.read().playback.playing),
             (None, None) if *name == NEW_DRAFT => String::new(),
-            (None, None) => format!("{} has not started at this moment.", *name),
+            (None, None) => format!("{} has not started yet.", *name),
         }
     });
     // Once all files have arrived, the bar has no value, which makes it indeterminate.
@@ -80,23 +80,25 @@ pub(super) fn StateLine(
 
 fn state_sentence(program: &ProgramView, is_playing: bool) -> String {
     let globals = match program.language {
-        Language::Python => "The code that you run next can use this program's global variables.",
+        Language::Python => "The next code you run can use this program's global variables.",
         Language::JavaScript => {
-            "The code that you run next can use this program's global variables, unless the program was \
+            "The next code you run can use this program's global variables, unless the program was \
              stopped or has exited."
         }
     };
     let ended = program.fragments.last().filter(|last| last.is_done);
     let state = match program.state {
-        ProgramState::Dormant => "waits for you. Read its code, then press Run.",
+        ProgramState::Dormant => "is ready. Read its code, then press Run.",
         ProgramState::Running if let Some(last) = ended => match last.error {
             Some(_) => "has failed in this code. Earlier code is still running.",
             None => "has finished this code. Earlier code is still running.",
         },
         ProgramState::Running if is_playing => "is running.",
         ProgramState::Running if program.diagnosis.is_some() => "is waiting.",
-        ProgramState::Running => "is running, but time stands still. Press Play to go on.",
-        ProgramState::Stopping => "is interrupted. Press Stop again to end it.",
+        ProgramState::Running => {
+            "is running, but the simulation is paused. Press Play to continue."
+        }
+        ProgramState::Stopping => "was interrupted. Press Stop again to end it.",
         ProgramState::Finished => &format!("has finished. {globals}"),
         ProgramState::Failed => &format!("has failed. {globals}"),
         ProgramState::Paused => "is frozen.",
@@ -204,14 +206,14 @@ pub(super) fn ProgramOutput(
             class="program__out"
             role="log"
             tabindex="0"
-            aria-label="Output of the program"
+            aria-label="Program output"
             node_ref=element
             on:scroll=on_scroll
         >
             {move || about_files.get().map(|text| view! { <p class="note">{text}</p> })}
             {move || is_new.get().then(|| introduction(drafts))}
             <details hidden=move || earlier.read().is_empty()>
-                <summary>"Code that it ran before"</summary>
+                <summary>"Earlier code"</summary>
                 {move || earlier.get().into_iter().map(earlier_view).collect_view()}
             </details>
             <p class="note" hidden=move || !output.read().is_cut()>"Older output is not kept."</p>
@@ -225,7 +227,8 @@ pub(super) fn ProgramOutput(
             {move || error.get().map(error_view)}
             {move || hint.get().map(|hint| hint_view(drafts, &hint))}
             {diagnosis_with_offers(player, shown_diagnosis, offers, accept)}
-            <p class="note" hidden=move || !is_corrected()>"The code is corrected. Press Run to try it."</p>
+            <p class="note" hidden=move || !is_corrected()>"The code has been corrected. Press Run to \
+                try it."</p>
             <p class="note" hidden=move || !is_resolved()>"The cause of this error is gone."</p>
         </div>
     }
@@ -281,10 +284,10 @@ fn introduction(drafts: Drafts) -> impl IntoView {
     view! {
         <div class="program__intro">
             <p>
-                "Paste code from an article, and press Run. The code can use " <code>"nc"</code> " and "
+                "Paste code from an article and press Run. The code can use " <code>"nc"</code> " and "
                 <code>"js"</code> " without creating them. Whatever server address it uses, it connects \
                     to the simulated region " {move || drafts.draft.read().region.clone()}
-                ". Drop a file here, and your code can open it."
+                ". Drop a file here to let your code open it."
             </p>
             <button type="button" class="btn" hidden=move || !drafts.draft.read().code.is_empty() on:click=show_example>
                 "Show an example"

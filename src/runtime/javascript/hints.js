@@ -71,7 +71,7 @@ export function nameHint(error, { fragment, code }, { fragments, modules, scope 
   const added = tree && !exporter && standIn(name, tree, isStore);
   if (!added && (exporter || modules.has(name)))
     return { text: `Import ${name} from "${exporter ?? name}".` };
-  const text = `Nothing has defined ${name} here.`;
+  const text = `${name} is not defined.`;
   if (!added) return { text };
   const comment = "// A stand-in. Replace it with your own.";
   // Nothing may come before a line with `#!`.

@@ -150,7 +150,7 @@ export const toEnd = (page) => seek(page, "End");
 export const hopBack = (page) => seek(page, "Shift+ArrowLeft");
 /** Goes on by one hop. From then on, the effects of a click wait for further hops; a typed line ends that. */
 export const hopForward = (page) => seek(page, "Shift+ArrowRight");
-export const undo = (page) => playback(page, "Undo the last thing done");
+export const undo = (page) => playback(page, "Undo the last action");
 
 /** Runs until every request is answered, without showing the way there, and rests. */
 export const run = (page) => playback(page, "every request is answered");

@@ -2,7 +2,7 @@
 
 import { rest } from "./page.mjs";
 
-export const editor = (page) => page.getByRole("textbox", { name: "Code of the program" });
+export const editor = (page) => page.getByRole("textbox", { name: "Program code" });
 export const printed = (page) => page.getByTestId("program-output");
 export const state = (page) => page.getByTestId("program-state");
 export const control = (page, name) => page.locator(".program").getByRole("button", { name, exact: true });

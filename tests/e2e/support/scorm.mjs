@@ -40,10 +40,10 @@ export async function pack(folder, name, lessons, title) {
     await page.addInitScript(hideServiceWorkers);
     await visit(page, `${host.url}?write`);
     await page.getByRole("tab", { name: "Publish" }).click();
-    await page.getByText("Lessons in it").click();
+    await page.getByText("Lessons included").click();
     await page.getByLabel("your draft").uncheck();
     for (const lesson of lessons) await page.getByLabel(lesson).check();
-    if (title) await page.getByLabel("Title of the course").fill(title);
+    if (title) await page.getByLabel("Course title").fill(title);
     await downloadInto(page, join(folder, name));
   } finally {
     await Promise.all([browser.close(), host.stop()]);

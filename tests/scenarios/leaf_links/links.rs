@@ -230,10 +230,10 @@ fn an_invalid_link_is_refused_with_its_reason() {
     };
     let cases: [(Change, &str); 6] = [
         (|t| t.links[0].kind = LinkKind::Gateway, "need the same domain, or none"),
-        (|t| t.links[0].to = "edge".to_owned(), "not a cluster with itself"),
+        (|t| t.links[0].to = "edge".to_owned(), "a cluster to itself"),
         (
             |t| t.links[0].to = "nowhere".to_owned(),
-            "there is no cluster \"nowhere\"; there are hub",
+            "there is no cluster \"nowhere\"; choose from hub",
         ),
         (|t| t.links.push(ClusterLink::leaf("hub", "edge")), "connected already"),
         (|t| t.clusters[0].domain = None, "needs a JetStream domain of its own"),

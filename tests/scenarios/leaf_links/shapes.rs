@@ -118,7 +118,7 @@ fn an_invalid_topology_is_refused_with_the_limit_that_it_breaks() {
     assert_eq!(why(none), "a topology needs at least one cluster");
     assert_eq!(
         why(shape(&[1; 9], Layout::Chain, 1)),
-        "a topology has at most 8 clusters, but this topology has 9"
+        "a topology can have at most 8 clusters, but this one has 9"
     );
     assert_eq!(
         why(shape(&[1, 6], Layout::Chain, 1)),
@@ -129,5 +129,8 @@ fn an_invalid_topology_is_refused_with_the_limit_that_it_breaks() {
     assert_eq!(why(twice), "cluster name \"c\" is used twice");
     let spaced = world::Cluster { name: "c d".to_owned(), ..domain("c", 1) };
     let spaced = Topology { clusters: vec![spaced], ..one };
-    assert!(why(spaced).starts_with("cluster name \"c d\" cannot be used: use 1 to 64 of A–Z"));
+    assert!(
+        why(spaced)
+            .starts_with("cluster name \"c d\" cannot be used: use 1 to 64 characters from A–Z")
+    );
 }

@@ -7,7 +7,7 @@ use super::{Arg, Command, Flag, Kind, Verb};
 pub(super) const ACCOUNT: Command = Command {
     aliases: &["a"],
     subs: &[INFO],
-    ..Command::new("account", "Look at the account", &[])
+    ..Command::new("account", "Show account information", &[])
 };
 
 const INFO: Command = Command {
@@ -16,7 +16,7 @@ const INFO: Command = Command {
     handler: Some(account::info),
     ..Command::new(
         "info",
-        "Show the connection and what the account uses",
+        "Show the connection and account usage",
         &["All clients share the account $G, which has no limits."],
     )
 };
@@ -37,17 +37,17 @@ pub(super) const EVENTS: Command = Command {
         Flag::new("json", Kind::Switch, "Print JSON").short('j'),
         Flag::new("short", Kind::Switch, "Print one line for each event"),
         Flag::new("filter", Kind::Text, "Only events that contain this text"),
-        Flag::new("js-metric", Kind::Negatable, "Show JetStream's metrics"),
-        Flag::new("js-advisory", Kind::Negatable, "Show JetStream's advisories"),
+        Flag::new("js-metric", Kind::Negatable, "Show JetStream metrics"),
+        Flag::new("js-advisory", Kind::Negatable, "Show JetStream advisories"),
         Flag::new("srv-advisory", Kind::Negatable, "Ignored: servers send no advisories here"),
         Flag::new("subjects", Kind::Pattern, "Show the messages on this subject").many(),
     ]],
     ..Command::new(
         "events",
-        "Show JetStream's advisories",
+        "Show JetStream advisories",
         &[
-            "By default, the real CLI shows the advisories of the servers. They need the system",
-            "account, which is not simulated. So JetStream's advisories are shown instead.",
+            "By default, the real CLI shows server advisories. These need the system",
+            "account, which is not simulated, so JetStream advisories are shown instead.",
         ],
     )
 };

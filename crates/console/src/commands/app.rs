@@ -8,7 +8,7 @@ use super::{Arg, Command, Flag, Kind, Verb};
 pub(super) const APP: Command = Command {
     subs: &[ADD, SET, MOVE, REMOVE],
     is_console_only: true,
-    ..Command::new("app", "Add apps, and set what they do", &[])
+    ..Command::new("app", "Add and configure apps", &[])
 };
 
 const NAME: Arg = Arg::required("app", Kind::Client, "The app");
@@ -44,7 +44,7 @@ const SET: Command = Command {
     ],
     ..Command::new(
         "set",
-        "Change a setting of an app",
+        "Change an app's setting",
         &["The settings that an app accepts depend on its kind."],
     )
 };
@@ -71,7 +71,9 @@ const MOVE: Command = Command {
     ..Command::new(
         "move",
         "Move an app to another region, or give it a fallback region",
-        &["Like a real client, the app stays on a working server. It does not return by itself."],
+        &[
+            "Like a real client, the app stays on a working server. It does not switch back automatically.",
+        ],
     )
 };
 
@@ -95,15 +97,15 @@ pub(super) const ANSWER: Command = Command {
     flags: &[&[
         Flag::new("stream", Kind::Stream, "The stream that the message is from"),
         Flag::new("consumer", Kind::Consumer, "The consumer that delivered it"),
-        Flag::new("delay", Kind::Duration, "With nak: the time until it is delivered again"),
+        Flag::new("delay", Kind::Duration, "With nak: the redelivery delay"),
         Flag::new("reason", Kind::Text, "With term: why it can't be processed"),
     ]],
     is_console_only: true,
     ..Command::new(
         "answer",
-        "Answer a message that was received without an ack",
+        "Respond to a message that has not been acknowledged",
         &[
-            "Use ack if the message is processed, and nak to have it delivered again.",
+            "Use ack if the message was processed, or nak to have it redelivered.",
             "Use progress to restart the ack wait, and term to stop all further deliveries.",
             "To receive a message without an ack: nats consumer next STREAM CONSUMER --no-ack",
         ],

@@ -10,7 +10,7 @@ pub(super) const BENCH: Command = Command {
         "bench",
         "Measure the throughput",
         &[
-            "It runs in one client, and its times are simulated. So it measures the simulated network",
+            "It runs in one client, and its times are simulated, so it measures the simulated network",
             "and servers, not your computer. You can watch every message, so there are far",
             "fewer messages than in the real CLI: 100 by default, and at most",
             "1,000.",
@@ -22,7 +22,7 @@ const SUBJECT: Arg = Arg::required("subject", Kind::Subject, "The subject to use
 
 /// The flags of all benchmarks.
 const COMMON: &[Flag] = &[
-    Flag::new("clients", Kind::Number, "Ignored: it is always one client here").default("1"),
+    Flag::new("clients", Kind::Number, "Ignored: there is only one client here").default("1"),
     Flag::new("msgs", Kind::Number, "How many messages").default("100"),
     Flag::new("size", Kind::Bytes, "The size of each message").default("128"),
     Flag::new("progress", Kind::Negatable, "Show the progress").default("true"),
@@ -32,7 +32,7 @@ const COMMON: &[Flag] = &[
 const PUBLISH: &[Flag] = &[
     Flag::new("multisubject", Kind::Switch, "Use a different subject for each message"),
     Flag::new("multisubjectmax", Kind::Number, "Ignored: every message has its own number"),
-    Flag::new("header", Kind::Header, "A header of the messages, as name:value").short('H').many(),
+    Flag::new("header", Kind::Header, "A message header, as name:value").short('H').many(),
 ];
 
 const SLEEP: Flag =

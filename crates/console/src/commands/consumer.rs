@@ -26,10 +26,14 @@ const NO_SELECT: Flag =
 /// The flags of `add`, `copy` and `edit`.
 const CONFIG: &[Flag] = &[
     Flag::new("description", Kind::Text, "A description"),
-    Flag::new("filter", Kind::Subjects, "Only messages of these subjects, separated by commas")
+    Flag::new("filter", Kind::Subjects, "Only messages on these subjects, separated by commas")
         .many(),
     Flag::new("wait", Kind::Duration, "The ack wait: how long a client has before a redelivery"),
-    Flag::new("max-deliver", Kind::Number, "How many times a message is delivered; -1: no limit"),
+    Flag::new(
+        "max-deliver",
+        Kind::Number,
+        "The maximum number of deliveries per message; -1: no limit",
+    ),
     Flag::new("max-pending", Kind::Number, "How many messages may wait for an ack"),
     Flag::new("backoff", Kind::OneOf(&["linear", "none"]), "Wait longer before each redelivery"),
     Flag::new("backoff-steps", Kind::Number, "The number of backoff steps").default("10"),
@@ -38,7 +42,7 @@ const CONFIG: &[Flag] = &[
     Flag::new("max-pull-batch", Kind::Number, "How many messages a pull may ask for"),
     Flag::new("max-pull-expire", Kind::Duration, "How long a pull may wait"),
     Flag::new("max-pull-bytes", Kind::Number, "How many bytes a pull may ask for"),
-    Flag::new("headers-only", Kind::Negatable, "Deliver headers and no bodies"),
+    Flag::new("headers-only", Kind::Negatable, "Deliver headers only"),
     Flag::new(
         "inactive-threshold",
         Kind::Duration,
@@ -153,7 +157,7 @@ const LS: Command = Command {
     handler: Some(list::ls),
     args: &[STREAM],
     flags: &[&[JSON, Flag::new("names", Kind::Switch, "Names only").short('n'), NO_SELECT]],
-    ..Command::new("ls", "List the consumers of a stream", &[])
+    ..Command::new("ls", "List a stream's consumers", &[])
 };
 
 /// The flags that select consumers for `find` and `cluster balance`.
@@ -210,16 +214,15 @@ const NEXT: Command = Command {
     args: &[Arg { required: true, ..STREAM }, Arg { required: true, ..CONSUMER_NAME }],
     flags: &[&[
         Flag::new("ack", Kind::Negatable, "Acknowledge the messages").default("true"),
-        Flag::new("nak", Kind::Switch, "Reject it: it will be delivered again"),
-        Flag::new("term", Kind::Switch, "Terminate it: it will not be delivered again"),
-        Flag::new("count", Kind::Number, "How many messages, each with a pull of its own")
-            .default("1"),
+        Flag::new("nak", Kind::Switch, "Reject it: it will be redelivered"),
+        Flag::new("term", Kind::Switch, "Terminate it: it will not be redelivered"),
+        Flag::new("count", Kind::Number, "How many messages, one per pull").default("1"),
         Flag::new("wait", Kind::Duration, "Acknowledge after a random delay of at most this time"),
         Flag::new("raw", Kind::Switch, "Print the bodies only").short('r'),
     ]],
     ..Command::new(
         "next",
-        "Get the next messages of a pull consumer",
+        "Get the next messages from a pull consumer",
         &["--timeout is how long a pull waits for a message."],
     )
 };
@@ -234,7 +237,7 @@ const SUB: Command = Command {
     ]],
     ..Command::new(
         "sub",
-        "Receive the messages of a consumer",
+        "Receive messages from a consumer",
         &[
             "From a push consumer it receives until it is interrupted (Ctrl+C); from a pull consumer",
             "it takes one message, as 'nats consumer next' does.",
@@ -289,7 +292,7 @@ const REPORT: Command = Command {
         Flag::new("raw", Kind::Switch, "Show plain numbers").short('r'),
         Flag::new("leaders", Kind::Switch, "Count the consumers that each server leads").short('l'),
     ]],
-    ..Command::new("report", "Compare the consumers of a stream", &[])
+    ..Command::new("report", "Compare a stream's consumers", &[])
 };
 
 const CLUSTER: Command = Command {
@@ -308,7 +311,7 @@ const STEP_DOWN: Command = Command {
     ]],
     ..Command::new(
         "step-down",
-        "Make a consumer's leader step down, so that another is elected",
+        "Make a consumer's leader step down so that another is elected",
         &[],
     )
 };
@@ -319,7 +322,7 @@ const BALANCE: Command = Command {
     flags: &[QUERY],
     ..Command::new(
         "balance",
-        "Spread the consumer leaders of a stream evenly over the servers",
+        "Spread a stream's consumer leaders evenly over the servers",
         &[
             "The real CLI picks consumers and new leaders at random. Here, it picks the first by name",
             "and the server that leads the fewest. A consumer with one replica stays where it is.",

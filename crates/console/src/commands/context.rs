@@ -50,7 +50,7 @@ pub(super) const CONTEXT: Command = Command {
 const NAME: Arg = Arg::new("name", Kind::Cluster, "The context's name");
 const NEW_NAME: Arg = Arg::required("name", Kind::Text, "The name of the new context");
 const JSON: Flag = Flag::new("json", Kind::Switch, "Print JSON").short('j');
-const CONNECT: Flag = Flag::new("connect", Kind::Switch, "Ignored: consoles are connected already");
+const CONNECT: Flag = Flag::new("connect", Kind::Switch, "Ignored: consoles are already connected");
 
 /// The flags of `add` and `copy`.
 const CREATE_FLAGS: &[Flag] = &[

@@ -5,7 +5,7 @@ use crate::handlers::{publish, subscribe, trace};
 use super::{Arg, Command, Flag, Kind, Verb};
 
 const HEADER: Flag =
-    Flag::new("header", Kind::Header, "A header of the message, as name:value").short('H').many();
+    Flag::new("header", Kind::Header, "A message header, as name:value").short('H').many();
 
 const FORCE_STDIN: Flag = Flag::new("force-stdin", Kind::Switch, "Ignored: a pipe is always read");
 
@@ -25,7 +25,7 @@ pub(super) const PUBLISH: Command = Command {
         Flag::new("reply", Kind::Subject, "The subject for replies"),
         HEADER,
         Flag::new("count", Kind::Number, "How many messages to publish").default("1"),
-        Flag::new("sleep", Kind::Duration, "How long to wait between the messages"),
+        Flag::new("sleep", Kind::Duration, "How long to wait between messages"),
         Flag::new("jetstream", Kind::Negatable, "Wait for the stream's acknowledgement").short('J'),
         Flag::new("quiet", Kind::Switch, "Print nothing").short('q'),
         FORCE_STDIN,
@@ -36,14 +36,14 @@ pub(super) const PUBLISH: Command = Command {
 pub(super) const SUBSCRIBE: Command = Command {
     aliases: &["subscribe"],
     handler: Some(subscribe::subscribe),
-    args: &[Arg::new("subject", Kind::Pattern, "Which messages, wildcards allowed")],
+    args: &[Arg::new("subject", Kind::Pattern, "The subject; wildcards are allowed")],
     flags: &[&[
         Flag::new(
             "queue",
             Kind::Text,
             "Share the messages with the other members of this queue group",
         ),
-        Flag::new("count", Kind::Number, "End after this many messages"),
+        Flag::new("count", Kind::Number, "Stop after this many messages"),
         Flag::new("raw", Kind::Switch, "Print the bodies only").short('r'),
         Flag::new("headers-only", Kind::Switch, "Print the headers only"),
         Flag::new("subjects-only", Kind::Switch, "Print the subjects only"),
@@ -57,7 +57,7 @@ pub(super) const SUBSCRIBE: Command = Command {
         Flag::new("start-sequence", Kind::Number, "Start at this sequence of the stream"),
         Flag::new("durable", Kind::Text, "Read through this consumer of the stream"),
         Flag::new("ack", Kind::Negatable, "Ignored with --durable: the ack policy decides"),
-        Flag::new("terminate-at-end", Kind::Switch, "End when no message is pending").short('T'),
+        Flag::new("terminate-at-end", Kind::Switch, "Stop when no message is pending").short('T'),
         Flag::new("direct", Kind::Switch, "Read with direct gets, without a consumer"),
     ]],
     ..Command::new(
@@ -65,7 +65,7 @@ pub(super) const SUBSCRIBE: Command = Command {
         "Subscribe and print the messages",
         &[
             "It listens until it is interrupted (Ctrl+C) or has received --count messages. With",
-            "--stream or a flag for the start, it reads a stream instead.",
+            "--stream or a start flag, it reads a stream instead.",
         ],
     )
 };
@@ -98,8 +98,8 @@ pub(super) const REQUEST: Command = Command {
 pub(super) const REPLY: Command = Command {
     handler: Some(subscribe::reply),
     args: &[
-        Arg::required("subject", Kind::Pattern, "Which requests, wildcards allowed"),
-        Arg::new("body", Kind::Text, "What to answer; {{Request}} or no text is the request"),
+        Arg::required("subject", Kind::Pattern, "The subject; wildcards are allowed"),
+        Arg::new("body", Kind::Text, "The reply; {{Request}} or empty text echoes the request"),
     ],
     flags: &[&[
         Flag::new("echo", Kind::Switch, "Answer with the request itself"),
@@ -109,7 +109,7 @@ pub(super) const REPLY: Command = Command {
             "Answer with the output of 'echo …'; {{1}} is the second token",
         ),
         Flag::new("queue", Kind::Text, "The queue group").short('q').default("NATS-RPLY-22"),
-        Flag::new("count", Kind::Number, "End after this many requests"),
+        Flag::new("count", Kind::Number, "Stop after this many requests"),
     ]],
     ..Command::new(
         "reply",

@@ -22,7 +22,7 @@ const ONE_END: Arg = Arg::required("a", Kind::End(&[]), "One end: a server, an a
 const OTHER_END: Arg = Arg::required("b", Kind::End(&[]), "The other end");
 const FROM: Arg = Arg::required("from", Kind::End(&[]), "From: a server, an app or a cluster");
 const TO: Arg = Arg::required("to", Kind::End(&[]), "To: a server, an app or a cluster");
-const SIDE: Arg = Arg::required("side", Kind::Side, "One side: names with commas between");
+const SIDE: Arg = Arg::required("side", Kind::Side, "One side: comma-separated names");
 const OTHER_SIDE: Arg = Arg::required("other", Kind::Side, "The other side");
 const THIRD_SIDE: Arg = Arg::new("third", Kind::Side, "A third side");
 const CLUSTER_NAME_HELP: &str = "A cluster's name means all its servers.";
@@ -32,7 +32,7 @@ pub(super) const FAULT: Command = Command {
     is_console_only: true,
     ..Command::new(
         "fault",
-        "Break servers, apps and links, and heal them again",
+        "Break servers, apps and links, and heal them",
         &[
             "This sends no messages. It exists only in Windtunnel, not in the real CLI.",
             "A click on the page does the same, and appears here as a command.",
@@ -174,7 +174,7 @@ pub(super) const LINK: Command = Command {
     flags: &[&[
         Flag::new("latency", Kind::Duration, "How long a packet takes"),
         Flag::new("jitter", Kind::Duration, "The maximum random extra delay"),
-        Flag::new("loss", Kind::Percent, "The share of packets that get lost (and are sent again)"),
+        Flag::new("loss", Kind::Percent, "The share of packets that are lost and resent"),
         Flag::new("bandwidth", Kind::Bytes, "Bytes per second; 0: no limit"),
     ]],
     is_console_only: true,
@@ -182,7 +182,7 @@ pub(super) const LINK: Command = Command {
         "link",
         "Change a link, or list all links with 'link ls'",
         &[
-            "Settings that you do not give stay as they are. 'link ls END' lists the links of one end.",
+            "Settings that you omit are unchanged. 'link ls END' lists the links of one end.",
             CLUSTER_NAME_HELP,
         ],
     )
@@ -196,7 +196,7 @@ pub(super) const UNTIL: Command = Command {
         "until",
         "Run until something happens",
         &[
-            "The conditions are those of lessons: 'until event redelivered',",
+            "Conditions are written as in lessons: 'until event redelivered',",
             "'until stream us-east/ORDERS leader != none', 'until app worker-1 finished >= 3'.",
         ],
     )

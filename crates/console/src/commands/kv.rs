@@ -29,7 +29,7 @@ const SOURCE: Flag = Flag::new("source", Kind::Bucket, "Copy the values of this 
 
 /// The flags of `add` and `edit`.
 const CONFIG: &[Flag] = &[
-    Flag::new("history", Kind::Number, "How many values of a key are kept, 1 to 64").default("1"),
+    Flag::new("history", Kind::Number, "How many values to keep per key, 1 to 64").default("1"),
     Flag::new("ttl", Kind::Duration, "How long values live"),
     Flag::new(
         "marker-ttl",
@@ -170,7 +170,7 @@ const LS: Command = Command {
     args: &[OPTIONAL_BUCKET, Arg::new("key", Kind::Key, "The keys that match this pattern")],
     flags: &[&[
         Flag::new("names", Kind::Switch, "Print the names of the buckets only").short('n'),
-        Flag::new("verbose", Kind::Switch, "Show more of each key").short('v'),
+        Flag::new("verbose", Kind::Switch, "Show details for each key").short('v'),
         Flag::new("display-value", Kind::Switch, "Show the values, too"),
     ]],
     ..Command::new("ls", "List the buckets, or the keys of one", &[])

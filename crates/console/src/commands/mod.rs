@@ -260,7 +260,7 @@ const ORIGIN: &[Flag] = &[
         Kind::Token,
         "The JetStream domain of that stream, if it is in another domain",
     ),
-    Flag::new("filter", Kind::Pattern, "Only messages of these subjects"),
+    Flag::new("filter", Kind::Pattern, "Only messages on these subjects"),
     Flag::new("transform", Kind::Text, "The new subject of the copied messages, such as eu.>"),
 ];
 

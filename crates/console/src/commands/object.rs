@@ -11,7 +11,7 @@ pub(super) const OBJECT: Command = Command {
         "object",
         "Work with object stores",
         &[
-            "The bucket NAME is the stream OBJ_NAME. An object consists of chunks, and a last message",
+            "The bucket NAME is the stream OBJ_NAME. An object consists of chunks, and a final message",
             "that describes them.",
         ],
     )
@@ -27,7 +27,7 @@ const DESCRIPTION: Flag = Flag::new("description", Kind::Text, "A description");
 const HEADER: Flag = Flag::new("header", Kind::Header, "A header, as name:value").short('H').many();
 /// The note on commands that Go's client can do but the real CLI cannot.
 const GO_ONLY_HELP: &str =
-    "The real CLI has no such command. It does the same as this call of the Go client:";
+    "The real CLI has no such command. It does the same as this Go client call:";
 
 /// The flags of `add` and `edit`.
 const CONFIG: &[Flag] = &[
@@ -86,7 +86,7 @@ const PUT: Command = Command {
             Kind::Bytes,
             "This many random bytes, not a file (the real CLI has no such flag)",
         ),
-        Flag::new("seed", Kind::Number, "Choose other random bytes").default("0"),
+        Flag::new("seed", Kind::Number, "Choose different random bytes").default("0"),
         OBJECT_METADATA,
     ]],
     ..Command::new(
@@ -109,7 +109,7 @@ const GET: Command = Command {
     ]],
     ..Command::new(
         "get",
-        "Get an object, and check its digest",
+        "Get an object and check its digest",
         &["The real CLI writes a file. Here, you can download it from the page."],
     )
 };

@@ -8,7 +8,7 @@ pub(super) const REGION: Command = Command {
     is_console_only: true,
     ..Command::new(
         "region",
-        "Add regions, servers and links to the running world",
+        "Add regions, servers and links to the running simulation",
         &[
             "If real servers would need a restart, the simulated servers restart too, one at a time.",
             "To retire a dead server: nats server cluster peer-remove SERVER",
@@ -34,10 +34,10 @@ const ADD: Command = Command {
     verb: Verb::AddRegion,
     args: &[Arg::required("name", Kind::Text, "Its name")],
     flags: &[&[
-        Flag::new("servers", Kind::Number, "The number of its servers, 1 to 5").default("3"),
+        Flag::new("servers", Kind::Number, "The number of servers, 1 to 5").default("3"),
         Flag::new("link", Kind::OneOf(&["leaf", "gateway", "none"]), LINK_KIND_HELP)
             .default("leaf"),
-        Flag::new("to", Kind::Cluster, "The region that it is linked to; without it, the first"),
+        Flag::new("to", Kind::Cluster, "The region to link to (default: the first)"),
         LATENCY,
         FORCE,
     ]],

@@ -12,7 +12,7 @@ pub(super) const SERVER: Command = Command {
         "server",
         "Show the servers",
         &[
-            "The real CLI asks the servers with messages of the system account. There is no system",
+            "The real CLI queries the servers through the system account. There is no system",
             "account to log in to here: these commands look at the simulation itself, send nothing",
             "and also show servers that cannot answer.",
             "All clusters are shown, as in a real system account that spans the leaf links.",
@@ -51,7 +51,7 @@ const STEP_DOWN: Command = Command {
         Flag::new("force", Kind::Switch, "Ignored: without a leader, no server can step down")
             .short('f'),
     ]],
-    ..Command::new("step-down", "Make the meta leader step down, so that another is elected", &[])
+    ..Command::new("step-down", "Make the meta leader step down so that another is elected", &[])
 };
 
 const MAPPINGS: Command = Command {
@@ -62,7 +62,7 @@ const MAPPINGS: Command = Command {
         Arg::required("dest", Kind::Text, "What they are rewritten to, such as eu.{{wildcard(1)}}"),
         Arg::required("subject", Kind::Subject, "The subject to try"),
     ],
-    ..Command::new("mappings", "Try a subject transform; it changes no server", &[])
+    ..Command::new("mappings", "Try a subject transform without changing any server", &[])
 };
 
 const PEER_REMOVE: Command = Command {
@@ -87,7 +87,7 @@ const REPORT: Command = Command {
 /// The flags that select servers.
 const SERVER_FILTERS: &[Flag] = &[
     Flag::new("host", Kind::Server, "Only this server"),
-    Flag::new("cluster", Kind::Text, "Only the servers of this cluster"),
+    Flag::new("cluster", Kind::Text, "Only servers in this cluster"),
 ];
 
 const LIMIT: Arg = Arg::new("limit", Kind::Number, "Ignored: all servers are known");
@@ -133,5 +133,5 @@ const CONNECTIONS: Command = Command {
             Flag::new("top", Kind::Number, "Show at most this many").default("1000"),
         ],
     ],
-    ..Command::new("connections", "List the connections of clients", &[])
+    ..Command::new("connections", "List client connections", &[])
 };

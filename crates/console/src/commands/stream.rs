@@ -195,7 +195,7 @@ const REPORT: Command = Command {
     handler: Some(stream_list::report),
     flags: &[&[
         Flag::new("subject", Kind::Pattern, "Only streams with matching subjects"),
-        Flag::new("cluster", Kind::Text, "Only streams of this cluster"),
+        Flag::new("cluster", Kind::Text, "Only streams in this cluster"),
         Flag::new("consumers", Kind::Switch, "Sort by the number of consumers").short('o'),
         Flag::new("messages", Kind::Switch, "Sort by the number of messages").short('m'),
         Flag::new("name", Kind::Switch, "Sort by name").short('n'),
@@ -291,7 +291,11 @@ const PURGE: Command = Command {
         Flag::new("seq", Kind::Number, "Only messages before this sequence number"),
         Flag::new("keep", Kind::Number, "Keep this many of the newest messages"),
     ]],
-    ..Command::new("purge", "Remove all messages of a stream, or those that the flags select", &[])
+    ..Command::new(
+        "purge",
+        "Remove all messages from a stream, or those that the flags select",
+        &[],
+    )
 };
 
 const COPY: Command = Command {
@@ -315,7 +319,7 @@ const RMM: Command = Command {
     handler: Some(stream_change::rmm),
     args: &[NAME, Arg::new("id", Kind::Number, "The message's sequence number")],
     flags: &[&[FORCE]],
-    ..Command::new("rmm", "Remove one message of a stream", &[])
+    ..Command::new("rmm", "Remove one message from a stream", &[])
 };
 
 const VIEW: Command = Command {
@@ -343,10 +347,10 @@ const GET: Command = Command {
     handler: Some(stream_read::get),
     args: &[NAME, Arg::new("id", Kind::Number, "The message's sequence number")],
     flags: &[&[
-        Flag::new("last-for", Kind::Pattern, "The newest message of this subject").short('S'),
+        Flag::new("last-for", Kind::Pattern, "The last message on this subject").short('S'),
         JSON,
     ]],
-    ..Command::new("get", "Read one message of a stream", &[])
+    ..Command::new("get", "Read one message from a stream", &[])
 };
 
 const GAPS: Command = Command {
@@ -357,7 +361,7 @@ const GAPS: Command = Command {
         Flag::new("progress", Kind::Negatable, "Ignored: there is no progress to show"),
         Flag::new("json", Kind::Switch, "Print JSON"),
     ]],
-    ..Command::new("gaps", "List the gaps that removed messages left", &[])
+    ..Command::new("gaps", "List the gaps left by removed messages", &[])
 };
 
 const PROGRESS: Flag = Flag::new("progress", Kind::Negatable, "Ignored: you can watch the chunks");
@@ -427,7 +431,7 @@ const STEP_DOWN: Command = Command {
         Flag::new("preferred", Kind::Server, "The server that should become the leader"),
         FORCE,
     ]],
-    ..Command::new("step-down", "Make a stream's leader step down, so that another is elected", &[])
+    ..Command::new("step-down", "Make a stream's leader step down so that another is elected", &[])
 };
 
 const BALANCE: Command = Command {

@@ -9,7 +9,7 @@ use super::{HandlerResult, Run};
 pub(crate) fn answer(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
     let number = |flag: &str| invocation.number(flag).and_then(|n| u64::try_from(n).ok());
     let (Some(op), Some(seq)) = (number("@op"), number("@seq")) else {
-        let stop = run.fail("there is no message to answer");
+        let stop = run.fail("there is no message to acknowledge");
         run.hint("Receive one without an ack: nats consumer next STREAM CONSUMER --no-ack");
         return Err(stop);
     };

@@ -106,8 +106,7 @@ fn send(
     if run.is_next_op_new() && message().text.len() > MAX_PAYLOAD {
         let stop = run.fail("nats: maximum payload exceeded");
         run.hint(
-            "A message can have at most 1 MiB. An object store accepts larger data, and splits it \
-            into chunks.",
+            "A message can be at most 1 MiB. An object store accepts larger data and splits it into chunks.",
         );
         return Err(stop);
     }

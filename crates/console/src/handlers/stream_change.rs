@@ -159,7 +159,7 @@ pub(crate) fn rmm(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
         let stop = run.fail("positive message ID required");
         let name = invocation.arg(0).unwrap_or("ORDERS");
         let line = LineBuilder::new("nats stream rmm").arg(name).arg("5").add("-f").build();
-        run.hint(format!("Give the sequence of the message: {line}"));
+        run.hint(format!("Give the message's sequence number: {line}"));
         return Err(stop);
     };
     let stream = pick(run, invocation, "could not load Stream")?;

@@ -182,7 +182,7 @@ impl Terminal {
                         "It keeps listening while the next commands run. Ctrl+C stops it.",
                     ),
                     command.output.as_ref().map(
-                        |_| "The command does not end by itself, so its output is shown here.",
+                        |_| "The command runs until it is stopped, so its output is shown here.",
                     ),
                 ];
                 let hints: Vec<Line> = hints.into_iter().flatten().map(Line::hint).collect();
@@ -211,7 +211,8 @@ impl Terminal {
                 let is_skipped = command.needs_success == Some(self.has_failed);
                 if is_skipped {
                     let result = if self.has_failed { "failed" } else { "succeeded" };
-                    let hint = Line::hint(format!("Not run, because the command before {result}."));
+                    let hint =
+                        Line::hint(format!("Not run because the previous command {result}."));
                     session.print(label, vec![hint], world);
                     return Vec::new();
                 }

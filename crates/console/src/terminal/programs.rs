@@ -181,9 +181,7 @@ fn plan_program(program: &str, input: Option<Arc<File>>, session: &Session) -> P
         _ => match (input, adapt::bench(&words)) {
             (Some(input), _) => with_stdin(program, &input),
             (None, Some(line)) => {
-                let note = format!(
-                    "That is the syntax of an older CLI. It ran with one client, as `{line}`"
-                );
+                let note = format!("That is older CLI syntax. It ran with one client, as `{line}`");
                 Plan::Enter(line, vec![Line::hint(note)])
             }
             (None, None) => enter(program.to_owned()),

@@ -9,8 +9,7 @@ use crate::line::Line;
 use crate::parse::{Parsed, parse};
 
 /// The advice where a command needs a variable.
-const TYPE_VALUES: &str =
-    "Run its commands one by one, and type the values in the place of variables.";
+const TYPE_VALUES: &str = "Run its commands one by one, and type the values in place of variables.";
 
 /// Returns the output of a command with this text.
 pub(super) fn explain(unsupported: &Unsupported, text: &str) -> Vec<Line> {
@@ -21,7 +20,7 @@ pub(super) fn explain(unsupported: &Unsupported, text: &str) -> Vec<Line> {
             let advice = match inner {
                 Some(line) => format!("Run `{line}`, and read the value from its output."),
                 None if text.contains("$(") => "Type the value where it is needed.".to_owned(),
-                None => "Addresses and credentials need none.".to_owned(),
+                None => "You do not need them for addresses or credentials.".to_owned(),
             };
             vec![Line::hint(format!("Skipped: there are no shell variables here. {advice}"))]
         }

@@ -76,12 +76,12 @@ fn machines_fail_and_what_is_wrong_is_listed() {
     }
     let output = console.assert_done("fault ls");
     for expected in [
-        "the clock of us-east/n2 is 1h0m0s ahead",
-        "the clock of us-east/n3 is 500ms behind",
+        "us-east/n2's clock is 1h0m0s ahead",
+        "us-east/n3's clock is 500ms behind",
         "the link us-east/n1 – us-east/n2 is blocked both ways",
-        "the next ack of checkout will get lost",
+        "the next ack to or from checkout will be dropped",
         "checkout will send its next message twice",
-        "us-east/n3 will win the next election of ORDERS",
+        "us-east/n3 is favoured in the next election of ORDERS",
         "'fault heal all' heals everything.",
     ] {
         assert!(output.contains(expected), "{expected}: {output}");
@@ -148,7 +148,7 @@ fn the_leader_of_a_stream_is_found() {
     console.assert_refused("fault pause leader NOPE", "there are us-east/ORDERS");
     console.assert_refused(
         "fault pause leader mars/ORDERS",
-        "no cluster called \"mars\"; there are us-east",
+        "no cluster called \"mars\"; available: us-east",
     );
     console.assert_refused("fault pause leader", "leader of which stream?");
 
@@ -192,7 +192,7 @@ fn links_are_cut_healed_changed_and_listed() {
     console.assert_refused("link us mars --latency 1ms", "there are");
     console.assert_refused("link us eu --loss 100%", "a share below 100%");
     console.assert_refused("fault heal us", "heal A B, or heal all");
-    console.assert_refused("fault cut us us", "two different processes");
+    console.assert_refused("fault cut us us", "to itself");
 }
 
 #[test]
@@ -225,7 +225,7 @@ fn an_unknown_name_lists_the_existing_ones() {
     console.assert_refused("fault win us-east/n1 NOPE", "no replicated stream \"NOPE\" in us-east");
     console.assert_refused(
         "fault split-vote mars",
-        "there is no cluster called \"mars\"; there are us-east",
+        "there is no cluster called \"mars\"; available: us-east",
     );
     console.assert_refused("fault partition us-east/n1 us-east", "cannot be on two sides");
     console.assert_refused("fault kill us-east/n1", "expected command but got \"kill\"");

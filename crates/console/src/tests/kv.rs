@@ -262,7 +262,7 @@ fn an_app_has_only_the_options_of_nats_py_and_its_edits_keep_the_others() {
     assert_eq!(state, CommandState::Failed);
     assert_eq!(
         refused,
-        "nats: error: nats: unexpected keyword argument 'mirror'; Go's client knows it, and so does the console"
+        "nats: error: nats: unexpected keyword argument 'mirror'; the Go client and the console support it"
     );
     for option in ["--source A", "--compress"] {
         let (refused, _) = console.types(&format!("checkout> nats kv add B {option}"));

@@ -207,7 +207,7 @@ fn a_block_runs_in_order_and_waits_at_a_question() {
     user.follows(&[("y", "Published 5 bytes")]);
     assert!(user.waits(0).contains("[#1] Received on \"news\""));
     user.follows(&[
-        ("s info NOPE && pub a 1 || pub a 22", "Not run, because the command before failed."),
+        ("s info NOPE && pub a 1 || pub a 22", "Not run because the previous command failed."),
         ("s info NOPE && pub a 1 || pub a 22", "Published 2 bytes"),
         ("c add ORDERS w --pull; c next ORDERS w & pub orders.new late", "\nlate"),
         ("s rm ORDERS; pub a 1", "? Really delete Stream ORDERS"),

@@ -51,7 +51,7 @@ pub const EVENTS: &[EventName] = &[
     event("naked", "a consumer received a NAK"),
     event("terminated", "a consumer received a term: it will not deliver that message again"),
     event("in-progress", "a consumer was told that the work on a message continues"),
-    event("ack-wait-over", "a consumer waited for an ack in vain"),
+    event("ack-wait-over", "a consumer's ack wait expired"),
     event("gave-up", "a consumer reached max_deliver for a message and will not deliver it again"),
     event(
         "stalled",

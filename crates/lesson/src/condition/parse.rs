@@ -64,7 +64,7 @@ fn parse_test(
 /// Replaces the error of the most common mistake with a clearer one.
 fn explain_single_equals(words: &[&str], why: String) -> String {
     if words.contains(&"=") {
-        return "equal is written ==".to_owned();
+        return "write == for equality".to_owned();
     }
     why
 }
@@ -86,7 +86,7 @@ fn parse_term(words: &[&str], left: &Query) -> Result<Term, String> {
             Ok(Term::Query(query))
         }
         [word] => Ok(Term::Literal(Value::parse_as(word, left.kind()))),
-        _ => Err(format!("a text of several words needs quotes: {:?}", words.join(" "))),
+        _ => Err(format!("text with spaces needs quotes: {:?}", words.join(" "))),
     }
 }
 

@@ -215,7 +215,7 @@ fn wrong_conditions_say_what_would_be_right() {
         ("stream us-east/X", "write: stream CLUSTER/STREAM ATTRIBUTE"),
         ("stream a/b/X messages", "not have the form CLUSTER/STREAM"),
         ("stream us-east/X message == 1", "there are exists, messages"),
-        ("stream us-east/X messages = 1", "equal is written =="),
+        ("stream us-east/X messages = 1", "write == for equality"),
         ("stream us-east/X messages == two", "is a number, not a text"),
         ("stream us-east/X leader > 3", "can only be == or !="),
         ("stream us-east/X messages > none", "none can only be compared"),

@@ -209,7 +209,7 @@ fn parse_ask(line_number: u32, lines: &[Line<'_>]) -> ParseResult<Part> {
     let expected = expected.ok_or_else(|| missing("choice marked - [x]"))?;
     if answer.is_none() && !is_judged_by_author {
         return Err(missing(
-            "answer line. Add what the simulator is to look up, such as \"answer: stream ORDERS \
+            "answer line. Add what the simulator should look up, such as \"answer: stream ORDERS \
              messages\". If it cannot check this question, add \"answer: author\"",
         ));
     }

@@ -179,7 +179,8 @@ fn parse_control(entries: &[Entry<'_>]) -> ParseResult<Control> {
     };
     if control.query.is_some() && !start.is_empty() {
         return Err(head.error(format!(
-            "this control shows the value of the world; remove = {start}, and set that value in the setup"
+            "this control reads its value from the simulation; remove = {start}, and set that value in \
+             the setup"
         )));
     }
     check_complete(&control).map_err(|why| head.error(why))?;
@@ -257,7 +258,7 @@ fn parse_query(value: Entry<'_>) -> ParseResult<Query> {
 /// Parses the line `setting: max_msgs`.
 fn parse_setting(entry: Entry<'_>) -> ParseResult<String> {
     if entry.text.is_empty() || entry.text.contains(char::is_whitespace) {
-        return Err(entry.error("write the one word that NATS uses, such as setting: max_msgs"));
+        return Err(entry.error("write the NATS field name, such as setting: max_msgs"));
     }
     Ok(entry.text.to_owned())
 }

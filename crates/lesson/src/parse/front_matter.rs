@@ -62,14 +62,14 @@ pub(super) fn read(file: &str, lines: &[Line<'_>], is_playground: bool) -> Parse
         let text = text(key)?;
         let line = require(key)?.line;
         text.parse::<u32>().ok().filter(|number| (1..1000).contains(number)).ok_or_else(|| {
-            Diagnostic::new(line, format!("{key} is a number from 1 to 999, not {text:?}"))
+            Diagnostic::new(line, format!("{key} must be a number from 1 to 999, not {text:?}"))
         })
     };
     let flag = |key: &str| match find(key) {
         None | Some(Setting { value: "no", .. }) => Ok(false),
         Some(Setting { value: "yes", .. }) => Ok(true),
         Some(Setting { line, value, .. }) => {
-            Err(Diagnostic::new(*line, format!("{key} is yes or no, not {value:?}")))
+            Err(Diagnostic::new(*line, format!("{key} must be yes or no, not {value:?}")))
         }
     };
     let mut topology = match find("scene") {
@@ -78,7 +78,7 @@ pub(super) fn read(file: &str, lines: &[Line<'_>], is_playground: bool) -> Parse
     };
     if let Some(entry) = find("seed") {
         topology.seed = entry.value.parse().map_err(|_| {
-            Diagnostic::new(entry.line, format!("seed is a number, not {:?}", entry.value))
+            Diagnostic::new(entry.line, format!("seed must be a number, not {:?}", entry.value))
         })?;
     }
     if let Some(entry) = find("links") {
@@ -127,7 +127,10 @@ pub(super) fn read(file: &str, lines: &[Line<'_>], is_playground: bool) -> Parse
 
 fn web_address(Setting { line, key, value, .. }: &Setting<'_>) -> ParseResult<String> {
     if !value.starts_with("https://") {
-        return Err(Diagnostic::new(*line, format!("{key} begins with https://, not {value:?}")));
+        return Err(Diagnostic::new(
+            *line,
+            format!("{key} must begin with https://, not {value:?}"),
+        ));
     }
     Ok((*value).to_owned())
 }
@@ -141,7 +144,7 @@ fn language_tag(line: u32, tag: String) -> ParseResult<String> {
     };
     let mut parts = tag.split('-');
     if !parts.next().is_some_and(is_language) || !parts.all(is_subtag) {
-        let what = format!("lang is a language tag such as de or pt-BR, not {tag:?}");
+        let what = format!("lang must be a language tag such as de or pt-BR, not {tag:?}");
         return Err(Diagnostic::new(line, what));
     }
     Ok(tag)

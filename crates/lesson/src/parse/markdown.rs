@@ -43,8 +43,7 @@ impl Reader<'_> {
             Event::Start(Tag::Paragraph) => Block::Paragraph(self.words_to_end()?),
             Event::Start(Tag::Heading { .. }) => Block::Heading(self.words_to_end()?),
             Event::Start(Tag::List(_) | Tag::BlockQuote(_)) if depth == MAX_DEPTH => {
-                let what =
-                    format!("the limit is {MAX_DEPTH} lists and quotations inside each other");
+                let what = format!("the limit is {MAX_DEPTH} nested lists and quotations");
                 return Err(Diagnostic::new(line, what));
             }
             Event::Start(Tag::List(start)) => {
@@ -167,7 +166,7 @@ mod tests {
             ("- a<br>b", "cannot contain HTML"),
             ("> ![a](a.png)", "cannot show images"),
             ("1. a\n   ```run\n   nats rtt\n   ```", "do not indent"),
-            (&">".repeat(500), "inside each other"),
+            (&">".repeat(500), "nested lists"),
         ] {
             assert!(lesson(markdown).unwrap_err().contains(says), "{markdown}");
         }

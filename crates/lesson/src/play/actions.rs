@@ -52,7 +52,7 @@ impl Playthrough {
                 }
                 Err(ScriptError::NotMet(condition)) => {
                     let values = condition.describe_values(world, &context);
-                    format!("{:?} does not come true: {values}", condition.text)
+                    format!("{:?} never becomes true: {values}", condition.text)
                 }
             };
             let failure = LessonEvent::Failed { item: at.item, line: script.line(), what };

@@ -82,7 +82,11 @@ fn reason([before, name, after]: [&str; 3]) -> MissReason {
 fn explain_removed(before: &World, world: &World) -> Option<MissReason> {
     let mut streams = before.streams().into_iter();
     if let Some(view) = streams.find(|view| world.stream(view.cluster, view.name).is_none()) {
-        return Some(dead_end(["The stream ", view.name, " is deleted, with all its messages."]));
+        return Some(dead_end([
+            "The stream ",
+            view.name,
+            " was deleted, along with all its messages.",
+        ]));
     }
     let mut durable = before.consumers().into_iter().filter(|view| {
         !view.is_hidden() && view.config().is_some_and(|config| !config.durable_name.is_empty())
@@ -90,10 +94,10 @@ fn explain_removed(before: &World, world: &World) -> Option<MissReason> {
     if let Some(view) =
         durable.find(|view| world.consumer(view.cluster, view.stream, view.name).is_none())
     {
-        return Some(dead_end(["The consumer ", view.name, " is deleted."]));
+        return Some(dead_end(["The consumer ", view.name, " was deleted."]));
     }
     let app = before.apps().find(|id| world.is_removed(*id))?;
-    Some(dead_end(["The app ", before.name(app), " is removed, and can't come back."]))
+    Some(dead_end(["The app ", before.name(app), " was removed and can't be restarted."]))
 }
 
 /// Says why a message that the learner has just published is in no stream.
@@ -117,14 +121,16 @@ fn explain_not_stored(since_attempt: &Context, world: &World) -> Option<MissReas
             subjects.any(|listened| subject::matches(listened, &message.subject))
         };
         let words = match streams.iter().find(listens) {
-            _ if client.connection().connected_to().is_none() => {
-                ["", world.name(id), " is not connected to any server, so its message can't leave."]
-            }
-            None => ["No stream listens to ", &*message.subject, ", so nothing was stored."],
+            _ if client.connection().connected_to().is_none() => [
+                "",
+                world.name(id),
+                " is not connected to any server, so it can't send its message.",
+            ],
+            None => ["No stream listens on ", &*message.subject, ", so nothing was stored."],
             Some(view) if view.leader().is_none() => [
                 "",
                 &**view.name,
-                " has no leader, so it stores nothing. Is a majority of its servers running?",
+                " has no leader, so it can't store messages. Is a majority of its servers running?",
             ],
             Some(_) => return None,
         };

@@ -307,7 +307,7 @@ impl Playthrough {
             return Some(waiting);
         }
         for Diagnostic { line, what } in self.unmet_conditions(world, conditions) {
-            let what = format!("{what}, after {within} of waiting (a line within: sets that time)");
+            let what = format!("{what}, after {within} of waiting (set this with a within: line)");
             self.record(world, LessonEvent::Failed { item: at.item, line, what });
         }
         Some(WaitReason::Stuck)
@@ -441,7 +441,7 @@ impl Playthrough {
         };
         let item = at.item;
         if ask.choices.iter().all(|choice| choice.value != value) {
-            let what = format!("the engine answers {value}, which is none of the choices");
+            let what = format!("the engine answers {value}, which is not one of the choices");
             self.record(world, LessonEvent::Failed { item, line, what });
         }
         self.record(world, LessonEvent::Answered(item, value));

@@ -231,11 +231,11 @@ impl TestRun {
     fn program_failure(&self, world: &World) -> Option<Judgement> {
         let program: &UserProgram = world.program(world.process(self.program.as_ref()?)?)?;
         let why = if program.fragments().iter().any(|fragment| fragment.error.is_some()) {
-            "Your program ended with an error. The Program tab shows the error.".to_owned()
+            "Your program ended with an error. See the Program tab.".to_owned()
         } else if program.has_ended() {
             "Your program could not continue. The Program tab shows why.".to_owned()
         } else if program.turns().count() > MAX_TURNS {
-            format!("Your program woke up more than {MAX_TURNS} times. Does a loop never end?")
+            format!("Your program woke up more than {MAX_TURNS} times. Is there an infinite loop?")
         } else {
             return None;
         };

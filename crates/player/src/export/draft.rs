@@ -141,7 +141,7 @@ impl<'a> Draft<'a> {
         let choices: String = choices.collect();
         let Some(last) = self.rest.last() else { return };
         let question = format!(
-            "Next, {}. How many messages does {} hold then?",
+            "Next, {}. How many messages will {} hold?",
             escaped(&last.title),
             code_span(stream)
         );
@@ -157,7 +157,7 @@ impl<'a> Draft<'a> {
             format!("The run is too long for a lesson, so no step waits more than {wait}.")
         });
         let elections = (self.elections == Elections::Free && self.has_elections()).then(|| {
-            "Its elections end differently. Check the servers that its text names.".to_owned()
+            "Its elections end differently. Check the server names in its text.".to_owned()
         });
         self.front.left_out.iter().cloned().chain(waits).chain(elections).collect()
     }

@@ -58,7 +58,7 @@ pub(super) async fn from_topology(
     let mut front = FrontMatter { keys, ..FrontMatter::default() };
     if !parsed.is_some_and(|it| it.clusters == topology.clusters && it.links == topology.links) {
         front.left_out.push(
-            "Servers and links have the usual settings, not all those of your run.".to_owned(),
+            "Some server and link settings from your run are reset to their defaults.".to_owned(),
         );
     }
     let world_without_setup =

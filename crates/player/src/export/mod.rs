@@ -83,7 +83,7 @@ impl Export {
         }
         let mut left_out = draft.left_out();
         left_out.extend(
-            trial.errors.iter().map(|it| format!("The check finds an error: {}.", it.what)),
+            trial.errors.iter().map(|it| format!("The check found an error: {}.", it.what)),
         );
         let differences =
             trial.end.map(|lesson_end| differences(&end, &lesson_end)).unwrap_or_default();

@@ -169,9 +169,9 @@ impl Reporter {
         };
         match state {
             Ok(state) => Report::State { state },
-            Err(why) => {
-                Report::Error { message: format!("This run does not fit into a state: {why}.") }
-            }
+            Err(why) => Report::Error {
+                message: format!("This run is too large to save as a state: {why}."),
+            },
         }
     }
 

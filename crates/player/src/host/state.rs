@@ -24,8 +24,7 @@ pub enum StateError {
     OtherContent(String),
     /// More than the prose of the lesson differs from when it was saved. The learner should hear of that.
     #[error(
-        "Your saved work cannot be restored: this lesson has changed since, or the work belongs to \
-         another one."
+        "Your saved work cannot be restored: this lesson has changed, or the work belongs to another one."
     )]
     LessonChanged,
 }

@@ -70,7 +70,7 @@ pub fn summary(verdict: &Verdict) -> String {
                 .to_owned();
         }
         0 if verdict.lesson.as_deref().is_ok_and(has_design_task) => {
-            return "✓ The text has no errors. Its tests have a check of their own.".to_owned();
+            return "✓ The text has no errors. Its tests are checked separately.".to_owned();
         }
         0 if verdict.lesson.as_ref().is_ok_and(|lesson| lesson.is_playground) => {
             return "✓ No errors. Try each control in the preview.".to_owned();

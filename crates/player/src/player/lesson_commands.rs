@@ -14,7 +14,7 @@ use super::undo::UndoEntry;
 
 /// The notice if a talk continues in the world of the reference run.
 const SWITCHED_NOTICE: &str =
-    "The talk goes on without your changes, because its story does not fit them.";
+    "The talk continues without your changes, which do not fit its script.";
 
 impl Playback {
     /// Remembers this moment for undo, before the lesson takes another branch.

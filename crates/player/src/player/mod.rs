@@ -87,7 +87,7 @@ pub use view_state::ViewState;
 /// The longest time a tick can advance. A longer gap does not mean a slow machine: the page was hidden.
 const MAX_TICK_MS: f64 = 100.0;
 /// The notice while the speaker tries something out beside a talk.
-const OFF_TALK_NOTICE: &str = "You are trying something out. Page down leads back to the talk.";
+const OFF_TALK_NOTICE: &str = "You are experimenting. Press Page down to return to the talk.";
 
 /// Plays a world.
 #[derive(Debug)]
@@ -439,7 +439,7 @@ impl Player {
         if self.playback.timeline.at_head()
             && let Some(error) = self.playback.presses.take_error_without_control()
         {
-            self.notice = Some(format!("The commands have stopped at an error: {}", error.why));
+            self.notice = Some(format!("The commands stopped at an error: {}", error.why));
         }
         self.select_successor();
         self.playback.announce_caption();

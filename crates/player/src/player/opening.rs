@@ -35,13 +35,13 @@ const VERSION_NOTICE: &str = "This session was recorded with another version of 
 const ONLY_CODE_NOTICE: &str = "The program's run was too long to keep, so only its code is here.";
 /// The notice if a link was made in a lesson that began in another world.
 const OTHER_LESSON_NOTICE: &str =
-    "The lesson has changed since this link was made. You see the shared run, without the lesson.";
+    "The lesson has changed since this link was made. This is the shared run without the lesson.";
 /// The notice if the learner's actions no longer lead through a lesson.
 const ACTIONS_LOST_NOTICE: &str = "Your earlier run of this lesson cannot be repeated. You are at the same \
      step, but without your own changes.";
 /// The notice if the user has stopped the opening before its end.
 const STOPPED_NOTICE: &str =
-    "You stopped restoring, so this is the run up to that point. Reload to get all of it.";
+    "You stopped the restore, so this is only part of the run. Reload to restore all of it.";
 
 /// A job that opens a [`Source`], one slice at a time.
 #[derive(Debug)]
@@ -55,7 +55,7 @@ impl Opening {
     /// Creates the job without starting it.
     pub fn new(source: Source) -> Self {
         let what = match source {
-            Source::Scene(_) => "Building the world",
+            Source::Scene(_) => "Building the simulation",
             Source::Link(_) => "Opening the link",
             Source::Saved { .. } => "Restoring your session",
             Source::Lesson(ref lesson, _) if lesson.is_playground => "Opening the playground",

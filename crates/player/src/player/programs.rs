@@ -141,7 +141,7 @@ impl Player {
             awaited.filter(|(_, what)| matches!(what, Awaited::Restart | Awaited::Rerun(..)));
         let rerun = rerun.map(|(process, _)| {
             let name = self.world().name(process);
-            format!("To continue from this moment, {name} must first run again up to this point.")
+            format!("To continue from this moment, {name} must first be replayed.")
         });
         if model.programs.rerun != rerun {
             Arc::make_mut(&mut model.programs).rerun = rerun;
@@ -157,9 +157,9 @@ impl Player {
         let program = self.world().program(process)?;
         let (what, done) = match awaited {
             Awaited::Start => (format!("Starting {}", program.language().label()), None),
-            Awaited::Restart => (format!("Starting {name} again, to run it up to here"), None),
+            Awaited::Restart => (format!("Restarting {name} to replay it"), None),
             Awaited::Rerun(done, total) => {
-                (format!("Running {name} again up to here"), Some(done as f64 / total as f64))
+                (format!("Replaying {name}"), Some(done as f64 / total as f64))
             }
             Awaited::Turn if self.worker_wait_ms >= UNRESPONSIVE_AFTER_MS => {
                 (format!("{name} is computing"), None)

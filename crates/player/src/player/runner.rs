@@ -209,8 +209,8 @@ impl Player {
         let megabytes = World::MAX_MEMORY / 1_000_000;
         self.notice = Some(if self.world().memory() > World::MAX_MEMORY {
             format!(
-                "Paused: the messages of this run have used up its {megabytes} MB of memory. You can step \
-                 back and continue differently from an earlier moment."
+                "Paused: this run has used up its {megabytes} MB of memory. You can step back and \
+                 continue differently from an earlier moment."
             )
         } else {
             format!(
@@ -241,7 +241,7 @@ impl Player {
             Mode::Lookahead(_) | Mode::Prepare(_) if waited_ms < PROGRESS_DELAY_MS => None,
             Mode::Lookahead(lookahead) => lookahead.progress(self.world(), waited_ms),
             Mode::Prepare(_) => {
-                Some(Busy { what: "Playing the lesson up to there".to_owned(), done: None })
+                Some(Busy { what: "Playing the lesson up to that point".to_owned(), done: None })
             }
             Mode::Paused | Mode::Stopped | Mode::Clock(_) | Mode::Highlights(_) => None,
         }

@@ -163,7 +163,7 @@ impl Player {
                 || format!("{text}. At the end, {final_values}"),
                 |suggestion| suggestion.label,
             );
-            player.notice = Some(format!("This does not happen within {CONDITION_LIMIT}: {what}."));
+            player.notice = Some(format!("This did not happen within {CONDITION_LIMIT}: {what}."));
         });
     }
 }

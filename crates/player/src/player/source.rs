@@ -70,10 +70,10 @@ pub enum OpenError {
     #[error(transparent)]
     World(#[from] TopologyError),
     /// A call of its setup is invalid, for this reason.
-    #[error("a call of its setup is refused: {0}")]
+    #[error("a setup call was rejected: {0}")]
     Setup(Arc<str>),
     /// The messages of the session do not fit into memory.
-    #[error("its messages need more than the {} MB of memory that a run may have", World::MAX_MEMORY / 1_000_000)]
+    #[error("it exceeds the {} MB memory limit for a run", World::MAX_MEMORY / 1_000_000)]
     TooLarge,
     /// The user stopped it before there was a world.
     #[error("you stopped it")]

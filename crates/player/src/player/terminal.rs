@@ -59,7 +59,7 @@ impl Player {
         }
         let console = self.playback.timeline.console();
         let question = self.terminal.latest_question(console, self.world())?;
-        let text = format!("The console waits for your answer: {}", question.text);
+        let text = format!("The console is waiting for your answer: {}", question.text);
         // A question may end with a subject or a key, and a full stop would read as a part of that.
         let spans = vec![CaptionSpan::Text(text)];
         Some(Caption { spans, ..Caption::default() })

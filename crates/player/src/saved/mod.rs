@@ -15,12 +15,12 @@ pub use work::{Label, SavedWork, Stamp};
 pub enum SaveError {
     /// The saved form could not be read back.
     #[error(
-        "Your latest actions cannot be saved with this run, because {0}. A reload would lose them."
+        "Your latest actions cannot be saved with this run because {0}. A reload would lose them."
     )]
     Unreadable(#[from] LinkError),
     /// The browser's storage is full or turned off.
     #[error(
-        "Your latest work cannot be saved, because this browser's storage is full or turned off."
+        "Your latest work cannot be saved because this browser's storage is full or turned off."
     )]
     Storage,
     /// The code of the programs is saved, but their run is too long to save.
@@ -36,7 +36,9 @@ pub enum SaveError {
     #[error("Your file is not saved with your work. After a reload, random bytes take its place.")]
     Files,
     /// The state of an embed has no room for the user's actions.
-    #[error("You have done more than this page can save. If you leave it, your actions are lost.")]
+    #[error(
+        "You have done more than this page can save. If you leave it, your actions will be lost."
+    )]
     EmbedState,
 }
 

@@ -128,16 +128,13 @@ impl SavedWork {
     /// # Errors
     /// The reason why it cannot be opened, as a clause.
     pub fn from_file(json: &str) -> Result<Self, String> {
-        let work: Self = serde_json::from_str(json)
-            .map_err(|_| "it is not work that was downloaded from Windtunnel")?;
+        let work: Self = serde_json::from_str(json).map_err(|_| "it is not a Windtunnel file")?;
         if work.programs.all.len() > MAX_DRAFTS {
             return Err(format!("it has too many programs: the limit is {MAX_DRAFTS}"));
         }
         let mut names = work.programs.all.keys().chain(&work.programs.current);
         if names.any(|name| name.len() > MAX_DRAFT_NAME_BYTES) {
-            return Err(format!(
-                "the name of a program can have at most {MAX_DRAFT_NAME_BYTES} bytes"
-            ));
+            return Err(format!("a program name can be at most {MAX_DRAFT_NAME_BYTES} bytes"));
         }
         let programs = serde_json::to_string(&work.programs).unwrap_or_default();
         if programs.len() > Limits::SAVED.bytes {

@@ -34,7 +34,7 @@ fn a_damaged_message_has_a_crack_and_says_where() {
     let cells = model.stage.stream_rows.iter().flat_map(|stream_row| stream_row.message_cells());
     let marked: Vec<_> = cells.filter(|cell| cell.kind == CellKind::Damaged).collect();
     assert_eq!(marked.len(), 1);
-    let says = format!("which {short} cannot read on its disk");
+    let says = format!("which {short} cannot read from its disk");
     assert!(marked[0].seq == 2 && marked[0].a11y.contains(&says), "{}", marked[0].a11y);
 }
 

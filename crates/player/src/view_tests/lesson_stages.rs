@@ -196,7 +196,7 @@ fn a_collapsed_stream_names_its_harm_and_deliveries() {
     for (file, note) in [
         ("demos/duplicate-after-a-timeout.md", "1 stored twice"),
         ("demos/poison-task.md", "delivered 2×"),
-        ("demos/poison-task.md", "1 given up"),
+        ("demos/poison-task.md", "1 reached max deliver"),
     ] {
         let mut words = Vec::new();
         play(file, |world| {

@@ -36,8 +36,8 @@ pub use side_by_side::Still;
 /// The notice when an action ends a comparison.
 const COMPARISON_ENDED: &str = "You did something new, so the comparison has ended.";
 /// The same notice, if a lesson waits for the user's return.
-const NOT_SAVED: &str = "You did something new, so the comparison has ended. Nothing that you do in this run \
-    is saved: to go on with your own work, press Back to the original.";
+const NOT_SAVED: &str = "You did something new, so the comparison has ended. Nothing you do in this run \
+    is saved. To continue your own work, press Back to the original.";
 /// The reason why a run cannot be repeated while it has unapproved code from a link or a saved session.
 const NOT_APPROVED: &str =
     "It contains a program that you have not run on this page. Press Run first.";

@@ -60,5 +60,5 @@ impl PairModel {
     /// The sentence for two runs that are [the same](Self::is_same).
     pub const NO_DIFFERENCE: &str = "No difference in this run.";
     /// The last line of every comparison.
-    pub const ONE_RUN: &str = "One run each. Other timing can give other numbers.";
+    pub const ONE_RUN: &str = "One run each. Different timing can give different numbers.";
 }

@@ -11,7 +11,7 @@ use super::settled::SettledRun;
 
 /// The sentence for all actions that have followed a role to another process.
 const MOVED: &str =
-    "Some actions hit other servers or apps, because those have the same roles in this run.";
+    "Some actions target different servers or apps because their roles differ in this run.";
 
 /// Returns the sentence about the first stream or consumer that the server refuses.
 pub(super) fn refusal(remarks: &[Remark]) -> Option<String> {
@@ -22,7 +22,7 @@ pub(super) fn refusal(remarks: &[Remark]) -> Option<String> {
             Configured::Consumer { name: Some(name), .. } => format!("the consumer {name}"),
             Configured::Consumer { stream, name: None } => format!("a consumer of {stream}"),
         };
-        Some(format!("The server refuses {what}: “{why}”."))
+        Some(format!("The server rejects {what}: “{why}”."))
     })
 }
 
@@ -57,7 +57,7 @@ fn following_settings(change: &Change, sides: [&SettledRun; 2]) -> Vec<String> {
     let [before, after] = sides.map(|side| &side.run.topology.clusters);
     for (old, new) in before.iter().zip(after).filter(|(old, new)| old.servers != new.servers) {
         sentences.push(format!(
-            "For these replicas, {} has {} servers, not {}.",
+            "To fit these replicas, {} has {} servers, not {}.",
             new.name,
             new.servers.len(),
             old.servers.len()
@@ -70,7 +70,7 @@ fn following_settings(change: &Change, sides: [&SettledRun; 2]) -> Vec<String> {
         {
             let name = kind.api_name().unwrap_or(kind.name);
             let [before, after] = [before, after].map(|value| kind.format(&value));
-            sentences.push(format!("{name} follows: it is {after}, not {before}."));
+            sentences.push(format!("{name} also changes, from {before} to {after}."));
         }
     }
     sentences
@@ -105,7 +105,7 @@ fn for_actions(original: &Run, remarks: &[Remark]) -> Vec<String> {
     for remark in remarks {
         let input = remark.action.and_then(|action| original.inputs.get(action));
         let action = input.map_or_else(
-            || "A request of the setup".to_owned(),
+            || "A setup request".to_owned(),
             |logged| format!("“{}”", describe_input(&logged.input)),
         );
         let sentence = match &remark.kind {
@@ -118,7 +118,7 @@ fn for_actions(original: &Run, remarks: &[Remark]) -> Vec<String> {
             }
             RemarkKind::Refused { why, .. } => format!("{action} fails: {why}."),
             RemarkKind::NeedlessRetry => {
-                format!("{action} is not repeated, because it gets its ack.")
+                format!("{action} is acknowledged, so it is not retried.")
             }
             RemarkKind::Redirected(_) => continue,
             RemarkKind::Overridden => format!("{action} no longer changes this setting."),
@@ -129,7 +129,7 @@ fn for_actions(original: &Run, remarks: &[Remark]) -> Vec<String> {
             continue;
         }
         if sentences.len() == MAX_ACTION_REMARKS {
-            sentences.push("Further actions go differently too, and are not listed.".to_owned());
+            sentences.push("Other actions also differ but are not listed.".to_owned());
             break;
         }
         sentences.push(sentence);

@@ -171,7 +171,7 @@ pub(crate) static PURGE: Call = Call {
 };
 
 pub(crate) static HISTORY: Call = Call {
-    title: "Get the history of a key",
+    title: "Get a key's history",
     opens: Some(&OPEN),
     success_message: "",
     cells: Cells {
@@ -198,22 +198,16 @@ pub(crate) static WATCH: Call = Call {
     opens: Some(&OPEN),
     success_message: "",
     cells: Cells {
-        python: "watcher = await kv.watch($key~history:, include_history=$history~~ignoreDeletes:, ignore_deletes=$ignoreDeletes~)\n\
-                 async for entry in watcher:\n\
-                 \tif entry is None:  # These were the current values.\n\
-                 \t\tbreak  # Use continue to wait for changes.\n\
-                 \tprint(entry.key, entry.revision, entry.value)\n\
-                 await watcher.stop()",
-        go: "watcher, err := kv.Watch(ctx, $key~history:, jetstream.IncludeHistory()~\
-             ~updatesOnly:, jetstream.UpdatesOnly()~~ignoreDeletes:, jetstream.IgnoreDeletes()~\
-             ~revision:, jetstream.ResumeFromRevision($revision)~)?\n\
-             for entry := range watcher.Updates() {\n\
-             \tif entry == nil { // These were the current values.\n\
-             \t\tbreak // Use continue to wait for changes.\n\
-             \t}\n\
-             \tfmt.Println(entry.Key(), entry.Revision(), string(entry.Value()))\n\
-             }\n\
-             err = watcher.Stop()?",
+        python: "watcher = await kv.watch($key~history:, include_history=$history~~ignoreDeletes:, \
+                 ignore_deletes=$ignoreDeletes~)\nasync for entry in watcher:\n\tif entry is None:  # \
+                 End of the current values.\n\t\tbreak  # Use continue to wait for \
+                 changes.\n\tprint(entry.key, entry.revision, entry.value)\nawait watcher.stop()",
+        go: "watcher, err := kv.Watch(ctx, $key~history:, jetstream.IncludeHistory()~~updatesOnly:, \
+             jetstream.UpdatesOnly()~~ignoreDeletes:, jetstream.IgnoreDeletes()~~revision:, \
+             jetstream.ResumeFromRevision($revision)~)?\nfor entry := range watcher.Updates() {\n\tif \
+             entry == nil { // End of the current values.\n\t\tbreak // Use continue to wait for \
+             changes.\n\t}\n\tfmt.Println(entry.Key(), entry.Revision(), string(entry.Value()))\n}\nerr \
+             = watcher.Stop()?",
         javascript: "const watcher = await kv.watch({ key: $key~history:, include: \"history\"~\
                      ~updatesOnly:, include: \"updates\"~~ignoreDeletes:, ignoreDeletes: true~\
                      ~revision:, resumeFromRevision: $revision~ });\n\

@@ -47,22 +47,14 @@ pub(crate) static LATER: Cells = Cells {
 };
 
 pub(crate) static IN_PROGRESS: Cells = Cells {
-    python: "# Every few seconds, while the work goes on:\n\
-             await msg.in_progress()\n\
-             # When it is done:\n\
-             await msg.ack()",
-    go: "// Every few seconds, while the work goes on:\n\
-         err = msg.InProgress()?\n\
-         // When it is done:\n\
-         err = msg.Ack()?",
-    javascript: "// Every few seconds, while the work goes on:\n\
-                 msg.working();\n\
-                 // When it is done:\n\
-                 msg.ack();",
-    rust: "// Every few seconds, while the work goes on:\n\
-           msg.ack_with(AckKind::Progress).await?;\n\
-           // When it is done:\n\
-           msg.ack().await?;",
+    python: "# Every few seconds, while the work continues:\nawait msg.in_progress()\n# When it is \
+             done:\nawait msg.ack()",
+    go: "// Every few seconds, while the work continues:\nerr = msg.InProgress()?\n// When it is \
+         done:\nerr = msg.Ack()?",
+    javascript: "// Every few seconds, while the work continues:\nmsg.working();\n// When it is \
+                 done:\nmsg.ack();",
+    rust: "// Every few seconds, while the work continues:\nmsg.ack_with(AckKind::Progress).await?;\n// \
+           When it is done:\nmsg.ack().await?;",
     cli: "--ack",
 };
 
@@ -133,7 +125,7 @@ pub(crate) static RESUME: Call = Call {
 };
 
 pub(crate) static INFO: Call = Call {
-    title: "Get the state of a consumer",
+    title: "Get consumer info",
     opens: None,
     success_message: "",
     cells: Cells {
@@ -166,7 +158,7 @@ pub(crate) static DELETE: Call = Call {
 };
 
 pub(crate) static WORK: Call = Call {
-    title: "Take a message and answer it",
+    title: "Fetch a message and respond",
     opens: None,
     success_message: "",
     cells: Cells {

@@ -140,7 +140,7 @@ pub(crate) static SUBSCRIBE: Call = Call {
 };
 
 pub(crate) static ROUND_TRIP: Call = Call {
-    title: "Reach the server and back",
+    title: "Make a round trip to the server",
     opens: None,
     success_message: "The server answers.",
     cells: Cells {

@@ -43,7 +43,7 @@ pub(crate) static DELETE_STORE: Call = Call {
 pub(crate) static SEAL: Call = Call {
     title: "Seal an object store",
     opens: Some(&OPEN),
-    success_message: "The store cannot change any more.",
+    success_message: "The store is now read-only.",
     cells: Cells {
         python: "await obj.seal()",
         go: "err = obj.Seal(ctx)?",
@@ -114,7 +114,7 @@ pub(crate) static GET: Call = Call {
 };
 
 pub(crate) static INFO: Call = Call {
-    title: "Get the info of an object",
+    title: "Get object info",
     opens: Some(&OPEN),
     success_message: "",
     cells: Cells {
@@ -157,20 +157,12 @@ pub(crate) static WATCH: Call = Call {
     opens: Some(&OPEN),
     success_message: "",
     cells: Cells {
-        python: "watcher = await obj.watch()\n\
-                 async for info in watcher:\n\
-                 \tif info is None:  # These were the current objects.\n\
-                 \t\tbreak  # Use continue to wait for changes.\n\
-                 \tprint(info.name, info.size, info.deleted)\n\
-                 await watcher.stop()",
-        go: "watcher, err := obj.Watch(ctx)?\n\
-             for info := range watcher.Updates() {\n\
-             \tif info == nil { // These were the current objects.\n\
-             \t\tbreak // Use continue to wait for changes.\n\
-             \t}\n\
-             \tfmt.Println(info.Name, info.Size, info.Deleted)\n\
-             }\n\
-             err = watcher.Stop()?",
+        python: "watcher = await obj.watch()\nasync for info in watcher:\n\tif info is None:  # End of \
+                 the current objects.\n\t\tbreak  # Use continue to wait for \
+                 changes.\n\tprint(info.name, info.size, info.deleted)\nawait watcher.stop()",
+        go: "watcher, err := obj.Watch(ctx)?\nfor info := range watcher.Updates() {\n\tif info == nil { \
+             // End of the current objects.\n\t\tbreak // Use continue to wait for \
+             changes.\n\t}\n\tfmt.Println(info.Name, info.Size, info.Deleted)\n}\nerr = watcher.Stop()?",
         javascript: "const watcher = await obj.watch();\n\
                      for await (const info of watcher) {\n\
                      \tconsole.log(info?.name, info?.size, info?.deleted);\n\

@@ -57,7 +57,7 @@ pub(crate) static UPDATE: Call =
     update("Change a stream", "The stream is changed.", "nats stream edit $stream $fields --force");
 
 pub(crate) static UPDATE_SOURCES: Call = update(
-    "Change the sources of a stream",
+    "Change a stream's sources",
     "The stream is changed.",
     "# natscli takes new sources only from a file:\n\
           # nats stream edit NAME --config FILE",
@@ -71,7 +71,7 @@ pub(crate) static UPDATE_STORE: Call =
     update("Change an object store", "The store is changed.", "nats object edit $bucket $flags");
 
 pub(crate) static INFO: Call = Call {
-    title: "Get the state of a stream",
+    title: "Get stream info",
     opens: None,
     success_message: "",
     cells: Cells {
@@ -91,7 +91,7 @@ pub(crate) static INFO: Call = Call {
 };
 
 pub(crate) static MIRROR_INFO: Call = Call {
-    title: "Get the lag of a mirror",
+    title: "Get a mirror's lag",
     opens: None,
     success_message: "",
     cells: Cells {

@@ -98,7 +98,7 @@ const ON_SERVERS: &[AddMenuItem] = &[
     ),
     form("Object store", table::CREATE_OBJECT_STORE, Icon::Copy, "Files with metadata"),
     copy("Mirror", table::MIRROR_STREAM, "An exact copy of a stream"),
-    copy("Aggregate", table::USE_AS_SOURCE, "Collects, filters and renames from streams"),
+    copy("Aggregate", table::USE_AS_SOURCE, "Combines messages from other streams"),
     form("Message", table::PUBLISH_IN_CLUSTER, Icon::Send, "Publish one by hand"),
     form("Region", table::ADD_REGION, Icon::Globe, "A distant cluster, linked to an existing one"),
     form("Server", table::ADD_SERVER, Icon::Server, "Adds a server to a cluster"),
@@ -106,7 +106,7 @@ const ON_SERVERS: &[AddMenuItem] = &[
 ];
 
 const APPS: &[AddMenuItem] = &[
-    app("Publisher", "publisher", Icon::Cart, "Publishes a message again and again"),
+    app("Publisher", "publisher", Icon::Cart, "Publishes messages at an interval"),
     app("Worker", "worker", Icon::Cog, "Takes a task, works on it, then acks it"),
     app("Subscriber", "subscriber", Icon::Chart, "Gets every message on a subject"),
     app("Config watcher", "config", Icon::Sliders, "Watches a bucket and sees every change"),

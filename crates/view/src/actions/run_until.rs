@@ -35,14 +35,14 @@ enum AppliesTo {
 
 /// The suggestions, as rows of entity kind, label and condition. `{}` stands for the entity's name.
 const CONDITIONS: [(AppliesTo, &str, &str); 22] = [
-    (AppliesTo::Copy, "{} is in step", "stream {} follows > 0 and behind == 0"),
+    (AppliesTo::Copy, "{} is up to date", "stream {} follows > 0 and behind == 0"),
     (AppliesTo::Stream, "{} has a leader", "stream {} leader != none"),
     (AppliesTo::Stream, "{} has no leader", "stream {} leader == none"),
     (AppliesTo::Stream, "{} stores a message", "event stored {}"),
     (AppliesTo::Stream, "{} rejects a message", "event rejected {}"),
     (AppliesTo::Stream, "{} removes a message", "event removed {}"),
     (AppliesTo::Queue, "a task is redelivered", "event redelivered {}"),
-    (AppliesTo::Queue, "a task is given up", "event gave-up {}"),
+    (AppliesTo::Queue, "a task reaches max deliver", "event gave-up {}"),
     (AppliesTo::Consumer, "every task is done", "consumer {} pending == 0 and ack-pending == 0"),
     (AppliesTo::Server, "{} leads a stream", "event elected {}"),
     (AppliesTo::Server, "{} is up", "server {} state == up"),

@@ -141,7 +141,7 @@ pub const ACTIONS: &[MenuAction] = &[
     ),
     action(
         AppliesTo::Received,
-        "NAK message {received}",
+        "Nak message {received}",
         "answer nak {received} --stream={from} --consumer={by} --delay=?5s",
     ),
     action(

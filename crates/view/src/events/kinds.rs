@@ -110,7 +110,7 @@ fn server_kind_info(note: &server::Note) -> &'static KindInfo {
         Note::Removed { .. } => row!("removed", 60, part(Stream)),
         Note::NoResponders { .. } => row!("no responders", 84, part(Refused)),
         Note::Traced { .. } => row!("traced", 83, None),
-        Note::Withheld { .. } => row!("not sent on", 36, part(Refused)),
+        Note::Withheld { .. } => row!("not forwarded", 36, part(Refused)),
         Note::Gateway { is_up: true, .. } => row!("gateway up", 36, None),
         Note::Gateway { is_up: false, .. } => row!("gateway lost", 36, None),
         Note::LoopFound { .. } => row!("loop found", 84, step(Refused)),
@@ -120,7 +120,7 @@ fn server_kind_info(note: &server::Note) -> &'static KindInfo {
         Note::MessagesDropped { .. } => row!("messages dropped", 96, step(Fault)),
         Note::JetStreamStopped { .. } => row!("JetStream stopped", 90, step(Fault)),
         Note::Orphaned { .. } => row!("stream orphaned", 96, step(Fault)),
-        Note::EntriesDropped { .. } => row!("log cut short", 96, step(Fault)),
+        Note::EntriesDropped { .. } => row!("log truncated", 96, step(Fault)),
     }
 }
 
@@ -133,13 +133,13 @@ const fn consumer_kind_info(what: &ConsumerNote) -> &'static KindInfo {
         ConsumerNote::Deleted => row!("consumer deleted", 83, part(Stream)),
         ConsumerNote::CopyRemoved => row!("replica removed", 83, part(Stream)),
         ConsumerNote::Delivered(_) => row!("delivered", 77, None),
-        ConsumerNote::Redelivered { .. } => row!("delivered again", 82, None),
+        ConsumerNote::Redelivered { .. } => row!("redelivered", 82, None),
         ConsumerNote::Acked { .. } => row!("acknowledged", 75, None),
         ConsumerNote::Nak { .. } => row!("NAK", 81, None),
         ConsumerNote::InProgress { .. } => row!("in progress", 75, None),
         ConsumerNote::Terminated { .. } => row!("terminated", 81, None),
-        ConsumerNote::AckWaitOver { .. } => row!("ack wait over", 85, step(Refused)),
-        ConsumerNote::GaveUp { .. } => row!("given up", 85, step(Refused)),
+        ConsumerNote::AckWaitOver { .. } => row!("ack wait expired", 85, step(Refused)),
+        ConsumerNote::GaveUp { .. } => row!("max deliver", 85, step(Refused)),
         ConsumerNote::PullWaits { .. } => row!("pull waits", 69, None),
         ConsumerNote::PullEnded { .. } => row!("pull ended", 71, None),
         ConsumerNote::PullForgotten { .. } => row!("pull forgotten", 71, None),
@@ -172,7 +172,7 @@ fn client_kind_info(note: &client::Note) -> &'static KindInfo {
         Note::OpStarted { call, .. } if call.is_composite() => row!("started", 69, None),
         Note::OpStarted { .. } => row!("started", 68, None),
         Note::Received { .. } => row!("received", 62, None),
-        Note::Retried { .. } => row!("tried again", 85, step(Refused)),
+        Note::Retried { .. } => row!("retried", 85, step(Refused)),
         Note::OpEnded { outcome, .. } => match &**outcome {
             // The call's caption has already said what was sent.
             Outcome::Sent { .. } => row!("ended", 0, part(Done)),

@@ -117,12 +117,14 @@ impl Sign {
             Self::Missing => ("missing", "another server has this message"),
             Self::Unflushed => ("not yet on disk", "stored since the last flush to disk"),
             Self::Unreachable => ("unreachable", "on a server that is down"),
-            Self::LostMessage => ("gone", "lost, or removed before it was read, done or copied"),
-            Self::HarmedMessage => ("harmed", "its words say what went wrong"),
+            Self::LostMessage => {
+                ("gone", "lost, or removed before it was read, processed or copied")
+            }
+            Self::HarmedMessage => ("harmed", "the label shows what went wrong"),
             Self::Differs => ("differs", "origin and promoted mirror have different messages here"),
             Self::Removed => ("removed", ""),
             Self::Old => {
-                ("old value or meta", "an earlier value of a key, or the metadata of an object")
+                ("old value or meta", "an earlier value of a key, or an object's metadata")
             }
             Self::Marker => ("marker", "the key was deleted or has expired"),
             Self::Orphan => ("orphaned chunk", "belongs to no object"),

@@ -98,7 +98,7 @@ impl ProgramState {
     /// Returns a word or two for it.
     pub const fn label(self) -> &'static str {
         match self {
-            Self::Dormant => "waits for Run",
+            Self::Dormant => "ready to run",
             Self::Running => "running",
             Self::Stopping => "stopping",
             Self::Finished => "finished",

@@ -98,7 +98,7 @@ impl Title {
 fn consumer_title(names: Names<'_>, consumer: &ConsumerView<'_>) -> Title {
     // A watch is named after its app, because the name of its consumer is random.
     let text = match Watcher::from_consumer(names, consumer).and_then(|watcher| watcher.app) {
-        Some(app) => format!("Watch of {}", names.world().name(app)),
+        Some(app) => format!("Watcher {}", names.world().name(app)),
         None => format!("Consumer {}", consumer.name),
     };
     let stream = Arc::clone(consumer.stream);
@@ -285,11 +285,11 @@ fn deleted_line(world: &World, log: &ConsumerLog, message: MessageRef<'_>) -> Op
             let by = by.map(|app| format!(" by {}", world.name(app))).unwrap_or_default();
             let verb = if is_term { "Terminated" } else { "Acknowledged" };
             format!(
-                "{verb}{by}. A new consumer does not know that, and can deliver the message again."
+                "{verb}{by}. A new consumer does not know this and can deliver the message again."
             )
         }
         None if let Some(max) = deliveries.given_up_at => {
-            format!("Given up: it had reached the `max_deliver` of {max} without an ack.")
+            format!("Reached `max_deliver` ({max}) without an ack.")
         }
         None => format!("The consumer had delivered the message. {DELETED_BEFORE_ACK}"),
     };

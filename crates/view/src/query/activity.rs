@@ -24,7 +24,7 @@ pub(crate) fn short_description(client: &Client, room: usize) -> Option<String> 
             .map_or_else(|| "crashed".to_owned(), |task| format!("crashed on {}", task.seq)),
         Activity::Says { what } => match client.app()?.kv_data() {
             // The important part first: the rest may be cut off.
-            Some(KvAppData { leads: Some((revision, _)), .. }) => format!("leads, rev. {revision}"),
+            Some(KvAppData { leads: Some((revision, _)), .. }) => format!("leader, rev {revision}"),
             Some(KvAppData { values, .. })
                 if values.len() > 1
                     || (what.len() > MAX_FULL_SETTING_BYTES && !values.is_empty()) =>
@@ -32,7 +32,7 @@ pub(crate) fn short_description(client: &Client, room: usize) -> Option<String> 
                 settings_summary(values, room)
             }
             // "Follower" is a role of a server.
-            _ if is_elector(client) => "does not lead".to_owned(),
+            _ if is_elector(client) => "not leader".to_owned(),
             _ => what.to_string(),
         },
         _ => return words(client),

@@ -59,7 +59,7 @@ impl FlowState {
     /// Returns a sentence that explains the state.
     pub(crate) const fn explanation(self) -> &'static str {
         match self {
-            Self::InStep => "It has copied all messages that it needs from its origin.",
+            Self::InStep => "It has copied everything it needs from its origin.",
             Self::Incomplete => {
                 "It copies from its origin, but has missed messages that will never arrive."
             }
@@ -69,7 +69,7 @@ impl FlowState {
                 "It no longer hears from its origin. After 10 s of silence, it asks for a new consumer."
             }
             Self::Unreachable => {
-                "Its origin does not answer. It keeps trying, with growing pauses of up to two minutes."
+                "Its origin does not answer. It keeps trying, backing off for up to two minutes."
             }
             Self::Superseded => {
                 "A promoted mirror has taken over from its origin, but this stream still copies from the \

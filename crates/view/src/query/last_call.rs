@@ -57,7 +57,7 @@ fn answer(outcome: &Outcome) -> Answer {
         return Answer::Error(format!("nats: {} ({})", error.description, error.err_code));
     }
     Answer::Value(match outcome {
-        Outcome::Sent { .. } => "sent, without an ack".to_owned(),
+        Outcome::Sent { .. } => "sent without an ack".to_owned(),
         // The code beside it shows the first of several messages.
         Outcome::Acked { acks, .. } => acks.first().and_then(ack).unwrap_or_else(done),
         Outcome::Fetched { messages, .. } => count(messages.len() as u64, "message"),

@@ -84,7 +84,7 @@ def _is_text(node):
 
 @_form(
     "cannot create queue subscription",
-    "In nats-py, a queue group must have the name of its durable consumer.",
+    "In nats-py, a queue group must have the same name as its durable consumer.",
 )
 def _(node, source):
     given = _keywords(node, "subscribe")

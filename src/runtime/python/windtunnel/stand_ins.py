@@ -132,7 +132,7 @@ def hint(error, code):
             return {"text": f"{name} is a variable inside {function.name}(). Other code cannot see it."}
     if any(_defines(node, name) for node in nodes):
         return {"text": f"The line that defines {name} has not run yet, or has failed."}
-    text = f"Nothing has defined {name} here."
+    text = f"{name} is not defined."
     # It may be in a function of an earlier fragment.
     *_, (frame, _line) = traceback.walk_tb(error.__traceback__)
     variables = {**frame.f_builtins, **frame.f_globals, **frame.f_locals}
@@ -159,7 +159,7 @@ def add_missing(code, variables):
         if any(_defines(node, name) for node in nodes) or _is_slip(name, known):
             continue
         if stand_in := uses.stand_in(name):
-            sentences.append(f"Nothing has defined {name}, so it gets a stand-in.")
+            sentences.append(f"{name} is not defined, so it gets a stand-in.")
             code = _with(stand_in, code)
     return sentences, code
 

@@ -22,11 +22,11 @@ pub(super) fn explain(learner: &World, reference: &World) -> String {
     }
     differences.truncate(MAX_DIFFERENCES);
     if differences.is_empty() {
-        return "This step would go differently after your changes, so the lesson goes on without them."
+        return "This step would go differently after your changes, so the lesson continues without them."
             .to_owned();
     }
     format!(
-        "In your cluster, {}. This step would go differently there, so the lesson goes on without your \
+        "In your cluster, {}. This step would go differently there, so the lesson continues without your \
          changes.",
         list(&differences)
     )

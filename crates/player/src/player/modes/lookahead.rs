@@ -221,7 +221,7 @@ impl Lookahead {
         // Beyond the horizon, the end is unknown.
         let done = Some(world.now().since(self.from.at).0 as f64 / total_nanos)
             .filter(|done| *done <= 1.0);
-        Some(Busy { what: "Letting the time pass".to_owned(), done })
+        Some(Busy { what: "Skipping ahead".to_owned(), done })
     }
 
     /// Makes the lookahead end at its current position.

@@ -126,7 +126,7 @@ impl Run {
             Goal::Hop => "Looking for the next step",
             Goal::OpEnd | Goal::Op(..) | Goal::Answer => "Running to the end of the operation",
             Goal::Idle => "Running until idle",
-            Goal::EndOfWait(_) => "Letting the time pass",
+            Goal::EndOfWait(_) => "Skipping ahead",
             Goal::Time(_) | Goal::Arrivals(_) => "Running",
             Goal::Condition(..) => "Running until the condition holds",
         };

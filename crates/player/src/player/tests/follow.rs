@@ -117,7 +117,7 @@ fn a_task_has_each_delivery_and_its_removal() {
         "Q stores it as message 1.",
         "cli gets the ack.",
         "cli gets it from Q.",
-        "cli answers it with a NAK.",
+        "cli sends a nak.",
         "cli gets it from Q again: delivery 2.",
         "cli sends the ack.",
         "Q no longer has it. It was removed by work queue retention, after an ack or a term.",

@@ -128,7 +128,7 @@ fn what_both_regions_have_stored_is_not_offered_for_recovery() {
     );
     assert_eq!(alone.results().count(Count::LeftBehind), 1);
     assert!(
-        notes(&alone).contains("with 1 message that the mirror never got."),
+        notes(&alone).contains("with 1 message that never reached the mirror."),
         "{}",
         notes(&alone)
     );

@@ -208,7 +208,7 @@ fn orders_fail_over_and_back_with_the_first_button_each_time() {
     user.publishes("checkout", 2);
     user.enters("fault dark us-east");
 
-    user.does(&mirror, "Edit", &[("Max msgs", "100")]);
+    user.does(&mirror, "Edit", &[("Max messages", "100")]);
     assert_contains(
         &user.opens(&mirror, "Promote", &[]).note,
         "lacks 2 messages that ORDERS in us-east",
@@ -221,7 +221,7 @@ fn orders_fail_over_and_back_with_the_first_button_each_time() {
         "Consumers do not move with a promotion: only ORDERS in us-east has workers.",
     );
     let form = user.opens(&mirror, "Create consumer workers", &[]);
-    let start = form.fields.iter().find(|field| field.label() == "Deliver").unwrap();
+    let start = form.fields.iter().find(|field| field.label() == "Deliver policy").unwrap();
     assert_eq!(start.options, ["3", "all", "new"]);
     user.enters(&form.line());
     assert_eq!(

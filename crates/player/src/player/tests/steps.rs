@@ -307,5 +307,5 @@ fn the_code_for_a_message_that_did_not_come_still_takes_one() {
         settle(&mut player);
     }
     let code = windtunnel_samples::latest(player.world()).unwrap();
-    assert_eq!(code.title(), "Take a message and answer it", "{code:?}");
+    assert_eq!(code.title(), "Fetch a message and respond", "{code:?}");
 }

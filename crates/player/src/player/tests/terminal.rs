@@ -88,7 +88,12 @@ fn the_caption_tells_of_an_open_question_until_the_user_turns_away() {
     player.dispatch(PlayerCommand::SetReducedMotion(true));
     let asks = |player: &mut Player| {
         watch(player);
-        player.view_model().caption.text().strip_prefix("The console waits for").map(str::to_owned)
+        player
+            .view_model()
+            .caption
+            .text()
+            .strip_prefix("The console is waiting for")
+            .map(str::to_owned)
     };
     player.type_text("nats stream add A");
     assert_eq!(asks(&mut player).unwrap(), " your answer: Subjects, such as orders.*");

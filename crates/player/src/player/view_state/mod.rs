@@ -369,7 +369,7 @@ fn caption(playback: &Playback, is_playing: bool) -> Caption {
             playback.presses.refusal_since(moment.map_or(0, |it| it.cursor.position))
     {
         let text = if refusal.is_answer {
-            "That has not worked. The reason is beside the control.".to_owned()
+            "That did not work. See the error beside the control.".to_owned()
         } else {
             refusal.why.clone()
         };

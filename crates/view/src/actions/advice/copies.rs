@@ -50,7 +50,7 @@ pub(super) fn warnings(world: &World, promoted: &Promoted<'_>) -> String {
         } else {
             format!(
                 " {copy} sources {origin}. It will copy the new {origin} from the start, so the messages \
-                 that it already has are stored a second time."
+                 it already has will be stored a second time."
             )
         }
     };

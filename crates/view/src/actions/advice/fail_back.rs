@@ -32,7 +32,7 @@ pub(super) fn advise(world: &World, promoted: &Promoted<'_>, advice: &mut Advice
         |source: &StreamSource| source.external.is_none() && *source.name == **promoted.stream.name;
     if sources(promoted).iter().any(is_itself) {
         let note =
-            format!("{new} has copied its keys to its own name, and no longer needs that source.");
+            format!("{new} has copied its keys to its own name and no longer needs that source.");
         advice.offer(remove_sources_step(promoted, is_itself).with_note(note));
     }
     let is_home = promoted.is_home(world);
@@ -72,7 +72,7 @@ pub(super) fn advise(world: &World, promoted: &Promoted<'_>, advice: &mut Advice
         }
         Origin::Mirror(mirror) if is_home => (
             format!(
-                "The fail back is complete: {new} is the origin again, and {} mirrors it.",
+                "Failback is complete: {new} is the origin again, and {} mirrors it.",
                 named(world, mirror)
             ),
             None,
@@ -101,8 +101,8 @@ fn next_step_with_old_origin(
     let missing = promoted.missing(world);
     let messages = count(missing.messages, "message");
     let never_got = match missing.messages - missing.acknowledged {
-        0 => format!("{messages} that the mirror never got"),
-        others => format!("{messages} that the mirror never got ({others} without an ack)"),
+        0 => format!("{messages} that never reached the mirror"),
+        others => format!("{messages} that never reached the mirror ({others} without an ack)"),
     };
     if origin.leader().is_none() {
         let note = format!("The old origin is offline, with {never_got}.");
@@ -116,7 +116,7 @@ fn next_step_with_old_origin(
     if promoted.competing_origin(world).is_some() {
         let note = match BucketKind::from_stream_name(origin.name) {
             Some(BucketKind::Bucket(_)) => {
-                "Both buckets accept puts, and neither receives the puts of the other."
+                "Both buckets accept puts, and neither receives the other's."
             }
             _ => "Both streams have the same subjects, so one publish can be stored twice.",
         };
@@ -176,7 +176,7 @@ fn recover_step(
         StreamSource { opt_start_seq: from, opt_start_time: None, ..promoted.source.clone() };
     let caveat = match BucketKind::from_stream_name(origin.name) {
         Some(_) => {
-            " An old value becomes the newest of its key, even if the key has changed since."
+            " An old value becomes its key's latest value, even if the key has changed since."
                 .to_owned()
         }
         None if missing.shared == 0 => String::new(),
@@ -186,7 +186,7 @@ fn recover_step(
         ),
     };
     let note = format!(
-        "{} sources {} from sequence {from} on. These messages come after the newer ones, with new \
+        "{} sources {} from sequence {from} onwards. These messages come after the newer ones, with new \
          sequence numbers.{caveat}",
         named(world, &promoted.stream),
         named(world, origin),
@@ -222,7 +222,7 @@ fn mirror_back(world: &World, promoted: &Promoted<'_>, label: &'static str) -> O
     step.cluster = promoted.origin_cluster;
     let origin_region = region(world, promoted.origin_cluster);
     let note = format!(
-        "{origin} in {origin_region} starts again as a mirror, and copies all of {}.{}",
+        "{origin} in {origin_region} starts again as a mirror and copies all of {}.{}",
         named(world, stream),
         warnings(world, promoted)
     );

@@ -24,8 +24,8 @@ pub(super) fn advise(
     let name = named(world, stream);
     let other = named(world, other);
     advice.notes.push(format!(
-        "One publish is stored twice: {other} listens to `{subject}` too, and the leaf link between {} and \
-         {} carries it. Servers refuse overlapping subjects only within one JetStream domain.",
+        "One publish is stored twice: {other} listens on `{subject}` too, and the leaf link between {} \
+         and {} carries it. Servers refuse overlapping subjects only within one JetStream domain.",
         link.from, link.to
     ));
     let note = format!(

@@ -109,7 +109,7 @@ fn every_action_works_with_the_values_its_form_has() {
     assert_eq!(run(&mut paused, &resume).0, CommandState::Done);
     let receive = line(&orders, &consumer, "Receive a message");
     run(&mut orders, &receive);
-    for label in ["Ack message 1", "NAK message 1", "Message 1 in progress", "Term message 1"] {
+    for label in ["Ack message 1", "Nak message 1", "Message 1 in progress", "Term message 1"] {
         let mut world = orders.clone();
         let answer = line(&orders, &consumer, label);
         let (state, text) = run(&mut world, &answer);

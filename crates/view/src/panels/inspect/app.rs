@@ -158,8 +158,8 @@ fn behaviour_stats(
         Behaviour::Worker(_) => vec![
             number("received", counters.received),
             number("finished", counters.finished),
-            number("NAK or Term", counters.naks + counters.terminated),
-            number("crashes by itself", counters.crashes),
+            number("nak or term", counters.naks + counters.terminated),
+            number("own crashes", counters.crashes),
         ],
         Behaviour::Subscriber(_) => vec![number("received", counters.received)],
         Behaviour::Kv(app) if app.job == Job::Config => vec![number("received", counters.received)],

@@ -232,7 +232,7 @@ fn pulls(names: Names<'_>, view: &ConsumerView<'_>) -> Section {
 fn raft(names: Names<'_>, view: &ConsumerView<'_>, rows: usize) -> Vec<Section> {
     let Some(group) = view.group else {
         return vec![Section::Note(
-            "This consumer has one replica, so it needs no Raft group.".to_owned(),
+            "This consumer has one replica, so it does not need a Raft group.".to_owned(),
         )];
     };
     let leader = view.leader();

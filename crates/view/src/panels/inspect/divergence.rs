@@ -36,8 +36,8 @@ pub(super) fn sections(
     };
     let rows = [&divergence.origin, &divergence.promoted].into_iter().filter_map(side).collect();
     let why = format!(
-        "Two different messages have the sequence number {seq}. After the promotion of the mirror, each \
-         stream assigns its own sequence numbers."
+        "Two different messages have the sequence number {seq}. Once a mirror is promoted, each stream \
+         assigns its own sequence numbers."
     );
     vec![Section::Note(why), table("", vec!["Stream", "Subject", "Data"], rows, "")]
 }

@@ -78,7 +78,7 @@ fn title(names: Names<'_>, event: &Event, class: Option<Class>) -> String {
             (Class::Rejection, Some(tag)) => format!("Answer: {tag}"),
             (Class::Ack, Some(tag)) => format!("Ack, {tag}"),
             (Class::Ack, None) => "Ack".to_owned(),
-            _ => "API answer".to_owned(),
+            _ => "API reply".to_owned(),
         };
     }
     match frame.and_then(Frame::message) {

@@ -19,8 +19,8 @@ use crate::query::flow::Flow;
 use crate::query::stream_content::StoredMessage;
 
 /// A sentence about the changes that are never copied.
-const NOT_REPLICATED: &str = "Removals are not copied. A message that is removed from the origin remains in \
-    this stream. The marker of a deleted key is a message, so it is copied.";
+const NOT_REPLICATED: &str = "Removals are not copied. A message that is removed from the origin remains \
+    in this stream. A key's delete marker is a message, so it is copied.";
 
 pub(super) fn inspect(names: Names<'_>, entity: &Entity) -> Option<Inspection> {
     let flow = Flow::find(names.world(), entity)?;
@@ -104,7 +104,7 @@ fn overview(names: Names<'_>, flow: &Flow<'_>) -> Vec<Fact> {
         "sequences",
         match flow.kind {
             Kind::Mirror => "the same as in the origin",
-            Kind::Source => "new ones; the original is in the header Nats-Stream-Source",
+            Kind::Source => "new ones; the original is in the Nats-Stream-Source header",
         },
     ));
     list
@@ -192,6 +192,6 @@ pub(super) fn removed_at_origin(names: Names<'_>, flow: &Flow<'_>) -> Section {
 fn api(names: Names<'_>, flow: &Flow<'_>) -> Option<Tab> {
     let view = flow.view.as_ref()?;
     let info = view.sourcing.info(names.world().now(), view.seq);
-    let title = format!("part of the answer to STREAM.INFO.{}", flow.stream);
+    let title = format!("part of the reply to STREAM.INFO.{}", flow.stream);
     Some(Tab { name: "API", sections: vec![json(&title, &to_json_text(&info))] })
 }

@@ -45,11 +45,11 @@ pub(super) fn inspect(names: Names<'_>, a: ProcId, b: ProcId) -> Option<Inspecti
                 fact("loss", loss(&spec)),
             ],
         ),
-        table("Connections", vec!["From", "To", "Subjects wanted there"], connections, "No connections."),
+        table("Connections", vec!["From", "To", "Remote interest"], connections, "No connections."),
         table("In flight", vec!["Class", "What", "Arrives in"], flights, "Nothing is in flight."),
         Section::Note(
-            "Each server connects to one server of the other cluster, and sends only over that connection. A \
-             message crosses only if the other cluster has a subscriber for it."
+            "Each server connects to one server in the other cluster and sends only over that \
+             connection. A message crosses only if the other cluster has a subscriber for it."
                 .to_owned(),
         ),
     ];
@@ -81,7 +81,7 @@ pub(super) fn of_server(names: Names<'_>, process: ProcId) -> Option<Section> {
             gateway.wanted.to_string(),
         ])
     });
-    let heads = vec!["Server", "Direction", "Subjects wanted"];
+    let heads = vec!["Server", "Direction", "Subject interest"];
     Some(table("Gateways", heads, rows.collect(), "No gateway connections."))
 }
 

@@ -36,11 +36,11 @@ pub(super) fn inspect(names: Names<'_>, a: ProcId, b: ProcId) -> Option<Inspecti
     ];
     let sections = vec![
         facts("", list),
-        table("Connections", vec!["From", "To", "Subjects wanted there"], connections, "No connections."),
+        table("Connections", vec!["From", "To", "Remote interest"], connections, "No connections."),
         table("In flight", vec!["Class", "What", "Arrives in"], flights, "Nothing is in flight."),
         Section::Note(
-            "Each server of the leaf connects to one server of the hub. If that connection fails, it \
-             tries another server."
+            "Each leaf server connects to one hub server. If that connection fails, it tries another \
+             server."
                 .to_owned(),
         ),
     ];

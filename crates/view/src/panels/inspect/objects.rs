@@ -112,9 +112,9 @@ fn object_facts(object: &Object) -> Vec<Fact> {
 
 fn orphan(names: Names<'_>, view: &StreamView<'_>, upload: &Upload) -> StoredEntry {
     let cells = chunk_cells(view, "no meta message", &upload.chunks, CellKind::Orphan);
-    let what = "No object lists these chunks. An upload has such chunks while it runs. One that fails, or \
-        overlaps with another upload of the same object, can leave its own chunks or those of the previous \
-        version. When no upload runs, you can delete them one by one.";
+    let what = "These chunks do not belong to any object, which is normal during an upload. An upload \
+        that fails or overlaps with another of the same object can leave chunks behind. When no upload \
+        is running, you can delete them one by one.";
     StoredEntry {
         name: "no meta message".to_owned(),
         state: Some(badge("orphaned", Token::Fault)),

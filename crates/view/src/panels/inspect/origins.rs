@@ -24,7 +24,7 @@ pub(super) fn sections(names: Names<'_>, view: &StreamView<'_>) -> Vec<Section> 
         let title =
             if inbound.iter().all(|flow| flow.is_mirror()) { "Mirror of" } else { "Sources" };
         // One table with all columns would be wider than the panel.
-        let columns = vec!["Origin", "Status", "Really behind", "Last heard"];
+        let columns = vec!["Origin", "Status", "Actual lag", "Last heard"];
         let rows = inbound.iter().map(|flow| origin(flow)).collect();
         sections.push(table(title, columns, rows, ""));
         let rows = inbound.iter().map(|flow| progress(flow)).collect();

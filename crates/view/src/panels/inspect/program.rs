@@ -115,7 +115,7 @@ pub(super) fn stats(program: &UserProgram) -> Vec<Stat> {
 pub(super) fn tab(names: Names<'_>, program: &UserProgram, state: ProcState) -> Tab {
     let mut list = vec![fact("now", ProgramState::new(program, state).label())];
     list.extend(program.waiting_line().map(|Source { fragment, line }| {
-        fact("waits at", format!("line {line} of fragment {fragment}"))
+        fact("waiting at", format!("line {line} of fragment {fragment}"))
     }));
     let connected = |server| linked_fact("connected to", names.name(server), names.entity(server));
     list.extend(program.servers().map(connected));

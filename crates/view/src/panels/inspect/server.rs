@@ -78,14 +78,14 @@ fn overview(names: Names<'_>, server: &Server) -> Section {
             }
             None => fact("meta leader", "unknown"),
         }),
-        None => list.push(fact("meta group", "none: a single server needs none")),
+        None => list.push(fact("meta group", "not needed on a single server")),
     }
     let now = names.world().now();
     let disk = server.disk_latency();
     list.push(fact(
-        "disk write takes",
+        "disk write time",
         match disk {
-            Span::ZERO => "no time".to_owned(),
+            Span::ZERO => "0 ms".to_owned(),
             slow => slow.to_string(),
         },
     ));
@@ -158,7 +158,7 @@ fn groups(names: Names<'_>, server: &Server, process: ProcId) -> Section {
         "",
         vec!["Group", "Role", "Term", "Leader", "Log", "Commit", "Applied"],
         rows.collect(),
-        "This server is in no Raft group.",
+        "This server is not in any Raft group.",
     )
 }
 
@@ -205,7 +205,7 @@ fn leafs(names: Names<'_>, server: &Server, process: ProcId) -> Option<Section> 
             }
         })
         .collect();
-    let columns = vec!["Server", "Role", "Subjects it wants", "Not sent to it"];
+    let columns = vec!["Server", "Role", "Subject interest", "Not sent to it"];
     let empty_text = "No leaf links to other clusters.";
     let has_leaf_links =
         names.world().topology().links.iter().any(|link| link.kind == LinkKind::Leaf);

@@ -137,9 +137,9 @@ fn messages(names: Names<'_>, view: &StreamView<'_>, best: &Replica<'_>) -> Sect
     let left_out = stream_content::state(best.stream).messages.saturating_sub(rows.len() as u64);
     let columns = vec!["Seq", "Subject", "Data", "Age"];
     let empty = if best.stream.config().subjects.is_empty() {
-        "No messages. This stream has no subjects, and only copies from other streams."
+        "No messages. This stream has no subjects and only copies from other streams."
     } else {
-        "No messages. Publish one to a subject of this stream."
+        "No messages. Publish to one of this stream's subjects."
     };
     match table("", columns, rows, empty) {
         Section::Table { title, columns, rows, empty, .. } => Section::Table {
@@ -208,8 +208,8 @@ fn state_facts(names: Names<'_>, view: &StreamView<'_>, best: &Replica<'_>) -> S
 fn raft(names: Names<'_>, view: &StreamView<'_>, rows: usize) -> Vec<Section> {
     let Some(group) = view.group else {
         return vec![Section::Note(
-            "This stream has one replica, so it needs no Raft group. If its server is down, the stream is \
-             unavailable."
+            "This stream has one replica, so it does not need a Raft group. If its server is down, the \
+             stream is unavailable."
                 .to_owned(),
         )];
     };

@@ -60,7 +60,11 @@ pub(super) fn answered(
         PublishOutcome::Sent => return None,
         PublishOutcome::Acknowledged if tracked.answered_tries > 1 => story(
             "ack",
-            start.text(&format!(" gets the ack, after {} tries. Equal publishes after a failure count as tries of one", tracked.answered_tries)),
+            start.text(&format!(
+                " gets the ack after {} attempts. Identical publishes after a failure \
+                count as retries",
+                tracked.answered_tries
+            )),
         ),
         PublishOutcome::Acknowledged => story("ack", start.text(" gets the ack")),
         PublishOutcome::Rejected(error) => {
@@ -101,8 +105,8 @@ pub(super) fn worker_answers(past: Past<'_>, event: &Event, answer: &AckMessage)
     let start = CaptionBuilder::default().process(past, event.place);
     match answer.kind {
         AckKind::Ack => story("done", start.text(" sends the ack")),
-        AckKind::Nak => story("NAK", start.fault().text(" answers it with a NAK")),
-        AckKind::Term => story("term", start.fault().text(" answers it with term")),
+        AckKind::Nak => story("NAK", start.fault().text(" sends a nak")),
+        AckKind::Term => story("term", start.fault().text(" terminates it")),
         AckKind::InProgress => story("still working", start.text(" is still working on it")),
     }
 }

@@ -47,8 +47,8 @@ impl ChartKind {
         Self {
             title: "Mirror and source lag",
             unit: "messages",
-            meaning: "The total number of messages that mirrors and sources have not copied yet. They \
-                themselves report only the messages that they know about.",
+            meaning: "The total number of messages that mirrors and sources have not copied yet. The lag \
+                they report includes only the messages they know about.",
             measures: &[(Measure::TrueLag, "true"), (Measure::ReportedLag, "reported")],
         },
         Self {

@@ -107,7 +107,7 @@ fn period_row(period: &Period) -> ListingRow {
     let length = period_length(period);
     let mut what = match (&period.client, &*period.stream) {
         (None, _) => format!("It had no leader for {length}."),
-        (Some(_), "") => format!("No stream had the subject of its publishes for {length}."),
+        (Some(_), "") => format!("No stream listened on its subject for {length}."),
         (Some(_), stream) => format!("Its publishes to {stream} failed for {length}."),
     };
     if period.client.is_some() && !period.is_over {

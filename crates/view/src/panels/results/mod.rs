@@ -17,8 +17,8 @@ pub use chart::{Chart, ChartKind};
 pub use listing::{Listing, ListingRow, Target};
 
 /// The sentence that explains when two publishes count as the same message.
-pub const SAME_MESSAGE: &str = "Two publishes are the same message if they share a Nats-Msg-Id, or if the \
-    second is a retry of the first or a duplicate made by a fault. Equal payloads are not enough.";
+pub const SAME_MESSAGE: &str = "Two publishes are the same message if they share a Nats-Msg-Id, or if \
+    the second is a retry of the first or a duplicate made by a fault. Identical payloads are not enough.";
 
 /// The note on the headline of a run with a program.
 const INFERRED: &str = "For a program, a publish counts when it is sent, not when it is called. Its timeouts \

@@ -57,7 +57,9 @@ fn the_table_shows_where_two_runs_differ() {
     assert_eq!(runs.headline(), None);
     let drawn = format!("{:?}", runs.charts()[0].shapes());
     assert!(
-        drawn.contains("run-0") && drawn.contains("run-1") && drawn.contains("the next ack of")
+        drawn.contains("run-0")
+            && drawn.contains("run-1")
+            && drawn.contains("the next ack to or from")
     );
 }
 
@@ -136,7 +138,7 @@ fn only_charts_with_values_are_shown_and_their_data_can_be_read() {
     let csv = charts[0].csv();
     let rows: Vec<&str> = csv.lines().collect();
     assert_eq!(rows[0], "Time (s),\"Acknowledged publishes (per second)\",Faults");
-    assert!(rows[1].ends_with(",0,\"the next ack of checkout will get lost\""), "{csv}");
+    assert!(rows[1].ends_with(",0,\"the next ack to or from checkout will be dropped\""), "{csv}");
     assert!(rows[7].ends_with(",1,"), "{csv}");
     let values: Vec<String> =
         runs.list_chart(&charts[0]).rows.iter().map(|row| row.cells[0].clone()).collect();
@@ -146,7 +148,7 @@ fn only_charts_with_values_are_shown_and_their_data_can_be_read() {
 #[test]
 fn a_chart_numbers_its_faults_and_lists_them() {
     let chart = runs(&[("now", &world(FirstAck::Lost))]).charts().remove(0);
-    assert_eq!(chart.fault_texts(), ["the next ack of checkout will get lost"]);
+    assert_eq!(chart.fault_texts(), ["the next ack to or from checkout will be dropped"]);
     let shapes = chart.shapes();
     let labels = shapes.iter().flat_map(|group| &group.children);
     let labels = labels.filter(|it| it.attributes.contains(&("class", "chart-fault-label".into())));

@@ -220,7 +220,7 @@ fn add_tasks(
             timer.text = Some(TimerText { label, after: "left" });
         }
         (_, Some(Activity::Idle)) => {
-            card.activity = Some(long_or_short("Waits for a message", "Idle"));
+            card.activity = Some(long_or_short("Waiting", "Idle"));
         }
         (_, Some(Activity::Crashed { tasks })) if !tasks.is_empty() => {
             card.activity = Some(long_or_short("Crashed before its ack", "Crashed"));
@@ -312,7 +312,7 @@ fn add_transfer(cx: StageContext<'_>, transfer: &Transfer, card: &mut AppPill) {
             let acked = transfer.chunks.iter().filter(|has_ack| **has_ack).count();
             (format!("Acks for {acked} of {chunks}"), "", Token::Fault)
         }
-        Progress::NotReceived => ("It got an error".to_owned(), "", Token::Fault),
+        Progress::NotReceived => ("Failed".to_owned(), "", Token::Fault),
     };
     let status = format!("{brief}{second_clause}");
     card.a11y = format!(", {verb} {name}: {status}");

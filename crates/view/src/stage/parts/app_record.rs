@@ -123,8 +123,8 @@ pub(super) fn add_finished_tasks(
         let text = match shown {
             0 if finished == 0 => return,
             0 => format!("{} done", grouped(finished)),
-            _ if shown == tasks.len() && acked >= finished => "did".to_owned(),
-            _ => "did …".to_owned(),
+            _ if shown == tasks.len() && acked >= finished => "done".to_owned(),
+            _ => "done …".to_owned(),
         };
         let label = words(text, right);
         if label.rect().x > name_end {

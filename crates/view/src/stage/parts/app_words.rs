@@ -127,11 +127,11 @@ fn activity_text(
                 "waiting"
             }
             // A command with `--sleep` may only be pausing between two messages.
-            Role::Publisher | Role::Console if has_published => "has published",
+            Role::Publisher | Role::Console if has_published => "published",
             Role::Publisher | Role::Console => "idle",
             Role::Subscriber => "subscriber",
             Role::Worker => "worker",
-            Role::Wire => "from outside",
+            Role::Wire => "external",
             Role::Program => "program",
         }
         .to_owned()
@@ -187,7 +187,7 @@ fn held_by_hand(client: &Client) -> Option<String> {
 pub(super) fn brief_states(client: &Client) -> Vec<String> {
     match client.activity() {
         Some(Activity::Idle) => vec!["idle".to_owned()],
-        Some(Activity::Preparing { .. }) => vec!["not ready".to_owned(), "waits".to_owned()],
+        Some(Activity::Preparing { .. }) => vec!["not ready".to_owned(), "waiting".to_owned()],
         Some(Activity::Off) => vec!["switched off".to_owned(), "off".to_owned()],
         _ => match held_by_hand(client) {
             Some(held) => vec![held, format!("{} held", client.unanswered().len())],
@@ -200,28 +200,28 @@ pub(super) fn brief_states(client: &Client) -> Vec<String> {
 fn last_call_text(client: &Client) -> Option<String> {
     let op = last_call(client)?;
     if matches!(*op.call, Call::Next { .. } | Call::Answer { .. }) && client.app().is_none() {
-        return Some(held_by_hand(client).unwrap_or_else(|| "holds nothing".to_owned()));
+        return Some(held_by_hand(client).unwrap_or_else(|| "idle".to_owned()));
     }
     let asks_for = match &*op.call {
         Call::JsPublish { .. } => "ack",
-        Call::Request { .. } => "answer",
-        Call::Kv(call) if !call.runs_until_cancelled() => "answer",
+        Call::Request { .. } => "reply",
+        Call::Kv(call) if !call.runs_until_cancelled() => "reply",
         _ => return None,
     };
     Some(match op.outcome.as_deref() {
         None => format!("no {asks_for} yet"),
-        Some(outcome) if outcome.error().is_some() => "got an error".to_owned(),
-        Some(Outcome::Acked { .. }) => "got its ack".to_owned(),
-        Some(Outcome::Kv(Ok(KvResult::Revision(revision)))) => format!("got revision {revision}"),
+        Some(outcome) if outcome.error().is_some() => "failed".to_owned(),
+        Some(Outcome::Acked { .. }) => "acked".to_owned(),
+        Some(Outcome::Kv(Ok(KvResult::Revision(revision)))) => format!("revision {revision}"),
         Some(Outcome::Kv(Ok(KvResult::Entry(entry)))) => {
             format!("got {} = {}", entry.key, escaped(&entry.value, MAX_VALUE_CHARS))
         }
         Some(Outcome::Kv(Ok(KvResult::Entries(entries)))) => {
             format!("got {}", count(entries.len() as u64, "revision"))
         }
-        Some(Outcome::Kv(Err(_))) => "got an error".to_owned(),
+        Some(Outcome::Kv(Err(_))) => "failed".to_owned(),
         Some(Outcome::Replies(replies)) => format!("got {}", replies.first()?.text()),
-        Some(Outcome::TimedOut { .. }) => format!("got no {asks_for}"),
+        Some(Outcome::TimedOut { .. }) => format!("no {asks_for}"),
         Some(Outcome::NoResponders) => "no responders".to_owned(),
         _ => return None,
     })

@@ -85,7 +85,7 @@ pub(super) fn harm_labels(
         lines.len() <= room_for_lines && lines.iter().all(|it| style.width(it) + 4.0 <= rect.w)
     };
     let kinds: Vec<String> = tallies.iter().map(|it| it.text()).collect();
-    let harmed = vec![format!("{} harmed", grouped(total))];
+    let harmed = vec![format!("{} affected", grouped(total))];
     let with_numbers = |lines: &[String]| [&[numbers(range)], lines].concat();
     // "2 removed", "unread"
     let wrapped = match kinds.as_slice() {

@@ -152,7 +152,7 @@ pub(super) fn add_badges(
         let piled = Point::new(panel.fold.rect.x, area.y + SMALL.height * panel.harm.len() as f64);
         let pill = free.unwrap_or_else(|| SMALL.pill(&text, piled));
         placer.take(pill.rect);
-        let a11y = format!("{}: {text}. Lists the messages", panel.name.text);
+        let a11y = format!("{}: {text}. List the messages", panel.name.text);
         panel.harm.insert(0, HarmBadge { count: tally.count, pill, a11y });
     }
 }

@@ -135,7 +135,7 @@ pub(super) fn add_signs(
     if let Some(replica) = damaged.next() {
         cell.kind = CellKind::Damaged;
         let server = cx.names.name(replica.server);
-        cell.a11y.push_str(&format!(", which {server} cannot read on its disk"));
+        cell.a11y.push_str(&format!(", which {server} cannot read from its disk"));
     } else if cell.kind == CellKind::Live && flow_status::is_retained(origins, message) {
         cell.kind = CellKind::Retained;
         cell.a11y.push_str(", which its origin no longer has");

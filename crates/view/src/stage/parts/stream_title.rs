@@ -137,7 +137,7 @@ fn add_inside(
 /// Returns how long a stream keeps a message, within its limits.
 const fn retention_rule(config: &StreamConfig) -> &'static str {
     match config.retention {
-        Retention::Limits => "keeps it after acks",
+        Retention::Limits => "kept after acks",
         Retention::Interest => "until all have acked",
         Retention::WorkQueue => "until one has acked",
     }
@@ -219,7 +219,7 @@ fn bucket_words(
     }
     match (kind, u64::try_from(config.max_msgs_per_subject)) {
         (BucketKind::Bucket(_), Ok(history @ 1..)) => {
-            words.push(format!("{} for each key", count(history, "value")));
+            words.push(format!("{} per key", count(history, "value")));
         }
         (BucketKind::Store(_), _) if stream_row.switch.is_none() => {
             words.push(format!("stored as the stream {}", config.name));

@@ -18,7 +18,7 @@ pub static SLOW_DISK: FaultKind = FaultKind {
         label: "Disk write time",
         // A good hard disk, a bad one, one that is failing.
         steps: &[0, 5 * MILLISECOND, 50 * MILLISECOND, 500 * MILLISECOND],
-        neutral: "no time",
+        neutral: "0 ms",
     }),
     notes: &["Every write to a stream with file storage takes longer, so the acks arrive later."],
     icon: "M2.5 4.5a5.5 2.2 0 1 0 11 0 5.5 2.2 0 0 0-11 0M2.5 4.5v7a5.5 2.2 0 0 0 11 0v-7M2.5 8a5.5 2.2 0 0 0 11 0",

@@ -192,10 +192,7 @@ fn the_tab_says_why_a_program_runs_again() {
     seek_last_order(&mut page);
     apply(&mut page, CUT.between(NAME, "us-east"));
     let said = page.player.view_model().programs.rerun.clone().unwrap();
-    assert_eq!(
-        said,
-        "To continue from this moment, python-1 must first run again up to this point."
-    );
+    assert_eq!(said, "To continue from this moment, python-1 must first be replayed.");
     while page.serve() {}
     assert_eq!(page.player.view_model().programs.rerun, None);
 }

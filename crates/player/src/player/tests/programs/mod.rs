@@ -260,7 +260,7 @@ fn a_program_that_does_not_repeat_itself_ends() {
     page.settle();
     let program = page.program();
     assert_eq!(program.state, ProgramState::Stopped);
-    assert!(program.output.text(Stream::Note).contains("behaved differently than before"));
+    assert!(program.output.text(Stream::Note).contains("behaved differently when it was replayed"));
 }
 
 #[test]

@@ -162,5 +162,5 @@ fn the_error_of_an_offer_is_shown() {
     });
     page.settle();
     let notice = page.player.view_model().notice.unwrap();
-    assert!(notice.starts_with("The commands have stopped at an error: "), "{notice}");
+    assert!(notice.starts_with("The commands stopped at an error: "), "{notice}");
 }

@@ -44,8 +44,7 @@ fn a_program_that_a_newer_library_does_not_repeat_ends_with_both_versions() {
     let program = page.program();
     assert_eq!(program.state, ProgramState::Stopped);
     let notes = program.output.text(Stream::Note);
-    let why =
-        "recorded with nats-py 2.16.0. It was run again up to this moment with nats-py 2.17.0";
+    let why = "recorded with nats-py 2.16.0 and behaved differently when it was replayed with nats-py 2.17.0";
     assert!(notes.contains(why), "{notes}");
 }
 

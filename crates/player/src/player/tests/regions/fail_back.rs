@@ -63,7 +63,7 @@ fn the_guidance_names_other_copies_and_leads_home_without_a_gap() {
     );
     user.follows(&orders, "Delete old ORDERS-COPY");
     user.follows(&orders, "Mirror to eu-west again");
-    assert_contains(&user.reads(&orders), "The fail back is complete");
+    assert_contains(&user.reads(&orders), "Failback is complete");
     assert_eq!(user.buttons(&orders)[0], "Publish");
     user.waits(30);
     assert_eq!(user.finds_in(AP, "ALL").len(), 2, "the warning was true");
