@@ -12,7 +12,7 @@ use super::prose::{StyledText, parse_inline, plain};
 
 const TEXT: &str = include_str!("../../../docs/glossary.md");
 /// The heading after which the entries describe signs, whose names are not searched for in texts.
-const SIGNS_HEADING: &str = "\n## Signs on the stage\n";
+const SIGNS_HEADING: &str = "\n## Symbols on the stage\n";
 /// The terms that are not searched for, because they mostly have their everyday meaning.
 const EVERYDAY_WORDS: [&str; 11] = [
     "App",

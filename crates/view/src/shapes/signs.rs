@@ -6,13 +6,13 @@ use super::shape::Shape;
 use crate::model::{Cell, CellKind, Label, Rect, Sign};
 
 /// The entry for the role of a server.
-pub(super) const ROLE: &str = "words-beside-a-server";
+pub(super) const ROLE: &str = "server-role";
 /// The entry for the state of a cluster.
-pub(super) const HEALTH: &str = "sign-before-the-name-of-a-region";
+pub(super) const HEALTH: &str = "region-status";
 /// The entry for the state of a mirror or aggregate.
 pub(super) const COPY_STATE: &str = "badge-above-a-stream";
 /// The entry for the signs on the narrow marks of a lane.
-pub(super) const LANE_SIGNS: &str = "signs-in-a-lane";
+pub(super) const LANE_SIGNS: &str = "lane-symbols";
 
 /// Returns the id of a sign's entry in the glossary.
 pub(super) const fn entry_id(sign: Sign) -> &'static str {
@@ -22,7 +22,7 @@ pub(super) const fn entry_id(sign: Sign) -> &'static str {
         Sign::Gateway => "double-line-between-regions",
         Sign::LeafLink => "single-line-between-regions",
         Sign::CutOff => "red-band-behind-a-server",
-        Sign::Dead => "cross-at-a-server",
+        Sign::Dead => "cross-on-a-server",
         Sign::Paused => "hatched-server",
         Sign::Solid => "solid-message",
         Sign::AckPending => "shrinking-bar-below-a-message",
@@ -38,7 +38,7 @@ pub(super) const fn entry_id(sign: Sign) -> &'static str {
         Sign::HarmedMessage => "red-message",
         Sign::Removed => "gap-between-messages",
         Sign::Old => "hollow-message",
-        Sign::Marker => "dashed-value-of-a-key",
+        Sign::Marker => "dashed-value",
         Sign::Orphan => "red-dashed-chunk",
         Sign::Lost => "cross-beside-a-key",
         Sign::Damaged => "cracked-message",
