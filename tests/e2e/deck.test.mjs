@@ -84,7 +84,7 @@ test("with the downloaded site and no network, a remote control leads through tw
       /Which are billed\?(?!.*✓)/,
       /Which are billed\?.*✓/,
       "never billed",
-      "Make room for your longest outage",
+      "Size the stream for your longest outage",
       /How many servers store it\?(?!.*✓)/,
       /How many servers store it\?.*✓/,
       "NATS dropped the order",

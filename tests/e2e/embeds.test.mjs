@@ -116,7 +116,7 @@ async function start(page, id) {
 }
 
 const TEN = [
-  `lesson="${LESSON}" title="Who does the task?"`,
+  `lesson="${LESSON}" title="Who finishes it?"`,
   `lesson="${LESSON}"`,
   'lesson="work-queue" theme="dark"',
   'lesson="put-get-revision"',
@@ -139,7 +139,7 @@ test("ten embeds are stills that follow the page", async ({ page, site, problems
     await hear(page, { type: "ready", started: false, from: `e${n}` }, "fired");
   }
   await expect(page.frameLocator("#e8 iframe").getByRole("heading", { name: "My own lesson" })).toBeVisible();
-  await expect(page.locator("#e0 iframe")).toHaveAttribute("title", "Who does the task?");
+  await expect(page.locator("#e0 iframe")).toHaveAttribute("title", "Who finishes it?");
   expect(await accessibilityFindings(page)).toEqual([]);
 
   await page.locator("#e0").scrollIntoViewIfNeeded();

@@ -73,7 +73,7 @@ test("in a lesson, the given code fails its test, and the solution passes it", a
   await expect.poll(() => code(page)).toMatch(/kv\.put/);
   await control(page, "Run").click();
   await says("Not yet.");
-  await expect(page.getByTestId("test-result")).toHaveText(/the counter says\s+1\d/, AS_SHOWN);
+  await expect(page.getByTestId("test-result")).toHaveText(/the counter shows\s+1\d/, AS_SHOWN);
   await button(page, "Show a solution").click();
   await expect.poll(() => code(page)).toMatch(/kv\.update/);
   await control(page, "Run").click();

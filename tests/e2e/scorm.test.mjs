@@ -238,7 +238,7 @@ test("a lesson with a program brings Python, and runs it", { tag: "@full" }, asy
   const frame = await begin(page, lesson, { core: { lesson_location: "3" } });
   await expect(editor(frame).getByText("print the ticket")).toBeVisible();
   await control(frame, "Run").click();
-  await expect(frame.getByTestId("test-result").getByText("The two sellers sell 20 tickets")).toBeVisible();
+  await expect(frame.getByTestId("test-result").getByText("The sellers sold 20 tickets")).toBeVisible();
 });
 
 test("an improvised run becomes a lesson with a question, and a package that is completed", {

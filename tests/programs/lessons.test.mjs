@@ -14,13 +14,13 @@ const withId = (code, id) => code.replace('b"20")', `b"20", headers={"Nats-Msg-I
 /** For each lesson: the verdict on its own code, on doing nothing, and on wrong answers made of that code. */
 const EXPECTED = {
   "repair-a-counter.md": {
-    start: /^The two sellers sell 20 tickets, but the counter says 1\d\.$/,
-    nothing: /counted no ticket/,
+    start: /^The sellers sold 20 tickets, but the counter shows 1\d\.$/,
+    nothing: /record any sales/,
     wrong: [
       // Updates without a second try, even after a wait.
       [(code) => `await asyncio.sleep(5)\n${code.replace(...UPDATE)}`, /ended with an error/],
       // The rival begins with the first ticket.
-      [(code) => `${code}    await asyncio.sleep(0 if ticket else 4)`, /right by luck.*: 10\.$/],
+      [(code) => `${code}    await asyncio.sleep(0 if ticket else 4)`, /only by luck.*: 10\.$/],
       [(code) => `${code.replace(...UPDATE)}    await asyncio.sleep(0 if ticket else 4)`, /waited until/],
     ],
   },

@@ -88,7 +88,7 @@ fn a_lesson_is_written_as_text_and_never_as_html() {
     let lesson = Arc::new(Lesson::parse("demos/worker-dies.md", &text).unwrap());
     let html = still::lesson(&lesson, true).unwrap().html(TEMPLATE, None).unwrap();
     assert!(html.contains("data-opens=\"lesson=demos/worker-dies\""));
-    assert!(html.contains("The &lt;img&gt; shop publishes tasks. A worker does each task"));
+    assert!(html.contains("The &lt;img&gt; shop publishes tasks. A worker processes each task"));
     assert!(html.contains("A &quot;&gt;&lt;script&gt;") && !html.contains("<script>"));
 }
 
