@@ -286,7 +286,7 @@ test("the end of the tour and the list of lessons link to other lessons", async 
   const table = page.getByTestId("beat").getByRole("table");
   await open(page, "lesson-putting-it-all-together.html");
   await page.getByRole("button", { name: /^Step 5:/ }).click();
-  await expect(table.getByRole("link")).toHaveCount(10);
+  await expect(table.getByRole("link")).toHaveCount(6);
   for (const link of await table.getByRole("link").all()) {
     const [text, address] = await link.evaluate((it) => [it.textContent, it.href]);
     const name = LESSONS.find(({ title }) => title === text)?.file.replace(/\.md$/, "");

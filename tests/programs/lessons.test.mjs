@@ -26,7 +26,7 @@ const EXPECTED = {
   },
   "repair-a-worker.md": {
     start: /holds 3 payments/,
-    nothing: /took no order/,
+    nothing: /fetched no orders/,
     wrong: [
       [
         (code) => code.replace(/( +await js\.publish.*\n)( +await task\.ack\(\)\n)/, "$2$1"),

@@ -122,7 +122,7 @@ fn the_page_says_why_and_leads_out_of_a_dead_end() {
             "collision-and-transform",
             1,
             "> nats consumer add GLOBAL a --filter 'us.*' --defaults",
-            "exactly one word",
+            "exactly one token",
             false,
         ),
     ] {
