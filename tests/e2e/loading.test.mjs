@@ -82,7 +82,7 @@ for (const [width, height] of [
         // On a phone, the title makes room for the steps.
         ...(width > 600 ? [page.getByRole("heading", { name: TITLE, level: 1 })] : []),
         page.getByRole("heading", { name: "A worker takes a task" }),
-        page.locator("p", { hasText: "The shop sends an email" }),
+        page.locator("p", { hasText: "is an email to send" }),
       ];
       await drawn(page);
       const places = await Promise.all(texts.map(textAt));
