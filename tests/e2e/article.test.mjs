@@ -53,7 +53,7 @@ async for change in await flags.watchall():
   await correct(page);
   await expect(page.getByTestId("idle")).toBeVisible();
   await expect(page.getByTestId("diagnosis")).toHaveCount(0);
-  await accept(page, "Put a value into theme");
+  await accept(page, "Put a value for theme");
   await expect(printed(page)).toContainText("changed to b'sample'");
 
   await runCode(page, 'print("history", [old.operation for old in await flags.history("theme")])');
@@ -105,7 +105,7 @@ await js.add_stream(name="ALL", sources=[StreamSource(name="LOGS-WEB", subject_t
     );
     await expect(page.getByTestId("program-error")).toContainText("<fragment 3>");
     await expect(why).toContainText(
-      "Delete the stream ALL in eu-west, which has other settings, and its 2 messages",
+      "Delete the stream ALL in eu-west, which has different settings, and its 2 messages",
     );
     await accept(page, "Set it up and run again");
     await has(page, stream("ALL"), "web.web.sample");
@@ -129,7 +129,7 @@ await js.add_stream(name="ALL", sources=[StreamSource(name="LOGS-WEB", subject_t
       `await js.add_stream(name="MAILS", subjects=["mails.>"], retention="workqueue")
 await js.subscribe("mails.>", queue="senders")`,
     );
-    await accept(page, "Publish on mails.sample");
+    await accept(page, "Publish to mails.sample");
     await expect(page.locator(stream("MAILS"))).toHaveAccessibleName(/\b1 message/);
     await accept(page, "Start a worker that acks");
     await expect(page.locator(stream("MAILS"))).toHaveAccessibleName(/\b0 messages/);

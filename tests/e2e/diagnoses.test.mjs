@@ -36,18 +36,18 @@ await sub.fetch(1, timeout=1)`,
       `sub = await js.pull_subscribe("s.>")
 await asyncio.sleep(10)
 await sub.fetch(1, timeout=1)`,
-      "within its `inactive_threshold` of 5 s",
+      "for its `inactive_threshold` of 5 s",
     ],
-    ['await js.publish("t.a", b"x")', "No stream listened to the subject `t.a`"],
+    ['await js.publish("t.a", b"x")', "No stream was listening on `t.a`"],
   ],
   javascript: [
     [
       `await jsm.streams.add({ name: "S", subjects: ["s.>"] });
 await jsm.streams.add({ name: "S", subjects: ["s.*"] });`,
-      "The stream S existed with other settings",
+      "The stream S already existed with different settings",
     ],
-    ['await js.consumers.get("S", "c");', "The stream S had no consumer c"],
-    ['await jsm.direct.getMessage("S", { seq: 1 });', "did not set `allow_direct`"],
+    ['await js.consumers.get("S", "c");', "The stream S had no consumer named c"],
+    ['await jsm.direct.getMessage("S", { seq: 1 });', "`allow_direct` was off"],
   ],
 };
 
@@ -115,9 +115,9 @@ test("a failed command or program is explained, with a remedy or a lesson", asyn
       `const kv = await new Kvm(nc).create("flags");
 for await (const entry of await kv.watch({ key: "dark" })) console.log(entry.string());`,
     );
-    await expect(page.getByTestId("idle")).toContainText("The bucket flags is empty.");
+    await expect(page.getByTestId("idle")).toContainText("The bucket flags is empty");
     await expect(state(page)).toHaveText("js-1 is waiting.");
-    await control(page, "Put a value into dark").click();
+    await control(page, "Put a value for dark").click();
     await expect(printed(page)).toContainText("sample");
   });
 });

@@ -326,7 +326,7 @@ test("the labels of a short timeline do not overlap", { tag: "@full" }, async ({
   await page.setViewportSize({ width: 700, height: 520 });
   await open(page, "playground-retention.html?embed=1&start=auto");
   await button(controls(page), "Publish an order").click();
-  await expect(caption(page)).toContainText("WORK deletes message 3");
+  await expect(caption(page)).toContainText("WORK removes message 3");
   await rests(page);
   const labels = await page.locator(".timeline__label").all();
   const boxes = await Promise.all(labels.map((label) => label.boundingBox()));

@@ -166,7 +166,7 @@ test("the code of a link waits for a press of Run", async ({ page, serve }) => {
   expect(JSON.stringify(host.served.slice(before))).not.toMatch(/sandbox\.js/);
   await control(page, "Run").click();
   await expect(state(page)).toHaveText("js-1 is running.");
-  await expect(control(page, "Publish on go")).toBeVisible();
+  await expect(control(page, "Publish to go")).toBeVisible();
   await pause(page);
   await expect(state(page)).toHaveText("js-1 is waiting.");
 });

@@ -25,8 +25,10 @@ impl<T> Found<T> {
 
 /// The time of which a text speaks.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Tense {
+pub enum Tense {
+    /// For the current state or step.
     Present,
+    /// For a recorded event.
     Past,
 }
 

@@ -83,7 +83,7 @@ fn set_up_stream(
             .any(|it| unknown_domain(world, it) == Some(&world.cluster_name(program)));
     if !is_in_wrong_region {
         if matches!(cause, Cause::Stream(StreamCause::Differs { .. })) {
-            setup.delete(&existing?, "which has other settings");
+            setup.delete(&existing?, "which has different settings");
         }
         for source in origins(&config) {
             setup.provide_origin(source);
@@ -238,7 +238,7 @@ impl Setup<'_> {
         let is_shared = self.is_shared(source);
         let subject = free_subject(self.world, jetstream, &source.name, &filters, is_shared)?;
         let Remedy { label, line } = origin.create(slice::from_ref(&subject));
-        self.add(Remedy { label: format!("{label}, as an origin"), line });
+        self.add(Remedy { label: format!("{label} as an origin"), line });
         if origin.is_plain() {
             self.add(origin.publish(&example_subject(&subject))?);
         }

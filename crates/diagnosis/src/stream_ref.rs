@@ -114,11 +114,11 @@ impl StreamRef {
     pub(super) fn publish(&self, subject: &str) -> Option<Remedy> {
         Some(match SubjectKind::parse(subject) {
             Some(SubjectKind::Key { bucket, key }) => Remedy {
-                label: format!("Put a value into {key}"),
+                label: format!("Put a value for {key}"),
                 line: self.line("nats kv put").arg(bucket).arg(key).arg("sample").build(),
             },
             None if !subject.starts_with('$') => Remedy {
-                label: format!("Publish on {subject}"),
+                label: format!("Publish to {subject}"),
                 line: self.line("nats pub -J").template_arg(subject).arg("sample").build(),
             },
             _ => return None,
@@ -297,7 +297,7 @@ pub(super) fn sample_steps(
         .flag("--subjects", &subjects)
         .add("--force")
         .build();
-    let edit = Remedy { label: format!("Give {} the subject {free}", stream.name), line };
+    let edit = Remedy { label: format!("Add the subject {free} to {}", stream.name), line };
     [edit].into_iter().chain(stream.publish(&example_subject(&free))).collect()
 }
 

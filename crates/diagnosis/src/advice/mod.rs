@@ -42,8 +42,7 @@ pub(crate) fn advise(fact: &Fact, now: &World) -> Option<Advice> {
             name,
             reason: ConsumerReason::WorkQueueOverlap { .. },
         }) if has_expired(now, stream, name) => {
-            let update =
-                format!("Since then, the server has deleted {name}, because nothing used it.");
+            let update = format!("The server has since deleted {name} for inactivity.");
             Some(Advice { update: Some(update), remedies: Vec::new() })
         }
         cause if is_resolved(cause, now) => None,
@@ -74,9 +73,10 @@ fn after_outage(fact: &Fact, recorded: &Outage, now: &World) -> Advice {
             let update = (current != *recorded).then(|| format!("Now {words}"));
             Advice { update, remedies: remedies(&outage::cause_of(now, current).cause, now) }
         }
-        None if fact.request.is_some() && !has_frozen_server => {
-            Advice { update: Some("That problem is over.".to_owned()), remedies: Vec::new() }
-        }
+        None if fact.request.is_some() && !has_frozen_server => Advice {
+            update: Some("This has since been resolved.".to_owned()),
+            remedies: Vec::new(),
+        },
         _ => Advice::default(),
     }
 }
@@ -86,7 +86,7 @@ fn late_answer(fact: &Fact, now: &World) -> Option<String> {
     let event = fact.request.as_ref()?.event;
     match now.traffic_of(fact.app)?.requests.iter().find(|it| it.event == event)?.reason {
         Some(Reason::Late { took: Some(took), .. }) => {
-            Some(format!("The answer came after {took}."))
+            Some(format!("The reply arrived after {took}."))
         }
         _ => None,
     }

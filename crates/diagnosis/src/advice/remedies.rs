@@ -45,7 +45,7 @@ pub(crate) fn remedies(cause: &Cause, world: &World) -> Vec<Remedy> {
         Cause::Subscription(SubscriptionCause::NothingPublished { subject, .. }) => {
             let sample = example_subject(subject);
             let line = LineBuilder::new("nats pub").template_arg(&sample).arg("sample").build();
-            Some(Remedy::new(format!("Publish on {sample}"), line))
+            Some(Remedy::new(format!("Publish to {sample}"), line))
         }
         _ => None,
     };
@@ -112,7 +112,7 @@ fn for_publish(cause: &PublishCause, world: &World) -> Option<Remedy> {
             cluster,
             ..
         } => new_stream(world, *cluster, subject),
-        PublishCause::NoAck { stream, .. } => edit("Let the stream send acks", stream, "--ack"),
+        PublishCause::NoAck { stream, .. } => edit("Enable acks", stream, "--ack"),
         PublishCause::TooLarge { stream, size, .. } => {
             edit("Raise the limit", stream, &format!("--max-msg-size={size}"))
         }

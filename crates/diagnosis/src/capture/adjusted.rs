@@ -21,7 +21,7 @@ const RULES: [Rule; 6] = [
     Rule {
         fields: &["ack_wait"],
         if_set: "backoff",
-        text: "the first step of the `backoff` replaces it",
+        text: "the first `backoff` interval overrides it",
     },
     Rule {
         fields: &["idle_heartbeat"],
@@ -46,7 +46,7 @@ const RULES: [Rule; 6] = [
     Rule {
         fields: &["mirror_direct"],
         if_set: "mirror",
-        text: "it follows the `allow_direct` of the origin",
+        text: "it follows the origin's `allow_direct`",
     },
 ];
 

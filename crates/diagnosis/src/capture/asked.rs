@@ -1,7 +1,7 @@
 //! A request at an event that decides what comes of it, and the causes that apply to requests of any kind.
 
 use windtunnel_engine::kernel::ProcId;
-use windtunnel_engine::world::results::{AtEvent, Reason, Request};
+use windtunnel_engine::world::results::{AtEvent, Progress, Reason, Request};
 use windtunnel_engine::world::{Addressee, ClusterId, Obstacle, World};
 
 use crate::cause::Cause;
@@ -95,9 +95,10 @@ impl<'a> Asked<'a> {
                     stream.is_some_and(|it| it.jetstream != world.jetstream_of(server));
                 OutageCause::NoInterestYet { server, subject, is_elsewhere }
             }
+            // Nothing is known about why this request went unanswered.
+            Reason::Stranded { progress: Progress::Arrived, slow_disk: None, .. } => return None,
             Reason::Stranded { progress, at, slow_disk } => {
-                let api = matches!(self.addressee(), Addressee::Api(_)).then_some(subject);
-                OutageCause::Stranded { progress, at, slow_disk, api }
+                OutageCause::Stranded { progress, at, slow_disk }
             }
             Reason::Refused(_)
             | Reason::Rejected { .. }

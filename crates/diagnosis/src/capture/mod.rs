@@ -16,8 +16,8 @@ use windtunnel_engine::server::{self, Frame};
 use windtunnel_engine::world::results::{Answered, AtEvent, CallId, Reason};
 use windtunnel_engine::world::{Addressee, EventKind, Note, World};
 
-use crate::cause::Cause;
 use crate::cause::publish::{NotKept, PublishCause};
+use crate::cause::{Cause, refusal};
 use crate::explanation::Found;
 use crate::facts::{Fact, Facts, Role};
 use crate::find::subscription;
@@ -103,7 +103,7 @@ impl Facts {
         const MAX_HOPS_BACK: usize = 40;
         let (name, why) = match note {
             server::Note::Rejected { stream, error } => {
-                (stream, NotKept::Rejected(error.description.to_string()))
+                (stream, NotKept::Rejected(refusal::reason(error)))
             }
             server::Note::Duplicate { stream, seq } => (stream, NotKept::Duplicate(*seq)),
             server::Note::Unwanted { stream, .. } => (stream, NotKept::Unwanted),

@@ -24,21 +24,21 @@ impl AbsenceCause {
     pub(super) fn explain(&self, tense: Tense) -> Explanation {
         match self {
             Self::KnownId { stream, seq, window } => Explanation::new(format!(
-                "A publish was not stored: it had the same ID as message {seq}, within the \
-                 `duplicate_window` of {window}. A stream remembers an ID even if its message is gone."
+                "A message was dropped as a duplicate: it reused the ID of message {seq} within the \
+                 `duplicate_window` of {window}. A stream remembers an ID even after its message is gone."
             ))
             .clue(stream.info(), "Duplicate Window"),
             Self::NoMarker { stream } => Explanation::new(format!(
-                "A value of {stream} expired, but watchers were not notified. Without a \
+                "A value in {stream} expired, but watchers were not notified. Without a \
                  `subject_delete_marker_ttl`, a stream stores no marker for an expired value."
             )),
             Self::Lost { stream, storage, was, is } => {
                 let why = match storage {
-                    Storage::Memory => "With `storage: memory`, a restart erases the messages.",
-                    Storage::File => "The later messages were not on the disk after a fault.",
+                    Storage::Memory => " Memory storage does not survive a restart.",
+                    Storage::File => "",
                 };
                 Explanation::new(format!(
-                    "The last sequence of {stream} {} fallen from {was} to {is}. {why}",
+                    "The last sequence of {stream} {} dropped from {was} to {is}.{why}",
                     tense.pick("has", "had")
                 ))
                 .clue(stream.info(), "Last Sequence")

@@ -5,9 +5,9 @@ use windtunnel_engine::jetstream::consumer::{Hold, PullRefusal};
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::world::MessageStatus;
 
-use super::status::describe_refusal;
 use super::stream::{Difference, describe_differences};
 use super::tally::Tally;
+use super::{hold, refusal};
 use crate::explanation::{Explanation, Tense, code_list, rounded_span};
 use crate::stream_ref::StreamRef;
 
@@ -45,16 +45,15 @@ pub enum ConsumerReason {
     EndedPull { text: String },
     /// The consumer has refused a pull request that names none of its priority groups.
     NeedsGroup { groups: Vec<String> },
-    /// The stream was empty while a call waited for a message.
+    /// The stream has no messages.
     Empty,
     /// The consumer held its messages back while a call waited.
     Held { hold: Hold },
     /// The consumer had no new message for a call, and the redelivery of `seq` was due only after `left`.
     /// `crashed` is the application that had the message, if it had crashed.
     NotDueYet { seq: u64, left: Span, has_nak: bool, crashed: Option<String> },
-    /// The consumer was through with all messages while a call waited. `has_start_policy` is true if its
-    /// `deliver_policy` is not `all`.
-    NothingLeft { tally: Box<Tally>, has_start_policy: bool },
+    /// The consumer had no message left to deliver when a call stopped waiting.
+    NothingLeft { tally: Box<Tally> },
     /// The consumer works at present, and `tally` counts its stream's messages by status.
     Counted { tally: Box<Tally>, is_trouble: bool },
 }
@@ -75,107 +74,82 @@ impl ConsumerCause {
         let info = LineBuilder::new("nats consumer info").arg(&stream.name).arg(name).build();
         match reason {
             ConsumerReason::Missing { was_deleted: true, .. } => {
-                says(format!("The consumer {name} of {stream} was deleted."))
+                says(format!("The consumer {name} was deleted from {stream}."))
             }
             ConsumerReason::Missing { similar, .. } => {
                 let hint = similar.as_ref().map(|it| format!(" Hint: {it} {has} a similar name."));
-                says(format!("{} {has} no consumer {name}.{}", stream.capitalized(), hint.unwrap_or_default()))
+                let hint = hint.unwrap_or_default();
+                says(format!("{} {has} no consumer named {name}.{hint}", stream.capitalized()))
             }
             ConsumerReason::Expired { threshold } => says(format!(
-                "The server {has} deleted the consumer {name}, because no app asked it for messages within \
-                 its `inactive_threshold` of {threshold}. A durable consumer has that setting only if it \
-                 asks for it, or inherits it from its stream's `consumer_limits`."
+                "The server deleted the consumer {name} after it went unused for its `inactive_threshold` \
+                 of {threshold}."
             )),
             ConsumerReason::WorkQueueOverlap { filters, is_push } => says(format!(
-                "In a work queue, each message has only one consumer, and the consumer {name} already \
+                "A work queue allows only one consumer per subject, and the consumer {name} already \
                  covered {}.{}",
                 if filters.is_empty() { "all subjects".to_owned() } else { code_list(filters) },
-                if *is_push { String::new() } else { format!(" Let all workers pull from {name}.") }
+                if *is_push { String::new() } else { format!(" Have all workers pull from {name}.") }
             ))
             .clue(LineBuilder::new("nats consumer report").arg(&stream.name).build(), "Filter"),
             ConsumerReason::Differs { differences } => says(format!(
-                "The consumer {name} existed with other settings: {}.",
+                "The consumer {name} already existed with different settings: {}.",
                 describe_differences(differences)
             ))
             .clue(format!("{info} --json"), "config"),
             ConsumerReason::FixedSetting => says(format!(
-                "The consumer {name} existed already, so the request was an update. This setting is fixed \
-                 when a consumer is created: use another name, or delete {name} first."
+                "The consumer {name} already existed, and this setting cannot be changed. Use another \
+                 name, or delete {name} first."
             )),
             ConsumerReason::WorkQueueRule => says(
-                "In a work queue, a consumer must begin at the first message and acknowledge each one. \
-                 To look at a message without taking it, use `nats stream get`."
+                "In a work queue, a consumer must start at the first message and acknowledge each one. \
+                 To view a message without consuming it, use `nats stream get`."
                     .to_owned(),
             ),
             ConsumerReason::RefusedPull { refusal } => {
-                says(format!("{name} refused the pull request: {}.", describe_refusal(refusal)))
+                says(format!("The consumer {name} rejected the pull request: {}.", refusal::of_pull(refusal)))
             }
             ConsumerReason::EndedPull { text } => {
                 says(format!("The consumer {name} ended the pull request with the status `{text}`."))
             }
             ConsumerReason::NeedsGroup { groups } => says(format!(
-                "The consumer {name} had the priority group {}, and the pull request did not name it. Each \
-                 pull from such a consumer must have that name in its field `group`.",
+                "The consumer {name} rejected the pull request: its `group` field must name the priority \
+                 group {}.",
                 code_list(groups)
             )),
             ConsumerReason::Empty => says(format!(
-                "{} was empty, so the consumer {name} had nothing to deliver.",
-                stream.capitalized()
+                "{} {} empty, so the consumer {has} nothing to deliver.",
+                stream.capitalized(),
+                tense.pick("is", "was")
             )),
-            ConsumerReason::Held { hold } => says(format!("The consumer {name} {}.", describe_past_hold(*hold)))
-                .clue(info, info_field_for(MessageStatus::Waiting(Some(*hold)))),
+            ConsumerReason::Held { hold } => {
+                says(format!("The consumer {name} {}.", hold::reason(*hold, tense)))
+                    .clue(info, info_field_for(MessageStatus::Waiting(Some(*hold))))
+            }
             ConsumerReason::NotDueYet { seq, left, has_nak, crashed } => {
-                let wait = if *has_nak { "the delay of its NAK" } else { "its ack wait" };
+                let wait = if *has_nak { "its NAK delay" } else { "its ack wait" };
                 let mut text = format!(
-                    "The consumer {name} had no new message. Message {seq} had no ack, but {wait} still \
-                     had {} to run.",
+                    "The consumer {name} had no new messages. Message {seq} was unacknowledged, but {wait} \
+                     still had {} to run.",
                     rounded_span(*left)
                 );
                 if let Some(app) = crashed {
-                    text.push_str(&format!(" {app} had crashed with it, which does not end that wait."));
+                    text.push_str(&format!(" {app} had crashed, but a crash does not shorten the wait."));
                 }
                 says(text).clue(info, "Outstanding Acks")
             }
-            ConsumerReason::NothingLeft { tally, has_start_policy } => {
+            ConsumerReason::NothingLeft { tally } => {
                 let mut text = format!("The consumer {name} had nothing left to deliver.");
-                match tally.notable.as_ref().and_then(|it| it.as_reason_for_nothing()) {
-                    Some(sentence) => text.push_str(&format!(" {sentence}")),
-                    None if *has_start_policy => text.push_str(
-                        " A consumer keeps its position, even when an app creates it again. Its \
-                         `deliver_policy` only decides where it begins.",
-                    ),
-                    None => {}
+                if let Some(sentence) = tally.notable.as_ref().and_then(|it| it.as_reason_for_nothing()) {
+                    text.push_str(&format!(" {sentence}"));
                 }
-                says(format!("{text} {} had {}", stream.capitalized(), tally.summary())).clue(info, info_field(tally))
+                says(text).clue(info, info_field(tally))
             }
-            ConsumerReason::Counted { tally, .. } if tally.notable.is_none() => says(format!(
-                "{} is empty. The consumer has nothing to deliver until a message is stored.",
-                stream.capitalized()
-            )),
             ConsumerReason::Counted { tally, .. } => {
-                says(tally.explain(&format!("For the consumer {name}, {stream} has"))).clue(info, info_field(tally))
+                says(tally.explain(stream)).clue(info, info_field(tally))
             }
         }
     }
-}
-
-/// Returns what held a consumer back, as the words that follow its name.
-fn describe_past_hold(hold: Hold) -> String {
-    match hold {
-        Hold::MaxAckPending(max) => {
-            return format!(
-                "had reached its `max_ack_pending` of {max}. A consumer delivers no new message until \
-                 fewer messages than that wait for an ack"
-            );
-        }
-        Hold::Paused(_) => "was paused",
-        Hold::Pacing(_) => "was delaying its next message, because of its rate limit or replay policy",
-        Hold::FlowControl => "was waiting for the answer to a flow control request",
-        Hold::NoSubscriber => "had no subscriber for exactly its delivery subject and group",
-        Hold::NoPull => "had no pull request",
-        Hold::Standby => "had messages, but its `priority_policy` did not let this request have one",
-    }
-    .to_owned()
 }
 
 /// Returns the field of `nats consumer info` that shows the notable status of a tally.

@@ -4,7 +4,7 @@ use windtunnel_console::capitalized;
 use windtunnel_engine::jetstream::stream::MSG_ID;
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::world::bucket::SubjectKind;
-use windtunnel_engine::world::results::{Past, RemovalCause, Removed};
+use windtunnel_engine::world::results::{Past, Removed};
 
 use super::removal::removal_clause;
 use crate::explanation::Explanation;
@@ -82,6 +82,17 @@ impl Wanted {
             None => format!("the last message on `{subject}`"),
         }
     }
+
+    /// Returns the message as words that follow "no": "key named `motd`".
+    fn describe_missing(&self) -> String {
+        let Self::Subject(subject) = self else { return self.describe() };
+        match SubjectKind::parse(subject) {
+            _ if subject.contains(['*', '>']) => format!("message matching `{subject}`"),
+            Some(SubjectKind::Key { key, .. }) => format!("key named `{key}`"),
+            Some(SubjectKind::Meta { object, .. }) => format!("object named `{object}`"),
+            _ => format!("message on `{subject}`"),
+        }
+    }
 }
 
 impl MessageCause {
@@ -97,24 +108,15 @@ impl MessageCause {
                 says(format!("The last sequence of {stream} was {last}, so there was no {what} yet."))
                     .clue(stream.info(), "Last Sequence")
             }
-            Fate::NotSeen => says(format!(
-                "{capitalized_what} was not in {stream}, and had not been removed recently."
-            )),
+            Fate::NotSeen => says(format!("{} had no {}.", stream.capitalized(), wanted.describe_missing())),
             Fate::OtherSubject { subject } => says(format!(
-                "{} had {what} under its origin's subject `{subject}`, where clients do not \
-                 look for it. A mirror or source needs a subject transform if its name \
-                 differs from that of its origin.",
+                "{} stored {what} under its origin's subject `{subject}`, where clients do not look for \
+                 it. A mirror or source needs a subject transform if its name differs from its origin's.",
                 capitalized(&stream.to_string())
             )),
-            Fate::Removed(removal) if removal.cause == RemovalCause::Unwanted => {
-                says(format!("{capitalized_what} reached {stream}, but {}.", removal_clause(past, removal)))
-            }
-            Fate::Removed(removal) => {
-                says(format!("{capitalized_what} was in {stream}, and {}.", removal_clause(past, removal)))
-            }
+            Fate::Removed(removal) => says(format!("{capitalized_what} {}.", removal_clause(past, removal))),
             Fate::ObjectDeleted { by } => says(format!(
-                "{} had deleted {what} from {stream}. A delete purges the chunks, also for \
-                 links to the object.",
+                "{} had deleted {what} from {stream}. Deleting an object also breaks any links to it.",
                 by.as_deref().unwrap_or("A request")
             )),
             Fate::Marked { revision, marker, by } => {
@@ -122,33 +124,31 @@ impl MessageCause {
                 let event = match marker {
                     Marker::Expiry => format!("{capitalized_what} had expired"),
                     Marker::Delete => format!("{by} had deleted {what}"),
-                    Marker::Purge => format!("{by} had purged {what}, with its history"),
+                    Marker::Purge => format!("{by} had purged {what} and its history"),
                 };
-                let mut text = format!("{event}. Revision {revision} was the marker that recorded this.");
+                let mut text = format!("{event}, leaving a marker at revision {revision}.");
                 if *marker == Marker::Expiry {
-                    text.push_str(" A TTL counts from the write, and a read does not extend it.");
+                    text.push_str(" A TTL runs from the write; reads do not extend it.");
                 }
                 says(text)
             }
             Fate::OfKey { key } => says(format!(
-                "That revision belonged to the key `{key}`. All keys of {stream} share one series of \
+                "That revision belonged to the key `{key}`. All keys in {stream} share one series of \
                  revision numbers."
             )),
             Fate::SentAgain { seqs, by, window: None } => says(format!(
-                "This message was stored as {}: {by} sent it more than once. Without a `{MSG_ID}`, the \
-                 stream cannot recognise a duplicate.",
+                "This message was stored at sequences {} because {by} sent it more than once. Without a \
+                 `{MSG_ID}`, the stream cannot recognise a duplicate.",
                 numbers(seqs)
             )),
             Fate::SentAgain { seqs, by, window: Some(window) } => says(format!(
-                "This message was stored as {}: when {by} sent it again, the stream no longer \
-                 knew its ID. \
-                 The stream's `duplicate_window` was {window}.",
+                "This message was stored at sequences {}. By the time {by} resent it, the stream had \
+                 forgotten its ID. The `duplicate_window` was {window}.",
                 numbers(seqs)
             ))
             .clue(stream.info(), "Duplicate Window"),
             Fate::CopiedAgain { seqs } => says(format!(
-                "This message was stored as {}: it arrived by more than one path, at least once from a \
-                 source.",
+                "This message was stored at sequences {}, at least once as a copy from a source.",
                 numbers(seqs)
             ))
             .clue(stream.info(), "Sources"),

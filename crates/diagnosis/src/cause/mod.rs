@@ -2,11 +2,13 @@
 
 pub mod absence;
 pub mod consumer;
+pub mod hold;
 mod lessons;
 pub mod message;
 pub mod outage;
 pub mod publish;
-pub(crate) mod removal;
+pub mod refusal;
+pub mod removal;
 pub mod sourcing;
 pub(crate) mod status;
 pub mod stream;

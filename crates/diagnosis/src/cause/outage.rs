@@ -25,8 +25,8 @@ pub enum OutageCause {
     Late { waited: Span },
     /// The server had not heard of the receiver, which may be in another JetStream.
     NoInterestYet { server: ProcId, subject: Subject, is_elsewhere: bool },
-    /// The request has stopped at a process. `api` is its subject, if a call can have several such requests.
-    Stranded { progress: Progress, at: ProcId, slow_disk: Option<ProcId>, api: Option<Subject> },
+    /// The request has stopped at a process.
+    Stranded { progress: Progress, at: ProcId, slow_disk: Option<ProcId> },
 }
 
 impl OutageCause {
@@ -51,28 +51,23 @@ impl OutageCause {
                 )
             }
             Self::Disconnected { app } => {
-                format!("{} lost its connection before an answer came.", past.name(*app))
+                format!("{} lost its connection before a reply arrived.", past.name(*app))
             }
             Self::Late { waited } => format!(
-                "The caller gave up after {waited}, while the request or its answer was still on its way."
+                "The call timed out after {waited}, while the request or its reply was still in flight."
             ),
             Self::NoInterestYet { server, subject, is_elsewhere: true } => format!(
-                "No stream in {} listened to `{subject}`, and its server knew of no receiver in another \
-                 region.",
+                "No stream in {} was listening on `{subject}`, and the server knew of no subscriber in \
+                 another region.",
                 region_of(server)
             ),
-            Self::NoInterestYet { server, subject, .. } => format!(
-                "{} knew of no receiver for `{subject}` at that time. After a start, an election or a \
-                 repaired link, servers take a moment to tell each other.",
-                past.name(*server)
-            ),
-            Self::Stranded { progress, at, slow_disk, api } => {
+            Self::NoInterestYet { server, subject, .. } => {
+                format!("{} knew of no subscriber to `{subject}` at the time.", past.name(*server))
+            }
+            Self::Stranded { progress, at, slow_disk } => {
                 let mut text = describe_stranded(*progress, past.name(*at));
-                if let Some(subject) = api {
-                    text.push_str(&format!(" Its subject was `{subject}`."));
-                }
                 if let Some(server) = slow_disk {
-                    text.push_str(&format!(" The disk of {} was slow.", past.name(*server)));
+                    text.push_str(&format!(" The disk on {} was slow.", past.name(*server)));
                 }
                 text
             }
@@ -84,28 +79,26 @@ impl OutageCause {
 fn describe_drop(is_answer: bool, reason: DropReason) -> String {
     let why = match reason {
         DropReason::LinkCut => "a link was cut",
-        DropReason::PeerGone => "its receiver was no longer there",
+        DropReason::PeerGone => "the recipient was gone",
         DropReason::OneShotFault => "a fault dropped it",
     };
     if is_answer {
-        format!("The request was answered, but its answer was lost: {why}.")
+        format!("The request was answered, but the reply was lost because {why}.")
     } else {
-        format!("A message was lost while the request was on its way: {why}.")
+        format!("A message was lost while the request was in flight: {why}.")
     }
 }
 
 /// Describes a request that has stopped at a process without an answer.
 fn describe_stranded(progress: Progress, process: &str) -> String {
     match progress {
-        Progress::Arrived => format!(
-            "The request reached {process}, but no server had acted on it when the caller gave up."
-        ),
+        Progress::Arrived => format!("The request reached {process}, but the call timed out."),
         Progress::Proposed => format!(
-            "{process} proposed the request to its Raft group, but the caller gave up before an answer \
-             came. Such a request can still take effect."
+            "{process} proposed the request to its Raft group, but the call timed out. A proposed request \
+             can still take effect."
         ),
         Progress::Done => {
-            format!("{process} carried out the request, but no answer reached the caller in time.")
+            format!("{process} carried out the request, but no reply reached the caller in time.")
         }
     }
 }
@@ -125,7 +118,7 @@ pub(crate) fn describe_outage(
         None => String::new(),
     };
     let broken_link = |a: &str, b: &str, affected| {
-        format!("the link between {a} and {b} {is} broken{}.", effect_on(affected))
+        format!("the link between {a} and {b} {is} down{}.", effect_on(affected))
     };
     let because_of = |text: String, absent: &[Absent]| match &dark_region {
         Some(dark) => {
@@ -147,19 +140,14 @@ pub(crate) fn describe_outage(
             format!("no server of {} {is} running{}.", region(down), effect_on(affected))
         }
         Outage::NotLinked { from, to } => {
-            format!(
-                "no link {} from {} to {}.",
-                tense.pick("leads", "led"),
-                region(from),
-                region(to)
-            )
+            format!("there {is} no link from {} to {}.", region(from), region(to))
         }
         Outage::NoQuorum { group, servers: 1, absent } => {
             because_of(format!("{} {has} only one replica", group_name(past, group)), absent)
         }
         Outage::NoQuorum { group, servers, absent } => {
             let text = format!(
-                "{} {} {} of its {servers} servers to elect a leader, and {has} {}",
+                "{} {} {} of its {servers} servers to elect a leader but {has} {}",
                 group_name(past, group),
                 tense.pick("needs", "needed"),
                 servers / 2 + 1,
@@ -168,7 +156,7 @@ pub(crate) fn describe_outage(
             because_of(text, absent)
         }
         Outage::LeaderPaused { group, leader } => because_of(
-            format!("the leader of {} {is} not answering", group_name(past, group)),
+            format!("the leader of {} {is} not responding", group_name(past, group)),
             &[*leader],
         ),
         Outage::Electing { group } => {

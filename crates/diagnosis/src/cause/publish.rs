@@ -1,15 +1,15 @@
 //! Explains a publish or a plain request whose subject has no receiver, or whose stream answers in an
 //! unexpected way.
 
-use windtunnel_console::ibytes;
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::nats::api::Limit;
 use windtunnel_engine::nats::subject::matches;
 use windtunnel_engine::world::ClusterId;
 use windtunnel_engine::world::bucket::SubjectKind;
+use windtunnel_engine::world::results::RemovalCause;
 
-use super::removal::limit_name;
-use crate::explanation::{Explanation, code_list};
+use super::{refusal, removal};
+use crate::explanation::{Explanation, Tense, code_list};
 use crate::stream_ref::StreamRef;
 
 /// The kind of answer that a caller expects. It is unknown for a program, whose frames do not show it.
@@ -26,7 +26,7 @@ pub enum Expected {
 /// The reason why a stream has not kept a message.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum NotKept {
-    /// It rejected the message with this error text.
+    /// It rejected the message for this reason.
     Rejected(String),
     /// The message with this sequence had the same ID.
     Duplicate(u64),
@@ -78,14 +78,17 @@ impl NotKept {
     fn describe(&self, stream: &StreamRef) -> String {
         let stream = stream.capitalized();
         match self {
-            Self::Rejected(error) => format!(
-                "{stream} rejected a message: `{error}`. A plain publish gets no answer, \
-                 so only `-J` shows this error."
+            Self::Rejected(why) => format!(
+                "{stream} rejected a message: {why}. A core NATS publish gets no reply; use `-J` to see \
+                 the error."
             ),
             Self::Duplicate(seq) => {
-                format!("{stream} ignored a message with the ID of message {seq}.")
+                format!("{stream} dropped a duplicate of message {seq}.")
             }
-            Self::Unwanted => format!("{stream} dropped a message that no consumer wanted."),
+            Self::Unwanted => {
+                let why = removal::reason(RemovalCause::Unwanted, 1, Tense::Past);
+                format!("{stream} dropped a message {why}.")
+            }
         }
     }
 }
@@ -96,16 +99,16 @@ impl PublishCause {
         match self {
             Self::NoTaker { subject, expected, subscriber, similar, .. } => {
                 let problem = match (expected, subscriber) {
-                    (Expected::Ack, _) => format!("No stream listened to the subject `{subject}`."),
-                    (Expected::Reply, None) => format!("No app subscribed to `{subject}`."),
+                    (Expected::Ack, _) => format!("No stream was listening on `{subject}`."),
+                    (Expected::Reply, None) => format!("No app was subscribed to `{subject}`."),
                     (Expected::Reply, Some(app)) => {
-                        format!("{app} subscribed to `{subject}`, but did not reply.")
+                        format!("{app} was subscribed to `{subject}` but did not reply.")
                     }
                     (Expected::Either, None) => format!(
-                        "No stream listened to the subject `{subject}`, and no app subscribed to it."
+                        "No stream was listening on `{subject}`, and no app was subscribed to it."
                     ),
                     (Expected::Either, Some(app)) => format!(
-                        "No stream listened to the subject `{subject}`. {app} subscribed to it, but did not \
+                        "No stream was listening on `{subject}`. {app} was subscribed but did not \
                          reply."
                     ),
                 };
@@ -115,25 +118,21 @@ impl PublishCause {
                         .iter()
                         .any(|own| matches(&own.to_lowercase(), &subject.to_lowercase()));
                     let rule = if differs_in_case { " Subjects are case-sensitive." } else { "" };
-                    format!(" Hint: {stream} listened to {}.{rule}", code_list(subjects))
+                    format!(" Hint: {stream} was listening on {}.{rule}", code_list(subjects))
                 });
                 says(problem + &hint.unwrap_or_default())
             }
             Self::Unnoticed { stream, why } => says(why.describe(stream)),
             Self::NoAck { stream, is_stored } => says(format!(
-                "{} {} `no_ack` was set, so it sent no ack.",
+                "{} {}sent no ack because `no_ack` was set.",
                 stream.capitalized(),
-                if *is_stored { "stored the message, but" } else { "listened to the subject, but" }
+                if *is_stored { "stored the message but " } else { "" }
             ))
             .clue(stream.info(), "Acknowledgments"),
             Self::Full { stream, limit } => says(format!(
-                "{} {} its {}. With `{}`, a stream refuses new messages instead of removing old ones.",
+                "{} rejected the message: {}. With `{}`, a full stream keeps its old messages.",
                 stream.capitalized(),
-                match limit {
-                    Limit::Bytes(_) => "had no room for the message within",
-                    _ => "had reached",
-                },
-                limit_name(*limit),
+                refusal::full(*limit),
                 match limit {
                     Limit::MessagesPerSubject(_) => "discard_new_per_subject",
                     _ => "discard: new",
@@ -141,62 +140,44 @@ impl PublishCause {
             ))
             .clue(stream.info(), "Discard Policy"),
             Self::TooLarge { stream, size, max } => says(format!(
-                "The size of the message was {} with its headers, but the `max_msg_size` of {stream} was {}.",
-                ibytes(*size),
-                ibytes(*max)
+                "{} rejected the message: {}.",
+                stream.capitalized(),
+                refusal::too_large(*size, *max)
             ))
             .clue(stream.info(), "Maximum Message Size"),
-            Self::WrongLastSubjectSequence { subject, expected, actual: actual @ 1.., .. }
-                if SubjectKind::parse(subject).is_none() =>
-            {
-                says(format!(
-                    "The message expected {expected} as the last sequence on `{subject}`, but that was \
-                     {actual}. This is the sequence number that the last message on that subject has in \
-                     the stream, not a count per subject."
-                ))
-            }
             Self::WrongLastSubjectSequence { subject, expected, actual, writer, is_marker } => {
-                let by = writer
-                    .as_ref()
-                    .map(|writer| format!(", which {writer} wrote"))
-                    .unwrap_or_default();
-                says(match expected {
-                    _ if *actual == 0 => format!(
-                        "The write expected revision {expected} of `{subject}`, but the stream had no \
-                         message with that subject then."
-                    ),
-                    0 if *is_marker => format!(
-                        "The write expected that `{subject}` had no revision, but its delete marker was \
-                         revision {actual}. Use a create, which allows for the marker."
-                    ),
-                    0 => format!(
-                        "The write expected that `{subject}` did not exist, but it had revision \
-                         {actual}{by}."
-                    ),
-                    _ => format!(
-                        "The write expected revision {expected} of `{subject}`, but its last revision was \
-                         {actual}{by}. Read the current value, then try again."
-                    ),
-                })
+                let Some(SubjectKind::Key { key, .. }) = SubjectKind::parse(subject) else {
+                    return says(format!(
+                        "On `{subject}`, {}. This is a stream sequence, not a count per subject.",
+                        refusal::wrong_sequence(*expected, *actual)
+                    ));
+                };
+                let origin = match writer {
+                    _ if *is_marker => " Its latest revision was a delete marker; use `create`.".to_owned(),
+                    Some(writer) => format!(" It was last written by {writer}."),
+                    None => String::new(),
+                };
+                says(format!("The key `{key}` {}.{origin}", refusal::wrong_revision(*expected, *actual)))
             }
             Self::WrongLastSequence { stream, expected, actual } => says(format!(
-                "The message expected {expected} as the last sequence of {stream}, but that was {actual}. \
-                 This number counts the messages on all subjects."
+                "In {stream}, {}. All its subjects share one sequence.",
+                refusal::wrong_sequence(*expected, *actual)
             ))
             .clue(stream.info(), "Last Sequence"),
             Self::Duplicate { stream, id, seq, window } => says(format!(
-                "Nothing new was stored: message {seq} of {stream} had the ID `{id}` too, within the \
-                 `duplicate_window` of {window}."
+                "Nothing new was stored: message {seq} in {stream} had already used the ID `{id}` within \
+                 the `duplicate_window` of {window}."
             ))
             .clue(stream.info(), "Duplicate Window"),
-            Self::NoInterest { stream, subject } => says(format!(
-                "The message was acknowledged, but not kept: {stream} used interest retention, and had no \
-                 consumer for `{subject}`."
+            Self::NoInterest { stream, .. } => says(format!(
+                "{} acknowledged the message but dropped it {} (interest retention).",
+                stream.capitalized(),
+                removal::reason(RemovalCause::Unwanted, 1, Tense::Past)
             ))
             .clue(stream.info(), "Retention"),
             Self::StreamAnsweredFirst { stream, subject } => says(format!(
-                "This answer is the ack of {stream}, which also listened to `{subject}`. The reply of the \
-                 service came later. Give the service a subject that no stream listens to."
+                "This reply is an ack from {stream}, which was also listening on `{subject}`. The \
+                 service's reply arrived later. Give the service a subject that no stream listens on."
             ))
             .clue(stream.info(), "Subjects"),
         }

@@ -1,75 +1,86 @@
-//! Describes what has removed a message.
+//! The wording of each reason for a removal, shared by the stage, captions, statuses and diagnoses.
 
+use windtunnel_console::comma;
 use windtunnel_engine::jetstream::stream::Replacement;
 use windtunnel_engine::nats::api::Limit;
 use windtunnel_engine::world::results::{Past, RemovalCause, Removed};
 
-/// Returns a limit with its value: "`max_msgs` of 5".
-pub fn limit_name(limit: Limit) -> String {
+use crate::explanation::{Tense, exact_span};
+
+/// Returns a limit with its value: "`max_msgs` limit of 5".
+pub(crate) fn limit_name(limit: Limit) -> String {
     match limit {
-        Limit::Messages(max) => format!("`max_msgs` of {max}"),
-        Limit::Bytes(max) => format!("`max_bytes` of {max}"),
-        Limit::MessagesPerSubject(max) => format!("`max_msgs_per_subject` of {max}"),
-        Limit::Age(age) => format!("`max_age` of {age}"),
-        Limit::Ttl(ttl) => format!("`Nats-TTL` of {ttl}"),
+        Limit::Messages(max) => format!("`max_msgs` limit of {}", comma(max.into())),
+        Limit::Bytes(max) => format!("`max_bytes` limit of {}", comma(max.into())),
+        Limit::MessagesPerSubject(max) => format!("`max_msgs_per_subject` limit of {max}"),
+        Limit::Age(age) => format!("`max_age` of {}", exact_span(age)),
+        Limit::Ttl(ttl) => format!("TTL of {}", exact_span(ttl)),
     }
 }
 
-/// Returns what has removed one or more messages, as words that follow "was" or "were".
-pub(crate) fn describe_cause(cause: RemovalCause, is_plural: bool) -> String {
-    let (it, its) = if is_plural { ("them", "their") } else { ("it", "its") };
+/// Returns the reason in the few words that fit into a cell on the stage.
+pub const fn label(cause: RemovalCause) -> &'static str {
+    match cause {
+        RemovalCause::Limit(Limit::Messages(_)) => "max messages",
+        RemovalCause::Limit(Limit::Bytes(_)) => "max bytes",
+        RemovalCause::Limit(Limit::MessagesPerSubject(_)) => "max per subject",
+        RemovalCause::Limit(Limit::Age(_)) => "max age",
+        RemovalCause::Limit(Limit::Ttl(_)) => "TTL expired",
+        RemovalCause::Dequeued => "consumed",
+        RemovalCause::Unneeded => "no interest left",
+        RemovalCause::Abandoned => "consumer gone",
+        RemovalCause::Unwanted => "no interest",
+        RemovalCause::Replaced(_) => "replaced",
+        RemovalCause::Deleted | RemovalCause::StreamDeleted => "on request",
+        RemovalCause::Purged => "in a purge",
+    }
+}
+
+/// Returns why `count` messages are removed, to follow "ORDERS removes message 3" or "It was removed".
+pub fn reason(cause: RemovalCause, count: u64, tense: Tense) -> String {
+    let (they, them, their) =
+        if count == 1 { ("it", "it", "its") } else { ("they", "them", "their") };
     match cause {
         RemovalCause::Limit(limit @ (Limit::Age(_) | Limit::Ttl(_))) => {
-            format!("removed because of the {}", limit_name(limit))
+            format!("because {they} reached the {}", limit_name(limit))
         }
-        RemovalCause::Limit(limit @ Limit::MessagesPerSubject(_)) => {
-            format!(
-                "removed as the oldest of {its} subject, to stay within the {}",
-                limit_name(limit)
-            )
-        }
-        RemovalCause::Limit(limit) => {
-            format!("removed as the oldest, to stay within the {}", limit_name(limit))
-        }
+        RemovalCause::Limit(limit) => format!("to stay within the {}", limit_name(limit)),
         RemovalCause::Dequeued => {
-            "removed by work queue retention, after an ack or a term".to_owned()
+            format!("because {their} consumer {} done with {them}", tense.pick("is", "was"))
         }
         RemovalCause::Unneeded => {
-            format!("removed by interest retention, when no consumer needed {it}")
+            format!("because no consumer still {} {them}", tense.pick("needs", "needed"))
         }
         RemovalCause::Abandoned => {
-            format!(
-                "removed by interest retention, when the last consumer that needed {it} was deleted"
-            )
+            format!("because the last consumer that needed {them} was deleted")
         }
         RemovalCause::Unwanted => {
-            format!(
-                "dropped at once by interest retention, because no consumer matched {its} subject"
-            )
+            format!("because no consumer {} interested in {them}", tense.pick("is", "was"))
         }
-        RemovalCause::Replaced(Replacement::Rollup) => {
-            "replaced by a later message with `Nats-Rollup`".to_owned()
-        }
-        RemovalCause::Replaced(Replacement::PurgeMarker) => {
-            "removed by the purge of a key".to_owned()
-        }
+        RemovalCause::Replaced(Replacement::Rollup) => format!("because a rollup replaced {them}"),
+        RemovalCause::Replaced(Replacement::PurgeMarker) => "in a key purge".to_owned(),
         RemovalCause::Replaced(Replacement::Schedule) => {
-            "replaced by a later schedule, because a subject holds only one schedule".to_owned()
+            "because a subject can hold only one schedule".to_owned()
         }
         RemovalCause::Replaced(Replacement::ScheduleEnd) => {
-            format!("removed at the end of {its} schedule")
+            format!("because {their} schedule ended")
         }
-        RemovalCause::Deleted => "deleted".to_owned(),
-        RemovalCause::Purged => "purged".to_owned(),
-        RemovalCause::StreamDeleted => format!("deleted with {its} stream"),
+        RemovalCause::Deleted | RemovalCause::Purged => label(cause).to_owned(),
+        RemovalCause::StreamDeleted => format!("along with {their} stream"),
     }
 }
 
-/// Returns a removal as words that follow the message: "was purged by cli".
+/// Returns a removal as words that follow the message: "was removed in a purge by cli".
 pub(crate) fn removal_clause(past: Past<'_>, removal: &Removed) -> String {
-    let by = removal.by.map(|app| format!(" by {}", past.name(app)));
-    let is_plural = false;
-    format!("was {}{}", describe_cause(removal.cause, is_plural), by.unwrap_or_default())
+    let agent = match (removal.cause, removal.by) {
+        (_, Some(app)) => format!(" by {}", past.name(app)),
+        (RemovalCause::Dequeued, _) => " (work queue retention)".to_owned(),
+        (RemovalCause::Unneeded | RemovalCause::Abandoned | RemovalCause::Unwanted, _) => {
+            " (interest retention)".to_owned()
+        }
+        _ => String::new(),
+    };
+    format!("was removed {}{agent}", reason(removal.cause, 1, Tense::Past))
 }
 
 /// Returns the sentence about the removal of a message.

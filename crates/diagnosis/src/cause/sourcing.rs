@@ -20,13 +20,7 @@ pub enum SourcingCause {
     /// The origin has refused to create the consumer for the mirror or source.
     Refused { stream: StreamRef, origin: StreamRef, error: String },
     /// The mirror or source works, and `tally` counts the origin's messages by status.
-    Counted {
-        stream: StreamRef,
-        origin: StreamRef,
-        tally: Box<Tally>,
-        is_trouble: bool,
-        filters: Vec<String>,
-    },
+    Counted { origin: StreamRef, tally: Box<Tally>, is_trouble: bool, filters: Vec<String> },
     /// The origin has no messages.
     OriginEmpty { stream: StreamRef, origin: StreamRef, filters: Vec<String> },
 }
@@ -36,12 +30,12 @@ impl SourcingCause {
         let says = |text: String| Explanation::new(text);
         match self {
             Self::MirrorsItself { stream } => says(format!(
-                "{} names itself as its origin. A mirror can have the name of its origin only \
-                 in another JetStream domain.",
+                "{} names itself as its origin. A mirror can share its origin's name only in another \
+                 JetStream domain.",
                 stream.capitalized()
             )),
             Self::WouldMirrorItself { stream, has_origin } => says(format!(
-                "A mirror that has the same name as its origin must be in another JetStream domain. It \
+                "A mirror with the same name as its origin must be in another JetStream domain. It \
                  must also name the domain of its origin, {stream}{}.",
                 if *has_origin { "" } else { ", which did not exist yet" }
             )),
@@ -50,19 +44,15 @@ impl SourcingCause {
                  the JetStream domain `{domain}`."
             )),
             Self::NoConsumer { origin, name } => says(format!(
-                "{} has no consumer {name}, but this mirror or source is configured to use that consumer.",
-                origin.capitalized()
+                "This mirror or source uses the consumer {name}, which does not exist on {origin}."
             )),
-            Self::Refused { stream, origin, error } => says(format!(
-                "{} has refused to deliver to {stream}: {error}.",
-                origin.capitalized()
-            ))
-            .clue(stream.info(), "Error"),
-            Self::Counted { stream, origin, tally, .. } => {
-                says(tally.explain(&format!("For {stream}, {origin} has")))
+            Self::Refused { stream, origin, error } => {
+                says(format!("{} refused to deliver to {stream}: {error}.", origin.capitalized()))
+                    .clue(stream.info(), "Error")
             }
+            Self::Counted { origin, tally, .. } => says(tally.explain(origin)),
             Self::OriginEmpty { stream, origin, .. } => {
-                says(format!("{} waits for messages, but {origin} is empty.", stream.capitalized()))
+                says(format!("{} has nothing to copy: {origin} is empty.", stream.capitalized()))
             }
         }
     }

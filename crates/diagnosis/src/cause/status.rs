@@ -1,6 +1,5 @@
 //! Describes the final status of a message for a reader, from the record alone.
 
-use windtunnel_engine::jetstream::consumer::PullRefusal;
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::nats::api::{ConsumerConfig, DeliverPolicy};
 use windtunnel_engine::world::results::{
@@ -35,20 +34,19 @@ pub(crate) fn describe_final(
         };
     };
     if let Some(max) = deliveries.given_up_at {
-        let mut text =
-            format!("Given up: it had reached the `max_deliver` of {max} without an ack.");
+        let mut text = describe_max_deliver(max);
         if deliveries.nak().is_some() {
             text.push_str(" Its last delivery was answered with a NAK.");
         }
         if let Some(ack) = deliveries.end {
-            text.push_str(&format!(" Afterwards: {}", describe_ack(past, ack, deliveries)));
+            text.push_str(&format!(" {}", describe_ack(past, ack, deliveries)));
         }
         return Some(text);
     }
     match status {
         MessageStatus::Acknowledged(ack) => Some(describe_ack(past, ack, deliveries)),
         MessageStatus::Missed(_) => Some(format!(
-            "Delivered, but removed before an ack arrived. Its app may still have done the work. It {}.",
+            "Delivered, but not acknowledged before it {}. The app may still have processed it.",
             removal_clause(past, message.removal?)
         )),
         MessageStatus::Delivered => {
@@ -63,21 +61,21 @@ pub(crate) fn describe_final(
     }
 }
 
+/// Describes a message that has used up its `max` deliveries.
+pub fn describe_max_deliver(max: u64) -> String {
+    format!("Not acknowledged before it reached the `max_deliver` limit of {max}.")
+}
+
 /// Describes a message before the start of a consumer. No update can change where a consumer starts.
 pub(crate) fn describe_start(config: &ConsumerConfig, seq: u64) -> String {
     let why = match config.deliver_policy {
         DeliverPolicy::ByStartSequence if seq < config.opt_start_seq => {
-            format!("the consumer was to begin at sequence {}", config.opt_start_seq)
+            format!("the consumer was set to start at sequence {}", config.opt_start_seq)
         }
-        DeliverPolicy::LastPerSubject => {
-            "with `deliver_policy: last_per_subject`, the consumer began with the last message of each \
-             subject"
-                .to_owned()
+        policy @ (DeliverPolicy::New | DeliverPolicy::Last | DeliverPolicy::LastPerSubject) => {
+            format!("the consumer was created with `deliver_policy: {}`", api_name(policy))
         }
-        policy @ (DeliverPolicy::New | DeliverPolicy::Last) => {
-            format!("with `deliver_policy: {}`, the consumer began after it", api_name(policy))
-        }
-        _ => "the consumer began after it, or was reset to a later sequence".to_owned(),
+        _ => return "Before the start position.".to_owned(),
     };
     format!("Before the start position: {why}.")
 }
@@ -88,22 +86,22 @@ fn describe_ack(past: Past<'_>, ack: Acknowledgement, deliveries: &Deliveries) -
     if let Some((app, cluster)) = ack.by.zip(ack.meant_for) {
         return format!(
             "{verb} by mistake: {} meant a message in {}, where a stream and a consumer had the same \
-             names. The subject of an ack names no domain, and the leaf links carried `$JS.ACK` subjects.",
+             names. An ack subject includes no domain, and the leaf links carried `$JS.ACK` subjects.",
             past.name(app),
             past.cluster_name(cluster),
         );
     }
     if let Some(later) = ack.for_later {
         return format!(
-            "{verb}{by} together with message {later}{}: with `ack_policy: all`, {} also counts for all \
+            "{verb}{by} together with message {later}{}: with `ack_policy: all`, {} also covers all \
              earlier messages.",
-            if deliveries.nak().is_some() { ", in spite of its NAK" } else { "" },
+            if deliveries.nak().is_some() { ", despite its NAK" } else { "" },
             if ack.is_term { "a term" } else { "an ack" }
         );
     }
     match deliveries.count {
         1 => format!("{verb}{by}."),
-        count => format!("{verb}{by}, after {count} deliveries."),
+        count => format!("{verb}{by} after {count} deliveries."),
     }
 }
 
@@ -111,25 +109,26 @@ fn describe_ack(past: Past<'_>, ack: Acknowledgement, deliveries: &Deliveries) -
 pub(crate) fn describe_redelivery(deliveries: &Deliveries) -> Option<String> {
     let reason = deliveries.again?;
     let why = match reason {
-        RedeliveryReason::Restart => "the consumer was reset, or had lost its state".to_owned(),
+        RedeliveryReason::Restart => "the consumer was reset or had lost its state".to_owned(),
         RedeliveryReason::Nak { delay: Span::ZERO, has_backoff: false } => "of a NAK".to_owned(),
         RedeliveryReason::Nak { delay: Span::ZERO, .. } => {
-            "of a NAK without a delay. The `backoff` applies only when no answer comes".to_owned()
+            "of a NAK without a delay. The `backoff` applies only when the ack wait expires"
+                .to_owned()
         }
         RedeliveryReason::Nak { delay, .. } => format!("of a NAK with a delay of {delay}"),
-        RedeliveryReason::Backoff(wait) => format!(
-            "no ack came within {wait}. This time was set by the `backoff`, which replaces the `ack_wait`"
-        ),
-        RedeliveryReason::AckWait(wait) => {
-            format!("no ack came within the `ack_wait`, which was {wait}")
+        RedeliveryReason::Backoff(wait) => {
+            format!("no ack arrived within the `backoff` of {wait}, which overrides `ack_wait`")
         }
-        RedeliveryReason::Unknown => "the consumer had no record of an ack for it".to_owned(),
+        RedeliveryReason::AckWait(wait) => {
+            format!("no ack arrived within the `ack_wait` of {wait}")
+        }
+        RedeliveryReason::Unknown => return None,
     };
     let mut text = format!("because {why}.");
     if deliveries.was_prefetched && reason.is_timeout() {
         text.push_str(
-            " It was first sent to an app that had not answered an earlier message. The ack wait also \
-             runs while a message of a batch waits inside the app.",
+            " It first went to an app that had not yet acknowledged an earlier message. The ack wait keeps \
+             running while a message sits in the app's buffer.",
         );
     }
     Some(text)
@@ -171,47 +170,21 @@ pub(crate) fn missed(
 ) -> String {
     let why = match why {
         Miss::Removed => {
-            let removal = message.removal.map(|it| format!(" It {}.", removal_clause(past, it)));
-            format!("it was removed before it was {verb}.{}", removal.unwrap_or_default())
+            let removal = message.removal.map(|it| removal_clause(past, it));
+            format!(
+                "before it could be {verb}, it {}.",
+                removal.as_deref().unwrap_or("was removed")
+            )
         }
         Miss::Lost => format!("its stream lost it in a fault before it was {verb}."),
         Miss::SequenceReused => format!(
-            "its stream was created again or has lost messages, and has used this sequence number a second \
-             time. The {reader} had already passed that number, and does not go back."
+            "its stream reused this sequence number after being recreated or losing messages. The {reader} \
+             had already passed that number."
         ),
-        Miss::KnownId => "a message with the same `Nats-Msg-Id` was stored here before.".to_owned(),
-        Miss::Passed => format!("the {reader} has moved past it without a delivery."),
+        Miss::KnownId => {
+            "a message with the same `Nats-Msg-Id` had already been stored here.".to_owned()
+        }
+        Miss::Passed => format!("the {reader} skipped it."),
     };
     format!("Missed permanently: {why}")
-}
-
-/// Returns the reason for the refusal of a pull request, as part of a sentence.
-pub(crate) fn describe_refusal(refusal: &PullRefusal) -> String {
-    match refusal {
-        PullRefusal::PushBased => {
-            "it was a push consumer, to which an app must subscribe".to_owned()
-        }
-        PullRefusal::BadRequest(why) => format!("the request was not valid ({why})"),
-        PullRefusal::MaxBatch(max) => format!("the batch was larger than its `max_batch` of {max}"),
-        PullRefusal::MaxExpires(max) => {
-            format!("the request would have waited longer than its `max_expires` of {max}")
-        }
-        PullRefusal::MaxBytes(max) => {
-            format!("the request was for more than its `max_bytes` of {max}")
-        }
-        PullRefusal::MaxWaiting(max) => {
-            format!("the open requests had reached its `max_waiting` of {max}")
-        }
-        PullRefusal::MessageTooLarge { size, room, .. } => format!(
-            "the next message had {size} bytes, and the request's `max_bytes` had room for only {room}. A \
-             consumer does not skip a message"
-        ),
-        PullRefusal::WrongPin => "another client was pinned".to_owned(),
-        PullRefusal::NoMessages => {
-            "it had no message, and the request did not want to wait".to_owned()
-        }
-        PullRefusal::RequestsPending => {
-            "earlier requests were waiting for all its messages".to_owned()
-        }
-    }
 }

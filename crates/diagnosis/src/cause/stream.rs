@@ -68,11 +68,9 @@ impl StreamCause {
         match self {
             Self::UnknownDomain { domain, known, .. } => {
                 let known = if known.is_empty() {
-                    "Regions have domains only after you add a second region. The servers then restart, \
-                     and their clients connect again."
-                        .to_owned()
+                    "Regions get domains only when you add a second region.".to_owned()
                 } else {
-                    format!("The domains {}: {}.", tense.pick("are", "were"), known.join(", "))
+                    format!("Known domains: {}.", known.join(", "))
                 };
                 says(format!("No region {has} the JetStream domain {domain}. {known}"))
             }
@@ -82,25 +80,27 @@ impl StreamCause {
                 says(format!("{} {state}.{}", stream.capitalized(), hint.unwrap_or_default()))
             }
             Self::Elsewhere { stream, region, domain: Some(domain) } => says(format!(
-                "{} {is_missing}, but the same name {exists} in {region}. To reach that region, \
+                "{} {is_missing}, but one with that name {exists} in {region}. To reach it, \
                  specify the JetStream domain `{domain}`.",
                 stream.capitalized()
             )),
             Self::Elsewhere { stream, region, domain: None } => says(format!(
-                "{} {is_missing}. The same name {exists} in {region}, which {has} a separate JetStream.",
+                "{} {is_missing}. One with that name {exists} in {region}, which {has} a separate JetStream.",
                 stream.capitalized()
             )),
             Self::Differs { stream, differences, update, .. } => {
                 let differences = describe_differences(differences);
-                let mut text = format!("{} existed with other settings: {differences}.", stream.capitalized());
+                let mut text =
+                    format!("{} already existed with different settings: \
+                        {differences}.", stream.capitalized());
                 if let Err(why) = update {
-                    text.push_str(&format!(" An update would have been refused too: {why}."));
+                    text.push_str(&format!(" An update would have been rejected too: {why}."));
                 }
                 says(text).clue(format!("{} --json", stream.info()), "config")
             }
             Self::SubjectOverlap { subject, other, other_subject } => says(format!(
                 "`{subject}` overlaps with `{other_subject}`, which belonged to {other}. A subject can \
-                 belong to only one stream. To copy the messages of that stream, use it as a source."
+                 belong to only one stream. To copy that stream's messages, use it as a source."
             ))
             .clue(LineBuilder::new("nats stream ls --subject").arg(subject).build(), "Name"),
             Self::ReservedSubject { subject, reserved } => {
@@ -110,23 +110,23 @@ impl StreamCause {
                 );
                 if subject.starts_with(['*', '>']) {
                     text.push_str(" A wildcard also matches a token that begins with `$`, so start the \
-                        subject with a fixed token.");
+                        subject with a literal token.");
                 }
                 says(text)
             }
             Self::TooFewServers { servers, replicas } => says(format!(
-                "Each replica needs a separate server. {replicas} replicas were requested, but the stream \
-                 could be placed on only {}.",
+                "Each replica needs its own server, but the stream had only {} available for {replicas} \
+                 replicas.",
                 count(*servers, "server")
             )),
             Self::OnlyCopies { stream, subject } => says(format!(
-                "{} contained messages on `{subject}`, but did not listen to that subject. So a lookup by \
-                 subject did not find the stream. Name the stream instead.",
+                "{} contained messages on `{subject}` but was not listening on that subject, so a lookup \
+                 by subject could not find it. Specify the stream by name.",
                 stream.capitalized()
             ))
             .clue(stream.info(), "Subjects"),
             Self::NoDirectGets { stream } => says(format!(
-                "{} did not set `allow_direct`, so it did not answer direct gets.",
+                "{} did not answer direct gets because `allow_direct` was off.",
                 stream.capitalized()
             ))
             .clue(stream.info(), "Direct Get"),

@@ -28,32 +28,32 @@ impl SubscriptionCause {
             Self::NothingPublished { subject, stored_in } => {
                 let earlier = stored_in.as_ref().map(|stream| {
                     format!(
-                        " A plain subscription receives no earlier messages: read those from {stream} with \
-                         a consumer."
+                        " A core NATS subscription does not receive earlier messages; use a consumer to \
+                         read them from {stream}."
                     )
                 });
                 let nothing = tense
-                    .pick("Nothing arrives until a message is published", "No new message came");
+                    .pick("Nothing arrives until a message is published", "No new message arrived");
                 Explanation::new(format!(
                     "{nothing} on `{subject}`.{}",
                     earlier.unwrap_or_default()
                 ))
             }
             Self::CameLater { subject } => Explanation::new(format!(
-                "A message on `{subject}` was published before this subscription was \
-                 made. Without a stream, NATS keeps nothing for later."
+                "A message on `{subject}` was published before this subscription existed. Without a \
+                 stream, NATS keeps nothing for later."
             )),
             Self::PartialWildcard { token } => Explanation::new(format!(
-                "`{token}` matches only itself. A wildcard must be a whole token, between dots."
+                "`{token}` matches only itself. A wildcard must be a whole dot-separated token."
             )),
             Self::OtherMember { queue, app } => Explanation::new(format!(
                 "Each message goes to only one member of the queue group `{queue}`, and {app} \
-                 {} a member too.",
+                 {} also a member.",
                 tense.pick("is", "was")
             )),
             Self::NoMatch { subject, app, pattern } => {
                 let rule = if has_token(subject, "*") || has_token(subject, ">") {
-                    " Wildcards work only in subscriptions, not in a publish."
+                    " Wildcards work only in subscriptions, not when publishing."
                 } else if pattern.strip_suffix(".>").is_some_and(|prefix| matches(prefix, subject))
                 {
                     " `>` needs at least one more token."
@@ -66,8 +66,8 @@ impl SubscriptionCause {
                     ""
                 };
                 Explanation::new(format!(
-                    "Hint: {app} {} to `{pattern}`, and that does not match `{subject}`.{rule}",
-                    tense.pick("subscribes", "subscribed")
+                    "Hint: {app} {} to `{pattern}`, which does not match `{subject}`.{rule}",
+                    tense.pick("is subscribed", "was subscribed")
                 ))
             }
         }

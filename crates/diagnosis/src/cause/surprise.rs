@@ -60,33 +60,34 @@ impl Surprise {
         match self {
             Self::Adjusted(all) => says(all.iter().map(Adjustment::describe).collect::<Vec<_>>().join(" ")),
             Self::StartMoved { stream, requested, first } => says(format!(
-                "The consumer began at sequence {first}, not {requested}: {stream} had no earlier message."
+                "The consumer started at sequence {first}, not {requested}: {stream} had no earlier message."
             ))
             .clue(stream.info(), "First Sequence"),
             Self::ConsumerExisted { name, position } => says(format!(
-                "The consumer {name} existed already, and kept its position after sequence {position}. \
-                 Adding a consumer again does not restart it."
+                "The consumer {name} already existed and kept its position after sequence {position}. \
+                 Adding a consumer again does not reset it."
             )),
             Self::TtlRaised { stream, requested, applied } => says(format!(
                 "The server raised the TTL from {} to {}, the `subject_delete_marker_ttl` \
                  of {stream}. Unless a stream keeps only one message per subject, no TTL can be shorter \
-                 than that of its markers.", exact_span(*requested), exact_span(*applied)
+                 than its marker TTL.", exact_span(*requested), exact_span(*applied)
             )),
             Self::TtlRounded { requested, applied } => says(format!(
-                "The server applied a TTL of {applied}, not {requested}: it counts whole seconds."
+                "The server applied a TTL of {applied}, not {requested}: TTLs are rounded down to whole \
+                 seconds."
             )),
             Self::TtlAboveMaxAge { stream, requested, max_age } => says(format!(
                 "The TTL of {} was longer than the `max_age` of {stream}, which was {}. The \
-                 shorter one removes a message.", exact_span(*requested), exact_span(*max_age)
+                 shorter of the two applies.", exact_span(*requested), exact_span(*max_age)
             ))
             .clue(stream.info(), "Maximum Age"),
             Self::RemovedAtOnce { seq, removal } => says(format!(
-                "Message {seq} was acknowledged, but was already gone then: it {}.",
+                "Message {seq} was acknowledged but not kept: it {}.",
                 removal_clause(past, removal)
             )),
             Self::StaleReplica { stream, server, wanted, newer, is_direct } => {
                 let mut text = format!(
-                    "{} answered a read, and its replica of {stream} was behind: it did not have {} yet.",
+                    "{} answered the read, but its replica of {stream} was behind: it did not have {} yet.",
                     past.name(*server),
                     describe_newer(wanted.as_ref(), *newer)
                 );
@@ -96,13 +97,13 @@ impl Surprise {
                 says(text)
             }
             Self::StaleMirror { stream, origin, wanted, newer } => says(format!(
-                "{} answered a read, and that mirror was behind {origin}: it did not have {} yet.",
+                "{} answered the read, but it was lagging behind {origin}: it did not have {} yet.",
                 stream.capitalized(),
                 describe_newer(wanted.as_ref(), *newer)
             )),
             Self::SharedRevisions { key, revision, other_key } => says(format!(
-                "`{key}` got revision {revision}, because all keys of a bucket share one sequence. The \
-                 revision before went to `{other_key}`."
+                "`{key}` got revision {revision} because all keys in a bucket share one sequence. The \
+                 previous revision went to `{other_key}`."
             )),
         }
     }

@@ -6,6 +6,7 @@ use windtunnel_engine::world::MessageStatus;
 use windtunnel_engine::world::results::Acknowledgement;
 
 use crate::explanation::count;
+use crate::stream_ref::StreamRef;
 
 /// The status of a message for one reader, with its description.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -18,22 +19,12 @@ pub struct Status {
     pub text: String,
     /// True if the message is lost for the reader, or stuck.
     pub is_trouble: bool,
-    /// True if the stream has removed the message.
-    pub is_gone: bool,
     /// The event that has led to the status, if there is a single one.
     pub moment: Option<EventId>,
     /// The beginning of `text` that comes from the record; `None` while the status is open.
     pub(crate) recorded: Option<String>,
-    pub(crate) redelivery: Option<Redelivered>,
-}
-
-/// The parts of the text of a message that was redelivered.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Redelivered {
-    /// The reason, which begins with "because".
-    pub(crate) why: String,
-    /// The text without that reason.
-    pub(crate) rest: String,
+    /// The reason for the last redelivery, which begins with "because".
+    pub(crate) redelivery: Option<String>,
 }
 
 /// The counts of a stream's messages for a consumer, mirror or source.
@@ -59,13 +50,13 @@ pub(crate) const fn label(status: MessageStatus, was_redelivered: bool) -> &'sta
         MessageStatus::FilteredOut => "filtered out",
         MessageStatus::BeforeStart => "before the start position",
         MessageStatus::Waiting(_) => "waiting",
-        MessageStatus::AckPending { .. } => "delivered without an ack so far",
-        MessageStatus::GivenUp => "given up",
+        MessageStatus::AckPending { .. } => "awaiting an ack",
+        MessageStatus::GivenUp => "reached max deliver",
         MessageStatus::Acknowledged(Acknowledgement { is_term: true, .. }) => "terminated",
         MessageStatus::Acknowledged(_) if was_redelivered => "acknowledged after a redelivery",
         MessageStatus::Acknowledged(_) => "acknowledged",
         MessageStatus::Delivered => "delivered",
-        MessageStatus::Done => "done",
+        MessageStatus::Done => "no longer pending",
         MessageStatus::Copied(_) => "copied",
         MessageStatus::Duplicate => "dropped as a duplicate",
         MessageStatus::Missed(_) => "missed permanently",
@@ -94,40 +85,22 @@ impl Status {
     }
 
     /// Returns its text, for a place that does not name the message: "Message 3 was filtered out: …".
-    pub fn text_with_sequence(&self) -> String {
-        self.with_subject(&format!("Message {}", self.seq), &self.text)
+    fn text_with_sequence(&self) -> String {
+        let (first, rest) = self.text.split_at_checked(1).unwrap_or_default();
+        let is_state =
+            matches!(self.status, MessageStatus::Waiting(_) | MessageStatus::BeforeStart);
+        let verb = if is_state { "is" } else { "was" };
+        format!("Message {} {verb} {}{rest}", self.seq, first.to_lowercase())
     }
 
-    /// Returns its text for a diagnosis, which begins with the cause. For a redelivered message, that is the
-    /// reason for the redelivery.
-    pub(crate) fn as_cause(&self) -> String {
+    /// Returns its text for a diagnosis. For a redelivered message, that is the reason for the redelivery.
+    fn as_cause(&self) -> String {
         match (&self.redelivery, self.status) {
-            (
-                Some(Redelivered { why, rest }),
-                MessageStatus::Acknowledged(_) | MessageStatus::AckPending { .. },
-            ) => format!(
-                "Message {} was redelivered {why} {}",
-                self.seq,
-                self.with_subject("The message", rest)
-            ),
+            (Some(why), MessageStatus::Acknowledged(_) | MessageStatus::AckPending { .. }) => {
+                format!("Message {} was redelivered {why}", self.seq)
+            }
             _ => self.text_with_sequence(),
         }
-    }
-
-    /// Makes a whole sentence of the beginning of a text.
-    fn with_subject(&self, subject: &str, text: &str) -> String {
-        let (first, rest) = text.split_at_checked(1).unwrap_or_default();
-        let verb = match self.status {
-            MessageStatus::Waiting(_) | MessageStatus::BeforeStart | MessageStatus::Done => "is",
-            _ => "was",
-        };
-        // The texts of these statuses already say that the message is gone.
-        let mentions_removal = matches!(
-            self.status,
-            MessageStatus::Waiting(_) | MessageStatus::BeforeStart | MessageStatus::Missed(_)
-        );
-        let gone = if self.is_gone && !mentions_removal { ", which is gone now," } else { "" };
-        format!("{subject}{gone} {verb} {}{rest}", first.to_lowercase())
     }
 }
 
@@ -139,7 +112,7 @@ impl Tally {
         }
     }
 
-    /// Returns whether the notable message still waits for something, or has been given up.
+    /// Returns whether the notable message still waits for something, or has reached max deliver.
     pub(crate) fn has_open_messages(&self) -> bool {
         let status = self.notable.as_ref().map(|it| it.status);
         matches!(
@@ -155,7 +128,7 @@ impl Tally {
     /// Returns the counts as a sentence or two: "12 messages: 7 filtered out, 5 acknowledged."
     pub fn summary(&self) -> String {
         let number = |number: u64| windtunnel_console::comma(number.into());
-        let older = (self.older > 0).then_some(("older and not looked up", self.older));
+        let older = (self.older > 0).then_some(("too old to check", self.older));
         let counts = older.into_iter().chain(self.counts.iter().copied());
         let counts: Vec<String> =
             counts.map(|(label, n)| format!("{} {label}", number(n))).collect();
@@ -165,7 +138,7 @@ impl Tally {
         };
         match self.missed_and_gone {
             0 => stored,
-            gone => format!("{stored} Removed too early for it: {}.", number(gone)),
+            gone => format!("{stored} Missed and no longer stored: {}.", number(gone)),
         }
     }
 
@@ -177,9 +150,14 @@ impl Tally {
         }
     }
 
-    /// Returns the text of a diagnosis: the notable status, and then the summary after these words.
-    pub(crate) fn explain(&self, introduction: &str) -> String {
-        let summary = format!("{introduction} {}", self.summary());
+    /// Returns the text of a diagnosis: the notable status, and then the summary of its stream.
+    pub(crate) fn explain(&self, stream: &StreamRef) -> String {
+        let summary = format!(
+            "{} has \
+    {}",
+            stream.capitalized(),
+            self.summary()
+        );
         match &self.notable {
             Some(status) => format!("{} {summary}", status.as_cause()),
             None => summary,

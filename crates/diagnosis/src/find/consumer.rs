@@ -3,7 +3,7 @@
 use windtunnel_console::nearest;
 use windtunnel_engine::jetstream::consumer::{DeliveryKind, Hold};
 use windtunnel_engine::kernel::ProcState;
-use windtunnel_engine::nats::api::{ConsumerInfo, DeliverPolicy};
+use windtunnel_engine::nats::api::ConsumerInfo;
 use windtunnel_engine::world::results::{Miss, Request};
 use windtunnel_engine::world::{ConsumerView, MessageStatus, StreamReader, StreamView, World};
 
@@ -61,6 +61,9 @@ pub(crate) fn no_delivery(
     {
         return Some(found.map(Cause::Absence));
     }
+    if notable.is_none() && tally.total == 0 {
+        return Some(Found::in_state(cause_for(world, consumer, ConsumerReason::Empty)));
+    }
     // A removal before the delivery is no trouble: it can be the very purpose of a limit or a purge.
     let is_trouble = notable
         .is_some_and(|it| it.is_trouble && it.status != MessageStatus::Missed(Miss::Removed));
@@ -77,15 +80,15 @@ pub(crate) fn empty_wait(world: &World, view: &ConsumerView<'_>) -> Option<Found
     let stream = world.stream(view.cluster, view.stream)?;
     let consumer = view.best()?.consumer;
     let found = |reason| Some(Found::in_state(cause_for(world, view, reason)));
-    let redeliveries = || consumer.pending().filter(|it| !consumer.is_last_delivery(it.deliveries));
-    let has_new = world.consumer_info(view.cluster, view.stream, view.name)?.num_pending > 0
-        && consumer.next_sequence() <= stream.best()?.stream.store().last_seq();
-    if has_new || redeliveries().any(|it| it.queued) {
-        let kind = if has_new { DeliveryKind::First } else { DeliveryKind::Redelivery };
+    // `num_pending` would overlook a message that the replay policy or the rate limit is delaying.
+    if let Some(seq) = consumer.next_delivery(stream.best()?.stream.store()) {
+        let is_new = consumer.pending_ack(seq).is_none();
+        let kind = if is_new { DeliveryKind::First } else { DeliveryKind::Redelivery };
         let hold = consumer.hold(world.now(), kind).filter(|hold| *hold != Hold::NoPull)?;
         return found(ConsumerReason::Held { hold });
     }
-    if let Some(next) = redeliveries().min_by_key(|it| it.deadline) {
+    let redeliveries = consumer.pending().filter(|it| !consumer.is_last_delivery(it.deliveries));
+    if let Some(next) = redeliveries.min_by_key(|it| it.deadline) {
         let message = stream.best()?.stream.store().get(next.sseq)?;
         let deliveries = world.consumer_log(stream.key(), view.name)?.deliveries(message.id())?;
         let has_nak = deliveries.nak().is_some();
@@ -102,10 +105,12 @@ pub(crate) fn empty_wait(world: &World, view: &ConsumerView<'_>) -> Option<Found
     {
         return Some(found.map(Cause::Absence));
     }
-    let Some(notable) = &tally.notable else { return found(ConsumerReason::Empty) };
-    let moment = notable.moment;
-    let has_start_policy = consumer.config().deliver_policy != DeliverPolicy::All;
-    let reason = ConsumerReason::NothingLeft { tally, has_start_policy };
+    let moment = match &tally.notable {
+        None if tally.total == 0 => return found(ConsumerReason::Empty),
+        Some(it) if !matches!(it.status, MessageStatus::Waiting(_)) => it.moment,
+        _ => return None,
+    };
+    let reason = ConsumerReason::NothingLeft { tally };
     Some(Found { cause: cause_for(world, view, reason), moment })
 }
 

@@ -124,7 +124,6 @@ pub(crate) fn no_copy(
     let is_unwanted =
         matches!(status, Some(MessageStatus::FilteredOut | MessageStatus::BeforeStart));
     (is_trouble || is_unwanted).then_some(SourcingCause::Counted {
-        stream,
         origin,
         tally,
         is_trouble,

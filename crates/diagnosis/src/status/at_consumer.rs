@@ -2,23 +2,24 @@
 //! to a final one.
 
 use windtunnel_engine::jetstream::consumer::{DeliveryKind, Hold, PendingView};
-use windtunnel_engine::kernel::{ProcId, ProcState, Span};
+use windtunnel_engine::kernel::{ProcState, Span};
 use windtunnel_engine::nats::api::{AckPolicy, ConsumerConfig};
-use windtunnel_engine::world::results::{Deliveries, RemovalCause};
+use windtunnel_engine::world::results::{Deliveries, StreamKey};
 use windtunnel_engine::world::{
     ConsumerView, Holder, MessageRef, MessageStatus, StreamReader, StreamView, World,
 };
 
 use crate::cause::status::{
-    describe_filtered_out, describe_final, describe_refusal, describe_start,
+    describe_filtered_out, describe_final, describe_max_deliver, describe_start,
 };
-use crate::explanation::{Tense, api_name, rounded_span, times};
+use crate::cause::{hold, refusal};
+use crate::explanation::{Tense, rounded_span, times};
 
 /// The time that a program may take to subscribe to a consumer that it has created.
 const TIME_TO_SUBSCRIBE: Span = Span::secs(2);
 /// The sentences about a consumer that was deleted while it waited for an ack.
-pub const DELETED_BEFORE_ACK: &str = "That consumer was deleted before an ack came. A plain ack that \
-    reaches no consumer is lost without an error.";
+pub const DELETED_BEFORE_ACK: &str = "That consumer was deleted before an ack arrived. An ack sent to a \
+    deleted consumer is silently dropped.";
 
 /// Returns whether a client library has chosen the delivery subject of a consumer.
 fn has_inbox(config: &ConsumerConfig) -> bool {
@@ -33,6 +34,23 @@ pub fn is_left_behind(world: &World, view: &ConsumerView<'_>) -> bool {
             && !config.is_durable()
             && best.consumer.hold(world.now(), DeliveryKind::First) == Some(Hold::NoSubscriber)
     })
+}
+
+/// Returns whether a message reached max deliver, but an app finished it anyway. The server accepts such a
+/// late ack without reporting it, so the consumer's log does not show it.
+pub fn is_done_late(
+    world: &World,
+    stream: &StreamKey,
+    view: &ConsumerView<'_>,
+    message: MessageRef<'_>,
+) -> bool {
+    let deliveries =
+        world.consumer_log(stream.clone(), view.name).and_then(|log| log.deliveries(message.id));
+    deliveries.is_some_and(|it| it.given_up_at.is_some() && it.end.is_none())
+        && view.best().is_some_and(|it| !it.consumer.has_given_up(message.id.seq))
+        && world
+            .tracked_as(stream, message.id)
+            .is_some_and(|it| it.times_done(stream, view.name) > 0)
 }
 
 /// Returns whether a push consumer without a subscriber should have one. That is not so if a client library
@@ -81,8 +99,12 @@ impl AtConsumer<'_> {
         let log = world.consumer_log(stream.key(), view.name)?;
         let mut text = describe_final(world.past(), log, message, status)?;
         if is_wanted_too_late(status, message, StreamReader::Consumer(view)) {
+            text.push_str(" The filter was changed later, but that does not rewind the consumer.");
+        }
+        if is_done_late(world, &stream.key(), view, message) {
             text.push_str(
-                " The filter was changed afterwards, but a consumer does not go back by itself.",
+                " An app finished processing it \
+    anyway.",
             );
         }
         Some(text)
@@ -93,8 +115,10 @@ impl AtConsumer<'_> {
         let mut sentences =
             vec![self.recorded(status).unwrap_or_else(|| self.describe_open(status))];
         match status {
-            MessageStatus::BeforeStart => sentences.extend(self.describe_taking_copy()),
-            MessageStatus::FilteredOut | MessageStatus::Missed(_) | MessageStatus::GivenUp => {}
+            MessageStatus::BeforeStart
+            | MessageStatus::FilteredOut
+            | MessageStatus::Missed(_)
+            | MessageStatus::GivenUp => {}
             _ => {
                 sentences.extend(redelivery.map(|why| format!("It was redelivered {why}")));
                 sentences.extend(self.describe_other_receivers());
@@ -106,175 +130,99 @@ impl AtConsumer<'_> {
 
     fn describe_open(&self, status: MessageStatus) -> String {
         let Self { world, message, config, deliveries, .. } = *self;
-        let receiver = self.prefixed_name(" to ", deliveries.and_then(|it| it.receiver));
         match status {
             MessageStatus::FilteredOut => {
                 describe_filtered_out(message.subject, config.filters(), Tense::Present)
             }
             MessageStatus::BeforeStart => describe_start(config, message.id.seq),
-            MessageStatus::Waiting(hold) if deliveries.is_some() => format!(
-                "Waiting: {} It was delivered before, but the consumer was reset, or has lost that state.",
-                self.describe_hold(hold)
-            ),
-            MessageStatus::Waiting(hold) => format!("Waiting: {}", self.describe_hold(hold)),
-            MessageStatus::AckPending { wait, is_last_delivery, holder, .. } => {
-                let is_down = |app| world.sim().state(app) == Some(ProcState::Down);
-                let has_crashed = matches!(holder, Some(Holder::Crashed(_)))
-                    || deliveries.and_then(|it| it.receiver).is_some_and(is_down);
-                let last = if wait.deliveries > 1 && !receiver.is_empty() {
-                    ", most recently"
-                } else {
-                    ""
-                };
-                let mut text = format!("Delivered {}{last}{receiver}", times(wait.deliveries));
-                if has_crashed && !receiver.is_empty() {
-                    text.push_str(
-                        ", which has crashed. A lost connection does not make the redelivery happen sooner",
-                    );
+            MessageStatus::Waiting(Some(hold)) => {
+                format!("Waiting because {}.", self.describe_hold(hold))
+            }
+            MessageStatus::Waiting(None) if self.view.leader().is_none() => {
+                "Waiting because the consumer has no leader.".to_owned()
+            }
+            MessageStatus::Waiting(None) => "Waiting to be delivered.".to_owned(),
+            MessageStatus::AckPending { wait, is_last_delivery, has_nak, holder } => {
+                let mut text = format!("Delivered {}", times(wait.deliveries));
+                if let Some(app) = deliveries.and_then(|it| it.receiver) {
+                    let last = if wait.deliveries > 1 { ", most recently" } else { "" };
+                    text.push_str(&format!("{last} to {}", world.name(app)));
+                    if matches!(holder, Some(Holder::Crashed(_)))
+                        || world.sim().state(app) == Some(ProcState::Down)
+                    {
+                        text.push_str(", which has crashed");
+                    }
                 }
-                format!("{text}. {}", self.describe_next_delivery(wait, is_last_delivery))
+                text.push_str(&format!(". {}", self.describe_wait(wait, has_nak)));
+                if is_last_delivery {
+                    text.push_str(" This is the last delivery that `max_deliver` allows.");
+                }
+                text
             }
             MessageStatus::GivenUp
                 if self.view.pending().iter().any(|it| it.sseq == message.id.seq) =>
             {
-                format!(
-                    "Given up, unless the limit is raised before the next delivery: it has reached the \
-                 `max_deliver` of {} without an ack.",
-                    config.max_deliver
-                )
+                describe_max_deliver(config.max_deliver.unsigned_abs())
             }
-            MessageStatus::GivenUp => {
-                "Given up: it had reached the `max_deliver` without an ack.".to_owned()
-            }
-            _ => "Done: the consumer has finished with it. The details are not kept.".to_owned(),
+            // The limit may have changed since.
+            MessageStatus::GivenUp => "Not acknowledged before it reached max deliver.".to_owned(),
+            _ => "Passed by the consumer, but no details are recorded.".to_owned(),
         }
     }
 
-    /// Returns the name of an application with a prefix, or an empty string if the application is unknown.
-    fn prefixed_name(&self, prefix: &str, app: Option<ProcId>) -> String {
-        app.map(|app| format!("{prefix}{}", self.world.name(app))).unwrap_or_default()
-    }
-
-    /// Returns the sentence about a mirror or source that takes the messages of a work queue.
-    fn describe_taking_copy(&self) -> Option<String> {
-        let Self { world, stream, message, .. } = *self;
-        let removal = message.removal.filter(|it| it.cause == RemovalCause::Dequeued)?;
-        let consumers = world.consumers_of(stream.cluster, stream.name);
-        let wants_it = |it: &&ConsumerView<'_>| {
-            it.best().is_some_and(|best| {
-                best.consumer.created() < removal.moment.at
-                    && best.consumer.matches(message.subject)
-            })
+    /// Returns a clause about what is holding back a delivery, with details from the present.
+    fn describe_hold(&self, hold: Hold) -> String {
+        let Self { world, stream, view, config, .. } = *self;
+        let log = world.consumer_log(stream.key(), view.name);
+        let details = match hold {
+            Hold::Paused(end) | Hold::Pacing(end) => {
+                format!(" ({} left)", rounded_span(end.since(world.now())))
+            }
+            Hold::NoSubscriber if !has_inbox(config) => {
+                let group = match config.deliver_group.as_str() {
+                    "" => "outside a queue group".to_owned(),
+                    group => format!("in the queue group `{group}`"),
+                };
+                format!(" on the exact subject `{}` {group}", config.deliver_subject)
+            }
+            Hold::NoPull if let Some(why) = log.and_then(|log| log.refused_pull.as_ref()) => {
+                format!(". It rejected the last one: {}", refusal::of_pull(why))
+            }
+            _ => String::new(),
         };
-        let copy = consumers.iter().filter(wants_it).find_map(ConsumerView::serves)?;
-        Some(format!("The consumer that serves {copy} acknowledges each message that it copies."))
+        format!("the consumer {}{details}", hold::reason(hold, Tense::Present))
     }
 
-    /// Returns the sentence, in lower case, about what keeps the consumer from a delivery.
-    fn describe_hold(&self, hold: Option<Hold>) -> String {
+    /// Returns the sentence about what an unacknowledged message is waiting for.
+    fn describe_wait(&self, wait: PendingView, has_nak: bool) -> String {
         let now = self.world.now();
-        let log = self.world.consumer_log(self.stream.key(), self.view.name);
-        let refused_pull = log.and_then(|log| log.refused_pull.as_ref());
-        match hold {
-            Some(Hold::Pacing(due)) => format!(
-                "the consumer's rate limit or replay policy delays its next message for {}.",
-                rounded_span(due.since(now))
-            ),
-            Some(Hold::Paused(end)) => {
-                format!("the consumer is paused for another {}.", rounded_span(end.since(now)))
-            }
-            Some(Hold::FlowControl) => {
-                "the subscriber has not answered the consumer's flow control request.".to_owned()
-            }
-            Some(Hold::MaxAckPending(max)) => format!(
-                "the consumer has reached its `max_ack_pending` of {max}. It delivers no new message \
-                 until fewer messages than that wait for an ack."
-            ),
-            Some(Hold::NoSubscriber) if has_inbox(self.config) => {
-                "no app is subscribed to this consumer now.".to_owned()
-            }
-            Some(Hold::NoSubscriber) if self.config.deliver_group.is_empty() => format!(
-                "nothing subscribes to exactly the delivery subject `{}`, outside of a queue group.",
-                self.config.deliver_subject
-            ),
-            Some(Hold::NoSubscriber) => format!(
-                "nothing subscribes to exactly the delivery subject `{}` in the queue group `{}`.",
-                self.config.deliver_subject, self.config.deliver_group
-            ),
-            Some(Hold::NoPull) if let Some(refusal) = refused_pull => {
-                format!(
-                    "the consumer has refused the last pull request: {}.",
-                    describe_refusal(refusal)
-                )
-            }
-            Some(Hold::NoPull) => "no app has a pull request open.".to_owned(),
-            Some(Hold::Standby) => format!(
-                "with `priority_policy: {}`, none of the open pull requests is allowed to receive a message.",
-                api_name(self.config.priority_policy)
-            ),
-            None if self.view.leader().is_none() => "the consumer has no leader.".to_owned(),
-            None => "the consumer is about to deliver it.".to_owned(),
+        if wait.queued {
+            return match self
+                .view
+                .best()
+                .and_then(|it| it.consumer.hold(now, DeliveryKind::Redelivery))
+            {
+                Some(hold) => {
+                    format!("It is due for redelivery, but {}.", self.describe_hold(hold))
+                }
+                None => "It is due for redelivery.".to_owned(),
+            };
+        }
+        let timer = if has_nak { "NAK delay" } else { "ack wait" };
+        match wait.deadline {
+            Some(end) => format!("Its {timer} ends in {}.", rounded_span(end.since(now))),
+            None => format!("Its {timer} never ends."),
         }
     }
 
-    /// Returns the sentences about what comes next for a message without an ack.
-    fn describe_next_delivery(&self, wait: PendingView, is_last_delivery: bool) -> String {
-        let now = self.world.now();
-        let has_nak = self.deliveries.is_some_and(|it| it.nak().is_some());
-        let answer = if self.deliveries.is_some_and(|it| it.end.is_some()) {
-            "It was answered, but the consumer has lost that answer in a fault."
-        } else if has_nak {
-            "It was answered with a NAK."
-        } else {
-            "No ack has come so far."
-        };
-        let next = match wait.deadline.map(|end| rounded_span(end.since(now))) {
-            _ if wait.queued => {
-                let hold = self
-                    .view
-                    .best()
-                    .and_then(|best| best.consumer.hold(now, DeliveryKind::Redelivery));
-                format!(
-                    "It is due for redelivery, {} {}",
-                    if hold.is_some() { "but" } else { "and" },
-                    self.describe_hold(hold)
-                )
-            }
-            Some(remaining) if is_last_delivery => format!(
-                "This was its last delivery, because `max_deliver` is {}. Without an ack, the consumer \
-                 gives up on it in {remaining}.",
-                self.config.max_deliver
-            ),
-            Some(remaining) if has_nak => format!("It is due for redelivery in {remaining}."),
-            Some(remaining) if self.config.backoff.is_empty() => format!(
-                "Without an ack, it is due for redelivery within {remaining}, at the end of the \
-                 `ack_wait` of {}.",
-                Span(self.config.ack_wait.unsigned_abs())
-            ),
-            Some(remaining) => {
-                format!(
-                    "Without an ack, it is due for redelivery in {remaining}, according to the \
-                    `backoff`."
-                )
-            }
-            None => "Its ack wait never ends.".to_owned(),
-        };
-        if wait.deliveries > 1 && self.config.max_deliver <= 0 {
-            return format!(
-                "{answer} {next} Without a `max_deliver`, only an ack or a term stops the redeliveries."
-            );
-        }
-        format!("{answer} {next}")
-    }
-
-    /// Returns the sentence about the other applications that have got its last delivery.
+    /// Returns the sentence about the other applications that received its last delivery.
     fn describe_other_receivers(&self) -> Option<String> {
         let Self { config, deliveries, .. } = *self;
         if !deliveries?.has_other_receivers || !config.is_push() {
             return None;
         }
-        let text = "One delivery has reached several apps: every subscriber of the delivery subject receives \
-            the message, unless they share a queue group that is the consumer's `deliver_group`.";
+        let text = "One delivery reached several apps. Every subscriber to the delivery subject receives \
+            the message unless they all join the consumer's `deliver_group`.";
         Some(text.to_owned())
     }
 
@@ -298,7 +246,7 @@ impl AtConsumer<'_> {
                 && log.config.deliver_subject == config.deliver_subject
             {
                 return Some(format!(
-                    "The consumer {name} has delivered it too. Both deliver to `{}`, so a subscriber \
+                    "The consumer {name} also delivered it. Both deliver to `{}`, so a subscriber \
                      receives their messages twice.",
                     config.deliver_subject
                 ));
@@ -306,27 +254,27 @@ impl AtConsumer<'_> {
             if deliveries.end.is_none() {
                 if is_deleted && log.config.ack_policy != AckPolicy::None {
                     return Some(format!(
-                        "The earlier consumer {name} had delivered it too. {DELETED_BEFORE_ACK}"
+                        "The earlier consumer {name} also delivered it. {DELETED_BEFORE_ACK}"
                     ));
                 }
                 continue;
             }
             if is_deleted {
                 return Some(format!(
-                    "The earlier consumer {name} had received an ack for it, but was deleted. Consumers do \
-                     not share their acks."
+                    "The earlier consumer {name} received an ack for it but was deleted. Consumers do \
+                     not share acks."
                 ));
             }
             if !log.config.is_durable() && !config.is_durable() {
                 return Some(format!(
-                    "The consumer {name} has received an ack for it too. Without a durable name, each \
-                     subscription creates a new consumer, and consumers do not share their acks."
+                    "The consumer {name} also received an ack for it. Without a durable name, each \
+                     subscription creates a new consumer, and consumers do not share acks."
                 ));
             }
             if !config.deliver_group.is_empty() && log.config.deliver_group == config.deliver_group
             {
                 return Some(format!(
-                    "The consumer {name} has delivered it too. The deliver group `{}` shares the work \
+                    "The consumer {name} also delivered it. The deliver group `{}` distributes messages \
                      only within one consumer.",
                     config.deliver_group
                 ));

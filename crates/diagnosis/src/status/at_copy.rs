@@ -1,12 +1,13 @@
 //! Describes the status of a message for a mirror or source.
 
 use windtunnel_engine::kernel::Time;
-use windtunnel_engine::nats::api::{Refusal, StreamSource};
+use windtunnel_engine::nats::api::StreamSource;
 use windtunnel_engine::world::results::StreamKey;
 use windtunnel_engine::world::{MessageRef, MessageStatus, Obstacle, StreamView, World};
 
 use crate::cause::outage::OutageCause;
-use crate::cause::removal::{limit_name, removal_clause};
+use crate::cause::refusal;
+use crate::cause::removal::removal_clause;
 use crate::cause::status::{describe_already_gone, describe_filtered_out, missed};
 use crate::explanation::Tense;
 
@@ -30,42 +31,39 @@ impl AtCopy<'_> {
             }
             MessageStatus::BeforeStart => match log.zip(message.removal) {
                 Some((log, removal)) if removal.moment <= log.since => {
-                    let beginning = format!("{reader} got these settings");
+                    let beginning = format!("{reader} was configured");
                     describe_already_gone(world.past(), message, &beginning).unwrap_or_default()
                 }
                 _ if message.id.seq < source.opt_start_seq => format!(
-                    "Before the start position: the {reader} begins at sequence {}.",
+                    "Before the start position: the {reader} starts at sequence {}.",
                     source.opt_start_seq
                 ),
-                _ => format!("Before the start position: the {reader} begins after it."),
+                _ => "Before the start position.".to_owned(),
             },
             MessageStatus::Missed(_) if self.has_lost_copy() => {
-                format!("Missed permanently: the {reader} lost its copy in a fault, and cannot get another.")
+                format!("Missed permanently: the {reader} lost its copy in a fault.")
             }
             MessageStatus::Missed(why) => missed(world.past(), message, why, reader, "copied"),
             MessageStatus::Waiting(_) if message.removal.is_some() => {
-                "Not copied, and the origin no longer contains it. It can only arrive if it is already on \
-                 its way."
-                    .to_owned()
+                "Not yet copied and no longer in the origin.".to_owned()
             }
             MessageStatus::Waiting(_) => match log.and_then(|log| log.rejected.as_ref()) {
-                Some((seq, error)) if let Some(Refusal::Full(limit)) = error.reason.as_deref() => format!(
-                    "Waiting: with `discard: new`, {} has no room for message {seq}. It has reached its {}.",
-                    copy.name,
-                    limit_name(*limit)
-                ),
                 Some((seq, error)) => {
-                    format!("Waiting: the {reader} cannot store message {seq}: {}.", error.description)
+                    let why = refusal::reason(error);
+                    format!("Waiting because {} rejected message {seq}: {why}.", copy.name)
                 }
-                None => format!("Waiting to be copied.{}", self.describe_outage().unwrap_or_default()),
+                None => {
+                    format!("Waiting to be copied.{}", self.describe_outage().unwrap_or_default())
+                }
             },
             MessageStatus::Copied(Some(seq)) => {
-                format!("Copied as message {seq}.{}", self.describe_removal_of_copy(seq).unwrap_or_default())
+                format!(
+                    "Copied as message {seq}.{}",
+                    self.describe_removal_of_copy(seq).unwrap_or_default()
+                )
             }
             MessageStatus::Duplicate => {
-                "Dropped as a duplicate: the source has copied an earlier message with the same \
-                 `Nats-Msg-Id`."
-                    .to_owned()
+                "Dropped as a duplicate: its `Nats-Msg-Id` matched an earlier copy.".to_owned()
             }
             // Except for `Copied`, only a consumer has these statuses.
             MessageStatus::Copied(None)

@@ -7,7 +7,7 @@ use windtunnel_engine::world::{MessageRef, MessageStatus, StreamReader, StreamVi
 use super::at_consumer::{AtConsumer, is_wanted_too_late, should_have_subscriber};
 use super::at_copy::AtCopy;
 use crate::cause::status::describe_redelivery;
-use crate::cause::tally::{Redelivered, Status};
+use crate::cause::tally::Status;
 
 /// Returns the status of a message of `stream` for one of its readers.
 pub fn status(
@@ -22,7 +22,6 @@ pub fn status(
         status,
         text: String::new(),
         is_trouble: matches!(status, MessageStatus::GivenUp | MessageStatus::Missed(_)),
-        is_gone: message.removal.is_some(),
         moment: message.removal.map(|it| it.event),
         recorded: None,
         redelivery: None,
@@ -43,7 +42,7 @@ pub fn status(
     let why = deliveries.and_then(describe_redelivery);
     found.recorded = at.recorded(status);
     found.text = at.describe(status, why.as_deref());
-    found.redelivery = why.map(|why| Redelivered { why, rest: at.describe(status, None) });
+    found.redelivery = why;
     found.moment = deliveries.map(|it| it.event).or(found.moment);
     found.is_trouble |= match status {
         MessageStatus::Waiting(Some(Hold::Paused(_))) => true,

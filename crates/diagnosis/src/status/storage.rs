@@ -11,8 +11,8 @@ use windtunnel_engine::world::bucket::{BucketKind, Revision, SubjectKind};
 use windtunnel_engine::world::results::DETAILED_MESSAGES;
 use windtunnel_engine::world::{StreamView, World};
 
-use crate::cause::removal::{describe_cause, limit_name};
-use crate::explanation::{count, list, rounded_span};
+use crate::cause::removal::{self, limit_name};
+use crate::explanation::{Tense, count, list, rounded_span};
 
 /// Returns the sentences about why a stream still has a message, and what will remove it.
 pub fn describe_storage(
@@ -34,10 +34,7 @@ pub fn describe_storage(
         }
     }];
     if is_copy {
-        sentences.push(
-            "It is a copy. Removing the original from the origin does not remove this copy."
-                .to_owned(),
-        );
+        sentences.push("It is a copy, so removing the original does not affect it.".to_owned());
     }
     let limits = best.stream.limits_of(message);
     for &limit in &limits {
@@ -45,36 +42,27 @@ pub fn describe_storage(
         sentences.push(match limit {
             Limit::Age(span) | Limit::Ttl(span) => {
                 format!(
-                    "It expires in {}, because of the {name}.",
+                    "It expires in {} because of the {name}.",
                     rounded_span((message.at + span).since(world.now()))
                 )
             }
-            Limit::MessagesPerSubject(max) => {
-                let kept = if max == 1 { "message".to_owned() } else { format!("{max} messages") };
+            Limit::Messages(_) | Limit::Bytes(_) | Limit::MessagesPerSubject(_) => {
                 format!(
-                    "The stream keeps the last {kept} of each subject (`max_msgs_per_subject`), so newer \
-                     messages can remove it."
+                    "Newer \
+                messages can push it out under the {name}."
                 )
-            }
-            Limit::Messages(_) | Limit::Bytes(_) => {
-                format!("Newer messages can remove it, because the stream has a {name}.")
             }
         });
     }
     let expires = limits.iter().any(|it| matches!(it, Limit::Age(_) | Limit::Ttl(_)));
     if !config.allow_msg_ttl && message.header("Nats-TTL").is_some() {
-        sentences.push(
-            "Its `Nats-TTL` has no effect, because this stream does not set `allow_msg_ttl`."
-                .to_owned(),
-        );
+        sentences.push("Its `Nats-TTL` has no effect because `allow_msg_ttl` is off.".to_owned());
     } else if !expires && world.stream_log(&key).is_some_and(|log| log.has_had_ttl) {
         sentences.push(
-            "It does not expire. A TTL belongs to one message: a later message on the same subject or key \
-             does not inherit the TTL."
-                .to_owned(),
+            "It does not expire. A message does not inherit the TTL of an earlier one.".to_owned(),
         );
     } else if limits.is_empty() && retention == Retention::Limits {
-        sentences.push("No limit will remove it.".to_owned());
+        sentences.push("No current limit removes it.".to_owned());
     }
     sentences.join(" ")
 }
@@ -92,24 +80,24 @@ fn describe_role(view: &StreamView<'_>, message: &Arc<StoredMessage>, is_copy: b
         store.and_then(|it| it.last_of(&message.subject)).is_some_and(|it| it.seq == message.seq);
     match (SubjectKind::parse(&message.subject), Revision::from_message(message).operation) {
         (Some(SubjectKind::Key { .. }), _) if !is_last => {
-            "It is an earlier revision, in the history of its key. A purge of the key removes it."
+            "It is an earlier revision of its key. Purging the key removes it."
         }
         (Some(SubjectKind::Key { .. }), Operation::Put) => {
-            "It is the current value of its key. A purge of the key removes it."
+            "It is the current value of its key. Purging the key removes it."
         }
-        (Some(SubjectKind::Key { .. }), _) if is_copy => "It is a marker, which says that its key is gone.",
+        (Some(SubjectKind::Key { .. }), _) if is_copy => "It marks its key as deleted.",
         (Some(SubjectKind::Key { .. }), _) => {
-            "It is a marker, which says that its key is gone. A marker is a message too, and counts \
-             among the values of the bucket. `nats kv compact` can remove it."
+            "It marks its key as deleted and counts as a value in the bucket. `nats kv compact` can remove \
+             it."
         }
         (Some(SubjectKind::Meta { .. }), _) if is_deleted_object(message) => {
-            "It describes a deleted object. A delete purges the chunks, but keeps this message, so that \
+            "It describes a deleted object. A delete purges the chunks but keeps this message so that \
              watchers see the deletion."
         }
         (Some(SubjectKind::Meta { .. }), _) if is_copy => "It describes an object.",
         (Some(SubjectKind::Chunk { .. }), _) if is_copy => "It is a chunk of an upload.",
         (Some(SubjectKind::Meta { .. }), _) => {
-            "It describes an object. Putting or deleting an object of that name replaces this message, and \
+            "It describes an object. Putting or deleting an object of that name replaces this message and \
              purges the chunks."
         }
         (Some(SubjectKind::Chunk { .. }), _) => {
@@ -141,7 +129,7 @@ fn describe_retention(
                 .to_owned()
         }
         [] if has_consumer => {
-            "No consumer needs it, but its stream has not removed it so far.".to_owned()
+            "No consumer needs it.".to_owned()
         }
         [] => "No consumer matches its subject, so no ack will remove it.".to_owned(),
         [name] => format!("{kind} keeps it until the consumer {name} receives an ack for it."),
@@ -168,7 +156,7 @@ pub fn describe_stream(world: &World, view: &StreamView<'_>) -> String {
                 let at_least =
                     if store.len() > DETAILED_MESSAGES as u64 { "at least " } else { "" };
                 sentences.push(format!(
-                    "It contains {}, including {at_least}{}. A key that is deleted or purged leaves a \
+                    "It contains {}, including {at_least}{}. Deleting or purging a key leaves a \
                      marker, which counts as a value.",
                     count(store.len(), "message"),
                     count(markers, "marker")
@@ -182,7 +170,7 @@ pub fn describe_stream(world: &World, view: &StreamView<'_>) -> String {
                 .any(|it| is_deleted_object(it))
             {
                 sentences.push(
-                    "A deleted object leaves one message, so that watchers see the deletion."
+                    "A deleted object leaves one message so that watchers see the deletion."
                         .to_owned(),
                 );
             }
@@ -202,25 +190,23 @@ pub fn describe_stream(world: &World, view: &StreamView<'_>) -> String {
         }
     }
     if config.discard == Discard::New && (config.max_msgs > 0 || config.max_bytes > 0) {
-        sentences.push("When the stream is full, it refuses new messages.".to_owned());
+        sentences.push("When the stream is full, it rejects new messages.".to_owned());
     }
     let is_copy = config.mirror.is_some() || !config.sources.is_empty();
     if let Some(republish) = &config.republish {
         sentences.push(format!(
-            "It republishes on `{}`, but only messages that it has stored.",
+            "It republishes messages to `{}` only after storing them.",
             republish.dest
         ));
     } else if is_copy && BucketKind::from_config(config).is_none() {
-        sentences.push(
-            "The messages that it copies reach its consumers, but not plain subscriptions."
-                .to_owned(),
-        );
+        sentences
+            .push("Copied messages reach its consumers but not core NATS subscribers.".to_owned());
     }
     let removed = world.stream_log(&view.key()).into_iter().flat_map(|log| &log.removed);
     for (cause, number) in removed {
         let verb = if *number == 1 { "was" } else { "were" };
-        let what = describe_cause(*cause, *number > 1);
-        sentences.push(format!("{} {verb} {what}.", count(*number, "message")));
+        let why = removal::reason(*cause, *number, Tense::Past);
+        sentences.push(format!("{} {verb} removed {why}.", count(*number, "message")));
     }
     sentences.join(" ")
 }

@@ -234,10 +234,10 @@ fn every_cause_is_found_and_its_remedy_works() {
 /// Mistakes and faults in a world in which a publish and a pull work, each with a part of its diagnosis; a
 /// `|` separates those for different retentions.
 const MISTAKES: [(&[&str], &str); 9] = [
-    (&["stream rm S -f"], "No stream listened to the subject"),
-    (&["stream edit S --subjects other.> -f"], "No stream listened to the subject"),
+    (&["stream rm S -f"], "No stream was listening on"),
+    (&["stream edit S --subjects other.> -f"], "No stream was listening on"),
     (&["stream edit S --max-msg-size 2 -f"], "`max_msg_size`"),
-    (&["consumer rm S c -f"], "was deleted|interest retention, and had no consumer"),
+    (&["consumer rm S c -f"], "was deleted|no consumer was interested"),
     (&["consumer pause S c 1h -f"], "was paused"),
     (
         &["consumer edit S c --max-pending 1 -f", "pub -J s.a x", "consumer next S c --no-ack"],
@@ -245,7 +245,7 @@ const MISTAKES: [(&[&str], &str); 9] = [
     ),
     (&["fault crash us-east/n1", "fault crash us-east/n3"], "the stream S "),
     (&["fault pause us-east/n2"], "cli had no running server"),
-    (&["fault lose-ack cli"], "its answer was lost"),
+    (&["fault lose-ack cli"], "the reply was lost"),
 ];
 
 #[test]

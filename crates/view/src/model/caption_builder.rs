@@ -61,6 +61,15 @@ impl CaptionBuilder {
         self
     }
 
+    /// Adds text in which code stands between backticks.
+    #[must_use]
+    pub(crate) fn text_with_code(mut self, text: &str) -> Self {
+        for (index, part) in text.split('`').enumerate() {
+            self = if index % 2 == 0 { self.text(part) } else { self.code(part) };
+        }
+        self
+    }
+
     /// Adds the subject of a subscription. A generated inbox is described by its owner.
     #[must_use]
     pub(crate) fn subject(self, subject: &str) -> Self {

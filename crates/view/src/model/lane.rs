@@ -60,7 +60,7 @@ pub enum MarkState {
     AckPending,
     /// It has got a NAK, or no ack in time, and is to be delivered again.
     Redelivery,
-    /// The consumer has its ack.
+    /// The consumer has its ack, or an app finished it after it had reached `max_deliver`.
     Done,
     /// It was delivered by a consumer that expects no acks.
     Delivered,
@@ -124,12 +124,12 @@ impl MarkState {
             Self::Delivered => ("delivered", "sent", "✓", Token::Ack, Filled),
             Self::Terminated => ("terminated", "term", "×", Token::Deliver, Filled),
             Self::FilteredOut => ("filtered out", "filtered", "–", Token::Faint, Skipped),
-            Self::BeforeStart => ("before its start", "skipped", "·", Token::Faint, Skipped),
+            Self::BeforeStart => ("before the start", "skipped", "·", Token::Faint, Skipped),
             Self::Passed => ("passed", "passed", "›", Token::Muted, Skipped),
-            Self::GivenUp => ("given up", "given up", "!", Token::Fault, Filled),
+            Self::GivenUp => ("reached max deliver", "max deliver", "!", Token::Fault, Filled),
             Self::Missed => ("missed", "missed", "!", Token::Fault, Filled),
-            Self::RemovedUnacked => ("gone before its ack", "unacked", "!", Token::Deliver, Filled),
-            Self::DoneTwice => ("done twice", "twice", "!", Token::Fault, Filled),
+            Self::RemovedUnacked => ("removed before ack", "unacked", "!", Token::Deliver, Filled),
+            Self::DoneTwice => ("processed twice", "twice", "!", Token::Fault, Filled),
             Self::WrongAck => ("wrong ack", "wrong ack", "!", Token::Fault, Filled),
         };
         MarkStyle { words, short, sign, tone, look }

@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use windtunnel_diagnosis::Diagnosis;
 use windtunnel_diagnosis::status::{
-    DELETED_BEFORE_ACK, Tally, describe_removal, describe_storage, describe_stream, is_left_behind,
-    status, tally,
+    DELETED_BEFORE_ACK, Tally, describe_max_deliver, describe_removal, describe_storage,
+    describe_stream, is_left_behind, status, tally,
 };
 use windtunnel_engine::kernel::{ProcId, Time};
 use windtunnel_engine::nats::api::AckPolicy;
@@ -288,9 +288,7 @@ fn deleted_line(world: &World, log: &ConsumerLog, message: MessageRef<'_>) -> Op
                 "{verb}{by}. A new consumer does not know this and can deliver the message again."
             )
         }
-        None if let Some(max) = deliveries.given_up_at => {
-            format!("Reached `max_deliver` ({max}) without an ack.")
-        }
+        None if let Some(max) = deliveries.given_up_at => describe_max_deliver(max),
         None => format!("The consumer had delivered the message. {DELETED_BEFORE_ACK}"),
     };
     Some(Title::plain(&format!("Deleted consumer {}", log.name)).neutral_line(text))

@@ -120,7 +120,7 @@ fn a_task_has_each_delivery_and_its_removal() {
         "cli sends a nak.",
         "cli gets it from Q again: delivery 2.",
         "cli sends the ack.",
-        "Q no longer has it. It was removed by work queue retention, after an ack or a term.",
+        "Q no longer has it. It was removed because its consumer was done with it (work queue retention).",
     ];
     assert_eq!(journey_rows(&mut player), expected);
 }
@@ -136,10 +136,10 @@ fn a_message_has_a_status_for_each_consumer() {
     select(&mut player, "ORDERS", 2);
     let expected = [
         "Stored: With `retention: limits`, it stays",
-        "a: Waiting: no app has a pull request open.",
+        "a: Waiting because the consumer has no open pull request.",
         "b: Filtered out: its subject `orders.a` does not match `orders.b`.",
-        "c: Before the start position: with `deliver_policy: new`, the consumer began after it.",
-        "d: Waiting: the consumer has reached its `max_ack_pending` of 1.",
+        "c: Before the start position: the consumer was created with `deliver_policy: new`.",
+        "d: Waiting because the consumer has reached its `max_ack_pending` limit of 1.",
         "e: Acknowledged by cli.",
     ];
     let lines = status(&mut player);

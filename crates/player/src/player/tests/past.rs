@@ -10,6 +10,7 @@ use windtunnel_engine::world::results::{Placement, StreamKey};
 use windtunnel_engine::world::{
     ClusterId, MessageStatus, StreamReader, StreamView, Topology, scenes,
 };
+use windtunnel_view::model::{CellKind, MarkState, StreamRow};
 use windtunnel_view::panels::journey::MessageKey;
 use windtunnel_view::panels::status::status_lines;
 use windtunnel_view::text::caption;
@@ -72,6 +73,8 @@ enum Place {
     Status,
     Journey,
     Diagram,
+    Cell,
+    Lane,
 }
 
 /// A line in the status of a message.
@@ -90,6 +93,9 @@ struct Statements {
     /// The *Why* of each console line, by its position.
     whys: BTreeMap<u64, String>,
     statuses: BTreeMap<StatusKey, String>,
+    /// The reason in the outline of each removed message, by the event and sequence of its removal.
+    cells: BTreeMap<(EventId, u64), String>,
+    marks: BTreeMap<StatusKey, &'static str>,
     journeys: Vec<(MessageKey, Vec<String>)>,
     captions: BTreeMap<EventId, String>,
     /// The places at which a statement was compared with an earlier one.
@@ -174,7 +180,46 @@ impl Statements {
         }
     }
 
-    fn read_messages(&mut self, player: &Player, rng: &mut Rng) {
+    /// Reads why a message was removed, and its final mark in each lane.
+    fn read_stage(&mut self, world: &World, row: &StreamRow, message: &Placement) {
+        let seq = message.id.seq;
+        let outline = row
+            .message_cells()
+            .find(|it| it.seq == seq && it.kind == CellKind::Gap && it.harm.is_none());
+        if let Some(removal) = &message.removal
+            && let Some(note) = outline.and_then(|it| it.note.as_ref())
+            && let Some(before) = self.cells.insert((removal.event, seq), note.text.clone())
+        {
+            self.compare(Place::Cell, before == note.text, &before, &note.text);
+        }
+        for drawn in &row.consumers {
+            let Entity::Consumer { name, .. } = &drawn.entity else { continue };
+            let Some(lane) = drawn.lane() else { continue };
+            let (created, is_final) = consumer_state(world, name, message);
+            let key = StatusKey { seq, stored: message.id.at, title: name.to_string(), created };
+            let before = self.marks.remove(&key);
+            let Some(mark) = lane.mark(seq).filter(|it| it.count.is_none()) else { continue };
+            // A late answer can still settle a message that has reached max deliver.
+            if !is_final || matches!(mark.state, MarkState::GivenUp | MarkState::Passed) {
+                continue;
+            }
+            let words = mark.state.style().words;
+            self.marks.insert(key, words);
+            // Processing a message again is a new event.
+            if let Some(before) = before
+                && mark.state != MarkState::DoneTwice
+            {
+                self.compare(Place::Lane, before == words, before, words);
+            }
+        }
+    }
+
+    fn read_messages(&mut self, player: &mut Player, rng: &mut Rng) {
+        let stage = player.view_model().stage;
+        let row = stage
+            .stream_rows
+            .iter()
+            .find(|row| matches!(&row.entity, Entity::Stream { name, .. } if &**name == "S"));
         let world = player.world();
         let Some(view) = world.stream(ClusterId::FIRST, "S") else { return };
         let key: StreamKey = view.key();
@@ -183,6 +228,9 @@ impl Statements {
         let messages: Vec<&Placement> = world.placements(&key).filter(is_latest).collect();
         for message in &messages {
             self.read_statuses(world, &view, message);
+            if let Some(row) = row {
+                self.read_stage(world, row, message);
+            }
         }
         // A journey searches the whole trace, so only one is read each time.
         if let Some(message) = messages.get(rng.below(3) as usize) {
@@ -216,16 +264,21 @@ fn copy_state(world: &World, name: &str, message: &Placement) -> (Time, bool) {
     (view.best().unwrap().stream.created(), !matches!(status, MessageStatus::Waiting(_)))
 }
 
-/// Plays a random run. Returns what was said, and the lines up to the first change.
-fn play(seed: u64) -> (Statements, Vec<String>) {
+/// Plays a random run.
+fn play_random(seed: u64) -> (Statements, Vec<String>) {
     let mut rng = Rng::new(seed);
-    let mut player = Player::new(World::new(Topology { seed, ..scenes::one_order() }).unwrap());
-    player.dispatch(PlayerCommand::SetPace(windtunnel_view::Pace::Clock { factor: 1.0 }));
     let mut patterns = SETUP.to_vec();
     for _ in 0..ACTIONS {
         let kind: &[&str] = if rng.below(2) == 0 { &CALLS } else { &CHANGES };
         patterns.push(kind[rng.below(kind.len() as u64) as usize]);
     }
+    play(seed, &patterns, rng)
+}
+
+/// Plays a line for each pattern. Returns what was said, and the lines up to the first change.
+fn play(seed: u64, patterns: &[&str], mut rng: Rng) -> (Statements, Vec<String>) {
+    let mut player = Player::new(World::new(Topology { seed, ..scenes::one_order() }).unwrap());
+    player.dispatch(PlayerCommand::SetPace(windtunnel_view::Pace::Clock { factor: 1.0 }));
     let mut said = Statements::default();
     let mut log = Vec::new();
     for pattern in patterns {
@@ -245,7 +298,7 @@ fn play(seed: u64) -> (Statements, Vec<String>) {
             log.push(format!("{line} ({pause})"));
         }
         said.read_why(&player);
-        said.read_messages(&player, &mut rng);
+        said.read_messages(&mut player, &mut rng);
         said.read_captions(&player, first_event);
     }
     said.read_captions(&player, EventId(0));
@@ -256,16 +309,34 @@ fn play(seed: u64) -> (Statements, Vec<String>) {
 }
 
 #[test]
+fn a_new_filter_does_not_change_the_stage_words_for_a_removed_message() {
+    let lines = [
+        "stream add S --subjects s.* --retention interest --defaults",
+        "consumer add S c --pull --filter s.a --defaults",
+        "pub -J s.a x",
+        "consumer next S c",
+        "consumer edit S c -f --filter s.b",
+    ];
+    let (said, _) = play(0, &lines, Rng::new(0));
+    assert_eq!(said.changes, BTreeMap::new());
+    assert!(said.compared.is_superset(&[Place::Cell, Place::Lane].into()), "{:?}", said.compared);
+}
+
+#[test]
 fn statements_about_the_past_never_change() {
     let mut compared = BTreeSet::new();
     let mut failures = Vec::new();
     for seed in seed_range("PAST_SEEDS", 0..6) {
-        let (said, log) = play(seed);
+        let (said, log) = play_random(seed);
         compared.extend(said.compared);
         for (place, change) in said.changes {
             failures.push(format!("seed {seed}, {place:?}: {change}\n  {}", log.join("; ")));
         }
     }
     assert!(failures.is_empty(), "{} failures:\n{}", failures.len(), failures.join("\n"));
-    assert_eq!(compared, [Place::Why, Place::Status, Place::Journey, Place::Diagram].into());
+    assert_eq!(
+        compared,
+        [Place::Why, Place::Status, Place::Journey, Place::Diagram, Place::Cell, Place::Lane]
+            .into()
+    );
 }

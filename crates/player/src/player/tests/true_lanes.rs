@@ -35,6 +35,11 @@ impl Truth<'_> {
         let is_queued = wait.is_some_and(|it| it.queued);
         let comes_again = wait.is_some() && !is_last && (is_queued || log.nak_delay(seq).is_some());
         let is_ahead = stored.is_some() && matches && !consumer.has_passed(seq);
+        let tracked = placement.and_then(|it| world.tracked_as(&key, it.id));
+        let is_done_late = deliveries
+            .is_some_and(|it| it.given_up_at.is_some() && it.end.is_none())
+            && !consumer.has_given_up(seq)
+            && tracked.is_some_and(|it| it.times_done(&key, &log.name) > 0);
         match state {
             MarkState::Undelivered => is_ahead,
             MarkState::AckPending => wait.is_some() && !is_queued && !comes_again,
@@ -42,10 +47,10 @@ impl Truth<'_> {
             MarkState::GivenUp => {
                 (is_last && is_queued)
                     || consumer.has_given_up(seq)
-                    || deliveries.is_some_and(|it| it.given_up_at.is_some())
+                    || (deliveries.is_some_and(|it| it.given_up_at.is_some()) && !is_done_late)
             }
             _ if wait.is_some() || is_ahead => false,
-            MarkState::Done => answer.is_some_and(|it| !it.is_term),
+            MarkState::Done => is_done_late || answer.is_some_and(|it| !it.is_term),
             MarkState::Terminated => answer.is_some_and(|it| it.is_term),
             MarkState::WrongAck => answer.is_some_and(|it| it.meant_for.is_some()),
             MarkState::Delivered => {

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use windtunnel_diagnosis::cause::hold;
 use windtunnel_engine::jetstream::consumer::{DeliveryKind, Hold};
 use windtunnel_engine::nats::api::{AckPolicy, DeliverPolicy};
 use windtunnel_engine::world::{ConsumerView, ServedStream, StreamView};
@@ -103,20 +104,13 @@ pub(super) fn hold(cx: StageContext<'_>, consumer: &ConsumerView<'_>) -> Option<
     if !has_lane(consumer) {
         return None;
     }
-    match consumer.best()?.consumer.hold(cx.names.world().now(), DeliveryKind::First)? {
-        Hold::Paused(_) => note(&["paused"], Token::Deliver),
-        Hold::MaxAckPending(limit) => {
-            let long = format!("at its max_ack_pending of {}", grouped(limit));
-            note(&[&long, "max_ack_pending", "at limit"], Token::Deliver)
-        }
-        Hold::FlowControl => {
-            note(&["held by flow control", "flow control", "held"], Token::Deliver)
-        }
-        Hold::Pacing(_) => note(&["keeps its pace", "paced"], Token::Muted),
-        Hold::NoSubscriber => note(&["no subscriber", "no app"], Token::Deliver),
-        Hold::Standby => note(&["pulls on standby", "standby"], Token::Muted),
-        Hold::NoPull => None,
-    }
+    let held = consumer.best()?.consumer.hold(cx.names.world().now(), DeliveryKind::First)?;
+    let tone = match held {
+        Hold::NoPull => return None,
+        Hold::Pacing(_) | Hold::Standby => Token::Muted,
+        _ => Token::Deliver,
+    };
+    note(&hold::labels(held), tone)
 }
 
 /// Returns the note on the open work of a consumer, if it has any.

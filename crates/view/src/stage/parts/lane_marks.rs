@@ -93,7 +93,7 @@ impl MarkPainter<'_> {
         }
         let (texts, tone): (&[&str], Token) = match (is_hopeless, is_last_delivery) {
             (true, false) => (&["again in", ""], Token::Deliver),
-            (true, true) => (&["gives up in", ""], Token::Deliver),
+            (true, true) => (&["ends in", ""], Token::Deliver),
             (false, _) => (&["ack due in", "due in", ""], Token::Text),
         };
         let longest_time = if end.since(wait.since) <= SHORT_WAIT { " 99 s" } else { " 99 min" };

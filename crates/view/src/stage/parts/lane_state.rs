@@ -3,6 +3,7 @@
 
 use std::ops::RangeInclusive;
 
+use windtunnel_diagnosis::status::is_done_late;
 use windtunnel_engine::jetstream::consumer::{Consumer, PendingView};
 use windtunnel_engine::jetstream::store::MessageStore;
 use windtunnel_engine::kernel::Time;
@@ -128,6 +129,11 @@ impl<'a> LaneState<'a> {
             MessageStatus::Waiting(_) => MarkState::Undelivered,
             MessageStatus::AckPending { wait, .. } => self.pending_state(wait),
             _ if is_done_twice() => MarkState::DoneTwice,
+            MessageStatus::GivenUp | MessageStatus::Done
+                if is_done_late(self.world, &self.stream, self.view, message) =>
+            {
+                MarkState::Done
+            }
             MessageStatus::GivenUp => MarkState::GivenUp,
             MessageStatus::Acknowledged(ack) => answered_state(ack),
             MessageStatus::Delivered => MarkState::Delivered,
@@ -202,6 +208,10 @@ impl<'a> LaneState<'a> {
                 add(MarkState::Delivered, 1);
             } else if let Some(ack) = deliveries.end {
                 add(answered_state(ack), 1);
+            } else if deliveries.given_up_at.is_some()
+                && self.message(id.seq).is_some_and(|it| it.state == MarkState::Done)
+            {
+                add(MarkState::Done, 1);
             }
         }
     }

@@ -38,7 +38,6 @@ pub mod motion;
 mod object_rows;
 mod packet_path;
 mod places;
-mod removal_words;
 mod replica_rows;
 mod sequences;
 mod server_roles;

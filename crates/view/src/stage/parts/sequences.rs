@@ -4,6 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 
+use windtunnel_diagnosis::cause::removal;
 use windtunnel_engine::kernel::{ProcId, Time};
 use windtunnel_engine::nats::Message;
 use windtunnel_engine::nats::api::Retention;
@@ -11,12 +12,12 @@ use windtunnel_engine::world::results::{Count, StreamHarm};
 use windtunnel_engine::world::{MessageStatus, Replica, StreamReader, StreamView};
 
 use super::bucket_rows::Contents;
+use super::cell_notes;
 use super::cell_text::{CellWords, describe, describe_plainly, payload};
 use super::consumer_words::consumers_in_use;
 use super::context::{StageContext, stream_key};
 use super::harm::Tally;
 use super::stream_health::rivals;
-use super::{cell_notes, removal_words};
 use crate::query::flow::{Flow, FlowState};
 use crate::query::stream_content::{self, StoredMessage, Stream, last_seq};
 
@@ -359,8 +360,7 @@ impl<'a> Sequences<'a> {
                 // Streams are compared for their rules, so the reason matters more than the payload.
                 if self.is_compared
                     && self.harm_at(seq) == Some(Count::RemovedUnread)
-                    && let Some(reason) =
-                        removal_words::reason(cx.names.world(), &stream_key(owner), seq)
+                    && let Some(reason) = self.removal_label(seq)
                 {
                     return Some(CellWords {
                         note: Some(reason),
@@ -397,13 +397,26 @@ impl<'a> Sequences<'a> {
         {
             return None;
         }
-        let reason = removal_words::reason(self.cx.names.world(), &stream_key(self.owner), seq)?;
+        let reason = self.removal_label(seq)?;
         Some(CellWords {
             number: format!("#{seq} removed"),
             note: Some(reason),
             is_outline: true,
             ..CellWords::default()
         })
+    }
+
+    /// Returns why the stream removed a message; none if that is not recorded.
+    fn removal_label(&self, seq: u64) -> Option<String> {
+        let world = self.cx.names.world();
+        let stream = stream_key(self.owner);
+        let (id, tracked) = world.tracked_at(&stream, seq, Time::MAX)?;
+        let removed = tracked.placement(&stream, id)?.removal.as_deref()?;
+        // An earlier stream of the same name may have used this sequence.
+        if removed.moment.at < world.stream_log(&stream)?.created {
+            return None;
+        }
+        Some(removal::label(removed.cause).to_owned())
     }
 
     /// Returns the words for a log entry, which gets its sequence only when it is stored.

@@ -1,5 +1,6 @@
 //! The meaning of messages for the users of a bucket or an object store.
 
+use windtunnel_diagnosis::cause::refusal;
 use windtunnel_engine::client::Dialect;
 use windtunnel_engine::client::kv::Operation;
 use windtunnel_engine::client::object::ObjectInfo;
@@ -135,9 +136,8 @@ pub(super) fn delivered(message: &Message, seq: u64) -> Option<String> {
     })
 }
 
-/// Adds the reason why an update was rejected: "racer-b is too late. It wants to update revision 3 of
-/// config/leader, but …". Returns the unchanged sentence as `Err` if the message was rejected for another
-/// reason.
+/// Adds the reason why a conditional write failed. Returns the unchanged sentence as `Err` if the message
+/// was rejected for another reason.
 pub(super) fn lost(
     past: Past<'_>,
     out: CaptionBuilder,
@@ -146,22 +146,9 @@ pub(super) fn lost(
     let Some(loss) = Loss::from_event(past, event) else { return Err(out) };
     let name =
         SubjectKind::parse(&loss.subject).map_or_else(|| loss.subject.clone(), |kind| kind.text());
-    let expects_future_revision = loss.found.is_some_and(|found| found < loss.expected);
-    let why = if expects_future_revision {
-        " expects a revision that does not exist"
-    } else {
-        " is too late"
-    };
-    let out = out.fault().process(past, loss.by).text(why).text(". It wants to ");
-    let out = match loss.expected {
-        0 => out.text("create ").code(&name).text(", but "),
-        expected => {
-            out.text("update revision ").text(&format!("{expected} of ")).code(&name).text(", but ")
-        }
-    };
+    let out = out.fault().process(past, loss.by).text(" cannot write ").code(&name);
     Ok(match loss.found {
-        Some(0) => out.text("the key no longer exists"),
-        Some(found) => out.text(&format!("the key is at revision {found}")),
-        None => out.text("another write of the key is on its way"),
+        Some(found) => out.text(": the key ").text(&refusal::wrong_revision(loss.expected, found)),
+        None => out.text(": another write to the key is in progress"),
     })
 }

@@ -2,6 +2,8 @@
 
 use std::sync::Arc;
 
+use windtunnel_diagnosis::cause::hold;
+use windtunnel_engine::jetstream::consumer::Hold;
 use windtunnel_engine::kernel::{EventId, ProcId, Span};
 use windtunnel_engine::server::{ConsumerNote, Delivery, Redelivery};
 use windtunnel_engine::world::results::{Circumstance, Past};
@@ -130,7 +132,8 @@ pub(super) fn note(
             about.client(out, reply).text(", which no longer waits for messages")
         }
         ConsumerNote::Stalled { pending } => about.name(out.text("Consumer ")).text(&format!(
-            " delivers nothing new: {} ack pending, and max_ack_pending allows no more",
+            " is {}, with {} awaiting an ack",
+            hold::labels(Hold::MaxAckPending(*pending))[0],
             count(*pending, "message")
         )),
     }

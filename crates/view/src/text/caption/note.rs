@@ -1,9 +1,11 @@
 //! Sentences for the notes of servers.
 
+use windtunnel_diagnosis::Tense;
+use windtunnel_diagnosis::cause::removal;
 use windtunnel_engine::kernel::{EventKind, ProcId};
-use windtunnel_engine::server::{self, Frame, GatewayOp, LeafOp, Removal, RouteOp};
+use windtunnel_engine::server::{self, Frame, GatewayOp, LeafOp, Removal, RemovedMessage, RouteOp};
 use windtunnel_engine::world::Event;
-use windtunnel_engine::world::results::{Circumstance, Past};
+use windtunnel_engine::world::results::{Circumstance, Past, RemovalCause};
 
 use super::{HopEvents, bucket};
 use crate::base::format::count;
@@ -168,9 +170,8 @@ pub(super) fn server(step: HopEvents<'_>, event: &Event, note: &server::Note) ->
         }
         Note::Unwanted { stream, seq, .. } => {
             let out = stream_name(out.class(Class::Ack), past, me, stream);
-            out.text(&format!(
-                " has no consumer for the message, so it does not store it. Sequence {seq} stays empty"
-            ))
+            let why = removal::reason(RemovalCause::Unwanted, 1, Tense::Present);
+            out.text(&format!(" drops the message {why}. Sequence {seq} stays empty"))
         }
         Note::Consumer { stream, consumer, what } => {
             let about = super::consumer::ConsumerContext { past, event: event.id, me, stream, consumer };
@@ -188,17 +189,13 @@ pub(super) fn server(step: HopEvents<'_>, event: &Event, note: &server::Note) ->
             let out = stream_name(out.fault(), past, me, stream).text(" rejects the message: ");
             out.code(&error.description).text(&format!(" (error {})", error.err_code))
         }
-        Note::Removed { stream, count: n, reason, .. } => {
+        Note::Removed { stream, count: n, reason, messages, .. } => {
             let out = out.process(past, me).text(&format!(" removes {} from ", count(*n, "message")));
-            let (are, them) = if *n == 1 { ("it is", "it") } else { ("they are", "them") };
-            stream_name(out, past, me, stream).text(&match reason {
-                Removal::Limit => ": a limit is reached".to_owned(),
-                Removal::Age => format!(": {are} too old"),
-                Removal::Deleted => format!(": a client deleted {them}"),
-                Removal::Purged => ": a client purged the stream".to_owned(),
-                Removal::Rollup => format!(": a rollup replaces {them}"),
-                Removal::Consumed => format!(": {are} no longer needed by any consumer"),
-            })
+            let out = stream_name(out, past, me, stream);
+            match shared_cause(*reason, messages) {
+                Some(cause) => out.text(" ").text_with_code(&removal::reason(cause, *n, Tense::Present)),
+                None => out,
+            }
         }
         Note::NoResponders { subject } => out
             .class(Class::ControlReply)
@@ -250,6 +247,20 @@ pub(super) fn server(step: HopEvents<'_>, event: &Event, note: &server::Note) ->
         }
     }
     .build()
+}
+
+/// Returns the cause that a note gives for all its removals; none if they differ. A note does not name the
+/// retention policy, so every consumed message counts as unneeded.
+pub(super) fn shared_cause(reason: Removal, messages: &[RemovedMessage]) -> Option<RemovalCause> {
+    let mut causes = messages.iter().map(|message| match reason {
+        Removal::Limit | Removal::Age => message.limit.map(RemovalCause::Limit),
+        Removal::Rollup => message.replacement.map(RemovalCause::Replaced),
+        Removal::Deleted => Some(RemovalCause::Deleted),
+        Removal::Purged => Some(RemovalCause::Purged),
+        Removal::Consumed => Some(RemovalCause::Unneeded),
+    });
+    let first = causes.next()?;
+    if causes.all(|cause| cause == first) { first } else { None }
 }
 
 /// Returns whether the last leader of a group gave up its leadership before an event, and did not just fall

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use windtunnel_engine::client::Call;
+use windtunnel_engine::jetstream::consumer::Hold;
 use windtunnel_engine::jetstream::sourcing::Kind;
 use windtunnel_engine::kernel::{EventKind, Span};
 use windtunnel_engine::nats::Delivery;
@@ -128,20 +129,9 @@ pub(super) fn consumer<'a>(
                 tell!(Topic::PullWaits, "{} asks for {}, and has to wait", Word::Who(by), what)
             }
         }
-        ConsumerNote::Stalled { pending: 1 } => {
-            tell!(
-                Topic::MaxAckPending,
-                "One delivery waits for an ack. That is the limit, so {} sends no more",
-                of
-            )
-        }
-        ConsumerNote::Stalled { pending } => {
-            tell!(
-                Topic::MaxAckPending,
-                "{} deliveries wait for an ack. That is the limit, so {} sends no more",
-                Word::Spelled(*pending),
-                of
-            )
+        ConsumerNote::Stalled { .. } => {
+            let hold = Hold::MaxAckPending(view?.config()?.max_ack_pending.unsigned_abs());
+            tell!(Topic::MaxAckPending, "The consumer {} {}", name, Word::WhyHeld(hold))
         }
         ConsumerNote::Created => {
             // A consumer without a durable name belongs to a reader, and is no story.
@@ -367,11 +357,11 @@ pub(super) fn sourcing<'a>(
         SourcingNote::NotAccepted { seq, error } => {
             tell!(
                 Topic::NotCopied,
-                "{} cannot store message {} of {}: {}",
+                "{} rejects message {} from {}: {}",
                 name,
                 Word::Number(*seq),
                 from,
-                Word::Code(&error.description)
+                Word::WhyRejected(error)
             )
         }
         SourcingNote::NoAnswer | SourcingNote::Stalled => {

@@ -4,9 +4,8 @@ use std::sync::Arc;
 
 use windtunnel_diagnosis::is_watched;
 use windtunnel_engine::client::Call;
-use windtunnel_engine::jetstream::store::StoredId;
-use windtunnel_engine::kernel::{ProcId, Time};
-use windtunnel_engine::nats::api::{Limit, Retention};
+use windtunnel_engine::kernel::ProcId;
+use windtunnel_engine::nats::api::Retention;
 use windtunnel_engine::server::{Note, Removal, RemovedMessage};
 use windtunnel_engine::world::StreamView;
 use windtunnel_engine::world::bucket::{BucketKind, SubjectKind};
@@ -18,208 +17,149 @@ use super::template::{Template, tell};
 use super::words::Word;
 use super::{Context, Topic};
 use crate::query::stream_content::is_tombstone;
+use crate::text::caption::note::shared_cause;
 
-/// Returns the story of the removal of `count` messages, beginning with `first`.
+/// Returns the story of the removal of `count` messages.
 pub(super) fn removed<'a>(
     cx: &Context<'a>,
     stream: &'a Arc<str>,
     count: u64,
     reason: Removal,
-    first: RemovedMessage,
+    messages: &[RemovedMessage],
 ) -> Option<Template<'a>> {
-    let RemovedMessage { id: StoredId { seq, .. }, limit, .. } = first;
+    let first = messages.first()?;
+    let seq = first.id.seq;
     let view = cx.view(stream)?;
-    let stream_key = view.key();
-    // The message is gone from the stream, so ask the results for the latest one with this sequence.
-    let tracked = cx.names().world().tracked_at(&stream_key, seq, Time::MAX);
-    let placement = tracked.and_then(|(id, tracked)| tracked.placement(&stream_key, id));
+    let tracked = cx.names().world().tracked_as(&view.key(), first.id);
+    let placement = tracked.and_then(|it| it.placement(&view.key(), first.id));
     let subject = placement.map_or_else(|| cx.subject(stream, seq), |it| &it.subject);
-    let config = view.config()?;
     let name = cx.stream(stream);
-    let key = Word::Name(subject);
     // "order 3", or "four messages": several may differ in subject, and an empty one gives the plain noun.
     let what = if count == 1 { Word::Item(subject, seq) } else { Word::Some("", count) };
-    let subject_kind = SubjectKind::parse(subject);
-    // The message stored in the same step.
+    let cause = match placement.and_then(|it| it.removal.as_deref()) {
+        Some(recorded) if reason == Removal::Consumed => Some(recorded.cause),
+        _ => shared_cause(reason, messages),
+    };
     let just_stored = cx.step.server_note(|note| match note {
         Note::Stored { subject, .. } => Some(&**subject),
         _ => None,
     });
-    let removal_by_limit =
-        |note: &Note| matches!(note, Note::Removed { reason: Removal::Limit, .. }).then_some(());
-    match (reason, subject_kind) {
-        (Removal::Age, _)
-            if matches!(BucketKind::from_stream_name(stream), Some(BucketKind::Bucket(_))) =>
-        {
-            let watcher_gets_no_marker =
-                config.delete_marker_ttl().is_none() && is_watched(cx.names().world(), &view);
-            let (Limit::Age(ttl) | Limit::Ttl(ttl)) = limit? else { return None };
-            let ttl = Word::Wait(ttl);
-            let is_marker =
-                first.is_marker || cx.message(stream, seq).is_some_and(|it| is_tombstone(it));
-            let newest = view.best()?.stream.store().last_of(subject).map(|it| it.seq);
-            match count {
-                // The key lives on in its newest revision.
-                1 if newest.is_some_and(|newest| newest > seq) => None,
-                1 if is_marker => {
-                    tell!(Topic::MarkerRemoved, "The marker of {} is removed after {}", key, ttl)
-                }
-                1 if newest.is_some() => tell!(
-                    Topic::KeyExpires,
-                    "The newest value of {} expires after {}, so an older revision is current again",
-                    key,
-                    ttl
-                ),
-                1 if watcher_gets_no_marker => tell!(
-                    Topic::KeyExpires,
-                    "{} has not been written for {}, so it expires. This bucket stores no marker, so \
-                     watchers are not notified",
-                    key,
-                    ttl
-                ),
-                1 => tell!(
-                    Topic::KeyExpires,
-                    "{} has not been written for {}, so it expires",
-                    key,
-                    ttl
-                ),
-                _ if watcher_gets_no_marker => tell!(
-                    Topic::KeyExpires,
-                    "{} revisions of {} expire. This bucket stores no marker, so watchers are not notified",
-                    Word::Spelled(count),
-                    name
-                ),
-                _ => {
-                    tell!(
-                        Topic::KeyExpires,
-                        "{} revisions of {} expire",
-                        Word::Spelled(count),
-                        name
-                    )
-                }
-            }
+    let is_bucket = matches!(BucketKind::from_stream_name(stream), Some(BucketKind::Bucket(_)));
+    let topic = match (reason, SubjectKind::parse(subject)) {
+        (Removal::Age, _) if is_bucket && count == 1 => {
+            return expired_key(cx, stream, subject, first);
         }
-        (Removal::Age, _) => {
-            tell!(Topic::TooOld, "{} deletes {} because of its age limit", name, what)
+        (Removal::Age, _) if is_bucket => Topic::KeyExpires,
+        (Removal::Age, _) => Topic::TooOld,
+        (Removal::Rollup, Some(SubjectKind::Key { .. })) => {
+            let key = Word::Name(just_stored?);
+            if just_stored == Some(subject) {
+                return tell!(Topic::KeyPurged, "Purging {} removes its earlier revisions", key);
+            }
+            return tell!(
+                Topic::PurgeHitsOthers,
+                "Purging {} also matches other keys and removes {}",
+                key,
+                what
+            );
         }
-        (Removal::Rollup, Some(SubjectKind::Key { .. })) => match just_stored? {
-            // With a full history, the marker pushes out one more revision than this note counts.
-            purged if purged == subject && cx.step.server_note(removal_by_limit).is_some() => {
-                tell!(
-                    Topic::KeyPurged,
-                    "{} is purged, which deletes all its earlier revisions",
-                    key
-                )
-            }
-            purged if purged == subject => {
-                tell!(Topic::KeyPurged, "{} is purged, which deletes {}", key, what)
-            }
-            purged => {
-                tell!(
-                    Topic::PurgeHitsOthers,
-                    "The purge of {} matches other keys as well, and deletes {}",
-                    Word::Name(purged),
-                    what
-                )
-            }
-        },
+        (Removal::Rollup, _) => return None,
         // Not worth a story: every change removes the old value of a key, or an object's old description.
-        (Removal::Limit, _)
-            if just_stored.is_some_and(|just_stored| SubjectKind::parse(just_stored).is_some()) =>
-        {
-            None
-        }
-        (Removal::Rollup, _) => None,
-        (Removal::Limit, _) if let Some(Limit::MessagesPerSubject(max_per_subject)) = limit => {
-            match max_per_subject {
-                1 => tell!(
-                    Topic::RemovedByLimit,
-                    "{} keeps only the newest message of {}, so it deletes {}",
-                    name,
-                    Word::Code(subject),
-                    what
-                ),
-                _ => tell!(
-                    Topic::RemovedByLimit,
-                    "{} keeps only the newest messages of {}, so it deletes {}",
-                    name,
-                    Word::Code(subject),
-                    what
-                ),
-            }
-        }
+        (Removal::Limit, _) if just_stored.and_then(SubjectKind::parse).is_some() => return None,
         (Removal::Limit, _)
             if count == 1
                 && let Some(consumer) = unread_by(placement) =>
         {
-            tell!(
+            let why = Word::WhyRemoved(cause?, count);
+            return tell!(
                 Topic::RemovedUnread,
-                "{} is full, so it deletes {}, which the consumer {} has not delivered",
+                "{} removes {} {}, so {} misses \
+    it",
                 name,
                 what,
+                why,
                 Word::Code(consumer)
-            )
+            );
         }
-        (Removal::Limit, _) => {
-            tell!(Topic::RemovedByLimit, "{} is full, so it deletes {}, the oldest", name, what)
-        }
-        (Removal::Consumed, _) if let Some(app) = foreign_acker(cx, &view, placement) => tell!(
-            Topic::ForeignAck,
-            "{} deletes {} by mistake: the ack from {} was meant for another region",
-            name,
-            what,
-            Word::Who(app)
-        ),
-        (Removal::Consumed, _) if is_abandoned(placement) => tell!(
-            Topic::NoInterestLeft,
-            "{} deletes {}, which only the deleted consumer still needed",
-            name,
-            what
-        ),
-        (Removal::Consumed, _) if config.retention == Retention::Interest => {
-            let it = Word::Said(if count == 1 { "it" } else { "them" });
-            tell!(
-                Topic::NoInterestLeft,
-                "No consumer needs {} any longer, so {} deletes {}",
-                what,
+        (Removal::Limit, _) => Topic::RemovedByLimit,
+        (Removal::Consumed, _) if let Some(app) = foreign_acker(cx, &view, placement) => {
+            return tell!(
+                Topic::ForeignAck,
+                "{} removes {} by mistake: the ack from {} was meant for another region",
                 name,
-                it
-            )
+                what,
+                Word::Who(app)
+            );
         }
+        (Removal::Consumed, _) if cause != Some(RemovalCause::Dequeued) => Topic::NoInterestLeft,
         // That a finished task leaves its queue needs no explanation.
-        (Removal::Consumed, _) if Noun::from_subject(subject) != Noun::Task => tell!(
-            Topic::Dequeued,
-            "{} deletes {}, because its consumer is done with {}",
-            name,
-            what,
-            Word::Said(if count == 1 { "it" } else { "them" })
-        ),
-        (Removal::Consumed, _) => tell!(Topic::Consumed, "{} deletes {}", name, what),
+        (Removal::Consumed, _) if Noun::from_subject(subject) == Noun::Task => {
+            return tell!(Topic::Consumed, "{} removes {}", name, what);
+        }
+        (Removal::Consumed, _) => Topic::Dequeued,
         (Removal::Purged, Some(SubjectKind::Chunk { .. })) => {
-            let app_call = AppCall::from_cause(cx)?.outermost();
-            let Call::Object(object) = &*app_call.op.call else { return None };
-            let object = Word::Code(&object.name);
-            if app_call.has_uploaded_to(subject) {
-                return tell!(
-                    Topic::ChunksRemoved,
-                    "{} deletes the chunks of this failed upload of {}",
-                    name,
-                    object
-                );
-            }
-            tell!(Topic::ChunksRemoved, "{} deletes the old chunks of {}", name, object)
+            return purged_chunks(cx, name, subject);
         }
-        (Removal::Deleted | Removal::Purged, _) => {
-            let verb = Word::Said(if count == 1 { "is" } else { "are" });
-            tell!(Topic::MessageDeleted, "{} {} deleted from {}", what, verb, name)
-        }
+        (Removal::Deleted | Removal::Purged, _) => Topic::MessageDeleted,
+    };
+    match cause {
+        Some(cause) => tell!(topic, "{} removes {} {}", name, what, Word::WhyRemoved(cause, count)),
+        None => tell!(topic, "{} removes {}", name, what),
     }
 }
 
-/// Returns whether a message was removed because a consumer was deleted.
-fn is_abandoned(placement: Option<&Placement>) -> bool {
-    let removal = placement.and_then(|it| it.removal.as_deref());
-    removal.is_some_and(|it| matches!(it.cause, RemovalCause::Abandoned))
+/// Returns the story of a single revision that expires.
+fn expired_key<'a>(
+    cx: &Context<'a>,
+    stream: &'a Arc<str>,
+    subject: &'a str,
+    message: &RemovedMessage,
+) -> Option<Template<'a>> {
+    let view = cx.view(stream)?;
+    let seq = message.id.seq;
+    let key = Word::Name(subject);
+    let why = Word::WhyRemoved(RemovalCause::Limit(message.limit?), 1);
+    let newest = view.best()?.stream.store().last_of(subject);
+    // The key lives on in its newest revision.
+    if newest.is_some_and(|it| it.seq > seq) {
+        return None;
+    }
+    if message.is_marker || cx.message(stream, seq).is_some_and(|it| is_tombstone(it)) {
+        return tell!(Topic::MarkerRemoved, "The marker for {} is removed {}", key, why);
+    }
+    if newest.is_some() {
+        return tell!(
+            Topic::KeyExpires,
+            "The latest value of {} expires {}. An older revision is current again",
+            key,
+            why
+        );
+    }
+    if view.config()?.delete_marker_ttl().is_none() && is_watched(cx.names().world(), &view) {
+        return tell!(
+            Topic::KeyExpires,
+            "The key {} expires {}. Without a marker, watchers are not notified",
+            key,
+            why
+        );
+    }
+    tell!(Topic::KeyExpires, "The key {} expires {}", key, why)
+}
+
+/// Returns the story of the chunks that a put or a delete purges from an object store.
+fn purged_chunks<'a>(cx: &Context<'a>, store: Word<'a>, subject: &str) -> Option<Template<'a>> {
+    let app_call = AppCall::from_cause(cx)?.outermost();
+    let Call::Object(object) = &*app_call.op.call else { return None };
+    let object = Word::Code(&object.name);
+    if app_call.has_uploaded_to(subject) {
+        return tell!(
+            Topic::ChunksRemoved,
+            "{} removes the chunks left by the failed upload of {}",
+            store,
+            object
+        );
+    }
+    tell!(Topic::ChunksRemoved, "{} removes the old chunks of {}", store, object)
 }
 
 /// Returns a consumer that had yet to deliver a message, if its removal is harm.

@@ -8,6 +8,7 @@ use windtunnel_engine::jetstream::raft;
 use windtunnel_engine::kernel::{EventKind, ProcId, Time};
 use windtunnel_engine::server::{META, Note};
 use windtunnel_engine::world::bucket::{Revision, SubjectKind};
+use windtunnel_engine::world::results::RemovalCause;
 
 use super::call::{AppCall, Prospect, is_routine};
 use super::election::{election_story, stream_of};
@@ -143,8 +144,9 @@ pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'
         Note::Unwanted { stream, .. } => {
             tell!(
                 Topic::NotKept,
-                "No consumer wants the message, so {} does not keep it",
-                cx.stream(stream)
+                "{} drops the message {}",
+                cx.stream(stream),
+                Word::WhyRemoved(RemovalCause::Unwanted, 1)
             )
         }
         Note::Rejected { stream, error } => match Loss::from_event(cx.step.past, cx.event) {
@@ -154,12 +156,12 @@ pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'
                     Topic::Rejected,
                     "{} rejects the message: {}",
                     cx.stream(stream),
-                    Word::Code(&error.description)
+                    Word::WhyRejected(error)
                 )
             }
         },
         Note::Removed { stream, count, reason, messages, .. } if is_at_leader(cx, stream) => {
-            removed(cx, stream, *count, *reason, *messages.first()?)
+            removed(cx, stream, *count, *reason, messages)
         }
         _ => None,
     }
@@ -275,69 +277,40 @@ fn writer(cx: &Context<'_>, stream: &str, seq: u64) -> Option<ProcId> {
 /// Returns the story of an update that was rejected because another client changed the key first.
 fn rejected_update<'a>(cx: &Context<'a>, stream: &str, loss: &Loss) -> Option<Template<'a>> {
     let loser = Word::Who(loss.by);
-    let found = loss.found.unwrap_or(0);
     // The subject is taken from the trace, not from `loss`, because the word must borrow from the world.
     let key = Word::Name(rejected_subject(cx)?);
-    let [actual, expected] = [Word::Number(found), Word::Number(loss.expected)];
+    let topic = if loss.expected == 0 { Topic::CreateTooLate } else { Topic::UpdateTooLate };
+    let Some(found) = loss.found else {
+        return tell!(
+            topic,
+            "{}'s write is rejected: another write to {} is in \
+    progress",
+            loser,
+            key
+        );
+    };
     if loss.expected == 0 && cx.message(stream, found).is_some_and(|it| is_tombstone(it)) {
         return tell!(
             Topic::CreateFindsMarker,
             "{} has no value, but it has a marker at revision {}. A create must expect that revision",
             key,
-            actual
+            Word::Number(found)
         );
     }
     // Nobody was first if the update expects a revision that the key has not reached.
     let winner = if found > loss.expected { writer(cx, stream, found) } else { None };
-    match (winner, loss.expected) {
-        (winner, 0) if winner.is_none_or(|winner| winner == loss.by) => {
-            tell!(
-                Topic::CreateTooLate,
-                "The key {} already exists, so {} cannot create it",
-                key,
-                loser
-            )
-        }
-        (Some(winner), 0) => {
-            tell!(
-                Topic::CreateTooLate,
-                "{} created the key {} first, so {} is too late",
-                Word::Who(winner),
-                key,
-                loser
-            )
-        }
-        (Some(winner), _) if winner == loss.by => {
-            tell!(
-                Topic::UpdateTooLate,
-                "{} changed {} already. The update expected revision {} but found {}, so it is rejected",
-                loser,
-                key,
-                expected,
-                actual
-            )
-        }
-        (Some(winner), _) => {
-            tell!(
-                Topic::UpdateTooLate,
-                "{} changed the key {} first. It is at revision {} now, so {}'s update of revision \
-                 {} is rejected",
-                Word::Who(winner),
-                key,
-                actual,
-                loser,
-                expected
-            )
-        }
-        (None, _) => {
-            tell!(
-                Topic::UpdateTooLate,
-                "{} is not at revision {}, so {}'s update is rejected",
-                key,
-                expected,
-                loser
-            )
-        }
+    let why = Word::WrongRevision { expected: loss.expected, actual: found };
+    match winner {
+        Some(winner) if winner != loss.by => tell!(
+            topic,
+            "{} wrote {} first, so {}'s write is rejected: the key \
+    {}",
+            Word::Who(winner),
+            key,
+            loser,
+            why
+        ),
+        _ => tell!(topic, "{}'s write is rejected: the key {} {}", loser, key, why),
     }
 }
 

@@ -5,13 +5,17 @@ use std::fmt::Display;
 use std::sync::Arc;
 
 use windtunnel_console::capitalized;
+use windtunnel_diagnosis::Tense;
+use windtunnel_diagnosis::cause::{hold, refusal, removal};
 use windtunnel_engine::client::Task;
 use windtunnel_engine::client::object::ObjectInfo;
+use windtunnel_engine::jetstream::consumer::Hold;
 use windtunnel_engine::kernel::{EventKind, LinkSpec, ProcId, Span};
 use windtunnel_engine::nats::Message;
-use windtunnel_engine::nats::api::StreamConfig;
+use windtunnel_engine::nats::api::{ApiError, StreamConfig};
 use windtunnel_engine::world::ClusterId;
 use windtunnel_engine::world::bucket::{BucketKind, SubjectKind};
+use windtunnel_engine::world::results::RemovalCause;
 
 use super::Context;
 use super::nouns::{Noun, noun, numbered};
@@ -58,6 +62,14 @@ pub(super) enum Word<'a> {
     Name(&'a str),
     /// The names of an object's headers and metadata, and whether it has a description.
     Metadata(&'a ObjectInfo),
+    /// The reason for removing this many messages: "in a purge".
+    WhyRemoved(RemovalCause, u64),
+    /// The reason for rejecting a message, after a colon.
+    WhyRejected(&'a ApiError),
+    /// The reason for rejecting a write, after its key: "was at revision 3, not 2".
+    WrongRevision { expected: u64, actual: u64 },
+    /// The reason for holding back deliveries, after the consumer: "is paused".
+    WhyHeld(Hold),
     /// Plain words, which are inserted as they are.
     Said(&'a str),
     /// "3"
@@ -162,6 +174,12 @@ impl Word<'_> {
                     &described.map(|_| "a description".to_owned()).chain(names).collect::<Vec<_>>(),
                 )
             }
+            Self::WhyRemoved(cause, count) => {
+                return out.text_with_code(&removal::reason(*cause, *count, Tense::Present));
+            }
+            Self::WhyRejected(error) => return out.text_with_code(&refusal::reason(error)),
+            Self::WrongRevision { expected, actual } => refusal::wrong_revision(*expected, *actual),
+            Self::WhyHeld(held) => return out.text_with_code(&hold::reason(*held, Tense::Present)),
             Self::Said(text) => (*text).to_owned(),
             Self::Number(number) => number.to_string(),
             Self::Spelled(number) => spelled(*number),
