@@ -40,8 +40,8 @@ pub(crate) fn AppSettings() -> impl IntoView {
                         })
                         .collect_view();
                     view! {
-                        <section class="settings" translate="no" data-testid="settings" aria-label=format!("Settings \
-                            for {kind} {client}")>
+                        <section class="settings" translate="no" data-testid="settings"
+                            aria-label=format!("Settings for {kind} {client}")>
                             <h3 class="kick">"Settings"</h3>
                             {rows}
                         </section>

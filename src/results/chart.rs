@@ -24,7 +24,8 @@ pub(super) fn Charts(tab: Tab) -> impl IntoView {
         Memo::new(move |_| charts.read().first().map(Chart::fault_texts).unwrap_or_default());
     view! {
         <div class="results__charts">
-            <ol class="results__faults" aria-label="Faults shown in the charts" hidden=move || faults.read().is_empty()>
+            <ol class="results__faults" aria-label="Faults shown in the charts"
+                hidden=move || faults.read().is_empty()>
                 {move || faults.get().into_iter().map(|what| view! { <li>{what}</li> }).collect_view()}
             </ol>
             <For each=kinds key=|kind| kind.title children=slot/>

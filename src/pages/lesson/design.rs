@@ -64,7 +64,9 @@ pub(super) fn design(player: PlayerHandle, goal: GoalView) -> AnyView {
                 <button type="button" class="btn ghost" on:click=move |_| send(LessonCommand::ShowSolution)>
                     "Show a solution"
                 </button>
-                <small class="quiet">"If you skip or view the solution, the task is marked “with help”."</small>
+                <small class="quiet">
+                    "If you skip or view the solution, the task is marked “with help”."
+                </small>
             </div>
             {move || {
                 let text = hint.clone()?;

@@ -61,8 +61,8 @@ fn check_view(lesson: Arc<Lesson>) -> impl IntoView {
             <button type="button" class="btn" on:click=toggle>
                 {move || phrase(if percent.get().is_some() { "Stop" } else { "Check the tests" })}
             </button>
-            <progress max="100" value=move || percent.get() hidden=move || percent.get().is_none() aria-label="Test \
-                check"></progress>
+            <progress max="100" value=move || percent.get() hidden=move || percent.get().is_none()
+                aria-label="Test check"></progress>
             <div role="status" data-testid="test-check">
                 <ul>{replaced(move || outcomes.get().into_iter().map(row).collect_view())}</ul>
             </div>

@@ -16,6 +16,9 @@ pub(super) const CONSUMER: Command = Command {
     ..Command::new("consumer", "Work with consumers", &[])
 };
 
+/// The ack wait. `consumer next` has an unrelated flag with the same name.
+pub(crate) const ACK_WAIT: Flag =
+    Flag::new("wait", Kind::Duration, "The ack wait: how long a client has before a redelivery");
 const STREAM: Arg = Arg::new("stream", Kind::Stream, "The stream's name");
 const CONSUMER_NAME: Arg = Arg::new("consumer", Kind::Consumer, "The consumer's name");
 const JSON: Flag = Flag::new("json", Kind::Switch, "Print JSON").short('j');
@@ -28,7 +31,7 @@ const CONFIG: &[Flag] = &[
     Flag::new("description", Kind::Text, "A description"),
     Flag::new("filter", Kind::Subjects, "Only messages on these subjects, separated by commas")
         .many(),
-    Flag::new("wait", Kind::Duration, "The ack wait: how long a client has before a redelivery"),
+    ACK_WAIT,
     Flag::new(
         "max-deliver",
         Kind::Number,

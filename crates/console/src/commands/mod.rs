@@ -7,7 +7,7 @@
 mod account;
 mod app;
 mod bench;
-mod consumer;
+pub(crate) mod consumer;
 mod context;
 mod core;
 mod fault;

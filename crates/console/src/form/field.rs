@@ -1,5 +1,6 @@
 //! A field of a form: an argument, a flag, or a part of a flag's value.
 
+use crate::commands::consumer::ACK_WAIT;
 use crate::commands::{Flag, Kind};
 use crate::complete::known_values;
 use crate::echo::LineBuilder;
@@ -170,7 +171,9 @@ impl Field {
             FieldKind::Part { .. } => name.to_owned(),
             FieldKind::Region => "In which region?".to_owned(),
             _ => {
-                let words = name.split('-').map(|word| match word {
+                let words = setting_name(self.flag).split('-').map(|word| match word {
+                    "msg" => "message",
+                    "msgs" => "messages",
                     "ttl" => "TTL",
                     "js" => "JetStream",
                     "id" => "ID",
@@ -284,5 +287,20 @@ impl Field {
         {
             add(line, name, clearing_value);
         }
+    }
+}
+
+/// Returns the usual name of a flag's setting, which the CLI often abbreviates.
+fn setting_name(flag: Flag) -> &'static str {
+    match (flag.name, flag.kind) {
+        _ if flag == ACK_WAIT => "ack-wait",
+        ("ack", Kind::OneOf(_)) => "ack-policy",
+        ("deliver", Kind::Text) => "deliver-policy",
+        ("discard", _) => "discard-policy",
+        ("dupe-window", _) => "duplicate-window",
+        ("filter", Kind::Subjects) => "filter-subjects",
+        ("max-pending", _) => "max-ack-pending",
+        ("replay", _) => "replay-policy",
+        (name, _) => name,
     }
 }

@@ -217,3 +217,17 @@ fn the_subjects_of_a_new_stream_follow_its_name() {
     form.set(0, "JOBS".to_owned());
     assert_eq!(form.line(), "nats stream add JOBS --subjects 'other.>'");
 }
+
+#[test]
+fn fields_have_the_usual_names_of_their_settings() {
+    for (line, flag, label) in [
+        ("consumer edit S c --wait=?", "wait", "Ack wait"),
+        ("consumer next S c --wait=?", "wait", "Wait"),
+        ("consumer edit S c --max-pending=?", "max-pending", "Max ack pending"),
+        ("stream edit S --max-msgs=?", "max-msgs", "Max messages"),
+    ] {
+        let form = form(line, |_| None);
+        let field = form.fields.iter().find(|field| field.flag.name == flag).unwrap();
+        assert_eq!(field.label(), label, "{line}");
+    }
+}

@@ -1,6 +1,7 @@
-//! The rows that count messages by stream. Those with the label of a count of *Results* add up to that count.
+//! The rows that count messages by stream. Those with the label of a count of *Results* add up to that count,
+//! except that a message counts once for each copy that missed it.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use windtunnel_engine::nats::subject::matches;
 use windtunnel_engine::world::World;
@@ -16,7 +17,14 @@ use crate::what_if::settled::SettledRun;
 /// do those of a failover, which concerns two streams.
 pub(super) fn by_stream(run: &SettledRun, count: Count) -> Readings {
     let mut parts: Vec<(StreamKey, u64)> = Vec::new();
-    if Count::HARM.contains(&count) && count != Count::Lost {
+    if count == Count::Missed {
+        // The stage marks a miss at the origin, but the row names the stream that lacks the message.
+        for entry in run.results.entries(count) {
+            let copies: BTreeSet<_> =
+                entry.message.counted_misses().map(|miss| &miss.copy).collect();
+            parts.extend(copies.into_iter().map(|copy| (copy.clone(), 1)));
+        }
+    } else if Count::HARM.contains(&count) && count != Count::Lost {
         let harmed = run.world.harmed_streams();
         parts.extend(harmed.map(|(stream, harm)| (stream.clone(), harm.count(count))));
     } else if !Count::FAILOVER.contains(&count) {
