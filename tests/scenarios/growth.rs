@@ -259,7 +259,7 @@ fn an_impossible_growth_changes_nothing() {
         (region("eu", 1, Some(ClusterLink::leaf("eu", "x"))), "no cluster \"x\""),
         (server("c"), "1 to 5"),
         (deny, "no leaf link"),
-        (retire("n1"), "not dead"),
+        (retire("n1"), "not down"),
     ] {
         let text = cluster.refusal_of(growth);
         assert!(text.contains(why), "{text}");

@@ -135,7 +135,7 @@ fn a_partition_cuts_only_the_links_between_its_sides() {
     for (sides, expected) in [
         (vec![side(&["c/n1"])], "at least two sides"),
         (vec![side(&["c/n1"]), side(&["c"])], "c/n1 cannot be on two sides"),
-        (vec![side(&["c/n1"]), side(&["c/n9"])], "there are"),
+        (vec![side(&["c/n1"]), side(&["c/n9"])], "available:"),
     ] {
         let why = cluster.world.check(&Input::Fault(partition(&sides, false))).unwrap_err();
         assert!(why.to_string().contains(expected), "{why}");

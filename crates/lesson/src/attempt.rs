@@ -237,7 +237,7 @@ mod tests {
         for (line, said, is_dead_end) in [
             ("run nats pub order.new x", "No stream listens on order.new", false),
             ("run nats stream rm ORDERS -f", "The stream ORDERS was deleted", true),
-            ("fault remove shop", "The app shop is removed", true),
+            ("fault remove shop", "The app shop was removed", true),
             ("fault crash n3", "us-east/n3 is down", false),
             ("fault pause shop", "shop is paused", false),
         ] {

@@ -202,8 +202,8 @@ mod tests {
             let text = LESSON.replace("After.", &format!("```show\n{line}\n```\n\nAfter."));
             Lesson::parse("a.md", &text).err().map(|why| why.to_string()).unwrap_or_default()
         };
-        assert!(wrong("panel stage").contains("there are console, inspector, diagram, wire"));
-        assert!(wrong("event exploded").contains("there are stored"));
+        assert!(wrong("panel stage").contains("available: console, inspector, diagram, wire"));
+        assert!(wrong("event exploded").contains("available: stored"));
         assert!(
             wrong("event stored >= 2").contains("write event NAME WORDS, panel NAME or servers")
         );

@@ -314,7 +314,7 @@ mod tests {
     fn a_wrong_link_says_what_would_be_right() {
         let wrong = |text: &str| parse_inline(text, 9).unwrap_err();
         assert_eq!(wrong("[a](streams:x/y)").line, 9);
-        assert!(wrong("[a](streams:x/y)").what.contains("there are cluster, server, app, stream"));
+        assert!(wrong("[a](streams:x/y)").what.contains("available: cluster, server, app, stream"));
         assert!(wrong("[a](stream:x/y/z)").what.contains("write stream:CLUSTER/NAME"));
     }
 }

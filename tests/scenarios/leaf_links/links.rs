@@ -235,7 +235,7 @@ fn an_invalid_link_is_refused_with_its_reason() {
             |t| t.links[0].to = "nowhere".to_owned(),
             "there is no cluster \"nowhere\"; choose from hub",
         ),
-        (|t| t.links.push(ClusterLink::leaf("hub", "edge")), "connected already"),
+        (|t| t.links.push(ClusterLink::leaf("hub", "edge")), "already connected"),
         (|t| t.clusters[0].domain = None, "needs a JetStream domain of its own"),
         (|t| t.clusters[0].domain = Some("edge".to_owned()), "also the domain of another cluster"),
     ];

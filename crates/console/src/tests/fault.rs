@@ -145,7 +145,7 @@ fn the_leader_of_a_stream_is_found() {
     let output = console.assert_done("fault crash leader ORDERS");
     assert_eq!(output, format!("fault crash {first}"));
     assert_eq!(console.state(&first), Some(ProcState::Down));
-    console.assert_refused("fault pause leader NOPE", "there are us-east/ORDERS");
+    console.assert_refused("fault pause leader NOPE", "available: us-east/ORDERS");
     console.assert_refused(
         "fault pause leader mars/ORDERS",
         "no cluster called \"mars\"; available: us-east",
@@ -189,7 +189,7 @@ fn links_are_cut_healed_changed_and_listed() {
     assert!(output.contains("│ 84ms    │ 5ms    │ 10%  │ 1.0 KiB/s │"), "{output}");
     console.assert_refused("link us", "a link has two ends");
     console.assert_refused("link us eu", "--latency, --jitter, --loss or --bandwidth");
-    console.assert_refused("link us mars --latency 1ms", "there are");
+    console.assert_refused("link us mars --latency 1ms", "available:");
     console.assert_refused("link us eu --loss 100%", "a share below 100%");
     console.assert_refused("fault heal us", "heal A B, or heal all");
     console.assert_refused("fault cut us us", "to itself");
@@ -212,15 +212,17 @@ fn the_world_is_listed_and_given_as_json() {
 #[test]
 fn an_unknown_name_lists_the_existing_ones() {
     let mut console = TestConsole::new();
-    console.assert_refused("fault crash us-east/n9", "there are audit, checkout, cli, us-east/n1");
-    console.assert_refused("fault dark mars", "there are us-east");
+    console.assert_refused("fault crash us-east/n9", "available: audit, checkout, cli, us-east/n1");
+    console.assert_refused("fault dark mars", "available: us-east");
     console.assert_refused("fault stop checkout", "checkout is not a server");
     console.assert_refused("fault crash us-east/n1 ORDERS", "only leader takes a stream");
     console.assert_refused("fault clock us-east/n1 much", "a duration such as");
     console.assert_refused("fault clock checkout 1s", "checkout is not a server");
     console.assert_refused("fault clock us-east/n1 9d --behind", "can go back by");
-    console
-        .assert_refused("fault power-cut us-east/n9", "there are audit, checkout, cli, us-east/n1");
+    console.assert_refused(
+        "fault power-cut us-east/n9",
+        "available: audit, checkout, cli, us-east/n1",
+    );
     console.assert_refused("fault lose-ack us-east/n1", "us-east/n1 is not a client");
     console.assert_refused("fault win us-east/n1 NOPE", "no replicated stream \"NOPE\" in us-east");
     console.assert_refused(

@@ -80,7 +80,7 @@ fn a_context_selects_a_region_and_a_domain() {
     console.assert_output("nats context rm edge", &[]);
     let (printed, state) = console.types("nats context select edge");
     assert_eq!(state, CommandState::Failed);
-    assert!(printed.ends_with("there are eu-west, home, us-east"), "{printed}");
+    assert!(printed.ends_with("available: eu-west, home, us-east"), "{printed}");
     console.assert_output("nats context unselect", &[]);
     assert_eq!(console.session.client(), "cli");
 }

@@ -120,10 +120,10 @@ mod tests {
     fn an_invalid_placeholder_is_reported() {
         for (template, expected) in [
             ("{{Count", "without }}"),
-            ("{{Kount}}", "means nothing"),
+            ("{{Kount}}", "not a placeholder"),
             ("{{Random 9 1}}", "more than"),
-            ("{{Random a 1}}", "no number"),
-            ("{{Cycle}}", "means nothing"),
+            ("{{Random a 1}}", "not a number"),
+            ("{{Cycle}}", "not a placeholder"),
         ] {
             let error = example(template).expect_err(template);
             assert!(error.contains(expected), "{error}");

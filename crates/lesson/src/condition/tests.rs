@@ -211,10 +211,10 @@ fn a_missing_value_is_neither_less_nor_more() {
 #[test]
 fn wrong_conditions_say_what_would_be_right() {
     for (text, says) in [
-        ("streams us-east/X messages", "there are stream, message, consumer, server"),
+        ("streams us-east/X messages", "available: stream, message, consumer, server"),
         ("stream us-east/X", "write: stream CLUSTER/STREAM ATTRIBUTE"),
         ("stream a/b/X messages", "not have the form CLUSTER/STREAM"),
-        ("stream us-east/X message == 1", "there are exists, messages"),
+        ("stream us-east/X message == 1", "available: exists, messages"),
         ("stream us-east/X messages = 1", "write == for equality"),
         ("stream us-east/X messages == two", "is a number, not a text"),
         ("stream us-east/X leader > 3", "can only be == or !="),
@@ -222,7 +222,7 @@ fn wrong_conditions_say_what_would_be_right() {
         ("stream us-east/X messages ==", "nothing after the comparison"),
         ("message us-east/X second text", "a sequence number, first, last or *"),
         ("message us-east/X 1 text == a b", "needs quotes"),
-        ("event exploded", "there are stored"),
+        ("event exploded", "available: stored"),
         ("elapsed == 5", "is a duration, not a number"),
         ("stream us-east/X messages == 'a", "a quote is not closed"),
         ("", "a condition begins with"),

@@ -76,14 +76,14 @@ fn the_published_playgrounds_and_the_template_have_no_errors() {
 #[test]
 fn each_mistake_is_named_at_its_line() {
     for (block, line, words) in [
-        ("knob: Turn", 1, "there are button, field"),
+        ("knob: Turn", 1, "available: button, field"),
         ("do: nats rtt", 1, "belongs below a control"),
         ("button: Go", 1, "does nothing"),
         ("button: Go\nvalue: stream ORDERS messages", 2, "has no value line"),
         ("button go: Go\ndo: nats rtt", 1, "has no name"),
         ("field: Key", 1, "field NAME: LABEL"),
         ("field a: A\nfield a: B", 2, "another control has the name a"),
-        ("field a: A\nbutton: Go\ndo: nats pub x {b}", 3, "there are a"),
+        ("field a: A\nbutton: Go\ndo: nats pub x {b}", 3, "available: a"),
         ("button: Go\ndo: nats pubb x y", 2, "pub"),
         ("field a: A\nbutton: Go\ndo: nats {a} x", 3, "can only be an argument"),
         ("button: Go\ndo: nats pub x {stream ORDERS size}", 2, "stream attribute"),

@@ -147,18 +147,18 @@ mod tests {
     fn a_wrong_setting_says_what_would_be_right() {
         let wrong = |line: &str| behaviour(line).err().unwrap_or_default();
         assert!(wrong("w us-east worker colour=red").contains("it has running, stream"));
-        assert!(wrong("w us-east worker batch=0").contains("batch is 1 to"));
+        assert!(wrong("w us-east worker batch=0").contains("batch must be 1 to"));
         assert!(
             wrong("w us-east worker processing=soon")
                 .contains("processing: \"soon\" is not a duration")
         );
         assert!(wrong("c us-east config think=1s").contains("no setting \"think\""));
         assert!(wrong("c us-east config key=.a").contains("invalid key"));
-        assert!(wrong("w us-east waiter").contains("there are publisher, worker"));
+        assert!(wrong("w us-east waiter").contains("available: publisher, worker"));
         assert!(wrong("w us-east worker quick").contains("NAME=VALUE"));
         assert!(
             wrong("s us-east publisher subject=a rate=3")
-                .contains("there are subject, text, every")
+                .contains("available: subject, text, every")
         );
         assert!(wrong("s us-east publisher every=1s subject=a..b").contains("not a subject"));
     }

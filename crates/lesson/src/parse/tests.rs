@@ -207,7 +207,7 @@ fn errors_name_the_file_the_line_and_the_correction() {
     for (old, new, at, says) in [
         ("---\ntitle", "title", 1, "a lesson begins with ---"),
         ("title: A test\n", "", 1, "no title"),
-        ("title: A test", "tilte: A test", 2, "there are title, summary"),
+        ("title: A test", "tilte: A test", 2, "available: title, summary"),
         ("title: A test", "title: A test\ntitle: B", 3, "appears twice"),
         ("minutes: 2", "minutes: two", 5, "a number from 1 to 999"),
         ("seed: 7", "lang: German", 6, "a language tag such as de"),
@@ -217,8 +217,8 @@ fn errors_name_the_file_the_line_and_the_correction() {
         ("us-east: 1ms", "us-east: fast", 10, "84ms"),
         ("latency:\n", "links:\n  us-east: 4ms\nlatency:\n", 10, "LEAF HUB: 45ms"),
         ("latency:\n", "links:\n  us-east x: 4ms\nlatency:\n", 10, "there is no cluster"),
-        ("us-east: 1ms", "us-west: 1ms", 10, "there are us-east"),
-        ("publisher subject", "printer subject", 13, "there are publisher"),
+        ("us-east: 1ms", "us-west: 1ms", 10, "available: us-east"),
+        ("publisher subject", "printer subject", 13, "available: publisher"),
         ("queue=ears", "crew=ears", 14, "it has running, source, subject, queue"),
         ("stream add ORDERS", "stream ad ORDERS", 16, "expected command"),
         ("add ORDERS", "add ORDERS --max-messages 3", 16, "--max-msgs"),
@@ -238,10 +238,10 @@ fn errors_name_the_file_the_line_and_the_correction() {
         ),
         ("```run as=shop", "```run by=shop", 35, "run as=APP"),
         ("nats pub orders.new hello", "nats pud orders.new", 37, "Did you mean"),
-        ("messages == 2", "massages == 2", 42, "there are exists, messages"),
+        ("messages == 2", "massages == 2", 42, "available: exists, messages"),
         ("within: 5s", "within: soon", 43, "within needs a duration"),
         ("when: event crashed\n", "", 48, "no when"),
-        ("do: fault crash leader us-east/ORDERS", "do: fault kill n1", 52, "there are crash"),
+        ("do: fault crash leader us-east/ORDERS", "do: fault kill n1", 52, "available: crash"),
         ("crash leader us-east/ORDERS", "crash leader", 52, "of which stream"),
         (
             "crash leader us-east/ORDERS",
@@ -252,7 +252,7 @@ fn errors_name_the_file_the_line_and_the_correction() {
         ("crash leader us-east/ORDERS", "link shop us-east/n1", 52, "specify what to change"),
         ("crash leader us-east/ORDERS", "link shop us-east/n1 loss=200%", 52, "below 100%"),
         ("```code", "```code python", 59, "takes nothing after its name"),
-        ("about `ORDERS`.", "about [it](strem:us-east/ORDERS).", 21, "there are cluster"),
+        ("about `ORDERS`.", "about [it](strem:us-east/ORDERS).", 21, "available: cluster"),
     ] {
         let text = error_after_replacing(old, new);
         assert!(text.starts_with(&format!("a.md:{at}: ")), "{old} -> {new}: {text}");

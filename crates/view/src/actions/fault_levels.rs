@@ -94,7 +94,7 @@ mod tests {
         let healthy = world(Span::secs(7_200));
         let server = healthy.process(N2).unwrap();
         let clock = "−1 h | −1 min | [correct] | +1 min | +1 h";
-        assert_eq!(texts(&healthy), ["[no time] | 5 ms | 50 ms | 500 ms", clock]);
+        assert_eq!(texts(&healthy), ["[0 ms] | 5 ms | 50 ms | 500 ms", clock]);
         for dial in levels(&healthy) {
             let neutral: Vec<_> = dial.choices.iter().filter(|choice| !choice.fault).collect();
             assert!(matches!(neutral[..], [one] if one.on), "{}", dial.name);
@@ -127,7 +127,7 @@ mod tests {
         }
         world.try_apply_input(&slower).unwrap();
         world.try_apply_input(&CLOCK.set(N2, -90_000_000_000)).unwrap();
-        assert_eq!(texts(&world)[0], "no time | 5 ms | [20 ms] | 50 ms | 500 ms");
+        assert_eq!(texts(&world)[0], "0 ms | 5 ms | [20 ms] | 50 ms | 500 ms");
         assert!(texts(&world)[1].contains("| [−1 min 30 s] | −1 min |"));
     }
 }

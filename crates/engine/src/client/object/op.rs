@@ -197,7 +197,7 @@ mod tests {
             (Op::put("b", "", Content::default()), "name is required"),
             (no_chunk, "at least one byte"),
             (Op::put("b", "n", huge), "64 MiB"),
-            (Op::object(OpKind::Link, "b", "n"), "say which"),
+            (Op::object(OpKind::Link, "b", "n"), "must point to"),
         ] {
             let why = op.check().expect_err(expected);
             assert!(why.contains(expected), "{why}");

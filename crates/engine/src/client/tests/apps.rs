@@ -284,15 +284,18 @@ fn settings_are_plain_data_and_wrong_ones_are_refused() {
     assert_eq!(behaviour.check(), Ok(()));
     assert!(serde_json::from_slice::<Behaviour>(br#"{"does":"worker","speed":3}"#).is_err());
     for (behaviour, expected) in [
-        (worker(Worker { batch: 0, ..settings() }), "batch is 1 to"),
+        (worker(Worker { batch: 0, ..settings() }), "batch must be 1 to"),
         (worker(Worker { stream: "a.b".to_owned(), ..settings() }), "stream name"),
         (worker(Worker { crash: Ratio { numerator: 2, denominator: 1 }, ..settings() }), "100%"),
         (
             publisher(Publisher { subject: "a.*".to_owned(), ..Publisher::default() }),
             "not a subject",
         ),
-        (publisher(Publisher { every: Span::ZERO, ..Publisher::default() }), "between two"),
-        (publisher(Publisher { text: "{{What}}".to_owned(), ..Publisher::default() }), "nothing"),
+        (publisher(Publisher { every: Span::ZERO, ..Publisher::default() }), "between messages"),
+        (
+            publisher(Publisher { text: "{{What}}".to_owned(), ..Publisher::default() }),
+            "placeholder",
+        ),
     ] {
         let error = behaviour.check().expect_err(expected);
         assert!(error.contains(expected), "{error}");

@@ -56,7 +56,7 @@ fn numbers_out_of_range_are_refused_with_their_limit() {
             "the jitter of a link can be at most",
         ),
         (disk.with_duration(process.clone(), long), "a write can be at most 1h0m0s"),
-        (CLOCK.set(process.clone(), i64::MAX), "ahead can be at most 87600h0m0s"),
+        (CLOCK.set(process.clone(), i64::MAX), "offset can be at most 87600h0m0s"),
         (CLOCK.set(process.clone(), i64::MIN), "can go back by at most"),
     ] {
         let why = world.try_apply_input(&input).unwrap_err().to_string();

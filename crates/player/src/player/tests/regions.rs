@@ -185,7 +185,7 @@ fn an_aggregate_shows_that_a_publish_is_stored_twice_and_either_cure_ends_that()
         assert!(captions.iter().any(|(text, _)| text.contains(why)), "{captions:#?}");
         assert_eq!(user.finds_in(AP, "ALL"), ["us-east.orders.new", "eu-west.orders.new"]);
         let twice = "One publish is stored twice";
-        assert_contains(&user.reads(&us), &format!("{twice}: ORDERS in eu-west listens to"));
+        assert_contains(&user.reads(&us), &format!("{twice}: ORDERS in eu-west listens on"));
 
         user.does(&eu, cure, &[]);
         user.waits(5);

@@ -49,7 +49,7 @@ static KV_APP: &[(&[Job], SettingAccess<KvApp>)] = &[
         WRITERS,
         setting!(
             "every",
-            "Write interval",
+            "Write every",
             INTERVALS,
             "The time between writes. If the bucket has a TTL, the app writes three times per TTL.",
             every

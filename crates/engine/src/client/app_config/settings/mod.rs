@@ -147,7 +147,7 @@ pub fn describe_changes<T: AsRef<str>>(changes: &[(T, String)]) -> String {
         let apps = Behaviour::KINDS.iter().filter_map(|kind| Behaviour::from_kind(kind).ok());
         let setting = apps.flat_map(|app| app.settings()).find(|setting| setting.is_called(name));
         let label = setting.map_or(name, |setting| setting.label).trim_start_matches("… ");
-        // "NAK delay" keeps its capitals.
+        // "TTL" keeps its capitals.
         let is_ordinary_word = label.chars().nth(1).is_some_and(char::is_lowercase);
         let label = if is_ordinary_word { label.to_lowercase() } else { label.to_owned() };
         format!("{label} {value}")
@@ -334,8 +334,8 @@ mod tests {
         for (name, value, expected) in [
             ("running", "no", "is switched off"),
             ("running", "on", "is switched on"),
-            ("in-progress", "4s", "has a new setting: in progress every 4s"),
-            ("nak-delay", "1s", "has a new setting: Nak delay 1s"),
+            ("in-progress", "4s", "has a new setting: send in progress every 4s"),
+            ("nak-delay", "1s", "has a new setting: nak delay 1s"),
             ("ack-wait", "5s", "has a new setting: ack wait 5s"),
         ] {
             assert_eq!(describe_changes(&[(name, value.to_owned())]), expected);

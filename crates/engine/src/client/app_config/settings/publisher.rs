@@ -24,7 +24,7 @@ pub(super) static PUBLISHER: &[SettingAccess<Publisher>] = &[
          {{Name}}.",
         subject
     ),
-    setting!("every", "Interval", INTERVALS, "The shortest time between messages.", every),
+    setting!("every", "Publish every", INTERVALS, "The shortest time between messages.", every),
     setting!(
         "ack",
         "Wait for ack",

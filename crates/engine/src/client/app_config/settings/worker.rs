@@ -96,7 +96,7 @@ pub(super) static WORKER: &[SettingAccess<Worker>] = &[
     ),
     setting!(
         "in-progress",
-        "In-progress interval",
+        "Send in progress every",
         OPTIONAL_TIMES,
         "How often the worker reports that it is still working (+WPI). This restarts the ack wait.",
         in_progress

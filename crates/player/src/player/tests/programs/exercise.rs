@@ -199,7 +199,7 @@ fn the_check_finds_a_test_that_is_wrong() {
 #[test]
 fn a_wrong_block_says_what_would_be_right() {
     for (old, new, error) in [
-        ("program python", "program go", "there are python, javascript"),
+        ("program python", "program go", "available: python, javascript"),
         ("--- solution\n", "", "--- solution"),
         ("for: 3s", "for: 2m", "at most"),
         ("app: till\n", "", "no app line"),
