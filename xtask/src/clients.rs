@@ -94,51 +94,31 @@ fn compare_servers(
     attempt()
 }
 
-/// Compares a program's output on the real server with that on the bridge.
+/// Compares a program's output on the real server with that on the bridge. Each part of it begins with a
+/// heading `section NAME`.
 fn compare_output(what: &str, real: &str, bridge: &str) -> Result<()> {
-    let expected = sections(real);
-    let found = sections(bridge);
-    let mut different = 0;
-    for (name, lines) in &expected {
-        let bridge_lines = found
-            .iter()
-            .find(|(found_name, _)| found_name == name)
-            .map_or(&[][..], |(_, lines)| lines);
-        let missing = lines.iter().filter(|line| !bridge_lines.contains(line));
-        let surplus = bridge_lines.iter().filter(|line| !lines.contains(line));
-        if lines == bridge_lines {
+    const HEADING: &str = "\nsection ";
+    for (expected, found) in real.split(HEADING).zip(bridge.split(HEADING)) {
+        if expected == found {
             continue;
         }
-        different += 1;
-        println!("{what}: {name} differs");
-        for line in missing {
-            println!("    only the real server: {line}");
-        }
-        for line in surplus {
-            println!("    only the bridge:      {line}");
-        }
+        println!("{what}: {} differs", expected.lines().next().unwrap_or_default());
+        print_extra_lines("the real server", expected, found);
+        print_extra_lines("the bridge", found, expected);
     }
-    ensure!(
-        different == 0 && expected.len() == found.len() && !expected.is_empty(),
-        "{what} does not print the same on both servers: {different} of {} sections differ",
-        expected.len()
-    );
-    let lines: usize = expected.iter().map(|(_, lines)| lines.len()).sum();
-    println!("{what}: {} sections, {lines} lines, the same over both servers", expected.len());
+    ensure!(!real.is_empty(), "{what} printed nothing");
+    ensure!(real == bridge, "{what} does not print the same on both servers");
+    println!("{what}: {} lines, the same on both servers", real.lines().count());
     Ok(())
 }
 
-/// Splits the output at the headings `section NAME`.
-fn sections(text: &str) -> Vec<(String, Vec<String>)> {
-    let mut sections: Vec<(String, Vec<String>)> = Vec::new();
-    for line in text.lines() {
-        match (line.strip_prefix("section "), sections.last_mut()) {
-            (Some(name), _) => sections.push((name.to_string(), Vec::new())),
-            (None, Some((_, lines))) => lines.push(line.trim().to_string()),
-            (None, None) => {}
+/// Prints the lines of one server's output that the other's output lacks.
+fn print_extra_lines(server: &str, output: &str, other_output: &str) {
+    for line in output.lines() {
+        if !other_output.lines().any(|other| other == line) {
+            println!("    only {server}: {line}");
         }
     }
-    sections
 }
 
 #[cfg(test)]

@@ -1,12 +1,12 @@
 //! The steps of `cargo xtask test`. Within a lane, quick ones that fail often come first. A step stops at
 //! its first failure, so that its output ends with the reason.
 
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use anyhow::{Result, ensure};
 use clap::ValueEnum;
 use clap::builder::{PossibleValue, PossibleValuesParser};
-use xshell::{Shell, cmd};
+use xshell::{Cmd, Shell, cmd};
 
 use crate::requirements;
 use crate::requirements::Requirement::{
@@ -209,7 +209,7 @@ const STEPS: &[Step] = &[
         suite: Suite::Main,
         lane: Lane::Page,
         requires: &[Node, Python, Browser],
-        run: main_tasks,
+        run: |sh| Ok(site_tests(sh, "main-tasks")?.run()?),
     },
     Step {
         name: "end-to-end",
@@ -279,44 +279,29 @@ fn programs(sh: &Shell) -> Result<()> {
     Ok(())
 }
 
-/// Returns the folder of the site that the step [`BUILD_PAGE`] has built.
-fn built_site(sh: &Shell) -> Result<PathBuf> {
+/// Returns the command that runs a Playwright project on the site that the step [`BUILD_PAGE`] has built.
+fn site_tests<'a>(sh: &'a Shell, project: &str) -> Result<Cmd<'a>> {
     let site = root().join(if is_full(sh) { "dist" } else { page::TEST_SITE });
     ensure!(
         site.join("index.html").exists(),
         "there is no page; `cargo xtask test --only page` makes it"
     );
-    Ok(site)
-}
-
-fn main_tasks(sh: &Shell) -> Result<()> {
-    playwright(sh, "main-tasks")
-        .env("DIST", built_site(sh)?)
+    Ok(playwright(sh, project)
+        .env("DIST", site)
         .env("CHROMIUM", requirements::browser()?)
-        .env("PYTHON", tools::python(sh)?)
-        .run()?;
-    Ok(())
+        .env("PYTHON", tools::python(sh)?))
 }
 
 fn end_to_end(sh: &Shell) -> Result<()> {
-    playwright(sh, "page")
-        .env("DIST", built_site(sh)?)
-        .env("CHROMIUM", requirements::browser()?)
+    site_tests(sh, "page")?
         .env("FIREFOX", requirements::firefox()?)
-        .env("PYTHON", tools::python(sh)?)
         .env("PYTHONPATH", tools::mkdocs(sh)?)
         .run()?;
     Ok(())
 }
 
 fn webkit(sh: &Shell) -> Result<()> {
-    playwright(sh, "webkit")
-        .env("DIST", built_site(sh)?)
-        .env("CHROMIUM", requirements::browser()?)
-        .env("WEBKIT_DRIVER", requirements::webkit_driver()?)
-        .env("PYTHON", tools::python(sh)?)
-        .run()?;
-    Ok(())
+    Ok(site_tests(sh, "webkit")?.env("WEBKIT_DRIVER", requirements::webkit_driver()?).run()?)
 }
 
 #[cfg(test)]
