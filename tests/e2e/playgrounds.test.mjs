@@ -118,7 +118,7 @@ test("radio buttons, files, sliders and switches act on their playgrounds, and f
     await expect(button(page, "Stop packer")).toBeVisible();
     await expect(button(page, "Start mailer")).toBeHidden();
     await radio(page, "new").check();
-    await expect(caption(page)).toContainText("rejects new messages");
+    await expect(caption(page)).toContainText("discard policy is set to new");
     await rests(page);
     await button(page, "Undo").click();
     await expect(radio(page, "old")).toBeChecked();
@@ -142,7 +142,7 @@ test("radio buttons, files, sliders and switches act on their playgrounds, and f
     await page.mouse.down();
     await page.mouse.move(x + width, y + height / 2, { steps: 12 });
     await page.mouse.up();
-    await expect(caption(page)).toContainText("now takes 2 s");
+    await expect(caption(page)).toContainText("is now 2 s");
     await button(page, "Undo").click();
     await expect(slider(page, "Latency")).toHaveAttribute("aria-valuetext", "500 ms");
     await expect(button(page, "Undo")).toBeDisabled();
@@ -286,7 +286,7 @@ for (const [width, height] of [
       await expect(button(controls(page), "Kill us-east")).toHaveCount(0);
       await button(page, "More controls").click();
       await button(controls(page), "Kill us-east").click();
-      await expect(caption(page)).toContainText("All servers of us-east crash");
+      await expect(caption(page)).toContainText("All servers in us-east crash");
     },
   );
 }
@@ -315,7 +315,7 @@ test("an author writes a playground with a slider for a limit, and has errors by
   await editor.fill(front + block("--max-msgs"));
   const preview = page.frameLocator("iframe");
   await slider(preview, "Limit").fill("0");
-  await expect(caption(preview)).toContainText("now keeps at most");
+  await expect(caption(preview)).toContainText("Max messages is set to");
   await button(controls(preview), "Publish").click();
   await expect(caption(preview)).toContainText("message 1");
   await controls(preview).getByRole("switch").click();

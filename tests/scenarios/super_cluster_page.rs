@@ -121,7 +121,7 @@ fn a_cut_gateway_and_the_lack_of_a_meta_leader_are_shown() {
         stage.clusters.iter().all(|it| it.warning.is_some() && it.a11y.contains("no meta leader"))
     );
     let captions = enter(&mut player, "fault heal all");
-    assert!(captions.contains("is the meta leader now"), "{captions}");
+    assert!(captions.contains("is elected meta leader"), "{captions}");
     assert!(player.view_model().stage.clusters.iter().all(|it| it.warning.is_none()));
 }
 

@@ -34,12 +34,14 @@ pub struct PressError {
     pub why: String,
     /// True if a command has run, and this is its error.
     pub is_answer: bool,
+    /// The client whose error `why` is; none if `why` is a sentence.
+    pub client: Option<String>,
 }
 
 impl PressError {
     fn new(control: Option<usize>, why: &str) -> Self {
         let end = if why.ends_with(['.', '?']) { "" } else { "." };
-        Self { control, why: capitalized(why) + end, is_answer: false }
+        Self { control, why: capitalized(why) + end, is_answer: false, client: None }
     }
 }
 
@@ -233,7 +235,10 @@ impl Press {
         self.next_inputs(console, world).map_err(|error| {
             self.script = Script::new(Vec::new(), TIMEOUTS);
             self.final_inputs.clear();
-            self.explain(error)
+            // Only the failure of the latest press is attributed to its client, so its command is the last.
+            let has_run = matches!(error, ScriptError::CommandFailed(_));
+            let entry = if has_run { console.entries().last() } else { None };
+            self.explain(error, entry.map(|entry| entry.client.to_string()))
         })
     }
 
@@ -257,7 +262,7 @@ impl Press {
         Ok(std::mem::take(&mut self.final_inputs))
     }
 
-    fn explain(&self, error: ScriptError) -> PressError {
+    fn explain(&self, error: ScriptError, client: Option<String>) -> PressError {
         let late = |what: &str| format!("This did not happen in time: {what}");
         let why = match error {
             ScriptError::Refused(why) => PressError::new(self.control, &why).why,
@@ -266,7 +271,7 @@ impl Press {
             ScriptError::NotMet(condition) => not_met(&condition),
             ScriptError::NotReady => late("the servers are ready"),
         };
-        PressError { control: self.control, why, is_answer: true }
+        PressError { control: self.control, why, is_answer: true, client }
     }
 
     /// Returns whether all its actions have ended.

@@ -6,7 +6,7 @@ use windtunnel_engine::world::Event;
 use windtunnel_view::base::names::Names;
 use windtunnel_view::events::step_index::Hop;
 use windtunnel_view::query::causes::causes;
-use windtunnel_view::text::caption::{MIN_NOTABLE_WEIGHT, Role, Story, StoryKind};
+use windtunnel_view::text::caption::{MIN_NOTABLE_WEIGHT, Role, Story, StoryKind, Topic};
 
 /// The least latency of a link whose crossing is shown although it has no caption.
 const MIN_SLOW_LINK_LATENCY: Span = Span::millis(5);
@@ -45,6 +45,8 @@ pub(crate) struct Moment {
     pub(super) reason: Reason,
     /// The root cause, which all moments of one message share.
     pub(super) root: EventId,
+    /// In a playground, an event of the input from which it follows, if there is one.
+    pub(super) origin: Option<EventId>,
     /// The end of the work that a worker begins in it.
     pub(super) works_until: Option<Time>,
     /// True if it must be told: a lesson's step is about it, or the user has waited for it.
@@ -56,7 +58,16 @@ impl Moment {
     pub(super) const fn without_story(cursor: Cursor, leaves: Time) -> Self {
         let reason = Reason::Routine;
         let root = EventId(0);
-        Self { cursor, leaves, story: None, reason, root, works_until: None, wanted: false }
+        Self {
+            cursor,
+            leaves,
+            story: None,
+            reason,
+            root,
+            origin: None,
+            works_until: None,
+            wanted: false,
+        }
     }
 
     /// Returns the weight of its story.
@@ -72,6 +83,16 @@ impl Moment {
     /// Returns the part that its story has in the outcome of an action.
     pub(super) fn role(&self) -> Role {
         self.story.as_ref().map_or(Role::Step, |story| story.role)
+    }
+
+    /// Returns whether its story is a result or an effect, and not just a step on the way.
+    pub(super) fn is_outcome(&self) -> bool {
+        matches!(self.role(), Role::Result | Role::Effect)
+    }
+
+    /// Returns the topic of its story.
+    pub(super) fn topic(&self) -> Option<Topic> {
+        self.story.as_ref().map(|story| story.topic)
     }
 
     /// Returns the kind of its story, by which repeats are recognised.

@@ -12,13 +12,14 @@ use windtunnel_engine::kernel::{EventId, EventKind, Time};
 use windtunnel_engine::world::{Input, Note, World};
 use windtunnel_lesson::{Lesson, Playthrough, Press};
 use windtunnel_view::events::step_index::Hop;
+use windtunnel_view::query::busy::is_busy;
 
 use super::action_state::{ActionState, ForecastCache};
 use super::feedback::Feedback;
 use super::lesson_runner::LessonRunner;
 use super::moments::Moment;
 use super::policy::{Content, Policy, Preferences, Situation};
-use super::presses::Presses;
+use super::presses::{Failure, Presses};
 use super::recorder::{Purpose, Recorder};
 use super::timeline::{Cursor, Destination, Timeline};
 use super::undo::{UndoEntry, UndoStack};
@@ -113,6 +114,14 @@ impl Playback {
         self.recorder.summary().or_else(|| self.lesson.current_moment(&self.timeline))
     }
 
+    /// Returns the failure of the latest press, while the caption is about that press.
+    pub(super) fn failed_press(&self) -> Option<&Failure> {
+        let failure = self.presses.failure()?;
+        let is_current =
+            self.current_moment().is_none_or(|it| failure.follows(it) || failure.includes(it));
+        (is_current && self.timeline.at_head()).then_some(failure)
+    }
+
     /// Returns whether a typed command or the press of a control has yet to end.
     pub(super) fn is_command_running(&self) -> bool {
         self.presses.is_running(&self.timeline)
@@ -179,6 +188,7 @@ impl Playback {
     /// Applies an input to the world, and records it.
     pub(super) fn apply_input(&mut self, input: Input) {
         let first = EventId(self.timeline.world().sim().trace().len());
+        self.recorder.had_traffic = is_busy(self.timeline.world());
         let hop = self.timeline.apply_input(input);
         let step = hop.unwrap_or_else(|| Hop::hidden(self.timeline.world(), first));
         // A part begins after its action.

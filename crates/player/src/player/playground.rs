@@ -60,7 +60,12 @@ impl Player {
         let Some(controls) = self.playback.controls() else { return };
         match controls.press(index, values, self.playback.timeline.console(), self.world()) {
             Err(refusal) => {
-                self.playback.presses.refuse(refusal, self.playback.timeline.world().position())
+                let world = self.playback.timeline.world();
+                self.playback.presses.refuse(refusal, world);
+                self.playback.recorder.note_refusal(world);
+                if let Mode::Clock(clock) = &mut self.runner.mode {
+                    clock.hold_answer();
+                }
             }
             Ok(press) => {
                 self.playback.preferences.is_by_hop = false;

@@ -1,11 +1,72 @@
 //! The presses of controls that are under way. Each runs its own commands in order, concurrently with the
 //! other presses.
 
-use windtunnel_engine::kernel::{BranchId, Time};
-use windtunnel_engine::world::Input;
-use windtunnel_lesson::{Press, PressError};
+use std::ops::Range;
 
+use windtunnel_engine::kernel::{BranchId, EventId, ProcId, Time};
+use windtunnel_engine::world::{Input, World};
+use windtunnel_lesson::{Press, PressError};
+use windtunnel_view::model::Caption;
+use windtunnel_view::text::caption::{self, Role};
+
+use super::moments::Moment;
 use super::timeline::Timeline;
+
+/// The point of a branch at which a control was used.
+#[derive(Debug, Clone, Copy)]
+struct Start {
+    position: u64,
+    event: EventId,
+}
+
+impl Start {
+    fn now(world: &World) -> Self {
+        Self { position: world.position(), event: EventId(world.sim().trace().len()) }
+    }
+}
+
+/// A press that was refused, or whose command has failed.
+#[derive(Debug)]
+pub(super) struct Failure {
+    /// The position at which the control was used.
+    position: u64,
+    /// The events from then until the failure.
+    events: Range<EventId>,
+    /// The caption, unless one of those events has a story about it.
+    pub(super) caption: Caption,
+    /// The client's error; none if no command has run.
+    pub(super) error: Option<String>,
+    /// The app that should have run the command, if it had no server.
+    pub(super) stranded_app: Option<ProcId>,
+}
+
+impl Failure {
+    fn new(start: Start, refusal: &PressError, world: &World) -> Self {
+        let app = refusal.client.as_deref().and_then(|name| world.process(name));
+        Self {
+            position: start.position,
+            events: start.event..Start::now(world).event,
+            caption: caption::failed_press(world, app, &refusal.why),
+            error: app.map(|_| refusal.why.clone()),
+            stranded_app: app.filter(|app| world.app_outage(*app).is_some()),
+        }
+    }
+
+    /// Returns whether the press came after a moment.
+    pub(super) const fn follows(&self, moment: &Moment) -> bool {
+        moment.cursor.position <= self.position
+    }
+
+    /// Returns whether a moment results from the press.
+    pub(super) fn includes(&self, moment: &Moment) -> bool {
+        moment.origin.is_some_and(|origin| self.events.contains(&origin))
+    }
+
+    /// Returns whether a moment's story already says what came of the press.
+    pub(super) fn is_told_by(&self, moment: &Moment) -> bool {
+        self.includes(moment) && (moment.is_fault() || moment.role() == Role::Result)
+    }
+}
 
 /// The presses that have not ended, and the error of the last one.
 #[derive(Debug, Default)]
@@ -17,8 +78,10 @@ pub(super) struct Presses {
     refusal: Option<PressError>,
     /// The time of the last press.
     last_at: Option<Time>,
-    /// The position at which a control was last used, whether or not that has started a press.
-    used_at: u64,
+    /// The start of the latest press, while that is running.
+    latest: Option<Start>,
+    /// The failure of the latest press. `refusal` may be that of an earlier one.
+    failure: Option<Failure>,
 }
 
 impl Presses {
@@ -28,13 +91,15 @@ impl Presses {
         self.branch = Some(timeline.branch());
         self.refusal = None;
         self.last_at = Some(timeline.world().now());
-        self.used_at = timeline.world().position();
+        self.latest = Some(Start::now(timeline.world()));
+        self.failure = None;
         self.running.push(press);
     }
 
     /// Notes why a control has done nothing.
-    pub(super) fn refuse(&mut self, refusal: PressError, position: u64) {
-        self.used_at = position;
+    pub(super) fn refuse(&mut self, refusal: PressError, world: &World) {
+        self.latest = None;
+        self.failure = Some(Failure::new(Start::now(world), &refusal, world));
         self.refusal = Some(refusal);
     }
 
@@ -43,9 +108,9 @@ impl Presses {
         self.refusal.as_ref()
     }
 
-    /// Returns why the last use of a control has failed, if that was at or after a position.
-    pub(super) fn refusal_since(&self, position: u64) -> Option<&PressError> {
-        if self.used_at >= position { self.refusal() } else { None }
+    /// Returns the failure of the latest use of a control.
+    pub(super) const fn failure(&self) -> Option<&Failure> {
+        self.failure.as_ref()
     }
 
     /// Takes the error of the last press if no control shows it, as for an offer.
@@ -78,14 +143,26 @@ impl Presses {
         self.forget_other_branch(timeline);
         let (console, world) = timeline.console_mut();
         let mut inputs = Vec::new();
-        for press in &mut self.running {
+        let count = self.running.len();
+        for (index, press) in self.running.iter_mut().enumerate() {
             match press.poll(console, world) {
                 Ok(due) => inputs = due,
-                Err(refusal) => self.refusal = Some(refusal),
+                Err(refusal) => {
+                    if let Some(start) = self.latest
+                        && index + 1 == count
+                        && refusal.control.is_some()
+                    {
+                        self.failure = Some(Failure::new(start, &refusal, world));
+                    }
+                    self.refusal = Some(refusal);
+                }
             }
             if !inputs.is_empty() {
                 break;
             }
+        }
+        if self.running.last().is_none_or(Press::is_over) {
+            self.latest = None;
         }
         self.running.retain(|press| !press.is_over());
         inputs

@@ -5,19 +5,20 @@ use windtunnel_engine::client;
 use windtunnel_engine::client::user_program::ProgramInput;
 use windtunnel_engine::kernel::{BranchId, EventId, EventKind, LoggedInput, Span};
 use windtunnel_engine::server::{self, ConsumerNote, Removal};
-use windtunnel_engine::world::{Event, Input, Note};
+use windtunnel_engine::world::{Event, Input, Note, World};
+use windtunnel_lesson::WaitReason;
 use windtunnel_view::base::names::Names;
 use windtunnel_view::events::routine::{is_retry, is_routine};
 use windtunnel_view::events::step_index::Hop;
 use windtunnel_view::query::busy::is_busy;
 use windtunnel_view::query::causes::causes;
-use windtunnel_view::text::caption::{self, MIN_NEWS_WEIGHT, Role, Story};
+use windtunnel_view::text::caption::{self, MIN_NEWS_WEIGHT, Story};
 
 use super::lesson_runner::LessonRunner;
 use super::moments::{Moment, Reason, departure_time};
 use super::pick_moments;
 use super::policy::{Policy, Telling};
-use super::summary::Cause;
+use super::summary::{Attention, Cause, MAX_CAUSES, origin};
 use super::timeline::{Cursor, Timeline};
 
 /// The most routine moments in a recording. Writing a caption for each would cost more than the simulation
@@ -25,12 +26,8 @@ use super::timeline::{Cursor, Timeline};
 const MAX_ROUTINE_MOMENTS: usize = 100;
 /// The number of recent moments that are searched for a repeat, which does not count as news.
 const RECENT_MOMENTS: usize = 8;
-/// The most links of a chain of causes that are followed.
-const MAX_CAUSES: usize = 200;
 /// The longest part that is recorded in one go, and the time for which a fault explains the news.
 const MAX_PART_DURATION: Span = Span::secs(60);
-/// The time after an action's summary from which news gets a caption of its own.
-const LATER_NEWS: Span = Span::secs(2);
 
 /// The reason why moments are recorded.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
@@ -66,22 +63,12 @@ impl Recording {
     /// summary, or else the news.
     fn outcomes(mut self, to: Cursor) -> Vec<Moment> {
         let (Some(action), Some(summary)) = (self.action, self.summary) else {
-            // A call that has only details shows them. The caption before it would seem to be its result.
-            let call = self.action.filter(|action| action.is_call);
-            self.moments.retain(|moment| {
-                matches!(moment.role(), Role::Result | Role::Effect)
-                    || (moment.reason == Reason::Action && call.is_some_and(|it| it.causes(moment)))
-            });
+            self.moments.retain(Moment::is_outcome);
             return pick_moments::for_action(&self.moments, self.busy);
         };
-        self.moments.retain(|moment| action.causes(moment) || moment.reason == Reason::News);
-        // A replay has one part up to the next action, so news such as an election can follow the summary.
-        let is_later = |moment: &mut Moment| {
-            !(action.is_call && action.causes(moment))
-                && moment.cursor.at > summary.cursor.at + LATER_NEWS
-                && matches!(moment.role(), Role::Result | Role::Effect)
-        };
-        let later: Vec<Moment> = self.moments.extract_if(.., is_later).collect();
+        self.moments.retain(|moment| moment.story.is_some());
+        let later: Vec<Moment> =
+            self.moments.extract_if(.., |it| action.is_sequel(&summary, it)).collect();
         if !later.is_empty() {
             let busy = self.busy;
             let until = summary.cursor;
@@ -117,6 +104,9 @@ pub(super) struct Recorder {
     /// True if the routine of applications has no captions, because the user does not watch them.
     pub(super) hides_routine: bool,
     recording: Option<Recording>,
+    attention: Attention,
+    /// True if applications ran by themselves before the latest input.
+    pub(super) had_traffic: bool,
     /// The branch whose end was run ahead last, and the furthest position of it that the user has seen.
     unseen: Option<(BranchId, u64)>,
 }
@@ -149,21 +139,20 @@ impl Recorder {
         self.recording.take().map(|recording| recording.moments).unwrap_or_default()
     }
 
-    /// Returns whether one of the recorded moments is worth a caption at once.
+    /// Returns whether one of the recorded moments should replace the caption.
     pub(super) fn has_news(&self) -> bool {
-        let recording = self.recording.as_ref();
-        recording.is_some_and(|recording| {
-            // The summary of a fault stays for a whole part, so that routine work does not replace it.
-            let keeps_fault = recording.summary.as_ref().is_some_and(Moment::is_fault);
-            recording.moments.iter().any(|moment| {
-                if keeps_fault {
-                    moment.stands_out()
-                        && recording.action.is_none_or(|action| !action.causes(moment))
-                } else {
-                    moment.matters(recording.busy)
-                }
-            })
+        let Some(recording) = &self.recording else { return false };
+        recording.moments.iter().any(|moment| match (recording.action, &recording.summary) {
+            (Some(action), Some(summary)) => action.is_sequel(summary, moment),
+            _ => moment.matters(recording.busy),
         })
+    }
+
+    /// Notes a press that was refused. Like a call, it has an answer that routine events must not replace.
+    pub(super) fn note_refusal(&mut self, world: &World) {
+        let first_event = EventId(world.sim().trace().len());
+        let has_traffic = is_busy(world);
+        self.attention.turn_to(Cause { first_event, at: world.now(), is_call: true, has_traffic });
     }
 
     /// Picks the moments to show. `busy` is true if applications run by themselves.
@@ -229,14 +218,18 @@ impl Recorder {
         });
         let sums_up = policy.telling == Telling::Summary;
         let input = timeline.inputs().last().filter(|last| last.position + 1 == world.position());
+        let mut new_action = None;
         if let Some(LoggedInput { input, .. }) = input
             && sums_up
             && recording.action.is_none()
             && !input.is_reply()
         {
             let is_call = matches!(input, Input::Call { .. });
-            let has_traffic = is_busy(world);
-            recording.action = Some(Cause { first_event: step.first, is_call, has_traffic });
+            let has_traffic = self.had_traffic || is_busy(world);
+            let action = Cause { first_event: step.first, at: world.now(), is_call, has_traffic };
+            recording.action = Some(action);
+            self.attention.turn_to(action);
+            new_action = Some(input);
         }
         recording.has_burst = recording.has_burst || world.burst().is_some();
         if step.input || step.fault {
@@ -254,13 +247,35 @@ impl Recorder {
         if lesson.is_building_design(timeline) {
             return;
         }
-        let Some(story) = caption::story(Names::new(world), &step) else { return };
+        let story = caption::story(Names::new(world), &step);
+        // Without a story, the caption of the action before would seem to be the result of this one.
+        let Some(story) = story.or_else(|| new_action.map(Story::of_input)) else { return };
         let wanted = policy.tells_lesson_topic && lesson.is_about(timeline, step);
+        let is_scripted = match policy.telling {
+            Telling::LessonStep => {
+                matches!(lesson.wait_reason(timeline), None | Some(WaitReason::Engine))
+            }
+            Telling::Test => true,
+            Telling::Highlights | Telling::Summary => false,
+        };
+        if is_scripted && !wanted && story.only_confirms() {
+            return;
+        }
+        let event = story.caption.event.unwrap_or(step.first);
         // The setup of a playground is no action of the user.
         let setup_events = timeline.history().start().sim().trace().len();
         let since = EventId(if sums_up { setup_events } else { 0 });
-        let new = Moment { wanted, ..make_moment(timeline, step, story, recording.busy, since) };
-        let action = recording.action.filter(|action| action.causes(&new));
+        let mut new =
+            Moment { wanted, ..make_moment(timeline, step, story, recording.busy, since) };
+        if sums_up {
+            new.origin = if input.is_some() { Some(step.first) } else { origin(world, event) };
+            let is_filtered = matches!(self.purpose, Purpose::Watching | Purpose::Run);
+            if is_filtered && !self.attention.admits(world, &new) {
+                // It still counts towards the limit of routine moments.
+                new = Moment::without_story(new.cursor, new.leaves);
+            }
+        }
+        let action = recording.action.filter(|_| new.story.is_some());
         recording.moments.push(new);
         if let Some(action) = action {
             recording.summary = action.sum_up(&recording.moments);
@@ -319,6 +334,7 @@ fn make_moment(timeline: &Timeline, step: Hop, story: Story, busy: bool, since: 
         story: Some(story),
         reason,
         root: chain.last().map_or(event, |root| root.id),
+        origin: None,
         works_until,
         wanted: false,
     }

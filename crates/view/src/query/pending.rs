@@ -7,7 +7,7 @@ use windtunnel_engine::client::app_config::Job;
 use windtunnel_engine::client::{Behaviour, Call, OpRecord};
 use windtunnel_engine::kernel::{ProcId, ProcState, Span, Time};
 use windtunnel_engine::world::bucket::{BucketKind, Revision, SubjectKind};
-use windtunnel_engine::world::forecast::{ConsumerName, EffectKind, Forecast, Unfinished};
+use windtunnel_engine::world::forecast::{ConsumerName, Forecast, Unfinished};
 use windtunnel_engine::world::results::HistoryPoint;
 use windtunnel_engine::world::{ClusterId, StreamName, StreamView, World};
 
@@ -60,7 +60,7 @@ pub enum Awaited {
     /// Work of a server or a built-in app.
     Work(Unfinished),
     /// The next effect, which the forecast has found although no work shows it.
-    Effect(EffectKind),
+    Effect,
     /// The expiry of a message.
     Expiry { stream: StreamName, seq: u64 },
     /// A former origin works, and is not fenced.
@@ -113,7 +113,7 @@ pub fn pending(world: &World, forecast: &mut Option<Forecast>) -> Poll<Vec<Pendi
             && all.iter().all(|it| !matches!(it.due, Due::Later(at) if at <= effect.moment.at))
         {
             let due = Due::at(effect.moment.at, now);
-            all.push(Pending { awaited: Awaited::Effect(effect.kind), due });
+            all.push(Pending { awaited: Awaited::Effect, due });
         }
     }
     all.extend(world.streams().iter().filter_map(|stream| next_expiry(world, stream)));

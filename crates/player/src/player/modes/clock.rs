@@ -13,6 +13,8 @@ use crate::player::policy::Rest;
 /// The minimum time for which a caption stays before news replaces it, in screen milliseconds.
 const MIN_CAPTION_MS: f64 = 1_200.0;
 
+/// The minimum time for which the answer to an action in a playground stays, in screen milliseconds.
+const MIN_ANSWER_MS: f64 = 3_000.0;
 /// The time between two captions about routine traffic, in screen milliseconds.
 const ROUTINE_CAPTION_INTERVAL_MS: f64 = 2_500.0;
 
@@ -36,6 +38,8 @@ pub(crate) struct Clock {
     time: Time,
     /// The screen time since the last part was made, in milliseconds.
     recording_ms: f64,
+    /// The screen time since the latest action got its answer, in milliseconds.
+    answer_ms: f64,
     /// The screen time since the last check for pending work, in milliseconds.
     unchecked_ms: f64,
     /// The first long wait.
@@ -57,7 +61,13 @@ impl Clock {
         let nanos = factor.clamp(0.000_1, 100.0) * 1_000_000.0 * ms;
         self.time = now + Span(nanos as u64);
         self.recording_ms += ms;
+        self.answer_ms += ms;
         self.unchecked_ms += ms;
+    }
+
+    /// Restarts the time that the user has for reading the answer to an action.
+    pub(crate) const fn hold_answer(&mut self) {
+        self.answer_ms = 0.0;
     }
 
     /// Returns the current wait, once it has lasted long enough to be named.
@@ -113,13 +123,21 @@ impl Clock {
         if let Poll::Ready(pending) = &pending {
             self.note_wait(pending, playback.world().now());
         }
+        let shows_answer =
+            playback.recorder.summary().is_some() || playback.failed_press().is_some();
+        let is_being_read = shows_answer && self.answer_ms < MIN_ANSWER_MS;
         match playback.action_state_with(|| pending) {
             // Do not end the part yet: all effects of an action belong to the same part.
-            ActionState::Spreading => false,
+            ActionState::Spreading => {
+                self.hold_answer();
+                false
+            }
+            _ if is_being_read && playback.recorder.has_news() => false,
             ActionState::AtRest if !self.runs_until_paused => {
                 playback.flush_moments();
                 true
             }
+            _ if is_being_read => false,
             _ => {
                 self.flush_moments_if_due(playback);
                 false

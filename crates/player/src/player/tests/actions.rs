@@ -108,7 +108,7 @@ fn a_worker_is_killed_in_the_middle_of_a_task_and_another_one_gets_it_at_once() 
         watch_seconds(&mut player, 4);
         let worker = working(&player).expect("there is time to kill it");
         let captions = run(&mut player, &[&format!("fault crash {worker}")]);
-        let again = captions.iter().position(|(text, _)| text.contains("second delivery"));
+        let again = captions.iter().position(|(text, _)| text.contains("delivery attempt 2"));
         assert!(
             again.is_some_and(|n| n <= 2 && (reduced || captions[n].1 >= 4_000.0)),
             "{captions:#?}"
@@ -178,7 +178,7 @@ fn a_recorded_talk_tells_each_action_and_its_end() {
             talk.playback.console_output().last().is_some_and(|(_, output)| output.lines.len() > 1);
         shows_output |= talk.view_model().playback.shows_output && has_output;
     }
-    for words in ["is lost on its way", "publishes the order again", "looks up", "n3 has shut down"]
+    for words in ["is lost in transit", "publishes the order again", "looks up", "n3 has shut down"]
     {
         assert!(
             captions.iter().any(|(text, _)| text.contains(words)),

@@ -74,7 +74,7 @@ fn a_killed_worker_shows_what_it_had_in_hand() {
     player.dispatch(PlayerCommand::ApplyInput(CRASH.at("worker-1")));
     let model = first_picture(&mut player);
     let caption = model.caption.text();
-    assert!(caption.contains("crashes while it works on task 1"), "{caption}");
+    assert!(caption.contains("crashes while working on task 1"), "{caption}");
     let worker = pill(&model, "worker-1");
     assert_eq!(worker.activity.as_ref().unwrap().text, "Crashed before its ack");
     assert!(task(worker).starts_with("#1 tasks."), "{worker:?}");

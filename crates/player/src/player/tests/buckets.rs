@@ -62,7 +62,7 @@ fn a_lost_update_is_marked_and_a_watch_does_not_replace_its_caption() {
         captions.iter().filter(|(text, _)| text.contains(words)).map(|(_, ms)| ms).sum()
     };
     assert!(ms("That update is lost") > 10_000.0, "{captions:#?}");
-    assert!(ms("That update is lost") > 3.0 * ms("The watch of"), "{captions:#?}");
+    assert!(ms("That update is lost") > 3.0 * ms("watcher sees"), "{captions:#?}");
     let moments = player.playback.timeline.moments().all();
     assert!(moments.iter().any(|moment| moment.label() == "update lost" && moment.is_fault()));
     let row = first_row(&mut player);

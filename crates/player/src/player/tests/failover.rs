@@ -200,10 +200,7 @@ fn marks_and_counts_follow_fencing_recovering_and_failing_back() {
     type_lines(&mut world, &["web> nats pub -J orders.new eu-{{Count}} --count 2"]);
     let mut player = Player::new(world.clone());
     let captions = run(&mut player, &["fault restart us-east"]);
-    assert_captions_end_with(
-        &captions[..1].to_vec(),
-        &["Two of its messages differ from those in"],
-    );
+    assert_captions_end_with(&captions[..1].to_vec(), &["It diverges from"]);
 
     type_lines(&mut world, &["fault heal all"]);
     pass(&mut world, 5);

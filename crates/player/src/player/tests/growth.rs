@@ -142,7 +142,7 @@ fn a_typed_line_that_loses_data_must_be_confirmed() {
     );
     let captions = run(&mut player, "region add-server eu -f");
     assert!(
-        captions.iter().any(|text| text.contains("deletes S with all its messages")),
+        captions.iter().any(|text| text.contains("deletes S and all its messages")),
         "{captions:#?}"
     );
 }

@@ -235,7 +235,7 @@ fn a_burst_that_is_refused_is_not_told() {
     page.rest();
     let topic = page.player.playback.story().map(|story| story.topic);
     assert!(
-        matches!(topic, None | Some(windtunnel_view::text::caption::Topic::OtherError)),
+        matches!(topic, None | Some(windtunnel_view::text::caption::Topic::CallFails)),
         "{topic:?}"
     );
 }

@@ -78,7 +78,7 @@ fn the_queue_plays_on_after_its_busy_worker_is_killed() {
     player.dispatch(PlayerCommand::Select(Some(Entity::App(busy))));
     player.enter(&format!("fault crash {}", player.world().name(busy)));
     let captions = watch_seconds(&mut player, 60);
-    assert!(captions.iter().any(|(text, _)| text.contains("second delivery")), "{captions:#?}");
+    assert!(captions.iter().any(|(text, _)| text.contains("delivery attempt 2")), "{captions:#?}");
     assert!(player.runner.is_showing(), "{captions:#?}");
 }
 

@@ -2,12 +2,14 @@
 
 use std::sync::Arc;
 
-use windtunnel_engine::kernel::Rng;
+use windtunnel_engine::kernel::{EventId, EventKind, Rng};
+use windtunnel_engine::{client, world};
 use windtunnel_lesson::Lesson;
 use windtunnel_lesson::controls::{Control, ControlKind, ControlState, Controls, Values};
 use windtunnel_lesson::link::{Link, SceneRef};
 use windtunnel_lesson::playground::{self, Published};
 use windtunnel_view::query::last_call::Answer;
+use windtunnel_view::text::caption::{Role, Topic};
 
 use super::*;
 
@@ -179,6 +181,48 @@ impl Visitor {
         self.player.dispatch(PlayerCommand::Play);
     }
 
+    /// Uses a random control, and checks that the caption is about it until its answer can have been read.
+    fn check_answer(&mut self) {
+        let Some((index, values)) = self.choose_control() else { return };
+        let first_event = EventId(self.player.world().sim().trace().len());
+        self.use_control(index, values);
+        self.check_caption(first_event);
+        self.finish_presses();
+        for _ in 0..5 {
+            self.check_caption(first_event);
+            self.pass(500);
+        }
+    }
+
+    /// Checks that the caption is about the press that began with this event.
+    fn check_caption(&mut self, first_event: EventId) {
+        let model = self.player.view_model();
+        let playback = &self.player.playback;
+        let world = playback.world();
+        let context = format!("{:?} after {:#?}", model.caption.text(), self.log);
+        assert!(!model.caption.text().starts_with("nats:"), "only an error: {context}");
+        if let Some(refusal) = playback.presses.refusal() {
+            let is_shown = match refusal.client {
+                Some(_) => model.playback.outlook.is_some_and(|line| line.contains(&refusal.why)),
+                None => model.caption.text().contains(&refusal.why),
+            };
+            assert!(is_shown, "{refusal:?} is not shown: {context}");
+            return;
+        }
+        let moment = playback.current_moment().expect(&context);
+        let is_caused = match moment.origin {
+            Some(origin) => origin >= first_event,
+            None => moment.role() == Role::Effect || moment.topic() == Some(Topic::FirstLeader),
+        };
+        assert!(is_caused, "not about the press: {context}");
+        let Some(event) = model.caption.event.and_then(|id| world.past().event(id)) else { return };
+        assert!(event.id >= first_event, "older than the press: {context}");
+        if let EventKind::Note(world::Note::Client(client::Note::OpEnded { op, .. })) = event.kind {
+            let call = world.client(event.place).and_then(|client| client.op(op));
+            assert!(call.is_none_or(|call| !call.own), "about an app's own call: {context}");
+        }
+    }
+
     /// Checks that a link leads to the same world, with the same states of the controls.
     fn check_link(&mut self) {
         let start = self.player.playback.timeline.history().start();
@@ -245,4 +289,14 @@ fn random_presses_lead_to_no_dead_end_and_their_link_replays_them() {
 #[ignore = "a sweep: run it with --ignored"]
 fn random_presses_lead_to_no_dead_end_with_many_more_seeds() {
     visit(1..windtunnel_testing::sweep_size(20));
+}
+
+#[test]
+fn the_caption_answers_each_press_and_stays_until_it_is_read() {
+    for published in playground::ALL {
+        let mut visitor = Visitor::new(published, 1);
+        for _ in 0..ACTIONS / 2 {
+            visitor.check_answer();
+        }
+    }
 }

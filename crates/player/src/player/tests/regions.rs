@@ -181,7 +181,7 @@ fn an_aggregate_shows_that_a_publish_is_stored_twice_and_either_cure_ends_that()
         );
         user.waits(2);
         let captions = user.publishes("checkout", 1);
-        let why = "stores the order too: it listens to orders.>, as";
+        let why = "stores the order too: it listens on orders.>, as";
         assert!(captions.iter().any(|(text, _)| text.contains(why)), "{captions:#?}");
         assert_eq!(user.finds_in(AP, "ALL"), ["us-east.orders.new", "eu-west.orders.new"]);
         let twice = "One publish is stored twice";

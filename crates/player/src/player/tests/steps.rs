@@ -70,7 +70,7 @@ fn a_dead_workers_task_is_redelivered_a_few_steps_later() {
     }
     assert!(works(&player));
     apply_input(&mut player, CRASH.at("worker-1"));
-    let seen = steps_to(&mut player, &["second delivery"]);
+    let seen = steps_to(&mut player, &["delivery attempt 2"]);
     assert!(seen.len() <= MAX_STEPS_TO_EFFECT, "{seen:#?}");
     let next = step(&mut player);
     assert!(next.contains("finishes task"), "{next}");

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::task::Poll;
 
-use windtunnel_diagnosis::Ending;
+use windtunnel_diagnosis::{Caller, Ending};
 use windtunnel_engine::kernel::{BranchId, Span};
 use windtunnel_engine::world::forecast::Unfinished;
 use windtunnel_engine::world::{Input, Role};
@@ -22,6 +22,7 @@ use crate::player::lesson_runner::LessonVersion;
 use crate::player::modes::Mode;
 use crate::player::moments::Moment;
 use crate::player::playback::Playback;
+use crate::player::presses::Failure;
 use crate::player::runner::Runner;
 use crate::player::timeline::{Cursor, Timeline};
 use crate::player::timeline_scale::Scale;
@@ -179,7 +180,7 @@ fn pending_line(playback: &Playback) -> Option<String> {
     let timeline = &playback.timeline;
     if !timeline.at_head() {
         // The timeline shows what happens next.
-        pending.retain(|it| !matches!(it.awaited, Awaited::Effect(_)));
+        pending.retain(|it| !matches!(it.awaited, Awaited::Effect));
     }
     let is_time_still = playback.lesson.waits_for_learner(timeline);
     let invitation = if is_time_still { Invitation::None } else { Invitation::Play };
@@ -203,10 +204,31 @@ fn coming_effects(playback: &Playback) -> Option<String> {
     describe(playback.world(), playback.timeline.facts(), &pending, Invitation::None)
 }
 
+/// Returns the cause and the client's error for a press that has failed.
+fn failure_line(playback: &Playback, failure: &Failure) -> Option<String> {
+    let timeline = &playback.timeline;
+    let error = failure.error.as_ref()?;
+    let why = match (playback.current_moment(), failure.stranded_app) {
+        (Some(moment), _) if failure.is_told_by(moment) => diagnosis_line(timeline, moment),
+        (_, Some(app)) => {
+            let caller = Caller { world: timeline.world(), facts: timeline.facts(), app };
+            caller
+                .diagnose(&[], Ending::Listening)
+                .map(|it| format!("{}: {}", it.label(), it.plain_text()))
+        }
+        _ => None,
+    };
+    Some(match why {
+        Some(why) => format!("{why} Error: {error}"),
+        None => format!("Error: {error}"),
+    })
+}
+
 /// Returns the diagnosis for a moment, or for one just before it that follows from the same call.
 fn diagnosis_line(timeline: &Timeline, current: &Moment) -> Option<String> {
     let earlier = timeline.moments().until(current.cursor.position).iter().rev();
-    let found = earlier.take_while(|moment| moment.root == current.root).find_map(|moment| {
+    let related = earlier.take_while(|moment| moment.root == current.root);
+    let found = std::iter::once(current).chain(related).find_map(|moment| {
         let ending = if moment.is_fault() { Ending::Failed } else { Ending::Done };
         let event = moment.story.as_ref()?.caption.event?;
         diagnosis::of_event(timeline.world(), timeline.facts(), event, ending)
@@ -251,7 +273,10 @@ fn build(
         events,
         branches: branches(timeline),
         at_rest: paused.at_rest,
-        outlook: wait.and_then(|wait| describe_wait(world, wait)).or(paused.outlook),
+        outlook: match playback.failed_press() {
+            Some(failure) => failure_line(playback, failure),
+            None => wait.and_then(|wait| describe_wait(world, wait)).or(paused.outlook),
+        },
         shows_output: is_command_of_talk(timeline),
     }
 }

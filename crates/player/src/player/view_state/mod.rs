@@ -24,6 +24,7 @@ use windtunnel_view::model::{
 };
 use windtunnel_view::panels::diagram::lanes::Folds;
 use windtunnel_view::panels::inspect::{self, DEFAULT_ROWS};
+use windtunnel_view::query::busy::is_busy;
 use windtunnel_view::query::told_message::told_message;
 use windtunnel_view::stage::layout::{Layout, Slots, Unfolding};
 use windtunnel_view::stage::parts::{countdowns, motion};
@@ -203,7 +204,7 @@ impl ViewState {
             unfolding,
         };
         let stage = self.stage(&playback.timeline, subject);
-        let caption = replace_if_stale(caption, playback, &stage);
+        let caption = clear_if_stale(caption, playback, &stage);
         let motion = self.motion(playback, &stage, is_playing);
         let timeline = &playback.timeline;
         let shows_details = self.details || policy.tells_hops() || timeline.filter().shows_inner();
@@ -341,20 +342,20 @@ impl ViewState {
     }
 }
 
-/// Returns the caption for steady traffic, if this one has been read and is about a message that the traffic
+/// Returns an empty caption if this one has been read and is about a message that steady traffic
 /// has pushed out of the picture. Only a summary stays for so long; elsewhere the traffic has captions too.
-fn replace_if_stale(caption: Caption, playback: &Playback, stage: &Stage) -> Caption {
+fn clear_if_stale(caption: Caption, playback: &Playback, stage: &Stage) -> Caption {
     let names = Names::new(playback.world());
     let is_read = playback.feedback.caption_ms() >= MIN_SUMMARY_MS;
     let Some(event) = caption.event else { return caption };
-    if playback.policy().telling != Telling::Summary || !is_read {
+    if playback.policy().telling != Telling::Summary || !is_read || !is_busy(playback.world()) {
         return caption;
     }
     let is_forgotten = names.event(event).is_none();
     let mut cells = stage.stream_rows.iter().flat_map(|row| row.all_cells());
     let is_out_of_view = |message: Entity| cells.all(|cell| cell.entity != message);
     if is_forgotten || told_message(names, event).is_some_and(is_out_of_view) {
-        return caption::steady_traffic(names).unwrap_or(caption);
+        return Caption::default();
     }
     caption
 }
@@ -364,16 +365,10 @@ fn caption(playback: &Playback, is_playing: bool) -> Caption {
     let timeline = &playback.timeline;
     let moment = playback.current_moment();
     // The caption of the action before would seem to be the result of this one.
-    if timeline.at_head()
-        && let Some(refusal) =
-            playback.presses.refusal_since(moment.map_or(0, |it| it.cursor.position))
+    if let Some(failure) = playback.failed_press()
+        && !moment.is_some_and(|it| failure.is_told_by(it))
     {
-        let text = if refusal.is_answer {
-            "That did not work. See the error beside the control.".to_owned()
-        } else {
-            refusal.why.clone()
-        };
-        return Caption { spans: vec![CaptionSpan::Text(text)], fault: true, ..Caption::default() };
+        return failure.caption.clone();
     }
     match moment.and_then(|moment| moment.story.as_ref()) {
         Some(story) => story.caption.clone(),

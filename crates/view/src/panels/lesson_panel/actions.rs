@@ -1,11 +1,16 @@
 //! The actions of a lesson, in words for its reader.
 
-use windtunnel_console::{Change, capitalized};
+use windtunnel_console::Change;
 use windtunnel_engine::world::{Fault, Input};
 use windtunnel_lesson::model::{ActionKind, LessonAction};
 
 use crate::model::lesson::ActionText;
-use crate::text::caption::describe_input;
+use crate::text::caption::input_sentence;
+
+/// Describes a command or a fault in a step. The lesson's text or the caption says what else changes.
+pub(super) fn describe_scripted(action: &LessonAction) -> Option<ActionText> {
+    describe(action).filter(|text| !matches!(text, ActionText::Described(_)))
+}
 
 /// Describes an action to the reader; none for those they need not see.
 pub(super) fn describe(action: &LessonAction) -> Option<ActionText> {
@@ -22,7 +27,7 @@ pub(super) fn describe(action: &LessonAction) -> Option<ActionText> {
             input_text(&Input::Fault(Fault { at, ..fault.clone() }))
         }
         ActionKind::Change(Change::Dark { cluster, .. }) => {
-            ActionText::Fault(format!("All servers of {cluster} crash."))
+            ActionText::Fault(format!("All servers in {cluster} crash."))
         }
         ActionKind::Change(Change::AddApp(app)) => {
             ActionText::Described(format!("A {} is added.", app.kind))
@@ -38,16 +43,9 @@ pub(super) fn describe(action: &LessonAction) -> Option<ActionText> {
 
 /// Describes an input.
 fn input_text(input: &Input) -> ActionText {
-    let text = sentence(&describe_input(input));
+    let text = input_sentence(input);
     match input {
         Input::Fault(_) => ActionText::Fault(text),
         _ => ActionText::Described(text),
     }
-}
-
-fn sentence(text: &str) -> String {
-    // Names keep their case: an app is called checkout, not Checkout.
-    let starts_with_name =
-        text.split(' ').next().is_some_and(|word| !["the", "all", "each"].contains(&word));
-    if starts_with_name { format!("{text}.") } else { format!("{}.", capitalized(text)) }
 }

@@ -15,7 +15,7 @@ use crate::model::lesson::{
     AskView, ChoiceView, DesignView, ExerciseView, GoalView, LessonItem, LessonView, MissView,
     NextStep, Panels, StepDot, TestState, TestView, Verdict, WordsView,
 };
-use actions::describe;
+use actions::{describe, describe_scripted};
 pub use terms::TermMarker;
 use things::Things;
 
@@ -175,10 +175,12 @@ impl PanelContext<'_> {
     fn add(&self, view: &mut LessonView, n: usize, part: &Part, state: &ItemState) {
         let item = match part {
             Part::Prose(block) => LessonItem::Prose(block.map(&|words| self.words(words))),
-            Part::Do(actions) => match actions.iter().filter_map(describe).collect::<Vec<_>>() {
-                none if none.is_empty() => return,
-                actions => LessonItem::Actions(actions),
-            },
+            Part::Do(actions) => {
+                match actions.iter().filter_map(describe_scripted).collect::<Vec<_>>() {
+                    none if none.is_empty() => return,
+                    actions => LessonItem::Actions(actions),
+                }
+            }
             Part::Ask(_) => match self.ask(n) {
                 Some(ask) => LessonItem::Ask(ask),
                 None => return,

@@ -49,7 +49,7 @@ pub(super) fn publishes(
         }
         SubjectKind::Chunk { .. } => {
             let bytes = size(written.payload.len() as u64);
-            out.text(&format!(" uploads a chunk of {bytes} to store ")).code(&name)
+            out.text(&format!(" uploads a chunk of {bytes} to object store ")).code(&name)
         }
         SubjectKind::Meta { .. } => {
             let info = ObjectInfo::read(written.payload, Dialect::Python).unwrap_or_default();
@@ -62,7 +62,7 @@ pub(super) fn publishes(
                     let chunks = count(info.chunks, "chunk");
                     out.text(" completes ")
                         .code(&name)
-                        .text(&format!(" with its meta message: {chunks} and a digest"))
+                        .text(&format!(" with its metadata: {chunks} and a digest"))
                 }
             }
         }
@@ -94,7 +94,7 @@ pub(super) fn stored(out: CaptionBuilder, seq: u64, message: &Message) -> Captio
                 (Operation::Put, _) => format!(" is at revision {seq}"),
                 (Operation::Delete, _) => format!(" is deleted. Revision {seq} is a delete marker"),
                 (Operation::Purge, false) => {
-                    format!(" is purged. Only revision {seq} is left, a purge marker")
+                    format!(" is purged. Only the purge marker remains, at revision {seq}")
                 }
                 (Operation::Purge, true) => format!(" has expired. Revision {seq} is a marker"),
             })
@@ -103,7 +103,7 @@ pub(super) fn stored(out: CaptionBuilder, seq: u64, message: &Message) -> Captio
             if is_deleted(&message.payload) {
                 out.text(": ").code(&name).text(" is deleted")
             } else {
-                out.text(": the new meta message of ").code(&name)
+                out.text(": the new metadata for ").code(&name)
             }
         }
         SubjectKind::Chunk { .. } => out.text(": a chunk of an object in store ").code(&name),
@@ -131,7 +131,7 @@ pub(super) fn delivered(message: &Message, seq: u64) -> Option<String> {
         SubjectKind::Meta { .. } if is_deleted(&message.payload) => {
             format!(": {name} is deleted, sequence {seq}")
         }
-        SubjectKind::Meta { .. } => format!(": the meta message of {name}, sequence {seq}"),
+        SubjectKind::Meta { .. } => format!(": the metadata for {name}, sequence {seq}"),
         SubjectKind::Chunk { .. } => format!(": a chunk from store {name}, sequence {seq}"),
     })
 }

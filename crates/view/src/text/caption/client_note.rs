@@ -44,9 +44,9 @@ pub(super) fn caption(past: Past<'_>, event: &Event, note: &client::Note) -> Cap
             .text(": ")
             .text(match why {
                 Disconnect::Closed(why) => why.describe(),
-                Disconnect::TimedOut => "no answer in time",
-                Disconnect::SlowConsumer => "it does not read its messages",
-                Disconnect::Moves => "it connects elsewhere",
+                Disconnect::TimedOut => "the connection timed out",
+                Disconnect::SlowConsumer => "it is a slow consumer",
+                Disconnect::Moves => "it is moving to another server",
             }),
         Note::OpStarted { call, .. } => {
             let out = describe_call(out.class(class_of(call)).process(past, me), call);
@@ -54,7 +54,7 @@ pub(super) fn caption(past: Past<'_>, event: &Event, note: &client::Note) -> Cap
                 out
             } else {
                 out.fault().text(
-                    ". The message has to wait, because the app is not connected to any server",
+                    ". The message has to wait because the app is not connected to any server",
                 )
             }
         }
@@ -71,7 +71,7 @@ pub(super) fn caption(past: Past<'_>, event: &Event, note: &client::Note) -> Cap
             out.process(past, me).text(" has reached the end of its code")
         }
         Note::Program(ProgramNote::Done { failed: true, .. }) => {
-            out.fault().text("The code of ").process(past, me).text(" ends with an error")
+            out.fault().process(past, me).text(" stops with an error")
         }
         Note::Retried { attempt, .. } => {
             out.fault().process(past, me).text(&format!(" tries again: attempt {attempt}"))
@@ -89,12 +89,12 @@ pub(super) fn caption(past: Past<'_>, event: &Event, note: &client::Note) -> Cap
             }
         }
         Note::OrderLost { after, why, .. } => out.class(Class::Deliver).process(past, me).text(
-            &format!(" makes a new ordered consumer, starting after sequence {after}: {why}"),
+            &format!(" creates a new ordered consumer, starting after sequence {after}: {why}"),
         ),
         Note::CaughtUp { .. } => out
             .class(Class::Deliver)
             .process(past, me)
-            .text(" has received all existing messages. Any further message is new"),
+            .text(" has caught up with the existing messages"),
         Note::KvAppEvent(event) => super::kv::app_event(out.process(past, me), event),
         Note::BehaviourChanged { behaviour, changes } => {
             describe_behaviour(out.process(past, me), behaviour, changes)
@@ -109,7 +109,7 @@ pub(super) fn caption(past: Past<'_>, event: &Event, note: &client::Note) -> Cap
             )
             .text(&match task.deliveries {
                 1 => format!(" for {takes}"),
-                n => format!(" for {takes}. This is delivery number {n}"),
+                n => format!(" for {takes}. This is delivery attempt {n}"),
             })
         }
         Note::WorkEnded { task, answer } => {
@@ -121,24 +121,24 @@ pub(super) fn caption(past: Past<'_>, event: &Event, note: &client::Note) -> Cap
                 Answer::Nak { delay } => {
                     let out = task_name(out.fault().text(" sends a NAK for "), past, me, task);
                     match delay {
-                        None => out.text(": deliver it again at once"),
+                        None => out.text(", requesting immediate redelivery"),
                         Some(delay) => {
-                            out.text(&format!(": deliver it again, but not for {}", brief(*delay)))
+                            out.text(&format!(", requesting redelivery after {}", brief(*delay)))
                         }
                     }
                 }
                 Answer::Term { .. } => {
                     task_name(out.fault().text(" sends a term for "), past, me, task)
-                        .text(": do not deliver it again")
+                        .text(" to stop its redelivery")
                 }
             }
         }
         Note::StillWorking { task } => {
             let out = out.class(Class::Ack).process(past, me).text(" is still working on ");
-            task_name(out, past, me, task).text(" and reports it: the ack wait starts again")
+            task_name(out, past, me, task).text(" and reports progress: the ack wait restarts")
         }
         Note::WorkerCrashes { tasks } => {
-            let out = out.fault().process(past, me).text(" crashes before it acknowledges");
+            let out = out.fault().process(past, me).text(" crashes before acknowledging");
             match tasks.as_slice() {
                 [] => out,
                 [first, others @ ..] => {
@@ -165,8 +165,6 @@ fn describe_behaviour(
             out.text(&format!(" is now {}", super::kv::kind(behaviour.kind())))
         }
         [] => out.text(&format!(" is {}, switched off", super::kv::kind(behaviour.kind()))),
-        // The interval is no promise: a publisher waits for each ack.
-        [("Running", _), ("One every", _)] if behaviour.is_running() => out.text(" is switched on"),
         changes => out.text(" ").text(&describe_changes(changes)),
     }
 }
@@ -197,7 +195,7 @@ fn traced(past: Past<'_>, event: &Event) -> Option<CaptionBuilder> {
 pub(super) fn ended(out: CaptionBuilder, outcome: &Outcome) -> CaptionBuilder {
     match outcome {
         Outcome::Sent { messages } => {
-            out.text(&format!(" has sent {} and expects no answer", count(*messages, "message")))
+            out.text(&format!(" has sent {} and expects no reply", count(*messages, "message")))
         }
         Outcome::Acked { acks, .. } => {
             let out = out.class(Class::Ack);
@@ -211,16 +209,16 @@ pub(super) fn ended(out: CaptionBuilder, outcome: &Outcome) -> CaptionBuilder {
                     .text(" gets the ack: ")
                     .code(&ack.stream)
                     .text(&format!(" {} the message as sequence {}", has_or_already_has(&ack), ack.seq)),
-                _ => out.text(" gets its answer"),
+                _ => out.text(" gets a reply"),
             }
         }
         Outcome::Replies(replies) => {
             let out = out.class(Class::ControlReply);
             match replies.as_slice() {
-                [] => out.text(" gets no answer"),
+                [] => out.text(" gets no reply"),
                 [one] if is_error(one) => error_text(out.fault().text(" gets an error"), one),
-                [_] => out.text(" gets its answer"),
-                _ => out.text(" gets its answers"),
+                [_] => out.text(" gets a reply"),
+                _ => out.text(" gets its replies"),
             }
         }
         Outcome::Fetched { messages, status } => {
@@ -246,18 +244,18 @@ pub(super) fn ended(out: CaptionBuilder, outcome: &Outcome) -> CaptionBuilder {
         Outcome::Kv(result) => super::kv::ended(out, result),
         Outcome::Object(result) => super::object::ended(out, result),
         Outcome::NoResponders => {
-            out.fault().text(" gets “no responders” at once: no subscriber, no stream")
+            out.fault().text(" gets “no responders”: no subscriber or stream is listening")
         }
         Outcome::TimedOut { after, .. } => out.fault().text(&format!(
-            " gives up after {}: no answer came. It cannot tell whether the request was carried out",
+            " gives up after {} without a reply. It cannot tell whether the request was carried out",
             brief(*after)
         )),
         Outcome::Ended { messages } => {
             out.text(&format!(" stops after {}", count(*messages, "message")))
         }
-        Outcome::Invalid(why) => out.fault().text(" cannot do that: ").text(&why.to_string()),
+        Outcome::Invalid(why) => out.fault().text(" cannot make the call: ").text(&why.to_string()),
         Outcome::ConnectionLost => {
-            out.fault().text(" lost its connection before the answer came")
+            out.fault().text(" loses its connection before the reply arrives")
         }
     }
 }

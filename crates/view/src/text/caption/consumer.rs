@@ -57,53 +57,52 @@ pub(super) fn note(
     let past = about.past;
     let me = about.me;
     match what {
-        ConsumerNote::Created => about.name(out.process(past, me).text(" now has consumer ")),
+        ConsumerNote::Created => about.name(out.process(past, me).text(" creates consumer ")),
         ConsumerNote::Updated => {
             about.name(out.process(past, me).text(" applies the new configuration of consumer "))
         }
         ConsumerNote::Inactive { threshold } => about
             .name(out.text("Consumer "))
-            .text(&format!(" has not been used for {threshold}, so its leader has it deleted")),
+            .text(&format!(" has been inactive for {threshold}, so its leader deletes it")),
         ConsumerNote::Deleted => about.name(out.process(past, me).text(" deletes consumer ")),
         ConsumerNote::CopyRemoved => about
             .name(out.process(past, me).text(" removes its replica of consumer "))
-            .text(", which is on other servers now"),
+            .text(", which has moved to other servers"),
         ConsumerNote::Delivered(delivery) => {
             let out = about.name(out.class(Class::Deliver).text("Consumer ")).text(" delivers ");
             about.delivery(out, delivery)
         }
         ConsumerNote::Redelivered { delivery, why } => {
             let out = about.name(out.class(Class::Deliver).text("Consumer "));
-            let out = about.delivery(out.text(" delivers again "), delivery);
+            let out = about.delivery(out.text(" redelivers "), delivery);
             out.text(match why {
-                Redelivery::AckWait => ": no ack came in time",
+                Redelivery::AckWait => ": the ack wait expired",
                 Redelivery::Nak => ": a client sent a NAK",
-                Redelivery::Unknown => ": no ack has come so far",
+                Redelivery::Unknown => ": it is still unacknowledged",
             })
-            .text(&format!(". This is delivery number {}", delivery.deliveries))
+            .text(&format!(". This is delivery attempt {}", delivery.deliveries))
         }
         ConsumerNote::Acked { seq, all } => {
             let out = about.name(out.class(Class::Ack).text("Consumer "));
-            let out = out.text(&format!(" has the ack for sequence {seq}"));
+            let out = out.text(&format!(" gets the ack for sequence {seq}"));
             if *all { out.text(" and all before it") } else { out }
         }
         ConsumerNote::Nak { seq, delay } => {
             let out = about.name(out.class(Class::Ack).text("Consumer "));
-            out.text(&format!(" gets a NAK for sequence {seq}, which asks for another delivery"))
-                .text(&match *delay {
-                    Span::ZERO => " at once".to_owned(),
+            out.text(&format!(" gets a NAK for sequence {seq}, requesting redelivery")).text(
+                &match *delay {
+                    Span::ZERO => " immediately".to_owned(),
                     delay => format!(" in {}", brief(delay)),
-                })
+                },
+            )
         }
         ConsumerNote::InProgress { seq } => {
             let out = about.name(out.class(Class::Ack).text("Consumer "));
-            out.text(&format!(
-                " hears that sequence {seq} is in progress: its ack wait starts again"
-            ))
+            out.text(&format!(" learns that sequence {seq} is in progress: its ack wait restarts"))
         }
         ConsumerNote::Terminated { seq } => {
             let out = about.name(out.class(Class::Ack).text("Consumer "));
-            out.text(&format!(" gets a term for sequence {seq}: it will not deliver it again"))
+            out.text(&format!(" gets a term for sequence {seq} and stops delivering it"))
         }
         ConsumerNote::AckWaitOver { seq } => {
             let out = about.name(out.fault().text("Consumer "));
@@ -113,23 +112,23 @@ pub(super) fn note(
             let times =
                 if *deliveries == 1 { "1 delivery" } else { &format!("{deliveries} deliveries") };
             about.name(out.fault().text("Consumer ")).text(&format!(
-                " gives up on sequence {seq} after {times}, because of its max_deliver. The stream keeps \
+                " gives up on sequence {seq} after {times}, the max_deliver limit. The stream keeps \
                  the message"
             ))
         }
         ConsumerNote::PullWaits { reply, batch } => {
             let out = about.name(out.class(Class::Control).text("Consumer "));
-            let out = out.text(" gets the request of ");
+            let out = out.text(" gets a pull request from ");
             about.client(out, reply).text(&format!(" for {}", count(*batch, "message")))
         }
         ConsumerNote::PullEnded { reply, code, text, .. } => {
             let out = about.name(out.class(Class::ControlReply).text("Consumer "));
-            let out = about.client(out.text(" ends the request of "), reply);
+            let out = about.client(out.text(" ends the pull request from "), reply);
             out.text(": ").code(&format!("{code} {text}"))
         }
         ConsumerNote::PullForgotten { reply } => {
-            let out = about.name(out.text("Consumer ")).text(" drops the request of ");
-            about.client(out, reply).text(", which no longer waits for messages")
+            let out = about.name(out.text("Consumer ")).text(" drops the pull request from ");
+            about.client(out, reply).text(", which is no longer listening")
         }
         ConsumerNote::Stalled { pending } => about.name(out.text("Consumer ")).text(&format!(
             " is {}, with {} awaiting an ack",

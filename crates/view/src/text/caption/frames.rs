@@ -90,20 +90,19 @@ pub(super) fn server_op(
                 let out = out.text(" tells ").process(past, to);
                 error_text(out.text(" that the stream rejected the message"), message)
             }
-            Reply::NoResponders => out
-                .text(" tells ")
-                .process(past, to)
-                .text(" at once that the subject has no responders"),
+            Reply::NoResponders => {
+                out.text(" tells ").process(past, to).text(" that the subject has no responders")
+            }
             Reply::Api => out.text(" answers ").process(past, to),
             Reply::ApiError => {
                 error_text(out.text(" sends ").process(past, to).text(" an error"), message).fault()
             }
             Reply::Status(status) => {
                 let out = out.text(" sends ").process(past, to);
-                out.text(" a status, not a message: ").code(&status)
+                out.text(" a status message: ").code(&status)
             }
             Reply::Trace => {
-                out.text(" gives ").process(past, to).text(" a report of the traced message")
+                out.text(" gives ").process(past, to).text(" a report on the traced message")
             }
             Reply::Ordinary => {
                 let out = out.text(" delivers ").message(&message.subject);
@@ -115,7 +114,7 @@ pub(super) fn server_op(
             }
         },
         ServerOp::Info(_) => out.text(" sends ").process(past, to).text(" its name and limits"),
-        ServerOp::Ok => out.text(" tells ").process(past, to).text(" that it is done"),
+        ServerOp::Ok => out.text(" tells ").process(past, to).text(" that the operation succeeded"),
         ServerOp::Err(text) => {
             out.text(" reports an error to ").process(past, to).text(": ").code(text).fault()
         }
@@ -134,14 +133,14 @@ pub(super) fn route_op(
     match op {
         RouteOp::Message { account: Account::System, message, .. } => {
             if message.subject.contains(".API.") {
-                let out = out.text(" passes the request on to ").process(past, to);
+                let out = out.text(" forwards the request to ").process(past, to);
                 if role == Some(&Circumstance::ToMetaLeader) {
                     out.text(", the meta leader")
                 } else {
                     out
                 }
             } else {
-                out.text(" sends the answer to ").process(past, to)
+                out.text(" sends the reply to ").process(past, to)
             }
         }
         RouteOp::Message { message, to: meant, .. } => {
@@ -197,10 +196,10 @@ fn passed_on(
     match kind_of_reply(message) {
         Reply::Stored(_) => say_to(out, "the ack"),
         Reply::Refused | Reply::ApiError => say_to(out, "the error"),
-        Reply::Api => say_to(out, "the answer"),
+        Reply::Api => say_to(out, "the reply"),
         Reply::NoResponders => say_to(out, "the error “no responders”"),
         Reply::Status(status) => say_to(out, &format!("the status “{status}”")),
-        Reply::Trace => say_to(out, "its report of the traced message"),
+        Reply::Trace => say_to(out, "its report on the traced message"),
         Reply::Ordinary => match (Pull::from_message(message), AckMessage::from_message(message)) {
             (Some(pull), _) => pull.passed_on(past, out, to).text(leader),
             (_, Some(answered)) => answered.passed_on(past, out, to).text(leader),
@@ -233,7 +232,7 @@ pub(super) fn gateway_op(
             }
         }
         GatewayOp::Message { message, .. } if is_api(&message.subject) => out
-            .text(" passes the API request ")
+            .text(" forwards the API request ")
             .code(&api_name(&message.subject))
             .text(" over the gateway to ")
             .process(past, to),
@@ -243,12 +242,12 @@ pub(super) fn gateway_op(
         GatewayOp::Relayed(relayed) => {
             let meant = relayed.to.unwrap_or(to);
             let out = route_op(past, out, &relayed.op, meant, role).text(", over the gateway");
-            if meant == to { out } else { out.text(" by way of ").process(past, to) }
+            if meant == to { out } else { out.text(" via ").process(past, to) }
         }
         GatewayOp::Info { .. } | GatewayOp::Connect { .. } => {
             out.text(" sends its name over the gateway to ").process(past, to)
         }
-        GatewayOp::Servers { .. } => tells(out, " which servers of its cluster are up"),
+        GatewayOp::Servers { .. } => tells(out, " which servers in its cluster are up"),
         GatewayOp::Sub { subject, .. } => {
             tells(out, " that its cluster has a subscriber for ").subject(subject)
         }
@@ -269,7 +268,7 @@ pub(super) fn leaf_op(
 ) -> CaptionBuilder {
     match op {
         LeafOp::Message { message, .. } if is_api(&message.subject) => out
-            .text(" passes the API request ")
+            .text(" forwards the API request ")
             .code(&api_name(&message.subject))
             .text(" over the leaf link to ")
             .process(past, to),
@@ -277,15 +276,16 @@ pub(super) fn leaf_op(
             passed_on(past, out, message, meant.as_deref(), to, role, LEAF_LINK)
         }
         LeafOp::Info(_) => out.text(" sends its name over the leaf link to ").process(past, to),
-        LeafOp::Connect(_) => out.text(" connects to ").process(past, to).text(" as its leaf"),
+        LeafOp::Connect(_) => out.text(" connects to ").process(past, to).text(" as a leaf node"),
         LeafOp::Sub { subject, .. } => {
             let out = out.text(" tells ").process(past, to);
             if subject.starts_with("$LDS.") {
-                return out
-                    .text(" its loop mark. If the mark comes back, the leaf links form a loop");
+                return out.text(
+                    " its loop detection subject. If that comes back, the leaf links form a loop",
+                );
             }
             match domain_of(subject) {
-                Some(domain) => out.text(" that it reaches the API of domain ").code(domain),
+                Some(domain) => out.text(" that it can reach the API of domain ").code(domain),
                 None => out.text(" that its side has a subscriber for ").subject(subject),
             }
         }
@@ -307,12 +307,12 @@ fn domain_of(subject: &str) -> Option<&str> {
     rest.starts_with("API.").then_some(domain)
 }
 
-/// Returns ": sequence 3, delivery number 2", or its meaning for a bucket or an object store.
+/// Returns ": sequence 3, delivery attempt 2", or its meaning for a bucket or an object store.
 fn delivered(message: &Message, delivery: &Delivery) -> String {
     match delivery.deliveries {
         0 | 1 => bucket::delivered(message, delivery.stream_seq)
             .unwrap_or_else(|| format!(": sequence {}", delivery.stream_seq)),
-        n => format!(": sequence {}, delivery number {n}", delivery.stream_seq),
+        n => format!(": sequence {}, delivery attempt {n}", delivery.stream_seq),
     }
 }
 
@@ -344,24 +344,24 @@ pub(super) fn raft_message(
     match &raft.message {
         raft::Message::Append { entries, commit, .. } if entries.is_empty() => {
             group(out.text(" tells ").process(past, to).text(" that it still leads "))
-                .text(&format!(", and that its log is committed up to entry {commit}"))
+                .text(&format!(" and that its log is committed up to entry {commit}"))
         }
         raft::Message::Append { entries, .. } => {
             let first = entries.first().map(|e| e.index);
             let last = entries.last().map(|e| e.index);
             let what = indexes(first, last);
-            group(out.text(" sends ").process(past, to).text(&what).text(" of the log of "))
+            group(out.text(" sends ").process(past, to).text(&what).text(" of the log for "))
         }
         raft::Message::AppendResponse { success: true, index, .. } => {
-            group(out.text(" tells ").process(past, to).text(" that it has the log of "))
+            group(out.text(" tells ").process(past, to).text(" that it has the log for "))
                 .text(&format!(" up to entry {index}"))
         }
         raft::Message::AppendResponse { index, .. } => {
-            let out = out.text(" rejects the append of ").process(past, to);
-            group(out.text(", and asks for the log of ")).text(&format!(" after entry {index}"))
+            let out = out.text(" rejects the append from ").process(past, to);
+            group(out.text(" and asks for the log for ")).text(&format!(" after entry {index}"))
         }
         raft::Message::VoteRequest { term, .. } => {
-            group(out.text(" asks ").process(past, to).text(" for its vote, to lead "))
+            group(out.text(" asks ").process(past, to).text(" for its vote to lead "))
                 .text(&format!(" in term {term}"))
         }
         raft::Message::VoteResponse { granted: true, term, .. } => {

@@ -1,24 +1,25 @@
-//! The captions about the present, for a world in which no event is worth one.
+//! Captions that are not about an event: the start of a run, and a press that did nothing.
 
 use windtunnel_engine::client::{Activity, Client};
-use windtunnel_engine::kernel::EventId;
+use windtunnel_engine::kernel::{EventId, ProcId};
+use windtunnel_engine::world::World;
 use windtunnel_engine::world::bucket::BucketKind;
 
 use crate::base::names::Names;
 use crate::model::Caption;
 use crate::model::caption_builder::CaptionBuilder;
-use crate::query::busy::busy_apps;
 
-/// Returns the caption for steady traffic; none if no app runs by itself.
-pub fn steady_traffic(names: Names<'_>) -> Option<Caption> {
-    let apps: Vec<_> = busy_apps(names.world()).collect();
-    let verb = match apps.len() {
-        0 => return None,
-        1 => " keeps running",
-        _ => " keep running",
-    };
-    let caption = CaptionBuilder::about(EventId(0)).processes(names, &apps).text(verb).build();
-    Some(Caption { event: None, ..caption })
+/// Returns the caption for a failed press. `app` is the client of its command; without one, `why` is shown.
+pub fn failed_press(world: &World, app: Option<ProcId>, why: &str) -> Caption {
+    let out = CaptionBuilder::default().fault();
+    match app {
+        Some(app) if world.app_outage(app).is_some() => {
+            out.process(world.past(), app).text(" cannot reach any server, so nothing is sent")
+        }
+        Some(_) => out.text("The command fails"),
+        None => out.text(why),
+    }
+    .build()
 }
 
 /// Returns the caption that is shown before anything has happened. With `invites`, it also suggests what to
@@ -49,7 +50,7 @@ pub fn beginning(names: Names<'_>, invites: bool) -> Caption {
         };
         ("Nothing is happening: ", invitation)
     } else if invites {
-        ("The apps are ready: ", ". Time stands still until you start them.")
+        ("The apps are ready: ", ". Press Play to start them.")
     } else {
         ("The apps are running: ", "")
     };

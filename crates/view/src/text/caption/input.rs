@@ -8,7 +8,6 @@ use windtunnel_engine::client::{Answer, Call, Draft, Task};
 use windtunnel_engine::jetstream::raft::ElectionBias;
 use windtunnel_engine::kernel::{CloseReason, EventKind, Loss, OneShotFault, ProcId};
 use windtunnel_engine::server::{Condition, Record};
-use windtunnel_engine::world::bucket::SubjectKind;
 use windtunnel_engine::world::results::{Circumstance, Past};
 use windtunnel_engine::world::{Event, Fault, NodeInput};
 
@@ -33,11 +32,11 @@ pub(super) fn fault_or_input(past: Past<'_>, event: &Event) -> Caption {
                     out.text(": the power fails. Everything not yet written to its disk is lost")
                 }
                 ([first], _) => out.text(&format!(
-                    " while it works on sequence {} of {}. It has not acknowledged it",
+                    " while working on sequence {} of {}. It has not acknowledged it",
                     first.seq, first.stream
                 )),
                 ([first, others @ ..], _) => out.text(&format!(
-                    " while it works on sequence {} of {} and holds {} more. It has acknowledged none",
+                    " while working on sequence {} of {} and holding {} more, none of them acknowledged",
                     first.seq,
                     first.stream,
                     others.len()
@@ -45,16 +44,16 @@ pub(super) fn fault_or_input(past: Past<'_>, event: &Event) -> Caption {
             }
         }
         EventKind::Removed if past.is_server(me) => {
-            out.process(past, me).text(" is retired and does not come back")
+            out.process(past, me).text(" is retired")
         }
         EventKind::Removed => {
-            out.process(past, me).text(" leaves. It closes its connection and does not come back")
+            out.process(past, me).text(" closes its connection and leaves")
         }
         EventKind::Paused => {
             out.fault().process(past, me).text(" freezes. Its connections stay open, but it does nothing")
         }
         EventKind::Resumed => {
-            out.process(past, me).text(" runs again and handles everything that arrived in the meantime")
+            out.process(past, me).text(" resumes and handles everything that arrived in the meantime")
         }
         EventKind::LinkCut { peer } => out
             .fault()
@@ -62,29 +61,29 @@ pub(super) fn fault_or_input(past: Past<'_>, event: &Event) -> Caption {
             .process(past, me)
             .text(" and ")
             .process(past, *peer)
-            .text(" is cut. Both ends notice, and everything on its way is lost"),
+            .text(" is cut. Both ends notice, and everything in transit is lost"),
         EventKind::LinkBlocked { peer } => out
             .fault()
-            .text("Nothing gets from ")
+            .text("Traffic from ")
             .process(past, me)
             .text(" to ")
             .process(past, *peer)
-            .text(" now, and neither side notices"),
+            .text(" is silently dropped"),
         EventKind::LinkHealed { peer } => out
             .text("The link between ")
             .process(past, me)
             .text(" and ")
             .process(past, *peer)
-            .text(" works again"),
+            .text(" is restored"),
         EventKind::LinkChanged { peer, spec } => {
             let out = out.text("The link between ").process(past, me).text(" and ").process(past, *peer);
-            out.text(&format!(" now takes {}", link_properties(spec)))
+            out.text(&format!(" now has a latency of {}", link_properties(spec)))
         }
         EventKind::OneShotSet { one_shot: OneShotFault::Lose } => out
             .fault()
             .text("The next ack to or from ")
             .process(past, me)
-            .text(" will get lost"),
+            .text(" will be dropped"),
         EventKind::OneShotSet { one_shot: OneShotFault::Twice } => {
             out.fault().process(past, me).text(" will publish its next message twice")
         }
@@ -93,13 +92,13 @@ pub(super) fn fault_or_input(past: Past<'_>, event: &Event) -> Caption {
             .process(past, me)
             .text(" will be killed after it appends the next message, before it replies"),
         EventKind::OneShotsCleared => {
-            out.process(past, me).text(" will lose no ack and publish nothing twice")
+            out.process(past, me).text(" has its pending faults cleared")
         }
         EventKind::Endless => out
             .fault()
-            .text("Messages go round in an endless loop at ")
+            .text("Messages are caught in an endless loop at ")
             .process(past, me)
-            .text(", so time passes. Look for streams or apps that send to each other"),
+            .text(". Look for streams or apps that send to each other"),
         EventKind::Input(NodeInput::Condition(what)) => return condition(past, out, me, what).build(),
         EventKind::Input(NodeInput::Servers(_)) => out.process(past, me).text(" gets a new list of servers"),
         EventKind::Input(NodeInput::LameDuck) => out.process(past, me).text(" gets SIGUSR2: lame duck mode"),
@@ -122,7 +121,7 @@ pub(super) fn fault_or_input(past: Past<'_>, event: &Event) -> Caption {
             };
             out.process(past, me).text(what).process(past, *peer).text(": ").text(reason.describe())
         }
-        EventKind::Timer(_) => out.text("A timer of ").process(past, me).text(" fires"),
+        EventKind::Timer(_) => out.text("A timer at ").process(past, me).text(" fires"),
         _ => out.text(super::UNDESCRIBED_EVENT).process(past, me),
     }
     .build()
@@ -151,7 +150,7 @@ fn condition(past: Past<'_>, out: CaptionBuilder, me: ProcId, what: &Condition) 
             let out = out.fault().text("A bit flips on the disk of ").process(past, me).text(": ");
             match damage.record {
                 Record::Message(seq) => out.text(&format!("sequence {seq} of ")),
-                Record::Entry(index) => out.text(&format!("entry {index} in the log of ")),
+                Record::Entry(index) => out.text(&format!("entry {index} in the log for ")),
             }
             .code(&damage.stream)
             .text(" can no longer be read there")
@@ -205,22 +204,21 @@ pub(crate) fn describe_call(out: CaptionBuilder, call: &Call) -> CaptionBuilder 
     };
     match call {
         Call::Publish { message, count } => times(publishes(out, message), *count),
-        Call::JsPublish { message, count, .. } => times(publishes(out, message), *count).text(
-            match SubjectKind::parse(&message.subject) {
-                Some(_) => ", and waits for the ack",
-                None => " and waits for the ack",
-            },
-        ),
+        Call::JsPublish { message, count, .. } => {
+            times(publishes(out, message), *count).text(" and waits for the ack")
+        }
         Call::JsPublishAll { message, count: n, atomic, .. } => {
             let out = out.text(&format!(" publishes {} on ", count(u64::from(*n), "message")));
             out.code(&message.subject).text(if *atomic {
                 " as one batch: the stream stores all of them or none"
             } else {
-                " at once and waits for all acks"
+                " concurrently and waits for all the acks"
             })
         }
         Call::Request { message, .. } => out.text(" sends a request to ").code(&message.subject),
-        Call::Api { subject, .. } => out.text(" asks the JetStream API: ").code(&api_name(subject)),
+        Call::Api { subject, .. } => {
+            out.text(" calls the JetStream API: ").code(&api_name(subject))
+        }
         Call::Subscribe { subject, queue, .. } => {
             let out = match inbox_owner(subject) {
                 Some(_) => out.text(" subscribes to its inbox"),
@@ -231,14 +229,16 @@ pub(crate) fn describe_call(out: CaptionBuilder, call: &Call) -> CaptionBuilder 
                 None => out,
             }
         }
-        Call::Reply { subject, .. } => out.text(" answers requests to ").code(subject),
+        Call::Reply { subject, .. } => out.text(" replies to requests on ").code(subject),
         Call::Next { stream, consumer, batch, .. } => out
             .text(&format!(" asks for {} from consumer ", count(u64::from(*batch), "message")))
             .code(consumer)
             .text(" of ")
             .code(stream),
         Call::Consume { stream, consumer, .. } => match consumer {
-            Some(consumer) => out.text(" reads consumer ").code(consumer).text(" of ").code(stream),
+            Some(consumer) => {
+                out.text(" reads from consumer ").code(consumer).text(" of ").code(stream)
+            }
             None => out.text(" reads ").code(stream).text(" through a consumer of its own"),
         },
         Call::Ordered { stream, .. } => {
@@ -249,7 +249,7 @@ pub(crate) fn describe_call(out: CaptionBuilder, call: &Call) -> CaptionBuilder 
             out.code(directory)
         }
         Call::Restore { directory, .. } => {
-            out.text(" restores the backup in its directory ").code(directory)
+            out.text(" restores the backup from its directory ").code(directory)
         }
         Call::Kv(op) => super::kv::describe(out, op),
         Call::Object(op) => super::object::describe(out, op),

@@ -1,5 +1,6 @@
 //! Short descriptions of inputs, for the list of branches and for the actions of a lesson.
 
+use windtunnel_console::capitalized;
 use windtunnel_engine::client::app_config::describe_changes;
 use windtunnel_engine::world::Input;
 
@@ -20,7 +21,7 @@ pub fn describe_input(input: &Input) -> String {
         Input::RemoveClient { client } => format!("{client} is removed"),
         Input::MoveClient { client, cluster, fallbacks } => match fallbacks.as_slice() {
             [] => format!("{client} moves to {cluster}"),
-            others => format!("{client} runs in {cluster}, and can fall back on {}", list(others)),
+            others => format!("{client} runs in {cluster} and can fall back to {}", list(others)),
         },
         Input::SetBehaviour { client, behaviour } if behaviour.is_running() => {
             format!("{client} becomes a {}", behaviour.kind())
@@ -40,4 +41,13 @@ pub fn describe_input(input: &Input) -> String {
         Input::HealAll => "all faults are healed".to_owned(),
         Input::Link { a, b, .. } => format!("the link {a} – {b} changes"),
     }
+}
+
+/// Returns an input as a sentence.
+pub(crate) fn input_sentence(input: &Input) -> String {
+    let text = describe_input(input);
+    // Names keep their case: an app is called checkout, not Checkout.
+    let starts_with_name =
+        text.split(' ').next().is_some_and(|word| !["the", "all", "each"].contains(&word));
+    if starts_with_name { format!("{text}.") } else { format!("{}.", capitalized(&text)) }
 }

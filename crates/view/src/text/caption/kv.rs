@@ -11,12 +11,12 @@ use crate::model::caption_builder::CaptionBuilder;
 /// config".
 pub(super) fn describe(out: CaptionBuilder, op: &Op) -> CaptionBuilder {
     let bucket = |out: CaptionBuilder| out.code(&op.bucket);
-    let key = |out: CaptionBuilder| bucket(out.code(&op.key).text(" of bucket "));
+    let key = |out: CaptionBuilder| bucket(out.code(&op.key).text(" in bucket "));
     match op.act {
         OpKind::Add => bucket(out.text(" creates bucket ")),
         OpKind::Edit => bucket(out.text(" changes bucket ")),
         OpKind::Remove => bucket(out.text(" deletes bucket ")),
-        OpKind::Status => bucket(out.text(" looks at bucket ")),
+        OpKind::Status => bucket(out.text(" checks the status of bucket ")),
         OpKind::Buckets => out.text(" lists all buckets"),
         OpKind::Put => key(out.text(" puts ").code(&op.value).text(" into ")),
         OpKind::Create => {
@@ -34,14 +34,14 @@ pub(super) fn describe(out: CaptionBuilder, op: &Op) -> CaptionBuilder {
             None => key(out.text(" gets ")),
         },
         OpKind::Delete => key(out.text(" deletes ")),
-        OpKind::Purge => key(out.text(" purges ")).text(", with its history"),
-        OpKind::PurgeDeletes => bucket(out.text(" cleans up the deleted keys of bucket ")),
-        OpKind::Keys => bucket(out.text(" lists the keys of bucket ")),
-        OpKind::Entries => bucket(out.text(" reads all values of bucket ")),
+        OpKind::Purge => key(out.text(" purges ")).text(", including its history"),
+        OpKind::PurgeDeletes => bucket(out.text(" cleans up the deleted keys in bucket ")),
+        OpKind::Keys => bucket(out.text(" lists the keys in bucket ")),
+        OpKind::Entries => bucket(out.text(" reads all values in bucket ")),
         OpKind::History => key(out.text(" reads the history of ")),
         OpKind::Watch => match op.keys.as_slice() {
             [] => bucket(out.text(" watches bucket ")),
-            keys => bucket(out.text(" watches ").code(&list(keys)).text(" of bucket ")),
+            keys => bucket(out.text(" watches ").code(&list(keys)).text(" in bucket ")),
         },
     }
 }
@@ -49,9 +49,7 @@ pub(super) fn describe(out: CaptionBuilder, op: &Op) -> CaptionBuilder {
 /// Adds the result of a call, to follow the client's name.
 pub(super) fn ended(out: CaptionBuilder, result: &Result<KvResult, KvError>) -> CaptionBuilder {
     match result {
-        Ok(got) => {
-            out.class(Class::ControlReply).text(" gets the answer: ").text(&result_text(got))
-        }
+        Ok(got) => out.class(Class::ControlReply).text(" gets the reply: ").text(&result_text(got)),
         Err(KvError::WrongLast(error)) => out
             .fault()
             .text(" cannot update the key: it is not at that revision. The server reports ")
@@ -78,12 +76,12 @@ pub(super) fn kind(kind: &str) -> String {
 pub(super) fn app_event(out: CaptionBuilder, event: &KvAppEvent) -> CaptionBuilder {
     match event {
         KvAppEvent::Leads { revision } => {
-            out.text(&format!(" is the leader now: its key has revision {revision}"))
+            out.text(&format!(" becomes the leader: its key is at revision {revision}"))
         }
         KvAppEvent::StepsDown(why) => {
             out.fault().text(" is no longer the leader: ").text(&match why {
                 StepDown::SwitchedOff => "it is switched off".to_owned(),
-                StepDown::NotRenewed(span) => format!("it could not renew for {span}"),
+                StepDown::NotRenewed(span) => format!("it could not renew its key for {span}"),
                 StepDown::Rejected(error) => error.to_string(),
             })
         }
@@ -96,7 +94,9 @@ pub(super) fn app_event(out: CaptionBuilder, event: &KvAppEvent) -> CaptionBuild
                 None => format!("{key} is gone"),
             })
         }
-        KvAppEvent::Loses(error) => out.fault().text(" was too late and reads again: ").text(error),
+        KvAppEvent::Loses(error) => {
+            out.fault().text(" loses the race and reads the key again: ").text(error)
+        }
     }
 }
 
@@ -118,7 +118,9 @@ fn result_text(got: &KvResult) -> String {
         },
         KvResult::Entries(entries) => format!("{} stored", count(entries.len() as u64, "value")),
         KvResult::Keys(keys) => format!("{}: {}", count(keys.len() as u64, "key"), list(keys)),
-        KvResult::Bucket(info) => format!("the bucket has {}", count(info.state.messages, "value")),
+        KvResult::Bucket(info) => {
+            format!("the bucket holds {}", count(info.state.messages, "value"))
+        }
         KvResult::Buckets(buckets) => count(buckets.len() as u64, "bucket"),
         KvResult::Purged(keys) => format!("{} cleaned up", count(*keys, "key")),
     }

@@ -38,13 +38,12 @@ use crate::events::step_index::Hop;
 use crate::model::Caption;
 
 pub(crate) use api_name::api_name;
-pub use idle::{beginning, steady_traffic};
+pub use idle::{beginning, failed_press};
 pub(crate) use input::describe_call;
 pub use input_summary::describe_input;
+pub(crate) use input_summary::input_sentence;
 pub(crate) use pulls_and_acks::{AckKind, AckMessage, Pull};
-pub use story::topic::{
-    MIN_NEWS_WEIGHT, MIN_NOTABLE_WEIGHT, MIN_SHOWN_WEIGHT, PLAIN_ACK_WEIGHT, Role, Topic,
-};
+pub use story::topic::{MIN_NEWS_WEIGHT, MIN_NOTABLE_WEIGHT, MIN_SHOWN_WEIGHT, Role, Topic};
 pub use story::{Story, StoryKind, story};
 
 /// The beginning of the sentence for an event that has none of its own.

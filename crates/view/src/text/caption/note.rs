@@ -38,7 +38,7 @@ pub(super) fn server(step: HopEvents<'_>, event: &Event, note: &server::Note) ->
         }
         Note::Appended { group, index, .. } => {
             let out = out.class(Class::ReplicateAck).process(past, me);
-            out.text(&format!(" adds entry {index} to its log of "))
+            out.text(&format!(" adds entry {index} to its log for "))
                 .group(past, group, me)
                 .text(" and tells the leader")
         }
@@ -119,11 +119,11 @@ pub(super) fn server(step: HopEvents<'_>, event: &Event, note: &server::Note) ->
         }
         Note::Orphaned { stream } => {
             let out = out.fault().process(past, me).text(" deletes ").code(stream);
-            out.text(" with all its messages: the meta group of its new cluster does not know it")
+            out.text(" and all its messages: its new cluster's meta group has no record of it")
         }
         Note::CopyRemoved { stream } => {
             let out = out.process(past, me).text(" removes its replica of ");
-            stream_name(out, past, me, stream).text(", which is on other servers now")
+            stream_name(out, past, me, stream).text(", which has moved to other servers")
         }
         Note::Stored { stream, seq, subject, publication } => {
             let out = out.class(Class::Publish).process(past, me).text(" stores ").code(subject);
@@ -160,9 +160,9 @@ pub(super) fn server(step: HopEvents<'_>, event: &Event, note: &server::Note) ->
             stream_name(out, past, me, stream).text(" until the batch is complete")
         }
         Note::BatchAbandoned { stream, batch, reason } => {
-            let out = out.fault().process(past, me).text(" gives up batch ").code(batch).text(" of ");
+            let out = out.fault().process(past, me).text(" abandons batch ").code(batch).text(" of ");
             stream_name(out, past, me, stream).text(match *reason {
-                "timeout" => ": its next message did not come within 10 seconds. None are stored",
+                "timeout" => ": its next message did not arrive within 10 seconds. None are stored",
                 "large" => ": it has too many messages. None are stored",
                 "unsupported" => ": a message has a condition that batches do not support. None are stored",
                 _ => ": a message is missing. None are stored",
@@ -202,7 +202,7 @@ pub(super) fn server(step: HopEvents<'_>, event: &Event, note: &server::Note) ->
             .process(past, me)
             .text(" has no subscriber for ")
             .subject(subject)
-            .text(" and reports “no responders” at once"),
+            .text(" and reports “no responders”"),
         Note::Traced { subject, .. } => {
             let out = out.class(Class::Publish).text("From ").process(past, me);
             let out = out.text(", the trace of ").message(&super::api_name(subject));
@@ -229,19 +229,19 @@ pub(super) fn server(step: HopEvents<'_>, event: &Event, note: &server::Note) ->
         Note::JetStreamStopped { clients } => out
             .fault()
             .process(past, me)
-            .text(&format!(" stops JetStream, and sends INFO with ldm to {}", count(*clients, "client"))),
+            .text(&format!(" stops JetStream and sends INFO with ldm to {}", count(*clients, "client"))),
         Note::LoopFound { peer } => out
             .class(Class::Protocol)
             .fault()
             .process(past, me)
-            .text(" gets its own loop mark back from ")
+            .text(" gets its own loop detection subject back from ")
             .process(past, *peer)
             .text(": the leaf links form a loop, so it closes this one"),
         Note::ApiHandled { subject, error } => {
             let name = super::api_name(subject);
             let out = out.class(Class::Control).process(past, me);
             match error.as_ref().map(|error| error.err_code) {
-                None => out.text(" carries out ").code(&name),
+                None => out.text(" handles ").code(&name),
                 Some(code) => out.text(" rejects ").code(&name).text(&format!(" (error {code})")),
             }
         }
@@ -265,11 +265,11 @@ pub(super) fn shared_cause(reason: Removal, messages: &[RemovedMessage]) -> Opti
 
 /// Returns whether the last leader of a group gave up its leadership before an event, and did not just fall
 /// silent.
-pub(super) fn has_resigned(past: Past<'_>, event: &Event) -> bool {
+fn has_resigned(past: Past<'_>, event: &Event) -> bool {
     past.circumstance(event.id) == Some(&Circumstance::AfterStepDown)
 }
 
-/// Adds "n1 has a quorum: entry 7 of the log of ORDERS is committed, and orders.new is stored as sequence
+/// Adds "n1 has a quorum: entry 7 of the log for ORDERS is committed, and orders.new is stored as sequence
 /// 6".
 fn committed(
     step: HopEvents<'_>,
@@ -280,7 +280,7 @@ fn committed(
 ) -> CaptionBuilder {
     let past = step.past;
     let out = out.class(Class::ReplicateAck).process(past, me);
-    let out = out.text(&format!(" has a quorum: entry {index} of the log of "));
+    let out = out.text(&format!(" has a quorum: entry {index} of the log for "));
     let out = out.group(past, group, me);
     let stored = step.server_note(|note| match note {
         server::Note::Stored { seq, publication, .. } => Some((*seq, &publication.message)),

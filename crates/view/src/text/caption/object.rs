@@ -10,11 +10,11 @@ use crate::model::caption_builder::CaptionBuilder;
 /// Adds the description of a call, to follow the client's name: " puts logo.png into store assets".
 pub(super) fn describe(out: CaptionBuilder, op: &Op) -> CaptionBuilder {
     let store = |out: CaptionBuilder| out.code(&op.bucket);
-    let object = |out: CaptionBuilder| store(out.code(&op.name).text(" of object store "));
+    let object = |out: CaptionBuilder| store(out.code(&op.name).text(" in object store "));
     match op.act {
         OpKind::Add => store(out.text(" creates object store ")),
         OpKind::Remove => store(out.text(" deletes object store ")),
-        OpKind::Status => store(out.text(" looks at object store ")),
+        OpKind::Status => store(out.text(" checks the status of object store ")),
         OpKind::Seal => store(out.text(" seals object store ")).text(": it can no longer change"),
         OpKind::Put => {
             let bytes = op.content.as_ref().map_or(0, Content::size);
@@ -22,7 +22,7 @@ pub(super) fn describe(out: CaptionBuilder, op: &Op) -> CaptionBuilder {
                 .text(&format!(": {}", size(bytes)))
         }
         OpKind::Get => object(out.text(" gets ")),
-        OpKind::Info => object(out.text(" reads the meta message of ")),
+        OpKind::Info => object(out.text(" reads the metadata for ")),
         OpKind::List => store(out.text(" lists object store ")),
         OpKind::Watch => store(out.text(" watches object store ")),
         OpKind::Delete => object(out.text(" deletes ")),
@@ -45,7 +45,7 @@ pub(super) fn describe(out: CaptionBuilder, op: &Op) -> CaptionBuilder {
 pub(super) fn describe_upload(out: CaptionBuilder, upload: &Upload) -> CaptionBuilder {
     let out = out.text(&format!(" publishes {} in chunks on ", size(upload.content.size())));
     out.code(&upload.subject).text(if upload.at_once {
-        ", all at once, then the meta message"
+        ", all at once, followed by the metadata"
     } else {
         ", each after the ack for the previous chunk"
     })
@@ -65,13 +65,13 @@ pub(super) fn ended(
             ))
             .code(got.info.digest.as_deref().unwrap_or_default()),
         Ok(done) => {
-            out.class(Class::ControlReply).text(" gets the answer: ").text(&result_text(done))
+            out.class(Class::ControlReply).text(" gets the reply: ").text(&result_text(done))
         }
         Err(ObjectError::DigestMismatch { expected, found }) => out
             .fault()
-            .text(" gets the wrong bytes: the digest should be ")
+            .text(" gets corrupt data: the digest should be ")
             .code(expected)
-            .text(", but is ")
+            .text(" but is ")
             .code(found),
         Err(why) => out.fault().text(" gets an error: ").code(&why.to_string()),
     }
@@ -88,7 +88,7 @@ pub(crate) fn outcome(result: &Result<ObjectResult, ObjectError>) -> String {
 fn result_text(done: &ObjectResult) -> String {
     match done {
         ObjectResult::Bucket(info) => {
-            format!("the store has {}", count(info.state.messages, "message"))
+            format!("the store holds {}", count(info.state.messages, "message"))
         }
         ObjectResult::Stored(info) => match info.link() {
             Some(_) => "the link is stored".to_owned(),

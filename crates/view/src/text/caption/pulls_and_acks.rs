@@ -44,14 +44,14 @@ impl Pull {
         consumer(past, out.text(&count(self.batch, "message")), to, &self.stream, &self.consumer)
     }
 
-    /// Adds " passes the request for 3 messages of consumer work to n1".
+    /// Adds " forwards the request for 3 messages of consumer work to n1".
     pub(super) fn passed_on(
         &self,
         past: Past<'_>,
         out: CaptionBuilder,
         to: ProcId,
     ) -> CaptionBuilder {
-        let out = out.text(" passes the request for ").text(&count(self.batch, "message"));
+        let out = out.text(" forwards the request for ").text(&count(self.batch, "message"));
         let out = consumer(past, out, to, &self.stream, &self.consumer);
         out.text(" to ").process(past, to)
     }
@@ -128,7 +128,7 @@ impl AckMessage {
         to: ProcId,
     ) -> CaptionBuilder {
         let Delivery { stream, consumer: name, .. } = &self.delivery;
-        let out = out.text(" passes ").text(&self.words());
+        let out = out.text(" forwards ").text(&self.words());
         consumer(past, out, to, stream, name).text(" to ").process(past, to)
     }
 }

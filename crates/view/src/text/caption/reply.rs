@@ -67,13 +67,15 @@ pub(super) fn reply(out: CaptionBuilder, message: &Message) -> CaptionBuilder {
         Reply::Refused => {
             error_text(out.text(" gets an error: the stream rejected its message"), message)
         }
-        Reply::NoResponders => out.text(" gets “no responders” at once: no subscriber, no stream"),
-        Reply::Api => out.text(" gets the answer from the JetStream API"),
+        Reply::NoResponders => {
+            out.text(" gets “no responders”: no subscriber or stream is listening")
+        }
+        Reply::Api => out.text(" gets a reply from the JetStream API"),
         Reply::ApiError => {
             error_text(out.text(" gets an error from the JetStream API"), message).fault()
         }
-        Reply::Status(status) => out.text(" gets a status, not a message: ").code(&status),
-        Reply::Trace => out.text(" gets a server's report of the traced message"),
+        Reply::Status(status) => out.text(" gets a status message: ").code(&status),
+        Reply::Trace => out.text(" gets a server's report on the traced message"),
         Reply::Ordinary => out.text(" receives ").message(&message.subject),
     }
 }

@@ -23,7 +23,8 @@ pub(super) struct SourcingContext<'a> {
 impl SourcingContext<'_> {
     /// Adds the subject: "n1, for mirror EU_ORDERS, " or "n1, for analytics, ".
     fn subject(self, out: CaptionBuilder) -> CaptionBuilder {
-        let kind = if self.kind == Kind::Mirror { ", for mirror " } else { ", for " };
+        let kind =
+            if self.kind == Kind::Mirror { ", on behalf of mirror " } else { ", on behalf of " };
         let out = out.process(self.past, self.me).text(kind);
         super::note::stream_name(out, self.past, self.me, self.stream).text(", ")
     }
@@ -39,7 +40,7 @@ pub(super) fn note(
             .subject(out)
             .text("asks ")
             .code(about.origin)
-            .text(" for a consumer, to copy its messages"),
+            .text(" for a consumer to copy its messages"),
         SourcingNote::Following { consumer, after } => about
             .subject(out)
             .text("has consumer ")
@@ -52,16 +53,16 @@ pub(super) fn note(
             }),
         SourcingNote::Refused { err_code, description } => about
             .subject(out.fault())
-            .text("gets no consumer on ")
+            .text("cannot create a consumer on ")
             .code(about.origin)
             .text(": ")
             .code(description)
-            .text(&format!(" (error {err_code}), and waits before its next attempt")),
+            .text(&format!(" (error {err_code}). It backs off before retrying")),
         SourcingNote::NoAnswer => about
             .subject(out.fault())
-            .text("gets no answer from ")
+            .text("gets no reply from ")
             .code(about.origin)
-            .text(" for 30 s, and waits before its next attempt"),
+            .text(" for 30 s and backs off before retrying"),
         SourcingNote::Stalled => about
             .subject(out.fault())
             .text("has heard nothing from ")
@@ -69,7 +70,7 @@ pub(super) fn note(
             .text(" for more than 10 s, so it asks for a new consumer"),
         SourcingNote::Lost => about
             .subject(out.fault())
-            .text("has missed messages of ")
+            .text("has missed messages from ")
             .code(about.origin)
             .text(", so it asks for a new consumer"),
         SourcingNote::Accepted { seq } => {

@@ -48,7 +48,7 @@ fn a_vote_that_is_refused_is_no_vote() {
     assert!(yes.contains(" votes for ") && on_arrival == "the vote", "{yes} {on_arrival}");
     let (no, on_arrival) = raft(Raft::VoteResponse { term: 2, granted: false, empty: false });
     assert!(
-        no.contains(" does not vote for ") && on_arrival == "the answer: no vote",
+        no.contains(" does not vote for ") && on_arrival == "the reply: no vote",
         "{no} {on_arrival}"
     );
 }
@@ -57,12 +57,15 @@ fn a_vote_that_is_refused_is_no_vote() {
 fn a_follower_confirms_or_rejects_an_append() {
     let (yes, on_arrival) = raft(Raft::AppendResponse { term: 2, index: 5, success: true });
     assert!(
-        yes.contains("that it has the log of") && on_arrival == "the confirmation",
+        yes.contains("that it has the log for") && on_arrival == "the confirmation",
         "{yes} {on_arrival}"
     );
     let (no, on_arrival) = raft(Raft::AppendResponse { term: 2, index: 5, success: false });
-    assert!(no.starts_with("n3 rejects the append of ") && no.ends_with("after entry 5."), "{no}");
-    assert_eq!(on_arrival, "the answer: the append is rejected");
+    assert!(
+        no.starts_with("n3 rejects the append from ") && no.ends_with("after entry 5."),
+        "{no}"
+    );
+    assert_eq!(on_arrival, "the reply: the append is rejected");
 }
 
 #[test]
@@ -82,15 +85,15 @@ fn the_caption_of_a_reply_depends_on_its_content() {
         (answer(ACK), "has the message as", "ORDERS has it as sequence 3", "the ack"),
         (answer(AGAIN), "already has the message as", "ORDERS already has it as", "the ack"),
         (answer(REJECTED), "rejected the message: wrong last", "gets an error: ", "the error"),
-        (answer(INFO), " answers ", "gets the answer", "the answer"),
+        (answer(INFO), " answers ", "gets a reply", "the reply"),
         (answer(NOT_FOUND), "an error: stream not found", "an error from the", "the error"),
         (
             status(404, "No Messages"),
-            "not a message: 404 No",
-            "not a message: 404 No",
-            "the answer",
+            "status message: 404 No",
+            "status message: 404 No",
+            "the reply",
         ),
-        (status(503, ""), "no responders", "“no responders”", "the answer"),
+        (status(503, ""), "no responders", "“no responders”", "the reply"),
     ];
     for (message, sent, arrives, name) in cases {
         let (when_sent, on_arrival_text, frame) = says(&message);
@@ -113,9 +116,9 @@ fn the_caption_of_a_call_matches_its_outcome() {
     let replies = |texts: &[&'static str]| {
         said(&Outcome::Replies(texts.iter().map(|text| answer(text)).collect()))
     };
-    assert_eq!(replies(&[INFO]), " gets its answer.");
+    assert_eq!(replies(&[INFO]), " gets a reply.");
     assert_eq!(replies(&[NOT_FOUND]), " gets an error: stream not found.");
-    assert_eq!(replies(&[]), " gets no answer.");
+    assert_eq!(replies(&[]), " gets no reply.");
     for (text, wrong) in [(INFO, false), (NOT_FOUND, true), (ACK, false), (REJECTED, true)] {
         assert_eq!(went_wrong(&Outcome::Replies(vec![answer(text)])), wrong, "{text}");
     }

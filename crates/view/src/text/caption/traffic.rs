@@ -32,7 +32,7 @@ pub(super) fn sent(past: Past<'_>, event: &Event) -> Caption {
             .process(past, relayed.from)
             .text(" on to ")
             .process(past, to)
-            .text(": a gateway ends at only one server of a cluster"),
+            .text(": a gateway ends at only one server in each cluster"),
         Frame::Route(op) => route_op(past, out, op, to, past.circumstance(event.id)),
         Frame::Leaf(op) => leaf_op(past, out, op, to, past.circumstance(event.id)),
         Frame::Gateway(op) => gateway_op(past, out, op, to, past.circumstance(event.id)),
@@ -44,7 +44,7 @@ pub(super) fn sent(past: Past<'_>, event: &Event) -> Caption {
 pub(super) fn arrives(past: Past<'_>, event: &Event, sent: EventId) -> Caption {
     let out = CaptionBuilder::about(event.id);
     let Some(SentFrame { event: sending, frame, .. }) = SentFrame::from_event(past, sent) else {
-        return out.process(past, event.place).text(" gets something").build();
+        return out.process(past, event.place).text(" gets a message").build();
     };
     let class = Class::from_event(past.trace(), sending).unwrap_or(Class::Protocol);
     let from = sending.place;
@@ -91,7 +91,7 @@ pub(super) fn lost(past: Past<'_>, event: &Event, sent: EventId, reason: DropRea
         .process(past, sending.place)
         .text(match reason {
             DropReason::LinkCut => ": the link is cut",
-            DropReason::OneShotFault => ": it was chosen to get lost",
+            DropReason::OneShotFault => ": an injected fault drops it",
             DropReason::PeerGone
                 if past.circumstance(event.id) == Some(&Circumstance::ReceiverDown) =>
             {
@@ -108,7 +108,7 @@ pub(super) fn retransmission(past: Past<'_>, event: &Event, times: u32) -> Capti
     CaptionBuilder::about(event.id)
         .text("A packet from ")
         .process(past, event.place)
-        .text(&format!(" is lost{times}. TCP sends it again, so it arrives late"))
+        .text(&format!(" is lost{times}. TCP retransmits it after a delay"))
         .build()
 }
 
@@ -151,10 +151,10 @@ pub(super) fn frame_name(frame: &Frame) -> String {
             raft::Message::Append { entries, .. } if entries.is_empty() => "a heartbeat",
             raft::Message::Append { .. } => "a log entry",
             raft::Message::AppendResponse { success: true, .. } => "the confirmation",
-            raft::Message::VoteRequest { .. } => "the request for a vote",
+            raft::Message::VoteRequest { .. } => "the vote request",
             raft::Message::VoteResponse { granted: true, .. } => "the vote",
             raft::Message::AppendResponse { .. } | raft::Message::VoteResponse { .. } => {
-                "the answer"
+                "the reply"
             }
             raft::Message::InstallSnapshot { .. } => "the snapshot",
         },
@@ -164,7 +164,7 @@ pub(super) fn frame_name(frame: &Frame) -> String {
             Some((Reply::Stored(_), _)) => "the ack",
             Some((Reply::Refused | Reply::ApiError, _)) => "the error",
             Some((Reply::Ordinary, subject)) if subject.contains(".API.") => "the request",
-            Some(_) => "the answer",
+            Some(_) => "the reply",
             None => "a message",
         },
     };

@@ -7,7 +7,7 @@ use windtunnel_console::capitalized;
 use windtunnel_diagnosis::Facts;
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::world::bucket::{BucketKind, SubjectKind};
-use windtunnel_engine::world::forecast::{EffectKind, Unfinished};
+use windtunnel_engine::world::forecast::Unfinished;
 use windtunnel_engine::world::{StreamName, World};
 
 use crate::base::entity::Entity;
@@ -95,7 +95,7 @@ pub fn describe(
     };
     Some(match invitation {
         Invitation::Play => {
-            format!("Still in progress: {things} {PRESS_PLAY} to let the time pass.")
+            format!("Still in progress: {things} {PRESS_PLAY} to continue.")
         }
         Invitation::None => format!("Still in progress: {things}"),
     })
@@ -108,7 +108,7 @@ pub fn describe_wait(world: &World, pending: &Pending) -> Option<String> {
 
 /// Returns the sentence for a program that was loaded from a link or by a reload, and waits for *Run*.
 pub fn waits_for_run(program: &str) -> String {
-    format!("{program} waits until you choose it in the Program tab and press Run")
+    format!("{program} is waiting for you to select it in the Program tab and press Run")
 }
 
 /// Returns the words for the things that a reader needs to know of, the most important first.
@@ -145,10 +145,7 @@ fn words(world: &World, pending: &Pending) -> Option<Words> {
     Some(match &pending.awaited {
         Awaited::Work(work) if pending.due == Due::Blocked => work::blocked(world, work)?,
         Awaited::Work(work) => work::in_progress(world, work)?,
-        Awaited::Effect(kind) if pending.due.time()? < world.now() + Span::secs(1) => {
-            Words::plain(format!("{} in a moment", effect(*kind)))
-        }
-        Awaited::Effect(kind) => Words::plain(format!("{} in {}", effect(*kind), left()?)),
+        Awaited::Effect => Words::plain(format!("the next event is due in {}", left()?)),
         Awaited::Expiry { stream, seq } => {
             Words::plain(format!("{} expires in {}", expiring(world, stream, *seq)?, left()?))
         }
@@ -167,29 +164,15 @@ fn words(world: &World, pending: &Pending) -> Option<Words> {
     })
 }
 
-const fn effect(kind: EffectKind) -> &'static str {
-    match kind {
-        EffectKind::Store => "a message is stored",
-        EffectKind::Delivery => "a message is delivered",
-        EffectKind::Removal => "a message is removed",
-        EffectKind::DeliveryEnd => "a delivery ends",
-        EffectKind::CallEnd => "a call ends",
-        EffectKind::Election => "a leader steps down or is elected",
-        EffectKind::Connection => "a connection is made",
-        EffectKind::Restart => "a process stops or starts",
-        EffectKind::StreamChange => "a stream changes",
-    }
-}
-
 /// Returns the words for a message that will expire.
 fn expiring(world: &World, stream: &StreamName, seq: u64) -> Option<String> {
     let message = get(world.stream(stream.cluster, &stream.name)?.best()?.stream, seq)?;
     Some(match SubjectKind::parse(&message.subject) {
         Some(SubjectKind::Key { key, .. }) if is_tombstone(message) => {
-            format!("the marker of {key}")
+            format!("the marker for {key}")
         }
         Some(SubjectKind::Key { key, .. }) => format!("the key {key}"),
-        _ => format!("message {seq} of {}", display_name(&stream.name)),
+        _ => format!("message {seq} in {}", display_name(&stream.name)),
     })
 }
 

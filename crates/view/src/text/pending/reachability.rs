@@ -10,7 +10,7 @@ pub(super) fn describe_cut(world: &World, client: ProcId, server: ProcId) -> Str
     let home = world.home_of(client).filter(|home| world.home_of(server) != Some(*home));
     match home.and_then(|home| world.topology().cluster(home)) {
         Some(home) => format!(
-            "{name} in {} is cut off from {}: heal the link, or move the app there",
+            "{name} in {} is cut off from {}: heal the link or move the app there",
             home.name,
             world.cluster_name(server)
         ),

@@ -21,7 +21,7 @@ pub(super) fn in_progress(world: &World, work: &Unfinished) -> Option<Words> {
     let cluster = |id: &ClusterId| Names::new(world).cluster(*id);
     let left = |until: &Time| time_left(until.since(world.now()));
     Some(match work {
-        Unfinished::Restart(app) => of_app(world, *app, "is about to start again"),
+        Unfinished::Restart(app) => of_app(world, *app, "is about to restart"),
         Unfinished::Connection(app) => of_app(world, *app, "is looking for a server"),
         Unfinished::Call { app, op } => {
             of_app(world, *app, describe_open_call(&world.client(*app)?.op(*op)?.call))
@@ -46,7 +46,7 @@ pub(super) fn in_progress(world: &World, work: &Unfinished) -> Option<Words> {
         Unfinished::Contact(name) => {
             let view = name.find(world)?;
             let origin = origin_name(&view);
-            of_copy(&view, &format!("is trying to reach {origin}, and pauses between attempts"))
+            of_copy(&view, &format!("is retrying its connection to {origin}"))
         }
         Unfinished::Copies(name) => behind(world, name)?,
         Unfinished::ConsumerElection(consumer) => {
@@ -62,24 +62,24 @@ pub(super) fn in_progress(world: &World, work: &Unfinished) -> Option<Words> {
             );
             let has_nak = log.is_some_and(|log| log.nak_delay(*seq).is_some());
             Words::plain(format!(
-                "the {} for message {seq} of {} ends in {}",
-                if has_nak { "delay of the NAK" } else { "ack wait" },
+                "the {} for message {seq} in {} ends in {}",
+                if has_nak { "NAK delay" } else { "ack wait" },
                 display_name(&consumer.stream.name),
                 left(until)
             ))
         }
         Unfinished::Redelivery { consumer, seq } => Words::plain(format!(
-            "message {seq} of {} is queued for redelivery",
+            "message {seq} in {} is queued for redelivery",
             display_name(&consumer.stream.name)
         )),
         Unfinished::Reload(id) => {
-            Words::named(format!("{} restarts with its new configuration", cluster(id)))
+            Words::named(format!("{} is restarting with its new configuration", cluster(id)))
         }
         Unfinished::Join(id) => {
-            Words::plain(format!("a server of {} is joining the meta group", cluster(id)))
+            Words::plain(format!("a server in {} is joining the meta group", cluster(id)))
         }
         Unfinished::Routes(id) => {
-            Words::plain(format!("the servers of {} are connecting", cluster(id)))
+            Words::plain(format!("the servers in {} are connecting", cluster(id)))
         }
         Unfinished::MetaElection(id) if world.is_in_super_cluster(*id) => {
             Words::plain("the super-cluster is electing a meta leader".to_owned())
@@ -94,7 +94,7 @@ pub(super) fn in_progress(world: &World, work: &Unfinished) -> Option<Words> {
 pub(super) fn blocked(world: &World, work: &Unfinished) -> Option<Words> {
     let cluster = |id: &ClusterId| Names::new(world).cluster(*id);
     Some(match work {
-        Unfinished::Restart(app) => of_app(world, *app, "is down, and has yet to start again"),
+        Unfinished::Restart(app) => of_app(world, *app, "is down"),
         Unfinished::Connection(app) => match world.app_outage(*app) {
             Some(Outage::LinkDown { b: server, .. }) => {
                 Words::named(describe_cut(world, *app, server))
@@ -102,7 +102,7 @@ pub(super) fn blocked(world: &World, work: &Unfinished) -> Option<Words> {
             _ => of_app(world, *app, "has no server to connect to"),
         },
         Unfinished::Call { app, .. } => {
-            of_app(world, *app, "has got no answer").about(Entity::App(*app))
+            of_app(world, *app, "has received no reply").about(Entity::App(*app))
         }
         Unfinished::Setup(app) => in_progress(world, work)?.about(Entity::App(*app)),
         Unfinished::Election(stream) => without_majority(world, stream)
@@ -137,23 +137,23 @@ pub(super) fn blocked(world: &World, work: &Unfinished) -> Option<Words> {
                 .about(about)
         }
         Unfinished::Redelivery { consumer, seq } => Words::plain(format!(
-            "the consumer {} delivers message {seq} of {} again when an app asks for more",
+            "the consumer {} has queued message {seq} in {} for redelivery",
             consumer.name,
             display_name(&consumer.stream.name)
         )),
         Unfinished::Reload(id) => {
-            Words::plain(format!("not all servers of {} have its new configuration", cluster(id)))
+            Words::plain(format!("not all servers in {} have the new configuration", cluster(id)))
         }
         Unfinished::Join(id) => {
-            Words::plain(format!("a server of {} is not in the meta group", cluster(id)))
+            Words::plain(format!("a server in {} is not in the meta group", cluster(id)))
         }
         Unfinished::Routes(id) => {
-            Words::plain(format!("the servers of {} cannot all reach each other", cluster(id)))
+            Words::plain(format!("the servers in {} cannot all reach each other", cluster(id)))
         }
         Unfinished::MetaElection(id) if world.is_in_super_cluster(*id) => {
             let meta = world.meta_group(*id)?;
             Words::plain(if meta.has_quorum() {
-                "not all clusters reach a meta leader".to_owned()
+                "not all clusters can reach a meta leader".to_owned()
             } else {
                 let [needed, servers] = [meta.quorum(), meta.servers];
                 format!(
@@ -223,7 +223,7 @@ fn without_majority(world: &World, stream: &StreamName) -> Option<Words> {
     match replicas.len() {
         total if running * 2 > total => None,
         1 => Some(of_stream(stream, "is offline until its server is back")),
-        _ => Some(of_stream(stream, "waits for a majority of its servers")),
+        _ => Some(of_stream(stream, "is unavailable without a majority of its servers")),
     }
 }
 
@@ -263,7 +263,7 @@ fn without_contact(world: &World, name: &SourcingName) -> Option<Words> {
     }
     // A source is named, because the other sources of the stream may work.
     let origin = if view.is_mirror() { "its origin" } else { origin_name(&view) };
-    Some(of_copy(&view, &format!("receives nothing from {origin}")).about(entity(&name.stream)))
+    Some(of_copy(&view, &format!("is receiving nothing from {origin}")).about(entity(&name.stream)))
 }
 
 /// Returns the words for a call that has not ended, to follow the name of its app.
@@ -271,6 +271,6 @@ fn describe_open_call(call: &Call) -> String {
     match call {
         Call::Object(op) if op.act == object::OpKind::Put => format!("is uploading {}", op.name),
         Call::Object(op) if op.act == object::OpKind::Get => format!("is downloading {}", op.name),
-        _ => "has no answer yet".to_owned(),
+        _ => "has no reply yet".to_owned(),
     }
 }

@@ -47,7 +47,7 @@ fn isolating_a_program_is_one_fault_that_leaves_the_regions_joined() {
     let [fault] = &model.faults.active[..] else { panic!("{:?}", model.faults.active) };
     assert!(fault.text.starts_with("python-1 is cut off from"), "{}", fault.text);
     let mut captions = model.playback.events.iter().filter_map(|moment| moment.caption.as_ref());
-    assert!(captions.any(|caption| caption.contains("links of python-1 are cut")));
+    assert!(captions.any(|caption| caption.contains("links to python-1 are cut")));
 }
 
 #[test]
@@ -84,7 +84,7 @@ fn a_heal_keeps_its_mark_while_a_program_goes_on() {
     let moments = page.player.playback.timeline.moments().all().len();
     assert!(moments > marks.len(), "not all {moments} moments have a mark");
     let captions: Vec<&String> = marks.iter().filter_map(|mark| mark.caption.as_ref()).collect();
-    assert!(captions.iter().any(|text| text.contains("work again")), "{captions:#?}");
+    assert!(captions.iter().any(|text| text.contains("are restored")), "{captions:#?}");
 }
 
 /// Returns whether the picture of the streams has these words.

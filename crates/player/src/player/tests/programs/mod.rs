@@ -112,7 +112,7 @@ fn the_caption_says_that_an_answer_is_empty() {
     let moments = page.player.playback.timeline.moments().all().iter();
     let captions: Vec<String> =
         moments.filter_map(|one| Some(one.story.as_ref()?.caption.text())).collect();
-    let expected = "python-1 gets an empty answer.";
+    let expected = "python-1 gets an empty reply.";
     assert!(captions.iter().any(|text| text.contains(expected)), "{captions:#?}");
 }
 

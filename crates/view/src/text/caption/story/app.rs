@@ -1,12 +1,10 @@
 //! Stories about the notes of applications: their calls, their work, and the meaning for them.
 
 use windtunnel_console::TRACE_INBOX_PREFIX;
-use windtunnel_engine::client::app_config::Job;
 use windtunnel_engine::client::{
-    Answer, Behaviour, Call, Delivery, Disconnect, KvAppEvent, Note, Outcome, StepDown, Task, kv,
-    object,
+    Answer, Call, Delivery, Disconnect, KvAppEvent, Note, Outcome, StepDown, Task, kv, object,
 };
-use windtunnel_engine::kernel::{CloseReason, EventKind, ProcId, Span};
+use windtunnel_engine::kernel::{CloseReason, EventKind, ProcId};
 use windtunnel_engine::nats::Message;
 use windtunnel_engine::world::{self, Role};
 
@@ -14,7 +12,7 @@ use super::call::{AppCall, Prospect, is_routine};
 use super::key_change::KeyChange;
 use super::template::{Template, exact, tell};
 use super::words::Word;
-use super::{Context, Topic, call_result};
+use super::{Context, Topic, app_settings, call_result};
 use crate::events::routine::is_retry;
 
 pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'a>> {
@@ -72,21 +70,13 @@ pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'
             let what = Word::Task(task);
             match task.deliveries {
                 0 | 1 => tell!(Topic::DeliveryReceived, "{} gets {}", me, what),
-                2 => {
-                    tell!(Topic::ReceivedAgain, "{} gets {}. This is its second delivery", me, what)
-                }
-                3 => {
-                    tell!(Topic::ReceivedAgain, "{} gets {}. This is its third delivery", me, what)
-                }
-                _ => {
-                    tell!(
-                        Topic::ReceivedAgain,
-                        "{} gets {}. This is delivery number {}",
-                        me,
-                        what,
-                        Word::Number(task.deliveries)
-                    )
-                }
+                n => tell!(
+                    Topic::ReceivedAgain,
+                    "{} gets {} on delivery attempt {}",
+                    me,
+                    what,
+                    Word::Number(n)
+                ),
             }
         }
         Note::WorkEnded { task, answer } => task_ended(cx, task, answer),
@@ -97,7 +87,7 @@ pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'
             });
             tell!(
                 if again { Topic::KeepsWorking } else { Topic::StillWorking },
-                "{} reports that it is still working on {}. The ack wait starts again",
+                "{} reports that it is still working on {}. The ack wait restarts",
                 me,
                 Word::Task(task)
             )
@@ -105,30 +95,20 @@ pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'
         Note::WorkerCrashes { tasks } => {
             tell!(
                 Topic::Crashes,
-                "{} crashes at the end of its work on {}, before the ack",
+                "{} crashes after processing {}, before sending the ack",
                 me,
                 Word::Task(tasks.first()?)
             )
         }
-        Note::BehaviourChanged { .. } => {
-            match cx.names().world().client(by)?.app().map(|program| &**program.behaviour()) {
-                Some(Behaviour::Kv(app)) if app.job == Job::Counter && app.running && !app.safe => {
-                    tell!(
-                        Topic::AppChanges,
-                        "{} writes without checking the revision. If another app writes at the same time, \
-                         an update is lost",
-                        me
-                    )
-                }
-                _ => exact(Topic::AppChanges),
-            }
+        Note::BehaviourChanged { behaviour, changes } => {
+            app_settings::changed(cx, behaviour, changes)
         }
         _ => None,
     }
 }
 
 /// Returns whether the event is about an application, not the person at a console.
-pub(super) fn is_app(cx: &Context<'_>) -> bool {
+fn is_app(cx: &Context<'_>) -> bool {
     cx.names().spec(cx.event.place).is_some_and(|spec| spec.role != Role::Console)
 }
 
@@ -148,41 +128,31 @@ fn task_ended<'a>(cx: &Context<'a>, task: &'a Task, answer: &Answer) -> Option<T
     let me = Word::Me;
     let what = Word::Task(task);
     match answer {
-        Answer::Nak { delay: None | Some(Span::ZERO) } => tell!(
+        Answer::Nak { .. } => tell!(
             Topic::Nak,
-            "{} cannot process {} now, and sends a NAK: deliver it again at once",
+            "{} cannot process {} and sends a NAK to request redelivery",
             me,
             what
         ),
-        Answer::Nak { delay: Some(delay) } => {
-            tell!(
-                Topic::Nak,
-                "{} cannot process {} now, and sends a NAK: deliver it again in {}",
-                me,
-                what,
-                Word::Wait(*delay)
-            )
-        }
         Answer::Term { .. } => {
-            tell!(Topic::Term, "{} answers {} with a term: do not deliver it again", me, what)
+            tell!(Topic::Term, "{} sends a term for {} to stop its redelivery", me, what)
         }
         _ if cx.names().world().is_repeated_at(cx.event.at, &task.stream, task.seq) => {
             tell!(
                 Topic::WorkRepeated,
-                "{} finishes {}. It was already done before the failover, so the work is repeated",
+                "{} finishes {}, which had already been processed before the failover",
                 me,
                 what
             )
         }
         _ => match times_done(cx, task) {
             ..=1 => tell!(Topic::WorkDone, "{} finishes {} and sends the ack", me, what),
-            2 => tell!(
+            _ => tell!(
                 Topic::DoneTwice,
-                "{} finishes {}, which was already done. So it is done twice",
+                "{} finishes {}, which had already been processed",
                 me,
                 what
             ),
-            _ => tell!(Topic::DoneAgain, "{} finishes {}, so it is done yet again", me, what),
         },
     }
 }
@@ -221,18 +191,11 @@ fn reconnects<'a>(cx: &Context<'a>, server: ProcId) -> Option<Template<'a>> {
     let to = Word::Who(server);
     match (world.home_of(server) == world.home_of(by), has_waited) {
         (false, _) => {
-            tell!(Topic::FallsBack, "{} is connected to {} now, in another region", Word::Me, to)
+            tell!(Topic::FallsBack, "{} reconnects to {}, in another region", Word::Me, to)
         }
         // This topic has the weight of the "no connection" warning, so that it replaces it.
-        (true, true) => {
-            tell!(
-                Topic::CanPublishAgain,
-                "{} is connected to {} now, and can publish",
-                Word::Me,
-                to
-            )
-        }
-        (true, false) => tell!(Topic::Connected, "{} is connected to {} now", Word::Me, to),
+        (true, true) => tell!(Topic::CanPublishAgain, "{} reconnects to {}", Word::Me, to),
+        (true, false) => tell!(Topic::Connected, "{} reconnects to {}", Word::Me, to),
     }
 }
 
@@ -250,16 +213,12 @@ fn receives<'a>(cx: &Context<'a>, app_call: AppCall<'a>, subject: &'a str) -> Op
         _ if subject.starts_with(TRACE_INBOX_PREFIX) => return None,
         _ => {}
     }
-    if subject.starts_with("$JS.EVENT.") {
-        return if subject.contains("MAX_DELIVERIES") {
-            tell!(
-                Topic::GivenUpAdvisory,
-                "{} gets a message from the server: the consumer has given up on a task",
-                me
-            )
-        } else {
-            tell!(Topic::Advisory, "{} receives an advisory, a notice from the server", me)
-        };
+    if subject.starts_with("$JS.EVENT.") && subject.contains("MAX_DELIVERIES") {
+        return tell!(
+            Topic::GivenUpAdvisory,
+            "{} gets an advisory: a message has reached max deliver",
+            me
+        );
     }
     match arrived.and_then(Delivery::from_message) {
         Some(from) => {
@@ -286,12 +245,12 @@ fn watched(message: &Message) -> Option<Template<'_>> {
     match kv::Operation::from_message(message) {
         kv::Operation::Put => tell!(
             Topic::WatchReports,
-            "The watch of {} reports: {} is {}",
+            "{}'s watcher sees that {} is {}",
             Word::Me,
             key,
             Word::Value(&message.payload)
         ),
-        _ => tell!(Topic::WatchReports, "The watch of {} reports: {} is gone", Word::Me, key),
+        _ => tell!(Topic::WatchReports, "{}'s watcher sees that {} is gone", Word::Me, key),
     }
 }
 
@@ -318,15 +277,12 @@ fn call_started(call: &Call) -> Option<Template<'_>> {
             }
         }
         Call::Kv(op) if op.act == kv::OpKind::Watch => {
-            let bucket = Word::Code(&op.bucket);
-            match op.keys.first().filter(|keys| *keys != ">") {
-                Some(keys) => {
-                    tell!(Topic::Watch, "{} watches {} in {}", me, Word::Code(keys), bucket)
-                }
-                None => tell!(Topic::Watch, "{} watches every key of {}", me, bucket),
-            }
+            tell!(Topic::Watch, "{} starts watching {}", me, Word::Code(&op.bucket))
         }
         Call::Kv(op) => KeyChange::from_op(op).begins(),
+        Call::Next { consumer, .. } => {
+            tell!(Topic::Fetch, "{} fetches from the consumer {}", me, Word::Code(consumer))
+        }
         _ => None,
     }
 }
@@ -335,17 +291,17 @@ fn call_started(call: &Call) -> Option<Template<'_>> {
 fn kv_app_event<'a>(cx: &Context<'a>, event: &'a KvAppEvent) -> Option<Template<'a>> {
     let me = Word::Me;
     match event {
-        KvAppEvent::Leads { .. } => tell!(Topic::AppLeads, "{} is the leader now", me),
+        KvAppEvent::Leads { .. } => tell!(Topic::AppLeads, "{} becomes the leader", me),
         KvAppEvent::StepsDown(StepDown::Rejected(_)) => {
-            tell!(Topic::AppStepsDown, "{} was too late, and is no longer the leader", me)
+            tell!(Topic::AppStepsDown, "{} fails to renew its key and is no longer the leader", me)
         }
         KvAppEvent::StepsDown(_) => exact(Topic::AppStepsDown),
         KvAppEvent::Loses(_) => {
-            tell!(Topic::CounterTooLate, "{} was too late, and reads the key again", me)
+            tell!(Topic::CounterTooLate, "{} loses the race and reads the key again", me)
         }
         _ if is_routine(cx, Prospect::Succeeds) => None,
         KvAppEvent::Loaded { values: 0 } => {
-            tell!(Topic::ConfigEmpty, "{} finds no key that matches", me)
+            tell!(Topic::ConfigEmpty, "{} finds no matching keys", me)
         }
         KvAppEvent::Loaded { .. } => {
             tell!(Topic::ConfigLoaded, "{} has loaded the current values", me)

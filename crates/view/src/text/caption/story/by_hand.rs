@@ -4,7 +4,6 @@
 use std::sync::Arc;
 
 use windtunnel_engine::client::Call;
-use windtunnel_engine::kernel::Span;
 use windtunnel_engine::nats::api::{AckPolicy, Retention};
 use windtunnel_engine::nats::{Delivery, Message};
 use windtunnel_engine::server::ConsumerNote;
@@ -26,26 +25,10 @@ pub(super) fn fetched<'a>(
     view.best()?.consumer.pending_ack(delivery.stream_seq)?;
     tell!(
         Topic::AnswerReceived,
-        "{} gets {}{}. The consumer {} waits for its ack",
+        "{} gets {}{}. The consumer {} is waiting for the ack",
         Word::Me,
         Word::Item(&message.subject, delivery.stream_seq),
         Word::Said(if delivery.deliveries > 1 { " again" } else { "" }),
-        Word::Code(consumer)
-    )
-}
-
-/// Returns the story of a fetch without a message, if its consumer has none to deliver.
-pub(super) fn nothing_left<'a>(cx: &Context<'a>, call: &'a Call) -> Option<Template<'a>> {
-    let Call::Next { stream, consumer, domain: None, .. } = call else { return None };
-    let view = cx.names().world().consumer(cx.cluster(), stream, consumer)?;
-    view.leader()?;
-    if view.best()?.consumer.next_delivery(cx.view(stream)?.best()?.stream.store()).is_some() {
-        return None;
-    }
-    tell!(
-        Topic::NothingFetched,
-        "{} gets no message. The consumer {} has nothing new to deliver",
-        Word::Me,
         Word::Code(consumer)
     )
 }
@@ -84,51 +67,28 @@ pub(super) fn answered<'a>(
         ConsumerNote::Acked { .. } => match state.pending().next().filter(|it| it.sseq < seq) {
             Some(open) => {
                 let open = Word::Item(cx.subject(stream, open.sseq), open.sseq);
-                tell!(topic, "{} has the ack for {}, but still none for {}", name, what, open)
-            }
-            None => tell!(topic, "{} has the ack for {}, and is done with it{}", name, what, kept),
-        },
-        ConsumerNote::Terminated { .. } => {
-            tell!(
-                topic,
-                "{} marks {} as terminated, and will not deliver it again{}",
-                name,
-                what,
-                kept
-            )
-        }
-        ConsumerNote::Nak { delay, .. } => match state.pending_ack(seq)? {
-            wait if !wait.queued && delay == Span::ZERO => None,
-            wait if state.is_last_delivery(wait.deliveries) => {
-                tell!(topic, "{} has a NAK for {}, but that was its last delivery", name, what)
-            }
-            wait if wait.queued => {
                 tell!(
                     topic,
-                    "{} has a NAK for {}, and delivers it again before any new message",
+                    "{} gets the ack for {}, but {} is still unacknowledged",
                     name,
-                    what
+                    what,
+                    open
                 )
             }
-            _ => tell!(
-                topic,
-                "{} has a NAK for {}, and holds it back for {}",
-                name,
-                what,
-                Word::Wait(delay)
-            ),
+            None => tell!(topic, "{} gets the ack for {}{}", name, what, kept),
         },
+        ConsumerNote::Terminated { .. } => {
+            tell!(topic, "{} gets a term for {} and stops delivering it{}", name, what, kept)
+        }
+        ConsumerNote::Nak { .. } => {
+            tell!(topic, "{} gets a NAK for {}: a request to redeliver it", name, what)
+        }
         _ if state.pending_ack(seq)?.queued => {
-            tell!(
-                topic,
-                "That was too late: {} has already queued {} for another delivery",
-                name,
-                what
-            )
+            tell!(topic, "Too late: {} has already queued {} for redelivery", name, what)
         }
         _ => tell!(
             topic,
-            "{} hears that the work on {} goes on. Its ack wait starts again",
+            "{} learns that {} is still in progress and restarts its ack wait",
             name,
             what
         ),

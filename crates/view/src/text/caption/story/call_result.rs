@@ -4,18 +4,18 @@ use windtunnel_console::TRACE_INBOX_PREFIX;
 use windtunnel_engine::client::{self, Call, Outcome, kv, object};
 use windtunnel_engine::kernel::{EventKind, Time};
 use windtunnel_engine::nats::Message;
-use windtunnel_engine::nats::api::{ApiError, PubAck};
+use windtunnel_engine::nats::api::PubAck;
 use windtunnel_engine::server::{self, Removal};
 use windtunnel_engine::world::bucket::SubjectKind;
 use windtunnel_engine::world::{Event, Note};
 
-use super::app::is_app;
 use super::call::{AppCall, Prospect};
 use super::key_change::KeyChange;
 use super::template::{Template, exact, tell};
 use super::words::Word;
-use super::{Context, Topic, by_hand, duplicate, lost, no_responders, unanswered};
+use super::{Context, Topic, by_hand, duplicate, failure, lost, unanswered};
 use crate::base::traffic_class::is_error;
+use crate::events::kinds::went_wrong;
 use crate::events::routine::is_retry;
 use crate::query::stream_content::{is_tombstone, newest};
 use crate::text::caption::reply::{Reply, kind_of_reply};
@@ -43,7 +43,7 @@ pub(super) fn ended<'a>(
     };
     let is_top_level = op.part_of.is_none();
     if is_top_level
-        && !is_app(cx)
+        && !op.own
         && let Some(template) = looked_up(&op.call, outcome)
     {
         return Some(template);
@@ -53,16 +53,9 @@ pub(super) fn ended<'a>(
         (Outcome::Replies(replies), Call::Request { .. })
             if let Some(Reply::Stored(_)) = replies.first().map(kind_of_reply) =>
         {
-            if replies.len() > 1 {
-                return tell!(
-                    Topic::Ack,
-                    "{} gets its last answer. The first was the ack of a stream",
-                    me
-                );
-            }
             tell!(
                 Topic::Ack,
-                "{} gets an answer: the ack of a stream that listens to this subject",
+                "The first reply that {} gets is an ack from a stream that listens on this subject",
                 me
             )
         }
@@ -70,13 +63,9 @@ pub(super) fn ended<'a>(
             if !message.subject.starts_with('$') =>
         {
             let answer = Word::Value(&replies.first()?.payload);
-            tell!(Topic::AnswerReceived, "{} gets the answer: {}", me, answer)
+            tell!(Topic::AnswerReceived, "{} gets the reply: {}", me, answer)
         }
-        // A 404 is no error here: the missing thing is about to be created.
-        (Outcome::Replies(replies), _) if is_top_level && error_code(replies)? != 404 => {
-            tell!(Topic::ApiError, "{} gets an error: {}", me, Word::Refusal(replies.last()?))
-        }
-        (Outcome::TimedOut { after, .. }, Call::JsPublish { .. }) => {
+        (Outcome::TimedOut { after, .. }, Call::JsPublish { .. }) if is_top_level => {
             let wait = Word::Wait(*after);
             let what = Word::The(subject);
             let is_retry = |event: &Event| match &event.kind {
@@ -94,47 +83,27 @@ pub(super) fn ended<'a>(
                     what
                 );
             }
-            match unanswered::stored(cx, cx.event.place, op) {
-                Some(_) => {
-                    tell!(
-                        Topic::PublishTimesOut,
-                        "{} gives up after {}, and cannot tell whether {} was stored. In fact, it was",
-                        me,
-                        wait,
-                        what
-                    )
-                }
-                None => {
-                    tell!(
-                        Topic::PublishTimesOut,
-                        "{} gives up after {}, and cannot tell whether {} was stored",
-                        me,
-                        wait,
-                        what
-                    )
-                }
-            }
-        }
-        (Outcome::TimedOut { after, .. }, _) => {
+            let is_stored = unanswered::stored(cx, cx.event.place, op).is_some();
+            let truth = Word::Said(if is_stored { ". In fact, it was" } else { "" });
             tell!(
-                Topic::CallTimesOut,
-                "{} gets no answer to a request within {}",
+                Topic::PublishTimesOut,
+                "{} gives up after {} and cannot tell whether {} was stored{}",
                 me,
-                Word::Wait(*after)
+                wait,
+                what,
+                truth
             )
         }
-        (Outcome::NoResponders, Call::JsPublish { .. }) => no_responders::publish(cx, subject),
-        (Outcome::ConnectionLost, Call::JsPublish { .. }) => {
+        (Outcome::ConnectionLost, Call::JsPublish { .. }) if is_top_level => {
             tell!(
                 Topic::PublishCutOff,
-                "{} loses its connection, and cannot tell whether {} was stored",
+                "{} loses its connection and cannot tell whether {} was stored",
                 me,
                 Word::The(subject)
             )
         }
         (Outcome::Fetched { messages, .. }, _) if !op.own && messages.is_empty() => {
-            by_hand::nothing_left(cx, &op.call)
-                .or_else(|| tell!(Topic::NothingFetched, "{} gets no message", me))
+            tell!(Topic::NothingFetched, "{}'s fetch returns no messages", me)
         }
         (Outcome::Fetched { messages, .. }, _) if !op.own => {
             if let [only] = &messages[..]
@@ -151,53 +120,56 @@ pub(super) fn ended<'a>(
     }
 }
 
-/// Returns the exact sentence for the result of a user's call that has no story.
-pub(super) fn other<'a>(app_call: AppCall<'a>, outcome: &Outcome) -> Option<Template<'a>> {
+/// Returns the story of a call whose result has no particular one.
+pub(super) fn other<'a>(app_call: AppCall<'a>, outcome: &'a Outcome) -> Option<Template<'a>> {
     let op = app_call.op;
     match (outcome, &*op.call) {
         (Outcome::Sent { .. }, _) => None,
-        _ if op.own || op.part_of.is_some() => None,
+        _ if op.part_of.is_some() => None,
+        // The rejection has its own story with the reason.
+        (Outcome::Kv(Err(kv::KvError::WrongLast(_) | kv::KvError::Exists(_))), _) => None,
+        // An app retries its own lookups, and the stage shows that it is not ready.
+        (
+            _,
+            Call::Api { .. }
+            | Call::Request { .. }
+            | Call::Next { .. }
+            | Call::Consume { .. }
+            | Call::Ordered { .. },
+        ) if op.own => None,
+        // The client checks whether an object exists before it puts one.
+        (Outcome::Object(Err(_)), Call::Object(call)) if call.act == object::OpKind::Info => {
+            Some(Template { topic: Topic::LookupFails, ..failure::of_call(&op.call, outcome)? })
+        }
+        _ if went_wrong(outcome) => failure::of_call(&op.call, outcome),
+        _ if op.own => None,
         (_, Call::Subscribe { subject, .. }) if subject.starts_with(TRACE_INBOX_PREFIX) => {
             exact(Topic::TraceDone)
         }
-        (
-            Outcome::Invalid(_)
-            | Outcome::NoResponders
-            | Outcome::Kv(Err(_))
-            | Outcome::Object(Err(_)),
-            _,
-        ) => exact(Topic::OtherError),
-        _ if outcome.error().is_some() => exact(Topic::OtherError),
         _ => exact(Topic::OtherAnswer),
     }
 }
 
 /// Returns the story of a stream, a consumer or a message that a person looked up at the console.
 fn looked_up<'a>(call: &'a Call, outcome: &Outcome) -> Option<Template<'a>> {
-    let (Call::Api { subject, .. }, Outcome::Replies(replies)) = (call, outcome) else {
+    let (Call::Api { subject, .. }, Outcome::Replies(_)) = (call, outcome) else {
         return None;
     };
-    if error_code(replies).is_some() {
+    if outcome.error().is_some() {
         return None;
     }
     let endpoint = subject.strip_prefix("$JS.API.")?;
     if let Some(stream) = endpoint.strip_prefix("STREAM.MSG.GET.") {
-        return tell!(Topic::Info, "{} reads a stored message of {}", Word::Me, Word::Code(stream));
+        return tell!(
+            Topic::Info,
+            "{} reads a stored message from {}",
+            Word::Me,
+            Word::Code(stream)
+        );
     }
-    let (what, rest) = endpoint.split_once(".INFO.")?;
+    let (_, rest) = endpoint.split_once(".INFO.")?;
     let name = Word::Code(rest.rsplit('.').next()?);
-    match what {
-        "STREAM" => tell!(Topic::Info, "{} looks up the state of {}", Word::Me, name),
-        "CONSUMER" => {
-            tell!(Topic::Info, "{} looks up the state of the consumer {}", Word::Me, name)
-        }
-        _ => None,
-    }
-}
-
-/// Returns the error code of the last answer.
-fn error_code(answers: &[Message]) -> Option<u16> {
-    Some(ApiError::in_answer(answers.last()?)?.code)
+    tell!(Topic::Info, "{} looks up the state of {}", Word::Me, name)
 }
 
 /// Returns whether a server has had such a note since a time.
@@ -253,18 +225,13 @@ fn acked<'a>(
     // If any of several publishes was rejected, the story is about that one.
     if let Some(refused) = acks.iter().find(|ack| is_error(ack)) {
         // The rejection has its own story with the reason.
-        return tell!(
-            Topic::RejectionReceived,
-            "{} gets the error: {}",
-            me,
-            Word::Refusal(refused)
-        );
+        return tell!(Topic::RejectionReceived, "{} gets an error: {}", me, Word::Refusal(refused));
     }
     let ack = PubAck::in_answer(last)?;
     if ack.duplicate {
         return tell!(
             Topic::KnownIdAcked,
-            "{} gets the ack: the stream knows the ID of {}, and has not stored it again",
+            "{} gets an ack marked as a duplicate: {} is not stored again",
             me,
             what
         );
@@ -277,7 +244,7 @@ fn acked<'a>(
     {
         return tell!(
             Topic::AckFromOrigin,
-            "A mirror accepts no writes, so the message from {} was stored by the origin, {}",
+            "A mirror is read-only. The message from {} is stored by the origin, {}",
             me,
             origin
         );
@@ -307,8 +274,7 @@ fn acked<'a>(
             tell!(Topic::WorksAgain, "{} gets an ack: publishing works again", me)
         }
         1 => tell!(Topic::Ack, "{} gets the ack. {} is stored", me, what),
-        2 => tell!(Topic::Acks, "{} gets both acks. {}s are stored", me, what),
-        n => tell!(Topic::Acks, "{} gets all {} acks. {}s are stored", me, Word::Spelled(n), what),
+        n => tell!(Topic::Acks, "{} gets {} acks: {}s are stored", me, Word::Spelled(n), what),
     }
 }
 
@@ -334,7 +300,7 @@ fn bucket_result<'a>(
         Ok(_) if op.act == kv::OpKind::Delete && keeps_old_values(cx, op) => {
             tell!(
                 Topic::Ack,
-                "{} gets the ack: {} is deleted, but its history still has an old value",
+                "{} gets the ack: {} is deleted, but its history still holds an old value",
                 me,
                 key
             )
@@ -342,19 +308,8 @@ fn bucket_result<'a>(
         Ok(kv::KvResult::Revision(_) | kv::KvResult::Done) if !op.key.is_empty() => {
             changed(cx, since, KeyChange::from_op(op))
         }
-        Ok(kv::KvResult::Bucket(info)) if op.act == kv::OpKind::Add => {
-            let name = Word::Code(&op.bucket);
-            match info.config.max_age() {
-                Some(ttl) => {
-                    tell!(
-                        Topic::BucketReady,
-                        "The bucket {} is ready. Each value expires after {}",
-                        name,
-                        Word::Wait(ttl)
-                    )
-                }
-                None => tell!(Topic::BucketReady, "The bucket {} is ready", name),
-            }
+        Ok(kv::KvResult::Bucket(_)) if op.act == kv::OpKind::Add => {
+            tell!(Topic::BucketReady, "The bucket {} is ready", Word::Code(&op.bucket))
         }
         Ok(kv::KvResult::Entry(entry)) => {
             let is_same_key = |subject: &str| match SubjectKind::parse(subject) {
@@ -397,9 +352,7 @@ fn bucket_result<'a>(
         Err(kv::KvError::KeyNotFound) => {
             tell!(Topic::NoValue, "{} finds no value for {}", me, key)
         }
-        // The rejection has its own story with the reason.
-        Ok(_) | Err(kv::KvError::WrongLast(_) | kv::KvError::Exists(_)) => None,
-        Err(why) => tell!(Topic::BucketError, "{} gets an error: {}", me, Word::Error(why)),
+        _ => None,
     }
 }
 
@@ -410,15 +363,6 @@ fn store_result<'a>(
     let me = Word::Me;
     let name = Word::Code(&op.name);
     match result {
-        Ok(object::ObjectResult::Stored(info)) if has_metadata(info) => {
-            tell!(
-                Topic::Ack,
-                "{} gets the ack. {} is stored, with its metadata: {}",
-                me,
-                name,
-                Word::Metadata(info)
-            )
-        }
         Ok(object::ObjectResult::Stored(_)) => {
             tell!(Topic::Ack, "{} gets the ack. {} is stored", me, name)
         }
@@ -433,25 +377,14 @@ fn store_result<'a>(
         Err(object::ObjectError::DigestMismatch { .. }) => {
             tell!(
                 Topic::WrongDigest,
-                "{} gets an error: the digest of {} does not match, so a part is missing or \
-                 wrong",
+                "{} rejects the download: the digest of {} does not match, so a chunk is missing or corrupt",
                 me,
                 name
             )
         }
         Err(object::ObjectError::NoObjects) => {
-            tell!(Topic::NoValue, "{} finds that the store has no objects", me)
-        }
-        // The client checks whether the object exists before it puts one.
-        Err(why) if op.act != object::OpKind::Info => {
-            tell!(Topic::BucketError, "{} gets an error: {}", me, Word::Error(why))
+            tell!(Topic::NoValue, "{} finds no objects in the store", me)
         }
         _ => None,
     }
-}
-
-fn has_metadata(info: &object::ObjectInfo) -> bool {
-    !info.headers.is_empty()
-        || !info.metadata.is_empty()
-        || info.description.as_ref().is_some_and(|text| !text.is_empty())
 }

@@ -2,13 +2,13 @@
 
 use std::sync::Arc;
 
-use windtunnel_engine::client::Call;
+use windtunnel_engine::client::{Call, Outcome};
 use windtunnel_engine::jetstream::consumer::Hold;
 use windtunnel_engine::jetstream::sourcing::Kind;
 use windtunnel_engine::kernel::{EventKind, Span};
 use windtunnel_engine::nats::Delivery;
 use windtunnel_engine::nats::api::{AckPolicy, ApiError, StreamSource};
-use windtunnel_engine::server::{ConsumerNote, Note, Redelivery, SourcingNote};
+use windtunnel_engine::server::{ConsumerNote, Note, SourcingNote};
 use windtunnel_engine::world;
 use windtunnel_engine::world::results::StreamKey;
 
@@ -18,7 +18,6 @@ use super::template::{Template, tell};
 use super::words::Word;
 use super::{Context, Topic, by_hand, removed};
 use crate::query::causes::causes;
-use crate::query::stream_content::last_seq;
 
 pub(super) fn consumer<'a>(
     cx: &Context<'a>,
@@ -44,91 +43,24 @@ pub(super) fn consumer<'a>(
             let to = Word::Who(names.listener(&delivery.to)?);
             tell!(Topic::Delivered, "{} sends {} to {}", of, what, to)
         }
-        ConsumerNote::Redelivered { delivery, why } => {
+        ConsumerNote::Redelivered { delivery, .. } => {
             let what = Word::Item(&delivery.subject, delivery.seq);
             let to = Word::Who(names.listener(&delivery.to)?);
-            match why {
-                Redelivery::Nak => tell!(
-                    Topic::Redelivered,
-                    "{} sends {} to {} again, because of the NAK",
-                    of,
-                    what,
-                    to
-                ),
-                _ => tell!(
-                    Topic::Redelivered,
-                    "The consumer {} sends {} again, to {}",
-                    name,
-                    what,
-                    to
-                ),
-            }
+            tell!(Topic::Redelivered, "{} is redelivered to {}", what, to)
         }
         ConsumerNote::AckWaitOver { seq } => {
-            // The ack wait may differ between deliveries.
-            let began = cx.earlier(|event| match &event.kind {
-                EventKind::Note(world::Note::Server(Note::Consumer {
-                    consumer: of, what, ..
-                })) => **of == *consumer && starts_ack_wait(what, *seq),
-                _ => false,
-            });
-            let wait = began.map_or(Span::ZERO, |began| cx.event.at.since(began.at));
-            let replica = view.as_ref().and_then(|it| it.best()).map(|best| best.consumer);
-            let is_last = replica.is_some_and(|it| {
-                it.pending_ack(*seq)
-                    .is_none_or(|wait| wait.queued && it.is_last_delivery(wait.deliveries))
-            });
-            if is_last {
-                return tell!(
-                    Topic::AckWaitOver,
-                    "{} without an ack. That was the last delivery of {}",
-                    Word::Wait(wait),
-                    task(*seq)
-                );
-            }
-            tell!(
-                Topic::AckWaitOver,
-                "{} without an ack. {} can now be delivered again",
-                Word::Wait(wait),
-                task(*seq)
-            )
+            tell!(Topic::AckWaitOver, "The ack wait for {} expires without an ack", task(*seq))
         }
-        ConsumerNote::Acked { seq, .. } if is_leader && is_overdue(cx, consumer, *seq) => {
-            tell!(
-                Topic::LateAckCounts,
-                "The late ack counted, so {} is not delivered again",
-                task(*seq)
-            )
-        }
-        ConsumerNote::GaveUp { seq, deliveries } => {
-            if *deliveries == 1 {
-                return tell!(
-                    Topic::GivenUp,
-                    "Delivered once, and not acknowledged. The consumer gives up on {}, but the \
-                 stream keeps it",
-                    task(*seq)
-                );
-            }
-            tell!(
-                Topic::GivenUp,
-                "Delivered {} times, never acknowledged. The consumer gives up on {}, but \
-                 the stream keeps it",
-                Word::Spelled(*deliveries),
-                task(*seq)
-            )
-        }
-        ConsumerNote::PullWaits { reply, .. } => {
-            let by = names.listener(reply).filter(|by| !names.world().is_removed(*by))?;
-            let stream = cx.view(stream)?;
-            let what = Word::Some(stream.config()?.subjects.first()?, 1);
-            // If the stream has undelivered messages, the pull may be served a moment later.
-            let delivered = view?.best()?.consumer.delivered().sseq;
-            if delivered < last_seq(stream.best()?.stream) {
-                tell!(Topic::PullWaits, "{} asks for {}", Word::Who(by), what)
-            } else {
-                tell!(Topic::PullWaits, "{} asks for {}, and has to wait", Word::Who(by), what)
-            }
-        }
+        ConsumerNote::Acked { seq, .. } if is_leader && is_overdue(cx, consumer, *seq) => tell!(
+            Topic::LateAckCounts,
+            "The ack for {} arrives after the ack wait but still counts",
+            task(*seq)
+        ),
+        ConsumerNote::GaveUp { seq, .. } => tell!(
+            Topic::GivenUp,
+            "{} has reached max deliver. The consumer gives up on it, but the stream keeps it",
+            task(*seq)
+        ),
         ConsumerNote::Stalled { .. } => {
             let hold = Hold::MaxAckPending(view?.config()?.max_ack_pending.unsigned_abs());
             tell!(Topic::MaxAckPending, "The consumer {} {}", name, Word::WhyHeld(hold))
@@ -148,21 +80,31 @@ pub(super) fn consumer<'a>(
             match state.next_delivery(store) {
                 Some(seq) => tell!(
                     Topic::NewConsumer,
-                    "{} has a new consumer: {}. It begins with {}",
+                    "{} has a new consumer: {}. It starts at {}",
                     of,
                     name,
                     task(seq)
                 ),
                 None => tell!(
                     Topic::NewConsumer,
-                    "{} has a new consumer: {}. It skips all stored messages, and waits for new ones",
+                    "{} has a new consumer: {}. It skips all stored messages and waits for new ones",
                     of,
                     name
                 ),
             }
         }
         ConsumerNote::Updated if is_leader => {
-            tell!(Topic::Reconfigured, "Consumer {} has a new configuration", name)
+            let ack_wait = view?.config()?.ack_wait;
+            if previous_ack_wait(cx).is_some_and(|previous| previous != ack_wait) {
+                let wait = Word::Duration(Span(ack_wait.unsigned_abs()));
+                return tell!(
+                    Topic::Reconfigured,
+                    "Ack wait is set to {} for the consumer {}",
+                    wait,
+                    name
+                );
+            }
+            tell!(Topic::Reconfigured, "The consumer {} is updated", name)
         }
         // A reader without acks, such as a watch, leaves its consumer to the server on purpose.
         ConsumerNote::Inactive { threshold }
@@ -173,14 +115,14 @@ pub(super) fn consumer<'a>(
         {
             tell!(
                 Topic::ConsumerInactive,
-                "Nothing has used the consumer {} for {}, so the server deletes it",
+                "The consumer {} has been inactive for {}, so the server deletes it",
                 name,
                 Word::Wait(*threshold)
             )
         }
         // Other consumers are deleted with their stream or reader.
         ConsumerNote::Deleted if view.is_none() && is_deleted_on_request(cx) => {
-            tell!(Topic::Deleted, "Consumer {} of {} is deleted", name, of)
+            tell!(Topic::Deleted, "The consumer {} is deleted from {}", name, of)
         }
         ConsumerNote::Acked { seq, .. } if is_leader => {
             removed::kept_for_other(cx, stream, consumer, *seq)
@@ -204,15 +146,16 @@ fn is_overdue(cx: &Context<'_>, consumer: &str, seq: u64) -> bool {
     cx.earlier(|event| note_of(event).is_some()).and_then(note_of) == Some(true)
 }
 
-/// Returns whether the ack wait of a message begins with this note.
-fn starts_ack_wait(what: &ConsumerNote, seq: u64) -> bool {
-    match what {
-        ConsumerNote::Delivered(delivery) | ConsumerNote::Redelivered { delivery, .. } => {
-            delivery.seq == seq
-        }
-        ConsumerNote::InProgress { seq: of } => *of == seq,
-        _ => false,
-    }
+/// Returns the ack wait that the editor of a consumer has just looked up, in nanoseconds. The server does not
+/// keep the old configuration.
+fn previous_ack_wait(cx: &Context<'_>) -> Option<i64> {
+    let client = cx.names().world().client(AppCall::from_cause(cx)?.by)?;
+    let mut calls = client.ops().rev().filter(|(_, op)| !op.own);
+    let Outcome::Replies(replies) = calls.find_map(|(_, op)| op.outcome.as_deref())? else {
+        return None;
+    };
+    let info: serde_json::Value = serde_json::from_slice(&replies.last()?.payload).ok()?;
+    info["config"]["ack_wait"].as_i64()
 }
 
 fn is_deleted_on_request(cx: &Context<'_>) -> bool {
@@ -220,23 +163,6 @@ fn is_deleted_on_request(cx: &Context<'_>) -> bool {
         Call::Api { subject, .. } => subject.contains(".CONSUMER.DELETE."),
         _ => false,
     })
-}
-
-/// Returns whether a stream has recently been connected to this origin.
-fn has_followed(cx: &Context<'_>, name: &str, origin_name: &str) -> bool {
-    let found = cx.earlier(|event| match &event.kind {
-        EventKind::Note(world::Note::Server(Note::Sourcing {
-            stream,
-            origin,
-            what: SourcingNote::Following { .. },
-            ..
-        })) => {
-            (&**stream, &**origin) == (name, origin_name)
-                && cx.names().world().jetstream_of(event.place) == cx.jetstream()
-        }
-        _ => false,
-    });
-    found.is_some()
 }
 
 pub(super) fn sourcing<'a>(
@@ -256,29 +182,19 @@ pub(super) fn sourcing<'a>(
             let messages = Word::Some("", missed());
             tell!(
                 Topic::CopyingContinues,
-                "{} is connected to {}, but has missed {}",
+                "{} connects to {} but has missed {}",
                 name,
                 from,
                 messages
             )
         }
         SourcingNote::Following { after: 0, .. } => {
-            tell!(Topic::CopyingBegins, "{} is connected to {}", name, from)
-        }
-        SourcingNote::Following { after, .. } if !has_followed(cx, stream, origin) => {
-            let first = Word::Number(after.saturating_add(1));
-            tell!(
-                Topic::CopyingBegins,
-                "{} is connected to {}, from message {} on",
-                name,
-                from,
-                first
-            )
+            tell!(Topic::CopyingBegins, "{} connects to {}", name, from)
         }
         SourcingNote::Following { after, .. } => {
             tell!(
                 Topic::CopyingContinues,
-                "{} is connected to {} again, and continues after message {}",
+                "{} connects to {} and continues after message {}",
                 name,
                 from,
                 Word::Number(*after)
@@ -286,60 +202,25 @@ pub(super) fn sourcing<'a>(
         }
         SourcingNote::Accepted { seq } => {
             let (before, now) = subjects(cx)?;
-            let what = Word::The(now);
-            let seq = Word::Number(*seq);
+            let what = Word::Item(now, *seq);
             let delay = Word::AfterStored(copy_delay(cx));
-            // The name of an origin in another domain includes the domain, so the lookup fails. An origin
-            // that is found in another cluster is therefore behind a gateway.
-            let is_across_gateway =
-                cx.view(origin).is_some_and(|view| view.cluster != cx.cluster());
-            match (kind == Kind::Source && before != now, is_across_gateway) {
-                (true, true) => tell!(
+            if kind == Kind::Source && before != now {
+                return tell!(
                     Topic::Copied,
-                    "{} copies {} across the gateway from {} (message {}) as {}{}",
+                    "{} copies {} from {} as {}{}",
                     name,
                     what,
                     from,
-                    seq,
                     Word::Code(now),
                     delay
-                ),
-                (false, true) => tell!(
-                    Topic::Copied,
-                    "{} copies {} across the gateway from {} (message {}){}",
-                    name,
-                    what,
-                    from,
-                    seq,
-                    delay
-                ),
-                (true, false) => tell!(
-                    Topic::Copied,
-                    "{} copies {} from {} (message {}) as {}{}",
-                    name,
-                    what,
-                    from,
-                    seq,
-                    Word::Code(now),
-                    delay
-                ),
-                (false, false) => {
-                    tell!(
-                        Topic::Copied,
-                        "{} copies {} from {} (message {}){}",
-                        name,
-                        what,
-                        from,
-                        seq,
-                        delay
-                    )
-                }
+                );
             }
+            tell!(Topic::Copied, "{} copies {} from {}{}", name, what, from, delay)
         }
         SourcingNote::Duplicate { seq } => {
             tell!(
                 Topic::CopiedBefore,
-                "{} has seen the ID of message {} of {} before, so it does not store that message",
+                "{} skips message {} from {} because it has already seen that message ID",
                 name,
                 Word::Number(*seq),
                 from
@@ -376,7 +257,7 @@ pub(super) fn sourcing<'a>(
             if before.is_some() {
                 return None;
             }
-            tell!(Topic::NoContact, "{} has no contact with {}, and keeps trying", name, from)
+            tell!(Topic::NoContact, "{} has no contact with {}", name, from)
         }
         SourcingNote::Asked | SourcingNote::Lost | SourcingNote::Ended => None,
     }

@@ -49,53 +49,29 @@ pub(super) fn origin_returns<'a>(cx: &Context<'a>, stream: &str) -> Option<Templ
             rival.and_then(|rival| subjects(rival).first()).map(|it| Word::Said(noun(it)));
         let [origin, promoted] =
             [origin, promoted].map(|side| Word::Stream(side.cluster, side.name));
-        let mut seqs = divergence.seqs();
-        let Some(first) = seqs.next() else {
-            return tell!(
+        match (divergence.seqs().next().map(Word::Number), contested_noun) {
+            (None, noun) => tell!(
                 Topic::NotFenced,
-                "{} is back, and is not fenced: both it and {} accept {}s now",
+                "{} is back but is not fenced: both it and {} now accept {}s",
                 origin,
                 promoted,
-                contested_noun?
-            );
-        };
-        let more = seqs.count() as u64;
-        let number = if more == 0 { Word::Number(first) } else { Word::Spelled(more + 1) };
-        match (more, contested_noun) {
-            (0, None) => tell!(
-                Topic::OriginDiffers,
-                "{} is back. Its message {} differs from the one in {}",
-                origin,
-                number,
-                promoted
+                noun?
             ),
-            (0, Some(contested_noun)) => {
-                tell!(
-                    Topic::NotFenced,
-                    "{} is back. Its message {} differs from the one in {}. Both streams accept {}s now",
-                    origin,
-                    number,
-                    promoted,
-                    contested_noun
-                )
-            }
-            (_, None) => tell!(
+            (Some(first), None) => tell!(
                 Topic::OriginDiffers,
-                "{} is back. {} of its messages differ from those in {}",
+                "{} is back. It diverges from {} at message {}",
                 origin,
-                number,
-                promoted
+                promoted,
+                first
             ),
-            (_, Some(contested_noun)) => {
-                tell!(
-                    Topic::NotFenced,
-                    "{} is back. {} of its messages differ from those in {}. Both streams accept {}s now",
-                    origin,
-                    number,
-                    promoted,
-                    contested_noun
-                )
-            }
+            (Some(first), Some(noun)) => tell!(
+                Topic::NotFenced,
+                "{} is back. It diverges from {} at message {}, and both streams now accept {}s",
+                origin,
+                promoted,
+                first,
+                noun
+            ),
         }
     })
 }

@@ -19,7 +19,7 @@ pub(super) fn stored<'a>(
     if is_from_changed_source(cx, stream, seq) {
         return tell!(
             Topic::DuplicateStored,
-            "A changed source starts over, so {} stores {} again: message {} is a duplicate of message {}",
+            "The changed source starts from the beginning, so {} stores {} again: message {} repeats message {}",
             cx.stream(stream),
             Word::The(subject),
             Word::Number(seq),
@@ -28,7 +28,7 @@ pub(super) fn stored<'a>(
     }
     tell!(
         Topic::DuplicateStored,
-        "{} stores {} again: message {} is a duplicate of message {}",
+        "{} stores {} again: message {} repeats message {}",
         cx.stream(stream),
         Word::The(subject),
         Word::Number(seq),
@@ -41,7 +41,7 @@ pub(super) fn acked<'a>(cx: &Context<'a>, subject: &'a str, ack: &PubAck) -> Opt
     let first = Word::Number(original(cx, &ack.stream, ack.seq)?);
     tell!(
         Topic::DuplicateAcked,
-        "{} gets the ack, but {} has been stored twice: as message {}, and now as message {}",
+        "{} gets the ack, but {} has been stored twice: as messages {} and {}",
         Word::Me,
         Word::The(subject),
         first,

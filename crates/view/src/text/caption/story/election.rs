@@ -3,12 +3,10 @@
 use std::sync::Arc;
 
 use windtunnel_engine::server::{META, Note};
-use windtunnel_engine::world::Outage;
 
 use super::template::{Template, tell};
 use super::words::Word;
 use super::{Context, Topic, gateway, lost, unanswered};
-use crate::text::caption::note::has_resigned;
 
 /// Returns the story of an election, or of lost leadership.
 pub(super) fn election_story<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'a>> {
@@ -19,17 +17,9 @@ pub(super) fn election_story<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Tem
     let me = Word::Me;
     let stream = Word::Plain(cx.cluster(), name);
     match note {
-        Note::Campaigned { term: 1, .. } => {
-            tell!(Topic::FirstCampaign, "{} needs a leader, so {} asks for votes", stream, me)
-        }
-        Note::Campaigned { .. } if has_resigned(cx.step.past, cx.event) => {
-            tell!(Topic::Campaign, "{} needs a new leader, so {} asks for votes", stream, me)
-        }
+        Note::Campaigned { term: 1, .. } => None,
         Note::Campaigned { .. } => {
-            tell!(Topic::Campaign, "{} has not heard from the leader, so it asks for votes", me)
-        }
-        Note::Voted { candidate, .. } => {
-            tell!(Topic::Vote, "{} votes for {}", me, Word::Who(*candidate))
+            tell!(Topic::Campaign, "{} asks for votes to become the leader of {}", me, stream)
         }
         Note::Elected { term: 1, .. } => {
             tell!(Topic::FirstLeader, "{} is ready. Its leader is {}", stream, me)
@@ -42,30 +32,13 @@ pub(super) fn election_story<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Tem
         Note::LostLeadership { .. } => {
             tell!(Topic::LeaderStepsDown, "{} no longer leads {}", me, stream)
         }
-        _ if has_majority(cx, name) => {
-            tell!(Topic::NoMajority, "{} cannot reach a majority of the servers of {}", me, stream)
-        }
-        _ => {
-            tell!(
-                Topic::NoMajority,
-                "{} cannot reach a majority, so {} accepts no new messages",
-                me,
-                stream
-            )
-        }
+        _ => tell!(
+            Topic::NoMajority,
+            "{} cannot reach a majority of the servers that hold {}",
+            me,
+            stream
+        ),
     }
-}
-
-/// Returns whether most servers of a stream run and reach each other.
-fn has_majority(cx: &Context<'_>, stream: &str) -> bool {
-    let world = cx.names().world();
-    let view = world.stream(cx.cluster(), stream);
-    view.is_some_and(|view| {
-        matches!(
-            world.stream_outage(&view),
-            None | Some(Outage::Electing { .. } | Outage::LeaderPaused { .. })
-        )
-    })
 }
 
 /// Returns the story of a new leader, with the fate of a publish that the old one left unanswered.
@@ -73,30 +46,19 @@ fn takes_over<'a>(cx: &Context<'a>, stream: Word<'a>) -> Option<Template<'a>> {
     // Only the latest publish is mentioned: after a later one, the reader would take "the order" to mean
     // that.
     let found = unanswered::unanswered(cx);
-    let Some(unanswered::StoredWithoutAck { message, by, has_given_up }) =
+    let Some(unanswered::StoredWithoutAck { message, by, .. }) =
         found.filter(|found| unanswered::is_latest(cx, found.by, found.message))
     else {
-        return tell!(Topic::NewLeader, "{} leads {} now", Word::Me, stream);
+        return tell!(Topic::NewLeader, "{} now leads {}", Word::Me, stream);
     };
-    if has_given_up {
-        tell!(
-            Topic::NewLeader,
-            "{} leads {} now. {} is stored, although {} gave up without an ack",
-            Word::Me,
-            stream,
-            Word::The(&message.subject),
-            Word::Who(by)
-        )
-    } else {
-        tell!(
-            Topic::NewLeader,
-            "{} leads {} now. {} is stored, although {} still waits for the ack",
-            Word::Me,
-            stream,
-            Word::The(&message.subject),
-            Word::Who(by)
-        )
-    }
+    tell!(
+        Topic::NewLeader,
+        "{} now leads {}. {} is stored, although {} has not received an ack",
+        Word::Me,
+        stream,
+        Word::The(&message.subject),
+        Word::Who(by)
+    )
 }
 
 /// Returns the stream of a Raft group.

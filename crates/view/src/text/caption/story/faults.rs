@@ -8,7 +8,7 @@ use windtunnel_engine::world::{self, Growth, NodeInput, NodeTimer};
 use super::call::has_restarted;
 use super::template::{Template, exact, tell};
 use super::words::Word;
-use super::{Context, Topic, app_start, divergence, gateway, links};
+use super::{Context, Topic, divergence, gateway, links};
 use crate::query::stream_content::newest;
 
 pub(super) fn of_event<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
@@ -27,7 +27,7 @@ pub(super) fn of_event<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
     match &cx.event.kind {
         EventKind::Crashed { loss } => match (cx.alike().len(), cx.names().world().client(place)) {
             (_, None) if cx.names().world().sim().will_start(place) => {
-                tell!(Topic::Restarts, "{} stops for a restart with its new configuration", me)
+                tell!(Topic::Restarts, "{} is restarting to apply its new configuration", me)
             }
             // A crash that is injected has no cause.
             (_, None) if cx.event.cause.is_some() && was_stopping(cx) => {
@@ -42,15 +42,9 @@ pub(super) fn of_event<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
                 }
                 let cluster = Word::Cluster(cx.cluster());
                 if *loss == Loss::Unsynced {
-                    tell!(Topic::SeveralLosePower, "All servers of {} lose power", cluster)
-                } else if leaves_apps_behind(cx) {
-                    tell!(
-                        Topic::ClusterCrashes,
-                        "All servers of {} crash. Its apps keep running",
-                        cluster
-                    )
+                    tell!(Topic::SeveralLosePower, "All servers in {} lose power", cluster)
                 } else {
-                    tell!(Topic::ClusterCrashes, "All servers of {} crash", cluster)
+                    tell!(Topic::ClusterCrashes, "All servers in {} crash", cluster)
                 }
             }
             (2.., _) if *loss == Loss::Unsynced => {
@@ -61,13 +55,13 @@ pub(super) fn of_event<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
             (_, None) => server_crashes(cx, *loss),
         },
         EventKind::Input(NodeInput::Stop) => {
-            tell!(Topic::ShuttingDown, "{} is shutting down, and first hands over leadership", me)
+            tell!(Topic::ShuttingDown, "{} begins a graceful shutdown", me)
         }
         EventKind::Input(NodeInput::Servers(servers)) => moves(cx, servers),
         EventKind::Input(NodeInput::LameDuck) => {
             tell!(
                 Topic::LameDuck,
-                "{} is in lame duck mode: it accepts no new clients, and hands over leadership",
+                "{} enters lame duck mode: it stops accepting clients and hands over leadership",
                 me
             )
         }
@@ -80,60 +74,38 @@ pub(super) fn of_event<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
             Growth::Tag { .. } => exact(Topic::NewTags),
             Growth::Retire { .. } => exact(Topic::Retired),
         },
-        EventKind::Started if ends_restarts(cx) => tell!(
-            Topic::AllRestarted,
-            "{} starts again, and every running server has the new configuration now",
-            me
-        ),
         EventKind::Started => match cx.alike().len() {
             2.. if affects_all_servers(cx) => {
                 let cluster = Word::Cluster(cx.cluster());
-                tell!(Topic::ClusterBack, "All servers of {} start again", cluster)
+                tell!(Topic::ClusterBack, "All servers in {} restart", cluster)
             }
-            2.. => tell!(Topic::SeveralBack, "{} start again", Word::Alike),
+            2.. => tell!(Topic::SeveralBack, "{} restart", Word::Alike),
             _ if cx.earlier(|event| event.place == place).is_some() => {
-                tell!(Topic::Starts, "{} starts again", me)
+                tell!(Topic::Starts, "{} restarts", me)
             }
-            _ => app_start::introduce(cx).or_else(|| tell!(Topic::Starts, "{} starts", me)),
+            _ => tell!(Topic::Starts, "{} starts", me),
         },
         EventKind::Removed => tell!(Topic::Leaves, "{} leaves", me),
         EventKind::Paused => {
-            tell!(Topic::Freezes, "{} freezes: it stays connected, but does nothing", me)
+            tell!(Topic::Freezes, "{} freezes: it stays connected but does nothing", me)
         }
         EventKind::Resumed => {
-            tell!(Topic::WakesUp, "{} runs again, and does not know that any time has passed", me)
+            tell!(Topic::WakesUp, "{} resumes, unaware that any time has passed", me)
         }
         EventKind::LinkCut { peer }
         | EventKind::LinkHealed { peer }
         | EventKind::LinkBlocked { peer }
         | EventKind::LinkChanged { peer, .. } => links::of_event(cx, *peer),
         EventKind::Endless => {
-            tell!(Topic::EndlessLoop, "Messages go round in an endless loop at {}", me)
+            tell!(Topic::EndlessLoop, "Messages are caught in an endless loop at {}", me)
         }
         EventKind::OneShotSet { one_shot: OneShotFault::Lose } => {
-            tell!(Topic::AckLossSet, "The next ack to or from {} will get lost", me)
+            tell!(Topic::AckLossSet, "The next ack to or from {} will be dropped", me)
         }
         EventKind::OneShotSet { .. } => exact(Topic::FaultSet),
         EventKind::Input(NodeInput::Condition(_)) => exact(Topic::ConditionChanges),
         _ => None,
     }
-}
-
-/// Returns whether a server that starts is the last of those that had to restart with a new configuration.
-fn ends_restarts(cx: &Context<'_>) -> bool {
-    let world = cx.names().world();
-    let is_restart = |event: &world::Event| {
-        event.place == cx.event.place
-            && matches!(event.kind, EventKind::Timer(NodeTimer::Server(Timer::Restart)))
-    };
-    let is_start = |event: &world::Event| {
-        event.place == cx.event.place && matches!(event.kind, EventKind::Started)
-    };
-    world.server(cx.event.place).is_some()
-        && cx.earlier(|event| is_restart(event) || is_start(event)).is_some_and(is_restart)
-        && world
-            .servers()
-            .all(|(id, _, server)| !server.awaits_restart() && !world.sim().will_start(id))
 }
 
 /// Returns whether a server that has ended had been asked to shut down.
@@ -166,13 +138,6 @@ fn affects_all_servers(cx: &Context<'_>) -> bool {
     servers.all(|(id, ..)| world.cluster_of(id) != Some(cluster) || alike.contains(&id))
 }
 
-/// Returns whether the cluster has apps that could move to another one.
-fn leaves_apps_behind(cx: &Context<'_>) -> bool {
-    let world = cx.names().world();
-    let mut homes = world.apps().map(|app| world.home_of(app));
-    world.topology().clusters.len() > 1 && homes.any(|home| home == Some(cx.cluster()))
-}
-
 /// Returns the story of an app that gets these servers. It outweighs the faults that its new links inherit.
 fn moves<'a>(cx: &Context<'a>, servers: &[ProcId]) -> Option<Template<'a>> {
     let cluster = |server: Option<&ProcId>| cx.names().world().home_of(*server?);
@@ -183,7 +148,7 @@ fn moves<'a>(cx: &Context<'a>, servers: &[ProcId]) -> Option<Template<'a>> {
     } else {
         tell!(
             Topic::FallbackSet,
-            "{} runs in {}, and can fall back on {}",
+            "{} runs in {} and can fall back to {}",
             Word::Me,
             Word::Cluster(home),
             Word::Cluster(last)
@@ -207,7 +172,7 @@ fn app_crashes<'a>(cx: &Context<'a>, client: &'a Client) -> Option<Template<'a>>
         {
             return tell!(
                 Topic::Crashes,
-                "{} crashes while it works on {}",
+                "{} crashes while working on {}",
                 Word::Me,
                 Word::Task(task)
             );
@@ -226,22 +191,13 @@ fn app_crashes<'a>(cx: &Context<'a>, client: &'a Client) -> Option<Template<'a>>
         let (_, total) = op.upload_progress()?;
         // The message that follows the chunks is not a chunk.
         let total = total - u64::from(upload.then.is_some());
-        return match total {
-            1 => tell!(
-                Topic::Crashes,
-                "{} crashes. The store has {} of {} chunk",
-                Word::Me,
-                Word::Number(chunks),
-                Word::Number(total)
-            ),
-            _ => tell!(
-                Topic::Crashes,
-                "{} crashes. The store has {} of {} chunks",
-                Word::Me,
-                Word::Number(chunks),
-                Word::Number(total)
-            ),
-        };
+        return tell!(
+            Topic::Crashes,
+            "{} crashes during the upload. Chunks stored: {} of {}",
+            Word::Me,
+            Word::Number(chunks),
+            Word::Number(total)
+        );
     }
     tell!(Topic::Crashes, "{} crashes", Word::Me)
 }
@@ -265,7 +221,7 @@ fn server_crashes<'a>(cx: &Context<'a>, loss: Loss) -> Option<Template<'a>> {
     let up = leaderless.replicas.iter().filter(|copy| copy.state != ProcState::Down).count();
     let has_majority = up * 2 > leaderless.replicas.len();
     if has_majority {
-        tell!(Topic::Crashes, "{} crashes. {} has no leader now", Word::Me, stream)
+        tell!(Topic::Crashes, "{} crashes, leaving {} without a leader", Word::Me, stream)
     } else if leaderless.replicas.len() == 1 {
         tell!(
             Topic::Crashes,
@@ -276,7 +232,7 @@ fn server_crashes<'a>(cx: &Context<'a>, loss: Loss) -> Option<Template<'a>> {
     } else {
         tell!(
             Topic::Crashes,
-            "{} crashes. {} has no leader now, and no majority to elect one",
+            "{} crashes, leaving {} with no leader and no majority to elect one",
             Word::Me,
             stream
         )

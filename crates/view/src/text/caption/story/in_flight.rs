@@ -3,14 +3,14 @@
 use windtunnel_engine::client::{self, Outcome};
 use windtunnel_engine::kernel::{EventId, EventKind, ProcState};
 use windtunnel_engine::nats::Message;
-use windtunnel_engine::server::{Account, Frame, LeafOp, RouteOp};
+use windtunnel_engine::server::{Frame, GatewayOp, LeafOp};
 use windtunnel_engine::world::{Event, Note};
 
 use super::call::{Prospect, is_routine};
 use super::nouns::is_chunk;
 use super::template::{Template, tell};
 use super::words::Word;
-use super::{Context, Topic, gateway, unanswered};
+use super::{Context, Topic, unanswered};
 use crate::base::entity::Entity;
 use crate::base::names::SentFrame;
 use crate::base::traffic_class::Class;
@@ -27,7 +27,7 @@ pub(super) fn arrives<'a>(cx: &Context<'a>, sent: EventId) -> Option<Template<'a
     if is_chunk(&message.subject) || is_routine(cx, Prospect::Unknown) {
         return None;
     }
-    // Nothing follows from it: it has no subscriber, and its publisher expects no answer.
+    // Nothing follows from it: it has no subscriber, and its publisher expects no reply.
     let is_only_event = cx.step.events().count() == 1;
     if is_only_event && message.reply.is_none() && Class::from_frame(frame) == Class::Publish {
         return tell!(
@@ -37,12 +37,9 @@ pub(super) fn arrives<'a>(cx: &Context<'a>, sent: EventId) -> Option<Template<'a
             Word::The(&message.subject)
         );
     }
-    if let Some(story) = gateway::routes(cx, frame) {
-        return Some(story);
-    }
     cx.step.events().find_map(|event| {
         let EventKind::Sent { to, frame, .. } = &event.kind else { return None };
-        let (Frame::Route(RouteOp::Message { account: Account::Global, message, .. })
+        let (Frame::Gateway(GatewayOp::Message { message, .. })
         | Frame::Leaf(LeafOp::Message { message, .. })) = frame
         else {
             return None;
@@ -51,31 +48,21 @@ pub(super) fn arrives<'a>(cx: &Context<'a>, sent: EventId) -> Option<Template<'a
             return None;
         }
         let names = cx.names();
-        let (Entity::Stream { cluster, name }, Some(leader)) =
+        let (Entity::Stream { cluster, name }, Some(_)) =
             names.stream_for(*to, &message.subject)?
         else {
             return None;
         };
         let stream = Word::Plain(cluster, names.world().stream(cluster, &name)?.name);
         let what = Word::The(&message.subject);
-        if cluster != cx.cluster() {
-            return tell!(
-                Topic::PassedToRegion,
-                "{} goes to {}, where {} listens to its subject",
-                what,
-                Word::Cluster(cluster),
-                stream
-            );
-        }
-        if leader != *to {
+        if cluster == cx.cluster() {
             return None;
         }
         tell!(
-            Topic::PassedToLeader,
-            "{} passes {} to {}, the leader of {}",
-            Word::Me,
+            Topic::PassedToRegion,
+            "{} goes to {}, where {} listens on its subject",
             what,
-            Word::Who(*to),
+            Word::Cluster(cluster),
             stream
         )
     })
@@ -100,7 +87,7 @@ fn comes_late<'a>(cx: &Context<'a>, message: &Message) -> Option<Template<'a>> {
     if !is_late {
         return None;
     }
-    tell!(Topic::LateAck, "The ack arrives too late: {} has given up already", Word::Me)
+    tell!(Topic::LateAck, "The ack arrives too late: {} has already given up", Word::Me)
 }
 
 /// Returns the story of a lost message, if a client waits for it.
@@ -110,13 +97,11 @@ pub(super) fn lost<'a>(cx: &Context<'a>, sent: EventId) -> Option<Template<'a>> 
     let message = frame.message()?;
     let is_from_app = cx.names().world().client(from).is_some();
     match Class::from_frame(frame) {
-        Class::Ack if is_from_app && message.subject.starts_with("$JS.ACK.") => tell!(
-            Topic::AckLost,
-            "The ack from {} is lost on its way, so the server keeps waiting for it",
-            Word::Who(from)
-        ),
+        Class::Ack if is_from_app && message.subject.starts_with("$JS.ACK.") => {
+            tell!(Topic::AckLost, "The ack from {} is lost in transit", Word::Who(from))
+        }
         Class::Publish => {
-            tell!(Topic::PublishLost, "{} is lost on its way", Word::The(&message.subject))
+            tell!(Topic::PublishLost, "{} is lost in transit", Word::The(&message.subject))
         }
         Class::Ack if matches!(kind_of_reply(message), Reply::Stored(_)) => {
             let mut clients = cx.names().world().clients();
@@ -124,7 +109,7 @@ pub(super) fn lost<'a>(cx: &Context<'a>, sent: EventId) -> Option<Template<'a>> 
             if !waits {
                 return None;
             }
-            tell!(Topic::AckLost, "The ack for {} is lost on its way", Word::Who(to))
+            tell!(Topic::AckLost, "The ack to {} is lost in transit", Word::Who(to))
         }
         _ => None,
     }
@@ -138,5 +123,5 @@ pub(super) fn late<'a>(cx: &Context<'a>, sent: EventId) -> Option<Template<'a>> 
         Class::Ack => Word::Said("the ack"),
         _ => return None,
     };
-    tell!(Topic::Retransmitted, "A packet is lost. TCP sends it again, so {} arrives late", what)
+    tell!(Topic::Retransmitted, "A packet is lost. TCP retransmits it, which delays {}", what)
 }

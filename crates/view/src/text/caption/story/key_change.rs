@@ -69,12 +69,12 @@ impl<'a> KeyChange<'a> {
         let Self { key, value, expected_revision, .. } = self;
         let me = Word::Me;
         match self.act {
-            OpKind::Put => tell!(Topic::KeyPut, "{} puts {} into {}", me, value, key),
+            OpKind::Put => tell!(Topic::KeyPut, "{} sets {} to {}", me, key, value),
             OpKind::Create => tell!(Topic::KeyCreate, "{} tries to create {}", me, key),
             OpKind::Update => {
                 tell!(
                     Topic::KeyUpdate,
-                    "{} updates {} to {}, if it is still at revision {}",
+                    "{} tries to update {} to {}, expecting revision {}",
                     me,
                     key,
                     value,
@@ -92,13 +92,10 @@ impl<'a> KeyChange<'a> {
     /// Returns the story of a repeated change, with a low weight: it is told only if nothing else
     /// happens.
     pub(super) fn repeated(self) -> Option<Template<'a>> {
-        let me = Word::Me;
-        let key = self.key;
         match self.act {
-            OpKind::Put => {
-                tell!(Topic::KeyPutAgain, "{} puts {} into {} again", me, self.value, key)
+            OpKind::Put | OpKind::Update => {
+                tell!(Topic::KeyRenewal, "{} renews {}", Word::Me, self.key)
             }
-            OpKind::Update => tell!(Topic::KeyRenewal, "{} renews {}", me, key),
             _ => None,
         }
     }
@@ -110,7 +107,7 @@ impl<'a> KeyChange<'a> {
         match self.act {
             OpKind::Delete => tell!(Topic::Ack, "{} gets the ack: {} is deleted", me, key),
             OpKind::Purge => tell!(Topic::Ack, "{} gets the ack: {} is purged", me, key),
-            _ => tell!(Topic::Ack, "{} gets the ack: {} is {} now", me, key, self.value),
+            _ => tell!(Topic::Ack, "{} gets the ack: {} is now {}", me, key, self.value),
         }
     }
 }

@@ -24,32 +24,26 @@ pub(super) fn of_event<'a>(cx: &Context<'a>, peer: ProcId) -> Option<Template<'a
             Links::One(a, b) | Links::Clusters(a, b) => {
                 tell!(Topic::LinkCut, "The link between {} and {} is cut", a, b)
             }
-            Links::Of(count, end) => tell!(Topic::LinksCut, "{} links of {} are cut", count, end),
+            Links::Of(count, end) => tell!(Topic::LinksCut, "{} links to {} are cut", count, end),
             Links::Several(count) => tell!(Topic::LinksCut, "{} links are cut", count),
         },
         EventKind::LinkHealed { .. } => match links(cx, peer) {
             Links::Gateway(a, b) => {
-                tell!(Topic::GatewayHealed, "The gateway between {} and {} works again", a, b)
+                tell!(Topic::GatewayHealed, "The gateway between {} and {} is restored", a, b)
             }
             Links::One(a, b) | Links::Clusters(a, b) => {
-                tell!(Topic::LinkHealed, "The link between {} and {} works again", a, b)
+                tell!(Topic::LinkHealed, "The link between {} and {} is restored", a, b)
             }
             Links::Of(count, end) => {
-                tell!(Topic::LinksHealed, "{} links of {} work again", count, end)
+                tell!(Topic::LinksHealed, "{} links to {} are restored", count, end)
             }
-            Links::Several(count) => tell!(Topic::LinksHealed, "{} links work again", count),
+            Links::Several(count) => tell!(Topic::LinksHealed, "{} links are restored", count),
         },
         EventKind::LinkBlocked { .. } => blocked(cx, peer),
         EventKind::LinkChanged { spec, .. } => {
             let [a, b] = ends(cx, peer);
             let properties = Word::Properties(spec);
-            tell!(
-                Topic::ConditionChanges,
-                "The link between {} and {} now takes {}",
-                a,
-                b,
-                properties
-            )
+            tell!(Topic::LinkChanges, "The latency between {} and {} is now {}", a, b, properties)
         }
         _ => None,
     }
@@ -132,26 +126,23 @@ fn blocked<'a>(cx: &Context<'a>, peer: ProcId) -> Option<Template<'a>> {
         if let Some(end) = common_end(cx, peer) {
             return tell!(
                 Topic::LinkBlocked,
-                "Nothing gets through {} links of {}, and neither side notices",
+                "{} links to {} silently drop all traffic",
                 Word::Spelled(count as u64),
                 Word::Who(end)
             );
         }
         // They are not counted: a partition also blocks unused links, which the stage does not draw.
-        return tell!(
-            Topic::LinkBlocked,
-            "Nothing gets through several links, and neither side notices"
-        );
+        return tell!(Topic::LinkBlocked, "Several links silently drop all traffic");
     }
     if is_both_ways {
         return tell!(
             Topic::LinkBlocked,
-            "Nothing gets through between {} and {}, and neither side notices",
+            "The link between {} and {} silently drops all traffic",
             from,
             to
         );
     }
-    tell!(Topic::LinkBlocked, "Nothing gets from {} to {}, and neither side notices", from, to)
+    tell!(Topic::LinkBlocked, "Traffic from {} to {} is silently dropped", from, to)
 }
 
 /// Returns the ends of the link to a peer: their clusters, if the same happens to all links between these.

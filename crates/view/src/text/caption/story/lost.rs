@@ -33,23 +33,18 @@ pub(super) fn messages<'a>(
             && streams.any(|key| key.jetstream == cx.jetstream() && *key.name == *stream)
     });
     let count = lost.count() as u64;
-    match count {
-        0 => None,
-        1 => tell!(
-            Topic::AckedButLost,
-            "{} leads {} now. {} message is lost, although it was acknowledged",
-            Word::Me,
-            name,
-            Word::Spelled(count)
-        ),
-        _ => tell!(
-            Topic::AckedButLost,
-            "{} leads {} now. {} messages are lost, although they were acknowledged",
-            Word::Me,
-            name,
-            Word::Spelled(count)
-        ),
+    if count == 0 {
+        return None;
     }
+    let messages_are = Word::Said(if count == 1 { "message is" } else { "messages are" });
+    tell!(
+        Topic::AckedButLost,
+        "{} now leads {}. {} acknowledged {} lost",
+        Word::Me,
+        name,
+        Word::Spelled(count),
+        messages_are
+    )
 }
 
 /// Returns the story of a counter's put, if another client has written the key since the counter read it.
@@ -80,7 +75,7 @@ pub(super) fn update<'a>(cx: &Context<'a>, app_call: AppCall<'a>) -> Option<Temp
     let value = Word::Value(put.value.as_bytes());
     tell!(
         Topic::UpdateLost,
-        "{} puts {} into {}, and overwrites what {} has just written. That update is lost",
+        "{} writes {} to {}, overwriting what {} has just written. That update is lost",
         Word::Me,
         value,
         key,

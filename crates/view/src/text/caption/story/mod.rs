@@ -8,7 +8,7 @@
 //! action of an application is told once.
 
 mod app;
-mod app_start;
+mod app_settings;
 mod by_hand;
 mod call;
 mod call_result;
@@ -16,13 +16,13 @@ mod consumer;
 mod divergence;
 mod duplicate;
 mod election;
+mod failure;
 mod faults;
 mod gateway;
 mod in_flight;
 mod key_change;
 mod links;
 mod lost;
-mod no_responders;
 mod nouns;
 mod program;
 mod reconfigured;
@@ -40,12 +40,13 @@ use std::mem::discriminant;
 use std::sync::Arc;
 
 use windtunnel_engine::kernel::{EventKind, ProcId};
-use windtunnel_engine::world::{ClusterId, Event, JetStreamId, Note, StreamView};
+use windtunnel_engine::world::{ClusterId, Event, Input, JetStreamId, Note, StreamView};
 
 use super::HopEvents;
 use crate::base::names::Names;
 use crate::events::step_index::Hop;
 use crate::model::Caption;
+use crate::model::caption_builder::CaptionBuilder;
 use crate::query::stream_content::{StoredMessage, get};
 use template::Template;
 use topic::{Label, Row, Topic};
@@ -79,6 +80,20 @@ pub struct StoryKind {
 }
 
 impl Story {
+    /// Returns a story for an input whose events have none.
+    pub fn of_input(input: &Input) -> Self {
+        let topic = Topic::OtherRequest;
+        let Row { weight, role, .. } = topic.row();
+        let caption = CaptionBuilder::default().text(&super::input_sentence(input)).build();
+        Self { caption, topic, process: None, weight, label: "action".to_owned(), role }
+    }
+
+    /// Returns whether it merely confirms a setting or a lookup, which matters only to whoever asked for it.
+    pub fn only_confirms(&self) -> bool {
+        self.role == topic::Role::Detail
+            || matches!(self.topic, Topic::Reconfigured | Topic::AppChanges | Topic::LinkChanges)
+    }
+
     /// Returns its kind.
     pub fn kind(&self) -> StoryKind {
         StoryKind { topic: self.topic.row().repeats.unwrap_or(self.topic), process: self.process }

@@ -29,7 +29,7 @@ pub(super) fn of_event<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
     match &cx.event.kind {
         EventKind::Input(NodeInput::Program(input)) => match input {
             ProgramInput::Run { language, .. } => {
-                tell!(Topic::ProgramRuns, "{} runs your {}", me, Word::Said(language.label()))
+                tell!(Topic::ProgramRuns, "{} runs your {} code", me, Word::Said(language.label()))
             }
             ProgramInput::Interrupt => {
                 tell!(Topic::Interrupted, "{} is interrupted, as if by Ctrl+C", me)
@@ -44,7 +44,7 @@ pub(super) fn of_event<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
                 tell!(Topic::Prints, "{} prints {}", me, Word::Value(line.as_bytes()))
             }
             ProgramNote::Done { failed: true, .. } if !program.is_interrupted() => {
-                tell!(Topic::ProgramFails, "The code of {} ends with an error", me)
+                tell!(Topic::ProgramFails, "{} stops with an error", me)
             }
             ProgramNote::Done { .. } => {
                 tell!(Topic::ProgramDone, "{} has reached the end of its code", me)
@@ -81,19 +81,21 @@ fn publishes(message: &Message) -> Option<Template<'_>> {
                 tell!(Topic::WorkDone, "{} sends the ack for message {}", me, seq)
             }
             Some(b"-NAK") => tell!(Topic::Nak, "{} sends a NAK for message {}", me, seq),
-            Some(b"+TER") => tell!(Topic::Term, "{} answers message {} with a term", me, seq),
+            Some(b"+TER") => tell!(Topic::Term, "{} sends a term for message {}", me, seq),
             _ => tell!(Topic::KeepsWorking, "{} is still working on message {}", me, seq),
         };
     }
     match SubjectKind::parse(subject) {
         Some(SubjectKind::Meta { .. }) => {
-            tell!(Topic::Upload, "{} stores the description of {}", me, Word::Name(subject))
+            tell!(Topic::Upload, "{} stores the metadata for {}", me, Word::Name(subject))
         }
         Some(_) => tell!(Topic::ChunkUpload, "{} uploads a chunk", me),
         None if is_api(subject) => asks(subject),
         // Any other JetStream subject is flow control, which has no story.
         None if subject.starts_with("$JS.") => None,
-        None if inbox_owner(subject).is_some() => tell!(Topic::Reply, "{} answers the request", me),
+        None if inbox_owner(subject).is_some() => {
+            tell!(Topic::Reply, "{} replies to the request", me)
+        }
         None => tell!(Topic::Publish, "{} publishes to {}", me, Word::Code(subject)),
     }
 }
@@ -120,7 +122,7 @@ fn asks(subject: &str) -> Option<Template<'_>> {
             tell!(Topic::Fetch, "{} asks the consumer {} for messages", me, consumer)
         }
         None => {
-            tell!(topic, "{} asks the JetStream API: {}", me, Word::Api(subject))
+            tell!(topic, "{} calls the JetStream API: {}", me, Word::Api(subject))
         }
     }
 }
@@ -154,7 +156,7 @@ fn receives<'a>(cx: &Context<'a>, sent: EventId, message: &'a Message) -> Option
                 _ => {
                     tell!(
                         Topic::ReceivedAgain,
-                        "{} gets {}. This is delivery number {}",
+                        "{} gets {} on delivery attempt {}",
                         me,
                         what,
                         Word::Number(from.deliveries)
@@ -172,7 +174,7 @@ fn receives<'a>(cx: &Context<'a>, sent: EventId, message: &'a Message) -> Option
         Reply::Stored(ack) if ack.duplicate => {
             tell!(
                 Topic::ProgramKnownId,
-                "{} gets the ack: the stream has seen this ID before, and stores nothing",
+                "{} gets an ack marked as a duplicate: the message is not stored again",
                 me
             )
         }
@@ -192,16 +194,16 @@ fn receives<'a>(cx: &Context<'a>, sent: EventId, message: &'a Message) -> Option
         }
         // A library looks things up before it creates them, so this may be no news at all.
         Reply::ApiError => {
-            tell!(Topic::ProgramApiError, "{} gets the answer: {}", me, Word::Refusal(message))
+            tell!(Topic::ProgramApiError, "{} gets the reply: {}", me, Word::Refusal(message))
         }
         Reply::NoResponders => {
-            tell!(Topic::ProgramNoResponders, "{} gets an error at once: no responders", me)
+            tell!(Topic::ProgramNoResponders, "{} gets an error: no responders", me)
         }
         _ if request.is_some_and(|request| !is_api(&request.subject)) => {
             if message.payload.is_empty() {
-                return tell!(Topic::AnswerReceived, "{} gets an empty answer", me);
+                return tell!(Topic::AnswerReceived, "{} gets an empty reply", me);
             }
-            tell!(Topic::AnswerReceived, "{} gets the answer {}", me, Word::Value(&message.payload))
+            tell!(Topic::AnswerReceived, "{} gets the reply: {}", me, Word::Value(&message.payload))
         }
         _ => None,
     }

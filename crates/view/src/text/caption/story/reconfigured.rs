@@ -13,8 +13,7 @@ use crate::query::fence::are_fenced;
 /// Returns the story of a stream that has just been updated.
 pub(super) fn stream<'a>(cx: &Context<'a>, stream: &'a Arc<str>) -> Option<Template<'a>> {
     let name = cx.stream(stream);
-    change(cx, stream, name)
-        .or_else(|| tell!(Topic::Reconfigured, "{} has a new configuration", name))
+    change(cx, stream, name).or_else(|| tell!(Topic::Reconfigured, "{} is updated", name))
 }
 
 fn change<'a>(cx: &Context<'a>, stream: &'a str, name: Word<'a>) -> Option<Template<'a>> {
@@ -24,14 +23,14 @@ fn change<'a>(cx: &Context<'a>, stream: &'a str, name: Word<'a>) -> Option<Templ
     if old.mirror.is_some() && new.mirror.is_none() {
         return tell!(
             Topic::Promoted,
-            "{} is promoted: it is no longer a mirror, and accepts messages directly",
+            "{} is promoted: it is no longer a mirror and accepts messages directly",
             name
         );
     }
     if !are_fenced(&old.subjects) && !new.subjects.is_empty() && are_fenced(&new.subjects) {
         return tell!(
             Topic::Fenced,
-            "{} is fenced: it keeps its messages, but accepts no new ones",
+            "{} is fenced: it keeps its messages but accepts no new ones",
             name
         );
     }
@@ -44,13 +43,16 @@ fn change<'a>(cx: &Context<'a>, stream: &'a str, name: Word<'a>) -> Option<Templ
         (None, Some(gone)) => {
             tell!(Topic::SourceRemoved, "{} no longer copies from {}", name, gone)
         }
-        (Some(changed), Some(_)) if has_same_origins(old, new) => tell!(
-            Topic::SourceAdded,
-            "{} treats its changed source {} as a new source",
-            name,
-            changed
+        (Some(changed), Some(_)) if has_same_origins(old, new) => {
+            tell!(Topic::SourceAdded, "{} is updated and treats {} as a new source", name, changed)
+        }
+        (None, None) if old.num_replicas != new.num_replicas => tell!(
+            Topic::Reconfigured,
+            "The number of replicas is set to {} for {}",
+            Word::Number(u64::try_from(new.num_replicas).ok()?),
+            name
         ),
-        (None, None) => limit(name, Word::AlsoReconfigured(stream), old, new),
+        (None, None) => limit(Word::ChangedStreams(stream), old, new),
         _ => None,
     }
 }
@@ -60,63 +62,18 @@ fn has_same_origins(old: &StreamConfig, new: &StreamConfig) -> bool {
 }
 
 /// Returns the story of a changed limit of age or of messages, or of what happens at a limit.
-fn limit<'a>(
-    name: Word<'a>,
-    also: Word<'a>,
-    old: &StreamConfig,
-    new: &StreamConfig,
-) -> Option<Template<'a>> {
-    let what = Word::Said(if new.name.starts_with("KV_") { "values" } else { "messages" });
-    if old.max_age != new.max_age {
-        return match api::limit(new.max_age) {
-            Some(nanos) => {
-                tell!(
-                    Topic::Reconfigured,
-                    "{} now keeps {} for {}{}",
-                    name,
-                    what,
-                    Word::Wait(Span(nanos)),
-                    also
-                )
-            }
-            None => tell!(Topic::Reconfigured, "{} now keeps {} of any age{}", name, what, also),
-        };
-    }
-    if old.discard != new.discard && old.max_msgs == new.max_msgs {
-        let does = match new.discard {
-            api::Discard::Old => "deletes its oldest",
-            api::Discard::New => "rejects new",
-        };
-        return tell!(
-            Topic::Reconfigured,
-            "When it is full, {} now {} {}{}",
-            name,
-            Word::Said(does),
-            what,
-            also
-        );
-    }
-    if old.max_msgs == new.max_msgs {
+fn limit<'a>(streams: Word<'a>, old: &StreamConfig, new: &StreamConfig) -> Option<Template<'a>> {
+    let (setting, value) = if old.max_age != new.max_age {
+        let setting = if new.name.starts_with("KV_") { "The TTL" } else { "Max age" };
+        (setting, api::limit(new.max_age).map(|nanos| Word::Duration(Span(nanos))))
+    } else if old.max_msgs != new.max_msgs {
+        ("Max messages", api::limit(new.max_msgs).map(Word::Number))
+    } else if old.discard != new.discard {
+        let policy = if new.discard == api::Discard::Old { "old" } else { "new" };
+        ("The discard policy", Some(Word::Code(policy)))
+    } else {
         return None;
-    }
-    match api::limit(new.max_msgs) {
-        Some(1) => tell!(Topic::Reconfigured, "{} now keeps at most one message{}", name, also),
-        Some(max_msgs) => {
-            tell!(
-                Topic::Reconfigured,
-                "{} now keeps at most {}{}",
-                name,
-                Word::Some("", max_msgs),
-                also
-            )
-        }
-        None => {
-            tell!(
-                Topic::Reconfigured,
-                "{} no longer limits its total number of messages{}",
-                name,
-                also
-            )
-        }
-    }
+    };
+    let value = value.unwrap_or(Word::Said("unlimited"));
+    tell!(Topic::Reconfigured, "{} is set to {} for {}", Word::Said(setting), value, streams)
 }

@@ -32,10 +32,9 @@ pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'
         Note::Elected { group, .. } => stream_of(cx, group)
             .and_then(|stream| divergence::origin_returns(cx, stream))
             .or_else(|| election_story(cx, note)),
-        Note::Campaigned { .. }
-        | Note::Voted { .. }
-        | Note::LostLeadership { .. }
-        | Note::QuorumLost { .. } => election_story(cx, note),
+        Note::Campaigned { .. } | Note::LostLeadership { .. } | Note::QuorumLost { .. } => {
+            election_story(cx, note)
+        }
         Note::StreamCreated { stream } if is_only_copy(cx, stream) => {
             tell!(Topic::StreamReady, "{} is ready", cx.stream(stream))
         }
@@ -51,7 +50,7 @@ pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'
                 [members.len(), members.len() / 2 + 1].map(|n| Word::Spelled(n as u64));
             tell!(
                 Topic::MetaGroupChanges,
-                "The meta group has {} servers now, so a majority is {}",
+                "The meta group now has {} servers, so a majority is {}",
                 total,
                 majority
             )
@@ -60,38 +59,26 @@ pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'
             let stream = stream_of(cx, group).filter(|stream| is_at_leader(cx, stream))?;
             let name = cx.stream(stream);
             let count = Word::Spelled(members.len() as u64);
-            match members.len() {
-                1 => tell!(
-                    Topic::ReplicasChange,
-                    "{} has only {} replica now, on {}",
-                    name,
-                    count,
-                    Word::All(members)
-                ),
-                _ => tell!(
-                    Topic::ReplicasChange,
-                    "{} has {} replicas now, on {}",
-                    name,
-                    count,
-                    Word::All(members)
-                ),
-            }
+            let replicas = Word::Said(if members.len() == 1 { "replica" } else { "replicas" });
+            tell!(
+                Topic::ReplicasChange,
+                "{} now has {} {}, on {}",
+                name,
+                count,
+                replicas,
+                Word::All(members)
+            )
         }
         Note::SnapshotInstalled { group, .. } => {
             tell!(
                 Topic::CatchesUp,
-                "{} catches up: it gets a snapshot of {}",
+                "{} catches up from a snapshot of {}",
                 me,
                 cx.stream(stream_of(cx, group)?)
             )
         }
-        Note::JetStreamStopped { clients: 0 } => tell!(
-            Topic::JetstreamStops,
-            "{} stops its JetStream, and has no clients to wait for",
-            me
-        ),
         Note::JetStreamStopped { .. } => {
-            tell!(Topic::JetstreamStops, "{} stops its JetStream, and warns its clients", me)
+            tell!(Topic::JetstreamStops, "{} stops JetStream and warns any connected clients", me)
         }
         Note::Traced { .. } => exact(Topic::Traced),
         // Told only for the last server that had the stream.
@@ -102,26 +89,17 @@ pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'
         Note::Proposed { .. } | Note::Appended { .. } if is_routine(cx, Prospect::Unknown) => None,
         Note::Committed { .. } | Note::Stored { .. } if is_routine(cx, Prospect::Succeeds) => None,
         Note::Rejected { .. } if is_routine(cx, Prospect::Fails) => None,
-        Note::Proposed { group, .. } => {
-            let subject = copied_subject_in_step(cx)?;
-            let what = Word::The(subject);
-            if cx.names().world().topology().clusters.len() > 1 {
-                return tell!(
-                    Topic::Taken,
-                    "{} accepts {}, and replicates it to its followers",
-                    cx.stream(stream_of(cx, group)?),
-                    what
-                );
-            }
-            tell!(Topic::Replicates, "{} replicates {} to {}", me, what, Word::Receivers)
+        Note::Proposed { group, .. } if cx.names().world().topology().clusters.len() > 1 => {
+            let what = Word::The(copied_subject_in_step(cx)?);
+            tell!(
+                Topic::Taken,
+                "{} accepts {} and replicates it",
+                cx.stream(stream_of(cx, group)?),
+                what
+            )
         }
-        Note::Appended { .. } => {
-            let (subject, was_committed) = appended_subject(cx)?;
-            if was_committed {
-                tell!(Topic::CatchesUp, "{} catches up with the others", me)
-            } else {
-                tell!(Topic::Replicated, "{} has received {}", me, Word::The(subject))
-            }
+        Note::Appended { .. } if appends_committed_message(cx)? => {
+            tell!(Topic::CatchesUp, "{} catches up with the others", me)
         }
         Note::Committed { .. } => {
             let (stream, seq) = cx.step.server_note(|note| match note {
@@ -136,7 +114,7 @@ pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'
         Note::Duplicate { stream, seq } => {
             tell!(
                 Topic::KnownId,
-                "{} remembers this ID from message {}, so it stores nothing",
+                "{} recognises the ID from message {} and discards the duplicate",
                 cx.stream(stream),
                 Word::Number(*seq)
             )
@@ -230,7 +208,7 @@ fn stored_story<'a>(cx: &Context<'a>, stream: &'a Arc<str>, seq: u64) -> Option<
             } else {
                 tell!(
                     Topic::ObjectComplete,
-                    "The message that describes {} is stored as well, so readers now find this version",
+                    "The metadata for {} is stored, which completes the upload",
                     object
                 )
             }
@@ -255,7 +233,7 @@ fn stored_story<'a>(cx: &Context<'a>, stream: &'a Arc<str>, seq: u64) -> Option<
             let stored = || {
                 tell!(
                     by_majority,
-                    "{} have {}, so it is stored: message {} of {}",
+                    "{} have {}, so it is stored as message {} in {}",
                     majority,
                     what,
                     revision,
@@ -292,7 +270,7 @@ fn rejected_update<'a>(cx: &Context<'a>, stream: &str, loss: &Loss) -> Option<Te
     if loss.expected == 0 && cx.message(stream, found).is_some_and(|it| is_tombstone(it)) {
         return tell!(
             Topic::CreateFindsMarker,
-            "{} has no value, but it has a marker at revision {}. A create must expect that revision",
+            "{} has no value, only a marker at revision {}. A create must expect that revision",
             key,
             Word::Number(found)
         );
@@ -332,16 +310,15 @@ fn copied_subject_in_step<'a>(cx: &Context<'a>) -> Option<&'a str> {
     subject.filter(|subject| !is_chunk(subject))
 }
 
-/// Returns the subject of the message that a follower receives in this step, and whether it was committed
-/// before.
-fn appended_subject<'a>(cx: &Context<'a>) -> Option<(&'a str, bool)> {
+/// Returns whether the message that a follower receives in this step was already committed.
+fn appends_committed_message(cx: &Context<'_>) -> Option<bool> {
     cx.step.events().find_map(|event| {
         let EventKind::Arrived { sent, .. } = &event.kind else { return None };
         let frame = cx.names().sent(*sent)?.frame;
-        let subject = frame.copied_subject().filter(|subject| !is_chunk(subject))?;
+        frame.copied_subject().filter(|subject| !is_chunk(subject))?;
         let raft = frame.raft()?;
         let raft::Message::Append { entries, commit, .. } = &raft.message else { return None };
-        Some((subject, entries.last()?.index <= *commit))
+        Some(entries.last()?.index <= *commit)
     })
 }
 

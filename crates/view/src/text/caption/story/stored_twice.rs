@@ -51,8 +51,7 @@ pub(super) fn stored<'a>(
     let other = Word::Stream(first.other.cluster, first.other.name);
     tell!(
         Topic::StoredInTwoRegions,
-        "{} stores {} too: it listens to {}, as {} does, and the leaf link carries that subject. Select \
-         either stream to change this",
+        "{} stores {} too: it listens on {}, as does {}, and the leaf link carries that subject",
         cx.stream(stream),
         Word::The(subject),
         Word::Code(first.subject),

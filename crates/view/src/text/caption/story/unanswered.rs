@@ -29,7 +29,7 @@ pub(super) fn stored<'a>(
     replica.store().get(id.seq).filter(|it| it.id() == *id)
 }
 
-/// A publish that is stored, although its sender has got no answer.
+/// A publish that is stored, although its sender has received no reply.
 pub(super) struct StoredWithoutAck<'a> {
     pub(super) message: &'a Arc<StoredMessage>,
     /// The sender.
@@ -79,7 +79,7 @@ pub(super) fn stored_after_all<'a>(
     if cx.step.server_note(|note| matches!(note, Note::Elected { .. }).then_some(())).is_some() {
         return tell!(
             Topic::StoredAfterAll,
-            "{} leads {} now. {} is stored, although {} gave up without an ack",
+            "{} now leads {}. {} is stored, although {} gave up without an ack",
             Word::Me,
             stream,
             what,

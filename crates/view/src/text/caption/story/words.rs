@@ -7,15 +7,14 @@ use std::sync::Arc;
 use windtunnel_console::capitalized;
 use windtunnel_diagnosis::Tense;
 use windtunnel_diagnosis::cause::{hold, refusal, removal};
-use windtunnel_engine::client::Task;
-use windtunnel_engine::client::object::ObjectInfo;
+use windtunnel_engine::client::{self, Task};
 use windtunnel_engine::jetstream::consumer::Hold;
 use windtunnel_engine::kernel::{EventKind, LinkSpec, ProcId, Span};
 use windtunnel_engine::nats::Message;
 use windtunnel_engine::nats::api::{ApiError, StreamConfig};
-use windtunnel_engine::world::ClusterId;
 use windtunnel_engine::world::bucket::{BucketKind, SubjectKind};
 use windtunnel_engine::world::results::RemovalCause;
+use windtunnel_engine::world::{ClusterId, Note};
 
 use super::Context;
 use super::nouns::{Noun, noun, numbered};
@@ -38,16 +37,16 @@ pub(super) enum Word<'a> {
     All(&'a [ProcId]),
     /// All processes where the same happened in this step.
     Alike,
-    /// The servers to which a leader replicates a message in this step.
-    Receivers,
+    /// The apps whose settings have just been changed in the same way.
+    ChangedApps,
     /// The name of this cluster.
     Cluster(ClusterId),
     /// A stream; with its cluster if another JetStream has a stream of that name.
     Stream(ClusterId, &'a Arc<str>),
     /// A stream, if the sentence already names its cluster.
     Plain(ClusterId, &'a Arc<str>),
-    /// A further sentence with the streams whose limits were last changed like those of this one, if any.
-    AlsoReconfigured(&'a str),
+    /// This stream, and those whose limits were last changed in the same way.
+    ChangedStreams(&'a str),
     /// Literal text.
     Code(&'a str),
     /// Literal text of any length, shortened if necessary.
@@ -60,8 +59,6 @@ pub(super) enum Word<'a> {
     Api(&'a str),
     /// The key or object of a subject.
     Name(&'a str),
-    /// The names of an object's headers and metadata, and whether it has a description.
-    Metadata(&'a ObjectInfo),
     /// The reason for removing this many messages: "in a purge".
     WhyRemoved(RemovalCause, u64),
     /// The reason for rejecting a message, after a colon.
@@ -80,6 +77,8 @@ pub(super) enum Word<'a> {
     MajorityOf(u64),
     /// "ten seconds"
     Wait(Span),
+    /// "1.5 s"
+    Duration(Span),
     /// ", 46 ms later", with its comma; nothing without a time.
     AfterStored(Option<Span>),
     /// The latency of a link, and its other properties if it has any.
@@ -127,7 +126,7 @@ impl Word<'_> {
             Self::Who(process) => return out.process(names, *process),
             Self::All(processes) => return out.processes(names, processes),
             Self::Alike => return out.processes(names, &cx.alike()),
-            Self::Receivers => return out.processes(names, &receivers(cx)),
+            Self::ChangedApps => return out.processes(names, &changed_together(cx)),
             Self::Plain(cluster, name) | Self::Stream(cluster, name) => {
                 let mut shown_name = BucketKind::from_stream_name(name)
                     .map_or(&***name, BucketKind::name)
@@ -142,10 +141,7 @@ impl Word<'_> {
                 let entity = Entity::Stream { cluster: *cluster, name: Arc::clone(name) };
                 return out.entity(names.with_current_cluster(&entity), &shown_name);
             }
-            Self::AlsoReconfigured(stream) => match reconfigured_alike(cx, stream).as_slice() {
-                [] => return out,
-                others => format!(". The same holds for {}", list(others)),
-            },
+            Self::ChangedStreams(stream) => list(&reconfigured_alike(cx, stream)),
             Self::Code(code) => return out.code(code),
             Self::Api(subject) => return out.code(&api_name(subject)),
             Self::Value([]) => return out.code("\"\""),
@@ -166,14 +162,7 @@ impl Word<'_> {
                 };
             }
             Self::Cluster(cluster) => names.cluster(*cluster).to_owned(),
-            Self::Metadata(info) => {
-                let described = info.description.iter().filter(|text| !text.is_empty());
-                let names = info.headers.keys().chain(info.metadata.keys());
-                let names = names.map(|name| short(name, MAX_VALUE_CHARS));
-                list(
-                    &described.map(|_| "a description".to_owned()).chain(names).collect::<Vec<_>>(),
-                )
-            }
+            Self::Duration(span) => brief(*span),
             Self::WhyRemoved(cause, count) => {
                 return out.text_with_code(&removal::reason(*cause, *count, Tense::Present));
             }
@@ -203,7 +192,7 @@ impl Word<'_> {
                 if Noun::from_subject(&task.subject) == Noun::Task {
                     number
                 } else {
-                    format!("{number} of {}", task.stream)
+                    format!("{number} from {}", task.stream)
                 }
             }
         };
@@ -221,21 +210,30 @@ fn wait(span: Span) -> String {
     }
 }
 
-/// Returns the receivers of the messages that are copied in this step.
-fn receivers(cx: &Context<'_>) -> Vec<ProcId> {
-    let mut found = Vec::new();
-    for event in cx.step.events() {
-        if let EventKind::Sent { to, frame, .. } = &event.kind
-            && frame.copied_subject().is_some()
-            && !found.contains(to)
+/// Returns the apps that have got the same new settings at this instant, as with one press of a control.
+pub(super) fn changed_together(cx: &Context<'_>) -> Vec<ProcId> {
+    let EventKind::Note(Note::Client(client::Note::BehaviourChanged { behaviour, changes })) =
+        &cx.event.kind
+    else {
+        return Vec::new();
+    };
+    let mut apps = Vec::new();
+    for event in cx.names().trace().iter().rev().take_while(|it| it.at == cx.event.at) {
+        if let EventKind::Note(Note::Client(client::Note::BehaviourChanged {
+            behaviour: other,
+            changes: others,
+        })) = &event.kind
+            && other.is_running() == behaviour.is_running()
+            && (others == changes || others.is_empty() || changes.is_empty())
+            && !apps.contains(&event.place)
         {
-            found.push(*to);
+            apps.insert(0, event.place);
         }
     }
-    found
+    apps
 }
 
-/// Returns the other streams on the event's server whose last change of limits was that of this stream.
+/// Returns the streams on the event's server whose last change of limits was that of this stream.
 fn reconfigured_alike(cx: &Context<'_>, stream: &str) -> Vec<String> {
     let Some(server) = cx.names().world().server(cx.event.place) else { return Vec::new() };
     let change = |name: &str| {
@@ -244,5 +242,8 @@ fn reconfigured_alike(cx: &Context<'_>, stream: &str) -> Vec<String> {
         Some([limits(hosted.previous_config.as_ref()?), limits(hosted.stream.config())])
     };
     let names = server.streams().map(|(name, _)| name.to_string());
-    names.filter(|name| name != stream && change(name) == change(stream)).collect()
+    let alike = names.filter(|name| change(name) == change(stream));
+    alike
+        .map(|name| BucketKind::from_stream_name(&name).map_or(&*name, BucketKind::name).to_owned())
+        .collect()
 }
