@@ -121,10 +121,16 @@ fn requested_stream(world: &World, program: ProcId) -> Option<StreamConfig> {
     serde_json::from_slice(&request.message.payload).ok()
 }
 
-/// Returns whether a cause lies in a stream's name or origins.
+/// Returns whether a cause calls for replacing a stream, or for setting up its origins.
 fn concerns_stream(cause: &Cause, config: &StreamConfig) -> bool {
     match cause {
         Cause::Sourcing(_) => origins(config).next().is_some(),
+        // The remedy updates such a stream. Deleting it would lose its messages and strand its readers.
+        Cause::Stream(StreamCause::Differs { update: Ok(_), .. })
+            if origins(config).next().is_none() =>
+        {
+            false
+        }
         Cause::Stream(StreamCause::Differs { stream, .. }) => stream.name == config.name,
         Cause::Stream(StreamCause::Missing { stream, similar: None, .. }) => {
             origins(config).any(|it| it.name == stream.name)

@@ -50,7 +50,7 @@ fn outcome(player: &mut Player, label: &str, values: &[(&str, &str)]) -> String 
     watch(player).pop().unwrap().0
 }
 
-fn answer(player: &mut Player) -> Answer {
+pub(super) fn answer(player: &mut Player) -> Answer {
     controls(player).last_call.clone().unwrap().answer
 }
 

@@ -10,6 +10,7 @@ use windtunnel_lesson::link::SceneRef;
 use windtunnel_view::model::FragmentNumbers;
 
 use super::fake::Page;
+use crate::player::tests::playgrounds;
 use crate::{Player, PlayerCommand, ProgramCommand};
 
 /// Returns a page in an empty scene, on which a program has asked for a stream after these commands.
@@ -20,13 +21,18 @@ fn page_with_stream(commands: &[&str], config: &Value) -> Page {
         page.player.enter(command);
         page.settle();
     }
+    create_stream(&mut page, config);
+    page
+}
+
+/// Starts a program that asks for a stream, and waits for the answer.
+fn create_stream(page: &mut Page, config: &Value) {
     let name = config["name"].as_str().unwrap();
     let body = config.to_string();
     let request = format!("PUB $JS.API.STREAM.CREATE.{name} _INBOX.a.1 {}|{body}", body.len());
     page.start(&format!("connect\nsend {request}\nsleep 1000"));
     page.settle();
     page.go_to(page.player.world().now() + Span::secs(2));
-    page
 }
 
 /// Accepts the only offer, and returns it when no program has a diagnosis left.
@@ -100,6 +106,37 @@ fn a_mirror_of_an_unknown_domain_gets_that_region_with_its_origin() {
     let mut page = page_with_stream(&[], &mirror_of("hub"));
     assert_eq!(accept(&mut page).rerun_in, None);
     assert_eq!(subjects(&page, ClusterId(0), "LOGS"), ["logs.sample"]);
+}
+
+#[test]
+fn a_bucket_with_other_settings_is_updated_and_keeps_its_values_and_its_watcher() {
+    // What nats-py sends for `create_key_value(bucket="config", history=5, ttl=3600)`.
+    let config = json!({
+        "name": "KV_config", "subjects": ["$KV.config.>"], "discard": "new", "num_replicas": 1,
+        "max_age": 3_600_000_000_000_u64, "max_msgs_per_subject": 5, "deny_delete": true,
+        "allow_rollup_hdrs": true, "allow_msg_ttl": true,
+    });
+    let mut page = Page::with_player(playgrounds::open("key-value"));
+    create_stream(&mut page, &config);
+    let program = page.program();
+    page.command(ProgramCommand::Accept {
+        program: program.name,
+        offer: program.offers[0].clone(),
+    });
+    page.settle();
+    create_stream(&mut page, &config);
+    assert_eq!(page.player.view_model().programs.all[1].diagnosis, None);
+
+    for label in ["Put", "Get"] {
+        playgrounds::press(&mut page.player, label, &[]);
+        page.settle();
+    }
+    let answer = playgrounds::answer(&mut page.player);
+    assert!(format!("{answer:?}").contains("db2"), "{answer:?}");
+    assert_eq!(subjects(&page, ClusterId(0), "KV_config").len(), 4);
+    let world = page.player.world();
+    let watcher = world.client(world.process("api").unwrap()).unwrap().app().unwrap();
+    assert_eq!(watcher.kv_data().unwrap().values["db.host"], "db2");
 }
 
 #[test]
