@@ -202,6 +202,8 @@ impl ViewState {
             told: caption.event,
             topics: lesson.as_deref().map(LessonView::text_entities).unwrap_or_default(),
             unfolding,
+            hides_idle_consoles: lesson.is_some()
+                && !stage::names_console(&caption, playback.world()),
         };
         let stage = self.stage(&playback.timeline, subject);
         let caption = clear_if_stale(caption, playback, &stage);

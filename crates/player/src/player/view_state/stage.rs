@@ -3,10 +3,10 @@
 use std::sync::Arc;
 
 use windtunnel_engine::kernel::{EventId, ProcId};
-use windtunnel_engine::world::World;
+use windtunnel_engine::world::{Role, World};
 use windtunnel_view::base::entity::Entity;
 use windtunnel_view::base::names::Names;
-use windtunnel_view::model::{LayoutHints, Stage};
+use windtunnel_view::model::{Caption, LayoutHints, Stage};
 use windtunnel_view::panels::journey::{MessageKey, copies};
 use windtunnel_view::query::told_message::told_message;
 use windtunnel_view::stage::layout::{Slots, Unfolding};
@@ -29,6 +29,8 @@ pub(super) struct Subject {
     pub(super) topics: Vec<Entity>,
     /// When regions show their servers.
     pub(super) unfolding: Unfolding,
+    /// True in a lesson, unless the caption names a console.
+    pub(super) hides_idle_consoles: bool,
 }
 
 #[derive(Debug, PartialEq)]
@@ -95,9 +97,16 @@ fn build(key: &StageKey, (timeline, slots): (&Timeline, &mut Slots)) -> Arc<Stag
         in_caption: &told,
         topics: &key.subject.topics,
         actor: key.actor,
+        hides_idle_consoles: key.subject.hides_idle_consoles,
     };
     slots.unfolding = key.subject.unfolding;
     Arc::new(parts::build(world, slots, key.hints, attention))
+}
+
+/// Returns whether a caption names a console.
+pub(super) fn names_console(caption: &Caption, world: &World) -> bool {
+    let is_console = |app| world.client_spec(app).is_some_and(|spec| spec.role == Role::Console);
+    caption.entities().any(|entity| matches!(entity, Entity::App(app) if is_console(*app)))
 }
 
 /// Returns the copies of a message that streams have at the cursor.

@@ -112,16 +112,8 @@ fn activity_text(
     if let Some((subject, _)) = spec.and_then(|spec| spec.publishes.as_ref()) {
         return subject.clone();
     }
-    let subscribed = client.and_then(|client| {
-        let mut subjects = client.subscriptions().map(|(_, subject)| subject);
-        subjects.find(|subject| inbox_owner(subject).is_none()).map(str::to_owned)
-    });
-    let subscribed = subscribed.or_else(|| watch_text(client?));
-    let has_published = client.and_then(last_call).is_some_and(|op| {
-        matches!(*op.call, Call::Publish { .. })
-            && matches!(op.outcome.as_deref(), Some(Outcome::Sent { .. }))
-    });
-    subscribed.unwrap_or_else(|| {
+    let has_published = client.is_some_and(has_published);
+    client.and_then(subscription_text).unwrap_or_else(|| {
         match role {
             Role::Publisher | Role::Console if client.is_some_and(|it| it.open_ops() > 0) => {
                 "waiting"
@@ -136,6 +128,28 @@ fn activity_text(
         }
         .to_owned()
     })
+}
+
+/// Returns whether a client has no open call, subscription or result to show.
+pub(super) fn is_idle(client: &Client) -> bool {
+    client.open_ops() == 0
+        && !has_published(client)
+        && last_call_text(client).is_none()
+        && subscription_text(client).is_none()
+}
+
+fn has_published(client: &Client) -> bool {
+    last_call(client).is_some_and(|op| {
+        matches!(*op.call, Call::Publish { .. })
+            && matches!(op.outcome.as_deref(), Some(Outcome::Sent { .. }))
+    })
+}
+
+/// Returns what a client subscribes to or watches.
+fn subscription_text(client: &Client) -> Option<String> {
+    let mut subjects = client.subscriptions().map(|(_, subject)| subject);
+    let subject = subjects.find(|subject| inbox_owner(subject).is_none());
+    subject.map(str::to_owned).or_else(|| watch_text(client))
 }
 
 /// Returns the state of a user's program in a few words.

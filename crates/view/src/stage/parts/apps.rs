@@ -3,9 +3,9 @@
 use windtunnel_engine::client::{Activity, Client};
 use windtunnel_engine::kernel::ProcState;
 use windtunnel_engine::nats::subject;
-use windtunnel_engine::world::{ClientSpec, ClusterId, StreamView};
+use windtunnel_engine::world::{ClientSpec, ClusterId, Role, StreamView};
 
-use super::app_words::{activity_line, icon, received, tone};
+use super::app_words::{activity_line, icon, is_idle, received, role, tone};
 use super::context::StageContext;
 use super::fault_mark::mark;
 use super::places::AppPlace;
@@ -34,8 +34,9 @@ pub(super) fn draw(
     stage: &mut Stage,
 ) {
     for (cluster, layout) in ClusterId::enumerate(&cx.layout.clusters) {
-        let in_slot =
-            |slot: &usize| places.iter().find(|it| it.cluster == cluster && it.slot == *slot);
+        let in_slot = |slot: &usize| {
+            places.iter().find(|it| it.cluster == cluster && it.slot == *slot && !is_hidden(cx, it))
+        };
         for group in &layout.apps {
             let group_apps: Vec<Option<&AppPlace>> = group.slots.iter().map(in_slot).collect();
             let shown = pick_most_urgent(&group_apps, group.cards.len(), |place| {
@@ -57,6 +58,20 @@ pub(super) fn draw(
         }
     }
     stage.apps.sort_by_key(|app| app.process);
+}
+
+/// Returns whether an app is an idle console that gets no card. It keeps its slot, so that the other apps do
+/// not move at each command.
+fn is_hidden(cx: StageContext<'_>, place: &AppPlace) -> bool {
+    let world = cx.names.world();
+    let entity = Entity::App(place.process);
+    cx.attention.hides_idle_consoles
+        && role(cx.names, place.process) == Role::Console
+        && cx.attention.selection != Some(&entity)
+        && !cx.attention.topics.contains(&entity)
+        && place.holding.is_none()
+        && world.sim().state(place.process) == Some(ProcState::Up)
+        && world.client(place.process).is_some_and(is_idle)
 }
 
 /// Returns an app's priority for getting a card: 2 if it does not run, 1 if it has tasks, and otherwise 0.

@@ -34,6 +34,8 @@ pub struct Attention<'a> {
     pub topics: &'a [Entity],
     /// The app that got the last input.
     pub actor: Option<ProcId>,
+    /// True if a console gets no card while it has nothing to show.
+    pub hides_idle_consoles: bool,
 }
 
 impl<'a> Attention<'a> {
