@@ -63,7 +63,6 @@ pub(crate) fn Header(
         sandbox_link(player).into_any()
     } else {
         view! {
-            <PresentButton/>
             {dialog_button("Share", "btn ghost header__share", panels.share)}
             <MoreMenu theme/>
         }
@@ -96,6 +95,8 @@ pub(crate) fn Header(
             </div>
             <div class="header__page">
                 <RemoteButtons/>
+                // Before *Tools*, which would otherwise move when it reveals this button.
+                {(!embed).then(|| view! { <PresentButton/> })}
                 <button
                     type="button"
                     class="btn ghost header__tools"

@@ -9,7 +9,7 @@ use windtunnel_player::saved::{LessonProgress, Progress};
 use crate::state::catalog;
 use crate::state::progress::ProgressStore;
 use crate::widgets::dialog::Dialog;
-use crate::widgets::translation::replaced;
+use crate::widgets::translation::{phrase, replaced};
 
 /// The lessons as cards with links. A card shows each of the lesson's streams at its fullest.
 #[component]
@@ -69,16 +69,35 @@ fn card(entry: &LessonSummary, progress: Option<LessonProgress>) -> impl IntoVie
     });
     let stream_rows = stream_rows.collect_view();
     let is_done = progress == Some(LessonProgress::Done);
+    let optional = if course::is_optional(&entry.file) { " · optional" } else { "" };
     view! {
         <li>
             <a class="card" class:done=is_done href=page::for_lesson(&entry.file)>
                 <span class="card__stream-rows" aria-hidden="true">{stream_rows}</span>
                 <b>{entry.label()}</b>
                 <span>{entry.summary.clone()}</span>
-                <small>{format!("{}{} min", progress_text(progress), entry.minutes)}</small>
+                <small>{format!("{}{} min{optional}", progress_text(progress), entry.minutes)}</small>
             </a>
         </li>
     }
+}
+
+/// Draws links to the lessons and challenges with these names; nothing if there are none.
+pub(super) fn lesson_links(heading: &'static str, names: Vec<String>) -> Option<AnyView> {
+    if names.is_empty() {
+        return None;
+    }
+    let course = LocalResource::new(catalog::course);
+    let links = move || {
+        let summaries = course.get()?.ok()?;
+        let linked = names
+            .iter()
+            .filter_map(|name| summaries.iter().find(|it| page::name(&it.file) == name));
+        let links = linked
+            .map(|lesson| view! { <a href=catalog::address(&lesson.file)>{lesson.label()}</a> });
+        Some(links.collect_view())
+    };
+    Some(view! { <nav class="lesson-links" aria-label=heading><b>{phrase(heading)}</b>{links}</nav> }.into_any())
 }
 
 /// The dialog with all lessons.

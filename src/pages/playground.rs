@@ -1,12 +1,15 @@
 //! The parts of the page that hold controls: the column of a playground, and the bar of a lesson's step.
 
 use leptos::prelude::*;
-use windtunnel_lesson::page;
+use windtunnel_lesson::course;
 use windtunnel_player::drawer::DrawerTab;
+use windtunnel_view::model::controls::PlaygroundView;
 
 use super::lesson::{ThirdPartyNotes, prose};
+use super::lesson_cards::lesson_links;
 use super::tab_list::{TabList, offered_tabs, tab_id};
 use crate::browser::screen::Screen;
+use crate::browser::url_options::UrlOptions;
 use crate::controls::{self, ControlList, LastCallCard};
 use crate::panels::console::Console;
 use crate::panels::program::ProgramTab;
@@ -60,12 +63,8 @@ pub(super) fn PlaygroundColumn(
                 </div>
                 <ControlList/>
             </div>
-            <div class="playground__foot" hidden=is_typing>
-                <LastCallCard/>
-                {replaced(move || {
-                    playground.get().map(|playground| lesson_links(playground.lessons.clone()))
-                })}
-            </div>
+            <div class="playground__foot" hidden=is_typing><LastCallCard/></div>
+            {replaced(move || way_on(player, playground.get()?.as_ref()))}
             <button
                 type="button"
                 class="btn playground__more"
@@ -100,25 +99,35 @@ fn panel(tab: DrawerTab) -> impl IntoView {
     }
 }
 
-/// Draws the list of the lessons and challenges with these names; nothing if there are none.
-fn lesson_links(names: Vec<String>) -> impl IntoView {
-    if names.is_empty() {
-        return None;
-    }
-    let course = LocalResource::new(catalog::course);
-    let links = move || {
-        let summaries = course.get()?.ok()?;
-        let linked = names
-            .iter()
-            .filter_map(|name| summaries.iter().find(|it| page::name(&it.file) == name));
-        let links = linked.map(|lesson| {
-            view! { <a class="btn ghost" href=catalog::address(&lesson.file)>{lesson.label()}</a> }
-        });
-        Some(links.collect_view())
+/// Draws the things to try with the topic's lessons, and the link to its challenge. The lists are in a
+/// popover, so that they take no room from the controls.
+fn way_on(player: PlayerHandle, playground: &PlaygroundView) -> Option<AnyView> {
+    let suggestions = playground.suggestions.clone().map(|list| prose::block(player, list));
+    // An embed stays on what its author chose, which includes the lessons named in their own playground.
+    let is_embed = UrlOptions::read().embed;
+    let hides_lessons = is_embed && !playground.is_third_party;
+    let lessons =
+        if hides_lessons { None } else { lesson_links("Lessons", playground.lessons.clone()) };
+    let label = match (&suggestions, &lessons) {
+        (Some(_), _) => "Things to try",
+        (None, Some(_)) => "Take a lesson →",
+        (None, None) => return None,
     };
-    Some(
-        view! { <Popover class="playground__lessons" button="Take a lesson →".into_any()>{links}</Popover> },
-    )
+    let is_on_path = !is_embed && !playground.is_third_party;
+    let challenge = if is_on_path { course::challenge(&playground.file) } else { None };
+    let next = challenge.map(|name| {
+        view! { <a class="playground__next" href=catalog::address(name)>"Next: Challenge →"</a> }
+    });
+    let row = view! {
+        <div class="playground__way">
+            <Popover class="playground__ideas" button=label.into_any()>
+                <div lang=player.lesson_lang()>{suggestions}</div>
+                {lessons}
+            </Popover>
+            {next}
+        </div>
+    };
+    Some(row.into_any())
 }
 
 /// The controls of a lesson's step, while it has any, with the answer to the last call.

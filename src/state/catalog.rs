@@ -2,10 +2,11 @@
 
 use leptos::prelude::*;
 
-use windtunnel_lesson::course::{Route, TOUR_OPTION};
+use windtunnel_lesson::course::{self, Route, TOUR_OPTION};
 use windtunnel_lesson::index::{self, LessonSummary};
 use windtunnel_lesson::playground::Published;
 use windtunnel_lesson::{Lesson, page};
+use windtunnel_player::saved::Progress;
 
 use crate::browser::fetch::fetch_text;
 
@@ -46,23 +47,34 @@ pub(crate) async fn challenges() -> Result<Vec<LessonSummary>, String> {
 /// Returns all lessons and challenges, in the order of the course.
 pub(crate) async fn course() -> Result<Vec<LessonSummary>, String> {
     let mut all = [lessons().await?, challenges().await?].concat();
-    all.sort_by_cached_key(|entry| Route::Course.position(&entry.file));
+    all.sort_by_cached_key(|entry| course::position(&entry.file));
     Ok(all)
 }
 
-/// Returns the lesson, challenge or demonstration after the one with this file.
-pub(crate) async fn lesson_after(file: &str) -> Option<LessonSummary> {
-    if file.starts_with(index::DEMO_FOLDER) {
-        return demonstrations()
-            .await
-            .ok()?
-            .into_iter()
-            .skip_while(|entry| entry.file != file)
-            .nth(1);
-    }
-    let is_on_tour = options().is_some_and(|options| options.has(TOUR_OPTION));
-    let next = if is_on_tour { Route::Tour } else { Route::Course }.after(file)?;
-    course().await.ok()?.into_iter().find(|entry| page::name(&entry.file) == next)
+/// The page to which *Next* leads.
+#[derive(Clone)]
+pub(crate) struct NextPage {
+    pub(crate) file: String,
+    pub(crate) label: String,
+}
+
+/// Returns the lesson, playground, challenge or demonstration after the one with this file.
+pub(crate) async fn page_after(file: &str, progress: &Progress) -> Option<NextPage> {
+    let entry = if file.starts_with(index::DEMO_FOLDER) {
+        demonstrations().await.ok()?.into_iter().skip_while(|entry| entry.file != file).nth(1)?
+    } else {
+        let is_on_tour = options().is_some_and(|options| options.has(TOUR_OPTION));
+        let route = if is_on_tour { Route::Tour } else { Route::Path };
+        let next = format!("{}.md", progress.after(route, file)?);
+        if let Some(playground) = Published::find(&next) {
+            return Some(NextPage {
+                file: next,
+                label: format!("{} playground", playground.title()),
+            });
+        }
+        course().await.ok()?.into_iter().find(|entry| entry.file == next)?
+    };
+    Some(NextPage { label: entry.label(), file: entry.file })
 }
 
 /// Returns the options in the address of this page.

@@ -22,7 +22,7 @@ pub(crate) struct Panels {
     pub(crate) text: RwSignal<bool>,
     /// True if a talk shows the inspector.
     pub(crate) inspector: RwSignal<bool>,
-    /// True if a phone shows the menus of the header and the tabs of the drawer.
+    /// True if a lesson or a phone shows the menus of the header and the tabs of the drawer.
     pub(crate) tools: RwSignal<bool>,
     /// The count whose messages *Results* is asked to list.
     pub(crate) count_to_list: RwSignal<Option<Count>>,
@@ -73,7 +73,7 @@ impl Panels {
         self.tab.update(|open| *open = (*open != Some(tab)).then_some(tab));
     }
 
-    /// Shows the menus and tabs on a phone, or hides them and closes the drawer.
+    /// Shows the menus and tabs in a lesson or on a phone, or hides them and closes the drawer.
     pub(crate) fn toggle_tools(self) {
         self.tools.update(|shown| *shown = !*shown);
         if !self.tools.get_untracked() {

@@ -1,7 +1,7 @@
 // A challenge as a learner meets it, and homework with tests as its author checks and collects it.
 
 import { accessibilityFindings } from "./support/accessibility.mjs";
-import { coursePage, frameOf, HOMEWORK, start } from "./support/course.mjs";
+import { coursePage, frameOf, HOMEWORK, learn, start } from "./support/course.mjs";
 import { expect, test } from "./support/fixtures.mjs";
 import { button, open, rest, visit } from "./support/page.mjs";
 
@@ -50,6 +50,16 @@ test("a challenge fails, shows its harm, and is solved with its controls", { tag
   await expect(result(page)).toHaveText("5 of 5 tests pass. Press Next to continue.");
   await button(page, "Next").click();
   await expect(page.getByRole("heading", { name: "Why it works" })).toBeVisible();
+
+  await test.step("its end offers the optional lessons, and Next leads to the next topic", async () => {
+    await learn(page);
+    const optional = page.getByRole("navigation", { name: "Optional lessons" }).getByRole("link");
+    await expect(optional.first()).toHaveAttribute("href", "lesson-acknowledged-too-late.html");
+    await expect(page.getByTestId("next-lesson")).toHaveAttribute(
+      "href",
+      "lesson-a-mirror-across-the-ocean.html",
+    );
+  });
 });
 
 test("the editor checks the homework of the guide", async ({ page }) => {

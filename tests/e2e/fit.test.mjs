@@ -43,8 +43,12 @@ async function misfits(selectors) {
     const tells = (copy) => isInView(copy) && copy.textContent.includes(task.textContent);
     if (task && !copies.some(tells)) yield "the task is out of view";
     const isCovered = one(".side > :is(.inspector, .form[open])");
-    const question = isCovered ? [] : [...document.querySelectorAll(".ask.open > *")];
-    if (!question.every(isInView)) yield "the question or one of its choices is out of view";
+    const question = isCovered ? [] : [...document.querySelectorAll(".ask.open > :is(h3, .choice)")];
+    if (!question.every(isInView) && !isInView(one(".below"))) yield "no button leads to the choices";
+    const questionTop = one(".ask.open")?.getBoundingClientRect().top;
+    const earlier = [...document.querySelectorAll(".part:has(~ .part > .ask.open)")];
+    if (earlier.some((part) => part.getBoundingClientRect().bottom > questionTop))
+      yield "the question covers text";
     const text = one(".read");
     const lines = text.clientHeight / parseFloat(getComputedStyle(text).lineHeight);
     if (lines < 5) yield `the text has ${lines.toFixed(1)} lines`;
@@ -160,30 +164,7 @@ test("on a phone, a step opens no panel, and one button leads to the console", a
   await expect(page.locator(".header__menus")).toBeVisible();
 });
 
-test("the text before a question can be read to its end, and the answer stays in view", async ({ page }) => {
-  await open(page, `lesson-putting-it-all-together.html?${EMBED}`);
-  await toPress(page);
-  await page.setViewportSize(SIZES[1]);
-  await expectFits(page, "on arrival", ".read h2", ".ask.open .choice");
-  await page.setViewportSize(SIZES[1]);
-  const more = page.getByRole("button", { name: "More ↓" });
-  await expect(more).toBeVisible();
-  const gap = () =>
-    page.evaluate(() => {
-      const box = (selector) => document.querySelector(selector).getBoundingClientRect();
-      return box(".ask.open").top - box(".part > p").bottom;
-    });
-  for (let turns = 0; (await gap()) < -2; turns += 1) {
-    expect(turns, "a few presses are enough").toBeLessThan(6);
-    await more.click();
-    await drawn(page);
-  }
-  await press(page, ".ask.open .choice");
-  await toPress(page);
-  expect(await page.evaluate(misfits, [".verdict", ".caption__text"])).toEqual([]);
-});
-
-test("in a frame that is too low for a question, a button leads to its choices", { tag: "@full" }, async ({
+test("in a low frame, a button leads from the text to the choices, and the answer stays in view", async ({
   page,
 }) => {
   await open(page, `lesson-putting-it-all-together.html?${EMBED}`);
@@ -198,6 +179,10 @@ test("in a frame that is too low for a question, a button leads to its choices",
     await below.click();
     await drawn(page);
   }
+  await page.setViewportSize(SIZES[1]);
+  await press(page, ".ask.open .choice");
+  await toPress(page);
+  expect(await page.evaluate(misfits, [".verdict", ".caption__text"])).toEqual([]);
 });
 
 test("a talk fits both frames, and its buttons lead through it", { tag: "@full" }, async ({ page }) => {

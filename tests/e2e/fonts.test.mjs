@@ -1,7 +1,7 @@
 // The page shows its text in its own fonts, but neither waits for them nor needs them.
 
 import { expect, test } from "./support/fixtures.mjs";
-import { caption, open, publishAndRest } from "./support/page.mjs";
+import { caption, open, publishAndRest, showTools } from "./support/page.mjs";
 
 const LESSON = "lesson-a-worker-dies.html";
 const FONT_FILES = "**/fonts/*.woff2";
@@ -34,6 +34,7 @@ test("a lesson starts in the system's fonts, and changes to its own when they ar
 
   sendFonts();
   await expect.poll(() => fontsOf(page, ".read h2")).toEqual(["Inter Variable"]);
+  await showTools(page);
   await expect.poll(() => fontsOf(page, ".playback__clock")).toEqual(["JetBrains Mono"]);
 });
 

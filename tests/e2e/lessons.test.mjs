@@ -155,14 +155,26 @@ test("a lesson is taken from beginning to end with the keyboard alone", { tag: "
   await end(page).press("Enter");
   await page.waitForURL(/lesson-two-consumers-one-stream/);
   await started(page);
+  await page.locator(".step").last().click();
+  for (let what = await asked(page); what !== "end"; what = await asked(page)) await goOn(page, what);
+  await expect(end(page)).toHaveAttribute("href", "playground-streams.html");
   await page.locator("a.brand").click();
-  await expect(page.locator(".topic__lesson.done", { hasText: "done" })).toBeVisible();
+  await expect(page.locator(".topic__lesson.done", { hasText: "done" }).first()).toBeVisible();
   await started(page);
-  await expect(page.locator(".topic__lesson.done")).toHaveCount(1);
+  await expect(page.locator(".topic__lesson.done")).toHaveCount(2);
 });
 
 test("a learner looks back in a step, tries something out, and shares it", async ({ page, newVisitor }) => {
   await open(page, "lesson-work-queue.html");
+
+  await test.step("menus, tabs, zoom and the clock are behind Tools", async () => {
+    const tools = page.locator(
+      ".header__menus, .header__present, .drawer, .stage__zoom, .playback__clock, .playback__menu",
+    );
+    await expect(tools.filter({ visible: true })).toHaveCount(0);
+    await button(page, "Tools").click();
+    await expect(tools.filter({ visible: true })).toHaveCount(6);
+  });
 
   await test.step("the moments of a step can be seen again, and the text stays", async () => {
     await readStep(page);

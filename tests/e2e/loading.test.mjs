@@ -177,7 +177,7 @@ for (const [width, height] of [
       const value = page.getByRole("textbox", { name: "Value" });
       const put = page.getByRole("button", { name: "Put", exact: true });
       await value.fill("early");
-      await page.getByRole("button", { name: "Delete" }).click();
+      await page.getByRole("button", { name: "History" }).click();
       await put.click();
       await expect(page.locator("[aria-busy]")).toHaveText("Put");
       expect(await accessibilityFindings(page)).toEqual([]);

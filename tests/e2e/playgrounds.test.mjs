@@ -205,8 +205,18 @@ test("each tab keeps its world through other tabs and a reload, until Reset", as
 
   await button(page, "Reset").click();
   await expect(answer(page)).toHaveCount(0);
-  await page.getByText("Take a lesson").click();
+  await page.getByText("Things to try").click();
+  await expect(page.locator(".playground").getByRole("listitem")).toHaveCount(3);
   await expect(page.getByRole("link", { name: "Delete is not purge" })).toBeVisible();
+
+  await test.step("Next leads to the challenge, even on a phone", async () => {
+    await page.setViewportSize({ width: 390, height: 844 });
+    const next = page.getByRole("link", { name: /^Next/ });
+    await expect(button(page, "More controls")).toBeVisible();
+    await expect(next).toBeInViewport({ ratio: 1 });
+    await expect(next).toHaveAttribute("href", "challenge-a-lock-and-its-settings.html");
+    await expect(button(controls(page), "Get")).toBeVisible();
+  });
 });
 
 test("a playground is the sandbox: inspector, what-if and talk keep its controls", async ({ page }) => {
@@ -279,9 +289,9 @@ for (const [width, height] of [
       const publish = button(controls(page), "Publish an order");
       const parts = [page.locator(".stream-row").last(), publish, slider(page, "Latency"), caption(page)];
       for (const part of [...parts, button(page, "Reset")]) await expect(part).toBeInViewport({ ratio: 1 });
-      await expect(page.locator(".start, .brand, .popover.more, .header__share, #console-input")).toHaveCount(
-        0,
-      );
+      await expect(
+        page.locator(".start, .brand, .popover.more, .header__share, .playground a, #console-input"),
+      ).toHaveCount(0);
       expect(await accessibilityFindings(page)).toEqual([]);
       await expect(button(controls(page), "Kill us-east")).toHaveCount(0);
       await button(page, "More controls").click();

@@ -2,7 +2,7 @@
 
 import { accessibilityFindings } from "./support/accessibility.mjs";
 import { expect, test } from "./support/fixtures.mjs";
-import { fault, open, rest, visit } from "./support/page.mjs";
+import { fault, open, rest, showTools, visit } from "./support/page.mjs";
 import { started } from "./support/wait.mjs";
 
 const button = (page, name) => page.getByRole("button", { name, exact: true });
@@ -13,10 +13,11 @@ const shown = (page, name) => expect(page.getByRole("button", { name, pressed: t
 async function openWhatIf(page, demo) {
   await visit(page, `demo-${demo}.html`);
   await expect(page.locator(".workspace:not(.loading)")).toBeVisible();
+  await showTools(page);
   await page.getByText("What if…", { exact: true }).click();
 }
 
-test("two clicks compare a demonstration with R1; a key switches, and a reload keeps the pair", {
+test("a what-if compares a demonstration with R1; a key switches, and a reload keeps the pair", {
   tag: "@main",
 }, async ({ page }) => {
   await openWhatIf(page, "leader-dies-before-the-ack");

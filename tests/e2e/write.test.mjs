@@ -156,5 +156,6 @@ test("the tab Embed gives the HTML of what its preview shows", async ({ page }) 
   await started(page.frames().find(isChosen));
   await expect(heading(preview(page), "A worker takes a task")).toBeVisible();
   await expect(preview(page).locator("html")).toHaveAttribute("data-theme", "dark");
+  await button(preview(page), "Tools").click();
   await expect(preview(page).getByRole("tab")).toHaveText(["Wire", "Legend"], AS_SHOWN);
 });

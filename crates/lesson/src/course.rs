@@ -1,36 +1,44 @@
 //! The order of the published lessons and challenges. It is defined once: by the order of the playgrounds,
 //! and by the line `lessons:` of each. Cards, tabs, menus and *Next* all follow it.
+//!
+//! In that line, the lessons before the challenge are on the path, and those after it are optional.
 
-use crate::index::LessonSummary;
+use crate::index::{CHALLENGE_FOLDER, LessonSummary};
 use crate::page;
 use crate::playground::{self, Published};
 
 /// The option of an address with which *Next* follows the tour.
 pub const TOUR_OPTION: &str = "tour";
-/// The lesson with which the tour ends.
-const TOUR_FINALE: &str = "putting-it-all-together";
+/// The lesson that ends both routes.
+const FINALE: &str = "putting-it-all-together";
 /// The heading of the lessons that belong to no topic.
 const NO_TOPIC: &str = "More";
 
 /// A way through the lessons.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Route {
-    /// Each topic's lessons and its challenge, and then the lessons of no topic.
-    Course,
+    /// Each topic's first lessons, playground and challenge, and then the finale.
+    Path,
     /// The first lesson of each topic, and the finale.
     Tour,
 }
 
 impl Route {
-    /// Returns the names of its lessons and challenges, in order.
+    /// Returns the names of its lessons, playgrounds and challenges, in order.
     pub fn names(self) -> Vec<&'static str> {
-        match self {
-            Self::Course => playground::ALL.into_iter().flat_map(Published::lessons).collect(),
-            Self::Tour => {
-                let firsts = playground::tabs().iter().filter_map(|topic| topic.lessons().next());
-                firsts.chain([TOUR_FINALE]).collect()
+        let mut names = Vec::new();
+        for topic in playground::tabs() {
+            match self {
+                Self::Path => {
+                    names.extend(topic.lessons().take_while(|name| !is_challenge(name)));
+                    names.push(page::name(topic.file));
+                    names.extend(challenge(topic.file));
+                }
+                Self::Tour => names.extend(topic.lessons().next()),
             }
         }
+        names.push(FINALE);
+        names
     }
 
     /// Returns the place of a file on it, counted from 0.
@@ -38,25 +46,69 @@ impl Route {
         self.names().iter().position(|name| *name == page::name(file))
     }
 
-    /// Returns the name of what follows a file. A lesson that is not on the tour leads on in the course.
+    /// Returns the name of what follows a file. Whatever is not on the tour continues on the path, and an
+    /// optional lesson leads to the next topic.
     pub fn after(self, file: &str) -> Option<&'static str> {
-        let route = if self.position(file).is_some() { self } else { Self::Course };
-        route.names().get(route.position(file)? + 1).copied()
+        let route = if self.position(file).is_some() { self } else { Self::Path };
+        let from = if is_optional(file) { challenge(file)? } else { file };
+        route.names().get(route.position(from)? + 1).copied()
     }
 
     /// Returns the address at which a lesson opens on it.
     pub fn address(self, file: &str) -> String {
         match self {
-            Self::Course => page::for_lesson(file),
+            Self::Path => page::for_lesson(file),
             Self::Tour => format!("{}?{TOUR_OPTION}=1", page::for_lesson(file)),
         }
     }
 }
 
+/// Returns the names of all lessons and challenges, including the optional ones, in order.
+pub fn names() -> impl Iterator<Item = &'static str> {
+    playground::ALL.into_iter().flat_map(Published::lessons)
+}
+
+/// Returns the index of a file in [`names`].
+pub fn position(file: &str) -> Option<usize> {
+    names().position(|name| name == page::name(file))
+}
+
+/// Returns whether a file is a published lesson that is not on the path.
+pub fn is_optional(file: &str) -> bool {
+    position(file).is_some() && Route::Path.position(file).is_none()
+}
+
+/// Returns the optional lessons to offer at the end of a file: none until the path has finished its topic.
+pub fn optional_after(file: &str) -> Vec<&'static str> {
+    let current = page::name(file);
+    let ends_topic = is_challenge(current) || current == FINALE || is_optional(current);
+    if !ends_topic {
+        return Vec::new();
+    }
+    names()
+        .filter(|name| *name != current && topic(name) == topic(file) && is_optional(name))
+        .collect()
+}
+
+/// Returns the name of the challenge in a file's topic.
+pub fn challenge(file: &str) -> Option<&'static str> {
+    topic_playground(file)?.lessons().find(|name| is_challenge(name))
+}
+
+fn is_challenge(name: &str) -> bool {
+    name.starts_with(CHALLENGE_FOLDER)
+}
+
+fn topic_playground(file: &str) -> Option<&'static Published> {
+    let name = page::name(file);
+    playground::tabs()
+        .iter()
+        .find(|topic| page::name(topic.file) == name || topic.lessons().any(|it| it == name))
+}
+
 /// Returns the heading under which a lesson or a challenge is listed.
 pub fn topic(file: &str) -> &'static str {
-    let has_it = |topic: &&Published| topic.lessons().any(|name| name == page::name(file));
-    playground::tabs().iter().find(has_it).map_or(NO_TOPIC, |topic| topic.title())
+    topic_playground(file).map_or(NO_TOPIC, |topic| topic.title())
 }
 
 /// Returns each topic with its lessons, which follow each other in the list.
@@ -69,22 +121,33 @@ pub fn by_topic(entries: &[LessonSummary]) -> impl Iterator<Item = (&str, &[Less
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::index::CHALLENGE_FOLDER;
 
     #[test]
-    fn each_topic_ends_with_its_challenge_which_leads_to_the_next_topic() {
-        for [topic, next] in playground::ALL[..=playground::tabs().len()].array_windows() {
-            let challenge =
-                topic.lessons().find(|name| name.starts_with(CHALLENGE_FOLDER)).unwrap();
-            assert_eq!(Route::Course.after(challenge), next.lessons().next());
+    fn each_topic_leads_through_two_lessons_at_most_to_its_playground_and_challenge() {
+        let after = |name| Route::Path.after(name).unwrap();
+        let mut name = "a-first-stream";
+        for topic in playground::tabs() {
+            assert_eq!(Some(name), topic.lessons().next());
+            let playground = page::name(topic.file);
+            assert!([after(name), after(after(name))].contains(&playground), "{playground}");
+            assert!(is_challenge(after(playground)), "{playground}");
+            name = after(after(playground));
         }
+        assert_eq!((name, Route::Path.after(name)), (FINALE, None));
+    }
+
+    #[test]
+    fn the_path_offers_each_optional_lesson_once() {
+        let offered: Vec<_> = Route::Path.names().into_iter().flat_map(optional_after).collect();
+        assert_eq!(offered, names().filter(|name| is_optional(name)).collect::<Vec<_>>());
+        assert_eq!(optional_after(FINALE), ["leaf-links-or-gateways"]);
     }
 
     #[test]
     fn the_tour_takes_the_first_lesson_of_each_topic() {
         assert_eq!(Route::Tour.after("a-first-stream.md"), Some("limits-interest-work-queue"));
-        assert_eq!(Route::Tour.after("everything-is-a-stream.md"), Some(TOUR_FINALE));
-        assert_eq!(Route::Tour.after(TOUR_FINALE), None);
-        assert_eq!(Route::Tour.after("a-poison-task.md"), Some("dead-letters"));
+        assert_eq!(Route::Tour.after("everything-is-a-stream.md"), Some(FINALE));
+        assert_eq!(Route::Tour.after(FINALE), None);
+        assert_eq!(Route::Tour.after("a-poison-task.md"), Some("a-mirror-across-the-ocean"));
     }
 }

@@ -27,6 +27,12 @@ pub fn for_lesson(file: &str) -> String {
     }
 }
 
+/// Returns the page that a relative link in a published lesson names. The link may be relative to the
+/// lesson's page or to its file, which is one folder deeper.
+pub fn for_link(link: &str) -> &str {
+    link.strip_prefix("../").unwrap_or(link)
+}
+
 /// Returns the page of a scene.
 pub fn for_scene(name: &str) -> String {
     format!("scene-{name}.html")

@@ -11,6 +11,7 @@ use crate::controls::{ControlAction, ControlKind, Controls, Values};
 use crate::error::Diagnostic;
 use crate::model::{Lesson, Part, Step};
 use crate::press::{Press, PressError};
+use crate::prose::Block;
 
 /// The folder of the published playgrounds. The names of their files begin with it.
 pub const FOLDER: &str = "playgrounds/";
@@ -109,7 +110,31 @@ impl Step {
     }
 }
 
+/// The prose of a playground.
+#[derive(Debug)]
+pub struct PlaygroundText<'a> {
+    /// The text above the controls.
+    pub introduction: Vec<&'a Block>,
+    /// The things to try: a list that ends the file, after the controls.
+    pub suggestions: Option<&'a Block>,
+}
+
 impl Lesson {
+    /// Returns its prose, arranged for a playground.
+    pub fn playground_text(&self) -> PlaygroundText<'_> {
+        let mut text = PlaygroundText { introduction: Vec::new(), suggestions: None };
+        let mut items = self.steps.iter().flat_map(|step| &step.items).peekable();
+        while let Some(item) = items.next() {
+            let Part::Prose(block) = &item.part else { continue };
+            if matches!(block, Block::List { .. }) && items.peek().is_none() {
+                text.suggestions = Some(block);
+            } else {
+                text.introduction.push(block);
+            }
+        }
+        text
+    }
+
     /// Returns its controls, if it is a playground.
     pub fn playground_controls(&self) -> Option<&Arc<Controls>> {
         if !self.is_playground {

@@ -30,11 +30,11 @@ pub(crate) const SMALL: StageSize =
     StageSize { class: "still__small", width: 358.0, height: 234.0 };
 /// The stage beside a lesson's text in a window of 1280 by 720.
 pub(crate) const WIDE_LESSON: StageSize =
-    StageSize { class: "still__first", width: 845.0, height: 522.0 };
+    StageSize { class: "still__first", width: 845.0, height: 557.0 };
 /// The stage of a scene in a window of 1280 by 720.
-pub(crate) const WIDE_SCENE: StageSize = StageSize { width: 1280.0, ..WIDE_LESSON };
+pub(crate) const WIDE_SCENE: StageSize = StageSize { width: 1280.0, height: 522.0, ..WIDE_LESSON };
 /// The stage beside the controls of a playground in a window of 1280 by 720.
-pub(crate) const WIDE_PLAYGROUND: StageSize = StageSize { width: 998.0, ..WIDE_LESSON };
+pub(crate) const WIDE_PLAYGROUND: StageSize = StageSize { width: 998.0, ..WIDE_SCENE };
 /// The stage on the start page in a window of 1280 by 720.
 pub(crate) const HERO: StageSize = StageSize { class: "hero__wide", width: 660.0, height: 410.0 };
 /// The stage on the start page on a phone.

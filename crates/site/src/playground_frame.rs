@@ -2,7 +2,7 @@
 //! so the same style sheets lay it out, and nothing moves when the engine takes over.
 
 use maud::{Markup, html};
-use windtunnel_lesson::{Lesson, page, playground};
+use windtunnel_lesson::{Lesson, course, page, playground};
 use windtunnel_player::Player;
 use windtunnel_player::drawer::DrawerTab;
 use windtunnel_view::shapes::Icon;
@@ -29,6 +29,12 @@ pub(crate) fn frame(playground: &Lesson, text: &Markup, player: &mut Player) -> 
                         (controls.unwrap_or_default())
                     }
                     div .playground__foot {}
+                    @if let Some(challenge) = course::challenge(&playground.file) {
+                        div .playground__way {
+                            span .popover.playground__ideas inert { span .popover__button { "Things to try" } }
+                            a .playground__next href=(page::for_lesson(challenge)) { "Next: Challenge →" }
+                        }
+                    }
                     button type="button" .btn.playground__more aria-label="More controls" hidden { "More" }
                 }
                 div .stage.still__picture translate="no" {
@@ -84,8 +90,8 @@ fn header(current: &Lesson) -> Markup {
                 (menu(html! { (icon(Icon::Plus)) "Add" })) (menu(html! { "Faults" })) (menu(html! { "What if…" }))
             }
             div .header__page inert {
-                span .btn.ghost.header__tools { "Tools" }
                 span .btn.ghost.header__present { "Present" }
+                span .btn.ghost.header__tools { "Tools" }
                 span .btn.ghost.header__share { "Share" }
                 span .popover.more { span .popover__button { (icon(Icon::More)) } }
             }

@@ -7,19 +7,17 @@ use std::sync::Arc;
 
 use anyhow::{Context, Result, ensure};
 use maud::{Markup, html};
-use windtunnel_lesson::course::Route;
+use windtunnel_lesson::course::{self, Route};
 use windtunnel_lesson::index::{CHALLENGE_FOLDER, DEMO_FOLDER, LessonSummary};
 use windtunnel_lesson::{Lesson, page, playground};
 use windtunnel_player::{Player, start_page};
+use windtunnel_view::base::format::count;
 use windtunnel_view::shapes::Icon;
 
 use crate::catalog::Catalog;
 use crate::document::{Page, START};
 use crate::picture::{HERO, SMALL_HERO, brand, icon, patterns};
 use crate::{controls, guides, topic_pictures};
-
-/// The number of a topic's lessons that are in view before the reader asks for more.
-const FIRST_LESSONS: usize = 2;
 
 /// Talks in which the same kind of thing fails.
 struct TalkGroup {
@@ -161,11 +159,8 @@ fn section(id: &str, title: &str, remark: &str, content: &Markup) -> Markup {
 
 /// Draws a playground with its lessons and its challenge.
 fn topic(catalog: &Catalog, playground: &Lesson) -> Markup {
-    let (challenges, lessons): (Vec<_>, Vec<_>) =
-        catalog.linked_by(playground).partition(|entry| entry.file.starts_with(CHALLENGE_FOLDER));
-    // A fold for a single lesson would take as much room as the lesson.
-    let shown = if lessons.len() > FIRST_LESSONS + 1 { FIRST_LESSONS } else { lessons.len() };
-    let (first, rest) = lessons.split_at(shown);
+    let (optional, on_path): (Vec<_>, Vec<_>) =
+        catalog.linked_by(playground).partition(|entry| course::is_optional(&entry.file));
     let name = page::name(&playground.file).trim_start_matches(playground::FOLDER);
     html! {
         li .topic {
@@ -175,14 +170,13 @@ fn topic(catalog: &Catalog, playground: &Lesson) -> Markup {
                 a .btn.pri href=(page::for_lesson(&playground.file)) aria-label={ "Play: " (playground.title) } { "Play" }
             }
             p { (playground.takeaway) }
-            ul { @for entry in first { li { (lesson_link(entry)) } } }
-            @if !rest.is_empty() {
+            ul { @for entry in on_path { li { (lesson_link(entry)) } } }
+            @if !optional.is_empty() {
                 details {
-                    summary { (rest.len()) " more lessons" }
-                    ul { @for entry in rest { li { (lesson_link(entry)) } } }
+                    summary { (count(optional.len() as u64, "optional lesson")) }
+                    ul { @for entry in optional { li { (lesson_link(entry)) } } }
                 }
             }
-            ul { @for entry in challenges { li { (lesson_link(entry)) } } }
         }
     }
 }

@@ -24,16 +24,19 @@ const MOMENTS_BACK: usize = 20;
 
 /// Returns the page of a lesson or a demonstration. A draft has no code and no still.
 pub(crate) fn lesson(lesson: &Arc<Lesson>, is_draft: bool) -> Result<Page> {
+    let is_challenge = lesson.file.starts_with(CHALLENGE_FOLDER);
     let start_label = if lesson.file.starts_with(DEMO_FOLDER) {
         "Start the demonstration"
-    } else if lesson.file.starts_with(CHALLENGE_FOLDER) {
+    } else if is_challenge {
         "Start the challenge"
     } else {
         "Start the lesson"
     };
     let samples = if is_draft { Vec::new() } else { check::play(lesson)?.play.samples() };
+    // The later steps and the takeaway of a challenge give its solution away.
+    let steps = if is_challenge { 1 } else { lesson.steps.len() };
     let text = html! {
-        @for step in &lesson.steps {
+        @for step in lesson.steps.iter().take(steps) {
             h2 { (step.title) }
             @for item in &step.items {
                 (part(&item.part))
@@ -42,7 +45,7 @@ pub(crate) fn lesson(lesson: &Arc<Lesson>, is_draft: bool) -> Result<Page> {
                 }
             }
         }
-        @if !lesson.takeaway.is_empty() {
+        @if !is_challenge && !lesson.takeaway.is_empty() {
             h2 { "What you have learnt" }
             p { (lesson.takeaway) }
         }
@@ -68,8 +71,8 @@ pub(crate) fn lesson(lesson: &Arc<Lesson>, is_draft: bool) -> Result<Page> {
 
 /// Returns the page of a playground. A draft has no still.
 pub(crate) fn playground(playground: &Arc<Lesson>, is_draft: bool) -> Result<Page> {
-    let items = playground.steps.iter().flat_map(|step| &step.items);
-    let text = html! { @for item in items { (part(&item.part)) } };
+    let prose = playground.playground_text();
+    let text = html! { @for it in &prose.introduction { (block(it)) } };
     let pictures = if is_draft {
         Pictures::logo()
     } else {
@@ -77,7 +80,7 @@ pub(crate) fn playground(playground: &Arc<Lesson>, is_draft: bool) -> Result<Pag
         let frame = frame(playground, &text, &mut player);
         Pictures { frame: Some(frame), ..Pictures::draw(&mut player, &Markup::default()) }
     };
-    let text = html! { (text) p { (playground.summary) } };
+    let text = html! { (text) p { (playground.summary) } @if let Some(list) = prose.suggestions { (block(list)) } };
     Ok(Page {
         file: page::for_lesson(&playground.file),
         opens: Some(format!("lesson={}", page::name(&playground.file))),

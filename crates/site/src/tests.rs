@@ -113,3 +113,13 @@ fn a_lesson_has_its_code_in_its_step() {
     assert_eq!(with_code(&html, "<h2>", "<pre>"), with_code(&text, "\n## ", "```code"));
     assert!(html.contains("Put a value, in Python:") && html.contains("await kv.put("), "{html}");
 }
+
+#[test]
+fn the_static_page_of_a_challenge_has_its_task_but_not_its_solution() {
+    let catalog = Catalog::read(root()).unwrap();
+    for entry in &catalog.challenges {
+        let html = still::lesson(&catalog.lesson(entry).unwrap(), true).unwrap().body.0;
+        let (_, after_task) = html.split_once("Your turn").unwrap();
+        assert!(!after_task.contains("<h2>"), "{}", entry.file);
+    }
+}

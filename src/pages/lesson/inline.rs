@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 use web_sys::Url;
 
-use windtunnel_lesson::index;
+use windtunnel_lesson::page;
 use windtunnel_view::model::lesson::WordsView;
 
 use crate::actions::command_link::command;
@@ -100,9 +100,9 @@ fn page_link(url: String, text: String, class: &'static str) -> AnyView {
 /// the text: it stays on what its author chose, and a SCORM package has no other lessons.
 fn site_link(url: &str, text: String, class: &'static str) -> AnyView {
     if UrlOptions::read().embed {
-        return styled(class, text);
+        return styled("em", text);
     }
-    let address = index::path(url);
+    let address = page::for_link(url).to_owned();
     view! { <a href=address class=class>{text}</a> }.into_any()
 }
 

@@ -1,7 +1,7 @@
 //! The buttons that lead through a lesson: back, next, again, and from its end to the next lesson.
 
 use leptos::prelude::*;
-use windtunnel_lesson::index::LessonSummary;
+use windtunnel_lesson::course;
 use windtunnel_player::drawer::DrawerTab;
 use windtunnel_player::saved::LessonProgress;
 use windtunnel_player::{LessonCommand, PlayerCommand};
@@ -11,8 +11,9 @@ use super::CurrentLesson;
 use super::text::go_to_open_part;
 use crate::browser::dom::query;
 use crate::browser::url_options::{UrlOptions, is_framed};
+use crate::pages::lesson_cards::lesson_links;
 use crate::state::autosave::Autosave;
-use crate::state::catalog;
+use crate::state::catalog::{self, NextPage};
 use crate::state::handle::PlayerHandle;
 use crate::state::loader::Loader;
 use crate::state::panels::Panels;
@@ -34,7 +35,7 @@ pub(super) fn Navigation(
         Memo::new(move |_| lesson.with(|view| view.as_ref().is_some_and(|view| view.is_free)));
     let is_end = Memo::new(move |_| is_at_end(lesson));
     // The lesson after this one: `None` while the list is loading, and `Some(None)` if there is none.
-    let following = RwSignal::new(None::<Option<LessonSummary>>);
+    let following = RwSignal::new(None::<Option<NextPage>>);
     let autosave = expect_context::<Autosave>();
     Effect::new(move |_| {
         let Some(view) = lesson.get() else { return };
@@ -64,8 +65,9 @@ pub(super) fn Navigation(
         let Some(file) = built_in.map(|view| view.file.clone()) else {
             return following.set(Some(None));
         };
+        let progress = store.progress.get_untracked();
         leptos::task::spawn_local(async move {
-            let _ = following.try_set(Some(catalog::lesson_after(&file).await));
+            let _ = following.try_set(Some(catalog::page_after(&file, &progress).await));
         });
     });
     let tab_button = move || {
@@ -169,7 +171,7 @@ fn step_bar(player: PlayerHandle, lesson: CurrentLesson, playing: Memo<bool>) ->
     }
 }
 
-fn end_bar(player: PlayerHandle, following: Option<Option<LessonSummary>>) -> impl IntoView {
+fn end_bar(player: PlayerHandle, following: Option<Option<NextPage>>) -> impl IntoView {
     view! {
         {button(player, "Back", "btn", LessonCommand::Back)}
         {next_lesson_link(following)}
@@ -184,11 +186,11 @@ pub(crate) fn go_to_next_lesson() {
 }
 
 /// Returns the link to the next lesson, once it is known.
-fn next_lesson_link(following: Option<Option<LessonSummary>>) -> AnyView {
+fn next_lesson_link(following: Option<Option<NextPage>>) -> AnyView {
     match following {
         None => ().into_any(),
         Some(Some(next)) => {
-            let name = format!("Next: {}", next.label());
+            let name = format!("Next: {}", next.label);
             let player = expect_context::<PlayerHandle>();
             let loader = expect_context::<Loader>();
             let address = catalog::address(&next.file);
@@ -229,12 +231,23 @@ pub(super) fn Ending(lesson: CurrentLesson) -> impl IntoView {
                 <div class="sheet ending" role="status">
                     <p class="your-turn">{phrase(heading)}</p>
                     <p lang=player.lesson_lang()>{phrase(takeaway)}</p>
+                    {optional_lessons(lesson)}
                     {move || docs.get().map(further_reading_link)}
                     {button(player, "Restart this step", "btn ghost", LessonCommand::Again)}
                 </div>
             }
         })
     }
+}
+
+/// Returns the links to the optional lessons at the end of a topic. An embed stays on its own lesson.
+fn optional_lessons(lesson: CurrentLesson) -> Option<AnyView> {
+    let view = lesson.get_untracked()?;
+    if view.is_third_party || UrlOptions::read().embed {
+        return None;
+    }
+    let names = course::optional_after(&view.file).into_iter().map(str::to_owned).collect();
+    lesson_links("Optional lessons", names)
 }
 
 /// Returns the link to a page to read after the lesson. It names the site, which any author can choose.

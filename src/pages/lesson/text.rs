@@ -20,8 +20,6 @@ use crate::widgets::translation::{phrase, replaced};
 
 /// The distance between a part that is scrolled to and the edge, in pixels.
 const MARGIN: f64 = 18.0;
-/// The least height of the text that stays in view above a pinned question, in pixels: three lines.
-const MIN_TEXT_ABOVE_QUESTION: f64 = 62.0;
 
 /// The text of the step.
 #[component]
@@ -33,18 +31,13 @@ pub(super) fn Text(
     let player = expect_context::<PlayerHandle>();
     let column = NodeRef::<Div>::new();
     let below = RwSignal::new(None::<Below>);
-    let pinned_question_height = RwSignal::new(None::<f64>);
     let measure = move || {
         if let Some(column) = column.try_get_untracked().flatten() {
-            pinned_question_height.set(pinned_height(&column));
             below.set(Below::measure(&column));
         }
     };
     use_resize_observer(column, move |_, _| request_animation_frame(measure));
     fonts::on_loaded(measure);
-    // Pinning moves the question, and with it what is below the edge.
-    let is_pinned = Memo::new(move |_| pinned_question_height.get().is_some());
-    Effect::watch(move || is_pinned.get(), move |_, _, _| request_animation_frame(measure), false);
     let has_more = Memo::new(move |_| below.get().is_some());
     let hides_task = Memo::new(move |_| below.get() == Some(Below::Task));
     let page_down = move |_| {
@@ -86,12 +79,7 @@ pub(super) fn Text(
         state
     });
     view! {
-        <section
-            class="text"
-            class:pinned=is_pinned
-            style=("--question", move || format!("{}px", pinned_question_height.get().unwrap_or(0.0)))
-            aria-label="Lesson"
-        >
+        <section class="text" aria-label="Lesson">
             // Above the column, so that it is in view however far the text is scrolled.
             {move || world_change_note.get().map(|why| changed_world(player, why))}
             <div class="read" class:still=player.reduced_motion node_ref=column on:scroll=move |_| measure() data-testid="beat" tabindex="0" role="region" aria-label="This step">
@@ -246,7 +234,7 @@ impl ScrollState {
         let (first, last) = if self.items > before.items || self.is_end != before.is_end {
             (self.unread, self.item_to_scroll_to.unwrap_or(self.items))
         } else if before.asks && !self.asks {
-            // The question is no longer pinned, and its own place may be out of view.
+            // On a phone, the column shrinks after an answer, which may push the question out of view.
             let question = before.items.saturating_sub(1);
             (question, question)
         } else if self.here != before.here {
@@ -284,12 +272,7 @@ fn scroll_to(column: &web_sys::HtmlElement, first: &web_sys::Element, last: &web
     let viewport = column.get_bounding_client_rect();
     let scroll_top = f64::from(column.scroll_top());
     let top = first.get_bounding_client_rect().top() - viewport.top() + scroll_top - MARGIN;
-    // An open question is the last part. It may be pinned, so the end of the text is used instead of its
-    // position.
-    let bottom = match last.matches(".ask.open, :has(> .ask.open)") {
-        Ok(true) => f64::from(column.scroll_height()),
-        _ => last.get_bounding_client_rect().bottom() - viewport.top() + scroll_top + MARGIN,
-    };
+    let bottom = last.get_bounding_client_rect().bottom() - viewport.top() + scroll_top + MARGIN;
     let wanted = scroll_top.max(bottom - viewport.height()).min(top).max(0.0);
     if (wanted - scroll_top).abs() >= 1.0 {
         column.set_scroll_top(wanted.round() as i32);
@@ -309,10 +292,6 @@ enum Below {
 
 impl Below {
     fn measure(column: &web_sys::HtmlElement) -> Option<Self> {
-        if pinned_height(column).is_some() {
-            let covered = column.scroll_height() - column.client_height() - column.scroll_top();
-            return (f64::from(covered) > MARGIN / 2.0).then_some(Self::Text);
-        }
         let edge = column.get_bounding_client_rect().bottom();
         let beyond = |part: &web_sys::Element| part.get_bounding_client_rect().bottom() - edge;
         if let Some(open) = open_part(column) {
@@ -336,28 +315,14 @@ fn open_part(column: &web_sys::HtmlElement) -> Option<web_sys::Element> {
     column.query_selector(".sheet.open").ok().flatten()
 }
 
-/// Returns the height of the open question if it is pinned to the column's lower edge. It is pinned whenever
-/// that leaves room to read the text above it.
-fn pinned_height(column: &web_sys::HtmlElement) -> Option<f64> {
-    let height = column.query_selector(".ask.open").ok()??.get_bounding_client_rect().height();
-    // Measures to the parent's lower edge. The column's own height depends on the button below it, which
-    // takes room only while nothing is pinned.
-    let end = column.parent_element()?.get_bounding_client_rect().bottom();
-    let room = end - column.get_bounding_client_rect().top();
-    (height + MIN_TEXT_ABOVE_QUESTION <= room).then_some(height)
-}
-
 /// Scrolls down by one page, but not past the beginning of the open question or task.
 fn scroll_page_down(column: &web_sys::HtmlElement) {
     let viewport = column.get_bounding_client_rect();
-    let distance = if let Some(question) = pinned_height(column) {
-        viewport.height() - question - 1.5 * MARGIN
-    } else {
-        let page = viewport.height() - 2.0 * MARGIN;
-        let to_task =
-            open_part(column).map(|open| open.get_bounding_client_rect().top() - viewport.top());
-        to_task.filter(|distance| *distance > MARGIN).map_or(page, |distance| distance.min(page))
-    };
+    let page = viewport.height() - 2.0 * MARGIN;
+    let to_task =
+        open_part(column).map(|open| open.get_bounding_client_rect().top() - viewport.top());
+    let distance =
+        to_task.filter(|distance| *distance > MARGIN).map_or(page, |distance| distance.min(page));
     column.set_scroll_top(column.scroll_top() + distance as i32);
 }
 

@@ -59,7 +59,7 @@ const MENUS = {
   Playback: ".popover.playback__menu",
 };
 
-/** On a phone, brings the menus and the drawer's tabs into view. */
+/** In a lesson or on a phone, brings the menus and the drawer's tabs into view. */
 export async function showTools(page) {
   await drawn(page);
   const tools = page.locator('button.header__tools[aria-expanded="false"]');
@@ -69,7 +69,8 @@ export async function showTools(page) {
 /** Opens the menu "Add", "Faults", "More" (the header's ⋯) or "Playback" (the bar's); returns its panel. */
 export async function openMenu(page, name) {
   const menu = page.locator(MENUS[name]);
-  if (name === "Add" || name === "Faults") await showTools(page);
+  await drawn(page);
+  if (!(await menu.isVisible())) await showTools(page);
   if (!(await menu.evaluate((element) => element.open))) await menu.locator("> summary").click();
   await drawn(page);
   return menu.locator("> .popover__panel");

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use windtunnel_engine::kernel::block_on;
 use windtunnel_lesson::attempt::{self, Attempt};
 use windtunnel_lesson::controls::{ControlKind, ControlState, Values};
-use windtunnel_lesson::course::Route;
+use windtunnel_lesson::course;
 use windtunnel_lesson::design::Design;
 use windtunnel_lesson::limits::Limits;
 use windtunnel_lesson::link::SceneRef;
@@ -27,7 +27,7 @@ pub(super) const BILLING: &str =
 pub(super) fn challenges() -> Vec<Arc<Lesson>> {
     let files = files_in("challenges");
     let mut all: Vec<_> = files.iter().map(|(name, text)| read(name, text)).collect();
-    all.sort_by_key(|lesson| Route::Course.position(&lesson.file));
+    all.sort_by_key(|lesson| course::position(&lesson.file));
     all
 }
 

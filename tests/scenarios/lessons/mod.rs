@@ -6,6 +6,7 @@ mod demonstrations;
 mod designs;
 mod fair;
 mod learner;
+mod path;
 mod random;
 mod solutions;
 mod typed;
@@ -18,7 +19,7 @@ use std::sync::Arc;
 use windtunnel_engine::kernel::Rng;
 use windtunnel_lesson::check::{self, CheckedLesson};
 use windtunnel_lesson::condition::{ATTRIBUTES, Condition, EVENTS};
-use windtunnel_lesson::course::Route;
+use windtunnel_lesson::course;
 use windtunnel_lesson::index::LessonSummary;
 use windtunnel_lesson::{Lesson, LessonEvent, Part};
 use windtunnel_player::{MAX_READER_WAIT_MS, pacing};
@@ -45,9 +46,7 @@ fn files_in(folder: &str) -> Vec<(String, String)> {
 /// Returns the name and the text of every lesson, in order.
 fn lessons() -> Vec<(String, String)> {
     let mut files = files_in("lessons");
-    files.sort_by_cached_key(|(name, _)| {
-        Route::Course.position(name.trim_start_matches("lessons/"))
-    });
+    files.sort_by_cached_key(|(name, _)| course::position(name.trim_start_matches("lessons/")));
     files
 }
 
@@ -405,9 +404,9 @@ fn the_index_of_lessons_matches_their_files() {
 fn the_course_has_every_lesson_and_challenge_once() {
     let files = [files_in("challenges"), files_in("lessons")].concat();
     let place =
-        |(name, _): &(String, String)| Route::Course.position(name.trim_start_matches("lessons/"));
+        |(name, _): &(String, String)| course::position(name.trim_start_matches("lessons/"));
     assert_eq!(files.iter().find(|file| place(file).is_none()).map(|(name, _)| name), None);
-    assert_eq!(files.len(), Route::Course.names().len());
+    assert_eq!(files.len(), course::names().count());
 }
 
 #[test]

@@ -3,8 +3,9 @@
 use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
-use windtunnel_lesson::course::Route;
+use windtunnel_lesson::course::{self, Route};
 use windtunnel_lesson::index::DEMO_FOLDER;
+use windtunnel_lesson::playground;
 
 /// How far the learner has come in a lesson.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -39,10 +40,12 @@ impl Progress {
     pub fn next_lesson(&self) -> Option<(Route, &'static str)> {
         let is_on_tour = self.lessons.keys().all(|file| Route::Tour.position(file).is_some());
         let routes: &[Route] =
-            if is_on_tour { &[Route::Tour, Route::Course] } else { &[Route::Course] };
+            if is_on_tour { &[Route::Tour, Route::Path] } else { &[Route::Path] };
         let progress = |name: &&str| self.get(&format!("{name}.md"));
         routes.iter().find_map(|route| {
             let mut names = route.names();
+            // A playground records no progress, so it would never count as visited.
+            names.retain(|name| !name.starts_with(playground::FOLDER));
             // Readers of an article may begin at a later topic.
             let first_begun = names.iter().position(|name| progress(name).is_some())?;
             names.rotate_left(first_begun);
@@ -54,6 +57,18 @@ impl Progress {
                 *unfinished.or_else(|| names.iter().find(|name| progress(name).is_none()))?,
             ))
         })
+    }
+
+    /// Returns the name of what follows a file. Challenges link to optional lessons, so such a lesson leads
+    /// back to its topic's challenge until that is solved.
+    pub fn after(&self, route: Route, file: &str) -> Option<&'static str> {
+        if course::is_optional(file)
+            && let Some(challenge) = course::challenge(file)
+            && self.get(&format!("{challenge}.md")) != Some(LessonProgress::Done)
+        {
+            return Some(challenge);
+        }
+        route.after(file)
     }
 
     /// Records the progress in a lesson, and returns whether it has advanced. Progress never goes back.
@@ -99,7 +114,19 @@ mod tests {
         progress.record("put-get-revision.md", Done);
         assert_eq!(progress.next_lesson(), Some((Route::Tour, "chunks-and-a-digest")));
         progress.record("update-and-who-loses.md", Done);
-        assert_eq!(progress.next_lesson(), Some((Route::Course, "delete-is-not-purge")));
+        assert_eq!(
+            progress.next_lesson(),
+            Some((Route::Path, "challenges/a-lock-and-its-settings"))
+        );
+    }
+
+    #[test]
+    fn an_optional_lesson_leads_to_its_challenge_until_that_is_solved() {
+        let mut progress = Progress::default();
+        let after = |progress: &Progress| progress.after(Route::Path, "publishing-twice.md");
+        assert_eq!(after(&progress), Some("challenges/a-second-service"));
+        progress.record("challenges/a-second-service.md", Done);
+        assert_eq!(after(&progress), Some("limits-interest-work-queue"));
     }
 
     #[test]

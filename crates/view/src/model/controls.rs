@@ -20,6 +20,8 @@ pub struct PlaygroundView {
     pub lang: Option<String>,
     /// Its paragraphs.
     pub text: Vec<Block<WordsView>>,
+    /// Its list of things to try.
+    pub suggestions: Option<Block<WordsView>>,
     /// The names of the published lessons on its topic.
     pub lessons: Vec<String>,
     /// True if the playground is not one of the built-in ones.

@@ -6,7 +6,7 @@ mod things;
 
 use windtunnel_engine::world::World;
 use windtunnel_lesson::model::{Goal, Panel};
-use windtunnel_lesson::prose::StyledText;
+use windtunnel_lesson::prose::{Block, StyledText};
 use windtunnel_lesson::{ItemState, Judgement, Lesson, Part, Playthrough, WaitReason};
 use windtunnel_samples as samples;
 
@@ -101,12 +101,9 @@ pub fn panel(play: &Playthrough, world: &World, is_free: bool) -> LessonView {
 
 /// Returns the text of a playground, whose names stand for things of this world.
 pub fn playground(playground: &Lesson, world: &World) -> PlaygroundView {
-    let items = playground.steps.iter().flat_map(|step| &step.items);
-    let text = items.filter_map(|item| match &item.part {
-        Part::Prose(block) => Some(block.map(&|words| Things { world }.words(words))),
-        _ => None,
-    });
-    let mut text: Vec<_> = text.collect();
+    let prose = playground.playground_text();
+    let resolve = |block: &Block| block.map(&|words| Things { world }.words(words));
+    let mut text: Vec<_> = prose.introduction.into_iter().map(resolve).collect();
     if let Some(mut marker) = TermMarker::for_language(playground.lang.as_deref()) {
         for block in &mut text {
             marker.mark_block(block);
@@ -117,6 +114,7 @@ pub fn playground(playground: &Lesson, world: &World) -> PlaygroundView {
         title: playground.title.clone(),
         lang: playground.lang.clone(),
         text,
+        suggestions: prose.suggestions.map(resolve),
         lessons: playground.lessons.clone(),
         is_third_party: playground.is_third_party,
     }
