@@ -127,7 +127,7 @@ pub const ATTRIBUTES: &[Attribute] = &[
     number(
         SelectorKind::Stream,
         "behind",
-        "how many messages it is actually behind its origins, even if they are unreachable",
+        "its true lag in messages, even if its origins are unreachable",
     ),
     span(SelectorKind::Stream, "silent", "how long it has been out of contact with an origin"),
     span(
@@ -195,7 +195,7 @@ pub const ATTRIBUTES: &[Attribute] = &[
     flag(SelectorKind::Message, "exists", "whether the stream still holds it"),
     text(SelectorKind::Message, "subject", "its subject"),
     text(SelectorKind::Message, "text", "its payload"),
-    count(SelectorKind::Message, "sequence", "its sequence, for `first` and `last`"),
+    count(SelectorKind::Message, "sequence", "its sequence, useful with `first` or `last`"),
     flag(SelectorKind::Consumer, "exists", "whether the consumer exists"),
     flag(SelectorKind::Consumer, "durable", "whether it has a durable name"),
     count(SelectorKind::Consumer, "pending", "how many messages it has not delivered yet"),
@@ -298,7 +298,7 @@ pub const ATTRIBUTES: &[Attribute] = &[
         "how many chunks it should have, according to its metadata",
     ),
     number(SelectorKind::Object, "held", "how many of its chunks are actually stored"),
-    count(SelectorKind::Object, "last-chunk", "the sequence of the last of these, or none"),
+    count(SelectorKind::Object, "last-chunk", "the sequence of its last stored chunk, or none"),
     text(SelectorKind::Object, "digest", "its digest, according to its metadata"),
     text(SelectorKind::Object, "description", "its description, or none"),
     span(SelectorKind::Link, "latency", "how long a packet takes, one way"),

@@ -57,7 +57,7 @@ pub const EVENTS: &[EventName] = &[
         "stalled",
         "a consumer reached max_ack_pending and delivers nothing until an ack arrives",
     ),
-    event("took", "a worker started to work on a message; filter by `again` for redeliveries"),
+    event("took", "a worker started work on a message; filter by `again` for redeliveries"),
     event("finished", "a worker finished a message; filter by ack, nak or term"),
     event("published", "an app got the ack for a message it published"),
     event("answered", "an app got a reply to a request"),
