@@ -113,7 +113,10 @@ fn present(player: &mut Player) {
 
 /// Uses a control as in `Put with key=db.port value=1`, and returns its label.
 fn use_control(player: &mut Player, action: &str) -> String {
-    let (label, values) = action.split_once(" with ").unwrap_or((action, ""));
+    let (label, values) = match action.rsplit_once(" with ") {
+        Some((label, values)) if values.contains('=') => (label, values),
+        _ => (action, ""),
+    };
     let values = values.split_whitespace().map(|pair| pair.split_once('=').expect(pair));
     let values: Values = values.map(|(name, value)| (name.to_owned(), value.to_owned())).collect();
     let controls = Arc::clone(&player.view_model().controls.unwrap().controls);
