@@ -217,7 +217,9 @@ impl Recorder {
             summary: None,
         });
         let sums_up = policy.telling == Telling::Summary;
-        let input = timeline.inputs().last().filter(|last| last.position + 1 == world.position());
+        // The part of an input begins after it, however many positions it has taken.
+        let input =
+            if before.position == world.position() { timeline.inputs().last() } else { None };
         let mut new_action = None;
         if let Some(LoggedInput { input, .. }) = input
             && sums_up

@@ -19,6 +19,8 @@ pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'
     let me = Word::Me;
     let by = cx.event.place;
     match note {
+        // A new setting matters more than the call with which the app reacts to it.
+        Note::OpStarted { .. } | Note::Retried { .. } if has_new_settings(cx) => None,
         Note::OpStarted { op, call } => {
             let app_call = AppCall::from_id(cx, by, *op)?;
             // A call that the client rejects at once has no story of its start.
@@ -105,6 +107,12 @@ pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'
         }
         _ => None,
     }
+}
+
+/// Returns whether the step begins with new settings for an application.
+fn has_new_settings(cx: &Context<'_>) -> bool {
+    let first = cx.step.events().next();
+    first.is_some_and(|event| matches!(event.kind, EventKind::Input(world::NodeInput::Behave(_))))
 }
 
 /// Returns whether the event is about an application, not the person at a console.

@@ -167,6 +167,10 @@ fn looked_up<'a>(call: &'a Call, outcome: &Outcome) -> Option<Template<'a>> {
             Word::Code(stream)
         );
     }
+    // Creating a stream that exists with the same configuration has no other effect.
+    if let Some(stream) = endpoint.strip_prefix("STREAM.CREATE.") {
+        return tell!(Topic::Info, "The server confirms that {} exists", Word::Code(stream));
+    }
     let (_, rest) = endpoint.split_once(".INFO.")?;
     let name = Word::Code(rest.rsplit('.').next()?);
     tell!(Topic::Info, "{} looks up the state of {}", Word::Me, name)

@@ -36,8 +36,8 @@ pub(super) fn of_call<'a>(call: &'a Call, outcome: &'a Outcome) -> Option<Templa
             if error.err_code == ApiError::source_transform("").err_code {
                 return tell!(
                     topic,
-                    "The server rejects the transform. The destination must be a valid subject whose wildcards \
-                     fit those of the source, such as a final {}",
+                    "The server rejects the transform. The destination must be a valid subject that ends \
+                     in {} if the source does",
                     Word::Code(">")
                 );
             }
@@ -49,6 +49,10 @@ pub(super) fn of_call<'a>(call: &'a Call, outcome: &'a Outcome) -> Option<Templa
         Outcome::Object(Err(object::ObjectError::NotFound)) => {
             tell!(topic, "{} finds no object named {}", me, object)
         }
+        Outcome::Kv(Err(kv::KvError::Api(error)))
+        | Outcome::Object(Err(
+            object::ObjectError::Refused(error) | object::ObjectError::Api(error),
+        )) => tell!(topic, "{} cannot {} {}: {}", me, verb, object, Word::Code(&error.description)),
         _ => tell!(topic, "{} cannot {} {}", me, verb, object),
     }
 }

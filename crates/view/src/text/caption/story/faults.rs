@@ -27,7 +27,7 @@ pub(super) fn of_event<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
     match &cx.event.kind {
         EventKind::Crashed { loss } => match (cx.alike().len(), cx.names().world().client(place)) {
             (_, None) if cx.names().world().sim().will_start(place) => {
-                tell!(Topic::Restarts, "{} is restarting to apply its new configuration", me)
+                tell!(Topic::Restarts, "{} restarts to apply its new configuration", me)
             }
             // A crash that is injected has no cause.
             (_, None) if cx.event.cause.is_some() && was_stopping(cx) => {

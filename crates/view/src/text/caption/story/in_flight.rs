@@ -105,7 +105,9 @@ pub(super) fn lost<'a>(cx: &Context<'a>, sent: EventId) -> Option<Template<'a>> 
         }
         Class::Ack if matches!(kind_of_reply(message), Reply::Stored(_)) => {
             let mut clients = cx.names().world().clients();
-            let waits = clients.any(|(id, state, _)| id == to && state != ProcState::Down);
+            let waits = clients.any(|(id, state, client)| {
+                id == to && state != ProcState::Down && client.open_ops() > 0
+            });
             if !waits {
                 return None;
             }

@@ -187,7 +187,7 @@ topics! {
     RemovedUnread => fault(85, Fixed("removed")).effect().repeats(Topic::RemovedByLimit),
     CounterTooLate => fault(84, Fixed("too late")).repeats(Topic::UpdateTooLate),
     NotCopied => fault(84, Fixed("not copied")).effect(),
-    PublishLost => fault(84, Fixed("lost")),
+    PublishLost => fault(84, Fixed("lost")).step(),
     ProgramRejected => fault(84, Fixed("error")).repeats(Topic::ApiError),
     GivenUpAdvisory => normal(84, OfProcess("gets it")),
     RemovedByLimit => normal(84, Fixed("removed")).effect(),
