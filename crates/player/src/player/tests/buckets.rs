@@ -75,7 +75,7 @@ fn a_click_on_an_object_shows_its_metadata_first() {
     let put =
         "nats object put files --name a.bin --size 1KiB --description '' --metadata owner=ana";
     let captions = run(&mut player, &["nats object add files", put]);
-    assert!(captions.last().unwrap().0.ends_with("with its metadata: owner."), "{captions:#?}");
+    assert!(captions.last().unwrap().0.ends_with("a.bin is stored."), "{captions:#?}");
     player.dispatch(PlayerCommand::Fold(ClusterId(0)));
     let row = first_row(&mut player);
     assert_eq!(words(&row), ["a.bin", "1 KiB", "SHA-256 ebhXY…", "1 chunk · owner=ana"]);

@@ -110,7 +110,7 @@ fn a_retired_server_leaves_the_stage() {
     let add = line(&player, &Entity::Cluster(ClusterId(0)), "Add server", &[]);
     let captions = run(&mut player, &add);
     assert!(
-        captions.iter().any(|text| text.contains("The meta group has four servers")),
+        captions.iter().any(|text| text.contains("The meta group now has four servers")),
         "{captions:#?}"
     );
     let server = Entity::Server(player.world().process("us-east/n3").unwrap());

@@ -72,7 +72,7 @@ fn the_one_line_between_two_regions_is_cut_healed_and_counted_as_one() {
     assert_eq!(player.view_model().faults.active.len(), 1);
 
     let caption = press_on_link(&mut player, "Heal");
-    assert_eq!(caption, "The link between eu-west and us-east works again.");
+    assert_eq!(caption, "The link between eu-west and us-east is restored.");
     assert_eq!(drawn_link(&mut player).1, LinkState::Ok);
     assert_eq!(player.view_model().faults.active, []);
 }

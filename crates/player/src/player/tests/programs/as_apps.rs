@@ -64,7 +64,7 @@ fn the_cut_link_of_a_program_is_drawn_and_the_heal_is_marked() {
     page.settle();
     assert_eq!(program_links(&mut page).len(), 1);
     let marks = page.player.view_model().playback.events;
-    let is_heal = |text: &str| text.contains("The link between") && text.contains("works again");
+    let is_heal = |text: &str| text.contains("The link between") && text.contains("is restored");
     assert!(marks.iter().any(|mark| is_heal(mark.caption.as_ref().unwrap())), "{marks:#?}");
 }
 

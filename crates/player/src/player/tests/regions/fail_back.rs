@@ -40,7 +40,7 @@ fn the_guidance_names_other_copies_and_leads_home_without_a_gap() {
     assert_contains(&user.follows(&copy, "Promote").1, "ORDERS-COPY is promoted");
     assert_contains(&user.reads(&copy), "ALL in ap-south still copies from ORDERS in us-east");
     let (_, captions) = user.enters("fault heal all");
-    assert_contains(&format!("{captions:?}"), "both it and ORDERS-COPY accept orders now");
+    assert_contains(&format!("{captions:?}"), "both it and ORDERS-COPY now accept orders");
     user.waits(30);
     assert_contains(
         &user.0.view_model().playback.outlook.unwrap(),

@@ -15,7 +15,7 @@ fn a_source_needs_only_a_name_crosses_the_gateway_and_takes_no_detour() {
     assert_contains(&form.line(), "--source ORDERS --cluster");
     let (_, captions) = user.enters(&form.line());
     assert_contains(&format!("{captions:?}"), "copies message 1 from ORDERS");
-    assert_contains(&format!("{captions:?}"), "(message 1), ");
+    assert_contains(&format!("{captions:?}"), "from ORDERS, ");
     assert_contains(&format!("{captions:?}"), "s later");
 
     user.enters("fault cut us-east eu-west");
