@@ -73,8 +73,7 @@ pub(super) fn removed<'a>(
             let why = Word::WhyRemoved(cause?, count);
             return tell!(
                 Topic::RemovedUnread,
-                "{} removes {} {}, so {} misses \
-    it",
+                "{} removes {} {}, so {} misses it",
                 name,
                 what,
                 why,

@@ -261,8 +261,7 @@ fn rejected_update<'a>(cx: &Context<'a>, stream: &str, loss: &Loss) -> Option<Te
     let Some(found) = loss.found else {
         return tell!(
             topic,
-            "{}'s write is rejected: another write to {} is in \
-    progress",
+            "{}'s write is rejected: another write to {} is in progress",
             loser,
             key
         );
@@ -281,8 +280,7 @@ fn rejected_update<'a>(cx: &Context<'a>, stream: &str, loss: &Loss) -> Option<Te
     match winner {
         Some(winner) if winner != loss.by => tell!(
             topic,
-            "{} wrote {} first, so {}'s write is rejected: the key \
-    {}",
+            "{} wrote {} first, so {}'s write is rejected: the key {}",
             Word::Who(winner),
             key,
             loser,
