@@ -113,6 +113,7 @@ fn present(player: &mut Player) {
 
 /// Uses a control as in `Put with key=db.port value=1`, and returns its label.
 fn use_control(player: &mut Player, action: &str) -> String {
+    // A label may itself contain "with".
     let (label, values) = match action.rsplit_once(" with ") {
         Some((label, values)) if values.contains('=') => (label, values),
         _ => (action, ""),
