@@ -310,7 +310,7 @@ pub(super) fn unmatched_sample(
     let mut examples = view.config()?.subjects.iter().map(|pattern| example_subject(pattern));
     let subject = examples.find(|subject| !passes_filters(filters, subject))?;
     let Remedy { label, line } = StreamRef::from_view(world, view).publish(&subject)?;
-    Some(Remedy { label: format!("{label}, which does not match"), line })
+    Some(Remedy { label: format!("{label} (matches no filter)"), line })
 }
 
 /// Returns a subject that a stream takes, and that passes one of the filters if there are any.

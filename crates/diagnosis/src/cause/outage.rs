@@ -83,7 +83,7 @@ fn describe_drop(is_answer: bool, reason: DropReason) -> String {
         DropReason::OneShotFault => "a fault dropped it",
     };
     if is_answer {
-        format!("The request was answered, but the reply was lost because {why}.")
+        format!("The request was answered, but the reply was lost: {why}.")
     } else {
         format!("A message was lost while the request was in flight: {why}.")
     }
@@ -129,7 +129,7 @@ pub(crate) fn describe_outage(
     };
     match outage {
         Outage::NoServer { app, absent } => {
-            because_of(format!("{} {has} no running server", past.name(*app)), absent)
+            because_of(format!("{} {has} no server to use", past.name(*app)), absent)
         }
         Outage::LinkDown { a, b, affected } => broken_link(past.name(*a), past.name(*b), affected),
         Outage::NotConnected { a, b } => {

@@ -63,7 +63,7 @@ pub(crate) fn describe_final(
 
 /// Describes a message that has used up its `max` deliveries.
 pub fn describe_max_deliver(max: u64) -> String {
-    format!("Not acknowledged before it reached the `max_deliver` limit of {max}.")
+    format!("Not acknowledged within the `max_deliver` limit of {max}.")
 }
 
 /// Describes a message before the start of a consumer. No update can change where a consumer starts.
@@ -85,8 +85,8 @@ fn describe_ack(past: Past<'_>, ack: Acknowledgement, deliveries: &Deliveries) -
     let verb = if ack.is_term { "Terminated" } else { "Acknowledged" };
     if let Some((app, cluster)) = ack.by.zip(ack.meant_for) {
         return format!(
-            "{verb} by mistake: {} meant a message in {}, where a stream and a consumer had the same \
-             names. An ack subject includes no domain, and the leaf links carried `$JS.ACK` subjects.",
+            "{verb} by mistake: {}'s ack was meant for a stream and consumer with the same names \
+             in {}. An ack subject includes no domain, and the leaf links carried `$JS.ACK` subjects.",
             past.name(app),
             past.cluster_name(cluster),
         );

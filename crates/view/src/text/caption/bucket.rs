@@ -34,8 +34,8 @@ pub(super) fn publishes(
             let expected = (written.header)(LAST_SUBJECT_SEQUENCE);
             let condition = match expected.as_deref() {
                 None => String::new(),
-                Some("0") => ", if the key does not exist".to_owned(),
-                Some(revision) => format!(", if it is still at revision {revision}"),
+                Some("0") => " if the key does not exist".to_owned(),
+                Some(revision) => format!(" if it is still at revision {revision}"),
             };
             match ((written.header)("KV-Operation").as_deref(), expected.as_deref()) {
                 (Some("DEL"), _) => out.text(" deletes ").code(&name).text(&condition),

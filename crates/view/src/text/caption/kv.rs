@@ -20,14 +20,14 @@ pub(super) fn describe(out: CaptionBuilder, op: &Op) -> CaptionBuilder {
         OpKind::Buckets => out.text(" lists all buckets"),
         OpKind::Put => key(out.text(" puts ").code(&op.value).text(" into ")),
         OpKind::Create => {
-            key(out.text(" creates ")).text(" as ").code(&op.value).text(", if it has no value yet")
+            key(out.text(" creates ")).text(" as ").code(&op.value).text(" if it has no value yet")
         }
         OpKind::Update => {
             let last = op.revision.unwrap_or(0);
             key(out.text(" updates "))
                 .text(" to ")
                 .code(&op.value)
-                .text(&format!(", if it is still at revision {last}"))
+                .text(&format!(" if it is still at revision {last}"))
         }
         OpKind::Get => match op.revision {
             Some(revision) => key(out.text(&format!(" gets revision {revision} of "))),

@@ -269,7 +269,7 @@ fn has_resigned(past: Past<'_>, event: &Event) -> bool {
     past.circumstance(event.id) == Some(&Circumstance::AfterStepDown)
 }
 
-/// Adds "n1 has a quorum: entry 7 of the log for ORDERS is committed, and orders.new is stored as sequence
+/// Adds "n1 has a quorum. Entry 7 of the log for ORDERS is committed, and orders.new is stored as sequence
 /// 6".
 fn committed(
     step: HopEvents<'_>,
@@ -280,7 +280,7 @@ fn committed(
 ) -> CaptionBuilder {
     let past = step.past;
     let out = out.class(Class::ReplicateAck).process(past, me);
-    let out = out.text(&format!(" has a quorum: entry {index} of the log for "));
+    let out = out.text(&format!(" has a quorum. Entry {index} of the log for "));
     let out = out.group(past, group, me);
     let stored = step.server_note(|note| match note {
         server::Note::Stored { seq, publication, .. } => Some((*seq, &publication.message)),

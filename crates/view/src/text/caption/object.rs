@@ -92,7 +92,7 @@ fn result_text(done: &ObjectResult) -> String {
         }
         ObjectResult::Stored(info) => match info.link() {
             Some(_) => "the link is stored".to_owned(),
-            None => format!("stored: {}", size_and_chunks(info.size, info.chunks)),
+            None => format!("stored {}", size_and_chunks(info.size, info.chunks)),
         },
         ObjectResult::Info(info, _) if info.deleted => "it is deleted".to_owned(),
         ObjectResult::Info(info, _) => size_and_chunks(info.size, info.chunks),

@@ -36,7 +36,7 @@ pub(super) fn of_call<'a>(call: &'a Call, outcome: &'a Outcome) -> Option<Templa
             if error.err_code == ApiError::source_transform("").err_code {
                 return tell!(
                     topic,
-                    "The server rejects the transform. The destination must be a valid subject that ends \
+                    "The server rejects the transform. The destination must be a valid subject and end \
                      in {} if the source does",
                     Word::Code(">")
                 );

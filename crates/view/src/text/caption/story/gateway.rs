@@ -33,7 +33,7 @@ pub(super) fn meta_election<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Temp
         Note::QuorumLost { .. } if !cx.names().world().faults().is_empty() => {
             tell!(
                 Topic::NoMetaMajority,
-                "{} cannot gather the {} of {} votes needed to elect a meta leader",
+                "{} cannot get the {} votes (of {}) needed to elect a meta leader",
                 Word::Me,
                 quorum,
                 all

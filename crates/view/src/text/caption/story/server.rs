@@ -269,7 +269,7 @@ fn rejected_update<'a>(cx: &Context<'a>, stream: &str, loss: &Loss) -> Option<Te
     if loss.expected == 0 && cx.message(stream, found).is_some_and(|it| is_tombstone(it)) {
         return tell!(
             Topic::CreateFindsMarker,
-            "{} has no value, only a marker at revision {}. A create must expect that revision",
+            "{} has no value, only a marker at revision {}. Creating it requires that revision",
             key,
             Word::Number(found)
         );
