@@ -2,13 +2,13 @@
 //! `connect`, `order` (publishes, and prints whether an ack came), `listen` (subscribes, and waits for ever),
 //! `send LINE|LINE`, `sleep MS`, `block MS` (like Python's `time.sleep`), `print TEXT`, `again` (goes back to
 //! line 2), `spin` (never replies), `luck` (prints as often as workers were started, which is not
-//! repeatable) and `version` (publishes the version of its client library).
+//! repeatable), `raise` (ends with a client error) and `version` (publishes its client library's version).
 
 use std::collections::BTreeMap;
 
 use serde_json::json;
 use windtunnel_engine::client::user_program::protocol::{Effect, EffectKind, Event, Request};
-use windtunnel_engine::client::user_program::{Language, Reply, Source, Stream};
+use windtunnel_engine::client::user_program::{Failure, Language, Reply, Source, Stream};
 use windtunnel_engine::kernel::{Span, Time};
 use windtunnel_engine::world::{WorkerCommand, WorkerId};
 use windtunnel_view::model::ProgramView;
@@ -138,6 +138,11 @@ impl Worker {
             }
             "send" => self.send(&format!("{}\r\n", rest.replace('|', "\r\n"))),
             "sleep" => self.wait = Some(Wait::Until(self.now + span)),
+            "raise" => {
+                let fragment = self.at.take()?.fragment;
+                let error = Failure { text: "Error".into(), line: None, is_from_client: true };
+                self.emit(EffectKind::Done { fragment, error: Some(error), hint: None });
+            }
             "block" => self.now += span,
             "print" => self.print(rest),
             "version" => self.send(&format!("PUB version.{} 0\r\n\r\n", self.version)),

@@ -21,18 +21,18 @@ fn page_with_stream(commands: &[&str], config: &Value) -> Page {
         page.player.enter(command);
         page.settle();
     }
-    create_stream(&mut page, config);
+    page.start(&creation_code(config));
+    page.settle();
+    page.go_to(page.player.world().now() + Span::secs(2));
     page
 }
 
-/// Starts a program that asks for a stream, and waits for the answer.
-fn create_stream(page: &mut Page, config: &Value) {
+/// Returns a program that asks for a stream, and waits for the answer.
+fn creation_code(config: &Value) -> String {
     let name = config["name"].as_str().unwrap();
     let body = config.to_string();
     let request = format!("PUB $JS.API.STREAM.CREATE.{name} _INBOX.a.1 {}|{body}", body.len());
-    page.start(&format!("connect\nsend {request}\nsleep 1000"));
-    page.settle();
-    page.go_to(page.player.world().now() + Span::secs(2));
+    format!("connect\nsend {request}\nsleep 1000")
 }
 
 /// Accepts the only offer, and returns it when no program has a diagnosis left.
@@ -117,15 +117,16 @@ fn a_bucket_with_other_settings_is_updated_and_keeps_its_values_and_its_watcher(
         "allow_rollup_hdrs": true, "allow_msg_ttl": true,
     });
     let mut page = Page::with_player(playgrounds::open("key-value"));
-    create_stream(&mut page, &config);
+    page.start(&format!("{}\nraise", creation_code(&config)));
+    page.settle();
     let program = page.program();
     page.command(ProgramCommand::Accept {
         program: program.name,
         offer: program.offers[0].clone(),
     });
     page.settle();
-    create_stream(&mut page, &config);
-    assert_eq!(page.player.view_model().programs.all[1].diagnosis, None);
+    let bucket = page.player.world().stream(ClusterId(0), "KV_config").unwrap();
+    assert_eq!(config["max_age"], bucket.config().unwrap().max_age);
 
     for label in ["Put", "Get"] {
         playgrounds::press(&mut page.player, label, &[]);
