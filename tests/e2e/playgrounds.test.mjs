@@ -104,7 +104,7 @@ test("radio buttons, files, sliders and switches act on their playgrounds, and f
   await open(page, "playground-streams.html");
 
   await test.step("streams: a radio button gives a value to a button, and a lane is selected", async () => {
-    await reach(page, radio(page, "all"));
+    await reach(page, radio(page, "orders.>"));
     await page.keyboard.press("ArrowRight");
     await press(page, "Recreate");
     await expect(lane(page, "audit")).toHaveAccessibleName(/message 1: filtered out; message 2: done/);

@@ -80,7 +80,11 @@ pub(crate) fn playground(playground: &Arc<Lesson>, is_draft: bool) -> Result<Pag
         let frame = frame(playground, &text, &mut player);
         Pictures { frame: Some(frame), ..Pictures::draw(&mut player, &Markup::default()) }
     };
-    let text = html! { (text) p { (playground.summary) } @if let Some(list) = prose.suggestions { (block(list)) } };
+    let text = html! {
+        (text)
+        p { (playground.summary) }
+        @if let Some(list) = prose.suggestions { (block(list)) }
+    };
     Ok(Page {
         file: page::for_lesson(&playground.file),
         opens: Some(format!("lesson={}", page::name(&playground.file))),

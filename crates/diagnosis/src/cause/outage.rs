@@ -143,7 +143,8 @@ pub(crate) fn describe_outage(
             format!("there {is} no link from {} to {}.", region(from), region(to))
         }
         Outage::NoQuorum { group, servers: 1, absent } => {
-            because_of(format!("{} {has} only one replica", group_name(past, group)), absent)
+            let group = group_name(past, group);
+            because_of(format!("the only replica of {group} {is} unavailable"), absent)
         }
         Outage::NoQuorum { group, servers, absent } => {
             let text = format!(

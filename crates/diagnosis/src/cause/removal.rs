@@ -73,6 +73,7 @@ pub fn reason(cause: RemovalCause, count: u64, tense: Tense) -> String {
 /// Returns a removal as words that follow the message: "was removed in a purge by cli".
 pub(crate) fn removal_clause(past: Past<'_>, removal: &Removed) -> String {
     let agent = match (removal.cause, removal.by) {
+        (RemovalCause::Deleted, Some(app)) => return format!("was deleted by {}", past.name(app)),
         (_, Some(app)) => format!(" by {}", past.name(app)),
         (RemovalCause::Dequeued, _) => " (work queue retention)".to_owned(),
         (RemovalCause::Unneeded | RemovalCause::Abandoned | RemovalCause::Unwanted, _) => {

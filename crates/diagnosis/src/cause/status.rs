@@ -171,10 +171,7 @@ pub(crate) fn missed(
     let why = match why {
         Miss::Removed => {
             let removal = message.removal.map(|it| removal_clause(past, it));
-            format!(
-                "before it could be {verb}, it {}.",
-                removal.as_deref().unwrap_or("was removed")
-            )
+            format!("it was never {verb}. It {}.", removal.as_deref().unwrap_or("was removed"))
         }
         Miss::Lost => format!("its stream lost it in a fault before it was {verb}."),
         Miss::SequenceReused => format!(

@@ -125,7 +125,7 @@ impl Tally {
         )
     }
 
-    /// Returns the counts as a sentence or two: "12 messages: 7 filtered out, 5 acknowledged."
+    /// Returns the counts as a sentence or two: "12 messages (7 filtered out, 5 acknowledged)."
     pub fn summary(&self) -> String {
         let number = |number: u64| windtunnel_console::comma(number.into());
         let older = (self.older > 0).then_some(("too old to check", self.older));
@@ -134,7 +134,7 @@ impl Tally {
             counts.map(|(label, n)| format!("{} {label}", number(n))).collect();
         let stored = match self.total {
             0 => "0 messages.".to_owned(),
-            total => format!("{}: {}.", count(total, "message"), counts.join(", ")),
+            total => format!("{} ({}).", count(total, "message"), counts.join(", ")),
         };
         match self.missed_and_gone {
             0 => stored,
@@ -152,12 +152,7 @@ impl Tally {
 
     /// Returns the text of a diagnosis: the notable status, and then the summary of its stream.
     pub(crate) fn explain(&self, stream: &StreamRef) -> String {
-        let summary = format!(
-            "{} has \
-    {}",
-            stream.capitalized(),
-            self.summary()
-        );
+        let summary = format!("{} has {}", stream.capitalized(), self.summary());
         match &self.notable {
             Some(status) => format!("{} {summary}", status.as_cause()),
             None => summary,

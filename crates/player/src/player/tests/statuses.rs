@@ -32,7 +32,7 @@ fn older_messages_are_only_counted() {
     ]);
     let stream = Entity::Stream { cluster: ClusterId(0), name: "S".into() };
     let status = format!("{:?}", status_lines(&world, &stream, None));
-    assert!(status.contains("1,005 messages: 5 too old to check, 1,000 waiting."), "{status}");
+    assert!(status.contains("1,005 messages (5 too old to check, 1,000 waiting)."), "{status}");
 }
 
 #[test]

@@ -225,7 +225,7 @@ fn last_call_text(client: &Client) -> Option<String> {
     Some(match op.outcome.as_deref() {
         None => format!("no {asks_for} yet"),
         Some(outcome) if outcome.error().is_some() => "failed".to_owned(),
-        Some(Outcome::Acked { .. }) => "acked".to_owned(),
+        Some(Outcome::Acked { .. }) => "got ack".to_owned(),
         Some(Outcome::Kv(Ok(KvResult::Revision(revision)))) => format!("revision {revision}"),
         Some(Outcome::Kv(Ok(KvResult::Entry(entry)))) => {
             format!("got {} = {}", entry.key, escaped(&entry.value, MAX_VALUE_CHARS))
