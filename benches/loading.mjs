@@ -63,7 +63,7 @@ async function secondVisit() {
   const { page, slowDown, close } = await newTab({ isSlow: false, hasWorker: true });
   await page.goto(host.url);
   await until(page, () => navigator.serviceWorker.controller?.state === "activated");
-  console.log(`| the start page, and all that is kept for offline use | | | ${traffic()} |`);
+  console.log(`| the start page plus everything cached for offline use | | | ${traffic()} |`);
   host.served.length = 0;
   await slowDown();
   await measure("a lesson after that", page, LESSON);
@@ -81,7 +81,7 @@ async function tenEmbeds(what, path) {
     await frame.locator("#start").click();
     await until(frame, () => globalThis.startedAt);
   }
-  console.log(`| the same, two of them started | | | ${traffic()} |`);
+  console.log(`| the same, with two started | | | ${traffic()} |`);
   await close();
 }
 
@@ -94,7 +94,7 @@ const pages = { "/plain": course(""), "/sandboxed": course('sandbox="allow-scrip
 const host = await startHost({ pages, gzip: true, headers: { "Cache-Control": "max-age=600" } });
 const browser = await launch();
 try {
-  console.log("| | can be read | engine runs | with gzip |\n|---|---:|---:|---:|");
+  console.log("| | text visible | simulator ready | with gzip |\n|---|---:|---:|---:|");
   await firstVisit("the start page", "");
   await firstVisit("a lesson", LESSON);
   await firstVisit("a playground", "playground-key-value.html");

@@ -216,7 +216,7 @@ test("an element with a wrong name or file says what to do", async ({ page, site
   <wind-tunnel id="gone" src="gone.md"></wind-tunnel><wind-tunnel id="page" src="course.html"></wind-tunnel>
   <wind-tunnel id="typo" lesson="33"></wind-tunnel>`);
   for (const [from, reason] of [
-    ["gone", /answers 404/],
+    ["gone", /returned 404/],
     ["page", /not Markdown/],
     ["typo", /lesson-33/],
   ]) {

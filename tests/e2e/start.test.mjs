@@ -173,7 +173,7 @@ test("each kind of link on the start page gives what its label promises", { tag:
     expect(heading(tab, "Slides")).toBeInViewport(),
   );
   await follow("the outline", 'a:text-is("A 90-minute class outline")', (tab) =>
-    expect(heading(tab, "A class of 90 minutes")).toBeInViewport(),
+    expect(heading(tab, "A 90-minute class")).toBeInViewport(),
   );
   await follow("the version", 'footer a:has-text("Windtunnel")', async (tab, label) => {
     await expect(heading(tab, "Changelog")).toBeVisible();

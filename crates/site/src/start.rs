@@ -234,7 +234,7 @@ fn talks(catalog: &Catalog) -> Result<Markup> {
                 }
             }
             p {
-                a href={ (page::for_guide("class")) "#a-class-of-90-minutes" } { "A 90-minute class outline" }
+                a href={ (page::for_guide("class")) "#a-90-minute-class" } { "A 90-minute class outline" }
                 button type="button" #site-button .start__link aria-haspopup="dialog" { "Download this site" }
             }
         }
