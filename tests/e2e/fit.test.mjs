@@ -1,4 +1,5 @@
 // Small frames: every step of every lesson can be read and completed at 700x520 and at 358x640.
+// On a laptop, no question needs scrolling.
 
 import { readFileSync } from "node:fs";
 import { accessibilityFindings } from "./support/accessibility.mjs";
@@ -11,6 +12,7 @@ const SIZES = [
   { width: 700, height: 520 },
   { width: 358, height: 640 },
 ];
+const LAPTOP = { width: 1280, height: 720 };
 /** The buttons that lead through a lesson at every size. */
 const WAY = ".way .btn:not(.way__tab)";
 const EMBED = "embed=1&start=auto";
@@ -37,18 +39,23 @@ async function misfits(selectors) {
       if (size < 10.95) yield `"${data}" has ${size.toFixed(1)} px`;
     }
   }
+  function* question() {
+    const box = (element) => element.getBoundingClientRect();
+    const [ask, text] = [one(".ask.open"), one(".read")];
+    const earlier = [...document.querySelectorAll(".part:has(~ .part > .ask.open)")];
+    if (earlier.some((part) => box(part).bottom > box(ask).top)) yield "the question covers text";
+    if ([...ask.querySelectorAll("h3, .choice")].every(isInView)) return;
+    const needed = box(ask).bottom - box(text).top + text.scrollTop;
+    const room = box(one(".text")).bottom - box(text).top;
+    if (needed <= room) yield "a choice is out of view, although text and question fit";
+    if (!isInView(one(".below"))) yield "no button leads to the choices";
+  }
   function* lesson() {
     const task = one(".sheet.open h3");
     const copies = [task, ...document.querySelectorAll(":is(.below, .side__task):has(.reminder)")];
     const tells = (copy) => isInView(copy) && copy.textContent.includes(task.textContent);
     if (task && !copies.some(tells)) yield "the task is out of view";
-    const isCovered = one(".side > :is(.inspector, .form[open])");
-    const question = isCovered ? [] : [...document.querySelectorAll(".ask.open > :is(h3, .choice)")];
-    if (!question.every(isInView) && !isInView(one(".below"))) yield "no button leads to the choices";
-    const questionTop = one(".ask.open")?.getBoundingClientRect().top;
-    const earlier = [...document.querySelectorAll(".part:has(~ .part > .ask.open)")];
-    if (earlier.some((part) => part.getBoundingClientRect().bottom > questionTop))
-      yield "the question covers text";
+    if (one(".ask.open") && !one(".side > :is(.inspector, .form[open])")) yield* question();
     const text = one(".read");
     const lines = text.clientHeight / parseFloat(getComputedStyle(text).lineHeight);
     if (lines < 5) yield `the text has ${lines.toFixed(1)} lines`;
@@ -133,6 +140,18 @@ for (const { file } of LESSONS) {
       expect(steps.size, "every step was seen").toBe(await page.locator(".step").count());
     },
   );
+
+  test(`on a laptop, lesson ${name} has all choices in view`, { tag: "@full" }, async ({ page }) => {
+    await page.setViewportSize(LAPTOP);
+    await open(page, `lesson-${name}.html`);
+    for (let selector = await toPress(page); selector; selector = await toPress(page)) {
+      if (selector.startsWith(".ask")) {
+        const step = await page.locator(".read h2").textContent();
+        expect(await page.evaluate(misfits, [".ask.open h3", selector]), step).toEqual([]);
+      }
+      await press(page, selector);
+    }
+  });
 }
 
 test("the task and Next stay in view with the console, the inspector and a form", async ({ page }) => {
