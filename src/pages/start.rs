@@ -108,7 +108,7 @@ fn fill<V: IntoView + 'static>(selector: &str, view: impl FnOnce() -> V + 'stati
     }
 }
 
-/// Shows the learner's progress beside the lessons, and lets the tour continue where they stopped.
+/// Shows the learner's progress beside the lessons, and lets the course continue where they stopped.
 fn show_progress() {
     let progress = expect_context::<ProgressStore>().progress;
     let Ok(found) = document().query_selector_all(".topic__lesson") else { return };
@@ -128,10 +128,10 @@ fn show_progress() {
                 progress_label.set_text_content(Some(&progress_text(progress.get(file))));
             }
         }
-        let next = progress.next_lesson().and_then(|(route, name)| {
+        let next = progress.next_lesson().and_then(|name| {
             let card = cards.get(files.iter().position(|file| page::name(file) == name)?)?;
             let title = find_in(card, "b")?.text_content()?;
-            Some((Some(format!("Continue: {title}")), Some(route.address(name))))
+            Some((Some(format!("Continue: {title}")), Some(page::for_lesson(name))))
         });
         let (text, address) = next.unwrap_or_else(|| initial_link.clone());
         button.set_text_content(text.as_deref());

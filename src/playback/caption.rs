@@ -90,7 +90,7 @@ fn show_console_during_talk(player: PlayerHandle) {
 fn placeholder_text(lesson: &LessonView) -> String {
     let text = match lesson.next {
         _ if lesson.step == 0 => Some(&*lesson.summary),
-        NextStep::Choose => Some("Answer the question to see what happens."),
+        NextStep::Choose => Some("Answer the question to continue."),
         NextStep::Do => Some("It's your turn. The result will appear here."),
         _ => lesson.steps.get(lesson.step).map(|step| &*step.title),
     };

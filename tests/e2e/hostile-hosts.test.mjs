@@ -37,7 +37,7 @@ test("a frame on the same site neither reads the visitor's draft nor changes the
   await page.evaluate(() => window[1].postMessage({ windtunnel: 1, type: "step", step: 3 }, "*"));
   await expect(lesson.locator('.step.here[aria-label^="Step 3:"]')).toBeAttached();
   await visit(page, "./");
-  await expect(page.locator("#next-lesson")).toHaveText("Take the tour");
+  await expect(page.locator("#next-lesson")).toHaveText("Start the course");
 });
 
 test("the element hears only its own content, and only scores that are in range", async ({

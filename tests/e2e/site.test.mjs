@@ -56,10 +56,10 @@ test("the start page stays in its place, and gets the learner's progress", async
   await expect(page.locator("#theme")).toBeFocused();
   await expect(page.getByRole("link", { name: /^Put, get, revision.*✓ done/ })).toBeVisible();
   expect(await accessibilityFindings(page)).toEqual([]);
-  const next = page.getByRole("link", { name: "Continue: Chunks and a digest" });
-  await expect(next).toHaveAttribute("href", "lesson-chunks-and-a-digest.html?tour=1");
+  const next = page.getByRole("link", { name: "Continue: Whose update wins?" });
+  await expect(next).toHaveAttribute("href", "lesson-update-and-who-loses.html");
   await page.getByRole("button", { name: "Clear my progress" }).click();
-  await expect(page.getByRole("link", { name: "Take the tour" })).toBeVisible();
+  await expect(page.getByRole("link", { name: "Start the course" })).toBeVisible();
 });
 
 test("a running lesson prints all its steps, and goes on afterwards", async ({ page }) => {

@@ -145,7 +145,7 @@ test("each kind of link on the start page gives what its label promises", { tag:
   await follow("a playground", playgrounds, (tab, label) =>
     opensPlayground(tab, label.replace("Play: ", "")),
   );
-  await follow("Take the tour", "#next-lesson", (tab) => opensLesson(tab, LESSONS[0].title));
+  await follow("Start the course", "#next-lesson", (tab) => opensLesson(tab, LESSONS[0].title));
   await follow("a lesson", '.topic__lesson[href^="lesson-"][href$=".html"]', opensLesson);
   await follow("a challenge", '.topic__lesson[href^="challenge-"][href$=".html"]', async (tab, label) => {
     await opens(tab, label);

@@ -53,14 +53,6 @@ impl Route {
         let from = if is_optional(file) { challenge(file)? } else { file };
         route.names().get(route.position(from)? + 1).copied()
     }
-
-    /// Returns the address at which a lesson opens on it.
-    pub fn address(self, file: &str) -> String {
-        match self {
-            Self::Path => page::for_lesson(file),
-            Self::Tour => format!("{}?{TOUR_OPTION}=1", page::for_lesson(file)),
-        }
-    }
 }
 
 /// Returns the names of all lessons and challenges, including the optional ones, in order.

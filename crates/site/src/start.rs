@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use anyhow::{Context, Result, ensure};
 use maud::{Markup, html};
-use windtunnel_lesson::course::{self, Route};
+use windtunnel_lesson::course;
 use windtunnel_lesson::index::{CHALLENGE_FOLDER, DEMO_FOLDER, LessonSummary};
 use windtunnel_lesson::{Lesson, page, playground};
 use windtunnel_player::{Player, start_page};
@@ -135,7 +135,7 @@ fn hero(first_lesson: &LessonSummary, player: &mut Player) -> Markup {
             div .hero__next {
                 p .hero__ways {
                     a .btn.pri href=(page::for_lesson(playground::ALL[0].file)) { "Open the playgrounds" }
-                    a #next-lesson .btn href=(Route::Tour.address(&first_lesson.file)) { "Take the tour" }
+                    a #next-lesson .btn href=(page::for_lesson(&first_lesson.file)) { "Start the course" }
                 }
                 p .hero__saved hidden {
                     a #resume href="?resume" { "Continue your last session" }

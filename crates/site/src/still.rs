@@ -243,7 +243,7 @@ fn part(part: &Part) -> Markup {
             Part::Prose(prose) => (block(prose)),
             Part::Ask(ask) => {
                 p { strong { "Question: " } (words(&ask.question)) }
-                ul { @for choice in &ask.choices { li { (words(&choice.label)) } } }
+                ul .still__choices { @for choice in &ask.choices { li { (words(&choice.label)) } } }
             },
             Part::Goal(goal) => {
                 p { strong { "Your turn: " } (words(&goal.task)) }

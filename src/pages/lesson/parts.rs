@@ -119,8 +119,8 @@ fn ask(player: PlayerHandle, asked: AskView, is_old: bool) -> AnyView {
                 .map(|verdict| {
                     let sentence = match verdict {
                         Verdict::Right => "That's right.",
-                        Verdict::Wrong => "Not quite. The right answer is ticked.",
-                        Verdict::Seen => "The right answer is ticked.",
+                        Verdict::Wrong => "Not quite.",
+                        Verdict::Seen => "Here is the answer.",
                     };
                     view! { <p class="verdict" lang="en" role="status">{sentence}</p> }
                 })}

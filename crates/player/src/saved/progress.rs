@@ -35,28 +35,20 @@ impl Progress {
         self.lessons.get(file).copied()
     }
 
-    /// Returns the route and the name of the lesson with which to go on: one that was left in the middle, or
-    /// else the next that was not begun. A learner who has begun only lessons of the tour stays on it.
-    pub fn next_lesson(&self) -> Option<(Route, &'static str)> {
-        let is_on_tour = self.lessons.keys().all(|file| Route::Tour.position(file).is_some());
-        let routes: &[Route] =
-            if is_on_tour { &[Route::Tour, Route::Path] } else { &[Route::Path] };
+    /// Returns the name of the lesson on the path with which to continue: one that was left in the middle, or
+    /// else the next that was not begun.
+    pub fn next_lesson(&self) -> Option<&'static str> {
         let progress = |name: &&str| self.get(&format!("{name}.md"));
-        routes.iter().find_map(|route| {
-            let mut names = route.names();
-            // A playground records no progress, so it would never count as visited.
-            names.retain(|name| !name.starts_with(playground::FOLDER));
-            // Readers of an article may begin at a later topic.
-            let first_begun = names.iter().position(|name| progress(name).is_some())?;
-            names.rotate_left(first_begun);
-            let unfinished = names
-                .iter()
-                .rfind(|name| matches!(progress(name), Some(LessonProgress::Reached { .. })));
-            Some((
-                *route,
-                *unfinished.or_else(|| names.iter().find(|name| progress(name).is_none()))?,
-            ))
-        })
+        let mut names = Route::Path.names();
+        // A playground records no progress, so it would never count as visited.
+        names.retain(|name| !name.starts_with(playground::FOLDER));
+        // Readers of an article may begin at a later topic.
+        let first_begun = names.iter().position(|name| progress(name).is_some())?;
+        names.rotate_left(first_begun);
+        let unfinished = names
+            .iter()
+            .rfind(|name| matches!(progress(name), Some(LessonProgress::Reached { .. })));
+        unfinished.or_else(|| names.iter().find(|name| progress(name).is_none())).copied()
     }
 
     /// Returns the name of what follows a file. Challenges link to optional lessons, so such a lesson leads
@@ -108,16 +100,13 @@ mod tests {
     }
 
     #[test]
-    fn a_learner_goes_on_in_the_tour_until_they_leave_it() {
+    fn a_learner_continues_on_the_path_from_the_topic_they_began() {
         let mut progress = Progress::default();
         assert_eq!(progress.next_lesson(), None);
         progress.record("put-get-revision.md", Done);
-        assert_eq!(progress.next_lesson(), Some((Route::Tour, "chunks-and-a-digest")));
+        assert_eq!(progress.next_lesson(), Some("update-and-who-loses"));
         progress.record("update-and-who-loses.md", Done);
-        assert_eq!(
-            progress.next_lesson(),
-            Some((Route::Path, "challenges/a-lock-and-its-settings"))
-        );
+        assert_eq!(progress.next_lesson(), Some("challenges/a-lock-and-its-settings"));
     }
 
     #[test]

@@ -60,7 +60,6 @@ pub(super) fn add(cx: StageContext<'_>, place: &AppPlace, card: &mut AppPill) {
     if has_consumer
         && card.rect.h < TWO_LINE_CARD_HEIGHT
         && card.chips.is_empty()
-        && card.words.is_empty()
         && card.state == UpState::Up
     {
         add_summary(
@@ -187,12 +186,6 @@ fn add_tasks(
             }
             add_finished_tasks(cx, finished, &activity, card);
             card.activity = Some(activity);
-        } else if tasks.is_empty()
-            && card.state == UpState::Up
-            && client.and_then(Client::activity) == Some(Activity::Idle)
-        {
-            // On a card of one line, the finished tasks show how workers have shared the work.
-            add_finished_tasks(cx, finished, &card.name.clone(), card);
         }
         card.timer = timer;
         return;
