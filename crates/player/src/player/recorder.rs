@@ -249,7 +249,10 @@ impl Recorder {
         if lesson.is_building_design(timeline) {
             return;
         }
-        let story = caption::story(Names::new(world), &step);
+        let redundant = input
+            .filter(|_| sums_up)
+            .and_then(|it| Story::of_redundant_input(world, step, &it.input));
+        let story = redundant.or_else(|| caption::story(Names::new(world), &step));
         // Without a story, the caption of the action before would seem to be the result of this one.
         let Some(story) = story.or_else(|| new_action.map(Story::of_input)) else { return };
         let wanted = policy.tells_lesson_topic && lesson.is_about(timeline, step);

@@ -80,8 +80,9 @@ impl Cause {
         if fit(answer, effect) {
             return Some(joined(answer, effect));
         }
-        // A plain ack can go, because the panel of the last call shows it too.
-        Some(Moment::clone(if answer.topic() == Some(Topic::Ack) { effect } else { answer }))
+        // A plain ack or a new setting can go, because the controls show it too.
+        let is_shown = matches!(answer.topic(), Some(Topic::Ack | Topic::Reconfigured));
+        Some(Moment::clone(if is_shown { effect } else { answer }))
     }
 
     /// Returns the result of the action, or its beginning until it has one.

@@ -232,9 +232,14 @@ pub fn short(text: &str, max_chars: usize) -> String {
     truncated
 }
 
+/// Formats a latency or jitter. Zero is "0 ms", to match the usual values.
+pub(crate) fn format_delay(span: Span) -> String {
+    if span == Span::ZERO { "0 ms".to_owned() } else { span.to_string() }
+}
+
 /// Returns the properties of a link in a few words: "84 ms", "84 ms + 5 ms · 20 % lost".
 pub(crate) fn link_properties(spec: &LinkSpec) -> String {
-    let mut text = spec.latency.to_string();
+    let mut text = format_delay(spec.latency);
     if spec.jitter.0 > 0 {
         text.push_str(&format!(" + {}", spec.jitter));
     }

@@ -1,7 +1,7 @@
 //! Sliders for the latency, jitter, loss and bandwidth of a link while the world runs. Each step of a
 //! slider is one input.
 
-use crate::base::format::{loss, size};
+use crate::base::format::{format_delay, loss, size};
 use windtunnel_engine::kernel::{LinkSpec, Ratio, Span};
 use windtunnel_engine::world::Input;
 
@@ -114,11 +114,6 @@ impl LinkProperty {
             },
         }
     }
-}
-
-/// Formats a latency or jitter. Zero is "0 ms", to match the other steps.
-fn format_delay(span: Span) -> String {
-    if span == Span::ZERO { "0 ms".to_owned() } else { span.to_string() }
 }
 
 /// The sliders of a link.

@@ -3,7 +3,10 @@
 
 use std::ops::RangeInclusive;
 
+use windtunnel_engine::world::results::Count;
+
 use super::cell_row::{CELL_GAP, Piece, range_text};
+use super::harm::Tally;
 use super::sequences::{Content, Sequences};
 use super::single_cell::centred;
 use crate::base::format::grouped;
@@ -84,7 +87,12 @@ pub(super) fn harm_labels(
     let fits = |lines: &Vec<String>| {
         lines.len() <= room_for_lines && lines.iter().all(|it| style.width(it) + 4.0 <= rect.w)
     };
-    let kinds: Vec<String> = tallies.iter().map(|it| it.text()).collect();
+    let describe = |tally: &Tally| match tally.count {
+        // Each copy has a mark, so their number would contradict the badge, which counts a message once.
+        Count::StoredTwice => format!("some {}", tally.count.state()),
+        _ => tally.text(),
+    };
+    let kinds: Vec<String> = tallies.iter().map(describe).collect();
     let harmed = vec![format!("{} affected", grouped(total))];
     let with_numbers = |lines: &[String]| [&[numbers(range)], lines].concat();
     // "2 removed", "unread"

@@ -7,7 +7,7 @@ use windtunnel_engine::world::{self, ClusterId, World};
 
 use super::{StageContext, packet_path};
 use crate::base::entity::Entity;
-use crate::base::format::{link_properties, loss};
+use crate::base::format::{format_delay, link_properties, loss};
 use crate::base::palette::Token;
 use crate::model::{
     AppPill, BAND_CLEARANCE, LinkKind, LinkLine, LinkState, Path, Pill, Point, Rect, ServerHex,
@@ -262,7 +262,7 @@ pub(super) fn with_label(
     let is_passable = matches!(line.state, LinkState::Ok | LinkState::Lossy);
     let unusual_spec = if is_unusual && is_passable { spec } else { None };
     let short = unusual_spec.map(|spec| match spec.loss.numerator {
-        0 => spec.latency.to_string(),
+        0 => format_delay(spec.latency),
         _ => format!("{} lost", loss(&spec)),
     });
     if line.kind == LinkKind::Leaf {

@@ -143,6 +143,7 @@ fn describe_busy_apps(world: &World) -> Option<String> {
 fn words(world: &World, pending: &Pending) -> Option<Words> {
     let left = || Some(time_left(pending.due.time()?.since(world.now())));
     Some(match &pending.awaited {
+        Awaited::Work(work) if work::is_in_background(world, work) => return None,
         Awaited::Work(work) if pending.due == Due::Blocked => work::blocked(world, work)?,
         Awaited::Work(work) => work::in_progress(world, work)?,
         Awaited::Effect => Words::plain(format!("the next event is due in {}", left()?)),

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use windtunnel_engine::client::{Activity, Call, object};
 use windtunnel_engine::kernel::{ProcId, ProcState, Time};
 use windtunnel_engine::world::forecast::{SourcingName, Unfinished};
-use windtunnel_engine::world::{ClusterId, Outage, SourcingView, StreamName, World};
+use windtunnel_engine::world::{ClusterId, Outage, Role, SourcingView, StreamName, World};
 
 use super::reachability::{describe_broken_gateway, describe_cut};
 use super::{Words, display_name};
@@ -167,6 +167,21 @@ pub(super) fn blocked(world: &World, work: &Unfinished) -> Option<Words> {
             in_progress(world, work)?
         }
     })
+}
+
+/// Returns whether work belongs to an idle console or an ephemeral consumer, which the stage may not name.
+pub(super) fn is_in_background(world: &World, work: &Unfinished) -> bool {
+    match work {
+        Unfinished::Connection(app) => {
+            world.client_spec(*app).is_some_and(|spec| spec.shown_role() == Role::Console)
+                && world.program(*app).is_none()
+                && world.client(*app).is_some_and(|client| client.open_ops() == 0)
+        }
+        Unfinished::ConsumerElection(consumer) => {
+            consumer.find(world).and_then(|view| view.config()).is_some_and(|it| !it.is_durable())
+        }
+        _ => false,
+    }
 }
 
 /// Returns whether something is the connection of an app that is cut off from its running servers.

@@ -16,16 +16,6 @@ pub(super) fn stored<'a>(
     seq: u64,
 ) -> Option<Template<'a>> {
     let first = Word::Number(original(cx, stream, seq)?);
-    if is_from_changed_source(cx, stream, seq) {
-        return tell!(
-            Topic::DuplicateStored,
-            "The changed source starts from the beginning, so {} stores {} again: message {} repeats message {}",
-            cx.stream(stream),
-            Word::The(subject),
-            Word::Number(seq),
-            first
-        );
-    }
     tell!(
         Topic::DuplicateStored,
         "{} stores {} again: message {} repeats message {}",
@@ -47,18 +37,6 @@ pub(super) fn acked<'a>(cx: &Context<'a>, subject: &'a str, ack: &PubAck) -> Opt
         first,
         Word::Number(ack.seq)
     )
-}
-
-/// Returns whether a message was copied by a source that the last update of its stream has changed.
-fn is_from_changed_source(cx: &Context<'_>, stream: &str, seq: u64) -> bool {
-    let hosted = cx.names().world().server(cx.event.place).and_then(|server| server.stream(stream));
-    let Some(hosted) = hosted else { return false };
-    let Some(old) = &hosted.previous_config else { return false };
-    let header = cx.message(stream, seq).and_then(|message| message.header("Nats-Stream-Source"));
-    // The header begins with the origin's name.
-    let origin = header.and_then(|header| header.split([' ', ':']).next());
-    let mut sources = hosted.stream.config().sources.iter();
-    sources.any(|source| Some(source.name.as_str()) == origin && !old.sources.contains(source))
 }
 
 /// Returns the sequence of the message that this one repeats.

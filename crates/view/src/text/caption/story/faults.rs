@@ -25,6 +25,11 @@ pub(super) fn of_event<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
         return Some(story);
     }
     match &cx.event.kind {
+        EventKind::Crashed { loss: Loss::Memory } | EventKind::Paused | EventKind::Resumed
+            if cx.alike().len() == 1 && was_down(cx) =>
+        {
+            tell!(Topic::NoEffect, "{} is already down", me)
+        }
         EventKind::Crashed { loss } => match (cx.alike().len(), cx.names().world().client(place)) {
             (_, None) if cx.names().world().sim().will_start(place) => {
                 tell!(Topic::Restarts, "{} restarts to apply its new configuration", me)
@@ -106,6 +111,15 @@ pub(super) fn of_event<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
         EventKind::Input(NodeInput::Condition(_)) => exact(Topic::ConditionChanges),
         _ => None,
     }
+}
+
+/// Returns whether the event's process was down before this step.
+fn was_down(cx: &Context<'_>) -> bool {
+    let last_crash_or_start = cx.earlier(|event| {
+        event.place == cx.event.place
+            && matches!(event.kind, EventKind::Crashed { .. } | EventKind::Started)
+    });
+    last_crash_or_start.is_some_and(|event| matches!(event.kind, EventKind::Crashed { .. }))
 }
 
 /// Returns whether a server that has ended had been asked to shut down.

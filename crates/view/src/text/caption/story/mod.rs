@@ -39,8 +39,9 @@ mod words;
 use std::mem::discriminant;
 use std::sync::Arc;
 
+use windtunnel_engine::client::{self, Behaviour};
 use windtunnel_engine::kernel::{EventKind, ProcId};
-use windtunnel_engine::world::{ClusterId, Event, Input, JetStreamId, Note, StreamView};
+use windtunnel_engine::world::{ClusterId, Event, Input, JetStreamId, Note, StreamView, World};
 
 use super::HopEvents;
 use crate::base::names::Names;
@@ -82,9 +83,37 @@ pub struct StoryKind {
 impl Story {
     /// Returns a story for an input whose events have none.
     pub fn of_input(input: &Input) -> Self {
+        Self::plain(&super::input_sentence(input))
+    }
+
+    /// Returns a story for a setting or a restart that has changed nothing; none for any other input.
+    pub fn of_redundant_input(world: &World, step: Hop, input: &Input) -> Option<Self> {
+        let keeps_settings = |event: &Event| match &event.kind {
+            EventKind::Note(Note::Client(client::Note::BehaviourChanged {
+                behaviour,
+                changes,
+            })) => {
+                // The story of a publisher describes its state, which is true either way.
+                changes.is_empty() && !matches!(**behaviour, Behaviour::Publisher(_))
+            }
+            _ => false,
+        };
+        let text = match input {
+            Input::ChangeSetting { client, .. } if step.events(world).any(keeps_settings) => {
+                format!("{client} already has this setting.")
+            }
+            Input::Restart { process } if step.first == step.end => {
+                format!("{process} is not down.")
+            }
+            _ => return None,
+        };
+        Some(Self::plain(&text))
+    }
+
+    fn plain(text: &str) -> Self {
         let topic = Topic::OtherRequest;
         let Row { weight, role, .. } = topic.row();
-        let caption = CaptionBuilder::default().text(&super::input_sentence(input)).build();
+        let caption = CaptionBuilder::default().text(text).build();
         Self { caption, topic, process: None, weight, label: "action".to_owned(), role }
     }
 

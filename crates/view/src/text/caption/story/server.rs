@@ -208,7 +208,7 @@ fn stored_story<'a>(cx: &Context<'a>, stream: &'a Arc<str>, seq: u64) -> Option<
             } else {
                 tell!(
                     Topic::ObjectComplete,
-                    "The metadata for {} is stored, which completes the upload",
+                    "The metadata for {} is stored, which makes the object visible",
                     object
                 )
             }

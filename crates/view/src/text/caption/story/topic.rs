@@ -289,6 +289,7 @@ topics! {
     Connected => normal(44, Fixed("connected")),
     Disconnected => fault(43, Fixed("disconnected")),
     Prints => normal(42, OfProcess("prints")),
+    NoEffect => normal(41, Fixed("no effect")),
     ApiRequest => normal(41, Fixed("request")).detail(),
     Campaign => normal(40, OfProcess("asks for votes")),
     ChunkUpload => normal(40, Fixed("chunk")),
