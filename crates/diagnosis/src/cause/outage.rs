@@ -80,10 +80,10 @@ fn describe_drop(is_answer: bool, reason: DropReason) -> String {
     let why = match reason {
         DropReason::LinkCut => "a link was cut",
         DropReason::PeerGone => "the recipient was gone",
-        DropReason::OneShotFault => "a fault dropped it",
+        DropReason::OneShotFault => "a fault was injected",
     };
     if is_answer {
-        format!("The request was answered, but the reply was lost: {why}.")
+        format!("The request was answered, but the reply was lost because {why}.")
     } else {
         format!("A message was lost while the request was in flight: {why}.")
     }
@@ -129,7 +129,7 @@ pub(crate) fn describe_outage(
     };
     match outage {
         Outage::NoServer { app, absent } => {
-            because_of(format!("{} {has} no server to use", past.name(*app)), absent)
+            because_of(format!("{} {has} no server available", past.name(*app)), absent)
         }
         Outage::LinkDown { a, b, affected } => broken_link(past.name(*a), past.name(*b), affected),
         Outage::NotConnected { a, b } => {

@@ -40,7 +40,7 @@ impl SourcingCause {
                 if *has_origin { "" } else { ", which did not exist yet" }
             )),
             Self::DomainMissing { origin, domain, .. } => says(format!(
-                "The mirror named no domain, so it would have been its own origin. To mirror {origin}, use \
+                "No domain was given, so the mirror would have been its own origin. To mirror {origin}, use \
                  the JetStream domain `{domain}`."
             )),
             Self::NoConsumer { origin, name } => says(format!(

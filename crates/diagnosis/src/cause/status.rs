@@ -86,7 +86,7 @@ fn describe_ack(past: Past<'_>, ack: Acknowledgement, deliveries: &Deliveries) -
     if let Some((app, cluster)) = ack.by.zip(ack.meant_for) {
         return format!(
             "{verb} by mistake: {}'s ack was meant for a stream and consumer with the same names \
-             in {}. An ack subject includes no domain, and the leaf links carried `$JS.ACK` subjects.",
+             in {}. Ack subjects do not include the domain, and the leaf links carried `$JS.ACK` subjects.",
             past.name(app),
             past.cluster_name(cluster),
         );

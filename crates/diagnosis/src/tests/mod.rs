@@ -244,7 +244,7 @@ const MISTAKES: [(&[&str], &str); 9] = [
         "`max_ack_pending`",
     ),
     (&["fault crash us-east/n1", "fault crash us-east/n3"], "the stream S "),
-    (&["fault pause us-east/n2"], "cli had no server to use"),
+    (&["fault pause us-east/n2"], "cli had no server available"),
     (&["fault lose-ack cli"], "the reply was lost"),
 ];
 

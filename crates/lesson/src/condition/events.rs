@@ -62,7 +62,7 @@ pub const EVENTS: &[EventName] = &[
     event("published", "an app got the ack for a message it published"),
     event("answered", "an app got a reply to a request"),
     event("timed-out", "an app got no reply in time"),
-    event("retried", "an app published a message again because no ack came"),
+    event("retried", "an app published a message again after a missing ack"),
     event("leads", "an app became the leader by creating a key"),
     event("steps-down", "an app stopped being the leader"),
     event("reloads", "an app reloaded its configuration"),

@@ -69,7 +69,7 @@ impl FlowState {
                 "It no longer hears from its origin. After 10 s of silence, it asks for a new consumer."
             }
             Self::Unreachable => {
-                "Its origin does not answer. It keeps trying, backing off for up to two minutes."
+                "Its origin is not responding. It keeps trying, backing off for up to two minutes."
             }
             Self::Superseded => {
                 "A promoted mirror has taken over from its origin, but this stream still copies from the \

@@ -208,7 +208,7 @@ pub(super) fn ended(out: CaptionBuilder, outcome: &Outcome) -> CaptionBuilder {
                 Some(ack) => out
                     .text(" gets the ack: ")
                     .code(&ack.stream)
-                    .text(&format!(" {} the message as sequence {}", has_or_already_has(&ack), ack.seq)),
+                    .text(&format!(" {} the message at sequence {}", has_or_already_has(&ack), ack.seq)),
                 _ => out.text(" gets a reply"),
             }
         }

@@ -83,7 +83,7 @@ pub(super) fn server_op(
         ServerOp::Msg { message, .. } => match kind_of_reply(message) {
             Reply::Stored(ack) => {
                 out.text(" sends ").process(past, to).text(" the ack: ").code(&ack.stream).text(
-                    &format!(" {} the message as sequence {}", has_or_already_has(&ack), ack.seq),
+                    &format!(" {} the message at sequence {}", has_or_already_has(&ack), ack.seq),
                 )
             }
             Reply::Refused => {

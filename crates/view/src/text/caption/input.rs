@@ -90,7 +90,7 @@ pub(super) fn fault_or_input(past: Past<'_>, event: &Event) -> Caption {
         EventKind::OneShotSet { one_shot: OneShotFault::Crash } => out
             .fault()
             .process(past, me)
-            .text(" will be killed after it appends the next message, before it replies"),
+            .text(" will be killed between appending the next message and replying"),
         EventKind::OneShotsCleared => {
             out.process(past, me).text(" has its pending faults cleared")
         }

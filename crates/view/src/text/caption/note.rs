@@ -127,13 +127,13 @@ pub(super) fn server(step: HopEvents<'_>, event: &Event, note: &server::Note) ->
         }
         Note::Stored { stream, seq, subject, publication } => {
             let out = out.class(Class::Publish).process(past, me).text(" stores ").code(subject);
-            let out = stream_name(out.text(&format!(" as sequence {seq} of ")), past, me, stream);
+            let out = stream_name(out.text(&format!(" at sequence {seq} of ")), past, me, stream);
             bucket::stored(out, *seq, &publication.message)
         }
         Note::Duplicate { stream, seq } => {
             let out = out.class(Class::Ack).process(past, me).text(" recognises the message ID: ");
             stream_name(out, past, me, stream).text(&format!(
-                " already has the message as sequence {seq}, so it is not stored again"
+                " already has the message at sequence {seq}, so it is not stored again"
             ))
         }
         Note::MessagesDropped { stream, seq, count: n, replicated } => {
@@ -269,7 +269,7 @@ fn has_resigned(past: Past<'_>, event: &Event) -> bool {
     past.circumstance(event.id) == Some(&Circumstance::AfterStepDown)
 }
 
-/// Adds "n1 has a quorum. Entry 7 of the log for ORDERS is committed, and orders.new is stored as sequence
+/// Adds "n1 has a quorum. Entry 7 of the log for ORDERS is committed, and orders.new is stored at sequence
 /// 6".
 fn committed(
     step: HopEvents<'_>,
@@ -289,7 +289,7 @@ fn committed(
     match (stored, past.group_owner(group)) {
         (Some((seq, message)), Some(owner)) if owner.consumer.is_none() => {
             let out = out.text(" is committed, and ").code(&message.subject);
-            let out = out.text(&format!(" is stored as sequence {seq}"));
+            let out = out.text(&format!(" is stored at sequence {seq}"));
             bucket::stored(out, seq, message)
         }
         _ => out.text(" is committed"),

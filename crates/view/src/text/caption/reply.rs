@@ -60,7 +60,7 @@ pub(super) const fn has_or_already_has(ack: &PubAck) -> &'static str {
 pub(super) fn reply(out: CaptionBuilder, message: &Message) -> CaptionBuilder {
     match kind_of_reply(message) {
         Reply::Stored(ack) => out.text(" gets the ack: ").code(&ack.stream).text(&format!(
-            " {} it as sequence {}",
+            " {} it at sequence {}",
             has_or_already_has(&ack),
             ack.seq
         )),

@@ -82,8 +82,8 @@ fn the_caption_of_a_reply_depends_on_its_content() {
         )
     };
     let cases = [
-        (answer(ACK), "has the message as", "ORDERS has it as sequence 3", "the ack"),
-        (answer(AGAIN), "already has the message as", "ORDERS already has it as", "the ack"),
+        (answer(ACK), "has the message at", "ORDERS has it at sequence 3", "the ack"),
+        (answer(AGAIN), "already has the message at", "ORDERS already has it at", "the ack"),
         (answer(REJECTED), "rejected the message: wrong last", "gets an error: ", "the error"),
         (answer(INFO), " answers ", "gets a reply", "the reply"),
         (answer(NOT_FOUND), "an error: stream not found", "an error from the", "the error"),

@@ -16,7 +16,7 @@ pub static CRASH_AFTER_APPEND: FaultKind = FaultKind {
         LEADER_HELP_LINE_2,
     ],
     icon: CRASH.icon,
-    sentence: "{} will be killed after it appends the next message, before it replies",
+    sentence: "{} will be killed between appending the next message and replying",
     badge: "dies after append",
     menu_entries: &[MenuEntry {
         on: MenuTarget::Leader,
@@ -27,7 +27,7 @@ pub static CRASH_AFTER_APPEND: FaultKind = FaultKind {
     examples: &[Example {
         command: "crash-after-append us-east/n1",
         json: r#"{"input":"crash_after_append","process":"us-east/n1"}"#,
-        state: "us-east/n1 will be killed after it appends the next message, before it replies",
+        state: "us-east/n1 will be killed between appending the next message and replying",
     }],
     ..FaultKind::new(
         "crash-after-append",

@@ -115,7 +115,7 @@ pub static SERVER: ChangeKind = ChangeKind {
     value_type: ValueType::Choice(&FIRST_SERVERS),
     ready: &["n1", "n2", "n3"],
     label: |value| format!("with the app on {value}"),
-    note: "Any server can fail or be cut off, so no choice of server is always safe.",
+    note: "Any server can fail or be cut off, so none is guaranteed to be safe.",
     scope: Scope::Run { subject: |_, app| app.to_owned(), visit: visit_server },
 };
 

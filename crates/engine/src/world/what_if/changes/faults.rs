@@ -32,7 +32,7 @@ pub static FAULT_LENGTH: ChangeKind = ChangeKind {
     value_type: LENGTH,
     ready: &["1 s", "10 s", "3 min"],
     label: |value| format!("with the fault healed after {value}"),
-    note: "The other actions do not move with the fault, so they can now come before or after it ends.",
+    note: "The other actions keep their times, so the fault may now overlap different ones.",
     scope: Scope::Run { subject, visit: set_length },
 };
 
@@ -54,8 +54,8 @@ pub static FAULT_KIND: ChangeKind = ChangeKind {
     value_type: ValueType::Choice(&["crash", "shutdown", "power cut", "disk loss"]),
     ready: &["crash", "shutdown", "power cut", "disk loss"],
     label: |value| format!("with a {value} instead"),
-    note: "A crash keeps what was written to files, a power cut loses what was not flushed, and a disk \
-        loss erases everything. Only a shutdown lets a leader hand over.",
+    note: "Data written to files survives a crash. A power cut loses unflushed data, and losing the \
+        disk erases everything. Only a shutdown lets a leader hand over.",
     scope: Scope::Run { subject, visit: set_kind },
 };
 
@@ -79,8 +79,7 @@ pub static FAULT_VICTIM: ChangeKind = ChangeKind {
     ],
     label: |value| format!("with the fault on {value}"),
     note: "If one of three replicas loses data, the other two normally restore it. If two lose data, the \
-        election decides whether acknowledged messages are lost, so another run can lose them even if \
-        this one does not.",
+        election decides whether acknowledged messages survive. Another run can end differently.",
     scope: Scope::Run { subject, visit: set_victim },
 };
 

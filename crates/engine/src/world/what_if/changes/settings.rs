@@ -29,8 +29,8 @@ pub static REPLICAS: ChangeKind = ChangeKind {
     ready: &["R1", "R2", "R3", "R5"],
     label: |value| format!("with {value}"),
     note: "A stream acknowledges a publish only once a majority of its replicas have it: R3 can lose one \
-        replica, R5 two, R1 and R2 none. More replicas cost storage and traffic, and do not help if all \
-        fail together. Election times vary.",
+        replica and R5 two, but R1 and R2 cannot lose any. More replicas cost storage and traffic, and \
+        do not help if all fail together. Election times vary.",
     scope: field("num_replicas", ALL_STREAMS, 1),
 };
 
@@ -141,7 +141,7 @@ pub static MAX_AGE: ChangeKind = ChangeKind {
         }
     },
     note: "With an age limit, the stream removes a message even if a consumer, mirror or source still \
-        needs it. A run that ends before that age does not show this.",
+        needs it. A run shorter than the max age does not show this.",
     scope: field("max_age", &[Stream], 0),
 };
 
@@ -191,7 +191,7 @@ pub static TTL: ChangeKind = ChangeKind {
     },
     note: "Without a TTL, nothing ever expires, so a crashed owner's lock is never released. A short TTL \
         frees it sooner, but can expire while its owner is still working. A run can end before the TTL \
-        does.",
+        expires.",
     scope: field("max_age", &[Bucket, ObjectStore], 0),
 };
 
@@ -275,7 +275,7 @@ pub static MAX_ACK_PENDING: ChangeKind = ChangeKind {
     value_type: ValueType::Count(1..=MAX_COUNT),
     ready: &["1", "10", "1000"],
     label: |value| format!("with max_ack_pending {value}"),
-    note: "All workers of a consumer share this limit. If it is low, fewer of them can work at once, and \
+    note: "All of a consumer's workers share this limit. If it is low, fewer of them can work at once, and \
         one missing ack can hold up the rest.",
     scope: field("max_ack_pending", &[Consumer], 1_000),
 };

@@ -302,12 +302,7 @@ fn bucket_result<'a>(
     let key = Word::Code(&op.key);
     match result {
         Ok(_) if op.act == kv::OpKind::Delete && keeps_old_values(cx, op) => {
-            tell!(
-                Topic::Ack,
-                "{} gets the ack: {} is deleted, but its history still holds an old value",
-                me,
-                key
-            )
+            tell!(Topic::Ack, "{} gets the ack: {} is deleted, but its history is kept", me, key)
         }
         Ok(kv::KvResult::Revision(_) | kv::KvResult::Done) if !op.key.is_empty() => {
             changed(cx, since, KeyChange::from_op(op))

@@ -18,7 +18,7 @@ pub(super) fn stored<'a>(
     let first = Word::Number(original(cx, stream, seq)?);
     tell!(
         Topic::DuplicateStored,
-        "{} stores {} again: message {} repeats message {}",
+        "{} stores {} again: message {} is a copy of message {}",
         cx.stream(stream),
         Word::The(subject),
         Word::Number(seq),

@@ -52,7 +52,7 @@ fn change<'a>(cx: &Context<'a>, stream: &'a str, name: Word<'a>) -> Option<Templ
             Word::Number(u64::try_from(new.num_replicas).ok()?),
             name
         ),
-        (None, None) => limit(Word::ChangedStreams(stream), old, new),
+        (None, None) => limit(old, new),
         _ => None,
     }
 }
@@ -61,8 +61,9 @@ fn has_same_origins(old: &StreamConfig, new: &StreamConfig) -> bool {
     old.sources.iter().map(|it| &it.name).eq(new.sources.iter().map(|it| &it.name))
 }
 
-/// Returns the story of a changed limit of age or of messages, or of what happens at a limit.
-fn limit<'a>(streams: Word<'a>, old: &StreamConfig, new: &StreamConfig) -> Option<Template<'a>> {
+/// Returns the story of a changed limit of age or of messages, or of what happens at a limit. It names no
+/// stream, because one control often changes several.
+fn limit<'a>(old: &StreamConfig, new: &StreamConfig) -> Option<Template<'a>> {
     let (setting, value) = if old.max_age != new.max_age {
         let setting = if new.name.starts_with("KV_") { "The TTL" } else { "Max age" };
         (setting, api::limit(new.max_age).map(|nanos| Word::Duration(Span(nanos))))
@@ -75,5 +76,5 @@ fn limit<'a>(streams: Word<'a>, old: &StreamConfig, new: &StreamConfig) -> Optio
         return None;
     };
     let value = value.unwrap_or(Word::Said("unlimited"));
-    tell!(Topic::Reconfigured, "{} is set to {} for {}", Word::Said(setting), value, streams)
+    tell!(Topic::Reconfigured, "{} is set to {}", Word::Said(setting), value)
 }

@@ -11,7 +11,7 @@ use windtunnel_engine::client::{self, Task};
 use windtunnel_engine::jetstream::consumer::Hold;
 use windtunnel_engine::kernel::{EventKind, LinkSpec, ProcId, Span};
 use windtunnel_engine::nats::Message;
-use windtunnel_engine::nats::api::{ApiError, StreamConfig};
+use windtunnel_engine::nats::api::ApiError;
 use windtunnel_engine::world::bucket::{BucketKind, SubjectKind};
 use windtunnel_engine::world::results::RemovalCause;
 use windtunnel_engine::world::{ClusterId, Note};
@@ -19,7 +19,7 @@ use windtunnel_engine::world::{ClusterId, Note};
 use super::Context;
 use super::nouns::{Noun, noun, numbered};
 use crate::base::entity::Entity;
-use crate::base::format::{brief, escaped, link_properties, list, short, spelled};
+use crate::base::format::{brief, escaped, link_properties, short, spelled};
 use crate::model::caption_builder::CaptionBuilder;
 use crate::text::caption::api_name::api_name;
 
@@ -45,8 +45,6 @@ pub(super) enum Word<'a> {
     Stream(ClusterId, &'a Arc<str>),
     /// A stream, if the sentence already names its cluster.
     Plain(ClusterId, &'a Arc<str>),
-    /// This stream, and those whose limits were last changed in the same way.
-    ChangedStreams(&'a str),
     /// Literal text.
     Code(&'a str),
     /// Literal text of any length, shortened if necessary.
@@ -141,7 +139,6 @@ impl Word<'_> {
                 let entity = Entity::Stream { cluster: *cluster, name: Arc::clone(name) };
                 return out.entity(names.with_current_cluster(&entity), &shown_name);
             }
-            Self::ChangedStreams(stream) => list(&reconfigured_alike(cx, stream)),
             Self::Code(code) => return out.code(code),
             Self::Api(subject) => return out.code(&api_name(subject)),
             Self::Value([]) => return out.code("\"\""),
@@ -231,19 +228,4 @@ pub(super) fn changed_together(cx: &Context<'_>) -> Vec<ProcId> {
         }
     }
     apps
-}
-
-/// Returns the streams on the event's server whose last change of limits was that of this stream.
-fn reconfigured_alike(cx: &Context<'_>, stream: &str) -> Vec<String> {
-    let Some(server) = cx.names().world().server(cx.event.place) else { return Vec::new() };
-    let change = |name: &str| {
-        let hosted = server.stream(name)?;
-        let limits = |it: &StreamConfig| (it.max_age, it.max_msgs, it.discard);
-        Some([limits(hosted.previous_config.as_ref()?), limits(hosted.stream.config())])
-    };
-    let names = server.streams().map(|(name, _)| name.to_string());
-    let alike = names.filter(|name| change(name) == change(stream));
-    alike
-        .map(|name| BucketKind::from_stream_name(&name).map_or(&*name, BucketKind::name).to_owned())
-        .collect()
 }
