@@ -154,7 +154,9 @@ for (const { file } of LESSONS) {
   });
 }
 
-test("the task and Next stay in view with the console, the inspector and a form", async ({ page }) => {
+test("the task and Next stay in view with the console, the inspector and a form", { tag: "@full" }, async ({
+  page,
+}) => {
   await open(page, `lesson-put-get-revision.html?${EMBED}`);
   await page.getByRole("button", { name: /^Step 4:/ }).click();
   await press(page, await toPress(page));

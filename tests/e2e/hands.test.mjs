@@ -186,7 +186,9 @@ for (const [size, viewport] of Object.entries(SIZES)) {
   });
 }
 
-test("the controls of forms and of the inspector keep their values and the focus", async ({ page }) => {
+test("the controls of forms and of the inspector keep their values and the focus", { tag: "@full" }, async ({
+  page,
+}) => {
   await open(page, "playground-empty.html");
 
   await test.step("a button says what it does now, and the stage has the focus after a menu", async () => {

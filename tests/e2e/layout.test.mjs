@@ -94,7 +94,9 @@ for (const [width, height] of SIZES) {
   );
 }
 
-test("the inspector and the drawer leave the data and the selection in sight", async ({ page }) => {
+test("the inspector and the drawer leave the data and the selection in sight", { tag: "@full" }, async ({
+  page,
+}) => {
   await page.setViewportSize({ width: 1280, height: 720 });
   await open(page, "playground-key-value.html");
 

@@ -219,7 +219,9 @@ test("each tab keeps its world through other tabs and a reload, until Reset", as
   });
 });
 
-test("a playground is the sandbox: inspector, what-if and talk keep its controls", async ({ page }) => {
+test("a playground is the sandbox: inspector, what-if and talk keep its controls", { tag: "@full" }, async ({
+  page,
+}) => {
   await open(page, "playground-key-value.html");
   await button(controls(page), "Put").click();
   await rests(page);

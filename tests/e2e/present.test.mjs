@@ -205,7 +205,9 @@ test("a speaker opens panels, asks a question, and breaks something on request",
   });
 });
 
-test("a playground has the keys for faults and for a talk, and a link for one", async ({ page }) => {
+test("a playground has the keys for faults and for a talk, and a link for one", { tag: "@full" }, async ({
+  page,
+}) => {
   await open(page, "playground-replicas.html");
   await publishAndRest(page);
 
