@@ -208,6 +208,10 @@ test("each tab keeps its world through other tabs and a reload, until Reset", as
   await page.getByText("Things to try").click();
   await expect(page.locator(".playground").getByRole("listitem")).toHaveCount(3);
   await expect(page.getByRole("link", { name: "Delete is not purge" })).toBeVisible();
+  for (const link of await page.locator(".playground__ideas").getByRole("link").all()) {
+    // This fails if something covers the link.
+    await link.click({ trial: true });
+  }
 
   await test.step("Next leads to the challenge, even on a phone", async () => {
     await page.setViewportSize({ width: 390, height: 844 });

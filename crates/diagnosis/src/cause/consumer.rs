@@ -127,7 +127,7 @@ impl ConsumerCause {
                     .clue(info, info_field_for(MessageStatus::Waiting(Some(*hold))))
             }
             ConsumerReason::NotDueYet { seq, left, has_nak, crashed } => {
-                let wait = if *has_nak { "its NAK delay" } else { "its ack wait" };
+                let wait = if *has_nak { "its nak delay" } else { "its ack wait" };
                 let mut text = format!(
                     "The consumer {name} had no new messages. Message {seq} was unacknowledged, but {wait} \
                      still had {} to run.",

@@ -36,7 +36,7 @@ pub(crate) fn describe_final(
     if let Some(max) = deliveries.given_up_at {
         let mut text = describe_max_deliver(max);
         if deliveries.nak().is_some() {
-            text.push_str(" Its last delivery was answered with a NAK.");
+            text.push_str(" Its last delivery was answered with a nak.");
         }
         if let Some(ack) = deliveries.end {
             text.push_str(&format!(" {}", describe_ack(past, ack, deliveries)));
@@ -95,7 +95,7 @@ fn describe_ack(past: Past<'_>, ack: Acknowledgement, deliveries: &Deliveries) -
         return format!(
             "{verb}{by} together with message {later}{}: with `ack_policy: all`, {} also covers all \
              earlier messages.",
-            if deliveries.nak().is_some() { ", despite its NAK" } else { "" },
+            if deliveries.nak().is_some() { ", despite its nak" } else { "" },
             if ack.is_term { "a term" } else { "an ack" }
         );
     }
@@ -110,12 +110,12 @@ pub(crate) fn describe_redelivery(deliveries: &Deliveries) -> Option<String> {
     let reason = deliveries.again?;
     let why = match reason {
         RedeliveryReason::Restart => "the consumer was reset or had lost its state".to_owned(),
-        RedeliveryReason::Nak { delay: Span::ZERO, has_backoff: false } => "of a NAK".to_owned(),
+        RedeliveryReason::Nak { delay: Span::ZERO, has_backoff: false } => "of a nak".to_owned(),
         RedeliveryReason::Nak { delay: Span::ZERO, .. } => {
-            "of a NAK without a delay. The `backoff` applies only when the ack wait expires"
+            "of a nak without a delay. The `backoff` applies only when the ack wait expires"
                 .to_owned()
         }
-        RedeliveryReason::Nak { delay, .. } => format!("of a NAK with a delay of {delay}"),
+        RedeliveryReason::Nak { delay, .. } => format!("of a nak with a delay of {delay}"),
         RedeliveryReason::Backoff(wait) => {
             format!("no ack arrived within the `backoff` of {wait}, which overrides `ack_wait`")
         }

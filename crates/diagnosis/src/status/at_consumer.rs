@@ -208,7 +208,7 @@ impl AtConsumer<'_> {
                 None => "It is due for redelivery.".to_owned(),
             };
         }
-        let timer = if has_nak { "NAK delay" } else { "ack wait" };
+        let timer = if has_nak { "nak delay" } else { "ack wait" };
         match wait.deadline {
             Some(end) => format!("Its {timer} ends in {}.", rounded_span(end.since(now))),
             None => format!("Its {timer} never ends."),

@@ -135,7 +135,7 @@ const fn consumer_kind_info(what: &ConsumerNote) -> &'static KindInfo {
         ConsumerNote::Delivered(_) => row!("delivered", 77, None),
         ConsumerNote::Redelivered { .. } => row!("redelivered", 82, None),
         ConsumerNote::Acked { .. } => row!("acknowledged", 75, None),
-        ConsumerNote::Nak { .. } => row!("NAK", 81, None),
+        ConsumerNote::Nak { .. } => row!("nak", 81, None),
         ConsumerNote::InProgress { .. } => row!("in progress", 75, None),
         ConsumerNote::Terminated { .. } => row!("terminated", 81, None),
         ConsumerNote::AckWaitOver { .. } => row!("ack wait expired", 85, step(Refused)),

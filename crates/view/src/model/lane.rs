@@ -58,7 +58,7 @@ pub enum MarkState {
     Undelivered,
     /// It was delivered, and the consumer waits for its ack.
     AckPending,
-    /// It has got a NAK, or no ack in time, and is to be delivered again.
+    /// It has got a nak, or no ack in time, and is to be delivered again.
     Redelivery,
     /// The consumer has its ack, or an app finished it after it had reached `max_deliver`.
     Done,

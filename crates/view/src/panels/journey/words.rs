@@ -105,7 +105,7 @@ pub(super) fn worker_answers(past: Past<'_>, event: &Event, answer: &AckMessage)
     let start = CaptionBuilder::default().process(past, event.place);
     match answer.kind {
         AckKind::Ack => story("done", start.text(" sends the ack")),
-        AckKind::Nak => story("NAK", start.fault().text(" sends a nak")),
+        AckKind::Nak => story("nak", start.fault().text(" sends a nak")),
         AckKind::Term => story("term", start.fault().text(" terminates it")),
         AckKind::InProgress => story("still working", start.text(" is still working on it")),
     }

@@ -60,7 +60,7 @@ impl MarkPainter<'_> {
         timers
     }
 
-    /// Returns the timer of a message's ack wait or NAK delay, if one runs, and gives its mark other words.
+    /// Returns the timer of a message's ack wait or nak delay, if one runs, and gives its mark other words.
     fn add_ack_wait(&self, message: MessageState, mark: &mut LaneMark) -> Option<Timer> {
         let MessageStatus::AckPending { wait, holder, has_nak, is_last_delivery } = message.status
         else {

@@ -119,7 +119,7 @@ pub(super) fn caption(past: Past<'_>, event: &Event, note: &client::Note) -> Cap
                     task_name(out.text(" finishes "), past, me, task).text(" and acknowledges it")
                 }
                 Answer::Nak { delay } => {
-                    let out = task_name(out.fault().text(" sends a NAK for "), past, me, task);
+                    let out = task_name(out.fault().text(" sends a nak for "), past, me, task);
                     match delay {
                         None => out.text(", requesting immediate redelivery"),
                         Some(delay) => {

@@ -77,7 +77,7 @@ pub(super) fn note(
             let out = about.delivery(out.text(" redelivers "), delivery);
             out.text(match why {
                 Redelivery::AckWait => ": the ack wait expired",
-                Redelivery::Nak => ": a client sent a NAK",
+                Redelivery::Nak => ": a client sent a nak",
                 Redelivery::Unknown => ": it is still unacknowledged",
             })
             .text(&format!(". This is delivery attempt {}", delivery.deliveries))
@@ -89,7 +89,7 @@ pub(super) fn note(
         }
         ConsumerNote::Nak { seq, delay } => {
             let out = about.name(out.class(Class::Ack).text("Consumer "));
-            out.text(&format!(" gets a NAK for sequence {seq}, requesting redelivery")).text(
+            out.text(&format!(" gets a nak for sequence {seq}, requesting redelivery")).text(
                 &match *delay {
                     Span::ZERO => " immediately".to_owned(),
                     delay => format!(" in {}", brief(delay)),

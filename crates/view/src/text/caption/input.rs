@@ -256,7 +256,7 @@ pub(crate) fn describe_call(out: CaptionBuilder, call: &Call) -> CaptionBuilder 
         Call::Upload(upload) => super::object::describe_upload(out, upload),
         Call::Answer { answer, .. } => out.text(match answer {
             Answer::Ack => " acknowledges a message",
-            Answer::Nak { .. } => " sends a NAK for a message",
+            Answer::Nak { .. } => " sends a nak for a message",
             Answer::Term { .. } => " sends a term for a message",
             Answer::InProgress => " reports that it is still working on a message",
         }),

@@ -57,7 +57,7 @@ impl Pull {
     }
 }
 
-/// An ack, NAK, term or progress report for a delivered message.
+/// An ack, nak, term or progress report for a delivered message.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct AckMessage {
     /// The delivery it is for.
@@ -74,7 +74,7 @@ pub(crate) enum AckKind {
 }
 
 impl AckMessage {
-    /// Parses an ack, NAK, term or progress report; `None` for any other message.
+    /// Parses an ack, nak, term or progress report; `None` for any other message.
     pub(crate) fn from_message(message: &Message) -> Option<Self> {
         let delivery = Delivery::parse(&message.subject)?;
         let text = message.text();
@@ -102,7 +102,7 @@ impl AckMessage {
     pub(super) fn words(&self) -> String {
         let word = match self.kind {
             AckKind::Ack => "ack",
-            AckKind::Nak => "NAK",
+            AckKind::Nak => "nak",
             AckKind::Term => "term",
             AckKind::InProgress => "progress report",
         };

@@ -63,7 +63,7 @@ pub(super) fn in_progress(world: &World, work: &Unfinished) -> Option<Words> {
             let has_nak = log.is_some_and(|log| log.nak_delay(*seq).is_some());
             Words::plain(format!(
                 "the {} for message {seq} in {} ends in {}",
-                if has_nak { "NAK delay" } else { "ack wait" },
+                if has_nak { "nak delay" } else { "ack wait" },
                 display_name(&consumer.stream.name),
                 left(until)
             ))

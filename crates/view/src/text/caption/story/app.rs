@@ -138,7 +138,7 @@ fn task_ended<'a>(cx: &Context<'a>, task: &'a Task, answer: &Answer) -> Option<T
     match answer {
         Answer::Nak { .. } => tell!(
             Topic::Nak,
-            "{} cannot process {} and sends a NAK to request redelivery",
+            "{} cannot process {} and sends a nak to request redelivery",
             me,
             what
         ),

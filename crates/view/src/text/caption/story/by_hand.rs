@@ -81,7 +81,7 @@ pub(super) fn answered<'a>(
             tell!(topic, "{} gets a term for {} and stops delivering it{}", name, what, kept)
         }
         ConsumerNote::Nak { .. } => {
-            tell!(topic, "{} gets a NAK for {}: a request to redeliver it", name, what)
+            tell!(topic, "{} gets a nak for {}: a request to redeliver it", name, what)
         }
         _ if state.pending_ack(seq)?.queued => {
             tell!(topic, "Too late: {} has already queued {} for redelivery", name, what)

@@ -80,7 +80,7 @@ fn publishes(message: &Message) -> Option<Template<'_>> {
             None | Some(b"+ACK") => {
                 tell!(Topic::WorkDone, "{} sends the ack for message {}", me, seq)
             }
-            Some(b"-NAK") => tell!(Topic::Nak, "{} sends a NAK for message {}", me, seq),
+            Some(b"-NAK") => tell!(Topic::Nak, "{} sends a nak for message {}", me, seq),
             Some(b"+TER") => tell!(Topic::Term, "{} sends a term for message {}", me, seq),
             _ => tell!(Topic::KeepsWorking, "{} is still working on message {}", me, seq),
         };

@@ -204,7 +204,7 @@ topics! {
     Ack => normal(82, Fixed("ack")),
     BucketReady => normal(81, Fixed("bucket ready")),
     OriginRefuses => fault(80, Fixed("rejected")),
-    Nak => fault(80, Fixed("NAK")),
+    Nak => fault(80, Fixed("nak")),
     FirstLeader => normal(80, OfProcess("leads")).repeats(Topic::NewLeader),
     ConfigEmpty => normal(80, OfProcess("finds nothing")),
     Value => normal(80, Fixed("value")),
