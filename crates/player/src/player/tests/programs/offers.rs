@@ -124,13 +124,14 @@ fn a_bucket_with_other_settings_is_updated_and_keeps_its_values_and_its_watcher(
         program: program.name,
         offer: program.offers[0].clone(),
     });
-    page.settle();
+    // Playback does not rest, because it now counts down the TTL.
+    page.play(100);
     let bucket = page.player.world().stream(ClusterId(0), "KV_config").unwrap();
     assert_eq!(config["max_age"], bucket.config().unwrap().max_age);
 
     for label in ["Put", "Get"] {
         playgrounds::press(&mut page.player, label, &[]);
-        page.settle();
+        page.play(30);
     }
     let answer = playgrounds::answer(&mut page.player);
     assert!(format!("{answer:?}").contains("db2"), "{answer:?}");
