@@ -92,10 +92,10 @@ pub(super) fn of_event<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
         },
         EventKind::Removed => tell!(Topic::Leaves, "{} leaves", me),
         EventKind::Paused => {
-            tell!(Topic::Freezes, "{} freezes: it stays connected but does nothing", me)
+            tell!(Topic::Freezes, "{} is frozen: it stays connected but does nothing", me)
         }
         EventKind::Resumed => {
-            tell!(Topic::WakesUp, "{} resumes, unaware that any time has passed", me)
+            tell!(Topic::WakesUp, "{} is now running", me)
         }
         EventKind::LinkCut { peer }
         | EventKind::LinkHealed { peer }
