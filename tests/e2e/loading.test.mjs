@@ -84,7 +84,7 @@ for (const [width, height] of [
         page.getByRole("heading", { name: "A worker takes a task" }),
         page.locator("p", { hasText: "is an email to send" }),
       ];
-      await expect(page.getByText("That limit is called"), "an answer").toHaveCSS("display", "none");
+      await expect(page.locator("h2", { hasText: "Ten seconds later" })).toHaveCSS("display", "none");
       await drawn(page);
       const places = await Promise.all(texts.map(textAt));
       const stage = await box(picture(page));
