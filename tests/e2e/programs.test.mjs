@@ -16,7 +16,7 @@ import {
   toEnd,
   visit,
 } from "./support/page.mjs";
-import { code, control, editor, ends, printed, runCode, state } from "./support/program.mjs";
+import { code, control, editor, ends, printed, runCode, state, toLastHop } from "./support/program.mjs";
 import { drawn, started } from "./support/wait.mjs";
 
 const EMPTY = "playground-empty.html?tab=program";
@@ -96,8 +96,7 @@ async function checksumInFirefox(page, address, language, text) {
   await page.click('.program .pri[aria-disabled="false"]');
   await page.waitForSelector('[data-testid="program-state"]::-p-text(has finished)');
   await page.waitForSelector('[data-testid="playback"]:not([data-busy])');
-  // The world goes on for a moment after the program has finished, and its checksum with it.
-  await page.waitForSelector("html:not([data-animating])");
+  await toLastHop(page);
   await page.click(".playback__menu > summary");
   const line = await page.waitForSelector('[data-testid="status"]');
   return await line.evaluate((element) => element.textContent.match(/checksum (\w+)/)[1]);
@@ -122,7 +121,9 @@ for (const [name, [language, text]] of Object.entries(COUNTING)) {
     await expect(state(page)).toHaveText(new RegExp(`${name} is running`), AS_SHOWN);
     await toEnd(page);
     expect((await status(page)).checksum).toBe(checksum);
-    expect(await checksumInFirefox(firefoxPage, site.url + EMPTY, language, text)).toBe(checksum);
+    await toLastHop(page);
+    const inFirefox = await checksumInFirefox(firefoxPage, site.url + EMPTY, language, text);
+    expect(inFirefox).toBe((await status(page)).checksum);
   });
 }
 

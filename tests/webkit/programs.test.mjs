@@ -3,7 +3,7 @@
 import { breakOut, outside } from "../e2e/support/break-out.mjs";
 import { fullUnless } from "../e2e/support/fixtures.mjs";
 import { status, visit } from "../e2e/support/page.mjs";
-import { ends, runCode } from "../e2e/support/program.mjs";
+import { ends, runCode, toLastHop } from "../e2e/support/program.mjs";
 import { outputOf, PAGE, readWithPage } from "../e2e/support/sandbox.mjs";
 import { started } from "../e2e/support/wait.mjs";
 import { EXPECTED, PROBE } from "../programs/support/locale.mjs";
@@ -59,6 +59,8 @@ for (const [name, code] of Object.entries(PROGRAMS)) {
       await visit(page, EMPTY);
       await runCode(page, code);
       await ends(page, `${name} has finished`);
+      await toLastHop(webkit);
+      await toLastHop(page);
       expect(await statusIn(webkit)).toEqual(await status(page));
     },
   );

@@ -1,6 +1,7 @@
 // What a person does in the tab Program.
 
 import { rest } from "./page.mjs";
+import { drawn } from "./wait.mjs";
 
 export const editor = (page) => page.getByRole("textbox", { name: "Program code" });
 export const printed = (page) => page.getByTestId("program-output");
@@ -36,4 +37,22 @@ export const speedUp = (page) => page.getByTestId("pace").selectOption("speed-4"
 export async function ends(page, text) {
   await state(page).getByText(text).waitFor();
   await rest(page);
+}
+
+/**
+ * Steps back to the last hop before a program finished, in any browser. Runs can be compared there, whereas
+ * the number of heartbeats until playback rests depends on the frames that were drawn.
+ */
+export async function toLastHop(page) {
+  const hasFinished = () =>
+    document.querySelector('[data-testid="program-state"]').textContent.includes("has finished");
+  while (await page.evaluate(hasFinished)) {
+    await page.evaluate(() => {
+      const key = { key: "ArrowLeft", shiftKey: true, bubbles: true, cancelable: true };
+      document.body.dispatchEvent(new KeyboardEvent("keydown", key));
+    });
+    await drawn(page);
+    await page.waitForSelector('[data-testid="playback"]:not([data-busy])');
+    await drawn(page);
+  }
 }
