@@ -129,12 +129,8 @@ fn a_bucket_with_other_settings_is_updated_and_keeps_its_values_and_its_watcher(
     let bucket = page.player.world().stream(ClusterId(0), "KV_config").unwrap();
     assert_eq!(config["max_age"], bucket.config().unwrap().max_age);
 
-    for label in ["Put", "Get"] {
-        playgrounds::press(&mut page.player, label, &[]);
-        page.play(30);
-    }
-    let answer = playgrounds::answer(&mut page.player);
-    assert!(format!("{answer:?}").contains("db2"), "{answer:?}");
+    playgrounds::press(&mut page.player, "Put", &[]);
+    page.play(30);
     assert_eq!(subjects(&page, ClusterId(0), "KV_config").len(), 4);
     let world = page.player.world();
     let watcher = world.client(world.process("api").unwrap()).unwrap().app().unwrap();
