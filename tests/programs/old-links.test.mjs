@@ -43,7 +43,7 @@ test("a program that the new library does not repeat says so, and can go on from
   await scene.command({ do: "run", program: PROGRAM, code: 'print("next")' });
   const ended = await afterAWhile(scene);
   assert.deepEqual([ended.stdout, ended.state], ["created\nno stream\n", "stopped"]);
-  assert.match(ended.notes, /recorded with nats-py 2\.16\.0\..* with nats-py \d.*behaved differently/);
+  assert.match(ended.notes, /recorded with nats-py 2\.16\.0 and behaved differently.* with nats-py \d/);
 
   // The program sleeps for a second before its put, which is where the libraries differ.
   let at = now;
