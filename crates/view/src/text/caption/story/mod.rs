@@ -117,7 +117,7 @@ impl Story {
         Self { caption, topic, process: None, weight, label: "action".to_owned(), role }
     }
 
-    /// Returns whether it merely confirms a setting or a lookup, which matters only to whoever asked for it.
+    /// Returns whether it merely confirms a setting or a lookup. A script needs no such caption.
     pub fn only_confirms(&self) -> bool {
         self.role == topic::Role::Detail
             || matches!(self.topic, Topic::Reconfigured | Topic::AppChanges | Topic::LinkChanges)
