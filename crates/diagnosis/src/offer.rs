@@ -7,7 +7,7 @@ use windtunnel_engine::jetstream::api::Endpoint;
 use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::nats::api::{StreamConfig, StreamSource};
 use windtunnel_engine::nats::subject::overlaps;
-use windtunnel_engine::world::{ClusterId, JetStreamId, StreamView, World};
+use windtunnel_engine::world::{ClusterId, JetStreamId, Role, StreamView, World};
 
 use super::cause::Cause;
 use super::cause::stream::StreamCause;
@@ -61,9 +61,34 @@ pub fn offers(world: &World, program: ProcId, diagnosis: &Diagnosis) -> Vec<Offe
         Some(offer) => vec![offer],
         None => {
             let remedies = diagnosis.remedies.iter().cloned();
-            remedies.map(|remedy| Offer::new(vec![remedy], rerun_in.clone())).collect()
+            let steps = |remedy| [vec![remedy], restarts_after_update(world, cause)].concat();
+            remedies.map(|remedy| Offer::new(steps(remedy), rerun_in.clone())).collect()
         }
     }
+}
+
+/// Returns the steps that restart the apps whose gets would fail once a bucket no longer allows direct gets.
+/// nats-py looks up that setting only once.
+fn restarts_after_update(world: &World, cause: &Cause) -> Vec<Remedy> {
+    let Cause::Stream(StreamCause::Differs { stream, requested, update: Ok(_), .. }) = cause else {
+        return Vec::new();
+    };
+    if requested.allow_direct || !stream.name.starts_with("KV_") {
+        return Vec::new();
+    }
+    let mut steps = Vec::new();
+    for spec in world.topology().clients.iter().filter(|it| it.role != Role::Console) {
+        let name = &spec.name;
+        let Some(app) = world.process(name) else { continue };
+        if world.cluster_of(app) == stream.cluster
+            && world.client(app).is_some_and(|it| it.expects_direct_gets(&stream.name))
+        {
+            let stop = format!("Stop {name}, which still uses the old settings");
+            steps.push(Remedy::new(stop, format!("fault crash {name}")));
+            steps.push(Remedy::new(format!("Start {name} again"), format!("fault restart {name}")));
+        }
+    }
+    steps
 }
 
 /// Returns the offer that sets up the stream that a program has last requested, if the cause concerns it.

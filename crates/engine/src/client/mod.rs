@@ -244,6 +244,10 @@ impl Client {
     pub fn app(&self) -> Option<&App> {
         self.app.as_deref()
     }
+    /// Returns whether the bucket with this stream allowed direct gets when the client last looked it up.
+    pub fn expects_direct_gets(&self, stream: &str) -> bool {
+        self.buckets.get(stream) == Some(&true)
+    }
     /// Returns the backups it keeps.
     pub fn backups(&self) -> &Backups {
         &self.backups

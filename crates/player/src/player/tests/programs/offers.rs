@@ -135,6 +135,11 @@ fn a_bucket_with_other_settings_is_updated_and_keeps_its_values_and_its_watcher(
     let world = page.player.world();
     let watcher = world.client(world.process("api").unwrap()).unwrap().app().unwrap();
     assert_eq!(watcher.kv_data().unwrap().values["db.host"], "db2");
+
+    playgrounds::press(&mut page.player, "Get", &[]);
+    page.play(30);
+    let caption = page.player.view_model().caption.text();
+    assert!(caption.contains("web reads db.host: the value is db2"), "{caption}");
 }
 
 #[test]
