@@ -82,7 +82,7 @@ pub(crate) fn diagnosis_with_offers(
                     {move || text.get().map(|text| with_command_links(player, &text))}
                     " "
                     <button type="button" class="entity" hidden=move || moment().is_none() on:click=show_moment>
-                        "Show the moment"
+                        "Show when it happened"
                     </button>
                     " "
                     {move || lesson.get().map(lesson_link)}

@@ -39,7 +39,8 @@ pub(crate) fn SiteForm() -> impl IntoView {
     view! {
         <div class="package">
             <p>
-                "One zip with all pages, the script for slides, Python and JavaScript. It needs no network, "
+                "A single zip file containing all the pages, the script for slides, Python and JavaScript. \
+                 It needs no network, "
                 "and it plays your own lessons too. Its README explains how to serve it."
             </p>
             {download_button(contents)}

@@ -322,7 +322,7 @@
 
     /** Shows a new frame. A new address for the old one would add to the page's history. */
     #render() {
-      if (this.#frame) this.#clear("The element shows something else now.");
+      if (this.#frame) this.#clear("The element is now showing something else.");
       const frame = document.createElement("iframe");
       this.#frame = frame;
       this.#theme = this.#wantedTheme();

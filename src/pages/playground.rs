@@ -55,7 +55,7 @@ pub(super) fn PlaygroundColumn(
             class:typing=is_typing
             aria-label="Playground"
         >
-            <Show when=shows_tabs><TabList name="Ways to act" tabs open/></Show>
+            <Show when=shows_tabs><TabList name="Ways to interact" tabs open/></Show>
             {replaced(move || open.get().map(panel))}
             <div class="playground__main" hidden=is_typing>
                 <div class="playground__text" lang=player.lesson_lang()>

@@ -152,7 +152,7 @@ fn Speed() -> impl IntoView {
     };
     view! {
         <select class="playback__speed" aria-label="Speed" title="Speed" data-testid="pace" on:change=choose>
-            <optgroup label="Skip the waiting">{SPEEDS.map(option).into_iter().collect_view()}</optgroup>
+            <optgroup label="Skip the wait">{SPEEDS.map(option).into_iter().collect_view()}</optgroup>
             <optgroup label="Let the clock run">{CLOCKS.map(option).into_iter().collect_view()}</optgroup>
         </select>
     }

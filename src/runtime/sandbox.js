@@ -111,7 +111,7 @@ export function spawn(language, { onProgress, onReady, onReply, onError }) {
     } else if (typeof data?.error === "string") {
       fail(`The program's runtime has failed: ${data.error.slice(0, MAX_ERROR_LENGTH)}`);
     } else {
-      fail("The program has sent an answer that was not requested.");
+      fail("The program sent a reply that was not requested.");
     }
   }
 

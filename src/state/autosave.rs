@@ -293,7 +293,7 @@ impl Autosave {
     /// Saves the work before it is replaced. If that fails, returns whether the user agrees to lose it.
     pub(super) fn may_replace(self) -> bool {
         self.save();
-        !self.would_lose_work() || confirm("Your current work is not saved. Leave it anyway?")
+        !self.would_lose_work() || confirm("Your current work is not saved. Leave anyway?")
     }
 
     /// Returns whether the work is neither in the browser nor in a file.

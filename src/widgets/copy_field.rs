@@ -62,7 +62,7 @@ pub(crate) fn CopyField(
         <p class="quiet" role="status">
             {move || phrase(match copied.get() {
                 Some(true) => "Copied. ",
-                Some(false) => "The browser did not allow copying. The text is selected: copy it yourself. ",
+                Some(false) => "The browser did not allow copying. The text is selected: copy it manually. ",
                 None => "",
             })}
             {move || rows.is_none().then(|| phrase(length()))}

@@ -58,7 +58,7 @@ async for change in await flags.watchall():
 
   await runCode(page, 'print("history", [old.operation for old in await flags.history("theme")])');
   await expect(printed(page)).toContainText("history ['PURGE', None]");
-  await expect(state(page)).toContainText("has finished this code. Earlier code is still running.");
+  await expect(state(page)).toContainText("has finished running this code. Earlier code is still running.");
   await expect(page.getByRole("separator", { name: /^Fragment/ }).last()).toHaveAccessibleName("Fragment 2");
 
   await runCode(page, 'await js.add_stream(name="ALL", sources=[StreamSource(name="LOGS")])');

@@ -67,7 +67,7 @@ test("the editor checks the homework of the guide", async ({ page }) => {
   await page.getByRole("textbox").first().fill(HOMEWORK);
   await expect(page.getByText("Keep the orders").first()).toBeVisible();
   await button(page, "Check the tests").click();
-  await expect(page.getByText(/the start fails 2 of 2 tests/i)).toBeVisible();
+  await expect(page.getByText(/the starting design fails 2 of 2 tests/i)).toBeVisible();
   await expect(page.getByText(/the solution passes 2 of 2 tests/i)).toBeVisible();
   await expect(page.getByText(/of all 9 combinations of the controls, 2 pass/i)).toBeVisible();
 });

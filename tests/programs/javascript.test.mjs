@@ -95,7 +95,7 @@ test("nc and js are there when a fragment needs them, and only then", async (t) 
   assert.match(first.sent, /PUB a 1\r\nb\r\n/);
   const older = await run(`const js = nc.jetstream();
     console.log(typeof js.views.kv, StringCodec().encode("a"))`);
-  assert.match(older.output, /older package.*\nfunction Uint8Array\(1\) \[ 97 \]\n$/);
+  assert.match(older.output, /older nats package.*\nfunction Uint8Array\(1\) \[ 97 \]\n$/);
   assert.equal(older.opened.length, 1);
 });
 

@@ -79,7 +79,7 @@ fn side_effects(change: &Change, inputs: &[Input]) -> Vec<Line> {
     match change {
         Change::Input(_) | Change::Link { .. } | Change::MoveApp(_) => Vec::new(),
         Change::Dark { cluster, .. } if inputs.is_empty() => {
-            vec![Line::hint(format!("All servers of {cluster} are already down."))]
+            vec![Line::hint(format!("All servers in {cluster} are already down."))]
         }
         Change::Dark { .. } | Change::Leader { .. } | Change::AddApp(_) => {
             inputs.iter().filter_map(echo).map(Line::hint).collect()

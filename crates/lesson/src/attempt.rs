@@ -176,9 +176,9 @@ impl OpenTask<'_> {
             return Attempt::DoneButFalse(format!("line {line}: {what}"));
         }
         match first_difference(self.author, play, self.play.log().len() + 1) {
-            Some(_) => {
-                Attempt::DoneButFalse("an answer or a number is not the author's".to_owned())
-            }
+            Some(_) => Attempt::DoneButFalse(
+                "an answer or a number differs from the one the author gave".to_owned(),
+            ),
             None => Attempt::Done,
         }
     }

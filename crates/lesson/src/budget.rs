@@ -218,9 +218,11 @@ impl Budget {
             }
         }
         if self.exceeds_read_limit() {
-            return Err("the commands take too long; let fewer of them run at once, and let them \
-                        send or print less"
-                .to_owned());
+            return Err(
+                "the commands take too long; run fewer of them at once, and make them send or \
+                print less"
+                    .to_owned(),
+            );
         }
         Ok(())
     }
@@ -237,8 +239,8 @@ impl Budget {
         self.events += (trace.len() - events_before).max(1);
         if self.events > events {
             return Err(format!(
-                "{part} does not end within {events} simulator events; wait for less, or use fewer or \
-                 slower apps"
+                "{part} does not finish within {events} simulator events; shorten the wait, or use fewer \
+                 or slower apps"
             ));
         }
         if !self.is_strict {

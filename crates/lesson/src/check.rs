@@ -212,7 +212,7 @@ impl Checker {
             && let Some(Diagnostic { line, what }) = play.command_error_before(first.line)
         {
             first.what += &format!(
-                "; another possible cause is that the command in line {line} had failed: {what}"
+                "; another possible cause is that the command on line {line} failed: {what}"
             );
         }
         failures.extend(ambiguous_names(&play));

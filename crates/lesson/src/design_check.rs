@@ -60,10 +60,10 @@ pub async fn check(
         match failures(task, &rule, &LoggedWorld::new(task.world), meter).await.len() {
             0 => note(
                 false,
-                "the start passes all tests, so the learner has nothing to do. For a deadline, put a line \
-                such as `at: 10s` below a `when:`".to_owned(),
+                "the starting design passes all tests, so the learner has nothing to do. For a deadline, \
+                 put a line such as `at: 10s` below a `when:`".to_owned(),
             ),
-            failed => note(true, format!("the start fails {failed} of {tests} tests")),
+            failed => note(true, format!("the starting design fails {failed} of {tests} tests")),
         }
         let solution_failures = match solved_world(task, meter).await {
             Ok(solved) => failures(task, &rule, &solved, meter).await,

@@ -82,7 +82,8 @@ pub fn advice(lesson: &Lesson) -> Vec<Diagnostic> {
         if let Some((least, most)) = lengths(&texts).min().zip(lengths(&texts).max())
             && most - least > MAX_LENGTH_DIFFERENCE
         {
-            let what = format!("the choices have {least} to {most} characters, so one stands out");
+            let what =
+                format!("the choices are {least} to {most} characters long, so one stands out");
             warnings.push(Diagnostic::new(
                 *line,
                 format!("{what}; give each a reason of the same length, or none"),

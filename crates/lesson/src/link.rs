@@ -353,7 +353,7 @@ impl Link {
         for delta in &self.inputs {
             delta.input.check_limits()?;
             if let Input::Bytes { bytes, .. } = &delta.input {
-                check_count("an input of a connection", bytes.len(), MAX_WIRE_BYTES, "bytes")?;
+                check_count("an input from a connection", bytes.len(), MAX_WIRE_BYTES, "bytes")?;
             }
             added_clients += usize::from(matches!(delta.input, Input::AddClient(_)));
         }

@@ -172,7 +172,13 @@ pub(crate) fn failing_controls(controls: &Controls, start: &World) -> Vec<Diagno
     let failing = controls.all.iter().enumerate().filter_map(|(index, control)| {
         let press = first_press(controls, index, start)?.ok()?;
         let why = run_briefly(press, start.clone()).err()?.why;
-        Some(Diagnostic::new(control.line, format!("at first, this control gets an error: {why}")))
+        Some(Diagnostic::new(
+            control.line,
+            format!(
+                "in the initial state, this control gets an \
+            error: {why}"
+            ),
+        ))
     });
     failing.collect()
 }

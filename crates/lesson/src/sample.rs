@@ -1,5 +1,5 @@
 //! A small lesson for tests: a prediction, an action, a goal.
-#![allow(clippy::unwrap_used, reason = "what goes wrong here is to stop the test")]
+#![allow(clippy::unwrap_used, reason = "any failure here should stop the test")]
 
 use std::sync::Arc;
 

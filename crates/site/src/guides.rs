@@ -38,7 +38,7 @@ pub(crate) const FIRST: &[Guide] = &[
     },
     Guide {
         name: "class",
-        about: "play a server crash and answer questions about it",
+        about: "play through a server crash and answer questions about it",
         text: include_str!("../../../docs/class.md"),
     },
     Guide {

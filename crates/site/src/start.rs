@@ -29,7 +29,7 @@ struct TalkGroup {
 const TALK_GROUPS: [TalkGroup; 4] = [
     TalkGroup {
         title: "A publish fails",
-        names: &["a-first-stream", "duplicate-after-a-timeout", "full-stream", "broken-upload"],
+        names: &["a-first-stream", "duplicate-after-a-timeout", "full-stream", "abandoned-consumer", "broken-upload"],
     },
     TalkGroup {
         title: "A worker fails",
@@ -37,7 +37,7 @@ const TALK_GROUPS: [TalkGroup; 4] = [
     },
     TalkGroup {
         title: "A server fails",
-        names: &["leader-dies-before-the-ack", "quorum-lost", "power-cut", "a-rolling-upgrade"],
+        names: &["leader-dies-before-the-ack", "quorum-lost", "power-cut", "replace-a-server", "a-rolling-upgrade"],
     },
     TalkGroup {
         title: "The network or a region fails",
@@ -118,7 +118,7 @@ fn hero(first_lesson: &LessonSummary, player: &mut Player) -> Markup {
             div .hero__words {
                 h1 #hero-title { "See JetStream flow. " span { "Then break it." } }
                 p .hero__what {
-                    "Whole NATS clusters run in this page. Put a key, slow a mirror down or kill a server, "
+                    "Whole NATS clusters run on this page. Put a key, slow a mirror down or kill a server, "
                     "and watch every message on its way."
                 }
             }

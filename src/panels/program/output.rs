@@ -90,8 +90,8 @@ fn state_sentence(program: &ProgramView, is_playing: bool) -> String {
     let state = match program.state {
         ProgramState::Dormant => "is ready. Read its code, then press Run.",
         ProgramState::Running if let Some(last) = ended => match last.error {
-            Some(_) => "has failed in this code. Earlier code is still running.",
-            None => "has finished this code. Earlier code is still running.",
+            Some(_) => "failed while running this code. Earlier code is still running.",
+            None => "has finished running this code. Earlier code is still running.",
         },
         ProgramState::Running if is_playing => "is running.",
         ProgramState::Running if program.diagnosis.is_some() => "is waiting.",

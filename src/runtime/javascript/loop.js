@@ -154,7 +154,7 @@ export class Loop {
    * @param {boolean} repeats
    */
   #start(callback, milliseconds, values, repeats) {
-    if (typeof callback !== "function") throw new TypeError("The callback of a timer must be a function");
+    if (typeof callback !== "function") throw new TypeError("A timer's callback must be a function");
     // At least a millisecond, as in Node. Otherwise a chain of timers would keep time from passing.
     const delay = Math.max(1, Math.trunc(milliseconds) || 0) * 1e6;
     const id = ++this.#lastId;

@@ -17,7 +17,7 @@ const DECORATION = /^(node|npm|jsr):|(?<=.)@[^/]*$/g;
 /** The addresses from which Deno imports version 2 of the client. */
 const DENO_CLIENT = /^https:\/\/deno\.land\/x\/(nats|natsws)(@[^/]*)?\/.*/;
 const NO_NETWORK = "A program has no network. It can reach only the simulated cluster, with connect().";
-const OLDER_CLIENT = "This code is for the older package nats, so nc is a connection of that client.\n";
+const OLDER_CLIENT = "This code is for the older nats package, so nc uses that client.\n";
 
 /**
  * Returns the end of a fragment that cannot be parsed.

@@ -21,9 +21,9 @@ pub(crate) fn answer(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResul
     };
     let payload = answer.payload();
     run.await_op(Call::Answer { op: OpId(op), message: number("@number"), answer, wait: false })?;
-    run.print(format!("Answered message {seq} with {payload}"));
+    run.print(format!("Responded to message {seq} with {payload}"));
     run.hint(format!(
-        "An answer is a message to {}",
+        "The response is a message sent to {}",
         invocation.text("@reply").unwrap_or_default()
     ));
     Ok(())

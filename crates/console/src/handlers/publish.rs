@@ -52,7 +52,10 @@ pub(crate) fn publish(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResu
         ));
     }
     if sleep.is_some_and(|sleep| sleep.0.saturating_mul(count.into()) > MAX_FOREGROUND_WAIT.0) {
-        run.hint("Publishing continues while time runs, and you can type other commands. Ctrl+C stops it.");
+        run.hint(
+            "Publishing continues while the clock runs, and you can type other commands. Ctrl+C \
+            stops it.",
+        );
         run.set_continuous();
     }
     let prints_each = !invocation.is_on("quiet") && count <= MAX_LISTED_MESSAGES;

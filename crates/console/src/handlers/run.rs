@@ -346,7 +346,7 @@ impl<'a> Run<'a> {
             },
             other => {
                 if let (Outcome::NoResponders, Some(domain)) = (other, self.domain) {
-                    self.hint(format!("The JetStream domain {domain} does not answer."));
+                    self.hint(format!("The JetStream domain {domain} is not responding."));
                 }
                 Err(other
                     .error()

@@ -87,7 +87,7 @@ pub(crate) fn edit(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult 
 /// `nats stream seal`
 pub(crate) fn seal(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
     let stream = pick(run, invocation, "could not seal Stream")?;
-    confirm(run, invocation, &format!("Really seal Stream {}, for ever", stream.config.name))?;
+    confirm(run, invocation, &format!("Really seal Stream {} permanently", stream.config.name))?;
     let mut config = StreamConfig::clone(&stream.config);
     config.metadata.retain(|name, _| !name.starts_with("_nats."));
     config.sealed = true;

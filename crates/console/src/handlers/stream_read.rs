@@ -187,7 +187,7 @@ fn fetch(
     let got: Result<MsgGetResponse, ApiFailure> =
         run.try_api(&format!("STREAM.MSG.GET.{stream}"), to_json_text(request))?;
     Ok(got.and_then(|got| {
-        got.message.ok_or_else(|| ApiFailure::Other("no message in the answer".to_owned()))
+        got.message.ok_or_else(|| ApiFailure::Other("no message in the reply".to_owned()))
     }))
 }
 

@@ -175,7 +175,10 @@ fn expect_end(run: &mut Run<'_>, has_messages: bool) {
     if has_messages {
         run.set_finite();
     } else {
-        run.hint("No message is waiting, so it ends after the next one. Ctrl+C stops it.");
+        run.hint(
+            "No message is waiting, so the command will end after the next one arrives. Ctrl+C \
+            stops it.",
+        );
     }
 }
 

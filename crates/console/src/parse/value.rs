@@ -26,7 +26,7 @@ pub(crate) fn check(kind: Kind, value: &str, name: impl Fn() -> String) -> Resul
                 None => wants("a duration such as 90s, 1h30m or 2d"),
             }
         }
-        Kind::Percent if percent(value).is_none() => wants("a share below 100% such as 10%"),
+        Kind::Percent if percent(value).is_none() => wants("a percentage below 100%, such as 10%"),
         Kind::Bytes if parse_bytes(value).is_none() => match parse_bytes(&short()) {
             Some(_) => wants("a size of less than 8388608TB"),
             None => wants("a size such as 100, 64KB or 1MiB"),

@@ -105,7 +105,9 @@ impl Session {
         let mut written = None;
         let line = if earlier + (old.len() + new.len()) as u64 > MAX_WRITTEN_BYTES {
             let limit = ibytes(MAX_WRITTEN_BYTES);
-            Line::error(format!("{name} was not written: the console can write {limit} in total."))
+            Line::error(format!(
+                "{name} was not written: the console can write at most {limit} in total."
+            ))
         } else {
             let file = written.insert(new_file(name, [old, new].concat()));
             self.add_file(Arc::clone(file));

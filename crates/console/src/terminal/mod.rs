@@ -131,8 +131,10 @@ impl Terminal {
                     Some("json") => format!("nats stream add NAME --config {name}"),
                     _ => format!("nats object put BUCKET {name}"),
                 };
-                let hint =
-                    format!("The console has {} now. Use it like this: `{example}`", file.name);
+                let hint = format!(
+                    "{} is now available in the console. Use it like this: `{example}`",
+                    file.name
+                );
                 session.print(Label::Nothing, vec![Line::hint(hint)], world);
             }
         }

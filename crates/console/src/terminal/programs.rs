@@ -203,7 +203,7 @@ fn unavailable_program(program: &str) -> Option<Plan> {
             skip("there is nothing to install or prepare here.")
         }
         "kill" | "pkill" => {
-            skip("Ctrl+C stops a command that listens, and `fault crash` stops a server.")
+            skip("Ctrl+C stops a command that is listening, and `fault crash` stops a server.")
         }
         name if OTHER_PROGRAMS.contains(&name)
             || FILTERS.contains(&name)

@@ -81,7 +81,7 @@ fn parse_term(words: &[&str], left: &Query) -> Result<Term, String> {
         [first, ..] if NOUNS.contains(first) && (words.len() > 1 || *first == "elapsed") => {
             let query = Query::parse(words)?;
             if !query.is_single() {
-                return Err("* stands for any thing only before the comparison".to_owned());
+                return Err("* works as a wildcard only before the comparison".to_owned());
             }
             Ok(Term::Query(query))
         }

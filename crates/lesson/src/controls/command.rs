@@ -60,7 +60,7 @@ impl ControlAction {
         let texts: Vec<Vec<String>> =
             arguments.iter().map(|it| it.texts(world, |name| format!("{{{name}}}"))).collect();
         if texts.iter().any(Vec::is_empty) {
-            return Err(format!("a query in line {line} finds nothing"));
+            return Err(format!("a query on line {line} finds nothing"));
         }
         repetitions(&texts).map(|values| template.fill(&values).map_err(|bad| bad.why)).collect()
     }

@@ -82,7 +82,7 @@ fn each_mistake_is_named_at_its_line() {
         ("button: Go\nvalue: stream ORDERS messages", 2, "has no value line"),
         ("button go: Go\ndo: nats rtt", 1, "has no name"),
         ("field: Key", 1, "field NAME: LABEL"),
-        ("field a: A\nfield a: B", 2, "another control has the name a"),
+        ("field a: A\nfield a: B", 2, "another control is already named a"),
         ("field a: A\nbutton: Go\ndo: nats pub x {b}", 3, "available: a"),
         ("button: Go\ndo: nats pubb x y", 2, "pub"),
         ("field a: A\nbutton: Go\ndo: nats {a} x", 3, "can only be an argument"),

@@ -84,7 +84,7 @@ pub(super) fn setting_changes(
         )),
         _ => Err(Diagnostic::new(
             line_number,
-            format!("settings are changed by APP SETTING=VALUE…, not {line:?}"),
+            format!("settings are changed with APP SETTING=VALUE…, not {line:?}"),
         )),
     }
 }

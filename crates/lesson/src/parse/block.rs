@@ -163,15 +163,12 @@ fn parse_ask(line_number: u32, lines: &[Line<'_>]) -> ParseResult<Part> {
                     (_, Some(text)) => (false, text.trim()),
                     _ => {
                         let usage =
-                            "- [x] VALUE: WORDS if it is what the engine answers, else - [ ]";
+                            "- [x] VALUE: WORDS if it is the engine's answer, otherwise - [ ]";
                         return Err(Diagnostic::new(line, format!("a choice is written {usage}")));
                     }
                 };
             if is_expected && expected.replace(choices.len()).is_some() {
-                return Err(Diagnostic::new(
-                    line,
-                    "only one choice can be what the engine answers",
-                ));
+                return Err(Diagnostic::new(line, "only one choice can be the engine's answer"));
             }
             let (value, label) = match text.strip_prefix('\'').and_then(|t| t.split_once("': ")) {
                 _ if is_judged_by_author => split_author_choice(text),
@@ -332,7 +329,7 @@ fn parse_miss(lines: &[Line<'_>]) -> ParseResult<Miss> {
         } else {
             return Err(Diagnostic::new(
                 line,
-                format!("{text:?} is none of if: try:; misses come last in a goal"),
+                format!("{text:?} is neither an if: nor a try: line; misses come last in a goal"),
             ));
         }
     }

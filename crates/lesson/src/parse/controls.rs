@@ -242,8 +242,8 @@ fn parse_condition(value: Entry<'_>) -> ParseResult<Condition> {
     let condition = Condition::parse(value.text, value.line).map_err(|why| value.error(why))?;
     if !condition.queries().all(Query::is_quick_state) {
         return Err(value.error(
-            "a control shows the state of a thing; it cannot show events, results, \
-             or any of all messages, keys or objects",
+            "a control shows the state of a thing; it cannot show events, results, or a wildcard over all \
+             messages, keys or objects",
         ));
     }
     Ok(condition)
@@ -280,7 +280,7 @@ fn check_choices(controls: &Controls) -> ParseResult<()> {
         let Control { kind: ControlKind::Slider(steps), query: None, shown_when: None, .. } =
             &controls.all[index]
         else {
-            return Err(error(format!("{name} must be a slider without the lines value and when")));
+            return Err(error(format!("{name} must be a slider with no value: or when: line")));
         };
         let values = steps.all().iter().map(|step| step.value.as_str());
         if values.clone().all(|known| known != value) {
@@ -304,7 +304,7 @@ fn check_complete(control: &Control) -> Result<(), &'static str> {
              value: stream ORDERS max-messages")
         }
         ControlKind::Slider(_) | ControlKind::Field if has_query && !has_actions => {
-            Err("this control shows a value, but cannot change it; add a line do: COMMAND")
+            Err("this control shows a value, but cannot change it; add a do: COMMAND line")
         }
         ControlKind::Heading
         | ControlKind::Button
@@ -320,7 +320,7 @@ fn check_names(controls: &Controls) -> ParseResult<()> {
     for (index, control) in controls.all.iter().enumerate() {
         let may_share = control.name.is_empty() || control.kind == ControlKind::File;
         if !may_share && controls.named(&control.name) != Some(index) {
-            let what = format!("another control has the name {}", control.name);
+            let what = format!("another control is already named {}", control.name);
             return Err(Diagnostic::new(control.line, what));
         }
     }
@@ -360,7 +360,7 @@ fn unknown_name_error(name: &str, controls: &Controls) -> String {
     let names = controls.all.iter().map(|control| control.name.as_str());
     let names: Vec<&str> = names.filter(|name| !name.is_empty()).collect();
     if names.is_empty() {
-        return format!("no control has the name {name}; add a line such as field {name}: Label");
+        return format!("there is no control named {name}; add a line such as field {name}: Label");
     }
     unknown("the name", name, names)
 }

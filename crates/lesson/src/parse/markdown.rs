@@ -23,7 +23,7 @@ struct Reader<'a>(Peekable<IntoIter<(Event<'a>, u32)>>);
 pub(super) fn read(events: Vec<(Event<'_>, u32)>) -> ParseResult<Option<Block>> {
     let mut elements = events.iter().filter(|(event, _)| matches!(event, Event::Start(_)));
     if let Some((_, line)) = elements.nth(MAX_ELEMENTS + 1) {
-        let what = format!("the limit is {MAX_ELEMENTS} points, cells and styles in a block");
+        let what = format!("the limit is {MAX_ELEMENTS} list items, cells and styles in a block");
         return Err(Diagnostic::new(*line, what));
     }
     Reader(events.into_iter().peekable()).block(0)
@@ -90,8 +90,10 @@ impl Reader<'_> {
         if let Some(meant) = BLOCKS.iter().find(is_near)
             && !LOOKALIKES.contains(&language.as_str())
         {
-            let what =
-                format!("did you mean {meant}? To show {language:?} as code, call the block text");
+            let what = format!(
+                "did you mean {meant}? To show {language:?} as code, set the block's \
+                    language to text"
+            );
             return Err(Diagnostic::new(line, what));
         }
         let mut text = String::new();

@@ -441,7 +441,7 @@ impl Playthrough {
         };
         let item = at.item;
         if ask.choices.iter().all(|choice| choice.value != value) {
-            let what = format!("the engine answers {value}, which is not one of the choices");
+            let what = format!("the engine's answer is {value}, which is not one of the choices");
             self.record(world, LessonEvent::Failed { item, line, what });
         }
         self.record(world, LessonEvent::Answered(item, value));

@@ -209,8 +209,8 @@ impl Player {
         let megabytes = World::MAX_MEMORY / 1_000_000;
         self.notice = Some(if self.world().memory() > World::MAX_MEMORY {
             format!(
-                "Paused: this run has used up its {megabytes} MB of memory. You can step back and \
-                 continue differently from an earlier moment."
+                "Paused: this run has used up its {megabytes} MB of memory. You can step back to an \
+                 earlier moment and try something different."
             )
         } else {
             format!(

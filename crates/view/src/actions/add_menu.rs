@@ -106,7 +106,7 @@ const ON_SERVERS: &[AddMenuItem] = &[
 ];
 
 const APPS: &[AddMenuItem] = &[
-    app("Publisher", "publisher", Icon::Cart, "Publishes messages at an interval"),
+    app("Publisher", "publisher", Icon::Cart, "Publishes messages at regular intervals"),
     app("Worker", "worker", Icon::Cog, "Takes a task, works on it, then acks it"),
     app("Subscriber", "subscriber", Icon::Chart, "Gets every message on a subject"),
     app("Config watcher", "config", Icon::Sliders, "Watches a bucket and sees every change"),

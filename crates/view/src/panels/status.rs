@@ -243,10 +243,9 @@ fn message_lines(names: Names<'_>, view: &StreamView<'_>, seq: u64) -> Vec<Statu
         }));
     }
     if has_no_readers {
-        lines.push(
-            Title::plain("Readers")
-                .neutral_line("No consumer, mirror or source reads its stream now.".to_owned()),
-        );
+        lines.push(Title::plain("Readers").neutral_line(
+            "No consumer, mirror or source is currently reading its stream.".to_owned(),
+        ));
     }
     lines.extend(
         deleted_consumers(world, view, &key).filter_map(|log| deleted_line(world, log, message)),

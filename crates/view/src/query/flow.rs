@@ -64,7 +64,7 @@ impl FlowState {
                 "It copies from its origin, but has missed messages that will never arrive."
             }
             Self::CatchingUp => "More messages are on their way from its origin.",
-            Self::Starting => "It is asking its origin for a consumer that sends the messages.",
+            Self::Starting => "It is asking its origin for a consumer to send the messages.",
             Self::Stalled => {
                 "It no longer hears from its origin. After 10 s of silence, it asks for a new consumer."
             }

@@ -75,7 +75,7 @@ impl Bench {
             let wanted = comma(wanted.into());
             let messages = comma(messages.into());
             run.hint(format!(
-                "{messages} messages instead of {wanted}, because you can watch each of them."
+                "{messages} messages instead of {wanted}, so that you can watch each one."
             ));
         }
         if invocation.number("clients").is_some_and(|clients| clients > 1) {

@@ -89,7 +89,8 @@ pub(super) fn apply_create_only(
 ) -> Result<(), String> {
     if invocation.is_on("pull") {
         if invocation.has_flag("target") {
-            return Err("a consumer is either pulled from or pushes to a --target".to_owned());
+            return Err("a consumer is either a pull consumer or a push consumer with a --target"
+                .to_owned());
         }
         config.deliver_subject.clear();
     }
@@ -175,7 +176,8 @@ fn apply_deliver_policy(config: &mut ConsumerConfig, text: &str, now: Time) -> R
             } else {
                 let quoted = crate::format::quoted(text);
                 return Err(format!(
-                    "could not parse starting delta: {quoted} is none of all, new, last, subject, a sequence such as 17, a duration such as 1h"
+                    "could not parse starting delta: {quoted} is not one of all, new, last, subject, a \
+                     sequence such as 17, or a duration such as 1h"
                 ));
             }
         }
@@ -244,7 +246,11 @@ fn apply_priority_groups(
             config.priority_policy = PriorityPolicy::Overflow;
             config.priority_groups = overflow.to_vec();
         }
-        ([], ..) | (_, [], _) => return Err("prioritized groups exclude other groups".to_owned()),
+        ([], ..) | (_, [], _) => {
+            return Err("prioritized groups cannot be combined with \
+            other groups"
+                .to_owned());
+        }
         _ => return Err("setting both overflow and pinned groups are not supported".to_owned()),
     }
     Ok(())

@@ -93,7 +93,7 @@ fn parse_pair(text: &str) -> (String, String) {
 /// `nats object seal`
 pub(crate) fn seal(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
     let bucket = invocation.arg(0).unwrap_or_default();
-    confirm(run, invocation, &format!("Really seal Bucket {bucket}, for ever"))?;
+    confirm(run, invocation, &format!("Really seal Bucket {bucket} permanently"))?;
     execute(run, op(OpKind::Seal, bucket, ""))?;
     run.print(format!("{bucket} has been sealed"));
     print_report(run, bucket)

@@ -35,7 +35,7 @@ pub(super) fn content(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResu
         None => run.fail("there is nothing to put"),
     };
     run.hint("There is no disk here. Give the content with --text or its size with --size,");
-    run.hint("or drop a file on the page and name it here.");
+    run.hint("or drop a file on the page and give its name here.");
     Err(stop)
 }
 

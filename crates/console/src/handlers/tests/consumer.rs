@@ -185,7 +185,7 @@ fn an_invalid_consumer_prints_an_error() {
         ("nats c add ORDERS w --sample 101", "sample percent is not between 0 and 100"),
         (
             "nats c add ORDERS w --pull --target x",
-            "a consumer is either pulled from or pushes to a --target",
+            "a consumer is either a pull consumer or a push consumer with a --target",
         ),
         (
             "nats c add ORDERS w --backoff linear --backoff-max 1s",
@@ -193,7 +193,8 @@ fn an_invalid_consumer_prints_an_error() {
         ),
         (
             "nats c add ORDERS w --deliver tomorrow",
-            "could not parse starting delta: \"tomorrow\" is none of all, new, last, subject, a sequence such as 17, a duration such as 1h",
+            "could not parse starting delta: \"tomorrow\" is not one of all, new, last, subject, a \
+             sequence such as 17, or a duration such as 1h",
         ),
         (
             "nats c add ORDERS w --pause soon",

@@ -35,12 +35,12 @@ impl Downtime {
     pub const fn meaning(self) -> &'static str {
         match self {
             Self::NoLeader => {
-                "The longest time in which no running server led a stream. A leader that is cut off still \
-                 counts as the leader until it steps down."
+                "The longest period during which no running server led a stream. A leader that is cut off \
+                 still counts as the leader until it steps down."
             }
             Self::FailedPublishes => {
                 "The longest time from an app's first failed publish to the next answer. If no answer \
-                 came, the time ends at the last failure."
+                 came, the period ends at the last failure."
             }
         }
     }

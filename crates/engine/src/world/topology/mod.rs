@@ -197,8 +197,8 @@ pub enum TopologyError {
     Number(String),
     /// Building the world takes more events than this limit.
     #[error(
-        "the setup does not end within {0} simulator events; send fewer messages, or use fewer or slower \
-         apps"
+        "the setup does not finish within {0} simulator events; send fewer messages, or use fewer or \
+         slower apps"
     )]
     TooManyEvents(u64),
     /// Building the world sends more bytes than this limit.

@@ -74,7 +74,7 @@ pub(super) fn check(
         if let Some((server, _)) = cluster.settings.iter().find(|(_, own)| own.jetstream.is_none())
         {
             return Err(format!(
-                "all servers of a super-cluster need JetStream, and {server} has none"
+                "all servers in a super-cluster need JetStream, but {server} does not have it"
             ));
         }
         let is_link_to_hub =
@@ -89,7 +89,7 @@ pub(super) fn check(
             thirds.find(|third| third != other && !topology.has_gateway(third, other))
         {
             return Err(format!(
-                "every cluster of a super-cluster needs a gateway to every other; add one between {other} \
+                "every cluster in a super-cluster needs a gateway to every other; add one between {other} \
                  and {third}"
             ));
         }

@@ -89,7 +89,7 @@ pub(super) static ROWS: &[Row] = &[
     results!(damage, Repeated),
     results!(damage, Skipped),
     damage("Orphaned chunks", messages::orphaned_chunks),
-    damage("Lock lost unnoticed", locks::unnoticed_losses),
+    damage("Undetected lock loss", locks::unnoticed_losses),
     // What became of the messages.
     results!(count, Acknowledged),
     results!(count, Rejected),

@@ -58,9 +58,9 @@ fn create_step(world: &World, promoted: &Promoted<'_>, old: &ConsumerView<'_>) -
     // at the same sequences.
     let start = info.ack_floor.stream_seq.min(promoted.seq).saturating_add(1);
     let note = format!(
-        "The new consumer does not know what {} has processed. Where should it start? At {start}, it \
-         continues after the messages that were acknowledged there. With all, it repeats them. With new, \
-         it skips everything that is stored now.",
+        "The new consumer does not know what {} has processed. Where should it start? If it starts at \
+         {start}, it continues after the messages that were acknowledged there. With all, it repeats them. \
+         With new, it skips everything that is stored now.",
         old.name
     );
     let ack = serde_json::to_value(config.ack_policy).ok()?;

@@ -44,8 +44,8 @@ pub(super) fn warnings(world: &World, promoted: &Promoted<'_>) -> String {
         // Only a source notices that its origin is another stream of the same name.
         if *is_mirror {
             format!(
-                " {copy} mirrors {origin}. It will continue in the new {origin} after its last sequence \
-                 number, so the two streams can differ. Create the mirror again afterwards."
+                " {copy} mirrors {origin}. It will resume copying from the new {origin} after its own last \
+                 sequence number, so the two streams can differ. Create the mirror again afterwards."
             )
         } else {
             format!(

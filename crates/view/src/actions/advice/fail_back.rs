@@ -31,8 +31,9 @@ pub(super) fn advise(world: &World, promoted: &Promoted<'_>, advice: &mut Advice
     let is_itself =
         |source: &StreamSource| source.external.is_none() && *source.name == **promoted.stream.name;
     if sources(promoted).iter().any(is_itself) {
-        let note =
-            format!("{new} has copied its keys to its own name and no longer needs that source.");
+        let note = format!(
+            "{new} has copied the keys under its own name and no longer needs that source."
+        );
         advice.offer(remove_sources_step(promoted, is_itself).with_note(note));
     }
     let is_home = promoted.is_home(world);
@@ -136,15 +137,15 @@ fn next_step_with_old_origin(
         (true, _) => (format!("It is recovering {messages}."), None),
         (false, 0) => {
             let note = format!(
-                "{old} is deleted with its consumers. A stream can't become a mirror, so a new stream has \
-                 to replace it.{}",
+                "{old} is deleted along with its consumers. A stream can't become a mirror, so a new \
+                 stream has to replace it.{}",
                 warnings(world, promoted)
             );
             let step = Step::on(origin, "Delete old {stream}", DELETE).with_note(note);
             let next = if promoted.is_home(world) {
                 format!("To make {old} a mirror again, delete it first.")
             } else {
-                "The old origin has nothing more to recover.".to_owned()
+                "There is nothing more to recover from the old origin.".to_owned()
             };
             (next, Some(step))
         }

@@ -97,8 +97,8 @@ fn promotion(
             if bucket != origin_bucket && source.subject_transforms.is_empty() =>
         {
             let note = format!(
-                " Its keys still belong to {origin_bucket}, so the promoted bucket copies them to its own \
-                 name. The keys get new revisions."
+                " Its keys still belong to {origin_bucket}, so the promoted bucket copies them under its \
+                 own name. The keys get new revisions."
             );
             (step(PROMOTE_AND_RENAME).with("bucket", bucket).with("origin", origin_bucket), note)
         }

@@ -141,7 +141,7 @@ fn story(message: &TrackedMessage) -> String {
             PublishOutcome::Acknowledged => " and got an ack".to_owned(),
         };
         sentences.push(match message.tries {
-            0 => format!("{client} had no connection to send it."),
+            0 => format!("{client} had no connection to send it on."),
             _ => format!("{client} sent it{times}{outcome}."),
         });
     }

@@ -97,7 +97,7 @@ pub(super) fn lost_streams(
         let style = TextStyle::Name;
         let texts = [
             format!(
-                "{} is lost with its {}: no server has a replica",
+                "{} is lost, along with its {}: no server has a replica",
                 key.name,
                 count(*lost, "message")
             ),

@@ -27,7 +27,7 @@ pub static BLACK_HOLE: FaultKind = FaultKind {
         "black-hole",
         PARTITION.tag,
         Target::Link,
-        "Silently drop everything between two ends",
+        "Silently drop everything between two endpoints",
         |world, fault| {
             let is_silent = true;
             partition::separate(world, fault, is_silent)

@@ -11,7 +11,7 @@ use super::{CRASH, Example, FaultKind, MenuEntry, MenuTarget, Target, one_shot};
 pub static CRASH_AFTER_APPEND: FaultKind = FaultKind {
     notes: &[
         "The message is stored or replicated, but the app receives no ack. This happens once, with the",
-        "next message of a stream that the server leads.",
+        "next message in a stream that the server leads.",
         LEADER_HELP_LINE_1,
         LEADER_HELP_LINE_2,
     ],

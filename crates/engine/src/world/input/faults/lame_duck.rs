@@ -10,7 +10,7 @@ use super::{Example, Fault, FaultKind, MenuEntry, MenuTarget, Target};
 pub static LAME_DUCK: FaultKind = FaultKind {
     notes: &[
         "It refuses new clients, hands over leadership and stops JetStream. After 10 s it",
-        "closes its clients one by one, and exits. 'fault restart' does not wait for that.",
+        "disconnects its clients one by one, and exits. 'fault restart' does not wait for that.",
         LEADER_HELP_LINE_1,
         LEADER_HELP_LINE_2,
     ],

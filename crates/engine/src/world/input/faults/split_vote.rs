@@ -35,7 +35,7 @@ pub static SPLIT_VOTE: FaultKind = FaultKind {
         "split-vote",
         "split_vote",
         Target::Cluster,
-        "Make the next election end without a winner at first",
+        "Make the first round of the next election end without a winner",
         |world, fault| {
             election::apply(world, fault.target_name(), fault, |_| ElectionBias::Together)
         },

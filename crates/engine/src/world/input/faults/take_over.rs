@@ -10,7 +10,7 @@ pub static TAKE_OVER: FaultKind = FaultKind {
     value_kind: ValueKind::Stream,
     notes: &[
         "If you name no stream, the meta leader steps down. If the server lags behind, another server",
-        "takes over. Nothing happens if the server already leads, or if there is no leader.",
+        "takes over. Nothing happens if the server is already the leader, or if there is no leader.",
     ],
     icon: "M2 8h11M9 4l4 4-4 4",
     sentence: "{} is asked to take over as the leader {of}",

@@ -94,7 +94,7 @@ impl World {
         }
         Some(Consequence::loss(format!(
             "A standalone server deletes its streams when it joins other servers, because the meta group \
-             does not know these streams. First back up {}, or create mirrors in another region.",
+             does not know about these streams. First back up {}, or create mirrors in another region.",
             streams.join(", ")
         )))
     }
@@ -160,7 +160,9 @@ fn restart_note(cluster: &str, old: &ServerConfig, new: &ServerConfig) -> Conseq
     } else if let Some(domain) = &new.domain
         && old.domain != new.domain
     {
-        format!("give it the JetStream domain {domain}, by which other regions reach its streams")
+        format!(
+            "give it the JetStream domain {domain}, which other regions use to reach its streams"
+        )
     } else if old.accepts_leafs != new.accepts_leafs {
         "open a port for leaf links".to_owned()
     } else {

@@ -33,9 +33,9 @@ impl World {
             }
             Growth::AddLink { link } if link.kind == LinkKind::Gateway => {
                 return Err(InputError::Growth(
-                    "a gateway can only come with a new region: a running region already has a meta group, \
-                     and real servers never merge two meta groups. Use a leaf link, or add a new region \
-                     with a gateway and copy the streams to that region"
+                    "a gateway can only be added together with a new region: a running region already has \
+                     a meta group, and real servers never merge two meta groups. Use a leaf link, or add a \
+                     new region with a gateway and copy the streams to that region"
                         .to_owned(),
                 ));
             }

@@ -32,7 +32,8 @@ pub static SEED: ChangeKind = ChangeKind {
     value_type: ValueType::Count(0..=u64::MAX),
     ready: &[],
     label: |value| format!("with seed {value}"),
-    note: "Up to version 1.3, another seed also moved the faults in time, so the outcome can differ.",
+    note: "Up to version 1.3, changing the seed also changed the timing of the faults, so the outcome \
+        can differ.",
     scope: Scope::Run { subject: |_, _| String::new(), visit: visit_seed },
 };
 
