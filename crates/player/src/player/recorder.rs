@@ -249,9 +249,10 @@ impl Recorder {
         if lesson.is_building_design(timeline) {
             return;
         }
-        let redundant = input
-            .filter(|_| sums_up)
-            .and_then(|it| Story::of_redundant_input(world, step, &it.input));
+        let redundant = match input {
+            Some(logged) if sums_up => Story::of_redundant_input(world, step, &logged.input),
+            _ => None,
+        };
         let story = redundant.or_else(|| caption::story(Names::new(world), &step));
         // Without a story, the caption of the action before would seem to be the result of this one.
         let Some(story) = story.or_else(|| new_action.map(Story::of_input)) else { return };
@@ -280,9 +281,9 @@ impl Recorder {
                 new = Moment::without_story(new.cursor, new.leaves);
             }
         }
-        let action = recording.action.filter(|_| new.story.is_some());
+        let has_story = new.story.is_some();
         recording.moments.push(new);
-        if let Some(action) = action {
+        if has_story && let Some(action) = recording.action {
             recording.summary = action.sum_up(&recording.moments);
         }
         if world.now() > recording.from.at + MAX_PART_DURATION {

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use windtunnel_console::capitalized;
 use windtunnel_engine::client::user_program::ProgramInput;
 use windtunnel_engine::client::{Answer, Call, Draft, Task};
+use windtunnel_engine::jetstream::api::{ConsumerCall, Endpoint};
 use windtunnel_engine::jetstream::raft::ElectionBias;
 use windtunnel_engine::kernel::{CloseReason, EventKind, Loss, OneShotFault, ProcId};
 use windtunnel_engine::server::{Condition, Record};
@@ -216,9 +217,7 @@ pub(crate) fn describe_call(out: CaptionBuilder, call: &Call) -> CaptionBuilder 
             })
         }
         Call::Request { message, .. } => out.text(" sends a request to ").code(&message.subject),
-        Call::Api { subject, .. } => {
-            out.text(" calls the JetStream API: ").code(&api_name(subject))
-        }
+        Call::Api { subject, .. } => describe_api_call(out, subject),
         Call::Subscribe { subject, queue, .. } => {
             let out = match inbox_owner(subject) {
                 Some(_) => out.text(" subscribes to its inbox"),
@@ -263,4 +262,28 @@ pub(crate) fn describe_call(out: CaptionBuilder, call: &Call) -> CaptionBuilder 
         Call::Flush => out.text(" waits until its server has handled everything it sent"),
         Call::Cancel { op } => out.text(&format!(" ends operation {}", op.0)),
     }
+}
+
+/// Adds a request to the JetStream API: a common one in words, any other by its name.
+fn describe_api_call(out: CaptionBuilder, subject: &str) -> CaptionBuilder {
+    let (request, name) = match Endpoint::parse(subject) {
+        Some(Endpoint::StreamInfo(stream)) => (" looks up ", stream),
+        Some(Endpoint::StreamCreate(stream)) => (" asks to create ", stream),
+        Some(Endpoint::StreamUpdate(stream)) => (" asks to update ", stream),
+        Some(Endpoint::StreamDelete(stream)) => (" asks to delete ", stream),
+        Some(Endpoint::MsgGet(stream)) => (" asks for a message from ", stream),
+        Some(Endpoint::MsgDelete(stream)) => (" asks to delete a message from ", stream),
+        Some(Endpoint::Consumer { call: ConsumerCall::Info(name), .. }) => {
+            (" looks up the consumer ", name)
+        }
+        // The same request creates a consumer or updates it.
+        Some(Endpoint::Consumer {
+            call: ConsumerCall::Create { name: Some(name), .. }, ..
+        }) => (" sends the settings for the consumer ", name),
+        Some(Endpoint::Consumer { call: ConsumerCall::Delete(name), .. }) => {
+            (" asks to delete the consumer ", name)
+        }
+        _ => return out.text(" calls the JetStream API: ").code(&api_name(subject)),
+    };
+    out.text(request).code(name)
 }

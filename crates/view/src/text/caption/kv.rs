@@ -14,7 +14,7 @@ pub(super) fn describe(out: CaptionBuilder, op: &Op) -> CaptionBuilder {
     let key = |out: CaptionBuilder| bucket(out.code(&op.key).text(" in bucket "));
     match op.act {
         OpKind::Add => bucket(out.text(" creates bucket ")),
-        OpKind::Edit => bucket(out.text(" changes bucket ")),
+        OpKind::Edit => bucket(out.text(" updates the settings of bucket ")),
         OpKind::Remove => bucket(out.text(" deletes bucket ")),
         OpKind::Status => bucket(out.text(" checks the status of bucket ")),
         OpKind::Buckets => out.text(" lists all buckets"),

@@ -286,6 +286,6 @@ fn describe_open_call(call: &Call) -> String {
     match call {
         Call::Object(op) if op.act == object::OpKind::Put => format!("is uploading {}", op.name),
         Call::Object(op) if op.act == object::OpKind::Get => format!("is downloading {}", op.name),
-        _ => "has no reply yet".to_owned(),
+        _ => "has not received a reply yet".to_owned(),
     }
 }
