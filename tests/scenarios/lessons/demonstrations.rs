@@ -38,7 +38,7 @@ const TALK_STAGE: LayoutHints = LayoutHints {
 const SMALLEST_TEXT: f64 = 11.0;
 
 /// The demonstrations, in order.
-const NAMES: [&str; 14] = [
+const NAMES: [&str; 16] = [
     "leader-dies-before-the-ack",
     "quorum-lost",
     "region-goes-dark",
@@ -53,6 +53,8 @@ const NAMES: [&str; 14] = [
     "workers-away",
     "slow-worker",
     "broken-upload",
+    "replace-a-server",
+    "abandoned-consumer",
 ];
 
 fn read(name: &str) -> Arc<Lesson> {
@@ -354,6 +356,8 @@ fn the_results_show_the_point_of_each_demonstration() {
         &[(Published, 5), (Acknowledged, 5), (RemovedUnread, 2)],
         &[(Published, 2), (Acknowledged, 2), (DeliveredAgain, 1), (DoneTwice, 1)],
         &[(Published, 5), (Acknowledged, 4), (Unanswered, 1), (StoredAnyway, 1)],
+        &[(Published, 4), (Acknowledged, 4)],
+        &[(Published, 5), (Acknowledged, 4), (Rejected, 1)],
     ];
     let mut wrong = Vec::new();
     for (name, expected) in NAMES.into_iter().zip(expected) {
