@@ -29,7 +29,13 @@ struct TalkGroup {
 const TALK_GROUPS: [TalkGroup; 4] = [
     TalkGroup {
         title: "A publish fails",
-        names: &["a-first-stream", "duplicate-after-a-timeout", "full-stream", "abandoned-consumer", "broken-upload"],
+        names: &[
+            "a-first-stream",
+            "duplicate-after-a-timeout",
+            "full-stream",
+            "abandoned-consumer",
+            "broken-upload",
+        ],
     },
     TalkGroup {
         title: "A worker fails",
@@ -37,7 +43,13 @@ const TALK_GROUPS: [TalkGroup; 4] = [
     },
     TalkGroup {
         title: "A server fails",
-        names: &["leader-dies-before-the-ack", "quorum-lost", "power-cut", "replace-a-server", "a-rolling-upgrade"],
+        names: &[
+            "leader-dies-before-the-ack",
+            "quorum-lost",
+            "power-cut",
+            "replace-a-server",
+            "a-rolling-upgrade",
+        ],
     },
     TalkGroup {
         title: "The network or a region fails",

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use windtunnel_engine::kernel::{EventId, EventKind, ProcId, Trace};
 use windtunnel_engine::nats::subject::matches;
 use windtunnel_engine::server::{ClientConn, Frame};
+use windtunnel_engine::world::bucket::BucketKind;
 use windtunnel_engine::world::results::Past;
 use windtunnel_engine::world::{ClientSpec, ClusterId, Event, Node, World};
 
@@ -55,6 +56,16 @@ pub(crate) fn process_name(past: Past<'_>, process: ProcId) -> String {
         Some(region) if past.is_server(process) => format!("{region} {short}"),
         _ => short.to_owned(),
     }
+}
+
+/// Returns the name of a stream or its bucket, with its region if another JetStream has one of that name.
+pub(crate) fn stream_name(world: &World, cluster: ClusterId, stream: &str) -> String {
+    let name = BucketKind::from_stream_name(stream).map_or(stream, BucketKind::name);
+    let jetstream = world.topology().jetstream_of(cluster);
+    if world.streams().iter().any(|it| it.jetstream != jetstream && **it.name == *stream) {
+        return format!("{name} in {}", Names::new(world).cluster(cluster));
+    }
+    name.to_owned()
 }
 
 impl<'a> From<Names<'a>> for Past<'a> {

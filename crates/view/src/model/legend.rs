@@ -47,7 +47,7 @@ pub enum Sign {
     Unreachable,
     /// A red, dashed message: it is gone, and should not be.
     LostMessage,
-    /// A solid red message: it was stored twice, done twice or given up.
+    /// A solid red message: it was stored twice, done twice, given up or left behind.
     HarmedMessage,
     /// The gap left by a removed message.
     Removed,

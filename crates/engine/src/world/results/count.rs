@@ -95,11 +95,12 @@ impl Count {
         Self::NoAckRequested,
     ];
     /// The counts that are marked at their messages, the worst first.
-    pub const HARM: [Self; 7] = [
+    pub const HARM: [Self; 8] = [
         Self::Lost,
         Self::RemovedUnread,
         Self::Undone,
         Self::Missed,
+        Self::LeftBehind,
         Self::DoneTwice,
         Self::StoredTwice,
         Self::GivenUp,
@@ -211,8 +212,8 @@ impl Count {
                 name: "missed-by-a-copy",
                 label: "Missed by a copy",
                 state: "missed by a copy",
-                meaning: "A mirror or source should have copied the message, but never will: no replica, link \
-                    or log can supply it any more, or the copy has continued without it.",
+                meaning: "A mirror or source should have copied the message, but never will: no replica, \
+                    link or log can supply it any more, or the copy has continued without it.",
                 moment: |message| Some(message.counted_misses().next()?.moment),
             },
             Self::StoredTwice => Row {
@@ -260,8 +261,8 @@ impl Count {
                 state: "left behind",
                 meaning: "The origin acknowledged the message, but the promoted mirror does not have it.",
                 moment: |message| {
-                    let (_, since) = message.left_behind.as_deref()?;
-                    message.is_acknowledged().then_some(message.answered.max(*since))
+                    let since = message.left_behind.as_ref()?.since;
+                    message.is_acknowledged().then_some(message.answered.max(since))
                 },
             },
             Self::Diverged => Row {
@@ -283,7 +284,7 @@ impl Count {
                 name: "skipped-by-workers",
                 label: "Skipped by workers",
                 state: "skipped",
-                meaning: "No worker has finished the message, and their new consumer starts after it.",
+                meaning: "No worker has finished the message, and the workers' new consumer starts after it.",
                 moment: |message| Some(message.skipped?.1),
             },
         }

@@ -11,7 +11,7 @@ use crate::nats::subject::matches;
 use crate::world::{ClusterId, World};
 
 use super::HistoryPoint;
-use super::messages::{MessageId, Messages, StreamKey};
+use super::messages::{LeftBehind, MessageId, Messages, StreamKey};
 use super::placements::Placements;
 
 /// The promotion of a mirror.
@@ -105,12 +105,14 @@ fn is_wanted(mirror: &StreamSource, seq: u64, subject: &str) -> bool {
 fn leave_behind(
     messages: &mut Messages,
     id: MessageId,
+    origin: &StreamKey,
     promoted: &StreamKey,
-    moment: HistoryPoint,
+    since: HistoryPoint,
 ) {
     messages.update(id, |message| {
         if message.placements.iter().all(|placement| placement.stream != *promoted) {
-            message.left_behind = Some(Box::new((promoted.clone(), moment)));
+            let left = LeftBehind { origin: origin.clone(), promoted: promoted.clone(), since };
+            message.left_behind = Some(Box::new(left));
         }
     });
 }
@@ -169,7 +171,7 @@ impl Failovers {
                     && places.any(|at| at.stream == origin && at.id == id && at.removal.is_none())
             });
             if is_missing {
-                leave_behind(messages, message, &promoted, moment);
+                leave_behind(messages, message, &origin, &promoted, moment);
             }
         }
         let origin_created = replica(world, &origin).map(Stream::created);
@@ -198,7 +200,7 @@ impl Failovers {
                         && promoted.config().subjects.iter().any(|own| matches(own, subject))
                 });
             if promoted_takes_subject {
-                leave_behind(messages, id, &failover.promoted, HistoryPoint::now(world));
+                leave_behind(messages, id, key, &failover.promoted, HistoryPoint::now(world));
             }
         }
     }

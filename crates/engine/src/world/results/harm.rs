@@ -218,6 +218,12 @@ impl TrackedMessage {
         for missed in self.counted_misses() {
             add(Count::Missed, &missed.origin, missed.has_sequence.then_some(missed.id.seq));
         }
+        if let Some(left) = &self.left_behind
+            && self.is_acknowledged()
+        {
+            let placement = self.placements.iter().rfind(|it| it.stream == left.origin);
+            add(Count::LeftBehind, &left.origin, placement.map(|it| it.id.seq));
+        }
         for placement in self.repeated_placements() {
             add(Count::StoredTwice, &placement.stream, Some(placement.id.seq));
         }

@@ -194,6 +194,16 @@ pub struct MissedCopy {
     pub moment: HistoryPoint,
 }
 
+/// The failover that has left a message behind.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) struct LeftBehind {
+    /// The former origin, which has stored the message.
+    pub origin: StreamKey,
+    /// The promoted mirror, which lacks it.
+    pub promoted: StreamKey,
+    pub since: HistoryPoint,
+}
+
 /// What an ack promised: this stream has this payload under this sequence.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct AckedPosition {
@@ -246,7 +256,7 @@ pub struct TrackedMessage {
     /// The consumers that have given it up.
     pub(super) give_ups: Vec<GiveUp>,
     /// The promoted mirror that lacks it, and since when.
-    pub(super) left_behind: Option<Box<(StreamKey, HistoryPoint)>>,
+    pub(super) left_behind: Option<Box<LeftBehind>>,
     /// The lineage that has passed over it, and when.
     pub(super) skipped: Option<(u32, HistoryPoint)>,
     /// For a put: the moment at which another one replaced it without building on it.
@@ -449,7 +459,7 @@ impl TrackedMessage {
         self.redelivered = earlier.redelivered.or(self.redelivered);
         let lacking = self.left_behind.take().or_else(|| earlier.left_behind.clone());
         self.left_behind =
-            lacking.filter(|lacking| self.placements.iter().all(|place| place.stream != lacking.0));
+            lacking.filter(|it| self.placements.iter().all(|place| place.stream != it.promoted));
         self.skipped = earlier.skipped.or(self.skipped);
         self.missed.splice(..0, earlier.missed.iter().cloned());
     }

@@ -169,7 +169,7 @@ impl Placements {
                 old.stream == new.stream && (old.id.seq >= new.id.seq || is_gone())
             });
             message.earlier_placements.extend(replaced);
-            message.left_behind.take_if(|lacking| lacking.0 == new.stream);
+            message.left_behind.take_if(|lacking| lacking.promoted == new.stream);
             message.missed.retain(|missed| missed.copy != new.stream);
             message.placements.reserve_exact(1);
             message.placements.push(new);

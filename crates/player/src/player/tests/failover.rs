@@ -164,6 +164,24 @@ fn a_fallback_behind_a_cut_is_out_of_reach_until_the_app_moves_there() {
 }
 
 #[test]
+fn orders_are_marked_as_left_behind_until_they_are_recovered() {
+    let left_behind = |world: &World| -> Vec<u64> {
+        let stage = Player::new(world.clone()).view_model().stage;
+        true_picture::check_cells_and_badges(world, &stage).unwrap();
+        let cells = stage.stream_rows.iter().flat_map(|row| &row.cells);
+        cells.filter(|cell| cell.harm == Some(Count::LeftBehind)).map(|cell| cell.seq).collect()
+    };
+    let mut world = promoted(5);
+    assert_eq!(left_behind(&world), [4, 5]);
+
+    let source = r#"{"name":"ORDERS","domain":"us-east","opt_start_seq":5}"#;
+    let recover = format!("web> nats stream edit ORDERS --source '{source}' -f");
+    type_lines(&mut world, &["fault restart us-east", "fault heal us-east eu-west", &recover]);
+    pass(&mut world, 90);
+    assert_eq!(left_behind(&world), [4]);
+}
+
+#[test]
 fn workers_repeat_or_skip_by_where_their_new_consumer_starts() {
     let world = promoted(2);
     assert_eq!(failover_counts(&world), [2, 0, 0, 0]);

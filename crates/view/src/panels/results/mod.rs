@@ -21,8 +21,8 @@ pub const SAME_MESSAGE: &str = "Two publishes are the same message if they share
     the second is a retry of the first or a duplicate made by a fault. Identical payloads are not enough.";
 
 /// The note on the headline of a run with a program.
-const INFERRED: &str = "For a program, a publish counts when it is sent, not when it is called. Its timeouts \
-    and retries are inferred from what it sends.";
+const INFERRED: &str = "For a program, a publish counts when it is sent, not when the call is made. The \
+    program's timeouts and retries are inferred from what it sends.";
 
 /// The number of characters that fit above a column of counts.
 const MAX_COLUMN_HEAD_CHARS: usize = 12;
@@ -194,13 +194,7 @@ impl Runs {
                 _ => Some(format!("{} {}", grouped(number), count.state())),
             }
         };
-        let others = [
-            Count::LostUpdates,
-            Count::LeftBehind,
-            Count::Repeated,
-            Count::Skipped,
-            Count::Unreachable,
-        ];
+        let others = [Count::LostUpdates, Count::Repeated, Count::Skipped, Count::Unreachable];
         let mut parts: Vec<String> =
             Count::HARM.into_iter().chain(others).filter_map(describe).collect();
         if behind_and_unreachable > 0 {

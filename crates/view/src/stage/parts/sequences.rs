@@ -373,7 +373,9 @@ impl<'a> Sequences<'a> {
                 // These words do not say that the message is gone.
                 let is_solid = matches!(
                     self.harm_at(seq),
-                    Some(Count::StoredTwice | Count::DoneTwice | Count::GivenUp)
+                    Some(
+                        Count::LeftBehind | Count::StoredTwice | Count::DoneTwice | Count::GivenUp
+                    )
                 );
                 CellWords { detail, ..with_title(if is_solid { "removed" } else { "" }) }
             }

@@ -1,13 +1,47 @@
-//! Stories about sequences under which a promoted mirror and its former origin have different messages.
+//! Stories about a promoted mirror and its former origin: what was left behind, and where they differ.
 
 use std::sync::Arc;
+
+use windtunnel_engine::world::results::Count;
+use windtunnel_engine::world::{ClusterId, Role};
 
 use super::nouns::noun;
 use super::template::{Template, tell};
 use super::words::Word;
 use super::{Context, Topic};
-use crate::query::fence::subjects;
+use crate::query::fence::{are_fenced, subjects};
 use crate::query::promotion::Promoted;
+
+/// Returns the story of a publisher that moves to the region of a promoted mirror. That completes a failover,
+/// so the story says what it has cost.
+pub(super) fn publisher_follows<'a>(cx: &Context<'a>, home: ClusterId) -> Option<Template<'a>> {
+    let world = cx.names().world();
+    if world.client_spec(cx.event.place)?.shown_role() != Role::Publisher {
+        return None;
+    }
+    let mut failovers = world.divergences();
+    failovers.retain(|it| it.promoted.cluster == home && it.origin.cluster != home);
+    // One sentence cannot account for several streams.
+    let [failover] = &failovers[..] else { return None };
+    let subjects = &failover.promoted.stream.config().subjects;
+    if are_fenced(subjects) {
+        return None;
+    }
+    let origin = world.stream(failover.origin.cluster, failover.origin.name)?;
+    let left_behind = match world.harm_in(&origin.key()).count(Count::LeftBehind) {
+        0 => Word::Said("no acknowledged messages"),
+        messages => Word::Some(subjects.first()?, messages),
+    };
+    tell!(
+        Topic::AppMoves,
+        "{} moves to {}, where {} has been promoted. That leaves {} behind in {}",
+        Word::Me,
+        Word::Cluster(home),
+        Word::Plain(home, failover.promoted.name),
+        left_behind,
+        Word::Cluster(origin.cluster)
+    )
+}
 
 /// Returns the story of a stored message, if the other stream has a different one under its sequence.
 pub(super) fn stored<'a>(

@@ -158,7 +158,8 @@ fn moves<'a>(cx: &Context<'a>, servers: &[ProcId]) -> Option<Template<'a>> {
     let home = cluster(servers.first())?;
     let last = cluster(servers.last())?;
     if home == last {
-        tell!(Topic::AppMoves, "{} moves to {}", Word::Me, Word::Cluster(home))
+        divergence::publisher_follows(cx, home)
+            .or_else(|| tell!(Topic::AppMoves, "{} moves to {}", Word::Me, Word::Cluster(home)))
     } else {
         tell!(
             Topic::FallbackSet,

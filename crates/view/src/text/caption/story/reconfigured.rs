@@ -9,6 +9,7 @@ use super::template::{Template, tell};
 use super::words::Word;
 use super::{Context, Topic};
 use crate::query::fence::are_fenced;
+use crate::query::promotion::origin_of;
 
 /// Returns the story of a stream that has just been updated.
 pub(super) fn stream<'a>(cx: &Context<'a>, stream: &'a Arc<str>) -> Option<Template<'a>> {
@@ -36,7 +37,7 @@ fn change<'a>(cx: &Context<'a>, stream: &'a str, name: Word<'a>) -> Option<Templ
     }
     let only_in = |these: &'a [StreamSource], those: &[StreamSource]| {
         let found = these.iter().find(|it| !those.contains(it));
-        found.map(|source| Word::Code(&source.name))
+        found.map(|source| origin(cx, source))
     };
     match (only_in(&new.sources, &old.sources), only_in(&old.sources, &new.sources)) {
         (Some(added), None) => tell!(Topic::SourceAdded, "{} now copies from {}", name, added),
@@ -54,6 +55,16 @@ fn change<'a>(cx: &Context<'a>, stream: &'a str, name: Word<'a>) -> Option<Templ
         ),
         (None, None) => limit(old, new),
         _ => None,
+    }
+}
+
+/// Returns the word for the stream that a source names, which need not exist.
+fn origin<'a>(cx: &Context<'a>, source: &'a StreamSource) -> Word<'a> {
+    let world = cx.names().world();
+    let streams = world.streams();
+    match origin_of(world, &streams, cx.cluster(), source) {
+        Some(origin) => Word::Stream(origin.cluster, origin.name),
+        None => Word::Code(&source.name),
     }
 }
 

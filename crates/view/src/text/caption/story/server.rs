@@ -83,7 +83,7 @@ pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'
         Note::Traced { .. } => exact(Topic::Traced),
         // Told only for the last server that had the stream.
         Note::StreamDeleted { stream, .. } if cx.view(stream).is_none() => {
-            tell!(Topic::Deleted, "{} is deleted", Word::Code(stream))
+            tell!(Topic::Deleted, "{} is deleted", cx.stream(stream))
         }
         // Repeated actions of an application.
         Note::Proposed { .. } | Note::Appended { .. } if is_routine(cx, Prospect::Unknown) => None,
@@ -149,7 +149,8 @@ pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'
 fn stored_story<'a>(cx: &Context<'a>, stream: &'a Arc<str>, seq: u64) -> Option<Template<'a>> {
     let message = cx.message(stream, seq)?;
     if let Some(story) = divergence::stored(cx, stream, &message.subject, seq) {
-        return Some(story);
+        // If both streams have stored it, the missing fence matters more than the sequence.
+        return stored_twice::stored(cx, stream, &message.subject).or(Some(story));
     }
     let copies = cx.view(stream)?.replicas.len() as u64;
     let stream_word = cx.stream(stream);

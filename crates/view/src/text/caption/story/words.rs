@@ -20,6 +20,7 @@ use super::Context;
 use super::nouns::{Noun, noun, numbered};
 use crate::base::entity::Entity;
 use crate::base::format::{brief, escaped, link_properties, short, spelled};
+use crate::base::names::stream_name;
 use crate::model::caption_builder::CaptionBuilder;
 use crate::text::caption::api_name::api_name;
 
@@ -126,16 +127,11 @@ impl Word<'_> {
             Self::Alike => return out.processes(names, &cx.alike()),
             Self::ChangedApps => return out.processes(names, &changed_together(cx)),
             Self::Plain(cluster, name) | Self::Stream(cluster, name) => {
-                let mut shown_name = BucketKind::from_stream_name(name)
-                    .map_or(&***name, BucketKind::name)
-                    .to_owned();
-                let streams = names.world().streams();
-                let jetstream = names.world().topology().jetstream_of(*cluster);
-                if matches!(self, Self::Stream(..))
-                    && streams.iter().any(|s| s.jetstream != jetstream && s.name == *name)
-                {
-                    shown_name = format!("{shown_name} in {}", names.cluster(*cluster));
-                }
+                let shown_name = if matches!(self, Self::Stream(..)) {
+                    stream_name(names.world(), *cluster, name)
+                } else {
+                    BucketKind::from_stream_name(name).map_or(&***name, BucketKind::name).to_owned()
+                };
                 let entity = Entity::Stream { cluster: *cluster, name: Arc::clone(name) };
                 return out.entity(names.with_current_cluster(&entity), &shown_name);
             }
