@@ -57,10 +57,18 @@ pub enum Entity {
 impl Entity {
     /// Returns whether it is a stream, or belongs to one.
     pub(crate) const fn is_data(&self) -> bool {
-        matches!(
-            self,
-            Self::Stream { .. } | Self::Message { .. } | Self::Consumer { .. } | Self::Flow { .. }
-        )
+        self.stream().is_some()
+    }
+
+    /// Returns the cluster and the name of the stream that it is, or belongs to.
+    pub(crate) const fn stream(&self) -> Option<(ClusterId, &Arc<str>)> {
+        match self {
+            Self::Stream { cluster, name: stream }
+            | Self::Message { cluster, stream, .. }
+            | Self::Consumer { cluster, stream, .. }
+            | Self::Flow { cluster, stream, .. } => Some((*cluster, stream)),
+            _ => None,
+        }
     }
 
     /// Returns the link between two processes, in either order.

@@ -62,8 +62,10 @@ pub struct CopyPath {
     pub(crate) origin: Entity,
     /// The region of the copy.
     pub(crate) to: ClusterId,
-    /// The line from the origin to the copy.
-    pub path: Path,
+    /// The arrow from the origin to the copy. If none is drawn, messages travel on the links between regions.
+    pub(crate) path: Option<Path>,
+    /// The fraction of the travel time along that arrow at which a message is in a region between its ends.
+    pub(crate) midway: f64,
     /// True if labels beside it leave room only for a message's sequence.
     pub(crate) is_brief: bool,
 }

@@ -4,6 +4,7 @@ use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::world::results::Count;
 
 use super::geometry::{Pill, Rect};
+use crate::base::entity::Entity;
 
 /// The button that folds or unfolds a cluster.
 #[derive(Debug, Clone, PartialEq)]
@@ -42,6 +43,8 @@ pub struct AppCount {
 pub struct HarmBadge {
     /// The kind of harm.
     pub count: Count,
+    /// A stream with such harm that is not shown. A click then selects it instead, which shows it.
+    pub hidden_stream: Option<Entity>,
     /// The red plate: "2 removed unread".
     pub pill: Pill,
     /// The region, the text and the effect of pressing, in words.

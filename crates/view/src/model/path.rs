@@ -20,6 +20,11 @@ pub enum Path {
     Legs(Vec<Point>),
 }
 
+/// Returns the time that a message needs for a leg, as the length of an equally slow vertical one.
+fn travel_time([a, b]: [Point; 2]) -> f64 {
+    (a.y - b.y).abs() + HORIZONTAL_TIME_FACTOR * (a.x - b.x).abs()
+}
+
 impl Path {
     /// Returns the line for an SVG `d` attribute.
     pub fn svg_data(&self) -> String {
@@ -108,16 +113,21 @@ impl Path {
     /// Returns the position of a message after a fraction of its travel time. Horizontal legs are passed
     /// quickly, so that vertical distance shows the elapsed time.
     pub(crate) fn point_in_time(&self, fraction: f64) -> Point {
-        let time =
-            |[a, b]: [Point; 2]| (a.y - b.y).abs() + HORIZONTAL_TIME_FACTOR * (a.x - b.x).abs();
-        let mut remaining = fraction * self.legs().map(time).sum::<f64>();
+        let mut remaining = fraction * self.legs().map(travel_time).sum::<f64>();
         for leg @ [a, b] in self.legs() {
-            if remaining < time(leg) {
-                return a.lerp(b, remaining / time(leg));
+            if remaining < travel_time(leg) {
+                return a.lerp(b, remaining / travel_time(leg));
             }
-            remaining -= time(leg);
+            remaining -= travel_time(leg);
         }
         self.point(fraction)
+    }
+
+    /// Returns the fraction of its travel time after which a message first reaches the end of a leg in a box.
+    pub(crate) fn time_of_bend_in(&self, area: &Rect) -> Option<f64> {
+        let index = self.legs().position(|[_, end]| area.contains(&Rect::around(end, 0.0)))?;
+        let times = || self.legs().map(travel_time);
+        Some(times().take(index + 1).sum::<f64>() / times().sum::<f64>())
     }
 
     /// Returns whether one of its vertical or horizontal legs overlaps a rectangle.

@@ -33,7 +33,7 @@ pub struct Stage {
     pub links: Vec<LinkLine>,
     /// Mirrors and sources, as lines between streams.
     pub flows: Vec<FlowLine>,
-    /// The ways of copies, also where no arrow is drawn.
+    /// The ways of copies between the streams that are shown.
     pub copy_paths: Vec<super::CopyPath>,
     /// The arrows between the apps and the streams of folded regions.
     pub arrows: Vec<AppArrow>,
@@ -43,6 +43,10 @@ pub struct Stage {
     pub apps: Vec<AppPill>,
     /// Streams.
     pub stream_rows: Vec<StreamRow>,
+    /// The number of streams that are not shown.
+    pub hidden_streams: usize,
+    /// True if the regions are arranged around a hub, through which their arrows pass.
+    pub has_hub: bool,
     /// The red plates in the places of streams that have lost all their replicas.
     pub lost_streams: Vec<Pill>,
     /// The placeholders "Add a stream" in clusters that have no stream.
@@ -58,10 +62,11 @@ pub struct Stage {
 }
 
 impl Stage {
-    /// Returns whether so many streams are collapsed to lines that no one can follow the details.
+    /// Returns whether so many streams are collapsed or hidden that no one can follow all that happens.
     pub fn is_overview(&self) -> bool {
-        const MIN_LINES: usize = 10;
-        self.stream_rows.iter().filter(|row| row.is_collapsed()).count() >= MIN_LINES
+        const MIN_STREAMS: usize = 10;
+        let lines = self.stream_rows.iter().filter(|row| row.is_collapsed()).count();
+        lines + self.hidden_streams >= MIN_STREAMS
     }
 
     /// Returns the panel of a cluster.
@@ -159,6 +164,8 @@ pub struct ClusterPanel {
     pub fold: FoldButton,
     /// The counts of the apps that have no card.
     pub more_apps: Vec<AppCount>,
+    /// The count of its streams that are not shown: "5 more streams".
+    pub more_streams: Option<Label>,
     /// A badge for each kind of harm in its streams, the worst first.
     pub harm: Vec<HarmBadge>,
     /// Its health: a mark of 10 by 10 before its name.

@@ -10,6 +10,7 @@ use windtunnel_engine::world::forecast::MAX_NORMAL_SILENCE;
 use windtunnel_engine::world::{ClusterId, SourcingView, StreamView, World};
 
 use super::promotion::{Promoted, origin_of};
+use super::retry::Retry;
 use super::stream_content::{self, StoredMessage};
 use crate::base::entity::Entity;
 use crate::base::format::{age, grouped};
@@ -29,6 +30,8 @@ pub enum FlowState {
     CatchingUp,
     /// It has not requested a consumer from its origin yet, or is waiting for the first answer.
     Starting,
+    /// It has no contact with its origin, although no fault blocks it any more.
+    Waiting,
     /// It has every message of its origin, but a promoted mirror has taken the origin's place.
     Superseded,
     /// The origin has gone silent.
@@ -49,6 +52,7 @@ impl FlowState {
             Self::Incomplete => "missed some",
             Self::CatchingUp => "catching up",
             Self::Starting => "starting",
+            Self::Waiting => "waiting",
             Self::Stalled | Self::Unreachable => "no contact",
             Self::Superseded => "old origin",
             Self::Orphaned => "no origin",
@@ -65,6 +69,10 @@ impl FlowState {
             }
             Self::CatchingUp => "More messages are on their way from its origin.",
             Self::Starting => "It is asking its origin for a consumer to send the messages.",
+            Self::Waiting => {
+                "Its origin is reachable, but it has no contact yet. After a failed attempt, it backs off \
+                 for up to two minutes."
+            }
             Self::Stalled => {
                 "It no longer hears from its origin. After 10 s of silence, it asks for a new consumer."
             }
@@ -84,13 +92,13 @@ impl FlowState {
 
     /// Returns whether something is wrong.
     pub const fn is_bad(self) -> bool {
-        !matches!(self, Self::InStep | Self::Incomplete | Self::CatchingUp | Self::Starting)
+        matches!(self.tone(), Token::Fault)
     }
 
     pub(crate) const fn tone(self) -> Token {
         match self {
             Self::InStep => Token::Ack,
-            Self::Incomplete => Token::Deliver,
+            Self::Incomplete | Self::Waiting => Token::Deliver,
             Self::CatchingUp | Self::Starting => Token::Muted,
             Self::Superseded
             | Self::Stalled
@@ -120,6 +128,8 @@ pub struct Flow<'a> {
     pub(crate) view: Option<SourcingView<'a>>,
     /// How the copying is going.
     pub state: FlowState,
+    /// The next attempt, in the state [`FlowState::Waiting`].
+    pub retry: Option<Retry>,
     /// The number of the origin's messages that the receiving stream has missed for good.
     pub(crate) missed: u64,
     /// The time since the origin was last heard from.
@@ -161,10 +171,12 @@ impl<'a> Flow<'a> {
                 let view = sourcings.iter().find(is_this_flow).copied();
                 let origin = origin_of(world, streams, stream.cluster, source);
                 let missed = world.missed_from(&stream.key(), source);
+                let retry = view.and_then(|view| Retry::of_copy(world, &view));
                 // Corrects the receiver's own state with facts that it notices late, or never.
                 let state = match (state(world, view.as_ref(), leader.is_some()), origin) {
                     (FlowState::Leaderless, _) => FlowState::Leaderless,
                     (_, None) => FlowState::Orphaned,
+                    _ if retry.is_some() => FlowState::Waiting,
                     (FlowState::InStep, Some(origin)) if origin.leader().is_none() => {
                         FlowState::Stalled
                     }
@@ -184,6 +196,7 @@ impl<'a> Flow<'a> {
                     source,
                     origin_cluster: world.origin_cluster(stream.cluster, source),
                     state,
+                    retry,
                     missed,
                     silent: view.and_then(|view| view.silent_for(world)),
                     view,
@@ -260,6 +273,15 @@ impl<'a> Flow<'a> {
         }
     }
 
+    /// Returns a shorter label for a single transform, with only its destination: "→ us.orders.>".
+    pub(crate) fn brief_label(&self) -> Option<String> {
+        let [transform] = self.source.subject_transforms.as_slice() else { return None };
+        if self.state == FlowState::Orphaned || transform.dest.is_empty() {
+            return None;
+        }
+        Some(format!("→ {}", transform.dest))
+    }
+
     /// Returns whether it takes only some subjects, and renames none.
     pub(crate) fn has_filter(&self) -> bool {
         let transforms = &self.source.subject_transforms;
@@ -291,7 +313,10 @@ impl<'a> Flow<'a> {
 
     /// Describes the state with the lag and the silence, in texts of several lengths, the longest first.
     pub(crate) fn lag(&self) -> Vec<String> {
-        lag(self.state, self.behind(), self.silent)
+        match self.retry {
+            Some(retry) => lag_while_waiting(retry, self.behind()),
+            None => lag(self.state, self.behind(), self.silent),
+        }
     }
 
     /// Describes the flow for screen readers.
@@ -383,6 +408,17 @@ fn state(world: &World, view: Option<&SourcingView<'_>>, has_leader: bool) -> Fl
         (true, false) => FlowState::CatchingUp,
         (false, false) => FlowState::Starting,
     }
+}
+
+/// Describes the next attempt with the lag, in texts of several lengths, the longest first.
+pub(crate) fn lag_while_waiting(retry: Retry, behind: u64) -> Vec<String> {
+    let mut texts = retry.texts();
+    if behind > 0
+        && let Some(longest) = texts.first()
+    {
+        texts.insert(0, format!("{longest} · {} behind", grouped(behind)));
+    }
+    texts
 }
 
 /// Describes a state with the lag and the silence, in texts of several lengths, the longest first.

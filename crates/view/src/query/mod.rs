@@ -2,6 +2,7 @@
 
 pub(crate) mod activity;
 pub(crate) mod app_streams;
+pub mod availability;
 pub mod bucket;
 pub mod busy;
 pub mod calls;
@@ -17,6 +18,8 @@ pub(crate) mod overlap;
 pub(crate) mod partition;
 pub mod pending;
 pub mod promotion;
+pub mod retry;
+pub mod shown;
 pub mod stream_content;
 pub(crate) mod stream_move;
 pub mod told_message;

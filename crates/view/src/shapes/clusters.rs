@@ -2,6 +2,7 @@
 
 use crate::Entity;
 use crate::base::format::px;
+use crate::base::palette::Token;
 use crate::model::{ClusterPanel, Health, Point, Rect};
 
 use super::shape::{Shape, classes};
@@ -22,19 +23,23 @@ pub(super) fn panel(cluster: &ClusterPanel) -> Shape {
 
 /// Draws the first line of a cluster: its state, and its name, which selects it.
 pub(super) fn cluster(cluster: &ClusterPanel, focusable: impl Fn(Shape) -> Shape) -> Shape {
-    let health_area = Rect::new(cluster.rect.x + 10.0, cluster.rect.y + 10.0, 20.0, 20.0);
+    let health_at = Point::new(cluster.name.at.x - 12.0, cluster.name.at.y - 4.5);
+    let health_area = Rect::around(health_at, 10.0);
     Shape::entity(&cluster.entity, classes("cluster", &class_flags(cluster)))
         .child(hit_area(health_area).explained_by(HEALTH))
-        .child(health(cluster.health, cluster.rect).explained_by(HEALTH))
+        .child(health(cluster.health, health_at).explained_by(HEALTH))
         .child(focusable(Shape::rect("cluster__name", cluster.name.rect().grow(4.0), 7.0)))
         .child(Shape::label(&cluster.name))
         .children(cluster.note.as_ref().map(Shape::label))
+        .children(cluster.more_streams.as_ref().map(Shape::label))
         .children(cluster.more_apps.iter().map(|count| Shape::pill("cluster__apps", &count.pill)))
 }
 
 /// Draws a cluster's warning. It belongs in the top layer, so that nothing covers it.
 pub(super) fn warning(cluster: &ClusterPanel) -> Option<Shape> {
-    let plate = Shape::pill("wrong", cluster.warning.as_ref()?);
+    let pill = cluster.warning.as_ref()?;
+    let class = if pill.label.tone == Token::Deliver { "wrong waiting" } else { "wrong" };
+    let plate = Shape::pill(class, pill);
     let group = Shape::new("g").attr("class", classes("cluster__warning", &class_flags(cluster)));
     Some(group.key(format!("warning {}", cluster.entity.id())).child(plate))
 }
@@ -49,18 +54,20 @@ pub(super) fn harm_badges(cluster: &ClusterPanel) -> impl Iterator<Item = Shape>
             .attr("tabindex", "0")
             .attr("aria-label", badge.a11y.clone())
             .child(Shape::new("title").text(badge.count.meaning()));
+        let (attribute, target) = match &badge.hidden_stream {
+            Some(stream) => ("data-entity", stream.id()),
+            None => ("data-harm", name.to_owned()),
+        };
         Shape::group("harm-badge")
             .key(format!("harm {} {name}", cluster.entity.id()))
-            .attr("data-harm", name)
+            .attr(attribute, target)
             .child(button)
             .child(Shape::label(&badge.pill.label))
     })
 }
 
 /// Draws a cluster's state: a disc, a triangle, or a cross.
-fn health(health: Health, panel: Rect) -> Shape {
-    let x = panel.x + 20.0;
-    let y = panel.y + 19.5;
+fn health(health: Health, Point { x, y }: Point) -> Shape {
     let (class, d) = match health {
         Health::Well => {
             ("health well", format!("M{} {}a4 4 0 1 0 8 0a4 4 0 1 0-8 0z", px(x - 4.0), px(y)))

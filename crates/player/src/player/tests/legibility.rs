@@ -45,8 +45,14 @@ pub(crate) fn labels(model: &ViewModel) -> Vec<(&Label, Rect)> {
     let mut boxed_labels: Vec<(&Label, Rect)> = Vec::new();
     let mut pills: Vec<&Pill> = Vec::new();
     for cluster in &stage.clusters {
-        boxed_labels
-            .extend(cluster.note.iter().chain([&cluster.name]).map(|it| (it, cluster.rect)));
+        boxed_labels.extend(
+            cluster
+                .note
+                .iter()
+                .chain(&cluster.more_streams)
+                .chain([&cluster.name])
+                .map(|it| (it, cluster.rect)),
+        );
         pills.extend(cluster.warning.iter().chain(cluster.more_apps.iter().map(|it| &it.pill)));
     }
     for server in &stage.servers {
@@ -143,10 +149,14 @@ pub(super) fn illegible(model: &ViewModel) -> Vec<String> {
 /// Returns the arrows and links that pass through a stream, or through a region that is none of their own.
 fn crossings(stage: &Stage) -> Vec<String> {
     let mut lines: Vec<(&Path, Vec<ClusterId>, &str)> = Vec::new();
+    // The hub is the lowest region, and arrows between the others belong in it.
+    let lowest = ClusterId::enumerate(&stage.clusters)
+        .max_by(|(_, a), (_, b)| a.rect.y.total_cmp(&b.rect.y));
+    let hub = if stage.has_hub { lowest.map(|(id, _)| id) } else { None };
     for flow in &stage.flows {
         lines.push((
             &flow.path,
-            flow.origin.iter().chain([&flow.entity]).map(cluster_of).collect(),
+            flow.origin.iter().chain([&flow.entity]).map(cluster_of).chain(hub).collect(),
             &flow.a11y,
         ));
     }
@@ -188,7 +198,7 @@ fn out_of_view(model: &ViewModel) -> Option<String> {
     (!seen.grow(0.5).contains(&top)).then(|| format!("the first of {wanted:?} is out of view"))
 }
 
-fn resized(player: &mut Player, (width, height): (f64, f64)) -> ViewModel {
+pub(super) fn resized(player: &mut Player, (width, height): (f64, f64)) -> ViewModel {
     player.dispatch(PlayerCommand::SetHints(LayoutHints {
         width,
         height,
@@ -200,7 +210,7 @@ fn resized(player: &mut Player, (width, height): (f64, f64)) -> ViewModel {
 }
 
 /// Returns all that is wrong with the player's moment at these sizes.
-fn findings(player: &mut Player, sizes: &[(f64, f64)], case: &str) -> Vec<String> {
+pub(super) fn findings(player: &mut Player, sizes: &[(f64, f64)], case: &str) -> Vec<String> {
     let at = |size: &(f64, f64)| {
         let model = resized(player, *size);
         let all =
@@ -210,7 +220,7 @@ fn findings(player: &mut Player, sizes: &[(f64, f64)], case: &str) -> Vec<String
     sizes.iter().flat_map(at).collect()
 }
 
-fn assert_no_findings(mut found: Vec<String>) {
+pub(super) fn assert_no_findings(mut found: Vec<String>) {
     found.sort();
     found.dedup();
     assert!(found.is_empty(), "{}", found.join("\n"));

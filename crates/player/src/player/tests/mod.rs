@@ -3,6 +3,7 @@
 mod actions;
 mod apps;
 mod buckets;
+mod choices;
 mod consumer_lanes;
 mod diagnoses;
 mod failover;
@@ -17,6 +18,7 @@ pub(crate) mod legibility;
 mod lessons;
 mod long_run;
 mod numbers;
+mod one_flow;
 mod outages;
 mod outcomes;
 mod overload;
@@ -30,6 +32,7 @@ mod regions;
 mod reload;
 mod rest;
 mod restore;
+mod retries;
 mod sandbox;
 mod statuses;
 mod steps;
@@ -38,6 +41,7 @@ mod tracing;
 mod true_counts;
 mod true_lanes;
 mod true_picture;
+mod true_status_table;
 
 use std::ops::Range;
 

@@ -14,6 +14,8 @@ use windtunnel_view::stage::parts::{self, Attention};
 
 use super::ViewState;
 use super::cache::{Focus, WorldKey};
+use crate::player::playback::Playback;
+use crate::player::shown;
 use crate::player::timeline::Timeline;
 
 /// The message, caption and lesson that decide which things the stage highlights.
@@ -27,6 +29,8 @@ pub(super) struct Subject {
     pub(super) told: Option<EventId>,
     /// The things that the lesson's text names.
     pub(super) topics: Vec<Entity>,
+    /// The streams and apps to which the stage is limited; empty if it shows all.
+    pub(super) shown: Vec<Entity>,
     /// When regions show their servers.
     pub(super) unfolding: Unfolding,
     /// True in a lesson, unless the caption names a console.
@@ -63,6 +67,30 @@ impl ViewState {
         [first_picture, parts::build(second, &mut slots, hints, Attention::default())]
     }
 
+    /// Returns the streams and apps to which the stage is limited; none if it shows all.
+    pub(super) fn shown(&mut self, playback: &Playback) -> Vec<Entity> {
+        let key = (self.world_key(&playback.timeline), playback.shown_names().cloned());
+        self.shown
+            .get(key, playback.world(), |(_, names), world| shown::entities(names.as_ref(), world))
+    }
+
+    /// Returns whether the caption is about a flow that is no longer shown.
+    pub(super) fn hides_caption(
+        &mut self,
+        caption: &Caption,
+        playback: &Playback,
+        entities: &[Entity],
+    ) -> bool {
+        let is_always_told = |moment| shown::is_always_told(&playback.timeline, moment);
+        if entities.is_empty() || playback.current_moment().is_some_and(is_always_told) {
+            return false;
+        }
+        let key = (entities.to_vec(), caption.clone());
+        self.hides_caption.get(key, playback.world(), |(entities, caption), world| {
+            shown::hides_caption(entities, world, caption)
+        })
+    }
+
     pub(super) fn stage(&mut self, timeline: &Timeline, subject: Subject) -> Arc<Stage> {
         if self.stage.key().is_some_and(|key| key.world.branch != timeline.branch()) {
             parts::remove_stale_slots(
@@ -96,6 +124,7 @@ fn build(key: &StageKey, (timeline, slots): (&Timeline, &mut Slots)) -> Arc<Stag
         pins_lit: key.subject.pins_lit,
         in_caption: &told,
         topics: &key.subject.topics,
+        shown: &key.subject.shown,
         actor: key.actor,
         hides_idle_consoles: key.subject.hides_idle_consoles,
     };

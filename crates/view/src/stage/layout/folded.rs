@@ -5,14 +5,20 @@
 use std::ops::Range;
 
 use super::cards::{self, CardGroup, name_order};
-use super::form::{Collapsed, Form, Stretch};
-use super::slots::{ClusterSlots, Side, StreamSlot};
+use super::columns::{Column, ColumnRow, column_rows};
+use super::form::{Form, Stretch};
+use super::slots::{ClusterSlots, Side};
 use super::streams::{LINE_GAP, StreamRowPlace, USUAL_KEYS, key_rows, name_room};
-use super::{ClusterLayout, FOLD_BUTTON_SIZE, Point, REGION_PADDING, Rect, app_column, readers};
+use super::{
+    ClusterLayout, FOLD_BUTTON_SIZE, FOOTER_HEIGHT, Point, Position, REGION_PADDING, Rect,
+    TIGHT_PADDING, app_column, readers,
+};
 use crate::model::TextStyle;
 
 /// The height of the header with the name and the servers.
 const HEADER_HEIGHT: f64 = 42.0;
+/// The part of that height that the name takes.
+const NAME_HEIGHT: f64 = 26.0;
 /// The extra height of a header whose servers wrap to a second line.
 const WRAPPED_SERVERS_HEIGHT: f64 = 26.0;
 /// The space above writers that stand in the header.
@@ -27,16 +33,21 @@ const WRITER_ARROW_STRETCH: f64 = 30.0;
 const COPY_ARROW_STRETCH: f64 = 30.0;
 /// The height of the label of an arrow.
 const LABEL_HEIGHT: f64 = 18.0;
-/// The minimum width of a stream that has another beside it.
-const MIN_STREAM_WIDTH: f64 = 208.0;
-/// The minimum width of a bucket or a collapsed stream that has another beside it.
-const MIN_BUCKET_WIDTH: f64 = 360.0;
-/// The horizontal space between two streams.
-const GUTTER: f64 = 24.0;
-/// The stream width below which cells have at least two lines, because one would not hold their text.
+/// The width below which a stream counts as narrow.
 const NARROW_STREAM_WIDTH: f64 = 400.0;
 /// The maximum padding at the bottom of the panel. A warning on the lower edge reaches into it.
 const MAX_BOTTOM_PADDING: f64 = 13.0;
+
+/// The width of a spoke below which its padding is tight.
+const TIGHT_SPOKE_WIDTH: f64 = 285.0;
+/// The height of the row of a key or object in a slim spoke, where it has two lines.
+const SLIM_KEY_ROW: f64 = 32.0;
+/// The width of a hub from which the label of an arrow fits into the line with a stream's name.
+const WIDE_HUB_WIDTH: f64 = 600.0;
+/// The place of a hub's apps, as a fraction of its width: between the links of its last two spokes.
+const HUB_APPS_AT: f64 = 0.75;
+/// The room for the arrow that comes down in a hub, after the longest name.
+const DESCENT_WIDTH: f64 = 20.0;
 
 /// The minimum inner width of a region that has its writers at the left.
 const MIN_WIDTH_FOR_LEFT_WRITERS: f64 = 740.0;
@@ -45,26 +56,15 @@ const LEFT_WRITER_TEXT_WIDTH: f64 = 32.0;
 /// The length of the arrows from those writers.
 const LEFT_ARROW_LENGTH: f64 = 34.0;
 
-/// The horizontal position of a stream, measured from the region's inner edge.
-#[derive(Clone, Copy)]
-struct Column {
-    slot: usize,
-    x: f64,
-    w: f64,
-}
-
-/// Streams that stand side by side.
-struct ColumnRow {
-    columns: Vec<Column>,
-    are_lines: bool,
-}
-
 /// A folded region whose horizontal layout is decided; `place` adds the vertical one.
 pub(super) struct Folded<'a> {
     cluster: &'a ClusterSlots,
     form: &'a Form,
     /// The width of its panel.
     width: f64,
+    position: Position,
+    /// The space at the left and right of its contents.
+    padding: f64,
     rows: Vec<ColumnRow>,
     /// Its writers, measured from the upper left corner of its panel.
     writers: CardGroup,
@@ -82,12 +82,15 @@ impl<'a> Folded<'a> {
         cluster: &'a ClusterSlots,
         width: f64,
         form: &'a Form,
+        position: Position,
         regions_above: usize,
     ) -> Self {
         let is_wrapped =
             width_beside_name(cluster, width) < cluster.servers as f64 * SERVER_PITCH.start;
         let head = HEADER_HEIGHT + if is_wrapped { WRAPPED_SERVERS_HEIGHT } else { 0.0 };
-        let inner_width = width - 2.0 * REGION_PADDING;
+        let is_tight = position.is_spoke() && width < TIGHT_SPOKE_WIDTH;
+        let padding = if is_tight { TIGHT_PADDING } else { REGION_PADDING };
+        let inner_width = width - 2.0 * padding;
         let left_writers = left_writers_width(cluster, inner_width, form);
         let indent = left_writers.map_or(0.0, |width| width + LEFT_ARROW_LENGTH);
         let mut rows = column_rows(cluster, inner_width - indent, form);
@@ -98,13 +101,15 @@ impl<'a> Folded<'a> {
             cluster,
             form,
             width,
+            position,
+            padding,
             rows,
             writers: CardGroup::default(),
             left_writers,
             head,
             regions_above,
         };
-        let may_use_head = true;
+        let may_use_head = !position.is_spoke();
         region.writers = region.place_writers(may_use_head);
         region
     }
@@ -124,7 +129,14 @@ impl<'a> Folded<'a> {
     pub(super) fn top(&self, stretch: Stretch) -> f64 {
         let above = self.head.max(self.writers.bottom());
         match self.rows.first() {
-            Some(row) if row.are_lines => above + 2.0 * LINE_GAP,
+            Some(_) if self.form.has_lines => above + 2.0 * LINE_GAP,
+            // The count of hidden streams fits below the name, beside the servers.
+            None if self.position == Position::Hub
+                && self.cluster.has_streams()
+                && above == HEADER_HEIGHT =>
+            {
+                NAME_HEIGHT
+            }
             _ if self.writers.cards.is_empty() => above + self.form.arrow / 2.0,
             _ => above + self.form.arrow + WRITER_ARROW_STRETCH * stretch.above,
         }
@@ -133,13 +145,18 @@ impl<'a> Folded<'a> {
     /// Returns how much taller its buckets are than buckets with the usual number of keys; negative if they
     /// are shorter.
     pub(super) fn growth(&self) -> f64 {
+        if self.form.has_lines {
+            return 0.0;
+        }
         let extra_keys = |column: &Column| {
             let stream = &self.cluster.streams[column.slot];
             stream.bucket().map_or(0.0, |_| key_rows(stream, self.form) as f64 - USUAL_KEYS as f64)
         };
-        let rows = self.rows.iter().filter(|row| !row.are_lines);
-        let keys: f64 =
-            rows.filter_map(|row| row.columns.iter().map(extra_keys).reduce(f64::max)).sum();
+        let keys: f64 = self
+            .rows
+            .iter()
+            .filter_map(|row| row.columns.iter().map(extra_keys).reduce(f64::max))
+            .sum();
         keys * self.form.key_row
     }
 
@@ -148,34 +165,40 @@ impl<'a> Folded<'a> {
     pub(super) fn place(&self, cell: Rect, top: f64, stretch: Stretch) -> ClusterLayout {
         let Self { cluster, form, .. } = *self;
         let name_room = name_room(cluster);
-        let left = cell.x + REGION_PADDING;
+        let left = cell.x + self.padding;
         let mut stream_rows = vec![StreamRowPlace::default(); cluster.streams.len()];
         let mut apps =
             vec![self.writers.clone().moved(Point::new(cell.x, cell.y + stretch.margin))];
         let mut y = cell.y + stretch.margin + top;
         for (n, row) in self.rows.iter().enumerate() {
-            let (top, above) = match n.checked_sub(1) {
-                None => (y, top - self.head.max(self.writers.bottom())),
-                Some(before) => {
-                    let gap = self.gap_above(row, &self.rows[before], stretch);
-                    (y + gap, gap - if self.has_label(row) { LABEL_HEIGHT } else { 0.0 })
-                }
+            let (top, above) = if n == 0 {
+                (y, top - self.head.max(self.writers.bottom()))
+            } else {
+                let gap = self.gap_above(row, stretch);
+                (y + gap, gap - self.label_height(row))
             };
             for column in &row.columns {
                 let stream = &cluster.streams[column.slot];
                 let corner = Point::new(left + column.x, top);
-                let stream_row = if row.are_lines {
+                let stream_row = if form.has_lines {
                     StreamRowPlace::line(name_room, corner, column.w)
                 } else {
-                    let cell_lines =
-                        form.cell_lines.max(if column.w < NARROW_STREAM_WIDTH { 2 } else { 1 });
-                    let form = &Form { cell_lines, ..*form };
+                    let form = &self.stream_form(column.w);
                     let placed = readers::place(cluster, stream, corner, column.w, form, stretch);
                     y = placed.groups.iter().map(CardGroup::bottom).fold(y, f64::max);
                     apps.extend(placed.groups);
-                    StreamRowPlace { above, ..placed.stream }
+                    let frame = placed.stream.rect;
+                    let has_state_line = self.position == Position::SlimSpoke
+                        && stream.needs.is_copy
+                        && y <= frame.bottom();
+                    let state_line = has_state_line.then(|| Rect {
+                        y: frame.bottom(),
+                        h: LABEL_HEIGHT,
+                        ..frame
+                    });
+                    StreamRowPlace { above, state_line, ..placed.stream }
                 };
-                y = y.max(stream_row.rect.bottom());
+                y = y.max(stream_row.state_line.unwrap_or(stream_row.rect).bottom());
                 stream_rows[column.slot] = stream_row;
             }
         }
@@ -186,9 +209,9 @@ impl<'a> Folded<'a> {
                 column.centre().y
             }));
         }
-        let inner_width = self.width - 2.0 * REGION_PADDING;
-        let vacant =
-            self.rows.is_empty().then(|| Rect::new(left, y, inner_width, cards::LOW_CARD_HEIGHT));
+        let inner_width = self.width - 2.0 * self.padding;
+        let vacant = (!cluster.has_streams())
+            .then(|| Rect::new(left, y, inner_width, cards::LOW_CARD_HEIGHT));
         y = vacant.map_or(y, |vacant| vacant.bottom());
         // Readers whose stream is not here go to the bottom.
         let is_left_over = |slot: &usize| {
@@ -202,8 +225,14 @@ impl<'a> Folded<'a> {
         let left_over = left_over.moved(Point::new(left, y + form.arrow));
         y = y.max(left_over.bottom());
         apps.push(left_over);
+        y += if cluster.hidden_streams > 0 {
+            FOOTER_HEIGHT
+        } else {
+            MAX_BOTTOM_PADDING.min(form.arrow)
+        };
         ClusterLayout {
-            panel: Rect { h: cell.h.max(y + MAX_BOTTOM_PADDING.min(form.arrow) - cell.y), ..cell },
+            panel: Rect { h: cell.h.max(y - cell.y), ..cell },
+            position: self.position,
             folded: true,
             radius: SERVER_RADIUS,
             servers: self
@@ -217,18 +246,30 @@ impl<'a> Folded<'a> {
         }
     }
 
+    /// Returns the form for a stream of this width.
+    fn stream_form(&self, width: f64) -> Form {
+        let mut form = *self.form;
+        if width < NARROW_STREAM_WIDTH {
+            form.cell_lines = form.cell_lines.max(form.narrow_cell_lines);
+        }
+        if self.position == Position::SlimSpoke {
+            form.key_row = SLIM_KEY_ROW;
+        }
+        form
+    }
+
     /// Returns the x coordinates of the centres of its servers.
     fn servers(&self) -> impl Iterator<Item = f64> {
         let count = self.cluster.servers;
         let is_wrapped = self.head > HEADER_HEIGHT;
         let room = if is_wrapped {
-            self.width - 2.0 * REGION_PADDING
+            self.width - 2.0 * self.padding
         } else {
             width_beside_name(self.cluster, self.width)
         };
         let step = (room / count.max(1) as f64).min(SERVER_PITCH.end);
         let left = if is_wrapped {
-            REGION_PADDING
+            self.padding
         } else {
             self.width - 6.0 - FOLD_BUTTON_SIZE - step * count as f64
         };
@@ -238,7 +279,7 @@ impl<'a> Folded<'a> {
     /// Places the writers above the streams that they write: in the header, between name and servers, if
     /// `may_use_head` is true and they fit, and otherwise below the header.
     fn place_writers(&self, may_use_head: bool) -> CardGroup {
-        let Self { cluster, form, width, regions_above, .. } = *self;
+        let Self { cluster, form, width, padding, regions_above, .. } = *self;
         if self.left_writers.is_some() {
             return CardGroup::default();
         }
@@ -252,12 +293,21 @@ impl<'a> Folded<'a> {
         let centre = |slot: &usize| {
             let stream =
                 cluster.apps[*slot].writes.as_ref().and_then(|it| cluster.stream_named(it));
-            let rows = self.rows.iter().filter(|row| !row.are_lines);
+            let rows: &[ColumnRow] = if form.has_lines { &[] } else { &self.rows };
+            match self.position {
+                Position::Free => {}
+                Position::Spoke | Position::SlimSpoke => return width / 2.0,
+                Position::Hub => return HUB_APPS_AT * width,
+            }
             // A console appears late, and should not push the other writers aside.
             if has_several && cluster.apps[*slot].side == Side::Any {
                 return 0.0;
             }
-            match rows.flat_map(|row| &row.columns).find(|column| Some(column.slot) == stream) {
+            match rows
+                .iter()
+                .flat_map(|row| &row.columns)
+                .find(|column| Some(column.slot) == stream)
+            {
                 Some(column) if x_between_arrows.is_none() || column.x > 0.0 => {
                     REGION_PADDING + column.x + column.w / 2.0
                 }
@@ -276,8 +326,13 @@ impl<'a> Folded<'a> {
             group.moved(Point::new(range.start, 0.0))
         };
         let servers = self.servers().next().unwrap_or(width) - SERVER_RADIUS - cards::CARD_GAP;
-        let header_gap = name_end(cluster) + cards::CARD_GAP..servers;
-        let mut full_width = REGION_PADDING..width - REGION_PADDING;
+        let mut header_gap = name_end(cluster) + cards::CARD_GAP..servers;
+        let mut full_width = padding..width - padding;
+        if self.position == Position::Hub {
+            let names_end = name_end(cluster).max(padding + name_room(cluster));
+            full_width.start = (names_end + DESCENT_WIDTH).min(width / 2.0);
+            header_gap.start = header_gap.start.max(full_width.start);
+        }
         // On a phone, a card would reach the arrow that comes down in the middle.
         let left_half = REGION_PADDING..width / 2.0 - REGION_PADDING;
         let in_half = group(&left_half);
@@ -294,6 +349,7 @@ impl<'a> Folded<'a> {
             let app = &cluster.apps[*slot];
             let text_width =
                 if card.h > cards::LOW_CARD_HEIGHT && app.side != Side::Any { 60.0 } else { 0.0 };
+            let text_width = if self.position == Position::Hub { 0.0 } else { text_width };
             card.w >= cards::min_card_width(app) + text_width
         };
         let fits_head = may_use_head
@@ -308,16 +364,30 @@ impl<'a> Folded<'a> {
         if writers.is_one_row() {
             writers.pull_towards(&centres, range);
         }
+        match (self.position, &mut writers.cards[..]) {
+            // Its arrow has to come down after the stream's name.
+            (Position::SlimSpoke, [only]) => {
+                *only = Rect { x: padding, w: width - 2.0 * padding, ..*only }
+            }
+            // The arrow of the upper card passes at the right of the lower one.
+            (Position::SlimSpoke, [upper, lower])
+                if upper.y < lower.y && writers.count.is_none() =>
+            {
+                upper.x = width - padding - upper.w;
+                lower.x = padding;
+            }
+            _ => {}
+        }
         writers.moved(Point::new(0.0, y))
     }
 
     /// Returns the distance of a row of streams from what is above it.
-    fn gap_above(&self, row: &ColumnRow, above: &ColumnRow, stretch: Stretch) -> f64 {
-        if row.are_lines {
-            return if above.are_lines { LINE_GAP } else { self.form.arrow };
+    fn gap_above(&self, row: &ColumnRow, stretch: Stretch) -> f64 {
+        if self.form.has_lines {
+            return LINE_GAP;
         }
         let streams = || row.columns.iter().map(|column| &self.cluster.streams[column.slot]);
-        let label = if self.has_label(row) { LABEL_HEIGHT } else { 0.0 };
+        let label = self.label_height(row);
         let extra_length = if streams().any(|it| it.needs.is_copy) {
             COPY_ARROW_STRETCH
         } else {
@@ -326,9 +396,12 @@ impl<'a> Folded<'a> {
         self.form.arrow + 3.0 + label + extra_length * stretch.below
     }
 
-    /// Returns whether an arrow into one of the row's streams has a label.
-    fn has_label(&self, row: &ColumnRow) -> bool {
-        row.columns.iter().any(|column| self.cluster.streams[column.slot].needs.labels > 0)
+    /// Returns the room that the labels of the arrows into a row's streams need above it.
+    fn label_height(&self, row: &ColumnRow) -> f64 {
+        let has_label =
+            row.columns.iter().any(|column| self.cluster.streams[column.slot].needs.labels > 0);
+        let fits_title_line = self.position == Position::Hub && self.width >= WIDE_HUB_WIDTH;
+        if has_label && !fits_title_line { LABEL_HEIGHT } else { 0.0 }
     }
 }
 
@@ -343,100 +416,13 @@ fn writers(cluster: &ClusterSlots) -> Vec<usize> {
 
 /// Returns the width of a region's writers if they stand at the left of its streams.
 fn left_writers_width(cluster: &ClusterSlots, inner_width: f64, form: &Form) -> Option<f64> {
-    if !cluster.compares_streams()
-        || inner_width < MIN_WIDTH_FOR_LEFT_WRITERS
-        || form.lines != Collapsed::None
-    {
+    if !cluster.compares_streams() || inner_width < MIN_WIDTH_FOR_LEFT_WRITERS || form.has_lines {
         return None;
     }
     let widths = writers(cluster)
         .into_iter()
         .map(|slot| cards::min_card_width(&cluster.apps[slot]) + LEFT_WRITER_TEXT_WIDTH);
     Some(widths.reduce(f64::max)?.clamp(cards::MIN_CARD_WIDTH, inner_width / 5.0))
-}
-
-/// Returns the rows of a region's streams: by rank, and within a rank by name, buckets last. Those that are
-/// compared come first, in the order of their creation, with a row each.
-fn column_rows(cluster: &ClusterSlots, width: f64, form: &Form) -> Vec<ColumnRow> {
-    let is_line = |stream: &StreamSlot| match form.lines {
-        Collapsed::None => false,
-        Collapsed::Others => !stream.is_topic,
-        Collapsed::All => true,
-    };
-    let group_key = |slot: &usize| (cluster.streams[*slot].rank, is_line(&cluster.streams[*slot]));
-    let mut slots: Vec<usize> = (0..cluster.streams.len()).collect();
-    slots.sort_by_key(|slot| {
-        let stream = &cluster.streams[*slot];
-        // The lines of a stream and of its mirrors have the same order in all regions.
-        let original = if is_line(stream) { stream.original.as_ref() } else { None };
-        let original = original.map(|(cluster, name)| (name_order(name), *cluster));
-        (group_key(slot), stream.bucket().is_some(), original, name_order(&stream.name))
-    });
-    let is_compared = |slot: &mut usize| {
-        let stream = &cluster.streams[*slot];
-        stream.is_plain() && stream.has_lanes() && !is_line(stream) && cluster.compares_streams()
-    };
-    let mut compared: Vec<usize> = slots.extract_if(.., is_compared).collect();
-    compared.sort_by_key(|slot| cluster.streams[*slot].created);
-    let own_row =
-        |slot| ColumnRow { columns: vec![Column { slot, x: 0.0, w: width }], are_lines: false };
-    let mut rows: Vec<ColumnRow> = compared.into_iter().map(own_row).collect();
-    for peers in slots.chunk_by_mut(|a, b| group_key(a) == group_key(b)) {
-        let are_lines = is_line(&cluster.streams[peers[0]]);
-        let has_bucket = peers.iter().any(|slot| cluster.streams[*slot].bucket().is_some());
-        let min_width = if has_bucket || are_lines { MIN_BUCKET_WIDTH } else { MIN_STREAM_WIDTH };
-        // Arrows from other regions to a lower stream must pass on both sides of these streams.
-        let arrows_pass_by = cluster
-            .streams
-            .iter()
-            .any(|it| it.needs.has_remote_origin && it.rank > group_key(&peers[0]).0);
-        let has_room = width / 2.0 >= peers.len() as f64 * (min_width + GUTTER);
-        let (left, width) = if arrows_pass_by && has_room && !are_lines {
-            (width / 4.0, width / 2.0)
-        } else {
-            (0.0, width)
-        };
-        let max_per_row = (((width + GUTTER) / (min_width + GUTTER)) as usize).max(1);
-        let per_row = peers.len().div_ceil(peers.len().div_ceil(max_per_row));
-        // If a rank takes several rows, the origins go into the last, which is nearest to their copies.
-        let is_origin = |slot: &usize| cluster.streams[*slot].needs.is_origin;
-        let mut first_row = per_row;
-        if peers.len() > per_row && peers.iter().any(is_origin) && !are_lines {
-            peers.sort_by_key(is_origin);
-            first_row = (peers.len() - 1) % per_row + 1;
-        }
-        let (first, others) = peers.split_at(first_row);
-        for slots in std::iter::once(first).chain(others.chunks(per_row)) {
-            let count = if are_lines { per_row } else { slots.len() };
-            let w = (width + GUTTER) / count as f64 - GUTTER;
-            let column = |(n, slot): (usize, &usize)| Column {
-                slot: *slot,
-                x: left + n as f64 * (w + GUTTER),
-                w,
-            };
-            let aligned =
-                if are_lines { None } else { columns_below_origins(cluster, slots, rows.last()) };
-            let columns = aligned.unwrap_or_else(|| slots.iter().enumerate().map(column).collect());
-            rows.push(ColumnRow { columns, are_lines });
-        }
-    }
-    rows
-}
-
-/// Returns columns that put each stream below its origin in the row above. Returns none unless every stream
-/// has exactly one origin there, and no two share it.
-fn columns_below_origins(
-    cluster: &ClusterSlots,
-    slots: &[usize],
-    above: Option<&ColumnRow>,
-) -> Option<Vec<Column>> {
-    let mut free = above?.columns.clone();
-    let column = |slot: &usize| {
-        let [origin] = cluster.streams[*slot].origins.as_slice() else { return None };
-        let found = free.iter().position(|column| cluster.streams[column.slot].name == *origin)?;
-        Some(Column { slot: *slot, ..free.remove(found) })
-    };
-    slots.iter().map(column).collect()
 }
 
 /// Returns the distance from a panel's left edge to the end of its name.

@@ -12,13 +12,14 @@ pub(super) enum CardSize {
     Low,
 }
 
-/// Which streams are collapsed to a line beside their name.
+/// What a bucket shows besides its keys.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Collapsed {
-    None,
-    /// All but those that the last action or the lesson's step is about.
-    Others,
-    All,
+pub(super) enum BucketView {
+    /// Its stream, above them.
+    WithStream,
+    /// A switch to its stream.
+    WithSwitch,
+    KeysOnly,
 }
 
 /// The sizes of a region's contents, in pixels.
@@ -26,10 +27,11 @@ pub(super) enum Collapsed {
 pub(super) struct Form {
     /// The number of lines of text on a cell.
     pub(super) cell_lines: usize,
+    /// Their minimum number in a narrow stream, where one line would not hold the text.
+    pub(super) narrow_cell_lines: usize,
     /// The maximum number of rows below the cells. Each shows the statuses of the messages for one copy.
     pub(super) status_rows: usize,
-    /// True if a bucket shows its stream above its keys.
-    pub(super) shows_bucket_stream: bool,
+    pub(super) bucket: BucketView,
     /// The height of the row of a key or object.
     pub(super) key_row: f64,
     pub(super) max_key_rows: usize,
@@ -44,7 +46,8 @@ pub(super) struct Form {
     pub(super) arrow: f64,
     /// The minimum distance between two rows of regions.
     pub(super) link: f64,
-    pub(super) lines: Collapsed,
+    /// True if each stream is collapsed to a line beside its name.
+    pub(super) has_lines: bool,
     /// The minimum distance between the rows of two servers in an unfolded region.
     pub(super) row_gap: f64,
 }
@@ -57,8 +60,9 @@ pub(crate) const MAX_LANES: usize = 12;
 
 const ROOMY: Form = Form {
     cell_lines: 3,
+    narrow_cell_lines: 2,
     status_rows: 3,
-    shows_bucket_stream: true,
+    bucket: BucketView::WithStream,
     key_row: 30.0,
     max_key_rows: MAX_KEY_ROWS,
     cards: CardSize::Full,
@@ -67,7 +71,7 @@ const ROOMY: Form = Form {
     max_lanes: MAX_LANES,
     arrow: 20.0,
     link: 76.0,
-    lines: Collapsed::None,
+    has_lines: false,
     row_gap: 14.0,
 };
 const USUAL: Form =
@@ -77,7 +81,7 @@ const SMALL_CARDS: Form =
 const COMPACT: Form = Form { cell_lines: 2, key_row: 18.0, link: 48.0, ..SMALL_CARDS };
 const LOW: Form = Form {
     status_rows: 1,
-    shows_bucket_stream: false,
+    bucket: BucketView::WithSwitch,
     cards: CardSize::Low,
     lane: 24.0,
     arrow: 9.0,
@@ -108,10 +112,25 @@ pub(super) const DETAILED: [Form; 12] = [
 ];
 
 /// The forms that collapse streams to lines. They are tried only if there are many streams.
-pub(super) const WITH_COLLAPSED_STREAMS: [Form; 3] = [
-    Form { lines: Collapsed::Others, max_key_rows: 5, max_lanes: 3, ..LOW },
-    Form { lines: Collapsed::All, ..LOW },
-    Form { lines: Collapsed::All, card_rows: 1, ..LOWEST },
+pub(super) const WITH_COLLAPSED_STREAMS: [Form; 2] =
+    [Form { has_lines: true, ..LOW }, Form { has_lines: true, card_rows: 1, ..LOWEST }];
+
+const PLAIN: Form = Form {
+    status_rows: 0,
+    bucket: BucketView::KeysOnly,
+    key_row: 21.0,
+    max_key_rows: 5,
+    max_lanes: 3,
+    ..COMPACT
+};
+const LOW_PLAIN: Form = Form { key_row: 18.0, max_key_rows: 3, lane: 24.0, arrow: 9.0, ..PLAIN };
+
+/// The forms of a hub and its spokes. They have few details, because the topic is where messages go.
+pub(super) const AROUND_HUB: [Form; 4] = [
+    PLAIN,
+    Form { cell_lines: 1, ..LOW_PLAIN },
+    Form { cell_lines: 1, cards: CardSize::Low, ..LOW_PLAIN },
+    Form { cell_lines: 1, narrow_cell_lines: 1, cards: CardSize::Low, ..LOW_PLAIN },
 ];
 
 /// The share of the spare height that a region takes.

@@ -9,8 +9,10 @@
 
 mod app_column;
 mod cards;
+mod columns;
 mod folded;
 mod form;
+mod hub;
 pub(crate) mod labels;
 mod lane_slots;
 mod lanes;
@@ -49,6 +51,12 @@ const VERTICAL_MARGIN: f64 = 8.0;
 const NARROW_PAD: f64 = 10.0;
 /// The space at the left and right of a region's contents.
 const REGION_PADDING: f64 = 16.0;
+/// The same space in a narrow region above a hub.
+const TIGHT_PADDING: f64 = 6.0;
+/// The height of a region's last line, which counts the streams that are not shown.
+const FOOTER_HEIGHT: f64 = 22.0;
+/// The height of the strip above a hub's name, in which arrows run from link to link.
+const PASSAGE_HEIGHT: f64 = 16.0;
 /// The side of the square button that folds and unfolds a region.
 const FOLD_BUTTON_SIZE: f64 = 24.0;
 /// The maximum factor by which the stage is enlarged.
@@ -65,7 +73,7 @@ const KEPT_STRETCH: Stretch = Stretch { margin: 0.0, above: 0.15, below: 0.1 };
 /// The step by which the scale is reduced until the picture fits.
 const SCALE_STEP: f64 = 0.08;
 /// The maximum number of streams that are never collapsed to lines; the stage scrolls instead.
-pub(crate) const MAX_UNCOLLAPSED_STREAMS: usize = 4;
+const MAX_UNCOLLAPSED_STREAMS: usize = 4;
 
 /// The geometry of the stage.
 #[derive(Debug, Clone, PartialEq, Default)]
@@ -78,11 +86,34 @@ pub struct Layout {
     pub clusters: Vec<ClusterLayout>,
 }
 
+/// The part that a region plays in the picture of a hub and its spokes.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+pub enum Position {
+    /// The picture has no hub.
+    #[default]
+    Free,
+    /// It stands above the hub, and its link leads straight down.
+    Spoke,
+    /// A spoke on a phone, where things that usually share a line stand below each other.
+    SlimSpoke,
+    /// It lies below all others, and their arrows pass through it.
+    Hub,
+}
+
+impl Position {
+    /// Returns whether it stands above a hub.
+    pub(crate) const fn is_spoke(self) -> bool {
+        matches!(self, Self::Spoke | Self::SlimSpoke)
+    }
+}
+
 /// The geometry of a cluster.
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct ClusterLayout {
     /// The frame around the whole cluster.
     pub panel: Rect,
+    /// Its place relative to a hub.
+    pub position: Position,
     /// True if its servers are a compact row.
     pub folded: bool,
     /// The distance from a server's centre to its corners.
@@ -100,14 +131,33 @@ pub struct ClusterLayout {
 }
 
 impl ClusterLayout {
+    /// Returns the box from whose upper corners its name and its button are measured.
+    pub(crate) fn header(&self) -> Rect {
+        match self.position {
+            Position::Free | Position::Spoke => self.panel,
+            Position::SlimSpoke => {
+                Rect { x: self.panel.x - 8.0, w: self.panel.w + 15.0, ..self.panel }
+            }
+            Position::Hub => self.panel.moved(Point::new(0.0, PASSAGE_HEIGHT)),
+        }
+    }
+
     /// Returns the place of the button that folds and unfolds it.
     pub(crate) fn fold(&self) -> Rect {
+        let header = self.header();
         Rect::new(
-            self.panel.right() - 8.0 - FOLD_BUTTON_SIZE,
-            self.panel.y + 7.0,
+            header.right() - 8.0 - FOLD_BUTTON_SIZE,
+            header.y + 7.0,
             FOLD_BUTTON_SIZE,
             FOLD_BUTTON_SIZE,
         )
+    }
+
+    /// Returns the point at which the link of a spoke leaves it: at the right, clear of its last line.
+    pub(crate) fn link_start(&self) -> Point {
+        let from_right =
+            if self.position == Position::SlimSpoke { 18.0 } else { self.panel.w / 4.0 };
+        Point::new(self.panel.right() - from_right, self.panel.bottom())
     }
 
     /// Returns the cards of all its apps.
@@ -147,6 +197,11 @@ impl Layout {
         self.clusters.get(id.0)
     }
 
+    /// Returns the layout of the hub, if the regions are arranged around one.
+    pub(crate) fn hub(&self) -> Option<&ClusterLayout> {
+        self.clusters.iter().find(|cluster| cluster.position == Position::Hub)
+    }
+
     /// Computes the layout.
     pub fn new(slots: &Slots, hints: LayoutHints) -> Self {
         let clusters = slots.clusters.as_slice();
@@ -179,6 +234,11 @@ impl Layout {
     fn best(slots: &Slots, folded: &[bool], hints: LayoutHints) -> Self {
         let clusters = &slots.clusters;
         let stage = Rect::new(0.0, 0.0, hints.width.max(1.0), hints.height.max(1.0));
+        if !folded.contains(&false)
+            && let Some(layout) = hub::layout(slots, stage)
+        {
+            return layout;
+        }
         let tiers = if hints.is_talk { slots.tiers_in_talk() } else { slots.tiers() };
         let talk_scale = if clusters.len() > 1 { TALK_SCALE_OF_REGIONS } else { TALK_SCALE };
         let wanted_scale = if hints.is_talk { talk_scale } else { 1.0 };
@@ -225,7 +285,7 @@ impl Layout {
         // The picture is as large as the window, unless the panels exceed that by more than a rounding error.
         let larger =
             |available: f64, needed: f64| if needed > available + 0.5 { needed } else { available };
-        let w = larger(window.w, panels.right() + NARROW_PAD);
+        let w = larger(window.w, panels.right() + TIGHT_PADDING);
         let h = larger(window.h, panels.bottom() + VERTICAL_MARGIN);
         Self { bounds: Rect::new(0.0, 0.0, w, h), window, clusters }
     }

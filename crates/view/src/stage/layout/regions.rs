@@ -8,18 +8,20 @@ use windtunnel_engine::world::ClusterId;
 use super::folded::Folded;
 use super::form::{Form, Stretch};
 use super::slots::ClusterSlots;
-use super::{ClusterLayout, NARROW_PAD, Rect, SMALL_STAGE_WIDTH, VERTICAL_MARGIN, unfolded};
+use super::{
+    ClusterLayout, NARROW_PAD, Position, Rect, SMALL_STAGE_WIDTH, VERTICAL_MARGIN, unfolded,
+};
 
 /// The minimum width of a panel.
-const MIN_PANEL_WIDTH: f64 = 180.0;
+pub(super) const MIN_PANEL_WIDTH: f64 = 180.0;
 /// The minimum width of each of two panels. It is lower, so that they stay side by side on a phone.
 const MIN_PAIRED_PANEL_WIDTH: f64 = 165.0;
 /// The maximum number of panels side by side.
-const MAX_PANELS_PER_ROW: usize = 3;
+pub(super) const MAX_PANELS_PER_ROW: usize = 3;
 /// The gap between panels that have a link and its label between them.
 const LINKED_GAP: f64 = 64.0;
 /// The gap between other panels.
-const UNLINKED_GAP: f64 = 20.0;
+pub(super) const UNLINKED_GAP: f64 = 20.0;
 /// The extra length that spare room can add to the links between two rows.
 const LINK_STRETCH: f64 = 110.0;
 /// The width that an unfolded region takes if its neighbours can spare it.
@@ -27,7 +29,7 @@ const UNFOLDED_WIDTH: f64 = 620.0;
 /// The minimum width of an unfolded region that has a neighbour.
 const MIN_UNFOLDED_WIDTH: f64 = 420.0;
 /// The margin at the left and right, through which arrows pass; less on a small stage.
-const PAD: f64 = 26.0;
+pub(super) const PAD: f64 = 26.0;
 const SMALL_PAD: f64 = 18.0;
 
 /// Returns the regions of each row. Those of one rank take several rows if they do not fit side by side.
@@ -110,8 +112,9 @@ impl<'a> Regions<'a> {
                 let w = if is_folded[cluster] { widths.folded } else { widths.unfolded };
                 let x = next_x;
                 next_x += w + gap;
-                let folded = is_folded[cluster]
-                    .then(|| Folded::new(&clusters[cluster], w, form, regions_above));
+                let folded = is_folded[cluster].then(|| {
+                    Folded::new(&clusters[cluster], w, form, Position::Free, regions_above)
+                });
                 Region { cluster, x, w, folded }
             };
             let mut row: Vec<Region<'a>> = row.iter().map(region).collect();
@@ -207,7 +210,7 @@ impl<'a> Regions<'a> {
 }
 
 /// Returns `available / wanted`, clamped to between 0 and 1; 1 if nothing is wanted.
-fn share(available: f64, wanted: f64) -> f64 {
+pub(super) fn share(available: f64, wanted: f64) -> f64 {
     if wanted > 0.0 { (available / wanted).clamp(0.0, 1.0) } else { 1.0 }
 }
 

@@ -73,6 +73,13 @@ impl Router {
         Self { bounds, obstacles, drawn: Vec::new(), searched_crossings: 0 }
     }
 
+    /// Returns whether a horizontal or vertical line keeps clear of all obstacles. Its ends may touch them.
+    pub(crate) fn is_clear(&self, from: Point, to: Point) -> bool {
+        let inset = CLEARANCE + 0.5;
+        let line = Rect::between(from.towards(to, inset), to.towards(from, inset)).grow(CLEARANCE);
+        !self.obstacles.iter().any(|obstacle| obstacle.overlaps(&line))
+    }
+
     /// Returns the x nearest to `wanted` at which an arrow can run vertically from the box `from` to `to_y`.
     /// `walls` are further obstacles for this arrow.
     pub(crate) fn straight(

@@ -65,8 +65,8 @@ pub(crate) struct AppSlot {
     pub(crate) server: Option<usize>,
     /// True for a console that has not been used, which is left out.
     pub(crate) is_unused: bool,
-    /// True if it was removed, or has moved to another region.
-    pub(super) is_gone: bool,
+    /// True if it was removed, has moved to another region, or uses none of the streams that are shown.
+    pub(crate) is_gone: bool,
     /// The stream of its region above which it stands.
     pub(crate) writes: Option<Arc<str>>,
     /// The stream of its region that it has last read.
@@ -110,8 +110,6 @@ pub(crate) struct StreamSlot {
     pub(crate) original: Option<(ClusterId, Arc<str>)>,
     /// Its rank among the streams of its region: it stands below those of a lower one.
     pub(super) rank: usize,
-    /// True if the last action or the lesson's step is about it.
-    pub(crate) is_topic: bool,
 }
 
 /// A row of a bucket or store: the place of a key or an object.
@@ -130,6 +128,8 @@ pub(super) struct ClusterSlots {
     pub(super) name: String,
     pub(super) servers: usize,
     pub(super) streams: Vec<StreamSlot>,
+    /// The number of its streams that are not shown, and so have no slot.
+    pub(super) hidden_streams: usize,
     pub(super) apps: Vec<AppSlot>,
     /// True if the user folded it, false if the user unfolded it; none if neither.
     pub(super) folded: Option<bool>,
@@ -229,6 +229,11 @@ impl StreamSlot {
 }
 
 impl ClusterSlots {
+    /// Returns whether it has a stream, shown or not.
+    pub(super) const fn has_streams(&self) -> bool {
+        !self.streams.is_empty() || self.hidden_streams > 0
+    }
+
     /// Returns the index of a stream's slot.
     pub(super) fn stream_named(&self, name: &str) -> Option<usize> {
         self.streams.iter().position(|stream| *stream.name == *name)
@@ -325,8 +330,19 @@ impl Slots {
             origins: Vec::new(),
             original: None,
             rank: 0,
-            is_topic: false,
         }));
+    }
+
+    /// Takes the slots from the streams of a cluster that are not shown, of which `count` exist now.
+    pub(crate) fn hide_streams(
+        &mut self,
+        cluster: ClusterId,
+        count: usize,
+        is_hidden: impl Fn(&Arc<str>) -> bool,
+    ) {
+        let Some(cluster_slots) = self.clusters.get_mut(cluster.0) else { return };
+        cluster_slots.hidden_streams = count;
+        cluster_slots.streams.retain(|stream| !is_hidden(&stream.name));
     }
 
     /// Returns the slot of a stream, with its index among those of its cluster.
@@ -453,9 +469,7 @@ impl Slots {
 }
 
 fn outlines(clusters: &[ClusterSlots]) -> Vec<RegionOutline> {
-    let outline = |it: &ClusterSlots| RegionOutline {
-        has_streams: !it.streams.is_empty(),
-        links: it.links.len(),
-    };
+    let outline =
+        |it: &ClusterSlots| RegionOutline { has_streams: it.has_streams(), links: it.links.len() };
     clusters.iter().map(outline).collect()
 }

@@ -1,6 +1,6 @@
 //! The place of a stream: its name, and below that a frame with its cells, its keys and its lanes.
 
-use super::form::Form;
+use super::form::{BucketView, Form};
 use super::lanes::LanePlaces;
 use super::slots::{ClusterSlots, StreamSlot};
 use crate::model::{Point, Rect, TextStyle};
@@ -35,6 +35,8 @@ pub struct StreamRowPlace {
     pub beside: f64,
     /// The height of its row of cells, with their margins; 0 if a bucket has room only for its keys.
     pub cells_height: f64,
+    /// True if a bucket has a switch between its keys and its cells.
+    pub has_switch: bool,
     /// The number of rows below the cells that show their status.
     pub status_rows: usize,
     /// The number of rows for keys or objects.
@@ -43,6 +45,8 @@ pub struct StreamRowPlace {
     pub key_row: f64,
     /// The free height above its name, in which arrows turn.
     pub above: f64,
+    /// The line below its frame for its state, if there is no room after its name.
+    pub state_line: Option<Rect>,
     /// The row of each server, if its replicas are shown. `cells_height` then covers all of them.
     pub replicas: Vec<Rect>,
     /// Its consumers.
@@ -61,7 +65,8 @@ impl StreamRowPlace {
             place.key_rows = key_rows(stream, form);
             place.key_row = form.key_row;
             let keys = place.key_rows as f64 * form.key_row + 2.0 * KEYS_PAD;
-            if form.shows_bucket_stream {
+            place.has_switch = form.bucket == BucketView::WithSwitch;
+            if form.bucket == BucketView::WithStream {
                 place.cells_height + KEYS_HEADING_HEIGHT + keys
             } else {
                 place.cells_height = 0.0;
@@ -77,7 +82,7 @@ impl StreamRowPlace {
     /// Places a stream that has a row on each server. Its statuses or keys follow once, below these rows.
     pub(super) fn with_replicas(stream: &StreamSlot, replicas: Vec<Rect>, form: &Form) -> Self {
         let rows = replicas.iter().copied().reduce(|all, row| all.union(&row)).unwrap_or_default();
-        let form = Form { shows_bucket_stream: true, ..*form };
+        let form = Form { bucket: BucketView::WithStream, ..*form };
         let single = Self::new(stream, Point::default(), rows.w, &form);
         let below = single.rect.h - single.cells_height;
         let has_lanes = stream.has_lanes() || stream.lanes.internal_room > 0;
@@ -129,8 +134,7 @@ pub(crate) const fn cells_height(lines: usize) -> f64 {
 
 /// Returns the number of rows that a bucket or store has for its keys or objects.
 pub(super) fn key_rows(stream: &StreamSlot, form: &Form) -> usize {
-    // If the stream is not shown above the keys, the frame must be tall enough for the plain stream, to which
-    // the user can switch.
-    let min_rows = if form.shows_bucket_stream { 1 } else { USUAL_KEYS };
+    // The frame must be tall enough for the plain stream, if the user can switch to that.
+    let min_rows = if form.bucket == BucketView::WithSwitch { USUAL_KEYS } else { 1 };
     stream.needs.keys.clamp(min_rows, form.max_key_rows)
 }

@@ -6,7 +6,7 @@ use super::form::{Form, Stretch};
 use super::lanes::{LaneNames, LanePlaces, NAME_LINE_HEIGHT};
 use super::slots::ClusterSlots;
 use super::streams::{LINE_GAP, StreamRowPlace, TITLE_HEIGHT, cells_height, name_room};
-use super::{ClusterLayout, Point, REGION_PADDING, Rect, app_column};
+use super::{ClusterLayout, FOOTER_HEIGHT, Point, Position, REGION_PADDING, Rect, app_column};
 
 /// The height of a panel's first line.
 const HEADER_HEIGHT: f64 = 31.0;
@@ -96,7 +96,8 @@ pub(super) fn place(
         bottom = stream_rows[slot].rect.bottom();
     }
 
-    let padding = form.arrow.min(REGION_PADDING);
+    let padding =
+        if cluster.hidden_streams > 0 { FOOTER_HEIGHT } else { form.arrow.min(REGION_PADDING) };
     let apps_top = cell.y + HEADER_HEIGHT + CARD_GAP;
     let bottom = bottom.max(apps_top + app_column::min_height(cluster));
     let panel = Rect { h: cell.h.max(bottom + padding - cell.y), ..cell };
@@ -104,11 +105,12 @@ pub(super) fn place(
     let for_apps = Rect::new(columns.apps_x, apps_top, columns.apps_width, apps_height);
     ClusterLayout {
         panel,
+        position: Position::Free,
         folded: false,
         radius,
         servers: rows.iter().map(|row| Point::new(columns.servers_x, row.centre().y)).collect(),
         stream_rows,
-        vacant: in_rows.is_none().then(|| row(0)),
+        vacant: (!cluster.has_streams()).then(|| row(0)),
         apps: vec![app_column::place(cluster, for_apps, &rows)],
         rows,
     }

@@ -8,6 +8,7 @@ use super::consumer_words::{consumers_in_use, has_lane};
 use super::consumers;
 use super::context::StageContext;
 use super::flows::entry_ports;
+use super::hub_routes::straight_down;
 use super::places::AppPlace;
 use crate::model::{AppArrow, AppPill, ConsumerForm, Path, Point, Rect, Stage, StreamRow, UpState};
 use crate::query::bucket::Watcher;
@@ -53,20 +54,33 @@ pub(super) fn draw(
             let writes = app.uses.writes.contains(stream.name)
                 || (place.is_compared && app.uses.recent_writes.contains(stream.name));
             let to_reader = |path: Path| (path.clone(), path.reversed());
-            let paths = if frame.contains(&card.rect) {
+            // A write to a mirrored bucket goes to its origin, so an arrow to the mirror would mislead.
+            let writes_elsewhere = stage.has_hub
+                && reads.is_none()
+                && stream.config().is_some_and(|config| config.mirror.is_some());
+            let paths = if frame.contains(&card.rect) || writes_elsewhere {
                 None
             } else if lane.is_some_and(|lane| is_at_end(lane.rect, card.rect)) {
                 let ends =
                     [frame.right(), card.rect.x].map(|x| Point::new(x, card.rect.centre().y));
                 Some(to_reader(router.add(&ends)))
             } else if card.rect.y > frame.y && card.rect.right() > frame.x && reads.is_some() {
+                // A slim spoke has no room for an arrow around another card.
+                let is_above = |other: Rect| frame.y < other.y && other.y < card.rect.y;
+                if cx.is_slim(app.cluster) && layout.cards().any(is_above) {
+                    continue;
+                }
                 let path = arrow_to_reader(router, frame, card.rect);
                 if lane.is_none() {
                     add_consumer(cx, stream, card, path.point(0.0), stream_row);
                 }
                 Some(to_reader(path))
             } else if writes || reads.is_some() {
-                let path = if place.is_compared && card.rect.right() < frame.x {
+                let path = if stage.has_hub
+                    && let Some(path) = straight_down(router, card.rect, place, stream_row)
+                {
+                    path
+                } else if place.is_compared && card.rect.right() < frame.x {
                     arrow_from_left(router, card.rect, place)
                 } else if let Some(path) = arrow_along_margin(router, card.rect, place, layout) {
                     path

@@ -95,9 +95,10 @@ fn app(cx: StageContext<'_>, placer: &mut LabelPlacer, place: &AppPlace, rect: R
     let is_low = rect.h < TWO_LINE_CARD_HEIGHT;
     let has_body = rect.h > TWO_LINE_CARD_HEIGHT;
     let is_worker = matches!(place.holding, Some(Holding::Tasks { .. }));
+    let is_slim = cx.is_slim(place.cluster);
     let right = match &button {
         Some(button) => button.rect.x - 4.0,
-        None if is_worker && is_low => rect.right() - app_body::LOW_CARD_TASK_WIDTH,
+        None if is_worker && is_low && !is_slim => rect.right() - app_body::LOW_CARD_TASK_WIDTH,
         None => rect.right() - 8.0,
     };
     // The icon is left out if the name would have to be shortened for it.
@@ -147,6 +148,11 @@ fn app(cx: StageContext<'_>, placer: &mut LabelPlacer, place: &AppPlace, rect: R
         a11y: String::new(),
     };
     app_body::add(cx, place, &mut pill);
+    if is_slim {
+        // The name comes first, because the lane also says which worker has a task.
+        let name = pill.name.rect();
+        pill.chips.retain(|chip| !chip.rect.overlaps(&name));
+    }
     app_record::add_failed_publishes(cx, &mut pill);
     pill.activity.take_if(|label| label.text.is_empty());
     if rect.h < LOW_CARD_HEIGHT {

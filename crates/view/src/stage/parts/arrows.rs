@@ -3,9 +3,9 @@
 use super::context::StageContext;
 use super::places::AppPlace;
 use super::{app_arrows, flows, stream_title};
-use crate::model::{Path, Rect, Stage};
+use crate::model::{Label, Path, Rect, Stage};
 use crate::stage::layout::labels::LabelPlacer;
-use crate::stage::layout::routing::Router;
+use crate::stage::layout::routing::{OBSTACLE_DISTANCE, Router};
 
 /// The room for the health icon at the left of a region's name.
 const HEALTH_ICON_WIDTH: f64 = 18.0;
@@ -51,10 +51,15 @@ fn obstacles(cx: StageContext<'_>, stage: &Stage) -> Vec<Rect> {
             panel.fold.rect,
         ]);
         obstacles.extend(layout.cards());
+        obstacles.extend(panel.more_streams.as_ref().map(Label::rect));
         // No arrow passes between the apps, the servers and their rows.
         let left = layout.panel.x;
         let rows = layout.rows.iter().copied().reduce(|all, row| all.union(&row));
         obstacles.extend(rows.map(|rows| Rect { x: left, w: rows.x - left, ..rows }));
+        // The state below a stream reaches up to the link.
+        let state_lines = layout.stream_rows.iter().filter_map(|it| it.state_line);
+        let link_x = layout.link_start().x;
+        obstacles.extend(state_lines.map(|it| Rect { w: link_x - OBSTACLE_DISTANCE - it.x, ..it }));
         let stream_rows = layout.stream_rows.iter();
         obstacles.extend(stream_rows.clone().map(|stream_row| stream_row.with_title()));
         obstacles

@@ -10,8 +10,8 @@ use windtunnel_engine::world::bucket::BucketKind;
 use super::bucket_rows::{Contents, Entry};
 use super::cells::{self, CellRow};
 use super::context::StageContext;
-use super::key_rows::KeyColumns;
-use super::object_rows::ObjectColumns;
+use super::key_rows::{self, KeyColumns};
+use super::object_rows::{self, ObjectColumns};
 use super::replica_rows;
 use super::sequences::Sequences;
 use crate::base::format::count;
@@ -24,6 +24,7 @@ use crate::stage::layout::{KEYS_HEADING_HEIGHT, KEYS_PAD, StreamRowPlace};
 
 /// The space at the left and right of the rows.
 const PAD: f64 = 12.0;
+const SLIM_PAD: f64 = 4.0;
 /// The minimum width of a bucket at which revisions are aligned below their messages.
 const MIN_ALIGNED_WIDTH: f64 = 470.0;
 
@@ -47,8 +48,10 @@ pub(super) fn fill<'a>(
     let has_stream = place.cells_height > 0.0;
     let top =
         rect.y + KEYS_PAD + if has_stream { place.cells_height + KEYS_HEADING_HEIGHT } else { 0.0 };
+    let is_slim = cx.is_slim(owner.cluster);
+    let pad = if is_slim { SLIM_PAD } else { PAD };
     let row = |n: usize| {
-        Rect::new(rect.x + PAD, top + n as f64 * place.key_row, rect.w - 2.0 * PAD, place.key_row)
+        Rect::new(rect.x + pad, top + n as f64 * place.key_row, rect.w - 2.0 * pad, place.key_row)
     };
     let (shown, hidden) = visible_rows(cx, contents, place.key_rows);
     let entries = || shown.iter().filter_map(|(_, entry)| *entry);
@@ -81,10 +84,14 @@ pub(super) fn fill<'a>(
         let text = fit(&format!("The same messages, by {noun}"), TextStyle::Small, rect.w - PAD);
         card.headings.push(in_row(text, line, rect.x + PAD, TextStyle::Small, Token::Muted));
     }
-    let objects = ObjectColumns::new(entries(), row(0), has_stream);
+    let objects = ObjectColumns::new(entries(), row(0), place.has_switch);
     let mut a11y = String::new();
     for (n, (id, entry)) in shown.iter().enumerate() {
         let mut drawn = match entry {
+            Some(Entry::Key { key, .. }) if is_slim => {
+                key_rows::in_two_lines(cx, owner, key, row(n))
+            }
+            Some(entry) if is_slim => object_rows::in_two_lines(cx, owner, entry, row(n)),
             Some(Entry::Key { key, too_late }) => {
                 let above = is_aligned.then_some(&strip);
                 stream_row.timers.extend(keys.expiry(sequences, key, row(n)));

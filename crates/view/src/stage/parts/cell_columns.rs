@@ -199,7 +199,10 @@ fn columns(
     let mut kept: Vec<u64> = Vec::new();
     if is_tall {
         kept.extend(family.iter().flat_map(|it| it.few_harmed(*seqs.start())));
-        kept.extend(family.iter().flat_map(|it| it.before_lag()));
+        // A spoke has room for one detailed cell, which goes to the message that is on its way.
+        if cx.layout.hub().is_none() {
+            kept.extend(family.iter().flat_map(|it| it.before_lag()));
+        }
         kept.extend(family.iter().flat_map(|it| divergence::first_differing(cx, it.owner)));
         // Relatives show their newest messages side by side instead.
         if family.len() == 1 || are_replicas || family[0].is_compared {

@@ -11,8 +11,9 @@ use crate::base::format::{brief, count, list};
 use crate::base::palette::Token;
 use crate::model::{Anchor, ClusterPanel, FoldButton, Health, Label, Pill, Point, Rect, TextStyle};
 use crate::query::flow::FlowState;
-use crate::stage::layout::ClusterLayout;
+use crate::query::retry::Retry;
 use crate::stage::layout::labels::{LabelPlacer, fit, in_row, plate};
+use crate::stage::layout::{ClusterLayout, Position};
 
 /// Draws the panels.
 pub(super) fn draw(cx: StageContext<'_>, placer: &mut LabelPlacer) -> Vec<ClusterPanel> {
@@ -21,27 +22,32 @@ pub(super) fn draw(cx: StageContext<'_>, placer: &mut LabelPlacer) -> Vec<Cluste
         let entity = Entity::Cluster(cluster);
         let rect = layout.panel;
         let title = cx.names.cluster(cluster);
-        let at = Point::new(rect.x + 32.0, rect.y + 24.0);
+        let header = layout.header();
+        let at = Point::new(header.x + 32.0, header.y + 24.0);
         let style = TextStyle::Title;
         let name = Label {
-            text: fit(title, style, layout.fold().x - at.x - 8.0),
+            text: fit(title, style, layout.fold().x - at.x),
             at,
             anchor: Anchor::Start,
             style,
             tone: Token::Text,
         };
-        for solid in [name.rect().grow(3.0), Rect { w: 28.0, h: 28.0, ..rect }, layout.fold()] {
+        for solid in [name.rect().grow(3.0), Rect { w: 28.0, h: 28.0, ..header }, layout.fold()] {
             placer.take(solid);
         }
 
-        let RegionStatus { health, mut words } = region_status(cx, cluster);
+        let RegionStatus { health, mut words, .. } = region_status(cx, cluster);
         let streams = cx.streams.iter().filter(|stream| stream.cluster == cluster).count();
         let apps = world.apps().filter(|app| world.cluster_of(*app) == Some(cluster)).count();
         let leads = streams_per_leader(cx.streams, cluster).into_iter();
         let leads: Vec<String> = leads
             .map(|(server, leads)| format!("{} leads {leads}", world.short_name(server)))
             .collect();
-        words.extend([count(streams as u64, "stream"), count(apps as u64, "app")]);
+        let hidden = cx.hidden_streams().filter(|stream| stream.cluster == cluster).count();
+        let more_streams = (hidden > 0).then(|| hidden_count(layout, hidden as u64));
+        placer.take_label(more_streams.as_ref());
+        let not_shown = if hidden > 0 { format!(" ({hidden} not shown)") } else { String::new() };
+        words.extend([count(streams as u64, "stream") + &not_shown, count(apps as u64, "app")]);
         if !leads.is_empty() {
             words.push(list(&leads));
         }
@@ -60,12 +66,23 @@ pub(super) fn draw(cx: StageContext<'_>, placer: &mut LabelPlacer) -> Vec<Cluste
                 a11y: format!("{title}, {description}: {action}"),
             },
             more_apps: Vec::new(),
+            more_streams,
             harm: Vec::new(),
             health,
             warning: None,
         }
     };
     ClusterId::enumerate(&cx.layout.clusters).map(panel).collect()
+}
+
+/// Returns the last line of a region, which counts the streams that are not shown.
+fn hidden_count(layout: &ClusterLayout, hidden: u64) -> Label {
+    let text = match layout.position {
+        Position::SlimSpoke => format!("+{}", count(hidden, "stream")),
+        _ => count(hidden, "more stream"),
+    };
+    let at = Point::new(layout.header().x + 16.0, layout.panel.bottom() - 8.0);
+    Label { text, at, anchor: Anchor::Start, style: TextStyle::Small, tone: Token::Muted }
 }
 
 /// Adds a region's state in words, once everything else in its first line has a place. A healthy
@@ -81,12 +98,12 @@ pub(super) fn add_note(
         Health::Ailing => Token::Deliver,
         Health::Dark => Token::Fault,
     };
-    let words = region_status(cx, cluster).words;
+    let RegionStatus { words, problem_tone, .. } = region_status(cx, cluster);
     let at = Point::new(panel.name.rect().right() + 10.0, panel.name.at.y);
     if panel.health == Health::Dark {
         let plate = region_down_plate("is down");
         let plate = plate.moved(Point::new(at.x + plate.rect.w / 2.0 - 4.0, at.y - 4.0));
-        if placer.is_free(&plate.rect) {
+        if placer.is_free(&plate.rect) && panel.rect.contains(&plate.rect) {
             placer.take(plate.rect);
             panel.warning = Some(plate);
             return;
@@ -95,7 +112,23 @@ pub(super) fn add_note(
     let style = TextStyle::Small;
     let note = Label { text: words.join(" · "), at, anchor: Anchor::Start, style, tone };
     let below_name = Label { at: Point::new(panel.name.at.x, at.y + 14.0), ..note.clone() };
-    panel.note = placer.label(note).or_else(|| placer.label(below_name));
+    panel.note = [note, below_name]
+        .into_iter()
+        .find(|it| panel.rect.contains(&it.rect()) && placer.try_take(it.rect()));
+    if cx.layout.hub().is_some() {
+        // A plate on the lower edge would cover the link. The streams and servers show what is wrong.
+        if panel.health == Health::Dark && panel.note.is_none() {
+            let at = Point::new(panel.name.at.x, at.y + 15.0);
+            panel.note = placer.label(Label {
+                text: "down".to_owned(),
+                at,
+                anchor: Anchor::Start,
+                style: TextStyle::Strong,
+                tone,
+            });
+        }
+        return;
+    }
     let warning = if panel.health == Health::Dark {
         region_down_plate(&format!("{} is down", panel.name.text))
     } else if let [_, problem] = words.as_slice()
@@ -103,7 +136,7 @@ pub(super) fn add_note(
         && panel.warning.is_none()
     {
         let text = fit(problem, TextStyle::SmallMono, panel.rect.w - 16.0);
-        plate(Point::default(), &text, Token::Fault)
+        plate(Point::default(), &text, problem_tone)
     } else {
         return;
     };
@@ -213,6 +246,8 @@ struct RegionStatus {
     health: Health,
     /// The number of servers that are up, followed by the region's worst other problem, if any.
     words: Vec<String>,
+    /// The colour of that problem on a plate of its own.
+    problem_tone: Token,
 }
 
 fn region_status(cx: StageContext<'_>, cluster: ClusterId) -> RegionStatus {
@@ -231,6 +266,7 @@ fn region_status(cx: StageContext<'_>, cluster: ClusterId) -> RegionStatus {
         flows_in().filter(|flow| matches!(flow.state, FlowState::Stalled | FlowState::Unreachable));
     let silent: BTreeSet<ClusterId> = silent.filter_map(|flow| flow.origin_cluster).collect();
     let orphaned = flows_in().filter(|flow| flow.state == FlowState::Orphaned).count();
+    let is_waiting = flows_in().any(|flow| matches!(flow.retry, Some(Retry::In(_))));
     let is_cut_off_from_all = || {
         world
             .topology()
@@ -248,15 +284,19 @@ fn region_status(cx: StageContext<'_>, cluster: ClusterId) -> RegionStatus {
         });
     } else if orphaned > 0 {
         words.push(format!("{} missing", count(orphaned as u64, "origin")));
+    } else if is_waiting {
+        words.push("waiting to retry".to_owned());
     }
+    let has_fault = leaderless + silent.len() + orphaned > 0;
+    let problem_tone = if has_fault { Token::Fault } else { Token::Deliver };
     let health = if up == 0 {
         Health::Dark
-    } else if up < servers.len() || leaderless + silent.len() + orphaned > 0 {
+    } else if up < servers.len() || has_fault || is_waiting {
         Health::Ailing
     } else {
         Health::Well
     };
-    RegionStatus { health, words }
+    RegionStatus { health, words, problem_tone }
 }
 
 /// Returns the servers that lead streams of a cluster, each with the number of those streams.

@@ -13,7 +13,7 @@ use crate::base::palette::Token;
 use crate::base::tints::{MessageToTint, Tints};
 use crate::events::related::Related;
 use crate::query::flow::Flow;
-use crate::stage::layout::{Layout, StreamRowPlace};
+use crate::stage::layout::{Layout, Position, StreamRowPlace};
 
 /// The things that the user looks at and works with.
 #[derive(Debug, Clone, Copy, Default)]
@@ -32,6 +32,8 @@ pub struct Attention<'a> {
     pub in_caption: &'a [Entity],
     /// The things that the lesson's step is about.
     pub topics: &'a [Entity],
+    /// The streams and apps to which the stage is limited; empty if it shows all.
+    pub shown: &'a [Entity],
     /// The app that got the last input.
     pub actor: Option<ProcId>,
     /// True if a console gets no card while it has nothing to show.
@@ -108,6 +110,17 @@ impl<'a> StageContext<'a> {
     pub(super) fn is_folded(&self, process: ProcId) -> bool {
         let cluster = self.names.world().cluster_of(process);
         cluster.and_then(|n| self.layout.cluster(n)).is_some_and(|cluster| cluster.folded)
+    }
+
+    /// Returns whether a region is a spoke on a phone.
+    pub(super) fn is_slim(&self, cluster: ClusterId) -> bool {
+        self.layout.cluster(cluster).is_some_and(|it| it.position == Position::SlimSpoke)
+    }
+
+    /// Returns the streams that are not shown.
+    pub(super) fn hidden_streams(self) -> impl Iterator<Item = &'a StreamView<'a>> {
+        let candidates = if self.placed.len() < self.streams.len() { self.streams } else { &[] };
+        candidates.iter().filter(move |it| self.stream_row(it.cluster, it.name).is_none())
     }
 
     /// Returns a stream with its place.

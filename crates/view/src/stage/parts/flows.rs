@@ -5,6 +5,7 @@ use std::sync::Arc;
 use windtunnel_engine::world::ClusterId;
 
 use super::context::StageContext;
+use super::hub_routes::{self, End};
 use crate::base::entity::Entity;
 use crate::base::format::grouped;
 use crate::base::palette::Token;
@@ -12,7 +13,7 @@ use crate::events::related::Related;
 use crate::model::{
     Anchor, CopyPath, FlowLine, Label, Path, Pill, Point, Rect, Stage, StreamRow, TextStyle,
 };
-use crate::query::flow::Flow;
+use crate::query::flow::{Flow, FlowState};
 use crate::stage::layout::StreamRowPlace;
 use crate::stage::layout::labels::{LabelPlacer, fit, plate};
 use crate::stage::layout::routing::{OBSTACLE_DISTANCE, Port, Router};
@@ -39,15 +40,8 @@ const STUB_LENGTH: f64 = 22.0;
 /// The distance from the first cell of an empty stream within which an arrow stays straight.
 const EMPTY_STREAM_REACH: f64 = 250.0;
 
-/// A stream at an end of an arrow.
-#[derive(Clone, Copy)]
-struct End<'a> {
-    cluster: ClusterId,
-    place: &'a StreamRowPlace,
-    stream_row: &'a StreamRow,
-}
-
-/// Draws the arrows. If there are many, those between collapsed streams are drawn only while highlighted.
+/// Draws the arrows. If there are many, those between collapsed streams are drawn only for the thing that the
+/// user points at, selects or follows.
 pub(super) fn draw(cx: StageContext<'_>, router: &mut Router, stage: &Stage) -> Vec<FlowLine> {
     let end = |cluster: ClusterId, name: &str| {
         let (_, place) = cx.stream_row(cluster, name)?;
@@ -66,14 +60,18 @@ pub(super) fn draw(cx: StageContext<'_>, router: &mut Router, stage: &Stage) -> 
         .filter_map(|flow| {
             let to = end(flow.cluster, flow.stream)?;
             let from = flow.origin_cluster.and_then(|cluster| end(cluster, &flow.source.name));
-            let highlighted = touches_focus(cx.selected, flow)
+            if from.is_none() && cx.hidden_streams().any(|stream| flow.has_origin(stream)) {
+                return None;
+            }
+            let is_pointed_at = touches_focus(cx.selected, flow)
                 || touches_focus(cx.hovered, flow)
-                || carries_lit(cx, flow);
+                || (cx.attention.pins_lit && carries_lit(cx, flow));
+            let highlighted = is_pointed_at || carries_lit(cx, flow);
             let has_collapsed_end = to.place.is_line || from.is_some_and(|it| it.place.is_line);
             let is_optional = has_collapsed_end
                 && cx.flows.len() > MAX_ALWAYS_DRAWN
                 && flow.origin_cluster != Some(flow.cluster);
-            if is_optional && !highlighted {
+            if is_optional && !is_pointed_at {
                 return None;
             }
             Some((flow, from, to, highlighted, is_optional))
@@ -100,11 +98,19 @@ pub(super) fn draw(cx: StageContext<'_>, router: &mut Router, stage: &Stage) -> 
                 a11y: flow.a11y(cx.names.world()),
             }
         };
-    arrows.into_iter().take(MAX_ARROWS).map(line).collect()
+    let mut lines: Vec<FlowLine> = arrows.into_iter().take(MAX_ARROWS).map(line).collect();
+    if stage.has_hub {
+        // Where arrows share a link, a working one lies on top, because that link does carry messages.
+        lines.sort_by_key(|line| !line.is_cut_off && line.state <= FlowState::CatchingUp);
+    }
+    lines
 }
 
 /// Returns the path of an arrow: straight down or up where the streams overlap, if nothing is in the way.
 fn route(cx: StageContext<'_>, router: &mut Router, from: End<'_>, to: End<'_>) -> Path {
+    if let Some(path) = hub_routes::between_streams(cx, router, from, to) {
+        return path;
+    }
     let regions = ClusterId::enumerate(&cx.layout.clusters);
     let others = regions.filter(|(n, _)| *n != from.cluster && *n != to.cluster);
     let walls: Vec<Rect> = others.map(|(_, it)| it.panel).collect();
@@ -146,25 +152,29 @@ fn lead_out_of(panel: Rect, ports: &mut [Port]) {
     }
 }
 
-/// Returns the way of the copies of each flow: its arrow or, if that is not drawn, a straight line from cell
-/// to cell.
+/// Returns the way of the copies into each stream that is shown.
 pub(super) fn copy_paths(cx: StageContext<'_>, stage: &Stage) -> Vec<CopyPath> {
-    let inlet = |stream: &Entity| {
-        let row = stage.stream_rows.iter().find(|row| row.entity == *stream)?;
-        Some(Point::new(row.inlet_x, row.rect.centre().y))
-    };
     let copy_path = |flow: &Flow<'_>| {
+        cx.stream_row(flow.cluster, flow.stream)?;
         let origin = flow.origin_entity()?;
-        let copy = Entity::Stream { cluster: flow.cluster, name: Arc::clone(flow.stream) };
         let arrow = stage.flows.iter().find(|line| line.entity == flow.entity());
-        let path = match arrow {
-            Some(line) => line.path.clone(),
-            None => Path::Legs(vec![inlet(&origin)?, inlet(&copy)?]),
-        };
+        let path = arrow.map(|line| line.path.clone());
+        let in_hub = cx
+            .layout
+            .hub()
+            .zip(arrow)
+            .and_then(|(hub, line)| line.path.time_of_bend_in(&hub.panel));
         let has_room = flow.origin_cluster == Some(flow.cluster)
             && arrow.is_some_and(|line| line.plate.is_none() && !line.joins_lines);
         let consumer = Arc::clone(flow.view?.consumer()?);
-        Some(CopyPath { consumer, origin, to: flow.cluster, path, is_brief: !has_room })
+        Some(CopyPath {
+            consumer,
+            origin,
+            to: flow.cluster,
+            path,
+            midway: in_hub.unwrap_or(0.5),
+            is_brief: !has_room,
+        })
     };
     cx.flows.iter().filter_map(copy_path).collect()
 }
@@ -255,14 +265,45 @@ pub(super) fn add_labels(cx: StageContext<'_>, placer: &mut LabelPlacer, lines: 
         }
         let Some(text) = flow.label() else { continue };
         let tone = if flow.state.is_bad() { Token::Fault } else { Token::Text };
+        if let Some(pill) = below_slim_spoke(cx, flow, lines, tone)
+            && placer.try_take(pill.rect)
+        {
+            lines[n].plate = Some(pill);
+            continue;
+        }
         let spots = spots(cx, lines, n);
-        let widths = [f64::INFINITY, 150.0, 100.0];
-        let mut texts = widths.iter().map(|width| fit(&text, TextStyle::SmallMono, *width));
+        let shortened = [150.0, 100.0].map(|width| fit(&text, TextStyle::SmallMono, width));
+        let mut texts = std::iter::once(text).chain(flow.brief_label()).chain(shortened);
         lines[n].plate = texts.find_map(|text| {
             let pill = plate(Point::default(), &text, tone);
             spots.iter().map(|spot| spot.place(&pill)).find(|pill| placer.try_take(pill.rect))
         });
     }
+}
+
+/// Returns the label of the only arrow that uses the link of a slim spoke: just below that spoke, and
+/// without a margin, because it has to fit between two links.
+fn below_slim_spoke(
+    cx: StageContext<'_>,
+    flow: &Flow<'_>,
+    lines: &[FlowLine],
+    tone: Token,
+) -> Option<Pill> {
+    let cluster = flow.origin_cluster?;
+    if !cx.is_slim(cluster) || cluster == flow.cluster {
+        return None;
+    }
+    let spoke = cx.layout.cluster(cluster)?;
+    let link = spoke.link_start();
+    if lines.iter().filter(|line| line.path.crosses(&Rect::around(link, 1.0))).count() > 1 {
+        return None;
+    }
+    let style = TextStyle::SmallMono;
+    let at = Point::new(link.x - OBSTACLE_DISTANCE, link.y + 13.0);
+    let room = at.x.min(spoke.panel.w - OBSTACLE_DISTANCE);
+    let text = fit(&flow.brief_label().or_else(|| flow.label())?, style, room);
+    let label = Label { text, at, anchor: Anchor::End, style, tone };
+    Some(Pill { rect: label.rect(), label })
 }
 
 /// A place for a label: the middle of one of its edges.
@@ -293,6 +334,9 @@ fn spots(cx: StageContext<'_>, lines: &[FlowLine], index: usize) -> Vec<Spot> {
             .iter()
             .any(|it| it.panel.overlaps(&Rect::around(at, LABEL_HEIGHT / 2.0)))
     };
+    let enters_hub =
+        cx.layout.hub().is_some_and(|hub| lines[index].path.point(0.0).y < hub.panel.y);
+    let sides = if enters_hub { [1.0, -1.0] } else { [-1.0, 1.0] };
     let mut spots = Vec::new();
     for [a, b] in lines[index].path.legs() {
         let steps = (a.distance(b) / SPOT_STEP) as usize;
@@ -300,12 +344,14 @@ fn spots(cx: StageContext<'_>, lines: &[FlowLine], index: usize) -> Vec<Spot> {
             (1..steps).map(|n| a.towards(b, n as f64 * SPOT_STEP)).collect();
         points.retain(|at| !is_shared(*at));
         let outside: Vec<Point> = points.iter().copied().filter(|at| is_outside(*at)).collect();
-        let best = outside.get(outside.len() / 2).copied().unwrap_or_else(|| a.lerp(b, 0.5));
+        // In a hub, a label keeps away from the arrows that pass along the upper edge.
+        let inside = if enters_hub { b.towards(a, 1.5 * LABEL_HEIGHT) } else { a.lerp(b, 0.5) };
+        let best = outside.get(outside.len() / 2).copied().unwrap_or(inside);
         points.sort_by(|p, q| p.distance(best).total_cmp(&q.distance(best)));
         let is_vertical = a.x == b.x;
         for at in points.into_iter().take(MAX_SPOTS_PER_LEG) {
             let by = if is_vertical && is_outside(at) { LABEL_GAP_AT_LINK } else { LABEL_GAP };
-            for side in [-1.0, 1.0] {
+            for side in sides {
                 let towards =
                     if is_vertical { Point::new(side, 0.0) } else { Point::new(0.0, side) };
                 let edge = Point::new(at.x + by * towards.x, at.y + by * towards.y);

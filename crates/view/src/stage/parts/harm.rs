@@ -5,7 +5,7 @@ use std::ops::RangeInclusive;
 use windtunnel_engine::world::results::{Count, StreamHarm, StreamKey};
 use windtunnel_engine::world::{ClusterId, StreamView};
 
-use super::context::{StageContext, stream_key};
+use super::context::{StageContext, stream_entity, stream_key};
 use super::single_cell::centred;
 use crate::base::format::{count, grouped};
 use crate::base::palette::Token;
@@ -152,7 +152,16 @@ pub(super) fn add_badges(
         let piled = Point::new(panel.fold.rect.x, area.y + SMALL.height * panel.harm.len() as f64);
         let pill = free.unwrap_or_else(|| SMALL.pill(&text, piled));
         placer.take(pill.rect);
-        let a11y = format!("{}: {text}. List the messages", panel.name.text);
-        panel.harm.insert(0, HarmBadge { count: tally.count, pill, a11y });
+        let hidden = cx.hidden_streams().find(|stream| {
+            stream.cluster == cluster
+                && Tally::in_stream(cx, stream).iter().any(|it| it.count == tally.count)
+        });
+        let action = match hidden {
+            Some(stream) => format!("Show {}", stream.name),
+            None => "List the messages".to_owned(),
+        };
+        let a11y = format!("{}: {text}. {action}", panel.name.text);
+        let hidden_stream = hidden.map(stream_entity);
+        panel.harm.insert(0, HarmBadge { count: tally.count, hidden_stream, pill, a11y });
     }
 }

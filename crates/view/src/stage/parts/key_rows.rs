@@ -161,6 +161,39 @@ impl KeyColumns {
     }
 }
 
+/// Draws a key in a narrow row: its name and its latest revision, and below them its value.
+pub(super) fn in_two_lines(
+    cx: StageContext<'_>,
+    owner: &StreamView<'_>,
+    key: &Key,
+    row: Rect,
+) -> CardRow {
+    const REVISION_WIDTH: f64 = 26.0;
+    let upper = Rect { y: row.y + 2.0, h: row.h / 2.0 - 1.0, ..row };
+    let lower = upper.moved(Point::new(0.0, upper.h - 1.0));
+    let place = Rect { x: row.right() - REVISION_WIDTH, w: REVISION_WIDTH, ..upper };
+    let name = fit_name(&key.name, TextStyle::Mono, row.w - REVISION_WIDTH);
+    let (value, tone) = value(key);
+    let tint = cx.tints.borrow_mut().assign(&key.name);
+    CardRow {
+        rect: row,
+        words: vec![
+            in_row(name, upper, row.x, TextStyle::Mono, Token::Text),
+            in_row(
+                fit(&value, TextStyle::SmallMono, row.w),
+                lower,
+                row.x,
+                TextStyle::SmallMono,
+                tone,
+            ),
+        ],
+        cells: Vec::from_iter(key.last().map(|last| revision(cx, owner, key, last, place, tint))),
+        meta: key.last().map(|last| message_entity(owner, last.number())),
+        a11y: format!("{}: {}", key.name, value_or_state(key)),
+        ..CardRow::default()
+    }
+}
+
 /// Returns a key's current value, or what has become of it.
 fn value(key: &Key) -> (String, Token) {
     match key.last() {

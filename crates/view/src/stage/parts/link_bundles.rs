@@ -8,7 +8,8 @@ use super::flows::MAX_ALWAYS_DRAWN;
 use super::links::{has_leaf_line, line, state, with_label};
 use crate::base::entity::Entity;
 use crate::base::format::{count, link_properties};
-use crate::model::{FlowLine, LinkKind, LinkLine, LinkState, Path, Point, Rect};
+use crate::model::{FlowLine, LinkKind, LinkLine, LinkState, Path, Point, Rect, Stage};
+use crate::query::retry::Retry;
 use crate::stage::layout;
 use crate::stage::layout::labels::LabelPlacer;
 
@@ -30,7 +31,8 @@ impl Join<'_> {
 }
 
 /// Returns the pairs of regions that have links.
-pub(super) fn joins<'a>(cx: StageContext<'a>, flows: &[FlowLine]) -> Vec<Join<'a>> {
+pub(super) fn joins<'a>(cx: StageContext<'a>, stage: &Stage) -> Vec<Join<'a>> {
+    let flows = stage.flows.as_slice();
     let world = cx.names.world();
     let layouts = &cx.layout.clusters;
     let (links, ends): (Vec<_>, Vec<_>) = world
@@ -49,12 +51,31 @@ pub(super) fn joins<'a>(cx: StageContext<'a>, flows: &[FlowLine]) -> Vec<Join<'a
     let arrows: Vec<&Path> = lasting.iter().map(|flow| &flow.path).collect();
     let paths = layout::links::joins(cx.layout.bounds, &panels, &ends, &arrows);
     let links_with_paths = links.into_iter().zip(ends).zip(paths);
-    let join = |((link, (first, second)), path)| {
+    let join = |((link, (first, second)), path): (_, Path)| {
         let clusters = [first, second];
-        let shared = along_flow(cx, clusters, flows);
-        Join { link, clusters, is_band: shared.is_some(), path: shared.map_or(path, Path::Legs) }
+        if let Some(path) = to_hub(cx, clusters) {
+            let is_band = !cx.is_slim(first) && !cx.is_slim(second);
+            return Join { link, clusters, path, is_band };
+        }
+        if let Some(shared) = along_flow(cx, clusters, flows) {
+            return Join { link, clusters, path: Path::Legs(shared), is_band: true };
+        }
+        // In an overview, copies travel on the link itself, so its label has to stand beside it.
+        let is_band = stage.is_overview() && matches!(path.points(), [a, b] if a.x == b.x);
+        Join { link, clusters, path, is_band }
     };
     links_with_paths.map(join).collect()
+}
+
+/// Returns the line from the first region to the second, if they are a hub and its spoke.
+fn to_hub(cx: StageContext<'_>, clusters: [ClusterId; 2]) -> Option<Path> {
+    let hub = cx.layout.hub()?;
+    let [first, second] = clusters.map(|cluster| &cx.layout.clusters[cluster]);
+    let down = |start: Point| Path::Legs(vec![start, Point::new(start.x, hub.panel.y)]);
+    if first.position.is_spoke() {
+        return Some(down(first.link_start()));
+    }
+    Some(down(second.link_start()).reversed())
 }
 
 /// Returns the line from one region to another above or below it, if an arrow between their streams
@@ -101,16 +122,16 @@ fn bundle(cx: StageContext<'_>, placer: &mut LabelPlacer, join: &Join<'_>) -> Op
     let world = cx.names.world();
     let mut pairs = join.pairs(world);
     pairs.retain(|[a, b]| has_leaf_line(world, *a, *b));
-    let (drawn, partly_broken) = bundled_line(cx, &pairs, join)?;
+    let (drawn, remark) = bundled_line(cx, &pairs, join)?;
     let is_connected = |[a, b]: &&[ProcId; 2]| {
         world.server(*a).is_some_and(|server| server.router().leafs().any(|leaf| leaf.peer == *b))
     };
     let connected = pairs.iter().filter(is_connected).count();
     let link = world.sim().link(drawn.ends[0], drawn.ends[1]);
     let drawn = LinkLine { kind: LinkKind::Leaf, connected: connected > 0, ..drawn };
-    let mut drawn = with_label(cx, placer, drawn, link, None, partly_broken.as_deref());
+    let mut drawn = with_label(cx, placer, drawn, link, None, remark.as_deref());
     let [one, other] = join.clusters.map(|cluster| cx.names.cluster(cluster));
-    let spoken_state = partly_broken
+    let spoken_state = remark
         .unwrap_or_else(|| words(drawn.state, Some(link.map_or(join.link.link, |link| link.spec))));
     let links = count(pairs.len() as u64, "leaf link");
     drawn.a11y =
@@ -118,8 +139,8 @@ fn bundle(cx: StageContext<'_>, placer: &mut LabelPlacer, join: &Join<'_>) -> Op
     Some(drawn)
 }
 
-/// Returns one line for the links between several pairs of servers and, if only some are broken, a text that
-/// says how many.
+/// Returns one line for the links between several pairs of servers and a remark for its label: how many are
+/// broken, if only some are, or else the next attempt to connect.
 pub(super) fn bundled_line(
     cx: StageContext<'_>,
     pairs: &[[ProcId; 2]],
@@ -142,6 +163,7 @@ pub(super) fn bundled_line(
     let mut drawn = LinkLine {
         bundled: others.to_vec(),
         state: line_state,
+        retry: Retry::of_link(world, join.clusters),
         is_band: join.is_band,
         ..line(cx, a, b, join.path.clone(), None)
     };
@@ -151,9 +173,14 @@ pub(super) fn bundled_line(
         drawn.highlighted |= cx.hovered.link(*a, *b) || cx.hovered.is_focus(&entity);
     }
     let is_partly_broken = line_state == LinkState::Lossy && broken.len() < pairs.len();
-    let partly_broken =
-        is_partly_broken.then(|| format!("{} of {} broken", broken.len(), pairs.len()));
-    Some((drawn, partly_broken))
+    let remark = if is_partly_broken {
+        Some(format!("{} of {} broken", broken.len(), pairs.len()))
+    } else if cx.layout.hub().is_some() {
+        drawn.retry.and_then(|retry| retry.texts().pop())
+    } else {
+        drawn.retry.and_then(|retry| retry.texts().into_iter().next())
+    };
+    Some((drawn, remark))
 }
 
 /// Describes the state of a line for screen readers.

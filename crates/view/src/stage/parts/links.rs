@@ -22,6 +22,8 @@ const MIN_STRAIGHT_LENGTH: f64 = 18.0;
 const HEXAGON_RATIO: f64 = 0.866;
 /// The fraction of the room between apps and servers that the widest arc takes.
 const ARC_SHARE: f64 = 0.5;
+/// The distance of a label from the link of a slim spoke.
+const SLIM_CLEARANCE: f64 = 16.0;
 /// The length of the link of an app that has no arrow, in a folded region.
 const STUB_LENGTH: f64 = 22.0;
 
@@ -216,6 +218,7 @@ pub(super) fn line(
         is_band: false,
         state: link.map_or(LinkState::Ok, |link| state(link, a < b)),
         connected: false,
+        retry: None,
         pill: None,
         a11y: String::new(),
     }
@@ -259,14 +262,15 @@ pub(super) fn with_label(
     let is_named =
         line.kind == LinkKind::Leaf && links.any(|link| link.kind == world::LinkKind::Gateway);
     let named = if is_named { text.as_ref().map(|text| format!("leaf {text}")) } else { None };
-    let is_passable = matches!(line.state, LinkState::Ok | LinkState::Lossy);
+    let is_passable =
+        matches!(line.state, LinkState::Ok | LinkState::Lossy) && line.retry.is_none();
     let unusual_spec = if is_unusual && is_passable { spec } else { None };
     let short = unusual_spec.map(|spec| match spec.loss.numerator {
         0 => format_delay(spec.latency),
         _ => format!("{} lost", loss(&spec)),
     });
     if line.kind == LinkKind::Leaf {
-        let tone = if line.state == LinkState::Ok { Token::Text } else { Token::Fault };
+        let tone = line.tone();
         line.pill = text.as_ref().and_then(|text| between_regions(cx, placer, &line, text, tone));
     }
     if line.pill.is_none() {
@@ -303,8 +307,8 @@ fn pill(
     text: &str,
 ) -> Option<Pill> {
     let has_fault = !matches!(line.state, LinkState::Ok);
-    let tone = if has_fault { Token::Fault } else { Token::Text };
-    if line.is_band {
+    let tone = line.tone();
+    if line.is_band || (line.kind == LinkKind::Leaf && cx.layout.hub().is_some()) {
         return beside_band(placer, line, text, tone);
     }
     // Several positions are tried, so that the labels of crossing links do not collide. The sign of a broken
@@ -352,8 +356,13 @@ pub(super) fn beside_band(
     text: &str,
     tone: Token,
 ) -> Option<Pill> {
-    let distances = [BAND_CLEARANCE, -BAND_CLEARANCE];
-    [0.5, 0.2, 0.8].into_iter().find_map(|t| {
+    // The link of a slim spoke is a plain line at its right edge, with the label of its arrow at the top.
+    let (distances, places) = if line.is_band {
+        ([BAND_CLEARANCE, -BAND_CLEARANCE], [0.5, 0.2, 0.8])
+    } else {
+        ([-SLIM_CLEARANCE, -SLIM_CLEARANCE / 4.0], [0.5, 0.7, 0.3])
+    };
+    places.into_iter().find_map(|t| {
         let pill = plate(line.path.point(t), text, tone);
         let at = |by: f64| pill.moved(Point::new(by + by.signum() * pill.rect.w / 2.0, 0.0));
         distances.into_iter().map(at).find(|pill| placer.try_take(pill.rect))

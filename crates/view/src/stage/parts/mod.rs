@@ -29,6 +29,7 @@ mod flows;
 mod fullness;
 mod gateways;
 mod harm;
+mod hub_routes;
 mod key_rows;
 mod lane_marks;
 mod lane_state;
@@ -60,6 +61,7 @@ use crate::base::names::Names;
 use crate::events::related::Related;
 use crate::model::{BAND_CLEARANCE, LayoutHints, Legend, Point, Rect, Stage, UpState};
 use crate::query::flow::Flow;
+use crate::query::shown::Shown;
 use crate::text::caption::a11y;
 
 pub use context::Attention;
@@ -98,15 +100,21 @@ pub fn build(
     let streams = world.streams();
     let flows = Flow::among(world, &streams);
     let consumers = world.consumers();
-    let assigner =
-        places::SlotAssigner { names, streams: &streams, consumers: &consumers, flows: &flows };
+    let selection = attention.selection.map(|entity| names.with_current_cluster(entity));
+    let shown = Shown::new(world, attention.shown).with_selection(selection.as_ref());
+    let assigner = places::SlotAssigner {
+        names,
+        streams: &streams,
+        consumers: &consumers,
+        flows: &flows,
+        shown,
+    };
     let app_places = assigner.place_apps(slots, attention);
     let placed = assigner.place_streams(slots, &app_places, attention);
     let contents = bucket_rows::contents(names, &placed, slots);
     slots.tints.set_origins(assigner.origins());
     let layout = slots.layout(hints);
 
-    let selection = attention.selection.map(|entity| names.with_current_cluster(entity));
     let selected = Related::new(world, &selection);
     let mut hovered = Related::new(world, attention.hover);
     hovered.add_traced(names);
@@ -133,6 +141,8 @@ pub fn build(
     let mut placer = LabelPlacer::new(layout.bounds);
     placer.take(ZOOM_BUTTONS.moved(Point::new(layout.bounds.w, layout.bounds.h)));
     let mut stage = Stage { bounds: layout.bounds, window: layout.window, ..Stage::default() };
+    stage.hidden_streams = streams.len() - placed.len();
+    stage.has_hub = layout.hub().is_some();
     stage.clusters = clusters::draw(cx, &mut placer);
     stage.servers = servers::draw(cx, &mut placer, selection.as_ref());
     stage.stream_rows = stream_rows::draw(cx, &mut placer, &contents, &app_places);
@@ -145,7 +155,7 @@ pub fn build(
         clusters::add_note(cx, cluster, panel, &mut placer);
         harm::add_badges(cx, cluster, panel, &mut placer);
     }
-    let joins = link_bundles::joins(cx, &stage.flows);
+    let joins = link_bundles::joins(cx, &stage);
     stage.links = gateways::draw(cx, &mut placer, &joins);
     stage.links.extend(link_bundles::draw(cx, &mut placer, &joins));
     let within_regions = links::draw(cx, &mut placer, &stage);

@@ -98,6 +98,9 @@ pub fn packets(
     order.sort_by_key(|flight| (flight.class.rank(), flight.sent));
     order.truncate(MAX_PACKETS);
     let mut placer = stage_placer(stage);
+    // Among many regions, there is no room for more than a message's number.
+    let is_dense = stage.has_hub || stage.is_overview();
+    let fixed = is_dense.then(|| placer.clone());
     let mut packets: Vec<Packet> = Vec::new();
     let mut tags = Vec::new();
     for flight in order {
@@ -136,9 +139,16 @@ pub fn packets(
         let mut arrows = Vec::new();
         if let (Some(stream_row), Some(message)) = (stream, packet_path::carried_message(frame)) {
             at = path.advanced(CHIP_CLEARANCE, -CHIP_CLEARANCE).point_in_time(place);
-            chip = chips::message_chip(world, stage, stream_row, message, at, is_brief);
+            chip = chips::message_chip(world, stage, stream_row, message, at, is_brief || is_dense);
             tone = chip.as_ref().map_or(tone, |chip| chip.tone);
-            if chip.as_ref().is_some_and(|chip| overlapped_chip(&packets, chip).is_some()) {
+            if let Some(fixed) = &fixed {
+                // A message is a dot while it has no number, or while its chip would cover something.
+                chip.take_if(|chip| {
+                    flight.class == Class::Publish
+                        || !fixed.is_free(&chip.rect.grow(-1.0))
+                        || overlapped_chip(&packets, chip).is_some()
+                });
+            } else if chip.as_ref().is_some_and(|chip| overlapped_chip(&packets, chip).is_some()) {
                 let is_brief = true;
                 let brief = chips::message_chip(world, stage, stream_row, message, at, is_brief);
                 chip = brief.and_then(|chip| shifted_clear_of_others(&packets, chip));
@@ -150,7 +160,8 @@ pub fn packets(
             is_traced(frame) || [selected, hovered].iter().any(|r| r.event(names, flight.sent));
         let tail = if held || stream.is_some() { 0 } else { TAIL_POINTS };
         placer.take(chip.as_ref().map_or_else(|| Rect::around(at, 7.0), |chip| chip.rect));
-        let has_tag = stream.is_none() && !packet_path::is_in_row(names, stage, from, to);
+        let has_tag =
+            stream.is_none() && !stage.has_hub && !packet_path::is_in_row(names, stage, from, to);
         tags.push(if has_tag { tag(frame, flight.class) } else { None });
         packets.push(Packet {
             sent: flight.sent,
@@ -240,6 +251,7 @@ fn stage_placer(stage: &Stage) -> LabelPlacer {
     for cluster in &stage.clusters {
         placer.take(cluster.name.rect());
         placer.take_label(cluster.note.as_ref());
+        placer.take_label(cluster.more_streams.as_ref());
         for pill in cluster.warning.iter().chain(cluster.more_apps.iter().map(|it| &it.pill)) {
             placer.take(pill.rect);
         }

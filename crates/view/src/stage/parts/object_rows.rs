@@ -49,7 +49,7 @@ impl ObjectColumns {
     pub(super) fn new<'a>(
         entries: impl Iterator<Item = &'a Entry>,
         row: Rect,
-        has_stream: bool,
+        has_meta: bool,
     ) -> Self {
         let names = entries.map(|entry| match entry {
             Entry::Object { object, .. } => TextStyle::Mono.width(&object.name),
@@ -59,7 +59,7 @@ impl ObjectColumns {
         let chunks = name_end
             + GUTTER
             + if row.w >= MIN_WIDTH_FOR_SIZES { SIZE_WIDTH + GUTTER } else { 0.0 };
-        Self { name_end, chunks, chunks_width: 0.4 * (row.right() - chunks), has_meta: !has_stream }
+        Self { name_end, chunks, chunks_width: 0.4 * (row.right() - chunks), has_meta }
     }
 
     /// Draws the row of an object or an upload.
@@ -128,6 +128,28 @@ impl ObjectColumns {
         drawn.words.push(in_row(fit(&note, style, end - x), row, x, style, contents.tone));
         drawn
     }
+}
+
+/// Draws an object or an upload in a narrow row: its name, and below that its chunks.
+pub(super) fn in_two_lines(
+    cx: StageContext<'_>,
+    owner: &StreamView<'_>,
+    entry: &Entry,
+    row: Rect,
+) -> CardRow {
+    const NAME_HEIGHT: f64 = 14.0;
+    let columns = ObjectColumns {
+        name_end: row.right(),
+        chunks: row.x,
+        chunks_width: 0.4 * row.w,
+        has_meta: false,
+    };
+    let lower = Rect { y: row.y + NAME_HEIGHT, h: row.h - NAME_HEIGHT, ..row };
+    let mut drawn = CardRow { rect: row, ..columns.draw(cx, owner, entry, lower) };
+    if let Some(name) = drawn.words.first_mut() {
+        name.at.y -= NAME_HEIGHT + 1.0;
+    }
+    drawn
 }
 
 fn row_contents(entry: &Entry) -> Option<RowContents<'_>> {

@@ -15,7 +15,7 @@ use windtunnel_engine::world::ClusterId;
 use crate::base::entity::Entity;
 use crate::base::names::{Names, SentFrame};
 use crate::base::traffic_class::Class;
-use crate::model::{AppArrow, Path, Point, Rect, ServerHex, Stage, StreamRow};
+use crate::model::{AppArrow, CopyPath, Path, Point, Rect, ServerHex, Stage, StreamRow};
 use crate::query::stream_content;
 use crate::text::caption::Pull;
 
@@ -56,8 +56,13 @@ pub(super) fn route_frame<'a>(
     };
     match (hex(from), hex(sent.to)) {
         (Some(a), Some(b)) => {
-            route_along_flow(names, stage, sent)
-                .or_else(|| route_between_rows(names, stage, sent))
+            if let Some(way) = copy_path(names, stage, sent) {
+                return route_copy(names, stage, sent, way, on_link());
+            }
+            if is_outside_flow(names, stage, sent) {
+                return None;
+            }
+            route_between_rows(names, stage, sent)
                 .or_else(|| wait_at_inlet(names, stage, sent))
                 .or_else(|| {
                     let path = match on_link() {
@@ -131,6 +136,9 @@ fn route_from_app<'a>(
     let Some(stream_row) =
         message.and_then(|it| concerned_stream(stage, cluster, it, app == sent.event.place))
     else {
+        if is_outside_flow(names, stage, sent) {
+            return None;
+        }
         return Some(PacketPath::along(Path::Legs(vec![card.centre(), server.centre])));
     };
     let arrow = stage.arrows.iter().find(|it| it.app == app && it.stream == stream_row.entity);
@@ -266,13 +274,31 @@ fn concerned_stream<'a>(
     }
 }
 
-/// Returns the part of the arrow of a mirror or source along which a frame carries a copy. The copy waits at
-/// the ends while it passes servers of the same region, and in the middle in a region between them.
-fn route_along_flow<'a>(
-    names: Names<'_>,
-    stage: &'a Stage,
-    sent: &SentFrame<'_>,
-) -> Option<PacketPath<'a>> {
+/// Returns whether a frame is left out because only some streams are shown. Folded regions then show only the
+/// publishes to those streams and their acks, apart from what travels on an arrow.
+fn is_outside_flow(names: Names<'_>, stage: &Stage, sent: &SentFrame<'_>) -> bool {
+    let ends = [sent.event.place, sent.to];
+    if stage.hidden_streams == 0 || !ends.iter().all(|end| is_folded(names, stage, *end)) {
+        return false;
+    }
+    let Some(message) = sent.frame.message() else { return true };
+    if Delivery::from_message(message).is_some() {
+        return true;
+    }
+    // A put to a mirrored bucket has the prefix of its origin's domain.
+    let subject = message.subject.split_once(".API.").map_or(&*message.subject, |(_, rest)| rest);
+    let ack = PubAck::in_answer(message);
+    let [from, to] = ends.map(|end| names.world().cluster_of(end));
+    let is_concerned = |row: &StreamRow| {
+        let is_on_way = from != to || row.entity.stream().map(|(cluster, _)| cluster) == from;
+        let is_acked = ack.as_ref().is_some_and(|ack| ack.stream == row.stream_name());
+        is_on_way && (is_acked || row.subjects.iter().any(|it| subject::matches(it, subject)))
+    };
+    !stage.stream_rows.iter().any(is_concerned)
+}
+
+/// Returns the way of the copy that a frame carries between servers of folded regions.
+fn copy_path<'a>(names: Names<'_>, stage: &'a Stage, sent: &SentFrame<'_>) -> Option<&'a CopyPath> {
     let ends = [sent.event.place, sent.to];
     if Class::from_frame(sent.frame) != Class::Mirror
         || !ends.iter().all(|end| is_folded(names, stage, *end))
@@ -280,22 +306,30 @@ fn route_along_flow<'a>(
         return None;
     }
     let consumer = Delivery::from_message(sent.frame.message()?)?.consumer;
-    let way = stage.copy_paths.iter().find(|way| way.consumer == consumer)?;
+    stage.copy_paths.iter().find(|way| way.consumer == consumer)
+}
+
+/// Returns the part of an arrow along which a frame carries a copy, or without an arrow the frame's `link`.
+/// The copy waits while it passes the servers of one region. Returns none if its origin is not shown.
+fn route_copy<'a>(
+    names: Names<'_>,
+    stage: &'a Stage,
+    sent: &SentFrame<'_>,
+    way: &CopyPath,
+    link: Option<Path>,
+) -> Option<PacketPath<'a>> {
     let origin = stage.stream_rows.iter().find(|stream_row| stream_row.entity == way.origin)?;
-    let Entity::Stream { cluster: origin_cluster, .. } = &origin.entity else { return None };
+    let (origin_cluster, _) = origin.entity.stream()?;
     let position = |server: ProcId| match names.world().cluster_of(server) {
-        Some(cluster) if cluster == *origin_cluster => 0.0,
+        Some(cluster) if cluster == origin_cluster => 0.0,
         Some(cluster) if cluster == way.to => 1.0,
-        _ => 0.5,
+        _ => way.midway,
     };
-    Some(PacketPath {
-        path: way.path.clone(),
-        part: if *origin_cluster == way.to {
-            0.0..1.0
-        } else {
-            position(ends[0])..position(ends[1])
-        },
-        stream: Some(origin),
-        is_brief: way.is_brief,
-    })
+    let (path, part) = match &way.path {
+        None if is_in_row(names, stage, sent.event.place, sent.to) => return None,
+        None => (link?, 0.0..1.0),
+        Some(arrow) if origin_cluster == way.to => (arrow.clone(), 0.0..1.0),
+        Some(arrow) => (arrow.clone(), position(sent.event.place)..position(sent.to)),
+    };
+    Some(PacketPath { path, part, stream: Some(origin), is_brief: way.is_brief })
 }

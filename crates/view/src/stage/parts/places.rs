@@ -19,9 +19,8 @@ use crate::query::bucket::Watcher;
 use crate::query::flow::Flow;
 use crate::query::holding::Holding;
 use crate::query::in_use::last_stream;
-use crate::stage::layout::{
-    CardBody, CopyEdge, LaneSlot, MAX_UNCOLLAPSED_STREAMS, Side, Slots, StreamNeeds, Urgency,
-};
+use crate::query::shown::Shown;
+use crate::stage::layout::{CardBody, CopyEdge, LaneSlot, Side, Slots, StreamNeeds, Urgency};
 
 /// The maximum number of arrow labels that get room.
 const MAX_ROWS: usize = 6;
@@ -38,6 +37,7 @@ pub(super) struct SlotAssigner<'a> {
     pub(super) streams: &'a [StreamView<'a>],
     pub(super) consumers: &'a [ConsumerView<'a>],
     pub(super) flows: &'a [Flow<'a>],
+    pub(super) shown: Shown<'a>,
 }
 
 /// An app with its slot.
@@ -62,7 +62,7 @@ impl AppPlace {
 }
 
 impl<'a> SlotAssigner<'a> {
-    /// Assigns slots to all apps.
+    /// Assigns slots to the apps that are shown.
     pub(super) fn place_apps(self, slots: &mut Slots, attention: Attention<'_>) -> Vec<AppPlace> {
         let world = self.names.world();
         slots.mark_gone_apps(|cluster, name| {
@@ -98,6 +98,10 @@ impl<'a> SlotAssigner<'a> {
                 slot.server = world.processes_of(cluster).position(|it| Some(it) == server);
             }
             place.uses = Uses::new(self.names, process, self.streams, self.consumers);
+            if self.shown.hides_app(process, &place.uses) {
+                slot.is_gone = true;
+                return None;
+            }
             place.holding = Holding::from_app(world, process);
             slot.has_button = spec.is_some_and(|spec| spec.publishes.is_some());
             slot.body = slot.body.max(body(place.holding.as_ref()));
@@ -113,12 +117,16 @@ impl<'a> SlotAssigner<'a> {
             }
             let has_only_read = slot.reads.is_some() && slot.writes.is_none() && !slot.has_button;
             slot.is_below = side == Side::Reader || (role == Role::Publisher && has_only_read);
+            // In one flow, the room below a stream is for the arrows to its copies, and for workers.
+            if !attention.shown.is_empty() {
+                slot.is_below &= slot.reads.as_ref().is_some_and(|it| it.consumer.is_some());
+            }
             Some(place)
         };
         world.apps().filter_map(place).collect()
     }
 
-    /// Assigns slots to all streams, and returns them in the order of their slots.
+    /// Assigns slots to the streams that are shown, and returns them in the order of their slots.
     pub(super) fn place_streams(
         self,
         slots: &mut Slots,
@@ -128,13 +136,15 @@ impl<'a> SlotAssigner<'a> {
         for cluster in self.names.world().topology().cluster_ids() {
             let own = self.streams.iter().filter(|stream| stream.cluster == cluster);
             let mut names: Vec<&Arc<str>> = own.map(|stream| stream.name).collect();
+            let is_hidden = |name: &Arc<str>| self.shown.hides_stream(cluster, name);
+            let hidden = names.extract_if(.., |name| is_hidden(name)).count();
+            slots.hide_streams(cluster, hidden, is_hidden);
             names.sort_by_key(|name| BucketKind::from_stream_name(name).is_some());
             slots.place_streams(cluster, &names);
         }
         let may_unfold = slots.may_unfold();
-        let has_choice = self.streams.len() > if may_unfold { 1 } else { MAX_UNCOLLAPSED_STREAMS };
-        let topics = if has_choice { self.topics(attention) } else { Vec::new() };
         if may_unfold {
+            let topics = if self.streams.len() > 1 { self.topics(attention) } else { Vec::new() };
             self.choose_streams_in_rows(slots, &topics, attention);
         }
         let mut placed = Vec::new();
@@ -175,9 +185,6 @@ impl<'a> SlotAssigner<'a> {
             }
             slot.created = stream.best().map_or(slot.created, |best| best.stream.created());
             slot.lanes.set_named(self.lanes(stream, consumers, apps, attention));
-            if !topics.is_empty() {
-                slot.is_topic = topics.contains(&(stream.cluster, Arc::clone(stream.name)));
-            }
             placed.push(StreamPlace { stream, slot: index });
         }
         let edge_between_regions = |flow: &Flow<'_>| {
@@ -298,13 +305,7 @@ impl<'a> SlotAssigner<'a> {
 
 /// Returns the stream that an entity is, or is a part of.
 fn stream_of(entity: &Entity) -> Option<(ClusterId, Arc<str>)> {
-    match entity {
-        Entity::Stream { cluster, name: stream }
-        | Entity::Message { cluster, stream, .. }
-        | Entity::Consumer { cluster, stream, .. }
-        | Entity::Flow { cluster, stream, .. } => Some((*cluster, Arc::clone(stream))),
-        _ => None,
-    }
+    entity.stream().map(|(cluster, name)| (cluster, Arc::clone(name)))
 }
 
 /// Returns the kind of body that the card of an app with these contents needs.

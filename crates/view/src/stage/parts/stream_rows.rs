@@ -59,7 +59,8 @@ fn stream_row<'a>(
     let is_offline = stream_health(cx.names, stream).is_offline;
     let mut stream_row = frame(cx, stream, place, is_offline);
     let bucket = stream.config().and_then(|config| BucketKind::from_config(config)).zip(contents);
-    let has_switch = bucket.is_some() && !place.is_line && place.cells_height == 0.0;
+    let name_room = name_room(cx, stream, place);
+    let has_switch = bucket.is_some() && place.has_switch;
     let is_plain = has_switch && cx.attention.plain.contains(&stream_row.entity);
     if !place.is_line
         && let Some((kind, _)) = bucket
@@ -69,12 +70,11 @@ fn stream_row<'a>(
             let switch = |x: f64| {
                 cards::switch(stream.name, kind, is_plain, Point::new(x, place.rect.y - 18.0))
             };
-            let room = place.rect.w - RESERVED_TITLE_WIDTH - switch(0.0).rect.w - TITLE_GAP;
+            let room = name_room - switch(0.0).rect.w - TITLE_GAP;
             stream_row.name.text = fit_name(stream.name, stream_row.name.style, room);
             stream_row.switch = Some(switch(stream_row.name.rect().right() + TITLE_GAP));
         } else {
-            stream_row.name.text =
-                fit_name(kind.name(), stream_row.name.style, place.rect.w - RESERVED_TITLE_WIDTH);
+            stream_row.name.text = fit_name(kind.name(), stream_row.name.style, name_room);
         }
     }
     let bucket = if is_plain { None } else { bucket };
@@ -151,6 +151,14 @@ fn stream_row<'a>(
     stream_row
 }
 
+/// Returns the width that a name above a frame may take.
+fn name_room(cx: StageContext<'_>, stream: &StreamView<'_>, place: &StreamRowPlace) -> f64 {
+    if place.is_line || cx.is_slim(stream.cluster) {
+        return place.rect.w;
+    }
+    place.rect.w - RESERVED_TITLE_WIDTH
+}
+
 /// Returns a stream with its name and an empty frame.
 fn frame(
     cx: StageContext<'_>,
@@ -175,11 +183,7 @@ fn frame(
             Token::Text,
         )
     } else {
-        let text = fit_name(
-            stream.name,
-            style,
-            rect.w - if place.is_line { 0.0 } else { RESERVED_TITLE_WIDTH },
-        );
+        let text = fit_name(stream.name, style, name_room(cx, stream, place));
         Label {
             text,
             at: Point::new(rect.x, rect.y - 6.0),

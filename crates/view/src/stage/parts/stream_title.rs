@@ -14,6 +14,7 @@ use super::fullness::Usage;
 use crate::base::format::{brief, count};
 use crate::base::palette::Token;
 use crate::model::{Anchor, Label, Pill, Point, Rect, StreamRow, TextStyle};
+use crate::query::fence::are_fenced;
 use crate::stage::layout::StreamRowPlace;
 use crate::stage::layout::labels::{LabelPlacer, fit};
 
@@ -47,7 +48,14 @@ pub(super) fn add(
     let mut free = gaps_between_arrows(name_end + TEXT_GAP..stream_row.rect.right(), arrow_xs);
     if let Some((texts, tone)) = flow_status::status_texts(cx, stream) {
         stream_row.a11y.extend(texts.first().map(|text| format!(", {text}")));
-        stream_row.badge = badge(texts, tone, stream_row.rect.y, &mut free);
+        stream_row.badge = match place.and_then(|it| it.state_line) {
+            Some(line) => {
+                let link_x = cx.layout.clusters[stream.cluster].link_start().x;
+                let mut before_link = line.x - 3.0..link_x - 5.0;
+                badge(texts, tone, line.bottom() + 3.0, std::slice::from_mut(&mut before_link))
+            }
+            None => badge(texts, tone, stream_row.rect.y, &mut free),
+        };
         if let Some(badge) = &stream_row.badge {
             placer.take(badge.rect);
         }
@@ -62,7 +70,7 @@ pub(super) fn add(
         let with_policy = at_limit.as_ref().map_or(0.0, |it| style.width(&format!(" · {it}")));
         if style.width(&long) + with_policy <= widest { long } else { short }
     });
-    let words = match BucketKind::from_config(config) {
+    let mut words = match BucketKind::from_config(config) {
         Some(kind) if stream_row.card.is_some() => {
             bucket_words(cx, kind, config, usage, stream_row)
         }
@@ -74,6 +82,10 @@ pub(super) fn add(
         }
         _ => usage.into_iter().chain(at_limit).chain(stream_words(cx, config)).collect(),
     };
+    // Around a hub, the topic is where messages go, so the most important fact is enough.
+    if cx.layout.hub().is_some() {
+        words.truncate(1);
+    }
     // The words stay in one piece: after the name if they fit there, and otherwise in the widest gap.
     let whole = style.width(&words.join(" · "));
     let first = free.first().filter(|room| room.end - room.start >= whole);
@@ -181,10 +193,11 @@ const fn discard_words(config: &StreamConfig) -> &'static str {
 }
 
 /// Describes a stream, the most important first: "work queue", "tasks.>", "3 replicas". A talk shows no
-/// subjects.
+/// subjects, except those of a fence, which has no other sign.
 fn stream_words(cx: StageContext<'_>, config: &StreamConfig) -> Vec<String> {
     let mut words = Vec::new();
     match (&config.mirror, config.sources.len()) {
+        (Some(_), _) if cx.layout.hub().is_some() => words.push("mirror".to_owned()),
         (Some(_), _) => words.push("mirror, read-only".to_owned()),
         (None, 0) => {}
         (None, sources) => words.push(count(sources as u64, "source")),
@@ -194,7 +207,7 @@ fn stream_words(cx: StageContext<'_>, config: &StreamConfig) -> Vec<String> {
         Retention::Interest => words.push("interest".to_owned()),
         Retention::WorkQueue => words.push("work queue".to_owned()),
     }
-    if !config.subjects.is_empty() && !cx.is_talk {
+    if !config.subjects.is_empty() && (!cx.is_talk || are_fenced(&config.subjects)) {
         let subjects = config.subjects.join(", ");
         words.push(if cx.has_one_server() { format!("stores {subjects}") } else { subjects });
     }
@@ -214,6 +227,7 @@ fn bucket_words(
     stream_row: &StreamRow,
 ) -> Vec<String> {
     let mut words = Vec::new();
+    words.extend(config.mirror.as_ref().map(|_| "mirror".to_owned()));
     if stream_row.switch.is_none() {
         words.push(kind.word().to_owned());
     }
@@ -226,7 +240,6 @@ fn bucket_words(
         }
         _ => {}
     }
-    words.extend(config.mirror.as_ref().map(|_| "mirror".to_owned()));
     words.extend(usage);
     words.extend(config.max_age().map(|age| format!("TTL {}", brief(age))));
     if config.sealed {

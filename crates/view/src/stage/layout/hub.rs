@@ -1,0 +1,136 @@
+//! A hub and its spokes: the spokes side by side, and the hub below them at full width.
+//!
+//! This is the picture of a world of which only some streams are shown. Its proportions depend on the stage,
+//! and on the contents only if these need more room, so that regions keep their places from flow to flow.
+//! On a phone it also serves small worlds, whose spokes would otherwise stand below each other.
+
+use windtunnel_engine::world::ClusterId;
+
+use super::folded::Folded;
+use super::form::{AROUND_HUB, Form, Stretch};
+use super::regions::{MAX_PANELS_PER_ROW, MIN_PANEL_WIDTH, PAD, UNLINKED_GAP, share};
+use super::{
+    ClusterLayout, Layout, MAX_SCALE, PASSAGE_HEIGHT, Position, Rect, Slots, TIGHT_PADDING,
+    VERTICAL_MARGIN,
+};
+
+/// The stage that the picture needs. On a larger one, it is enlarged.
+const NATURAL_SIZE: Rect = Rect::new(0.0, 0.0, 960.0, 520.0);
+/// The width of a stage below which margins and gaps are tight.
+const TIGHT_STAGE_WIDTH: f64 = 900.0;
+/// The minimum width of a spoke.
+const MIN_SPOKE_WIDTH: f64 = 111.0;
+/// The fraction of the stage's height that the hub takes.
+const HUB_SHARE: f64 = 0.45;
+/// The limits of the length of the links.
+const MIN_LINK_LENGTH: f64 = 28.0;
+const MAX_LINK_LENGTH: f64 = 110.0;
+/// Their minimum length below slim spokes, where two labels stand above each other beside a link.
+const MIN_SLIM_LINK_LENGTH: f64 = 40.0;
+/// The height of a stage beyond which the links get a quarter of each further pixel.
+const HEIGHT_WITHOUT_LINKS: f64 = 290.0;
+
+/// Returns the layout; none if the world has no hub, or is better served by plain rows of regions.
+pub(super) fn layout(slots: &Slots, stage: Rect) -> Option<Layout> {
+    let clusters = &slots.clusters;
+    let (hub, spokes) = hub_and_spokes(slots)?;
+    let scale = (stage.w / NATURAL_SIZE.w).min(stage.h / NATURAL_SIZE.h).clamp(1.0, MAX_SCALE);
+    let window = Rect { w: stage.w / scale, h: stage.h / scale, ..stage };
+    let (margin, gap) = if window.w < TIGHT_STAGE_WIDTH {
+        (TIGHT_PADDING, TIGHT_PADDING)
+    } else {
+        (PAD, UNLINKED_GAP)
+    };
+    let count = spokes.len() as f64;
+    let spoke_width = ((window.w - 2.0 * margin + gap) / count - gap).max(MIN_SPOKE_WIDTH);
+    let hub_width = count * (spoke_width + gap) - gap;
+    let is_slim = spoke_width < MIN_PANEL_WIDTH;
+    let hides_streams = clusters.iter().any(|cluster| cluster.hidden_streams > 0);
+    let is_small_on_phone = is_slim
+        && spokes.len() == MAX_PANELS_PER_ROW
+        && spokes.iter().all(|spoke| clusters[*spoke].streams.len() == 1);
+    if !hides_streams && !is_small_on_phone {
+        return None;
+    }
+
+    let (position, min_link) = if is_slim {
+        (Position::SlimSpoke, MIN_SLIM_LINK_LENGTH)
+    } else {
+        (Position::Spoke, MIN_LINK_LENGTH)
+    };
+    let link = ((window.h - HEIGHT_WITHOUT_LINKS) / 4.0).clamp(min_link, MAX_LINK_LENGTH);
+    let room = window.h - 2.0 * VERTICAL_MARGIN - link - PASSAGE_HEIGHT;
+    let rows = |form: &'static Form| {
+        let spoke = |id: &ClusterId| Folded::new(&clusters[*id], spoke_width, form, position, 0);
+        [
+            Row { regions: spokes.iter().map(spoke).collect(), width: spoke_width, gap },
+            Row {
+                regions: vec![Folded::new(&clusters[hub], hub_width, form, Position::Hub, 0)],
+                width: hub_width,
+                gap,
+            },
+        ]
+    };
+    let [preferred @ .., lowest] = &AROUND_HUB;
+    let fitting = preferred
+        .iter()
+        .map(rows)
+        .find(|[upper, lower]| upper.height(0.0) + lower.height(0.0) <= room);
+    let [upper, lower] = fitting.unwrap_or_else(|| rows(lowest));
+    let lower_height = (HUB_SHARE * window.h - PASSAGE_HEIGHT)
+        .min(room - upper.height(0.0))
+        .max(lower.height(0.0));
+    let upper_height = (room - lower_height).max(upper.height(0.0));
+
+    let mut placed = vec![ClusterLayout::default(); clusters.len()];
+    let upper_area = Rect::new(margin, VERTICAL_MARGIN, hub_width, upper_height);
+    for (spoke, layout) in spokes.iter().zip(upper.fill(upper_area)) {
+        placed[*spoke] = layout;
+    }
+    let panel =
+        Rect { y: upper_area.bottom() + link, h: PASSAGE_HEIGHT + lower_height, ..upper_area };
+    let below_passage = Rect { y: panel.y + PASSAGE_HEIGHT, h: lower_height, ..panel };
+    placed[hub] = ClusterLayout { panel, ..lower.fill(below_passage).pop()? };
+    Some(Layout::around(placed, window))
+}
+
+/// Returns the region that is alone in the lower of two ranks, and the others, if those are linked only to it
+/// and fit into one row.
+fn hub_and_spokes(slots: &Slots) -> Option<(ClusterId, Vec<ClusterId>)> {
+    let [spokes, lower] = <[Vec<ClusterId>; 2]>::try_from(slots.tiers()).ok()?;
+    let [hub] = lower[..] else { return None };
+    let is_star = (2..=MAX_PANELS_PER_ROW).contains(&spokes.len())
+        && spokes.iter().all(|spoke| slots.clusters[*spoke].links == [hub]);
+    is_star.then_some((hub, spokes))
+}
+
+/// Regions of equal width that stand side by side.
+struct Row<'a> {
+    regions: Vec<Folded<'a>>,
+    /// The width of each.
+    width: f64,
+    gap: f64,
+}
+
+impl Row<'_> {
+    /// Returns its height when its arrows get this fraction of their extra length.
+    fn height(&self, fraction: f64) -> f64 {
+        self.place(Rect::default(), fraction).iter().map(|it| it.panel.h).fold(0.0, f64::max)
+    }
+
+    /// Places it in an area, whose spare height goes to its arrows.
+    fn fill(&self, area: Rect) -> Vec<ClusterLayout> {
+        let least = self.height(0.0);
+        self.place(area, share(area.h - least, self.height(1.0) - least))
+    }
+
+    fn place(&self, area: Rect, fraction: f64) -> Vec<ClusterLayout> {
+        let stretch = Stretch { margin: 0.0, above: fraction, below: fraction };
+        let top = self.regions.iter().map(|region| region.top(stretch)).fold(0.0, f64::max);
+        let place = |(n, region): (usize, &Folded<'_>)| {
+            let x = area.x + n as f64 * (self.width + self.gap);
+            region.place(Rect { x, w: self.width, ..area }, top, stretch)
+        };
+        self.regions.iter().enumerate().map(place).collect()
+    }
+}
