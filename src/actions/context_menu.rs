@@ -82,7 +82,7 @@ pub(crate) fn ContextMenu() -> impl IntoView {
                     {items(actions)}
                     {commands}
                     {items(more_faults)}
-                    {fault_levels(player, Some(overlays))}
+                    {fault_levels(player, true, Callback::new(move |it| overlays.apply_input(player, it)))}
                 </div>
             }
         })

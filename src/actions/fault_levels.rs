@@ -1,22 +1,24 @@
 //! The faults of the selected thing that have a value: for each a row of values, as buttons in the inspector
-//! and as items in the menu of the stage.
+//! and in *Faults*, and as items in the menu of the stage.
 //!
 //! The elements stay when the value changes, so that the pressed one keeps the focus. A value that would be
 //! refused can still be pressed; the page then says why.
 
 use leptos::prelude::*;
 
+use windtunnel_engine::world::Input;
 use windtunnel_view::model::{FaultLevel, FaultLevels};
 
 use crate::state::handle::PlayerHandle;
-use crate::state::overlays::Overlays;
 use crate::widgets::icon::{Icon, IconView};
 use crate::widgets::translation::replaced;
 
-/// Returns a row of values for each fault. With `menu`, they are items of the context menu, and a press
-/// closes it.
-pub(crate) fn fault_levels(player: PlayerHandle, menu: Option<Overlays>) -> impl IntoView {
-    let in_menu = menu.is_some();
+/// Returns a row of values for each fault. With `in_menu`, they are items of the context menu.
+pub(crate) fn fault_levels(
+    player: PlayerHandle,
+    in_menu: bool,
+    apply: Callback<Input>,
+) -> impl IntoView {
     let current_rows = Memo::new(move |_| player.model.read().faults.levels.clone());
     // The rows without the state of each choice, so that a change of state does not draw them anew.
     let offered = Memo::new(move |_| {
@@ -49,10 +51,7 @@ pub(crate) fn fault_levels(player: PlayerHandle, menu: Option<Overlays>) -> impl
                     aria-pressed=move || aria_state(!in_menu)
                     aria-disabled=move || refused().is_some().to_string()
                     title=refused
-                    on:click=move |_| match menu {
-                        Some(overlays) => overlays.apply_input(player, input.clone()),
-                        None => player.apply_input(input.clone()),
-                    }
+                    on:click=move |_| apply.run(input.clone())
                 >
                     {text}
                 </button>

@@ -9,6 +9,7 @@ use windtunnel_view::Entity;
 use windtunnel_view::actions::quick_faults::quick_faults;
 use windtunnel_view::model::{Action, ActiveFault};
 
+use super::fault_levels::fault_levels;
 use super::names::named_phrase;
 use crate::state::handle::PlayerHandle;
 use crate::state::overlays::Overlays;
@@ -108,6 +109,10 @@ fn SelectionFaults(done: Trigger) -> impl IntoView {
         let faults_and_heals = offered.filter(|it| it.fault || it.kind.heals());
         faults_and_heals.chain(&model.faults.more).cloned().collect::<Vec<_>>()
     });
+    let set_level = Callback::new(move |input| {
+        player.apply_input(input);
+        done.notify();
+    });
     let option = move |(id, name): (String, String)| {
         let value = id.clone();
         view! {
@@ -123,6 +128,7 @@ fn SelectionFaults(done: Trigger) -> impl IntoView {
                 <option value="">"Choose a region, server or app…"</option>
                 {move || targets.get().into_iter().map(option).collect_view()}
             </select>
+            {fault_levels(player, false, set_level)}
             {buttons(player, actions, done)}
         </section>
     }

@@ -213,7 +213,7 @@ fn more_faults(player: PlayerHandle, actions: Memo<Vec<Action>>) -> impl IntoVie
             <div class="insp__faults" role="group" aria-label="More faults">
                 {move || buttons(player, actions.get())}
             </div>
-            {fault_levels(player, None)}
+            {fault_levels(player, false, Callback::new(move |input| player.apply_input(input)))}
         </details>
     }
 }

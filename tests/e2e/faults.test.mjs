@@ -141,15 +141,21 @@ test("a cluster is partitioned, and a server's disk and clock are set", async ({
     await rest(page);
   });
 
+  await test.step("the menu Faults has these speeds too", async () => {
+    await fault(page, "Disk write time 50 ms", "us-east/n2");
+    await expect(wrong).toHaveText(["disk 50 ms"]);
+    await rest(page);
+  });
+
   await test.step("in the inspector, the focus stays on the chosen value", async () => {
     const pressed = (name) =>
       inspector(page).getByRole("group", { name, exact: true }).getByRole("button", { pressed: true });
     await select(page, `${server("n2")} [data-stop]`, "n2");
     await inspector(page).getByText("More faults").press("Enter");
-    await expect(pressed("Disk write time")).toHaveText("500 ms", AS_SHOWN);
+    await expect(pressed("Disk write time")).toHaveText("50 ms", AS_SHOWN);
     const ahead = button(page, "Clock offset +1 min");
     await ahead.press("Enter");
-    await expect(wrong).toHaveText(["disk 500 ms", "clock +1 min"]);
+    await expect(wrong).toHaveText(["disk 50 ms", "clock +1 min"]);
     await drawn(page);
     await expect(ahead).toBeFocused();
     await expect(pressed("Clock offset")).toHaveText("+1 min", AS_SHOWN);
@@ -168,7 +174,7 @@ test("a cluster is partitioned, and a server's disk and clock are set", async ({
     await page.keyboard.press("f");
     await expect(broken(page)).toHaveCount(2);
     expect(await accessibilityFindings(page)).toEqual([]);
-    await button(page, "Heal: each disk write on us-east/n2 takes 500 ms").click();
+    await button(page, "Heal: each disk write on us-east/n2 takes 50 ms").click();
     await expect(wrong).toHaveText(["clock +1 min"]);
     await expect(broken(page)).toHaveCount(1);
     await button(page.getByTestId("broken"), "Heal all").click();

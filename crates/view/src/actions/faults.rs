@@ -123,9 +123,11 @@ fn more_actions(names: Names<'_>, entity: &Entity) -> Vec<Action> {
             let is_member = server.is_some_and(|server| server.config().is_clustered());
             let mut streams = server.into_iter().flat_map(|server| server.streams());
             let leads = streams.any(|(_, hosted)| hosted.leading && hosted.group.is_some());
+            let meta_leader = world.cluster_of(*id).and_then(|it| world.meta_group(it)?.leader);
             let menus = [
                 (MenuTarget::Server, is_running),
                 (MenuTarget::Member, is_member),
+                (MenuTarget::MetaFollower, is_running && meta_leader.is_some_and(|it| it != *id)),
                 (MenuTarget::Leader, is_running && leads),
             ];
             offered_faults(&menus, &[name(id)], None)
@@ -209,10 +211,21 @@ fn cluster_actions(names: Names<'_>, cluster: ClusterId) -> Vec<Action> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use windtunnel_engine::world::faults::{BLACK_HOLE, BLOCK, CUT, STOP, partition};
+    use windtunnel_engine::world::faults::{BLACK_HOLE, BLOCK, CUT, STOP, TAKE_OVER, partition};
     use windtunnel_engine::world::scenes;
 
-    /// A graceful stop is the only offered fault that need not be listed as active at once.
+    #[test]
+    fn every_fault_of_the_table_is_offered() {
+        // The menu has controls of their own for these two.
+        for kind in FAULTS.into_iter().filter(|kind| !["cut", "partition"].contains(&kind.name)) {
+            assert!(
+                !kind.menu_entries.is_empty() || kind.value_kind.levels().is_some(),
+                "{kind:?}"
+            );
+        }
+    }
+
+    /// A graceful stop and a take-over are the only offered faults that need not be listed as active at once.
     #[test]
     fn every_offered_fault_can_be_injected_and_healed() {
         let world = World::new(scenes::one_order()).unwrap();
@@ -230,8 +243,8 @@ mod tests {
                 let mut after = world.clone();
                 after.try_apply_input(&action.input).unwrap();
                 let active = build(&after, Some(&entity)).active;
-                let stops = action.kind == ActionKind::Fault(&STOP);
-                assert!(stops || !active.is_empty(), "{}", action.label);
+                let is_request = [&STOP, &TAKE_OVER].map(ActionKind::Fault).contains(&action.kind);
+                assert!(is_request || !active.is_empty(), "{}", action.label);
                 after.try_apply_input(&Input::HealAll).unwrap();
                 assert_eq!(build(&after, None).active, [], "{}", action.label);
             }

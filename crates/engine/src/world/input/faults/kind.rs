@@ -122,6 +122,8 @@ pub enum MenuTarget {
     Server,
     /// A server of a cluster of several.
     Member,
+    /// A running server that follows a meta leader.
+    MetaFollower,
     /// A server that leads a replicated stream.
     Leader,
     /// An app.

@@ -3,7 +3,7 @@
 use crate::server::Condition;
 use crate::world::NodeInput;
 
-use super::{Example, FaultKind, Target, ValueKind};
+use super::{Example, FaultKind, MenuEntry, MenuTarget, Target, ValueKind};
 
 /// A server takes over from a leader.
 pub static TAKE_OVER: FaultKind = FaultKind {
@@ -14,6 +14,11 @@ pub static TAKE_OVER: FaultKind = FaultKind {
     ],
     icon: "M2 8h11M9 4l4 4-4 4",
     sentence: "{} is asked to take over as the leader {of}",
+    menu_entries: &[MenuEntry {
+        on: MenuTarget::MetaFollower,
+        label: "Make it the meta leader",
+        value: 0,
+    }],
     limit: |world, fault| {
         let cluster = world.cluster_name(world.find("server", fault.target_name())?);
         // Checks that the cluster has the replicated stream, if the fault names one.
