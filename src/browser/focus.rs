@@ -39,7 +39,7 @@ pub(crate) fn watch() {
 }
 
 /// Returns whether the focused element matches a selector.
-fn is_focused(selector: &str) -> bool {
+pub(crate) fn is_focused(selector: &str) -> bool {
     document().active_element().is_some_and(|active| active.matches(selector).unwrap_or(false))
 }
 

@@ -72,13 +72,18 @@ pub(crate) fn Shell() -> impl IntoView {
 
 /// Opens the mirror of the start page, or else a small scene, which the [`Loader`] replaces.
 async fn open_first_world(opener: Opener, is_start: bool) -> Result<Opened, String> {
-    let source = if is_start && query::<web_sys::Element>(".start").is_some() {
+    let is_start = is_start && query::<web_sys::Element>(".start").is_some();
+    let source = if is_start {
         let playground = start_page::playground().map_err(|why| why.to_string())?;
         Source::Lesson(playground, LessonStart::Step(0))
     } else {
         Source::Scene(SceneRef::Named(scenes::ALL[0].name.to_owned()))
     };
-    opener.open(source).await.map_err(|why| why.to_string())
+    let mut opened = opener.open(source).await.map_err(|why| why.to_string())?;
+    if is_start {
+        opened.player.enable_auto_skip();
+    }
+    Ok(opened)
 }
 
 /// The start page or the workspace, once the first world is open.

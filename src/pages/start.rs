@@ -24,6 +24,7 @@ use crate::actions::zip::SiteForm;
 use crate::browser::dom::query;
 use crate::browser::theme::Theme;
 use crate::controls::ControlList;
+use crate::playback::SkipButton;
 use crate::stage::Stage;
 use crate::state::handle::PlayerHandle;
 use crate::state::overlays::Overlays;
@@ -32,6 +33,7 @@ use crate::state::{viewport, work_store};
 use crate::widgets::definition::DefinitionPopup;
 use crate::widgets::dialog::Dialog;
 use crate::widgets::icon::{Icon, IconView};
+use crate::widgets::translation::phrase;
 
 /// Brings the start page to life.
 #[component]
@@ -173,11 +175,16 @@ fn Hero() -> impl IntoView {
     });
     let label = move || if is_playing.get() { "Pause" } else { "Play" };
     let caption = Memo::new(move |_| player.model.read().caption.text());
+    let skipped = Memo::new(move |_| player.model.read().playback.skipped.clone());
     let toggle = move |_| player.dispatch(PlayerCommand::Toggle);
     view! {
-        <div class="stage" node_ref=stage>
+        <div class="stage" id="stage" tabindex="-1" node_ref=stage>
             <Stage files=false/>
             <ContextMenu/>
+            <div class="hero__skip">
+                <p role="status">{move || skipped.get().map(phrase)}</p>
+                <SkipButton/>
+            </div>
         </div>
         <p class="hero__caption">{move || named_phrase(player, caption.get())}</p>
         <div class="hero__play">

@@ -11,6 +11,7 @@ use windtunnel_view::panels::lesson_panel::TermMarker;
 use crate::actions::entity_link::entity_link;
 use crate::actions::follow::follow_button;
 use crate::actions::names::named_phrase;
+use crate::browser::focus;
 use crate::state::handle::PlayerHandle;
 use crate::state::panels::Panels;
 use crate::widgets::definition;
@@ -24,7 +25,6 @@ pub(crate) fn Caption() -> impl IntoView {
     let details = Memo::new(move |_| player.model.read().details.clone().unwrap_or_default());
     let has_details = Memo::new(move |_| details.with(|details| !details.spans.is_empty()));
     let pending_note = Memo::new(move |_| player.model.read().playback.outlook.clone());
-    let can_skip = Memo::new(move |_| player.model.read().playback.can_skip);
     // The button is offered while following, and after a publish unless *Skip ahead* is shown. For any other
     // message, the inspector's journey has it.
     let offers_follow = Memo::new(move |_| {
@@ -60,19 +60,34 @@ pub(crate) fn Caption() -> impl IntoView {
                 }}
             </div>
             <Show when=move || offers_follow.get()>{follow_button(player)}</Show>
-            <button
-                type="button"
-                class="btn ghost caption__skip"
-                class:absent=move || !can_skip.get()
-                aria-label="Skip ahead"
-                on:click=move |_| player.dispatch(PlayerCommand::Skip)
-            >
-                <span>"Skip ahead"</span>
-                {Icon::Skip.view()}
-            </button>
+            <SkipButton/>
         </div>
     }
     .into_any()
+}
+
+/// *Skip ahead*, while there is something to skip. When it goes, it passes the focus to the stage.
+#[component]
+pub(crate) fn SkipButton() -> impl IntoView {
+    let player = expect_context::<PlayerHandle>();
+    let can_skip = Memo::new(move |_| player.model.read().playback.can_skip);
+    Effect::new(move |_| {
+        if !can_skip.get() && focus::is_focused(".caption__skip") {
+            focus::move_to_stage();
+        }
+    });
+    view! {
+        <button
+            type="button"
+            class="btn ghost caption__skip"
+            class:absent=move || !can_skip.get()
+            aria-label="Skip ahead"
+            on:click=move |_| player.dispatch(PlayerCommand::Skip)
+        >
+            <span>"Skip ahead"</span>
+            {Icon::Skip.view()}
+        </button>
+    }
 }
 
 /// Opens the console whenever playback shows a command's output, so that the audience of a talk sees it.

@@ -6,4 +6,4 @@ mod menu;
 mod timeline;
 
 pub(crate) use bar::PlaybackBar;
-pub(crate) use caption::Caption;
+pub(crate) use caption::{Caption, SkipButton};

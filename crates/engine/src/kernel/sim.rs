@@ -145,7 +145,7 @@ impl<P: Process> Sim<P> {
     }
 
     /// Returns whether events wait for a process, because it is or was frozen.
-    pub(crate) fn has_backlog(&self, process: ProcId) -> bool {
+    pub fn has_backlog(&self, process: ProcId) -> bool {
         self.slots.get(process.0 as usize).is_some_and(|slot| !slot.backlog.is_empty())
     }
 
@@ -162,6 +162,12 @@ impl<P: Process> Sim<P> {
     /// Returns a connection.
     pub fn conn(&self, id: ConnId) -> Option<&Conn<P>> {
         self.core.net.conns.get(&id)
+    }
+
+    /// Returns the connections that are open at both ends, each with its two processes.
+    pub fn open_conns(&self) -> impl Iterator<Item = (ConnId, [ProcId; 2])> {
+        let open = self.core.net.conns.iter().filter(|(_, conn)| conn.open == [true; 2]);
+        open.map(|(id, conn)| (*id, conn.ends))
     }
 
     /// Returns the frames in flight: the events that sent them, and their arrival times. Frames held back
@@ -183,6 +189,15 @@ impl<P: Process> Sim<P> {
     /// Returns the `Sent` events of the frames in flight that will arrive, in no particular order.
     pub fn arriving(&self) -> impl Iterator<Item = EventId> {
         self.core.queue.items().filter_map(|entry| self.frame_in_flight(entry))
+    }
+
+    /// Returns the timers that are set, each with its process and its time, the earliest first.
+    pub fn timers(&self) -> impl Iterator<Item = (ProcId, Time, &P::Timer)> {
+        self.core.queue.sorted().into_iter().filter_map(|(at, entry)| {
+            let QueueEntry::Timer { process, id, timer, .. } = entry else { return None };
+            let is_set = self.slots.get(process.0 as usize)?.timers.contains(id);
+            is_set.then_some((*process, at, timer))
+        })
     }
 
     /// Returns the event that sent the frame of an entry of the queue, if its receiver is still there.

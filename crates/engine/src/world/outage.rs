@@ -173,7 +173,7 @@ impl World {
     }
 
     /// Returns why a server has no meta leader, if it has none.
-    pub(super) fn meta_outage(&self, server: ProcId) -> Option<Outage> {
+    pub fn meta_outage(&self, server: ProcId) -> Option<Outage> {
         let meta = self.server(server)?.meta()?;
         let members: Vec<ProcId> = meta.peers().iter().map(|id| ProcId(*id)).collect();
         let leads = |id: &ProcId| {

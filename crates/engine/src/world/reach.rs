@@ -25,7 +25,7 @@ impl World {
     }
 
     /// Returns the clusters through which messages go from one to another without faults, both included.
-    pub(super) fn route(&self, from: ClusterId, to: ClusterId) -> Option<Vec<ClusterId>> {
+    pub fn route(&self, from: ClusterId, to: ClusterId) -> Option<Vec<ClusterId>> {
         let ends = self.topology.links.iter();
         let hops =
             ends.filter_map(|link| self.cluster_id(&link.from).zip(self.cluster_id(&link.to)));

@@ -58,7 +58,7 @@ pub enum PlayerCommand {
     Pause,
     /// Plays if paused, pauses if playing.
     Toggle,
-    /// Skips to the end of what is being shown.
+    /// Skips to the end of what is being shown, or of a long wait.
     Skip,
     /// Goes to the next moment that has a caption.
     StepForward,
@@ -139,6 +139,13 @@ pub enum PlayerCommand {
     MoreRows,
     /// Switches between the views of a bucket or an object store: as such, or as a plain stream.
     SwitchView(Entity),
+    /// Moves a slider that decides which controls or streams are shown.
+    Choose {
+        /// The name of the slider.
+        name: String,
+        /// The value of one of its steps.
+        value: String,
+    },
     /// Folds the servers of a cluster into a row, or unfolds them.
     Fold(ClusterId),
     /// Selects something, or nothing.
@@ -166,6 +173,7 @@ impl PlayerCommand {
         matches!(
             self,
             Self::SwitchView(_)
+                | Self::Choose { .. }
                 | Self::Fold(_)
                 | Self::MoreRows
                 | Self::NoteHelp

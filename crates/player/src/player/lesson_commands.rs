@@ -54,7 +54,7 @@ impl Player {
             });
         }
         if command != LessonCommand::Return {
-            self.runner.then("skip", Self::skip);
+            self.runner.then("skip", Self::skip_highlights);
             self.runner.then("execute", move |player| player.execute_lesson_command(command));
         }
     }

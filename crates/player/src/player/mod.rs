@@ -39,10 +39,13 @@ mod programs;
 mod queries;
 mod recorder;
 mod replay;
+mod retries;
 mod runner;
 mod saved_run;
 mod seek;
 mod session;
+mod shown;
+mod skip;
 mod source;
 mod summary;
 mod talk;
@@ -271,6 +274,7 @@ impl Player {
             PlayerCommand::MoreRows => view.show_more_rows(),
             PlayerCommand::Select(entity) => self.select(entity),
             PlayerCommand::SwitchView(stream) => view.switch_view(stream),
+            PlayerCommand::Choose { name, value } => self.choose(name, value),
             PlayerCommand::Fold(cluster) => view.fold(cluster),
             PlayerCommand::Hover(entity) => view.set_hover(entity),
             PlayerCommand::SetHints(hints) => view.set_hints(hints),

@@ -64,6 +64,9 @@ impl Player {
 
     /// Plays for this many milliseconds of screen time.
     pub(super) fn play_for(&mut self, ms: f64) {
+        if self.is_auto_skip_due(ms) {
+            return self.skip();
+        }
         let now = self.world().now();
         match (&mut self.runner.mode, self.playback.policy().pace) {
             (Mode::Paused, _) if self.runner.plays_on => return self.play_more(),
@@ -150,7 +153,7 @@ impl Player {
         let timeline = &self.playback.timeline;
         let lesson = &self.playback.lesson;
         if self.runner.shows_highlights() && !self.is_beside_talk() {
-            return self.skip();
+            return self.skip_highlights();
         }
         if timeline.is_off_talk() {
             self.view.select(None);
@@ -345,12 +348,8 @@ impl Player {
         }
     }
 
-    /// Jumps to the end of the highlights, if any are shown, and stays there. While the clock runs, skips the
-    /// long wait that the caption names.
-    pub(super) fn skip(&mut self) {
-        if self.skip_wait() {
-            return;
-        }
+    /// Jumps to the end of the highlights, if any are shown, and stays there.
+    pub(super) fn skip_highlights(&mut self) {
         self.runner.plays_on = false;
         self.end_highlights();
     }

@@ -4,14 +4,16 @@
 use std::sync::Arc;
 
 use windtunnel_lesson::controls::{Controls, Values};
-use windtunnel_lesson::{Lesson, Playthrough};
+use windtunnel_lesson::{Lesson, Playthrough, ShownNames};
 use windtunnel_view::Pace;
+use windtunnel_view::query::pending::Pending;
 use windtunnel_view::stage::layout::Unfolding;
 
 use super::Player;
 use super::input::Action;
-use super::modes::{Goal, Mode, Run};
+use super::modes::Mode;
 use super::playback::Playback;
+use super::shown;
 
 impl Playback {
     /// Returns the playground that is being played, if any.
@@ -33,16 +35,53 @@ impl Playback {
         let (last_seen, _) = play.items().pop()?;
         play.lesson().steps.get(play.step())?.controls_until(last_seen)
     }
+
+    /// Returns the names to which the lesson's step or the controls limit the stage.
+    pub(super) fn shown_names(&self) -> Option<&ShownNames> {
+        let step = self.lesson.playthrough().and_then(|play| play.lesson().steps.get(play.step()));
+        let of_step = step.and_then(|step| step.show.streams.as_ref());
+        of_step.or_else(|| self.controls()?.shown_names(&self.choices))
+    }
+
+    /// Returns what is pending, without what the stage hides.
+    pub(super) fn without_hidden(&self, mut pending: Vec<Pending>) -> Vec<Pending> {
+        let world = self.world();
+        shown::remove_hidden(&shown::entities(self.shown_names(), world), world, &mut pending);
+        pending
+    }
+
+    /// Takes over those of these choices that the controls offer.
+    pub(super) fn set_choices(&mut self, chosen: &Values) {
+        self.choices = match self.controls() {
+            Some(controls) if !chosen.is_empty() => controls.choices(chosen),
+            _ => Values::new(),
+        };
+    }
 }
 
 impl Player {
     /// Configures the player for a playground, which begins in real time.
-    pub(crate) fn set_playground(&mut self, playground: Arc<Lesson>) {
+    pub(super) fn set_playground(&mut self, playground: Arc<Lesson>) {
         if playground.shows_servers {
             self.view.set_unfolding(Unfolding::Always);
         }
         self.playback.playground = Some(playground);
         self.playback.preferences.pace = Pace::Clock { factor: 1.0 };
+    }
+
+    /// Takes over the playground of another player, with the choices that the user has made there.
+    pub(crate) fn take_playground_of(&mut self, other: &Self) {
+        if let Some(playground) = other.playback.playground() {
+            self.set_playground(Arc::clone(playground));
+            self.playback.set_choices(&other.playback.choices);
+        }
+    }
+
+    /// Moves a slider that decides what is shown.
+    pub(super) fn choose(&mut self, name: String, value: String) {
+        let mut chosen = self.playback.choices.clone();
+        chosen.insert(name, value);
+        self.playback.set_choices(&chosen);
     }
 
     /// Starts the clock of a playground that has traffic or a countdown, unless the user has gone back in
@@ -73,15 +112,5 @@ impl Player {
                 self.act(Action::Press(press));
             }
         }
-    }
-
-    /// Runs to the end of the long wait that the clock has named. Returns false if there is no such wait.
-    pub(super) fn skip_wait(&mut self) -> bool {
-        let Mode::Clock(clock) = &self.runner.mode else { return false };
-        let Some(at) = clock.skips_to() else { return false };
-        let run = Run::new(Goal::EndOfWait(at), &self.playback.timeline);
-        self.set_mode(Mode::Run(Box::new(run)));
-        self.runner.then("play by the clock", Self::play_by_clock);
-        true
     }
 }

@@ -173,6 +173,12 @@ impl Policy {
         self.effects == Effects::Hops
     }
 
+    /// Returns whether the user may skip to a retry. In lessons, tests and talks, the author decides how much
+    /// time passes.
+    pub(super) fn may_skip_to_retry(&self) -> bool {
+        !self.is_guided && !self.tells_lesson_topic && !self.tells_hops()
+    }
+
     /// Returns whether more highlights may follow those of an action, without the user's request.
     pub(super) fn may_play_on(&self) -> bool {
         self.rest != Rest::ForLearner && !self.tells_hops()

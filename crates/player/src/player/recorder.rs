@@ -6,7 +6,7 @@ use windtunnel_engine::client::user_program::ProgramInput;
 use windtunnel_engine::kernel::{BranchId, EventId, EventKind, LoggedInput, Span};
 use windtunnel_engine::server::{self, ConsumerNote, Removal};
 use windtunnel_engine::world::{Event, Input, Note, World};
-use windtunnel_lesson::WaitReason;
+use windtunnel_lesson::{ShownNames, WaitReason};
 use windtunnel_view::base::names::Names;
 use windtunnel_view::events::routine::{is_retry, is_routine};
 use windtunnel_view::events::step_index::Hop;
@@ -18,6 +18,8 @@ use super::lesson_runner::LessonRunner;
 use super::moments::{Moment, Reason, departure_time};
 use super::pick_moments;
 use super::policy::{Policy, Telling};
+use super::retries::untold_wait;
+use super::shown;
 use super::summary::{Attention, Cause, MAX_CAUSES, origin};
 use super::timeline::{Cursor, Timeline};
 
@@ -198,12 +200,13 @@ impl Recorder {
         timeline.moments_mut().add(recording.from, to, &moments);
     }
 
-    /// Records the step that has led from `before` to the cursor.
+    /// Records the step that has led from `before` to the cursor. `names` are those that limit the stage.
     pub(super) fn record(
         &mut self,
         timeline: &mut Timeline,
         lesson: &LessonRunner,
         policy: Policy,
+        names: Option<&ShownNames>,
         before: Cursor,
         step: Hop,
     ) {
@@ -236,6 +239,13 @@ impl Recorder {
         recording.has_burst = recording.has_burst || world.burst().is_some();
         if step.input || step.fault {
             recording.busy = is_busy(world);
+        }
+        if input.is_none() && !lesson.is_building_design(timeline) {
+            let wait = untold_wait(timeline, &recording.moments, names, step);
+            // A step has only one caption, and its own comes first.
+            if wait.is_some() && caption::story(Names::new(world), &step).is_none() {
+                return recording.moments.extend(wait);
+            }
         }
         let max_moments = if recording.has_burst { 1 } else { MAX_ROUTINE_MOMENTS };
         let is_full =
@@ -273,6 +283,14 @@ impl Recorder {
         let since = EventId(if sums_up { setup_events } else { 0 });
         let mut new =
             Moment { wanted, ..make_moment(timeline, step, story, recording.busy, since) };
+        let may_skip = input.is_none() && !wanted && self.purpose != Purpose::Condition;
+        if may_skip
+            && let Some(story) = &new.story
+            && !shown::is_always_told(timeline, &new)
+            && shown::hides_caption(&shown::entities(names, world), world, &story.caption)
+        {
+            return;
+        }
         if sums_up {
             new.origin = if input.is_some() { Some(step.first) } else { origin(world, event) };
             let is_filtered = matches!(self.purpose, Purpose::Watching | Purpose::Run);

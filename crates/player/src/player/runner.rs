@@ -14,6 +14,7 @@ use super::Player;
 use super::command::Request;
 use super::modes::{AtTurn, Mode};
 use super::policy::Telling;
+use super::retries::AutoSkip;
 
 /// The screen time after which the progress of work is shown, in milliseconds.
 const PROGRESS_DELAY_MS: f64 = 200.0;
@@ -39,6 +40,8 @@ pub struct Runner {
     pub(super) plays_on: bool,
     /// True if the page has paused so that the user can act. It plays on after that action.
     pub(super) is_held: bool,
+    /// Set if waits for a retry are skipped without a press.
+    pub(super) auto_skip: Option<AutoSkip>,
     /// The remaining steps of the current request, in order.
     steps: VecDeque<Step>,
     /// The number of steps that the running step or mode has queued. They come before the older ones.
@@ -68,6 +71,11 @@ impl Runner {
     /// Returns whether highlights are being shown.
     pub(super) const fn shows_highlights(&self) -> bool {
         matches!(self.mode, Mode::Highlights(_))
+    }
+
+    /// Returns whether highlights are being shown, and no more follow them.
+    pub(super) const fn shows_last_highlights(&self) -> bool {
+        self.shows_highlights() && !self.plays_on
     }
 
     /// Returns whether the picture moves, or is about to.

@@ -3,6 +3,8 @@
 use std::sync::Arc;
 
 use crate::base::entity::Entity;
+use crate::base::palette::Token;
+use crate::query::retry::Retry;
 
 use windtunnel_engine::kernel::ProcId;
 
@@ -64,6 +66,8 @@ pub struct LinkLine {
     pub state: LinkState,
     /// True if a connection is open on it; a link without one is drawn fainter.
     pub connected: bool,
+    /// The next attempt of a link between regions that works, but has no connection yet.
+    pub retry: Option<Retry>,
     /// The latency, on a plate at its middle, if there is room or a problem to show.
     pub pill: Option<Pill>,
     /// True if it is selected.
@@ -75,6 +79,15 @@ pub struct LinkLine {
 }
 
 impl LinkLine {
+    /// Returns the colour of its label.
+    pub(crate) const fn tone(&self) -> Token {
+        match (self.state, self.retry) {
+            (LinkState::Ok, None) => Token::Text,
+            (LinkState::Ok, Some(_)) => Token::Deliver,
+            _ => Token::Fault,
+        }
+    }
+
     /// Returns whether frames between two processes go along it from start to end (true) or back (false);
     /// none if they don't use it.
     pub(crate) fn carries(&self, from: ProcId, to: ProcId) -> Option<bool> {

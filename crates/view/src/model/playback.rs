@@ -9,8 +9,10 @@ use windtunnel_engine::kernel::{BranchId, Time};
 pub struct PlaybackView {
     /// True while playback is running.
     pub playing: bool,
-    /// True if *Skip ahead* is offered: the highlights that are being shown have an end to skip to.
+    /// True if *Skip ahead* is offered: the highlights or a long wait have an end to skip to.
     pub can_skip: bool,
+    /// The sentence about a wait that has just been skipped automatically.
+    pub skipped: Option<String>,
     /// The length of the stretch of time that is being fast-forwarded: "30 s".
     pub passing: Option<String>,
     /// True while a command is not finished, however briefly.

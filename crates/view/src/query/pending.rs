@@ -12,6 +12,7 @@ use windtunnel_engine::world::results::HistoryPoint;
 use windtunnel_engine::world::{ClusterId, StreamName, StreamView, World};
 
 use super::promotion::Promoted;
+use super::retry::Retry;
 use super::stream_content::{get, last_seq};
 use crate::query::busy::{busy_apps, is_busy};
 
@@ -80,6 +81,14 @@ pub struct Pending {
     pub awaited: Awaited,
     /// Its end.
     pub due: Due,
+}
+
+impl Pending {
+    /// Returns whether it is a mirror or source that is only waiting to make contact again.
+    pub fn is_retry(&self, world: &World) -> bool {
+        let Awaited::Work(Unfinished::Contact(name)) = &self.awaited else { return false };
+        name.find(world).is_some_and(|view| Retry::of_copy(world, &view).is_some())
+    }
 }
 
 /// Returns everything that is pending: what ends soon, then later, then what is blocked. `forecast` is that

@@ -64,6 +64,7 @@ pub(super) fn flow(flow: &FlowLine, focusable: impl Fn(Shape) -> Shape) -> Shape
     let state = match flow.state {
         FlowState::Unreachable | FlowState::Orphaned | FlowState::Leaderless => "flow broken",
         FlowState::Superseded | FlowState::Stalled => "flow stalled",
+        FlowState::Waiting => "flow waiting",
         _ if flow.is_cut_off => "flow stalled",
         FlowState::InStep | FlowState::Incomplete | FlowState::CatchingUp | FlowState::Starting => {
             "flow"

@@ -68,8 +68,11 @@ pub(super) fn stream_row(
 
 /// Draws the state of a stream. A fault is solid red.
 fn badge(badge: &Pill) -> Shape {
-    let is_fault = badge.label.tone == Token::Fault;
-    let class = if is_fault { "stream-row__badge fault" } else { "stream-row__badge" };
+    let class = match badge.label.tone {
+        Token::Fault => "stream-row__badge fault",
+        Token::Deliver => "stream-row__badge warning",
+        _ => "stream-row__badge",
+    };
     Shape::pill(class, badge).explained_by(COPY_STATE)
 }
 

@@ -219,8 +219,12 @@ impl Sourcing {
         matches!(self.phase, Phase::Following { .. }) && self.origin_pending < pending_limit
     }
     /// Returns the time at which the origin was last heard from.
-    pub(crate) fn heard_at(&self) -> Option<Time> {
+    pub fn heard_at(&self) -> Option<Time> {
         self.heard_at
+    }
+    /// Returns the time of its latest request.
+    pub fn asked_at(&self) -> Option<Time> {
+        self.asked_at
     }
     /// Returns the error with which the origin refused the last request, if it did.
     pub fn error(&self) -> Option<&ApiError> {
@@ -263,6 +267,17 @@ impl Sourcing {
             Phase::Waiting { until } | Phase::Asking { until, .. } => *until,
             Phase::Following { check_at, .. } => *check_at,
         }
+    }
+
+    /// Returns the time of its next request if it hears nothing until then. A jitter that is not drawn yet
+    /// can move that by up to 100 ms.
+    pub fn next_request_at(&self) -> Time {
+        let mut clone = self.clone();
+        let mut rng = Rng::new(0);
+        while !matches!(clone.phase, Phase::Waiting { .. }) && clone.deadline() < Time::END {
+            clone.tick(clone.deadline(), &mut rng);
+        }
+        clone.deadline()
     }
 
     /// Returns the action that is due, if any.

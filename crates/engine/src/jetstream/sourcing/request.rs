@@ -246,7 +246,7 @@ impl Sourcing {
     }
 
     /// Returns the prefix of the origin's JetStream API.
-    fn api(&self) -> &str {
+    pub fn api(&self) -> &str {
         let external = self.source.external.as_ref().filter(|external| !external.api.is_empty());
         external.map_or("$JS.API", |external| &external.api)
     }

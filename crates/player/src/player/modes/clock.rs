@@ -4,6 +4,7 @@
 use std::task::Poll;
 
 use windtunnel_engine::kernel::{Span, Time};
+use windtunnel_engine::world::World;
 use windtunnel_view::query::pending::{Awaited, Pending};
 
 use crate::player::action_state::ActionState;
@@ -26,9 +27,6 @@ const MIN_NAMED_WAIT: Span = Span::millis(2_500);
 
 /// The last part of a countdown, which is not named any more.
 const LAST_SECONDS: Span = Span::secs(2);
-
-/// The time before the end of a wait at which *Skip* stops, so that the end is seen.
-const SKIP_MARGIN: Span = Span::secs(1);
 
 /// The running clock.
 #[derive(Debug, Default)]
@@ -78,11 +76,6 @@ impl Clock {
         self.wait.as_ref()
     }
 
-    /// Returns the time to which *Skip* leads, while a wait is named.
-    pub(crate) fn skips_to(&self) -> Option<Time> {
-        Some(Time(self.wait()?.due.time()?.0.saturating_sub(SKIP_MARGIN.0)))
-    }
-
     /// Advances the world to the clock's time. Returns true if playback has come to rest.
     pub(crate) fn run(&mut self, playback: &mut Playback) -> bool {
         while playback.admits_more() {
@@ -121,7 +114,7 @@ impl Clock {
         self.unchecked_ms = 0.0;
         let pending = playback.pending();
         if let Poll::Ready(pending) = &pending {
-            self.note_wait(pending, playback.world().now());
+            self.note_wait(&playback.without_hidden(pending.clone()), playback.world());
         }
         let shows_answer =
             playback.recorder.summary().is_some() || playback.failed_press().is_some();
@@ -145,7 +138,8 @@ impl Clock {
         }
     }
 
-    fn note_wait(&mut self, pending: &[Pending], now: Time) {
+    fn note_wait(&mut self, pending: &[Pending], world: &World) {
+        let now = world.now();
         let is_long = |it: &Pending| {
             let counts_down = match &it.awaited {
                 Awaited::Work(work) => work.deadline().is_some(),
@@ -153,7 +147,8 @@ impl Clock {
             };
             it.due.time().is_some_and(|end| !counts_down || end > now + LAST_SECONDS)
         };
-        let wait = pending.iter().find(|it| is_long(it)).cloned();
+        // The stage shows a retry.
+        let wait = pending.iter().find(|it| is_long(it) && !it.is_retry(world)).cloned();
         if wait.as_ref().map(|it| &it.awaited) != self.wait.as_ref().map(|it| &it.awaited) {
             self.wait_began = self.time;
         }

@@ -7,12 +7,13 @@ use windtunnel_diagnosis::{Caller, Ending};
 use windtunnel_engine::kernel::{BranchId, Span};
 use windtunnel_engine::world::forecast::Unfinished;
 use windtunnel_engine::world::{Input, Role};
-use windtunnel_lesson::WaitReason;
+use windtunnel_lesson::{ShownNames, WaitReason};
 use windtunnel_view::base::format::{brief, clock};
 use windtunnel_view::model::{BranchInfo, Pace, PlaybackView, TimelineEvent};
 use windtunnel_view::panels::journey::MessageKey;
 use windtunnel_view::query::diagnosis;
 use windtunnel_view::query::pending::{Awaited, Due};
+use windtunnel_view::query::retry::long_waits;
 use windtunnel_view::text::caption::describe_input;
 use windtunnel_view::text::pending::{Invitation, describe, describe_wait, waits_for_run};
 
@@ -40,6 +41,7 @@ pub(super) struct BarCache {
     marks: Cached<MarksKey, Arc<Vec<TimelineEvent>>>,
     /// The time that is shown during a slice of a fast clock.
     clock: Cached<WorldKey, String>,
+    has_long_wait: Cached<WorldKey, bool>,
     paused: Cached<PausedKey, PausedStatus>,
 }
 
@@ -68,6 +70,7 @@ struct PausedKey {
     extent: [Cursor; 2],
     moments: MomentsKey,
     lesson: Option<LessonVersion>,
+    shown: Option<ShownNames>,
     approved_programs: usize,
     /// Changes while the forecast is unfinished.
     interruptions: u64,
@@ -96,10 +99,15 @@ impl ViewState {
         let marks = self.bar.marks.get(key, timeline, |key, timeline| {
             Arc::new(Scale::new(timeline).events(key.passed, key.seen, key.width))
         });
+        let key = self.world_key(timeline);
+        let skips_to_retry = playback.may_skip_to_retry()
+            && self
+                .bar
+                .has_long_wait
+                .get(key, timeline.world(), |_, it| !long_waits(it).is_empty());
         if !runner.mode.is_paused() || is_playing {
-            let mut bar = build(playback, runner, marks, PausedStatus::default());
+            let mut bar = build(playback, runner, marks, PausedStatus::default(), skips_to_retry);
             if self.slice.is_some() {
-                let key = self.world_key(timeline);
                 bar.clock =
                     self.bar.clock.get(key, timeline.world(), |_, world| clock(world.now()));
             }
@@ -110,11 +118,13 @@ impl ViewState {
             extent: [timeline.cursor(), timeline.end()],
             moments,
             lesson: playback.lesson.version(),
+            shown: playback.shown_names().cloned(),
             approved_programs: timeline.approved_programs(),
             interruptions: playback.forecast.borrow().interruptions,
             undone: playback.undo.undone_at(here).map(str::to_owned),
         };
-        build(playback, runner, marks, self.bar.paused.get(key, playback, PausedStatus::new))
+        let paused = self.bar.paused.get(key, playback, PausedStatus::new);
+        build(playback, runner, marks, paused, skips_to_retry)
     }
 }
 
@@ -184,7 +194,7 @@ fn pending_line(playback: &Playback) -> Option<String> {
     }
     let is_time_still = playback.lesson.waits_for_learner(timeline);
     let invitation = if is_time_still { Invitation::None } else { Invitation::Play };
-    describe(timeline.world(), timeline.facts(), &pending, invitation)
+    describe(timeline.world(), timeline.facts(), &playback.without_hidden(pending), invitation)
 }
 
 /// Returns the line about the effects that are still to come, for places where a diagnosis or the text of a
@@ -201,7 +211,12 @@ fn coming_effects(playback: &Playback) -> Option<String> {
     if !playback.timeline.at_head() {
         return None;
     }
-    describe(playback.world(), playback.timeline.facts(), &pending, Invitation::None)
+    describe(
+        playback.world(),
+        playback.timeline.facts(),
+        &playback.without_hidden(pending),
+        Invitation::None,
+    )
 }
 
 /// Returns the cause and the client's error for a press that has failed.
@@ -242,6 +257,7 @@ fn build(
     runner: &Runner,
     events: Arc<Vec<TimelineEvent>>,
     paused: PausedStatus,
+    skips_to_retry: bool,
 ) -> PlaybackView {
     let timeline = &playback.timeline;
     let history = timeline.history();
@@ -249,11 +265,17 @@ fn build(
     let policy = playback.policy();
     let highlights =
         if let Mode::Highlights(highlights) = &runner.mode { Some(highlights) } else { None };
-    let wait = if let Mode::Clock(clock) = &runner.mode { clock.wait() } else { None };
+    let wait = match &runner.mode {
+        // The line must not name a wait other than the one that is skipped.
+        Mode::Clock(clock) if !skips_to_retry => clock.wait(),
+        _ => None,
+    };
     PlaybackView {
         playing: runner.is_playing(),
-        can_skip: wait.is_some()
-            || (highlights.is_some() && !runner.plays_on && !policy.tells_hops()),
+        can_skip: skips_to_retry
+            || wait.is_some()
+            || (runner.shows_last_highlights() && !policy.tells_hops()),
+        skipped: runner.auto_skip.as_ref().and_then(|it| it.report(world.now())),
         passing: highlights.and_then(|highlights| highlights.passing()).map(brief),
         working: runner.is_working(),
         busy: None,

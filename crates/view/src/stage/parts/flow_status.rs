@@ -8,7 +8,7 @@ use super::StageContext;
 use super::stream_health::stream_health;
 use crate::base::format::grouped;
 use crate::base::palette::Token;
-use crate::query::flow::{Flow, FlowState, lag};
+use crate::query::flow::{Flow, FlowState, lag, lag_while_waiting};
 use crate::query::stream_content::{StoredMessage, Stream, last_seq, last_seq_with_log};
 use crate::query::stream_move::Move;
 
@@ -73,10 +73,18 @@ fn common_status(flows: &[&Flow<'_>]) -> (Vec<String>, Token) {
         _ => {
             let behind = flows.iter().map(|flow| flow.behind()).sum();
             let silent = flows.iter().filter_map(|flow| flow.silent).max();
-            lag(worst, behind, silent)
+            match flows.iter().filter_map(|flow| flow.retry).min() {
+                Some(next) if worst == FlowState::Waiting => lag_while_waiting(next, behind),
+                _ => lag(worst, behind, silent),
+            }
         }
     };
     (words, worst.tone())
+}
+
+/// Returns whether a mirror or source of a stream is only waiting to make contact again.
+pub(super) fn is_waiting(cx: StageContext<'_>, stream: &StreamView<'_>) -> bool {
+    flows_into(cx, stream).any(|flow| flow.state == FlowState::Waiting)
 }
 
 /// Returns the flows into a stream.

@@ -52,7 +52,7 @@ fn gateway(
     let world = cx.names.world();
     let link = join.link;
     let pairs = join.pairs(world);
-    let (line, partly_broken) = bundled_line(cx, &pairs, join)?;
+    let (line, remark) = bundled_line(cx, &pairs, join)?;
     let is_up = |server: ProcId| world.sim().state(server) != Some(ProcState::Down);
     let has_dialled = |[a, b]: &[ProcId; 2]| {
         let mut its_gateways =
@@ -65,15 +65,15 @@ fn gateway(
     let specs = pairs.iter().filter_map(|[a, b]| Some(world.sim().link(*a, *b)?.spec));
     let slowest = specs.max_by_key(|spec| spec.latency).unwrap_or(link.link);
     let is_slow = slowest.latency > link.link.latency;
-    let state_text = match (&partly_broken, line.state) {
-        (Some(partly_broken), _) => partly_broken.clone(),
+    let state_text = match (&remark, line.state) {
+        (Some(remark), _) => remark.clone(),
         (_, LinkState::Cut) => "cut".to_owned(),
         (_, LinkState::BlockedBoth) => "blocked".to_owned(),
         (_, LinkState::BlockedForward | LinkState::BlockedBack) => "one way".to_owned(),
         _ if is_slow => format!("slow: {}", link_properties(&slowest)),
         _ => link_properties(&slowest),
     };
-    let tone = if line.state != LinkState::Ok || is_slow { Token::Fault } else { Token::Text };
+    let tone = if is_slow && line.retry.is_none() { Token::Fault } else { line.tone() };
     let has_sign = !matches!(line.state, LinkState::Ok | LinkState::Lossy);
     let sides = if has_sign {
         [-FAULT_LABEL_DISTANCE, FAULT_LABEL_DISTANCE]
@@ -100,7 +100,7 @@ fn gateway(
     let pill =
         with_ends.or_else(|| [format!("{prefix}{state_text}"), state_text].iter().find_map(place));
     let [a, b] = join.clusters.map(|cluster| cx.names.cluster(cluster));
-    let spoken_state = partly_broken.unwrap_or_else(|| words(line.state, Some(slowest)));
+    let spoken_state = remark.unwrap_or_else(|| words(line.state, Some(slowest)));
     Some(LinkLine {
         kind: LinkKind::Gateway,
         // Faults are aimed at the clusters, because two servers would just dial others.

@@ -17,7 +17,7 @@ use crate::stage::layout::labels::fit;
 const MAX_LISTED_ENTRIES: usize = 8;
 /// The minimum width of a status, so that the cells do not move when a mirror is behind for a moment.
 const MIN_STATUS_WIDTH: f64 = 62.0;
-/// The width that the cells keep beside a status, unless that is a fault.
+/// The width that the cells keep beside a status, unless that is a fault or a wait.
 const MIN_CELLS_WIDTH: f64 = 90.0;
 
 /// Fills the line of a stream. Returns its state for screen readers, each part after a comma.
@@ -44,8 +44,9 @@ pub(super) fn fill(
         world.processes_of(stream.cluster).all(|it| world.sim().state(it) == Some(ProcState::Down));
     let status = if is_dark { None } else { flow_status::status_texts(cx, stream) };
     let is_failing = status.as_ref().is_some_and(|(_, tone)| *tone == Token::Fault);
-    let (states, tone) =
-        if is_failing { status } else { harm.or(status) }.unwrap_or((Vec::new(), Token::Ack));
+    let is_waiting = flow_status::is_waiting(cx, stream);
+    let (states, tone) = if is_failing || is_waiting { status } else { harm.or(status) }
+        .unwrap_or((Vec::new(), Token::Ack));
     let notes = cell_notes::summary(cx, stream);
     let is_mirror = stream.config().is_some_and(|config| config.mirror.is_some());
     let mut sources =
@@ -54,7 +55,7 @@ pub(super) fn fill(
     let only_source = if sources.next().is_none() { first } else { None };
     let filter = only_source.and_then(Flow::label).filter(|text| style.width(text) < rect.w / 2.0);
     let (text, tone) = match (tone, &notes) {
-        (Token::Fault, _) => (
+        _ if tone == Token::Fault || is_waiting => (
             states.iter().find(|text| style.width(text) < rect.w * 0.8).or(states.last()).cloned(),
             tone,
         ),

@@ -12,8 +12,9 @@ use super::reachability::{describe_broken_gateway, describe_cut};
 use super::{Words, display_name};
 use crate::base::entity::Entity;
 use crate::base::format::{count, time_left};
-use crate::base::names::Names;
+use crate::base::names::{Names, stream_name};
 use crate::query::pending::{Awaited, Due, Pending};
+use crate::query::retry::Retry;
 use crate::query::stream_move::Move;
 
 /// Returns the words for work that will end; none if its subject is gone.
@@ -34,9 +35,9 @@ pub(super) fn in_progress(world: &World, work: &Unfinished) -> Option<Words> {
             _ => return None,
         },
         Unfinished::Election(stream) => without_majority(world, stream)
-            .unwrap_or_else(|| of_stream(stream, "is electing a leader")),
+            .unwrap_or_else(|| of_stream(world, stream, "is electing a leader")),
         Unfinished::Move(stream) => {
-            of_stream(stream, format!("is moving to {}", goal(world, stream)?))
+            of_stream(world, stream, format!("is moving to {}", goal(world, stream)?))
         }
         Unfinished::Replica { stream, server } => Words::named(format!(
             "{} is catching up on {}",
@@ -46,7 +47,11 @@ pub(super) fn in_progress(world: &World, work: &Unfinished) -> Option<Words> {
         Unfinished::Contact(name) => {
             let view = name.find(world)?;
             let origin = origin_name(&view);
-            of_copy(&view, &format!("is retrying its connection to {origin}"))
+            let state = match Retry::of_copy(world, &view) {
+                Some(Retry::In(_)) => "is waiting to retry".to_owned(),
+                _ => format!("has no contact with {origin} yet"),
+            };
+            of_copy(&view, &state)
         }
         Unfinished::Copies(name) => behind(world, name)?,
         Unfinished::ConsumerElection(consumer) => {
@@ -105,11 +110,12 @@ pub(super) fn blocked(world: &World, work: &Unfinished) -> Option<Words> {
             of_app(world, *app, "has received no reply").about(Entity::App(*app))
         }
         Unfinished::Setup(app) => in_progress(world, work)?.about(Entity::App(*app)),
-        Unfinished::Election(stream) => without_majority(world, stream)
-            .unwrap_or_else(|| of_stream(stream, "has no working leader").about(entity(stream))),
+        Unfinished::Election(stream) => without_majority(world, stream).unwrap_or_else(|| {
+            of_stream(world, stream, "has no working leader").about(entity(stream))
+        }),
         Unfinished::Move(stream) => {
             let state = format!("has not finished its move to {}", goal(world, stream)?);
-            of_stream(stream, state).about(entity(stream))
+            of_stream(world, stream, state).about(entity(stream))
         }
         Unfinished::Replica { stream, server } => {
             let leader = world.stream(stream.cluster, &stream.name)?.leader()?;
@@ -214,8 +220,8 @@ fn of_app(world: &World, app: ProcId, state: impl AsRef<str>) -> Words {
     Words::named(format!("{} {}", world.name(app), state.as_ref()))
 }
 
-fn of_stream(stream: &StreamName, state: impl AsRef<str>) -> Words {
-    Words::named(format!("{} {}", display_name(&stream.name), state.as_ref()))
+fn of_stream(world: &World, stream: &StreamName, state: impl AsRef<str>) -> Words {
+    Words::named(format!("{} {}", stream_name(world, stream.cluster, &stream.name), state.as_ref()))
 }
 
 /// Returns the words for a stream that copies another. A mirror with its origin's name is called a mirror.
@@ -237,8 +243,8 @@ fn without_majority(world: &World, stream: &StreamName) -> Option<Words> {
     let running = replicas.iter().filter(|replica| replica.state == ProcState::Up).count();
     match replicas.len() {
         total if running * 2 > total => None,
-        1 => Some(of_stream(stream, "is offline until its server is back")),
-        _ => Some(of_stream(stream, "is unavailable without a majority of its servers")),
+        1 => Some(of_stream(world, stream, "is offline until its server is back")),
+        _ => Some(of_stream(world, stream, "is unavailable without a majority of its servers")),
     }
 }
 

@@ -34,6 +34,7 @@ mod template;
 mod tests;
 pub(crate) mod topic;
 mod unanswered;
+mod waiting;
 mod words;
 
 use std::mem::discriminant;
@@ -155,28 +156,33 @@ pub fn story(names: Names<'_>, hop: &Hop) -> Option<Story> {
         }
     }
     let (cx, template) = best?;
+    Some(write(&cx, template, hop))
+}
+
+/// Puts a template into words.
+fn write(cx: &Context<'_>, template: Template<'_>, hop: &Hop) -> Story {
     let Template { topic, text, words } = template;
     let Row { weight, fault, label, role, .. } = topic.row();
     let caption = match text {
-        Some(text) => words::write(&cx, text, &words).build(),
-        None => super::event(step.past, cx.event),
+        Some(text) => words::write(cx, text, &words).build(),
+        None => super::event(cx.step.past, cx.event),
     };
     let (label, process) = match label {
         Label::Fixed(label) => (label.to_owned(), None),
         Label::OfProcess(does) => {
-            let named = words.iter().find_map(|word| word.process(&cx));
+            let named = words.iter().find_map(|word| word.process(cx));
             let process = named.unwrap_or(cx.event.place);
-            (format!("{} {does}", names.world().short_name(process)), Some(process))
+            (format!("{} {does}", cx.names.world().short_name(process)), Some(process))
         }
     };
-    Some(Story {
+    Story {
         caption: Caption { class: hop.class, fault, ..caption },
         topic,
         process,
         weight,
         label,
         role,
-    })
+    }
 }
 
 /// An event and its step.

@@ -242,6 +242,7 @@ topics! {
     Consumed => normal(70, Fixed("removed")).step(),
     ClusterBack => normal(70, Fixed("back")),
     Stored => normal(68, Fixed("stored")).step(),
+    WaitsToRetry => normal(67, Fixed("waiting to retry")),
     LinksHealed => normal(66, Fixed("links restored")),
     LinkHealed => normal(66, Fixed("link restored")),
     MaxAckPending => normal(66, Fixed("limit reached")),
