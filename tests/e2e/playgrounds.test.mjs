@@ -299,10 +299,12 @@ for (const [width, height] of [
         page.locator(".start, .brand, .popover.more, .header__share, .playground a, #console-input"),
       ).toHaveCount(0);
       expect(await accessibilityFindings(page)).toEqual([]);
-      await expect(button(controls(page), "Kill us-east")).toHaveCount(0);
-      await button(page, "More controls").click();
       await button(controls(page), "Kill us-east").click();
       await expect(caption(page)).toContainText("All servers in us-east crash");
+      await expect(button(controls(page), "Fail over to eu-west")).toBeInViewport({ ratio: 1 });
+      await expect(slider(page, "Orders per second")).toHaveCount(0);
+      await button(page, "More controls").click();
+      await expect(slider(page, "Orders per second")).toBeVisible();
     },
   );
 }
