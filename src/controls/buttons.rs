@@ -10,15 +10,10 @@ use super::{Block, OwnError, setting};
 use crate::browser::read_file::read_file;
 use crate::widgets::translation::phrase;
 
-/// Returns the CSS classes of a button.
-fn button_class(block: Block, index: usize) -> &'static str {
-    let first = block.controls.with_value(|controls| controls.first_button());
-    if first == Some(index) { "btn pri" } else { "btn" }
-}
-
 pub(super) fn button(block: Block, index: usize, control: &Control) -> AnyView {
+    let is_first = move || block.first_button.get() == Some(index);
     view! {
-        <button type="button" class=button_class(block, index) on:click=move |_| block.press(index, None)>
+        <button type="button" class="btn" class:pri=is_first on:click=move |_| block.press(index, None)>
             {control.label.clone()}{setting(control)}
         </button>
     }
@@ -44,8 +39,10 @@ pub(super) fn switch(block: Block, index: usize, control: &Control, switch: &Swi
         }
         .into_any();
     };
+    let is_first = move || block.first_button.get() == Some(index);
+    let press = move |_| block.press(index, None);
     view! {
-        <button type="button" class=button_class(block, index) class:on=is_on on:click=move |_| block.press(index, None)>
+        <button type="button" class="btn" class:pri=is_first class:on=is_on on:click=press>
             {move || phrase(if is_on() { label_when_on.clone() } else { label.clone() })}
             {setting(control)}
         </button>

@@ -33,7 +33,7 @@ impl Entry {
         let draft = RwSignal::new(None);
         let shown = Memo::new(move |_| match state.get() {
             ControlState::Value(value) => draft.get().unwrap_or(value),
-            _ => block.values.read().get(&*name.read_value()).unwrap_or(&start).clone(),
+            _ => block.value(&name.read_value()).unwrap_or_else(|| start.clone()),
         });
         Self { block, index, name, state, draft, shown, has_actions: !control.actions.is_empty() }
     }
@@ -42,7 +42,7 @@ impl Entry {
         self.block.own_error.set(Some(OwnError::Dismissed));
         match self.state.get_untracked() {
             ControlState::Value(_) => self.draft.set(Some(value)),
-            _ => _ = self.block.values.write().insert(self.name.get_value(), value),
+            _ => self.block.set_value(self.name.get_value(), value),
         }
     }
 
@@ -78,8 +78,9 @@ pub(super) fn field(block: Block, index: usize, control: &Control) -> AnyView {
         if entry.has_actions {
             return entry.apply();
         }
-        let next = block.controls.with_value(|controls| {
-            (index..controls.all.len()).find(|it| controls.all[*it].kind == ControlKind::Button)
+        let next = block.view.with_untracked(|view| {
+            let mut later = view.as_ref()?.shown().skip_while(|(other, _)| *other < index);
+            later.find(|(_, it)| it.kind == ControlKind::Button).map(|(button, _)| button)
         });
         if let Some(button) = next {
             block.press(button, None);

@@ -4,6 +4,7 @@
 mod buttons;
 mod inputs;
 mod last_call;
+mod status_table;
 
 use std::sync::Arc;
 
@@ -14,12 +15,14 @@ use windtunnel_view::model::controls::ControlsView;
 use windtunnel_view::panels::lesson_panel::TermMarker;
 
 use crate::actions::names::named_phrase;
+use crate::browser::focus::{is_focused, move_to_stage};
 use crate::state::handle::PlayerHandle;
 use crate::widgets::definition;
 use crate::widgets::translation::replaced;
 
 use last_call::AnswerLine;
 pub(crate) use last_call::{LastCallCard, answer_line};
+pub(crate) use status_table::StatusTable;
 
 /// The state that the controls of a block share.
 #[derive(Clone, Copy)]
@@ -27,7 +30,12 @@ struct Block {
     player: PlayerHandle,
     controls: StoredValue<Arc<Controls>>,
     view: Memo<Option<Arc<ControlsView>>>,
-    /// The values of the fields and sliders that are not bound to a value in the world.
+    /// The states in `view`. They change far less often, so a frame does not wake every control.
+    states: Memo<Vec<ControlState>>,
+    first_button: Memo<Option<usize>>,
+    /// The values of the sliders that decide what is shown. The player keeps them, since the stage follows.
+    choices: Memo<Values>,
+    /// The values of the other fields and sliders that are not bound to a value in the world.
     values: RwSignal<Values>,
     /// An error of the page itself, or none if the player's is shown.
     own_error: RwSignal<Option<OwnError>>,
@@ -50,11 +58,26 @@ impl Block {
     /// Uses the control with this index. `new_value` is its new value, if it has one.
     fn press(self, index: usize, new_value: Option<String>) {
         let mut values = self.values.get_untracked();
+        values.extend(self.choices.get_untracked());
         let name = self.controls.with_value(|controls| Some(controls.all.get(index)?.name.clone()));
         values.extend(name.zip(new_value));
         self.own_error.set(None);
         self.is_used.set(true);
         self.player.dispatch(PlayerCommand::UseControl { index, values });
+    }
+
+    /// Returns what the user has chosen or entered in the control with this name.
+    fn value(self, name: &str) -> Option<String> {
+        let chosen = self.choices.read().get(name).cloned();
+        chosen.or_else(|| self.values.read().get(name).cloned())
+    }
+
+    fn set_value(self, name: String, value: String) {
+        if self.choices.with_untracked(|choices| choices.contains_key(&name)) {
+            self.player.dispatch(PlayerCommand::Choose { name, value });
+        } else {
+            self.values.write().insert(name, value);
+        }
     }
 
     /// Draws the label of a field or a slider, in which terms explain themselves.
@@ -68,10 +91,7 @@ impl Block {
 
     /// Returns the state of a control in the world.
     fn state(self, index: usize) -> Memo<ControlState> {
-        Memo::new(move |_| {
-            let state = self.view.with(|view| view.as_ref()?.states.get(index).cloned());
-            state.unwrap_or(ControlState::Local)
-        })
+        Memo::new(move |_| self.states.read().get(index).cloned().unwrap_or(ControlState::Local))
     }
 
     /// Returns the error to show at a control.
@@ -93,6 +113,14 @@ pub(crate) fn current(player: PlayerHandle) -> Memo<Option<Arc<ControlsView>>> {
     Memo::new(move |_| player.model.read().controls.clone())
 }
 
+/// Returns a part of the controls' view, or its default while there are no controls.
+fn part_of<T>(view: Memo<Option<Arc<ControlsView>>>, part: fn(&ControlsView) -> T) -> Memo<T>
+where
+    T: Default + PartialEq + Send + Sync + 'static,
+{
+    Memo::new(move |_| view.with(|view| view.as_deref().map(part).unwrap_or_default()))
+}
+
 /// The controls that are in view. They keep what the user has entered until another block takes their place.
 #[component]
 pub(crate) fn ControlList(
@@ -110,6 +138,9 @@ pub(crate) fn ControlList(
             player,
             controls: StoredValue::new(Arc::clone(&controls)),
             view,
+            states: part_of(view, |view| view.states.clone()),
+            first_button: part_of(view, ControlsView::first_button),
+            choices: part_of(view, |view| view.choices.clone()),
             values: RwSignal::default(),
             own_error: RwSignal::new(None),
             is_used: RwSignal::new(false),
@@ -127,6 +158,7 @@ pub(crate) fn ControlList(
 fn control(block: Block, index: usize, control: &Control) -> AnyView {
     let error = block.error(index);
     let (class, drawn) = match &control.kind {
+        ControlKind::Show(_) => return ().into_any(),
         ControlKind::Heading => {
             return view! { <h3 class="controls__heading">{control.label.clone()}</h3> }.into_any();
         }
@@ -144,7 +176,15 @@ fn control(block: Block, index: usize, control: &Control) -> AnyView {
         }
     };
     let is_main = control.is_main;
-    let is_hidden = move || !block.controls.read_value().is_shown(index, &block.values.read());
+    let state = block.state(index);
+    let is_hidden = move || {
+        let is_hidden = state.get() == ControlState::Hidden;
+        // A hidden element loses the focus, and the keyboard would begin again at the top of the page.
+        if is_hidden && is_focused(&format!("[data-control='{index}'] *")) {
+            request_animation_frame(move_to_stage);
+        }
+        is_hidden
+    };
     view! {
         <div
             class=format!("control {class}")

@@ -216,6 +216,8 @@ impl Checker {
             );
         }
         failures.extend(ambiguous_names(&play));
+        failures.extend(unknown_apps(&play));
+        failures.extend(missing_streams(&play));
         failures.extend(goals_reached_early(&play, &self.awaited_goals));
         if play.waiting() != Some(WaitReason::End) && failures.is_empty() {
             failures.push(Diagnostic::new(line(&play), "the lesson does not finish"));
@@ -353,6 +355,31 @@ fn unexpected_answers(play: &Playthrough) -> Vec<Diagnostic> {
             let Some(query) = &ask.answer else { continue };
             let what = format!("{query} is {value}, not {expected} as the lesson says");
             failures.push(Diagnostic::new(line, what));
+        }
+    }
+    failures
+}
+
+/// Returns the apps that a status table names, but that are missing at the moment it is shown.
+fn unknown_apps(play: &Playthrough) -> Vec<Diagnostic> {
+    let mut failures = Vec::new();
+    for (_, item, LogEntry { world, .. }) in play.passed_items() {
+        if let Part::Status(table) = &item.part {
+            failures.extend(table.unknown_app(world));
+        }
+    }
+    failures
+}
+
+/// Returns the names that a step shows, but that fit nothing after its first item or after its last.
+fn missing_streams(play: &Playthrough) -> Vec<Diagnostic> {
+    let mut failures = Vec::new();
+    for (index, step) in play.lesson().steps.iter().enumerate() {
+        let Some(names) = &step.show.streams else { continue };
+        let passed = play.passed_items().filter(|(id, ..)| id.step == index);
+        let entries: Vec<&LogEntry> = passed.map(|(.., entry)| entry).collect();
+        if let (Some(first), Some(last)) = (entries.first(), entries.last()) {
+            failures.extend(names.missing_in(&[&first.world, &last.world]));
         }
     }
     failures

@@ -36,7 +36,12 @@ impl Part {
             Self::Until(until) => &until.conditions,
             Self::Check(conditions) => conditions,
             Self::Goal(goal) => &goal.when,
-            Self::Prose(_) | Self::Do(_) | Self::Ask(_) | Self::Code(_) | Self::Controls(_) => &[],
+            Self::Prose(_)
+            | Self::Do(_)
+            | Self::Ask(_)
+            | Self::Code(_)
+            | Self::Controls(_)
+            | Self::Status(_) => &[],
         }
     }
 
@@ -197,6 +202,15 @@ mod tests {
     }
 
     #[test]
+    fn the_check_finds_a_shown_stream_that_does_not_exist() {
+        for (name, is_ok) in [("us-east/ORDERS", true), ("SALES", false)] {
+            let text = LESSON.replace("After.", &format!("```show\nstreams {name}\n```\n\nAfter."));
+            let lesson = std::sync::Arc::new(Lesson::parse("a.md", &text).unwrap());
+            assert_eq!(crate::check::play(&lesson).unwrap().report.is_ok(), is_ok, "{name}");
+        }
+    }
+
+    #[test]
     fn a_wrong_show_block_says_what_would_be_right() {
         let wrong = |line: &str| {
             let text = LESSON.replace("After.", &format!("```show\n{line}\n```\n\nAfter."));
@@ -205,7 +219,8 @@ mod tests {
         assert!(wrong("panel stage").contains("available: console, inspector, diagram, wire"));
         assert!(wrong("event exploded").contains("available: stored"));
         assert!(
-            wrong("event stored >= 2").contains("write event NAME WORDS, panel NAME or servers")
+            wrong("event stored >= 2")
+                .contains("write event NAME WORDS, panel NAME, streams NAMES or servers")
         );
         assert!(wrong("").contains("this show block is empty"));
     }

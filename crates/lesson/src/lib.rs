@@ -7,6 +7,7 @@
 //! * [`TestRun`]: the test of a program that a learner has repaired.
 //! * [`controls`]: fields, sliders and buttons as data; [`playground`]: files with these and no steps.
 //! * [`Press`]: one use of a control.
+//! * [`status_table`]: the calls of which a table shows whether they would work.
 //! * [`Autoplay`]: a lesson that plays itself.
 //! * [`check`]: plays a lesson without a page and reports what differs from the author's text;
 //!   [`advice`]: warnings for authors, with [`guessing`] for their questions.
@@ -54,7 +55,9 @@ pub mod prose;
 #[cfg(test)]
 pub(crate) mod sample;
 mod script;
+mod shown;
 mod start;
+pub mod status_table;
 pub mod third_party;
 pub mod wrong_answers;
 
@@ -68,4 +71,5 @@ pub use play::{
     PredictionState, TestRun, WaitReason,
 };
 pub use press::{Press, PressError};
+pub use shown::ShownNames;
 pub use start::is_allowed_in_setup;

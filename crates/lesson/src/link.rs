@@ -14,6 +14,7 @@ use windtunnel_engine::nats::limits::{LimitError, check_count};
 use windtunnel_engine::world::what_if::{Change, Run};
 use windtunnel_engine::world::{Input, JetStreamId, Role, Topology, TopologyError, World, scenes};
 
+use super::controls::Values;
 use super::limits::{Limits, MAX_ADDED_CLIENTS, MAX_WIRE_BYTES, PackError, pack};
 
 /// The version of links that this page writes, and the only one that it reads.
@@ -47,6 +48,9 @@ pub struct Link {
     /// The message that is followed, if any. The session then ends at `position`.
     #[serde(rename = "f", skip_serializing_if = "Option::is_none")]
     pub followed: Option<FollowedMessage>,
+    /// The user's choices in a playground, which decide the controls and streams that are shown.
+    #[serde(rename = "v", default, skip_serializing_if = "is_default")]
+    pub choices: Values,
 }
 
 /// A message that a link follows, by one of its copies.
@@ -235,6 +239,7 @@ impl Link {
             what_if: None,
             has_only_code: false,
             followed: None,
+            choices: Values::new(),
         }
     }
 

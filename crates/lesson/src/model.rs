@@ -12,6 +12,8 @@ use windtunnel_samples::Snippet;
 use super::condition::{Condition, Query, Value};
 use super::controls::{ControlAction, Controls};
 use super::prose::{Block, StyledText};
+use super::shown::ShownNames;
+use super::status_table::StatusTable;
 
 /// The default time for which a lesson waits for the engine.
 pub const DEFAULT_TIMEOUT: Span = Span::secs(60);
@@ -95,12 +97,14 @@ pub enum Part {
     Code(Vec<Snippet>),
     /// Controls, which stay in view for the rest of the step.
     Controls(Arc<Controls>),
+    /// A status table, which stays in view until the lesson ends or another one replaces it.
+    Status(Arc<StatusTable>),
 }
 
 impl Part {
     /// Returns whether it is only read, so that adding or removing it changes nothing that happens.
     pub const fn is_prose(&self) -> bool {
-        matches!(self, Self::Prose(_) | Self::Code(_))
+        matches!(self, Self::Prose(_) | Self::Code(_) | Self::Status(_))
     }
 
     /// Returns its exercise, if it is a `program` block.
@@ -361,6 +365,8 @@ pub struct Show {
     pub panels: Vec<Panel>,
     /// True if servers and hops are its topic.
     pub servers: bool,
+    /// The streams and apps to which it limits the stage.
+    pub streams: Option<ShownNames>,
     /// A text in the console's output to scroll to and highlight.
     pub line: Option<String>,
 }

@@ -6,7 +6,7 @@ use windtunnel_console::Session;
 use windtunnel_engine::kernel::{LinkSpec, Span};
 use windtunnel_engine::world::World;
 
-use crate::condition::Query;
+use crate::condition::{Condition, Context, Query};
 use crate::controls::{ControlAction, ControlKind, Controls, Values};
 use crate::error::Diagnostic;
 use crate::model::{Lesson, Part, Step};
@@ -149,8 +149,17 @@ impl Lesson {
 pub(crate) fn broken_controls(controls: &Controls, world: &World) -> Vec<Diagnostic> {
     let mut errors = Vec::new();
     for (index, control) in controls.all.iter().enumerate() {
+        // It may be about something that exists only later.
+        if !control.applies_in(world, &Context::now(world)) {
+            continue;
+        }
+        if let ControlKind::Show(names) = &control.kind {
+            errors.extend(names.missing_in(&[world]));
+        }
         let queries: Vec<&Query> = match &control.kind {
-            ControlKind::Switch(switch) => switch.is_on.queries().collect(),
+            ControlKind::Switch(switch) => {
+                switch.on_when.iter().flat_map(Condition::queries).collect()
+            }
             _ => control.query.iter().collect(),
         };
         if let Some(why) = queries.into_iter().find_map(|query| query.missing_in(world)) {
@@ -191,7 +200,11 @@ fn first_press(
     world: &World,
 ) -> Option<Result<Press, PressError>> {
     let control = controls.all.get(index)?;
-    if control.kind == ControlKind::File || control.actions.iter().any(ControlAction::has_query) {
+    let has_query = control.actions.iter().any(ControlAction::has_query);
+    if control.kind == ControlKind::File
+        || has_query
+        || !control.applies_in(world, &Context::now(world))
+    {
         return None;
     }
     let mut values = Values::new();

@@ -75,7 +75,7 @@ impl Controls {
             .ok_or_else(|| PressError::new(Some(index), "there is no such control"))?;
         let context = Context::now(world);
         let actions = match &control.kind {
-            ControlKind::Switch(switch) if switch.is_on.holds(world, &context) => &switch.off,
+            ControlKind::Switch(switch) if switch.is_on(world, &context) => &switch.off,
             _ => &control.actions,
         };
         let placeholders =
@@ -202,7 +202,9 @@ impl Placeholders<'_> {
                 }
                 _ => value,
             },
-            ControlState::Local | ControlState::Switch(_) => control.start.clone(),
+            ControlState::Hidden | ControlState::Local | ControlState::Switch(_) => {
+                control.start.clone()
+            }
         }
     }
 

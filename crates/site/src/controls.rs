@@ -2,7 +2,7 @@
 //! visitor does with them to the live control that has the same `data-control`.
 
 use maud::{Markup, html};
-use windtunnel_lesson::controls::{ControlKind, ControlState, Controls, Values};
+use windtunnel_lesson::controls::{ControlKind, ControlState};
 use windtunnel_view::model::controls::ControlsView;
 
 /// Draws the controls in their states.
@@ -10,15 +10,15 @@ pub(crate) fn list(view: &ControlsView) -> Markup {
     html! {
         div .controls role="group" aria-label="Controls" {
             @for (index, state) in view.states.iter().enumerate() {
-                (one(&view.controls, index, state))
+                (one(view, index, state))
             }
         }
     }
 }
 
-fn one(controls: &Controls, index: usize, state: &ControlState) -> Markup {
-    let control = &controls.all[index];
-    let is_first_button = controls.first_button() == Some(index);
+fn one(view: &ControlsView, index: usize, state: &ControlState) -> Markup {
+    let control = &view.controls.all[index];
+    let is_first_button = view.first_button() == Some(index);
     let id = format!("still-control-{index}");
     let label = html! {
         (control.label)
@@ -26,9 +26,10 @@ fn one(controls: &Controls, index: usize, state: &ControlState) -> Markup {
     };
     let value = match state {
         ControlState::Value(value) => value,
-        ControlState::Local | ControlState::Switch(_) => &control.start,
+        ControlState::Hidden | ControlState::Local | ControlState::Switch(_) => &control.start,
     };
     let (class, content) = match &control.kind {
+        ControlKind::Show(_) => return html! {},
         ControlKind::Heading => return html! { h3 .controls__heading { (label) } },
         ControlKind::Switch(switch) if switch.label_when_on.is_none() => {
             let is_on = *state == ControlState::Switch(true);
@@ -89,7 +90,7 @@ fn one(controls: &Controls, index: usize, state: &ControlState) -> Markup {
             ("control--slider", slider)
         }
     };
-    let is_hidden = !controls.is_shown(index, &Values::new());
+    let is_hidden = *state == ControlState::Hidden;
     html! {
         div .control.(class).main[control.is_main]."control--wide"[control.is_wide] data-control=(index)
             hidden[is_hidden] { (content) }

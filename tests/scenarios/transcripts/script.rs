@@ -10,7 +10,7 @@ use windtunnel_engine::client::object::Content;
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::world::World;
 use windtunnel_lesson::Lesson;
-use windtunnel_lesson::controls::{ControlKind, Values};
+use windtunnel_lesson::controls::{ControlKind, ControlState, Values};
 use windtunnel_lesson::playground::Published;
 use windtunnel_player::{Player, PlayerCommand};
 use windtunnel_view::{Entity, LayoutHints};
@@ -48,6 +48,8 @@ pub(super) fn play(transcript: &str) -> Played {
             "open" => writer.player.dispatch(PlayerCommand::Resume),
             "present" => present(&mut writer.player),
             "look" | "results" => {}
+            "choose" => _ = choose(&mut writer.player, rest),
+            "controls" => write_controls(writer),
             "hop" => writer.hop_to_end(),
             "type" => writer.player.enter(rest),
             "what" if let Some(question) = rest.strip_prefix("if ") => {
@@ -61,14 +63,17 @@ pub(super) fn play(transcript: &str) -> Played {
                 writer.player.dispatch(command);
             }
         }
-        let model =
-            writer.watch(if ["look", "results", "select", "inspect", "what"].contains(&verb) {
+        let model = writer.watch(
+            if ["look", "controls", "choose", "results", "select", "inspect", "what"]
+                .contains(&verb)
+            {
                 0
             } else {
                 seconds
-            });
+            },
+        );
         match verb {
-            "look" | "use" => writer.write_stage(&model),
+            "look" | "use" | "choose" => writer.write_stage(&model),
             "type" | "remedy" => write_console_errors(writer),
             "select" => writer.write_status(&model),
             "inspect" => writer.write_inspector(&model),
@@ -111,6 +116,30 @@ fn present(player: &mut Player) {
     }
 }
 
+/// Parses `flow=Config key=db.port`, and moves those of the sliders that decide what is shown.
+fn choose(player: &mut Player, text: &str) -> Values {
+    let pairs = text.split_whitespace().map(|pair| pair.split_once('=').expect(pair));
+    let values: Values = pairs.map(|(name, value)| (name.to_owned(), value.to_owned())).collect();
+    for (name, value) in values.clone() {
+        player.dispatch(PlayerCommand::Choose { name, value });
+    }
+    values
+}
+
+/// Writes the labels of the controls that are shown and run a command.
+fn write_controls(writer: &mut Writer) {
+    let view = writer.player.view_model().controls.unwrap();
+    let mut labels = Vec::new();
+    for (index, control) in view.shown().filter(|(_, it)| !it.actions.is_empty()) {
+        let label_when_on = match (&control.kind, &view.states[index]) {
+            (ControlKind::Switch(it), ControlState::Switch(true)) => it.label_when_on.as_deref(),
+            _ => None,
+        };
+        labels.push(label_when_on.unwrap_or(&control.label));
+    }
+    writer.write("controls", labels.join(" | "));
+}
+
 /// Uses a control as in `Put with key=db.port value=1`, and returns its label.
 fn use_control(player: &mut Player, action: &str) -> String {
     // A label may itself contain "with".
@@ -118,13 +147,10 @@ fn use_control(player: &mut Player, action: &str) -> String {
         Some((label, values)) if values.contains('=') => (label, values),
         _ => (action, ""),
     };
-    let values = values.split_whitespace().map(|pair| pair.split_once('=').expect(pair));
-    let values: Values = values.map(|(name, value)| (name.to_owned(), value.to_owned())).collect();
-    let controls = Arc::clone(&player.view_model().controls.unwrap().controls);
-    let index = (0..controls.all.len())
-        .find(|it| controls.all[*it].label == label && controls.is_shown(*it, &values))
-        .expect(label);
-    let control = &controls.all[index];
+    let mut values = choose(player, values);
+    let view = player.view_model().controls.unwrap();
+    values.extend(view.choices.clone());
+    let (index, control) = view.shown().find(|(_, it)| it.label == label).expect(label);
     if control.kind == ControlKind::File
         && let Content::File(file) = Content::file(&values[&control.name], vec![0; FILE_SIZE])
     {

@@ -13,6 +13,7 @@ use std::collections::BTreeMap;
 use windtunnel_engine::world::World;
 
 use crate::condition::{Condition, Context, Query, Value};
+use crate::shown::ShownNames;
 
 pub(crate) use command::repetitions;
 pub use command::{Argument, ControlAction};
@@ -53,17 +54,26 @@ pub struct Control {
     pub is_wide: bool,
     /// The name that NATS has for its setting, such as `max_msgs`.
     pub setting: Option<String>,
-    /// The choice for which it is shown; none if it is always shown.
-    pub shown_when: Option<Choice>,
+    /// It is shown only while all of these are met.
+    pub shown_when: Vec<Requirement>,
 }
 
-/// A step of a slider that only holds a value.
+/// A line `when:`.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Requirement {
+    /// The user has made this choice.
+    Chosen(Choice),
+    /// This condition holds in the world.
+    Holds(Condition),
+}
+
+/// Some steps of a slider that only holds a value.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Choice {
     /// The name of the slider.
     pub name: String,
-    /// The value of the step.
-    pub value: String,
+    /// The values of the steps; the slider must be at one of them.
+    pub values: Vec<String>,
 }
 
 /// The kind of a control.
@@ -81,13 +91,15 @@ pub enum ControlKind {
     Slider(Steps),
     /// A switch.
     Switch(Box<Switch>),
+    /// A line that limits the stage to these streams and apps. It is not drawn.
+    Show(ShownNames),
 }
 
 /// The parts of a control that only a switch has.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Switch {
-    /// The condition under which it is on.
-    pub is_on: Condition,
+    /// It is on while all of these hold.
+    pub on_when: Vec<Condition>,
     /// Its label while it is on, if that differs.
     pub label_when_on: Option<String>,
     /// The actions that turn it off.
@@ -97,6 +109,8 @@ pub struct Switch {
 /// The state of a control in a world.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum ControlState {
+    /// One of its requirements is not met.
+    Hidden,
     /// It shows nothing of the world.
     Local,
     /// It shows this value, which is empty if the world has none.
@@ -106,26 +120,52 @@ pub enum ControlState {
 }
 
 impl Controls {
-    /// Returns the state of each control in a world.
-    pub fn states(&self, world: &World) -> Vec<ControlState> {
+    /// Returns the state of each control in a world, given the values that the user has chosen.
+    pub fn states(&self, world: &World, chosen: &Values) -> Vec<ControlState> {
         let context = Context::now(world);
-        self.all.iter().map(|control| control.state(world, &context)).collect()
-    }
-
-    /// Returns the index of the first button or switch, which is highlighted as the thing to do next.
-    pub fn first_button(&self) -> Option<usize> {
-        self.all
-            .iter()
-            .position(|it| matches!(it.kind, ControlKind::Button | ControlKind::Switch(_)))
-    }
-
-    /// Returns whether the control with this index is shown, given the values that the user has entered.
-    pub fn is_shown(&self, index: usize, values: &Values) -> bool {
-        let Some(choice) = self.all.get(index).and_then(|it| it.shown_when.as_ref()) else {
-            return true;
+        let state = |control: &Control| {
+            if self.is_chosen(control, chosen) && control.applies_in(world, &context) {
+                control.state(world, &context)
+            } else {
+                ControlState::Hidden
+            }
         };
-        let start = || Some(&self.all[self.named(&choice.name)?].start);
-        values.get(&choice.name).or_else(start) == Some(&choice.value)
+        self.all.iter().map(state).collect()
+    }
+
+    /// Returns the names in the first line `show:` that belongs to the chosen values.
+    pub fn shown_names(&self, chosen: &Values) -> Option<&ShownNames> {
+        self.all.iter().find_map(|it| match &it.kind {
+            ControlKind::Show(names) if self.is_chosen(it, chosen) => Some(names),
+            _ => None,
+        })
+    }
+
+    /// Returns the value of each slider on which other controls depend.
+    pub fn choices(&self, chosen: &Values) -> Values {
+        let mut choices = Values::new();
+        for Choice { name, .. } in self.all.iter().flat_map(Control::required_choices) {
+            if !choices.contains_key(name)
+                && let Some(value) = self.choice(name, chosen)
+            {
+                choices.insert(name.clone(), value.clone());
+            }
+        }
+        choices
+    }
+
+    /// Returns the chosen value of a slider if that is one of its steps, or else its initial value.
+    fn choice(&self, name: &str, chosen: &Values) -> Option<&String> {
+        let slider = &self.all[self.named(name)?];
+        let ControlKind::Slider(steps) = &slider.kind else { return None };
+        let step = steps.all().iter().find(|step| chosen.get(name) == Some(&step.value));
+        Some(step.map_or(&slider.start, |step| &step.value))
+    }
+
+    fn is_chosen(&self, control: &Control, chosen: &Values) -> bool {
+        control.required_choices().all(|Choice { name, values }| {
+            self.choice(name, chosen).is_some_and(|value| values.contains(value))
+        })
     }
 
     /// Returns the index of the field or slider with this name, or else of the file picker.
@@ -135,10 +175,32 @@ impl Controls {
     }
 }
 
+impl Switch {
+    pub(crate) fn is_on(&self, world: &World, context: &Context) -> bool {
+        self.on_when.iter().all(|condition| condition.holds(world, context))
+    }
+}
+
 impl Control {
+    /// Returns the choices among its requirements.
+    pub fn required_choices(&self) -> impl Iterator<Item = &Choice> {
+        self.shown_when.iter().filter_map(|requirement| match requirement {
+            Requirement::Chosen(choice) => Some(choice),
+            Requirement::Holds(_) => None,
+        })
+    }
+
+    /// Returns whether the conditions among its requirements hold.
+    pub fn applies_in(&self, world: &World, context: &Context) -> bool {
+        self.shown_when.iter().all(|requirement| match requirement {
+            Requirement::Chosen(_) => true,
+            Requirement::Holds(condition) => condition.holds(world, context),
+        })
+    }
+
     pub(crate) fn state(&self, world: &World, context: &Context) -> ControlState {
         if let ControlKind::Switch(switch) = &self.kind {
-            return ControlState::Switch(switch.is_on.holds(world, context));
+            return ControlState::Switch(switch.is_on(world, context));
         }
         match self.query.as_ref().map(|query| query.answer(world, context)) {
             None => ControlState::Local,

@@ -57,7 +57,7 @@ impl Fixture {
     }
 
     fn state(&self, index: usize) -> ControlState {
-        self.controls.states(&self.world).swap_remove(index)
+        self.controls.states(&self.world, &Values::new()).swap_remove(index)
     }
 }
 
@@ -78,6 +78,11 @@ fn each_mistake_is_named_at_its_line() {
     for (block, line, words) in [
         ("knob: Turn", 1, "available: button, field"),
         ("do: nats rtt", 1, "belongs below a control"),
+        ("show: east/SALES", 1, "no stream or app east/SALES"),
+        ("button: Go\nwhen: event stored\ndo: nats rtt", 2, "state of a thing"),
+        ("button: Go\nfor: a\ndo: nats rtt", 2, "a must be a slider above"),
+        ("slider a: A, x y\nbutton: Go\nfor: a\ndo: nats pub {p|q|r} 1", 4, "needs 2 words"),
+        ("slider a: A, x y\nbutton: Go\nfor: a\nwhen: a == z\ndo: nats rtt", 2, "available: x, y"),
         ("button: Go", 1, "does nothing"),
         ("button: Go\nvalue: stream ORDERS messages", 2, "has no value line"),
         ("button go: Go\ndo: nats rtt", 1, "has no name"),
@@ -196,10 +201,38 @@ fn each_wait_of_a_press_has_its_own_thirty_seconds() {
 fn a_control_can_belong_to_one_step_of_a_choice() {
     let block =
         |when: &str| format!("slider kind: Kind, new paid\nbutton: Go\nwhen: {when}\ndo: nats rtt");
-    let controls = Fixture::new(&block("kind == paid")).controls;
-    assert!(!controls.is_shown(1, &Values::new()));
-    assert!(controls.is_shown(1, &Values::from([("kind".to_owned(), "paid".to_owned())])));
+    let Fixture { controls, world, .. } = Fixture::new(&block("kind == paid"));
+    for (kind, is_hidden) in [("new", true), ("paid", false), ("unknown", true)] {
+        let states = controls.states(&world, &Values::from([("kind".to_owned(), kind.to_owned())]));
+        assert_eq!(states[1] == ControlState::Hidden, is_hidden, "{kind}");
+    }
     for (wrong, line) in [("kind == old", 2), ("sort == paid", 2), ("kind paid", 3)] {
         assert_eq!(first_error(&block(wrong)).0, line, "{wrong}");
     }
+}
+
+#[test]
+fn a_control_is_shown_only_while_all_its_conditions_hold() {
+    let mut fixture = Fixture::new(
+        "button: Publish\ndo: nats pub -J orders.new a\n\
+         button: Go\nwhen: stream ORDERS messages > 0\nwhen: stream ORDERS messages < 2\ndo: nats rtt",
+    );
+    for expected in [ControlState::Hidden, ControlState::Local, ControlState::Hidden] {
+        assert_eq!(fixture.state(1), expected);
+        fixture.press(0, &[]).unwrap();
+    }
+}
+
+#[test]
+fn a_control_is_repeated_for_the_steps_that_it_allows() {
+    let mut fixture = Fixture::new(
+        "slider kind: Kind, new paid sent\nbutton: Mark as {kind}\nfor: kind\nwhen: kind == paid|sent\n\
+         do: {cli|cli|shop}> nats pub -J orders.{kind} '{\"a|b\":{stream {A|B|ORDERS} last + 1}}'",
+    );
+    let labels: Vec<&str> = fixture.controls.all.iter().map(|it| it.label.as_str()).collect();
+    assert_eq!(labels, ["Kind", "Mark as paid", "Mark as sent"]);
+    fixture.press(2, &[]).unwrap();
+    let entry = fixture.console.entries().last().unwrap();
+    assert_eq!(&*entry.client, "shop");
+    assert!(entry.line.contains(r#"orders.sent '{"a|b":1}'"#), "{}", entry.line);
 }

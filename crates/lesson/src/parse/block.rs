@@ -7,15 +7,16 @@ use crate::error::{Diagnostic, ParseResult, unknown};
 use crate::model::{Choice, DEFAULT_TIMEOUT, Goal, Miss, Part, Prediction, Test, Until};
 use crate::model::{Panel, Show};
 use crate::prose;
+use crate::shown::ShownNames;
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::nats::time::parse_duration;
 
-use super::{Line, action, controls, exercise, snippet, test};
+use super::{Line, action, controls, exercise, snippet, status_table, test};
 
 /// The names of the blocks that do something. Any other is code to show.
 pub(super) const BLOCKS: &[&str] = &[
     "run", "app", "set", "fault", "until", "check", "ask", "goal", "program", "code", "show",
-    "controls",
+    "controls", "status",
 ];
 
 /// Returns the lines without blank ones, comments and outer spaces.
@@ -33,6 +34,13 @@ pub(super) fn show(line_number: u32, lines: &[Line<'_>], show: &mut Show) -> Par
     for (line, text) in lines {
         if text == "servers" {
             show.servers = true;
+            continue;
+        }
+        if let Some(names) = text.strip_prefix("streams ") {
+            if show.streams.is_some() {
+                return Err(Diagnostic::new(line, "name all streams of a step in one line"));
+            }
+            show.streams = Some(ShownNames::parse(names, line)?);
             continue;
         }
         if let Some(words) = text.strip_prefix("panel ") {
@@ -54,7 +62,9 @@ pub(super) fn show(line_number: u32, lines: &[Line<'_>], show: &mut Show) -> Par
             _ => {
                 return Err(Diagnostic::new(
                     line,
-                    format!("write event NAME WORDS, panel NAME or servers, not {text:?}"),
+                    format!(
+                        "write event NAME WORDS, panel NAME, streams NAMES or servers, not {text:?}"
+                    ),
                 ));
             }
         }
@@ -96,6 +106,7 @@ pub(super) fn read(info: &str, line_number: u32, lines: &[Line<'_>]) -> ParseRes
         "ask" => parse_ask(line_number, &lines),
         "goal" => parse_goal(line_number, &lines),
         "controls" => Ok(Part::Controls(Arc::new(controls::read(&lines)?))),
+        "status" => Ok(Part::Status(Arc::new(status_table::read(line_number, &lines)?))),
         _ => Ok(Part::Code(
             lines.iter().map(|line| snippet::read(*line)).collect::<ParseResult<_>>()?,
         )),

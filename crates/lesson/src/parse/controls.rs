@@ -4,25 +4,32 @@
 use windtunnel_console as console;
 
 use super::Line;
+use super::choices::{self, Variant};
 use crate::condition::{Condition, Query};
-use crate::controls::{Choice, Control, ControlAction, ControlKind, Controls, Steps, Switch};
+use crate::controls::{Control, ControlAction, ControlKind, Controls, Requirement, Steps, Switch};
 use crate::error::{Diagnostic, ParseResult, unknown};
+use crate::shown::ShownNames;
 
 /// The words that begin a control.
-const KEYWORDS: [(&str, Keyword); 6] = [
+const KEYWORDS: [(&str, Keyword); 7] = [
     ("button", Keyword::Button),
     ("field", Keyword::Field),
     ("slider", Keyword::Slider),
     ("switch", Keyword::Switch),
     ("file", Keyword::File),
     ("heading", Keyword::Heading),
+    ("show", Keyword::Show),
 ];
 
 /// The words that begin a line about the control above it.
-const DETAILS: [&str; 9] = ["do", "value", "on", "off", "else", "main", "wide", "setting", "when"];
+const DETAILS: [&str; 10] =
+    ["do", "value", "on", "off", "else", "main", "wide", "setting", "when", "for"];
 
-/// The most controls in a block.
-const MAX_CONTROLS: usize = 30;
+/// The most controls in a block, with the copies that `for:` makes.
+const MAX_CONTROLS: usize = 50;
+
+/// The most lines `when:` and `value:` of a control together. They are evaluated for every picture.
+const MAX_CONDITIONS: usize = 6;
 
 /// The number of controls that are main ones if the author marks none.
 const DEFAULT_MAIN_CONTROLS: usize = 4;
@@ -38,6 +45,7 @@ enum Keyword {
     Switch,
     File,
     Heading,
+    Show,
 }
 
 impl Keyword {
@@ -58,9 +66,12 @@ impl Keyword {
     const fn allowed_details(self) -> &'static [&'static str] {
         match self {
             Self::Heading => &[],
-            Self::Button | Self::File => &["do", "else", "main", "wide", "setting", "when"],
+            Self::Show => &["when", "for"],
+            Self::Button | Self::File => &["do", "else", "main", "wide", "setting", "when", "for"],
             Self::Field | Self::Slider => &["value", "do", "else", "main", "setting", "when"],
-            Self::Switch => &["value", "on", "off", "else", "main", "wide", "setting", "when"],
+            Self::Switch => {
+                &["value", "on", "off", "else", "main", "wide", "setting", "when", "for"]
+            }
         }
     }
 
@@ -68,7 +79,9 @@ impl Keyword {
     const fn action_key(self) -> &'static str {
         match self {
             Self::Switch => "on",
-            Self::Button | Self::Field | Self::Slider | Self::File | Self::Heading => "do",
+            Self::Button | Self::Field | Self::Slider | Self::File | Self::Heading | Self::Show => {
+                "do"
+            }
         }
     }
 
@@ -76,7 +89,7 @@ impl Keyword {
     const fn has_name(self) -> bool {
         match self {
             Self::Field | Self::Slider | Self::File => true,
-            Self::Button | Self::Switch | Self::Heading => false,
+            Self::Button | Self::Switch | Self::Heading | Self::Show => false,
         }
     }
 
@@ -84,7 +97,7 @@ impl Keyword {
     const fn shows_value(self) -> bool {
         match self {
             Self::Field | Self::Slider => true,
-            Self::Button | Self::Switch | Self::File | Self::Heading => false,
+            Self::Button | Self::Switch | Self::File | Self::Heading | Self::Show => false,
         }
     }
 }
@@ -113,22 +126,52 @@ impl<'a> Entry<'a> {
 /// Parses the lines of a block, which has no blank lines or comments any more.
 pub(super) fn read(lines: &[Line<'_>]) -> ParseResult<Controls> {
     let entries: Vec<Entry<'_>> = lines.iter().map(Entry::new).collect();
-    let groups = entries.chunk_by(|_, next| DETAILS.contains(&next.key));
-    let mut all: Vec<Control> = groups.map(parse_control).collect::<ParseResult<_>>()?;
-    if let Some(extra) = all.get(MAX_CONTROLS) {
-        return Err(Diagnostic::new(extra.line, format!("the limit is {MAX_CONTROLS} controls")));
+    let mut controls = Controls { all: Vec::new() };
+    for group in entries.chunk_by(|_, next| DETAILS.contains(&next.key)) {
+        let copies = parse_copies(group, &controls)?;
+        controls.all.extend(copies);
+        if let Some(extra) = controls.all.get(MAX_CONTROLS) {
+            return Err(Diagnostic::new(
+                extra.line,
+                format!("the limit is {MAX_CONTROLS} controls"),
+            ));
+        }
     }
-    if all.iter().all(|control| !control.is_main) {
-        let controls = all.iter_mut().filter(|control| control.kind != ControlKind::Heading);
-        for control in controls.take(DEFAULT_MAIN_CONTROLS) {
+    if controls.all.iter().all(|control| !control.is_main) {
+        let copies = controls.all.chunk_by_mut(|one, next| one.line == next.line);
+        let usable =
+            copies.filter(|it| !matches!(it[0].kind, ControlKind::Heading | ControlKind::Show(_)));
+        for control in usable.take(DEFAULT_MAIN_CONTROLS).flatten() {
             control.is_main = true;
         }
     }
-    let controls = Controls { all };
     check_names(&controls)?;
-    check_choices(&controls)?;
+    for control in &controls.all {
+        check_choices(control, &controls)?;
+    }
     check_commands(&controls)?;
     Ok(controls)
+}
+
+/// Parses a control: once, or for each step of the slider that its line `for:` names among those above it.
+fn parse_copies(entries: &[Entry<'_>], above: &Controls) -> ParseResult<Vec<Control>> {
+    let Some(slider) = entries.iter().find(|entry| entry.key == "for") else {
+        return Ok(vec![parse_control(entries)?]);
+    };
+    let mut copies = Vec::new();
+    for variant in Variant::all(slider.text, above).map_err(|why| slider.error(why))? {
+        let texts = entries.iter().map(|it| variant.fill(it.text).map_err(|why| it.error(why)));
+        let texts: Vec<String> = texts.collect::<ParseResult<_>>()?;
+        let filled: Vec<Entry<'_>> =
+            entries.iter().zip(&texts).map(|(entry, text)| Entry { text, ..*entry }).collect();
+        let mut copy = parse_control(&filled)?;
+        check_choices(&copy, above)?;
+        if !copy.required_choices().any(|choice| variant.contradicts(choice)) {
+            copy.shown_when.push(Requirement::Chosen(variant.choice()));
+            copies.push(copy);
+        }
+    }
+    Ok(copies)
 }
 
 /// Parses a control from its first line and its details.
@@ -140,15 +183,20 @@ fn parse_control(entries: &[Entry<'_>]) -> ParseResult<Control> {
         let has = if allowed.is_empty() { "none".to_owned() } else { allowed.join(", ") };
         return Err(wrong.error(format!("a {} has no {} line; it has {has}", head.key, wrong.key)));
     }
+    let mut conditions = details.iter().filter(|entry| matches!(entry.key, "when" | "value"));
+    if let Some(extra) = conditions.nth(MAX_CONDITIONS) {
+        return Err(extra.error(format!("the limit is {MAX_CONDITIONS} conditions per control")));
+    }
     let find = |key: &str| details.iter().find(|entry| entry.key == key).copied();
     let (text, start) = match head.text.split_once(" = ") {
         Some((text, start)) if keyword.shows_value() => (text, start.trim()),
         _ => (head.text, ""),
     };
     let name = parse_name(keyword, head)?;
-    let actions = parse_actions(details, keyword.action_key())?;
+    let actions = parse_each(details, keyword.action_key(), parse_action)?;
     let (kind, label) = match keyword {
         Keyword::Heading => (ControlKind::Heading, text),
+        Keyword::Show => (ControlKind::Show(ShownNames::parse(text, head.line)?), text),
         Keyword::Button => (ControlKind::Button, text),
         Keyword::File => (ControlKind::File, text),
         Keyword::Field => (ControlKind::Field, text),
@@ -175,7 +223,7 @@ fn parse_control(entries: &[Entry<'_>]) -> ParseResult<Control> {
         is_main: find("main").is_some(),
         is_wide: find("wide").is_some(),
         setting: find("setting").map(parse_setting).transpose()?,
-        shown_when: find("when").map(parse_choice).transpose()?,
+        shown_when: parse_each(details, "when", parse_requirement)?,
     };
     if control.query.is_some() && !start.is_empty() {
         return Err(head.error(format!(
@@ -204,10 +252,17 @@ fn parse_name(keyword: Keyword, head: Entry<'_>) -> ParseResult<String> {
     Ok(name.to_owned())
 }
 
-/// Parses the lines with this key as actions.
-fn parse_actions(details: &[Entry<'_>], key: &str) -> ParseResult<Vec<ControlAction>> {
-    let lines = details.iter().filter(|entry| entry.key == key);
-    lines.map(|it| ControlAction::parse(it.text, it.line).map_err(|why| it.error(why))).collect()
+/// Parses all lines with this key.
+fn parse_each<T>(
+    details: &[Entry<'_>],
+    key: &str,
+    parse: fn(Entry<'_>) -> ParseResult<T>,
+) -> ParseResult<Vec<T>> {
+    details.iter().copied().filter(|entry| entry.key == key).map(parse).collect()
+}
+
+fn parse_action(entry: Entry<'_>) -> ParseResult<ControlAction> {
+    ControlAction::parse(entry.text, entry.line).map_err(|why| entry.error(why))
 }
 
 /// Parses `Latency, 0ms to 2s`. Returns the slider and its label.
@@ -222,22 +277,19 @@ fn parse_switch<'a>(
     details: &[Entry<'_>],
     on: &[ControlAction],
 ) -> ParseResult<(ControlKind, &'a str)> {
-    let value = details.iter().find(|entry| entry.key == "value");
-    let off = parse_actions(details, "off")?;
-    let incomplete = || head.error("a switch needs value: CONDITION, on: COMMAND and off: COMMAND");
-    let value = value.ok_or_else(incomplete)?;
-    if off.is_empty() || on.is_empty() {
-        return Err(incomplete());
+    let on_when = parse_each(details, "value", parse_condition)?;
+    let off = parse_each(details, "off", parse_action)?;
+    if on_when.is_empty() || off.is_empty() || on.is_empty() {
+        return Err(head.error("a switch needs value: CONDITION, on: COMMAND and off: COMMAND"));
     }
     let (label, label_when_on) = match head.text.split_once(" / ") {
         Some((when_off, when_on)) => (when_off, Some(when_on.trim().to_owned())),
         None => (head.text, None),
     };
-    let is_on = parse_condition(*value)?;
-    Ok((ControlKind::Switch(Box::new(Switch { is_on, label_when_on, off })), label))
+    Ok((ControlKind::Switch(Box::new(Switch { on_when, label_when_on, off })), label))
 }
 
-/// Parses the line `value:` of a switch.
+/// Parses a line `value:` or `when:` as a condition.
 fn parse_condition(value: Entry<'_>) -> ParseResult<Condition> {
     let condition = Condition::parse(value.text, value.line).map_err(|why| value.error(why))?;
     if !condition.queries().all(Query::is_quick_state) {
@@ -263,29 +315,18 @@ fn parse_setting(entry: Entry<'_>) -> ParseResult<String> {
     Ok(entry.text.to_owned())
 }
 
-/// Parses the line `when: server == n2`.
-fn parse_choice(entry: Entry<'_>) -> ParseResult<Choice> {
-    let (name, value) =
-        entry.text.split_once("==").ok_or_else(|| entry.error("write when: NAME == VALUE"))?;
-    Ok(Choice { name: name.trim().to_owned(), value: value.trim().to_owned() })
+/// Parses a line `when:`.
+fn parse_requirement(entry: Entry<'_>) -> ParseResult<Requirement> {
+    match choices::parse(entry.text) {
+        Some(choice) => Ok(Requirement::Chosen(choice)),
+        None => parse_condition(entry).map(Requirement::Holds),
+    }
 }
 
-/// Checks that each line `when:` names a step of a slider that only holds a value, and is always shown.
-fn check_choices(controls: &Controls) -> ParseResult<()> {
-    for control in &controls.all {
-        let Some(Choice { name, value }) = &control.shown_when else { continue };
-        let error = |what: String| Diagnostic::new(control.line, what);
-        let index =
-            controls.named(name).ok_or_else(|| error(unknown_name_error(name, controls)))?;
-        let Control { kind: ControlKind::Slider(steps), query: None, shown_when: None, .. } =
-            &controls.all[index]
-        else {
-            return Err(error(format!("{name} must be a slider with no value: or when: line")));
-        };
-        let values = steps.all().iter().map(|step| step.value.as_str());
-        if values.clone().all(|known| known != value) {
-            return Err(error(unknown("the value", value, values)));
-        }
+/// Checks that the choices which a control requires can be made with these controls.
+fn check_choices(control: &Control, controls: &Controls) -> ParseResult<()> {
+    for choice in control.required_choices() {
+        choices::check(choice, controls).map_err(|why| Diagnostic::new(control.line, why))?;
     }
     Ok(())
 }
@@ -299,6 +340,9 @@ fn check_complete(control: &Control) -> Result<(), &'static str> {
         ControlKind::Button | ControlKind::File if !has_actions => {
             Err("this control does nothing; add a line such as do: nats pub -J orders.new hello")
         }
+        ControlKind::Show(_) if control.required_choices().count() < control.shown_when.len() => {
+            Err("show: can depend only on sliders; write when: NAME == VALUE")
+        }
         ControlKind::Slider(_) if has_actions && !has_query => {
             Err("a slider that changes the world must also show it; add a line such as \
              value: stream ORDERS max-messages")
@@ -307,6 +351,7 @@ fn check_complete(control: &Control) -> Result<(), &'static str> {
             Err("this control shows a value, but cannot change it; add a do: COMMAND line")
         }
         ControlKind::Heading
+        | ControlKind::Show(_)
         | ControlKind::Button
         | ControlKind::Field
         | ControlKind::File

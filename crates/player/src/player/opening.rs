@@ -248,6 +248,7 @@ impl Opener<'_> {
         let world = world.map_err(LinkError::from)?;
         check_setup(&world)?;
         let mut player = self.player(world, &link.scene);
+        player.playback.set_choices(&link.choices);
         player.playback.timeline.set_talk(is_talk);
         self.replay(&link, async |replay| replay.run(&mut player.playback).await).await;
         // The digest of a link is that of the world at its position.

@@ -10,6 +10,7 @@ use windtunnel_console::TRACE_INBOX_PREFIX;
 use windtunnel_engine::client::{Call, Delivery, Note as ClientNote, OpRecord};
 use windtunnel_engine::kernel::{EventId, EventKind, Time};
 use windtunnel_engine::world::{Input, Note, World};
+use windtunnel_lesson::controls::Values;
 use windtunnel_lesson::{Lesson, Playthrough, Press};
 use windtunnel_view::events::step_index::Hop;
 use windtunnel_view::query::busy::is_busy;
@@ -39,6 +40,8 @@ pub struct Playback {
     pub(super) preferences: Preferences,
     /// The playground, if one is played.
     pub(super) playground: Option<Arc<Lesson>>,
+    /// The values of the sliders that decide what is shown; empty until the user has moved one.
+    pub(super) choices: Values,
     /// It is only a cache, so it is filled while playback is read.
     pub(super) forecast: RefCell<ForecastCache>,
     /// The next time at which the console must be polled, even if nothing happens until then.
@@ -57,6 +60,7 @@ impl Playback {
             presses: Presses::default(),
             preferences: Preferences::default(),
             playground: None,
+            choices: Values::new(),
             forecast: RefCell::default(),
             wake_at: None,
         }
@@ -204,7 +208,15 @@ impl Playback {
 
     fn record(&mut self, before: Cursor, step: Hop) {
         let policy = self.policy();
-        self.recorder.record(&mut self.timeline, &self.lesson, policy, before, step);
+        let shown = self.shown_names().cloned();
+        self.recorder.record(
+            &mut self.timeline,
+            &self.lesson,
+            policy,
+            shown.as_ref(),
+            before,
+            step,
+        );
     }
 
     /// Polls the lesson, and applies its next inputs.

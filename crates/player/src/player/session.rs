@@ -1,7 +1,7 @@
 //! Makes links of a session, for sharing and for saving. An `Opening` opens them again.
 
 use windtunnel_engine::kernel::{BranchId, LoggedInput};
-use windtunnel_engine::world::Input;
+use windtunnel_engine::world::{Input, World};
 use windtunnel_lesson::limits::Limits;
 use windtunnel_lesson::link::{LessonPosition, Link, SceneRef};
 use windtunnel_lesson::{ItemId, Lesson};
@@ -62,15 +62,13 @@ impl Playback {
             self.playground().filter(|it| !it.is_third_party).map(|it| playground_position(it));
         if let Some((key, Following::Active)) = timeline.highlighted_message(None) {
             let head = timeline.history().head();
-            let mut link = Link::new(scene, self.inputs(), head).in_lesson(playground);
+            let mut link = self.link_to(scene, head).in_lesson(playground);
             link.followed = Some(key.for_link(self.world().position()));
             return link.without_program_run_if_over(Limits::LINK);
         }
         let is_built_in = self.playthrough().is_some_and(|play| !play.lesson().is_third_party);
         let place = if is_built_in { self.lesson.place(timeline) } else { playground };
-        Link::new(scene, self.inputs(), self.world())
-            .in_lesson(place)
-            .without_program_run_if_over(Limits::LINK)
+        self.link_to(scene, self.world()).in_lesson(place).without_program_run_if_over(Limits::LINK)
     }
 
     /// Returns a link to the beginning of this branch, with everything that follows; none in a lesson, which
@@ -80,8 +78,7 @@ impl Playback {
             return None;
         }
         let history = self.timeline.history();
-        let link = Link::new(scene, self.inputs(), history.head())
-            .without_program_run_if_over(Limits::LINK);
+        let link = self.link_to(scene, history.head()).without_program_run_if_over(Limits::LINK);
         let place =
             self.playground().filter(|it| !it.is_third_party).map(|it| playground_position(it));
         Some(link.in_lesson(place).from_start(history.start_position()))
@@ -95,8 +92,15 @@ impl Playback {
             let end = inputs.last().map_or(left, |last| left.max(last.position + 1));
             return (Link::up_to(scene, inputs, end).in_lesson(place), left);
         }
-        let link = Link::new(scene, self.inputs(), self.timeline.history().head());
+        let link = self.link_to(scene, self.timeline.history().head());
         (link.in_lesson(place), self.world().position())
+    }
+
+    /// Returns a link to a world of this branch, with the user's choices.
+    fn link_to(&self, scene: SceneRef, world: &World) -> Link {
+        let mut link = Link::new(scene, self.inputs(), world);
+        link.choices.clone_from(&self.choices);
+        link
     }
 
     /// Returns the inputs of a talk and the position at which the speaker left it, while something is tried

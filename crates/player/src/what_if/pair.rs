@@ -51,9 +51,7 @@ impl Parked {
         self.player.dispatch(PlayerCommand::SetHints(stage.player.view().hints()));
         self.player.dispatch(PlayerCommand::SetReducedMotion(stage.reduced_motion));
         self.player.view_mut().fold_like(stage.player.view());
-        if let Some(playground) = stage.player.playback().playground() {
-            self.player.set_playground(std::sync::Arc::clone(playground));
-        }
+        self.player.take_playground_of(stage.player);
         self.player.take_workers_of(stage.player);
         swap(&mut self.scene, stage.scene);
         swap(&mut self.player, stage.player);

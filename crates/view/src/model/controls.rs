@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use windtunnel_lesson::PressError;
-use windtunnel_lesson::controls::{ControlKind, ControlState, Controls};
+use windtunnel_lesson::controls::{Control, ControlKind, ControlState, Controls, Values};
 use windtunnel_lesson::prose::Block;
 
 use super::lesson::WordsView;
@@ -35,6 +35,8 @@ pub struct ControlsView {
     pub controls: Arc<Controls>,
     /// The current state of each control.
     pub states: Vec<ControlState>,
+    /// The value of each slider that decides which controls or streams are shown.
+    pub choices: Values,
     /// Why the last use of a control failed or had no effect, unless `last_call` already shows that.
     pub refusal: Option<PressError>,
     /// True while the commands of a control are running.
@@ -44,6 +46,19 @@ pub struct ControlsView {
 }
 
 impl ControlsView {
+    /// Returns the controls that are not hidden, each with its index.
+    pub fn shown(&self) -> impl Iterator<Item = (usize, &Control)> {
+        let all = self.controls.all.iter().enumerate();
+        all.filter(|(index, _)| self.states.get(*index) != Some(&ControlState::Hidden))
+    }
+
+    /// Returns the index of the first button or switch, which is highlighted as the thing to do next.
+    pub fn first_button(&self) -> Option<usize> {
+        let is_button =
+            |it: &Control| matches!(it.kind, ControlKind::Button | ControlKind::Switch(_));
+        self.shown().find(|(_, control)| is_button(control)).map(|(index, _)| index)
+    }
+
     /// Returns the reason for the refusal if the control is a button or a switch, and not one that takes a
     /// value.
     pub fn refusal_of_button(&self) -> Option<&str> {

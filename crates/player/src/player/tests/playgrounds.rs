@@ -18,7 +18,7 @@ use super::*;
 use crate::LessonCommand;
 use crate::host::{Report, Reporter};
 
-fn lesson(name: &str) -> Arc<Lesson> {
+pub(super) fn lesson(name: &str) -> Arc<Lesson> {
     let Published { file, text } = Published::find(&format!("playgrounds/{name}.md")).unwrap();
     Arc::new(Lesson::parse(file, text).unwrap())
 }
@@ -34,11 +34,19 @@ fn controls(player: &mut Player) -> Arc<ControlsView> {
 }
 
 fn index_of(player: &mut Player, label: &str) -> usize {
-    controls(player).controls.all.iter().position(|control| control.label == label).unwrap()
+    controls(player).shown().find(|(_, control)| control.label == label).expect(label).0
+}
+
+/// Moves a slider that decides what is shown.
+pub(super) fn choose(player: &mut Player, name: &str, value: &str) {
+    player.dispatch(PlayerCommand::Choose { name: name.to_owned(), value: value.to_owned() });
 }
 
 /// Uses the control with this label, with these values in the fields and sliders.
 pub(super) fn press(player: &mut Player, label: &str, values: &[(&str, &str)]) {
+    for (name, value) in values {
+        choose(player, name, value);
+    }
     let values = values.iter().map(|(name, value)| (name.to_string(), value.to_string())).collect();
     let index = index_of(player, label);
     player.dispatch(PlayerCommand::UseControl { index, values });
@@ -275,7 +283,7 @@ fn the_whole_picture_opens_healthy() {
 #[test]
 fn between_its_pictures_a_running_overview_needs_only_its_motion() {
     let mut player = open("whole-picture");
-    player.dispatch(PlayerCommand::Play);
+    press(&mut player, "Open all shops", &[("flow", "All")]);
     let mut pictures = 0;
     let mut moving_frames = 0;
     for _ in 0..300 {

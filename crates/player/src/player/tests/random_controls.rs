@@ -5,6 +5,7 @@ use std::sync::Arc;
 use windtunnel_engine::kernel::{EventId, EventKind, Rng};
 use windtunnel_engine::{client, world};
 use windtunnel_lesson::Lesson;
+use windtunnel_lesson::condition::Context;
 use windtunnel_lesson::controls::{Control, ControlKind, ControlState, Controls, Values};
 use windtunnel_lesson::link::{Link, SceneRef};
 use windtunnel_lesson::playground::{self, Published};
@@ -117,7 +118,9 @@ impl Visitor {
         let controls = Arc::clone(&self.controls);
         let index = self.below(controls.all.len());
         let control = &controls.all[index];
-        if control.actions.is_empty() || control.kind == ControlKind::File {
+        let world = self.player.world();
+        let applies = control.applies_in(world, &Context::now(world));
+        if control.actions.is_empty() || control.kind == ControlKind::File || !applies {
             return None;
         }
         let is_local = |it: &&Control| it.query.is_none() || it.name == control.name;
@@ -125,7 +128,20 @@ impl Visitor {
         for other in controls.all.iter().filter(is_local) {
             values.extend(self.value(other).map(|value| (other.name.clone(), value)));
         }
+        self.reveal(index, &mut values);
         Some((index, values))
+    }
+
+    /// Changes the values that would hide a control, and moves the sliders to them.
+    fn reveal(&mut self, index: usize, values: &mut Values) {
+        for choice in self.controls.all[index].required_choices() {
+            if values.get(&choice.name).is_none_or(|value| !choice.values.contains(value)) {
+                values.insert(choice.name.clone(), choice.values[0].clone());
+            }
+        }
+        for (name, value) in self.controls.choices(values) {
+            self.player.dispatch(PlayerCommand::Choose { name, value });
+        }
     }
 
     /// Uses a random control, and checks that it agrees with the world.
@@ -239,8 +255,9 @@ impl Visitor {
     fn check_recoverable(&mut self) {
         self.player.dispatch(PlayerCommand::Last);
         finish_work(&mut self.player);
-        for (index, state) in self.states().into_iter().enumerate() {
-            if state == ControlState::Switch(true) {
+        for index in 0..self.controls.all.len() {
+            self.reveal(index, &mut Values::new());
+            if self.states()[index] == ControlState::Switch(true) {
                 self.use_control(index, Values::new());
             }
         }

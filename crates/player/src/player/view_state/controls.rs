@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use windtunnel_engine::kernel::Time;
 use windtunnel_lesson::PressError;
-use windtunnel_lesson::controls::{ControlKind, Controls};
+use windtunnel_lesson::controls::{ControlKind, Controls, Values};
 use windtunnel_view::model::controls::{ControlsView, PlaygroundView};
 use windtunnel_view::panels::lesson_panel;
 use windtunnel_view::query::last_call::{Answer, last_call};
@@ -17,6 +17,7 @@ use crate::player::playback::Playback;
 pub(super) struct ControlsKey {
     world: WorldKey,
     controls: Arc<Controls>,
+    chosen: Values,
     /// The time from which calls are the user's, if there is one.
     since: Option<Time>,
 }
@@ -37,12 +38,17 @@ impl ViewState {
         // The calls of a setup or of a lesson are not the user's.
         let start = timeline.history().start().now();
         let since = if playback.playground.is_some() { Some(start) } else { presses.last_at() };
-        let key =
-            ControlsKey { world: WorldKey::exact(timeline), controls: Arc::clone(controls), since };
+        let key = ControlsKey {
+            world: WorldKey::exact(timeline),
+            controls: Arc::clone(controls),
+            chosen: playback.choices.clone(),
+            since,
+        };
         let view = self.controls.get(key, timeline.world(), |key, world| {
             Arc::new(ControlsView {
                 controls: Arc::clone(&key.controls),
-                states: key.controls.states(world),
+                states: key.controls.states(world, &key.chosen),
+                choices: key.controls.choices(&key.chosen),
                 refusal: None,
                 is_running: false,
                 last_call: key.since.and_then(|since| last_call(world, since)),

@@ -5,13 +5,14 @@ mod cache;
 mod controls;
 mod inspector;
 mod stage;
+mod status_table;
 mod traffic;
 
 use std::sync::Arc;
 
 use windtunnel_engine::kernel::Time;
 use windtunnel_engine::world::{ClusterId, Topology};
-use windtunnel_lesson::Lesson;
+use windtunnel_lesson::{Lesson, ShownNames};
 use windtunnel_view::actions::link_sliders;
 use windtunnel_view::base::entity::Entity;
 use windtunnel_view::base::names::Names;
@@ -69,6 +70,9 @@ pub struct ViewState {
     inspector: inspector::InspectorCache,
     traffic: traffic::TrafficCache,
     controls: Cached<controls::ControlsKey, Arc<ControlsView>>,
+    status_table: status_table::StatusTableCache,
+    shown: Cached<(WorldKey, Option<ShownNames>), Vec<Entity>>,
+    hides_caption: Cached<(Vec<Entity>, Caption), bool>,
     playground: Option<Arc<PlaygroundView>>,
     lesson: Cached<(WorldKey, Option<LessonVersion>), Option<Arc<LessonView>>>,
     programs: Cached<ProgramsKey, Arc<Programs>>,
@@ -194,13 +198,20 @@ impl ViewState {
             playback.lesson.playthrough().and_then(|play| play.lesson().steps.get(play.step()));
         let is_about_hops = policy.tells_hops() || step.is_some_and(|step| step.show.servers);
         let unfolding = if is_about_hops { Unfolding::Always } else { self.unfolding };
-        let caption = caption(playback, is_playing);
+        let shown = self.shown(playback);
+        let mut caption = caption(playback, is_playing);
+        let mut bar = self.playback_bar(playback, runner, is_playing);
+        if self.hides_caption(&caption, playback, &shown) {
+            caption = Caption::default();
+            bar.outlook = None;
+        }
         let lesson = self.lesson_panel(playback);
         let subject = Subject {
             lit,
             pins_lit: following != Some(Following::Published),
             told: caption.event,
             topics: lesson.as_deref().map(LessonView::text_entities).unwrap_or_default(),
+            shown,
             unfolding,
             hides_idle_consoles: lesson.is_some()
                 && !stage::names_console(&caption, playback.world()),
@@ -238,8 +249,9 @@ impl ViewState {
             slide: None,
             playground: self.playground(playback),
             controls: self.controls(playback),
+            status_table: self.status_table(playback),
             sliders: self.sliders(timeline, &stage),
-            playback: self.playback_bar(playback, runner, is_playing),
+            playback: bar,
             classes: self.classes(timeline),
             inner: timeline.filter().shows_inner(),
             faults: findings.faults,
