@@ -110,11 +110,19 @@ function size() {
 const PAGES = [
   { what: "of the start page", address: "" },
   { what: "of Work queue", address: "playground-work-queue.html", button: "Add five" },
-  { what: "of The whole picture, shops open", address: `playground-${SCENE}.html`, button: /^Open .* shops/ },
+  {
+    what: "of The whole picture, shops open",
+    address: `playground-${SCENE}.html`,
+    choice: "All",
+    button: /^Open .* shops/,
+  },
 ];
 
-async function framesOf({ what, address, button }, { url }) {
+async function framesOf({ what, address, choice, button }, { url }) {
   const opened = await open(url + address);
+  // An earlier build, to which this one is compared, may not offer the choice.
+  const radio = choice && opened.page.getByRole("radio", { name: choice, exact: true });
+  if (await radio?.count()) await radio.check();
   if (button) await opened.page.getByRole("button", { name: button }).click();
   const total = await measureFrames(what, opened);
   await opened.close();

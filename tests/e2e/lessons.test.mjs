@@ -288,7 +288,7 @@ test("in an embed, the end of the tour names other lessons without links", { tag
 }) => {
   const table = page.getByTestId("beat").getByRole("table");
   await open(page, "lesson-putting-it-all-together.html?embed=1&start=auto");
-  await page.getByRole("button", { name: /^Step 5:/ }).click();
+  await page.getByRole("button", { name: /^Step 7:/ }).click();
   await expect(table).toContainText("Delete is not purge");
   await expect(table).not.toContainText("cannot be opened");
   await expect(table.getByRole("link")).toHaveCount(0);
@@ -297,7 +297,7 @@ test("in an embed, the end of the tour names other lessons without links", { tag
 test("the end of the tour and the list of lessons link to other lessons", async ({ page }) => {
   const table = page.getByTestId("beat").getByRole("table");
   await open(page, "lesson-putting-it-all-together.html");
-  await page.getByRole("button", { name: /^Step 5:/ }).click();
+  await page.getByRole("button", { name: /^Step 7:/ }).click();
   await expect(table.getByRole("link")).toHaveCount(6);
   for (const link of await table.getByRole("link").all()) {
     const [text, address] = await link.evaluate((it) => [it.textContent, it.href]);

@@ -112,15 +112,19 @@ test("a world grows to many clusters, and works", { tag: "@full" }, async ({ pag
 
 test("four regions keep their folds and their names on a phone", { tag: "@full" }, async ({ page }) => {
   await open(page, "playground-whole-picture.html");
-  await pause(page);
+  const choose = (group, name) =>
+    page.getByRole("radiogroup", { name: group }).getByRole("radio", { name, exact: true }).check();
   const fold = (name) => button(page, new RegExp(`^${name}, .*: show`));
   const unfolded = page.locator('.fold [role=button][aria-expanded="true"]');
 
   await test.step("a folded region has a line for each stream, and says if it is dark", async () => {
+    await expect(page.locator(".stream-row")).toHaveCount(5);
+    await choose("Show", "All");
     await expect(unfolded).toHaveCount(0);
     await expect(page.locator(".stream-row")).toHaveCount(20);
     await expect(page.locator(".server")).toHaveCount(10);
-    await expect(fold("eu-west")).toHaveAccessibleName(/3\/3 up, 6 streams, 6 apps, .* leads/);
+    await expect(fold("eu-west")).toHaveAccessibleName(/3\/3 up, 6 streams, 7 apps, .* leads/);
+    await choose("Region", "ap");
     await button(page, "Kill ap-south").click();
     await expect(page.locator(".health.dark")).toBeAttached();
     await expect(fold("ap-south")).toHaveAccessibleName(/0\/3 up/);

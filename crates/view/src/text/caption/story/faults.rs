@@ -226,6 +226,10 @@ fn server_crashes<'a>(cx: &Context<'a>, loss: Loss) -> Option<Template<'a>> {
     if loss == Loss::Unsynced {
         return tell!(Topic::LosesPower, "{} loses power", Word::Me);
     }
+    if affects_all_servers(cx) && links::spokes(cx.names().world(), cx.cluster()).is_some() {
+        let hub = Word::Cluster(cx.cluster());
+        return tell!(Topic::Crashes, "The only server in {} crashes, so the hub is down", hub);
+    }
     let streams = cx.names().world().streams();
     let leaderless = streams.iter().find(|view| {
         let mut copies = view.replicas.iter();

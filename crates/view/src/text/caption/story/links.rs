@@ -1,10 +1,11 @@
 //! Stories about links that are cut, blocked, changed or healed. The same change of several links is told
 //! once.
 
+use std::collections::BTreeSet;
 use std::mem::discriminant;
 
 use windtunnel_engine::kernel::{EventKind, ProcId};
-use windtunnel_engine::world::ClusterId;
+use windtunnel_engine::world::{ClusterId, LinkKind, World};
 
 use super::template::{Template, tell};
 use super::words::Word;
@@ -17,6 +18,12 @@ pub(super) fn of_event<'a>(cx: &Context<'a>, peer: ProcId) -> Option<Template<'a
         return None;
     }
     match &cx.event.kind {
+        EventKind::LinkCut { .. } if let Some(hub) = whole_hub(cx, peer) => {
+            tell!(Topic::LinkCut, "All links to {} are cut", Word::Cluster(hub))
+        }
+        EventKind::LinkHealed { .. } if let Some(hub) = whole_hub(cx, peer) => {
+            tell!(Topic::LinkHealed, "All links to {} are restored", Word::Cluster(hub))
+        }
         EventKind::LinkCut { .. } => match links(cx, peer) {
             Links::Gateway(a, b) => {
                 tell!(Topic::GatewayCut, "The gateway between {} and {} is cut", a, b)
@@ -59,6 +66,39 @@ enum Links<'a> {
     /// A number of links, and the process at which they all end.
     Of(Word<'a>, Word<'a>),
     Several(Word<'a>),
+}
+
+/// Returns the clusters that are linked to a hub; none unless there are several, and all are its leaves.
+pub(super) fn spokes(world: &World, hub: ClusterId) -> Option<Vec<ClusterId>> {
+    let name = &world.topology().cluster(hub)?.name;
+    let mut spokes = Vec::new();
+    for link in world.topology().links.iter().filter(|it| it.from == *name || it.to == *name) {
+        if link.kind != LinkKind::Leaf || link.from == *name {
+            return None;
+        }
+        spokes.push(world.cluster_id(&link.from)?);
+    }
+    if spokes.len() < 2 { None } else { Some(spokes) }
+}
+
+/// Returns the hub at an end of the link to a peer, if the same has just happened to all its links. That may
+/// have taken several commands.
+fn whole_hub(cx: &Context<'_>, peer: ProcId) -> Option<ClusterId> {
+    let world = cx.names().world();
+    let mut ends = [cx.event.place, peer].into_iter().filter_map(|end| world.cluster_of(end));
+    let (hub, spokes) = ends.find_map(|end| Some((end, spokes(world, end)?)))?;
+    let mut changed = BTreeSet::new();
+    for event in cx.names().trace().iter().rev().take_while(|it| it.at == cx.event.at) {
+        if let EventKind::LinkCut { peer } | EventKind::LinkHealed { peer } = event.kind {
+            if discriminant(&event.kind) != discriminant(&cx.event.kind) {
+                break;
+            }
+            changed.extend([[event.place, peer], [peer, event.place]]);
+        }
+    }
+    let mut others = spokes.into_iter().flat_map(|spoke| world.processes_of(spoke));
+    let is_whole = others.all(|a| world.processes_of(hub).all(|b| changed.contains(&[a, b])));
+    is_whole.then_some(hub)
 }
 
 fn has_server(cx: &Context<'_>, one: ProcId, other: ProcId) -> bool {
