@@ -258,9 +258,12 @@ pub(super) fn texts(part: &Part) -> Vec<&[StyledText]> {
             std::iter::once(ask.question.as_slice()).chain(choices).collect()
         }
         Part::Goal(goal) => vec![&goal.task],
-        Part::Do(_) | Part::Until(_) | Part::Check(_) | Part::Code(_) | Part::Controls(_) => {
-            Vec::new()
-        }
+        Part::Do(_)
+        | Part::Until(_)
+        | Part::Check(_)
+        | Part::Code(_)
+        | Part::Controls(_)
+        | Part::Status(_) => Vec::new(),
     }
 }
 

@@ -92,7 +92,12 @@ fn reads_the_same(item: &Item, author: &World, other: &World) -> bool {
                 read(&choice.label);
             }
         }
-        Part::Do(_) | Part::Until(_) | Part::Check(_) | Part::Code(_) | Part::Controls(_) => {
+        Part::Do(_)
+        | Part::Until(_)
+        | Part::Check(_)
+        | Part::Code(_)
+        | Part::Controls(_)
+        | Part::Status(_) => {
             return true;
         }
     }

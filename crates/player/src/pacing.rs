@@ -131,7 +131,12 @@ fn reading_ms(lesson: &Lesson) -> f64 {
                 thinking_ms += if goal.exercise.is_some() { REPAIR_MS } else { THINKING_MS };
                 thinking_ms += goal.tests.len() as f64 * TEST_MS;
             }
-            Part::Do(_) | Part::Until(_) | Part::Check(_) | Part::Code(_) | Part::Controls(_) => {}
+            Part::Do(_)
+            | Part::Until(_)
+            | Part::Check(_)
+            | Part::Code(_)
+            | Part::Controls(_)
+            | Part::Status(_) => {}
         }
     }
     word_count / WORDS_A_MINUTE * 60_000.0 + thinking_ms

@@ -11,6 +11,7 @@ mod playground_frame;
 #[cfg(feature = "previews")]
 mod preview;
 mod start;
+mod status_table;
 mod still;
 #[cfg(test)]
 mod tests;

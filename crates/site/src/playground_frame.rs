@@ -7,12 +7,13 @@ use windtunnel_player::Player;
 use windtunnel_player::drawer::DrawerTab;
 use windtunnel_view::shapes::Icon;
 
-use crate::controls;
 use crate::picture::{MEDIUM, NARROW, SMALL, WIDE_PLAYGROUND, brand, icon};
+use crate::{controls, status_table};
 
 /// Returns the frame of a playground, with its `text` and its player's first moment.
 pub(crate) fn frame(playground: &Lesson, text: &Markup, player: &mut Player) -> Markup {
-    let controls = player.view_model().controls.map(|view| controls::list(&view));
+    let model = player.view_model();
+    let controls = model.controls.map(|view| controls::list(&view));
     html! {
         div .page.still__frame.needs-styles hidden {
             (header(playground))
@@ -27,6 +28,7 @@ pub(crate) fn frame(playground: &Lesson, text: &Markup, player: &mut Player) -> 
                     div .playground__main {
                         div .playground__text { h2 .playground__title { (playground.title) } (text) }
                         (controls.unwrap_or_default())
+                        @if let Some(view) = &model.status_table { (status_table::draw(view)) }
                     }
                     div .playground__foot {}
                     @if let Some(challenge) = course::challenge(&playground.file) {

@@ -250,7 +250,8 @@ fn part(part: &Part) -> Markup {
                 @if let Some(exercise) = &goal.exercise { figure { pre { (exercise.start) } } }
                 @if !goal.tests.is_empty() { ul { @for test in &goal.tests { li { (test.name) } } } }
             },
-            Part::Do(_) | Part::Until(_) | Part::Check(_) | Part::Code(_) | Part::Controls(_) => {},
+            Part::Do(_) | Part::Until(_) | Part::Check(_) | Part::Code(_) | Part::Controls(_)
+            | Part::Status(_) => {},
         }
     }
 }

@@ -15,6 +15,8 @@ use super::third_party::ThirdPartyNotes;
 use super::{CurrentLesson, parts};
 use crate::browser::dom::{closest, query};
 use crate::browser::fonts;
+use crate::browser::screen::Screen;
+use crate::controls::StatusTable;
 use crate::state::handle::PlayerHandle;
 use crate::widgets::translation::{phrase, replaced};
 
@@ -29,6 +31,9 @@ pub(super) fn Text(
     author: bool,
 ) -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
+    let screen = expect_context::<Screen>();
+    // In a small window, the status table scrolls with the text, so that it takes no room from anything.
+    let pins_status = Memo::new(move |_| !screen.is_small());
     let column = NodeRef::<Div>::new();
     let below = RwSignal::new(None::<Below>);
     let measure = move || {
@@ -98,6 +103,7 @@ pub(super) fn Text(
                     let reasons = failed_conditions.get().into_iter();
                     reasons.map(|why| view! { <p class="trouble">"The lesson is wrong here: "{why}</p> }).collect_view()
                 })}
+                <Show when=move || !pins_status.get()><StatusTable/></Show>
                 <Ending lesson=lesson/>
                 <CodePanel lesson=lesson/>
             </div>
@@ -113,6 +119,7 @@ pub(super) fn Text(
                     {move || hides_task.get().then(|| task_words(lesson))}
                 </button>
             </Show>
+            <Show when=move || pins_status.get()><StatusTable/></Show>
         </section>
     }.into_any()
 }
@@ -304,7 +311,9 @@ impl Below {
             // The frame around a question may be cut off.
             return (beyond(&open) > MARGIN).then_some(rest);
         }
-        let parts = column.query_selector_all(".part, .ending, .code-card:not([hidden])").ok()?;
+        let parts = column
+            .query_selector_all(".part, .status-table, .ending, .code-card:not([hidden])")
+            .ok()?;
         let last = parts.get(parts.length().checked_sub(1)?)?.dyn_into().ok()?;
         (beyond(&last) > MARGIN).then_some(Self::Text)
     }

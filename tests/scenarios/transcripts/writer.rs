@@ -1,11 +1,13 @@
 //! Watches a player as a reader does, and writes down what it says.
 
 use std::fmt::{Display, Write};
+use std::sync::Arc;
 
 use windtunnel_diagnosis::Diagnosis;
 use windtunnel_engine::world::Topology;
 use windtunnel_engine::world::results::Count;
 use windtunnel_player::{Player, PlayerCommand};
+use windtunnel_view::model::status_table::StatusTableView;
 use windtunnel_view::model::{Caption, LayoutHints, Section, ViewModel};
 use windtunnel_view::query::last_call::Answer;
 use windtunnel_view::shapes::{self, Shape};
@@ -40,6 +42,8 @@ pub(super) struct Writer {
     outlook: Option<String>,
     /// The position of the last mark of the timeline that was written.
     last_mark: Option<u64>,
+    /// The status table that was written last.
+    status_table: Option<Arc<StatusTableView>>,
 }
 
 impl Writer {
@@ -55,6 +59,7 @@ impl Writer {
             caption: String::new(),
             outlook: None,
             last_mark: None,
+            status_table: None,
         }
     }
 
@@ -100,6 +105,7 @@ impl Writer {
         self.write_caption(&model.caption);
         self.write_outlook(&model);
         self.write_answer(&model);
+        self.write_status_table(&model);
         self.write_timeline(&model);
         if self.player.runner().is_showing() {
             self.write("playback", "goes on");
@@ -232,6 +238,23 @@ impl Writer {
             Some(Answer::Error(error)) => self.write("answer!", error),
             Some(Answer::Waiting) => self.write("answer", "(none yet)"),
             None => {}
+        }
+    }
+
+    /// Writes the status table, if it has changed.
+    fn write_status_table(&mut self, model: &ViewModel) {
+        if model.status_table == self.status_table {
+            return;
+        }
+        self.status_table.clone_from(&model.status_table);
+        let Some(view) = &model.status_table else { return };
+        self.write("works", format!("{}: {}", view.table.title, view.table.columns.join(" | ")));
+        for (row, states) in view.table.rows.iter().zip(&view.rows) {
+            let cells: Vec<&str> = states.iter().map(|it| it.sign().unwrap_or(it.name())).collect();
+            self.write("", format!("{}: {}", row.label, cells.join(" | ")));
+        }
+        for note in view.notes() {
+            self.write("", note);
         }
     }
 

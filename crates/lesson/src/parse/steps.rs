@@ -39,13 +39,16 @@ type Located<'a> = (Event<'a>, Range<usize>);
 fn playground_errors(step: &Step) -> Vec<Diagnostic> {
     let mut errors = Vec::new();
     let mut has_controls = false;
+    let mut has_status = false;
     for item in &step.items {
         match item.part {
             Part::Prose(_) => {}
             Part::Controls(_) if !has_controls => has_controls = true,
+            Part::Status(_) if !has_status => has_status = true,
             _ => errors.push(Diagnostic::new(
                 item.line,
-                "a playground has text and one controls block; for other blocks, begin a step with ##",
+                "a playground has text, one controls block and at most one status block; for other blocks, \
+                 begin a step with ##",
             )),
         }
     }

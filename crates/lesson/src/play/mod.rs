@@ -241,7 +241,9 @@ impl Playthrough {
     /// Starts or continues an item; returns the reason if it must wait.
     fn play_item(&mut self, world: &World, at: ItemId, part: &Part) -> Option<WaitReason> {
         match part {
-            Part::Prose(_) | Part::Code(_) | Part::Controls(_) => self.pass(world, at),
+            Part::Prose(_) | Part::Code(_) | Part::Controls(_) | Part::Status(_) => {
+                self.pass(world, at)
+            }
             Part::Do(actions) => {
                 if self.are_actions_done(at) {
                     self.pass(world, at);
@@ -486,7 +488,11 @@ fn settles_at<'a>(items: impl Iterator<Item = &'a Part>, ask: usize) -> usize {
             Part::Do(_) | Part::Until(_) | Part::Goal(_) => last = n,
             Part::Ask(_) => break,
             Part::Prose(_) | Part::Check(_) | Part::Code(_) if last > ask => break,
-            Part::Prose(_) | Part::Check(_) | Part::Code(_) | Part::Controls(_) => {}
+            Part::Prose(_)
+            | Part::Check(_)
+            | Part::Code(_)
+            | Part::Controls(_)
+            | Part::Status(_) => {}
         }
     }
     last

@@ -29,6 +29,7 @@ mod path;
 mod playback;
 mod program;
 mod stage;
+pub mod status_table;
 mod stream_row;
 mod timer;
 
@@ -124,6 +125,8 @@ pub struct ViewModel {
     pub playground: Option<Arc<controls::PlaygroundView>>,
     /// The controls of the playground, or of the lesson's step.
     pub controls: Option<Arc<controls::ControlsView>>,
+    /// The status table of the playground or the lesson.
+    pub status_table: Option<Arc<status_table::StatusTableView>>,
     /// The user's programs.
     pub programs: Arc<Programs>,
     /// The seed and the digest of the run.

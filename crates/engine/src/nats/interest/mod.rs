@@ -46,11 +46,13 @@ impl<T> Subscribers<T> {
 pub(crate) struct Interest<T> {
     root: Arc<Node<T>>,
     cache: Cache<T>,
+    /// The number of changes so far.
+    pub(crate) version: u64,
 }
 
 impl<T> Default for Interest<T> {
     fn default() -> Self {
-        Self { root: Arc::default(), cache: Cache::default() }
+        Self { root: Arc::default(), cache: Cache::default(), version: 0 }
     }
 }
 
@@ -70,6 +72,7 @@ impl<T: Clone + Ord> Interest<T> {
         };
         let at = values.partition_point(|other| *other <= value);
         values.insert(at, value);
+        self.version += 1;
         self.cache.clear();
         true
     }
@@ -81,6 +84,7 @@ impl<T: Clone + Ord> Interest<T> {
             return false;
         }
         Arc::make_mut(&mut self.root).remove(pattern, queue, value);
+        self.version += 1;
         self.cache.clear();
         true
     }

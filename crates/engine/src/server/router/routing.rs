@@ -170,6 +170,31 @@ impl Router {
         Address { subject, had_domain_prefix, is_api }
     }
 
+    /// Returns the servers behind which it knows of interest in a subject. That includes this one if a stream
+    /// or a consumer here has it.
+    pub fn interested_servers(&self, subject: &str) -> Vec<ProcId> {
+        let mapped = self.without_domain(subject);
+        let Subscribers { plain, queues } =
+            self.interest.look_up(mapped.as_deref().unwrap_or(subject));
+        let server_of = |target: &Target| match target {
+            Target::Client(..) => None,
+            Target::Route(peer) | Target::RouteLeaf(peer, _) => Some(*peer),
+            Target::Leaf(conn) => Some(self.leafs.get(conn)?.peer),
+            Target::Gateway(cluster) => Some(self.routes.gateways.outbound.get(cluster)?.peer),
+            _ => Some(self.config.me),
+        };
+        let members = queues.iter().flat_map(|(_, members)| members);
+        let mut servers: Vec<ProcId> = plain.iter().chain(members).filter_map(server_of).collect();
+        servers.sort();
+        servers.dedup();
+        servers
+    }
+
+    /// Returns how often the interest that it knows has changed since the server started.
+    pub const fn interest_version(&self) -> u64 {
+        self.interest.version
+    }
+
     /// Begins to route a message to the subscribers of an address. Returns `None` if there are none.
     pub(crate) fn begin_routing<'a>(
         &mut self,

@@ -192,7 +192,7 @@ impl PanelContext<'_> {
                 view.code.extend(code);
                 return;
             }
-            Part::Until(_) | Part::Check(_) | Part::Controls(_) => return,
+            Part::Until(_) | Part::Check(_) | Part::Controls(_) | Part::Status(_) => return,
         };
         view.items.push(item);
     }

@@ -1,0 +1,133 @@
+//! Answers the cells of a status table: whether a request would be answered now, without sending it.
+//!
+//! [`World::obstacle`] finds the faults in a request's way. It is made to explain a failure, so it does not
+//! say whether the servers have recovered from an earlier fault, or can do without a leader. `path` and
+//! `receiver` add that, and `stale` finds the copies that have fallen behind.
+
+mod network;
+mod path;
+mod receiver;
+mod stale;
+
+use std::sync::Arc;
+
+use windtunnel_engine::kernel::{Digest, ProcState};
+use windtunnel_engine::world::{Obstacle, Outage, SourcingView, World};
+use windtunnel_lesson::status_table::{RequestKind, StatusCell, StatusRow, StatusTable};
+
+use crate::model::status_table::{Availability, StatusTableView};
+use path::Path;
+use receiver::Receiver;
+
+/// Answers all cells of a table.
+pub fn evaluate(world: &World, table: &Arc<StatusTable>) -> StatusTableView {
+    let sourcings = world.sourcings();
+    let cell =
+        |cell: &StatusCell| availability(world, &sourcings, cell).unwrap_or(Availability::Fails);
+    let row = |row: &StatusRow| row.cells.iter().map(cell).collect();
+    StatusTableView { table: Arc::clone(table), rows: table.rows.iter().map(row).collect() }
+}
+
+/// Returns a digest of the state that [`evaluate`] reads. It is much cheaper than that, and most events leave
+/// it unchanged. Only the digests of one run can be compared.
+pub fn state_digest(world: &World) -> u64 {
+    let mut digest = Digest::new(0);
+    for (_, link) in world.sim().links() {
+        for is_faulty in [link.cut, link.blocked[0], link.blocked[1]] {
+            digest.word(is_faulty.into());
+        }
+    }
+    for (conn, _) in world.sim().open_conns() {
+        digest.word(conn.0);
+    }
+    for app in world.apps() {
+        digest.word(network::is_up(world, app).into());
+        digest.word(world.connected_to(app).map_or(u64::MAX, |server| server.0.into()));
+    }
+    let has_contact = stale::all_have_contact(world);
+    for (_, state, server) in world.servers() {
+        digest.word(state as u64);
+        digest.word(server.router().interest_version());
+        digest.word(server.router().peers().count() as u64);
+        digest.word(server.router().leafs().count() as u64);
+        // Streams and consumers are changed through the API, and in a cluster through the meta group's log.
+        digest.word(server.api().total);
+        digest.word(server.meta().map_or(0, |meta| meta.applied()));
+        for (_, raft) in server.groups() {
+            digest.word(raft.term());
+            digest.word(raft.leader().map_or(u64::MAX, u64::from));
+        }
+        for (_, hosted) in server.streams() {
+            digest.word(hosted.leading.into());
+            // Messages matter only to a copy that may be stale.
+            if !has_contact {
+                digest.word(hosted.stream.store().last_seq());
+                digest.word(hosted.stream.store().first_seq());
+            }
+            for copy in hosted.sourcings.iter() {
+                digest.word(stale::hears_origin(world, &copy.sourcing).into());
+            }
+        }
+    }
+    digest.value()
+}
+
+/// Answers a cell. Returns `None` if its app, its stream or its consumer is missing.
+fn availability(
+    world: &World,
+    sourcings: &[SourcingView<'_>],
+    cell: &StatusCell,
+) -> Option<Availability> {
+    let app = world.process(&cell.app)?;
+    if world.sim().state(app)? != ProcState::Up || world.app_outage(app).is_some() {
+        return Some(Availability::Fails);
+    }
+    let outage = match world.obstacle(app, &cell.subject) {
+        None => None,
+        Some(Obstacle::Outage(outage)) => Some(outage),
+        Some(_) => return Some(Availability::Fails),
+    };
+    let receiver = Receiver::find(world, app, cell)?;
+    let path = Path::new(world, app, cell, &receiver)?.availability();
+    let answer = match outage {
+        // A replica answers a direct get by itself, whatever the state of its group.
+        _ if receiver.serves_direct_get(world, cell) => path,
+        None => path.max(receiver.agreement(world, cell)),
+        Some(outage) => path.max(during(&outage, world, cell, &receiver)),
+    };
+    let is_read = matches!(cell.kind, RequestKind::Get(_) | RequestKind::DirectGet(_));
+    if answer == Availability::Works
+        && is_read
+        && stale::is_stale(world, sourcings, &receiver.stream)
+    {
+        return Some(Availability::Stale);
+    }
+    Some(answer)
+}
+
+/// Returns what an outage means for a request that needs a leader.
+fn during(
+    outage: &Outage,
+    world: &World,
+    cell: &StatusCell,
+    receiver: &Receiver<'_>,
+) -> Availability {
+    let needs_quorum = matches!(cell.kind, RequestKind::Publish(_));
+    match outage {
+        Outage::Electing { .. } | Outage::LeaderPaused { .. } => Availability::Election,
+        Outage::NotConnected { .. } => Availability::Reconnect,
+        Outage::LinkDown { .. } if receiver.is_electing => Availability::Election,
+        // A leader takes some seconds to notice that it has lost its quorum.
+        Outage::LinkDown { .. } | Outage::NoQuorum { .. }
+            if !needs_quorum && receiver.leader.is_some_and(|it| network::is_up(world, it)) =>
+        {
+            Availability::Unstable
+        }
+        Outage::LinkDown { .. }
+        | Outage::NoQuorum { .. }
+        | Outage::NoServer { .. }
+        | Outage::RegionsApart { .. }
+        | Outage::RegionDown { .. }
+        | Outage::NotLinked { .. } => Availability::Fails,
+    }
+}

@@ -1,0 +1,53 @@
+//! The state of a single hop: whether a fault blocks it, or its connection only has to be made again.
+
+use windtunnel_engine::kernel::{ProcId, ProcState};
+use windtunnel_engine::world::{ClusterId, World};
+
+use crate::model::status_table::Availability;
+
+pub(super) fn is_up(world: &World, process: ProcId) -> bool {
+    world.sim().state(process) == Some(ProcState::Up)
+}
+
+/// Returns whether two processes run, and no fault separates them.
+pub(super) fn can_talk(world: &World, a: ProcId, b: ProcId) -> bool {
+    is_up(world, a) && is_up(world, b) && !world.is_cut_off(a, b)
+}
+
+/// Returns the servers behind which a server knows of interest in a subject.
+pub(super) fn interested_servers(world: &World, server: ProcId, subject: &str) -> Vec<ProcId> {
+    world.server(server).map(|it| it.router().interested_servers(subject)).unwrap_or_default()
+}
+
+/// Returns the state of the connection between two processes.
+pub(super) fn connection(world: &World, a: ProcId, b: ProcId) -> Availability {
+    if !can_talk(world, a, b) {
+        return Availability::Fails;
+    }
+    let mut open = world.sim().open_conns();
+    if a == b || open.any(|(_, ends)| ends == [a, b] || ends == [b, a]) {
+        Availability::Works
+    } else {
+        Availability::Reconnect
+    }
+}
+
+/// Returns the state of the leaf connection or gateway that a server dials to another cluster. Returns `None`
+/// if it dials none, as a hub does not.
+pub(super) fn uplink(world: &World, from: ProcId, to: ClusterId) -> Option<Availability> {
+    let server = world.server(from)?;
+    let is_there = |peer: &ProcId| world.cluster_of(*peer) == Some(to);
+    let hubs = server.config().leafs.iter().flat_map(|hub| hub.servers.iter().copied());
+    let gateways = server.config().gateways.iter().flat_map(|remote| &remote.servers);
+    let dialled: Vec<ProcId> = hubs.chain(gateways.map(|(id, _)| *id)).filter(is_there).collect();
+    if dialled.is_empty() {
+        return None;
+    }
+    let leafs = server.router().leafs().map(|leaf| leaf.peer);
+    let outbound = server.router().gateways().filter(|it| it.is_outbound).map(|it| it.peer);
+    Some(match leafs.chain(outbound).find(is_there) {
+        Some(peer) => connection(world, from, peer),
+        None if dialled.iter().any(|peer| can_talk(world, from, *peer)) => Availability::Reconnect,
+        None => Availability::Fails,
+    })
+}

@@ -1,0 +1,108 @@
+//! The stream or consumer that would answer a request, and the state of its leadership.
+
+use windtunnel_engine::kernel::ProcId;
+use windtunnel_engine::server::GroupRaft;
+use windtunnel_engine::world::{Addressee, StreamView, World};
+use windtunnel_lesson::status_table::{RequestKind, StatusCell};
+
+use super::network::{can_talk, interested_servers, is_up};
+use crate::model::status_table::Availability;
+
+/// The stream or consumer that a request is for.
+pub(super) struct Receiver<'a> {
+    /// The stream; for a consumer, the one that it reads.
+    pub(super) stream: StreamView<'a>,
+    /// The server that considers itself its leader.
+    pub(super) leader: Option<ProcId>,
+    /// True if it has no leader with a quorum, but can elect one.
+    pub(super) is_electing: bool,
+    members: Vec<Member<'a>>,
+}
+
+/// A server with a replica of the receiver.
+struct Member<'a> {
+    server: ProcId,
+    raft: Option<&'a GroupRaft>,
+    /// True if it leads, as far as it knows.
+    is_leader: bool,
+}
+
+impl<'a> Receiver<'a> {
+    /// Returns the receiver of a cell's request, if it exists.
+    pub(super) fn find(world: &'a World, app: ProcId, cell: &StatusCell) -> Option<Self> {
+        let cluster = match Addressee::parse(&cell.subject) {
+            (Some(domain), _) => world.cluster_with_domain(domain)?,
+            (None, _) => world.cluster_of(app)?,
+        };
+        let stream = match &cell.kind {
+            RequestKind::Publish(subject) => world.stream_for_subject(cluster, subject)?,
+            RequestKind::Get(stream)
+            | RequestKind::DirectGet(stream)
+            | RequestKind::Pull { stream, .. } => world.stream(cluster, stream)?,
+        };
+        let leader;
+        let members: Vec<Member<'_>>;
+        if let RequestKind::Pull { consumer, .. } = &cell.kind {
+            let consumer = world.consumer(cluster, stream.name, consumer)?;
+            leader = consumer.leader();
+            members = consumer
+                .replicas
+                .iter()
+                .map(|it| Member { server: it.server, raft: it.raft, is_leader: it.is_leader })
+                .collect();
+        } else {
+            leader = stream.leader();
+            members = stream
+                .replicas
+                .iter()
+                .map(|it| Member { server: it.server, raft: it.raft, is_leader: it.is_leader })
+                .collect();
+        }
+        let has_quorum = |server: ProcId| {
+            let reached = members.iter().filter(|it| can_talk(world, server, it.server));
+            reached.count() * 2 > members.len()
+        };
+        let is_electing =
+            !leader.is_some_and(has_quorum) && members.iter().any(|it| has_quorum(it.server));
+        Some(Self { stream, leader, is_electing, members })
+    }
+
+    /// Returns whether the cell's request is a direct get to which a running replica subscribes.
+    pub(super) fn serves_direct_get(&self, world: &World, cell: &StatusCell) -> bool {
+        let subscribes = |member: &Member<'_>| {
+            is_up(world, member.server)
+                && interested_servers(world, member.server, &cell.subject).contains(&member.server)
+        };
+        matches!(cell.kind, RequestKind::DirectGet(_)) && self.members.iter().any(subscribes)
+    }
+
+    /// Returns whether a server reaches a leader that has been replaced, but does not know it yet.
+    pub(super) fn reaches_old_leader(&self, world: &World, from: ProcId) -> bool {
+        let mut others = self.members.iter().filter(|it| Some(it.server) != self.leader);
+        others.any(|it| it.is_leader && can_talk(world, from, it.server))
+    }
+
+    /// Returns whether the servers that the leader reaches accept it. One that returns from a partition with
+    /// a higher term forces an election, and one that knows no leader refuses a get.
+    pub(super) fn agreement(&self, world: &World, cell: &StatusCell) -> Availability {
+        let Some(leader) = self.members.iter().find(|it| Some(it.server) == self.leader) else {
+            return Availability::Election;
+        };
+        let is_get = matches!(cell.kind, RequestKind::Get(_));
+        let term = |member: &Member<'_>| member.raft.map(GroupRaft::term);
+        let is_leaderless = |raft: &GroupRaft| raft.leader().is_none();
+        for member in &self.members {
+            // A server that is cut off from the leader may still reach it through a third one.
+            let is_heard = self.members.iter().any(|between| {
+                can_talk(world, member.server, between.server)
+                    && can_talk(world, between.server, leader.server)
+            });
+            let meta = world.server(member.server).and_then(|server| server.meta());
+            let refuses = is_get && member.raft.into_iter().chain(meta).any(is_leaderless);
+            if is_heard && (refuses || term(member) > term(leader)) {
+                return Availability::Election;
+            }
+        }
+        Availability::Works
+    }
+}
