@@ -53,11 +53,16 @@ fn return_focus() {
     });
 }
 
-/// Puts the focus on the stage as a whole. The page does not scroll there.
+/// Puts the focus on the stage as a whole.
 pub(crate) fn move_to_stage() {
-    if let Some(stage) = query::<web_sys::HtmlElement>("#stage") {
+    move_to("#stage");
+}
+
+/// Puts the focus on the element that matches a selector. The page does not scroll there.
+pub(crate) fn move_to(selector: &str) {
+    if let Some(element) = query::<web_sys::HtmlElement>(selector) {
         let options = web_sys::FocusOptions::new();
         options.set_prevent_scroll(true);
-        let _ = stage.focus_with_options(&options);
+        let _ = element.focus_with_options(&options);
     }
 }

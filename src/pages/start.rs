@@ -178,12 +178,12 @@ fn Hero() -> impl IntoView {
     let skipped = Memo::new(move |_| player.model.read().playback.skipped.clone());
     let toggle = move |_| player.dispatch(PlayerCommand::Toggle);
     view! {
-        <div class="stage" id="stage" tabindex="-1" node_ref=stage>
+        <div class="stage" node_ref=stage>
             <Stage files=false/>
             <ContextMenu/>
             <div class="hero__skip">
                 <p role="status">{move || skipped.get().map(phrase)}</p>
-                <SkipButton/>
+                <SkipButton successor="#hero-play"/>
             </div>
         </div>
         <p class="hero__caption">{move || named_phrase(player, caption.get())}</p>
