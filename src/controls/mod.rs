@@ -57,6 +57,9 @@ enum OwnError {
 impl Block {
     /// Uses the control with this index. `new_value` is its new value, if it has one.
     fn press(self, index: usize, new_value: Option<String>) {
+        // The static page hands on a press together with choices, which may have hidden that control.
+        let shown = self.view.with_untracked(|view| view.as_ref()?.shown_copy(index));
+        let Some(index) = shown else { return };
         let mut values = self.values.get_untracked();
         values.extend(self.choices.get_untracked());
         let name = self.controls.with_value(|controls| Some(controls.all.get(index)?.name.clone()));

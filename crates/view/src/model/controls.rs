@@ -52,6 +52,12 @@ impl ControlsView {
         all.filter(|(index, _)| self.states.get(*index) != Some(&ControlState::Hidden))
     }
 
+    /// Returns the index of a control if it is shown, or else that of the copy that `for:` shows instead.
+    pub fn shown_copy(&self, index: usize) -> Option<usize> {
+        let line = self.controls.all.get(index)?.line;
+        self.shown().find(|(_, control)| control.line == line).map(|(index, _)| index)
+    }
+
     /// Returns the index of the first button or switch, which is highlighted as the thing to do next.
     pub fn first_button(&self) -> Option<usize> {
         let is_button =

@@ -33,7 +33,9 @@ fn a_choice_only_changes_the_view_and_survives_undo_a_link_and_a_reload() {
     watch(&mut player);
     let state = |it: &Player| (it.world().now(), it.world().digest(), it.playback.revision());
     let before = state(&player);
+    let publish = player.view_model().controls.unwrap().first_button().unwrap();
     choose(&mut player, "from", "eu-west");
+    assert_eq!(player.view_model().controls.unwrap().shown_copy(publish), Some(publish + 1));
     watch(&mut player);
     assert_eq!(state(&player), before);
 
