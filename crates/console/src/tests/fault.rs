@@ -190,7 +190,7 @@ fn links_are_cut_healed_changed_and_listed() {
     console.assert_refused("link us", "a link has two ends");
     console.assert_refused("link us eu", "--latency, --jitter, --loss or --bandwidth");
     console.assert_refused("link us mars --latency 1ms", "available:");
-    console.assert_refused("link us eu --loss 100%", "a share below 100%");
+    console.assert_refused("link us eu --loss 100%", "a percentage below 100%");
     console.assert_refused("fault heal us", "heal A B, or heal all");
     console.assert_refused("fault cut us us", "to itself");
 }

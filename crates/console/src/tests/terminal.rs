@@ -219,7 +219,7 @@ fn a_block_runs_in_order_and_waits_at_a_question() {
 #[test]
 fn a_file_cannot_double_without_end() {
     let line = format!("echo aaaaaaa > f{}", "; cat f >> f".repeat(22));
-    user().follows(&[(&line, "the console can write 16 MiB")]);
+    user().follows(&[(&line, "the console can write at most 16 MiB")]);
 }
 
 #[test]
