@@ -61,7 +61,7 @@ pub use facts::{Facts, StreamFacts};
 pub use form::Form;
 pub use format::{capitalized, comma, ibytes, parse_bytes};
 pub use growth::consequences;
-pub use handlers::{ContextAction, Invocation, TRACE_INBOX_PREFIX, Verb, describe_failure};
+pub use handlers::{ContextAction, Invocation, TRACE_INBOX_PREFIX, Verb, describe_failed_call};
 pub use history::LineHistory;
 pub use line::{Line, LineKind, abridged};
 pub use move_app::MoveApp;

@@ -38,7 +38,7 @@ pub use trace::TRACE_INBOX_PREFIX;
 pub use verb::{ContextAction, Verb};
 
 pub(crate) use invocation::{Handler, patterns};
-pub use run::describe_failure;
+pub use run::describe_failed_call;
 pub(crate) use run::{HandlerResult, OpView, Run, Stop};
 
 #[cfg(test)]

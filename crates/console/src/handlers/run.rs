@@ -401,8 +401,18 @@ fn parse_answer(reply: &Message) -> Result<Value, ApiFailure> {
     error.flatten().map_or(Ok(answer), |error| Err(error.into()))
 }
 
+/// Returns the client's error for a call. A write to a bucket has its own error for no responders.
+pub fn describe_failed_call(call: &Call, outcome: &Outcome) -> String {
+    match (call, outcome) {
+        (Call::Kv(op), Outcome::NoResponders) if op.act.writes() => {
+            "nats: no response from stream".to_owned()
+        }
+        _ => describe_failure(outcome),
+    }
+}
+
 /// Returns the CLI's text for an outcome that is no answer: the errors of Go's client.
-pub fn describe_failure(outcome: &Outcome) -> String {
+pub(crate) fn describe_failure(outcome: &Outcome) -> String {
     match outcome {
         Outcome::NoResponders => "nats: no responders available for request".to_owned(),
         Outcome::TimedOut { .. } => "context deadline exceeded".to_owned(),

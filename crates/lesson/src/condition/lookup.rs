@@ -1,6 +1,6 @@
 //! Reads attributes from the world: the only place where conditions use its views.
 
-use windtunnel_console::describe_failure;
+use windtunnel_console::describe_failed_call;
 use windtunnel_engine::client::app_config::Activity;
 use windtunnel_engine::client::{Call, Client, Outcome, kv};
 use windtunnel_engine::kernel::{ProcId, ProcState};
@@ -254,13 +254,9 @@ fn is_on_bucket_or_store(call: &Call) -> bool {
 
 /// Returns the error of a call on a bucket or store, if it failed.
 fn error(call: &Call, outcome: &Outcome) -> Option<String> {
-    match (call, outcome) {
-        (_, Outcome::Kv(Ok(_)) | Outcome::Object(Ok(_)) | Outcome::Ended { .. }) => None,
-        // The error of clients for a write that no stream captured.
-        (Call::Kv(op), Outcome::NoResponders) if op.act.writes() => {
-            Some("nats: no response from stream".to_owned())
-        }
-        (_, outcome) => Some(describe_failure(outcome)),
+    match outcome {
+        Outcome::Kv(Ok(_)) | Outcome::Object(Ok(_)) | Outcome::Ended { .. } => None,
+        _ => Some(describe_failed_call(call, outcome)),
     }
 }
 

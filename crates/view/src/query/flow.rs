@@ -180,6 +180,11 @@ impl<'a> Flow<'a> {
                     (FlowState::InStep, Some(origin)) if origin.leader().is_none() => {
                         FlowState::Stalled
                     }
+                    (FlowState::InStep | FlowState::CatchingUp, Some(origin))
+                        if !world.are_joined(origin.cluster, stream.cluster) =>
+                    {
+                        FlowState::Stalled
+                    }
                     (FlowState::InStep, Some(origin))
                         if is_superseded(world, &promoted, stream, origin) =>
                     {

@@ -1,6 +1,6 @@
 //! The user's last call as code, and its answer in a few words.
 
-use windtunnel_console::{describe_failure, ibytes};
+use windtunnel_console::{describe_failed_call, ibytes};
 use windtunnel_engine::client::kv::{KvEntry, KvResult, Operation};
 use windtunnel_engine::client::object::ObjectResult;
 use windtunnel_engine::client::{Call, Outcome};
@@ -43,7 +43,7 @@ pub fn last_call(world: &World, since: Time) -> Option<LastCall> {
         Some(Outcome::Sent { .. }) if matches!(*call.record.call, Call::Answer { .. }) => {
             Answer::Value("sent".to_owned())
         }
-        Some(outcome) => answer(outcome),
+        Some(outcome) => answer(&call.record.call, outcome),
         None if world.sim().state(call.client) == Some(ProcState::Down) => {
             Answer::Error(format!("{} has crashed", world.name(call.client)))
         }
@@ -52,7 +52,7 @@ pub fn last_call(world: &World, since: Time) -> Option<LastCall> {
     Some(LastCall { code: call.code, answer })
 }
 
-fn answer(outcome: &Outcome) -> Answer {
+fn answer(call: &Call, outcome: &Outcome) -> Answer {
     if let Some(error) = outcome.error() {
         return Answer::Error(format!("nats: {} ({})", error.description, error.err_code));
     }
@@ -64,7 +64,7 @@ fn answer(outcome: &Outcome) -> Answer {
         Outcome::Kv(Ok(result)) => describe_kv_result(result),
         Outcome::Object(Ok(result)) => describe_object_result(result),
         Outcome::Replies(replies) => replies.last().and_then(stored_message).unwrap_or_else(done),
-        _ => return Answer::Error(describe_failure(outcome)),
+        _ => return Answer::Error(describe_failed_call(call, outcome)),
     })
 }
 
