@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use leptos::prelude::*;
-use windtunnel_view::model::status_table::{Availability, StatusTableView};
+use windtunnel_view::query::availability::{Availability, StatusTableView};
 
 use crate::state::handle::PlayerHandle;
 use crate::widgets::translation::replaced;

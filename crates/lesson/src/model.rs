@@ -165,6 +165,16 @@ impl Lesson {
         *self.file == *file || (self.is_third_party && outline == Some(self.outline))
     }
 
+    /// Returns its status tables in order, each with its place.
+    pub fn status_tables(&self) -> impl Iterator<Item = (ItemId, &Arc<StatusTable>)> {
+        self.steps.iter().enumerate().flat_map(|(n, step)| {
+            step.items.iter().enumerate().filter_map(move |(place, item)| match &item.part {
+                Part::Status(table) => Some((ItemId { step: n, item: place }, table)),
+                _ => None,
+            })
+        })
+    }
+
     /// Returns the item at a place; none past the end of its step.
     pub fn item(&self, id: ItemId) -> Option<&Item> {
         self.steps.get(id.step)?.items.get(id.item)

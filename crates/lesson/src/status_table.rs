@@ -1,13 +1,10 @@
 //! A status table as data: the calls of which a playground or a lesson shows whether they would work now.
 
-use std::sync::Arc;
-
 use windtunnel_engine::jetstream::api::Endpoint;
 use windtunnel_engine::nats::subject::{is_literal, is_valid_pattern};
 use windtunnel_engine::world::{Addressee, World};
 
 use crate::error::{Diagnostic, unknown};
-use crate::model::{ItemId, Lesson, Part};
 
 /// A `status` block.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -94,17 +91,5 @@ impl StatusTable {
         let apps: Vec<&str> = world.apps().map(|app| world.name(app)).collect();
         let cell = self.cells().find(|cell| !apps.contains(&cell.app.as_str()))?;
         Some(Diagnostic::new(cell.line, unknown("the app", &cell.app, apps)))
-    }
-}
-
-impl Lesson {
-    /// Returns its status tables in order, each with its place.
-    pub fn status_tables(&self) -> impl Iterator<Item = (ItemId, &Arc<StatusTable>)> {
-        self.steps.iter().enumerate().flat_map(|(n, step)| {
-            step.items.iter().enumerate().filter_map(move |(place, item)| match &item.part {
-                Part::Status(table) => Some((ItemId { step: n, item: place }, table)),
-                _ => None,
-            })
-        })
     }
 }

@@ -1,4 +1,4 @@
-//! Showing one flow of a large world. What is shown follows from the user's choices or from the lesson's step,
+//! Showing one flow of a large world. What is shown follows from the user's choices or the lesson's step,
 //! and is stored nowhere else, so the controls, the stage and the captions cannot disagree.
 
 use windtunnel_engine::kernel::EventKind;

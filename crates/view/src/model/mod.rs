@@ -29,7 +29,6 @@ mod path;
 mod playback;
 mod program;
 mod stage;
-pub mod status_table;
 mod stream_row;
 mod timer;
 
@@ -126,7 +125,7 @@ pub struct ViewModel {
     /// The controls of the playground, or of the lesson's step.
     pub controls: Option<Arc<controls::ControlsView>>,
     /// The status table of the playground or the lesson.
-    pub status_table: Option<Arc<status_table::StatusTableView>>,
+    pub status_table: Option<Arc<crate::query::availability::StatusTableView>>,
     /// The user's programs.
     pub programs: Arc<Programs>,
     /// The seed and the digest of the run.

@@ -13,8 +13,7 @@ use windtunnel_engine::nats::api::ApiError;
 use windtunnel_engine::world::{Addressee, Input, World};
 use windtunnel_lesson::Lesson;
 use windtunnel_lesson::status_table::{RequestKind, StatusCell, StatusTable};
-use windtunnel_view::model::status_table::Availability;
-use windtunnel_view::query::availability::{evaluate, state_digest};
+use windtunnel_view::query::availability::{Availability, evaluate, state_digest};
 
 use super::seed_range;
 

@@ -8,6 +8,7 @@ mod network;
 mod path;
 mod receiver;
 mod stale;
+mod table;
 
 use std::sync::Arc;
 
@@ -15,9 +16,9 @@ use windtunnel_engine::kernel::{Digest, ProcState};
 use windtunnel_engine::world::{Obstacle, Outage, SourcingView, World};
 use windtunnel_lesson::status_table::{RequestKind, StatusCell, StatusRow, StatusTable};
 
-use crate::model::status_table::{Availability, StatusTableView};
 use path::Path;
 use receiver::Receiver;
+pub use table::{Availability, StatusTableView};
 
 /// Answers all cells of a table.
 pub fn evaluate(world: &World, table: &Arc<StatusTable>) -> StatusTableView {

@@ -3,7 +3,7 @@
 use windtunnel_engine::kernel::{ProcId, ProcState};
 use windtunnel_engine::world::{ClusterId, World};
 
-use crate::model::status_table::Availability;
+use super::table::Availability;
 
 pub(super) fn is_up(world: &World, process: ProcId) -> bool {
     world.sim().state(process) == Some(ProcState::Up)

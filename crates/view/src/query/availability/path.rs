@@ -8,7 +8,7 @@ use windtunnel_lesson::status_table::{RequestKind, StatusCell};
 
 use super::network::{connection, interested_servers, uplink};
 use super::receiver::Receiver;
-use crate::model::status_table::Availability;
+use super::table::Availability;
 
 /// The way of a request.
 pub(super) struct Path<'a> {

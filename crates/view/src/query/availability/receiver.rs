@@ -6,7 +6,7 @@ use windtunnel_engine::world::{Addressee, StreamView, World};
 use windtunnel_lesson::status_table::{RequestKind, StatusCell};
 
 use super::network::{can_talk, interested_servers, is_up};
-use crate::model::status_table::Availability;
+use super::table::Availability;
 
 /// The stream or consumer that a request is for.
 pub(super) struct Receiver<'a> {
