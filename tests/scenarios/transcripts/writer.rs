@@ -7,8 +7,8 @@ use windtunnel_diagnosis::Diagnosis;
 use windtunnel_engine::world::Topology;
 use windtunnel_engine::world::results::Count;
 use windtunnel_player::{Player, PlayerCommand};
-use windtunnel_view::model::status_table::StatusTableView;
 use windtunnel_view::model::{Caption, LayoutHints, Section, ViewModel};
+use windtunnel_view::query::availability::StatusTableView;
 use windtunnel_view::query::last_call::Answer;
 use windtunnel_view::shapes::{self, Shape};
 

@@ -138,10 +138,6 @@ pub(super) fn is_idle(client: &Client) -> bool {
         && subscription_text(client).is_none()
 }
 
-fn is_connected(client: &Client) -> bool {
-    client.connection().connected_to().is_some()
-}
-
 fn has_published(client: &Client) -> bool {
     last_call(client).is_some_and(|op| {
         matches!(*op.call, Call::Publish { .. })
@@ -181,7 +177,7 @@ pub(super) fn tone(client: &Client) -> Token {
         (Some(Activity::Crashed { .. }), _) => Token::Fault,
         (Some(Activity::Working { .. }), _) => Token::Text,
         (None | Some(Activity::Off), Some(Some(outcome @ Outcome::Acked { .. })))
-            if outcome.error().is_none() && is_connected(client) =>
+            if outcome.error().is_none() =>
         {
             Token::Ack
         }
@@ -229,8 +225,6 @@ fn last_call_text(client: &Client) -> Option<String> {
     Some(match op.outcome.as_deref() {
         None => format!("no {asks_for} yet"),
         Some(outcome) if outcome.error().is_some() => "failed".to_owned(),
-        // An earlier success would make the app look healthy.
-        Some(Outcome::Acked { .. }) if !is_connected(client) => "not connected".to_owned(),
         Some(Outcome::Acked { .. }) => "got ack".to_owned(),
         Some(Outcome::Kv(Ok(KvResult::Revision(revision)))) => format!("revision {revision}"),
         Some(Outcome::Kv(Ok(KvResult::Entry(entry)))) => {

@@ -112,9 +112,14 @@ fn app(cx: StageContext<'_>, placer: &mut LabelPlacer, place: &AppPlace, rect: R
         style,
         tone,
     };
-    let tone = client.map_or(Token::Muted, tone);
-    let activity_text = remote_target(cx, place, tone)
+    let mut tone = client.map_or(Token::Muted, tone);
+    let mut activity_text = remote_target(cx, place, tone)
         .unwrap_or_else(|| activity_line(cx.names, process, right - left));
+    // An earlier ack would make an app in a dead region look healthy.
+    if tone == Token::Ack && cx.names.world().app_outage(process).is_some() {
+        tone = Token::Muted;
+        activity_text = "no server".to_owned();
+    }
     let entity = Entity::App(process);
     let leads = client.and_then(|client| client.app()?.kv_data()?.leads).is_some();
     let others = cx.layout.clusters[place.cluster].cards();
