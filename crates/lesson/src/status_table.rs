@@ -35,7 +35,7 @@ pub struct StatusCell {
     pub app: String,
     /// The subject of the request.
     pub subject: String,
-    /// What that subject asks for.
+    /// The kind of request, derived from the subject.
     pub kind: RequestKind,
 }
 

@@ -18,7 +18,7 @@ const MIN_LONG_WAIT: Span = Span::secs(3);
 /// The time within which a healed link connects and passes on interest, at a latency of up to 2 s.
 const MAX_CONNECTING_TIME: Span = Span::secs(14);
 
-/// How far a mirror, source or link is from making contact again, from the nearest to the furthest.
+/// The retry state of a mirror, source or link, from the closest to reconnecting to the furthest.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Retry {
     /// An attempt is under way.

@@ -33,7 +33,7 @@ const TIMEOUT: Span = Span::secs(4);
 struct Run {
     world: World,
     table: Arc<StatusTable>,
-    /// What was done so far, for the message of a failure.
+    /// The actions so far, for the failure message.
     log: Vec<String>,
 }
 
@@ -125,7 +125,7 @@ impl Run {
     }
 }
 
-/// How far a copy has got. None of ours has a filter, so sequences can be compared.
+/// The progress of a copy. None of ours has a filter, so sequences can be compared.
 struct Progress {
     copied: u64,
     published: u64,

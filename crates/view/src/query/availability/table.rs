@@ -14,14 +14,14 @@ pub struct StatusTableView {
     pub rows: Vec<Vec<Availability>>,
 }
 
-/// Whether a request would be answered now, from best to worst.
+/// The current availability of a request, from best to worst.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Availability {
     /// It is answered.
     Works,
     /// It is answered by a copy that is behind its origin, and has no contact with it.
     Stale,
-    /// Only some of its ways work, or a leader without a quorum has not stepped down yet.
+    /// Only some of its paths work, or a leader without a quorum has not stepped down yet.
     Unstable,
     /// No fault is in its way, but a connection that it needs is not ready.
     Reconnect,

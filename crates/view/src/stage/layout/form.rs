@@ -12,7 +12,7 @@ pub(super) enum CardSize {
     Low,
 }
 
-/// What a bucket shows besides its keys.
+/// The details that a bucket shows besides its keys.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum BucketView {
     /// Its stream, above them.
