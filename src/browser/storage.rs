@@ -33,7 +33,12 @@ pub(crate) enum Area {
 impl Area {
     /// Returns the value under a key. Returns `None` if it is missing or cannot be parsed.
     pub(crate) fn read<T: DeserializeOwned>(self, key: &str) -> Option<T> {
-        serde_json::from_str(&self.storage()?.get_item(&scoped_key(key)).ok()??).ok()
+        serde_json::from_str(&self.read_text(key)?).ok()
+    }
+
+    /// Returns the text under a key, without parsing it.
+    pub(crate) fn read_text(self, key: &str) -> Option<String> {
+        self.storage()?.get_item(&scoped_key(key)).ok()?
     }
 
     /// Stores a value as JSON. If that fails, the old value stays.

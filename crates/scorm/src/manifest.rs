@@ -68,7 +68,9 @@ fn identifier(title: &str) -> String {
 }
 
 fn title_element(title: &str) -> String {
-    let title: String = title.chars().filter(|c| !c.is_control()).take(MAX_TITLE_CHARS).collect();
+    // XML cannot contain these characters, not even escaped.
+    let is_allowed = |c: &char| !c.is_control() && !matches!(c, '\u{fffe}' | '\u{ffff}');
+    let title: String = title.chars().filter(is_allowed).take(MAX_TITLE_CHARS).collect();
     format!("<title>{}</title>", escape(&title))
 }
 
@@ -85,6 +87,11 @@ fn escape(text: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_title_has_only_characters_that_xml_allows() {
+        assert_eq!(title_element("a\0\u{1b}\u{fffe}\u{ffff}流🦀"), "<title>a流🦀</title>");
+    }
 
     #[test]
     fn courses_in_any_script_have_identifiers_of_their_own() {

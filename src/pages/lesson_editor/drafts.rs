@@ -33,7 +33,7 @@ pub(in crate::pages) struct DraftStore {
 }
 
 fn read_stored() -> Drafts {
-    Area::Browser.read(KEY).unwrap_or_default()
+    Area::Browser.read_text(KEY).map(|json| Drafts::from_json(&json)).unwrap_or_default()
 }
 
 impl DraftStore {

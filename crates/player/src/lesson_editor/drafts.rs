@@ -24,6 +24,16 @@ impl Default for Drafts {
 }
 
 impl Drafts {
+    /// Reads the stored list. A damaged one becomes an earlier draft, so that saving does not overwrite it.
+    pub fn from_json(json: &str) -> Self {
+        serde_json::from_str(json).unwrap_or_else(|_| {
+            let unescape = |part: &str| part.replace(r"\n", "\n").replace(r#"\""#, "\"");
+            let texts = json.split(r"\\").map(unescape).collect::<Vec<_>>().join(r"\");
+            let recovered = format!("title: Recovered from damaged storage\n\n{texts}");
+            Self { earlier: vec![recovered], ..Self::default() }
+        })
+    }
+
     /// Returns the drafts that differ from a text, the latest first.
     pub fn except(&self, text: &str) -> Vec<String> {
         let all = std::iter::once(&self.text).chain(&self.earlier);
@@ -159,6 +169,21 @@ mod tests {
         }
         assert_eq!(drafts.except("").len(), 100, "the template is no work");
         assert_eq!(drafts.except("")[99], "0\n");
+    }
+
+    #[test]
+    fn the_texts_in_a_damaged_list_outlive_the_next_edit() {
+        let mine = "## Mine\nprint(\"a\\n\")";
+        let whole = Drafts { text: "other".to_owned(), earlier: vec![mine.to_owned()] };
+        let json = serde_json::to_string(&whole).unwrap();
+        assert_eq!(Drafts::from_json(&json), whole);
+        for damaged in [json.replace("]}", ""), json.replace("\"other\"", "7")] {
+            let mut drafts = Drafts::from_json(&damaged);
+            let mut tab = OpenDraft::latest(&drafts);
+            tab.edit("new");
+            store(&mut tab, &mut drafts);
+            assert!(drafts.except("new")[0].contains(mine), "{drafts:?}");
+        }
     }
 
     #[test]
