@@ -16,7 +16,7 @@ import {
 } from "./support/course.mjs";
 import { expect, test } from "./support/fixtures.mjs";
 import { button, enter, fault, open, publishAndRest, rest, visit } from "./support/page.mjs";
-import { control, editor } from "./support/program.mjs";
+import { control, editor, paste } from "./support/program.mjs";
 import { downloadInto, PLATFORM_FILES, pack } from "./support/scorm.mjs";
 
 test.use({
@@ -122,6 +122,7 @@ test.describe("a package with two lessons", () => {
     await learn(frame, { until: "The worker dies" });
     await frame.getByRole("button", { name: "Next", exact: true }).click();
     await page.waitForFunction(() => committed.core.lesson_location === "3");
+    const address = frame.url();
     const first = await leave(page);
     expect([first.core.lesson_status, first.core.exit]).toEqual(["incomplete", "suspend"]);
     expect(first.core.score.raw).toBe("");
@@ -130,6 +131,7 @@ test.describe("a package with two lessons", () => {
 
     // Another learner at the same computer begins at the beginning.
     frame = await begin(page, lesson);
+    expect(frame.url(), "code is kept under the address").not.toBe(address);
     await start(frame);
     await atStep(frame, "A worker takes a task");
     await leave(page);
@@ -239,6 +241,13 @@ test("a lesson with a program brings Python, and runs it", { tag: "@full" }, asy
   await expect(editor(frame).getByText("print the ticket")).toBeVisible();
   await control(frame, "Run").click();
   await expect(frame.getByTestId("test-result").getByText("The sellers sold 20 tickets")).toBeVisible();
+
+  await paste(frame, "my_own_code");
+  const record = kept(await leave(page));
+  await expect(editor(await begin(page, lesson, record))).toContainText("my_own_code");
+  await leave(page);
+  const other = await begin(page, lesson, { core: { lesson_location: "3", student_id: "other" } });
+  await expect(editor(other), "the next learner in this tab").toContainText("print the ticket");
 });
 
 test("an improvised run becomes a lesson with a question, and a package that is completed", {

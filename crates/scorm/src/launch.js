@@ -102,6 +102,23 @@ const place = { state: read("cmi.suspend_data"), step: Number(read("cmi.core.les
 let hasResumed = false;
 let isRunning = false;
 
+/**
+ * Returns a fragment that is unique to this learner's attempt. The frame keeps code under its address for as
+ * long as the tab lives, and the next learner may use the same tab.
+ */
+function attemptFragment() {
+  const key = `windtunnel.attempt ${location.pathname} ${read("cmi.core.student_id")}`;
+  const fresh = `#attempt=${crypto.getRandomValues(new Uint32Array(1))}`;
+  try {
+    const isResumed = place.state || place.step;
+    if (!isResumed || !sessionStorage.getItem(key)) sessionStorage.setItem(key, fresh);
+    return sessionStorage.getItem(key);
+  } catch {
+    // The storage is full, or this page is sandboxed and has none.
+    return fresh;
+  }
+}
+
 /** False if the platform sandboxes this page. The frame then has no origin either. */
 const hasOrigin = origin !== "null";
 
@@ -132,7 +149,7 @@ const HANDLERS = {
     isRunning = started;
     if (started) return;
     hasResumed = false;
-    // What the frame remembers in this tab may be another attempt, or another learner's.
+    // What the frame remembers in this tab may differ from the learner's record.
     if (!isSite) send({ type: "setState", state: "" });
     if (place.state) send({ type: "setState", state: place.state, id: "resume" });
     else if (place.step > 1) send({ type: "step", step: place.step });
@@ -187,4 +204,4 @@ addEventListener("pageshow", ({ persisted }) => persisted && location.reload());
 if (!["completed", "passed", "failed"].includes(read("cmi.core.lesson_status"))) {
   save({ "cmi.core.lesson_status": "incomplete", "cmi.core.exit": "suspend" });
 }
-frame.src = `${frame.dataset.page}?${frame.dataset.options}`;
+frame.src = `${frame.dataset.page}?${frame.dataset.options}${isSite ? "" : attemptFragment()}`;
