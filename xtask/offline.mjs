@@ -11,6 +11,8 @@ import { build } from "esbuild";
 const WORKER = "service-worker.js";
 /** The file with the id of the build, by which a page without a worker notices a new one. */
 const BUILD = "build.txt";
+/** The files that a host may lack: hidden ones, and Markdown, which site generators convert. */
+const UNUSED = /(^|\/)\.|\.md$/;
 /** The files that no page needs in order to start. They are kept only once they are used. */
 const OPTIONAL = /^(stills|pictures|programs)\/|\.d\.ts$/;
 /** The files with a hash in their name, which the worker can take from the browser's cache. */
@@ -19,10 +21,8 @@ const HASHED = /-[0-9a-f]{12,16}(_bg)?\.\w+$/;
 const folder = process.argv[2];
 const urls = readdirSync(folder, { recursive: true })
   .map((path) => path.replaceAll("\\", "/"))
-  // Hosts do not serve hidden files.
-  .filter(
-    (url) => ![WORKER, BUILD].includes(url) && !/(^|\/)\./.test(url) && statSync(join(folder, url)).isFile(),
-  )
+  .filter((url) => ![WORKER, BUILD].includes(url) && !UNUSED.test(url))
+  .filter((url) => statSync(join(folder, url)).isFile())
   .sort();
 
 const id = createHash("sha256")

@@ -7,7 +7,7 @@ use leptos::task::spawn_local;
 use windtunnel_scorm::{Archive, Content, SITE_FILE_LIST, plan_site, restrict_page};
 
 use crate::browser::download;
-use crate::browser::fetch::{fetch_bytes, fetch_text};
+use crate::browser::fetch::{check_host_version, fetch_bytes, fetch_text};
 use crate::state::slices::yield_to_browser;
 use crate::widgets::translation::phrase;
 
@@ -88,6 +88,7 @@ where
 /// Makes the zip and lets the browser save it. Both `Ok` and `Err` hold a sentence for the user.
 async fn pack(Zip { name, files }: Zip, status: RwSignal<Status>) -> Result<String, String> {
     let failed = |why| format!("The zip could not be created: {why}.");
+    check_host_version().await?;
     let mut archive = Archive::default();
     for (n, (path, content)) in files.iter().enumerate() {
         let bytes = match content {
@@ -103,6 +104,8 @@ async fn pack(Zip { name, files }: Zip, status: RwSignal<Status>) -> Result<Stri
         }
         status.set(Status::Packing(100 * (n + 1) / files.len()));
     }
+    // A new version may have been deployed meanwhile.
+    check_host_version().await?;
     let zip = archive.finish().map_err(failed)?;
     let outcome = format!("Made {name} ({:.1} MB).", zip.len() as f64 / 1e6);
     download::save(name, vec![zip.into()], |_| true).await;

@@ -120,10 +120,12 @@
     const response = await fetch(url).catch(() => {
       throw error("Check the connection. A file on another site needs CORS headers.");
     });
-    if (!response.ok) throw error(`The server returned ${response.status}. Check the path in src.`);
+    const rename = url.pathname.endsWith(".md") ? " If your site converts .md files, name it .txt." : "";
+    if (!response.ok) throw error(`The server returned ${response.status}. Check the path in src.${rename}`);
     const text = await response.text();
-    if (!/^\s*<(!doctype|html)/i.test(text)) return text;
-    throw error("It is a web page, not Markdown. If your site converts .md files, name it .txt.");
+    if (/^\s*---/.test(text)) return text;
+    if (/^\s*</.test(text)) throw error(`It is a web page, not Markdown.${rename}`);
+    throw error("It has no front matter (---). If you use Jekyll, begin the file with an empty line.");
   }
 
   /**

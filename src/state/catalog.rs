@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 
-use windtunnel_lesson::course::{self, Route, TOUR_OPTION};
+use windtunnel_lesson::course;
 use windtunnel_lesson::index::{self, LessonSummary};
 use windtunnel_lesson::playground::Published;
 use windtunnel_lesson::{Lesson, page};
@@ -12,7 +12,7 @@ use crate::browser::fetch::fetch_text;
 
 /// Fetches a lesson, a demonstration or a list of them. Fails with a reason.
 async fn fetch(file: &str) -> Result<String, String> {
-    fetch_text(&index::path(file)).await
+    fetch_text(&index::served_path(file)).await
 }
 
 /// Fetches a lesson or a demonstration, or reads a playground.
@@ -63,9 +63,7 @@ pub(crate) async fn page_after(file: &str, progress: &Progress) -> Option<NextPa
     let entry = if file.starts_with(index::DEMO_FOLDER) {
         demonstrations().await.ok()?.into_iter().skip_while(|entry| entry.file != file).nth(1)?
     } else {
-        let is_on_tour = options().is_some_and(|options| options.has(TOUR_OPTION));
-        let route = if is_on_tour { Route::Tour } else { Route::Path };
-        let next = format!("{}.md", progress.after(route, file)?);
+        let next = format!("{}.md", progress.after(file)?);
         if let Some(playground) = Published::find(&next) {
             return Some(NextPage {
                 file: next,

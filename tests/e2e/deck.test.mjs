@@ -64,7 +64,7 @@ test("with the downloaded site and no network, a remote control leads through tw
   await downloadInto(page, folder);
   const files = (root) =>
     readdirSync(root, { recursive: true })
-      .filter((path) => !path.startsWith("."))
+      .filter((path) => !path.startsWith(".") && !path.endsWith(".md"))
       .sort();
   expect(files(join(folder, "windtunnel"))).toEqual(files(DIST));
 

@@ -20,7 +20,16 @@ import { DIST } from "./support/host.mjs";
 /** The examples that need more than a page, and the files that run them. */
 const ELSEWHERE = { "mkdocs-config": "mkdocs", "mkdocs-page": "mkdocs", reveal: "deck", deck: "deck" };
 /** The recipes for site generators that are too large to install for a test. */
-const TRIED_BY_HAND = ["docusaurus-config", "docusaurus-page", "vitepress-config", "vitepress-page"];
+const TRIED_BY_HAND = [
+  "docusaurus-config",
+  "docusaurus-page",
+  "vitepress-config",
+  "vitepress-page",
+  "hugo-shortcode",
+  "hugo-page",
+  "mdbook-page",
+  "jekyll-page",
+];
 /** The examples that run by default. Other tests use the features of the rest. */
 const REPRESENTATIVES = ["element", "methods"];
 

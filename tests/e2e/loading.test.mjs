@@ -69,7 +69,7 @@ for (const [width, height] of [
     async ({ page, load }) => {
       await page.setViewportSize({ width, height });
       const [engine, file, asked] = [gate(), gate(), gate()];
-      const read = readAfter(".md", () => {
+      const read = readAfter(".txt", () => {
         asked.open();
         return file.reached;
       });

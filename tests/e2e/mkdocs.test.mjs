@@ -1,11 +1,16 @@
-// The element in a real MkDocs Material site with instant navigation, set up as docs/embedding.md says.
+// The downloaded site in a real MkDocs Material site with instant navigation, as docs/embedding.md says.
 // `cargo xtask test` installs MkDocs, and names it in $PYTHON and $PYTHONPATH.
 
 import { execFileSync } from "node:child_process";
-import { writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { atStep, example, folderWith, frameOf, learn, start, TEMPLATE } from "./support/course.mjs";
 import { expect, test } from "./support/fixtures.mjs";
+import { DIST } from "./support/host.mjs";
+
+const read = (file) => readFileSync(join(DIST, file));
+/** Returns the files that "Download this site" packs. */
+const downloaded = () => String(read("site-files.txt")).split("\n");
 
 const THEME = `
 theme:
@@ -19,8 +24,9 @@ plugins: []
 `;
 
 /** Builds the course, and returns its host. */
-async function buildCourse(site, serve) {
+async function buildCourse(serve) {
   const folder = folderWith({
+    ...Object.fromEntries(downloaded().map((file) => [`docs/windtunnel/${file}`, read(file)])),
     "docs/index.md": "# Welcome\n",
     "docs/orders.md": example("mkdocs-page"),
     "docs/workers.md": '# Workers\n\n<wind-tunnel lesson="a-worker-dies"></wind-tunnel>\n',
@@ -28,7 +34,7 @@ async function buildCourse(site, serve) {
   });
   const course = await serve({ dist: join(folder, "site"), prefix: "/course/", cors: false });
   // Instant navigation follows only links below site_url.
-  const config = `site_name: A course\nsite_url: ${course.url}${THEME}${example("mkdocs-config", site.url)}`;
+  const config = `site_name: A course\nsite_url: ${course.url}${THEME}${example("mkdocs-config")}`;
   writeFileSync(join(folder, "mkdocs.yml"), config);
   const build = ["-m", "mkdocs", "build", "--strict"];
   execFileSync(process.env.PYTHON ?? "python3", build, { cwd: folder, stdio: "pipe" });
@@ -37,12 +43,19 @@ async function buildCourse(site, serve) {
 
 test.use({ viewport: { width: 1280, height: 800 } });
 
+test("the site needs no file that a generator would convert or leave out", () => {
+  const hasFrontMatter = (file) => read(file).toString("utf8", 0, 3) === "---";
+  const isSpecial = (file) => /(^|\/)[._#~]|\.(md|markdown)$/.test(file) || hasFrontMatter(file);
+  expect(downloaded().filter(isSpecial)).toEqual([]);
+  const cached = Array.from(String(read("service-worker.js")).matchAll(/\burl:"([^"]+)"/g), ([, url]) => url);
+  expect([...cached, "build.txt", "service-worker.js"].sort()).toEqual(downloaded().sort());
+});
+
 test("lessons come and go with instant navigation, and follow the dark mode", { tag: "@full" }, async ({
   page,
-  site,
   serve,
 }) => {
-  const course = await buildCourse(site, serve);
+  const course = await buildCourse(serve);
   const arrive = (name) => expect(page.locator("article h1", { hasText: name })).toBeVisible();
   const goTo = async (name) => {
     await page.locator(".md-nav--primary").getByRole("link", { name }).click();
@@ -72,6 +85,8 @@ test("lessons come and go with instant navigation, and follow the dark mode", { 
   await expect(frame.getByRole("heading", { name: "A worker dies before its ack" })).toBeVisible();
   await expect(frame.locator("html")).toHaveAttribute("data-theme", "dark");
   await expect.poll(() => page.frames(), "the first lesson is gone").toHaveLength(2);
+  await start(frame);
+  await atStep(frame, "A worker takes a task");
 
   await page.goBack();
   await arrive("Orders");

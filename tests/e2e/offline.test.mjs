@@ -13,7 +13,7 @@ import { started } from "./support/wait.mjs";
 
 const PICTURE = "stills/playground-mirror.svg";
 const UNUSED = "stills/index.svg";
-const LESSON = "lessons/a-worker-dies.md";
+const LESSON = "lessons/a-worker-dies.txt";
 
 test.use({ hasServiceWorker: true });
 
@@ -121,6 +121,9 @@ test("an update is taken whole or not at all, and an open page keeps its build",
   expect(await update(page)).toBe("installed");
   expect(await get(page, LESSON)).toBe(earlier);
   expect(await get(page, UNUSED), "no picture is better than one of another build").toBe(null);
+  await button(page, "Download this site").click();
+  await button(page, "Download the zip").click();
+  await expect(page.getByText("Windtunnel has been updated"), "a copy would mix the builds").toBeVisible();
 
   const newer = await page.context().newPage();
   await newer.goto(`${host.url}new.html`);

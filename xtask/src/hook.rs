@@ -8,7 +8,7 @@ use xshell::{Shell, cmd};
 
 use crate::page::{WHOLE_SITE, read_module};
 use crate::requirements::check_node;
-use crate::util::{DEV_PROFILE, TEST_PROFILE, cargo};
+use crate::util::{DEV_PROFILE, TEST_PROFILE, cargo, files_ending_in};
 use crate::{licenses, tools};
 
 /// The file with the licences of Windtunnel and of the crates in the .wasm file.
@@ -29,6 +29,7 @@ pub(crate) fn finish_site(sh: &Shell) -> Result<()> {
         eprintln!("warning: the page cannot run programs: {error:#}");
     }
     licenses::write(sh, &folder.join(LICENSES))?;
+    copy_lessons_as_text(sh, folder)?;
     list_package_files(sh, folder)?;
     list_site_files(sh, folder, is_complete_site)?;
     if is_complete_site {
@@ -106,6 +107,18 @@ pub(crate) fn bundle_programs(sh: &Shell, site: Option<&Path>) -> Result<()> {
     Ok(cmd!(sh, "node xtask/programs.mjs {site...}").quiet().run()?)
 }
 
+/// Writes the copy of each lesson that the page fetches. Site generators convert files that end in `.md`, and
+/// Jekyll also those that begin with `---`, which a byte order mark prevents.
+fn copy_lessons_as_text(sh: &Shell, folder: &Path) -> Result<()> {
+    for name in ["lessons", "challenges", "demos", "playgrounds"] {
+        for file in files_ending_in(sh, &folder.join(name), ".md")? {
+            let text = sh.read_file(&file)?;
+            sh.write_file(file.with_extension("txt"), format!("\u{feff}{text}"))?;
+        }
+    }
+    Ok(())
+}
+
 /// Lists the files that a SCORM package may need, because the page cannot list folders.
 fn list_package_files(sh: &Shell, folder: &Path) -> Result<()> {
     let html = sh.read_file(folder.join("embed.html"))?;
@@ -133,12 +146,13 @@ fn list_site_files(sh: &Shell, folder: &Path, is_complete_site: bool) -> Result<
     Ok(sh.write_file(folder.join(LIST), paths.join("\n"))?)
 }
 
-/// Returns the paths of the files below a folder, without hidden ones, which hosts do not serve.
+/// Returns the paths of the files below a folder that a copy needs. Hosts do not serve hidden files, and the
+/// Markdown files remain only for other sites that link to them.
 fn all_files(sh: &Shell, folder: &Path) -> Result<Vec<String>> {
     let mut paths = Vec::new();
     for entry in sh.read_dir(folder)? {
         let name = entry.file_name().unwrap_or_default().to_string_lossy().into_owned();
-        if name.starts_with('.') {
+        if name.starts_with('.') || name.ends_with(".md") {
             continue;
         }
         if entry.is_dir() {

@@ -128,13 +128,21 @@ pub const DEMO_FOLDER: &str = "demos/";
 /// The folder of the challenges, likewise.
 pub const CHALLENGE_FOLDER: &str = "challenges/";
 
-/// Returns the path in the site of a lesson, a demonstration, a challenge, a playground or a list of them.
+/// Returns the source path of a lesson, a demonstration, a challenge, a playground or a list of them.
 pub fn path(file: &str) -> String {
     let folders = [DEMO_FOLDER, CHALLENGE_FOLDER, crate::playground::FOLDER];
     if folders.iter().any(|folder| file.starts_with(folder)) {
         file.to_owned()
     } else {
         format!("lessons/{file}")
+    }
+}
+
+/// Returns the path from which the page fetches such a file: a copy that site generators leave alone.
+pub fn served_path(file: &str) -> String {
+    match file.strip_suffix(".md") {
+        Some(stem) => format!("{}.txt", path(stem)),
+        None => path(file),
     }
 }
 

@@ -139,7 +139,7 @@ mod tests {
             panic!("no manifest")
         };
         let of_site: Vec<_> = files.keys().filter_map(|path| path.strip_prefix("site/")).collect();
-        assert_eq!(of_site, ["a.wasm", "lesson-one.html", "lessons/one.md"]);
+        assert_eq!(of_site, ["a.wasm", "lesson-one.html", "lessons/one.txt"]);
         for path in files.keys() {
             assert!(manifest.contains(&format!("<file href=\"{path}\"/>")), "{path}");
         }

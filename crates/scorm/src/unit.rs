@@ -53,7 +53,7 @@ impl Unit {
                 path.starts_with(PROGRAMS) && !languages.is_empty()
             }
         });
-        let source = self.markdown.is_none().then(|| index::path(&self.lesson.file));
+        let source = self.markdown.is_none().then(|| index::served_path(&self.lesson.file));
         runtimes.map(str::to_owned).chain(source).collect()
     }
 }

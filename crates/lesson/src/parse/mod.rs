@@ -39,7 +39,9 @@ impl Lesson {
 }
 
 fn read(file: &str, text: &str) -> Result<Lesson, Vec<Diagnostic>> {
-    let lines: Vec<Line<'_>> = (1..).zip(text.lines().map(str::trim_end)).collect();
+    let lines = (1..).zip(text.lines().map(str::trim_end));
+    // An empty first line keeps Jekyll from removing the front matter.
+    let lines: Vec<Line<'_>> = lines.skip_while(|(_, line)| line.is_empty()).collect();
     let wrong = |what: &str| Err(vec![Diagnostic::new(1, what)]);
     let Some((&(_, "---"), rest)) = lines.split_first() else {
         return wrong("a lesson begins with --- and its title, summary, topology …");

@@ -35,7 +35,7 @@ pub fn file_stem(title: &str) -> String {
 /// Returns whether a text that is pasted is a whole lesson, and not a part of one.
 pub fn is_whole_lesson(text: &str) -> bool {
     let has_line = |beginning| text.lines().any(|line| line.starts_with(beginning));
-    text.trim_start_matches('\u{feff}').starts_with("---")
+    text.trim_start_matches('\u{feff}').trim_start().starts_with("---")
         && has_line("title:")
         && (has_line("## ") || has_line("```controls"))
 }
