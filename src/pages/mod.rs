@@ -1,6 +1,7 @@
 //! The pages: the start page, the workspace of sandbox and lessons, and the shell that chooses between them.
 
 pub(crate) mod drawer;
+mod failure;
 pub(crate) mod header;
 pub(crate) mod help;
 pub(crate) mod lesson;

@@ -12,6 +12,7 @@ use windtunnel_player::drawer::DrawerTab;
 use windtunnel_player::what_if::WhatIf;
 use windtunnel_player::{Direction, LessonStart, Opened, PlayerCommand, Source, start_page};
 
+use super::failure::Failure;
 use super::header::Header;
 use super::help::HelpDialog;
 use super::lesson_cards::LessonsDialog;
@@ -63,7 +64,7 @@ pub(crate) fn Shell() -> impl IntoView {
             Some(Ok(first)) => view! { <WithWorld options theme first opener/> }.into_any(),
             Some(Err(error)) => {
                 let text = format!("The scene cannot be shown: {error}.");
-                view! { <p class="broken" role="alert">{text}</p> }.into_any()
+                view! { <p class="failure" role="alert">{text}</p> }.into_any()
             }
         }
     };
@@ -153,8 +154,12 @@ fn Page(options: UrlOptions, theme: RwSignal<Theme>, panels: Panels) -> impl Int
         }
         presenting
     });
+    let has_failed = move || loader.failure.read().is_some();
     let on_key = move |event: web_sys::KeyboardEvent| {
         if event.default_prevented() || event.ctrl_key() || event.meta_key() || event.alt_key() {
+            return;
+        }
+        if untrack(has_failed) {
             return;
         }
         // In a frame, keys count only while the focus is inside.
@@ -228,7 +233,8 @@ fn Page(options: UrlOptions, theme: RwSignal<Theme>, panels: Panels) -> impl Int
         focus::move_to_stage();
     };
     view! {
-        <div class="page" class:embed=embed class:in-lesson=loader.in_lesson class:present=player.presenting class:shows-tools=shows_tools class:shows-menus=panels.tools>
+        <Failure/>
+        <div class="page" hidden=has_failed class:embed=embed class:in-lesson=loader.in_lesson class:present=player.presenting class:shows-tools=shows_tools class:shows-menus=panels.tools>
             <a class="skip" href="#stage" on:click=skip>"Skip to the stage"</a>
             <Header embed theme/>
             <Workspace author/>

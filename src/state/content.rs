@@ -65,11 +65,6 @@ impl Target {
         Self { content, supplier: Supplier::Link, start, address: None }
     }
 
-    /// Returns the scene that is shown if nothing else can be.
-    pub(super) fn first_scene() -> Self {
-        Self::new(PreparedContent::Scene(scenes::ALL[0].name.to_owned()), Start::Visit)
-    }
-
     /// Returns what an address names. The error is a sentence.
     pub(super) fn from_address(options: &UrlOptions) -> Result<Self, String> {
         let content = if let Some(fragment) = &options.markdown {
@@ -84,7 +79,7 @@ impl Target {
         } else if let Some(name) = &options.scene {
             Content::Scene(name.clone()).prepare()?
         } else {
-            return Ok(Self::first_scene());
+            PreparedContent::Scene(scenes::ALL[0].name.to_owned())
         };
         Ok(Self::new(content, Start::Visit))
     }

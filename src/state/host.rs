@@ -25,7 +25,7 @@ struct Connection {
     /// True while no message waits. Progress is reported only then, so that a host that restores a state gets
     /// no report of the first step.
     is_idle: RwSignal<bool>,
-    /// True while neither the address nor the host has chosen what to show.
+    /// True while neither the address nor the host has chosen something that can be shown.
     is_blank: StoredValue<bool>,
 }
 
@@ -82,7 +82,8 @@ impl Connection {
         if host::connect().is_err() {
             return;
         }
-        if let Some(message) = self.loader.error.get_untracked() {
+        if let Some(message) = self.loader.failure.get_untracked() {
+            self.is_blank.set_value(true);
             host::report(&to_json(&Report::Error { message }));
         }
         loop {
@@ -100,7 +101,13 @@ impl Connection {
     /// Executes a message, and returns its reply if it has one.
     async fn execute(self, json: &str) -> Result<Option<Report>, String> {
         let Self { player, reporter, .. } = self;
-        match Request::parse(json)? {
+        let request = Request::parse(json)?;
+        if let Some(why) = self.loader.failure.get_untracked()
+            && !matches!(request, Request::Open { .. })
+        {
+            return Err(why);
+        }
+        match request {
             Request::Play => player.dispatch(PlayerCommand::Play),
             Request::Pause => player.dispatch(PlayerCommand::Pause),
             Request::Step { step: None } => player.dispatch(PlayerCommand::StepForward),
@@ -158,7 +165,7 @@ impl Connection {
         let result = self.loader.open(target).await;
         // A frame that already shows something keeps it, without the error.
         if self.is_blank.get_value() {
-            self.loader.error.set(result.clone().err());
+            self.loader.failure.set(result.clone().err());
         }
         result
     }

@@ -256,15 +256,9 @@ test("a link brings back the very moment", { tag: "@main" }, async ({ page }) =>
   await expect(page.locator(".notice")).toHaveCount(0);
 });
 
-test("a link of another version in the query of the start page says so, and the page works", async ({
-  page,
-}) => {
-  await open(page, "?s=99.AAAA");
-  await expect(page.getByTestId("play")).toBeVisible();
-  await expect(page.locator(".start")).toHaveCount(0);
-  await expect(page.getByTestId("notice")).toHaveText(/made by a newer version/, AS_SHOWN);
-  await page.getByRole("button", { name: "Dismiss" }).click();
-  await expect(page.locator(".notice")).toHaveCount(0);
-  await page.locator(".press__plate").first().press("Enter");
-  await expect(cells(page)).toHaveCount(1);
+test("a link of another version in the query of the start page says so", async ({ page }) => {
+  await visit(page, "?s=99.AAAA");
+  await expect(page.getByRole("alert")).toHaveText(/made by a newer version/, AS_SHOWN);
+  await expect(page.locator("#stage, .start")).toBeHidden();
+  await expect(page.getByRole("link", { name: "Go to the start page" })).toBeVisible();
 });

@@ -283,9 +283,7 @@ test("words light up what they stand for, and keep the focus while the text grow
   await expect(page.locator(".word:focus")).toHaveText("TASKS", AS_SHOWN);
 });
 
-test("in an embed, the end of the tour names other lessons without links", { tag: "@full" }, async ({
-  page,
-}) => {
+test("in an embed, the last lesson names other lessons without links", { tag: "@full" }, async ({ page }) => {
   const table = page.getByTestId("beat").getByRole("table");
   await open(page, "lesson-putting-it-all-together.html?embed=1&start=auto");
   await page.getByRole("button", { name: /^Step 7:/ }).click();
@@ -294,9 +292,9 @@ test("in an embed, the end of the tour names other lessons without links", { tag
   await expect(table.getByRole("link")).toHaveCount(0);
 });
 
-test("the end of the tour and the list of lessons link to other lessons", async ({ page }) => {
+test("the last lesson and the list of lessons link to other lessons", async ({ page }) => {
   const table = page.getByTestId("beat").getByRole("table");
-  await open(page, "lesson-putting-it-all-together.html");
+  await open(page, "lesson-putting-it-all-together.html?tour=1"); // Old links have this option.
   await page.getByRole("button", { name: /^Step 7:/ }).click();
   await expect(table.getByRole("link")).toHaveCount(6);
   for (const link of await table.getByRole("link").all()) {
@@ -314,20 +312,20 @@ test("the end of the tour and the list of lessons link to other lessons", async 
   await expect(cards.nth(1)).toHaveAttribute("href", "lesson-two-consumers-one-stream.html");
 });
 
-test("a lesson that is missing says so, and the page goes on", async ({ page, problems }) => {
+test("a lesson that is missing says so, and shows no other scene", async ({ page, problems }) => {
   problems.allow(/404/);
-  await page.route("**/lessons/work-queue.md", (route) => route.fulfill({ status: 404 }));
+  await page.route("**/lessons/work-queue.txt", (route) => route.fulfill({ status: 404 }));
   await visit(page, "lesson-work-queue.html");
-  await expect(
-    page.getByTestId("notice").getByText("lessons/work-queue.md cannot be loaded: the host returned 404"),
-  ).toBeVisible();
-  await expect(page.locator(".server"), "the sandbox is there").toHaveCount(3);
+  await expect(page.getByRole("alert")).toContainText(
+    "work-queue.txt cannot be loaded: the host returned 404",
+  );
+  await expect(page.locator("#stage")).toBeHidden();
 });
 
 test("a lesson that is wrong names the line", { tag: "@full" }, async ({ page }) => {
-  await page.route("**/lessons/work-queue.md", (route) => route.fulfill({ body: BROKEN }));
+  await page.route("**/lessons/work-queue.txt", (route) => route.fulfill({ body: BROKEN }));
   await visit(page, "lesson-work-queue.html");
-  await expect(page.getByTestId("notice").getByText(/work-queue\.md:13: .*massages/)).toBeVisible();
+  await expect(page.getByRole("alert")).toHaveText(/work-queue\.md:13: .*massages/);
 });
 
 /** Whether all of a part of the lesson's text is to be seen in its column. */

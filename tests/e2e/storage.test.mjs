@@ -69,6 +69,7 @@ test("damaged entries count as absent, and a damaged session is reported", async
   });
   await visit(page, "?resume");
   await expect(page.getByText("Your saved work cannot be restored: this link is damaged")).toBeVisible();
+  await visit(page, "playground-replicas.html");
   await select(page, ".stream-row [data-stop]");
   await expect(language(page)).toHaveValue("Python");
   await expect(page.locator("html")).not.toHaveAttribute("data-theme");

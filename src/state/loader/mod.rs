@@ -13,7 +13,7 @@ use leptos::task::spawn_local;
 use leptos_use_event_listener::use_event_listener;
 use windtunnel_lesson::limits::Limits;
 use windtunnel_player::host::PreparedContent;
-use windtunnel_player::saved::{Label, SavedWork};
+use windtunnel_player::saved::SavedWork;
 use windtunnel_player::what_if::WhatIf;
 use windtunnel_player::{LessonStart, Opened, PlayerCommand, Source};
 use windtunnel_view::LessonView;
@@ -27,7 +27,6 @@ use super::handle::PlayerHandle;
 use super::panels::Panels;
 use super::progress::ProgressStore;
 use super::review::Reviewer;
-use super::work_store::Slot;
 use crate::browser::url_options::UrlOptions;
 
 /// The current lesson, for the parts of the page.
@@ -49,8 +48,10 @@ pub(crate) struct Loader {
     pub(crate) playground: Memo<Option<Arc<PlaygroundView>>>,
     /// True if a lesson is shown, or may be on its way.
     pub(crate) in_lesson: Memo<bool>,
-    /// The reason why something could not be opened.
+    /// The reason why further content could not be opened.
     pub(crate) error: RwSignal<Option<String>>,
+    /// The reason why the first content could not be opened. The page then shows nothing else.
+    pub(crate) failure: RwSignal<Option<String>>,
     /// True while the first content is being opened, or a third party's is being checked.
     pub(crate) loading: RwSignal<bool>,
     /// The check of a third-party lesson.
@@ -87,6 +88,7 @@ impl Loader {
                 lesson.read().is_some() || (loading.get() && playground.read().is_none())
             }),
             error: RwSignal::new(None),
+            failure: RwSignal::new(None),
             loading,
             reviewer: Reviewer::new(),
             base: RwSignal::new(None),
@@ -212,27 +214,13 @@ impl Loader {
         self.error.set(None);
         spawn_local(async move {
             let Err(why) = async { self.open(target?).await }.await else { return };
-            self.error.set(Some(why));
-            if self.autosave.session().is_none() {
-                self.keep_first_scene();
+            if self.autosave.session().is_some() {
+                self.error.set(Some(why));
+            } else {
+                self.failure.set(Some(why));
+                self.loading.set(false);
             }
         });
-    }
-
-    /// Lets the user work in the scene with which the page has started, if nothing else can be opened.
-    fn keep_first_scene(self) {
-        let content = Target::first_scene().content;
-        let label = Label::new(&content, None);
-        // The slot of this address may hold work that a reload can still restore.
-        let slot = Slot::new(Some(&SavedWork::address(&content)), &content, &label);
-        self.autosave.begin(Session {
-            slot,
-            label,
-            stamp: None,
-            has_changes: false,
-            is_whole: false,
-        });
-        self.loading.set(false);
     }
 
     fn current_work(self) -> Option<SavedWork> {

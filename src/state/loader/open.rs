@@ -38,6 +38,7 @@ impl Loader {
         self.file.set_value(target.file().map(str::to_owned));
         if matches!(target.content, PreparedContent::Markdown(..)) {
             self.loading.set(true);
+            self.failure.set(None);
         }
         let loaded = self.load(&target).await;
         if self.openings.get_value() != number {
@@ -152,6 +153,7 @@ impl Loader {
         let is_sandbox = opened.player.playback().playthrough().is_none();
         let session = Session::new(slot, label, work.as_ref(), opened.is_whole);
         self.replace_player(opened);
+        self.failure.set(None);
         self.third_party.set(third_party);
         if let Some(address) = &target.address {
             replace_address(address);
