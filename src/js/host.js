@@ -178,7 +178,7 @@
   /** @param {string} option */
   const isOn = (option) => (options.get(option) ?? "0") !== "0";
   // A talk keeps nothing, so that it begins without the answers of its rehearsal.
-  const keepsState = isOn("embed") && !isOn("present");
+  let keepsState = isOn("embed") && !isOn("present");
   for (const option of ["theme", "start"]) options.delete(option);
   const key = `windtunnel.embed ${window.name} ${location.pathname}?${options}${location.hash}`;
   // The engine keeps the code of programs beside the state.
@@ -297,6 +297,9 @@
   addEventListener("hashchange", ({ newURL }) => {
     if (!/^#(s|md)=/.test(new URL(newURL).hash)) return;
     address = newURL;
+    // A page further out may have chosen this link. Nothing done in it may count for the original address.
+    keepsState = false;
+    delete root.dataset.stateKey;
     sendReady();
   });
   const packedLesson = document.querySelector("meta[name=lesson]")?.getAttribute("content");

@@ -233,6 +233,9 @@ impl Autosave {
         if self.version().is_compared && work.comparison.is_none() {
             return Err(SaveError::WhatIf);
         }
+        if is_framed() && self.is_worth_keeping() && !self.player.presenting.get_untracked() {
+            return Err(SaveError::Framed);
+        }
         Ok(())
     }
 
@@ -307,14 +310,18 @@ impl Autosave {
         self.outlives_tab() && (has_changes || self.lacks_run.get_value()) && !is_downloaded
     }
 
-    /// Returns whether the work gets an entry in the browser. That of a lesson does only if the learner
-    /// designs something or writes code in it.
+    /// Returns whether the work gets an entry in the browser.
     fn outlives_tab(self) -> bool {
+        !is_framed() && self.is_worth_keeping()
+    }
+
+    /// Returns false for a lesson in which the learner neither designs something nor writes code.
+    fn is_worth_keeping(self) -> bool {
         let is_for_building = self.player.with_own_player(|_, own| {
             let lesson = own.playback().playthrough().map(|play| play.lesson());
             lesson.is_none_or(|lesson| lesson.goals().any(|(_, goal)| goal.is_tested()))
         });
-        !is_framed() && (is_for_building || self.drafts.has_own_code())
+        is_for_building || self.drafts.has_own_code()
     }
 
     /// Returns whether the user has acted since the last attempt to save.

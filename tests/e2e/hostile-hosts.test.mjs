@@ -10,7 +10,7 @@ const ICON = '<link rel="icon" href="data:,">';
 /** Opens a page of the same site that frames these addresses. Returns its frames, once they have started. */
 async function frameAll(page, serve, addresses) {
   const html = addresses.map(
-    (it) => `<iframe src="${new URL(it, page.url())}" width="600" height="340"></iframe>`,
+    (it) => `<iframe src="${new URL(it, page.url())}" width="600" height="640"></iframe>`,
   );
   const host = await serve({ pages: { "/": coursePage(ICON + html.join("")) } });
   await page.goto(host.origin);
@@ -19,12 +19,17 @@ async function frameAll(page, serve, addresses) {
   return frames;
 }
 
-test("a frame on the same site does not read the visitor's work", async ({ page, serve }) => {
-  await open(page, "playground-empty.html");
+test("a frame on the same site does not read the visitor's work, and says that it keeps none", async ({
+  page,
+  serve,
+}) => {
+  await open(page, "playground-empty.html?tab=console");
   await enter(page, "nats kv add secret");
-  for (const frame of await frameAll(page, serve, ["playground-empty.html", "./?resume"])) {
-    await expect(frame.locator("body")).not.toContainText("secret");
-  }
+  const frames = await frameAll(page, serve, ["playground-empty.html?tab=console", "./?resume"]);
+  for (const frame of frames) await expect(frame.locator("body")).not.toContainText("secret");
+  await expect(frames[0].getByTestId("notice")).toHaveText("");
+  await enter(frames[0], "nats kv add other");
+  await expect(frames[0].getByTestId("notice")).toContainText("only until you close this tab");
 });
 
 test("a frame on the same site neither reads the visitor's draft nor changes their progress", {
@@ -63,6 +68,22 @@ test("the element hears only its own content, and only scores that are in range"
     }, correct);
   await complete(1);
   await complete(7);
+  // What happens at another link is not kept for the original address, not even after a return to it.
+  const kept = await frame.evaluate(
+    async (link) => {
+      windtunnelHost.report('{"type":"state","state":"earned"}');
+      for (const hash of [link, "#"]) {
+        location.replace(hash);
+        await new Promise((done) => addEventListener("hashchange", done));
+        windtunnelHost.report('{"type":"state","state":"forged"}');
+      }
+      return Object.values(sessionStorage);
+    },
+    `${fragment(TEMPLATE)}&step=3`,
+  );
+  expect(kept).toEqual(["earned"]);
+  // A fresh frame is trusted again, so the checks below do not depend on this one.
+  await frame.goto(frame.url().split("#")[0]);
   await frame.goto(`${host.origin}/other`);
   await complete(2);
   await frame.goto(`${baseURL}lesson-work-queue.html?embed=1${fragment(TEMPLATE)}`);

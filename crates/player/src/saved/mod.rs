@@ -40,6 +40,9 @@ pub enum SaveError {
         "You have done more than this page can save. If you leave it, your actions will be lost."
     )]
     EmbedState,
+    /// The full page is in a frame, where work gets no entry in the browser.
+    #[error("Inside another page, your work is kept only until you close this tab.")]
+    Framed,
 }
 
 impl SaveError {
