@@ -53,14 +53,9 @@ fn return_focus() {
     });
 }
 
-/// Puts the focus on the stage as a whole.
+/// Puts the focus on the stage as a whole. The page does not scroll there.
 pub(crate) fn move_to_stage() {
-    move_to("#stage");
-}
-
-/// Puts the focus on the element that matches a selector. The page does not scroll there.
-pub(crate) fn move_to(selector: &str) {
-    if let Some(element) = query::<web_sys::HtmlElement>(selector) {
+    if let Some(element) = query::<web_sys::HtmlElement>("#stage") {
         let options = web_sys::FocusOptions::new();
         options.set_prevent_scroll(true);
         let _ = element.focus_with_options(&options);

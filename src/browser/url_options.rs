@@ -1,4 +1,4 @@
-//! The options in the address: `?write`, `?panels=wire,console`, `?tab=program`, `?embed=1`,
+//! The options in the address: `?write`, `?panels=wire,console`, `?tab=program`, `?embed=1`, `?figure=1`,
 //! `?theme=dark|light|auto`, `?motion=reduce`, `?present=1`, `?author`, `?resume`, and a shared session as
 //! `#s=…` (or `?s=…`, for hosts that drop fragments), or a third-party lesson as `#md=…`.
 //!
@@ -18,6 +18,8 @@ use super::theme::Theme;
 pub(crate) struct UrlOptions {
     /// True if only stage, caption and playback bar are shown, for a frame in another page.
     pub(crate) embed: bool,
+    /// True if a playground is shown as a figure, which is a kind of embed.
+    pub(crate) figure: bool,
     /// True if it opens in the mode for talks.
     pub(crate) present: bool,
     /// True if failed conditions of a lesson are shown, for its author.
@@ -67,9 +69,11 @@ impl UrlOptions {
         let params = web_sys::UrlSearchParams::new_with_str(&query).ok();
         let get = |name: &str| params.as_ref().and_then(|params| params.get(name));
         let fragment = window().location().hash().unwrap_or_default();
+        let is_on = |name: &str| get(name).is_some_and(|value| value != "0");
         let mut options = Self {
-            embed: get("embed").is_some_and(|value| value != "0"),
-            present: get("present").is_some_and(|value| value != "0"),
+            embed: is_on("embed") || is_on("figure"),
+            figure: is_on("figure"),
+            present: is_on("present"),
             author: get("author").is_some(),
             write: get("write").is_some(),
             new_playground: get("write").is_some_and(|value| value == "playground"),

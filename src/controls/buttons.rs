@@ -40,10 +40,18 @@ pub(super) fn switch(block: Block, index: usize, control: &Control, switch: &Swi
         .into_any();
     };
     let is_first = move || block.first_button.get() == Some(index);
-    let press = move |_| block.press(index, None);
+    let label_for = move |is_on| if is_on { label_when_on.clone() } else { label.clone() };
+    let other_label = label_for.clone();
     view! {
-        <button type="button" class="btn" class:pri=is_first class:on=is_on on:click=press>
-            {move || phrase(if is_on() { label_when_on.clone() } else { label.clone() })}
+        <button
+            type="button"
+            class="btn"
+            class:pri=is_first
+            class:on=is_on
+            data-other-label=move || other_label(!is_on())
+            on:click=move |_| block.press(index, None)
+        >
+            {move || phrase(label_for(is_on()))}
             {setting(control)}
         </button>
     }

@@ -41,8 +41,10 @@ struct Block {
     own_error: RwSignal<Option<OwnError>>,
     /// True once one of its controls was used.
     is_used: RwSignal<bool>,
-    /// Marks the terms of the glossary in labels; none if the labels are not in English.
+    /// Marks the terms of the glossary in labels; none in a figure, or if the labels are not in English.
     terms: StoredValue<Option<TermMarker>>,
+    /// True in a figure, where a hidden control keeps its room.
+    is_figure: bool,
 }
 
 /// Something that takes the place of the player's error.
@@ -130,6 +132,9 @@ pub(crate) fn ControlList(
     /// True if the answer to their last call follows them.
     #[prop(optional)]
     shows_answer: bool,
+    /// True for only those of a figure.
+    #[prop(optional)]
+    is_figure: bool,
 ) -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let view = current(player);
@@ -137,6 +142,7 @@ pub(crate) fn ControlList(
     let lang = player.lesson_lang();
     replaced(move || {
         let controls = controls.get()?;
+        let terms = TermMarker::for_language(lang.get_untracked().as_deref());
         let block = Block {
             player,
             controls: StoredValue::new(Arc::clone(&controls)),
@@ -147,11 +153,21 @@ pub(crate) fn ControlList(
             values: RwSignal::default(),
             own_error: RwSignal::new(None),
             is_used: RwSignal::new(false),
-            terms: StoredValue::new(TermMarker::for_language(lang.get_untracked().as_deref())),
+            terms: StoredValue::new(if is_figure { None } else { terms }),
+            is_figure,
         };
-        let drawn = controls.all.iter().enumerate().map(|(index, it)| control(block, index, it));
+        let draw = |index: usize| control(block, index, &controls.all[index]);
+        let draw_place = |place: Vec<usize>| {
+            let stacked = place.into_iter().map(draw).collect_view();
+            view! { <div class="figure__place">{stacked}</div> }.into_any()
+        };
+        let drawn: Vec<AnyView> = if is_figure {
+            controls.figure_places().into_iter().map(draw_place).collect()
+        } else {
+            (0..controls.all.len()).map(draw).collect()
+        };
         Some(view! {
-            <div class="controls" role="group" aria-label="Controls" lang=lang>{drawn.collect_view()}</div>
+            <div class="controls" role="group" aria-label="Controls" lang=lang>{drawn}</div>
             <Show when=move || shows_answer && block.is_used.get()><AnswerLine/></Show>
         })
     })
@@ -193,8 +209,9 @@ fn control(block: Block, index: usize, control: &Control) -> AnyView {
             class=format!("control {class}")
             class:main=move || is_main || error.read().is_some()
             class:control--wide=control.is_wide
+            class:absent=move || block.is_figure && is_hidden()
             data-control=index
-            hidden=is_hidden
+            hidden=move || !block.is_figure && is_hidden()
         >
             {drawn}
         </div>

@@ -14,7 +14,7 @@
   /** The page of the scene that the engine opens if the address names none. */
   const FIRST_SCENE = "scene-one-order.html";
   /** What the live page shows while it opens its first world, or fetches a lesson. */
-  const UNFINISHED = ".unopened, .workspace.loading";
+  const UNFINISHED = ".unopened, .workspace.loading, .figure-page.loading";
   /** What the start button of a scene's page stands for. */
   const PLAY = '.page:not(.in-lesson) [data-testid="play"][aria-label="Play"]';
   /** The windows in which a playground has only its main controls, as in `src/pages/playground.rs`. */
@@ -27,7 +27,7 @@
   const options = new URLSearchParams(location.search);
   /** @param {string} name */
   const isOn = (name) => options.has(name) && options.get(name) !== "0";
-  const isEmbed = isOn("embed") || "package" in root.dataset;
+  const isEmbed = isOn("embed") || isOn("figure") || "package" in root.dataset;
   const isFramed = top !== self;
   /** @param {string} id */
   const byId = (id) => document.getElementById(id);
@@ -117,6 +117,14 @@
     stallTimer = setTimeout(() => showFailure(stalled), STALL_TIMEOUT);
   }
 
+  /** @param {number} bytes */
+  function showReceived(bytes) {
+    progressBar().value = Math.max(progressBar().value, bytes / Number(engine.dataset.size));
+    byId("loading")?.toggleAttribute("hidden", false);
+    errorBox().hidden = true;
+    expectProgress();
+  }
+
   /**
    * Moves the progress bar while the module arrives. Reads a copy, so the browser can cache the module.
    * @param {Response} response
@@ -129,10 +137,7 @@
     for (let part = await reader.read(); !part.done; part = await reader.read()) {
       if ("failed" in root.dataset) return;
       received += part.value.length;
-      progressBar().value = received / Number(engine.dataset.size);
-      byId("loading")?.toggleAttribute("hidden", false);
-      errorBox().hidden = true;
-      expectProgress();
+      showReceived(received);
     }
     // What is left is work for the processor, however slow that is.
     clearTimeout(stallTimer);
@@ -142,7 +147,10 @@
     // Together, but the module's answer first: only that one tells what is wrong.
     const script = import(address(engine.dataset.js));
     script.catch(() => {});
-    const response = await fetch(address(engine.content));
+    const url = address(engine.content);
+    /** @type {Response} See shared-download.js. */
+    const response = await (Reflect.get(globalThis, "windtunnelFetchShared")?.(url, showReceived) ??
+      fetch(url));
     if (!response.ok) {
       throw new StartError(
         `The host returned ${response.status} for ${engine.content.replace("./", "")}. ` +
@@ -349,6 +357,7 @@
     const isPicture = target.closest(".still__picture:not(.stage)");
     const button = isPicture ? byId("start") : target.closest("button[id], .control button, .check input");
     if (button) keepPress(button);
+    else if (target.closest(".figure__stage")) load();
   }
 
   /** @param {Event} event */
@@ -356,6 +365,7 @@
     if (!(target instanceof HTMLInputElement && target.closest("#still")) || target.type === "checkbox")
       return;
     entered.set(controlOf(target), target.value);
+    load();
     const label = target.dataset.labels?.split("|")[Number(target.value)];
     if (label === undefined) return;
     target.ariaValueText = label;
@@ -396,6 +406,7 @@
   // A skip link counts as one only if it is the first link of its page.
   parsed.then(() => byId("no-script")?.remove());
   if (isEmbed) root.dataset.embed = "";
+  if (isOn("figure")) root.dataset.figure = "";
   if (isOn("present")) root.dataset.talk = "";
   showTheme();
   const page = otherPage();

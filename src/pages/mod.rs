@@ -2,6 +2,7 @@
 
 pub(crate) mod drawer;
 mod failure;
+mod figure;
 pub(crate) mod header;
 pub(crate) mod help;
 pub(crate) mod lesson;

@@ -1,4 +1,4 @@
-//! The choice of the page: the start page or the workspace; and the keys that work everywhere.
+//! The choice of the page: the start page, a figure or the workspace; and the keys that work everywhere.
 
 use leptos::ev;
 use leptos::prelude::*;
@@ -10,15 +10,16 @@ use windtunnel_engine::world::scenes;
 use windtunnel_lesson::link::SceneRef;
 use windtunnel_player::drawer::DrawerTab;
 use windtunnel_player::what_if::WhatIf;
-use windtunnel_player::{Direction, LessonStart, Opened, PlayerCommand, Source, start_page};
+use windtunnel_player::{Direction, Opened, PlayerCommand, Source};
 
 use super::failure::Failure;
+use super::figure::FigurePage;
 use super::header::Header;
 use super::help::HelpDialog;
 use super::lesson_cards::LessonsDialog;
 use super::lesson_editor::WritePage;
 use super::print;
-use super::start::Start;
+use super::start::{self, Start};
 use super::talk;
 use super::workspace::Workspace;
 use crate::actions::blocked::BlockedDialog;
@@ -73,21 +74,14 @@ pub(crate) fn Shell() -> impl IntoView {
 
 /// Opens the mirror of the start page, or else a small scene, which the [`Loader`] replaces.
 async fn open_first_world(opener: Opener, is_start: bool) -> Result<Opened, String> {
-    let is_start = is_start && query::<web_sys::Element>(".start").is_some();
-    let source = if is_start {
-        let playground = start_page::playground().map_err(|why| why.to_string())?;
-        Source::Lesson(playground, LessonStart::Step(0))
-    } else {
-        Source::Scene(SceneRef::Named(scenes::ALL[0].name.to_owned()))
-    };
-    let mut opened = opener.open(source).await.map_err(|why| why.to_string())?;
-    if is_start {
-        opened.player.enable_auto_skip();
+    if is_start && query::<web_sys::Element>(".start").is_some() {
+        return start::open_world(opener).await;
     }
-    Ok(opened)
+    let source = Source::Scene(SceneRef::Named(scenes::ALL[0].name.to_owned()));
+    opener.open(source).await.map_err(|why| why.to_string())
 }
 
-/// The start page or the workspace, once the first world is open.
+/// The start page, a figure or the workspace, once the first world is open.
 #[component]
 fn WithWorld(
     options: UrlOptions,
@@ -121,6 +115,9 @@ fn WithWorld(
     drafts.wants_focus.set(tab == Some(DrawerTab::Program) && !is_framed() && !is_revisit());
     provide_context(drafts);
     provide_context(Autosave::new(player, panels, drafts));
+    if options.figure {
+        return view! { <FigurePage options/> }.into_any();
+    }
     view! { <Page options theme panels/> }.into_any()
 }
 

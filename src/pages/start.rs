@@ -2,38 +2,31 @@
 //! as it is when the engine starts, so the reader keeps their place and their focus.
 
 use leptos::ev;
-use leptos::html::Div;
 use leptos::mount::mount_to;
 use leptos::prelude::*;
+use leptos::task::spawn_local;
 use leptos_use_event_listener::use_event_listener;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement};
 use windtunnel_lesson::page;
-use windtunnel_player::PlayerCommand;
 use windtunnel_player::saved::{LessonProgress, SavedWork};
+use windtunnel_player::{LessonStart, Opened, PlayerCommand, Source, start_page};
 
+use super::figure::Figure;
 use super::header::ThemeButton;
 use super::help::HelpDialog;
 use super::lesson_cards::{ClearProgress, progress_text};
 use super::lesson_editor::drafts::DraftStore;
 use super::lesson_editor::package::PackageForm;
-use crate::actions::context_menu::ContextMenu;
-use crate::actions::names::named_phrase;
 use crate::actions::saved_work::SavedWorkDialog;
 use crate::actions::zip::SiteForm;
 use crate::browser::dom::query;
 use crate::browser::theme::Theme;
-use crate::controls::ControlList;
-use crate::playback::SkipButton;
-use crate::stage::Stage;
 use crate::state::handle::PlayerHandle;
-use crate::state::overlays::Overlays;
+use crate::state::opener::Opener;
 use crate::state::progress::ProgressStore;
-use crate::state::{viewport, work_store};
-use crate::widgets::definition::DefinitionPopup;
+use crate::state::work_store;
 use crate::widgets::dialog::Dialog;
-use crate::widgets::icon::{Icon, IconView};
-use crate::widgets::translation::phrase;
 
 /// Brings the start page to life.
 #[component]
@@ -44,9 +37,7 @@ pub(crate) fn Start(
 ) -> impl IntoView {
     // Without `id="still"`, `boot.js` leaves the page in place when the engine starts.
     let _ = page.remove_attribute("id");
-    // The context menu of the live scene, which offers faults, needs this context.
-    provide_context(Overlays::new());
-    fill("#hero-scene", Hero);
+    show_figure(expect_context(), page);
     fill("#theme-place", move || view! { <ThemeButton theme/> });
     fill("#clear-progress", ClearProgress);
     // The browser may keep this page for its Back button.
@@ -61,7 +52,6 @@ pub(crate) fn Start(
         offer_saved_work();
     });
     view! {
-        <DefinitionPopup/>
         <HelpDialog open=is_help_open/>
         <SavedWorkDialog open=is_saved_work_open/>
         <Dialog open=is_package_open id="package-title" title="Download lessons" class="help">
@@ -141,30 +131,48 @@ fn show_progress() {
     });
 }
 
-/// A stream and its mirror, with a pause button and three controls.
-#[component]
-fn Hero() -> impl IntoView {
-    let player = expect_context::<PlayerHandle>();
-    let stage = NodeRef::<Div>::new();
-    viewport::watch(player, viewport::Elements { stage, ..Default::default() });
-    let is_playing = Memo::new(move |_| player.model.read().playback.playing);
+/// Opens the world of the figure: a stream and its mirror.
+pub(super) async fn open_world(opener: Opener) -> Result<Opened, String> {
+    let playground = start_page::playground().map_err(|why| why.to_string())?;
+    let source = Source::Lesson(playground, LessonStart::Step(0));
+    let mut opened = opener.open(source).await.map_err(|why| why.to_string())?;
+    opened.player.enable_auto_skip();
+    Ok(opened)
+}
+
+/// Replaces the still with the live figure.
+fn show_figure(player: PlayerHandle, page: Element) {
+    let reset = move || {
+        spawn_local(async move {
+            let Ok(opened) = open_world(player.opener).await else { return };
+            player.replace_player(opened);
+            player.dispatch(PlayerCommand::Resume);
+        });
+    };
+    // No published playground has this world, so the link must not name one.
+    let address =
+        move || format!("{}#s={}", page::EMBED, player.share_link().in_lesson(None).encode());
+    fill("#hero-scene", move || view! { <Figure reset address/> });
+    play_while_in_view(player, page);
+}
+
+/// Pauses the figure while the page is scrolled past it.
+fn play_while_in_view(player: PlayerHandle, page: Element) {
     let is_in_view = RwSignal::new(false);
     let measure = move || {
-        let Some(stage) = stage.get_untracked() else { return };
+        let Some(figure) = query::<Element>("#hero-scene") else { return };
         let height = window().inner_height().ok().and_then(|it| it.as_f64()).unwrap_or(0.0);
-        let place = stage.get_bounding_client_rect();
+        let place = figure.get_bounding_client_rect();
         is_in_view.set(place.bottom() > 0.0 && place.top() < height);
     };
-    stage.on_load(move |_| request_animation_frame(measure));
-    if let Some(page) = query::<Element>(".start") {
-        let _ = use_event_listener(page, ev::scroll, move |_| measure());
-    }
+    request_animation_frame(measure);
+    let _ = use_event_listener(page, ev::scroll, move |_| measure());
     let is_in_view = Memo::new(move |_| is_in_view.get());
     // The value of this effect says whether the world is to play once it is in view.
     Effect::new(move |waits: Option<bool>| {
         let waits = waits.unwrap_or(!player.reduced_motion.get_untracked());
         if !is_in_view.get() {
-            let was_playing = is_playing.get_untracked();
+            let was_playing = player.model.read_untracked().playback.playing;
             player.dispatch(PlayerCommand::Pause);
             return waits || was_playing;
         }
@@ -173,25 +181,4 @@ fn Hero() -> impl IntoView {
         }
         false
     });
-    let label = move || if is_playing.get() { "Pause" } else { "Play" };
-    let caption = Memo::new(move |_| player.model.read().caption.text());
-    let skipped = Memo::new(move |_| player.model.read().playback.skipped.clone());
-    let toggle = move |_| player.dispatch(PlayerCommand::Toggle);
-    view! {
-        <div class="stage" node_ref=stage>
-            <Stage files=false/>
-            <ContextMenu/>
-            <div class="hero__skip">
-                <p role="status">{move || skipped.get().map(phrase)}</p>
-                <SkipButton successor="#hero-play"/>
-            </div>
-        </div>
-        <p class="hero__caption">{move || named_phrase(player, caption.get())}</p>
-        <div class="hero__play">
-            <button type="button" id="hero-play" class="round play" aria-label=label title=label on:click=toggle>
-                {move || if is_playing.get() { Icon::Pause.view() } else { Icon::Play.view() }}
-            </button>
-            <ControlList/>
-        </div>
-    }
 }

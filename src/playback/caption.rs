@@ -60,7 +60,7 @@ pub(crate) fn Caption() -> impl IntoView {
                 }}
             </div>
             <Show when=move || offers_follow.get()>{follow_button(player)}</Show>
-            <SkipButton successor="#stage"/>
+            <SkipButton/>
         </div>
     }
     .into_any()
@@ -68,15 +68,12 @@ pub(crate) fn Caption() -> impl IntoView {
 
 /// *Skip ahead*, while there is something to skip.
 #[component]
-pub(crate) fn SkipButton(
-    /// The selector of the element that takes over the focus when the button goes.
-    successor: &'static str,
-) -> impl IntoView {
+pub(crate) fn SkipButton() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let can_skip = Memo::new(move |_| player.model.read().playback.can_skip);
     Effect::new(move |_| {
         if !can_skip.get() && focus::is_focused(".caption__skip") {
-            focus::move_to(successor);
+            focus::move_to_stage();
         }
     });
     view! {

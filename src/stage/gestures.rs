@@ -39,21 +39,12 @@ pub(super) struct Gestures {
     overlays: Overlays,
     zoom: Zoom,
     pan_zoom: PanZoom,
-    /// True if streams and links can be dragged.
-    can_drag: bool,
 }
 
 impl Gestures {
-    pub(super) fn new(zoom: Zoom, pan_zoom: PanZoom, can_drag: bool) -> Self {
+    pub(super) fn new(zoom: Zoom, pan_zoom: PanZoom) -> Self {
         let current = RwSignal::new(Gesture::Idle);
-        Self {
-            current,
-            player: expect_context(),
-            overlays: expect_context(),
-            zoom,
-            pan_zoom,
-            can_drag,
-        }
+        Self { current, player: expect_context(), overlays: expect_context(), zoom, pan_zoom }
     }
 
     /// Returns the line that is being drawn, and whether it is for a copy.
@@ -90,9 +81,6 @@ impl Gestures {
     fn begin(self, event: &PointerEvent) -> Option<Gesture> {
         if self.overlays.cutting.get_untracked() {
             return cut::begin(event, self.zoom).map(Gesture::Cutting);
-        }
-        if !self.can_drag {
-            return None;
         }
         let entity = entity_of(&closest(event, "[data-entity]")?)?;
         dragging::begin(event, entity, self.zoom).map(Gesture::Pressing)

@@ -33,17 +33,13 @@ use selection::Selection;
 use zoom::{Zoom, ZoomControls};
 
 #[component]
-pub(crate) fn Stage(
-    /// True if files can be dropped here, because there is an inspector that accepts them.
-    files: bool,
-) -> impl IntoView {
+pub(crate) fn Stage() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
-    let dropping = files.then(Dropping::watch);
-    let over = move || dropping.map_or_else(String::new, |dropping| dropping.over.get());
+    let dropping = Dropping::watch();
     let picture = Memo::new(move |_| player.model.read().stage.clone());
     let zoom = Zoom::new(player, picture);
     let pan_zoom = PanZoom::new(zoom);
-    let gestures = Gestures::new(zoom, pan_zoom, files);
+    let gestures = Gestures::new(zoom, pan_zoom);
     let line = Memo::new(move |_| gestures.line());
     let selection = Selection::new(zoom);
     let here = selection.here;
@@ -65,7 +61,7 @@ pub(crate) fn Stage(
         <svg
             class="stage__svg"
             node_ref=zoom.svg
-            class:dropping=move || dropping.is_some_and(|dropping| dropping.files.get())
+            class:dropping=dropping.files
             class:pannable=move || !zoom.viewport.read().shows_all()
             role="group"
             aria-label="Play area"
@@ -93,7 +89,7 @@ pub(crate) fn Stage(
                 class:glides=move || zoom.glides.get() && !player.reduced_motion.get()
                 style:transform=move || zoom.transform()
             >
-                <Drawing shapes=move || picture.with(|picture| topology(picture, &here.read(), &over()))/>
+                <Drawing shapes=move || picture.with(|picture| topology(picture, &here.read(), &dropping.over.read()))/>
                 {move || {
                     let (cut::Segment { from, to }, copies) = line.get()?;
                     let d = format!("M{} {}L{} {}", px(from.x), px(from.y), px(to.x), px(to.y));
@@ -103,7 +99,7 @@ pub(crate) fn Stage(
                     <Drawing class="motion" shapes=move || player.motion.with(motion)/>
                 </g>
                 // The inspector has the same sliders, and covers nothing.
-                <Show when=move || !files || player.presenting.get()><StageLinkSliders/></Show>
+                <Show when=move || player.presenting.get()><StageLinkSliders/></Show>
             </g>
         </svg>
     }

@@ -35,7 +35,7 @@ pub(crate) fn PlayArea(
     let dismiss = move || player.dispatch(PlayerCommand::DismissNotice);
     view! {
         <div class="stage" id="stage" tabindex="-1" node_ref=stage>
-            <Show when=move || player.shows_outcomes() fallback=|| view! { <Stage files=true/> }>
+            <Show when=move || player.shows_outcomes() fallback=|| view! { <Stage/> }>
                 <Outcomes/>
             </Show>
             <CutHint/>

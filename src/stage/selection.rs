@@ -25,8 +25,7 @@ pub(super) struct Selection {
     pub(super) here: RwSignal<String>,
     player: PlayerHandle,
     overlays: Overlays,
-    /// `None` on the start page, which has no drawer.
-    panels: Option<Panels>,
+    panels: Panels,
     screen: Screen,
     zoom: Zoom,
 }
@@ -37,7 +36,7 @@ impl Selection {
             here: RwSignal::new(String::new()),
             player: expect_context(),
             overlays: expect_context(),
-            panels: use_context(),
+            panels: expect_context(),
             screen: expect_context(),
             zoom,
         }
@@ -49,7 +48,7 @@ impl Selection {
             return self.run(command);
         }
         if let Some(count) = badge_count(event) {
-            return self.list_messages(count);
+            return self.panels.list_messages(count);
         }
         if closest(event, ONLY_EXPLAINED).is_some() {
             return;
@@ -102,7 +101,7 @@ impl Selection {
                 if let Some(command) = button_command(event) {
                     self.run(command);
                 } else if let Some(count) = badge_count(event) {
-                    self.list_messages(count);
+                    self.panels.list_messages(count);
                 } else if let Some((entity, _)) = hit(event) {
                     self.player.select(Some(entity));
                 } else {
@@ -149,12 +148,6 @@ impl Selection {
         if let Some((entity, element)) = hit(event) {
             self.here.set(element.get_attribute("data-entity").unwrap_or_default());
             self.player.dispatch(PlayerCommand::Hover(Some(entity)));
-        }
-    }
-
-    fn list_messages(self, count: Count) {
-        if let Some(panels) = self.panels {
-            panels.list_messages(count);
         }
     }
 

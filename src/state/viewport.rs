@@ -18,7 +18,7 @@ const MIN_TALK_ZOOM: f64 = 0.74;
 const TALK_PANEL_ZOOM: f64 = 1.1;
 
 /// The elements whose size the player needs. A page may lack the diagram and the timeline.
-#[derive(Clone, Copy, Default)]
+#[derive(Clone, Copy)]
 pub(crate) struct Elements {
     pub(crate) stage: NodeRef<Div>,
     pub(crate) diagram: NodeRef<Div>,

@@ -50,7 +50,7 @@ test("the start page is accessible, and keeps its policy", async ({ page, proble
   }
 
   await test.step("with reduced motion its mirror waits, and every lesson is a key away", async () => {
-    await expect(page.locator("#hero-play")).toHaveAccessibleName("Play");
+    await expect(page.locator("#figure-play")).toHaveAccessibleName("Play");
     await expect(page.locator(".topic__lesson")).toHaveCount(LESSONS.length + CHALLENGES);
     await expect(page.getByRole("link", { name: /^Whose update wins\?/ })).toBeVisible();
     await page.locator(".topic", { hasText: "Work queue" }).locator("summary").press("Enter");

@@ -44,7 +44,7 @@ test("the start page stays in its place, and gets the learner's progress", async
   await page.goto("./", { waitUntil: "domcontentloaded" });
   await page.waitForFunction(() => document.styleSheets.length > 0);
   const places = () => {
-    const parts = page.locator(".start__nav, #hero-title, #hero-scene, #hero-play, .hero .control, .topic");
+    const parts = page.locator(".start__nav, #hero-title, #hero-scene, #figure-play, .hero .control, .topic");
     return parts.evaluateAll((all) => all.map((part) => part.getBoundingClientRect().toJSON()));
   };
   await drawn(page);

@@ -8,7 +8,7 @@ import { drawn, started } from "./support/wait.mjs";
 
 const LESSONS = JSON.parse(readFileSync(new URL("../../lessons/index.json", import.meta.url), "utf8"));
 
-const play = (page) => page.locator("#hero-play");
+const play = (page) => page.locator("#figure-play");
 
 test("the start page plays a mirror that can be broken, and fits every window", async ({ page }) => {
   await page.emulateMedia({ reducedMotion: "no-preference" });
@@ -24,6 +24,14 @@ test("the start page plays a mirror that can be broken, and fits every window", 
     expect(
       await page.evaluate(() => [localStorage, sessionStorage].flatMap(Object.values).join()),
     ).not.toMatch(/mirror/);
+  });
+
+  await test.step("after Reset, it plays on", async () => {
+    await button(page, "Cut the link").click();
+    await expect(button(page, "Heal the link")).toBeVisible();
+    await button(page, "Reset").click();
+    await expect(button(page, "Cut the link")).toBeVisible();
+    await expect(play(page)).toHaveAccessibleName("Pause");
   });
 
   await test.step("it waits while it is out of view, and a pause stays", async () => {
@@ -145,6 +153,11 @@ test("each kind of link on the start page gives what its label promises", { tag:
   await follow("a playground", playgrounds, (tab, label) =>
     opensPlayground(tab, label.replace("Play: ", "")),
   );
+  await follow("Open", "#figure-open", async (tab) => {
+    await started(tab);
+    await expect(tab.locator(".stage__svg .stream-row")).toHaveCount(2);
+    await expect(tab.getByTestId("notice")).toBeEmpty();
+  });
   await follow("Start the course", "#next-lesson", (tab) => opensLesson(tab, LESSONS[0].title));
   await follow("a lesson", '.topic__lesson[href^="lesson-"][href$=".html"]', opensLesson);
   await follow("a challenge", '.topic__lesson[href^="challenge-"][href$=".html"]', async (tab, label) => {
@@ -166,7 +179,8 @@ test("each kind of link on the start page gives what its label promises", { tag:
   await follow("Write a playground", 'a:text-is("Write a playground")', (tab, label) =>
     opensDraft(tab, label, /title: My playground/),
   );
-  await follow("a guide", 'main a[href^="guide-"][href$=".html"]', (tab, label) =>
+  await follow("Take the tour", "#tour", (tab) => expect(heading(tab, "A tour of JetStream")).toBeVisible());
+  await follow("a guide", 'main a[href^="guide-"][href$=".html"]:not(#tour)', (tab, label) =>
     expect(heading(tab, label)).toBeVisible(),
   );
   await follow("a part of a guide", 'a:text-is("Put it on your slides")', (tab) =>

@@ -9,14 +9,24 @@ use windtunnel_view::model::controls::ControlsView;
 pub(crate) fn list(view: &ControlsView) -> Markup {
     html! {
         div .controls role="group" aria-label="Controls" {
-            @for (index, state) in view.states.iter().enumerate() {
-                (one(view, index, state))
+            @for index in 0..view.states.len() { (one(view, index, false)) }
+        }
+    }
+}
+
+/// Draws the controls of a figure, where a hidden one keeps its room.
+pub(crate) fn in_figure(view: &ControlsView) -> Markup {
+    html! {
+        div .controls role="group" aria-label="Controls" {
+            @for place in view.controls.figure_places() {
+                div .figure__place { @for index in place { (one(view, index, true)) } }
             }
         }
     }
 }
 
-fn one(view: &ControlsView, index: usize, state: &ControlState) -> Markup {
+fn one(view: &ControlsView, index: usize, is_figure: bool) -> Markup {
+    let state = &view.states[index];
     let control = &view.controls.all[index];
     let is_first_button = view.first_button() == Some(index);
     let id = format!("still-control-{index}");
@@ -36,14 +46,18 @@ fn one(view: &ControlsView, index: usize, state: &ControlState) -> Markup {
             let input = html! { input type="checkbox" role="switch" checked[is_on]; };
             ("control--button", html! { label .check { (input) (label) } })
         }
-        ControlKind::Switch(switch) if *state == ControlState::Switch(true) => {
-            let label = switch.label_when_on.as_deref().unwrap_or_default();
-            (
-                "control--button",
-                html! { button type="button" .btn.on.pri[is_first_button] { (label) } },
-            )
+        ControlKind::Switch(switch) => {
+            let is_on = *state == ControlState::Switch(true);
+            let label_when_on = switch.label_when_on.as_deref().unwrap_or_default();
+            let other_label = if is_on { &control.label } else { label_when_on };
+            let button = html! {
+                button type="button" .btn.on[is_on].pri[is_first_button] data-other-label=(other_label) {
+                    @if is_on { (label_when_on) } @else { (label) }
+                }
+            };
+            ("control--button", button)
         }
-        ControlKind::Button | ControlKind::Switch(_) => (
+        ControlKind::Button => (
             "control--button",
             html! { button type="button" .btn.pri[is_first_button] { (label) } },
         ),
@@ -92,7 +106,7 @@ fn one(view: &ControlsView, index: usize, state: &ControlState) -> Markup {
     };
     let is_hidden = *state == ControlState::Hidden;
     html! {
-        div .control.(class).main[control.is_main]."control--wide"[control.is_wide] data-control=(index)
-            hidden[is_hidden] { (content) }
+        div .control.(class).main[control.is_main]."control--wide"[control.is_wide]
+            .absent[is_hidden && is_figure] data-control=(index) hidden[is_hidden && !is_figure] { (content) }
     }
 }

@@ -4,6 +4,7 @@
 mod catalog;
 mod controls;
 mod document;
+mod figure;
 mod guide_pictures;
 mod guides;
 mod picture;

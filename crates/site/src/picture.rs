@@ -35,11 +35,6 @@ pub(crate) const WIDE_LESSON: StageSize =
 pub(crate) const WIDE_SCENE: StageSize = StageSize { width: 1280.0, height: 522.0, ..WIDE_LESSON };
 /// The stage beside the controls of a playground in a window of 1280 by 720.
 pub(crate) const WIDE_PLAYGROUND: StageSize = StageSize { width: 998.0, ..WIDE_SCENE };
-/// The stage on the start page in a window of 1280 by 720.
-pub(crate) const HERO: StageSize = StageSize { class: "hero__wide", width: 660.0, height: 410.0 };
-/// The stage on the start page on a phone.
-pub(crate) const SMALL_HERO: StageSize =
-    StageSize { class: "hero__small", width: 324.0, height: 380.0 };
 /// The stage on paper and in a file, if there are more clusters than the medium size shows unfolded.
 pub(crate) const LARGE: StageSize =
     StageSize { class: "still__paper", width: 1200.0, height: 630.0 };
@@ -60,16 +55,20 @@ impl StageSize {
     /// Draws the player's moment for this size. Its width and height are the least at which all labels have
     /// 11 px. The page needs [`patterns`] for it.
     pub(crate) fn draw(self, player: &mut Player) -> Markup {
-        let mut model = self.lay_out(player);
-        // A message that stands still would only cover a label.
-        model.motion.packets.clear();
-        let mut picture = svg::still(&model)
-            .attr("class", format!("still__stage {}", self.class))
-            .px_attr("width", model.stage.bounds.w)
-            .px_attr("height", model.stage.bounds.h);
-        picture.children.retain(|shape| !is_patterns(shape));
-        drawing(&picture)
+        let model = self.lay_out(player);
+        let bounds = model.stage.bounds;
+        let picture = still(model).attr("class", format!("still__stage {}", self.class));
+        drawing(&picture.px_attr("width", bounds.w).px_attr("height", bounds.h))
     }
+}
+
+/// Returns the stage of a moment, for a page that has the [`patterns`].
+pub(crate) fn still(mut model: ViewModel) -> Shape {
+    // A message that stands still would only cover a label.
+    model.motion.packets.clear();
+    let mut picture = svg::still(&model);
+    picture.children.retain(|shape| !is_patterns(shape));
+    picture
 }
 
 /// Returns the patterns that all pictures of a page share: inside a hidden one, they would not be drawn.

@@ -16,8 +16,8 @@ use windtunnel_view::shapes::Icon;
 
 use crate::catalog::Catalog;
 use crate::document::{Page, START};
-use crate::picture::{HERO, SMALL_HERO, brand, icon, patterns};
-use crate::{controls, guides, topic_pictures};
+use crate::picture::{MEDIUM, brand, icon};
+use crate::{figure, guides, topic_pictures};
 
 /// Talks in which the same kind of thing fails.
 struct TalkGroup {
@@ -66,7 +66,8 @@ const TALK_GROUPS: [TalkGroup; 4] = [
 /// Returns the start page.
 pub(crate) fn page(catalog: &Catalog) -> Result<Page> {
     let mut player = Player::for_lesson(start_page::playground()?)?;
-    let (topics, others) = catalog.playgrounds.split_at(playground::tabs().len());
+    let (topics, others) =
+        catalog.playgrounds[..playground::ALL.len()].split_at(playground::topics().len());
     let first_lesson = catalog.lessons.first().context("there are no lessons")?;
     let body = html! {
         div #still .start {
@@ -99,7 +100,7 @@ pub(crate) fn page(catalog: &Catalog) -> Result<Page> {
         opens: None,
         title: "Windtunnel: NATS JetStream made visible".to_owned(),
         description: "See how NATS JetStream works: whole clusters, simulated in your browser, with every message visible.".to_owned(),
-        picture: Some(HERO.lay_out(&mut player)),
+        picture: Some(MEDIUM.lay_out(&mut player)),
         body,
     })
 }
@@ -123,8 +124,6 @@ fn header() -> Markup {
 }
 
 fn hero(first_lesson: &LessonSummary, player: &mut Player) -> Markup {
-    let controls = player.view_model().controls;
-    let controls = controls.map(|view| controls::list(&view));
     html! {
         section .hero aria-labelledby="hero-title" {
             div .hero__words {
@@ -135,18 +134,12 @@ fn hero(first_lesson: &LessonSummary, player: &mut Player) -> Markup {
                 }
             }
             div #hero-scene .hero__scene role="group" aria-label="A stream and its mirror, live" {
-                div .stage.hero__still.needs-styles translate="no" hidden {
-                    (patterns()) (HERO.draw(player)) (SMALL_HERO.draw(player))
-                }
-                p .hero__caption { (player.view_model().caption.text()) }
-                div .hero__play {
-                    button type="button" #hero-play .round.play aria-label="Play" { (icon(Icon::Play)) }
-                    (controls.unwrap_or_default())
-                }
+                (figure::draw(player, "playground-mirror.html"))
             }
             div .hero__next {
                 p .hero__ways {
-                    a .btn.pri href=(page::for_lesson(playground::ALL[0].file)) { "Open the playgrounds" }
+                    a #tour .btn.pri href=(page::for_guide(guides::TOUR.name)) { "Take the tour" }
+                    a .btn href=(page::for_lesson(playground::ALL[0].file)) { "Open the playgrounds" }
                     a #next-lesson .btn href=(page::for_lesson(&first_lesson.file)) { "Start the course" }
                 }
                 p .hero__saved hidden {

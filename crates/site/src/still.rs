@@ -14,6 +14,7 @@ use windtunnel_view::ViewModel;
 use windtunnel_view::shapes::{Shape, svg};
 
 use crate::document::Page;
+use crate::figure;
 use crate::picture::{LARGE, MEDIUM, NARROW, SMALL, WIDE_LESSON, WIDE_SCENE, drawing, patterns};
 use crate::playground_frame::frame;
 
@@ -78,7 +79,9 @@ pub(crate) fn playground(playground: &Arc<Lesson>, is_draft: bool) -> Result<Pag
     } else {
         let mut player = Player::for_lesson(Arc::clone(playground))?;
         let frame = frame(playground, &text, &mut player);
-        Pictures { frame: Some(frame), ..Pictures::draw(&mut player, &Markup::default()) }
+        let pictures = Pictures::draw(&mut player, &Markup::default());
+        let figure = figure::draw(&mut player, &page::for_lesson(&playground.file));
+        Pictures { frame: Some(frame), figure: Some(figure), ..pictures }
     };
     let text = html! {
         (text)
@@ -162,6 +165,9 @@ fn body(
             div .still__text lang=[lang] { (text) }
             @if let Some(frame) = &pictures.frame { (frame) }
         }
+        @if let Some(figure) = &pictures.figure {
+            template #figure { div #still .figure-page { (figure) } }
+        }
     }
 }
 
@@ -171,6 +177,8 @@ struct Pictures {
     markup: Markup,
     /// The whole page of a playground, which takes the place of everything else outside embeds.
     frame: Option<Markup>,
+    /// A playground as a figure, which `src/js/figure.js` shows instead if the address asks for that.
+    figure: Option<Markup>,
     /// The moment for the picture files.
     model: Option<ViewModel>,
 }
@@ -187,13 +195,13 @@ impl Pictures {
             (wide_layout)
         };
         let size = if is_large { LARGE } else { MEDIUM };
-        Self { markup, frame: None, model: Some(size.lay_out(player)) }
+        Self { markup, frame: None, figure: None, model: Some(size.lay_out(player)) }
     }
 
     /// Draws the logo in place of a still.
     fn logo() -> Self {
         let logo = Shape::logo().attr("role", "img").attr("aria-label", "Windtunnel");
-        Self { markup: drawing(&logo), frame: None, model: None }
+        Self { markup: drawing(&logo), frame: None, figure: None, model: None }
     }
 }
 

@@ -3,9 +3,9 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use windtunnel_lesson::Lesson;
+use windtunnel_lesson::{Lesson, playground};
 
-use super::picture::{HERO, MEDIUM, NARROW, SMALL, SMALL_HERO};
+use super::picture::{MEDIUM, NARROW, SMALL};
 use super::*;
 
 const TEMPLATE: &str = include_str!("../../../index.html");
@@ -17,8 +17,7 @@ fn root() -> &'static Path {
 
 /// Asserts that no picture of a page must be scaled down to be as narrow as its size.
 fn assert_pictures_fit(page: &Page) {
-    let is_start = page.file == document::START;
-    for size in if is_start { &[HERO, SMALL_HERO][..] } else { &[MEDIUM, NARROW, SMALL] } {
+    for size in [MEDIUM, NARROW, SMALL] {
         let (_, rest) = page.body.0.split_once(&format!("{}\" width=\"", size.class)).unwrap();
         let width: f64 = rest.split('"').next().unwrap().parse().unwrap();
         assert!(width <= size.width, "{}: {} is {width} px wide", page.file, size.class);
@@ -26,13 +25,31 @@ fn assert_pictures_fit(page: &Page) {
 }
 
 #[test]
-fn the_outline_for_a_class_links_to_pages_that_exist() {
+fn the_outline_for_a_class_and_the_tour_link_to_pages_that_exist() {
     let pages = pages(&Catalog::read(root()).unwrap(), true).unwrap();
-    let guide = &pages.iter().find(|it| it.file == "guide-class.html").unwrap().body.0;
-    assert!(guide.contains("href=\"demo-worker-dies.html?present=1\""));
-    let files = guide.split("<a href=\"").skip(1).filter_map(|it| it.split(['"', '?', '#']).next());
+    let body = |file| pages.iter().find(|it| it.file == file).unwrap().body.0.as_str();
+    let html = ["guide-class.html", "guide-tour.html"].map(body).concat();
+    assert!(html.contains("href=\"demo-worker-dies.html?present=1\""));
+    let files = html.split("<a href=\"").skip(1).filter_map(|it| it.split(['"', '?', '#']).next());
     for file in files.filter(|file| file.contains(".html")) {
         assert!(pages.iter().any(|page| page.file == file), "{file}");
+    }
+}
+
+#[test]
+fn each_section_of_the_tour_names_only_controls_that_its_figure_has() {
+    let html = guides::TOUR.page().body.0;
+    let sections: Vec<_> = html.split("<h2").filter(|it| it.contains("<wind-tunnel")).collect();
+    assert_eq!(sections.len(), playground::TOUR.len());
+    for (section, figure) in sections.into_iter().zip(playground::TOUR) {
+        let name = figure.file.trim_start_matches(playground::FOLDER).trim_end_matches(".md");
+        assert!(section.contains(&format!("playground=\"{name}\"")), "{name}");
+        let lesson = Lesson::parse(figure.file, figure.text).unwrap();
+        assert!(lesson.playground_controls().unwrap().all.len() <= 3, "{name}");
+        let (_, controls) = figure.text.split_once("```controls").unwrap();
+        for label in section.split("<em>").skip(1).filter_map(|it| it.split('<').next()) {
+            assert!(label == "Reset" || controls.contains(label), "{name}: {label}");
+        }
     }
 }
 
@@ -50,10 +67,12 @@ fn every_page_is_linked_and_has_a_picture_that_needs_no_browser() {
         assert!(html.contains(&format!("\"og:image\" content=\"{URL}stills/")), "{file}");
         let is_linked = pages[0].body.0.contains(&format!("href=\"{file}"));
         // Playgrounds have replaced the scenes, which keep only their addresses.
-        let is_replaced = file.starts_with("scene-");
-        assert_eq!(is_linked, !is_replaced && file != document::START, "{file}");
+        let is_unlisted = file.starts_with("scene-") || file.starts_with("playground-tour-");
+        assert_eq!(is_linked, !is_unlisted && file != document::START, "{file}");
 
-        assert_pictures_fit(page);
+        if file != document::START {
+            assert_pictures_fit(page);
+        }
 
         let picture = svg::file(model, &painter);
         for browser_only in ["var(", "color-mix", "transparent", "class=", "paint-order"] {
@@ -65,6 +84,15 @@ fn every_page_is_linked_and_has_a_picture_that_needs_no_browser() {
             });
             assert!(shows_messages, "{file}");
         }
+    }
+}
+
+#[test]
+fn the_style_sheet_changes_the_still_of_a_figure_at_each_of_its_widths() {
+    let css = read(&root().join("style/figure.css")).unwrap();
+    for pair in windtunnel_player::FIGURE_WIDTHS.windows(2) {
+        let rule = format!("< {}px) {{\n  .figure__picture[data-width=\"{}\"]", pair[1], pair[0]);
+        assert!(css.contains(&rule), "{rule}");
     }
 }
 

@@ -131,7 +131,7 @@ impl PlayerHandle {
     }
 
     /// Shows another player, and returns the one before.
-    pub(super) fn replace_player(self, mut opened: Opened) -> Opened {
+    pub(crate) fn replace_player(self, mut opened: Opened) -> Opened {
         let reduced_motion = self.reduced_motion.get_untracked();
         opened.player.dispatch(PlayerCommand::SetReducedMotion(reduced_motion));
         self.state.update_value(|state| {

@@ -1,0 +1,46 @@
+//! A figure before the engine has loaded, with the elements and classes of the live one in `src/pages/figure`.
+
+use maud::{Markup, html};
+use windtunnel_player::{FIGURE_WIDTHS, Player, PlayerCommand};
+use windtunnel_view::LayoutHints;
+use windtunnel_view::shapes::Icon;
+
+use crate::controls;
+use crate::picture::{drawing, icon, patterns, still};
+
+/// Draws a player's first moment as a figure, which links to the page with this address.
+pub(crate) fn draw(player: &mut Player, address: &str) -> Markup {
+    let pictures = FIGURE_WIDTHS.map(|width| picture(player, width));
+    let model = player.view_model();
+    html! {
+        div .figure {
+            div .figure__stage.needs-styles translate="no" hidden {
+                (patterns())
+                @for picture in pictures { (picture) }
+            }
+            div .figure__caption { p { (model.caption.text()) } }
+            div .figure__bar {
+                @if let Some(view) = &model.controls { (controls::in_figure(view)) }
+                div .figure__tools {
+                    div .figure__skip {
+                        span .btn.ghost.absent.needs-styles hidden { "Skip ahead" (icon(Icon::Skip)) }
+                    }
+                    button type="button" #figure-play .btn.ghost.absent[!model.playback.can_pause]
+                        aria-label="Play" { (icon(Icon::Play)) }
+                    button type="button" #figure-reset .btn.ghost { "Reset" }
+                    a #figure-open .btn.ghost href=(address) target="_blank"
+                        title="Open in Windtunnel, in a new tab" { "Open" (icon(Icon::Share)) }
+                }
+            }
+        }
+    }
+}
+
+/// Draws the picture that `style/figure.css` shows from this width on.
+fn picture(player: &mut Player, width: f64) -> Markup {
+    let height = player.figure_height(width);
+    let hints = LayoutHints { width, height, is_figure: true, ..LayoutHints::default() };
+    player.dispatch(PlayerCommand::SetHints(hints));
+    let picture = still(player.view_model()).attr("class", "figure__picture");
+    drawing(&picture.px_attr("data-width", width).px_attr("height", height))
+}

@@ -1,0 +1,168 @@
+// What the page does with ?figure=1 without the engine: it shows the figure's still, takes its host's
+// colours, and measures the height that it needs. host.js passes on `windtunnel:colors` and
+// `windtunnel:height`. A deferred classic script, like that one.
+
+/** @typedef {number[]} Color Red, green and blue, from 0 to 255. */
+
+(() => {
+  const root = document.documentElement;
+  if (!("figure" in root.dataset) || "leaving" in root.dataset) return;
+  const options = new URLSearchParams(location.search);
+
+  // Colours
+
+  const BLACK = [0, 0, 0];
+  const WHITE = [255, 255, 255];
+  /**
+   * The most that a surface may contrast with pure white or black, so that text in our own colours still has
+   * 4.5:1 on it. A panel also lies under pale cells.
+   */
+  const LIMITS = { light: { surface: 1.22, panel: 1.04 }, dark: { surface: 1.66, panel: 1.25 } };
+
+  /**
+   * Returns the opaque colour that a text names, if it does. Only these numbers ever reach a style.
+   * @param {unknown} text
+   * @returns {Color | undefined}
+   */
+  function parseColor(text) {
+    const pen = document.createElement("canvas").getContext("2d", { willReadFrequently: true });
+    if (typeof text !== "string" || !pen) return undefined;
+    // A canvas ignores what is not a colour. In an address, the # may be left out.
+    for (const style of ["transparent", `#${text}`, text]) pen.fillStyle = style;
+    // Browsers that resist fingerprinting falsify pixels, so these are read only for other colour spaces.
+    const hex = /^#(..)(..)(..)$/.exec(String(pen.fillStyle));
+    if (hex) return hex.slice(1).map((digits) => Number.parseInt(digits, 16));
+    pen.fillRect(0, 0, 1, 1);
+    const [red, green, blue, alpha] = pen.getImageData(0, 0, 1, 1).data;
+    return alpha === 255 ? [red, green, blue] : undefined;
+  }
+
+  /** @param {Color} color Returns its relative luminance, as WCAG defines it. */
+  function luminance(color) {
+    const [red, green, blue] = color
+      .map((value) => value / 255)
+      .map((value) => (value <= 0.04045 ? value / 12.92 : ((value + 0.055) / 1.055) ** 2.4));
+    return 0.2126 * red + 0.7152 * green + 0.0722 * blue;
+  }
+
+  /** @type {(one: Color, other: Color) => number} */
+  function contrast(one, other) {
+    const ratio = (luminance(one) + 0.05) / (luminance(other) + 0.05);
+    return Math.max(ratio, 1 / ratio);
+  }
+
+  /** @param {Color} color */
+  const isLight = (color) => contrast(color, BLACK) > contrast(color, WHITE);
+
+  /**
+   * Returns the first colour on the way from one to another that is good enough, or else the last.
+   * @type {(from: Color, to: Color, isEnough: (color: Color) => boolean) => Color}
+   */
+  function blendUntil(from, to, isEnough) {
+    for (let share = 0; share < 1; share += 0.005) {
+      const color = from.map((value, index) => Math.round(value + (to[index] - value) * share));
+      if (isEnough(color)) return color;
+    }
+    return to;
+  }
+
+  /** @param {Color} ground Returns the neutral tokens of style/tokens.css for this background. */
+  function tokensFor(ground) {
+    const [ink, paper] = isLight(ground) ? [BLACK, WHITE] : [WHITE, BLACK];
+    const limits = isLight(ground) ? LIMITS.light : LIMITS.dark;
+    // Ink with the background's hue. Pure ink would turn a cream page's lines grey.
+    const extreme = isLight(ground) ? Math.min(...ground) : Math.max(...ground);
+    const tinted = ground.map((value) => ink[0] + Math.max(-64, Math.min(64, 3 * (value - extreme))));
+    /** @type {(from: Color, limit: number) => Color} */
+    const surface = (from, limit) => blendUntil(from, paper, (color) => contrast(color, paper) <= limit);
+    /** @type {(base: Color, ratio: number) => Color} */
+    const against = (base, ratio) => {
+      const isEnough = (/** @type {Color} */ color) => contrast(color, base) >= ratio;
+      return blendUntil(blendUntil(base, tinted, isEnough), ink, isEnough);
+    };
+    const bg = surface(ground, limits.surface);
+    const panel = surface(ground, limits.panel);
+    return {
+      ground,
+      bg,
+      panel,
+      panel2: panel,
+      raise: surface(against(panel, 1.13), limits.surface),
+      line: against(bg, 1.2),
+      line2: against(bg, 1.55),
+      edge: against(ground, 3.6),
+      faint: against(ground, 5.6),
+      muted: against(ground, 6.5),
+      text: against(ground, 14),
+    };
+  }
+
+  /** @param {{ background?: unknown, accent?: unknown }} wanted */
+  function showColors(wanted) {
+    const ground = parseColor(wanted.background);
+    const accent = parseColor(wanted.accent);
+    const neutrals = ground && tokensFor(ground);
+    const accents = accent && { accent, "on-accent": isLight(accent) ? BLACK : WHITE };
+    root.removeAttribute("style");
+    for (const [name, color] of Object.entries({ ...neutrals, ...accents })) {
+      root.style.setProperty(`--${name}`, `rgb(${color})`);
+    }
+    if (ground) root.style.colorScheme = isLight(ground) ? "light" : "dark";
+    root.toggleAttribute("data-mid-tone", String(neutrals?.bg) !== String(ground));
+  }
+
+  // The height
+
+  let reportedHeight = 0;
+
+  /** @param {Element} page Reports the height at which its picture has the room that it asks for. */
+  function reportHeight(page) {
+    const [stage, caption] = page.querySelectorAll(".figure__stage, .figure__caption");
+    const picture = [...page.querySelectorAll(".figure__picture")].find((it) => it.getClientRects().length);
+    if (!picture || page.matches(".figure-page--empty")) return;
+    // An overlong caption borrows from the picture, so that the host's page does not move.
+    const borrowed = caption.clientHeight - Number.parseFloat(getComputedStyle(caption).minHeight);
+    const height = page.scrollHeight - stage.clientHeight - borrowed + Number(picture.getAttribute("height"));
+    if (height === reportedHeight) return;
+    reportedHeight = height;
+    dispatchEvent(new CustomEvent("windtunnel:height", { detail: height }));
+  }
+
+  function watchHeight() {
+    const page = document.querySelector(".figure-page");
+    const stage = page?.querySelector(".figure__stage");
+    if (!page || !stage) return;
+    const report = () => reportHeight(page);
+    new ResizeObserver(report).observe(stage);
+    // Other content asks for another height.
+    new MutationObserver(report).observe(stage.children[0], { attributeFilter: ["height"] });
+    // Observers of sizes rest while a frame is out of view, which is the best time for its host to make room.
+    report();
+    document.fonts.ready.then(report);
+  }
+
+  // The still
+
+  /** Shows the still of our playground. Any other content needs the engine, once it comes into view. */
+  function showStill() {
+    const template = document.getElementById("figure");
+    const isOtherContent = /^#(s|md)=/.test(location.hash) || options.has("s");
+    document.getElementById("still")?.remove();
+    if (template instanceof HTMLTemplateElement && !isOtherContent) {
+      document.body.prepend(template.content);
+      document.querySelector(".figure__caption")?.append(document.getElementById("loading") ?? "");
+      return;
+    }
+    new IntersectionObserver((entries) => {
+      if (entries.some((entry) => entry.isIntersecting)) dispatchEvent(new Event("windtunnel:load"));
+    }).observe(root);
+  }
+
+  showColors(Object.fromEntries(options));
+  showStill();
+  root.dataset.figure = "shown";
+  addEventListener("windtunnel:colors", (event) => showColors(/** @type {CustomEvent} */ (event).detail));
+  // By then, host.js listens.
+  addEventListener("DOMContentLoaded", watchHeight);
+  addEventListener("windtunnel:started", watchHeight);
+})();

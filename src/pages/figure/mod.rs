@@ -1,0 +1,178 @@
+//! A playground as a figure: its picture, one caption and a few controls. `crates/site/src/figure.rs` writes
+//! the same elements, so that nothing moves when the engine takes over.
+
+mod picture;
+
+use leptos::ev;
+use leptos::prelude::*;
+use leptos_use_event_listener::use_event_listener;
+use windtunnel_player::PlayerCommand;
+use windtunnel_view::model::{Caption, CaptionSpan};
+
+use super::lesson::ThirdPartyNotes;
+use crate::actions::blocked::BlockedDialog;
+use crate::actions::share;
+use crate::browser::focus;
+use crate::browser::url_options::{UrlOptions, is_framed};
+use crate::controls::ControlList;
+use crate::playback::SkipButton;
+use crate::state::handle::PlayerHandle;
+use crate::state::host;
+use crate::state::loader::Loader;
+use crate::state::opener::progress_view;
+use crate::widgets::icon::{Icon, IconView};
+use crate::widgets::translation::{phrase, replaced};
+use picture::Picture;
+
+/// The most captions that a screen reader announces after a press. An app that runs by itself never stops
+/// causing new ones.
+const ANNOUNCEMENTS_PER_PRESS: u8 = 4;
+const NO_PLAYGROUND: &str =
+    "Only a playground can be a figure. Remove the option \"figure\" to show this content.";
+
+/// The whole page with `?figure=1`.
+#[component]
+pub(super) fn FigurePage(options: UrlOptions) -> impl IntoView {
+    let player = expect_context::<PlayerHandle>();
+    let loader = Loader::new(player, &options);
+    provide_context(loader);
+    if is_framed() {
+        host::serve(player, loader, &options);
+    }
+    let is_empty = move || loader.playground.read().is_none();
+    // Otherwise the host has yet to send the content.
+    let has_content = move || options.names_something() || loader.lesson.read().is_some();
+    let error = Memo::new(move |_| {
+        let is_unsuitable = is_empty() && has_content() && !loader.loading.get();
+        let error = loader.failure.get().or_else(|| loader.error.get());
+        error.or_else(|| is_unsuitable.then(|| NO_PLAYGROUND.to_owned()))
+    });
+    view! {
+        <div class="figure-page" class:loading=loader.loading class:figure-page--empty=is_empty>
+            <div role="alert">
+                {move || error.get().map(|why| view! { <p class="broken">{phrase(why)}</p> })}
+            </div>
+            <Figure reset=move || loader.restart() address=move || share::moment_address(player)/>
+            <ThirdPartyNotes/>
+        </div>
+        <BlockedDialog/>
+    }
+    .into_any()
+}
+
+/// The playground that is open, as a figure.
+#[component]
+pub(super) fn Figure(
+    /// Begins the playground again.
+    reset: impl Fn() + Send + 'static,
+    /// Returns the address of the current moment in the full page.
+    address: impl Fn() -> String + Copy + Send + 'static,
+) -> impl IntoView {
+    let player = expect_context::<PlayerHandle>();
+    let caption = Memo::new(move |_| player.model.read().caption.clone());
+    let notice = Memo::new(move |_| player.model.read().notice.clone());
+    let busy = Memo::new(move |_| player.model.read().playback.busy.clone());
+    let skipped = Memo::new(move |_| player.model.read().playback.skipped.clone());
+    let announcements_left = StoredValue::new(0);
+    let note_press = move || announcements_left.set_value(ANNOUNCEMENTS_PER_PRESS);
+    // Encoding a run takes time, so it waits until the link is about to be used.
+    let href = RwSignal::new("./".to_owned());
+    view! {
+        <div class="figure">
+            <Picture/>
+            <div class="figure__caption">
+                {replaced(move || match notice.get() {
+                    Some(text) => view! { <p role="alert">{text}</p> }.into_any(),
+                    None => sentence(&caption.read()),
+                })}
+                {progress_view(busy.into(), "busy", move || player.dispatch(PlayerCommand::Cancel))}
+            </div>
+            <div
+                class="figure__bar"
+                on:click:capture=move |_| note_press()
+                on:change:capture=move |_| note_press()
+                on:submit:capture=move |_| note_press()
+            >
+                <ControlList is_figure=true/>
+                <div class="figure__tools">
+                    <div class="figure__skip">
+                        <SkipButton/>
+                        <p role="status">{move || skipped.get().map(phrase)}</p>
+                    </div>
+                    {play_button(player)}
+                    <button type="button" id="figure-reset" class="btn ghost" on:click=move |_| reset()>
+                        "Reset"
+                    </button>
+                    <a
+                        id="figure-open"
+                        class="btn ghost"
+                        href=href
+                        target="_blank"
+                        title="Open in Windtunnel, in a new tab"
+                        on:pointerenter=move |_| href.set(address())
+                        on:focus=move |_| href.set(address())
+                        on:click=move |_| href.set(address())
+                    >
+                        "Open"
+                        {Icon::Share.view()}
+                    </a>
+                </div>
+            </div>
+            {live_region(caption, announcements_left)}
+        </div>
+    }
+    .into_any()
+}
+
+/// Draws a caption with its names in bold.
+fn sentence(caption: &Caption) -> AnyView {
+    let draw = |span: CaptionSpan| match span {
+        CaptionSpan::Text(text) => text.into_any(),
+        CaptionSpan::Code(text) => view! { <code translate="no">{text}</code> }.into_any(),
+        CaptionSpan::Entity { text, .. } => view! { <b translate="no">{text}</b> }.into_any(),
+    };
+    view! { <p>{caption.spans.iter().cloned().map(draw).collect_view()}</p> }.into_any()
+}
+
+/// Announces the next captions while any are `left`, and none after the reader has moved on from the frame.
+fn live_region(caption: Memo<Caption>, left: StoredValue<u8>) -> impl IntoView {
+    let announced = RwSignal::new(String::new());
+    Effect::new(move || {
+        let text = caption.read().text();
+        if left.get_value() > 0 && !text.is_empty() {
+            left.update_value(|left| *left -= 1);
+            announced.set(text);
+        }
+    });
+    let _ = use_event_listener(window(), ev::blur, move |_| left.set_value(0));
+    view! {
+        <div class="unseen" role="status" data-testid="live">
+            {replaced(move || view! { <span>{announced.get()}</span> })}
+        </div>
+    }
+}
+
+/// Draws *Pause* or *Play*, while something runs by itself.
+fn play_button(player: PlayerHandle) -> impl IntoView {
+    let can_pause = Memo::new(move |_| player.model.read().playback.can_pause);
+    let is_playing = Memo::new(move |_| player.model.read().playback.playing);
+    Effect::new(move || {
+        if !can_pause.get() && focus::is_focused("#figure-play") {
+            focus::move_to_stage();
+        }
+    });
+    let label = move || if is_playing.get() { "Pause" } else { "Play" };
+    view! {
+        <button
+            type="button"
+            id="figure-play"
+            class="btn ghost"
+            class:absent=move || !can_pause.get()
+            aria-label=label
+            title=label
+            on:click=move |_| player.dispatch(PlayerCommand::Toggle)
+        >
+            {move || if is_playing.get() { Icon::Pause.view() } else { Icon::Play.view() }}
+        </button>
+    }
+}

@@ -1,0 +1,132 @@
+// A figure in a course page: its still, its first press, its height and its colours.
+
+import { accessibilityFindings } from "./support/accessibility.mjs";
+import { coursePage, folderWith, PLAYGROUND } from "./support/course.mjs";
+import { expect, test } from "./support/fixtures.mjs";
+import { button } from "./support/page.mjs";
+import { drawn, started } from "./support/wait.mjs";
+
+/** Headings and landmarks are up to the page around a figure. */
+const RULES_FOR_PAGES = / (landmark-one-main|page-has-heading-one|region):/;
+
+async function expectAccessible(frame) {
+  const findings = await accessibilityFindings(frame);
+  expect(findings.filter((finding) => !RULES_FOR_PAGES.test(finding))).toEqual([]);
+}
+
+const frameIn = async (element) => (await element.locator("iframe").elementHandle()).contentFrame();
+
+/** Returns the pairs of tokens that lack AA contrast on some background. Runs in a frame that has axe. */
+function weakPairs() {
+  const { Color, getContrast } = globalThis.axe.commons.color;
+  const probe = document.body.appendChild(document.createElement("i"));
+  const colorOf = (token) => {
+    probe.style.color = `var(--${token})`;
+    return new Color().parseString(getComputedStyle(probe).color);
+  };
+  const weak = [];
+  const backgrounds = "fff fbf7ee e9e9e9 ccc 777 747474 f00 0f0 00f ff0 0aa 323232 002b36 000";
+  for (const background of backgrounds.split(" ")) {
+    dispatchEvent(new CustomEvent("windtunnel:colors", { detail: { background, accent: background } }));
+    const check = (inks, surfaces, ratio) => {
+      const papers = surfaces.map(colorOf);
+      for (const ink of inks) {
+        const color = colorOf(ink);
+        if (papers.some((paper) => !(getContrast(paper, color) >= ratio))) weak.push(`${ink}, ${background}`);
+      }
+    };
+    const onStage = ["bg", "panel", "raise"];
+    check(["text", "muted", "faint"], ["ground", ...onStage], 4.5);
+    check(["edge"], ["ground", ...onStage], 3);
+    check(["fault", "deliver", "ack", "publish", "replicate", "mirror", "control"], onStage, 4.5);
+    check(["on-accent"], ["accent"], 4.5);
+  }
+  return weak;
+}
+
+test("a figure is a part of its page, and loads the simulator only when it is needed", async ({
+  page,
+  serve,
+}) => {
+  let release;
+  const released = new Promise((resolve) => (release = resolve));
+  const site = await serve({ halfway: () => released });
+  const html = `<script src="${site.url}embed.js"></script>
+    <body style="width: 640px; background: #fbf7ee; --windtunnel-accent: #2f5d3a">
+    <wind-tunnel id="ours" figure playground="tour-mirror"></wind-tunnel>
+    <wind-tunnel id="own" figure src="own.txt" style="margin-top: 110vh"></wind-tunnel>`;
+  const files = { "index.html": coursePage(html), "own.txt": PLAYGROUND, "favicon.ico": "" };
+  await page.goto((await serve({ dist: folderWith(files), prefix: "/" })).url);
+  const frame = await frameIn(page.locator("#ours"));
+  const publish = button(frame, "Publish an order");
+  const skip = button(frame, "Skip ahead");
+  const secondOrder = frame.locator(".cell.live", { hasText: "order 2" });
+  const places = () =>
+    frame
+      .locator("html, .figure__stage, .control, #figure-reset")
+      .evaluateAll((all) => all.map((part) => part.getBoundingClientRect().toJSON()));
+  const expectFullHeight = (frame) =>
+    expect
+      .poll(() => frame.getByRole("img").evaluate((it) => it.clientHeight - it.getAttribute("height")))
+      .toBe(0);
+
+  const still =
+    await test.step("the still has the picture, the controls and the page's colours", async () => {
+      await expect(frame.getByRole("button")).toHaveText(["Publish an order", "Cut the link", "Reset"]);
+      await expect(frame.locator("body")).toHaveCSS("background-color", "rgb(251, 247, 238)");
+      await expect(publish).toHaveCSS("background-color", "rgb(47, 93, 58)");
+      await expectAccessible(frame);
+      await expectFullHeight(frame);
+      expect(site.served.filter(({ file }) => file.endsWith(".wasm"))).toEqual([]);
+      return places();
+    });
+
+  await test.step("the first press shows progress, takes effect and is announced", async () => {
+    await publish.press("Enter");
+    await expect(frame.getByRole("progressbar")).toBeVisible();
+    release();
+    await started(frame);
+    await expect(secondOrder).toHaveCount(2);
+    await expect(publish).toBeFocused();
+    await expect(frame.getByTestId("live")).toContainText("ORDERS");
+    await expect(frame.getByRole("button")).toHaveCount(3);
+    await expectAccessible(frame);
+  });
+
+  await test.step("Skip ahead comes and goes, and nothing moves", async () => {
+    await button(frame, "Cut the link").click();
+    await publish.click();
+    await expect(frame.locator(".cell.live", { hasText: "order 3" })).toHaveCount(1);
+    expect(await places()).toEqual(still);
+    await button(frame, "Heal the link").click();
+    await skip.press("Enter");
+    await expect(frame.locator("#stage")).toBeFocused();
+    expect(await places()).toEqual(still);
+  });
+
+  await test.step("Open leads to this moment, and Reset to the first", async () => {
+    const open = frame.getByRole("link", { name: "Open" });
+    await open.focus();
+    await expect(open).toHaveAttribute("href", /playground-tour-mirror\.html#s=/);
+    await button(frame, "Reset").click();
+    await expect(secondOrder).toHaveCount(0);
+  });
+
+  await test.step("every background gives AA contrast, and only colours are accepted", async () => {
+    expect(await frame.evaluate(weakPairs)).toEqual([]);
+    const detail = { background: "url(//example.org/a)", accent: "var(--fault)" };
+    await frame.evaluate((detail) => dispatchEvent(new CustomEvent("windtunnel:colors", { detail })), detail);
+    expect(await frame.evaluate(() => document.documentElement.style.length)).toBe(0);
+  });
+
+  await test.step("an author's file starts in view, and says nothing unasked", async () => {
+    await page.locator("#own").scrollIntoViewIfNeeded();
+    const own = await frameIn(page.locator("#own"));
+    await started(own);
+    await expect(button(own, "Publish")).toBeVisible();
+    await expect(own.locator(".brand__mark, .third-party")).toHaveCount(0);
+    await expectFullHeight(own);
+    await drawn(own);
+    await expect(own.getByTestId("live")).toBeEmpty();
+  });
+});
