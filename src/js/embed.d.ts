@@ -31,6 +31,8 @@ export type Request = Envelope &
     | { type: Direction }
     | ({ type: "open" } & Content)
     | { type: "theme"; theme: Theme }
+    /** The CSS colours of a figure. One that is left out returns to its default. */
+    | { type: "colors"; background?: string; accent?: string }
     | { type: "getState" }
     | { type: "setState"; state: string }
   );
@@ -73,16 +75,40 @@ export type WindTunnelEventMap = {
   [R in Exclude<Report, { type: "height" }> as `windtunnel-${R["type"]}`]: CustomEvent<R>;
 };
 
+/** An attribute that needs no value. Leave it out to turn it off. */
+type Flag = true | "";
+
+/** The attributes of the element. One of the first seven chooses what it shows. */
+export interface WindTunnelAttributes {
+  playground?: string;
+  lesson?: string;
+  challenge?: string;
+  demo?: string;
+  scene?: string;
+  /** A link from Share or Publish. */
+  link?: string;
+  /** The address of your own file. */
+  src?: string;
+  /** Shows a playground as a figure, in the colours `--windtunnel-background` and `--windtunnel-accent`. */
+  figure?: Flag;
+  /** The pixels to reserve until the element knows its height. */
+  "initial-height"?: number | `${number}`;
+  /** Without it, the frame follows the page. */
+  theme?: Theme;
+  /** `none`, or some of `results,sequence,wire,console,program,legend`. */
+  panels?: string;
+  /** Loads the engine at once. */
+  start?: "auto";
+  /** Opens the mode for talks. On the current slide of a deck, it takes Page down and Page up. */
+  present?: Flag;
+  /** Shows a tick below the lesson when it is completed, which the learner's browser remembers. */
+  tick?: Flag;
+  /** The frame's name for screen readers. */
+  title?: string;
+}
+
 /**
- * `<wind-tunnel lesson="a-worker-dies">`. Its attributes:
- *
- * - `lesson`, `scene`, `demo`, `challenge`, `playground`, `link` or `src` (your own file): what it shows.
- * - `theme`: `light` or `dark`. Without it, the frame follows the page.
- * - `panels`: `none`, or some of `results,sequence,wire,console,program,legend`.
- * - `start="auto"` loads the engine at once.
- * - `present` opens the mode for talks. On the current slide of a deck, it takes Page down and Page up.
- * - `tick` shows a tick below the lesson when it is completed, which the learner's browser remembers.
- * - `title`: the frame's name for screen readers.
+ * `<wind-tunnel lesson="a-worker-dies">`, with {@link WindTunnelAttributes}.
  *
  * A `height` in your style sheet wins over its own. Its methods may be called before the frame has loaded.
  */
@@ -102,7 +128,26 @@ export interface WindTunnelElement extends HTMLElement {
   setState(state: string): void;
 }
 
+/** The element's own attributes, and those that a JSX library allows on a `<div>`. */
+type Props<Elements> = WindTunnelAttributes &
+  (Elements extends { div: infer Common } ? Omit<Common, "ref"> : unknown) & {
+    ref?: { current: WindTunnelElement | null } | ((element: WindTunnelElement | null) => void);
+  };
+
+declare module "react" {
+  namespace JSX {
+    interface IntrinsicElements {
+      "wind-tunnel": Props<IntrinsicElements>;
+    }
+  }
+}
+
 declare global {
+  namespace JSX {
+    interface IntrinsicElements {
+      "wind-tunnel": Props<IntrinsicElements>;
+    }
+  }
   interface HTMLElementTagNameMap {
     "wind-tunnel": WindTunnelElement;
   }

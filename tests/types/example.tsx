@@ -1,6 +1,6 @@
 // A course page in TypeScript. It is only compiled, never run.
 
-import type { Report, Request } from "../../../src/js/embed.js";
+import type { Report, Request } from "../../src/js/embed.js";
 
 const lesson = document.createElement("wind-tunnel");
 lesson.open({ lesson: "a-worker-dies" });
@@ -26,3 +26,16 @@ addEventListener("message", ({ source, data }: MessageEvent<Report>) => {
 
 // @ts-expect-error: the state is missing.
 const _incomplete: Request = { windtunnel: 1, type: "setState" };
+
+// What a JSX library declares.
+declare global {
+  namespace JSX {
+    interface IntrinsicElements {
+      div: { className?: string };
+    }
+  }
+}
+
+<wind-tunnel figure playground="mirror" initial-height={420} className="wide" />;
+// @ts-expect-error: there is no such attribute.
+<wind-tunnel playgrund="mirror" />;
