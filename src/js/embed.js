@@ -1,5 +1,5 @@
-// The element <wind-tunnel>, for course pages: a frame with a lesson, scene or demonstration that sets its
-// own height, follows the page's dark mode and fires DOM events. embed.d.ts describes it.
+// The element <wind-tunnel>, for course pages: a frame with a figure, playground or lesson that sets its
+// own height, follows the page's colours and fires DOM events. embed.d.ts describes it.
 // It loads as a classic script or as a module, and needs nothing inline, so it suits a strict policy.
 
 /** @import { Content, Direction, Report, Theme, WindTunnelElement } from "./embed.js" */
@@ -23,14 +23,22 @@
     "start",
     "present",
     "tick",
+    "figure",
   ];
   /** The time that a loaded frame has to say that it is ours, in milliseconds. */
   const READY_TIMEOUT_MS = 3000;
+  /** The heights in pixels until the frame has sent its own. */
+  const INITIAL_HEIGHT = { figure: 350, other: 520 };
+  // The browser resolves a figure's colours and drops whatever is no colour. The transition reports a change.
   const STYLE = `
     :host { display: block; width: 100% }
     :host([hidden]), [hidden] { display: none }
     :host([present]) { aspect-ratio: 16 / 9 }
     :host([tick]) { --tick: 2em }
+    :host([figure]) {
+      background-color: var(--windtunnel-background); accent-color: var(--windtunnel-accent);
+      column-rule-color: Canvas; transition: background-color 1ms, accent-color 1ms, color 1ms
+    }
     iframe {
       display: block; width: 100%; height: calc(100% - var(--tick, 0px)); border: 0; border-radius: inherit
     }
@@ -80,6 +88,20 @@
   }
 
   /**
+   * Returns the colours of a figure. Unless it has a background or a theme, it takes the page's background.
+   * @param {Element} element
+   */
+  function colorsOf(element) {
+    const { accentColor, columnRuleColor: canvas, backgroundColor: own } = getComputedStyle(element);
+    const layers = element.matches("[theme=light], [theme=dark]")
+      ? [own]
+      : [...selfAndAncestors(element).map((one) => getComputedStyle(one).backgroundColor), canvas];
+    // A computed colour has an alpha value only if it is not opaque.
+    const background = layers.find((color) => !/^rgba|\//.test(color)) ?? "";
+    return { background, accent: accentColor === "auto" ? "" : accentColor };
+  }
+
+  /**
    * Returns whether an element is on the current slide of a deck. A page that scrolls is no deck.
    * @param {Element} element
    */
@@ -113,7 +135,7 @@
   async function fetchLesson(src) {
     const url = new URL(src, document.baseURI);
     /** @param {string} why */
-    const error = (why) => new Error(`The lesson ${url} cannot be loaded. ${why}`);
+    const error = (why) => new Error(`The file ${url} cannot be loaded. ${why}`);
     if (url.protocol === "file:") {
       throw error("Browsers do not let a page read files. Serve the folder: python3 -m http.server");
     }
@@ -200,6 +222,8 @@
     #ids = 0;
     /** @type {string | undefined} */
     #theme;
+    /** @type {string | undefined} The colours that a figure was sent last, as JSON. */
+    #colors;
     /** True once a key has moved the talk. */
     #isUsed = false;
     /** @type {Event | undefined} The key that the talk has handed on to the deck. */
@@ -219,7 +243,12 @@
       // Before the deck hears of it.
       addEventListener("keydown", (event) => this.#takeKey(event), { signal, capture: true });
       prefersDark.addEventListener("change", () => this.#sendTheme(), { signal });
-      for (const around of selfAndAncestors(this)) this.#switches.observe(around, { attributes: true });
+      for (const around of selfAndAncestors(this)) {
+        this.#switches.observe(around, { attributes: true });
+        around.addEventListener("transitionend", ({ target }) => target === around && this.#sendColors(), {
+          signal,
+        });
+      }
       this.#render();
     }
 
@@ -344,7 +373,8 @@
         );
       };
       frame.addEventListener("load", () => setTimeout(check, READY_TIMEOUT_MS));
-      this.#setHeight(520);
+      const usualHeight = this.hasAttribute("figure") ? INITIAL_HEIGHT.figure : INITIAL_HEIGHT.other;
+      this.#setHeight(Number(this.getAttribute("initial-height")) || usualHeight);
       this.#root.replaceChildren(frame);
       if (this.hasAttribute("tick")) this.#addTick();
       if (src === null) return;
@@ -420,6 +450,7 @@
         const value = this.getAttribute(option);
         if (value !== null) url.searchParams.set(option, value);
       }
+      if (this.hasAttribute("figure")) url.search += `&figure=1&${new URLSearchParams(colorsOf(this))}`;
       if (link.includes("#")) url.hash = link.split("#")[1];
       else if (link && (!linked || /[?&]s=/.test(link))) url.hash = `s=${link.split(/[?&]s=/).at(-1)}`;
       return url.href;
@@ -438,7 +469,16 @@
       return theme === "light" || theme === "dark" ? theme : themeAround(this);
     }
 
+    #sendColors() {
+      if (!this.#isListening || !this.hasAttribute("figure")) return;
+      const colors = colorsOf(this);
+      if (JSON.stringify(colors) === this.#colors) return;
+      this.#colors = JSON.stringify(colors);
+      this.#post({ type: "colors", ...colors });
+    }
+
     #sendTheme() {
+      this.#sendColors();
       const theme = this.#wantedTheme();
       if (!this.#isListening || theme === this.#theme) return;
       this.#theme = theme;
@@ -492,14 +532,14 @@
       if (message.type === "height") return this.#setHeight(message.height);
       // If the engine cannot start, the frame keeps its picture and says why.
       const isRefused = message.type === "error" && message.id === "src" && this.#isRunning;
-      if (isRefused) return this.#fail(message.message);
+      if (isRefused) return this.#fail(`${this.getAttribute("src")}: ${message.message}`);
       if (message.type === "completed") this.#showTick(message.tasks.solved < message.tasks.of);
       if (message.type === "ready") this.#isRunning = message.started;
       if (this.#isRunning && this.#isReady) this.#outbox = [];
       if (message.type === "ready" && !message.started) {
         this.#isListening = true;
         // After a reload, the frame has the theme in its address again.
-        this.#theme = undefined;
+        this.#theme = this.#colors = undefined;
         this.#sendTheme();
         this.#begin();
       }

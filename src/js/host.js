@@ -15,6 +15,7 @@
   if (parent === window || "leaving" in root.dataset) return;
   /** True in a SCORM package, which plays only its own content, for its own launch page. */
   const isPackage = "package" in root.dataset;
+  const isFigure = "figure" in root.dataset;
   // What the user does in the frame of one origin is stored apart from all else: see src/browser/storage.rs.
   root.dataset.host = location.ancestorOrigins?.[0] ?? document.referrer.split("/", 3).join("/");
 
@@ -55,6 +56,7 @@
       inStill: announce,
     },
     theme: { fields: { theme } },
+    colors: { fields: { background: text, accent: text }, optional: true },
     getState: { inStill: sendKept },
     setState: { fields: { state: text }, inStill: forgetKept },
   };
@@ -95,7 +97,8 @@
     if (!text.is(type) || !Object.hasOwn(MESSAGES, type)) {
       return `The type must be one of these: ${Object.keys(MESSAGES).join(", ")}.`;
     }
-    // Only a lesson in Markdown may have a second field.
+    // Only colours and a lesson in Markdown may have a second field.
+    if (type === "colors" && text.is(given.accent)) delete given.accent;
     if (text.is(given.markdown) && text.is(given.base)) delete given.base;
     const { fields = {}, optional } = MESSAGES[type];
     const known = Object.keys(fields);
@@ -118,6 +121,9 @@
     const why = formError(message);
     if (why) return refuse(message, why);
     if (message.type === "theme") return showTheme(message.theme);
+    if (message.type === "colors") {
+      return dispatchEvent(new CustomEvent("windtunnel:colors", { detail: message }));
+    }
     if (engine === "failed") return refuse(message, failure);
     if (engine === "still" && MESSAGES[message.type].inStill?.(message)) return;
     waiting.push(message);
@@ -177,8 +183,9 @@
   const options = new URLSearchParams(location.search);
   /** @param {string} option */
   const isOn = (option) => (options.get(option) ?? "0") !== "0";
-  // A talk keeps nothing, so that it begins without the answers of its rehearsal.
-  let keepsState = isOn("embed") && !isOn("present");
+  // A talk keeps nothing, so that it begins without the answers of its rehearsal. A figure begins as
+  // its still shows it.
+  let keepsState = isOn("embed") && !isOn("present") && !isFigure;
   for (const option of ["theme", "start"]) options.delete(option);
   const key = `windtunnel.embed ${window.name} ${location.pathname}?${options}${location.hash}`;
   // The engine keeps the code of programs beside the state.
@@ -293,7 +300,6 @@
 
   addEventListener("message", receive);
   addEventListener("windtunnel:failed", fail);
-  narrow.addEventListener("change", sendHeight);
   addEventListener("hashchange", ({ newURL }) => {
     if (!/^#(s|md)=/.test(new URL(newURL).hash)) return;
     address = newURL;
@@ -305,5 +311,13 @@
   const packedLesson = document.querySelector("meta[name=lesson]")?.getAttribute("content");
   if (packedLesson) announce({ type: "open", markdown: packedLesson });
   sendReady();
-  sendHeight();
+  if (isFigure) {
+    // src/js/figure.js measures it.
+    addEventListener("windtunnel:height", (event) => {
+      send({ type: "height", height: /** @type {CustomEvent<number>} */ (event).detail });
+    });
+  } else {
+    narrow.addEventListener("change", sendHeight);
+    sendHeight();
+  }
 })();

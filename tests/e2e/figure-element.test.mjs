@@ -1,0 +1,97 @@
+// Figures as a course page on another origin sees them: their colours, heights, errors and downloads.
+
+import { coursePage, example, frameOf } from "./support/course.mjs";
+import { test as base, expect } from "./support/fixtures.mjs";
+import { button } from "./support/page.mjs";
+import { started } from "./support/wait.mjs";
+
+const FILE = example("figure-file");
+const CREAM = "rgb(251, 247, 238)";
+const BROWN = "rgb(32, 28, 22)";
+const GREEN = "rgb(47, 93, 58)";
+
+const test = base.extend({
+  /** Opens a course page with this HTML, and these files beside it. */
+  openCourse: ({ page, serve }, use) =>
+    use(async (html, files) => {
+      const pages = { "/": coursePage(html), "/my-figure.txt": FILE, "/favicon.ico": "", ...files };
+      await page.goto((await serve({ prefix: "/none/", pages })).origin);
+    }),
+});
+
+// A column of 640 pixels.
+test.use({ viewport: { width: 656, height: 1100 } });
+
+const downloads = (host) => host.served.filter(({ file }) => file.endsWith(".wasm")).length;
+const heightOf = (frame) => frame.evaluate(() => innerHeight);
+const hasColor = (locator, color) => expect(locator).toHaveCSS("background-color", color);
+
+test("the guide's figure joins its page, and shares a download with one that names its mistake", async ({
+  page,
+  serve,
+  openCourse,
+}) => {
+  const site = await serve({ headers: { "Cache-Control": "no-store" } });
+  await openCourse(
+    `<body style="background: ${CREAM}">${example("figure", site.url)}
+    <wind-tunnel figure src="typo.txt"></wind-tunnel>`,
+    { "/typo.txt": FILE.replace("--subjects", "--subject") },
+  );
+  const frame = await frameOf(page);
+  await started(frame);
+  await expect(page.getByRole("alert")).toContainText(/typo\.txt: .*Line 10: .*'--subjects'/);
+  expect(downloads(site)).toBe(1);
+  await expect(page.getByText("makes a retry safe")).toHaveJSProperty("innerText", "");
+  await hasColor(frame.locator("body"), CREAM);
+  await hasColor(button(frame, "Publish with an ID"), GREEN);
+
+  const height = await heightOf(frame);
+  expect(height).toBeLessThanOrEqual(350);
+  await button(frame, "Publish with an ID").click();
+  await expect(frame.locator("svg").getByText("order 1").first()).toBeVisible();
+  await page.locator("body").evaluate((body, color) => (body.style.background = color), BROWN);
+  await hasColor(frame.locator("body"), BROWN);
+  expect(await heightOf(frame)).toBe(height);
+
+  const warnings = [];
+  page.on("dialog", (dialog) => warnings.push(dialog.accept()));
+  await page.goto("about:blank");
+  expect(warnings).toEqual([]);
+});
+
+test("our figures follow their page's colours and width without the engine", { tag: "@full" }, async ({
+  page,
+  serve,
+  openCourse,
+}) => {
+  const site = await serve({});
+  await openCourse(example("figures", site.url).replace("<iframe", '<iframe sandbox="allow-scripts"'));
+  const [element, sandboxed] = ["wind-tunnel iframe", "[sandbox]"].map((it) => page.frameLocator(it));
+  for (const frame of [element, sandboxed]) await hasColor(frame.locator("body"), CREAM);
+  await page.locator("html").evaluate((root) => root.classList.add("dark"));
+  await hasColor(element.locator("body"), BROWN);
+  await page.emulateMedia({ colorScheme: "dark" });
+  await page.addStyleTag({ content: "wind-tunnel { --windtunnel-background: url(/no-colour.png) }" });
+  await hasColor(element.locator("body"), "rgb(255, 255, 255)");
+
+  const wide = await heightOf(element.locator("body"));
+  await page.setViewportSize({ width: 374, height: 1400 });
+  await expect.poll(() => heightOf(element.locator("body"))).toBeGreaterThan(wide);
+  for (const frame of [element, sandboxed]) await expect(button(frame, "Reset")).toBeInViewport({ ratio: 1 });
+  expect(downloads(site)).toBe(0);
+});
+
+test("another figure takes over a download that breaks", { tag: "@full" }, async ({
+  page,
+  serve,
+  problems,
+  openCourse,
+}) => {
+  problems.allow(/ERR_|could not start/);
+  const site = await serve({ halfway: () => downloads(site) === 1 && Promise.reject(new Error("broken")) });
+  await openCourse(example("figure", site.url).repeat(2));
+  const frames = [await frameOf(page, 0), await frameOf(page, 1)];
+  const counts = (selector) => Promise.all(frames.map((frame) => frame.locator(selector).count()));
+  await expect.poll(() => counts("html[data-failed]")).toContain(1);
+  await started(frames[(await counts("html[data-failed]")).indexOf(0)]);
+});
