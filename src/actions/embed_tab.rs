@@ -5,24 +5,32 @@ use windtunnel_engine::world::scenes;
 use windtunnel_lesson::index::LessonSummary;
 use windtunnel_lesson::playground;
 use windtunnel_player::drawer::DrawerTab;
-use windtunnel_player::embed::{Embed, Subject};
+use windtunnel_player::embed::{Embed, Subject, USUAL_FIGURE_HEIGHT};
 
 use crate::browser::url_options::site_url;
 use crate::state::catalog;
 use crate::state::handle::PlayerHandle;
 use crate::state::loader::Loader;
 use crate::widgets::copy_field::CopyField;
+use crate::widgets::dialog::checkbox;
+use crate::widgets::embed_preview::{AS_FIGURE, EmbedPreview};
 use crate::widgets::translation::replaced;
 
 /// The description of a link that has only the code of its programs.
 pub(super) const ONLY_CODE: &str =
     "The program's run is too long for a link, so this link contains only the program's code.";
 
-/// Something that can be embedded, with its title.
+/// Something that can be embedded, with its name in the list.
 #[derive(Clone, PartialEq)]
 struct Choice {
-    subject: Subject,
-    title: String,
+    embed: Embed,
+    label: String,
+}
+
+impl From<Embed> for Choice {
+    fn from(embed: Embed) -> Self {
+        Self { label: embed.title.clone(), embed }
+    }
 }
 
 /// The contents of the tab, for the moment at which it is opened.
@@ -32,33 +40,37 @@ pub(super) fn EmbedTab() -> impl IntoView {
     let moment = player.share_link();
     let text = moment.shareable();
     let loader = expect_context::<Loader>();
-    let third_party =
-        untrack(|| loader.shown_third_party()).map(|it| Subject::third_party(&it.text));
+    let third_party = untrack(|| loader.shown_third_party())
+        .map(|it| Embed::from_markdown(Subject::third_party(&it.text), &it.text));
+    let is_in_playground = loader.playground.read_untracked().is_some();
     let link = text.as_deref().ok();
     let default_scene =
         || Subject::Scene(player.scene().unwrap_or(&scenes::ALL[0]).name.to_owned());
-    let first = third_party.clone().or_else(|| link.map(Subject::default_for));
+    let first = third_party
+        .as_ref()
+        .map(|it| it.subject.clone())
+        .or_else(|| link.map(Subject::default_for));
     let subject = RwSignal::new(first.unwrap_or_else(default_scene));
     let code_only_subject =
         if moment.has_only_code { link.map(Subject::from_share_link) } else { None };
     let has_only_code = move || subject.with(|subject| code_only_subject.as_ref() == Some(subject));
-    let this_moment =
-        |link| Choice { subject: Subject::from_share_link(link), title: "This moment".to_owned() };
+    let untitled = |subject| Embed::new(subject, "a simulation");
+    let this_moment = |link| Choice {
+        embed: untitled(Subject::from_share_link(link)),
+        label: "This moment".to_owned(),
+    };
     let mut current_choices = Vec::from_iter(link.map(this_moment));
-    current_choices
-        .extend(third_party.map(|subject| Choice { subject, title: "This lesson".to_owned() }));
+    current_choices.extend(third_party.map(Choice::from));
     let own_scene = player.scene();
     let lessons = LocalResource::new(catalog::lessons);
     let challenges = LocalResource::new(catalog::challenges);
     let demos = LocalResource::new(catalog::demonstrations);
     let groups = Memo::new(move |_| {
-        let scene = |scene: &scenes::Scene| Choice {
-            subject: Subject::Scene(scene.name.to_owned()),
-            title: scene.title.to_owned(),
+        let scene = |scene: &scenes::Scene| {
+            Choice::from(Embed::new(Subject::Scene(scene.name.to_owned()), scene.title))
         };
-        let playground_choice = |it: playground::Published| Choice {
-            subject: Subject::Lesson(it.file.to_owned()),
-            title: it.title().to_owned(),
+        let playground_choice = |it: playground::Published| {
+            Choice::from(Embed::from_markdown(Subject::Lesson(it.file.to_owned()), it.text))
         };
         [
             ("Here", current_choices.clone()),
@@ -73,41 +85,45 @@ pub(super) fn EmbedTab() -> impl IntoView {
     let theme = RwSignal::new(String::new());
     let panels = RwSignal::new(DrawerTab::ALL.to_vec());
     let is_element = RwSignal::new(false);
+    // The empty playground is used through its console, which a figure lacks.
+    let wants_figure = RwSignal::new(!loader.shows(playground::EMPTY));
+    let figure_height = RwSignal::new(USUAL_FIGURE_HEIGHT);
+    let is_playground = Memo::new(move |_| match &*subject.read() {
+        Subject::Lesson(file) => file.starts_with(playground::FOLDER),
+        Subject::Scene(_) => false,
+        Subject::Linked { .. } => is_in_playground,
+    });
     let embed = Memo::new(move |_| {
         let subject = subject.get();
         let panels = panels.get();
-        let is_named = !matches!(subject, Subject::Linked { .. });
-        let title = choices()
-            .find(|choice| is_named && choice.subject == subject)
-            .map(|choice| choice.title);
+        let chosen = choices().map(|choice| choice.embed).find(|it| it.subject == subject);
         Embed {
+            is_figure: is_playground.get() && wants_figure.get(),
             theme: Some(theme.get()).filter(|theme| !theme.is_empty()),
             panels: (panels != DrawerTab::ALL).then(|| panels.iter().map(|tab| tab.id()).collect()),
-            ..Embed::new(subject, title.as_deref().unwrap_or("a simulation"))
+            ..chosen.unwrap_or_else(|| untitled(subject))
         }
     });
-    let address = Memo::new(move |_| embed.read().address(""));
     let html = Signal::derive(move || {
         if is_element.get() {
-            embed.read().element(&site_url())
+            embed.read().element(&site_url(), figure_height.get())
         } else {
-            embed.read().iframe(&site_url())
+            embed.read().iframe(&site_url(), figure_height.get())
         }
     });
     let choose = move |event: web_sys::Event| {
         let index = event_target::<web_sys::HtmlSelectElement>(&event).selected_index();
         if let Some(chosen) = usize::try_from(index).ok().and_then(|index| choices().nth(index)) {
-            subject.set(chosen.subject);
+            subject.set(chosen.embed.subject);
         }
     };
     let group = move |(label, choices): (&'static str, Vec<Choice>)| {
         let option = |choice: Choice| {
-            let is_selected = choice.subject == subject.get_untracked();
-            view! { <option prop:selected=is_selected>{choice.title}</option> }
+            let is_selected = choice.embed.subject == subject.get_untracked();
+            view! { <option prop:selected=is_selected>{choice.label}</option> }
         };
         view! { <optgroup label=label>{choices.into_iter().map(option).collect_view()}</optgroup> }
     };
-    let frame = |address: String| view! { <iframe class="embed-preview" title="Preview" src=address></iframe> };
     view! {
         <div class="embed-options">
             <label>
@@ -128,10 +144,11 @@ pub(super) fn EmbedTab() -> impl IntoView {
                 "As"
                 <select on:change=move |event| is_element.set(event_target_value(&event) == "element")>
                     <option value="iframe">"<iframe>: works nearly everywhere"</option>
-                    <option value="element">"<wind-tunnel>: sets its height, ticks off lessons"</option>
+                    <option value="element">"<wind-tunnel>: adapts to your page"</option>
                 </select>
             </label>
-            <fieldset>
+            {move || is_playground.get().then(|| checkbox(wants_figure, AS_FIGURE))}
+            <fieldset hidden=move || embed.read().is_figure>
                 <legend>"Panels"</legend>
                 {DrawerTab::ALL.iter().map(|&tab| panel_checkbox(tab, panels)).collect_view()}
             </fieldset>
@@ -139,8 +156,7 @@ pub(super) fn EmbedTab() -> impl IntoView {
         {text.err().map(|why| view! { <p>{why}</p> })}
         {move || has_only_code().then(|| view! { <p>{ONLY_CODE}</p> })}
         <CopyField text=html label="The HTML for your page" rows=3/>
-        // Each address gets a new frame: changing a frame's `src` would add to the browser's history.
-        <For each=move || [address.get()] key=String::clone children=frame/>
+        <EmbedPreview embed figure_height/>
     }
     .into_any()
 }
@@ -150,7 +166,11 @@ fn lesson_choices(list: Option<Result<Vec<LessonSummary>, String>>) -> Vec<Choic
     let entries = list.and_then(Result::ok).unwrap_or_default();
     entries
         .into_iter()
-        .map(|entry| Choice { subject: Subject::Lesson(entry.file), title: entry.title })
+        .map(|entry| Embed {
+            summary: entry.summary,
+            ..Embed::new(Subject::Lesson(entry.file), &entry.title)
+        })
+        .map(Choice::from)
         .collect()
 }
 

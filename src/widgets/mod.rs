@@ -5,6 +5,7 @@ pub(crate) mod copy_field;
 pub(crate) mod definition;
 pub(crate) mod dialog;
 pub(crate) mod drag_number;
+pub(crate) mod embed_preview;
 pub(crate) mod icon;
 pub(crate) mod popover;
 pub(crate) mod svg;

@@ -66,7 +66,7 @@ test("the file and the HTML from Publish give a page with a tick", { tag: "@main
   await visit(page, "?write");
   await page.getByRole("tab", { name: "Publish" }).click();
   const downloading = page.waitForEvent("download");
-  await button(page, "Download my-first-lesson.md").click();
+  await button(page, "Download my-first-lesson.txt").click();
   const file = await downloading;
   pages[`/course/${file.suggestedFilename()}`] = readFileSync(await file.path());
   const html = await page.getByRole("textbox", { name: "The HTML for your page" }).inputValue();
@@ -137,6 +137,10 @@ test("the tab Embed gives the HTML of what its preview shows", async ({ page }) 
   const dialog = page.getByRole("dialog", { name: "Share" });
   await dialog.getByRole("tab", { name: "Embed" }).click();
   const html = () => dialog.getByRole("textbox", { name: "The HTML for your page" }).inputValue();
+  await expect.poll(html).toMatch(/figure=1" .* height="(?!350)\d+"/);
+  const height = await dialog.locator("iframe").getAttribute("height");
+  expect(await html()).toContain(`height="${height}"`);
+  await dialog.getByRole("checkbox", { name: /^Figure/ }).uncheck();
   await expect.poll(html).toMatch(/^<iframe src="http[^"]+\/playground-mirror\.html\?embed=1" /);
   await expect(preview(page).locator("#start")).toBeVisible();
   await dialog.getByLabel("Show").selectOption({ label: "A worker dies before its ack" });

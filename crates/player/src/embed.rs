@@ -1,4 +1,4 @@
-//! The HTML with which another page shows a lesson, a scene or a moment: an `<iframe>`, or the element
+//! The HTML with which another page shows a figure, a lesson or a moment: an `<iframe>`, or the element
 //! `<wind-tunnel>`. `site` is always the address of the site's folder, with a slash at its end.
 
 use windtunnel_lesson::index::{CHALLENGE_FOLDER, DEMO_FOLDER};
@@ -6,8 +6,13 @@ use windtunnel_lesson::link::{Link, SceneRef};
 use windtunnel_lesson::playground;
 use windtunnel_lesson::{page, third_party};
 
-/// The attribute with which the element shows that its lesson was completed.
-const TICK: (&str, String) = ("tick", String::new());
+use crate::lesson_editor;
+
+/// The height of a figure in pixels, until its preview has measured it.
+pub const USUAL_FIGURE_HEIGHT: u32 = 350;
+
+/// The height in pixels of an iframe that is not a figure.
+const FRAME_HEIGHT: u32 = 520;
 
 /// The content of an embed.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -68,6 +73,10 @@ impl Subject {
         }
     }
 
+    fn fragment(&self) -> &str {
+        if let Self::Linked { fragment, .. } = self { fragment } else { "" }
+    }
+
     /// Returns the attribute of `<wind-tunnel>` that selects this subject.
     fn attribute(&self) -> (&'static str, String) {
         match self {
@@ -93,8 +102,16 @@ impl Subject {
 pub struct Embed {
     /// The content that the embed opens.
     pub subject: Subject,
-    /// The accessible name of the embed, for screen readers.
+    /// The title of that content.
     pub title: String,
+    /// A sentence about it, for readers without scripts. It may be empty.
+    pub summary: String,
+    /// The file beside the host page from which the element loads the content, if any.
+    pub file: Option<String>,
+    /// True if the element shows a tick once the lesson is completed.
+    pub has_tick: bool,
+    /// True if a playground is shown as a figure.
+    pub is_figure: bool,
     /// `light` or `dark`; none if it follows the reader or the host.
     pub theme: Option<String>,
     /// The names of the drawer's tabs that it offers; none for all of them.
@@ -104,35 +121,102 @@ pub struct Embed {
 impl Embed {
     /// Creates an embed with the default options.
     pub fn new(subject: Subject, title: &str) -> Self {
-        Self { subject, title: format!("NATS JetStream: {title}"), theme: None, panels: None }
+        Self {
+            has_tick: matches!(subject.attribute(), ("lesson", _)),
+            subject,
+            title: title.to_owned(),
+            summary: String::new(),
+            file: None,
+            is_figure: false,
+            theme: None,
+            panels: None,
+        }
     }
 
-    /// Returns the URL that the embed's frame loads.
-    pub fn address(&self, site: &str) -> String {
-        let options = self.options().map(|(name, value)| format!("&{name}={value}"));
-        let fragment = match &self.subject {
-            Subject::Linked { fragment, .. } => fragment.as_str(),
-            _ => "",
-        };
-        format!("{site}{}?embed=1{}{fragment}", self.subject.page(), options.collect::<String>())
+    /// Creates an embed of a lesson or playground, given its Markdown.
+    pub fn from_markdown(subject: Subject, text: &str) -> Self {
+        let summary = lesson_editor::front_matter_value(text, "summary").unwrap_or_default();
+        Self {
+            summary: summary.to_owned(),
+            has_tick: !playground::is_playground(text),
+            ..Self::new(subject, lesson_editor::title(text))
+        }
+    }
+
+    /// Returns the relative URL of a preview. A figure from a link has no height until it has started.
+    pub fn preview_address(&self) -> String {
+        let must_start = self.is_figure && matches!(self.subject, Subject::Linked { .. });
+        self.address("", if must_start { "&start=auto" } else { "" })
+    }
+
+    /// Returns the message, as JSON, with which a preview gets the file as it would from the element. A link
+    /// alone would be marked as third-party, which makes a figure taller.
+    pub fn preview_message(&self) -> Option<String> {
+        self.file.as_ref()?;
+        let (markdown, _) = third_party::link::decode(self.subject.fragment()).ok()?;
+        Some(
+            serde_json::json!({ "windtunnel": 1, "type": "open", "markdown": markdown })
+                .to_string(),
+        )
+    }
+
+    fn address(&self, site: &str, more_options: &str) -> String {
+        let figure = if self.is_figure { "&figure=1" } else { "" };
+        let options: String =
+            self.options().map(|(name, value)| format!("&{name}={value}")).collect();
+        let page = self.subject.page();
+        format!("{site}{page}?embed=1{figure}{options}{more_options}{}", self.subject.fragment())
     }
 
     /// Returns the HTML of an `<iframe>`, which nearly every host accepts. It has no `style` attribute,
     /// because many hosts would strip that.
-    pub fn iframe(&self, site: &str) -> String {
-        let src_and_title =
-            attributes([("src", self.address(site)), ("title", self.title.clone())]);
+    pub fn iframe(&self, site: &str, figure_height: u32) -> String {
+        let src_and_title = attributes([("src", self.address(site, "")), self.title_attribute()]);
+        let height = if self.is_figure { figure_height } else { FRAME_HEIGHT };
         format!(
-            r#"<iframe{src_and_title} width="100%" height="520" frameborder="0" loading="lazy" allow="fullscreen; clipboard-write"></iframe>"#
+            r#"<iframe{src_and_title} width="100%" height="{height}" frameborder="0" loading="lazy" allow="fullscreen; clipboard-write"></iframe>"#
         )
     }
 
-    /// Returns the HTML of a `<wind-tunnel>` element, preceded by the script that defines the element.
-    pub fn element(&self, site: &str) -> String {
-        let subject = self.subject.attribute();
-        let tick = matches!(subject, ("lesson", _)).then_some(TICK);
-        let pairs = [subject].into_iter().chain(tick).chain(self.options());
-        format!("{}{}", script(site), element(pairs.chain([("title", self.title.clone())])))
+    /// Returns the HTML of a `<wind-tunnel>` element, preceded by the script that defines the element. The
+    /// element is on one line, so that Markdown leaves it whole.
+    pub fn element(&self, site: &str, figure_height: u32) -> String {
+        let content =
+            self.file.clone().map_or_else(|| self.subject.attribute(), |file| ("src", file));
+        let mut pairs = vec![content];
+        if self.is_figure {
+            pairs.insert(0, ("figure", String::new()));
+            pairs.push(("initial-height", figure_height.to_string()));
+        }
+        if self.has_tick {
+            pairs.push(("tick", String::new()));
+        }
+        pairs.extend(self.options());
+        pairs.push(self.title_attribute());
+        format!(
+            "<script{}></script>\n<wind-tunnel{}>{}</wind-tunnel>",
+            attributes([("src", format!("{site}embed.js"))]),
+            attributes(pairs),
+            self.fallback(site)
+        )
+    }
+
+    /// Returns what feeds, search engines and readers without scripts get in place of the element.
+    fn fallback(&self, site: &str) -> String {
+        let address = format!("{site}{}{}", self.subject.page(), self.subject.fragment());
+        let summary = match self.summary.as_str() {
+            "" => "This is an interactive simulation of NATS JetStream.",
+            summary => summary,
+        };
+        format!(
+            "{} <a{}>Open the simulation</a>.",
+            escape(summary),
+            attributes([("href", address)])
+        )
+    }
+
+    fn title_attribute(&self) -> (&'static str, String) {
+        ("title", format!("NATS JetStream: {}", self.title))
     }
 
     fn options(&self) -> impl Iterator<Item = (&'static str, String)> {
@@ -140,45 +224,28 @@ impl Embed {
             if names.is_empty() { "none".to_owned() } else { names.join(",") }
         };
         let theme = self.theme.clone().map(|theme| ("theme", theme));
-        theme.into_iter().chain(self.panels.as_ref().map(|names| ("panels", list(names))))
+        let panels = self.panels.as_ref().filter(|_| !self.is_figure);
+        theme.into_iter().chain(panels.map(|names| ("panels", list(names))))
     }
 }
 
-/// The location of the Markdown of an author's own lesson.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Source<'a> {
-    /// A file with this name, beside the host page.
-    File(&'a str),
-    /// The host page itself, which holds this text.
-    Text(&'a str),
-}
-
-/// Returns the HTML that embeds an author's own lesson. With `has_tick`, a check mark appears once the lesson
-/// is completed; a playground needs none.
-pub fn own_lesson_html(source: Source<'_>, has_tick: bool, site: &str) -> String {
-    let lesson = match source {
-        Source::File(name) => ("src", name.to_owned()),
-        Source::Text(text) => Subject::third_party(text).attribute(),
-    };
-    let attributes = if has_tick { vec![lesson, TICK] } else { vec![lesson] };
-    format!("{}\n{}", script(site), element(attributes))
-}
-
-fn script(site: &str) -> String {
-    format!("<script{}></script>", attributes([("src", format!("{site}embed.js"))]))
-}
-
-fn element(pairs: impl IntoIterator<Item = (&'static str, String)>) -> String {
-    format!("<wind-tunnel{}></wind-tunnel>", attributes(pairs))
-}
-
-/// Writes attributes, each after a space. A title may come from a third-party lesson, so values are escaped.
+/// Writes attributes, each after a space.
 fn attributes(pairs: impl IntoIterator<Item = (&'static str, String)>) -> String {
     let write = |(name, value): (&str, String)| {
-        let value = value.replace('&', "&amp;").replace('"', "&quot;").replace('<', "&lt;");
-        if value.is_empty() { format!(" {name}") } else { format!(r#" {name}="{value}""#) }
+        if value.is_empty() {
+            format!(" {name}")
+        } else {
+            format!(r#" {name}="{}""#, escape(&value))
+        }
     };
     pairs.into_iter().map(write).collect()
+}
+
+/// Escapes text that may come from a third-party lesson. In the source of a site, a brace could begin an
+/// expression of MDX or a template, and a bracket a Markdown link.
+fn escape(text: &str) -> String {
+    let html = text.replace('&', "&amp;").replace('"', "&quot;").replace('<', "&lt;");
+    html.replace('{', "&#123;").replace('[', "&#91;")
 }
 
 #[cfg(test)]
@@ -193,25 +260,42 @@ mod tests {
     #[test]
     fn frame_and_element_have_the_same_options() {
         let mut embed = Embed::new(Subject::Lesson("demos/split-brain.md".to_owned()), "Split");
-        assert_eq!(embed.address(SITE), format!("{SITE}demo-split-brain.html?embed=1"));
+        assert_eq!(embed.preview_address(), "demo-split-brain.html?embed=1");
         embed.theme = Some("dark".to_owned());
         embed.panels = Some(vec!["results".to_owned(), "wire".to_owned()]);
         assert!(
-            embed.iframe(SITE).contains(r#"?embed=1&amp;theme=dark&amp;panels=results,wire" "#)
+            embed.iframe(SITE, 0).contains(r#"?embed=1&amp;theme=dark&amp;panels=results,wire" "#)
         );
         embed.panels = Some(Vec::new());
         let element = r#"<wind-tunnel demo="split-brain" theme="dark" panels="none" title="#;
-        assert!(
-            embed
-                .element(SITE)
-                .starts_with(&format!(r#"<script src="{SITE}embed.js"></script>{element}"#))
-        );
+        let start = format!("<script src=\"{SITE}embed.js\"></script>\n{element}");
+        assert!(embed.element(SITE, 0).starts_with(&start));
     }
 
     #[test]
-    fn a_title_cannot_leave_its_attribute() {
-        let embed = Embed::new(Subject::third_party("x"), r#""><img src=x>"#);
-        for html in [embed.iframe(SITE), embed.element(SITE)] {
+    fn a_figure_has_its_height_a_sentence_and_a_link() {
+        let subject = Subject::Lesson("playgrounds/mirror.md".to_owned());
+        let text = "title: Mirror\nsummary: Cut the link.\n```controls";
+        let mut embed = Embed::from_markdown(subject, text);
+        assert!(embed.iframe(SITE, 412).contains(r#" height="520" "#));
+        embed.is_figure = true;
+        embed.panels = Some(Vec::new());
+        let frame =
+            r#"?embed=1&amp;figure=1" title="NATS JetStream: Mirror" width="100%" height="412" "#;
+        assert!(embed.iframe(SITE, 412).contains(frame));
+        let element = concat!(
+            r#"<wind-tunnel figure playground="mirror" initial-height="412" title="NATS JetStream: Mirror">"#,
+            r#"Cut the link. <a href="/playground-mirror.html">Open the simulation</a>.</wind-tunnel>"#
+        );
+        assert_eq!(embed.element("/", 412).lines().last(), Some(element));
+    }
+
+    #[test]
+    fn a_title_and_a_summary_stay_text() {
+        let mut embed = Embed::new(Subject::third_party("x"), r#""><img src=x>"#);
+        embed.summary = "<b>{run()} ![](x)".to_owned();
+        assert!(embed.element(SITE, 0).contains(">&lt;b>&#123;run()} !&#91;](x) <a "));
+        for html in [embed.iframe(SITE, 0), embed.element(SITE, 0)] {
             assert!(html.contains(r#"title="NATS JetStream: &quot;>&lt;img src=x>""#), "{html}");
         }
     }
@@ -224,7 +308,7 @@ mod tests {
         let untouched = Link::up_to(named.clone(), &[], 5).encode();
         assert_eq!(Subject::default_for(&untouched), Subject::Scene("one-order".to_owned()));
         let touched = Link::up_to(named, &inputs, 5);
-        let address = Embed::new(Subject::default_for(&touched.encode()), "").address("");
+        let address = Embed::new(Subject::default_for(&touched.encode()), "").preview_address();
         assert_eq!(address, format!("scene-one-order.html?embed=1#s={}", touched.encode()));
         let place = LessonPosition {
             file: "work-queue.md".to_owned(),

@@ -13,8 +13,13 @@ const MAX_NUMBERED_LINES: usize = 3_000;
 
 /// Returns the title in a text, even if the text has errors.
 pub fn title(text: &str) -> &str {
-    let title = text.lines().find_map(|line| line.strip_prefix("title:")).map(str::trim);
-    title.filter(|title| !title.is_empty()).map_or("My lesson", windtunnel_lesson::unquoted)
+    front_matter_value(text, "title").unwrap_or("My lesson")
+}
+
+/// Returns the value of a key in the front matter, even if the text has errors.
+pub(crate) fn front_matter_value<'a>(text: &'a str, key: &str) -> Option<&'a str> {
+    let value = text.lines().find_map(|line| line.strip_prefix(key)?.strip_prefix(':'));
+    value.map(str::trim).filter(|value| !value.is_empty()).map(windtunnel_lesson::unquoted)
 }
 
 /// Returns the name of the file for a text, made from its title.
