@@ -87,7 +87,7 @@ test("each tab of the inspector has the state of its thing", { tag: "@full" }, a
 
   await test.step("a stream", async () => {
     await selectStream(page);
-    await expect(page.getByTestId("status")).toContainText("3 messages: ");
+    await expect(page.getByTestId("status")).toContainText("3 messages (1 awaiting an ack, 2 waiting)");
     await expectTabs({
       Messages: /3\s+orders\.new\s+order 3[\s\S]*n1\s+follower[\s\S]*n2\s+leader[\s\S]*n3\s+follower/,
       Raft: /majority\s+2[\s\S]*n1\s+follower\s+1[\s\S]*n2\s+leader\s+1[\s\S]*n3\s+follower\s+1/,
