@@ -9,7 +9,7 @@ use std::sync::Arc;
 use windtunnel_console::Session;
 use windtunnel_engine::client::{Call, Draft, Outcome};
 use windtunnel_engine::kernel::{Rng, Span};
-use windtunnel_engine::nats::api::ApiError;
+use windtunnel_engine::nats::api::{ApiError, Discard, StreamConfig};
 use windtunnel_engine::world::{Addressee, Input, World};
 use windtunnel_lesson::Lesson;
 use windtunnel_lesson::status_table::{RequestKind, StatusCell, StatusTable};
@@ -73,6 +73,13 @@ impl Run {
             assert!(before.0 != after.0 || before == after, "{before:?} {after:?} {:?}", self.log);
             before = after;
         }
+    }
+
+    /// Sends a request to the JetStream API of eu-west, and waits for its effects.
+    fn call_api(&mut self, endpoint: &str, body: String) {
+        let call = Call::Api { subject: format!("$JS.API.{endpoint}"), body };
+        self.world.try_apply_input(&Input::Call { client: "shop-eu".to_owned(), call }).unwrap();
+        self.pass(Span::secs(2));
     }
 
     /// Makes every publish of the table, so that copies can fall behind.
@@ -262,12 +269,37 @@ fn an_isolated_leader_may_answer_after_it_was_replaced() {
 #[test]
 fn the_stream_of_another_region_does_not_count_if_a_link_denies_the_subject() {
     let mut run = Run::new(PLAYGROUND);
-    let subject = "$JS.API.STREAM.DELETE.ORDERS".to_owned();
-    let call = Call::Api { subject, body: String::new() };
-    run.world.try_apply_input(&Input::Call { client: "shop-eu".to_owned(), call }).unwrap();
-    run.pass(Span::secs(2));
+    run.call_api("STREAM.DELETE.ORDERS", String::new());
     assert_eq!(run.answers()[..2], [Availability::Works, Availability::Fails]);
     assert_eq!(run.wrong_cells(), Vec::<String>::new());
+}
+
+#[test]
+fn a_publish_to_a_sealed_or_full_stream_fails() {
+    let start = Run::new(PLAYGROUND);
+    let region = start.world.cluster_id("eu-west").unwrap();
+    let orders = start.world.stream(region, "ORDERS").unwrap().best().unwrap().stream;
+    let config = StreamConfig::clone(orders.config());
+    let max_msgs = i64::try_from(orders.store().len()).unwrap() + 1;
+    let sealed = StreamConfig { sealed: true, ..config.clone() };
+    let nearly_full = StreamConfig { discard: Discard::New, max_msgs, ..config };
+    for config in [sealed, nearly_full] {
+        let mut run = start.clone();
+        run.call_api("STREAM.UPDATE.ORDERS", serde_json::to_string(&config).unwrap());
+        assert_eq!(run.wrong_cells(), Vec::<String>::new());
+        run.publish();
+        run.pass(Span::secs(2));
+        assert_eq!(run.answers()[..2], [Availability::Works, Availability::Fails]);
+        assert_eq!(run.wrong_cells(), Vec::<String>::new());
+    }
+}
+
+#[test]
+fn a_pull_from_a_paused_consumer_fails() {
+    let mut run = Run::new(PLAYGROUND);
+    let body = r#"{"pause_until":"2100-01-01T00:00:00Z"}"#;
+    run.call_api("CONSUMER.PAUSE.TASKS.workers", body.to_owned());
+    assert!(run.answers().ends_with(&[Availability::Fails, Availability::Works]));
 }
 
 #[test]

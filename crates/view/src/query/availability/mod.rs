@@ -1,9 +1,10 @@
-//! Answers the cells of a status table: whether a request would be answered now, without sending it.
+//! Answers the cells of a status table: whether a request would succeed now, without sending it.
 //!
 //! [`World::obstacle`] finds the faults in a request's way. It is made to explain a failure, so it does not
 //! say whether the servers have recovered from an earlier fault, or can do without a leader. `path` and
-//! `receiver` add that, and `stale` finds the copies that have fallen behind.
+//! `receiver` add that, `limits` asks the receiver, and `stale` finds the copies that have fallen behind.
 
+mod limits;
 mod network;
 mod path;
 mod receiver;
@@ -13,6 +14,7 @@ mod table;
 use std::sync::Arc;
 
 use windtunnel_engine::kernel::{Digest, ProcState};
+use windtunnel_engine::nats::api::Discard;
 use windtunnel_engine::world::{Obstacle, Outage, SourcingView, World};
 use windtunnel_lesson::status_table::{RequestKind, StatusCell, StatusRow, StatusTable};
 
@@ -60,10 +62,14 @@ pub fn state_digest(world: &World) -> u64 {
         }
         for (_, hosted) in server.streams() {
             digest.word(hosted.leading.into());
-            // Messages matter only to a copy that may be stale.
-            if !has_contact {
+            // Messages matter only to a copy that may be stale, and to a stream that may be full.
+            if !has_contact || hosted.stream.config().discard == Discard::New {
+                digest.word(hosted.stream.store().bytes());
                 digest.word(hosted.stream.store().last_seq());
                 digest.word(hosted.stream.store().first_seq());
+            }
+            for hosted in hosted.consumers.values() {
+                digest.word(limits::pull(&hosted.consumer, world.now()) as u64);
             }
             for copy in hosted.sourcings.iter() {
                 digest.word(stale::hears_origin(world, &copy.sourcing).into());
@@ -96,6 +102,7 @@ fn availability(
         None => path.max(receiver.agreement(world, cell)),
         Some(outage) => path.max(during(&outage, world, cell, &receiver)),
     };
+    let answer = answer.max(limits::admission(world, &receiver.stream, &cell.kind)?);
     let is_read = matches!(cell.kind, RequestKind::Get(_) | RequestKind::DirectGet(_));
     if answer == Availability::Works
         && is_read

@@ -17,17 +17,17 @@ pub struct StatusTableView {
 /// The current availability of a request, from best to worst.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Availability {
-    /// It is answered.
+    /// It succeeds.
     Works,
     /// It is answered by a copy that is behind its origin, and has no contact with it.
     Stale,
-    /// Only some of its paths work, or a leader without a quorum has not stepped down yet.
+    /// Only some of its paths work, a leader without a quorum has not stepped down yet, or a limit is near.
     Unstable,
     /// No fault is in its way, but a connection that it needs is not ready.
     Reconnect,
     /// A Raft group that it needs can elect a leader, but has not agreed on one.
     Election,
-    /// It is not answered.
+    /// It is rejected, or not answered.
     Fails,
 }
 
