@@ -1,4 +1,4 @@
-// Figures as a course page on another origin sees them: their colours, heights, errors and downloads.
+// Figures as a course page on another site sees them: their colours, heights, errors and downloads.
 
 import { coursePage, example, frameOf } from "./support/course.mjs";
 import { test as base, expect } from "./support/fixtures.mjs";
@@ -15,7 +15,7 @@ const test = base.extend({
   openCourse: ({ page, serve }, use) =>
     use(async (html, files) => {
       const pages = { "/": coursePage(html), "/my-figure.txt": FILE, "/favicon.ico": "", ...files };
-      await page.goto((await serve({ prefix: "/none/", pages })).origin);
+      await page.goto((await serve({ prefix: "/none/", pages, hostname: "localhost" })).origin);
     }),
 });
 
@@ -32,13 +32,14 @@ test("the guide's figure joins its page, and shares a download with one that nam
   openCourse,
 }) => {
   const site = await serve({ headers: { "Cache-Control": "no-store" } });
-  await openCourse(
-    `<body style="background: ${CREAM}">${example("figure", site.url)}
-    <wind-tunnel figure src="typo.txt"></wind-tunnel>`,
-    { "/typo.txt": FILE.replace("--subjects", "--subject") },
-  );
+  await openCourse(`<body style="background: ${CREAM}">${example("figure", site.url)}`, {
+    "/typo.txt": FILE.replace("--subjects", "--subject"),
+  });
   const frame = await frameOf(page);
   await started(frame);
+  await page.evaluate(() => {
+    document.body.insertAdjacentHTML("beforeend", '<wind-tunnel figure src="typo.txt"></wind-tunnel>');
+  });
   await expect(page.getByRole("alert")).toContainText(/typo\.txt: .*Line 10: .*'--subjects'/);
   expect(downloads(site)).toBe(1);
   await expect(page.getByText("makes a retry safe")).toHaveJSProperty("innerText", "");
@@ -81,17 +82,19 @@ test("our figures follow their page's colours and width without the engine", { t
   expect(downloads(site)).toBe(0);
 });
 
-test("another figure takes over a download that breaks", { tag: "@full" }, async ({
+test("figures that start together share one download after the first has failed", { tag: "@full" }, async ({
   page,
   serve,
   problems,
   openCourse,
 }) => {
-  problems.allow(/ERR_|could not start/);
-  const site = await serve({ halfway: () => downloads(site) === 1 && Promise.reject(new Error("broken")) });
-  await openCourse(example("figure", site.url).repeat(2));
-  const frames = [await frameOf(page, 0), await frameOf(page, 1)];
+  problems.allow(/404|could not start/);
+  const site = await serve({});
+  await page.route("**/*.wasm", (route) => route.fulfill({ status: 404 }), { times: 1 });
+  await openCourse(example("figure", site.url).repeat(3));
+  const frames = await Promise.all([0, 1, 2].map((nth) => frameOf(page, nth)));
   const counts = (selector) => Promise.all(frames.map((frame) => frame.locator(selector).count()));
   await expect.poll(() => counts("html[data-failed]")).toContain(1);
-  await started(frames[(await counts("html[data-failed]")).indexOf(0)]);
+  await expect.poll(async () => (await counts("html[data-started]")).sort()).toEqual([0, 1, 1]);
+  expect(downloads(site)).toBe(1);
 });
