@@ -97,8 +97,9 @@ pub(super) fn read(lines: &[Line<'_>], is_playground: bool) -> Result<Vec<Step>,
                 Err(why) => errors.push(why),
             }
         } else if errors.is_empty() {
-            errors
-                .push(Diagnostic::new(line, "nothing may come before the first step (## HEADING)"));
+            let what = "nothing may come before the first step (## HEADING); a playground or figure has \
+                a block that begins with ```controls instead";
+            errors.push(Diagnostic::new(line, what));
         }
     }
     if is_playground && errors.is_empty() {
