@@ -18,7 +18,15 @@ import { AS_SHOWN, expect, fullUnless, test } from "./support/fixtures.mjs";
 import { DIST } from "./support/host.mjs";
 
 /** The examples that need more than a page, and the files that run them. */
-const ELSEWHERE = { "mkdocs-config": "mkdocs", "mkdocs-page": "mkdocs", reveal: "deck", deck: "deck" };
+const ELSEWHERE = {
+  figure: "figure-element",
+  "figure-file": "figure-element",
+  figures: "figure-element",
+  "mkdocs-config": "mkdocs",
+  "mkdocs-page": "mkdocs",
+  reveal: "deck",
+  deck: "deck",
+};
 /** The recipes for site generators that are too large to install for a test. */
 const TRIED_BY_HAND = [
   "docusaurus-config",

@@ -73,9 +73,12 @@ async function explore(page) {
 
 async function course(page) {
   await go(page, "playground-key-value.html");
+  // High enough for the figure's controls.
+  await page.setViewportSize({ ...SMALL_WINDOW, height: 900 });
   let dialog = await share(page, "Embed");
   await dialog.frameLocator("iframe").getByText("KV_config").filter({ visible: true }).first().waitFor();
   await save(page, "pictures/course-embed.png", dialog);
+  await page.setViewportSize(SMALL_WINDOW);
 
   await putValue(page);
   await button(page, "Delete").click();

@@ -22,9 +22,9 @@ export const HOMEWORK = /````markdown\n([\s\S]*?)````/.exec(read("write-homework
 /** Returns the fragment of a link that holds a lesson. */
 export const fragment = (text) => `#md=1.${deflateRawSync(text).toString("base64url")}`;
 
-/** The blocks of code in the guide, each with the name that follows its language. */
+/** The blocks of code in the guides, each with the name that follows its language. */
 export const EXAMPLES = Array.from(
-  read("embedding.md").matchAll(/^ *(`{3,})\w* ?(.*)\n([\s\S]*?)^ *\1$/gm),
+  (read("course.md") + read("embedding.md")).matchAll(/^ *(`{3,})\w* ?(.*)\n([\s\S]*?)^ *\1$/gm),
   ([, , name, code]) => ({ name, code }),
 );
 
