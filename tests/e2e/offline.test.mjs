@@ -112,7 +112,7 @@ test("an update is taken whole or not at all, and an open page keeps its build",
   problems.allow(/404|ERR_FAILED/);
   const host = await serve({ read: (file) => readFileSync(join(folderOf(file), file)) });
   await firstVisit(page, host.url);
-  const earlier = readFileSync(join(DIST, LESSON), "utf8");
+  const earlier = new TextDecoder().decode(readFileSync(join(DIST, LESSON)));
 
   // The upload is not complete yet.
   folderOf = (file) => (file === LESSON ? DIST : later);
