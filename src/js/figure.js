@@ -87,7 +87,7 @@
       bg,
       panel,
       panel2: panel,
-      raise: surface(against(panel, 1.13), limits.surface),
+      raise: surface(against(bg, 1.1), limits.surface),
       line: against(bg, 1.2),
       line2: against(bg, 1.55),
       edge: against(ground, 3.6),

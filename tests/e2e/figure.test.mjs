@@ -59,9 +59,8 @@ test("a figure is a part of its page, and loads the simulator only when it is ne
   await page.goto((await serve({ dist: folderWith(files), prefix: "/" })).url);
   const frame = await frameIn(page.locator("#ours"));
   const publish = button(frame, "Publish an order");
-  const skip = button(frame, "Skip ahead");
   const secondOrder = frame.locator(".cell.live", { hasText: "order 2" });
-  const places = () =>
+  const places = (frame) =>
     frame
       .locator("html, .figure__stage, .control, #figure-reset")
       .evaluateAll((all) => all.map((part) => part.getBoundingClientRect().toJSON()));
@@ -78,7 +77,7 @@ test("a figure is a part of its page, and loads the simulator only when it is ne
       await expectAccessible(frame);
       await expectFullHeight(frame);
       expect(site.served.filter(({ file }) => file.endsWith(".wasm"))).toEqual([]);
-      return places();
+      return places(frame);
     });
 
   await test.step("the first press shows progress, takes effect and is announced", async () => {
@@ -93,15 +92,10 @@ test("a figure is a part of its page, and loads the simulator only when it is ne
     await expectAccessible(frame);
   });
 
-  await test.step("Skip ahead comes and goes, and nothing moves", async () => {
+  await test.step("nothing has moved, even when a switch has its other label", async () => {
     await button(frame, "Cut the link").click();
-    await publish.click();
-    await expect(frame.locator(".cell.live", { hasText: "order 3" })).toHaveCount(1);
-    expect(await places()).toEqual(still);
-    await button(frame, "Heal the link").click();
-    await skip.press("Enter");
-    await expect(frame.locator("#stage")).toBeFocused();
-    expect(await places()).toEqual(still);
+    await expect(button(frame, "Heal the link")).toBeVisible();
+    expect(await places(frame)).toEqual(still);
   });
 
   await test.step("Open leads to this moment, and Reset to the first", async () => {
@@ -119,7 +113,7 @@ test("a figure is a part of its page, and loads the simulator only when it is ne
     expect(await frame.evaluate(() => document.documentElement.style.length)).toBe(0);
   });
 
-  await test.step("an author's file starts in view, and says nothing unasked", async () => {
+  const own = await test.step("an author's file starts in view, and says nothing unasked", async () => {
     await page.locator("#own").scrollIntoViewIfNeeded();
     const own = await frameIn(page.locator("#own"));
     await started(own);
@@ -128,5 +122,15 @@ test("a figure is a part of its page, and loads the simulator only when it is ne
     await expectFullHeight(own);
     await drawn(own);
     await expect(own.getByTestId("live")).toBeEmpty();
+    return own;
+  });
+
+  await test.step("Skip ahead comes without moving anything, and hands on the focus", async () => {
+    const before = await places(own);
+    await own.getByRole("slider", { name: "Max age" }).press("ArrowLeft");
+    await expect(button(own, "Skip ahead")).toBeVisible();
+    expect(await places(own)).toEqual(before);
+    await button(own, "Skip ahead").press("Enter");
+    await expect(own.locator("#stage")).toBeFocused();
   });
 });

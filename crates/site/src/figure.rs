@@ -9,8 +9,8 @@ use crate::controls;
 use crate::picture::{drawing, icon, patterns, still};
 
 /// Draws a player's first moment as a figure, which links to the page with this address.
-pub(crate) fn draw(player: &mut Player, address: &str) -> Markup {
-    let pictures = FIGURE_WIDTHS.map(|width| picture(player, width));
+pub(crate) fn draw(player: &mut Player, address: &str, max_picture_height: f64) -> Markup {
+    let pictures = FIGURE_WIDTHS.map(|width| picture(player, width, max_picture_height));
     let model = player.view_model();
     html! {
         div .figure {
@@ -37,8 +37,8 @@ pub(crate) fn draw(player: &mut Player, address: &str) -> Markup {
 }
 
 /// Draws the picture that `style/figure.css` shows from this width on.
-fn picture(player: &mut Player, width: f64) -> Markup {
-    let height = player.figure_height(width);
+fn picture(player: &mut Player, width: f64, max_height: f64) -> Markup {
+    let height = player.figure_height(width).min(max_height);
     let hints = LayoutHints { width, height, is_figure: true, ..LayoutHints::default() };
     player.dispatch(PlayerCommand::SetHints(hints));
     let picture = still(player.view_model()).attr("class", "figure__picture");

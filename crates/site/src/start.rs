@@ -19,6 +19,9 @@ use crate::document::{Page, START};
 use crate::picture::{MEDIUM, brand, icon};
 use crate::{figure, guides, topic_pictures};
 
+/// The height of the figure's picture at which the topics still begin on a laptop's first screen.
+const MAX_PICTURE_HEIGHT: f64 = 420.0;
+
 /// Talks in which the same kind of thing fails.
 struct TalkGroup {
     title: &'static str,
@@ -134,7 +137,7 @@ fn hero(first_lesson: &LessonSummary, player: &mut Player) -> Markup {
                 }
             }
             div #hero-scene .hero__scene role="group" aria-label="A stream and its mirror, live" {
-                (figure::draw(player, "playground-mirror.html"))
+                (figure::draw(player, "playground-mirror.html", MAX_PICTURE_HEIGHT))
             }
             div .hero__next {
                 p .hero__ways {

@@ -80,7 +80,7 @@ pub(crate) fn playground(playground: &Arc<Lesson>, is_draft: bool) -> Result<Pag
         let mut player = Player::for_lesson(Arc::clone(playground))?;
         let frame = frame(playground, &text, &mut player);
         let pictures = Pictures::draw(&mut player, &Markup::default());
-        let figure = figure::draw(&mut player, &page::for_lesson(&playground.file));
+        let figure = figure::draw(&mut player, &page::for_lesson(&playground.file), f64::INFINITY);
         Pictures { frame: Some(frame), figure: Some(figure), ..pictures }
     };
     let text = html! {

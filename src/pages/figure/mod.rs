@@ -53,7 +53,7 @@ pub(super) fn FigurePage(options: UrlOptions) -> impl IntoView {
                 {move || error.get().map(|why| view! { <p class="broken">{phrase(why)}</p> })}
             </div>
             <Figure reset=move || loader.restart() address=move || share::moment_address(player)/>
-            <ThirdPartyNotes/>
+            <ThirdPartyNotes lists_errors=true/>
         </div>
         <BlockedDialog/>
     }
@@ -147,7 +147,7 @@ fn live_region(caption: Memo<Caption>, left: StoredValue<u8>) -> impl IntoView {
     let _ = use_event_listener(window(), ev::blur, move |_| left.set_value(0));
     view! {
         <div class="unseen" role="status" data-testid="live">
-            {replaced(move || view! { <span>{announced.get()}</span> })}
+            {replaced(move || view! { <p>{announced.get()}</p> })}
         </div>
     }
 }

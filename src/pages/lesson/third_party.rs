@@ -7,7 +7,11 @@ use crate::widgets::translation::replaced;
 
 /// The progress of the check, the mark of a lesson from a link, and a warning if the check has found errors.
 #[component]
-pub(in crate::pages) fn ThirdPartyNotes() -> impl IntoView {
+pub(in crate::pages) fn ThirdPartyNotes(
+    /// True if the warning is unfolded at first.
+    #[prop(optional)]
+    lists_errors: bool,
+) -> impl IntoView {
     let loader = expect_context::<Loader>();
     let errors = Memo::new(move |_| loader.shown_third_party().map(|lesson| lesson.errors));
     let kind = move || if loader.playground.read().is_some() { "playground" } else { "lesson" };
@@ -25,7 +29,7 @@ pub(in crate::pages) fn ThirdPartyNotes() -> impl IntoView {
         };
         let lines = errors.into_iter().map(|error| format!("Line {}: {}", error.line, error.what));
         Some(view! {
-            <details class="lesson-errors">
+            <details class="lesson-errors" open=lists_errors>
                 <summary>{format!("This {} has {count}. Its text may be inaccurate.", kind())}</summary>
                 <ul>{lines.map(|line| view! { <li>{line}</li> }).collect_view()}</ul>
             </details>
