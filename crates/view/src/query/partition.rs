@@ -1,7 +1,8 @@
-//! Partitions: many links that are cut or blocked are one fault if they separate two groups.
+//! Many faults that are one to a reader: the cut or blocked links of a partition, or the servers of a region.
 
-use windtunnel_engine::world::Fault;
+use windtunnel_engine::kernel::ProcState;
 use windtunnel_engine::world::faults::{BLACK_HOLE, CUT};
+use windtunnel_engine::world::{ClusterId, Fault, World};
 
 use crate::base::format::list;
 use crate::base::names::Names;
@@ -96,4 +97,9 @@ fn is_complete(
             is_cut(a, b) || link.is_none_or(|(a, b)| world.sim().link(a, b).is_none())
         })
     })
+}
+
+/// Returns whether all servers of a region are down.
+pub(crate) fn is_region_down(world: &World, region: ClusterId) -> bool {
+    world.processes_of(region).all(|server| world.sim().state(server) == Some(ProcState::Down))
 }

@@ -11,6 +11,7 @@ use windtunnel_engine::world::forecast::MAX_NORMAL_SILENCE;
 use windtunnel_engine::world::{ClusterId, NodeTimer, Outage, SourcingView, StreamView, World};
 
 use super::causes::causes;
+use super::partition::is_region_down;
 use crate::base::format::time_left;
 
 /// The shortest wait that is worth a caption, or a skip.
@@ -44,24 +45,21 @@ impl Retry {
         if is_misconfigured(world, sourcing, &origin) || is_denied(world, sourcing, &route) {
             return None;
         }
-        let countdown = || Self::In(sourcing.next_request_at().since(world.now()));
-        Some(match sourcing.phase() {
-            Phase::Asking { .. } if may_get_reply(world, view, &route) => Self::Connecting,
-            Phase::Following { consumer, deliver, .. }
-                if may_deliver(world, view, &origin, consumer, deliver) =>
-            {
-                Self::AwaitsContact
+        // A leaf link that connects cuts any wait short, unless a request is open at that moment.
+        let may_end_early = match sourcing.phase() {
+            Phase::Asking { .. } if may_get_reply(world, view, &route) => {
+                return Some(Self::Connecting);
             }
-            _ if servers_in(world, &route).any(|server| world.sim().has_backlog(server)) => {
-                Self::AwaitsContact
-            }
-            // A leaf link that connects cuts any wait short, unless a request is open at that moment.
-            Phase::Asking { until, .. } if *until > world.now() + MAX_CONNECTING_TIME => {
-                countdown()
-            }
-            _ if is_connecting(world, sourcing, &route) => Self::AwaitsContact,
-            _ => countdown(),
-        })
+            Phase::Asking { until, .. } => *until <= world.now() + MAX_CONNECTING_TIME,
+            _ => true,
+        };
+        if may_deliver(world, view, &origin)
+            || servers_in(world, &route).any(|server| world.sim().has_backlog(server))
+            || (may_end_early && is_connecting(world, sourcing, &route))
+        {
+            return Some(Self::AwaitsContact);
+        }
+        Some(Self::In(sourcing.next_request_at().since(world.now())))
     }
 
     /// Returns the state of the leaf link or gateway between two clusters; none if it has a connection, or if
@@ -130,9 +128,6 @@ fn servers_in(world: &World, clusters: &[ClusterId]) -> impl Iterator<Item = Pro
 /// single dead server does not count, because the others connect around it.
 fn has_fault(world: &World, clusters: &[ClusterId]) -> bool {
     let sim = world.sim();
-    let is_down = |cluster: &ClusterId| {
-        world.processes_of(*cluster).all(|server| sim.state(server) == Some(ProcState::Down))
-    };
     let is_broken =
         |a, b| sim.link(a, b).is_some_and(|link| link.is_faulty() || !link.spec.loss.is_zero());
     let servers: Vec<ProcId> = servers_in(world, clusters).collect();
@@ -140,7 +135,7 @@ fn has_fault(world: &World, clusters: &[ClusterId]) -> bool {
         sim.state(server) == Some(ProcState::Paused)
             || servers.iter().any(|&other| is_broken(server, other))
     };
-    clusters.iter().any(is_down) || servers.iter().any(is_faulty)
+    clusters.iter().any(|it| is_region_down(world, *it)) || servers.iter().any(is_faulty)
 }
 
 /// Returns the origin, if both it and the copy work, and its JetStream has or is electing a meta leader.
@@ -191,7 +186,7 @@ fn is_denied(world: &World, sourcing: &Sourcing, route: &[ClusterId]) -> bool {
     denied.any(|pattern| needed.iter().any(|subject| matches(pattern, subject)))
 }
 
-fn frames_in_flight(world: &World) -> impl Iterator<Item = &Frame> {
+pub(super) fn frames_in_flight(world: &World) -> impl Iterator<Item = &Frame> {
     world.sim().arriving().filter_map(|sent| match &world.sim().trace().get(sent)?.kind {
         EventKind::Sent { frame, .. } => Some(frame),
         _ => None,
@@ -218,13 +213,8 @@ fn may_get_reply(world: &World, view: &SourcingView<'_>, route: &[ClusterId]) ->
 }
 
 /// Returns whether the origin still has the copy's consumer, or something from it is in flight.
-fn may_deliver(
-    world: &World,
-    view: &SourcingView<'_>,
-    origin: &StreamView<'_>,
-    consumer: &str,
-    deliver: &str,
-) -> bool {
+fn may_deliver(world: &World, view: &SourcingView<'_>, origin: &StreamView<'_>) -> bool {
+    let Phase::Following { consumer, deliver, .. } = view.sourcing.phase() else { return false };
     let can_elect_leader = || {
         world
             .consumer(origin.cluster, origin.name, consumer)
@@ -234,8 +224,8 @@ fn may_deliver(
         return true;
     }
     frames_in_flight(world).filter_map(Frame::message).any(|message| {
-        *message.subject == *deliver
-            || Delivery::from_message(message).is_some_and(|it| *it.consumer == *consumer)
+        *message.subject == **deliver
+            || Delivery::from_message(message).is_some_and(|it| *it.consumer == **consumer)
     })
 }
 

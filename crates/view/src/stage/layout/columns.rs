@@ -46,44 +46,55 @@ pub(super) fn column_rows(cluster: &ClusterSlots, width: f64, form: &Form) -> Ve
     let own_row = |slot| ColumnRow { columns: vec![Column { slot, x: 0.0, w: width }] };
     let mut rows: Vec<ColumnRow> = compared.into_iter().map(own_row).collect();
     for peers in slots.chunk_by_mut(|a, b| rank(a) == rank(b)) {
-        let has_bucket = peers.iter().any(|slot| cluster.streams[*slot].bucket().is_some());
-        let min_width = if has_bucket || are_lines { MIN_BUCKET_WIDTH } else { MIN_STREAM_WIDTH };
-        // Arrows from other regions to a lower stream must pass on both sides of these streams.
-        let arrows_pass_by = cluster
-            .streams
-            .iter()
-            .any(|it| it.needs.has_remote_origin && it.rank > rank(&peers[0]));
-        let has_room = width / 2.0 >= peers.len() as f64 * (min_width + GUTTER);
-        let (left, width) = if arrows_pass_by && has_room && !are_lines {
-            (width / 4.0, width / 2.0)
+        if are_lines {
+            let per_row = streams_per_row(peers.len(), width, MIN_BUCKET_WIDTH);
+            let row = |slots| ColumnRow { columns: equal_columns(slots, per_row, 0.0, width) };
+            rows.extend(peers.chunks(per_row).map(row));
         } else {
-            (0.0, width)
-        };
-        let max_per_row = (((width + GUTTER) / (min_width + GUTTER)) as usize).max(1);
-        let per_row = peers.len().div_ceil(peers.len().div_ceil(max_per_row));
-        // If a rank takes several rows, the origins go into the last, which is nearest to their copies.
-        let is_origin = |slot: &usize| cluster.streams[*slot].needs.is_origin;
-        let mut first_row = per_row;
-        if peers.len() > per_row && peers.iter().any(is_origin) && !are_lines {
-            peers.sort_by_key(is_origin);
-            first_row = (peers.len() - 1) % per_row + 1;
-        }
-        let (first, others) = peers.split_at(first_row);
-        for slots in std::iter::once(first).chain(others.chunks(per_row)) {
-            let count = if are_lines { per_row } else { slots.len() };
-            let w = (width + GUTTER) / count as f64 - GUTTER;
-            let column = |(n, slot): (usize, &usize)| Column {
-                slot: *slot,
-                x: left + n as f64 * (w + GUTTER),
-                w,
-            };
-            let aligned =
-                if are_lines { None } else { columns_below_origins(cluster, slots, rows.last()) };
-            let columns = aligned.unwrap_or_else(|| slots.iter().enumerate().map(column).collect());
-            rows.push(ColumnRow { columns });
+            add_rank(cluster, peers, width, &mut rows);
         }
     }
     rows
+}
+
+/// Adds the rows for the streams of one rank.
+fn add_rank(cluster: &ClusterSlots, peers: &mut [usize], width: f64, rows: &mut Vec<ColumnRow>) {
+    let has_bucket = peers.iter().any(|slot| cluster.streams[*slot].bucket().is_some());
+    let min_width = if has_bucket { MIN_BUCKET_WIDTH } else { MIN_STREAM_WIDTH };
+    // Arrows from other regions to a lower stream must pass on both sides of these streams.
+    let rank = cluster.streams[peers[0]].rank;
+    let arrows_pass_by =
+        cluster.streams.iter().any(|it| it.needs.has_remote_origin && it.rank > rank);
+    let has_room = width / 2.0 >= peers.len() as f64 * (min_width + GUTTER);
+    let margin = if arrows_pass_by && has_room { width / 4.0 } else { 0.0 };
+    let width = width - 2.0 * margin;
+    let per_row = streams_per_row(peers.len(), width, min_width);
+    // If a rank takes several rows, the origins go into the last, which is nearest to their copies.
+    let is_origin = |slot: &usize| cluster.streams[*slot].needs.is_origin;
+    let mut first_row = per_row;
+    if peers.len() > per_row && peers.iter().any(is_origin) {
+        peers.sort_by_key(is_origin);
+        first_row = (peers.len() - 1) % per_row + 1;
+    }
+    let (first, others) = peers.split_at(first_row);
+    for slots in std::iter::once(first).chain(others.chunks(per_row)) {
+        let columns = columns_below_origins(cluster, slots, rows.last())
+            .unwrap_or_else(|| equal_columns(slots, slots.len(), margin, width));
+        rows.push(ColumnRow { columns });
+    }
+}
+
+/// Returns the number of streams in a row if they are spread evenly over as few rows as possible.
+fn streams_per_row(streams: usize, width: f64, min_width: f64) -> usize {
+    let most = (((width + GUTTER) / (min_width + GUTTER)) as usize).max(1);
+    streams.div_ceil(streams.div_ceil(most))
+}
+
+/// Puts streams into the first of `count` equal columns.
+fn equal_columns(slots: &[usize], count: usize, left: f64, width: f64) -> Vec<Column> {
+    let w = (width + GUTTER) / count as f64 - GUTTER;
+    let column = |(n, &slot)| Column { slot, x: left + n as f64 * (w + GUTTER), w };
+    slots.iter().enumerate().map(column).collect()
 }
 
 /// Returns columns that put each stream below its origin in the row above. Returns none unless every stream

@@ -7,11 +7,11 @@
 use windtunnel_engine::world::ClusterId;
 
 use super::folded::Folded;
-use super::form::{AROUND_HUB, Form, Stretch};
+use super::form::{Form, Stretch};
 use super::regions::{MAX_PANELS_PER_ROW, MIN_PANEL_WIDTH, PAD, UNLINKED_GAP, share};
 use super::{
-    ClusterLayout, Layout, MAX_SCALE, PASSAGE_HEIGHT, Position, Rect, Slots, TIGHT_PADDING,
-    VERTICAL_MARGIN,
+    ClusterLayout, FIGURE_PAD, Layout, MAX_SCALE, PASSAGE_HEIGHT, Position, Rect, Slots,
+    TIGHT_PADDING, VERTICAL_MARGIN,
 };
 
 /// The stage that the picture needs. On a larger one, it is enlarged.
@@ -30,13 +30,16 @@ const MIN_SLIM_LINK_LENGTH: f64 = 40.0;
 /// The height of a stage beyond which the links get a quarter of each further pixel.
 const HEIGHT_WITHOUT_LINKS: f64 = 290.0;
 
-/// Returns the layout; none if the world has no hub, or is better served by plain rows of regions.
-pub(super) fn layout(slots: &Slots, stage: Rect) -> Option<Layout> {
+/// Returns the layout in the first of these forms that fits, or else in the last. Returns none if the world
+/// has no hub, or is better served by plain rows of regions.
+pub(super) fn layout(slots: &Slots, stage: Rect, forms: &'static [Form]) -> Option<Layout> {
     let clusters = &slots.clusters;
     let (hub, spokes) = hub_and_spokes(slots)?;
     let scale = (stage.w / NATURAL_SIZE.w).min(stage.h / NATURAL_SIZE.h).clamp(1.0, MAX_SCALE);
     let window = Rect { w: stage.w / scale, h: stage.h / scale, ..stage };
-    let (margin, gap) = if window.w < TIGHT_STAGE_WIDTH {
+    let (margin, gap) = if slots.is_figure() {
+        (FIGURE_PAD, TIGHT_PADDING)
+    } else if window.w < TIGHT_STAGE_WIDTH {
         (TIGHT_PADDING, TIGHT_PADDING)
     } else {
         (PAD, UNLINKED_GAP)
@@ -49,7 +52,10 @@ pub(super) fn layout(slots: &Slots, stage: Rect) -> Option<Layout> {
     let is_small_on_phone = is_slim
         && spokes.len() == MAX_PANELS_PER_ROW
         && spokes.iter().all(|spoke| clusters[*spoke].streams.len() == 1);
-    if !hides_streams && !is_small_on_phone {
+    // In plain rows, these might need a third row, which makes a figure too tall.
+    let is_crowded_figure =
+        slots.is_figure() && (is_slim || spokes.len() > 2 || slots.tiers().len() > 2);
+    if !hides_streams && !is_small_on_phone && !is_crowded_figure {
         return None;
     }
 
@@ -62,25 +68,22 @@ pub(super) fn layout(slots: &Slots, stage: Rect) -> Option<Layout> {
     let room = window.h - 2.0 * VERTICAL_MARGIN - link - PASSAGE_HEIGHT;
     let rows = |form: &'static Form| {
         let spoke = |id: &ClusterId| Folded::new(&clusters[*id], spoke_width, form, position, 0);
+        let hub = Folded::new(&clusters[hub], hub_width, form, Position::Hub, 0);
         [
             Row { regions: spokes.iter().map(spoke).collect(), width: spoke_width, gap },
-            Row {
-                regions: vec![Folded::new(&clusters[hub], hub_width, form, Position::Hub, 0)],
-                width: hub_width,
-                gap,
-            },
+            Row { regions: vec![hub], width: hub_width, gap },
         ]
     };
-    let [preferred @ .., lowest] = &AROUND_HUB;
+    let (lowest, preferred) = forms.split_last()?;
     let fitting = preferred
         .iter()
         .map(rows)
-        .find(|[upper, lower]| upper.height(0.0) + lower.height(0.0) <= room);
+        .find(|[upper, lower]| upper.min_height() + lower.min_height() <= room);
     let [upper, lower] = fitting.unwrap_or_else(|| rows(lowest));
     let lower_height = (HUB_SHARE * window.h - PASSAGE_HEIGHT)
-        .min(room - upper.height(0.0))
-        .max(lower.height(0.0));
-    let upper_height = (room - lower_height).max(upper.height(0.0));
+        .min(room - upper.min_height())
+        .max(lower.min_height());
+    let upper_height = (room - lower_height).max(upper.min_height());
 
     let mut placed = vec![ClusterLayout::default(); clusters.len()];
     let upper_area = Rect::new(margin, VERTICAL_MARGIN, hub_width, upper_height);
@@ -95,10 +98,14 @@ pub(super) fn layout(slots: &Slots, stage: Rect) -> Option<Layout> {
 }
 
 /// Returns the region that is alone in the lower of two ranks, and the others, if those are linked only to it
-/// and fit into one row.
+/// and fit into one row. In a figure, the others may have several ranks.
 fn hub_and_spokes(slots: &Slots) -> Option<(ClusterId, Vec<ClusterId>)> {
-    let [spokes, lower] = <[Vec<ClusterId>; 2]>::try_from(slots.tiers()).ok()?;
-    let [hub] = lower[..] else { return None };
+    let mut tiers = slots.tiers();
+    let [hub] = tiers.pop()?[..] else { return None };
+    if tiers.len() > 1 && !slots.is_figure() {
+        return None;
+    }
+    let spokes = tiers.concat();
     let is_star = (2..=MAX_PANELS_PER_ROW).contains(&spokes.len())
         && spokes.iter().all(|spoke| slots.clusters[*spoke].links == [hub]);
     is_star.then_some((hub, spokes))
@@ -113,6 +120,10 @@ struct Row<'a> {
 }
 
 impl Row<'_> {
+    fn min_height(&self) -> f64 {
+        self.height(0.0)
+    }
+
     /// Returns its height when its arrows get this fraction of their extra length.
     fn height(&self, fraction: f64) -> f64 {
         self.place(Rect::default(), fraction).iter().map(|it| it.panel.h).fold(0.0, f64::max)
@@ -120,7 +131,7 @@ impl Row<'_> {
 
     /// Places it in an area, whose spare height goes to its arrows.
     fn fill(&self, area: Rect) -> Vec<ClusterLayout> {
-        let least = self.height(0.0);
+        let least = self.min_height();
         self.place(area, share(area.h - least, self.height(1.0) - least))
     }
 
