@@ -33,6 +33,14 @@ impl OutageCause {
     pub(crate) fn explain(&self, past: Past<'_>, tense: Tense) -> Explanation {
         let region_of = |server: &ProcId| past.cluster_name(past.cluster_of(*server));
         Explanation::new(match self {
+            Self::Fault {
+                outage: Outage::NoQuorum { group: Group::Stream(stream), .. },
+                dark_region: Some(dark),
+            } if tense == Tense::Past => format!(
+                "The request had to reach {}, but {} was down.",
+                stream_name(past, stream),
+                past.cluster_name(*dark)
+            ),
             Self::Fault { outage, dark_region } => {
                 let text = describe_outage(past, outage, *dark_region, tense);
                 match (tense, outage) {
@@ -121,10 +129,7 @@ pub(crate) fn describe_outage(
         format!("the link between {a} and {b} {is} down{}.", effect_on(affected))
     };
     let because_of = |text: String, absent: &[Absent]| match &dark_region {
-        Some(dark) => {
-            let are = tense.pick("are", "were");
-            format!("{text}: all {} servers of {} {are} down.", absent.len(), region(dark))
-        }
+        Some(dark) => format!("{text}: {} {is} down.", region(dark)),
         None => format!("{text}: {}.", describe_absent(past, absent, tense)),
     };
     match outage {
@@ -145,6 +150,9 @@ pub(crate) fn describe_outage(
         Outage::NoQuorum { group, servers: 1, absent } => {
             let group = group_name(past, group);
             because_of(format!("the only replica of {group} {is} unavailable"), absent)
+        }
+        Outage::NoQuorum { group, servers, absent } if absent.len() == *servers => {
+            because_of(format!("{} {is} unavailable", group_name(past, group)), absent)
         }
         Outage::NoQuorum { group, servers, absent } => {
             let text = format!(

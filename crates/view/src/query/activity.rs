@@ -45,9 +45,9 @@ fn is_elector(client: &Client) -> bool {
 }
 
 /// Returns the settings that an app has read, each by the last word of its key. The longest values are
-/// shortened if then all fit: "host=db-1.…, port=5432".
+/// shortened if then all fit: "host=db-1.…, port=5432". Otherwise, all but the first are only counted.
 fn settings_summary(values: &BTreeMap<String, String>, room: usize) -> String {
-    let text = |longest: usize| {
+    let text = |longest: usize, shown: usize| {
         let setting = |(key, value): (&String, &String)| {
             let key = key.rsplit('.').next().unwrap_or(key);
             match value.chars().nth(longest + 1) {
@@ -55,10 +55,13 @@ fn settings_summary(values: &BTreeMap<String, String>, room: usize) -> String {
                 None => format!("{key}={value}"),
             }
         };
-        values.iter().take(room).map(setting).collect::<Vec<_>>().join(", ")
+        values.iter().take(shown).map(setting).collect::<Vec<_>>().join(", ")
     };
-    let mut texts = (MIN_VALUE_CHARS..=room).rev().map(&text);
-    texts.find(|text| text.chars().count() <= room).unwrap_or_else(|| text(room))
+    let all = (MIN_VALUE_CHARS..=room).rev().map(|longest| text(longest, room));
+    let others = if values.len() > 1 { format!(" +{}", values.len() - 1) } else { String::new() };
+    let first_value = values.values().next().cloned().unwrap_or_default() + &others;
+    let mut texts = all.chain([text(room, 1) + &others]);
+    texts.find(|text| text.chars().count() <= room).unwrap_or(first_value)
 }
 
 /// Returns whether an app is switched off. A publisher that the user publishes with by hand counts as on.
@@ -179,6 +182,6 @@ mod tests {
         let values = pairs.map(|(key, value)| (key.to_owned(), value.to_owned())).into();
         assert_eq!(settings_summary(&values, 30), "host=db-1.internal, port=5432");
         assert_eq!(settings_summary(&values, 22), "host=db-1.…, port=5432");
-        assert!(settings_summary(&values, 14).starts_with("host=db-1.internal"));
+        assert_eq!(settings_summary(&values, 16), "db-1.internal +1");
     }
 }

@@ -13,7 +13,7 @@ use super::promotion::{Promoted, origin_of};
 use super::retry::Retry;
 use super::stream_content::{self, StoredMessage};
 use crate::base::entity::Entity;
-use crate::base::format::{age, grouped};
+use crate::base::format::grouped;
 use crate::base::palette::Token;
 
 /// The number of newest messages that are compared with the origin's.
@@ -92,19 +92,16 @@ impl FlowState {
 
     /// Returns whether something is wrong.
     pub const fn is_bad(self) -> bool {
-        matches!(self.tone(), Token::Fault)
+        matches!(self, Self::Stalled | Self::Unreachable) || matches!(self.tone(), Token::Fault)
     }
 
+    /// Returns its colour. A copy without contact is still readable, so that is only a warning.
     pub(crate) const fn tone(self) -> Token {
         match self {
             Self::InStep => Token::Ack,
-            Self::Incomplete | Self::Waiting => Token::Deliver,
+            Self::Incomplete | Self::Waiting | Self::Stalled | Self::Unreachable => Token::Deliver,
             Self::CatchingUp | Self::Starting => Token::Muted,
-            Self::Superseded
-            | Self::Stalled
-            | Self::Unreachable
-            | Self::Orphaned
-            | Self::Leaderless => Token::Fault,
+            Self::Superseded | Self::Orphaned | Self::Leaderless => Token::Fault,
         }
     }
 }
@@ -316,11 +313,11 @@ impl<'a> Flow<'a> {
         self.view.map_or(0, |view| view.behind)
     }
 
-    /// Describes the state with the lag and the silence, in texts of several lengths, the longest first.
+    /// Describes the state with the lag, in texts of several lengths, the longest first.
     pub(crate) fn lag(&self) -> Vec<String> {
         match self.retry {
             Some(retry) => lag_while_waiting(retry, self.behind()),
-            None => lag(self.state, self.behind(), self.silent),
+            None => lag(self.state, self.behind()),
         }
     }
 
@@ -426,30 +423,15 @@ pub(crate) fn lag_while_waiting(retry: Retry, behind: u64) -> Vec<String> {
     texts
 }
 
-/// Describes a state with the lag and the silence, in texts of several lengths, the longest first.
-pub(crate) fn lag(state: FlowState, behind: u64, silent: Option<Span>) -> Vec<String> {
+/// Describes a state with the lag, in texts of several lengths, the longest first.
+pub(crate) fn lag(state: FlowState, behind: u64) -> Vec<String> {
     let word = state.word().to_owned();
-    let silent = silent.map(age);
-    let lacks = (behind > 0).then(|| format!("{} behind", grouped(behind)));
-    match (state, silent, lacks) {
-        (
-            FlowState::InStep
-            | FlowState::Incomplete
-            | FlowState::Starting
-            | FlowState::Superseded
-            | FlowState::Orphaned,
-            ..,
-        ) => vec![word],
-        (FlowState::CatchingUp, Some(silent), Some(lacks)) => {
-            vec![format!("{lacks} · {silent}"), lacks]
+    let lacks = format!("{} behind", grouped(behind));
+    match state {
+        FlowState::CatchingUp if behind > 0 => vec![lacks],
+        FlowState::Stalled | FlowState::Unreachable if behind > 0 => {
+            vec![format!("{word} · {lacks}"), word]
         }
-        (FlowState::CatchingUp, None, Some(lacks)) => vec![lacks],
-        (_, Some(silent), Some(lacks)) => {
-            let longer = format!("{word} {silent}");
-            vec![format!("{longer} · {lacks}"), format!("{word} · {lacks}"), longer, word]
-        }
-        (_, Some(silent), None) => vec![format!("{word} {silent}"), word],
-        (_, None, Some(lacks)) => vec![format!("{word} · {lacks}"), word],
-        (_, None, None) => vec![word],
+        _ => vec![word],
     }
 }

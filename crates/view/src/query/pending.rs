@@ -6,13 +6,15 @@ use std::task::{Poll, ready};
 use windtunnel_engine::client::app_config::Job;
 use windtunnel_engine::client::{Behaviour, Call, OpRecord};
 use windtunnel_engine::kernel::{ProcId, ProcState, Span, Time};
+use windtunnel_engine::server::{Frame, LeafOp};
 use windtunnel_engine::world::bucket::{BucketKind, Revision, SubjectKind};
 use windtunnel_engine::world::forecast::{ConsumerName, Forecast, Unfinished};
 use windtunnel_engine::world::results::HistoryPoint;
 use windtunnel_engine::world::{ClusterId, StreamName, StreamView, World};
 
+use super::fence::subjects;
 use super::promotion::Promoted;
-use super::retry::Retry;
+use super::retry::{Retry, frames_in_flight};
 use super::stream_content::{get, last_seq};
 use crate::query::busy::{busy_apps, is_busy};
 
@@ -222,6 +224,18 @@ fn unfenced_origins(world: &World) -> Vec<Pending> {
                 origin: origin.stream_name(),
             };
             found.push(Pending { awaited, due: Due::Blocked });
+            // Until the origin's interest has crossed the link, a publish would reach only one of the two.
+            let is_interest = |frame: &Frame| match frame {
+                Frame::Leaf(LeafOp::Sub { subject, .. }) => {
+                    subjects(origin).iter().any(|it| **it == **subject)
+                }
+                _ => false,
+            };
+            if frames_in_flight(world).any(is_interest)
+                && world.are_joined(origin.cluster, pair.stream.cluster)
+            {
+                found.push(Pending { awaited: Awaited::Effect, due: Due::Soon(None) });
+            }
         }
     }
     found

@@ -62,13 +62,9 @@ pub(super) fn link_label(link: &LinkLine) -> Option<Shape> {
 /// Draws the flow from a stream to another.
 pub(super) fn flow(flow: &FlowLine, focusable: impl Fn(Shape) -> Shape) -> Shape {
     let state = match flow.state {
-        FlowState::Unreachable | FlowState::Orphaned | FlowState::Leaderless => "flow broken",
-        FlowState::Superseded | FlowState::Stalled => "flow stalled",
         FlowState::Waiting => "flow waiting",
-        _ if flow.is_cut_off => "flow stalled",
-        FlowState::InStep | FlowState::Incomplete | FlowState::CatchingUp | FlowState::Starting => {
-            "flow"
-        }
+        state if state.is_bad() || flow.is_cut_off => "flow stalled",
+        _ => "flow",
     };
     let path_data = flow.path.svg_data();
     let plate = flow.plate.as_ref().map(|plate| Shape::pill("flow__plate", plate));

@@ -31,6 +31,7 @@ use windtunnel_view::stage::layout::{Layout, Slots, Unfolding};
 use windtunnel_view::stage::parts::{countdowns, motion};
 use windtunnel_view::text::caption;
 
+use super::figure;
 use super::lesson_runner::LessonVersion;
 use super::playback::Playback;
 use super::policy::{Rest, Telling};
@@ -201,6 +202,15 @@ impl ViewState {
         let shown = self.shown(playback);
         let mut caption = caption(playback, is_playing);
         let mut bar = self.playback_bar(playback, runner, is_playing);
+        if self.hints.is_figure {
+            figure::add_reason(&mut caption, playback);
+            let is_held = runner.mode.is_paused()
+                && !is_playing
+                && !bar.at_rest
+                && !playback.is_forecasting();
+            bar.can_pause = is_held || is_busy(playback.world());
+            bar.outlook = None;
+        }
         if self.hides_caption(&caption, playback, &shown) {
             caption = Caption::default();
             bar.outlook = None;
@@ -213,7 +223,7 @@ impl ViewState {
             topics: lesson.as_deref().map(LessonView::text_entities).unwrap_or_default(),
             shown,
             unfolding,
-            hides_idle_consoles: lesson.is_some()
+            hides_idle_consoles: (lesson.is_some() || stage::is_run_by_controls(playback))
                 && !stage::names_console(&caption, playback.world()),
         };
         let stage = self.stage(&playback.timeline, subject);

@@ -33,7 +33,7 @@ pub(super) struct Subject {
     pub(super) shown: Vec<Entity>,
     /// When regions show their servers.
     pub(super) unfolding: Unfolding,
-    /// True in a lesson, unless the caption names a console.
+    /// True in a lesson and after the use of a control, unless the caption names a console.
     pub(super) hides_idle_consoles: bool,
 }
 
@@ -130,6 +130,12 @@ fn build(key: &StageKey, (timeline, slots): (&Timeline, &mut Slots)) -> Arc<Stag
     };
     slots.unfolding = key.subject.unfolding;
     Arc::new(parts::build(world, slots, key.hints, attention))
+}
+
+/// Returns whether the user has pressed a control, in a world that has other apps than consoles.
+pub(super) fn is_run_by_controls(playback: &Playback) -> bool {
+    let mut apps = playback.world().topology().clients.iter();
+    playback.presses.last_at().is_some() && apps.any(|app| app.role != Role::Console)
 }
 
 /// Returns whether a caption names a console.

@@ -159,6 +159,7 @@ pub(super) fn preferred_size(app: &AppSlot, cards: CardSize) -> Rect {
         // A console has only a short text.
         CardBody::Text if app.side == Side::Any => (96.0, TWO_LINE_CARD_HEIGHT),
         CardBody::Text => (200.0, TWO_LINE_CARD_HEIGHT),
+        CardBody::Values(_) if cards != CardSize::Full => (260.0, TWO_LINE_CARD_HEIGHT),
         _ if cards != CardSize::Full => (230.0, TWO_LINE_CARD_HEIGHT),
         CardBody::Chunks => (330.0, 72.0),
         CardBody::Values(lines) => (260.0, 32.0 + lines as f64 * VALUE_LINE_HEIGHT),

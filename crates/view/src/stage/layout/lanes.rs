@@ -5,10 +5,13 @@ use std::sync::Arc;
 
 use super::form::Form;
 use super::slots::StreamSlot;
-use crate::model::Rect;
+use crate::model::{Rect, TextStyle};
 
-/// The width of the names at the left of the marks.
-pub(super) const NAMES_WIDTH: f64 = 112.0;
+/// The limits of the width of the names at the left of the marks.
+const MIN_NAMES_WIDTH: f64 = 112.0;
+const MAX_NAMES_WIDTH: f64 = 150.0;
+/// The space around such a name.
+const NAME_PADDING: f64 = 12.0;
 /// The height of a line with a name: above the marks, or without marks.
 pub(super) const NAME_LINE_HEIGHT: f64 = 20.0;
 /// The maximum height of a mark.
@@ -23,6 +26,15 @@ pub(super) enum LaneNames {
     Beside(f64),
     /// On a line of this height, above the marks.
     Above(f64),
+}
+
+impl LaneNames {
+    /// Returns a column that fits the names of a stream's consumers.
+    pub(super) fn beside(stream: &StreamSlot) -> Self {
+        let widths =
+            stream.lanes.named.iter().map(|it| TextStyle::Name.width(&it.name) + NAME_PADDING);
+        Self::Beside(widths.fold(MIN_NAMES_WIDTH, f64::max).min(MAX_NAMES_WIDTH))
+    }
 }
 
 /// The place of a consumer.

@@ -3,7 +3,7 @@
 
 use super::cards::{CardGroup, LOW_CARD_HEIGHT, TWO_LINE_CARD_HEIGHT, min_card_width, name_order};
 use super::form::{CardSize, Form, Stretch};
-use super::lanes::{LaneNames, LanePlace, LanePlaces, NAME_LINE_HEIGHT, NAMES_WIDTH};
+use super::lanes::{LaneNames, LanePlace, LanePlaces, NAME_LINE_HEIGHT};
 use super::slots::{ClusterSlots, StreamSlot};
 use super::streams::{StreamRowPlace, TITLE_HEIGHT};
 use crate::model::{Point, Rect};
@@ -84,7 +84,8 @@ pub(super) fn place(
         _ if width < MIN_WIDTH_FOR_NAMES || stream.bucket().is_some() => {
             LaneNames::Above(NAME_LINE_HEIGHT)
         }
-        _ => LaneNames::Beside(if is_compared { TITLE_WIDTH } else { NAMES_WIDTH }),
+        _ if is_compared => LaneNames::Beside(TITLE_WIDTH),
+        _ => LaneNames::beside(stream),
     };
     let for_apps =
         if lane_apps == LaneApps::AtEnd { END_ARROW_LENGTH + END_CARD_WIDTH } else { 0.0 };

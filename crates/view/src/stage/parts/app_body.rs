@@ -49,7 +49,7 @@ pub(super) fn add(cx: StageContext<'_>, place: &AppPlace, card: &mut AppPill) {
             add_values(cx, pattern, values, card)
         }
         Some(Holding::Object(transfer)) => add_transfer(cx, transfer, card),
-        _ if card.activity.is_some() => {
+        _ if card.activity.is_some() && !cx.follows_one_flow() => {
             let texts =
                 |count| ["received", "got"].map(|verb| format!("{verb} {}", grouped(count)));
             add_summary(card.received.into_iter().flat_map(texts), card);

@@ -1,8 +1,9 @@
 //! The past of an app on its card: the publishes that have failed, and the tasks that a worker did.
 
-use windtunnel_engine::client::{Behaviour, Client};
+use windtunnel_engine::client::{Behaviour, Call, Client};
 use windtunnel_engine::world::results::{Count, FinishedTask};
 
+use super::app_words::last_call;
 use super::context::StageContext;
 use crate::base::format::grouped;
 use crate::base::palette::Token;
@@ -39,6 +40,11 @@ pub(super) fn add_failed_publishes(cx: StageContext<'_>, card: &mut AppPill) {
     }
     let text = parts.join(", ");
     card.a11y.push_str(&format!(", {text}"));
+    // The cards of one flow are narrow, and the answer to a put or a get says more than this count.
+    let call = world.client(card.process).and_then(last_call);
+    if cx.follows_one_flow() && call.is_some_and(|op| !op.own && matches!(*op.call, Call::Kv(_))) {
+        return;
+    }
     let right = card.button.as_ref().map_or(card.rect.right() - PAD, |button| button.rect.x - GAP);
     let at = Point::new(right, card.name.at.y);
     let label = |text| Label {

@@ -1,7 +1,7 @@
 //! What the card of an app says about it: its icon, and its activity in a few words.
 
 use windtunnel_engine::client::app_config::Job;
-use windtunnel_engine::client::kv::KvResult;
+use windtunnel_engine::client::kv::{KvResult, OpKind};
 use windtunnel_engine::client::{Activity, Behaviour, Call, Client, OpRecord, Outcome};
 use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::world::bucket::SubjectKind;
@@ -67,7 +67,10 @@ pub(super) fn activity_line(names: Names<'_>, process: ProcId, width: f64) -> St
     });
     // The end of a subject tells more than its beginning.
     match spec.and_then(|spec| spec.publishes.as_ref()) {
-        Some((subject, _)) if *subject == text => subject_tail(subject, width),
+        Some((subject, _)) if *subject == text => match SubjectKind::parse(subject) {
+            Some(SubjectKind::Key { key, .. }) => key.to_owned(),
+            _ => subject_tail(subject, width),
+        },
         _ => text,
     }
 }
@@ -164,7 +167,7 @@ fn program_state_text(world: &World, process: ProcId) -> Option<String> {
     })
 }
 
-fn last_call(client: &Client) -> Option<&OpRecord> {
+pub(super) fn last_call(client: &Client) -> Option<&OpRecord> {
     // After a fetch without a message, the CLI asks the consumer for the reason.
     let is_lookup = |call: &Call| matches!(call, Call::Request { message, .. } if message.subject.contains(".API.CONSUMER.INFO."));
     client.ops().rev().map(|(_, op)| op).find(|op| op.part_of.is_none() && !is_lookup(&op.call))
@@ -176,6 +179,9 @@ pub(super) fn tone(client: &Client) -> Token {
     match (client.activity(), publish.map(|op| op.outcome.as_deref())) {
         (Some(Activity::Crashed { .. }), _) => Token::Fault,
         (Some(Activity::Working { .. }), _) => Token::Text,
+        (None | Some(Activity::Off), _) if last_call(client).and_then(failed_write).is_some() => {
+            Token::Fault
+        }
         (None | Some(Activity::Off), Some(Some(outcome @ Outcome::Acked { .. })))
             if outcome.error().is_none() =>
         {
@@ -183,6 +189,23 @@ pub(super) fn tone(client: &Client) -> Token {
         }
         (None | Some(Activity::Off), Some(None | Some(Outcome::TimedOut { .. }))) => Token::Deliver,
         _ => Token::Muted,
+    }
+}
+
+/// Returns the words for a rejected publish, or a put without success; none for any other call.
+fn failed_write(op: &OpRecord) -> Option<&'static str> {
+    match (&*op.call, op.outcome.as_deref()?) {
+        (Call::JsPublish { .. }, Outcome::NoResponders) => Some("no responders"),
+        (Call::JsPublish { .. }, outcome) if outcome.error().is_some() => Some("failed"),
+        (Call::Kv(call), Outcome::TimedOut { .. }) if call.act == OpKind::Put => {
+            Some("put timed out")
+        }
+        (Call::Kv(call), Outcome::NoResponders | Outcome::Kv(Err(_)))
+            if call.act == OpKind::Put =>
+        {
+            Some("put failed")
+        }
+        _ => None,
     }
 }
 
@@ -215,6 +238,9 @@ fn last_call_text(client: &Client) -> Option<String> {
     let op = last_call(client)?;
     if matches!(*op.call, Call::Next { .. } | Call::Answer { .. }) && client.app().is_none() {
         return Some(held_by_hand(client).unwrap_or_else(|| "idle".to_owned()));
+    }
+    if let Some(words) = failed_write(op) {
+        return Some(words.to_owned());
     }
     let asks_for = match &*op.call {
         Call::JsPublish { .. } => "ack",

@@ -13,7 +13,7 @@ use crate::model::{Anchor, ClusterPanel, FoldButton, Health, Label, Pill, Point,
 use crate::query::flow::FlowState;
 use crate::query::retry::Retry;
 use crate::stage::layout::labels::{LabelPlacer, fit, in_row, plate};
-use crate::stage::layout::{ClusterLayout, Position};
+use crate::stage::layout::{ClusterLayout, Framing, Position};
 
 /// Draws the panels.
 pub(super) fn draw(cx: StageContext<'_>, placer: &mut LabelPlacer) -> Vec<ClusterPanel> {
@@ -25,15 +25,22 @@ pub(super) fn draw(cx: StageContext<'_>, placer: &mut LabelPlacer) -> Vec<Cluste
         let header = layout.header();
         let at = Point::new(header.x + 32.0, header.y + 24.0);
         let style = TextStyle::Title;
+        let is_frameless = layout.framing == Framing::Frameless;
         let name = Label {
-            text: fit(title, style, layout.fold().x - at.x),
+            text: if is_frameless {
+                String::new()
+            } else {
+                fit(title, style, layout.fold().x - at.x)
+            },
             at,
             anchor: Anchor::Start,
             style,
             tone: Token::Text,
         };
-        for solid in [name.rect().grow(3.0), Rect { w: 28.0, h: 28.0, ..header }, layout.fold()] {
-            placer.take(solid);
+        if !is_frameless {
+            placer.take(name.rect().grow(3.0));
+            placer.take(Rect { w: 28.0, h: 28.0, ..header });
+            placer.take(layout.fold());
         }
 
         let RegionStatus { health, mut words, .. } = region_status(cx, cluster);
@@ -93,54 +100,52 @@ pub(super) fn add_note(
     panel: &mut ClusterPanel,
     placer: &mut LabelPlacer,
 ) {
+    if cx.layout.clusters[cluster].framing == Framing::Frameless {
+        // The streams say that their server is down, but not that it is frozen.
+        if cx.names.world().servers().any(|(_, state, _)| state == ProcState::Paused) {
+            let warning = plate(Point::default(), "server frozen", Token::Fault);
+            panel.warning = Some(on_lower_edge(panel.rect, &warning, placer));
+        }
+        return;
+    }
     let tone = match panel.health {
+        Health::Well if cx.is_figure => return,
         Health::Well => return add_latencies(cx, cluster, panel, placer),
         Health::Ailing => Token::Deliver,
         Health::Dark => Token::Fault,
     };
-    let RegionStatus { words, problem_tone, .. } = region_status(cx, cluster);
+    let RegionStatus { words, note, problem_tone, .. } = region_status(cx, cluster);
     let at = Point::new(panel.name.rect().right() + 10.0, panel.name.at.y);
     if panel.health == Health::Dark {
-        let plate = region_down_plate("is down");
+        let plate = region_down_plate("down");
         let plate = plate.moved(Point::new(at.x + plate.rect.w / 2.0 - 4.0, at.y - 4.0));
         if placer.is_free(&plate.rect) && panel.rect.contains(&plate.rect) {
             placer.take(plate.rect);
             panel.warning = Some(plate);
             return;
         }
+        if cx.layout.hub().is_none() {
+            let plate = region_down_plate(&format!("{} is down", panel.name.text));
+            panel.warning = Some(on_lower_edge(panel.rect, &plate, placer));
+            return;
+        }
     }
     let style = TextStyle::Small;
-    let note = Label { text: words.join(" · "), at, anchor: Anchor::Start, style, tone };
-    let below_name = Label { at: Point::new(panel.name.at.x, at.y + 14.0), ..note.clone() };
+    let note = Label { text: note, at, anchor: Anchor::Start, style, tone };
+    let below_name = Label { at: Point::new(panel.name.at.x, at.y + 15.0), ..note.clone() };
     panel.note = [note, below_name]
         .into_iter()
         .find(|it| panel.rect.contains(&it.rect()) && placer.try_take(it.rect()));
-    if cx.layout.hub().is_some() {
-        // A plate on the lower edge would cover the link. The streams and servers show what is wrong.
-        if panel.health == Health::Dark && panel.note.is_none() {
-            let at = Point::new(panel.name.at.x, at.y + 15.0);
-            panel.note = placer.label(Label {
-                text: "down".to_owned(),
-                at,
-                anchor: Anchor::Start,
-                style: TextStyle::Strong,
-                tone,
-            });
-        }
-        return;
-    }
-    let warning = if panel.health == Health::Dark {
-        region_down_plate(&format!("{} is down", panel.name.text))
-    } else if let [_, problem] = words.as_slice()
+    // Around a hub, a plate on the lower edge would cover the link.
+    if let [_, problem] = words.as_slice()
+        && cx.layout.hub().is_none()
         && panel.note.is_none()
         && panel.warning.is_none()
     {
         let text = fit(problem, TextStyle::SmallMono, panel.rect.w - 16.0);
-        plate(Point::default(), &text, problem_tone)
-    } else {
-        return;
-    };
-    panel.warning = Some(on_lower_edge(panel.rect, &warning, placer));
+        let warning = plate(Point::default(), &text, problem_tone);
+        panel.warning = Some(on_lower_edge(panel.rect, &warning, placer));
+    }
 }
 
 /// Adds the latencies within a region that are long enough to be seen. An unfolded region shows every hop,
@@ -215,7 +220,7 @@ fn format_latencies(latencies: &BTreeSet<Span>) -> Option<String> {
 /// Returns a plate with large text for a region that is down, centred at the origin.
 fn region_down_plate(text: &str) -> Pill {
     let style = TextStyle::Title;
-    let w = style.width(text) + 24.0;
+    let w = style.width(text) + 16.0;
     let rect = Rect::new(-w / 2.0, -11.0, w, 20.0);
     let label = in_row(text.to_owned(), rect, 0.0, style, Token::OnMark);
     Pill { rect, label: Label { anchor: Anchor::Middle, ..label } }
@@ -246,6 +251,8 @@ struct RegionStatus {
     health: Health,
     /// The number of servers that are up, followed by the region's worst other problem, if any.
     words: Vec<String>,
+    /// The words beside its name.
+    note: String,
     /// The colour of that problem on a plate of its own.
     problem_tone: Token,
 }
@@ -287,16 +294,23 @@ fn region_status(cx: StageContext<'_>, cluster: ClusterId) -> RegionStatus {
     } else if is_waiting {
         words.push("waiting to retry".to_owned());
     }
-    let has_fault = leaderless + silent.len() + orphaned > 0;
+    let has_fault = leaderless + orphaned > 0;
+    // In one flow, the copies' badges say this, and a region that works should look like it.
+    let lacks_contact = (is_waiting || !silent.is_empty()) && !cx.follows_one_flow();
     let problem_tone = if has_fault { Token::Fault } else { Token::Deliver };
     let health = if up == 0 {
         Health::Dark
-    } else if up < servers.len() || has_fault || is_waiting {
+    } else if up < servers.len() || has_fault || lacks_contact {
         Health::Ailing
     } else {
         Health::Well
     };
-    RegionStatus { health, words, problem_tone }
+    let note = match words.as_slice() {
+        _ if up == 0 => "down".to_owned(),
+        [_, problem] if up == servers.len() => problem.clone(),
+        all => all.join(" · "),
+    };
+    RegionStatus { health, words, note, problem_tone }
 }
 
 /// Returns the servers that lead streams of a cluster, each with the number of those streams.

@@ -62,6 +62,8 @@ pub(super) struct StageContext<'a> {
     pub(super) layout: &'a Layout,
     /// True in a talk, which leaves out the details that an audience does not need.
     pub(super) is_talk: bool,
+    /// True in a figure, which has no buttons and leaves out some of those details too.
+    pub(super) is_figure: bool,
     /// The selected thing, and what is related to it.
     pub(super) selected: &'a Related,
     /// The thing under the pointer, and what is related to it.
@@ -115,6 +117,12 @@ impl<'a> StageContext<'a> {
     /// Returns whether a region is a spoke on a phone.
     pub(super) fn is_slim(&self, cluster: ClusterId) -> bool {
         self.layout.cluster(cluster).is_some_and(|it| it.position == Position::SlimSpoke)
+    }
+
+    /// Returns whether one flow is shown around a hub. The topic is then where messages go, so details are
+    /// left out.
+    pub(super) fn follows_one_flow(&self) -> bool {
+        !self.attention.shown.is_empty() && self.layout.hub().is_some()
     }
 
     /// Returns the streams that are not shown.

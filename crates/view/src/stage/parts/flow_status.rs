@@ -72,19 +72,20 @@ fn common_status(flows: &[&Flow<'_>]) -> (Vec<String>, Token) {
         }
         _ => {
             let behind = flows.iter().map(|flow| flow.behind()).sum();
-            let silent = flows.iter().filter_map(|flow| flow.silent).max();
             match flows.iter().filter_map(|flow| flow.retry).min() {
                 Some(next) if worst == FlowState::Waiting => lag_while_waiting(next, behind),
-                _ => lag(worst, behind, silent),
+                _ => lag(worst, behind),
             }
         }
     };
     (words, worst.tone())
 }
 
-/// Returns whether a mirror or source of a stream is only waiting to make contact again.
-pub(super) fn is_waiting(cx: StageContext<'_>, stream: &StreamView<'_>) -> bool {
-    flows_into(cx, stream).any(|flow| flow.state == FlowState::Waiting)
+/// Returns whether a mirror or source of a stream has no contact with its origin.
+pub(super) fn lacks_contact(cx: StageContext<'_>, stream: &StreamView<'_>) -> bool {
+    flows_into(cx, stream).any(|flow| {
+        matches!(flow.state, FlowState::Waiting | FlowState::Stalled | FlowState::Unreachable)
+    })
 }
 
 /// Returns the flows into a stream.

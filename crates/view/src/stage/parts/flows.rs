@@ -264,7 +264,7 @@ pub(super) fn add_labels(cx: StageContext<'_>, placer: &mut LabelPlacer, lines: 
             continue;
         }
         let Some(text) = flow.label() else { continue };
-        let tone = if flow.state.is_bad() { Token::Fault } else { Token::Text };
+        let tone = if flow.state == FlowState::Orphaned { Token::Fault } else { Token::Text };
         if let Some(pill) = below_slim_spoke(cx, flow, lines, tone)
             && placer.try_take(pill.rect)
         {
@@ -365,6 +365,9 @@ fn spots(cx: StageContext<'_>, lines: &[FlowLine], index: usize) -> Vec<Spot> {
 
 /// Adds the numbers of messages that a filter takes and leaves out: below its label, or across the arrow.
 pub(super) fn add_counts(cx: StageContext<'_>, placer: &mut LabelPlacer, lines: &mut [FlowLine]) {
+    if cx.follows_one_flow() {
+        return;
+    }
     for line in lines {
         let flow = cx.flows.iter().find(|flow| flow.entity() == line.entity);
         let (Some(text), Some(plate)) =

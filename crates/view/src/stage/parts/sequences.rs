@@ -319,8 +319,13 @@ impl<'a> Sequences<'a> {
             |title: &str| CellWords { title: title.to_owned(), ..CellWords::numbered(seq) };
         let words = match self.at(seq) {
             Content::Stored(message) => {
+                let is_brief = cx.follows_one_flow();
                 let relation = || {
-                    if has_room_for_notes { cell_notes::relation(cx, owner, message) } else { None }
+                    if has_room_for_notes && !is_brief {
+                        cell_notes::relation(cx, owner, message)
+                    } else {
+                        None
+                    }
                 };
                 let mut words = self.describe(seq, &message.subject, &message.payload);
                 match self.contents {
@@ -328,8 +333,15 @@ impl<'a> Sequences<'a> {
                     None => words.note = self.redelivery_note(seq).or_else(relation),
                 }
                 words.note = self.damage_note(seq).or(words.note);
-                let is_implied = self.is_compared && self.stream.store().num_subjects() == 1;
-                if (cx.is_talk || is_implied)
+                // In a stream with sources, the subject may show a transform.
+                let is_quiet =
+                    cx.is_figure && owner.config().is_some_and(|it| it.sources.is_empty());
+                let is_implied =
+                    (self.is_compared || is_quiet) && self.stream.store().num_subjects() == 1;
+                // One subject is enough to show what a source's transform or filter does.
+                let is_example = seq == self.stream.store().last_seq()
+                    && !self.stream.config().sources.is_empty();
+                if (cx.is_talk || is_implied || (is_brief && !is_example))
                     && self.contents.is_none()
                     && !message.payload.is_empty()
                 {

@@ -1,7 +1,5 @@
 //! A stream that is collapsed to a line: its newest cells, or its keys or objects, and its state.
 
-use windtunnel_engine::kernel::ProcState;
-
 use super::bucket_rows::{Contents, Entry};
 use super::fullness::Usage;
 use super::harm::Tally;
@@ -11,6 +9,7 @@ use crate::base::format::escaped;
 use crate::base::palette::Token;
 use crate::model::{Anchor, Label, Point, Rect, StreamRow, TextStyle};
 use crate::query::flow::Flow;
+use crate::query::partition::is_region_down;
 use crate::stage::layout::labels::fit;
 
 /// The maximum number of keys or objects that a line lists.
@@ -39,13 +38,11 @@ pub(super) fn fill(
     };
     let harm = Tally::in_stream(cx, stream).first().map(|worst| (vec![worst.text()], Token::Fault));
     // A region that is down says so once, for all its streams.
-    let world = cx.names.world();
-    let is_dark =
-        world.processes_of(stream.cluster).all(|it| world.sim().state(it) == Some(ProcState::Down));
+    let is_dark = is_region_down(cx.names.world(), stream.cluster);
     let status = if is_dark { None } else { flow_status::status_texts(cx, stream) };
     let is_failing = status.as_ref().is_some_and(|(_, tone)| *tone == Token::Fault);
-    let is_waiting = flow_status::is_waiting(cx, stream);
-    let (states, tone) = if is_failing || is_waiting { status } else { harm.or(status) }
+    let lacks_contact = flow_status::lacks_contact(cx, stream);
+    let (states, tone) = if is_failing || lacks_contact { status } else { harm.or(status) }
         .unwrap_or((Vec::new(), Token::Ack));
     let notes = cell_notes::summary(cx, stream);
     let is_mirror = stream.config().is_some_and(|config| config.mirror.is_some());
@@ -55,7 +52,7 @@ pub(super) fn fill(
     let only_source = if sources.next().is_none() { first } else { None };
     let filter = only_source.and_then(Flow::label).filter(|text| style.width(text) < rect.w / 2.0);
     let (text, tone) = match (tone, &notes) {
-        _ if tone == Token::Fault || is_waiting => (
+        _ if tone == Token::Fault || lacks_contact => (
             states.iter().find(|text| style.width(text) < rect.w * 0.8).or(states.last()).cloned(),
             tone,
         ),

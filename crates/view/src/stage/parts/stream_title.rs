@@ -169,7 +169,7 @@ fn gaps_between_arrows(range: Range<f64>, arrow_xs: &[f64]) -> Vec<Range<f64>> {
 /// `free`.
 fn badge(texts: Vec<String>, tone: Token, frame_top: f64, free: &mut [Range<f64>]) -> Option<Pill> {
     let sign = match tone {
-        Token::Fault => "!",
+        Token::Fault | Token::Deliver => "!",
         Token::Ack => "✓",
         _ => "…",
     };
@@ -193,7 +193,7 @@ const fn discard_words(config: &StreamConfig) -> &'static str {
 }
 
 /// Describes a stream, the most important first: "work queue", "tasks.>", "3 replicas". A talk shows no
-/// subjects, except those of a fence, which has no other sign.
+/// subjects, and a figure no single literal one. Both show those of a fence, which has no other sign.
 fn stream_words(cx: StageContext<'_>, config: &StreamConfig) -> Vec<String> {
     let mut words = Vec::new();
     match (&config.mirror, config.sources.len()) {
@@ -207,7 +207,9 @@ fn stream_words(cx: StageContext<'_>, config: &StreamConfig) -> Vec<String> {
         Retention::Interest => words.push("interest".to_owned()),
         Retention::WorkQueue => words.push("work queue".to_owned()),
     }
-    if !config.subjects.is_empty() && (!cx.is_talk || are_fenced(&config.subjects)) {
+    let is_literal = matches!(&config.subjects[..], [only] if !only.contains(['*', '>']));
+    let is_quiet = cx.is_talk || (cx.is_figure && is_literal);
+    if !config.subjects.is_empty() && (!is_quiet || are_fenced(&config.subjects)) {
         let subjects = config.subjects.join(", ");
         words.push(if cx.has_one_server() { format!("stores {subjects}") } else { subjects });
     }
@@ -250,7 +252,8 @@ fn bucket_words(
 }
 
 fn replicas(cx: StageContext<'_>, config: &StreamConfig) -> Option<String> {
-    (!cx.has_one_server()).then(|| count(config.num_replicas.max(1) as u64, "replica"))
+    let is_implied = cx.has_one_server() || (cx.is_figure && config.num_replicas <= 1);
+    (!is_implied).then(|| count(config.num_replicas.max(1) as u64, "replica"))
 }
 
 /// Returns the colour of a stream, by its kind.

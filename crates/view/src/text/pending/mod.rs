@@ -117,14 +117,21 @@ fn worth_telling(world: &World, pending: &[Pending]) -> Vec<(Due, Words)> {
         matches!(it.awaited, Awaited::Work(Unfinished::Replica { .. }))
             && it.due.time().is_some_and(|at| at <= world.now() + USUAL_REPLICA_DELAY)
     };
+    let mut sorted: Vec<&Pending> = pending.iter().filter(|it| !is_usual(it)).collect();
+    // The stage shows dead servers more clearly than a cut, or than their effect on other regions.
+    sorted.sort_by_cached_key(|it| {
+        (
+            it.due == Due::Blocked,
+            !work::is_cut_off(world, it),
+            work::stopped_by(world, it).is_none(),
+        )
+    });
     let mut chosen: Vec<&Pending> = Vec::new();
-    for one in pending.iter().filter(|it| !is_usual(it)) {
+    for one in sorted {
         if !chosen.iter().any(|earlier| work::have_same_obstacle(world, earlier, one)) {
             chosen.push(one);
         }
     }
-    // The stage shows a cut less clearly than dead servers, so it comes first among what is blocked.
-    chosen.sort_by_key(|it| (it.due == Due::Blocked, !work::is_cut_off(world, it)));
     chosen.into_iter().filter_map(|it| Some((it.due, words(world, it)?))).collect()
 }
 

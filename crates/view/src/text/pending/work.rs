@@ -13,6 +13,7 @@ use super::{Words, display_name};
 use crate::base::entity::Entity;
 use crate::base::format::{count, time_left};
 use crate::base::names::{Names, stream_name};
+use crate::query::partition::is_region_down;
 use crate::query::pending::{Awaited, Due, Pending};
 use crate::query::retry::Retry;
 use crate::query::stream_move::Move;
@@ -196,9 +197,33 @@ pub(super) fn is_cut_off(world: &World, pending: &Pending) -> bool {
     pending.due == Due::Blocked && matches!(world.app_outage(app), Some(Outage::LinkDown { .. }))
 }
 
-/// Returns whether one sentence tells both: a super-cluster has one meta leader, and one gateway can stop
-/// several sources of a stream.
+/// Returns the dead region that blocks something, if that is a mirror or source.
+pub(super) fn stopped_by(world: &World, pending: &Pending) -> Option<ClusterId> {
+    match &pending.awaited {
+        Awaited::Work(Unfinished::Contact(name)) if pending.due == Due::Blocked => {
+            dead_region_on_route(world, &name.find(world)?)
+        }
+        _ => None,
+    }
+}
+
+fn dead_region_on_route(world: &World, view: &SourcingView<'_>) -> Option<ClusterId> {
+    let route = world.route(view.cluster, view.origin_cluster?)?;
+    route.into_iter().skip(1).find(|region| is_region_down(world, *region))
+}
+
+/// Returns whether the sentence for `one` also tells `other`: a dead region stops all that is in it, a
+/// super-cluster has one meta leader, and one gateway can stop several sources of a stream.
 pub(super) fn have_same_obstacle(world: &World, one: &Pending, other: &Pending) -> bool {
+    if let Some(dead) = stopped_by(world, one) {
+        return match &other.awaited {
+            Awaited::Work(Unfinished::Connection(app) | Unfinished::Setup(app)) => {
+                world.cluster_of(*app) == Some(dead)
+            }
+            Awaited::Work(Unfinished::Election(stream)) => stream.cluster == dead,
+            _ => stopped_by(world, other) == Some(dead),
+        };
+    }
     let (Awaited::Work(one), Awaited::Work(other)) = (&one.awaited, &other.awaited) else {
         return false;
     };
@@ -244,6 +269,9 @@ fn without_majority(world: &World, stream: &StreamName) -> Option<Words> {
     match replicas.len() {
         total if running * 2 > total => None,
         1 => Some(of_stream(world, stream, "is offline until its server is back")),
+        _ if is_region_down(world, stream.cluster) => {
+            Some(of_stream(world, stream, "is offline until its servers are back"))
+        }
         _ => Some(of_stream(world, stream, "is unavailable without a majority of its servers")),
     }
 }
@@ -276,6 +304,11 @@ fn unreachable_cluster(world: &World, view: &SourcingView<'_>) -> Option<Cluster
 
 fn without_contact(world: &World, name: &SourcingName) -> Option<Words> {
     let view = name.find(world)?;
+    if let Some(dead) = dead_region_on_route(world, &view) {
+        let way = if view.origin_cluster == Some(dead) { "from" } else { "through" };
+        let region = Names::new(world).cluster(dead);
+        return Some(Words::named(format!("{region} is down, so copying {way} it has stopped")));
+    }
     if let Some(there) = unreachable_cluster(world, &view)
         && let Some(text) =
             describe_broken_gateway(world, display_name(view.stream), view.cluster, there)

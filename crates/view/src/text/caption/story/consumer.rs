@@ -6,18 +6,18 @@ use windtunnel_engine::client::{Call, Outcome};
 use windtunnel_engine::jetstream::consumer::Hold;
 use windtunnel_engine::jetstream::sourcing::Kind;
 use windtunnel_engine::kernel::{EventKind, Span};
-use windtunnel_engine::nats::Delivery;
 use windtunnel_engine::nats::api::{AckPolicy, ApiError, StreamSource};
 use windtunnel_engine::server::{ConsumerNote, Note, SourcingNote};
 use windtunnel_engine::world;
-use windtunnel_engine::world::results::StreamKey;
 
 use super::call::{AppCall, Prospect, is_routine};
 use super::nouns::is_chunk;
 use super::template::{Template, tell};
 use super::words::Word;
-use super::{Context, Topic, by_hand, removed};
-use crate::query::causes::causes;
+use super::{Context, Topic, by_hand, remote_copy, removed};
+
+/// The most earlier copies of a message that a caption has room for.
+const MAX_EARLIER_COPIES: usize = 3;
 
 pub(super) fn consumer<'a>(
     cx: &Context<'a>,
@@ -203,7 +203,21 @@ pub(super) fn sourcing<'a>(
         SourcingNote::Accepted { seq } => {
             let (before, now) = subjects(cx)?;
             let what = Word::Item(now, *seq);
-            let delay = Word::AfterStored(copy_delay(cx));
+            let remote = remote_copy::arriving(cx, stream);
+            if remote
+                .as_ref()
+                .is_some_and(|it| (1..=MAX_EARLIER_COPIES).contains(&it.earlier.len()))
+            {
+                let earlier = Word::CopiesBefore(stream);
+                return tell!(
+                    Topic::Copied,
+                    "{} and {} have copied {}",
+                    earlier,
+                    name,
+                    Word::The(now)
+                );
+            }
+            let delay = Word::AfterStored(remote.map(|it| it.delay));
             if kind == Kind::Source && before != now {
                 return tell!(
                     Topic::Copied,
@@ -276,31 +290,4 @@ fn subjects<'a>(cx: &Context<'a>) -> Option<(&'a str, &'a str)> {
     });
     let arrived = &arrived?.subject;
     Some((arrived, stored.unwrap_or(arrived)))
-}
-
-/// Returns the time since its origin stored the message that arrives in this step; none if the origin is in
-/// the same cluster, or the message is too old to be tracked.
-fn copy_delay(cx: &Context<'_>) -> Option<Span> {
-    let world = cx.names().world();
-    let mut hops = causes(cx.names(), cx.event.id).filter_map(|cause| match &cause.kind {
-        EventKind::Sent { frame, .. } => Some((cause.place, frame.message())),
-        _ => None,
-    });
-    let (mut sender, message) = hops.next()?;
-    let delivery = Delivery::from_message(message?)?;
-    // The origin's server has sent the first hop of this delivery.
-    for (place, earlier) in hops {
-        if earlier.and_then(Delivery::from_message).as_ref() != Some(&delivery) {
-            break;
-        }
-        sender = place;
-    }
-    if world.cluster_of(sender) == Some(cx.cluster()) {
-        return None;
-    }
-    // The delivery's timestamp only identifies the message, because the origin's clock may be wrong.
-    let origin = StreamKey { jetstream: world.jetstream_of(sender), name: delivery.stream };
-    let (id, tracked) = world.tracked_at(&origin, delivery.stream_seq, delivery.stored)?;
-    let stored = tracked.placements.iter().find(|it| it.stream == origin && it.id == id)?;
-    Some(cx.event.at.since(stored.moment.at))
 }

@@ -26,6 +26,7 @@ mod lost;
 mod nouns;
 mod program;
 mod reconfigured;
+mod remote_copy;
 mod removed;
 mod server;
 mod stored_twice;

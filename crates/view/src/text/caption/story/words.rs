@@ -16,8 +16,8 @@ use windtunnel_engine::world::bucket::{BucketKind, SubjectKind};
 use windtunnel_engine::world::results::RemovalCause;
 use windtunnel_engine::world::{ClusterId, Note};
 
-use super::Context;
 use super::nouns::{Noun, noun, numbered};
+use super::{Context, remote_copy};
 use crate::base::entity::Entity;
 use crate::base::format::{brief, escaped, link_properties, short, spelled};
 use crate::base::names::stream_name;
@@ -46,6 +46,8 @@ pub(super) enum Word<'a> {
     Stream(ClusterId, &'a Arc<str>),
     /// A stream, if the sentence already names its cluster.
     Plain(ClusterId, &'a Arc<str>),
+    /// The streams that have copied the arriving message before this one, separated by commas.
+    CopiesBefore(&'a str),
     /// Literal text.
     Code(&'a str),
     /// Literal text of any length, shortened if necessary.
@@ -134,6 +136,14 @@ impl Word<'_> {
                 };
                 let entity = Entity::Stream { cluster: *cluster, name: Arc::clone(name) };
                 return out.entity(names.with_current_cluster(&entity), &shown_name);
+            }
+            Self::CopiesBefore(stream) => {
+                let copies =
+                    remote_copy::arriving(cx, stream).into_iter().flat_map(|it| it.earlier);
+                return copies.enumerate().fold(out, |out, (n, copy)| {
+                    let separator = if n == 0 { "" } else { ", " };
+                    Word::Stream(copy.cluster, &copy.name).append_to(cx, out.text(separator))
+                });
             }
             Self::Code(code) => return out.code(code),
             Self::Api(subject) => return out.code(&api_name(subject)),
