@@ -41,7 +41,7 @@ macro_rules! published {
     };
 }
 
-/// The published playgrounds, in their order. They are compiled into the .wasm file, so that a tab opens
+/// The listed playgrounds, in their order. They are compiled into the .wasm file, so that a tab opens
 /// without a request.
 pub const ALL: [Published; 12] = [
     published!("streams"),
@@ -58,8 +58,33 @@ pub const ALL: [Published; 12] = [
     published!("empty-regions"),
 ];
 
-/// The number of playgrounds that have a tab.
-const TAB_COUNT: usize = 8;
+/// The figures of `docs/tour.md`, in its order. They have pages, but no menu lists them.
+pub const TOUR: [Published; 9] = [
+    published!("tour-streams"),
+    published!("tour-retention"),
+    published!("tour-work-queue"),
+    published!("tour-key-value"),
+    published!("tour-objects"),
+    published!("tour-replicas"),
+    published!("tour-mirror"),
+    published!("tour-sources"),
+    published!("tour-regions"),
+];
+
+/// Returns the listed playgrounds, and then those of the tour.
+pub fn published() -> impl Iterator<Item = Published> {
+    ALL.into_iter().chain(TOUR)
+}
+
+/// The number of topics of the course.
+const TOPIC_COUNT: usize = 8;
+/// The number of playgrounds that have a tab: the topics, and *The whole picture*.
+const TAB_COUNT: usize = TOPIC_COUNT + 1;
+
+/// Returns the playgrounds of the course's topics.
+pub fn topics() -> &'static [Published] {
+    &ALL[..TOPIC_COUNT]
+}
 
 /// Returns the playgrounds that have a tab.
 pub fn tabs() -> &'static [Published] {
@@ -83,7 +108,7 @@ pub fn is_playground(text: &str) -> bool {
 impl Published {
     /// Returns the playground with this file.
     pub fn find(file: &str) -> Option<Self> {
-        ALL.into_iter().find(|playground| playground.file == file)
+        published().find(|playground| playground.file == file)
     }
 
     /// Returns the names in the line `lessons` of its front matter, without parsing the rest.

@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 use windtunnel_engine::client::Outcome;
 use windtunnel_engine::kernel::{Job, Meter, Work, block_on};
-use windtunnel_engine::world::World;
+use windtunnel_engine::world::{Role, World};
 use windtunnel_lesson::index::DEMO_FOLDER;
 use windtunnel_lesson::link::{LessonPosition, Link, LinkError, SceneRef};
 use windtunnel_lesson::{Lesson, LessonEvent, Playthrough};
@@ -36,6 +36,9 @@ const ONLY_CODE_NOTICE: &str = "The program's run was too long to keep, so only 
 /// The notice if a link was made in a lesson that began in another world.
 const OTHER_LESSON_NOTICE: &str =
     "The lesson has changed since this link was made. This is the shared run without the lesson.";
+/// The notice if a run began without some of the apps that its playground has now.
+const OTHER_PLAYGROUND_NOTICE: &str = "This run is from an earlier version of the playground, so some controls \
+     are unavailable. Reset opens the current version.";
 /// The notice if the learner's actions no longer lead through a lesson.
 const ACTIONS_LOST_NOTICE: &str = "Your earlier run of this lesson cannot be repeated. You are at the same \
      step, but without your own changes.";
@@ -201,7 +204,7 @@ impl Opener<'_> {
         start: LessonStart,
     ) -> Result<Opened, OpenError> {
         let opener = Opener { playground: Some(&playground), ..self };
-        Ok(match start {
+        let mut opened = match start {
             // A link has its own world, in which the controls work as far as their names fit.
             LessonStart::Link(link) => opener.open_link(link).await?,
             LessonStart::Step(_) => opener.new_playground(&playground).await?,
@@ -217,7 +220,18 @@ impl Opener<'_> {
                 let shown = saved.shown.unwrap_or(link.position);
                 opener.replay_session(link, shown, saved.is_talk).await?
             }
-        })
+        };
+        let start = opened.player.playback.timeline.history().start().topology();
+        let has_app = |name: &str| start.clients.iter().any(|it| it.name == name);
+        if playground
+            .topology
+            .clients
+            .iter()
+            .any(|it| it.role != Role::Console && !has_app(&it.name))
+        {
+            opened.player.notice.get_or_insert_with(|| OTHER_PLAYGROUND_NOTICE.to_owned());
+        }
+        Ok(opened)
     }
 
     async fn new_playground(self, playground: &Lesson) -> Result<Opened, OpenError> {

@@ -52,6 +52,19 @@ fn a_choice_only_changes_the_view_and_survives_undo_a_link_and_a_reload() {
     }
 }
 
+#[test]
+fn a_link_from_before_the_admin_apps_has_a_true_table_and_no_control_that_needs_them() {
+    let old = Player::for_scene("whole-picture").unwrap();
+    let link = old.playback.link(SceneRef::Named("whole-picture".to_owned()));
+    let mut player =
+        Player::open(Source::Lesson(lesson("whole-picture"), LessonStart::Link(link))).unwrap();
+    assert!(player.notice.as_ref().unwrap().contains("earlier version"));
+    choose(&mut player, "flow", "Assets");
+    let model = player.view_model();
+    assert!(model.controls.unwrap().shown().all(|(_, it)| it.label != "Upload a logo"));
+    assert!(model.status_table.unwrap().rows.iter().flatten().all(|it| it.name() == "works"));
+}
+
 const FINALE: &str = include_str!("../../../../../lessons/putting-it-all-together.md");
 
 #[test]
