@@ -27,6 +27,6 @@ pub mod what_if;
 pub use pacing::{MAX_READER_WAIT_MS, Pacing, Wait, pacing};
 pub use player::command::{Direction, LessonCommand, PlayerCommand, ProgramCommand};
 pub use player::{
-    LessonStart, OpenError, Opened, Opening, Playback, Player, Revision, Runner, SavedRun, Source,
-    ViewState, is_talk,
+    FIGURE_WIDTHS, LessonStart, OpenError, Opened, Opening, Playback, Player, Revision, Runner,
+    SavedRun, Source, ViewState, is_talk,
 };

@@ -33,6 +33,7 @@ const TALK_STAGE: LayoutHints = LayoutHints {
     diagram_height: 0.0,
     timeline_width: 400.0,
     is_talk: true,
+    is_figure: false,
 };
 /// The size of the smallest text on a stage that is not enlarged, in pixels.
 const SMALLEST_TEXT: f64 = 11.0;

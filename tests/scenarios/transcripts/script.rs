@@ -47,6 +47,7 @@ pub(super) fn play(transcript: &str) -> Played {
         match verb {
             "open" => writer.player.dispatch(PlayerCommand::Resume),
             "present" => present(&mut writer.player),
+            "figure" => show_as_figure(&mut writer.player),
             "look" | "results" => {}
             "choose" => _ = choose(&mut writer.player, rest),
             "controls" => write_controls(writer),
@@ -64,7 +65,7 @@ pub(super) fn play(transcript: &str) -> Played {
             }
         }
         let model = writer.watch(
-            if ["look", "controls", "choose", "results", "select", "inspect", "what"]
+            if ["look", "figure", "controls", "choose", "results", "select", "inspect", "what"]
                 .contains(&verb)
             {
                 0
@@ -114,6 +115,14 @@ fn present(player: &mut Player) {
     while player.is_preparing_talk() {
         player.tick(100.0);
     }
+}
+
+/// Shows the playground as a figure in a column of the usual width.
+fn show_as_figure(player: &mut Player) {
+    let width = 640.0;
+    let height = player.figure_height(width);
+    let hints = LayoutHints { width, height, is_figure: true, ..player.view().hints() };
+    player.dispatch(PlayerCommand::SetHints(hints));
 }
 
 /// Parses `flow=Config key=db.port`, and moves those of the sliders that decide what is shown.

@@ -27,6 +27,7 @@ const HINTS: LayoutHints = LayoutHints {
     diagram_height: 0.0,
     timeline_width: 100_000.0,
     is_talk: false,
+    is_figure: false,
 };
 
 /// A player, and the transcript of it so far.

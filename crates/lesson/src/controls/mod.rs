@@ -4,6 +4,7 @@
 //! for values. [`Controls::states`] answers the queries, and [`Controls::press`] fills in the commands.
 
 mod command;
+mod figure;
 mod slider;
 #[cfg(test)]
 mod tests;

@@ -21,6 +21,7 @@ mod bookmark;
 pub(crate) mod command;
 mod design;
 mod feedback;
+mod figure;
 mod follow;
 mod improvising;
 mod input;
@@ -74,6 +75,7 @@ use timeline::{Destination, END_OF_BRANCH, Timeline};
 use timeline_scale::Scale;
 
 pub(crate) use action_state::ActionState;
+pub use figure::FIGURE_WIDTHS;
 pub use opening::Opening;
 pub(crate) use opening::open;
 pub use playback::Playback;

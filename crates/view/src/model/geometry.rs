@@ -285,6 +285,8 @@ pub struct LayoutHints {
     /// True if an audience must be able to read the stage: it is drawn large first, and then with as many
     /// details as fit. Its size is that in a window of 1280 by 720.
     pub is_talk: bool,
+    /// True for a figure in an article: the picture always fits the stage, and has nothing to click.
+    pub is_figure: bool,
 }
 
 impl Default for LayoutHints {
@@ -296,6 +298,7 @@ impl Default for LayoutHints {
             diagram_height: 224.0,
             timeline_width: 362.0,
             is_talk: false,
+            is_figure: false,
         }
     }
 }

@@ -9,6 +9,8 @@ use windtunnel_engine::kernel::{BranchId, Time};
 pub struct PlaybackView {
     /// True while playback is running.
     pub playing: bool,
+    /// True if a figure offers *Pause* or *Play*: an app runs by itself, or time has stopped too early.
+    pub can_pause: bool,
     /// True if *Skip ahead* is offered: the highlights or a long wait have an end to skip to.
     pub can_skip: bool,
     /// The sentence about a wait that has just been skipped automatically.

@@ -47,6 +47,10 @@ pub struct Stage {
     pub hidden_streams: usize,
     /// True if the regions are arranged around a hub, through which their arrows pass.
     pub has_hub: bool,
+    /// True in a figure, where nothing can be selected or pressed.
+    pub is_figure: bool,
+    /// True if neither the only region nor its only server is drawn.
+    pub is_frameless: bool,
     /// The red plates in the places of streams that have lost all their replicas.
     pub lost_streams: Vec<Pill>,
     /// The placeholders "Add a stream" in clusters that have no stream.

@@ -31,8 +31,13 @@ pub(super) fn cluster(cluster: &ClusterPanel, focusable: impl Fn(Shape) -> Shape
         .child(focusable(Shape::rect("cluster__name", cluster.name.rect().grow(4.0), 7.0)))
         .child(Shape::label(&cluster.name))
         .children(cluster.note.as_ref().map(Shape::label))
-        .children(cluster.more_streams.as_ref().map(Shape::label))
-        .children(cluster.more_apps.iter().map(|count| Shape::pill("cluster__apps", &count.pill)))
+        .children(counts(cluster))
+}
+
+/// Draws the counts of a cluster's streams and apps that are not shown.
+pub(super) fn counts(cluster: &ClusterPanel) -> impl Iterator<Item = Shape> {
+    let apps = cluster.more_apps.iter().map(|count| Shape::pill("cluster__apps", &count.pill));
+    cluster.more_streams.iter().map(Shape::label).chain(apps)
 }
 
 /// Draws a cluster's warning. It belongs in the top layer, so that nothing covers it.

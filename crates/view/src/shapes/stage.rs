@@ -7,7 +7,7 @@ use crate::Entity;
 use crate::model::{Point, Stage};
 
 use super::apps::app;
-use super::clusters::{cluster, fold, harm_badges, panel, warning};
+use super::clusters::{cluster, counts, fold, harm_badges, panel, warning};
 use super::consumers::consumer;
 use super::links::{arrow, flow, link, link_label};
 use super::servers::{cut_off_band, server};
@@ -48,18 +48,22 @@ pub fn topology(stage: &Stage, focused: &str, drop_target: &str) -> Vec<Shape> {
             .attr("aria-label", name.to_owned())
             .attr("data-entity", id)
     };
+    let (framed, frameless) =
+        stage.clusters.split_at(if stage.is_frameless { 0 } else { stage.clusters.len() });
+    let foldable = if stage.is_figure { &[] } else { framed };
+    let servers = if stage.is_frameless { &[] } else { stage.servers.as_slice() };
     // Lines pass over panels, but under all labels.
-    let panels = stage.clusters.iter().map(panel);
+    let panels = framed.iter().map(panel);
     let clusters =
-        stage.clusters.iter().map(|part| cluster(part, |s| focusable(s, &part.entity, &part.a11y)));
+        framed.iter().map(|part| cluster(part, |s| focusable(s, &part.entity, &part.a11y)));
 
-    let folds = stage.clusters.iter().filter_map(fold);
+    let folds = foldable.iter().filter_map(fold);
     let links =
         stage.links.iter().map(|part| link(part, |s| focusable(s, &part.entity, &part.a11y)));
     let flows =
         stage.flows.iter().map(|part| flow(part, |s| focusable(s, &part.entity, &part.a11y)));
     let servers =
-        stage.servers.iter().map(|part| server(part, |s| focusable(s, &part.entity, &part.a11y)));
+        servers.iter().map(|part| server(part, |s| focusable(s, &part.entity, &part.a11y)));
     let stream_rows = stage
         .stream_rows
         .iter()
@@ -69,7 +73,7 @@ pub fn topology(stage: &Stage, focused: &str, drop_target: &str) -> Vec<Shape> {
         consumers.map(|part| consumer(part, |s| focusable(s, &part.entity, &part.a11y)));
     let apps = stage.apps.iter().map(|part| app(part, |s| focusable(s, &part.entity, &part.a11y)));
     let vacant = stage.vacant.iter().map(|place| vacant(*place));
-    panels
+    let mut shapes: Vec<Shape> = panels
         .chain(stage.servers.iter().filter_map(cut_off_band))
         .chain(stage.lost_streams.iter().map(lost_stream))
         .chain(vacant)
@@ -78,6 +82,7 @@ pub fn topology(stage: &Stage, focused: &str, drop_target: &str) -> Vec<Shape> {
         // A link's band lies above the arrow that runs in it, so that it can be selected and cut there.
         .chain(links)
         .chain(clusters)
+        .chain(frameless.iter().flat_map(counts))
         .chain(folds)
         .chain(stage.links.iter().filter_map(link_label))
         .chain(servers)
@@ -86,7 +91,18 @@ pub fn topology(stage: &Stage, focused: &str, drop_target: &str) -> Vec<Shape> {
         .chain(apps)
         .chain(stage.clusters.iter().filter_map(warning))
         .chain(stage.clusters.iter().flat_map(harm_badges))
-        .collect()
+        .collect();
+    if stage.is_figure {
+        remove_tab_stops(&mut shapes);
+    }
+    shapes
+}
+
+fn remove_tab_stops(shapes: &mut [Shape]) {
+    for shape in shapes {
+        shape.attributes.retain(|(name, _)| !matches!(*name, "role" | "tabindex"));
+        remove_tab_stops(&mut shape.children);
+    }
 }
 
 /// Returns the id of the part that Tab reaches: the last one with the focus if it still exists, else the

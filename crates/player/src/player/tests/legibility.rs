@@ -147,7 +147,7 @@ pub(super) fn illegible(model: &ViewModel) -> Vec<String> {
 }
 
 /// Returns the arrows and links that pass through a stream, or through a region that is none of their own.
-fn crossings(stage: &Stage) -> Vec<String> {
+pub(super) fn crossings(stage: &Stage) -> Vec<String> {
     let mut lines: Vec<(&Path, Vec<ClusterId>, &str)> = Vec::new();
     // The hub is the lowest region, and arrows between the others belong in it.
     let lowest = ClusterId::enumerate(&stage.clusters)

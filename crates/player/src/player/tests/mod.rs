@@ -7,6 +7,7 @@ mod choices;
 mod consumer_lanes;
 mod diagnoses;
 mod failover;
+mod figures;
 mod follow;
 mod gateways;
 mod grown;

@@ -272,6 +272,7 @@ fn build(
     };
     PlaybackView {
         playing: runner.is_playing(),
+        can_pause: false,
         can_skip: skips_to_retry
             || wait.is_some()
             || (runner.shows_last_highlights() && !policy.tells_hops()),

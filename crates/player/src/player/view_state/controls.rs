@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use windtunnel_engine::kernel::Time;
 use windtunnel_lesson::PressError;
-use windtunnel_lesson::controls::{ControlKind, Controls, Values};
+use windtunnel_lesson::controls::{ControlKind, ControlState, Controls, Values};
 use windtunnel_view::model::controls::{ControlsView, PlaygroundView};
 use windtunnel_view::panels::lesson_panel;
 use windtunnel_view::query::last_call::{Answer, last_call};
@@ -18,6 +18,7 @@ pub(super) struct ControlsKey {
     world: WorldKey,
     controls: Arc<Controls>,
     chosen: Values,
+    is_figure: bool,
     /// The time from which calls are the user's, if there is one.
     since: Option<Time>,
 }
@@ -42,12 +43,22 @@ impl ViewState {
             world: WorldKey::exact(timeline),
             controls: Arc::clone(controls),
             chosen: playback.choices.clone(),
-            since,
+            is_figure: self.hints.is_figure,
+            since: if self.hints.is_figure { None } else { since },
         };
         let view = self.controls.get(key, timeline.world(), |key, world| {
+            let mut states = key.controls.states(world, &key.chosen);
+            if key.is_figure {
+                let kept = key.controls.in_figure();
+                for (index, state) in states.iter_mut().enumerate() {
+                    if !kept.contains(&index) {
+                        *state = ControlState::Hidden;
+                    }
+                }
+            }
             Arc::new(ControlsView {
                 controls: Arc::clone(&key.controls),
-                states: key.controls.states(world, &key.chosen),
+                states,
                 choices: key.controls.choices(&key.chosen),
                 refusal: None,
                 is_running: false,

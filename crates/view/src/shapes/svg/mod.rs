@@ -26,7 +26,11 @@ pub const PREVIEW_HEIGHT: u16 = 630;
 pub fn still(model: &ViewModel) -> Shape {
     // The placeholder "Add a stream" is a control, so a still leaves it out.
     let stage = Stage { vacant: Vec::new(), ..Stage::clone(&model.stage) };
-    let shapes = [background(), topology(&stage, "", ""), motion(&model.motion)].concat();
+    let mut background = background();
+    if stage.is_figure {
+        background.retain(|shape| shape.tag == "defs");
+    }
+    let shapes = [background, topology(&stage, "", ""), motion(&model.motion)].concat();
     Shape::new("svg")
         .attr("viewBox", view_box(stage.bounds))
         .attr("role", "img")

@@ -7,11 +7,11 @@ use std::ops::Range;
 use super::cards::{self, CardGroup, name_order};
 use super::columns::{Column, ColumnRow, column_rows};
 use super::form::{Form, Stretch};
-use super::slots::{ClusterSlots, Side};
+use super::slots::{ClusterSlots, Framing, Side};
 use super::streams::{LINE_GAP, StreamRowPlace, USUAL_KEYS, key_rows, name_room};
 use super::{
-    ClusterLayout, FOLD_BUTTON_SIZE, FOOTER_HEIGHT, Point, Position, REGION_PADDING, Rect,
-    TIGHT_PADDING, app_column, readers,
+    ClusterLayout, FOOTER_HEIGHT, Point, Position, REGION_PADDING, Rect, TIGHT_PADDING, app_column,
+    readers,
 };
 use crate::model::TextStyle;
 
@@ -37,6 +37,8 @@ const LABEL_HEIGHT: f64 = 18.0;
 const NARROW_STREAM_WIDTH: f64 = 400.0;
 /// The maximum padding at the bottom of the panel. A warning on the lower edge reaches into it.
 const MAX_BOTTOM_PADDING: f64 = 13.0;
+/// That padding without a frame. The plate of a crashed app reaches into it.
+const FRAMELESS_BOTTOM_PADDING: f64 = 6.0;
 
 /// The width of a spoke below which its padding is tight.
 const TIGHT_SPOKE_WIDTH: f64 = 285.0;
@@ -87,9 +89,20 @@ impl<'a> Folded<'a> {
     ) -> Self {
         let is_wrapped =
             width_beside_name(cluster, width) < cluster.servers as f64 * SERVER_PITCH.start;
-        let head = HEADER_HEIGHT + if is_wrapped { WRAPPED_SERVERS_HEIGHT } else { 0.0 };
+        let head = match cluster.framing {
+            // The badges for harm need this line.
+            Framing::Frameless => NAME_HEIGHT,
+            _ if is_wrapped => HEADER_HEIGHT + WRAPPED_SERVERS_HEIGHT,
+            _ => HEADER_HEIGHT,
+        };
         let is_tight = position.is_spoke() && width < TIGHT_SPOKE_WIDTH;
-        let padding = if is_tight { TIGHT_PADDING } else { REGION_PADDING };
+        let arrows_pass_by = cluster.streams.len() > 1;
+        let padding = match cluster.framing {
+            Framing::Frameless if !arrows_pass_by => 0.0,
+            Framing::Fixed if arrows_pass_by && !form.has_lines => REGION_PADDING,
+            _ if is_tight => TIGHT_PADDING,
+            _ => REGION_PADDING,
+        };
         let inner_width = width - 2.0 * padding;
         let left_writers = left_writers_width(cluster, inner_width, form);
         let indent = left_writers.map_or(0.0, |width| width + LEFT_ARROW_LENGTH);
@@ -225,20 +238,28 @@ impl<'a> Folded<'a> {
         let left_over = left_over.moved(Point::new(left, y + form.arrow));
         y = y.max(left_over.bottom());
         apps.push(left_over);
+        let is_frameless = cluster.framing == Framing::Frameless;
         y += if cluster.hidden_streams > 0 {
             FOOTER_HEIGHT
+        } else if is_frameless {
+            FRAMELESS_BOTTOM_PADDING
         } else {
             MAX_BOTTOM_PADDING.min(form.arrow)
         };
+        let panel = Rect { h: cell.h.max(y - cell.y), ..cell };
+        let servers = if is_frameless {
+            // The server is not drawn, so its requests travel to the stream.
+            vec![stream_rows.first().map_or(panel, |first| first.rect).centre()]
+        } else {
+            self.servers().map(|x| Point::new(cell.x + x, cell.y + self.head - 12.0)).collect()
+        };
         ClusterLayout {
-            panel: Rect { h: cell.h.max(y - cell.y), ..cell },
+            panel,
+            framing: cluster.framing,
             position: self.position,
             folded: true,
-            radius: SERVER_RADIUS,
-            servers: self
-                .servers()
-                .map(|x| Point::new(cell.x + x, cell.y + self.head - 12.0))
-                .collect(),
+            radius: if is_frameless { 0.0 } else { SERVER_RADIUS },
+            servers,
             rows: Vec::new(),
             stream_rows,
             vacant,
@@ -271,7 +292,7 @@ impl<'a> Folded<'a> {
         let left = if is_wrapped {
             self.padding
         } else {
-            self.width - 6.0 - FOLD_BUTTON_SIZE - step * count as f64
+            self.width - 6.0 - self.cluster.framing.button_width() - step * count as f64
         };
         (0..count).map(move |n| left + SERVER_RADIUS + n as f64 * step)
     }
@@ -309,7 +330,7 @@ impl<'a> Folded<'a> {
                 .find(|column| Some(column.slot) == stream)
             {
                 Some(column) if x_between_arrows.is_none() || column.x > 0.0 => {
-                    REGION_PADDING + column.x + column.w / 2.0
+                    padding + column.x + column.w / 2.0
                 }
                 // The arrow from above turns left, and must not seem to come from this app.
                 None if regions_above == 1 => width,
@@ -356,7 +377,9 @@ impl<'a> Folded<'a> {
             && in_head.is_one_row()
             && in_head.bottom() == below.bottom()
             && in_head.slots.iter().zip(&in_head.cards).all(has_room_for_text);
-        let (mut writers, range, y) = if fits_head {
+        let (mut writers, range, y) = if cluster.framing == Framing::Frameless {
+            (below, full_width, 0.0)
+        } else if fits_head {
             (in_head, header_gap, ABOVE_WRITERS)
         } else {
             (below, full_width, self.head + 4.0)
@@ -432,5 +455,5 @@ fn name_end(cluster: &ClusterSlots) -> f64 {
 
 /// Returns the width between a region's name and its button.
 fn width_beside_name(cluster: &ClusterSlots, width: f64) -> f64 {
-    width - name_end(cluster) - FOLD_BUTTON_SIZE - 6.0
+    width - name_end(cluster) - cluster.framing.button_width() - 6.0
 }

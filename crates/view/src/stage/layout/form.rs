@@ -133,6 +133,26 @@ pub(super) const AROUND_HUB: [Form; 4] = [
     Form { cell_lines: 1, narrow_cell_lines: 1, cards: CardSize::Low, ..LOW_PLAIN },
 ];
 
+const FIGURE: Form = Form { key_row: 23.0, arrow: 16.0, link: 52.0, ..USUAL };
+const SMALL_FIGURE: Form = Form { link: 48.0, ..SMALL_CARDS };
+const LOWEST_FIGURE: Form =
+    Form { cell_lines: 1, cards: CardSize::Low, link: 34.0, row_gap: 4.0, ..LOW_PLAIN };
+
+/// The form of a figure with a line for each stream.
+pub(super) const COLLAPSED_FIGURE: Form = Form { has_lines: true, card_rows: 1, ..LOWEST_FIGURE };
+
+/// The forms of a figure. A bucket has no switch there, so it gives up keys before it gives up its stream.
+pub(super) const IN_FIGURE: [Form; 8] = [
+    FIGURE,
+    SMALL_FIGURE,
+    Form { cell_lines: 2, ..SMALL_FIGURE },
+    Form { bucket: BucketView::WithStream, max_key_rows: 6, max_lanes: 6, ..SMALLEST_IN_TALK },
+    Form { bucket: BucketView::WithStream, max_key_rows: 4, max_lanes: 4, ..LOW },
+    LOWEST_FIGURE,
+    Form { narrow_cell_lines: 1, card_rows: 1, max_lanes: 2, ..LOWEST_FIGURE },
+    COLLAPSED_FIGURE,
+];
+
 /// The share of the spare height that a region takes.
 #[derive(Debug, Clone, Copy, Default)]
 pub(super) struct Stretch {

@@ -6,10 +6,12 @@
 //!
 //! The stage takes the most detailed form in which everything fits, and draws it as large as it fits.
 //! If none does, the picture grows beyond the stage. In a talk, the size of the text comes before details.
+//! A figure has its own order of forms, and never grows beyond its stage.
 
 mod app_column;
 mod cards;
 mod columns;
+mod figure;
 mod folded;
 mod form;
 mod hub;
@@ -30,7 +32,9 @@ use std::sync::Arc;
 use windtunnel_engine::world::ClusterId;
 
 use crate::model::{LayoutHints, Point, Rect};
-use form::{CardSize, DETAILED, Form, SMALLEST_IN_TALK, Stretch, WITH_COLLAPSED_STREAMS};
+use form::{
+    AROUND_HUB, CardSize, DETAILED, Form, SMALLEST_IN_TALK, Stretch, WITH_COLLAPSED_STREAMS,
+};
 use regions::Regions;
 
 pub use cards::CardGroup;
@@ -39,7 +43,7 @@ pub(crate) use lane_slots::{LaneSlot, Urgency};
 pub use lanes::{LanePlace, LanePlaces};
 pub(crate) use ranks::CopyEdge;
 pub(crate) use slots::{CardBody, Row, StreamNeeds};
-pub use slots::{Side, Slots, Unfolding};
+pub use slots::{Framing, Side, Slots, Unfolding};
 pub use streams::StreamRowPlace;
 pub(crate) use streams::{KEYS_HEADING_HEIGHT, KEYS_PAD, STATUS_ROW_HEIGHT, cells_height};
 
@@ -49,6 +53,8 @@ const SMALL_STAGE_WIDTH: f64 = 520.0;
 const VERTICAL_MARGIN: f64 = 8.0;
 /// The margin at the left and right edge of a small stage.
 const NARROW_PAD: f64 = 10.0;
+/// The same margin in a figure, which lines up with the text around it.
+const FIGURE_PAD: f64 = 1.0;
 /// The space at the left and right of a region's contents.
 const REGION_PADDING: f64 = 16.0;
 /// The same space in a narrow region above a hub.
@@ -112,6 +118,8 @@ impl Position {
 pub struct ClusterLayout {
     /// The frame around the whole cluster.
     pub panel: Rect,
+    /// What is drawn of that frame.
+    pub framing: Framing,
     /// Its place relative to a hub.
     pub position: Position,
     /// True if its servers are a compact row.
@@ -145,12 +153,8 @@ impl ClusterLayout {
     /// Returns the place of the button that folds and unfolds it.
     pub(crate) fn fold(&self) -> Rect {
         let header = self.header();
-        Rect::new(
-            header.right() - 8.0 - FOLD_BUTTON_SIZE,
-            header.y + 7.0,
-            FOLD_BUTTON_SIZE,
-            FOLD_BUTTON_SIZE,
-        )
+        let width = self.framing.button_width();
+        Rect::new(header.right() - 8.0 - width, header.y + 7.0, width, FOLD_BUTTON_SIZE)
     }
 
     /// Returns the point at which the link of a spoke leaves it: at the right, clear of its last line.
@@ -204,6 +208,9 @@ impl Layout {
 
     /// Computes the layout.
     pub fn new(slots: &Slots, hints: LayoutHints) -> Self {
+        if hints.is_figure {
+            return figure::layout(slots, hints);
+        }
         let clusters = slots.clusters.as_slice();
         let layout_with = |is_folded_by_default: bool| {
             let mut folded: Vec<bool> = clusters
@@ -235,7 +242,7 @@ impl Layout {
         let clusters = &slots.clusters;
         let stage = Rect::new(0.0, 0.0, hints.width.max(1.0), hints.height.max(1.0));
         if !folded.contains(&false)
-            && let Some(layout) = hub::layout(slots, stage)
+            && let Some(layout) = hub::layout(slots, stage, &AROUND_HUB)
         {
             return layout;
         }
@@ -285,7 +292,9 @@ impl Layout {
         // The picture is as large as the window, unless the panels exceed that by more than a rounding error.
         let larger =
             |available: f64, needed: f64| if needed > available + 0.5 { needed } else { available };
-        let w = larger(window.w, panels.right() + TIGHT_PADDING);
+        let is_figure = clusters.iter().any(|cluster| cluster.framing != Framing::Foldable);
+        let margin = if is_figure { FIGURE_PAD } else { TIGHT_PADDING };
+        let w = larger(window.w, panels.right() + margin);
         let h = larger(window.h, panels.bottom() + VERTICAL_MARGIN);
         Self { bounds: Rect::new(0.0, 0.0, w, h), window, clusters }
     }

@@ -9,7 +9,8 @@ use super::folded::Folded;
 use super::form::{Form, Stretch};
 use super::slots::ClusterSlots;
 use super::{
-    ClusterLayout, NARROW_PAD, Position, Rect, SMALL_STAGE_WIDTH, VERTICAL_MARGIN, unfolded,
+    ClusterLayout, FIGURE_PAD, Framing, NARROW_PAD, Position, Rect, SMALL_STAGE_WIDTH,
+    VERTICAL_MARGIN, unfolded,
 };
 
 /// The minimum width of a panel.
@@ -39,10 +40,11 @@ pub(super) fn rows(
     is_folded: &[bool],
     width: f64,
 ) -> Vec<Vec<ClusterId>> {
+    let rank_count = tiers.len();
     let mut rows = Vec::new();
     for tier in tiers {
         let gap = gap(clusters, &tier);
-        let room = width - 2.0 * pad(clusters.len(), width);
+        let room = width - 2.0 * pad(clusters, rank_count, width);
         let min_width = if tier.len() == 2 { MIN_PAIRED_PANEL_WIDTH } else { MIN_PANEL_WIDTH };
         let max_per_row =
             (((room + gap) / (min_width + gap)) as usize).clamp(1, MAX_PANELS_PER_ROW);
@@ -101,7 +103,7 @@ impl<'a> Regions<'a> {
         window: Rect,
         form: &'a Form,
     ) -> Self {
-        let pad = pad(clusters.len(), window.w);
+        let pad = pad(clusters, rows.len(), window.w);
         let row = |(rank, row): (usize, &Vec<ClusterId>)| {
             let regions_above =
                 rank.checked_sub(1).map_or(0, |it| rows[it].len().div_ceil(row.len()));
@@ -220,12 +222,16 @@ fn gap(clusters: &[ClusterSlots], row: &[ClusterId]) -> f64 {
     if links.any(|other| row.contains(other)) { LINKED_GAP } else { UNLINKED_GAP }
 }
 
-/// Returns the margin at the left and right edge of a stage with this many regions.
-fn pad(regions: usize, width: f64) -> f64 {
+/// Returns the margin at the left and right edge of a stage with this many rows of regions.
+fn pad(clusters: &[ClusterSlots], rows: usize, width: f64) -> f64 {
+    let is_figure = clusters.iter().any(|cluster| cluster.framing != Framing::Foldable);
     let is_small = width < SMALL_STAGE_WIDTH;
-    if !is_small {
+    // With more rows, a link may have to pass beside one.
+    if is_figure && rows <= 2 {
+        FIGURE_PAD
+    } else if !is_small {
         PAD
-    } else if regions > 1 {
+    } else if clusters.len() > 1 {
         SMALL_PAD
     } else {
         NARROW_PAD

@@ -38,6 +38,28 @@ pub enum Unfolding {
     Always,
 }
 
+/// What is drawn around the contents of a region.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub enum Framing {
+    /// A frame with its name, its servers and the button that folds it.
+    #[default]
+    Foldable,
+    /// The same without the button, in a figure.
+    Fixed,
+    /// Nothing, in a figure with a single server.
+    Frameless,
+}
+
+impl Framing {
+    /// Returns the width of the button that folds the region.
+    pub(super) const fn button_width(self) -> f64 {
+        match self {
+            Self::Foldable => super::FOLD_BUTTON_SIZE,
+            Self::Fixed | Self::Frameless => 0.0,
+        }
+    }
+}
+
 /// What an app shows below its name, if there is room.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum CardBody {
@@ -127,6 +149,7 @@ pub(crate) struct Row {
 pub(super) struct ClusterSlots {
     pub(super) name: String,
     pub(super) servers: usize,
+    pub(super) framing: Framing,
     pub(super) streams: Vec<StreamSlot>,
     /// The number of its streams that are not shown, and so have no slot.
     pub(super) hidden_streams: usize,

@@ -105,6 +105,7 @@ pub(super) fn place(
     let for_apps = Rect::new(columns.apps_x, apps_top, columns.apps_width, apps_height);
     ClusterLayout {
         panel,
+        framing: cluster.framing,
         position: Position::Free,
         folded: false,
         radius,

@@ -91,7 +91,10 @@ fn app(cx: StageContext<'_>, placer: &mut LabelPlacer, place: &AppPlace, rect: R
     let client = world.client(process);
     let state = up_state(world.sim().state(process));
     placer.take(rect);
-    let button = cx.names.spec(process).and_then(|spec| button(spec, rect, state == UpState::Up));
+    let button = match cx.names.spec(process) {
+        Some(spec) if !cx.is_figure => button(spec, rect, state == UpState::Up),
+        _ => None,
+    };
     let is_low = rect.h < TWO_LINE_CARD_HEIGHT;
     let has_body = rect.h > TWO_LINE_CARD_HEIGHT;
     let is_worker = matches!(place.holding, Some(Holding::Tasks { .. }));

@@ -55,8 +55,8 @@ use std::sync::Arc;
 use windtunnel_engine::kernel::ProcState;
 use windtunnel_engine::world::{ClusterId, World};
 
-use super::layout::Slots;
 use super::layout::labels::LabelPlacer;
+use super::layout::{Framing, Slots};
 use crate::base::names::Names;
 use crate::events::related::Related;
 use crate::model::{BAND_CLEARANCE, LayoutHints, Legend, Point, Rect, Stage, UpState};
@@ -93,6 +93,7 @@ pub fn build(
     attention: Attention<'_>,
 ) -> Stage {
     slots.fit(world.topology());
+    slots.set_figure(hints.is_figure);
     // A solid message would draw the eyes of an audience away from what has gone wrong.
     let attention =
         if hints.is_talk { Attention { in_caption: &[], ..attention } } else { attention };
@@ -108,6 +109,7 @@ pub fn build(
         consumers: &consumers,
         flows: &flows,
         shown,
+        is_figure: hints.is_figure,
     };
     let app_places = assigner.place_apps(slots, attention);
     let placed = assigner.place_streams(slots, &app_places, attention);
@@ -123,6 +125,7 @@ pub fn build(
         names,
         layout: &layout,
         is_talk: hints.is_talk,
+        is_figure: hints.is_figure,
         selected: &selected,
         hovered: &hovered,
         attention,
@@ -139,8 +142,13 @@ pub fn build(
     };
 
     let mut placer = LabelPlacer::new(layout.bounds);
-    placer.take(ZOOM_BUTTONS.moved(Point::new(layout.bounds.w, layout.bounds.h)));
     let mut stage = Stage { bounds: layout.bounds, window: layout.window, ..Stage::default() };
+    if !hints.is_figure {
+        placer.take(ZOOM_BUTTONS.moved(Point::new(layout.bounds.w, layout.bounds.h)));
+        stage.vacant = layout.clusters.iter().filter_map(|cluster| cluster.vacant).collect();
+    }
+    stage.is_figure = hints.is_figure;
+    stage.is_frameless = layout.clusters.iter().any(|it| it.framing == Framing::Frameless);
     stage.hidden_streams = streams.len() - placed.len();
     stage.has_hub = layout.hub().is_some();
     stage.clusters = clusters::draw(cx, &mut placer);
@@ -167,7 +175,6 @@ pub fn build(
     }
     flows::add_counts(cx, &mut placer, &mut stage.flows);
     links::label_selected_and_hovered(cx, &mut placer, &mut stage.links);
-    stage.vacant = layout.clusters.iter().filter_map(|cluster| cluster.vacant).collect();
     stage.summary = a11y::summary(names, &stage);
     stage.legend = Legend::new(&stage);
     stage.solid = attention.solid().to_vec();

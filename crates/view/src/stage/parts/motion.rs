@@ -342,6 +342,8 @@ pub fn pulse(world: &World, stage: &Stage, event: EventId, age: f64) -> Option<P
         // The servers of a folded region stand so close that a ring would cover their names.
         Some(_) if packet_path::is_folded(names, stage, place) => return None,
         Some(hex) => (hex.centre, hex.radius, None),
+        // The cards of a figure reach its edge, which would cut the ring.
+        None if stage.is_figure => return None,
         None => {
             let app = stage.apps.iter().find(|app| app.process == place)?;
             (app.rect.centre(), 16.0, Some(app.rect))

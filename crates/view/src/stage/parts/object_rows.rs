@@ -112,6 +112,7 @@ impl ObjectColumns {
                 x += META_WIDTH + 3.0;
             }
             if !cx.is_talk
+                && !cx.is_figure
                 && let Some(digest) = digest(object)
             {
                 let label = Label {

@@ -38,6 +38,7 @@ pub(super) struct SlotAssigner<'a> {
     pub(super) consumers: &'a [ConsumerView<'a>],
     pub(super) flows: &'a [Flow<'a>],
     pub(super) shown: Shown<'a>,
+    pub(super) is_figure: bool,
 }
 
 /// An app with its slot.
@@ -103,7 +104,8 @@ impl<'a> SlotAssigner<'a> {
                 return None;
             }
             place.holding = Holding::from_app(world, process);
-            slot.has_button = spec.is_some_and(|spec| spec.publishes.is_some());
+            let publishes = spec.is_some_and(|spec| spec.publishes.is_some());
+            slot.has_button = publishes && !self.is_figure;
             slot.body = slot.body.max(body(place.holding.as_ref()));
             // An app that writes several streams stands above the middle one.
             if slot.writes.is_none() {
@@ -115,7 +117,7 @@ impl<'a> SlotAssigner<'a> {
                 None if role == Role::Program => place.uses.reads.clone_from(&slot.reads),
                 None => {}
             }
-            let has_only_read = slot.reads.is_some() && slot.writes.is_none() && !slot.has_button;
+            let has_only_read = slot.reads.is_some() && slot.writes.is_none() && !publishes;
             slot.is_below = side == Side::Reader || (role == Role::Publisher && has_only_read);
             // In one flow, the room below a stream is for the arrows to its copies, and for workers.
             if !attention.shown.is_empty() {

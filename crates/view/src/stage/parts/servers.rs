@@ -8,6 +8,7 @@ use super::{StageContext, server_roles, stream_health, up_state};
 use crate::base::entity::Entity;
 use crate::base::palette::Token;
 use crate::model::{Anchor, Label, Point, Rect, ServerHex, TextStyle, UpState};
+use crate::stage::layout::Framing;
 use crate::stage::layout::labels::{LabelPlacer, fit, plate};
 use crate::text::caption::a11y;
 
@@ -41,7 +42,10 @@ pub(super) fn draw(
                 None => add_crown(cx, id, selection, &mut hex),
             }
             // That a server does not run is visible anyway.
-            if has_unnamed_faults && hex.state == UpState::Up {
+            if has_unnamed_faults
+                && hex.state == UpState::Up
+                && layout.framing != Framing::Frameless
+            {
                 let at = Point::new(centre.x, centre.y + (0.8 * hex.radius).max(14.0));
                 hex.mark = Some(plate(at, "!", Token::Fault));
             }
@@ -66,7 +70,9 @@ fn hexagon(
 ) -> ServerHex {
     let world = cx.names.world();
     let state = up_state(world.sim().state(process));
-    let meta = world.server(process).and_then(|server| server.meta());
+    // A figure has no legend that could explain the star of the meta leader.
+    let meta =
+        if cx.is_figure { None } else { world.server(process).and_then(|server| server.meta()) };
     let entity = Entity::Server(process);
     let sign_y = centre.y - radius - SIGN_HEIGHT - 1.0;
     ServerHex {
