@@ -107,10 +107,7 @@ impl Argument {
             Self::Query(words) => {
                 match parse_query(words, value).map(|it| it.answer(world, &context)) {
                     Ok(Value::None) | Err(_) => Vec::new(),
-                    Ok(Value::Number(number)) => {
-                        vec![number.saturating_add(split_addend(words).1).to_string()]
-                    }
-                    Ok(answer) => vec![answer.to_string()],
+                    Ok(answer) => vec![add(answer.to_string(), split_addend(words).1)],
                 }
             }
             Self::Which(condition) => {
@@ -143,6 +140,14 @@ fn split_addend(words: &[String]) -> (&[String], u64) {
             (query, number)
         }
         _ => (words, 0),
+    }
+}
+
+/// Adds to a text that is a number, as the value of a key can be. Any other text stays as it is.
+fn add(text: String, addend: u64) -> String {
+    match text.parse::<u64>() {
+        Ok(number) if addend > 0 => number.saturating_add(addend).to_string(),
+        _ => text,
     }
 }
 
