@@ -250,6 +250,8 @@ fn classify_published(message: &Message) -> Class {
         let text = message.text();
         let is_negative = ["-NAK", "+TERM"].iter().any(|word| text.starts_with(word));
         if is_negative { Class::Rejection } else { Class::Ack }
+    } else if message.subject.starts_with("$JS.FC.") {
+        Class::Heartbeat
     } else {
         Class::Publish
     }
