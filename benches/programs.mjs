@@ -8,6 +8,7 @@ import { gzipSync } from "node:zlib";
 import { launch } from "../tests/e2e/support/browser.mjs";
 import { DIST, startHost } from "../tests/e2e/support/host.mjs";
 import { outputOf, PAGE, readWithPage } from "../tests/e2e/support/sandbox.mjs";
+import { sum, usage } from "./usage.mjs";
 
 /** The number of fresh browsers for each language. The median counts. */
 const ROUNDS = 3;
@@ -17,25 +18,7 @@ const SETTLING = 30;
 const IDLE = 0.05;
 const FIRST_LINES = { python: 'import nats\nprint("hello")', javascript: 'console.log("hello")' };
 
-const sum = (values) => values.reduce((total, value) => total + value, 0);
 const median = (values) => values.toSorted((a, b) => a - b)[values.length >> 1];
-
-/** Returns the megabytes of a process, shared memory in parts. NaN except on Linux. */
-function megabytesOf({ id }) {
-  if (process.platform !== "linux") return NaN;
-  try {
-    return readFileSync(`/proc/${id}/smaps_rollup`, "utf8").match(/Pss: +(\d+)/)[1] / 1000;
-  } catch {
-    // It has just ended.
-    return 0;
-  }
-}
-
-/** Returns the memory and processor time of all processes of a browser. Its main process holds the Blobs. */
-async function usage(devtools) {
-  const { processInfo } = await devtools.send("SystemInfo.getProcessInfo");
-  return { memory: sum(processInfo.map(megabytesOf)), cpu: sum(processInfo.map(({ cpuTime }) => cpuTime)) };
-}
 
 /** Resolves to the usage of a browser once it is idle. */
 async function usageWhenIdle(devtools) {

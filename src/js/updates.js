@@ -90,9 +90,17 @@
     else location.reload();
   });
 
+  const register = () =>
+    workers?.register(worker).catch((error) => console.info("Not cached for offline use:", error));
+
+  // The tour runs the simulator only in its figures.
+  addEventListener("windtunnel-ready", (event) => {
+    if (isOwnPage && event instanceof CustomEvent && event.detail.started) register();
+  });
+
   addEventListener("windtunnel:started", () => {
     if (!isOwnPage) return;
-    workers?.register(worker).catch((error) => console.info("Not cached for offline use:", error));
+    register();
     const checkIfVisible = () => {
       // Without a network, the page stays as it is.
       if (!document.hidden && navigator.onLine) check().catch(() => {});

@@ -70,7 +70,7 @@ test("a demonstration with Results open", async ({ page, newVisitor, site }) => 
   await both(click(".way .btn"));
 });
 
-test("a lesson of the tour", { tag: "@full" }, async ({ page, newVisitor, site }) => {
+test("a lesson on the path", { tag: "@full" }, async ({ page, newVisitor, site }) => {
   const both = await openPair(page, await newVisitor(), `${site.url}lesson-work-queue.html`);
   await playLesson(page, both);
   await both(click(".steps-bar .step"));

@@ -32,6 +32,9 @@ pub(crate) struct BenchArgs {
     /// Start programs in the built page's sandbox: time and memory of each language
     #[arg(long)]
     programs: bool,
+    /// Start every figure of the built tour: download and memory
+    #[arg(long)]
+    tour: bool,
     /// Send the same traffic to the real nats-server, the bridge and the engine
     #[arg(long)]
     real: bool,
@@ -52,6 +55,8 @@ pub(crate) fn run(sh: &Shell, args: &BenchArgs) -> Result<()> {
         bench_built_page(sh, "benches/loading.mjs")
     } else if args.programs {
         bench_built_page(sh, "benches/programs.mjs")
+    } else if args.tour {
+        bench_built_page(sh, "benches/tour.mjs")
     } else if args.real {
         compare_with_real_server(sh)
     } else {

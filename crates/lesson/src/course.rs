@@ -7,52 +7,27 @@ use crate::index::{CHALLENGE_FOLDER, LessonSummary};
 use crate::page;
 use crate::playground::{self, Published};
 
-/// The option of an address with which *Next* follows the tour.
-pub const TOUR_OPTION: &str = "tour";
-/// The lesson that ends both routes.
+/// The lesson that ends the path.
 const FINALE: &str = "putting-it-all-together";
 /// The heading of the lessons that belong to no topic.
 const NO_TOPIC: &str = "More";
 
-/// A way through the lessons.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Route {
-    /// Each topic's first lessons, playground and challenge, and then the finale.
-    Path,
-    /// The first lesson of each topic, and the finale.
-    Tour,
+/// Returns the names on the path: each topic's first lessons, playground and challenge, and then the finale.
+pub fn path() -> Vec<&'static str> {
+    let mut names = Vec::new();
+    for topic in playground::topics() {
+        names.extend(topic.lessons().take_while(|name| !is_challenge(name)));
+        names.push(page::name(topic.file));
+        names.extend(challenge(topic.file));
+    }
+    names.push(FINALE);
+    names
 }
 
-impl Route {
-    /// Returns the names of its lessons, playgrounds and challenges, in order.
-    pub fn names(self) -> Vec<&'static str> {
-        let mut names = Vec::new();
-        for topic in playground::tabs() {
-            match self {
-                Self::Path => {
-                    names.extend(topic.lessons().take_while(|name| !is_challenge(name)));
-                    names.push(page::name(topic.file));
-                    names.extend(challenge(topic.file));
-                }
-                Self::Tour => names.extend(topic.lessons().next()),
-            }
-        }
-        names.push(FINALE);
-        names
-    }
-
-    /// Returns the place of a file on it, counted from 0.
-    pub fn position(self, file: &str) -> Option<usize> {
-        self.names().iter().position(|name| *name == page::name(file))
-    }
-
-    /// Returns the name of what follows a file. Whatever is not on the tour continues on the path, and an
-    /// optional lesson leads to the next topic.
-    pub fn after(self, file: &str) -> Option<&'static str> {
-        let route = if self.position(file).is_some() { self } else { Self::Path };
-        let from = if is_optional(file) { challenge(file)? } else { file };
-        route.names().get(route.position(from)? + 1).copied()
-    }
+/// Returns the name of what follows a file on the path. An optional lesson leads to the next topic.
+pub fn after(file: &str) -> Option<&'static str> {
+    let from = if is_optional(file) { challenge(file)? } else { page::name(file) };
+    path().into_iter().skip_while(|name| *name != from).nth(1)
 }
 
 /// Returns the names of all lessons and challenges, including the optional ones, in order.
@@ -67,7 +42,7 @@ pub fn position(file: &str) -> Option<usize> {
 
 /// Returns whether a file is a published lesson that is not on the path.
 pub fn is_optional(file: &str) -> bool {
-    position(file).is_some() && Route::Path.position(file).is_none()
+    position(file).is_some() && !path().contains(&page::name(file))
 }
 
 /// Returns the optional lessons to offer at the end of a file: none until the path has finished its topic.
@@ -93,7 +68,7 @@ fn is_challenge(name: &str) -> bool {
 
 fn topic_playground(file: &str) -> Option<&'static Published> {
     let name = page::name(file);
-    playground::tabs()
+    playground::topics()
         .iter()
         .find(|topic| page::name(topic.file) == name || topic.lessons().any(|it| it == name))
 }
@@ -116,30 +91,27 @@ mod tests {
 
     #[test]
     fn each_topic_leads_through_two_lessons_at_most_to_its_playground_and_challenge() {
-        let after = |name| Route::Path.after(name).unwrap();
+        let after = |name| after(name).unwrap();
         let mut name = "a-first-stream";
-        for topic in playground::tabs() {
+        for topic in playground::topics() {
             assert_eq!(Some(name), topic.lessons().next());
             let playground = page::name(topic.file);
             assert!([after(name), after(after(name))].contains(&playground), "{playground}");
             assert!(is_challenge(after(playground)), "{playground}");
             name = after(after(playground));
         }
-        assert_eq!((name, Route::Path.after(name)), (FINALE, None));
+        assert_eq!((name, super::after(name)), (FINALE, None));
     }
 
     #[test]
     fn the_path_offers_each_optional_lesson_once() {
-        let offered: Vec<_> = Route::Path.names().into_iter().flat_map(optional_after).collect();
+        let offered: Vec<_> = path().into_iter().flat_map(optional_after).collect();
         assert_eq!(offered, names().filter(|name| is_optional(name)).collect::<Vec<_>>());
         assert_eq!(optional_after(FINALE), ["leaf-links-or-gateways"]);
     }
 
     #[test]
-    fn the_tour_takes_the_first_lesson_of_each_topic() {
-        assert_eq!(Route::Tour.after("a-first-stream.md"), Some("limits-interest-work-queue"));
-        assert_eq!(Route::Tour.after("everything-is-a-stream.md"), Some(FINALE));
-        assert_eq!(Route::Tour.after(FINALE), None);
-        assert_eq!(Route::Tour.after("a-poison-task.md"), Some("a-mirror-across-the-ocean"));
+    fn an_optional_lesson_leads_to_the_next_topic() {
+        assert_eq!(after("a-poison-task.md"), Some("a-mirror-across-the-ocean"));
     }
 }

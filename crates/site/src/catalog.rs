@@ -28,7 +28,7 @@ impl Catalog {
         let challenges = list(&format!("{CHALLENGE_FOLDER}index.json"))?;
         let demonstrations = list(&format!("{DEMO_FOLDER}index.json"))?;
         let parse = |it: Published| Lesson::parse(it.file, it.text).map(Arc::new);
-        let playgrounds = playground::ALL.into_iter().map(parse).collect::<Result<_, _>>();
+        let playgrounds = playground::published().map(parse).collect::<Result<_, _>>();
         let playgrounds = playgrounds.map_err(|why| anyhow!("{why}"))?;
         Ok(Self { folder: folder.to_owned(), lessons, challenges, demonstrations, playgrounds })
     }

@@ -24,6 +24,13 @@ pub(crate) const GROUPS: &[(Option<&str>, &[Guide])] = &[
     (Some("About Windtunnel"), ABOUT),
 ];
 
+/// The article for newcomers. It stands alone, without the list of guides.
+pub(crate) const TOUR: Guide = Guide {
+    name: "tour",
+    about: "NATS JetStream in ten minutes, with figures to try",
+    text: include_str!("../../../docs/tour.md"),
+};
+
 /// What a new user reads.
 pub(crate) const FIRST: &[Guide] = &[
     Guide {
@@ -33,7 +40,7 @@ pub(crate) const FIRST: &[Guide] = &[
     },
     Guide {
         name: "course",
-        about: "embed a playground or a lesson in your own page",
+        about: "add a figure, a playground or a lesson to your own page",
         text: include_str!("../../../docs/course.md"),
     },
     Guide {
@@ -154,9 +161,9 @@ const ABOUT: &[Guide] = &[
     },
 ];
 
-/// Returns the guides of all groups.
+/// Returns the guides of all groups, and the tour.
 pub(crate) fn all() -> impl Iterator<Item = &'static Guide> {
-    GROUPS.iter().flat_map(|(_, guides)| *guides)
+    GROUPS.iter().flat_map(|(_, guides)| *guides).chain([&TOUR])
 }
 
 impl Guide {
@@ -164,8 +171,11 @@ impl Guide {
         self.text.lines().next().unwrap_or_default().trim_start_matches("# ")
     }
 
-    pub(crate) fn page(&self) -> Page {
-        let body = html! {
+    fn body(&self) -> Markup {
+        if self.name == TOUR.name {
+            return html! { div .tour { header { (brand()) } main { (self.html()) } } };
+        }
+        html! {
             div .start {
                 header .header { (brand()) }
                 div .manual {
@@ -182,14 +192,17 @@ impl Guide {
                     }
                 }
             }
-        };
+        }
+    }
+
+    pub(crate) fn page(&self) -> Page {
         Page {
             file: page::for_guide(self.name),
             opens: None,
             title: format!("{} · Windtunnel", self.title()),
             description: format!("A guide to Windtunnel: {}.", self.about),
             picture: None,
-            body,
+            body: self.body(),
         }
     }
 

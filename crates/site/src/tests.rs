@@ -48,7 +48,8 @@ fn each_section_of_the_tour_names_only_controls_that_its_figure_has() {
         assert!(lesson.playground_controls().unwrap().all.len() <= 3, "{name}");
         let (_, controls) = figure.text.split_once("```controls").unwrap();
         for label in section.split("<em>").skip(1).filter_map(|it| it.split('<').next()) {
-            assert!(label == "Reset" || controls.contains(label), "{name}: {label}");
+            let is_built_in = ["Reset", "Skip ahead"].contains(&label);
+            assert!(is_built_in || controls.contains(label), "{name}: {label}");
         }
     }
 }

@@ -1,6 +1,6 @@
 //! The path that *Next* follows, and the links that leave it.
 
-use windtunnel_lesson::course::{self, Route};
+use windtunnel_lesson::course;
 use windtunnel_lesson::prose::Block;
 use windtunnel_lesson::{index, page, playground};
 
@@ -15,14 +15,14 @@ fn next_reaches_key_value_in_at_most_20_steps() {
         let (file, text) =
             files.iter().find(|(file, _)| page::name(file) == index::path(name)).unwrap();
         steps += read(file, text).steps.len();
-        name = Route::Path.after(name).unwrap();
+        name = course::after(name).unwrap();
     }
     assert!(steps <= 20, "{steps} steps");
 }
 
 #[test]
 fn the_playground_of_each_topic_suggests_three_things() {
-    for topic in playground::tabs() {
+    for topic in playground::topics() {
         let playground = read(topic.file, topic.text);
         let suggestions = playground.playground_text().suggestions;
         assert!(

@@ -87,7 +87,7 @@ fn each_challenge_matches_its_transcript() {
 
 #[test]
 fn each_playground_matches_a_transcript_that_uses_all_its_controls() {
-    for Published { file, text } in playground::ALL {
+    for Published { file, text } in playground::published() {
         let used = check_script(file.trim_end_matches(".md"));
         let playground = Lesson::parse(file, text).unwrap();
         for control in &playground.playground_controls().unwrap().all {
@@ -104,7 +104,7 @@ fn the_what_ifs_of_each_demonstration_match_their_transcript() {
 
 #[test]
 fn the_what_ifs_of_each_playground_with_a_tab_match_their_transcript() {
-    check_what_ifs("playgrounds", playground::tabs().iter().map(|it| it.file.to_owned()));
+    check_what_ifs("playgrounds", playground::topics().iter().map(|it| it.file.to_owned()));
 }
 
 #[test]

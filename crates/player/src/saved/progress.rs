@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
-use windtunnel_lesson::course::{self, Route};
+use windtunnel_lesson::course;
 use windtunnel_lesson::index::DEMO_FOLDER;
 use windtunnel_lesson::playground;
 
@@ -39,7 +39,7 @@ impl Progress {
     /// else the next that was not begun.
     pub fn next_lesson(&self) -> Option<&'static str> {
         let progress = |name: &&str| self.get(&format!("{name}.md"));
-        let mut names = Route::Path.names();
+        let mut names = course::path();
         // A playground records no progress, so it would never count as visited.
         names.retain(|name| !name.starts_with(playground::FOLDER));
         // Readers of an article may begin at a later topic.
@@ -53,14 +53,14 @@ impl Progress {
 
     /// Returns the name of what follows a file. Challenges link to optional lessons, so such a lesson leads
     /// back to its topic's challenge until that is solved.
-    pub fn after(&self, route: Route, file: &str) -> Option<&'static str> {
+    pub fn after(&self, file: &str) -> Option<&'static str> {
         if course::is_optional(file)
             && let Some(challenge) = course::challenge(file)
             && self.get(&format!("{challenge}.md")) != Some(LessonProgress::Done)
         {
             return Some(challenge);
         }
-        route.after(file)
+        course::after(file)
     }
 
     /// Records the progress in a lesson, and returns whether it has advanced. Progress never goes back.
@@ -112,7 +112,7 @@ mod tests {
     #[test]
     fn an_optional_lesson_leads_to_its_challenge_until_that_is_solved() {
         let mut progress = Progress::default();
-        let after = |progress: &Progress| progress.after(Route::Path, "publishing-twice.md");
+        let after = |progress: &Progress| progress.after("publishing-twice.md");
         assert_eq!(after(&progress), Some("challenges/a-second-service"));
         progress.record("challenges/a-second-service.md", Done);
         assert_eq!(after(&progress), Some("limits-interest-work-queue"));

@@ -1,13 +1,12 @@
-//! The playgrounds as a visitor uses them, and the controls in the tasks of the tour.
+//! The playgrounds as a visitor uses them, and the controls in the tasks of the first lessons.
 
 use std::sync::Arc;
 
 use windtunnel_lesson::controls::{ControlKind, ControlState, Values};
-use windtunnel_lesson::course::Route;
 use windtunnel_lesson::limits::Limits;
 use windtunnel_lesson::link::SceneRef;
 use windtunnel_lesson::playground::{self, Published};
-use windtunnel_lesson::{Lesson, WaitReason, index};
+use windtunnel_lesson::{Lesson, WaitReason};
 use windtunnel_view::model::LayoutHints;
 use windtunnel_view::model::controls::ControlsView;
 use windtunnel_view::query::last_call::Answer;
@@ -225,17 +224,18 @@ fn each_playground_is_legible_beside_its_controls() {
 }
 
 #[test]
-fn every_task_of_the_tour_is_done_by_its_first_button_without_the_console() {
-    let lessons = index::read(include_str!("../../../../../lessons/index.json")).unwrap();
-    for entry in lessons.iter().filter(|entry| Route::Tour.position(&entry.file).is_some()) {
-        let path = format!("{}/../../lessons/{}", env!("CARGO_MANIFEST_DIR"), entry.file);
-        let lesson = Lesson::parse(&entry.file, &std::fs::read_to_string(path).unwrap()).unwrap();
+fn every_task_of_a_first_lesson_or_the_finale_is_done_by_its_first_button_without_the_console() {
+    let first_lessons = playground::topics().iter().filter_map(|topic| topic.lessons().next());
+    for name in first_lessons.chain(["putting-it-all-together"]) {
+        let file = format!("{name}.md");
+        let path = format!("{}/../../lessons/{file}", env!("CARGO_MANIFEST_DIR"));
+        let lesson = Lesson::parse(&file, &std::fs::read_to_string(path).unwrap()).unwrap();
         let mut player = Player::for_lesson(Arc::new(lesson)).unwrap();
         player.dispatch(PlayerCommand::SetReducedMotion(true));
         loop {
             watch(&mut player);
             let view = player.view_model().lesson.unwrap();
-            assert!(!view.panels.console && view.changed_world.is_none(), "{}", entry.file);
+            assert!(!view.panels.console && view.changed_world.is_none(), "{file}");
             let place = player.playback.playthrough().unwrap().place();
             match player.playback.playthrough().unwrap().waiting().unwrap() {
                 WaitReason::End => break,
@@ -244,12 +244,7 @@ fn every_task_of_the_tour_is_done_by_its_first_button_without_the_console() {
                     let index = all.iter().position(|it| it.kind != ControlKind::Field).unwrap();
                     player.dispatch(PlayerCommand::UseControl { index, values: Values::new() });
                     watch(&mut player);
-                    assert_ne!(
-                        player.playback.playthrough().unwrap().place(),
-                        place,
-                        "{}",
-                        entry.file
-                    );
+                    assert_ne!(player.playback.playthrough().unwrap().place(), place, "{file}");
                 }
                 WaitReason::Choice(item) => {
                     player.dispatch(PlayerCommand::Lesson(LessonCommand::Choose(item, None)));
