@@ -13,6 +13,8 @@
 
   const BLACK = [0, 0, 0];
   const WHITE = [255, 255, 255];
+  /** The most by which a channel of the ink differs from black or white. */
+  const MAX_TINT = 40;
   /**
    * The most that a surface may contrast with pure white or black, so that text in our own colours still has
    * 4.5:1 on it. A panel also lies under pale cells.
@@ -72,7 +74,8 @@
     const limits = isLight(ground) ? LIMITS.light : LIMITS.dark;
     // Ink with the background's hue. Pure ink would turn a cream page's lines grey.
     const extreme = isLight(ground) ? Math.min(...ground) : Math.max(...ground);
-    const tinted = ground.map((value) => ink[0] + Math.max(-64, Math.min(64, 3 * (value - extreme))));
+    const gain = Math.min(3, MAX_TINT / (Math.max(...ground) - Math.min(...ground)));
+    const tinted = ground.map((value) => Math.round(ink[0] + gain * (value - extreme)));
     /** @type {(from: Color, limit: number) => Color} */
     const surface = (from, limit) => blendUntil(from, paper, (color) => contrast(color, paper) <= limit);
     /** @type {(base: Color, ratio: number) => Color} */
