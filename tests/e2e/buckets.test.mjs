@@ -2,7 +2,7 @@
 
 import { accessibilityFindings } from "./support/accessibility.mjs";
 import { AS_SHOWN, expect, test } from "./support/fixtures.mjs";
-import { button, enter, inspector, open, rest, select, tab } from "./support/page.mjs";
+import { button, enter, inspector, open, openTab, rest, select, tab } from "./support/page.mjs";
 
 /** The cells of a kind in the stream's own row, and in the rows of its keys or objects. */
 const messages = (page, kind) => page.locator(`.cell.${kind}:not(.rows .cell)`);
@@ -25,7 +25,8 @@ test("a bucket shows its keys, their history and its watchers", { tag: "@main" }
   });
 
   await test.step("on a low stage, a switch shows the bucket as a stream, by keyboard as well", async () => {
-    await page.setViewportSize({ width: 700, height: 400 });
+    await page.setViewportSize({ width: 700, height: 520 });
+    await openTab(page, "Wire");
     const toStream = page.getByRole("button", { name: "KV_config: show the plain stream" });
     await toStream.focus();
     await page.keyboard.press("Enter");

@@ -119,7 +119,8 @@ test("dropped files go into an object store, but not into a sealed one or into a
     const file = await download(page, () => wanted.click());
     expect(digest(file.bytes)).toBe(digest(bytes));
     // The same on the plain stream row, which a low stage shows instead of the objects.
-    await page.setViewportSize({ width: 700, height: 400 });
+    await page.setViewportSize({ width: 700, height: 520 });
+    await openTab(page, "Wire");
     await button(inspector(page).getByRole("group", { name: "Shown as" }), "Stream").click();
     await expect(button(page, "OBJ_assets: show the object store")).toBeVisible();
     const other = await dragged(page, "tape.bin", made(2_000, 6));

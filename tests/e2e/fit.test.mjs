@@ -190,7 +190,7 @@ test("in a low frame, a button leads from the text to the choices, and the answe
 }) => {
   await open(page, `lesson-putting-it-all-together.html?${EMBED}`);
   await toPress(page);
-  await page.setViewportSize({ width: 358, height: 440 });
+  await page.setViewportSize({ width: 358, height: 350 });
   const below = page.getByRole("button", { name: "Your turn" });
   await expect(below.filter({ hasText: await page.locator(".ask.open h3").innerText() })).toBeVisible();
   const isHidden = async () =>

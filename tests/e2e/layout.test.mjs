@@ -94,6 +94,23 @@ for (const [width, height] of SIZES) {
   );
 }
 
+test("a low window scrolls, with the whole picture and no control covered", async ({ page }) => {
+  await open(page, "playground-mirror.html?embed=1&start=auto");
+  for (const [width, height] of [
+    [600, 350],
+    [320, 256],
+  ]) {
+    await page.setViewportSize({ width, height });
+    await drawn(page);
+    expect((await page.locator("#stage").boundingBox()).height).toBeGreaterThanOrEqual(300);
+    await expect(page.locator(".stage__svg")).not.toHaveClass(/pannable/);
+    for (const name of ["Publish an order", "Reset"]) {
+      await button(page, name).click({ trial: true });
+      await expect(page.locator("html"), "an embed pauses while its root is out of view").toBeInViewport();
+    }
+  }
+});
+
 test("the inspector and the drawer leave the data and the selection in sight", { tag: "@full" }, async ({
   page,
 }) => {
