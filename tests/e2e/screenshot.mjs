@@ -6,6 +6,7 @@ import { stat } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { hideServiceWorkers, launch, SURROUNDINGS } from "./support/browser.mjs";
+import { coursePage, example, frameOf } from "./support/course.mjs";
 import { startHost } from "./support/host.mjs";
 import { button, cells, fault, inspector, openMenu, rest, visit } from "./support/page.mjs";
 import { drawn, PATIENCE } from "./support/wait.mjs";
@@ -71,6 +72,22 @@ async function explore(page) {
   await save(page, "pictures/explore-message.png", page.locator(".stage__svg"), inspector(page));
 }
 
+async function figure(page) {
+  const html = `<body style="width: 640px; padding: 16px; background: #fbf7ee">${example("figure", SITE)}`;
+  await page.route(`${SITE}notes`, (route) =>
+    route.fulfill({ body: coursePage(html), contentType: "text/html" }),
+  );
+  await page.route(`${SITE}my-figure.txt`, (route) => route.fulfill({ body: example("figure-file") }));
+  await page.goto(`${SITE}notes`);
+  const frame = await frameOf(page);
+  for (const how of ["with", "without", "with"]) {
+    await button(frame, `Publish ${how} an ID`).click();
+    // A figure has no playback bar that would show when it is at rest.
+    await page.waitForTimeout(5000);
+  }
+  await save(page, "pictures/course-figure.png", page.locator("body"));
+}
+
 async function course(page) {
   await go(page, "playground-key-value.html");
   // High enough for the figure's controls.
@@ -120,7 +137,7 @@ async function inClass(page) {
 const host = await startHost();
 const browser = await launch();
 try {
-  for (const take of [readme, explore, course, inClass]) {
+  for (const take of [readme, explore, figure, course, inClass]) {
     const viewport = take === readme ? SURROUNDINGS.viewport : SMALL_WINDOW;
     const page = await browser.newPage({ ...SURROUNDINGS, viewport });
     page.setDefaultTimeout(PATIENCE);

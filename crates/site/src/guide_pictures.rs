@@ -7,6 +7,7 @@ pub(crate) const FOLDER: &str = "pictures";
 pub(crate) const ALL: &[(&str, &[u8])] = &[
     ("explore-put.png", include_bytes!("../../../docs/pictures/explore-put.png")),
     ("explore-message.png", include_bytes!("../../../docs/pictures/explore-message.png")),
+    ("course-figure.png", include_bytes!("../../../docs/pictures/course-figure.png")),
     ("course-embed.png", include_bytes!("../../../docs/pictures/course-embed.png")),
     ("course-lesson.png", include_bytes!("../../../docs/pictures/course-lesson.png")),
     ("course-package.png", include_bytes!("../../../docs/pictures/course-package.png")),

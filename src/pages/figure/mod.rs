@@ -24,8 +24,8 @@ use crate::widgets::icon::{Icon, IconView};
 use crate::widgets::translation::{phrase, replaced};
 use picture::Picture;
 
-/// The most captions that a screen reader announces after a press. An app that runs by itself never stops
-/// causing new ones.
+/// The most captions that a screen reader announces after a press while an app runs by itself, because that
+/// never stops causing new ones.
 const ANNOUNCEMENTS_PER_PRESS: u8 = 4;
 const NO_PLAYGROUND: &str =
     "Only a playground can be a figure. Remove the option \"figure\" to show this content.";
@@ -118,7 +118,7 @@ pub(super) fn Figure(
                     </a>
                 </div>
             </div>
-            {live_region(caption, announcements_left)}
+            {live_region(player, caption, announcements_left)}
         </div>
     }
     .into_any()
@@ -135,13 +135,21 @@ fn sentence(caption: &Caption) -> AnyView {
 }
 
 /// Announces the next captions while any are `left`, and none after the reader has moved on from the frame.
-fn live_region(caption: Memo<Caption>, left: StoredValue<u8>) -> impl IntoView {
+fn live_region(
+    player: PlayerHandle,
+    caption: Memo<Caption>,
+    left: StoredValue<u8>,
+) -> impl IntoView {
     let announced = RwSignal::new(String::new());
     Effect::new(move || {
         let text = caption.read().text();
         if left.get_value() > 0 && !text.is_empty() {
-            left.update_value(|left| *left -= 1);
+            if player.model.read_untracked().playback.can_pause {
+                left.update_value(|left| *left -= 1);
+            }
             announced.set(text);
+        } else {
+            announced.set(String::new());
         }
     });
     let _ = use_event_listener(window(), ev::blur, move |_| left.set_value(0));

@@ -94,7 +94,7 @@ pub(super) fn typed(
 pub(super) fn usage_error(why: &console::UsageError) -> String {
     match why.hint() {
         Some(Hint::Help(command)) => {
-            format!("{why} (For help, open the Console of the preview and type '{command}'.)")
+            format!("{why} (For help, open a playground's Console and type '{command}'.)")
         }
         Some(Hint::Text(hint)) => format!("{why} ({hint})"),
         None => why.to_string(),

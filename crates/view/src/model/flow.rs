@@ -50,7 +50,8 @@ pub struct AppArrow {
     pub path: Path,
     /// The full path of a message from the app to the stream.
     pub message_path: Path,
-    /// True if the app is down, cut off, switched off or without its consumer: the arrow is dotted.
+    /// True if the app is down, cut off, switched off or without its consumer, or if its last write has
+    /// failed: the arrow is dotted.
     pub is_idle: bool,
 }
 

@@ -4,6 +4,7 @@
 use windtunnel_engine::kernel::{Link, ProcId};
 use windtunnel_engine::world::StreamView;
 
+use super::app_words::{failed_write, last_call};
 use super::consumer_words::{consumers_in_use, has_lane};
 use super::consumers;
 use super::context::StageContext;
@@ -99,11 +100,17 @@ pub(super) fn draw(
                 message_path,
                 is_idle: card.is_off
                     || lacks_consumer
+                    || (writes && has_failed_to_write(cx, app.process))
                     || card.state != UpState::Up
                     || is_cut_off(cx, app.process),
             }));
         }
     }
+}
+
+/// Returns whether an app's last write has failed. A solid arrow would tie that to the last stored message.
+fn has_failed_to_write(cx: StageContext<'_>, app: ProcId) -> bool {
+    cx.names.world().client(app).and_then(last_call).and_then(failed_write).is_some()
 }
 
 /// Returns whether the link between an app and the server of its last connection is broken.

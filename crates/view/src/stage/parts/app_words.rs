@@ -193,10 +193,10 @@ pub(super) fn tone(client: &Client) -> Token {
 }
 
 /// Returns the words for a rejected publish, or a put without success; none for any other call.
-fn failed_write(op: &OpRecord) -> Option<&'static str> {
+pub(super) fn failed_write(op: &OpRecord) -> Option<&'static str> {
     match (&*op.call, op.outcome.as_deref()?) {
         (Call::JsPublish { .. }, Outcome::NoResponders) => Some("no responders"),
-        (Call::JsPublish { .. }, outcome) if outcome.error().is_some() => Some("failed"),
+        (Call::JsPublish { .. }, outcome) if outcome.error().is_some() => Some("rejected"),
         (Call::Kv(call), Outcome::TimedOut { .. }) if call.act == OpKind::Put => {
             Some("put timed out")
         }
