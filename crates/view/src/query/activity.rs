@@ -45,7 +45,7 @@ fn is_elector(client: &Client) -> bool {
 }
 
 /// Returns the settings that an app has read, each by the last word of its key. The longest values are
-/// shortened if then all fit: "host=db-1.…, port=5432". Otherwise, all but the first are only counted.
+/// shortened if then all fit: "host=db-1.…, port=5432". Otherwise, only the first is shown.
 fn settings_summary(values: &BTreeMap<String, String>, room: usize) -> String {
     let text = |longest: usize, shown: usize| {
         let setting = |(key, value): (&String, &String)| {
@@ -57,10 +57,9 @@ fn settings_summary(values: &BTreeMap<String, String>, room: usize) -> String {
         };
         values.iter().take(shown).map(setting).collect::<Vec<_>>().join(", ")
     };
-    let all = (MIN_VALUE_CHARS..=room).rev().map(|longest| text(longest, room));
-    let others = if values.len() > 1 { format!(" +{}", values.len() - 1) } else { String::new() };
-    let first_value = values.values().next().cloned().unwrap_or_default() + &others;
-    let mut texts = all.chain([text(room, 1) + &others]);
+    let shortened = |shown| (MIN_VALUE_CHARS..=room).rev().map(move |longest| text(longest, shown));
+    let first_value = values.values().next().cloned().unwrap_or_default();
+    let mut texts = shortened(room).chain(shortened(1));
     texts.find(|text| text.chars().count() <= room).unwrap_or(first_value)
 }
 
@@ -182,6 +181,6 @@ mod tests {
         let values = pairs.map(|(key, value)| (key.to_owned(), value.to_owned())).into();
         assert_eq!(settings_summary(&values, 30), "host=db-1.internal, port=5432");
         assert_eq!(settings_summary(&values, 22), "host=db-1.…, port=5432");
-        assert_eq!(settings_summary(&values, 16), "db-1.internal +1");
+        assert_eq!(settings_summary(&values, 16), "host=db-1.inter…");
     }
 }

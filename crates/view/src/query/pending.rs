@@ -14,7 +14,7 @@ use windtunnel_engine::world::{ClusterId, StreamName, StreamView, World};
 
 use super::fence::subjects;
 use super::promotion::Promoted;
-use super::retry::{Retry, frames_in_flight};
+use super::retry::{Retry, frames_in_flight, has_reconnecting_link};
 use super::stream_content::{get, last_seq};
 use crate::query::busy::{busy_apps, is_busy};
 
@@ -62,7 +62,7 @@ impl Due {
 pub enum Awaited {
     /// Work of a server or a built-in app.
     Work(Unfinished),
-    /// The next effect, which the forecast has found although no work shows it.
+    /// The next effect, which no work shows.
     Effect,
     /// The expiry of a message.
     Expiry { stream: StreamName, seq: u64 },
@@ -126,6 +126,10 @@ pub fn pending(world: &World, forecast: &mut Option<Forecast>) -> Poll<Vec<Pendi
             let due = Due::at(effect.moment.at, now);
             all.push(Pending { awaited: Awaited::Effect, due });
         }
+    }
+    // Even if no copy needs the link, its countdown must not freeze on the stage.
+    if has_reconnecting_link(world) {
+        all.push(Pending { awaited: Awaited::Effect, due: Due::Soon(None) });
     }
     all.extend(world.streams().iter().filter_map(|stream| next_expiry(world, stream)));
     if !busy && all.iter().all(|it| it.due == Due::Blocked) {

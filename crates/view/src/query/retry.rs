@@ -115,6 +115,14 @@ pub fn long_waits(world: &World) -> Vec<LongWait<'_>> {
     waits
 }
 
+/// Returns whether a link between regions has no connection yet, although no fault blocks it.
+pub(super) fn has_reconnecting_link(world: &World) -> bool {
+    let links = world.topology().links.iter();
+    let mut ends =
+        links.filter_map(|it| Some([world.cluster_id(&it.from)?, world.cluster_id(&it.to)?]));
+    ends.any(|ends| Retry::of_link(world, ends).is_some())
+}
+
 fn lacks_contact(world: &World, sourcing: &Sourcing) -> bool {
     let silent_since = sourcing.heard_at().or(sourcing.asked_at());
     sourcing.fails() > 0 || silent_since.is_some_and(|at| world.now() > at + MAX_NORMAL_SILENCE)

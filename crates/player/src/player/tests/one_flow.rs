@@ -98,8 +98,10 @@ fn regions_keep_their_places_and_count_their_other_streams() {
             let (hub, spokes) = stage.clusters.split_last().unwrap();
             for spoke in spokes {
                 assert!(spoke.rect.bottom() < hub.rect.y);
+                assert!(flow == "Orders" || hub.rect.h < spoke.rect.h, "an empty hub is low");
                 assert!(spoke.more_streams.as_ref().unwrap().text.contains("5 "), "{flow}");
             }
+            assert!(stage.apps.iter().all(|app| app.button.is_none()), "{flow}");
             assert_eq!(hub.more_streams.is_none(), flow == "Orders");
         }
         columns.dedup();

@@ -1,7 +1,7 @@
 //! A hub and its spokes: the spokes side by side, and the hub below them at full width.
 //!
 //! This is the picture of a world of which only some streams are shown. Its proportions depend on the stage,
-//! and on the contents only if these need more room, so that regions keep their places from flow to flow.
+//! and on the contents only if these need more room or the hub is empty, so that regions move little.
 //! On a phone it also serves small worlds, whose spokes would otherwise stand below each other.
 
 use windtunnel_engine::world::ClusterId;
@@ -22,6 +22,8 @@ const TIGHT_STAGE_WIDTH: f64 = 900.0;
 const MIN_SPOKE_WIDTH: f64 = 111.0;
 /// The fraction of the stage's height that the hub takes.
 const HUB_SHARE: f64 = 0.45;
+/// The same for a hub that shows no stream.
+const EMPTY_HUB_SHARE: f64 = 0.29;
 /// The limits of the length of the links.
 const MIN_LINK_LENGTH: f64 = 28.0;
 const MAX_LINK_LENGTH: f64 = 110.0;
@@ -80,7 +82,8 @@ pub(super) fn layout(slots: &Slots, stage: Rect, forms: &'static [Form]) -> Opti
         .map(rows)
         .find(|[upper, lower]| upper.min_height() + lower.min_height() <= room);
     let [upper, lower] = fitting.unwrap_or_else(|| rows(lowest));
-    let lower_height = (HUB_SHARE * window.h - PASSAGE_HEIGHT)
+    let hub_share = if clusters[hub].streams.is_empty() { EMPTY_HUB_SHARE } else { HUB_SHARE };
+    let lower_height = (hub_share * window.h - PASSAGE_HEIGHT)
         .min(room - upper.min_height())
         .max(lower.min_height());
     let upper_height = (room - lower_height).max(upper.min_height());

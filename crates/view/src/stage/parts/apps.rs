@@ -92,7 +92,9 @@ fn app(cx: StageContext<'_>, placer: &mut LabelPlacer, place: &AppPlace, rect: R
     let state = up_state(world.sim().state(process));
     placer.take(rect);
     let button = match cx.names.spec(process) {
-        Some(spec) if !cx.is_figure => button(spec, rect, state == UpState::Up),
+        Some(spec) if !cx.is_figure && !cx.follows_one_flow() => {
+            button(spec, rect, state == UpState::Up)
+        }
         _ => None,
     };
     let is_low = rect.h < TWO_LINE_CARD_HEIGHT;
@@ -115,14 +117,7 @@ fn app(cx: StageContext<'_>, placer: &mut LabelPlacer, place: &AppPlace, rect: R
         style,
         tone,
     };
-    let mut tone = client.map_or(Token::Muted, tone);
-    let mut activity_text = remote_target(cx, place, tone)
-        .unwrap_or_else(|| activity_line(cx.names, process, right - left));
-    // An earlier ack would make an app in a dead region look healthy.
-    if tone == Token::Ack && cx.names.world().app_outage(process).is_some() {
-        tone = Token::Muted;
-        activity_text = "no server".to_owned();
-    }
+    let (activity_text, tone) = status(cx, place, right - left);
     let entity = Entity::App(process);
     let leads = client.and_then(|client| client.app()?.kv_data()?.leads).is_some();
     let others = cx.layout.clusters[place.cluster].cards();
@@ -172,6 +167,37 @@ fn app(cx: StageContext<'_>, placer: &mut LabelPlacer, place: &AppPlace, rect: R
     let spoken_activity = client.and_then(activity::words).unwrap_or(activity_text);
     pill.a11y = a11y::app(cx.names, &pill, &spoken_activity) + &pill.a11y;
     pill
+}
+
+/// Returns the line below an app's name, and its colour.
+fn status(cx: StageContext<'_>, place: &AppPlace, width: f64) -> (String, Token) {
+    let world = cx.names.world();
+    let process = place.process;
+    let client = world.client(process);
+    let tone = client.map_or(Token::Muted, tone);
+    // A subject or an earlier result would make an app in a dead region look healthy.
+    let looks_healthy =
+        tone == Token::Ack || (tone == Token::Muted && client.is_some_and(|it| it.app().is_none()));
+    if looks_healthy && world.app_outage(process).is_some() {
+        let text =
+            if world.connected_to(process).is_some() { "no server" } else { "not connected" };
+        return (text.to_owned(), Token::Muted);
+    }
+    match remote_target(cx, place, tone) {
+        Some(text) => (text, tone),
+        None if tone == Token::Ack && has_moved_since_request(cx, place) => {
+            ("idle".to_owned(), Token::Muted)
+        }
+        None => (activity_line(cx.names, process, width), tone),
+    }
+}
+
+/// Returns whether an app sent its last request to a server of another region than its current one.
+fn has_moved_since_request(cx: StageContext<'_>, place: &AppPlace) -> bool {
+    let world = cx.names.world();
+    let request = world.traffic_of(place.process).and_then(|it| it.requests.iter().next_back());
+    let sent = request.and_then(|it| cx.names.sent(it.event));
+    sent.is_some_and(|it| world.cluster_of(it.to) != world.cluster_of(place.process))
 }
 
 /// Moves the plate with an app's faults to the place of its tasks. The cards of a lane stand too close for a

@@ -161,7 +161,9 @@ fn words(world: &World, pending: &Pending) -> Option<Words> {
             let [new, old] = [promoted, origin].map(|it| {
                 format!("{} in {}", display_name(&it.name), Names::new(world).cluster(it.cluster))
             });
-            Words::named(format!("{new} and {old} both accept messages until you fence {old}"))
+            Words::named(format!(
+                "{new} and {old} both accept messages. Fence the old stream: take away its subjects"
+            ))
         }
         Awaited::Program(program) => Words::named(format!("{} is running", world.name(*program))),
         Awaited::ProgramTimer(program) => {

@@ -47,12 +47,12 @@ pub(super) fn in_progress(world: &World, work: &Unfinished) -> Option<Words> {
         )),
         Unfinished::Contact(name) => {
             let view = name.find(world)?;
-            let origin = origin_name(&view);
+            let origin = origin_name(world, &view);
             let state = match Retry::of_copy(world, &view) {
                 Some(Retry::In(_)) => "is waiting to retry".to_owned(),
                 _ => format!("has no contact with {origin} yet"),
             };
-            of_copy(&view, &state)
+            of_copy(world, &view, &state)
         }
         Unfinished::Copies(name) => behind(world, name)?,
         Unfinished::ConsumerElection(consumer) => {
@@ -250,9 +250,9 @@ fn of_stream(world: &World, stream: &StreamName, state: impl AsRef<str>) -> Word
 }
 
 /// Returns the words for a stream that copies another. A mirror with its origin's name is called a mirror.
-fn of_copy(view: &SourcingView<'_>, state: &str) -> Words {
-    let name = display_name(view.stream);
-    if view.is_mirror() && name == display_name(&view.sourcing.source().name) {
+fn of_copy(world: &World, view: &SourcingView<'_>, state: &str) -> Words {
+    let name = stream_name(world, view.cluster, view.stream);
+    if view.is_mirror() && display_name(view.stream) == display_name(&view.sourcing.source().name) {
         return Words::plain(format!("the mirror {name} {state}"));
     }
     Words::named(format!("{name} {state}"))
@@ -284,16 +284,22 @@ fn goal(world: &World, stream: &StreamName) -> Option<String> {
     })
 }
 
-/// Returns the name of an origin, unless the stream has the same name, as a mirror often does.
-fn origin_name<'a>(view: &SourcingView<'a>) -> &'a str {
-    let origin = display_name(&view.sourcing.source().name);
-    if origin == display_name(view.stream) { "its origin" } else { origin }
+/// Returns the name of an origin, with its region if that is needed. A mirror has only one, so "its origin"
+/// is then clear, and shorter.
+fn origin_name(world: &World, view: &SourcingView<'_>) -> String {
+    let origin = &view.sourcing.source().name;
+    let plain = display_name(origin);
+    let name =
+        view.origin_cluster.map_or_else(|| plain.to_owned(), |it| stream_name(world, it, origin));
+    let is_ambiguous = name != plain || plain == display_name(view.stream);
+    if view.is_mirror() && is_ambiguous { "its origin".to_owned() } else { name }
 }
 
 fn behind(world: &World, name: &SourcingName) -> Option<Words> {
     let view = name.find(world)?;
-    let state = format!("is {} behind {}", count(view.behind, "message"), origin_name(&view));
-    Some(of_copy(&view, &state))
+    let state =
+        format!("is {} behind {}", count(view.behind, "message"), origin_name(world, &view));
+    Some(of_copy(world, &view, &state))
 }
 
 /// Returns the cluster of an origin that works, if no working links lead there.
@@ -316,8 +322,11 @@ fn without_contact(world: &World, name: &SourcingName) -> Option<Words> {
         return Some(Words::named(text));
     }
     // A source is named, because the other sources of the stream may work.
-    let origin = if view.is_mirror() { "its origin" } else { origin_name(&view) };
-    Some(of_copy(&view, &format!("is receiving nothing from {origin}")).about(entity(&name.stream)))
+    let origin = if view.is_mirror() { "its origin".to_owned() } else { origin_name(world, &view) };
+    Some(
+        of_copy(world, &view, &format!("is receiving nothing from {origin}"))
+            .about(entity(&name.stream)),
+    )
 }
 
 /// Returns the words for a call that has not ended, to follow the name of its app.

@@ -44,7 +44,7 @@ fn the_guidance_names_other_copies_and_leads_home_without_a_gap() {
     user.waits(30);
     assert_contains(
         &user.0.view_model().playback.outlook.unwrap(),
-        "until you fence ORDERS in us-east",
+        "ORDERS in us-east both accept messages. Fence the old stream",
     );
     assert_eq!(user.sees_at(&all), "old origin");
 

@@ -57,7 +57,7 @@ pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'
         Note::OpEnded { op, outcome } => {
             let app_call = AppCall::from_id(cx, by, *op)?;
             call_result::ended(cx, app_call, outcome)
-                .or_else(|| call_result::other(app_call, outcome))
+                .or_else(|| call_result::other(cx, app_call, outcome))
         }
         Note::Retried { op, .. } => retries(&AppCall::from_id(cx, by, *op)?.op.call),
         Note::Received { op, subject } => receives(cx, AppCall::from_id(cx, by, *op)?, subject),
@@ -230,7 +230,15 @@ fn receives<'a>(cx: &Context<'a>, app_call: AppCall<'a>, subject: &'a str) -> Op
     }
     match arrived.and_then(Delivery::from_message) {
         Some(from) => {
-            tell!(Topic::Received, "{} gets {}", me, Word::Item(subject, from.stream_seq))
+            let what = Word::Item(subject, from.stream_seq);
+            // A stream with sources renumbers its copies, so the publisher has seen another sequence.
+            if let Some(view) = cx.view(&from.stream)
+                && view.config().is_some_and(|config| !config.sources.is_empty())
+            {
+                let stream = Word::Plain(view.cluster, view.name);
+                return tell!(Topic::Received, "{} gets {} from {}", me, what, stream);
+            }
+            tell!(Topic::Received, "{} gets {}", me, what)
         }
         None => tell!(Topic::Received, "{} gets {}", me, Word::The(subject)),
     }

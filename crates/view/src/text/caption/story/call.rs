@@ -23,7 +23,7 @@ pub(super) enum Prospect {
 pub(super) struct AppCall<'a> {
     pub(crate) by: ProcId,
     client: &'a Client,
-    id: OpId,
+    pub(super) id: OpId,
     pub(crate) op: &'a OpRecord,
 }
 

@@ -121,7 +121,11 @@ pub(super) fn ended<'a>(
 }
 
 /// Returns the story of a call whose result has no particular one.
-pub(super) fn other<'a>(app_call: AppCall<'a>, outcome: &'a Outcome) -> Option<Template<'a>> {
+pub(super) fn other<'a>(
+    cx: &Context<'a>,
+    app_call: AppCall<'a>,
+    outcome: &'a Outcome,
+) -> Option<Template<'a>> {
     let op = app_call.op;
     match (outcome, &*op.call) {
         (Outcome::Sent { .. }, _) => None,
@@ -139,9 +143,9 @@ pub(super) fn other<'a>(app_call: AppCall<'a>, outcome: &'a Outcome) -> Option<T
         ) if op.own => None,
         // The client checks whether an object exists before it puts one.
         (Outcome::Object(Err(_)), Call::Object(call)) if call.act == object::OpKind::Info => {
-            Some(Template { topic: Topic::LookupFails, ..failure::of_call(&op.call, outcome)? })
+            Some(Template { topic: Topic::LookupFails, ..failure::of_call(cx, app_call, outcome)? })
         }
-        _ if went_wrong(outcome) => failure::of_call(&op.call, outcome),
+        _ if went_wrong(outcome) => failure::of_call(cx, app_call, outcome),
         _ if op.own => None,
         (_, Call::Subscribe { subject, .. }) if subject.starts_with(TRACE_INBOX_PREFIX) => {
             exact(Topic::TraceDone)

@@ -1,19 +1,40 @@
-//! Stories about calls that fail. They say what has failed; the diagnosis below the caption says why.
+//! Stories about calls that fail. They say what has failed, and name a dead region that was in the way. Other
+//! causes are left to the diagnosis below the caption.
 
 use windtunnel_engine::client::{Call, Outcome, kv, object};
 use windtunnel_engine::nats::api::ApiError;
+use windtunnel_engine::world::results::{CallId, Reason};
+use windtunnel_engine::world::{ClusterId, Group, Obstacle, Outage};
 
-use super::Topic;
+use super::call::AppCall;
 use super::template::{Template, tell};
 use super::words::Word;
+use super::{Context, Topic};
+use crate::query::partition::is_region_down;
 
 /// Returns the story of a call that has ended with an error.
-pub(super) fn of_call<'a>(call: &'a Call, outcome: &'a Outcome) -> Option<Template<'a>> {
+pub(super) fn of_call<'a>(
+    cx: &Context<'a>,
+    call: AppCall<'a>,
+    outcome: &'a Outcome,
+) -> Option<Template<'a>> {
     let me = Word::Me;
-    let (verb, object) = attempt(call);
+    let (verb, object) = attempt(&call.op.call);
     let verb = Word::Said(verb);
     let topic = Topic::CallFails;
     match outcome {
+        Outcome::NoResponders | Outcome::TimedOut { .. }
+            if let Some(region) = dead_region(cx, call) =>
+        {
+            tell!(
+                if matches!(outcome, Outcome::NoResponders) { Topic::NoResponders } else { topic },
+                "{} tries to {} {}, but the request must reach {}, which is down",
+                me,
+                verb,
+                object,
+                Word::Cluster(region)
+            )
+        }
         Outcome::NoResponders => {
             tell!(Topic::NoResponders, "{} cannot {} {}: there are no responders", me, verb, object)
         }
@@ -55,6 +76,20 @@ pub(super) fn of_call<'a>(call: &'a Call, outcome: &'a Outcome) -> Option<Templa
         )) => tell!(topic, "{} cannot {} {}: {}", me, verb, object, Word::Code(&error.description)),
         _ => tell!(topic, "{} cannot {} {}", me, verb, object),
     }
+}
+
+/// Returns the remote region whose outage has stopped the last request of a call, if it is still down.
+fn dead_region(cx: &Context<'_>, call: AppCall<'_>) -> Option<ClusterId> {
+    let world = cx.names().world();
+    let requests = &world.traffic_of(call.by)?.requests;
+    let request = requests.iter().rfind(|it| it.call == Some(CallId::Op(call.id)))?;
+    let Some(Reason::Obstacle(Obstacle::Outage(outage))) = &request.reason else { return None };
+    let region = match outage {
+        Outage::RegionDown { region, .. } => *region,
+        Outage::NoQuorum { group: Group::Stream(stream), .. } => stream.cluster,
+        _ => return None,
+    };
+    (region != cx.cluster() && is_region_down(world, region)).then_some(region)
 }
 
 /// Returns a verb and an object for what a call tries to do.
