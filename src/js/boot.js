@@ -11,6 +11,8 @@
   const STALL_TIMEOUT = 20_000;
   /** The milliseconds in which the still gives way to the live page. */
   const FADE = 150;
+  /** The most milliseconds between two uses of the still when they are repeated. */
+  const MAX_PAUSE = 1_500;
   /** The page of the scene that the engine opens if the address names none. */
   const FIRST_SCENE = "scene-one-order.html";
   /** What the live page shows while it opens its first world, or fetches a lesson. */
@@ -40,10 +42,8 @@
   const address = (relative) => new URL(relative, document.baseURI).href;
   const parsed = new Promise((resolve) => addEventListener("DOMContentLoaded", resolve));
 
-  /** @type {Element | undefined} The last button or field of the still that was pressed. */
-  let pressed;
-  /** @type {Map<string | null, string>} What the visitor has entered into the still's controls, by their index. */
-  const entered = new Map();
+  /** @type {{ element: Element, at: number, value?: string }[]} The still's presses and entered values. */
+  const uses = [];
   /** True if the visitor has asked the still for all its controls. */
   let showsAllControls = false;
   /** @type {Element | undefined} The last element that had the focus. */
@@ -284,7 +284,7 @@
   }
 
   /**
-   * Removes the still, and hands on its focus, its values and its last press. The start page stays: the
+   * Removes the still, and hands on its focus, its values and its presses. The start page stays: the
    * engine has taken its id, and replaced its buttons by live ones.
    */
   function takeOver() {
@@ -293,14 +293,32 @@
     root.dataset.started = "";
 
     if (showsAllControls) firstOf([".playground__more"])?.click();
-    for (const [index, value] of entered) enter(index, value);
+    repeatUses();
     // The reader of an embed may have gone on in the page around it.
     if (focused && !focused.isConnected && document.hasFocus()) {
       const next = focused.id === "start" ? firstOf([".read", "#stage"]) : successor(focused);
       next?.focus({ preventScroll: true });
     }
-    pressed?.removeAttribute("aria-busy");
-    if (pressed) repeatPress(pressed);
+  }
+
+  /**
+   * Repeats the uses of the still at the visitor's pace, because one may build on the result of another.
+   * Hurries when the visitor acts again, so that a new press does not overtake them.
+   */
+  async function repeatUses() {
+    const interrupted = new Promise((resolve) => {
+      for (const type of ["pointerdown", "keydown"]) addEventListener(type, resolve, { once: true });
+    });
+    for (const [n, { element, at, value }] of uses.entries()) {
+      if (value !== undefined) {
+        enter(controlOf(element), value);
+        continue;
+      }
+      element.removeAttribute("aria-busy");
+      repeatPress(element);
+      const pause = Math.min((uses[n + 1]?.at ?? at) - at, MAX_PAUSE);
+      await Promise.race([interrupted, new Promise((resolve) => setTimeout(resolve, pause))]);
+    }
   }
 
   /** @param {Element} element Returns the index of the control to which it belongs, if any. */
@@ -330,6 +348,8 @@
     // A lesson starts by itself, and in an embed the start button only asks for the engine.
     if (element.id === "start") return isEmbed ? undefined : firstOf([PLAY])?.click();
     const live = successor(element);
+    // A switch of the still keeps its label, so a second "Stop" does not mean "Start".
+    if (live?.dataset.otherLabel === element.textContent) return;
     if (live instanceof HTMLInputElement && live.form) live.form.requestSubmit();
     // The start page may be playing already.
     else if (live?.ariaLabel === element.ariaLabel) live?.click();
@@ -337,11 +357,10 @@
 
   // Using the still
 
-  /** @param {Element} element Shows that a press waits for the engine, in place of an earlier one. */
+  /** @param {Element} element Shows that a press waits for the engine. */
   function keepPress(element) {
-    pressed?.removeAttribute("aria-busy");
-    pressed = element;
-    pressed.setAttribute("aria-busy", "true");
+    uses.push({ element, at: performance.now() });
+    element.setAttribute("aria-busy", "true");
     if (!isEmbed) progressBar().labels[0].textContent = "Waiting for the simulator…";
     load();
   }
@@ -364,7 +383,10 @@
   function onInput({ target }) {
     if (!(target instanceof HTMLInputElement && target.closest("#still")) || target.type === "checkbox")
       return;
-    entered.set(controlOf(target), target.value);
+    // Typing or dragging is one use.
+    const last = uses.at(-1);
+    if (last?.element === target && last.value !== undefined) uses.pop();
+    uses.push({ element: target, at: performance.now(), value: target.value });
     load();
     const label = target.dataset.labels?.split("|")[Number(target.value)];
     if (label === undefined) return;

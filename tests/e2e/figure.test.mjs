@@ -80,22 +80,29 @@ test("a figure is a part of its page, and loads the simulator only when it is ne
       return places(frame);
     });
 
-  await test.step("the first press shows progress, takes effect and is announced", async () => {
+  await test.step("early presses show progress, take effect in order and are announced", async () => {
+    await publish.press("Enter");
+    await frame.getByRole("slider", { name: "Latency" }).press("Home");
+    await button(frame, "Cut the link").dblclick();
     await publish.press("Enter");
     await expect(frame.getByRole("progressbar")).toBeVisible();
     release();
     await started(frame);
-    await expect(secondOrder).toHaveCount(2);
+    await expect(frame.locator(".cell.live", { hasText: "order 3" })).toHaveCount(1);
+    await expect(frame.getByRole("img")).toContainText("not copied");
     await expect(publish).toBeFocused();
-    await expect(frame.getByTestId("live")).toContainText("ORDERS");
-    await expect(frame.getByRole("button")).toHaveCount(3);
+    await expect(async () => {
+      const caption = await frame.locator(".figure__caption > p").first().textContent();
+      expect(caption).toContain("The order is stored");
+      expect(await frame.getByTestId("live").textContent()).toBe(caption);
+    }).toPass();
     await expectAccessible(frame);
   });
 
   await test.step("nothing has moved, even when a switch has its other label", async () => {
-    await button(frame, "Cut the link").click();
-    await expect(button(frame, "Heal the link")).toBeVisible();
     expect(await places(frame)).toEqual(still);
+    await button(frame, "Heal the link").click();
+    await expect(frame.getByRole("img")).toContainText("100 ms");
   });
 
   await test.step("Open leads to this moment, and Reset to the first", async () => {
@@ -104,6 +111,7 @@ test("a figure is a part of its page, and loads the simulator only when it is ne
     await expect(open).toHaveAttribute("href", /playground-tour-mirror\.html#s=/);
     await button(frame, "Reset").click();
     await expect(secondOrder).toHaveCount(0);
+    await expect(frame.getByRole("button")).toHaveCount(3);
   });
 
   await test.step("every background gives AA contrast, and only colours are accepted", async () => {

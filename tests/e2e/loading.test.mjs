@@ -180,7 +180,7 @@ for (const [width, height] of [
       await value.fill("early");
       await page.getByRole("button", { name: "History" }).click();
       await put.click();
-      await expect(page.locator("[aria-busy]")).toHaveText("Put");
+      await expect(page.locator("[aria-busy]")).toHaveText(["Put", "History"]);
       expect(await accessibilityFindings(page)).toEqual([]);
       await drawn(page);
       const parts = [value, put, page.locator(".workspace > .stage"), page.locator(".work__caption")];
