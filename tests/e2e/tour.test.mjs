@@ -22,7 +22,7 @@ test("the tour fits a phone, works offline, and runs only the figures in view", 
   expect(host.served.filter(({ file }) => file.endsWith(".wasm"))).toEqual([]);
   await publish.click();
   await expect(streams.locator("html[data-started]")).toBeAttached();
-  await expect(cells(streams)).toHaveCount(2);
+  await expect(cells(streams)).toHaveCount(1);
 
   await test.step("a figure out of view waits while another one plays", async () => {
     const mirror = await scrollTo("mirror");
@@ -31,9 +31,9 @@ test("the tour fits a phone, works offline, and runs only the figures in view", 
     await publish.dispatchEvent("click");
     await button(mirror, "Publish an order").click();
     await expect(mirror.getByText("copies message 3").first()).toBeAttached();
-    await expect(cells(streams)).toHaveCount(2);
+    await expect(cells(streams)).toHaveCount(1);
     await scrollTo("streams");
-    await expect(cells(streams)).toHaveCount(3);
+    await expect(cells(streams)).toHaveCount(2);
   });
 
   await test.step("offline, a figure starts for the first time", async () => {

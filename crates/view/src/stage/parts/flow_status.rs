@@ -67,6 +67,7 @@ fn common_status(flows: &[&Flow<'_>]) -> (Vec<String>, Token) {
                     "{in_worst_state} of {total} {} {word}",
                     if in_worst_state == 1 { "has" } else { "have" }
                 ),
+                format!("{word}: {in_worst_state} of {total}"),
                 word.to_owned(),
             ]
         }

@@ -120,6 +120,15 @@ fn route(cx: StageContext<'_>, router: &mut Router, from: End<'_>, to: End<'_>) 
     let x = f64::midpoint(overlap.start, overlap.end);
     let mut ports = entry_ports(to.place, to.stream_row, x);
     if !from.place.is_line && !to.place.is_line {
+        // A figure is tight, so its arrows avoid a bend, or else make it well above the badges.
+        if cx.is_figure {
+            ports[0].at.x = beside_title(to.place, to.stream_row, x);
+            ports[0].outside.x = ports[0].at.x;
+            let raised = Point::new(ports[0].at.x, ports[0].outside.y - 2.0 * OBSTACLE_DISTANCE);
+            if from.cluster != to.cluster && router.is_clear(Point::new(x, raised.y), raised) {
+                ports[0].outside = raised;
+            }
+        }
         if let Some(path) = router.down(origin, x, ports[0], &walls) {
             return path;
         }
@@ -220,8 +229,7 @@ pub(super) fn entry_ports(
         .map_or(EMPTY_STREAM_REACH, |cell| cell.rect.w / 2.0 - OBSTACLE_DISTANCE);
     // A straight arrow would cut the title of a bucket short, which names its limits.
     let is_straight = stream_row.card.is_none() && (from_x - stream_row.inlet_x).abs() < reach;
-    let x = if is_straight { from_x } else { stream_row.inlet_x };
-    let x = x.max(title_end(stream_row) + 10.0).min(place.rect.right() - 8.0);
+    let x = beside_title(place, stream_row, if is_straight { from_x } else { stream_row.inlet_x });
     let outside = Point::new(
         x,
         place.with_title().y
@@ -239,6 +247,11 @@ fn sides(place: &StreamRowPlace) -> Vec<Port> {
     let h = if place.cells_height > 0.0 { place.cells_height } else { h };
     let cells = Rect { x: x - place.beside, w: w + place.beside, h, ..place.rect };
     Port::at_sides(cells, if place.is_line { 0.0 } else { SIDE_PORT_COST }).into()
+}
+
+/// Returns the place nearest to `x` at which an arrow can come down into a stream.
+fn beside_title(place: &StreamRowPlace, stream_row: &StreamRow, x: f64) -> f64 {
+    x.max(title_end(stream_row) + 10.0).min(place.rect.right() - 8.0)
 }
 
 /// Returns the end of a stream's name, or of the switch after it.

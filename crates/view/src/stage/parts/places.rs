@@ -107,6 +107,13 @@ impl<'a> SlotAssigner<'a> {
             let publishes = spec.is_some_and(|spec| spec.publishes.is_some());
             slot.has_button = publishes && !self.is_figure;
             slot.body = slot.body.max(body(place.holding.as_ref()));
+            // A figure cannot grow, so it keeps room for the next download.
+            if self.is_figure
+                && let Some(reads) = &place.uses.reads
+                && let Some(BucketKind::Store(_)) = BucketKind::from_stream_name(&reads.stream)
+            {
+                slot.body = slot.body.max(CardBody::Chunks);
+            }
             // An app that writes several streams stands above the middle one.
             if slot.writes.is_none() {
                 slot.writes = place.uses.writes.get(place.uses.writes.len() / 2).cloned();

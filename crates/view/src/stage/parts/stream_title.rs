@@ -197,7 +197,9 @@ const fn discard_words(config: &StreamConfig) -> &'static str {
 fn stream_words(cx: StageContext<'_>, config: &StreamConfig) -> Vec<String> {
     let mut words = Vec::new();
     match (&config.mirror, config.sources.len()) {
-        (Some(_), _) if cx.layout.hub().is_some() => words.push("mirror".to_owned()),
+        (Some(_), _) if cx.is_figure || cx.layout.hub().is_some() => {
+            words.push("mirror".to_owned())
+        }
         (Some(_), _) => words.push("mirror, read-only".to_owned()),
         (None, 0) => {}
         (None, sources) => words.push(count(sources as u64, "source")),
