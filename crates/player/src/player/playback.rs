@@ -191,6 +191,10 @@ impl Playback {
 
     /// Applies an input to the world, and records it.
     pub(super) fn apply_input(&mut self, input: Input) {
+        // With reduced motion, the ring of the last ack would otherwise stay in a region that has just died.
+        if matches!(input, Input::Fault(_)) {
+            self.feedback.clear_pulses();
+        }
         let first = EventId(self.timeline.world().sim().trace().len());
         self.recorder.had_traffic = is_busy(self.timeline.world());
         let hop = self.timeline.apply_input(input);
