@@ -50,7 +50,7 @@ fn join_style_sheets(sh: &Shell, folder: &Path) -> Result<()> {
     let names: Vec<&str> = html.lines().filter_map(style_sheet).collect();
     let mut css = String::new();
     for name in &names {
-        css += &sh.read_file(folder.join(name))?;
+        css += &without_comments(&sh.read_file(folder.join(name))?);
         sh.remove_path(folder.join(name))?;
     }
     let mut hasher = DefaultHasher::new();
@@ -61,6 +61,11 @@ fn join_style_sheets(sh: &Shell, folder: &Path) -> Result<()> {
     let first = *names.first().context("index.html has no style sheet")?;
     let lines = html.lines().filter(|line| style_sheet(line).is_none_or(|name| name == first));
     Ok(sh.write_file(index, lines.collect::<Vec<_>>().join("\n").replace(first, &joined))?)
+}
+
+/// Removes the comments of a style sheet, because every page waits for it before it shows anything.
+fn without_comments(css: &str) -> String {
+    css.split("*/").map(|part| part.split_once("/*").map_or(part, |(rules, _)| rules)).collect()
 }
 
 /// Returns the file that a line links to, if it is a style sheet for all media as Trunk writes it.
