@@ -1,7 +1,7 @@
 //! Applications: cards with their name, their activity, their contents, and a button to publish.
 
 use windtunnel_engine::client::{Activity, Client};
-use windtunnel_engine::kernel::ProcState;
+use windtunnel_engine::kernel::{EventKind, ProcState};
 use windtunnel_engine::nats::subject;
 use windtunnel_engine::world::{ClientSpec, ClusterId, Role, StreamView};
 
@@ -185,19 +185,21 @@ fn status(cx: StageContext<'_>, place: &AppPlace, width: f64) -> (String, Token)
     }
     match remote_target(cx, place, tone) {
         Some(text) => (text, tone),
-        None if tone == Token::Ack && has_moved_since_request(cx, place) => {
+        None if tone == Token::Ack && has_reconnected_since_request(cx, place) => {
             ("idle".to_owned(), Token::Muted)
         }
         None => (activity_line(cx.names, process, width), tone),
     }
 }
 
-/// Returns whether an app sent its last request to a server of another region than its current one.
-fn has_moved_since_request(cx: StageContext<'_>, place: &AppPlace) -> bool {
+/// Returns whether an app sent its last request over an earlier connection. That ack would pass for the
+/// answer to a publish that was attempted during the outage, or in the app's new region.
+fn has_reconnected_since_request(cx: StageContext<'_>, place: &AppPlace) -> bool {
     let world = cx.names.world();
     let request = world.traffic_of(place.process).and_then(|it| it.requests.iter().next_back());
-    let sent = request.and_then(|it| cx.names.sent(it.event));
-    sent.is_some_and(|it| world.cluster_of(it.to) != world.cluster_of(place.process))
+    let Some(sent) = request.and_then(|it| cx.names.event(it.event)) else { return false };
+    let EventKind::Sent { conn, .. } = sent.kind else { return false };
+    world.sim().open_conns().all(|(open, _)| open != conn)
 }
 
 /// Moves the plate with an app's faults to the place of its tasks. The cards of a lane stand too close for a
