@@ -85,7 +85,9 @@
     }
     const file = await askOthers(channel, onProgress);
     const answer = { received: file?.size ?? 0, file };
-    channel.onmessage = ({ data }) => "ticket" in data && channel.postMessage(answer);
+    channel.onmessage = ({ data }) => {
+      if ("ticket" in data) channel.postMessage(answer);
+    };
     addEventListener("windtunnel:failed", () => channel.close());
     if (file) return new Response(file);
     const response = await fetch(url);

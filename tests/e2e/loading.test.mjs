@@ -106,7 +106,9 @@ for (const [width, height] of [
 
 /** Runs in the page. Returns the number of pictures that are shown, and the least size of their labels. */
 function stillLabels() {
-  const shown = [...document.querySelectorAll(".still__stage")].filter((it) => it.checkVisibility());
+  const shown = [...document.querySelectorAll(".still__stage, .figure__picture")].filter((it) =>
+    it.checkVisibility(),
+  );
   const size = (text) => parseFloat(getComputedStyle(text).fontSize) * text.getScreenCTM().a;
   return [shown.length, Math.min(...shown.flatMap((it) => [...it.querySelectorAll("text")].map(size)))];
 }

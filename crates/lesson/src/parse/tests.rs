@@ -222,7 +222,7 @@ fn errors_name_the_file_the_line_and_the_correction() {
         ("queue=ears", "crew=ears", 14, "it has running, source, subject, queue"),
         ("stream add ORDERS", "stream ad ORDERS", 16, "expected command"),
         ("add ORDERS", "add ORDERS --max-messages 3", 16, "--max-msgs"),
-        ("add ORDERS", "add ORDERS --frobnicate", 16, "preview and type 'nats help stream add'"),
+        ("add ORDERS", "add ORDERS --frobnicate", 16, "Console and type 'nats help stream add'"),
         ("do: fault crash leader us-east/ORDERS\n", "", 48, "Add your solution"),
         ("## First", "# First", 19, "begins with ##"),
         ("## First\n", "\n", 21, "before the first step"),
