@@ -26,7 +26,7 @@ fn built_in_worlds() -> Vec<(String, World)> {
         worlds.push((format!("scene {}", scene.name), World::new((scene.topology)()).unwrap()));
     }
     // The playgrounds under *More* have the worlds of scenes, or nearly so.
-    for published in playground::topics() {
+    for published in playground::tabs() {
         let lesson = Lesson::parse(published.file, published.text).unwrap();
         worlds.push((format!("playground {}", published.title()), lesson.initial_world().unwrap()));
     }

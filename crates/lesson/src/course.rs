@@ -15,7 +15,7 @@ const NO_TOPIC: &str = "More";
 /// Returns the names on the path: each topic's first lessons, playground and challenge, and then the finale.
 pub fn path() -> Vec<&'static str> {
     let mut names = Vec::new();
-    for topic in playground::topics() {
+    for topic in playground::tabs() {
         names.extend(topic.lessons().take_while(|name| !is_challenge(name)));
         names.push(page::name(topic.file));
         names.extend(challenge(topic.file));
@@ -68,7 +68,7 @@ fn is_challenge(name: &str) -> bool {
 
 fn topic_playground(file: &str) -> Option<&'static Published> {
     let name = page::name(file);
-    playground::topics()
+    playground::tabs()
         .iter()
         .find(|topic| page::name(topic.file) == name || topic.lessons().any(|it| it == name))
 }
@@ -93,7 +93,7 @@ mod tests {
     fn each_topic_leads_through_two_lessons_at_most_to_its_playground_and_challenge() {
         let after = |name| after(name).unwrap();
         let mut name = "a-first-stream";
-        for topic in playground::topics() {
+        for topic in playground::tabs() {
             assert_eq!(Some(name), topic.lessons().next());
             let playground = page::name(topic.file);
             assert!([after(name), after(after(name))].contains(&playground), "{playground}");

@@ -76,15 +76,8 @@ pub fn published() -> impl Iterator<Item = Published> {
     ALL.into_iter().chain(TOUR)
 }
 
-/// The number of topics of the course.
-const TOPIC_COUNT: usize = 8;
-/// The number of playgrounds that have a tab: the topics, and *The whole picture*.
-const TAB_COUNT: usize = TOPIC_COUNT + 1;
-
-/// Returns the playgrounds of the course's topics.
-pub fn topics() -> &'static [Published] {
-    &ALL[..TOPIC_COUNT]
-}
+/// The number of playgrounds that have a tab.
+const TAB_COUNT: usize = 8;
 
 /// Returns the playgrounds that have a tab.
 pub fn tabs() -> &'static [Published] {

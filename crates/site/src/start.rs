@@ -70,7 +70,7 @@ const TALK_GROUPS: [TalkGroup; 4] = [
 pub(crate) fn page(catalog: &Catalog) -> Result<Page> {
     let mut player = Player::for_lesson(start_page::playground()?)?;
     let (topics, others) =
-        catalog.playgrounds[..playground::ALL.len()].split_at(playground::topics().len());
+        catalog.playgrounds[..playground::ALL.len()].split_at(playground::tabs().len());
     let first_lesson = catalog.lessons.first().context("there are no lessons")?;
     let body = html! {
         div #still .start {

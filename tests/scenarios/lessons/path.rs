@@ -22,7 +22,7 @@ fn next_reaches_key_value_in_at_most_20_steps() {
 
 #[test]
 fn the_playground_of_each_topic_suggests_three_things() {
-    for topic in playground::topics() {
+    for topic in playground::tabs() {
         let playground = read(topic.file, topic.text);
         let suggestions = playground.playground_text().suggestions;
         assert!(

@@ -104,7 +104,7 @@ fn the_what_ifs_of_each_demonstration_match_their_transcript() {
 
 #[test]
 fn the_what_ifs_of_each_playground_with_a_tab_match_their_transcript() {
-    check_what_ifs("playgrounds", playground::topics().iter().map(|it| it.file.to_owned()));
+    check_what_ifs("playgrounds", playground::tabs().iter().map(|it| it.file.to_owned()));
 }
 
 #[test]

@@ -225,7 +225,7 @@ fn each_playground_is_legible_beside_its_controls() {
 
 #[test]
 fn every_task_of_a_first_lesson_or_the_finale_is_done_by_its_first_button_without_the_console() {
-    let first_lessons = playground::topics().iter().filter_map(|topic| topic.lessons().next());
+    let first_lessons = playground::tabs().iter().filter_map(|topic| topic.lessons().next());
     for name in first_lessons.chain(["putting-it-all-together"]) {
         let file = format!("{name}.md");
         let path = format!("{}/../../lessons/{file}", env!("CARGO_MANIFEST_DIR"));
