@@ -118,7 +118,7 @@ impl Position {
 pub struct ClusterLayout {
     /// The frame around the whole cluster.
     pub panel: Rect,
-    /// What is drawn of that frame.
+    /// The style of that frame.
     pub framing: Framing,
     /// Its place relative to a hub.
     pub position: Position,

@@ -38,7 +38,7 @@ pub enum Unfolding {
     Always,
 }
 
-/// What is drawn around the contents of a region.
+/// The style of the frame around a region.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub enum Framing {
     /// A frame with its name, its servers and the button that folds it.
