@@ -224,7 +224,7 @@ impl Embed {
             if names.is_empty() { "none".to_owned() } else { names.join(",") }
         };
         let theme = self.theme.clone().map(|theme| ("theme", theme));
-        let panels = self.panels.as_ref().filter(|_| !self.is_figure);
+        let panels = if self.is_figure { None } else { self.panels.as_ref() };
         theme.into_iter().chain(panels.map(|names| ("panels", list(names))))
     }
 }
