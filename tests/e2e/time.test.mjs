@@ -58,7 +58,7 @@ test("an order is followed forwards and back, by hops, on the timeline and in th
     await appears(page, 'body:has(.packet) [aria-label="Pause"]', () => publish(page), { click: true });
     await rest(page);
     const places = () =>
-      page.locator(".packet__shape").evaluateAll((all) => all.map((one) => one.getAttribute("transform")));
+      page.locator(".packet__symbol").evaluateAll((all) => all.map((one) => one.getAttribute("transform")));
     const before = await places();
     expect(before.length).toBeGreaterThan(0);
     for (let n = 0; n < 25; n += 1) await drawn(page);

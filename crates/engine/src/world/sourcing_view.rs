@@ -66,10 +66,17 @@ impl SourcingView<'_> {
 impl World {
     /// Returns the mirrors and sources of all streams, by server and stream.
     pub fn sourcings(&self) -> Vec<SourcingView<'_>> {
+        self.sourcings_of(|_| true)
+    }
+
+    /// Returns the mirrors and sources of the streams with a wanted name. Each costs a search for its origin.
+    pub(super) fn sourcings_of(&self, is_wanted: impl Fn(&str) -> bool) -> Vec<SourcingView<'_>> {
         let mut views = Vec::new();
         for (server, _, node) in self.servers() {
             let cluster = self.cluster_of(server).unwrap_or(ClusterId::FIRST);
-            for (stream, hosted) in node.streams().filter(|(_, hosted)| hosted.leading) {
+            for (stream, hosted) in
+                node.streams().filter(|(name, it)| it.leading && is_wanted(name))
+            {
                 for hosted_sourcing in hosted.sourcings.iter() {
                     let sourcing = &hosted_sourcing.sourcing;
                     let seq = match sourcing.kind() {

@@ -157,9 +157,10 @@ impl Controls {
 
     /// Returns the chosen value of a slider if that is one of its steps, or else its initial value.
     fn choice(&self, name: &str, chosen: &Values) -> Option<&String> {
-        let slider = &self.all[self.named(name)?];
+        let slider = self.all.iter().find(|it| it.name == name && it.kind != ControlKind::File)?;
         let ControlKind::Slider(steps) = &slider.kind else { return None };
-        let step = steps.all().iter().find(|step| chosen.get(name) == Some(&step.value));
+        let value = chosen.get(name);
+        let step = steps.all().iter().find(|step| value == Some(&step.value));
         Some(step.map_or(&slider.start, |step| &step.value))
     }
 

@@ -53,8 +53,6 @@ pub struct Packet {
     pub to: ProcId,
     /// True if it is selected or under the pointer.
     pub highlighted: bool,
-    /// Its description in words.
-    pub a11y: String,
 }
 
 /// The mark of a recent event: a ring that widens and fades.

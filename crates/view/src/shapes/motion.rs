@@ -95,17 +95,13 @@ fn packet(packet: &Packet) -> Shape {
         px(x),
         px(y)
     );
-    let glow = Shape::circle(packet.at, size * 1.9).attr("opacity", "0.17");
-    group
-        .children(tail)
+    let glow = Shape::circle(Point::new(0.0, 0.0), size * 1.9).attr("opacity", "0.17");
+    // As with a chip, one attribute moves all of it.
+    let symbol = Shape::group("packet__symbol")
+        .attr("transform", transform)
         .child(glow.attr("fill", tone.clone()))
-        .child(
-            Shape::path("packet__shape", d)
-                .attr("transform", transform)
-                .attr("fill", fill)
-                .attr("stroke", tone),
-        )
-        .children(tag)
+        .child(Shape::path("packet__shape", d).attr("fill", fill).attr("stroke", tone));
+    group.children(tail).child(symbol).children(tag)
 }
 
 /// Returns the outline of a packet's tail: as wide as the packet at its front, a point at its end.

@@ -97,7 +97,8 @@ impl ConsumerName {
 impl SourcingName {
     /// Returns the mirror or source, if its stream has a leader.
     pub fn find<'a>(&self, world: &'a World) -> Option<SourcingView<'a>> {
-        current_sourcings(world).find(|view| Self::from_view(view) == *self)
+        let views = world.sourcings_of(|name| name == &*self.stream.name);
+        views.into_iter().find(|view| Self::from_view(view) == *self && is_current(world, view))
     }
 
     fn from_view(view: &SourcingView<'_>) -> Self {
@@ -112,7 +113,8 @@ impl World {
         let mut work = Vec::new();
         work.extend(self.clients().filter_map(|(app, state, it)| of_app(self, app, state, it)));
         work.extend(self.streams().iter().filter_map(|stream| of_stream(self, stream)));
-        work.extend(current_sourcings(self).filter_map(|sourcing| of_sourcing(self, &sourcing)));
+        let sourcings = self.sourcings().into_iter().filter(|view| is_current(self, view));
+        work.extend(sourcings.filter_map(|sourcing| of_sourcing(self, &sourcing)));
         for consumer in self.consumers().iter().filter(|consumer| !consumer.is_hidden()) {
             add_of_consumer(self, consumer, &mut work);
         }
@@ -121,11 +123,9 @@ impl World {
     }
 }
 
-/// Returns the mirrors and sources, without those of a replaced leader that still believes that it leads.
-fn current_sourcings(world: &World) -> impl Iterator<Item = SourcingView<'_>> {
-    world.sourcings().into_iter().filter(|view| {
-        world.stream(view.cluster, view.stream).and_then(|it| it.leader()) == Some(view.server)
-    })
+/// Returns whether a mirror or source runs on its stream's leader, and not on one that has been replaced.
+fn is_current(world: &World, view: &SourcingView<'_>) -> bool {
+    world.stream(view.cluster, view.stream).and_then(|it| it.leader()) == Some(view.server)
 }
 
 fn of_app(world: &World, app: ProcId, state: ProcState, client: &Client) -> Option<Unfinished> {

@@ -1,6 +1,6 @@
 //! Moving things on the stage: frames in flight, and arrivals that just happened.
 
-use windtunnel_engine::kernel::{EventId, EventKind, Time};
+use windtunnel_engine::kernel::{OrderBy, EventId, EventKind, Time};
 use windtunnel_engine::nats::api::PubAck;
 use windtunnel_engine::nats::{TRACE_DEST, TRACE_DISABLED};
 use windtunnel_engine::server::Frame;
@@ -17,7 +17,7 @@ use crate::events::filter::{Appearance, Filter};
 use crate::events::related::Related;
 use crate::model::{Chip, Packet, Path, Point, Pulse, Rect, ServerHex, Stage};
 use crate::stage::layout::labels::LabelPlacer;
-use crate::text::caption::{AckMessage, Pull, a11y, api_name};
+use crate::text::caption::{AckMessage, Pull, api_name};
 
 /// The number of points in a packet's tail.
 const TAIL_POINTS: usize = 9;
@@ -95,7 +95,7 @@ pub fn packets(
     let mut order: Vec<&Flight> = flights.iter().collect();
     // The most interesting frames come first, so that they get a packet and room for a tag. They are drawn in
     // reverse order.
-    order.sort_by_key(|flight| (flight.class.rank(), flight.sent));
+    order.order_by_key(|flight| (flight.class.rank(), flight.sent));
     order.truncate(MAX_PACKETS);
     let mut placer = stage_placer(stage);
     // Among many regions, there is no room for more than a message's number.
@@ -183,7 +183,6 @@ pub fn packets(
             from,
             to,
             highlighted,
-            a11y: a11y::event(names, event),
         });
     }
     // All packets take their places before the first tag looks for one.
