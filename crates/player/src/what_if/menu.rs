@@ -66,7 +66,7 @@ pub struct MenuChoice {
 pub(super) fn build(source: &Source, world: &World) -> WhatIfMenu {
     let mut survey = Survey::new(&source.run, world);
     let leads = Leads::new(world);
-    let by_programs = source.whole.configured_by_programs();
+    let by_programs = source.with_replies.configured_by_programs();
     let mut rows = Vec::new();
     for kind in CHANGES {
         let Offers { listed: mut offers, has_unlisted } = survey.offers(kind);
@@ -80,19 +80,15 @@ pub(super) fn build(source: &Source, world: &World) -> WhatIfMenu {
         });
         let Some(first) = offers.first() else { continue };
         let rank = leads.rank(world, kind, &first.target);
-        let targets = offers.into_iter().map(|offer| target(kind, &survey, offer)).collect();
-        let takes_text = kind.takes_text();
-        rows.push((
-            rank,
-            MenuRow {
-                kind: kind.name,
-                title: kind.title,
-                api_name: kind.api_name(),
-                takes_text,
-                targets,
-                has_unlisted,
-            },
-        ));
+        let row = MenuRow {
+            kind: kind.name,
+            title: kind.title,
+            api_name: kind.api_name(),
+            takes_text: kind.takes_text(),
+            targets: offers.into_iter().map(|offer| target(kind, &survey, offer)).collect(),
+            has_unlisted,
+        };
+        rows.push((rank, row));
     }
     let mut ranks: Vec<usize> = rows.iter().filter_map(|(rank, _)| *rank).collect();
     ranks.sort_unstable();

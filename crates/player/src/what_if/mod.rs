@@ -6,11 +6,11 @@
 //! and the user's own session while that is neither of the two, as in a lesson. It exchanges them with the
 //! one on the stage, and knows nothing of how they play.
 
-mod job;
 mod leads;
 mod menu;
 mod model;
 mod pair;
+mod preparation;
 mod remarks;
 mod scoreboard;
 mod settled;
@@ -23,8 +23,8 @@ use windtunnel_lesson::link::{Link, LinkedWhatIf, SceneRef};
 
 use super::player::Player;
 use super::player::command::PlayerCommand;
-use job::{Compared, Job, Outcome};
-use pair::{Pair, Parked};
+use pair::{Pair, Session};
+use preparation::Preparation;
 use source::Source;
 
 pub use menu::{MenuChoice, MenuRow, MenuTarget, WhatIfMenu};
@@ -45,10 +45,10 @@ const NOT_APPROVED: &str =
 /// The comparison of two runs, and the work that leads to it.
 #[derive(Debug, Default)]
 pub struct WhatIf {
-    job: Option<Job>,
+    preparation: Option<Preparation>,
     pair: Option<Pair>,
     /// The user's own session, while another one has taken its place.
-    own_session: Option<Parked>,
+    own_session: Option<Session>,
     /// True if that session was playing when the user asked.
     was_playing: bool,
 }
@@ -93,33 +93,37 @@ impl WhatIf {
 
     /// Stops the work.
     pub fn stop(&mut self) {
-        self.job = None;
+        self.preparation = None;
     }
 
     /// Works for a slice. Returns true if there is more to do.
     pub fn work(&mut self, stage: &mut OnStage<'_>) -> bool {
-        let Some(job) = self.job.take() else { return false };
-        if let Err(why) = self.continue_job(stage, job) {
-            show_cannot_repeat(stage, &why);
+        let Some(mut preparation) = self.preparation.take() else { return false };
+        match preparation.run_slice(stage.player.workers_mut()) {
+            None => self.preparation = Some(preparation),
+            Some(Ok((pair, original))) => {
+                self.show_pair(stage, pair, original, &preparation.wanted)
+            }
+            Some(Err(why)) => show_cannot_repeat(stage, &why),
         }
         self.release_workers(stage);
-        self.job.is_some()
+        self.preparation.is_some()
     }
 
-    /// Returns whether the job is blocked until a worker replies. The player on the stage sends the worker's
+    /// Returns whether the work is blocked until a worker replies. The player on the stage sends the worker's
     /// commands and receives its reply.
     pub fn waits_for_worker(&self) -> bool {
-        self.job.as_ref().is_some_and(Job::is_waiting)
+        self.preparation.as_ref().is_some_and(Preparation::waits_for_worker)
     }
 
     /// Puts the other run of the pair on the stage, at the same time, or at its end.
     pub fn switch(&mut self, stage: &mut OnStage<'_>) {
         let Some(pair) = &mut self.pair else { return };
         let world = stage.player.world();
-        let is_at_end = world.position() >= pair.shown().run.end;
+        let is_at_end = world.position() >= pair.model.end;
         let seek =
             if is_at_end { PlayerCommand::Last } else { PlayerCommand::SeekTime(world.now()) };
-        pair.shows_both = false;
+        pair.model.shows_both = false;
         pair.switch(stage);
         stage.player.dispatch(seek);
     }
@@ -127,8 +131,8 @@ impl WhatIf {
     /// Gives the whole stage to the changed run, or to the original.
     pub fn show_one(&mut self, stage: &mut OnStage<'_>, is_changed: bool) {
         let Some(pair) = &mut self.pair else { return };
-        pair.shows_both = false;
-        if pair.shows_changed != is_changed {
+        pair.model.shows_both = false;
+        if pair.model.shows_changed != is_changed {
             self.switch(stage);
         }
     }
@@ -143,8 +147,8 @@ impl WhatIf {
     /// Shows both outcomes side by side again.
     pub fn show_both(&mut self, stage: &mut OnStage<'_>) {
         let Some(pair) = &mut self.pair else { return };
-        pair.shows_both = true;
-        stage.player.dispatch(PlayerCommand::SeekPosition(pair.shown().run.end));
+        pair.model.shows_both = true;
+        stage.player.dispatch(PlayerCommand::SeekPosition(pair.model.end));
     }
 
     /// Ends everything, and puts the user's own session on the stage.
@@ -166,22 +170,22 @@ impl WhatIf {
         let player = &*stage.player;
         if let Some(pair) = &mut self.pair
             && !player.runner().is_working()
-            && player.world().position() != pair.shown().run.end
+            && player.world().position() != pair.model.end
         {
             // The user has begun to move through the run on the stage.
-            pair.shows_both = false;
+            pair.model.shows_both = false;
         }
-        let of_job = self.job.as_ref().map(|job| &job.source);
-        let Some(source) = self.pair.as_ref().map(Pair::shown).or(of_job) else { return };
+        let prepared = self.preparation.as_ref().map(|it| &it.source);
+        let Some(source) = self.pair.as_ref().map(Pair::shown).or(prepared) else { return };
         if player.playback().playthrough().is_some() || source.is_played_by(player) {
             return;
         }
-        self.job = None;
+        self.preparation = None;
         if let Some(pair) = self.pair.take() {
             for input in pair.inputs_to_resume(stage.player) {
                 stage.player.dispatch(PlayerCommand::ApplyInput(input));
             }
-            if pair.shows_changed {
+            if pair.model.shows_changed {
                 self.own_session.get_or_insert(pair.hidden);
             }
             let notice = if self.is_stage_unsaved() { NOT_SAVED } else { COMPARISON_ENDED };
@@ -198,8 +202,8 @@ impl WhatIf {
             Ok(source) => source,
             Err(why) => return WhatIfMenu { refusal: Some(why), ..WhatIfMenu::default() },
         };
-        let world = match (&self.pair, player.whole_story()) {
-            (Some(pair), _) => &pair.worlds[0],
+        let world = match (&self.pair, player.complete_story()) {
+            (Some(pair), _) => &pair.runs[0].world,
             (None, Some(story)) => story.history().head(),
             (None, None) => player.playback().last_world(),
         };
@@ -208,14 +212,17 @@ impl WhatIf {
 
     /// Returns the pictures of the original's and the changed run's outcome, if both fit on the stage.
     pub fn outcomes(&self, player: &Player) -> Option<[Still; 2]> {
-        side_by_side::pictures(&self.pair.as_ref()?.worlds, player.view())
+        side_by_side::pictures(
+            self.pair.as_ref()?.runs.each_ref().map(|run| &run.world),
+            player.view(),
+        )
     }
 
     /// Returns the data that the page shows for the what-if.
     pub fn model(&self) -> WhatIfModel {
         WhatIfModel {
-            progress: self.job.as_ref().map(Job::progress),
-            pair: self.pair.as_ref().map(Pair::model),
+            progress: self.preparation.as_ref().map(Preparation::progress),
+            pair: self.pair.as_ref().map(|pair| pair.model.clone()),
             is_away: self.pair.is_none() && self.own_session.is_some(),
             is_unsaved: self.is_stage_unsaved(),
         }
@@ -223,13 +230,14 @@ impl WhatIf {
 
     /// Returns the names and the results of both settled runs: the original, then the changed one.
     pub fn results(&self) -> Option<[(&str, &Results); 2]> {
-        self.pair.as_ref().map(Pair::results)
+        let pair = self.pair.as_ref()?;
+        Some([0, 1].map(|n| (pair.model.names[n].as_str(), &pair.runs[n].results)))
     }
 
     /// Returns a link to the pair, if there is one. `player` is the one on the stage.
     pub fn link(&self, player: &Player) -> Option<Link> {
         let of_pair = self.pair.as_ref().map(|pair| pair.link(player.world().position()));
-        of_pair.or_else(|| self.job.as_ref().map(Job::link))
+        of_pair.or_else(|| self.preparation.as_ref().map(Preparation::link))
     }
 
     /// Returns the session to save for a reload, if that is not the one on the stage: a lesson that waits,
@@ -240,7 +248,7 @@ impl WhatIf {
             .as_ref()
             .filter(|own| self.pair.is_some() || own.player.playback().playthrough().is_some());
         let original =
-            self.pair.as_ref().filter(|pair| pair.shows_changed).map(|pair| &pair.hidden);
+            self.pair.as_ref().filter(|pair| pair.model.shows_changed).map(|pair| &pair.hidden);
         own.or(original).map(|parked| (&parked.scene, &parked.player))
     }
 
@@ -263,10 +271,12 @@ impl WhatIf {
         source: Result<Source, String>,
         wanted: LinkedWhatIf,
     ) {
-        self.job = None;
+        self.preparation = None;
         match source {
             Ok(source) if source.is_approved(stage.player.workers_mut()) => {
-                self.job = Some(Job::new(source, wanted, stage.player));
+                let meter = stage.player.world().meter().clone();
+                self.preparation =
+                    Some(Preparation::new(source, wanted, self.own_run(stage), meter));
             }
             Ok(_) => show_cannot_repeat(stage, NOT_APPROVED),
             Err(why) => show_cannot_repeat(stage, &why),
@@ -274,41 +284,32 @@ impl WhatIf {
     }
 
     fn release_workers(&self, stage: &mut OnStage<'_>) {
-        if self.job.is_none() {
+        if self.preparation.is_none() {
             stage.player.workers_mut().end_repeat();
         }
     }
 
-    fn continue_job(&mut self, stage: &mut OnStage<'_>, mut job: Job) -> Result<(), String> {
-        match job.run_slice(stage.player.workers_mut())? {
-            Outcome::Working => {}
-            Outcome::Settled(runs) => {
-                let original = job.source.continued(runs.original.run.clone());
-                job.open(*runs, !self.has_session_of(&original, stage));
-            }
-            Outcome::Compared(compared) => {
-                self.show_pair(stage, *compared, &job.wanted);
-                return Ok(());
-            }
-        }
-        self.job = Some(job);
-        Ok(())
-    }
-
-    /// Returns whether all of a run is on the stage, or will be when the comparison ends.
-    fn has_session_of(&self, source: &Source, stage: &OnStage<'_>) -> bool {
-        let (scene, player) = match self.pair.as_ref().filter(|pair| pair.shows_changed) {
+    /// Returns the run that is on the stage, or will be when the comparison ends; none if its session
+    /// cannot stand for the original.
+    fn own_run(&self, stage: &OnStage<'_>) -> Option<Source> {
+        let (scene, player) = match self.pair.as_ref().filter(|pair| pair.model.shows_changed) {
             Some(pair) => (&pair.hidden.scene, &pair.hidden.player),
             None => (&*stage.scene, &*stage.player),
         };
-        source.is_in(scene)
-            && player.playback().playthrough().is_none()
-            && source.is_played_by(player)
-            && player.playback().positions().1 >= source.run.end
+        // A player at work may yet discard the end of its run.
+        if player.playback().playthrough().is_some() || player.runner().is_working() {
+            return None;
+        }
+        Source::from_player(scene, player).ok()
     }
 
-    fn show_pair(&mut self, stage: &mut OnStage<'_>, compared: Compared, wanted: &LinkedWhatIf) {
-        let Compared { mut pair, original } = compared;
+    fn show_pair(
+        &mut self,
+        stage: &mut OnStage<'_>,
+        mut pair: Pair,
+        original: Option<Session>,
+        wanted: &LinkedWhatIf,
+    ) {
         self.end_pair(stage);
         if let Some(mut other) = original {
             other.exchange(stage);
@@ -317,7 +318,7 @@ impl WhatIf {
         if wanted.shows_changed {
             pair.switch(stage);
         } else {
-            let position = wanted.position.unwrap_or(pair.shown().run.end);
+            let position = wanted.position.unwrap_or(pair.model.end);
             stage.player.dispatch(PlayerCommand::SeekPosition(position));
         }
         self.pair = Some(pair);
@@ -325,7 +326,7 @@ impl WhatIf {
 
     /// Drops the pair, with its original run on the stage.
     fn end_pair(&mut self, stage: &mut OnStage<'_>) {
-        if let Some(mut pair) = self.pair.take().filter(|pair| pair.shows_changed) {
+        if let Some(mut pair) = self.pair.take().filter(|pair| pair.model.shows_changed) {
             pair.switch(stage);
         }
     }

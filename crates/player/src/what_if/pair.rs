@@ -3,9 +3,8 @@
 use std::mem::swap;
 
 use windtunnel_engine::kernel::Meter;
-use windtunnel_engine::world::results::Results;
-use windtunnel_engine::world::what_if::{Change, Repeated, Run};
-use windtunnel_engine::world::{Input, World};
+use windtunnel_engine::world::Input;
+use windtunnel_engine::world::what_if::{Change, Repeated, Run, Script};
 use windtunnel_lesson::link::{Link, LinkedWhatIf, SceneRef};
 use windtunnel_view::base::format::short;
 
@@ -31,12 +30,12 @@ pub struct OnStage<'a> {
 
 /// A session that is not on the stage.
 #[derive(Debug)]
-pub(super) struct Parked {
+pub(super) struct Session {
     pub(super) scene: SceneRef,
     pub(super) player: Player,
 }
 
-impl Parked {
+impl Session {
     /// Replays a run, and goes to a position of it.
     pub(super) async fn open(source: &Source, shown: u64, meter: &Meter) -> Result<Self, String> {
         let link = source.link();
@@ -63,85 +62,62 @@ impl Parked {
 pub(super) struct Pair {
     /// The original run, which other changes are applied to.
     pub(super) original: Source,
-    /// The changed run.
-    changed: Source,
-    /// Both of these up to the moments at which they have settled, as the stage plays them.
-    settled: [Source; 2],
     change: Change,
-    pub(super) shows_changed: bool,
-    /// See [`PairModel::shows_both`].
-    pub(super) shows_both: bool,
-    /// The settled worlds of the original and of the changed run.
-    pub(super) worlds: [World; 2],
+    /// The original and the changed run, as the stage plays them.
+    pub(super) runs: [SettledRun; 2],
     /// The session of the run that is not on the stage.
-    pub(super) hidden: Parked,
-    /// The results of the original and of the changed run, when they had settled.
-    results: [Results; 2],
-    model: PairModel,
+    pub(super) hidden: Session,
+    pub(super) model: PairModel,
 }
 
 impl Pair {
-    /// Creates a pair whose original is on the stage. The changed run waits at the wanted position.
+    /// Settles both runs. The original counts as shown, and the changed run waits at the wanted position.
     pub(super) async fn new(
         original: Source,
         wanted: LinkedWhatIf,
+        script: &Script,
         repeated: Repeated,
-        runs: [SettledRun; 2],
         meter: &Meter,
     ) -> Result<Self, String> {
+        let changed = Source::new(repeated.run.clone());
+        let runs = [
+            SettledRun::new(&original, &script.world, &script.lost_majorities, meter).await,
+            SettledRun::new(&changed, &repeated.world, &repeated.lost_majorities, meter).await,
+        ];
         let sides = runs.each_ref();
         let change = wanted.change;
         let scoreboard = Scoreboard::new(sides);
         let model = PairModel {
-            names: [original.name.clone(), change.label()],
+            names: ["original".to_owned(), change.label()],
             settings: settings(&change, &original.run),
-            shows_both: false,
+            shows_both: wanted.position.is_none(),
             shows_changed: false,
-            end: original.run.end,
+            end: runs[0].source.run.end,
             refusal: remarks::refusal(&repeated.remarks),
             is_same: !scoreboard.has_difference() && !remarks::has_failure(&repeated.remarks),
             scoreboard,
             remarks: remarks::all(&change, &original.run, &repeated, sides),
             note: change.row().map_or("", |kind| kind.note),
         };
-        let changed = Source::new(change.label(), repeated.run);
-        let [before, after] = runs;
-        let results = [before.results, after.results];
-        let settled = [original.continued(before.run), changed.continued(after.run)];
         let position = if wanted.shows_changed { wanted.position } else { None };
-        let position = position.unwrap_or(settled[1].run.end);
-        let hidden = Parked::open(&settled[1], position, meter).await?;
-        Ok(Self {
-            original,
-            changed,
-            settled,
-            change,
-            shows_changed: false,
-            shows_both: wanted.position.is_none(),
-            worlds: [before.world, after.world],
-            hidden,
-            results,
-            model,
-        })
+        let hidden = Session::open(&runs[1].source, position.unwrap_or(u64::MAX), meter).await?;
+        Ok(Self { original, change, runs, hidden, model })
     }
 
     /// Returns the run on the stage.
-    pub(super) const fn shown(&self) -> &Source {
-        let [original, changed] = &self.settled;
-        if self.shows_changed { changed } else { original }
+    pub(super) fn shown(&self) -> &Source {
+        &self.runs[usize::from(self.model.shows_changed)].source
     }
 
     /// Returns the inputs that let those apps go on which were stopped to settle the run of a player.
     pub(super) fn inputs_to_resume(&self, player: &Player) -> Vec<Input> {
-        let unsettled = if self.shows_changed { &self.changed } else { &self.original };
         let mut inputs = Vec::new();
-        for stop in self.shown().run.inputs.iter().skip(unsettled.run.inputs.len()) {
+        for stop in &self.runs[usize::from(self.model.shows_changed)].stops {
             if let Input::SetBehaviour { client, .. } = &stop.input
                 && player.playback().inputs().contains(stop)
             {
-                let client = client.clone();
                 inputs.push(Input::ChangeSetting {
-                    client,
+                    client: client.clone(),
                     setting: "limit".to_owned(),
                     value: "none".to_owned(),
                 });
@@ -152,27 +128,15 @@ impl Pair {
 
     pub(super) fn switch(&mut self, stage: &mut OnStage<'_>) {
         self.hidden.exchange(stage);
-        self.shows_changed = !self.shows_changed;
-    }
-
-    pub(super) fn model(&self) -> PairModel {
-        PairModel {
-            shows_changed: self.shows_changed,
-            shows_both: self.shows_both,
-            end: self.shown().run.end,
-            ..self.model.clone()
-        }
-    }
-
-    pub(super) fn results(&self) -> [(&str, &Results); 2] {
-        [(&self.original.name, &self.results[0]), (&self.changed.name, &self.results[1])]
+        self.model.shows_changed = !self.model.shows_changed;
+        self.model.end = self.shown().run.end;
     }
 
     /// Returns a link to both runs, and to a position of the one on the stage.
     pub(super) fn link(&self, position: u64) -> Link {
         let change = self.change.clone();
-        let shows_changed = self.shows_changed;
-        let position = if self.shows_both { None } else { Some(position) };
+        let shows_changed = self.model.shows_changed;
+        let position = if self.model.shows_both { None } else { Some(position) };
         let mut link = self.original.link();
         link.what_if = Some(LinkedWhatIf { change, shows_changed, position });
         link

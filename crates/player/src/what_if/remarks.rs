@@ -1,6 +1,7 @@
 //! The sentences beside the scoreboard: the server's refusal, what else had to change, and the actions that
 //! failed or no longer apply.
 
+use windtunnel_engine::kernel::OrderBy;
 use windtunnel_engine::world::what_if::{
     CHANGES, Change, Configured, OtherLeader, Remark, RemarkKind, Repeated, Run,
 };
@@ -54,7 +55,7 @@ const MAX_ACTION_REMARKS: usize = 30;
 /// Returns a sentence for each other setting of the target that has followed the change.
 fn following_settings(change: &Change, sides: [&SettledRun; 2]) -> Vec<String> {
     let mut sentences = Vec::new();
-    let [before, after] = sides.map(|side| &side.run.topology.clusters);
+    let [before, after] = sides.map(|side| &side.source.run.topology.clusters);
     for (old, new) in before.iter().zip(after).filter(|(old, new)| old.servers != new.servers) {
         sentences.push(format!(
             "To fit these replicas, {} has {} servers, not {}.",
@@ -99,7 +100,7 @@ fn hit_servers(remarks: &[Remark]) -> Option<String> {
 /// Returns a sentence for each action that went another way, each once. Those that did not happen come first.
 fn for_actions(original: &Run, remarks: &[Remark]) -> Vec<String> {
     let mut remarks: Vec<&Remark> = remarks.iter().collect();
-    remarks.sort_by_key(|remark| matches!(remark.kind, RemarkKind::Moved(_)));
+    remarks.order_by_key(|remark| matches!(remark.kind, RemarkKind::Moved(_)));
     let mut sentences: Vec<String> = Vec::new();
     let mut has_refusal = false;
     for remark in remarks {

@@ -2,16 +2,20 @@
 
 use std::collections::BTreeSet;
 
-use windtunnel_engine::kernel::{Meter, ProcId};
-use windtunnel_engine::world::World;
+use windtunnel_engine::kernel::{LoggedInput, Meter, ProcId};
 use windtunnel_engine::world::results::{Count, Results, StreamKey, TrackedMessage};
 use windtunnel_engine::world::what_if::Run;
+use windtunnel_engine::world::{Input, World};
+
+use super::source::Source;
 
 /// A run that has settled.
 #[derive(Debug)]
 pub(super) struct SettledRun {
-    /// The run up to that moment, with the inputs that have stopped its publishers.
-    pub(super) run: Run,
+    /// The run up to that moment.
+    pub(super) source: Source,
+    /// Its last inputs, which have stopped its publishers.
+    pub(super) stops: Vec<LoggedInput<Input>>,
     /// The world at that moment.
     pub(super) world: World,
     /// The results of that world.
@@ -27,18 +31,19 @@ pub(super) struct SettledRun {
 impl SettledRun {
     /// Settles the world at the end of a run.
     pub(super) async fn new(
-        run: &Run,
+        source: &Source,
         world: &World,
         lost_majorities: &BTreeSet<StreamKey>,
         meter: &Meter,
     ) -> Self {
         let settled = world.settled(meter).await;
         Self {
-            run: Run {
-                topology: run.topology.clone(),
-                inputs: [run.inputs.as_slice(), &settled.inputs].concat(),
+            source: source.continued(Run {
+                topology: source.run.topology.clone(),
+                inputs: [source.with_replies.inputs.as_slice(), &settled.inputs].concat(),
                 end: settled.world.position(),
-            },
+            }),
+            stops: settled.inputs,
             results: settled.world.results(),
             world: settled.world,
             lost_majorities: lost_majorities.clone(),

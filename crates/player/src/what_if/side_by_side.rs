@@ -33,7 +33,7 @@ impl Still {
 }
 
 /// Returns the pictures of both worlds; none if they do not fit beside each other on this view's stage.
-pub(super) fn pictures(worlds: &[World; 2], view: &ViewState) -> Option<[Still; 2]> {
+pub(super) fn pictures(worlds: [&World; 2], view: &ViewState) -> Option<[Still; 2]> {
     let whole = view.hints();
     let half =
         LayoutHints { width: whole.width / 2.0, height: whole.height - HEADING_HEIGHT, ..whole };
@@ -47,5 +47,5 @@ pub(super) fn pictures(worlds: &[World; 2], view: &ViewState) -> Option<[Still; 
     if !fits(&original) || !fits(&changed) {
         return None;
     }
-    Some([Still::new(original, &worlds[0]), Still::new(changed, &worlds[1])])
+    Some([Still::new(original, worlds[0]), Still::new(changed, worlds[1])])
 }

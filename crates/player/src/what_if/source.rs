@@ -9,35 +9,32 @@ use windtunnel_lesson::link::{Link, SceneRef};
 
 use crate::player::Player;
 
-/// The name of a run that has no change.
-const ORIGINAL: &str = "original";
 /// The reason why a run without steps cannot be repeated.
 const NOTHING_YET: &str =
     "Nothing has happened yet. Publish a message or kill a server, then come back.";
 
-/// A run, with its name and its scene.
+/// A run, with the scene in which it begins.
 #[derive(Debug, Clone)]
 pub(super) struct Source {
-    pub(super) name: String,
     /// The run without the replies of programs. A change refers to this one.
     pub(super) run: Arc<Run>,
     /// The run including the replies of programs.
-    pub(super) whole: Arc<Run>,
+    pub(super) with_replies: Arc<Run>,
     scene: SceneRef,
 }
 
 impl Source {
     /// Returns a run that belongs to no scene.
-    pub(super) fn new(name: String, run: Run) -> Self {
+    pub(super) fn new(run: Run) -> Self {
         let scene = SceneRef::Own(Box::new(run.topology.clone()));
-        Self { name, run: Arc::new(run.without_replies()), whole: Arc::new(run), scene }
+        Self { run: Arc::new(run.without_replies()), with_replies: Arc::new(run), scene }
     }
 
     /// Returns the current branch of a player, to its end. For a talk that is all of it, however
     /// much was shown: "what if it were R1?" can be asked at any time.
     pub(super) fn from_player(scene: &SceneRef, player: &Player) -> Result<Self, String> {
-        if let Some(story) = player.whole_story() {
-            return Ok(Self::new(ORIGINAL.to_owned(), story.run()));
+        if let Some(story) = player.complete_story() {
+            return Ok(Self::new(story.run()));
         }
         let (start, end) = player.playback().positions();
         if start == end {
@@ -54,12 +51,12 @@ impl Source {
 
     fn original(scene: &SceneRef, run: Run) -> Result<Self, String> {
         run.check_size().map_err(|why| why.to_string())?;
-        Ok(Self { scene: scene.clone(), ..Self::new(ORIGINAL.to_owned(), run) })
+        Ok(Self { scene: scene.clone(), ..Self::new(run) })
     }
 
-    /// Returns a longer run with the same name and scene.
+    /// Returns a longer run with the same scene.
     pub(super) fn continued(&self, run: Run) -> Self {
-        Self { scene: self.scene.clone(), ..Self::new(self.name.clone(), run) }
+        Self { scene: self.scene.clone(), ..Self::new(run) }
     }
 
     /// Returns whether the user has chosen to run all code in it.
@@ -74,12 +71,14 @@ impl Source {
 
     /// Returns a link to its end.
     pub(super) fn link(&self) -> Link {
-        Link::up_to(self.scene.clone(), &self.whole.inputs, self.run.end)
+        Link::up_to(self.scene.clone(), &self.with_replies.inputs, self.run.end)
     }
 
-    /// Returns whether it begins in this scene.
-    pub(super) fn is_in(&self, scene: &SceneRef) -> bool {
-        self.scene == *scene
+    /// Returns whether it has the scene and the actions of another run, and lasts at least as long.
+    pub(super) fn includes(&self, other: &Self) -> bool {
+        self.scene == other.scene
+            && self.run.inputs == other.run.inputs
+            && self.run.end >= other.run.end
     }
 
     /// Returns whether a player has exactly the inputs of this run. It compares only their number and the

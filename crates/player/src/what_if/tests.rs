@@ -148,7 +148,7 @@ fn the_user_hears_that_actions_in_the_what_if_of_a_lesson_are_not_saved() {
 fn a_presented_lesson_compares_its_whole_story_from_its_first_slide() {
     let text = include_str!("../../../../lessons/a-rolling-upgrade.md");
     let mut page = Page::for_lesson("lessons/a-rolling-upgrade.md", text);
-    assert!(page.player.whole_story().is_none(), "a learner compares the steps so far");
+    assert!(page.player.complete_story().is_none(), "a learner compares the steps so far");
     page.dispatch(PlayerCommand::SetHints(LayoutHints { is_talk: true, ..LayoutHints::default() }));
     assert!(!page.player.is_preparing_talk());
     page.choose("R1");

@@ -49,7 +49,7 @@ pub(super) struct StageKey {
 
 impl ViewState {
     /// Returns the pictures of two versions of this view's world, with the same places and colours.
-    pub(crate) fn stills(&self, [first, second]: &[World; 2], hints: LayoutHints) -> [Stage; 2] {
+    pub(crate) fn stills(&self, [first, second]: [&World; 2], hints: LayoutHints) -> [Stage; 2] {
         let new_slots = |world: &World| {
             let mut slots = Slots::default();
             slots.fit(world.topology());

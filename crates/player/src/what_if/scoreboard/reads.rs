@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use windtunnel_engine::client::kv::{KvEntry, KvError, KvResult, OpKind, Operation};
 use windtunnel_engine::client::object::ObjectResult;
 use windtunnel_engine::client::{Call, Delivery, Outcome};
+use windtunnel_engine::kernel::CollectMap;
 use windtunnel_engine::nats::Message;
 use windtunnel_view::base::format::{count, size};
 
@@ -51,7 +52,10 @@ fn answers(run: &SettledRun, read: impl Fn(&Call, &Outcome) -> Option<String>) -
             }
         }
     }
-    answers.into_iter().map(|(subject, all)| (subject, Value::Text(join_latest(&all)))).collect()
+    answers
+        .into_iter()
+        .map(|(subject, all)| (subject, Value::Text(join_latest(&all))))
+        .collect_map()
 }
 
 fn join_latest(answers: &[String]) -> String {

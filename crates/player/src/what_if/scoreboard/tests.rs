@@ -10,6 +10,7 @@ use super::reading::{Measured, Value};
 use super::rows::{Group, ROWS};
 use super::{ROWS_IN_TALK, Scoreboard};
 use crate::what_if::settled::SettledRun;
+use crate::what_if::source::Source;
 
 /// Returns the settled run of a demonstration.
 fn settled(name: &str) -> SettledRun {
@@ -18,7 +19,8 @@ fn settled(name: &str) -> SettledRun {
     let mut autoplay = Autoplay::new(&Lesson::parse(&file, &text).unwrap().into()).unwrap();
     while autoplay.advance(&mut |_| {}) {}
     let world = autoplay.history().head();
-    block_on(async |meter| SettledRun::new(&autoplay.run(), world, &BTreeSet::new(), meter).await)
+    let source = Source::new(autoplay.run());
+    block_on(async |meter| SettledRun::new(&source, world, &BTreeSet::new(), meter).await)
 }
 
 fn time(millis: u64, is_open: bool) -> Value {

@@ -31,13 +31,9 @@ pub(super) fn consumers(run: &SettledRun) -> Readings {
     let mut stopped = Vec::new();
     for work in run.world.unfinished() {
         if let Unfinished::ConsumerElection(it) = work
-            && !stopped_streams.contains_key(&stream(
-                &run.world,
-                it.stream.cluster,
-                &it.stream.name,
-            ))
             && let Some(view) = run.world.consumer(it.stream.cluster, &it.stream.name, &it.name)
             && is_durable_for_apps(&view)
+            && !stopped_streams.contains_key(&stream(&run.world, view.cluster, view.stream))
         {
             stopped.push(Subject::consumer(&view));
         }

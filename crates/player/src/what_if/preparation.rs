@@ -1,0 +1,107 @@
+//! Prepares a comparison in slices: the run is analysed, repeated, settled, and opened for the stage.
+
+use std::cell::{Cell, RefCell};
+use std::future::poll_fn;
+use std::mem::swap;
+use std::rc::Rc;
+use std::sync::Arc;
+use std::task::Poll;
+
+use windtunnel_engine::kernel::{Job, Meter};
+use windtunnel_engine::world::Workers;
+use windtunnel_engine::world::what_if::{Repeat, Repeated, Run, Script};
+use windtunnel_lesson::link::{Link, LinkedWhatIf};
+
+use super::model::Progress;
+use super::pair::{Pair, Session};
+use super::source::Source;
+
+/// Two runs that are ready to be shown, and a session for the original unless the user has one already.
+type Prepared = Result<(Pair, Option<Session>), String>;
+
+/// A comparison that is being prepared.
+#[derive(Debug)]
+pub(super) struct Preparation {
+    pub(super) source: Source,
+    /// The change, and what to show of the result.
+    pub(super) wanted: LinkedWhatIf,
+    shared: Rc<Shared>,
+    job: Job<Prepared>,
+}
+
+/// The state that a job shares with its owner.
+#[derive(Debug, Default)]
+struct Shared {
+    /// The page has only one set of workers, so the job borrows them for each slice.
+    workers: RefCell<Workers>,
+    waits_for_worker: Cell<bool>,
+    /// The progress in percent. Analysing and repeating take a third each; the rest reports none.
+    percent: Cell<u64>,
+}
+
+impl Preparation {
+    /// Begins to repeat a run with a change. `own` is the run for which the user has a session.
+    pub(super) fn new(
+        source: Source,
+        wanted: LinkedWhatIf,
+        own: Option<Source>,
+        meter: Meter,
+    ) -> Self {
+        let shared = Rc::new(Shared::default());
+        Self {
+            source: source.clone(),
+            wanted: wanted.clone(),
+            shared: Rc::clone(&shared),
+            job: Job::new(meter, async move |meter| {
+                let report = |percent| shared.percent.set(percent / 3);
+                let script = Script::analyse(Run::clone(&source.with_replies), meter, report).await;
+                let script = Arc::new(script.map_err(|why| why.to_string())?);
+                let mut repeat =
+                    Repeat::start(Arc::clone(&script), Some(&wanted.change), meter).await?;
+                let repeated = poll_fn(|_| shared.poll_repeat(&mut repeat)).await?;
+                drop(repeat);
+                let pair = Box::pin(Pair::new(source, wanted, &script, repeated, meter)).await?;
+                if own.is_some_and(|own| own.includes(pair.shown())) {
+                    return Ok((pair, None));
+                }
+                let original = Box::pin(Session::open(pair.shown(), u64::MAX, meter)).await?;
+                Ok((pair, Some(original)))
+            }),
+        }
+    }
+
+    /// Works for a slice. Returns the result at the end; after that it must not be called again.
+    pub(super) fn run_slice(&mut self, workers: &mut Workers) -> Option<Prepared> {
+        swap(workers, &mut self.shared.workers.borrow_mut());
+        let result = self.job.run_slice();
+        swap(workers, &mut self.shared.workers.borrow_mut());
+        result
+    }
+
+    pub(super) fn waits_for_worker(&self) -> bool {
+        self.shared.waits_for_worker.get()
+    }
+
+    pub(super) fn progress(&self) -> Progress {
+        let what = format!("Repeating the run {}", self.wanted.change.label());
+        Progress { what, percent: self.shared.percent.get() }
+    }
+
+    /// Returns a link to the comparison.
+    pub(super) fn link(&self) -> Link {
+        let mut link = self.source.link();
+        link.what_if = Some(self.wanted.clone());
+        link
+    }
+}
+
+impl Shared {
+    /// Continues a repeat until the slice is used up, or a worker has to reply.
+    fn poll_repeat(&self, repeat: &mut Repeat) -> Poll<Result<Repeated, String>> {
+        repeat.check_memory()?;
+        let has_ended = repeat.run(&mut self.workers.borrow_mut());
+        self.waits_for_worker.set(!has_ended && repeat.is_waiting());
+        self.percent.set((100 + repeat.percent()) / 3);
+        if has_ended { Poll::Ready(Ok(repeat.finish())) } else { Poll::Pending }
+    }
+}
