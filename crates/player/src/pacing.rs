@@ -52,11 +52,7 @@ pub struct Pacing {
 impl Pacing {
     /// Returns the longest wait.
     pub fn longest(&self) -> Option<&Wait> {
-        let waits = self.waits.iter();
-        waits.fold(None, |longest: Option<&Wait>, wait| match longest {
-            Some(longest) if longest.ms >= wait.ms => Some(longest),
-            _ => Some(wait),
-        })
+        self.waits.iter().max_by(|a, b| a.ms.total_cmp(&b.ms))
     }
 }
 

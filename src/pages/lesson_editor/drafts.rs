@@ -12,6 +12,7 @@ use windtunnel_player::lesson_editor::{self, Drafts, OpenDraft};
 
 use crate::browser::dom::confirm;
 use crate::browser::download;
+use crate::browser::read_file::{take_chosen_file, take_dropped_files};
 use crate::browser::storage::Area;
 use crate::browser::url_options::{UrlOptions, replace_address};
 use crate::widgets::translation::phrase;
@@ -137,8 +138,7 @@ impl DraftStore {
 
     /// Opens a file that is dropped anywhere on the page.
     pub(super) fn take_dropped(self, event: &web_sys::DragEvent) {
-        if let Some(file) = event.data_transfer().and_then(|data| data.files()?.get(0)) {
-            event.prevent_default();
+        if let Some(file) = take_dropped_files(event).into_iter().next() {
             self.open_file(file);
         }
     }
@@ -149,7 +149,7 @@ impl DraftStore {
         let text = data.get_data("text/plain").unwrap_or_default();
         if let Err(why) = check_size(text.len() as u64) {
             self.note.set(format!("Nothing was pasted: {why}."));
-        } else if lesson_editor::is_whole_lesson(&text) {
+        } else if lesson_editor::is_complete_lesson(&text) {
             self.replace(&text, "the pasted lesson");
         } else if let Some(file) = data
             .files()
@@ -171,23 +171,13 @@ impl DraftStore {
     }
 }
 
-/// Lets a file be dropped. The browser would otherwise leave the page to show it.
-pub(super) fn allow_drop(event: &web_sys::DragEvent) {
-    if event.data_transfer().is_some_and(|data| data.types().includes(&"Files".into(), 0)) {
-        event.prevent_default();
-    }
-}
-
 /// The buttons above the editor, and what they have done.
 #[component]
 pub(super) fn DraftButtons(store: DraftStore) -> impl IntoView {
     let choose_file = move |event: web_sys::Event| {
-        let input = event_target::<web_sys::HtmlInputElement>(&event);
-        if let Some(file) = input.files().and_then(|files| files.get(0)) {
+        if let Some(file) = take_chosen_file(&event) {
             store.open_file(file);
         }
-        // Without this, choosing the same file again would fire no event.
-        input.set_value("");
     };
     let earlier = store.earlier;
     let is_unsaved = Memo::new(move |_| store.open.read().has_unsaved_work());

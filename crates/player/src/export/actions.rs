@@ -15,7 +15,7 @@ use windtunnel_view::query::busy::busy_apps;
 use windtunnel_view::query::calls::is_lookup;
 use windtunnel_view::text::caption::{Story, Topic, describe_input};
 
-use crate::player::{Player, ToldStory};
+use crate::player::{Moment, Player};
 
 /// The most time between two calls of one command.
 const MAX_GAP_IN_COMMAND: Span = Span::millis(300);
@@ -29,7 +29,7 @@ pub struct Recording {
     ends_at: Time,
     /// The typed commands. Those of a part that was opened from a link or restored are missing.
     typed: Vec<TypedCommand>,
-    stories: Vec<ToldStory>,
+    moments: Vec<Moment>,
 }
 
 /// The server that leads a stream.
@@ -78,7 +78,7 @@ impl Recording {
             shown: player.world().position(),
             ends_at: player.playback().end_time(),
             typed: player.playback().typed_commands(),
-            stories: player.playback().stories().collect(),
+            moments: player.playback().notable_moments(),
         }
     }
 
@@ -128,10 +128,8 @@ impl Recording {
             Some(typed) => {
                 let calls =
                     self.run.inputs[index..].iter().filter(|it| typed.calls.contains(&it.position));
-                (
-                    Some(typed.line.clone()),
-                    calls.map(|it| &it.input).find(|it| !is_lookup(it)).unwrap_or(input),
-                )
+                let change = calls.map(|it| &it.input).find(|it| !is_lookup(it));
+                (Some(typed.line.clone()), change.unwrap_or(input))
             }
             None if self.is_implied(index) => return None,
             None => (command_for(input, world), input),
@@ -172,9 +170,11 @@ impl Recording {
     /// Returns the first story of an action, and the most important later one up to the position `end`.
     /// Late effects of earlier actions are left out, because in the lesson they are over by then.
     fn stories(&self, action: &Action, end: u64) -> Vec<&Story> {
-        let in_range =
-            self.stories.iter().filter(|it| action.position < it.position && it.position <= end);
-        let mut caused = in_range.filter(|it| it.root >= action.first_event).map(|it| &it.story);
+        let is_caused = |it: &&Moment| {
+            (action.position + 1..=end).contains(&it.cursor.position)
+                && it.root >= action.first_event
+        };
+        let mut caused = self.moments.iter().filter(is_caused).filter_map(|it| it.story.as_ref());
         let first = caused.next();
         let outcome = caused.max_by_key(|story| story.weight);
         first.into_iter().chain(outcome).collect()
@@ -221,15 +221,11 @@ async fn run_to(world: &mut World, position: u64, at: Time) {
 }
 
 fn leaders(world: &World) -> Vec<Leader> {
-    world
-        .streams()
-        .iter()
-        .filter_map(|view| {
-            Some(Leader {
-                cluster: view.cluster,
-                stream: Arc::clone(view.name),
-                server: world.name(view.leader()?).to_owned(),
-            })
-        })
-        .collect()
+    let mut leaders = Vec::new();
+    for view in world.streams() {
+        let Some(leader) = view.leader() else { continue };
+        let server = world.name(leader).to_owned();
+        leaders.push(Leader { cluster: view.cluster, stream: Arc::clone(view.name), server });
+    }
+    leaders
 }

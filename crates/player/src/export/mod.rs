@@ -12,7 +12,7 @@ mod tests;
 use std::collections::{BTreeMap, BTreeSet};
 
 use windtunnel_console::{LineBuilder, console_for};
-use windtunnel_engine::kernel::{Job, Meter, Span, Work};
+use windtunnel_engine::kernel::{CollectMap, Job, Meter, Span, Work};
 use windtunnel_engine::world::results::Count;
 use windtunnel_engine::world::{TopologyError, World};
 use windtunnel_lesson::third_party::{Audience, Finding, Review};
@@ -88,13 +88,8 @@ impl Export {
         let differences =
             trial.end.map(|lesson_end| differences(&end, &lesson_end)).unwrap_or_default();
         let markdown = draft.markdown(&[&left_out[..], &differences].concat());
-        Ok(Self {
-            markdown,
-            actions: actions.iter().map(|it| it.title.clone()).collect(),
-            first,
-            left_out,
-            differences,
-        })
+        let actions = actions.iter().map(|it| it.title.clone()).collect();
+        Ok(Self { markdown, actions, first, left_out, differences })
     }
 }
 
@@ -113,10 +108,7 @@ impl Trial {
             // A step that builds a world is a whole slice by itself.
             let total = review.work();
             meter.add(REVIEW_STEP);
-            meter.add(Work {
-                events: total.events - counted.events,
-                bytes: total.bytes - counted.bytes,
-            });
+            meter.add(total - counted);
             counted = total;
             meter.pause().await;
         }
@@ -198,5 +190,5 @@ fn messages(world: &World) -> BTreeMap<String, u64> {
             let cluster = &world.topology().cluster(view.cluster)?.name;
             Some((format!("{cluster}/{}", view.name), state(view.best()?.stream).messages))
         })
-        .collect()
+        .collect_map()
 }

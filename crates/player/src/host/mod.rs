@@ -173,16 +173,14 @@ impl Content {
     /// # Errors
     /// The scene is unknown, or the link cannot be opened.
     pub fn prepare(self) -> Result<PreparedContent, String> {
-        let file = |name: &str| format!("{}.md", page::name(name));
+        let file = |folder: &str, name: &str| {
+            Ok(PreparedContent::File(format!("{folder}{}.md", page::name(name))))
+        };
         match self {
-            Self::Lesson(name) => Ok(PreparedContent::File(file(&name))),
-            Self::Demo(name) => Ok(PreparedContent::File(format!("{DEMO_FOLDER}{}", file(&name)))),
-            Self::Challenge(name) => {
-                Ok(PreparedContent::File(format!("{CHALLENGE_FOLDER}{}", file(&name))))
-            }
-            Self::Playground(name) => {
-                Ok(PreparedContent::File(format!("{}{}", playground::FOLDER, file(&name))))
-            }
+            Self::Lesson(name) => file("", &name),
+            Self::Demo(name) => file(DEMO_FOLDER, &name),
+            Self::Challenge(name) => file(CHALLENGE_FOLDER, &name),
+            Self::Playground(name) => file(playground::FOLDER, &name),
             Self::Markdown(text) => Ok(PreparedContent::Markdown(text, 0)),
             Self::Scene(name) => {
                 scenes::find(&name).ok_or_else(|| scenes::unknown(&name))?;

@@ -38,7 +38,7 @@ pub fn file_stem(title: &str) -> String {
 }
 
 /// Returns whether a text that is pasted is a whole lesson, and not a part of one.
-pub fn is_whole_lesson(text: &str) -> bool {
+pub fn is_complete_lesson(text: &str) -> bool {
     let has_line = |beginning| text.lines().any(|line| line.starts_with(beginning));
     text.trim_start_matches('\u{feff}').trim_start().starts_with("---")
         && has_line("title:")
@@ -115,8 +115,10 @@ mod tests {
 
     #[test]
     fn only_a_whole_lesson_replaces_the_draft() {
-        assert!(is_whole_lesson(TEMPLATE));
-        assert!(!is_whole_lesson("## A step\n\nText.") && !is_whole_lesson("---\ntitle: A\n---"));
+        assert!(is_complete_lesson(TEMPLATE));
+        assert!(
+            !is_complete_lesson("## A step\n\nText.") && !is_complete_lesson("---\ntitle: A\n---")
+        );
     }
 
     #[test]

@@ -102,7 +102,7 @@ impl Playback {
     /// timer. Hidden frames count too, because they can have visible effects.
     fn is_spreading(&self) -> bool {
         let world = self.world();
-        let mut inputs = applied_inputs(&self.timeline, world.position()).iter();
+        let mut inputs = self.timeline.inputs_before(world.position()).iter();
         let Some(action) = inputs.rfind(|it| !it.input.is_reply()) else { return false };
         let follows_action = |sent| {
             let root = causes(Names::new(world), sent).last();
@@ -132,7 +132,7 @@ impl ForecastCache {
         }
         let answer = pending(world, &mut self.forecast);
         if !is_kept && self.forecast.is_some() {
-            let last_input = applied_inputs(timeline, world.position()).last().cloned();
+            let last_input = timeline.inputs_before(world.position()).last().cloned();
             self.made_after = Some((timeline.branch(), last_input));
         }
         self.is_unfinished = answer.is_pending();
@@ -150,17 +150,11 @@ impl ForecastCache {
         if *branch != timeline.branch() || !forecast.covers(world) {
             return false;
         }
-        let earlier = applied_inputs(timeline, forecast.start().position);
-        let later = &applied_inputs(timeline, world.position())[earlier.len()..];
+        let earlier = timeline.inputs_before(forecast.start().position);
+        let later = &timeline.inputs_before(world.position())[earlier.len()..];
         // A busy program replies all the time. Only the work of the servers is asked about then.
         let is_unchanged =
             later.is_empty() || (is_busy(world) && later.iter().all(|it| it.input.is_reply()));
         is_unchanged && earlier.last() == last_input.as_ref()
     }
-}
-
-/// Returns the inputs of the current branch that lead to a position.
-fn applied_inputs(timeline: &Timeline, position: u64) -> &[LoggedInput<Input>] {
-    let inputs = timeline.inputs();
-    &inputs[..inputs.partition_point(|logged| logged.position < position)]
 }

@@ -4,7 +4,7 @@ use windtunnel_lesson::{Playthrough, Press};
 
 use super::Player;
 use super::input::Action;
-use super::modes::{Mode, Showing, Testing, Until};
+use super::modes::{Mode, Testing};
 use super::timeline::Destination;
 
 impl Player {
@@ -29,8 +29,7 @@ impl Player {
         self.runner.then("play the test", move |player| {
             player.playback.leave_lesson();
             player.playback.lesson.begin_watch(test, &player.playback.timeline);
-            player
-                .look_ahead(Until::LessonWaits, Showing::default(), |it| it.playback.poll_lesson());
+            player.continue_lesson();
         });
     }
 

@@ -1,21 +1,17 @@
-//! Feedback on what has just happened: pulses and announcements.
+//! Feedback on what has just happened: pulses, and the age of the caption.
 
 use windtunnel_engine::kernel::EventId;
 use windtunnel_engine::world::World;
 use windtunnel_view::events::step_index::Hop;
-use windtunnel_view::model::{Announcement, Pulse, Stage};
+use windtunnel_view::model::{Pulse, Stage};
 use windtunnel_view::stage::parts::motion;
-use windtunnel_view::text::caption;
 
-use super::moments::Moment;
 use super::timeline::Timeline;
 
 /// The duration of a pulse, in screen milliseconds.
 const PULSE_MS: f64 = 650.0;
 /// The age at which a pulse is drawn with reduced motion, as a fraction of its duration.
 const REDUCED_MOTION_AGE: f64 = 0.35;
-/// The least time between two announcements, in screen milliseconds.
-pub(crate) const ANNOUNCE_MS: f64 = 500.0;
 
 /// Feedback that ends by itself as screen time passes.
 #[derive(Debug, Default)]
@@ -24,10 +20,6 @@ pub(crate) struct Feedback {
     screen_ms: f64,
     /// The pulsing events, and the screen time at which each pulse began.
     pulses: Vec<(EventId, f64)>,
-    announcement: Announcement,
-    pending_announcement: Option<String>,
-    /// The screen time of the latest announcement.
-    announced_ms: f64,
     /// The position of the latest caption.
     caption_position: Option<u64>,
     /// The screen time since the latest caption appeared, in milliseconds.
@@ -35,10 +27,6 @@ pub(crate) struct Feedback {
 }
 
 impl Feedback {
-    pub(super) fn new() -> Self {
-        Self { announced_ms: -ANNOUNCE_MS, ..Self::default() }
-    }
-
     /// Starts the pulses for the events of a hop.
     pub(super) fn pulse(&mut self, timeline: &Timeline, hop: Hop) {
         // The pulses of earlier hops end.
@@ -73,14 +61,9 @@ impl Feedback {
         shown
     }
 
-    /// Returns the text of the live region.
-    pub(crate) const fn announcement(&self) -> &Announcement {
-        &self.announcement
-    }
-
     /// Returns whether something changes as screen time passes. With reduced motion, pulses stand still.
     pub(crate) fn is_active(&self, reduced_motion: bool) -> bool {
-        (!reduced_motion && !self.pulses.is_empty()) || self.pending_announcement.is_some()
+        !reduced_motion && !self.pulses.is_empty()
     }
 
     pub(super) fn clear_pulses(&mut self) {
@@ -98,40 +81,16 @@ impl Feedback {
         self.caption_ms
     }
 
-    /// Announces the caption in the live region, if it has changed: the exact sentence for a hop, else the
-    /// story of a moment, else `fallback`.
-    pub(super) fn announce(
-        &mut self,
-        world: &World,
-        hop: Option<Hop>,
-        moment: Option<&Moment>,
-        fallback: Option<&str>,
-    ) {
-        let position = hop.map(|hop| hop.position).or(moment.map(|moment| moment.cursor.position));
-        if position == self.caption_position {
-            return;
-        }
-        (self.caption_position, self.caption_ms) = (position, 0.0);
-        let text = match (hop, moment.and_then(|moment| moment.story.as_ref())) {
-            (Some(hop), _) => caption::hop(world.past(), &hop).text(),
-            (None, Some(story)) => story.caption.text(),
-            (None, None) => fallback.unwrap_or_default().to_owned(),
-        };
-        if !text.is_empty() {
-            self.pending_announcement = Some(text);
+    /// Restarts the caption's time if it is about another position than before.
+    pub(super) fn note_caption(&mut self, position: Option<u64>) {
+        if position != self.caption_position {
+            (self.caption_position, self.caption_ms) = (position, 0.0);
         }
     }
 
-    /// Ends the feedback whose time is over, and makes the next announcement if it is due.
+    /// Ends the pulses whose time is over.
     pub(super) fn fade(&mut self) {
         let now = self.screen_ms;
         self.pulses.retain(|(_, started_ms)| now - started_ms < PULSE_MS);
-        if now - self.announced_ms < ANNOUNCE_MS {
-            return;
-        }
-        if let Some(text) = self.pending_announcement.take() {
-            self.announced_ms = now;
-            self.announcement = Announcement { serial: self.announcement.serial + 1, text };
-        }
     }
 }

@@ -33,12 +33,8 @@ impl Player {
                 slots.unfolding = Unfolding::Always;
             }
             let shown = shown::entities(names, world);
-            parts::build(
-                world,
-                &mut slots,
-                hints,
-                Attention { shown: &shown, ..Attention::default() },
-            );
+            let attention = Attention { shown: &shown, ..Attention::default() };
+            parts::build(world, &mut slots, hints, attention);
             slots.figure_height(width)
         };
         views.into_iter().map(height).fold(0.0, f64::max)

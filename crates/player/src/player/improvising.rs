@@ -31,7 +31,7 @@ impl Player {
 
     /// Returns the complete reference run, if a what-if is about that and not about the run so far: in a
     /// talk or demonstration to which the user has done nothing, and for a dropped edit.
-    pub(crate) fn whole_story(&self) -> Option<&Autoplay> {
+    pub(crate) fn complete_story(&self) -> Option<&Autoplay> {
         let left = self.playback.lesson.left_at(&self.playback.timeline).unwrap_or(u64::MAX);
         let has_acted =
             self.playback.inputs().iter().any(|it| it.position >= left && is_action(it));
@@ -39,7 +39,7 @@ impl Player {
         if has_acted || !(is_talk || self.offered_what_if().is_some()) {
             return None;
         }
-        self.playback.lesson.whole_run()
+        self.playback.lesson.complete_run()
     }
 
     /// Returns whether a lesson is presented whose story is not known to its end yet. The player plays it

@@ -49,9 +49,7 @@ impl Player {
         }
         if has_passed_design && goes_on {
             self.runner.then("go to the design", Self::go_to_lesson_head);
-            self.runner.then("accept the design", |player| {
-                player.playback.accept_design();
-            });
+            self.runner.then("accept the design", |player| player.playback.accept_design());
         }
         if command != LessonCommand::Return {
             self.runner.then("skip", Self::skip_highlights);
@@ -79,10 +77,7 @@ impl Player {
                 self.skip_to(to, LessonEvent::Entered(to), Self::continue_lesson);
             }
             LessonCommand::Choose(item, choice) => self.act_in_working_world(step, move |player| {
-                player.look_ahead(Until::LessonWaits, Showing::default(), |player| {
-                    player.playback.lesson.choose(item, choice);
-                    player.playback.poll_lesson();
-                });
+                player.continue_lesson_after(|playback| _ = playback.lesson.choose(item, choice));
             }),
             LessonCommand::DoIt => {
                 self.playback.lesson.note_help();
@@ -109,17 +104,21 @@ impl Player {
     }
 
     /// Lets the lesson go on until it waits for the learner.
-    fn continue_lesson(&mut self) {
-        let poll = |player: &mut Self| player.playback.poll_lesson();
-        self.look_ahead(Until::LessonWaits, Showing::default(), poll);
+    pub(super) fn continue_lesson(&mut self) {
+        self.continue_lesson_after(|_| {});
+    }
+
+    /// Does the same after an action, whose outcome stays hidden until it has been played.
+    pub(super) fn continue_lesson_after(&mut self, action: impl FnOnce(&mut Playback)) {
+        self.look_ahead(Until::LessonWaits, Showing::default(), |player| {
+            action(&mut player.playback);
+            player.playback.poll_lesson();
+        });
     }
 
     /// Does the open task for the learner.
     fn do_task(&mut self) {
-        self.look_ahead(Until::LessonWaits, Showing::default(), |player| {
-            player.playback.lesson.do_task();
-            player.playback.poll_lesson();
-        });
+        self.continue_lesson_after(|playback| playback.lesson.do_task());
     }
 }
 

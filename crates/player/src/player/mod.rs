@@ -76,10 +76,10 @@ use timeline_scale::Scale;
 
 pub(crate) use action_state::ActionState;
 pub use figure::FIGURE_WIDTHS;
+pub(crate) use moments::Moment;
 pub use opening::Opening;
 pub(crate) use opening::open;
 pub use playback::Playback;
-pub(crate) use queries::ToldStory;
 pub(crate) use replay::Status;
 pub use replay::is_talk;
 pub use runner::Runner;
@@ -268,9 +268,9 @@ impl Player {
             PlayerCommand::Program(command) => self.execute_program_command(command),
             PlayerCommand::Interrupt => self.interrupt(),
             PlayerCommand::Lesson(command) => self.dispatch_lesson(command),
-            PlayerCommand::ShowClass(class, shown) => _ = timeline.show_classes(&[class], shown),
+            PlayerCommand::ShowClass(class, shown) => timeline.show_classes(&[class], shown),
             PlayerCommand::ToggleInner => timeline.toggle_inner(),
-            PlayerCommand::FoldLanes(cluster, folded) => view.fold_lanes(cluster, folded),
+            PlayerCommand::FoldLanes(cluster, folded) => _ = view.folds.insert(cluster, folded),
             PlayerCommand::SwitchBranch(branch) => self.switch_branch(branch),
             PlayerCommand::Undo => self.undo(),
             PlayerCommand::MoreRows => view.show_more_rows(),
@@ -279,13 +279,13 @@ impl Player {
             PlayerCommand::Choose { name, value } => self.choose(name, value),
             PlayerCommand::Fold(cluster) => view.fold(cluster),
             PlayerCommand::Hover(entity) => view.set_hover(entity),
-            PlayerCommand::SetHints(hints) => view.set_hints(hints),
+            PlayerCommand::SetHints(hints) => view.hints = hints,
             PlayerCommand::SetReducedMotion(reduced) => {
                 self.playback.preferences.reduced_motion = reduced
             }
             PlayerCommand::ShowNotice(notice) => self.notice = Some(notice),
             PlayerCommand::DismissNotice => self.notice = None,
-            PlayerCommand::ShowDetails(shown) => view.show_details(shown),
+            PlayerCommand::ShowDetails(shown) => view.shows_details = shown,
         }
     }
 
@@ -435,7 +435,7 @@ impl Player {
         self.runner.then("mark as seen", Self::mark_as_seen);
     }
 
-    /// Notes that the user sees the current moment, and announces it.
+    /// Notes that the user sees the current moment.
     fn mark_as_seen(&mut self) {
         let Playback { timeline, lesson, recorder, .. } = &mut self.playback;
         lesson.mark_as_read(timeline);
@@ -448,7 +448,7 @@ impl Player {
             self.notice = Some(format!("The commands stopped at an error: {}", error.why));
         }
         self.select_successor();
-        self.playback.announce_caption();
+        self.playback.note_caption();
     }
 
     /// Starts the next command of a pasted block, or else uses the idle time to play the lesson ahead.

@@ -16,7 +16,7 @@ const RECENT_CAUSES: usize = 16;
 /// A place on a branch: a position, and a time at or after it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Cursor {
-    pub(super) position: u64,
+    pub(crate) position: u64,
     pub(super) at: Time,
 }
 
@@ -37,14 +37,14 @@ pub(crate) enum Reason {
 #[derive(Debug, Clone, PartialEq)]
 pub(crate) struct Moment {
     /// The place just after it.
-    pub(super) cursor: Cursor,
+    pub(crate) cursor: Cursor,
     /// The time at which the flight to this step began; the step's own time if there is none.
     pub(super) leaves: Time,
     /// Its story; none if it is shown without words.
-    pub(super) story: Option<Story>,
+    pub(crate) story: Option<Story>,
     pub(super) reason: Reason,
     /// The root cause, which all moments of one message share.
-    pub(super) root: EventId,
+    pub(crate) root: EventId,
     /// In a playground, an event of the input from which it follows, if there is one.
     pub(super) origin: Option<EventId>,
     /// The end of the work that a worker begins in it.
@@ -56,14 +56,12 @@ pub(crate) struct Moment {
 impl Moment {
     /// Creates a moment without words.
     pub(super) const fn without_story(cursor: Cursor, leaves: Time) -> Self {
-        let reason = Reason::Routine;
-        let root = EventId(0);
         Self {
             cursor,
             leaves,
             story: None,
-            reason,
-            root,
+            reason: Reason::Routine,
+            root: EventId(0),
             origin: None,
             works_until: None,
             wanted: false,

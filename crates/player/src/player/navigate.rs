@@ -7,7 +7,7 @@ use windtunnel_view::query::busy::is_busy;
 
 use super::Player;
 use super::command::LessonCommand;
-use super::modes::{Clock, Highlights, Lookahead, Mode, Outcome, Showing, Until};
+use super::modes::{Clock, Highlights, Lookahead, LookaheadEnd, Mode, Showing, Until};
 use super::moments::{Moment, Part};
 use super::policy::{Effects, Telling};
 use super::recorder::Purpose;
@@ -261,9 +261,11 @@ impl Player {
         let showing = lookahead.showing;
         let was_live = lookahead.is_live();
         let (moments, to) = match lookahead.finish(&mut self.playback) {
-            Outcome::Nothing => return self.pause(),
-            Outcome::Failed(divergence) => return self.continue_in_reference_run(divergence, from),
-            Outcome::Moments { moments, to } => (moments, to),
+            LookaheadEnd::Nothing => return self.pause(),
+            LookaheadEnd::Failed(divergence) => {
+                return self.continue_in_reference_run(divergence, from);
+            }
+            LookaheadEnd::Moments { moments, to } => (moments, to),
         };
         let timeline = &mut self.playback.timeline;
         let world = timeline.world();

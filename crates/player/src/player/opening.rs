@@ -223,12 +223,8 @@ impl Opener<'_> {
         };
         let start = opened.player.playback.timeline.history().start().topology();
         let has_app = |name: &str| start.clients.iter().any(|it| it.name == name);
-        if playground
-            .topology
-            .clients
-            .iter()
-            .any(|it| it.role != Role::Console && !has_app(&it.name))
-        {
+        let mut apps = playground.topology.clients.iter().filter(|it| it.role != Role::Console);
+        if !apps.all(|it| has_app(&it.name)) {
             opened.player.notice.get_or_insert_with(|| OTHER_PLAYGROUND_NOTICE.to_owned());
         }
         Ok(opened)
@@ -264,7 +260,7 @@ impl Opener<'_> {
         let mut player = self.player(world, &link.scene);
         player.playback.set_choices(&link.choices);
         player.playback.timeline.set_talk(is_talk);
-        self.replay(&link, async |replay| replay.run(&mut player.playback).await).await;
+        self.replay(&link).run(&mut player.playback).await;
         // The digest of a link is that of the world at its position.
         self.show(&mut player, link.position).await;
         player.notice = missing_or_changed_notice(&link, player.world());
@@ -359,15 +355,11 @@ impl Opener<'_> {
         place: &LessonPosition,
     ) -> Player {
         let mut player = new_player();
-        if !self
-            .replay(link, async |it| {
-                it.run_in_lesson(&mut player.playback, place, ReadUpTo::Marks, &[]).await
-            })
-            .await
-        {
+        let replay = self.replay(link);
+        if !replay.run_in_lesson(&mut player.playback, place, ReadUpTo::Marks, &[]).await {
             player = new_player();
             player.playback.leave_lesson();
-            self.replay(link, async |replay| replay.run(&mut player.playback).await).await;
+            self.replay(link).run(&mut player.playback).await;
         }
         self.resume(&mut player, link).await;
         player
@@ -393,11 +385,7 @@ impl Opener<'_> {
         let read = bookmark.map_or(ReadUpTo::Step(saved.furthest), ReadUpTo::Bookmark);
         let mut notice = link.has_only_code.then_some(ONLY_CODE_NOTICE);
         let mut player = new_player();
-        let playback = &mut player.playback;
-        if self
-            .replay(&link, async |it| it.run_in_lesson(playback, place, read, &answers).await)
-            .await
-        {
+        if self.replay(&link).run_in_lesson(&mut player.playback, place, read, &answers).await {
             self.resume(&mut player, &link).await;
         } else {
             // `finished` counts items of the furthest step. Go to the end of the last of them, or else to the
@@ -444,10 +432,8 @@ impl Opener<'_> {
         self.settle(player).await;
     }
 
-    /// Calls `run` with a [`Replay`] of the link's inputs up to its position.
-    async fn replay<T>(self, link: &Link, run: impl AsyncFnOnce(Replay<'_>) -> T) -> T {
-        let Self { meter, status, .. } = self;
-        run(Replay { inputs: &link.inputs(), end: link.position, meter, status }).await
+    fn replay(&self, link: &Link) -> Replay<'_> {
+        Replay { inputs: link.inputs(), end: link.position, meter: self.meter, status: self.status }
     }
 
     /// Goes to a position, unless the opening was stopped.

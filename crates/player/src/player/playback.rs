@@ -55,7 +55,7 @@ impl Playback {
             timeline,
             lesson,
             recorder: Recorder::default(),
-            feedback: Feedback::new(),
+            feedback: Feedback::default(),
             undo: UndoStack::default(),
             presses: Presses::default(),
             preferences: Preferences::default(),
@@ -213,14 +213,8 @@ impl Playback {
     fn record(&mut self, before: Cursor, step: Hop) {
         let policy = self.policy();
         let shown = self.shown_names().cloned();
-        self.recorder.record(
-            &mut self.timeline,
-            &self.lesson,
-            policy,
-            shown.as_ref(),
-            before,
-            step,
-        );
+        let Self { recorder, timeline, lesson, .. } = self;
+        recorder.record(timeline, lesson, policy, shown.as_ref(), before, step);
     }
 
     /// Polls the lesson, and applies its next inputs.
@@ -295,12 +289,11 @@ impl Playback {
         self.recorder.flush(&mut self.timeline, telling);
     }
 
-    /// Announces the caption, or the exact sentence of the hop, if it has changed.
-    pub(super) fn announce_caption(&mut self) {
+    /// Notes which moment or hop the caption is about, so that its time on the screen is known.
+    pub(super) fn note_caption(&mut self) {
         let hop = if self.policy().tells_hops() { self.timeline.hop() } else { None };
-        let moment = self.current_moment().cloned();
-        let fallback = (!self.lesson.is_active()).then_some("The beginning.");
-        self.feedback.announce(self.timeline.world(), hop, moment.as_ref(), fallback);
+        let moment = self.current_moment().map(|moment| moment.cursor.position);
+        self.feedback.note_caption(hop.map(|hop| hop.position).or(moment));
     }
 
     /// Shows what has happened at the moment to which the cursor has jumped.
@@ -385,40 +378,11 @@ fn has_read_to_end(record: &OpRecord) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
-    use windtunnel_engine::kernel::{BranchId, Span};
-    use windtunnel_engine::world::faults::CRASH;
-    use windtunnel_engine::world::scenes::one_order;
-
-    fn playback() -> Playback {
-        Playback::new(Timeline::new(World::new(one_order()).unwrap()), LessonRunner::default())
-    }
-
-    #[test]
-    fn an_input_in_the_past_keeps_what_was_seen_as_another_branch() {
-        let mut playback = playback();
-        let start = playback.timeline.cursor();
-        playback.apply_input(CRASH.at("us-east/n1"));
-        playback.flush_moments();
-        playback.timeline.go_to(BranchId(0), Destination::Cursor(start));
-        playback.prepare_for_input();
-        assert_eq!(playback.timeline.branch(), BranchId(1));
-        assert_eq!(playback.undo.left_at(BranchId(0)), Some(start));
-    }
-
-    #[test]
-    fn a_lookahead_records_moments_and_shows_nothing() {
-        let mut playback = playback();
-        playback.recorder.purpose = Purpose::Lookahead;
-        playback.apply_input(CRASH.at("us-east/n3"));
-        playback.flush_moments();
-        assert!(!playback.feedback.is_active(false) && playback.current_moment().is_none());
-        assert!(playback.recorder.take().iter().any(|moment| moment.label() == "n3 crashes"));
-    }
+    use windtunnel_engine::kernel::Span;
 
     #[test]
     fn playback_is_not_at_rest_before_the_console_wakes() {
-        let mut playback = playback();
+        let mut playback = crate::Player::for_scene("one-order").unwrap().playback;
         assert!(playback.is_at_rest());
         playback.wake_at = Some(playback.timeline.world().now() + Span::secs(2));
         assert!(!playback.is_at_rest());

@@ -15,12 +15,11 @@ use windtunnel_engine::world::{
 };
 use windtunnel_lesson::Press;
 use windtunnel_view::model::{Busy, ProgramState, ViewModel};
-use windtunnel_view::panels::inspect::program::programs;
 
 use super::Player;
 use super::command::ProgramCommand;
 use super::input::Action;
-use super::modes::{Mode, Showing, Until};
+use super::modes::Mode;
 use super::playback::Playback;
 use super::timeline::Destination;
 
@@ -208,12 +207,10 @@ impl Player {
 
     pub(super) fn execute_program_command(&mut self, command: ProgramCommand) {
         let inputs = match command {
-            ProgramCommand::New { language, region, code } => self.start_inputs(
-                &self.playback.new_program_name(language),
-                &region,
-                language,
-                code,
-            ),
+            ProgramCommand::New { language, region, code } => {
+                let name = self.playback.new_program_name(language);
+                self.start_inputs(&name, &region, language, code)
+            }
             ProgramCommand::Run { program, code } => self.run_inputs(&program, code),
             ProgramCommand::Accept { program, offer } => return self.accept_offer(&program, offer),
             ProgramCommand::Test { language, code } => return self.run_test(language, code),
@@ -238,12 +235,7 @@ impl Player {
         if self.playback.presses.is_running(&self.playback.timeline) {
             return self.play();
         }
-        let current = programs(
-            self.world(),
-            self.playback.timeline.facts(),
-            self.playback.timeline.workers(),
-            None,
-        );
+        let current = self.playback.timeline.programs(None);
         if !current.all.iter().any(|it| it.name == name && it.offers.contains(&offer)) {
             return;
         }
@@ -254,12 +246,10 @@ impl Player {
         let rerun = match offer.rerun_in {
             None => Vec::new(),
             region if region == current_region => self.run_inputs(name, code),
-            Some(region) => self.start_inputs(
-                &self.playback.new_program_name(language),
-                &region,
-                language,
-                code,
-            ),
+            Some(region) => {
+                let name = self.playback.new_program_name(language);
+                self.start_inputs(&name, &region, language, code)
+            }
         };
         let lines: Vec<String> = offer.steps.into_iter().map(|step| step.line).collect();
         for line in &lines {
@@ -284,10 +274,7 @@ impl Player {
             let inputs = player.start_inputs(&app.name, &app.cluster, language, code);
             if player.accepts(&Input::AddClient(app)) {
                 player.playback.lesson.begin_test(&player.playback.timeline);
-                player.look_ahead(Until::LessonWaits, Showing::default(), |player| {
-                    player.playback.apply_inputs(inputs);
-                    player.playback.poll_lesson();
-                });
+                player.continue_lesson_after(|playback| playback.apply_inputs(inputs));
             }
         });
     }

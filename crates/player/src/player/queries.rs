@@ -2,12 +2,11 @@
 //! for every view model.
 
 use windtunnel_console::{Completion, ConsoleEntry, Form, Output, TypedCommand, abridged};
-use windtunnel_diagnosis::Diagnosis;
+use windtunnel_diagnosis::{Diagnosis, diagnose_session};
 use windtunnel_engine::client::object::Download;
-use windtunnel_engine::kernel::{EventId, LoggedInput, Time};
-use windtunnel_engine::world::Input;
-use windtunnel_engine::world::World;
+use windtunnel_engine::kernel::{LoggedInput, OrderBy, Time};
 use windtunnel_engine::world::what_if::Run;
+use windtunnel_engine::world::{Input, World};
 use windtunnel_lesson::Playthrough;
 use windtunnel_view::actions::run_until::{Suggestion, suggestions};
 use windtunnel_view::actions::table::{self, MenuAction};
@@ -17,17 +16,8 @@ use windtunnel_view::query::files::{self, FilePanel};
 use windtunnel_view::text::caption::Story;
 
 use super::Player;
+use super::moments::Moment;
 use super::playback::Playback;
-
-/// A story with its place in a run.
-#[derive(Debug, Clone)]
-pub(crate) struct ToldStory {
-    /// The position after it.
-    pub(crate) position: u64,
-    /// The first of its causes.
-    pub(crate) root: EventId,
-    pub(crate) story: Story,
-}
 
 impl Playback {
     /// Returns the inputs of the current branch.
@@ -66,16 +56,9 @@ impl Playback {
         }
     }
 
-    /// Returns the stories of the current branch, except those about routine traffic.
-    pub(crate) fn stories(&self) -> impl Iterator<Item = ToldStory> {
-        let moments = self.timeline.moments().all().iter().filter(|it| it.stands_out());
-        moments.filter_map(|it| {
-            Some(ToldStory {
-                position: it.cursor.position,
-                root: it.root,
-                story: it.story.clone()?,
-            })
-        })
+    /// Returns the moments of the current branch, except those of routine traffic.
+    pub(crate) fn notable_moments(&self) -> Vec<Moment> {
+        self.timeline.moments().all().iter().filter(|it| it.stands_out()).cloned().collect()
     }
 
     /// Returns the commands that the user and the lesson have typed on the current branch.
@@ -136,11 +119,8 @@ impl Playback {
     /// lesson explains its own lines.
     pub fn console_diagnosis(&self) -> Option<(u64, Diagnosis)> {
         let timeline = &self.timeline;
-        let (entry, diagnosis) = windtunnel_diagnosis::diagnose_session(
-            timeline.console(),
-            timeline.world(),
-            timeline.facts(),
-        )?;
+        let (entry, diagnosis) =
+            diagnose_session(timeline.console(), timeline.world(), timeline.facts())?;
         Some((entry.position, diagnosis))
     }
 
@@ -182,7 +162,7 @@ impl Playback {
                 (entry.clone(), Output { lines: abridged(output.lines), ..output })
             })
             .collect();
-        output.sort_by_key(|(entry, _)| entry.position);
+        output.order_by_key(|(entry, _)| entry.position);
         output
     }
 }

@@ -61,6 +61,21 @@ struct Recording {
 }
 
 impl Recording {
+    /// Returns whether further routine moments are left out.
+    fn is_full(&self) -> bool {
+        let max_moments = if self.has_burst { 1 } else { MAX_ROUTINE_MOMENTS };
+        (self.busy || self.has_burst) && self.moments.len() >= max_moments
+    }
+
+    /// Adds a moment, and brings the summary up to date.
+    fn push(&mut self, moment: Moment) {
+        let has_story = moment.story.is_some();
+        self.moments.push(moment);
+        if has_story && let Some(action) = self.action {
+            self.summary = action.sum_up(&self.moments);
+        }
+    }
+
     /// Returns the moments of a part of a playground that ends at `to`: the steps of an action and its
     /// summary, or else the news.
     fn outcomes(mut self, to: Cursor) -> Vec<Moment> {
@@ -240,23 +255,20 @@ impl Recorder {
         if step.input || step.fault {
             recording.busy = is_busy(world);
         }
-        if input.is_none() && !lesson.is_building_design(timeline) {
+        if lesson.is_building_design(timeline) {
+            return;
+        }
+        if input.is_none() {
             let wait = untold_wait(timeline, &recording.moments, names, step);
             // A step has only one caption, and its own comes first.
             if wait.is_some() && caption::story(Names::new(world), &step).is_none() {
                 return recording.moments.extend(wait);
             }
         }
-        let max_moments = if recording.has_burst { 1 } else { MAX_ROUTINE_MOMENTS };
-        let is_full =
-            (recording.busy || recording.has_burst) && recording.moments.len() >= max_moments;
         // A lesson or a condition may be about any moment, so neither skips routine ones.
         let skips_routine =
-            is_full && !policy.tells_lesson_topic && self.purpose != Purpose::Condition;
+            recording.is_full() && !policy.tells_lesson_topic && self.purpose != Purpose::Condition;
         if skips_routine && step.events(world).all(|event| is_routine(world, event)) {
-            return;
-        }
-        if lesson.is_building_design(timeline) {
             return;
         }
         let redundant = match input {
@@ -299,11 +311,7 @@ impl Recorder {
                 new = Moment::without_story(new.cursor, new.leaves);
             }
         }
-        let has_story = new.story.is_some();
-        recording.moments.push(new);
-        if has_story && let Some(action) = recording.action {
-            recording.summary = action.sum_up(&recording.moments);
-        }
+        recording.push(new);
         if world.now() > recording.from.at + MAX_PART_DURATION {
             self.flush(timeline, policy.telling);
         }

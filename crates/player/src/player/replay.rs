@@ -4,11 +4,11 @@ use std::cell::Cell;
 
 use windtunnel_engine::kernel::{LoggedInput, Meter};
 use windtunnel_engine::world::{Input, World};
-use windtunnel_lesson::WaitReason;
 use windtunnel_lesson::link::LessonPosition;
+use windtunnel_lesson::{Playthrough, WaitReason};
 
 use super::bookmark::Bookmark;
-use super::modes::{AtTurn, Lookahead, Outcome, Until};
+use super::modes::{AtTurn, Lookahead, LookaheadEnd, Until};
 use super::playback::Playback;
 use super::recorder::Purpose;
 use super::undo::{UndoEntry, UndoStack};
@@ -31,9 +31,9 @@ pub(crate) struct Status {
 }
 
 /// The inputs of a session, and the position at which it ends.
-#[derive(Debug, Clone, Copy)]
+#[derive(Debug)]
 pub(super) struct Replay<'a> {
-    pub(super) inputs: &'a [LoggedInput<Input>],
+    pub(super) inputs: Vec<LoggedInput<Input>>,
     pub(super) end: u64,
     pub(super) meter: &'a Meter,
     pub(super) status: &'a Status,
@@ -50,9 +50,35 @@ pub(super) enum ReadUpTo<'a> {
     Step(usize),
 }
 
+impl ReadUpTo<'_> {
+    /// Returns whether a lesson has been played up to here. `is_at_end` is true where its recording ends.
+    fn is_reached_by(
+        self,
+        play: &Playthrough,
+        place: &LessonPosition,
+        answers: &[Option<usize>],
+        is_at_end: bool,
+    ) -> bool {
+        let has_marks = play.log().len() >= place.marks;
+        let step = match self {
+            Self::Bookmark(bookmark) => return bookmark.is_reached_by(play),
+            Self::Marks => return has_marks,
+            Self::Step(step) => step,
+        };
+        let has_nothing_to_repeat = match play.waiting() {
+            Some(WaitReason::Choice(_)) => {
+                answers.get(play.answers().count()).is_none_or(Option::is_none)
+            }
+            Some(WaitReason::Goal(_)) => play.accepted_designs().len() >= place.designs.len(),
+            other => matches!(other, Some(WaitReason::Next | WaitReason::End)),
+        };
+        play.place().step >= step && (has_marks || (is_at_end && has_nothing_to_repeat))
+    }
+}
+
 impl Replay<'_> {
     /// Replays the inputs that the playback does not have yet, and the events after the last one.
-    pub(super) async fn run(self, playback: &mut Playback) {
+    pub(super) async fn run(&self, playback: &mut Playback) {
         let mut inputs = self.inputs.iter().skip(playback.timeline.inputs().len()).peekable();
         while self.await_turn(playback).await {
             let until = inputs.peek().map_or(self.end, |logged| logged.position);
@@ -68,7 +94,7 @@ impl Replay<'_> {
     /// beside the lesson are applied beside it again. Questions beyond `answers` are declined. Returns false
     /// if the lesson behaves differently than it did then.
     pub(super) async fn run_in_lesson(
-        self,
+        &self,
         playback: &mut Playback,
         place: &LessonPosition,
         read: ReadUpTo<'_>,
@@ -82,7 +108,8 @@ impl Replay<'_> {
             playback.poll_lesson();
             let applied = playback.timeline.inputs();
             // Inputs after the shared moment were not shared.
-            if applied.iter().zip(self.inputs).skip(checked_inputs).any(|(now, then)| now != then) {
+            if applied.iter().zip(&self.inputs).skip(checked_inputs).any(|(now, then)| now != then)
+            {
                 return false;
             }
             checked_inputs = applied.len();
@@ -91,23 +118,8 @@ impl Replay<'_> {
             let Some(play) = playback.lesson.playthrough() else { return false };
             let waiting = play.waiting();
             let lets_time_pass = matches!(waiting, Some(WaitReason::Goal(_) | WaitReason::Engine));
-            let has_read = match read {
-                ReadUpTo::Bookmark(bookmark) => bookmark.is_reached_by(play),
-                ReadUpTo::Marks => play.log().len() >= place.marks,
-                ReadUpTo::Step(step) => {
-                    let has_nothing_to_repeat = match waiting {
-                        Some(WaitReason::Choice(_)) => {
-                            answers.get(play.answers().count()).is_none_or(Option::is_none)
-                        }
-                        Some(WaitReason::Goal(_)) => {
-                            play.accepted_designs().len() >= place.designs.len()
-                        }
-                        other => matches!(other, Some(WaitReason::Next | WaitReason::End)),
-                    };
-                    let is_at_end = here >= place.left.unwrap_or(self.end) && has_nothing_to_repeat;
-                    play.place().step >= step && (is_at_end || play.log().len() >= place.marks)
-                }
-            };
+            let has_read =
+                read.is_reached_by(play, place, answers, here >= place.left.unwrap_or(self.end));
             if has_read && place.left.is_some_and(|left| left <= here) {
                 playback.undo = UndoStack::default();
                 playback.leave_lesson();
@@ -162,7 +174,7 @@ impl Replay<'_> {
     }
 
     /// Runs the effects of the last action of a talk, whose link ends with that action.
-    async fn complete_talk(self, playback: &mut Playback) {
+    async fn complete_talk(&self, playback: &mut Playback) {
         let timeline = &playback.timeline;
         let ends_with_action =
             timeline.inputs().last().is_some_and(|last| last.at == timeline.world().now());
@@ -179,13 +191,13 @@ impl Replay<'_> {
                 lookahead.cut_short();
             }
         }
-        if let Outcome::Moments { moments, to } = lookahead.finish(playback) {
+        if let LookaheadEnd::Moments { moments, to } = lookahead.finish(playback) {
             playback.timeline.moments_mut().add(from, to, &moments);
         }
     }
 
     /// Reports the progress, and waits until it may take a step. Returns false if it must end instead.
-    async fn await_turn(self, playback: &Playback) -> bool {
+    async fn await_turn(&self, playback: &Playback) -> bool {
         let start = playback.timeline.history().start_position();
         let last = self.inputs.last().map_or(0, |logged| logged.position);
         let done = playback.timeline.world().position().saturating_sub(start) as f64;

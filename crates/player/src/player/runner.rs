@@ -20,13 +20,13 @@ use super::retries::AutoSkip;
 const PROGRESS_DELAY_MS: f64 = 200.0;
 
 /// A part of a request that waits for the end of the mode.
-struct Step {
+struct Continuation {
     /// Its purpose, for `Debug`.
     name: &'static str,
     run: Box<dyn FnOnce(&mut Player)>,
 }
 
-impl fmt::Debug for Step {
+impl fmt::Debug for Continuation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(self.name)
     }
@@ -43,7 +43,7 @@ pub struct Runner {
     /// Set if waits for a retry are skipped without a press.
     pub(super) auto_skip: Option<AutoSkip>,
     /// The remaining steps of the current request, in order.
-    steps: VecDeque<Step>,
+    steps: VecDeque<Continuation>,
     /// The number of steps that the running step or mode has queued. They come before the older ones.
     newly_queued: usize,
     /// The requests that wait for the current one.
@@ -92,7 +92,7 @@ impl Runner {
     /// Queues the next step of the running step, like a call in a function: it comes before the steps that
     /// were waiting already. It runs when the work that was begun before is done.
     pub(super) fn then(&mut self, name: &'static str, run: impl FnOnce(&mut Player) + 'static) {
-        self.steps.insert(self.newly_queued, Step { name, run: Box::new(run) });
+        self.steps.insert(self.newly_queued, Continuation { name, run: Box::new(run) });
         self.newly_queued += 1;
     }
 

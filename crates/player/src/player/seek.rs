@@ -15,18 +15,15 @@ impl Player {
     /// there.
     pub(super) fn go_to(&mut self, branch: BranchId, destination: Destination) {
         self.playback.flush_moments();
-        self.set_mode(Mode::Seek(Box::new(Seek::new(
-            &self.playback.timeline,
-            branch,
-            destination,
-        ))));
+        let seek = Seek::new(&self.playback.timeline, branch, destination);
+        self.set_mode(Mode::Seek(Box::new(seek)));
     }
 
     /// Pauses, and goes to a known moment of a branch. If that takes long, the next command gives it up.
     pub(super) fn seek_on(&mut self, branch: BranchId, destination: Destination) {
         self.pause();
         let seek = Seek::new(&self.playback.timeline, branch, destination);
-        self.set_mode(Mode::Seek(Box::new(seek.into_whole_command())));
+        self.set_mode(Mode::Seek(Box::new(seek.into_replaceable())));
     }
 
     /// Pauses, and goes to a position of the current branch, exactly as it was when it was first reached.

@@ -152,8 +152,12 @@ impl Timeline {
 
     /// Returns the inputs of the current branch.
     pub(super) fn inputs(&self) -> &[LoggedInput<Input>] {
-        let branch = self.history.branches().get(self.branch().0);
-        branch.map_or(&[], |branch| &branch.inputs)
+        &self.history.branches()[self.branch().0].inputs
+    }
+
+    /// Returns the inputs of the current branch that lead to a position.
+    pub(super) fn inputs_before(&self, position: u64) -> &[LoggedInput<Input>] {
+        &self.inputs()[..self.inputs().partition_point(|logged| logged.position < position)]
     }
 
     /// Returns the last input of the current branch that is not a worker's reply.
@@ -385,22 +389,11 @@ mod tests {
     }
 
     #[test]
-    fn a_cut_discards_later_hops_and_starts_no_branch() {
-        let mut timeline = published();
-        timeline.go_to(BranchId(0), Destination::Position(timeline.hops()[1].position));
-        assert!(!timeline.later_hops().is_empty());
-        timeline.cut();
-        assert!(timeline.at_head() && timeline.later_hops().is_empty());
-        assert_eq!(timeline.history().branches().len(), 1);
-    }
-
-    #[test]
     fn a_filter_applies_to_other_branches_too() {
         let mut timeline = published();
         let hops = timeline.hops().len();
         timeline.fork();
-        assert!(timeline.show_classes(&Class::INNER, false));
-        assert!(!timeline.show_classes(&Class::INNER, false), "they are hidden already");
+        timeline.show_classes(&Class::INNER, false);
         timeline.go_to(BranchId(0), Destination::Position(END_OF_BRANCH));
         assert!(timeline.hops().len() < hops);
     }

@@ -3,6 +3,7 @@
 
 use std::cmp::Reverse;
 
+use windtunnel_engine::kernel::OrderBy;
 use windtunnel_view::model::{TimelineEvent, TimelineLabel};
 
 use super::moments::Moment;
@@ -37,22 +38,12 @@ impl<'a> Scale<'a> {
     pub(super) fn new(timeline: &'a Timeline) -> Self {
         let moments = timeline.shown_moments().all();
         let history = timeline.history();
-        if timeline.is_following()
-            && let Some((first, last)) = moments.first().zip(moments.last())
-        {
-            return Self {
-                moments,
-                start: first.cursor.position,
-                end: last.cursor.position,
-                is_journey: true,
-            };
-        }
-        Self {
-            moments,
-            start: history.start_position(),
-            end: history.end_position(),
-            is_journey: false,
-        }
+        let is_journey = timeline.is_following();
+        let (start, end) = match moments.first().zip(moments.last()) {
+            Some((first, last)) if is_journey => (first.cursor.position, last.cursor.position),
+            _ => (history.start_position(), history.end_position()),
+        };
+        Self { moments, start, end, is_journey }
     }
 
     /// Returns the position and the place of a stop: 0 is the start, the moments follow, then the end.
@@ -122,7 +113,7 @@ impl<'a> Scale<'a> {
             |index: &usize| (index + 1 == passed, self.moments[*index].wanted, rank(index));
         let earlier = earlier.filter_map(|chunk| chunk.iter().copied().max_by_key(rank_in_chunk));
         let mut marked: Vec<usize> = earlier.chain(latest.iter().copied()).collect();
-        marked.sort_by_key(|index| Reverse(rank(index)));
+        marked.order_by_key(|index| Reverse(rank(index)));
         // The middle and half the width of each label so far.
         let mut placed_labels: Vec<(f64, f64)> = Vec::new();
         let mut events: Vec<TimelineEvent> = Vec::new();
@@ -156,7 +147,7 @@ impl<'a> Scale<'a> {
                 now: index + 1 == passed,
             });
         }
-        events.sort_by_key(|event| event.position);
+        events.order_by_key(|event| event.position);
         events
     }
 }

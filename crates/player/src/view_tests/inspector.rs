@@ -172,7 +172,7 @@ fn a_consumer_is_seen_on_its_stream_row_and_in_its_inspection() {
     let mark = &stream_row.consumers[0];
     assert!(mark.selected && mark.has_leader && !mark.paused);
     assert!(mark.a11y.contains("1 ack pending"), "{}", mark.a11y);
-    let states: Vec<MarkState> = mark.lane().unwrap().marks.iter().map(|it| it.state).collect();
+    let states: Vec<MarkState> = mark.lane.as_ref().unwrap().marks.iter().map(|it| it.state).collect();
     assert_eq!(states, [MarkState::Done, MarkState::AckPending, MarkState::Undelivered]);
     let spoken = "message 1: done; message 2: awaiting an ack; message 3: not yet delivered; message 3 is next";
     assert!(mark.a11y.ends_with(spoken), "{}", mark.a11y);
@@ -200,7 +200,7 @@ fn a_hop_forward_reaches_the_end_of_a_running_ack_wait() {
     }
     assert!(player.view_model().playback.hops > before, "the ack wait ends by itself");
     let stage = player.view_model().stage;
-    let lane = stage.stream_rows[0].consumers[0].lane().unwrap();
+    let lane = stage.stream_rows[0].consumers[0].lane.as_ref().unwrap();
     assert_eq!((lane.marks[1].state, lane.next), (MarkState::Redelivery, Some(2)));
 }
 

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use windtunnel_engine::world::scenes::two_regions;
 use windtunnel_engine::world::{ClusterId, World};
 use windtunnel_view::LayoutHints;
-use windtunnel_view::model::{Diagram, LaneKind};
+use windtunnel_view::model::{Diagram};
 
 use crate::{Player, PlayerCommand};
 
@@ -36,7 +36,7 @@ fn clusters_are_folded_where_there_is_no_room_for_all_their_lanes() {
     let tight = diagram(&mut player(150.0));
     let names: Vec<_> = tight.lanes.iter().map(|lane| lane.name.text.as_str()).collect();
     assert_eq!(names, ["us-east", "eu-west"]);
-    assert!(tight.lanes.iter().all(|lane| lane.kind == LaneKind::Cluster));
+    assert!(tight.lanes.iter().all(|lane| lane.process.is_none()));
     assert_eq!(tight.folds[0].a11y, "5 lanes of us-east");
     let mut one = Player::for_scene("one-order").unwrap();
     let hints = LayoutHints { diagram_height: 70.0, ..LayoutHints::default() };

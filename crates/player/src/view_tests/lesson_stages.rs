@@ -8,7 +8,7 @@ use windtunnel_engine::kernel::Span;
 use windtunnel_engine::world::faults::{CRASH, POWER_CUT};
 use windtunnel_engine::world::{ClusterId, Growth, Input, World, scenes};
 use windtunnel_view::base::entity::Entity;
-use windtunnel_view::model::{AppIcon, CellKind, LayoutHints, LinkKind, Point, Rect, Sign, Stage};
+use windtunnel_view::model::{Icon, CellKind, LayoutHints, LinkKind, Point, Rect, Sign, Stage};
 use windtunnel_view::stage::layout::{Slots, Unfolding};
 use windtunnel_view::stage::parts::{Attention, build};
 
@@ -119,7 +119,7 @@ fn only_the_candidate_that_leads_has_a_crown_and_no_wire_crosses_a_server() {
     let mut leaders = 0;
     play("lessons/electing-a-leader.md", |world| {
         for stage in SIZES[..2].iter().map(|size| unfolded(world, *size)) {
-            assert!(stage.apps.iter().all(|app| (app.icon == AppIcon::Leader) == app.leads));
+            assert!(stage.apps.iter().all(|app| (app.icon == Icon::Crown) == app.leads));
             leaders += stage.apps.iter().filter(|app| app.leads).count();
             for wire in stage.links.iter().filter(|link| link.kind == LinkKind::Access) {
                 for hex in stage.servers.iter().filter(|hex| !wire.ends.contains(&hex.process)) {

@@ -4,10 +4,11 @@ use windtunnel_engine::client::{Call, Draft, kv};
 use windtunnel_engine::world::faults::CRASH;
 use windtunnel_engine::world::scenes::two_regions;
 use windtunnel_engine::world::{ClusterId, Input, World};
+use windtunnel_engine::kernel::{ProcState};
 use windtunnel_view::actions::add_app::new_app;
 use windtunnel_view::actions::add_menu::GROUPS;
 use windtunnel_view::actions::quick_faults::quick_faults;
-use windtunnel_view::model::{LayoutHints, Rect, ReplicaRow, ServerHex, StreamRow, UpState};
+use windtunnel_view::model::{LayoutHints, Rect, ReplicaRow, ServerHex, StreamRow};
 use windtunnel_view::{Class, Entity, Symbol, Token};
 
 use crate::{Player, PlayerCommand};
@@ -50,7 +51,7 @@ fn name_cross_and_words_of_a_dead_server_are_apart() {
         let process = "us-east/n1".to_owned();
         player.dispatch(PlayerCommand::ApplyInput(CRASH.at(process)));
         let stage = player.view_model().stage;
-        let dead = |hex: &&ServerHex| hex.state == UpState::Down;
+        let dead = |hex: &&ServerHex| hex.state == ProcState::Down;
         let hex = stage.servers.iter().find(dead).unwrap();
         let mut parts = vec![("name", hex.name.rect()), ("cross", hex.sign)];
         parts.extend(hex.words.iter().map(|word| (word.text.as_str(), word.rect())));

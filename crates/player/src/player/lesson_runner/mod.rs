@@ -16,7 +16,9 @@ use windtunnel_engine::kernel::{BranchId, Time};
 use windtunnel_engine::world::{Input, World};
 use windtunnel_lesson::condition::ViewedItem;
 use windtunnel_lesson::link::LessonPosition;
-use windtunnel_lesson::{ItemId, LessonEvent, LogEntry, Playthrough, PollResult, Step, WaitReason};
+use windtunnel_lesson::{
+    ItemId, LessonEvent, LessonStep, LogEntry, Playthrough, PollResult, WaitReason,
+};
 use windtunnel_view::base::entity::Entity;
 use windtunnel_view::events::step_index::Hop;
 use windtunnel_view::model::lesson::{LessonItem, LessonView, NextStep, TestState};
@@ -170,13 +172,11 @@ impl LessonRunner {
     /// Returns the current place in the lesson, for a link.
     pub(super) fn place(&self, timeline: &Timeline) -> Option<LessonPosition> {
         let play = self.playthrough()?;
-        let left = self.left_at(timeline);
-        let designs = play.accepted_designs();
         Some(LessonPosition {
             file: play.lesson().file.to_string(),
             marks: play.entries_read(),
-            left,
-            designs,
+            left: self.left_at(timeline),
+            designs: play.accepted_designs(),
         })
     }
 
@@ -233,7 +233,7 @@ impl LessonRunner {
     pub(super) fn is_about(&self, timeline: &Timeline, hop: Hop) -> bool {
         let Some(play) = self.playthrough() else { return false };
         let queries =
-            play.lesson().steps.get(play.step()).map(Step::focus_queries).unwrap_or_default();
+            play.lesson().steps.get(play.step()).map(LessonStep::focus_queries).unwrap_or_default();
         let world = timeline.world();
         hop.events(world).any(|event| queries.iter().any(|query| query.matches(world, event)))
     }
@@ -495,6 +495,3 @@ impl LessonRunner {
 const fn cursor_of(entry: &LogEntry) -> Cursor {
     Cursor { position: entry.position, at: entry.at }
 }
-
-#[cfg(test)]
-mod tests;

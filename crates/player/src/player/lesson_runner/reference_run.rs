@@ -109,7 +109,7 @@ impl LessonRunner {
     }
 
     /// Returns all of the reference run, once it has been played to its end.
-    pub(crate) fn whole_run(&self) -> Option<&Autoplay> {
+    pub(crate) fn complete_run(&self) -> Option<&Autoplay> {
         let autoplay = &self.reference.as_ref()?.autoplay;
         autoplay.is_over().then_some(autoplay)
     }

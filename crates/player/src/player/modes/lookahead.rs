@@ -84,7 +84,7 @@ pub(crate) enum AtTurn {
 
 /// The result of looking ahead.
 #[derive(Debug)]
-pub(crate) enum Outcome {
+pub(crate) enum LookaheadEnd {
     /// These moments lead from its start to `to`.
     Moments { moments: Vec<Moment>, to: Cursor },
     /// Nothing happens; the cursor is at the start again.
@@ -269,7 +269,7 @@ impl Lookahead {
     }
 
     /// Ends the recording, and discards the events that are not worth showing.
-    pub(crate) fn finish(self, playback: &mut Playback) -> Outcome {
+    pub(crate) fn finish(self, playback: &mut Playback) -> LookaheadEnd {
         let mut moments = playback.recorder.take();
         let is_routine = self.until == Until::Next && self.kinds.is_empty();
         // A worker cannot take its turns back, and a new one takes seconds to start.
@@ -280,7 +280,7 @@ impl Lookahead {
         };
         if is_routine && !self.busy && !self.was_offered && can_discard(self.from) {
             playback.discard_after(self.from);
-            return Outcome::Nothing;
+            return LookaheadEnd::Nothing;
         }
         if let Some(end) =
             self.settled_at.or(self.arrived_at).filter(|end| !is_routine && can_discard(*end))
@@ -299,7 +299,7 @@ impl Lookahead {
                 to = moments.last().map_or(self.from, |last| last.cursor);
                 playback.lesson.postpone(divergence);
             } else if playback.lesson.can_switch_world(divergence.log_len) {
-                return Outcome::Failed(divergence);
+                return LookaheadEnd::Failed(divergence);
             }
         }
         let moments = match playback.policy().telling {
@@ -313,7 +313,7 @@ impl Lookahead {
                 playback.recorder.pick(&playback.timeline, &moments, self.busy)
             }
         };
-        Outcome::Moments { moments, to }
+        LookaheadEnd::Moments { moments, to }
     }
 
     fn is_far_enough(&mut self, playback: &Playback) -> bool {

@@ -13,7 +13,7 @@ use super::recorder::Purpose;
 
 pub(super) use clock::Clock;
 pub(super) use highlights::Highlights;
-pub(super) use lookahead::{AtTurn, Lookahead, Outcome, Showing, Until};
+pub(super) use lookahead::{AtTurn, Lookahead, LookaheadEnd, Showing, Until};
 pub(super) use run::{CONDITION_LIMIT, Goal, Run};
 pub(super) use seek::Seek;
 pub(super) use testing::Testing;

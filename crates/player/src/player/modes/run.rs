@@ -162,13 +162,8 @@ impl Run {
                 let trace = world.sim().trace();
                 let first = std::mem::replace(&mut self.first_unchecked, EventId(trace.len()));
                 self.checks += 1;
-                holds(
-                    condition,
-                    context,
-                    world,
-                    first,
-                    self.checks % STEPS_PER_CONDITION_CHECK == 1,
-                )
+                let is_due = self.checks % STEPS_PER_CONDITION_CHECK == 1;
+                holds(condition, context, world, first, is_due)
             }
         }
     }

@@ -13,24 +13,24 @@ pub(crate) struct Seek {
     destination: Destination,
     recompute: Option<Recompute>,
     /// True if the user has asked for this moment, and nothing else depends on it.
-    is_whole_command: bool,
+    is_replaceable: bool,
 }
 
 impl Seek {
     /// Begins to go to a moment of a branch, as a part of a command.
     pub(crate) fn new(timeline: &Timeline, branch: BranchId, destination: Destination) -> Self {
         let recompute = timeline.recompute(branch, destination);
-        Self { branch, destination, recompute, is_whole_command: false }
+        Self { branch, destination, recompute, is_replaceable: false }
     }
 
     /// Marks the seek as a whole command, which a later command may replace.
-    pub(crate) fn into_whole_command(self) -> Self {
-        Self { is_whole_command: true, ..self }
+    pub(crate) fn into_replaceable(self) -> Self {
+        Self { is_replaceable: true, ..self }
     }
 
     /// Returns whether a new command should take its place, instead of waiting for it.
     pub(crate) const fn can_be_given_up(&self) -> bool {
-        self.is_whole_command && self.recompute.is_some()
+        self.is_replaceable && self.recompute.is_some()
     }
 
     /// Recomputes the forgotten stretch, if any, and then goes to the destination. Returns whether it has

@@ -22,7 +22,7 @@ fn consumer<'a>(stage: &'a Stage, wanted: &str) -> Option<&'a ConsumerMark> {
 }
 
 fn lane(player: &mut Player, name: &str) -> ConsumerLane {
-    consumer(&player.view_model().stage, name).unwrap().lane().unwrap().clone()
+    consumer(&player.view_model().stage, name).unwrap().lane.as_ref().unwrap().clone()
 }
 
 /// Uses a control, and returns the places of the packets of a class in the next second.

@@ -50,7 +50,7 @@ fn a_dropped_edit_is_offered_as_a_what_if_of_the_whole_story() {
     enter(&mut player, "nats consumer edit ORDERS billing --wait 20s -f");
     page_down(&mut player);
     assert_eq!(player.offered_what_if().unwrap().label(), "with an ack wait of 20 s");
-    assert!(player.whole_story().is_some());
+    assert!(player.complete_story().is_some());
     page_down(&mut player);
     assert_eq!(player.offered_what_if(), None);
 }

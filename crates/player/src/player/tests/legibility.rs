@@ -89,7 +89,7 @@ pub(crate) fn labels(model: &ViewModel) -> Vec<(&Label, Rect)> {
             .chain(&stream_row.remark)
             .chain(stream_row.line.iter().flatten());
         boxed_labels.extend(inside.map(|it| (it, stream_row.rect)));
-        let marks = stream_row.consumers.iter().filter_map(|it| it.lane()).flat_map(|it| &it.marks);
+        let marks = stream_row.consumers.iter().filter_map(|it| it.lane.as_ref()).flat_map(|it| &it.marks);
         boxed_labels.extend(marks.filter_map(|mark| Some((mark.label.as_ref()?, mark.rect))));
         for row in &stream_row.replicas {
             boxed_labels

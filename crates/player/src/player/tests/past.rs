@@ -194,7 +194,7 @@ impl Statements {
         }
         for drawn in &row.consumers {
             let Entity::Consumer { name, .. } = &drawn.entity else { continue };
-            let Some(lane) = drawn.lane() else { continue };
+            let Some(lane) = drawn.lane.as_ref() else { continue };
             let (created, is_final) = consumer_state(world, name, message);
             let key = StatusKey { seq, stored: message.id.at, title: name.to_string(), created };
             let before = self.marks.remove(&key);

@@ -81,7 +81,7 @@ fn a_missing_chunk_is_a_gap_in_the_store_and_at_the_reader_whose_digest_differs(
 fn a_task_names_its_worker_and_after_a_crash_counts_down_to_its_redelivery() {
     let mut player = player_of(scenes::work_queue());
     let model = play_in_real_time(&mut player, 1.0).pop().unwrap();
-    let lane = stream_row(&model, "TASKS").consumers[0].lane().unwrap();
+    let lane = stream_row(&model, "TASKS").consumers[0].lane.as_ref().unwrap();
     assert_eq!(texts(&lane.marks[0].label), ["with worker-1"]);
     player.enter("fault crash worker-1");
     let model = play_in_real_time(&mut player, 1.0).pop().unwrap();

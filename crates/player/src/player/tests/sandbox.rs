@@ -1,6 +1,6 @@
 //! The player over the first scene, from end to end.
 
-use windtunnel_engine::kernel::{BranchId, EventId, EventKind};
+use windtunnel_engine::kernel::{BranchId, EventId, EventKind, ProcState};
 use windtunnel_engine::world::ClusterId;
 use windtunnel_engine::world::faults::CRASH;
 use windtunnel_engine::world::scenes::{one_order, two_regions, whole_picture};
@@ -10,7 +10,6 @@ use windtunnel_view::model::{ArrowState, Rect, Section};
 use windtunnel_view::panels::inspect::inspect;
 
 use super::*;
-use crate::player::feedback::ANNOUNCE_MS;
 
 fn player() -> Player {
     let mut player = Player::for_scene("one-order").unwrap();
@@ -241,7 +240,7 @@ fn a_killed_leader_is_told_and_drawn() {
     assert!(captions.iter().any(|caption| caption.contains("has a majority")), "{captions:#?}");
     let model = player.view_model();
     let dead = model.stage.servers.iter().find(|hex| hex.process == leader).unwrap();
-    assert_eq!(dead.state, windtunnel_view::model::UpState::Down);
+    assert_eq!(dead.state, ProcState::Down);
     assert!(!dead.crowned && model.stage.servers.iter().any(|hex| hex.crowned));
     let lane = model.diagram.lanes.iter().find(|lane| lane.process == Some(leader)).unwrap();
     assert_eq!(lane.down.len(), 1);
@@ -323,23 +322,6 @@ fn raft_and_heartbeats_are_shown_or_hidden_together_on_stage_diagram_and_wire() 
     assert!(player.view_model().inner);
     player.dispatch(PlayerCommand::ToggleInner);
     assert_eq!(seen(&mut player), [0; 3]);
-}
-
-#[test]
-fn announcements_are_at_least_half_a_second_apart() {
-    let mut player = Player::for_scene("one-order").unwrap();
-    press(&mut player);
-    let mut last = player.view_model().announcement.serial;
-    let mut since = 0.0;
-    while player.tick(10.0) {
-        since += 10.0;
-        let serial = player.view_model().announcement.serial;
-        if serial != last {
-            assert!(serial == last + 1 && (last == 0 || since >= ANNOUNCE_MS), "{since} ms");
-            (last, since) = (serial, 0.0);
-        }
-    }
-    assert!(last >= 3);
 }
 
 #[test]

@@ -108,7 +108,7 @@ pub(super) fn check_lanes(
         }
         let is_own = |it: &Entity| matches!(it, Entity::Consumer { name, .. } if name == view.name);
         let lane = match row.consumers.iter().find(|it| is_own(&it.entity)) {
-            Some(drawn) => drawn.lane().unwrap(),
+            Some(drawn) => drawn.lane.as_ref().unwrap(),
             None if has_count => continue,
             None => return Err(format!("{} has no lane", view.name)),
         };

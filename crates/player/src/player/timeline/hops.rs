@@ -70,8 +70,8 @@ impl Timeline {
         classes.any(|class| self.filter.shows(class))
     }
 
-    /// Shows or hides classes of traffic. Returns whether that changes anything.
-    pub(crate) fn show_classes(&mut self, classes: &[Class], shown: bool) -> bool {
+    /// Shows or hides classes of traffic.
+    pub(crate) fn show_classes(&mut self, classes: &[Class], shown: bool) {
         let mut changed = false;
         for class in classes {
             changed |= self.filter.set(*class, shown);
@@ -80,7 +80,6 @@ impl Timeline {
             self.filter_version += 1;
             self.refilter();
         }
-        changed
     }
 
     /// Shows all messages of Raft and all heartbeats, or, if all are shown already, only those that are shown

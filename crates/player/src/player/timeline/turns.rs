@@ -2,6 +2,9 @@
 
 use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::world::{Awaited, Gate, WorkerCommand, Workers};
+use windtunnel_view::Entity;
+use windtunnel_view::model::Programs;
+use windtunnel_view::panels::inspect::program::programs;
 
 use super::Timeline;
 
@@ -12,6 +15,11 @@ impl Timeline {
 
     pub(crate) const fn workers_mut(&mut self) -> &mut Workers {
         &mut self.workers
+    }
+
+    /// Returns the programs at the cursor, as the page shows them.
+    pub(crate) fn programs(&self, selection: Option<&Entity>) -> Programs {
+        programs(self.world(), self.facts(), &self.workers, selection)
     }
 
     /// Ends the workers that this branch does not need, and takes the commands for all of them.

@@ -146,12 +146,9 @@ impl PausedStatus {
         let outlook = if timeline.is_following() {
             let moments = timeline.shown_moments();
             let passed = moments.until(here).len();
-            let invitation =
-                if passed == 1 && moments.all().len() > 1 { " Press Play or →." } else { "" };
-            Some(format!(
-                "Following one message: moment {passed} of {}.{invitation}",
-                moments.all().len()
-            ))
+            let count = moments.all().len();
+            let invitation = if passed == 1 && count > 1 { " Press Play or →." } else { "" };
+            Some(format!("Following one message: moment {passed} of {count}.{invitation}"))
         } else if timeline.is_on_talk() {
             timeline.moments().after(here).is_empty().then(|| END_OF_TALK.to_owned())
         } else if let Some(undone) = &key.undone {
@@ -211,12 +208,8 @@ fn coming_effects(playback: &Playback) -> Option<String> {
     if !playback.timeline.at_head() {
         return None;
     }
-    describe(
-        playback.world(),
-        playback.timeline.facts(),
-        &playback.without_hidden(pending),
-        Invitation::None,
-    )
+    let pending = playback.without_hidden(pending);
+    describe(playback.world(), playback.timeline.facts(), &pending, Invitation::None)
 }
 
 /// Returns the cause and the client's error for a press that has failed.
@@ -317,10 +310,9 @@ pub(super) fn clock_slice(playback: &Playback, runner: &Runner, is_overview: boo
 
 /// Returns whether the speaker of a talk last typed a command at a console.
 fn is_command_of_talk(timeline: &Timeline) -> bool {
-    let inputs = timeline.inputs();
     let world = timeline.world();
-    let applied = inputs.partition_point(|logged| logged.position < world.position());
-    let Some(Input::Call { client, .. }) = inputs[..applied].last().map(|last| &last.input) else {
+    let last = timeline.inputs_before(world.position()).last();
+    let Some(Input::Call { client, .. }) = last.map(|last| &last.input) else {
         return false;
     };
     let mut specs = world.topology().clients.iter();

@@ -24,19 +24,13 @@ const AGE_PRECISION: Span = Span::millis(100);
 /// The last parts, and the inspections from which changes are marked.
 #[derive(Debug, Default)]
 pub(super) struct InspectorCache {
-    findings: Cached<FindingsKey, Findings>,
+    findings: Cached<(WorldKey, Option<Entity>), Findings>,
     inspection: Cached<InspectionKey, Option<Arc<Inspection>>>,
     journey: Cached<JourneyKey, Option<Arc<Journey>>>,
     /// The inspection of the last picture, with the number of its hop.
     last: Option<(usize, Arc<Inspection>)>,
     /// The inspection at the hop before, for "was → is".
     before: Option<Arc<Inspection>>,
-}
-
-#[derive(Debug, PartialEq)]
-struct FindingsKey {
-    world: WorldKey,
-    selection: Option<Entity>,
 }
 
 /// The diagnosis and the status of the selected thing, and the faults that apply to it.
@@ -67,13 +61,10 @@ struct JourneyKey {
 
 impl ViewState {
     pub(super) fn findings(&mut self, timeline: &Timeline) -> Findings {
-        let key = FindingsKey {
-            world: self.world_key(timeline),
-            selection: self.focus.selection.clone(),
-        };
-        self.inspector.findings.get(key, timeline, |key, timeline| {
+        let key = (self.world_key(timeline), self.focus.selection.clone());
+        self.inspector.findings.get(key, timeline, |(_, selection), timeline| {
             let world = timeline.world();
-            let selection = key.selection.as_ref();
+            let selection = selection.as_ref();
             let diagnosis =
                 selection.and_then(|it| diagnosis::of_entity(world, timeline.facts(), it));
             let lines = selection.map(|it| status_lines(world, it, diagnosis.as_ref()));

@@ -20,11 +20,11 @@ use windtunnel_view::events::related::Related;
 use windtunnel_view::model::controls::{ControlsView, PlaygroundView};
 use windtunnel_view::model::lesson::LessonView;
 use windtunnel_view::model::{
-    Caption, CaptionSpan, Following, LayoutHints, LinkSliders, Motion, Programs, Stage, Status,
-    ViewModel,
+    Caption, CaptionSpan, Following, LayoutHints, LinkSliders, Motion, PlaybackView, Programs,
+    Stage, Status, ViewModel,
 };
 use windtunnel_view::panels::diagram::lanes::Folds;
-use windtunnel_view::panels::inspect::{self, DEFAULT_ROWS};
+use windtunnel_view::panels::inspect::DEFAULT_ROWS;
 use windtunnel_view::query::busy::is_busy;
 use windtunnel_view::query::told_message::told_message;
 use windtunnel_view::stage::layout::{Layout, Slots, Unfolding};
@@ -49,16 +49,16 @@ const MIN_SUMMARY_MS: f64 = 6_000.0;
 #[derive(Debug, Default)]
 pub struct ViewState {
     /// The space to draw in.
-    hints: LayoutHints,
+    pub(super) hints: LayoutHints,
     focus: Focus,
     /// True while the page does not show the wire view, so that it need not be drawn.
     hides_wire: bool,
     /// True if the exact sentence for the latest hop is shown.
-    details: bool,
+    pub(super) shows_details: bool,
     /// The buckets and object stores that are shown as plain streams.
     plain: Vec<Entity>,
     /// The clusters whose lanes in the diagram were folded or unfolded by hand.
-    folds: Folds,
+    pub(super) folds: Folds,
     slots: Slots,
     /// When regions show their servers, unless the user goes from hop to hop.
     unfolding: Unfolding,
@@ -77,7 +77,7 @@ pub struct ViewState {
     playground: Option<Arc<PlaygroundView>>,
     lesson: Cached<(WorldKey, Option<LessonVersion>), Option<Arc<LessonView>>>,
     programs: Cached<ProgramsKey, Arc<Programs>>,
-    in_use: Cached<InUseKey, Vec<Entity>>,
+    in_use: Cached<(WorldKey, Vec<Entity>), Vec<Entity>>,
 }
 
 #[derive(Debug, PartialEq)]
@@ -86,12 +86,6 @@ struct ProgramsKey {
     selection: Option<Entity>,
     /// The number of programs whose code the user has allowed to run.
     approved: usize,
-}
-
-#[derive(Debug, PartialEq)]
-struct InUseKey {
-    world: WorldKey,
-    in_caption: Vec<Entity>,
 }
 
 impl ViewState {
@@ -131,27 +125,14 @@ impl ViewState {
         self.focus.hover = entity;
     }
 
-    pub(super) const fn set_hints(&mut self, hints: LayoutHints) {
-        self.hints = hints;
-    }
-
     /// Sets whether view models include the wire view. By default they do.
     pub const fn show_wire(&mut self, shown: bool) {
         self.hides_wire = !shown;
     }
 
-    pub(super) const fn show_details(&mut self, shown: bool) {
-        self.details = shown;
-    }
-
     /// Doubles the length of the inspector's long lists.
     pub(super) fn show_more_rows(&mut self) {
         self.rows *= 2;
-    }
-
-    /// Folds the lanes of a cluster in the diagram into one, or unfolds them.
-    pub(super) fn fold_lanes(&mut self, cluster: ClusterId, folded: bool) {
-        self.folds.insert(cluster, folded);
     }
 
     /// Switches a bucket or an object store to the plain stream, or back.
@@ -200,21 +181,7 @@ impl ViewState {
         let is_about_hops = policy.tells_hops() || step.is_some_and(|step| step.show.servers);
         let unfolding = if is_about_hops { Unfolding::Always } else { self.unfolding };
         let shown = self.shown(playback);
-        let mut caption = caption(playback, is_playing);
-        let mut bar = self.playback_bar(playback, runner, is_playing);
-        if self.hints.is_figure {
-            figure::add_reason(&mut caption, playback);
-            let is_held = runner.mode.is_paused()
-                && !is_playing
-                && !bar.at_rest
-                && !playback.is_forecasting();
-            bar.can_pause = is_held || is_busy(playback.world());
-            bar.outlook = None;
-        }
-        if self.hides_caption(&caption, playback, &shown) {
-            caption = Caption::default();
-            bar.outlook = None;
-        }
+        let (caption, bar) = self.caption_and_bar(playback, runner, &shown, is_playing);
         let lesson = self.lesson_panel(playback);
         let subject = Subject {
             lit,
@@ -230,7 +197,8 @@ impl ViewState {
         let caption = clear_if_stale(caption, playback, &stage);
         let motion = self.motion(playback, &stage, is_playing);
         let timeline = &playback.timeline;
-        let shows_details = self.details || policy.tells_hops() || timeline.filter().shows_inner();
+        let shows_details =
+            self.shows_details || policy.tells_hops() || timeline.filter().shows_inner();
         let details = if shows_details { self.details(timeline) } else { None };
         let findings = self.findings(timeline);
         let world = timeline.world();
@@ -241,7 +209,7 @@ impl ViewState {
             diagram: self.diagram(timeline),
             // The exact sentence is shown only where it differs from the story.
             details: details.filter(|exact| exact.text() != caption.text()),
-            shows_details: self.details,
+            shows_details: self.shows_details,
             in_use: if policy.shows_things_in_use {
                 self.in_use(timeline, &caption)
             } else {
@@ -274,10 +242,35 @@ impl ViewState {
                 digest: format!("{:016x}", world.digest()).chars().take(8).collect(),
                 now: world.now(),
             },
-            announcement: playback.feedback.announcement().clone(),
             notice: None,
             stage,
         }
+    }
+
+    /// Returns the caption and the playback bar, whose outlook continues the caption.
+    fn caption_and_bar(
+        &mut self,
+        playback: &Playback,
+        runner: &Runner,
+        shown: &[Entity],
+        is_playing: bool,
+    ) -> (Caption, PlaybackView) {
+        let mut caption = caption(playback, is_playing);
+        let mut bar = self.playback_bar(playback, runner, is_playing);
+        if self.hints.is_figure {
+            figure::add_reason(&mut caption, playback);
+            let is_held = runner.mode.is_paused()
+                && !is_playing
+                && !bar.at_rest
+                && !playback.is_forecasting();
+            bar.can_pause = is_held || is_busy(playback.world());
+            bar.outlook = None;
+        }
+        if self.hides_caption(&caption, playback, shown) {
+            caption = Caption::default();
+            bar.outlook = None;
+        }
+        (caption, bar)
     }
 
     /// Returns the moving parts, if a running overview is still in the slice of its last picture.
@@ -299,9 +292,8 @@ impl ViewState {
     }
 
     fn in_use(&mut self, timeline: &Timeline, caption: &Caption) -> Vec<Entity> {
-        let in_caption = caption.entities().cloned().collect();
-        let key = InUseKey { world: self.world_key(timeline), in_caption };
-        self.in_use.get(key, timeline, |key, timeline| timeline.in_use(&key.in_caption))
+        let key = (self.world_key(timeline), caption.entities().cloned().collect());
+        self.in_use.get(key, timeline, |(_, in_caption), timeline| timeline.in_use(in_caption))
     }
 
     fn programs(&mut self, timeline: &Timeline) -> Arc<Programs> {
@@ -310,15 +302,8 @@ impl ViewState {
             selection: self.focus.selection.clone(),
             approved: timeline.approved_programs(),
         };
-        self.programs.get(key, timeline, |key, timeline| {
-            let selection = key.selection.as_ref();
-            Arc::new(inspect::program::programs(
-                timeline.world(),
-                timeline.facts(),
-                timeline.workers(),
-                selection,
-            ))
-        })
+        self.programs
+            .get(key, timeline, |key, timeline| Arc::new(timeline.programs(key.selection.as_ref())))
     }
 
     fn motion(&self, playback: &mut Playback, stage: &Stage, is_playing: bool) -> Motion {

@@ -25,7 +25,7 @@ pub(super) struct TrafficCache {
     classes: Cached<WorldKey, Vec<(Class, bool)>>,
     details: Cached<WorldKey, Option<Caption>>,
     diagram: Cached<DiagramKey, Arc<Diagram>>,
-    wire: Cached<WireKey, Arc<Vec<WireLine>>>,
+    wire: Cached<(WorldKey, Focus), Arc<Vec<WireLine>>>,
 }
 
 #[derive(Debug, PartialEq)]
@@ -38,12 +38,6 @@ struct DiagramKey {
     folds: Folds,
 }
 
-#[derive(Debug, PartialEq)]
-struct WireKey {
-    world: WorldKey,
-    focus: Focus,
-}
-
 impl ViewState {
     /// Returns the classes of traffic that can occur in this world, each with whether it is shown.
     pub(super) fn classes(&mut self, timeline: &Timeline) -> Vec<(Class, bool)> {
@@ -52,7 +46,7 @@ impl ViewState {
             let mut configs = streams.iter().filter_map(|stream| stream.config());
             let has_copies = configs.any(|it| it.mirror.is_some() || !it.sources.is_empty());
             let possible =
-                Class::ALL.into_iter().filter(|class| *class != Class::Mirror || has_copies);
+                Class::ALL.iter().copied().filter(|class| *class != Class::Mirror || has_copies);
             possible.map(|class| (class, timeline.filter().shows(class))).collect()
         })
     }
@@ -93,10 +87,8 @@ impl ViewState {
 
     /// Returns the last shown frames as protocol lines.
     pub(super) fn wire(&mut self, timeline: &Timeline) -> Arc<Vec<WireLine>> {
-        let key = WireKey { world: self.world_key(timeline), focus: self.focus.clone() };
-        self.traffic
-            .wire
-            .get(key, timeline, |key, timeline| Arc::new(wire_lines(timeline, &key.focus)))
+        let key = (self.world_key(timeline), self.focus.clone());
+        self.traffic.wire.get(key, timeline, |(_, focus), it| Arc::new(wire_lines(it, focus)))
     }
 }
 
