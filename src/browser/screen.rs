@@ -9,6 +9,7 @@ pub(crate) struct Screen {
     narrow: Signal<bool>,
     phone: Signal<bool>,
     low: Signal<bool>,
+    scrolls: Signal<bool>,
     cramped: Signal<bool>,
     lacks_column: Signal<bool>,
     wide_and_low: Signal<bool>,
@@ -21,6 +22,7 @@ impl Screen {
             narrow: use_media_query("(width < 1200px)"),
             phone: use_media_query("(width <= 600px)"),
             low: use_media_query("(height <= 640px)"),
+            scrolls: use_media_query("(height < 500px)"),
             cramped: use_media_query("(width <= 600px) and (height <= 740px)"),
             lacks_column: use_media_query("(width < 900px), (height <= 560px)"),
             wide_and_low: use_media_query("(width >= 1100px) and (aspect-ratio >= 17 / 10)"),
@@ -40,6 +42,11 @@ impl Screen {
     /// Returns whether stage, drawer and a lesson's question are too high together.
     pub(crate) fn is_cramped(self) -> bool {
         self.cramped.get()
+    }
+
+    /// Returns whether the page is one column that scrolls, without subscribing to changes.
+    pub(crate) fn scrolls(self) -> bool {
+        self.scrolls.get_untracked()
     }
 
     /// Returns whether a playground has room for its column.

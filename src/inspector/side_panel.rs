@@ -4,7 +4,7 @@ use leptos::prelude::*;
 
 use super::Inspector;
 use crate::actions::form::ActionForm;
-use crate::browser::dom::closest;
+use crate::browser::dom::{closest, query, scroll_page_to};
 use crate::browser::screen::Screen;
 use crate::state::handle::PlayerHandle;
 use crate::state::overlays::{Overlays, focus_stage};
@@ -30,6 +30,9 @@ pub(crate) fn SidePanel(
         // A form would hide the inspector of the new selection.
         if selection.with(Option::is_some) {
             overlays.form.set(None);
+            if screen.scrolls() && overlays.menu.get_untracked().is_none() {
+                request_animation_frame(go_to_inspector);
+            }
         }
     });
     let in_lesson = move || player.model.with_untracked(|model| model.lesson.is_some());
@@ -54,7 +57,7 @@ pub(crate) fn SidePanel(
     };
     let inspector = move || {
         view! {
-            <aside class="inspector" aria-label="Inspector" on:click=on_click>
+            <aside class="inspector" aria-label="Inspector" tabindex="-1" on:click=on_click>
                 <button type="button" class="btn ghost inspector__close" aria-label="Close" on:click=close>
                     {Icon::Close.view()}
                 </button>
@@ -70,4 +73,16 @@ pub(crate) fn SidePanel(
         </div>
     }
     .into_any()
+}
+
+/// Scrolls to the inspector and focuses it, unless the user is busy with a menu or the host's page.
+fn go_to_inspector() {
+    let is_busy = query::<web_sys::Element>(".popover[open]").is_some();
+    if is_busy || document().has_focus() != Ok(true) {
+        return;
+    }
+    if let Some(inspector) = query::<web_sys::HtmlElement>(".inspector") {
+        let _ = inspector.focus();
+        scroll_page_to(".inspector");
+    }
 }

@@ -26,7 +26,7 @@ use crate::actions::blocked::BlockedDialog;
 use crate::actions::present;
 use crate::actions::saved_work::SavedWorkDialog;
 use crate::actions::share::ShareDialog;
-use crate::browser::dom::query;
+use crate::browser::dom::{focus_first, query};
 use crate::browser::focus;
 use crate::browser::screen::Screen;
 use crate::browser::theme::{Theme, use_theme};
@@ -39,9 +39,10 @@ use crate::state::keys::{KeyAction, action_of};
 use crate::state::language::CodeLanguage;
 use crate::state::loader::Loader;
 use crate::state::opener::Opener;
-use crate::state::overlays::Overlays;
+use crate::state::overlays::{Overlays, focus_stage};
 use crate::state::panels::Panels;
 use crate::state::progress::ProgressStore;
+use crate::widgets::definition::focus_next_word;
 use crate::widgets::popover;
 
 /// The whole page.
@@ -52,7 +53,7 @@ pub(crate) fn Shell() -> impl IntoView {
     if options.write && !options.embed {
         return view! { <WritePage theme/> }.into_any();
     }
-    let opener = Opener::new();
+    let opener = Opener::default();
     let first = RwSignal::new_local(None);
     let is_start = options.is_start() && !is_framed();
     spawn_local(async move { first.set(Some(open_first_world(opener, is_start).await)) });
@@ -125,7 +126,7 @@ fn WithWorld(
 #[component]
 fn Page(options: UrlOptions, theme: RwSignal<Theme>, panels: Panels) -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
-    let overlays = Overlays::new();
+    let overlays = Overlays::default();
     provide_context(overlays);
     let embed = options.embed;
     let author = options.author;
@@ -151,79 +152,19 @@ fn Page(options: UrlOptions, theme: RwSignal<Theme>, panels: Panels) -> impl Int
         }
         presenting
     });
+    let shortcuts = Shortcuts { player, loader, panels, overlays, is_hosted_talk };
     let has_failed = move || loader.failure.read().is_some();
-    let on_key = move |event: web_sys::KeyboardEvent| {
-        if event.default_prevented() || event.ctrl_key() || event.meta_key() || event.alt_key() {
-            return;
-        }
-        if untrack(has_failed) {
-            return;
-        }
-        // In a frame, keys count only while the focus is inside.
-        if is_framed() && !document().has_focus().unwrap_or(true) {
-            return;
-        }
-        let target = event.target().and_then(|target| target.dyn_into::<web_sys::Element>().ok());
-        let Some(action) = action_of(&event.key(), event.shift_key(), characters.get_untracked())
-        else {
-            return;
-        };
-        if let Some(target) = &target
-            && belongs_to_element(target, &event.key())
+    let _ = use_event_listener(window(), ev::keydown, move |event| {
+        if !untrack(has_failed)
+            && is_for_page(&event)
+            && let Some(action) =
+                action_of(&event.key(), event.shift_key(), characters.get_untracked())
+            && shortcuts.perform(action)
         {
-            return;
+            present::request_fullscreen(player);
+            event.prevent_default();
         }
-        match action {
-            KeyAction::Command(PlayerCommand::NextPart) if player.presenting.get_untracked() => {
-                overlays.menu.set(None);
-                talk::press(player, loader, Direction::Next);
-            }
-            KeyAction::Command(PlayerCommand::PreviousPart)
-                if player.presenting.get_untracked() =>
-            {
-                overlays.menu.set(None);
-                talk::press(player, loader, Direction::Previous);
-            }
-            KeyAction::Command(command) => {
-                overlays.menu.set(None);
-                player.dispatch(command);
-            }
-            KeyAction::Help => panels.help.update(|open| *open = !*open),
-            KeyAction::Console if !panels.offers(DrawerTab::Console) => return,
-            KeyAction::Tab(tab) if !panels.offers(tab) => return,
-            KeyAction::Console => player.prompt.set(Some(String::new())),
-            KeyAction::Present => present::toggle(player),
-            KeyAction::Text if loader.in_lesson.get_untracked() => {
-                panels.text.update(|open| *open = !*open);
-            }
-            KeyAction::Text => return,
-            KeyAction::Inspector => panels.inspector.update(|open| *open = !*open),
-            // Without the focus, the letters of a command would act as shortcuts.
-            KeyAction::Tab(DrawerTab::Console)
-                if panels.tab.get_untracked() != Some(DrawerTab::Console)
-                    && player.presenting.get_untracked() =>
-            {
-                player.prompt.set(Some(String::new()));
-            }
-            KeyAction::Tab(tab) => panels.toggle_tab(tab),
-            KeyAction::Actions => focus_first_action(),
-            KeyAction::SwitchRun if player.what_if.read_untracked().pair.is_some() => {
-                player.command_what_if(WhatIf::switch);
-            }
-            KeyAction::SwitchRun => popover::toggle("what-if"),
-            KeyAction::Menu(class) => popover::toggle(class),
-            KeyAction::Escape if overlays.cutting.get_untracked() => overlays.cutting.set(false),
-            // A talk that its host has asked for remains one.
-            KeyAction::Escape if player.presenting.get_untracked() && !is_hosted_talk => {
-                present::set_presenting(player, false)
-            }
-            KeyAction::Escape if player.selection().is_some() => player.select(None),
-            KeyAction::Escape => panels.tab.set(None),
-        }
-        present::request_fullscreen(player);
-        event.prevent_default();
-    };
-    let _ = use_event_listener(window(), ev::keydown, on_key);
+    });
     // Following the link would add to the history, which a frame shares with its host.
     let skip = |event: web_sys::MouseEvent| {
         event.prevent_default();
@@ -236,17 +177,95 @@ fn Page(options: UrlOptions, theme: RwSignal<Theme>, panels: Panels) -> impl Int
             <Header embed theme/>
             <Workspace author/>
             {is_framed().then(|| view! { <BlockedDialog/> })}
-            {(!embed)
-                .then(|| {
-                    view! {
-                        <HelpDialog open=panels.help characters=characters/>
-                        <ShareDialog open=panels.share/>
-                        <LessonsDialog open=panels.lessons/>
-                        <SavedWorkDialog open=panels.saved_work/>
-                    }
-                })}
+            {(!embed).then(|| view! {
+                <HelpDialog open=panels.help characters=characters/>
+                <ShareDialog open=panels.share/>
+                <LessonsDialog open=panels.lessons/>
+                <SavedWorkDialog open=panels.saved_work/>
+            })}
         </div>
     }
+}
+
+/// The parts of the page that its keys control.
+struct Shortcuts {
+    player: PlayerHandle,
+    loader: Loader,
+    panels: Panels,
+    overlays: Overlays,
+    is_hosted_talk: bool,
+}
+
+impl Shortcuts {
+    /// Performs the action of a key. Returns false if it does not apply, so that the browser keeps the key.
+    fn perform(&self, action: KeyAction) -> bool {
+        let Self { player, loader, panels, overlays, is_hosted_talk } = *self;
+        let is_talk = player.presenting.get_untracked();
+        match action {
+            KeyAction::Command(PlayerCommand::NextPart) if is_talk => {
+                overlays.menu.set(None);
+                talk::press(player, loader, Direction::Next);
+            }
+            KeyAction::Command(PlayerCommand::PreviousPart) if is_talk => {
+                overlays.menu.set(None);
+                talk::press(player, loader, Direction::Previous);
+            }
+            KeyAction::Command(command) => {
+                overlays.menu.set(None);
+                player.dispatch(command);
+            }
+            KeyAction::Help => panels.help.update(|open| *open = !*open),
+            KeyAction::Console if !panels.offers(DrawerTab::Console) => return false,
+            KeyAction::Tab(tab) if !panels.offers(tab) => return false,
+            KeyAction::Console => player.prompt.set(Some(String::new())),
+            KeyAction::Present => present::toggle(player),
+            KeyAction::Text if loader.in_lesson.get_untracked() => {
+                panels.text.update(|open| *open = !*open);
+            }
+            KeyAction::Text => return false,
+            KeyAction::Inspector => panels.inspector.update(|open| *open = !*open),
+            // Without the focus, the letters of a command would act as shortcuts.
+            KeyAction::Tab(DrawerTab::Console)
+                if panels.tab.get_untracked() != Some(DrawerTab::Console) && is_talk =>
+            {
+                player.prompt.set(Some(String::new()));
+            }
+            KeyAction::Tab(tab) => panels.toggle_tab(tab),
+            KeyAction::NextWord => focus_next_word(),
+            KeyAction::Actions => focus_first(".inspector :is(.insp__actions, .offers) button"),
+            KeyAction::SwitchRun if player.what_if.read_untracked().pair.is_some() => {
+                player.command_what_if(WhatIf::switch);
+            }
+            KeyAction::SwitchRun => popover::toggle("what-if"),
+            KeyAction::Menu(class) => popover::toggle(class),
+            KeyAction::Escape if overlays.cutting.get_untracked() => overlays.cutting.set(false),
+            // A talk that its host has asked for remains one.
+            KeyAction::Escape if is_talk && !is_hosted_talk => {
+                present::set_presenting(player, false)
+            }
+            KeyAction::Escape if player.selection().is_some() => {
+                if query::<web_sys::Element>(".inspector:focus-within").is_some() {
+                    focus_stage();
+                }
+                player.select(None);
+            }
+            KeyAction::Escape => panels.tab.set(None),
+        }
+        true
+    }
+}
+
+/// Returns whether a key press may be a shortcut of the page.
+fn is_for_page(event: &web_sys::KeyboardEvent) -> bool {
+    if event.default_prevented() || event.ctrl_key() || event.meta_key() || event.alt_key() {
+        return false;
+    }
+    // In a frame, keys count only while the focus is inside.
+    if is_framed() && !document().has_focus().unwrap_or(true) {
+        return false;
+    }
+    let target = event.target().and_then(|target| target.dyn_into().ok());
+    target.is_none_or(|target| !belongs_to_element(&target, &event.key()))
 }
 
 /// Returns whether the key belongs to the focused element: text fields take all keys, sliders and lists the
@@ -268,13 +287,5 @@ fn belongs_to_element(target: &web_sys::Element, key: &str) -> bool {
         "select" => key != "Escape",
         "button" | "a" | "summary" => key == " " || key == "Enter",
         _ => false,
-    }
-}
-
-fn focus_first_action() {
-    if let Some(button) =
-        query::<web_sys::HtmlElement>(".inspector :is(.insp__actions, .offers) button")
-    {
-        let _ = button.focus();
     }
 }

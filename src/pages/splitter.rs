@@ -1,8 +1,8 @@
-//! The edge between the stage and the open drawer, which is dragged or moved with the arrow keys.
+//! The edge between the stage and the open drawer, which is dragged, clicked or moved with the arrow keys.
 
 use leptos::prelude::*;
 
-use crate::browser::dom::query;
+use crate::browser::dom::{capture_pointer, query};
 use crate::state::panels::Panels;
 
 /// The minimum and maximum height of a tab's contents, in percent of the window's.
@@ -12,12 +12,17 @@ const HEIGHTS: [f64; 2] = [12.0, 70.0];
 const WIDTHS: [f64; 2] = [30.0, 60.0];
 /// The change of the size by an arrow key, in percent of the window's.
 const KEY_STEP: f64 = 5.0;
+/// The same for a click.
+const CLICK_STEP: f64 = 15.0;
+/// The distance from which a press is a drag and no click, in percent of the window.
+const DRAG_THRESHOLD: f64 = 1.0;
 
 /// The pointer's place and the tab's size when a drag began, in percent of the window.
 #[derive(Clone, Copy)]
 struct DragStart {
     place: f64,
     size: f64,
+    has_moved: bool,
 }
 
 #[component]
@@ -40,6 +45,7 @@ pub(super) fn Splitter(
         100.0 * f64::from(pixels)
             / f64::from(document().document_element().map_or(1, length).max(1))
     };
+    let chosen_size = move || if is_beside { panels.width.get() } else { height.get() };
     // The size on the screen is less than the chosen size if the stage has no more room to give.
     let shown_size = move || percent(query(".drawer__panel").map_or(0, length));
     let place = move |event: &web_sys::PointerEvent| {
@@ -47,12 +53,25 @@ pub(super) fn Splitter(
     };
     let drag_start = StoredValue::new(None::<DragStart>);
     let begin = move |event: web_sys::PointerEvent| {
-        drag_start.set_value(Some(DragStart { place: place(&event), size: shown_size() }));
-        let _ = event_target::<web_sys::Element>(&event).set_pointer_capture(event.pointer_id());
+        let start = DragStart { place: place(&event), size: shown_size(), has_moved: false };
+        drag_start.set_value(Some(start));
+        capture_pointer(&event);
     };
     let drag = move |event: web_sys::PointerEvent| {
-        if let Some(start) = drag_start.get_value() {
-            resize(start.size + start.place - place(&event));
+        let Some(start) = drag_start.get_value() else { return };
+        let distance = start.place - place(&event);
+        if start.has_moved || distance.abs() >= DRAG_THRESHOLD {
+            drag_start.set_value(Some(DragStart { has_moved: true, ..start }));
+            resize(start.size + distance);
+        }
+    };
+    // For those who cannot drag, each click enlarges the drawer, until it starts again at its smallest.
+    let end = move |event: web_sys::PointerEvent| {
+        let Some(start) = drag_start.write_value().take() else { return };
+        if !start.has_moved && event.button() == 0 {
+            let size = f64::from(chosen_size());
+            let is_largest = size >= max_size || start.size + KEY_STEP < size;
+            resize(if is_largest { min_size } else { size + CLICK_STEP });
         }
     };
     let on_key = move |event: web_sys::KeyboardEvent| {
@@ -71,13 +90,14 @@ pub(super) fn Splitter(
             role="separator"
             tabindex="0"
             aria-label=if is_beside { "Drawer width" } else { "Drawer height" }
+            title="Drag or click to resize"
             aria-orientation=is_beside.then_some("vertical")
             aria-valuemin=min_size.to_string()
             aria-valuemax=max_size.to_string()
-            aria-valuenow=move || if is_beside { panels.width.get() } else { height.get() }.to_string()
+            aria-valuenow=move || chosen_size().to_string()
             on:pointerdown=begin
             on:pointermove=drag
-            on:pointerup=move |_| drag_start.set_value(None)
+            on:pointerup=end
             on:pointercancel=move |_| drag_start.set_value(None)
             on:keydown=on_key
         ></div>

@@ -4,7 +4,7 @@
 use leptos::prelude::*;
 use windtunnel_player::drawer::DrawerTab;
 
-use crate::browser::dom::query;
+use crate::browser::dom::focus_first;
 use crate::browser::screen::Screen;
 use crate::state::drafts::Drafts;
 use crate::state::handle::PlayerHandle;
@@ -23,9 +23,7 @@ pub(super) fn tab_id(tab: Option<DrawerTab>) -> String {
 }
 
 pub(super) fn focus_tab(tab: Option<DrawerTab>) {
-    if let Some(button) = query::<web_sys::HtmlElement>(&format!("#{}", tab_id(tab))) {
-        let _ = button.focus();
-    }
+    focus_first(&format!("#{}", tab_id(tab)));
 }
 
 /// A row of tabs. A press opens a tab, or closes the drawer; the arrow keys lead to its neighbours.
@@ -57,8 +55,10 @@ fn Tab(
     let is_tab_stop = move || open.get().or_else(|| *tabs.read().first()?) == tab;
     let press = move |_| {
         let is_in_drawer = !tabs.read_untracked().contains(&None);
-        let closes = is_in_drawer && open.get_untracked() == tab;
-        panels.tab.set(if closes { None } else { tab });
+        match tab {
+            Some(tab) if is_in_drawer => panels.toggle_tab(tab),
+            _ => panels.tab.set(tab),
+        }
         // On a phone, the keyboard would cover the output.
         if screen.is_phone() {
             return;

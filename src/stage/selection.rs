@@ -78,7 +78,8 @@ impl Selection {
             return self.open_menu(event);
         }
         // A click on a console puts the cursor there; elsewhere, letters are shortcuts.
-        if found.is_some_and(|found| self.player.is_console_client(&found))
+        if found
+            .is_some_and(|found| self.player.query(|it| it.playback().is_console_client(&found)))
             && !self.screen.is_narrow()
         {
             self.player.prompt.set(Some(String::new()));
@@ -140,10 +141,11 @@ impl Selection {
     /// Highlights the thing that gets the focus, and brings it into view.
     pub(super) fn on_focus(self, event: &FocusEvent) {
         // Only the keyboard's focus moves the picture: what is clicked stays under the pointer.
-        if let Some(part) = closest(event, ":focus-visible")
-            && let Some(thing) = owner(&part)
-        {
-            self.zoom.show_thing(&thing);
+        if let Some(part) = closest(event, ":focus-visible") {
+            match entity_of(&part) {
+                Some(thing) => self.zoom.show_thing(&thing),
+                None => self.zoom.show(rect_of(&part).as_slice()),
+            }
         }
         if let Some((entity, element)) = hit(event) {
             self.here.set(element.get_attribute("data-entity").unwrap_or_default());
@@ -189,11 +191,10 @@ fn badge_count(event: &Event) -> Option<Count> {
     Count::from_name(&closest(event, "[data-harm]")?.get_attribute("data-harm")?)
 }
 
-/// Returns the thing to which an element with the focus belongs.
-fn owner(part: &Element) -> Option<Entity> {
-    let owner = part.closest("[data-entity],[data-fold]").ok()??;
-    entity_of(&owner)
-        .or_else(|| Some(Entity::Cluster(owner.get_attribute("data-fold")?.parse().ok()?)))
+/// Returns the place of a `<rect>`, such as a button or a badge, in the picture.
+fn rect_of(part: &Element) -> Option<Rect> {
+    let length = |name: &str| part.get_attribute(name).map(|text| js_sys::parse_float(&text));
+    Some(Rect::new(length("x")?, length("y")?, length("width")?, length("height")?))
 }
 
 /// Returns the cluster at a point.

@@ -1,4 +1,4 @@
-//! The zoom of the stage: its state, its three buttons, and following the caption.
+//! The zoom of the stage: its state, its buttons, and following the caption.
 
 use std::sync::Arc;
 
@@ -12,6 +12,15 @@ use windtunnel_view::stage::camera::{Camera, Viewport};
 
 use crate::state::handle::PlayerHandle;
 use crate::widgets::icon::{Icon, IconView};
+
+/// The directions of [`Viewport::overflowing_edges`], each with the fraction of the window by which its
+/// button moves the picture.
+const PAN_STEPS: [(&str, Point); 4] = [
+    ("left", Point::new(0.5, 0.0)),
+    ("right", Point::new(-0.5, 0.0)),
+    ("up", Point::new(0.0, 0.5)),
+    ("down", Point::new(0.0, -0.5)),
+];
 
 /// The way in which the picture gets to its new place.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -133,7 +142,8 @@ impl Zoom {
             .with_untracked(|picture| things.filter_map(|thing| picture.place_of(thing)).collect())
     }
 
-    fn show(self, places: &[Rect]) {
+    /// Brings the first of these places into view, and as many of the others as fit with it.
+    pub(super) fn show(self, places: &[Rect]) {
         if let Some(camera) = self.viewport.get_untracked().pan_to_show(places) {
             self.glides.set(true);
             self.camera.set(camera);
@@ -141,13 +151,25 @@ impl Zoom {
     }
 }
 
-/// The buttons that zoom, and a sign at each edge beyond which there is more.
+/// The buttons that zoom, and one that pans at each edge beyond which there is more.
 #[component]
 pub(super) fn ZoomControls(zoom: Zoom) -> impl IntoView {
     let viewport = zoom.viewport;
-    let edges = ["left", "right", "top", "bottom"].into_iter().enumerate().map(|(n, side)| {
-        let class = format!("stage__more stage__more--{side}");
-        view! { <i class=class hidden=move || !viewport.read().overflowing_edges()[n] aria-hidden="true"></i> }
+    let edges = PAN_STEPS.into_iter().enumerate().map(|(edge, (direction, step))| {
+        let pan = move |view: &Viewport| {
+            view.panned(Point::new(step.x * view.window.w, step.y * view.window.h))
+        };
+        // It is no tab stop, because the picture follows the focus, and Shift with an arrow pans too.
+        view! {
+            <button
+                type="button"
+                class=format!("stage__more stage__more--{direction}")
+                tabindex="-1"
+                aria-label=format!("Pan {direction}")
+                hidden=move || !viewport.read().overflowing_edges()[edge]
+                on:click=move |_| zoom.change(Motion::Animated, pan)
+            ></button>
+        }
     });
     let button = move |name: &'static str,
                        key: &str,

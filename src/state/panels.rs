@@ -4,11 +4,13 @@ use leptos::prelude::*;
 use windtunnel_engine::world::results::Count;
 use windtunnel_player::drawer::{DrawerTab, OpenPanels};
 
+use crate::browser::dom::scroll_page_to;
+
 /// The width of the drawer until the user changes it, in percent of the window's.
 const DEFAULT_WIDTH: u8 = 38;
 
 /// The open panels, as a context.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, Default)]
 pub(crate) struct Panels {
     /// The open tab of the drawer; none if it is closed.
     pub(crate) tab: RwSignal<Option<DrawerTab>>,
@@ -39,16 +41,8 @@ impl Panels {
         Self {
             tab,
             offered: StoredValue::new(DrawerTab::parse_list(offered)),
-            height: RwSignal::new(None),
             width: RwSignal::new(DEFAULT_WIDTH),
-            text: RwSignal::new(false),
-            inspector: RwSignal::new(false),
-            tools: RwSignal::new(false),
-            count_to_list: RwSignal::new(None),
-            help: RwSignal::new(false),
-            share: RwSignal::new(false),
-            lessons: RwSignal::new(false),
-            saved_work: RwSignal::new(false),
+            ..Self::default()
         }
     }
 
@@ -57,9 +51,10 @@ impl Panels {
         self.offered.read_value().contains(&tab)
     }
 
-    /// Opens the drawer on a tab.
+    /// Opens the drawer on a tab, and brings it into view.
     pub(crate) fn show_tab(self, tab: DrawerTab) {
         self.tab.set(Some(tab));
+        request_animation_frame(|| scroll_page_to(".drawer"));
     }
 
     /// Opens *Results* on the messages of a count.
@@ -70,7 +65,7 @@ impl Panels {
 
     /// Opens the drawer on a tab, or closes it if it shows that tab.
     pub(crate) fn toggle_tab(self, tab: DrawerTab) {
-        self.tab.update(|open| *open = (*open != Some(tab)).then_some(tab));
+        if self.tab.get_untracked() == Some(tab) { self.tab.set(None) } else { self.show_tab(tab) }
     }
 
     /// Shows the menus and tabs in a lesson or on a phone, or hides them and closes the drawer.

@@ -1,5 +1,8 @@
 //! Panels that open at their button: the menus of header and playback bar. Escape closes them, and so does a
 //! press anywhere else, or leaving them with Tab.
+//!
+//! They are `<details>`: an HTML `popover` stays open on Tab, and needs anchor positioning to stay at its
+//! button.
 
 use leptos::ev;
 use leptos::html::Details;
@@ -62,6 +65,7 @@ pub(crate) fn Popover(
     view! {
         <details
             class=format!("popover {class}")
+            name="popover"
             node_ref=details
             on:toggle=move |_| open.set(details.get_untracked().is_some_and(|details| details.open()))
             on:keydown=move |event| {
@@ -80,11 +84,9 @@ pub(crate) fn Popover(
     }.into_any()
 }
 
-/// Opens the popover of this class and focuses its button, or closes it. Any other one closes.
+/// Opens the popover of this class and focuses its button, or closes it. The browser closes any other one,
+/// because they share a `name`.
 pub(crate) fn toggle(class: &str) {
-    if let Some(other) = query::<web_sys::Element>(&format!(".popover[open]:not(.{class})")) {
-        let _ = other.remove_attribute("open");
-    }
     if let Some(button) = query::<web_sys::HtmlElement>(&format!(".popover.{class} > summary")) {
         button.click();
         let _ = button.focus();

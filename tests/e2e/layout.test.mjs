@@ -1,6 +1,6 @@
 // The one layout: a calm arrival, panels that cover neither caption nor playback bar, and the drawer.
 
-import { accessibilityFindings } from "./support/accessibility.mjs";
+import { accessibilityFindings, obscuredTabStops } from "./support/accessibility.mjs";
 import { expect, fullUnless, test } from "./support/fixtures.mjs";
 import { add, button, cells, inspector, open, openTab, select, showTools } from "./support/page.mjs";
 import { drawn } from "./support/wait.mjs";
@@ -108,6 +108,55 @@ test("a low window scrolls, with the whole picture and no control covered", asyn
       await button(page, name).click({ trial: true });
       await expect(page.locator("html"), "an embed pauses while its root is out of view").toBeInViewport();
     }
+    expect(await obscuredTabStops(page)).toEqual([]);
+  }
+  expect(await accessibilityFindings(page, { "target-size": { enabled: true } })).toEqual([]);
+});
+
+test("the page adapts to forced colours, larger text spacing and 400 % zoom", async ({ page }) => {
+  await open(page, "playground-whole-picture.html");
+
+  await test.step("forced colours keep the timeline and the marks of the current tabs", async () => {
+    await page.emulateMedia({ forcedColors: "active" });
+    for (const part of [".timeline__track", ".timeline input"]) {
+      await expect(page.locator(part)).toHaveCSS("forced-color-adjust", "none");
+    }
+    for (const tab of [".places__tab[aria-current]", "#tab-controls"]) {
+      await expect(page.locator(tab)).toHaveCSS("text-decoration-line", "underline");
+    }
+  });
+
+  await test.step("with the spacing of WCAG 1.4.12, no control covers another", async () => {
+    await page.evaluate(() => {
+      const sheet = new CSSStyleSheet();
+      sheet.replaceSync("* { letter-spacing: 0.12em; word-spacing: 0.16em; line-height: 1.5 !important }");
+      document.adoptedStyleSheets = [sheet];
+    });
+    expect(await obscuredTabStops(page)).toEqual([]);
+  });
+
+  await test.step("at 320x256, all regions fit, and inspector and drawer open in view", async () => {
+    await page.setViewportSize({ width: 320, height: 256 });
+    expect(await obscuredTabStops(page)).toEqual([]);
+    await expect(page.locator(".stage__svg")).not.toHaveClass(/pannable/);
+    await select(page, stream("ORDERS"));
+    await expect(inspector(page).locator("h2")).toBeInViewport();
+    await expect(inspector(page)).toBeFocused();
+    await page.keyboard.press("Escape");
+    await expect(page.locator(".stage__svg :focus")).toBeInViewport();
+    await expect(await openTab(page, "Results")).toBeInViewport({ ratio: 0.5 });
+  });
+});
+
+test("at 400 % zoom, a still is complete and no page hides a tab stop", { tag: "@full" }, async ({
+  page,
+}) => {
+  await page.setViewportSize({ width: 320, height: 256 });
+  await page.goto("playground-mirror.html?embed=1");
+  await expect(page.locator(".still__stage:visible")).toBeInViewport({ ratio: 0.99 });
+  for (const address of ["challenge-orders-that-last.html", "demo-split-brain.html?present=1"]) {
+    await open(page, address);
+    expect(await obscuredTabStops(page), address).toEqual([]);
   }
 });
 
@@ -199,5 +248,9 @@ test.describe(() => {
       0,
     );
     expect(await growth(() => edge.press("Home"))).toBeLessThan(0);
+    const click = (x, y) => page.mouse.click(x, y);
+    expect(await growth(click), "a click enlarges it").toBeGreaterThan(50);
+    await growth(() => edge.press("End"));
+    expect(await growth(click), "from its greatest height, a click shrinks it").toBeLessThan(-50);
   });
 });

@@ -1,6 +1,6 @@
 // Zooming and panning the stage: by buttons, keys, mouse and fingers.
 
-import { accessibilityFindings } from "./support/accessibility.mjs";
+import { accessibilityFindings, obscuredTabStops } from "./support/accessibility.mjs";
 import { expect, test } from "./support/fixtures.mjs";
 import { inspector, open, select } from "./support/page.mjs";
 import { drawn } from "./support/wait.mjs";
@@ -34,6 +34,10 @@ test("keys, the mouse and two fingers zoom and pan the stage", async ({ page }) 
     expect((await box(page, /^app checkout/)).right).toBeLessThan(0);
     await part(page, /^app checkout/).focus();
     expect((await box(page, /^app checkout/)).x).toBeGreaterThanOrEqual(0);
+    const { x } = await box(page);
+    await control(page, "Pan right").click();
+    expect((await box(page)).x, "the arrow at the edge pans").toBeLessThan(x - 50);
+    expect(await obscuredTabStops(page)).toEqual([]);
     await control(page, "Zoom to fit").click();
     expect(await box(page)).toEqual(first);
   });

@@ -20,6 +20,8 @@ const NATURAL_SIZE: Rect = Rect::new(0.0, 0.0, 960.0, 520.0);
 const TIGHT_STAGE_WIDTH: f64 = 900.0;
 /// The minimum width of a spoke.
 const MIN_SPOKE_WIDTH: f64 = 111.0;
+/// The scale down to which the picture shrinks rather than lose a spoke: enough for 320 px with a scroll bar.
+const MIN_SCALE: f64 = 0.85;
 /// The fraction of the stage's height that the hub takes.
 const HUB_SHARE: f64 = 0.45;
 /// The same for a hub that shows no stream.
@@ -37,7 +39,13 @@ const HEIGHT_WITHOUT_LINKS: f64 = 290.0;
 pub(super) fn layout(slots: &Slots, stage: Rect, forms: &'static [Form]) -> Option<Layout> {
     let clusters = &slots.clusters;
     let (hub, spokes) = hub_and_spokes(slots)?;
-    let scale = (stage.w / NATURAL_SIZE.w).min(stage.h / NATURAL_SIZE.h).clamp(1.0, MAX_SCALE);
+    let count = spokes.len() as f64;
+    let min_width = count * (MIN_SPOKE_WIDTH + TIGHT_PADDING) + TIGHT_PADDING;
+    let scale = if !slots.is_figure() && (MIN_SCALE..1.0).contains(&(stage.w / min_width)) {
+        stage.w / min_width
+    } else {
+        (stage.w / NATURAL_SIZE.w).min(stage.h / NATURAL_SIZE.h).clamp(1.0, MAX_SCALE)
+    };
     let window = Rect { w: stage.w / scale, h: stage.h / scale, ..stage };
     let (margin, gap) = if slots.is_figure() {
         (FIGURE_PAD, TIGHT_PADDING)
@@ -46,7 +54,6 @@ pub(super) fn layout(slots: &Slots, stage: Rect, forms: &'static [Form]) -> Opti
     } else {
         (PAD, UNLINKED_GAP)
     };
-    let count = spokes.len() as f64;
     let spoke_width = ((window.w - 2.0 * margin + gap) / count - gap).max(MIN_SPOKE_WIDTH);
     let hub_width = count * (spoke_width + gap) - gap;
     let is_slim = spoke_width < MIN_PANEL_WIDTH;
