@@ -77,18 +77,6 @@ fn push_argument(out: &mut Vec<u8>, argument: &str) {
     out.extend_from_slice(argument.as_bytes());
 }
 
-/// Appends a space and a number, without allocating a `String`.
-fn push_number(out: &mut Vec<u8>, mut number: u64) {
-    let mut digits = [0; 20];
-    let mut start = digits.len();
-    loop {
-        start -= 1;
-        digits[start] = b'0' + (number % 10) as u8;
-        number /= 10;
-        if number == 0 {
-            break;
-        }
-    }
-    out.push(b' ');
-    out.extend_from_slice(&digits[start..]);
+fn push_number(out: &mut Vec<u8>, number: u64) {
+    push_argument(out, itoa::Buffer::new().format(number));
 }

@@ -1,12 +1,8 @@
 //! Writes JSON as Go does: with `<`, `>`, `&` and the two line separators escaped.
 
-use std::borrow::Cow;
-use std::io;
-
 use bytes::Bytes;
 use serde::Serialize;
 use serde::ser::SerializeMap;
-use serde_json::ser::{Formatter, Serializer};
 
 const ESCAPES: [(char, &str); 5] = [
     ('<', r"\u003c"),
@@ -16,33 +12,19 @@ const ESCAPES: [(char, &str); 5] = [
     ('\u{2029}', r"\u2029"),
 ];
 
-fn escape(text: &str) -> Cow<'_, str> {
-    if !text.contains(ESCAPES.map(|(special, _)| special)) {
-        return text.into();
+/// Adds Go's escapes to a complete JSON text, in which these characters can only occur in strings.
+fn escape(mut json: String) -> String {
+    for (special, escaped) in ESCAPES {
+        if json.contains(special) {
+            json = json.replace(special, escaped);
+        }
     }
-    ESCAPES
-        .iter()
-        .fold(text.to_owned(), |text, (special, escaped)| text.replace(*special, escaped))
-        .into()
-}
-
-struct GoFormatter;
-
-impl Formatter for GoFormatter {
-    fn write_string_fragment<W: io::Write + ?Sized>(
-        &mut self,
-        writer: &mut W,
-        fragment: &str,
-    ) -> io::Result<()> {
-        writer.write_all(escape(fragment).as_bytes())
-    }
+    json
 }
 
 /// Returns a value as `json.Marshal` writes it, or nothing if JSON cannot express its type.
 pub fn to_json_text<T: Serialize + ?Sized>(value: &T) -> String {
-    let mut bytes = Vec::with_capacity(128);
-    let written = value.serialize(&mut Serializer::with_formatter(&mut bytes, GoFormatter));
-    written.ok().and_then(|()| String::from_utf8(bytes).ok()).unwrap_or_default()
+    escape(serde_json::to_string(value).unwrap_or_default())
 }
 
 /// Returns the same as [`to_json_text`], as a payload.
@@ -52,8 +34,7 @@ pub(crate) fn to_json<T: Serialize + ?Sized>(value: &T) -> Bytes {
 
 /// Returns a value as `json.MarshalIndent` writes it with two spaces.
 pub fn to_json_pretty<T: Serialize + ?Sized>(value: &T) -> String {
-    // The escaped characters can only occur in strings.
-    escape(&serde_json::to_string_pretty(value).unwrap_or_default()).into_owned()
+    escape(serde_json::to_string_pretty(value).unwrap_or_default())
 }
 
 /// Returns whether Go's `omitempty` leaves a value out; for `skip_serializing_if`.
