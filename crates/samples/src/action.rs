@@ -3,7 +3,7 @@
 use serde_json::Value as Json;
 
 use windtunnel_engine::client::{
-    Answer, Call as ClientCall, Client, OpId, OpRecord, Outcome, kv, object,
+    Answer, Call as ClientCall, CallOutcome, Client, OpId, OpRecord, kv, object,
 };
 use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::nats::api::{MsgDeleteRequest, MsgGetRequest};
@@ -16,7 +16,6 @@ use super::build::{
 };
 use super::calls::{Call, bucket, consumer as pull, core, object as store, stream as js};
 use super::code::Code;
-use super::config::at;
 use super::snippet::{KeyCall, ObjectCall, WorkAnswer};
 use super::value::Value;
 
@@ -183,7 +182,7 @@ fn is_info_after_empty_pull(before: &OpRecord, call: &ClientCall) -> bool {
         _ => return false,
     };
     let received = match before.outcome.as_deref() {
-        Some(Outcome::Fetched { messages, .. }) => messages.len(),
+        Some(CallOutcome::Fetched { messages, .. }) => messages.len(),
         _ => 0,
     };
     received == 0 && subject.ends_with(&format!("CONSUMER.INFO.{stream}.{consumer}"))
@@ -207,10 +206,9 @@ fn former_config(client: &Client, id: OpId, name: &str) -> Option<Json> {
         _ => None,
     });
     match asked.map(|(subject, op)| (subject.contains(".INFO."), op.outcome.as_deref()))? {
-        (true, Some(Outcome::Replies(replies))) => {
-            let reply =
-                serde_json::from_slice::<serde_json::Value>(&replies.first()?.payload).ok()?;
-            Some(at(&reply, "config").clone()).filter(|config| !config.is_null())
+        (true, Some(CallOutcome::Replies(replies))) => {
+            let reply = serde_json::from_slice::<Json>(&replies.first()?.payload).ok()?;
+            Some(reply["config"].clone()).filter(|config| !config.is_null())
         }
         _ => None,
     }
@@ -286,14 +284,13 @@ fn api_code(client: &Client, id: OpId, endpoint: &str, body: &str) -> Option<Cod
     let body = body.as_bytes();
     match tokens.as_slice() {
         ["STREAM", "CREATE", _] => {
-            Some(stream_of(&serde_json::from_slice::<serde_json::Value>(body).ok()?, None))
+            Some(stream_of(&serde_json::from_slice::<Json>(body).ok()?, None))
         }
         ["STREAM", "UPDATE", name] => update_code(client, id, name, body),
         ["STREAM", "INFO", name] => Some(of_stream(&js::INFO, name)),
-        ["STREAM", "PURGE", name] => Some(purge(
-            name,
-            &serde_json::from_slice::<serde_json::Value>(body).unwrap_or_default(),
-        )),
+        ["STREAM", "PURGE", name] => {
+            Some(purge(name, &serde_json::from_slice::<Json>(body).unwrap_or_default()))
+        }
         ["STREAM", "DELETE", name] => Some(of_stream(&js::DELETE, name)),
         ["STREAM", "MSG", "GET", name] => {
             let request = MsgGetRequest::decode(body).ok()?;
@@ -310,9 +307,9 @@ fn api_code(client: &Client, id: OpId, endpoint: &str, body: &str) -> Option<Cod
             Some(message(&js::DELETE_MESSAGE, name, MsgDeleteRequest::decode(body).ok()?.seq))
         }
         ["CONSUMER", "CREATE", name, ..] | ["CONSUMER", "DURABLE", "CREATE", name, _] => {
-            let request = serde_json::from_slice::<serde_json::Value>(body).ok()?;
-            let config = at(&request, "config");
-            let consumer_name = at(config, "durable_name").as_str()?;
+            let request = serde_json::from_slice::<Json>(body).ok()?;
+            let config = &request["config"];
+            let consumer_name = config["durable_name"].as_str()?;
             consumer(
                 name,
                 config,
@@ -320,8 +317,8 @@ fn api_code(client: &Client, id: OpId, endpoint: &str, body: &str) -> Option<Cod
             )
         }
         ["CONSUMER", "PAUSE", name, consumer_name] => {
-            let request = serde_json::from_slice::<serde_json::Value>(body).unwrap_or_default();
-            Some(match at(&request, "pause_until").as_str() {
+            let request = serde_json::from_slice::<Json>(body).unwrap_or_default();
+            Some(match request["pause_until"].as_str() {
                 Some(until) => {
                     let until = Some(Value::Text(until.to_owned()));
                     of_consumer(&pull::PAUSE, name, consumer_name).with("until", until)
@@ -342,12 +339,12 @@ fn api_code(client: &Client, id: OpId, endpoint: &str, body: &str) -> Option<Cod
 /// Returns the change of a stream, of a bucket or of a store, if its former configuration is known.
 fn update_code(client: &Client, id: OpId, name: &str, body: &[u8]) -> Option<Code> {
     let was = former_config(client, id, &format!(".{name}"))?;
-    Some(stream_of(&serde_json::from_slice::<serde_json::Value>(body).ok()?, Some(&was)))
+    Some(stream_of(&serde_json::from_slice::<Json>(body).ok()?, Some(&was)))
 }
 
 /// Returns the creation or the change of a stream, of a bucket or of a store.
 fn stream_of(config: &Json, was: Option<&Json>) -> Code {
-    let name = at(config, "name").as_str().unwrap_or_default();
+    let name = config["name"].as_str().unwrap_or_default();
     match (name.strip_prefix("KV_"), name.strip_prefix("OBJ_")) {
         (Some(bucket), _) => bucket_or_store(bucket, config, was, StoreKind::KeyValue),
         (_, Some(store)) => bucket_or_store(store, config, was, StoreKind::Object),
@@ -371,7 +368,7 @@ fn key_value_code(client: &Client, id: OpId, op: &kv::Op) -> Option<Code> {
             let body = config.body(&op.bucket, op.act, op.dialect);
             return match op.act {
                 kv::OpKind::Add => {
-                    Some(stream_of(&serde_json::from_str::<serde_json::Value>(&body).ok()?, None))
+                    Some(stream_of(&serde_json::from_str::<Json>(&body).ok()?, None))
                 }
                 _ => update_code(client, id, &op.stream(), body.as_bytes()),
             };
@@ -426,7 +423,7 @@ fn object_code(op: &object::Op) -> Option<Code> {
         object::OpKind::Watch => return in_store(&store::WATCH),
         object::OpKind::Add => {
             let body = op.config.clone().unwrap_or_default().stream(&op.bucket, op.dialect);
-            return Some(stream_of(&serde_json::from_str::<serde_json::Value>(&body).ok()?, None));
+            return Some(stream_of(&serde_json::from_str::<Json>(&body).ok()?, None));
         }
         _ => return None,
     };

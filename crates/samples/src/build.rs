@@ -15,7 +15,7 @@ use windtunnel_engine::world::World;
 
 use super::calls::{Call, bucket as kv, consumer as pull, core, object as obj, stream as js};
 use super::code::Code;
-use super::config::{at, options};
+use super::config::options;
 use super::options::{self, Table};
 use super::snippet::{KeyCall, ObjectCall, Snippet, WorkAnswer};
 use super::value::Value;
@@ -60,7 +60,7 @@ fn code_of(snippet: &Snippet, world: &World, before: Option<&World>) -> Option<C
         Snippet::Info { cluster, stream } => {
             let now = stream_config(world, cluster, stream);
             let is_mirror =
-                now.is_some_and(|DatedConfig { config, .. }| !at(&config, "mirror").is_null());
+                now.is_some_and(|DatedConfig { config, .. }| !config["mirror"].is_null());
             let call = if is_mirror { &js::MIRROR_INFO } else { &js::INFO };
             Some(of_stream(call, stream))
         }
@@ -128,8 +128,8 @@ fn fields_and_call(
 pub(super) fn stream(now: &Json, was: Option<&Json>) -> Code {
     // The real CLI rejects the flags of new sources in an update.
     let changes_origins = was.is_some_and(|was| {
-        let differs = |name| at(now, name) != at(was, name);
-        differs("sources") || (!at(now, "mirror").is_null() && differs("mirror"))
+        let differs = |name: &str| now[name] != was[name];
+        differs("sources") || (!now["mirror"].is_null() && differs("mirror"))
     });
     let update = if changes_origins { &js::UPDATE_SOURCES } else { &js::UPDATE };
     let (fields, call) = fields_and_call(&options::STREAM, now, was, [&js::CREATE, update]);
@@ -138,14 +138,14 @@ pub(super) fn stream(now: &Json, was: Option<&Json>) -> Code {
 
 /// Returns a field of a configuration that is a text.
 fn text_field(config: &Json, name: &str) -> Value {
-    text(at(config, name).as_str().unwrap_or_default())
+    text(config[name].as_str().unwrap_or_default())
 }
 
 /// Returns the code that creates a consumer, or changes it from what it `was`. Returns `None` for an
 /// ephemeral or a push consumer, which a client library creates by itself.
 pub(super) fn consumer(stream: &str, now: &Json, was: Option<&Json>) -> Option<Code> {
     let name = text_field(now, "durable_name");
-    if name == text("") || !at(now, "deliver_subject").is_null() {
+    if name == text("") || !now["deliver_subject"].is_null() {
         return None;
     }
     let (fields, call) =
@@ -190,7 +190,7 @@ pub(super) fn of_stream(call: &'static Call, stream: &str) -> Code {
 pub(super) fn purge(stream: &str, request: &Json) -> Code {
     let mut code = of_stream(&js::PURGE, stream);
     for (name, field) in [("subject", "filter"), ("keep", "keep"), ("seq", "seq")] {
-        match at(request, field) {
+        match &request[field] {
             Json::String(filter) if !filter.is_empty() => code.values.push((name, text(filter))),
             Json::Number(count) => {
                 code.values.push((name, number(count.as_u64().unwrap_or_default())));

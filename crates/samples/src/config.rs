@@ -7,17 +7,12 @@
 use serde_json::Value as Json;
 
 use super::layout::folded;
-use super::options::{EXTERNAL, SOURCE, TRANSFORM, Table, UNNAMED, WORDS};
+use super::options::{ENUMERATIONS, EXTERNAL, SOURCE, TRANSFORM, Table, UNNAMED};
 use super::shell;
 use super::value::{ConfigOption, Field, SPANS, TEXTS, Value};
 
 /// The default time for which a stream remembers message IDs, in nanoseconds.
 const DEFAULT_DUPLICATE_WINDOW: i64 = 120_000_000_000;
-
-/// Returns a field of a configuration.
-pub(super) fn at<'a>(config: &'a Json, name: &str) -> &'a Json {
-    config.get(name).unwrap_or(&Json::Null)
-}
 
 fn is_empty(value: &Json) -> bool {
     match value {
@@ -32,12 +27,12 @@ fn is_empty(value: &Json) -> bool {
 
 /// Returns whether an option differs from its default.
 fn differs_from_default(option: &ConfigOption, config: &Json) -> bool {
-    let value = at(config, option.key);
+    let value = &config[option.key];
     match option.key {
         // The backoff replaces the ack wait.
-        "ack_wait" => !is_empty(value) && is_empty(at(config, "backoff")),
+        "ack_wait" => !is_empty(value) && is_empty(&config["backoff"]),
         "duplicate_window" => {
-            let age = at(config, "max_age").as_i64().filter(|age| *age > 0);
+            let age = config["max_age"].as_i64().filter(|age| *age > 0);
             !is_empty(value)
                 && value.as_i64()
                     != Some(age.unwrap_or(DEFAULT_DUPLICATE_WINDOW).min(DEFAULT_DUPLICATE_WINDOW))
@@ -49,7 +44,7 @@ fn differs_from_default(option: &ConfigOption, config: &Json) -> bool {
 
 /// Returns the value of an option; its default if the configuration does not name it.
 fn value_or_default(option: &ConfigOption, config: &Json) -> Json {
-    let value = at(config, option.key);
+    let value = &config[option.key];
     match option.default {
         default if value.is_null() && !default.is_empty() => {
             default.parse::<i64>().map_or_else(|_| Json::from(default), Json::from)
@@ -91,7 +86,7 @@ pub(super) fn options(table: &Table, now: &Json, was: Option<&Json>) -> Vec<Fiel
     for (key, value) in now.as_object().into_iter().flatten() {
         let is_default =
             is_empty(value) || matches!(value.as_str(), Some("none" | "instant" | "default"));
-        let is_new = was.is_none_or(|was| is_changed(at(was, key), value));
+        let is_new = was.is_none_or(|was| is_changed(&was[key], value));
         if !is_known(key) && !is_default && is_new {
             fields.push(Field { option: &UNNAMED, value: Value::Text(key.clone()) });
         }
@@ -119,10 +114,7 @@ pub(super) fn value(option: &ConfigOption, json: &Json) -> Value {
                 Value::Number(if number > 0 { number } else { -1 })
             }
         }
-        Json::String(text) => {
-            let word = WORDS.iter().find(|(key, word)| *key == option.key && word.python == text);
-            word.map_or_else(|| Value::Text(text.clone()), |(_, word)| Value::Word(word))
-        }
+        Json::String(text) => word(option, text).unwrap_or_else(|| Value::Text(text.clone())),
         Json::Array(items) => {
             let opening = match option.key {
                 "sources" | "subject_transforms" => nested.list_start,
@@ -138,13 +130,20 @@ pub(super) fn value(option: &ConfigOption, json: &Json) -> Value {
     }
 }
 
+/// Returns a text as one of the words that an option takes, if it is one.
+fn word(option: &ConfigOption, text: &str) -> Option<Value> {
+    let enumeration = ENUMERATIONS.iter().find(|it| it.key == option.key)?;
+    let word = enumeration.words.iter().find(|word| word.python == text)?;
+    Some(Value::Word(&enumeration.prefix, word))
+}
+
 /// Returns the CLI's flags for a mirror or source: that of a stream as JSON, that of a bucket by its name.
 fn origin_flags(option: &ConfigOption, origin: &Json) -> String {
     let flag = format!("--{}", option.names.cli);
     // Only the origins of buckets lack a name in Python (`!`).
-    if let ("!", Some(name)) = (option.names.python, at(origin, "name").as_str()) {
+    if let ("!", Some(name)) = (option.names.python, origin["name"].as_str()) {
         let mut flags = shell::flag(&flag, name.trim_start_matches("KV_"));
-        let api = at(at(origin, "external"), "api").as_str().unwrap_or_default();
+        let api = origin["external"]["api"].as_str().unwrap_or_default();
         if let Some(domain) = api.split('.').nth(1) {
             flags.extend([" ", &shell::flag("--mirror-domain", domain)]);
         }

@@ -64,13 +64,8 @@ impl Language {
 
     /// Returns the statement that prints a text.
     pub(super) fn print(self, text: &str) -> String {
-        match self {
-            Self::Python => format!("print(\"{text}\")"),
-            Self::Go => format!("fmt.Println(\"{text}\")"),
-            Self::JavaScript => format!("console.log(\"{text}\");"),
-            Self::Rust => format!("println!(\"{text}\");"),
-            Self::Cli => String::new(),
-        }
+        let end = if matches!(self, Self::JavaScript | Self::Rust) { ";" } else { "" };
+        format!("{}(\"{text}\"){end}", self.print_function())
     }
 
     /// Returns the name of the function or macro that prints.

@@ -196,170 +196,82 @@ pub(super) static TRANSFORM: NestedOption = NestedOption {
     },
 };
 
-/// The words that options take: the option, and the word in each language. Python's are those of JSON.
-pub(super) static WORDS: &[(&str, Cells)] = &[
-    (
-        "retention",
-        Cells::new([
-            "limits",
-            "jetstream.LimitsPolicy",
-            "RetentionPolicy.Limits",
-            "stream::RetentionPolicy::Limits",
-            "limits",
-        ]),
-    ),
-    (
-        "retention",
-        Cells::new([
-            "interest",
-            "jetstream.InterestPolicy",
-            "RetentionPolicy.Interest",
-            "stream::RetentionPolicy::Interest",
-            "interest",
-        ]),
-    ),
-    (
-        "retention",
-        Cells::new([
-            "workqueue",
-            "jetstream.WorkQueuePolicy",
-            "RetentionPolicy.Workqueue",
-            "stream::RetentionPolicy::WorkQueue",
-            "work",
-        ]),
-    ),
-    (
-        "discard",
-        Cells::new([
-            "old",
-            "jetstream.DiscardOld",
-            "DiscardPolicy.Old",
-            "stream::DiscardPolicy::Old",
-            "old",
-        ]),
-    ),
-    (
-        "discard",
-        Cells::new([
-            "new",
-            "jetstream.DiscardNew",
-            "DiscardPolicy.New",
-            "stream::DiscardPolicy::New",
-            "new",
-        ]),
-    ),
-    (
-        "storage",
-        Cells::new([
-            "file",
-            "jetstream.FileStorage",
-            "StorageType.File",
-            "stream::StorageType::File",
-            "file",
-        ]),
-    ),
-    (
-        "storage",
-        Cells::new([
-            "memory",
-            "jetstream.MemoryStorage",
-            "StorageType.Memory",
-            "stream::StorageType::Memory",
-            "memory",
-        ]),
-    ),
-    (
-        "compression",
-        Cells::new([
-            "none",
-            "jetstream.NoCompression",
-            "StoreCompression.None",
-            "stream::Compression::None",
-            "none",
-        ]),
-    ),
-    (
-        "compression",
-        Cells::new([
-            "s2",
-            "jetstream.S2Compression",
-            "StoreCompression.S2",
-            "stream::Compression::S2",
-            "s2",
-        ]),
-    ),
-    (
-        "deliver_policy",
-        Cells::new([
-            "new",
-            "jetstream.DeliverNewPolicy",
-            "DeliverPolicy.New",
-            "consumer::DeliverPolicy::New",
-            "new",
-        ]),
-    ),
-    (
-        "deliver_policy",
-        Cells::new([
-            "last",
-            "jetstream.DeliverLastPolicy",
-            "DeliverPolicy.Last",
-            "consumer::DeliverPolicy::Last",
-            "last",
-        ]),
-    ),
-    (
-        "deliver_policy",
-        Cells::new([
-            "last_per_subject",
-            "jetstream.DeliverLastPerSubjectPolicy",
-            "DeliverPolicy.LastPerSubject",
-            "consumer::DeliverPolicy::LastPerSubject",
-            "subject",
-        ]),
-    ),
-    // In Rust and for the CLI, the option for the start sequence implies this policy.
-    (
-        "deliver_policy",
-        Cells::new([
-            "by_start_sequence",
-            "jetstream.DeliverByStartSequencePolicy",
-            "DeliverPolicy.StartSequence",
-            "",
-            "",
-        ]),
-    ),
-    ("deliver_policy", Cells::new(["by_start_time", "", "DeliverPolicy.StartTime", "", ""])),
-    (
-        "ack_policy",
-        Cells::new([
-            "explicit",
-            "jetstream.AckExplicitPolicy",
-            "AckPolicy.Explicit",
-            "consumer::AckPolicy::Explicit",
-            "explicit",
-        ]),
-    ),
-    (
-        "ack_policy",
-        Cells::new([
-            "all",
-            "jetstream.AckAllPolicy",
-            "AckPolicy.All",
-            "consumer::AckPolicy::All",
-            "all",
-        ]),
-    ),
-    (
-        "ack_policy",
-        Cells::new([
-            "none",
-            "jetstream.AckNonePolicy",
-            "AckPolicy.None",
-            "consumer::AckPolicy::None",
-            "none",
-        ]),
-    ),
+/// The words that an option takes.
+pub(super) struct Enumeration {
+    pub(super) key: &'static str,
+    /// The package or type that stands before each word.
+    pub(super) prefix: Cells,
+    /// Python's words are those of JSON.
+    pub(super) words: &'static [Cells],
+}
+
+pub(super) static ENUMERATIONS: &[Enumeration] = &[
+    Enumeration {
+        key: "retention",
+        prefix: Cells::new(["", "jetstream.", "RetentionPolicy.", "stream::RetentionPolicy::", ""]),
+        words: &[
+            Cells::new(["limits", "LimitsPolicy", "Limits", "Limits", "limits"]),
+            Cells::new(["interest", "InterestPolicy", "Interest", "Interest", "interest"]),
+            Cells::new(["workqueue", "WorkQueuePolicy", "Workqueue", "WorkQueue", "work"]),
+        ],
+    },
+    Enumeration {
+        key: "discard",
+        prefix: Cells::new(["", "jetstream.", "DiscardPolicy.", "stream::DiscardPolicy::", ""]),
+        words: &[
+            Cells::new(["old", "DiscardOld", "Old", "Old", "old"]),
+            Cells::new(["new", "DiscardNew", "New", "New", "new"]),
+        ],
+    },
+    Enumeration {
+        key: "storage",
+        prefix: Cells::new(["", "jetstream.", "StorageType.", "stream::StorageType::", ""]),
+        words: &[
+            Cells::new(["file", "FileStorage", "File", "File", "file"]),
+            Cells::new(["memory", "MemoryStorage", "Memory", "Memory", "memory"]),
+        ],
+    },
+    Enumeration {
+        key: "compression",
+        prefix: Cells::new(["", "jetstream.", "StoreCompression.", "stream::Compression::", ""]),
+        words: &[
+            Cells::new(["none", "NoCompression", "None", "None", "none"]),
+            Cells::new(["s2", "S2Compression", "S2", "S2", "s2"]),
+        ],
+    },
+    Enumeration {
+        key: "deliver_policy",
+        prefix: Cells::new(["", "jetstream.", "DeliverPolicy.", "consumer::DeliverPolicy::", ""]),
+        words: &[
+            Cells::new(["new", "DeliverNewPolicy", "New", "New", "new"]),
+            Cells::new(["last", "DeliverLastPolicy", "Last", "Last", "last"]),
+            Cells::new([
+                "last_per_subject",
+                "DeliverLastPerSubjectPolicy",
+                "LastPerSubject",
+                "LastPerSubject",
+                "subject",
+            ]),
+            // In Rust and for the CLI, the option for the start sequence implies this policy.
+            Cells::new([
+                "by_start_sequence",
+                "DeliverByStartSequencePolicy",
+                "StartSequence",
+                "",
+                "",
+            ]),
+            Cells::new(["by_start_time", "", "StartTime", "", ""]),
+        ],
+    },
+    Enumeration {
+        key: "ack_policy",
+        prefix: Cells::new(["", "jetstream.", "AckPolicy.", "consumer::AckPolicy::", ""]),
+        words: &[
+            Cells::new(["explicit", "AckExplicitPolicy", "Explicit", "Explicit", "explicit"]),
+            Cells::new(["all", "AckAllPolicy", "All", "All", "all"]),
+            Cells::new(["none", "AckNonePolicy", "None", "None", "none"]),
+        ],
+    },
 ];
 
 /// Stands for a JSON field that has no row in its table. Its value is the field's name, for a "Not included"

@@ -27,8 +27,8 @@ pub(super) enum Value {
     Span(i64),
     /// True or false.
     Flag(bool),
-    /// One of the words for an option.
-    Word(&'static Cells),
+    /// One of the words for an option, after its package or type.
+    Word(&'static Cells, &'static Cells),
     /// No value: the option is removed.
     Nothing,
     /// A list, with the code that opens it.
@@ -191,12 +191,12 @@ impl Value {
                 (_, true) => "true",
                 (_, false) => "false",
             }),
-            Self::Word(names) => {
+            Self::Word(prefix, names) => {
                 let word = names.for_language(language);
                 if language == Language::Python {
                     vec![Piece::Literal(format!("\"{word}\""))]
                 } else {
-                    text(word)
+                    text(&[prefix.for_language(language), word].concat())
                 }
             }
             Self::Nothing => text(match language {
@@ -275,7 +275,7 @@ impl Value {
             Self::Text(text) | Self::Payload(text) => text.clone(),
             Self::Number(number) => number.to_string(),
             Self::Span(nanos) => go_duration(u64::try_from(*nanos).unwrap_or_default()),
-            Self::Word(names) => names.for_language(Language::Cli).to_owned(),
+            Self::Word(_, names) => names.for_language(Language::Cli).to_owned(),
             Self::List(_, values) => {
                 values.iter().map(Self::argument).collect::<Vec<_>>().join(",")
             }
@@ -312,7 +312,7 @@ impl Field {
     /// Returns its name in a language, without marks; empty if the language does not have it.
     fn name(&self, language: Language) -> &'static str {
         match &self.value {
-            Value::Word(names) if names.for_language(language).is_empty() => "",
+            Value::Word(_, names) if names.for_language(language).is_empty() => "",
             _ => self
                 .option
                 .names
