@@ -5,7 +5,7 @@ use std::fmt;
 use windtunnel_engine::client::Behaviour;
 use windtunnel_engine::client::app_config::{AppSetting, SettingKind};
 
-use super::commands::{Command, Flag, Kind, NATS};
+use super::commands::{Arg, Command, Flag, Kind, NATS};
 use super::format::capitalized;
 use super::handlers::Verb;
 
@@ -171,47 +171,36 @@ impl UsageError {
 
     /// Returns a hint: what may have been meant, or where to read more.
     pub fn hint(&self) -> Option<Hint> {
-        match self {
+        Some(Hint::Text(match self {
             // Many tutorials have the syntax of natscli 0.1: `nats bench SUBJECT --pub 1`.
             Self::UnknownCommand { near: None, path, .. } | Self::UnknownFlag { path, .. }
                 if path[..] == ["bench"] =>
             {
-                let hint =
-                    "Newer versions of the CLI take a command first: `nats bench pub SUBJECT`";
-                Some(Hint::Text(hint.to_owned()))
+                "Newer versions of the CLI take a command first: `nats bench pub SUBJECT`".into()
             }
             Self::UnknownCommand { near: Some(near), path, .. } => {
                 let path: Vec<&str> = path.iter().copied().chain([*near]).collect();
-                let nats = path.first().map_or("", |word| nats_prefix(word));
-                Some(Hint::Text(format!("Did you mean '{nats}{}'?", path.join(" "))))
+                format!("Did you mean '{}{}'?", nats_prefix(path[0]), path.join(" "))
             }
-            Self::UnknownFlag { near: Some(near), .. } => {
-                Some(Hint::Text(format!("Did you mean '--{near}'?")))
-            }
-            Self::NotOneOf { near: Some(near), .. } => {
-                Some(Hint::Text(format!("Did you mean '{near}'?")))
-            }
+            Self::UnknownFlag { near: Some(near), .. } => format!("Did you mean '--{near}'?"),
+            Self::NotOneOf { near: Some(near), .. } => format!("Did you mean '{near}'?"),
             Self::UnknownCommand { path, .. }
             | Self::NoSubcommand { path }
             | Self::UnknownFlag { path, .. }
-            | Self::MissingArgument { path, .. } => Some(Hint::help(path)),
+            | Self::MissingArgument { path, .. } => return Some(Hint::help(path)),
             Self::Unexpected { path, .. } => {
-                Some(Hint::Text(format!("Put text with spaces in quotes. {}", Hint::help(path))))
+                format!("Put text with spaces in quotes. {}", Hint::help(path))
             }
             Self::NotSimulated { instead, .. } if !instead.is_empty() => {
-                Some(Hint::Text(format!("{}.", capitalized(instead))))
+                format!("{}.", capitalized(instead))
             }
-            // The page offers the Program tab, if it has one.
-            Self::Python => None,
-            Self::NoClient { clients, .. } => {
-                Some(Hint::Text(format!("The clients are {}.", clients.join(", "))))
-            }
-            Self::Program { clients, .. } => Some(Hint::Text(format!(
+            Self::NoClient { clients, .. } => format!("The clients are {}.", clients.join(", ")),
+            Self::Program { clients, .. } => format!(
                 "Change its code in the Program tab, or use one of these clients: {}.",
                 clients.join(", ")
-            ))),
-            _ => None,
-        }
+            ),
+            _ => return None,
+        }))
     }
 }
 
@@ -235,11 +224,7 @@ pub(crate) fn help(path: &[&str]) -> Vec<String> {
         usage.push_str(" <command> [<args> ...]");
     }
     for arg in command.args {
-        usage.push_str(&if arg.required {
-            format!(" <{}>", arg.name)
-        } else {
-            format!(" [<{}>]", arg.name)
-        });
+        usage.extend([" ", &arg_syntax(arg)]);
     }
     let mut lines = vec![usage, String::new(), format!("{}.", command.help)];
     if !command.more.is_empty() {
@@ -256,17 +241,13 @@ pub(crate) fn help(path: &[&str]) -> Vec<String> {
     };
     push_section(&mut lines, "Commands", subs(false));
     push_section(&mut lines, "Windtunnel's own commands, typed without 'nats'", subs(true));
-    let args = command.args.iter().map(|arg| {
-        let name =
-            if arg.required { format!("<{}>", arg.name) } else { format!("[<{}>]", arg.name) };
-        (name, arg.help.to_owned())
-    });
+    let args = command.args.iter().map(|arg| (arg_syntax(arg), arg.help.to_owned()));
     push_section(&mut lines, "Args", args.collect());
     push_section(&mut lines, "Flags", command.flags().map(flag_help).collect());
     if matches!(command.verb, Verb::AddApp | Verb::SetApp) {
         push_app_sections(&mut lines);
     }
-    if !path.is_empty() && !command.flags.is_empty() {
+    if !path.is_empty() && !command.flag_groups.is_empty() {
         lines.push(String::new());
         lines.push("'nats help' lists the global flags.".to_owned());
     }
@@ -276,6 +257,10 @@ pub(crate) fn help(path: &[&str]) -> Vec<String> {
 /// Returns `nats `, or an empty text if the command that begins with this word is typed without it.
 fn nats_prefix(word: &str) -> &'static str {
     if NATS.sub(word).is_some_and(|command| command.is_console_only) { "" } else { "nats " }
+}
+
+fn arg_syntax(arg: &Arg) -> String {
+    if arg.required { format!("<{}>", arg.name) } else { format!("[<{}>]", arg.name) }
 }
 
 fn push_section(lines: &mut Vec<String>, title: &str, rows: Vec<(String, String)>) {

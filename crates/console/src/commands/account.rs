@@ -2,52 +2,38 @@
 
 use crate::handlers::{account, events, rtt};
 
-use super::{Arg, Command, Flag, Kind, Verb};
+use super::{Arg, Command, Flag, JSON, Kind, Verb};
 
-pub(super) const ACCOUNT: Command = Command {
-    aliases: &["a"],
-    subs: &[INFO],
-    ..Command::new("account", "Show account information", &[])
-};
+pub(super) const ACCOUNT: Command =
+    Command::new("account", "Show account information").aliases(&["a"]).subs(&[INFO]);
 
-const INFO: Command = Command {
-    aliases: &["nfo"],
-    verb: Verb::AccountInfo,
-    handler: Some(account::info),
-    ..Command::new(
-        "info",
-        "Show the connection and account usage",
-        &["All clients share the account $G, which has no limits."],
-    )
-};
+const INFO: Command = Command::new("info", "Show the connection and account usage")
+    .more(&["All clients share the account $G, which has no limits."])
+    .aliases(&["nfo"])
+    .verb(Verb::AccountInfo)
+    .handler(account::info);
 
-pub(super) const RTT: Command = Command {
-    verb: Verb::Rtt,
-    handler: Some(rtt::rtt),
-    args: &[Arg::new("iterations", Kind::Number, "How many times to measure (default 5)")],
-    flags: &[&[Flag::new("json", Kind::Switch, "Print JSON").short('j')]],
-    ..Command::new("rtt", "Measure the round-trip time to the client's server", &[])
-};
+pub(super) const RTT: Command =
+    Command::new("rtt", "Measure the round-trip time to the client's server")
+        .verb(Verb::Rtt)
+        .handler(rtt::rtt)
+        .args(&[Arg::new("iterations", Kind::Number, "How many times to measure (default 5)")])
+        .flag_groups(&[&[JSON]]);
 
-pub(super) const EVENTS: Command = Command {
-    aliases: &["event", "e"],
-    handler: Some(events::events),
-    flags: &[&[
+pub(super) const EVENTS: Command = Command::new("events", "Show JetStream advisories")
+    .more(&[
+        "By default, the real CLI shows server advisories. These need the system",
+        "account, which is not simulated, so JetStream advisories are shown instead.",
+    ])
+    .aliases(&["event", "e"])
+    .handler(events::events)
+    .flag_groups(&[&[
         Flag::new("all", Kind::Switch, "Show all events").short('a'),
-        Flag::new("json", Kind::Switch, "Print JSON").short('j'),
+        JSON,
         Flag::new("short", Kind::Switch, "Print one line for each event"),
         Flag::new("filter", Kind::Text, "Only events that contain this text"),
         Flag::new("js-metric", Kind::Negatable, "Show JetStream metrics"),
         Flag::new("js-advisory", Kind::Negatable, "Show JetStream advisories"),
         Flag::new("srv-advisory", Kind::Negatable, "Ignored: servers send no advisories here"),
         Flag::new("subjects", Kind::Pattern, "Show the messages on this subject").many(),
-    ]],
-    ..Command::new(
-        "events",
-        "Show JetStream advisories",
-        &[
-            "By default, the real CLI shows server advisories. These need the system",
-            "account, which is not simulated, so JetStream advisories are shown instead.",
-        ],
-    )
-};
+    ]]);

@@ -1,22 +1,18 @@
 //! The load generator.
 
+use crate::handlers::bench::js_publish::PublishMode;
 use crate::handlers::bench::{core, js, js_publish};
 
 use super::{Arg, Command, Flag, Kind};
 
-pub(super) const BENCH: Command = Command {
-    subs: &[PUB, SUB, JS],
-    ..Command::new(
-        "bench",
-        "Measure the throughput",
-        &[
-            "It runs in one client, and its times are simulated, so it measures the simulated network",
-            "and servers, not your computer. You can watch every message, so there are far",
-            "fewer messages than in the real CLI: 100 by default, and at most",
-            "1,000.",
-        ],
-    )
-};
+pub(super) const BENCH: Command = Command::new("bench", "Measure the throughput")
+    .more(&[
+        "It runs in one client, and its times are simulated, so it measures the simulated network",
+        "and servers, not your computer. You can watch every message, so there are far",
+        "fewer messages than in the real CLI: 100 by default, and at most",
+        "1,000.",
+    ])
+    .subs(&[PUB, SUB, JS]);
 
 const SUBJECT: Arg = Arg::required("subject", Kind::Subject, "The subject to use");
 
@@ -38,40 +34,28 @@ const PUBLISH: &[Flag] = &[
 const SLEEP: Flag =
     Flag::new("sleep", Kind::Duration, "How long to wait after each message").default("0s");
 
-const PUB: Command = Command {
-    handler: Some(core::publish),
-    args: &[SUBJECT],
-    flags: &[COMMON, PUBLISH, &[SLEEP]],
-    ..Command::new("pub", "Publish messages", &[])
-};
+const PUB: Command = Command::new("pub", "Publish messages")
+    .handler(core::publish)
+    .args(&[SUBJECT])
+    .flag_groups(&[COMMON, PUBLISH, &[SLEEP]]);
 
-const SUB: Command = Command {
-    handler: Some(core::subscribe),
-    args: &[Arg { kind: Kind::Pattern, ..SUBJECT }],
-    flags: &[
+const SUB: Command = Command::new("sub", "Receive messages")
+    .more(&["Start it, then publish from another client: 'checkout> nats bench pub orders.new'."])
+    .handler(core::subscribe)
+    .args(&[Arg { kind: Kind::Pattern, ..SUBJECT }])
+    .flag_groups(&[
         COMMON,
         &[Flag::new("multisubject", Kind::Switch, "Receive from all subjects of --multisubject")],
-    ],
-    ..Command::new(
-        "sub",
-        "Receive messages",
-        &["Start it, then publish from another client: 'checkout> nats bench pub orders.new'."],
-    )
-};
+    ]);
 
-const JS: Command = Command {
-    subs: &[JS_PUB, ORDERED, CONSUME, FETCH],
-    flags: &[
+const JS: Command =
+    Command::new("js", "JetStream").subs(&[JS_PUB, ORDERED, CONSUME, FETCH]).flag_groups(&[
         COMMON,
         &[Flag::new("stream", Kind::Stream, "The stream to use").default("benchstream"), SLEEP],
-    ],
-    ..Command::new("js", "JetStream", &[])
-};
+    ]);
 
-const JS_PUB: Command = Command {
-    subs: &[SYNC, ASYNC, BATCH_COMMAND],
-    ..Command::new("pub", "Publish messages to a stream", &[])
-};
+const JS_PUB: Command =
+    Command::new("pub", "Publish messages to a stream").subs(&[SYNC, ASYNC, BATCH_COMMAND]);
 
 const PURGE: Flag = Flag::new("purge", Kind::Switch, "Empty the stream first");
 
@@ -91,37 +75,24 @@ const JS_PUBLISH: &[Flag] = &[
     PURGE,
 ];
 
-const SYNC: Command = Command {
-    handler: Some(|run, invocation| {
-        js_publish::publish(run, invocation, js_publish::PublishMode::Sync)
-    }),
-    args: &[SUBJECT],
-    flags: &[PUBLISH, JS_PUBLISH],
-    ..Command::new("sync", "Wait for each acknowledgement before the next message", &[])
-};
+const SYNC: Command = Command::new("sync", "Wait for each acknowledgement before the next message")
+    .handler(|run, invocation| js_publish::publish(run, invocation, PublishMode::Sync))
+    .args(&[SUBJECT])
+    .flag_groups(&[PUBLISH, JS_PUBLISH]);
 
-const ASYNC: Command = Command {
-    handler: Some(|run, invocation| {
-        js_publish::publish(run, invocation, js_publish::PublishMode::Async)
-    }),
-    args: &[SUBJECT],
-    flags: &[PUBLISH, JS_PUBLISH, &[BATCH_SIZE]],
-    ..Command::new("async", "Publish many messages, then wait for their acknowledgements", &[])
-};
+const ASYNC: Command =
+    Command::new("async", "Publish many messages, then wait for their acknowledgements")
+        .handler(|run, invocation| js_publish::publish(run, invocation, PublishMode::Async))
+        .args(&[SUBJECT])
+        .flag_groups(&[PUBLISH, JS_PUBLISH, &[BATCH_SIZE]]);
 
-const BATCH_COMMAND: Command = Command {
-    aliases: &["atomic"],
-    handler: Some(|run, invocation| {
-        js_publish::publish(run, invocation, js_publish::PublishMode::Batch)
-    }),
-    args: &[SUBJECT],
-    flags: &[PUBLISH, JS_PUBLISH, &[BATCH_SIZE]],
-    ..Command::new(
-        "batch",
-        "Publish in batches. Each is stored completely or not at all",
-        &["The stream must allow batches: --create creates one that does."],
-    )
-};
+const BATCH_COMMAND: Command =
+    Command::new("batch", "Publish in batches. Each is stored completely or not at all")
+        .more(&["The stream must allow batches: --create creates one that does."])
+        .aliases(&["atomic"])
+        .handler(|run, invocation| js_publish::publish(run, invocation, PublishMode::Batch))
+        .args(&[SUBJECT])
+        .flag_groups(&[PUBLISH, JS_PUBLISH, &[BATCH_SIZE]]);
 
 const BATCH_SIZE: Flag =
     Flag::new("batch", Kind::Number, "How many messages may be in flight").default("500");
@@ -136,24 +107,19 @@ const READ: &[Flag] = &[
     PURGE,
 ];
 
-const ORDERED: Command = Command {
-    handler: Some(js::ordered),
-    flags: &[&[
+const ORDERED: Command = Command::new("ordered", "Read a stream through an ordered consumer")
+    .handler(js::ordered)
+    .flag_groups(&[&[
         BATCH_SIZE,
         PURGE,
         Flag::new("filter", Kind::Pattern, "Only matching subjects").many(),
-    ]],
-    ..Command::new("ordered", "Read a stream through an ordered consumer", &[])
-};
+    ]]);
 
-const CONSUME: Command = Command {
-    handler: Some(js::consume),
-    flags: &[READ],
-    ..Command::new("consume", "Read a stream through a consumer that pulls ahead", &[])
-};
+const CONSUME: Command =
+    Command::new("consume", "Read a stream through a consumer that pulls ahead")
+        .handler(js::consume)
+        .flag_groups(&[READ]);
 
-const FETCH: Command = Command {
-    handler: Some(js::fetch),
-    flags: &[READ],
-    ..Command::new("fetch", "Read a stream through a consumer, batch after batch", &[])
-};
+const FETCH: Command = Command::new("fetch", "Read a stream through a consumer, batch after batch")
+    .handler(js::fetch)
+    .flag_groups(&[READ]);

@@ -4,27 +4,21 @@ use crate::handlers::balance;
 use crate::handlers::consumer::{change, list, state, take};
 
 use super::stream::{ALL, CONFIG_FILE};
-use super::{Arg, Command, Flag, Kind, Verb};
+use super::{Arg, Command, FORCE, Flag, JSON, Kind, NO_SELECT, Verb};
 
-pub(super) const CONSUMER: Command = Command {
-    aliases: &["con", "obs", "c"],
-    subs: &[
+pub(super) const CONSUMER: Command = Command::new("consumer", "Work with consumers")
+    .aliases(&["con", "obs", "c"])
+    .subs(&[
         ADD, EDIT, LS, FIND, INFO, STATE, RM, COPY, NEXT, SUB, PAUSE, UNPIN, RESUME, RESET, REPORT,
         CLUSTER,
-    ],
-    flags: &[&[ALL]],
-    ..Command::new("consumer", "Work with consumers", &[])
-};
+    ])
+    .flag_groups(&[&[ALL]]);
 
 /// The ack wait. `consumer next` has an unrelated flag with the same name.
 pub(crate) const ACK_WAIT: Flag =
     Flag::new("wait", Kind::Duration, "The ack wait: how long a client has before a redelivery");
 const STREAM: Arg = Arg::new("stream", Kind::Stream, "The stream's name");
 const CONSUMER_NAME: Arg = Arg::new("consumer", Kind::Consumer, "The consumer's name");
-const JSON: Flag = Flag::new("json", Kind::Switch, "Print JSON").short('j');
-const FORCE: Flag = Flag::new("force", Kind::Switch, "Do not ask for confirmation").short('f');
-const NO_SELECT: Flag =
-    Flag::new("no-select", Kind::Switch, "Ignored: a list is offered only if the name is missing");
 
 /// The flags of `add`, `copy` and `edit`.
 const CONFIG: &[Flag] = &[
@@ -101,11 +95,18 @@ const CREATE_ONLY: &[Flag] = &[
         .many(),
 ];
 
-const ADD: Command = Command {
-    aliases: &["create", "new"],
-    handler: Some(change::add),
-    args: &[STREAM, CONSUMER_NAME],
-    flags: &[
+const ADD: Command = Command::new("add", "Create a consumer")
+    .more(&[
+        "If the name is missing, or both --pull and --target are, the console asks for them.",
+        "The real CLI asks for every other setting too. Here, those keep their defaults, as with",
+        "--defaults: a durable pull consumer that delivers all messages and needs an ack for",
+        "each of them. With --target it is a push consumer, which needs no acks",
+        "unless --ack says so.",
+    ])
+    .aliases(&["create", "new"])
+    .handler(change::add)
+    .args(&[STREAM, CONSUMER_NAME])
+    .flag_groups(&[
         CONFIG,
         CREATE_ONLY,
         &[
@@ -113,25 +114,13 @@ const ADD: Command = Command {
             JSON,
             Flag::new("defaults", Kind::Switch, "Use the defaults for everything else"),
         ],
-    ],
-    ..Command::new(
-        "add",
-        "Create a consumer",
-        &[
-            "If the name is missing, or both --pull and --target are, the console asks for them.",
-            "The real CLI asks for every other setting too. Here, those keep their defaults, as with",
-            "--defaults: a durable pull consumer that delivers all messages and needs an ack for",
-            "each of them. With --target it is a push consumer, which needs no acks",
-            "unless --ack says so.",
-        ],
-    )
-};
+    ]);
 
-const EDIT: Command = Command {
-    aliases: &["update"],
-    handler: Some(change::edit),
-    args: &[STREAM, CONSUMER_NAME],
-    flags: &[
+const EDIT: Command = Command::new("edit", "Change a consumer's configuration")
+    .aliases(&["update"])
+    .handler(change::edit)
+    .args(&[STREAM, CONSUMER_NAME])
+    .flag_groups(&[
         CONFIG,
         &[
             JSON,
@@ -139,29 +128,23 @@ const EDIT: Command = Command {
             FORCE,
             Flag::new("dry-run", Kind::Switch, "Show the changes without applying them"),
         ],
-    ],
-    ..Command::new("edit", "Change a consumer's configuration", &[])
-};
+    ]);
 
-const COPY: Command = Command {
-    aliases: &["cp"],
-    handler: Some(change::copy),
-    args: &[
+const COPY: Command = Command::new("copy", "Create a consumer with the same settings")
+    .aliases(&["cp"])
+    .handler(change::copy)
+    .args(&[
         Arg { required: true, ..STREAM },
         Arg::required("source", Kind::Consumer, "The consumer to copy"),
         Arg::required("destination", Kind::Text, "The name of the new consumer"),
-    ],
-    flags: &[CONFIG, CREATE_ONLY, &[JSON]],
-    ..Command::new("copy", "Create a consumer with the same settings", &[])
-};
+    ])
+    .flag_groups(&[CONFIG, CREATE_ONLY, &[JSON]]);
 
-const LS: Command = Command {
-    aliases: &["list"],
-    handler: Some(list::ls),
-    args: &[STREAM],
-    flags: &[&[JSON, Flag::new("names", Kind::Switch, "Names only").short('n'), NO_SELECT]],
-    ..Command::new("ls", "List a stream's consumers", &[])
-};
+const LS: Command = Command::new("ls", "List a stream's consumers")
+    .aliases(&["list"])
+    .handler(list::ls)
+    .args(&[STREAM])
+    .flag_groups(&[&[JSON, Flag::new("names", Kind::Switch, "Names only").short('n'), NO_SELECT]]);
 
 /// The flags that select consumers for `find` and `cluster balance`.
 const QUERY: &[Flag] = &[
@@ -179,156 +162,113 @@ const QUERY: &[Flag] = &[
     Flag::new("invert", Kind::Negatable, "Show those that do not match instead"),
 ];
 
-const FIND: Command = Command {
-    aliases: &["query"],
-    handler: Some(list::find),
-    args: &[STREAM],
-    flags: &[QUERY],
-    ..Command::new("find", "List the consumers that match", &[])
-};
+const FIND: Command = Command::new("find", "List the consumers that match")
+    .aliases(&["query"])
+    .handler(list::find)
+    .args(&[STREAM])
+    .flag_groups(&[QUERY]);
 
-const INFO: Command = Command {
-    aliases: &["nfo", "i"],
-    verb: Verb::ConsumerInfo,
-    handler: Some(state::info),
-    args: &[STREAM, CONSUMER_NAME],
-    flags: &[&[JSON, NO_SELECT]],
-    ..Command::new("info", "Show a consumer's configuration, cluster and state", &[])
-};
+const INFO: Command = Command::new("info", "Show a consumer's configuration, cluster and state")
+    .aliases(&["nfo", "i"])
+    .verb(Verb::ConsumerInfo)
+    .handler(state::info)
+    .args(&[STREAM, CONSUMER_NAME])
+    .flag_groups(&[&[JSON, NO_SELECT]]);
 
-const STATE: Command = Command {
-    handler: Some(state::state),
-    args: &[STREAM, CONSUMER_NAME],
-    flags: &[&[JSON, NO_SELECT]],
-    ..Command::new("state", "Show a consumer's cluster and state", &[])
-};
+const STATE: Command = Command::new("state", "Show a consumer's cluster and state")
+    .handler(state::state)
+    .args(&[STREAM, CONSUMER_NAME])
+    .flag_groups(&[&[JSON, NO_SELECT]]);
 
-const RM: Command = Command {
-    aliases: &["delete", "del"],
-    handler: Some(change::rm),
-    args: &[STREAM, CONSUMER_NAME],
-    flags: &[&[FORCE]],
-    ..Command::new("rm", "Remove a consumer", &[])
-};
+const RM: Command = Command::new("rm", "Remove a consumer")
+    .aliases(&["delete", "del"])
+    .handler(change::rm)
+    .args(&[STREAM, CONSUMER_NAME])
+    .flag_groups(&[&[FORCE]]);
 
-const NEXT: Command = Command {
-    verb: Verb::ConsumerNext,
-    handler: Some(take::next),
-    args: &[Arg { required: true, ..STREAM }, Arg { required: true, ..CONSUMER_NAME }],
-    flags: &[&[
+const NEXT: Command = Command::new("next", "Get the next messages from a pull consumer")
+    .more(&["--timeout is how long a pull waits for a message."])
+    .verb(Verb::ConsumerNext)
+    .handler(take::next)
+    .args(&[Arg { required: true, ..STREAM }, Arg { required: true, ..CONSUMER_NAME }])
+    .flag_groups(&[&[
         Flag::new("ack", Kind::Negatable, "Acknowledge the messages").default("true"),
         Flag::new("nak", Kind::Switch, "Reject it: it will be redelivered"),
         Flag::new("term", Kind::Switch, "Terminate it: it will not be redelivered"),
         Flag::new("count", Kind::Number, "How many messages, one per pull").default("1"),
         Flag::new("wait", Kind::Duration, "Acknowledge after a random delay of at most this time"),
         Flag::new("raw", Kind::Switch, "Print the bodies only").short('r'),
-    ]],
-    ..Command::new(
-        "next",
-        "Get the next messages from a pull consumer",
-        &["--timeout is how long a pull waits for a message."],
-    )
-};
+    ]]);
 
-const SUB: Command = Command {
-    handler: Some(take::sub),
-    args: &[STREAM, CONSUMER_NAME],
-    flags: &[&[
+const SUB: Command = Command::new("sub", "Receive messages from a consumer")
+    .more(&[
+        "From a push consumer it receives until it is interrupted (Ctrl+C); from a pull consumer",
+        "it takes one message, as 'nats consumer next' does.",
+    ])
+    .handler(take::sub)
+    .args(&[STREAM, CONSUMER_NAME])
+    .flag_groups(&[&[
         Flag::new("ack", Kind::Negatable, "Acknowledge the messages").default("true"),
         Flag::new("deliver-group", Kind::Text, "Ignored: the consumer's own group is used"),
         Flag::new("raw", Kind::Switch, "Print the bodies only").short('r'),
-    ]],
-    ..Command::new(
-        "sub",
-        "Receive messages from a consumer",
-        &[
-            "From a push consumer it receives until it is interrupted (Ctrl+C); from a pull consumer",
-            "it takes one message, as 'nats consumer next' does.",
-        ],
-    )
-};
+    ]]);
 
-const PAUSE: Command = Command {
-    handler: Some(state::pause),
-    args: &[
+const PAUSE: Command = Command::new("pause", "Pause a consumer")
+    .more(&["If you give no time, it pauses for one hour. The real CLI asks."])
+    .handler(state::pause)
+    .args(&[
         STREAM,
         CONSUMER_NAME,
         Arg::new("until", Kind::Text, "A time such as '2026-01-05 10:00:00', or a duration"),
-    ],
-    flags: &[&[FORCE]],
-    ..Command::new(
-        "pause",
-        "Pause a consumer",
-        &["If you give no time, it pauses for one hour. The real CLI asks."],
-    )
-};
+    ])
+    .flag_groups(&[&[FORCE]]);
 
-const RESUME: Command = Command {
-    handler: Some(state::resume),
-    args: &[STREAM, CONSUMER_NAME],
-    flags: &[&[FORCE]],
-    ..Command::new("resume", "Resume a paused consumer", &[])
-};
+const RESUME: Command = Command::new("resume", "Resume a paused consumer")
+    .handler(state::resume)
+    .args(&[STREAM, CONSUMER_NAME])
+    .flag_groups(&[&[FORCE]]);
 
-const RESET: Command = Command {
-    handler: Some(state::reset),
-    args: &[STREAM, CONSUMER_NAME],
-    flags: &[&[Flag::new("sequence", Kind::Number, "The sequence to deliver next"), FORCE]],
-    ..Command::new(
-        "reset",
-        "Make a consumer deliver again",
-        &["Without --sequence, it goes back to the first message that is not acknowledged."],
-    )
-};
+const RESET: Command = Command::new("reset", "Make a consumer deliver again")
+    .more(&["Without --sequence, it goes back to the first message that is not acknowledged."])
+    .handler(state::reset)
+    .args(&[STREAM, CONSUMER_NAME])
+    .flag_groups(&[&[Flag::new("sequence", Kind::Number, "The sequence to deliver next"), FORCE]]);
 
-const UNPIN: Command = Command {
-    handler: Some(state::unpin),
-    args: &[STREAM, CONSUMER_NAME, Arg::new("group", Kind::Text, "The priority group")],
-    flags: &[&[FORCE]],
-    ..Command::new("unpin", "Unpin the client of a priority group", &[])
-};
+const UNPIN: Command = Command::new("unpin", "Unpin the client of a priority group")
+    .handler(state::unpin)
+    .args(&[STREAM, CONSUMER_NAME, Arg::new("group", Kind::Text, "The priority group")])
+    .flag_groups(&[&[FORCE]]);
 
-const REPORT: Command = Command {
-    handler: Some(list::report),
-    args: &[STREAM],
-    flags: &[&[
+const REPORT: Command = Command::new("report", "Compare a stream's consumers")
+    .handler(list::report)
+    .args(&[STREAM])
+    .flag_groups(&[&[
         Flag::new("raw", Kind::Switch, "Show plain numbers").short('r'),
         Flag::new("leaders", Kind::Switch, "Count the consumers that each server leads").short('l'),
-    ]],
-    ..Command::new("report", "Compare a stream's consumers", &[])
-};
+    ]]);
 
-const CLUSTER: Command = Command {
-    aliases: &["c"],
-    subs: &[STEP_DOWN, BALANCE],
-    ..Command::new("cluster", "Work with a consumer's replicas", &[])
-};
+const CLUSTER: Command = Command::new("cluster", "Work with a consumer's replicas")
+    .aliases(&["c"])
+    .subs(&[STEP_DOWN, BALANCE]);
 
-const STEP_DOWN: Command = Command {
-    aliases: &["stepdown", "sd", "elect", "down", "d"],
-    handler: Some(state::step_down),
-    args: &[STREAM, CONSUMER_NAME],
-    flags: &[&[
-        Flag::new("preferred", Kind::Server, "The server that should become the leader"),
-        FORCE,
-    ]],
-    ..Command::new(
-        "step-down",
-        "Make a consumer's leader step down so that another is elected",
-        &[],
-    )
-};
+const STEP_DOWN: Command =
+    Command::new("step-down", "Make a consumer's leader step down so that another is elected")
+        .aliases(&["stepdown", "sd", "elect", "down", "d"])
+        .handler(state::step_down)
+        .args(&[STREAM, CONSUMER_NAME])
+        .flag_groups(&[&[
+            Flag::new("preferred", Kind::Server, "The server that should become the leader"),
+            FORCE,
+        ]]);
 
-const BALANCE: Command = Command {
-    handler: Some(balance::consumers),
-    args: &[STREAM],
-    flags: &[QUERY],
-    ..Command::new(
-        "balance",
-        "Spread a stream's consumer leaders evenly over the servers",
-        &[
-            "The real CLI picks consumers and new leaders at random. Here, it picks the first by name",
-            "and the server that leads the fewest. A consumer with one replica stays where it is.",
-        ],
-    )
-};
+const BALANCE: Command = Command::new(
+    "balance",
+    "Spread a stream's consumer leaders evenly over the servers",
+)
+.more(&[
+    "The real CLI picks consumers and new leaders at random. Here, it picks the first by name",
+    "and the server that leads the fewest. A consumer with one replica stays where it is.",
+])
+.handler(balance::consumers)
+.args(&[STREAM])
+.flag_groups(&[QUERY]);

@@ -2,7 +2,7 @@
 
 use crate::handlers::ContextAction;
 
-use super::{Arg, Command, Flag, Kind, Verb};
+use super::{Arg, Command, Flag, JSON, Kind, Verb};
 
 /// The flags for authentication and TLS. Every command takes them, and says that they have no effect.
 pub(crate) const CREDENTIALS: &[Flag] = &[
@@ -34,22 +34,19 @@ const fn ignored(name: &'static str) -> Flag {
     Flag::new(name, Kind::Text, "Ignored")
 }
 
-pub(super) const CONTEXT: Command = Command {
-    aliases: &["ctx"],
-    subs: &[ADD, COPY, LS, RM, SELECT, UNSELECT, PREVIOUS, INFO, VALIDATE],
-    ..Command::new(
-        "context",
-        "Choose the region that commands connect to",
-        &[
-            "Each region already has a context. A new context connects to the region that its",
-            "--server or name mentions, or else to the current region. It also stores a --js-domain.",
-        ],
-    )
-};
+pub(super) const CONTEXT: Command = Command::new(
+    "context",
+    "Choose the region that commands connect to",
+)
+.more(&[
+    "Each region already has a context. A new context connects to the region that its",
+    "--server or name mentions, or else to the current region. It also stores a --js-domain.",
+])
+.aliases(&["ctx"])
+.subs(&[ADD, COPY, LS, RM, SELECT, UNSELECT, PREVIOUS, INFO, VALIDATE]);
 
 const NAME: Arg = Arg::new("name", Kind::Cluster, "The context's name");
 const NEW_NAME: Arg = Arg::required("name", Kind::Text, "The name of the new context");
-const JSON: Flag = Flag::new("json", Kind::Switch, "Print JSON").short('j');
 const CONNECT: Flag = Flag::new("connect", Kind::Switch, "Ignored: consoles are already connected");
 
 /// The flags of `add` and `copy`.
@@ -60,59 +57,44 @@ const CREATE_FLAGS: &[Flag] = &[
 ];
 
 const fn command(name: &'static str, action: ContextAction, help: &'static str) -> Command {
-    Command { verb: Verb::Context(action), ..Command::new(name, help, &[]) }
+    Command::new(name, help).verb(Verb::Context(action))
 }
 
-const ADD: Command = Command {
-    aliases: &["create", "save"],
-    args: &[NEW_NAME],
-    flags: &[CREATE_FLAGS],
-    ..command("add", ContextAction::Add, "Create or change a context")
-};
+const ADD: Command = command("add", ContextAction::Add, "Create or change a context")
+    .aliases(&["create", "save"])
+    .args(&[NEW_NAME])
+    .flag_groups(&[CREATE_FLAGS]);
 
-const COPY: Command = Command {
-    aliases: &["cp"],
-    args: &[Arg::required("source", Kind::Cluster, "The context to copy"), NEW_NAME],
-    flags: &[CREATE_FLAGS],
-    ..command("copy", ContextAction::Copy, "Create a context with the same settings")
-};
+const COPY: Command =
+    command("copy", ContextAction::Copy, "Create a context with the same settings")
+        .aliases(&["cp"])
+        .args(&[Arg::required("source", Kind::Cluster, "The context to copy"), NEW_NAME])
+        .flag_groups(&[CREATE_FLAGS]);
 
-const LS: Command = Command {
-    aliases: &["list", "l"],
-    flags: &[&[JSON, Flag::new("names", Kind::Switch, "Names only")]],
-    ..command("ls", ContextAction::List, "List the contexts")
-};
+const LS: Command = command("ls", ContextAction::List, "List the contexts")
+    .aliases(&["list", "l"])
+    .flag_groups(&[&[JSON, Flag::new("names", Kind::Switch, "Names only")]]);
 
-const RM: Command = Command {
-    aliases: &["remove"],
-    args: &[Arg { required: true, ..NAME }],
-    flags: &[&[Flag::new("force", Kind::Switch, "Ignored: it never asks").short('f')]],
-    ..command("rm", ContextAction::Remove, "Remove a context")
-};
+const RM: Command = command("rm", ContextAction::Remove, "Remove a context")
+    .aliases(&["remove"])
+    .args(&[Arg { required: true, ..NAME }])
+    .flag_groups(&[&[Flag::new("force", Kind::Switch, "Ignored: it never asks").short('f')]]);
 
-const SELECT: Command = Command {
-    aliases: &["switch", "set"],
-    args: &[NAME],
-    ..command("select", ContextAction::Select, "Use a context from now on")
-};
+const SELECT: Command = command("select", ContextAction::Select, "Use a context from now on")
+    .aliases(&["switch", "set"])
+    .args(&[NAME]);
 
 const UNSELECT: Command =
     command("unselect", ContextAction::Unselect, "Go back to the first region");
 
-const PREVIOUS: Command = Command {
-    aliases: &["-"],
-    ..command("previous", ContextAction::Previous, "Go back to the previous context")
-};
+const PREVIOUS: Command =
+    command("previous", ContextAction::Previous, "Go back to the previous context").aliases(&["-"]);
 
-const INFO: Command = Command {
-    aliases: &["show", "v", "view"],
-    args: &[NAME],
-    flags: &[&[JSON, CONNECT]],
-    ..command("info", ContextAction::Show, "Show a context")
-};
+const INFO: Command = command("info", ContextAction::Show, "Show a context")
+    .aliases(&["show", "v", "view"])
+    .args(&[NAME])
+    .flag_groups(&[&[JSON, CONNECT]]);
 
-const VALIDATE: Command = Command {
-    args: &[NAME],
-    flags: &[&[CONNECT]],
-    ..command("validate", ContextAction::Show, "The same as info")
-};
+const VALIDATE: Command = command("validate", ContextAction::Show, "The same as info")
+    .args(&[NAME])
+    .flag_groups(&[&[CONNECT]]);

@@ -13,15 +13,16 @@ const TEMPLATE_HELP_LINE_1: &str =
     "In subject, body and headers {{Count}} is the number of the message, {{ID}} a unique id,";
 const TEMPLATE_HELP_LINE_2: &str = "{{Random 3 5}} 3 to 5 characters, and {{Time}}, {{TimeStamp}}, {{Unix}} and {{UnixNano}} the time.";
 
-pub(super) const PUBLISH: Command = Command {
-    aliases: &["publish"],
-    verb: Verb::Publish,
-    handler: Some(publish::publish),
-    args: &[
+pub(super) const PUBLISH: Command = Command::new("pub", "Publish messages")
+    .more(&[TEMPLATE_HELP_LINE_1, TEMPLATE_HELP_LINE_2])
+    .aliases(&["publish"])
+    .verb(Verb::Publish)
+    .handler(publish::publish)
+    .args(&[
         Arg::required("subject", Kind::Subject, "The subject to publish to"),
         Arg::new("body", Kind::Text, "The text of the message"),
-    ],
-    flags: &[&[
+    ])
+    .flag_groups(&[&[
         Flag::new("reply", Kind::Subject, "The subject for replies"),
         HEADER,
         Flag::new("count", Kind::Number, "How many messages to publish").default("1"),
@@ -29,15 +30,17 @@ pub(super) const PUBLISH: Command = Command {
         Flag::new("jetstream", Kind::Negatable, "Wait for the stream's acknowledgement").short('J'),
         Flag::new("quiet", Kind::Switch, "Print nothing").short('q'),
         FORCE_STDIN,
-    ]],
-    ..Command::new("pub", "Publish messages", &[TEMPLATE_HELP_LINE_1, TEMPLATE_HELP_LINE_2])
-};
+    ]]);
 
-pub(super) const SUBSCRIBE: Command = Command {
-    aliases: &["subscribe"],
-    handler: Some(subscribe::subscribe),
-    args: &[Arg::new("subject", Kind::Pattern, "The subject; wildcards are allowed")],
-    flags: &[&[
+pub(super) const SUBSCRIBE: Command = Command::new("sub", "Subscribe and print the messages")
+    .more(&[
+        "It listens until it is interrupted (Ctrl+C) or has received --count messages. With",
+        "--stream or a start flag, it reads a stream instead.",
+    ])
+    .aliases(&["subscribe"])
+    .handler(subscribe::subscribe)
+    .args(&[Arg::new("subject", Kind::Pattern, "The subject; wildcards are allowed")])
+    .flag_groups(&[&[
         Flag::new(
             "queue",
             Kind::Text,
@@ -59,26 +62,18 @@ pub(super) const SUBSCRIBE: Command = Command {
         Flag::new("ack", Kind::Negatable, "Ignored with --durable: the ack policy decides"),
         Flag::new("terminate-at-end", Kind::Switch, "Stop when no message is pending").short('T'),
         Flag::new("direct", Kind::Switch, "Read with direct gets, without a consumer"),
-    ]],
-    ..Command::new(
-        "sub",
-        "Subscribe and print the messages",
-        &[
-            "It listens until it is interrupted (Ctrl+C) or has received --count messages. With",
-            "--stream or a start flag, it reads a stream instead.",
-        ],
-    )
-};
+    ]]);
 
-pub(super) const REQUEST: Command = Command {
-    aliases: &["req"],
-    verb: Verb::Request,
-    handler: Some(publish::request),
-    args: &[
+pub(super) const REQUEST: Command = Command::new("request", "Send a request and wait for replies")
+    .more(&["--timeout is how long to wait.", TEMPLATE_HELP_LINE_1, TEMPLATE_HELP_LINE_2])
+    .aliases(&["req"])
+    .verb(Verb::Request)
+    .handler(publish::request)
+    .args(&[
         Arg::required("subject", Kind::Subject, "The subject of the request"),
         Arg::new("body", Kind::Text, "The text of the message"),
-    ],
-    flags: &[&[
+    ])
+    .flag_groups(&[&[
         HEADER,
         Flag::new("count", Kind::Number, "How many requests to send, one after the other")
             .default("1"),
@@ -87,21 +82,16 @@ pub(super) const REQUEST: Command = Command {
         Flag::new("raw", Kind::Switch, "Print the replies only").short('r'),
         Flag::new("wait", Kind::Negatable, "Ignored: a request always waits").short('w'),
         FORCE_STDIN,
-    ]],
-    ..Command::new(
-        "request",
-        "Send a request and wait for replies",
-        &["--timeout is how long to wait.", TEMPLATE_HELP_LINE_1, TEMPLATE_HELP_LINE_2],
-    )
-};
+    ]]);
 
-pub(super) const REPLY: Command = Command {
-    handler: Some(subscribe::reply),
-    args: &[
+pub(super) const REPLY: Command = Command::new("reply", "Answer requests")
+    .more(&["It listens until it is interrupted (Ctrl+C) or has answered --count requests."])
+    .handler(subscribe::reply)
+    .args(&[
         Arg::required("subject", Kind::Pattern, "The subject; wildcards are allowed"),
         Arg::new("body", Kind::Text, "The reply; {{Request}} or empty text echoes the request"),
-    ],
-    flags: &[&[
+    ])
+    .flag_groups(&[&[
         Flag::new("echo", Kind::Switch, "Answer with the request itself"),
         Flag::new(
             "command",
@@ -110,41 +100,27 @@ pub(super) const REPLY: Command = Command {
         ),
         Flag::new("queue", Kind::Text, "The queue group").short('q').default("NATS-RPLY-22"),
         Flag::new("count", Kind::Number, "Stop after this many requests"),
-    ]],
-    ..Command::new(
-        "reply",
-        "Answer requests",
-        &["It listens until it is interrupted (Ctrl+C) or has answered --count requests."],
-    )
-};
+    ]]);
 
-pub(super) const TRACE: Command = Command {
-    handler: Some(trace::trace),
-    args: &[
+pub(super) const TRACE: Command = Command::new("trace", "Show the path of a message")
+    .more(&[
+        "Each server on the path reports what it does with the message. Without --deliver, no one receives it.",
+    ])
+    .handler(trace::trace)
+    .args(&[
         Arg::required("subject", Kind::Subject, "The subject to publish to"),
         Arg::new("payload", Kind::Text, "The text of the message"),
-    ],
-    flags: &[&[
+    ])
+    .flag_groups(&[&[
         HEADER,
         Flag::new("deliver", Kind::Switch, "Deliver the message as well"),
         Flag::new("timestamp", Kind::Switch, "Print how long each step took").short('T'),
-    ]],
-    ..Command::new(
-        "trace",
-        "Show the path of a message",
-        &[
-            "Each server on the path reports what it does with the message. Without --deliver, no one receives it.",
-        ],
-    )
-};
+    ]]);
 
-pub(super) const HELP: Command = Command {
-    verb: Verb::Help,
-    args: &[
+pub(super) const HELP: Command =
+    Command::new("help", "Explain a command").verb(Verb::Help).args(&[
         Arg::new("command", Kind::Command, "The command to explain"),
         Arg::new("subcommand", Kind::Command, "Its subcommand"),
         Arg::new("subsubcommand", Kind::Command, "Its subcommand"),
         Arg::new("subsubsubcommand", Kind::Command, "The subcommand of that subcommand"),
-    ],
-    ..Command::new("help", "Explain a command", &[])
-};
+    ]);

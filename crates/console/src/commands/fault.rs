@@ -27,18 +27,14 @@ const OTHER_SIDE: Arg = Arg::required("other", Kind::Side, "The other side");
 const THIRD_SIDE: Arg = Arg::new("third", Kind::Side, "A third side");
 const CLUSTER_NAME_HELP: &str = "A cluster's name means all its servers.";
 
-pub(super) const FAULT: Command = Command {
-    subs: SUBS,
-    is_console_only: true,
-    ..Command::new(
-        "fault",
-        "Break servers, apps and links, and heal them",
-        &[
+pub(super) const FAULT: Command =
+    Command::new("fault", "Break servers, apps and links, and heal them")
+        .more(&[
             "This sends no messages. It exists only in Windtunnel, not in the real CLI.",
             "A click on the page does the same, and appears here as a command.",
-        ],
-    )
-};
+        ])
+        .subs(SUBS)
+        .console_only();
 
 const FAULT_COUNT: usize = FAULTS.len();
 /// The number of subcommands that are not in the table of faults.
@@ -46,15 +42,15 @@ const OTHER_COUNT: usize = 6;
 
 /// The commands that inject a fault, then those that heal and list.
 const SUBS: &[Command; FAULT_COUNT + OTHER_COUNT] = &{
-    let mut table = [const { Command::new("", "", &[]) }; FAULT_COUNT + OTHER_COUNT];
+    let mut table = [const { Command::new("", "") }; FAULT_COUNT + OTHER_COUNT];
     let mut n = 0;
     while n < FAULT_COUNT {
         let kind = FAULTS[n];
         table[n] = Command {
             verb: Verb::Fault(kind),
             args: args(n),
-            flags: if kind.value_kind.switch().is_some() { &FLAG_GROUPS[n] } else { &[] },
-            ..Command::new(kind.name, kind.help, kind.notes)
+            flag_groups: if kind.value_kind.switch().is_some() { &FLAG_GROUPS[n] } else { &[] },
+            ..Command::new(kind.name, kind.help).more(kind.notes)
         };
         n += 1;
     }
@@ -95,7 +91,7 @@ const MACHINE_ARGS: &[[Arg; 2]; FAULT_COUNT] = &{
     table
 };
 
-/// For each fault, [`SWITCHES`] in the nested form that `Command::flags` has.
+/// For each fault, [`SWITCHES`] in the nested form that `Command::flag_groups` has.
 const FLAG_GROUPS: &[[&[Flag]; 1]; FAULT_COUNT] = &{
     let mut table: [[&[Flag]; 1]; FAULT_COUNT] = [[&[]]; FAULT_COUNT];
     let mut n = 0;
@@ -119,97 +115,68 @@ const SWITCHES: &[[Flag; 1]; FAULT_COUNT] = &{
     table
 };
 
-const LS: Command =
-    Command { verb: Verb::FaultLs, ..Command::new("ls", "List all active faults", &[]) };
+const LS: Command = Command::new("ls", "List all active faults").verb(Verb::FaultLs);
 
-const RESTART: Command = Command {
-    verb: Verb::Restart,
-    args: &[Arg::required("process", Kind::End(&[]), "A server, an app or a cluster")],
-    ..Command::new("restart", "Restart a server or an app", &[])
-};
+const RESTART: Command = Command::new("restart", "Restart a server or an app")
+    .verb(Verb::Restart)
+    .args(&[Arg { kind: Kind::End(&[]), ..PROCESS }]);
 
-const RESUME: Command = Command {
-    verb: Verb::Resume,
-    args: &[Arg::required("process", Kind::End(&[]), "A server, an app or a cluster")],
-    ..Command::new("resume", "Resume a paused server or app", &[])
-};
+const RESUME: Command = Command::new("resume", "Resume a paused server or app")
+    .verb(Verb::Resume)
+    .args(&[Arg { kind: Kind::End(&[]), ..PROCESS }]);
 
-const DARK: Command = Command {
-    verb: Verb::Dark,
-    args: &[CLUSTER],
-    flags: &[&[Flag::new("lose-disk", Kind::Switch, "Wipe its disk as well")]],
-    ..Command::new(
-        "dark",
-        "Kill all servers of a cluster at once",
-        &["Its apps keep running. 'app move' takes them to another region."],
-    )
-};
+const DARK: Command = Command::new("dark", "Kill all servers of a cluster at once")
+    .more(&["Its apps keep running. 'app move' takes them to another region."])
+    .verb(Verb::Dark)
+    .args(&[CLUSTER])
+    .flag_groups(&[&[Flag::new("lose-disk", Kind::Switch, "Wipe its disk as well")]]);
 
-const HEAL: Command = Command {
-    verb: Verb::Heal,
-    args: &[
+const HEAL: Command = Command::new("heal", "Heal a link, or everything with 'heal all'")
+    .more(&[
+        "'heal all' also restarts and resumes servers and apps, repairs disks and clocks, and",
+        "clears the faults that have not happened yet.",
+        CLUSTER_NAME_HELP,
+    ])
+    .verb(Verb::Heal)
+    .args(&[
         Arg::required("a", Kind::End(&["all"]), "One end, or all"),
         Arg::new("b", Kind::End(&[]), "The other end"),
-    ],
-    ..Command::new(
-        "heal",
-        "Heal a link, or everything with 'heal all'",
-        &[
-            "'heal all' also restarts and resumes servers and apps, repairs disks and clocks, and",
-            "clears the faults that have not happened yet.",
-            CLUSTER_NAME_HELP,
-        ],
-    )
-};
+    ]);
 
-const REMOVE: Command =
-    Command { verb: Verb::RemoveApp, args: &[APP], ..Command::new("remove", "Remove an app", &[]) };
+const REMOVE: Command = Command::new("remove", "Remove an app").verb(Verb::RemoveApp).args(&[APP]);
 
-pub(super) const LINK: Command = Command {
-    verb: Verb::Link,
-    args: &[
-        Arg::required("a", Kind::End(&["ls"]), "One end, or ls"),
-        Arg::new("b", Kind::End(&[]), "The other end"),
-    ],
-    flags: &[&[
-        Flag::new("latency", Kind::Duration, "How long a packet takes"),
-        Flag::new("jitter", Kind::Duration, "The maximum random extra delay"),
-        Flag::new("loss", Kind::Percent, "The share of packets that are lost and resent"),
-        Flag::new("bandwidth", Kind::Bytes, "Bytes per second; 0: no limit"),
-    ]],
-    is_console_only: true,
-    ..Command::new(
-        "link",
-        "Change a link, or list all links with 'link ls'",
-        &[
+pub(super) const LINK: Command =
+    Command::new("link", "Change a link, or list all links with 'link ls'")
+        .more(&[
             "Settings that you omit are unchanged. 'link ls END' lists the links of one end.",
             CLUSTER_NAME_HELP,
-        ],
-    )
-};
+        ])
+        .verb(Verb::Link)
+        .args(&[
+            Arg::required("a", Kind::End(&["ls"]), "One end, or ls"),
+            Arg::new("b", Kind::End(&[]), "The other end"),
+        ])
+        .flag_groups(&[&[
+            Flag::new("latency", Kind::Duration, "How long a packet takes"),
+            Flag::new("jitter", Kind::Duration, "The maximum random extra delay"),
+            Flag::new("loss", Kind::Percent, "The share of packets that are lost and resent"),
+            Flag::new("bandwidth", Kind::Bytes, "Bytes per second; 0: no limit"),
+        ]])
+        .console_only();
 
-pub(super) const UNTIL: Command = Command {
-    verb: Verb::Until,
-    args: &[Arg::required("condition", Kind::Condition, "The condition")],
-    is_console_only: true,
-    ..Command::new(
-        "until",
-        "Run until something happens",
-        &[
-            "Conditions are written as in lessons: 'until event redelivered',",
-            "'until stream us-east/ORDERS leader != none', 'until app worker-1 finished >= 3'.",
-        ],
-    )
-};
+pub(super) const UNTIL: Command = Command::new("until", "Run until something happens")
+    .more(&[
+        "Conditions are written as in lessons: 'until event redelivered',",
+        "'until stream us-east/ORDERS leader != none', 'until app worker-1 finished >= 3'.",
+    ])
+    .verb(Verb::Until)
+    .args(&[Arg::required("condition", Kind::Condition, "The condition")])
+    .console_only();
 
-pub(super) const TOPOLOGY: Command = Command {
-    aliases: &["topo"],
-    verb: Verb::Topology,
-    args: &[Arg::new("what", Kind::OneOf(&["ls", "show"]), "ls: tables; show: JSON")],
-    is_console_only: true,
-    ..Command::new(
-        "topology",
-        "Show the clusters, servers, apps and links",
-        &["To add more, see 'help region'."],
-    )
-};
+pub(super) const TOPOLOGY: Command =
+    Command::new("topology", "Show the clusters, servers, apps and links")
+        .more(&["To add more, see 'help region'."])
+        .aliases(&["topo"])
+        .verb(Verb::Topology)
+        .args(&[Arg::new("what", Kind::OneOf(&["ls", "show"]), "ls: tables; show: JSON")])
+        .console_only();

@@ -2,27 +2,21 @@
 
 use crate::handlers::kv::{bucket, key, read};
 
-use super::{Arg, Command, Flag, Kind, Verb};
+use super::{Arg, Command, FORCE, Flag, Kind, Verb};
 
-pub(super) const KV: Command = Command {
-    subs: &[
+pub(super) const KV: Command = Command::new("kv", "Work with key-value buckets")
+    .more(&[
+        "The bucket NAME is the stream KV_NAME, a key is a subject, and a revision is a sequence.",
+        "Each command sends the same messages as the real CLI.",
+    ])
+    .subs(&[
         ADD, EDIT, PUT, GET, CREATE, UPDATE, DEL, PURGE, HISTORY, REVERT, INFO, WATCH, LS, COMPACT,
-    ],
-    ..Command::new(
-        "kv",
-        "Work with key-value buckets",
-        &[
-            "The bucket NAME is the stream KV_NAME, a key is a subject, and a revision is a sequence.",
-            "Each command sends the same messages as the real CLI.",
-        ],
-    )
-};
+    ]);
 
 const BUCKET: Arg = Arg::required("bucket", Kind::Bucket, "The bucket");
 const OPTIONAL_BUCKET: Arg = Arg::new("bucket", Kind::Bucket, "The bucket");
 const KEY: Arg = Arg::required("key", Kind::Key, "The key");
 const VALUE: Arg = Arg::new("value", Kind::Text, "The value");
-const FORCE: Flag = Flag::new("force", Kind::Switch, "Do not ask for confirmation").short('f');
 const TTL: Flag = Flag::new("ttl", Kind::Duration, "How long the value lives");
 
 const SOURCE: Flag = Flag::new("source", Kind::Bucket, "Copy the values of this bucket").many();
@@ -49,11 +43,11 @@ const CONFIG: &[Flag] = &[
     Flag::new("republish-headers", Kind::Switch, "Republish only the headers"),
 ];
 
-const ADD: Command = Command {
-    aliases: &["new"],
-    handler: Some(bucket::add),
-    args: &[BUCKET],
-    flags: &[
+const ADD: Command = Command::new("add", "Create a bucket")
+    .aliases(&["new"])
+    .handler(bucket::add)
+    .args(&[BUCKET])
+    .flag_groups(&[
         CONFIG,
         &[
             Flag::new(
@@ -65,124 +59,97 @@ const ADD: Command = Command {
             Flag::new("mirror-domain", Kind::Token, "The JetStream domain of that bucket"),
             SOURCE,
         ],
-    ],
-    ..Command::new("add", "Create a bucket", &[])
-};
+    ]);
 
-const EDIT: Command = Command {
-    handler: Some(bucket::edit),
-    args: &[BUCKET],
-    flags: &[CONFIG, &[SOURCE, Flag::new("no-mirror", Kind::Switch, "Stop mirroring")]],
-    ..Command::new("edit", "Change the configuration of a bucket", &[])
-};
+const EDIT: Command = Command::new("edit", "Change the configuration of a bucket")
+    .handler(bucket::edit)
+    .args(&[BUCKET])
+    .flag_groups(&[CONFIG, &[SOURCE, Flag::new("no-mirror", Kind::Switch, "Stop mirroring")]]);
 
-const PUT: Command = Command {
-    verb: Verb::KvPut,
-    handler: Some(key::put),
-    args: &[BUCKET, KEY, VALUE],
-    ..Command::new("put", "Set a key to a value", &[])
-};
+const PUT: Command = Command::new("put", "Set a key to a value")
+    .verb(Verb::KvPut)
+    .handler(key::put)
+    .args(&[BUCKET, KEY, VALUE]);
 
-const GET: Command = Command {
-    verb: Verb::KvGet,
-    handler: Some(read::get),
-    args: &[BUCKET, KEY],
-    flags: &[&[
+const GET: Command = Command::new("get", "Show the value of a key")
+    .verb(Verb::KvGet)
+    .handler(read::get)
+    .args(&[BUCKET, KEY])
+    .flag_groups(&[&[
         Flag::new("revision", Kind::Number, "The value it had at this revision"),
         Flag::new("raw", Kind::Switch, "Print the value and nothing else"),
-    ]],
-    ..Command::new("get", "Show the value of a key", &[])
-};
+    ]]);
 
-const CREATE: Command = Command {
-    verb: Verb::KvPut,
-    handler: Some(key::create),
-    args: &[BUCKET, KEY, VALUE],
-    flags: &[&[TTL]],
-    ..Command::new("create", "Set a key only if it has no value yet", &[])
-};
+const CREATE: Command = Command::new("create", "Set a key only if it has no value yet")
+    .verb(Verb::KvPut)
+    .handler(key::create)
+    .args(&[BUCKET, KEY, VALUE])
+    .flag_groups(&[&[TTL]]);
 
-const UPDATE: Command = Command {
-    handler: Some(key::update),
-    args: &[
-        BUCKET,
-        KEY,
-        Arg::required("value", Kind::Text, "The value"),
-        Arg::required("revision", Kind::Number, "The revision that the key must currently have"),
-    ],
-    ..Command::new("update", "Set a key to a value if it has not changed since a revision", &[])
-};
+const UPDATE: Command =
+    Command::new("update", "Set a key to a value if it has not changed since a revision")
+        .handler(key::update)
+        .args(&[
+            BUCKET,
+            KEY,
+            Arg::required("value", Kind::Text, "The value"),
+            Arg::required(
+                "revision",
+                Kind::Number,
+                "The revision that the key must currently have",
+            ),
+        ]);
 
-const DEL: Command = Command {
-    aliases: &["rm"],
-    handler: Some(key::del),
-    args: &[BUCKET, Arg::new("key", Kind::Key, "The key. Without it, the whole bucket is deleted")],
-    flags: &[&[FORCE]],
-    ..Command::new(
-        "del",
-        "Delete a key, or a bucket",
-        &["A deleted key keeps its history; see purge."],
-    )
-};
+const DEL: Command = Command::new("del", "Delete a key, or a bucket")
+    .more(&["A deleted key keeps its history; see purge."])
+    .aliases(&["rm"])
+    .handler(key::del)
+    .args(&[BUCKET, Arg::new("key", Kind::Key, "The key. Without it, the whole bucket is deleted")])
+    .flag_groups(&[&[FORCE]]);
 
-const PURGE: Command = Command {
-    handler: Some(key::purge),
-    args: &[BUCKET, KEY],
-    flags: &[&[FORCE, TTL]],
-    ..Command::new("purge", "Delete a key and its history", &[])
-};
+const PURGE: Command = Command::new("purge", "Delete a key and its history")
+    .handler(key::purge)
+    .args(&[BUCKET, KEY])
+    .flag_groups(&[&[FORCE, TTL]]);
 
-const HISTORY: Command = Command {
-    handler: Some(read::history),
-    args: &[BUCKET, KEY],
-    ..Command::new("history", "Show all stored values of a key", &[])
-};
+const HISTORY: Command = Command::new("history", "Show all stored values of a key")
+    .handler(read::history)
+    .args(&[BUCKET, KEY]);
 
-const REVERT: Command = Command {
-    handler: Some(key::revert),
-    args: &[BUCKET, KEY, Arg::required("revision", Kind::Number, "The revision to go back to")],
-    flags: &[&[FORCE]],
-    ..Command::new("revert", "Set a key to an earlier value", &[])
-};
+const REVERT: Command = Command::new("revert", "Set a key to an earlier value")
+    .handler(key::revert)
+    .args(&[BUCKET, KEY, Arg::required("revision", Kind::Number, "The revision to go back to")])
+    .flag_groups(&[&[FORCE]]);
 
-const INFO: Command = Command {
-    aliases: &["view", "status"],
-    handler: Some(bucket::info),
-    args: &[OPTIONAL_BUCKET],
-    ..Command::new("info", "Show a bucket's settings and state", &[])
-};
+const INFO: Command = Command::new("info", "Show a bucket's settings and state")
+    .aliases(&["view", "status"])
+    .handler(bucket::info)
+    .args(&[OPTIONAL_BUCKET]);
 
-const WATCH: Command = Command {
-    handler: Some(read::watch),
-    args: &[BUCKET, Arg::new("key", Kind::Key, "The key, or a pattern. Without it, all keys")],
-    flags: &[&[
+const WATCH: Command = Command::new("watch", "Show the values of keys as they change")
+    .handler(read::watch)
+    .args(&[BUCKET, Arg::new("key", Kind::Key, "The key, or a pattern. Without it, all keys")])
+    .flag_groups(&[&[
         Flag::new("history", Kind::Switch, "Start with all stored values"),
         Flag::new("deletes", Kind::Negatable, "Show deletions").default("true"),
         Flag::new("updates", Kind::Switch, "Show only new changes"),
         Flag::new("revision", Kind::Number, "Start at this revision"),
-    ]],
-    ..Command::new("watch", "Show the values of keys as they change", &[])
-};
+    ]]);
 
-const LS: Command = Command {
-    aliases: &["list"],
-    handler: Some(bucket::ls),
-    args: &[OPTIONAL_BUCKET, Arg::new("key", Kind::Key, "The keys that match this pattern")],
-    flags: &[&[
+const LS: Command = Command::new("ls", "List the buckets, or the keys of one")
+    .aliases(&["list"])
+    .handler(bucket::ls)
+    .args(&[OPTIONAL_BUCKET, Arg::new("key", Kind::Key, "The keys that match this pattern")])
+    .flag_groups(&[&[
         Flag::new("names", Kind::Switch, "Print the names of the buckets only").short('n'),
         Flag::new("verbose", Kind::Switch, "Show details for each key").short('v'),
         Flag::new("display-value", Kind::Switch, "Show the values, too"),
-    ]],
-    ..Command::new("ls", "List the buckets, or the keys of one", &[])
-};
+    ]]);
 
-const COMPACT: Command = Command {
-    handler: Some(bucket::compact),
-    args: &[BUCKET],
-    flags: &[&[FORCE]],
-    ..Command::new(
-        "compact",
-        "Remove the history of deleted keys",
-        &["Delete markers newer than 30 minutes are kept, but the values before them are removed."],
-    )
-};
+const COMPACT: Command = Command::new("compact", "Remove the history of deleted keys")
+    .more(&[
+        "Delete markers newer than 30 minutes are kept, but the values before them are removed.",
+    ])
+    .handler(bucket::compact)
+    .args(&[BUCKET])
+    .flag_groups(&[&[FORCE]]);

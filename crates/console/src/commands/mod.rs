@@ -43,7 +43,7 @@ pub struct Command {
     /// Its arguments, in order.
     pub args: &'static [Arg],
     /// Its flags, in groups.
-    pub flags: &'static [&'static [Flag]],
+    pub flag_groups: &'static [&'static [Flag]],
     /// The subcommands of a group.
     pub subs: &'static [Self],
     /// True if only this console has it: the real CLI has no such command, so it is written without `nats` in
@@ -151,9 +151,16 @@ pub enum Kind {
 }
 
 /// The root of the table: `nats` itself, with the flags that every command takes.
-pub static NATS: Command = Command {
-    flags: &[GLOBAL],
-    subs: &[
+pub static NATS: Command = Command::new("nats", "The NATS command line")
+    .more(&[
+        "Each command is run by the client 'cli', which sends NATS messages. You can watch them.",
+        "You can leave out the word 'nats'. To let another client run a command, type",
+        "'checkout> nats pub …' or add '--as checkout'. 'cli-eu-west> nats …' runs it through a",
+        "connection in the region eu-west. There is no authentication: --user, --creds and the like",
+        "are accepted and ignored. Commands and flags are those of natscli 0.4.",
+    ])
+    .flag_groups(&[GLOBAL])
+    .subs(&[
         core::PUBLISH,
         core::SUBSCRIBE,
         core::REQUEST,
@@ -177,19 +184,12 @@ pub static NATS: Command = Command {
         fault::UNTIL,
         app::APP,
         app::ANSWER,
-    ],
-    ..Command::new(
-        "nats",
-        "The NATS command line",
-        &[
-            "Each command is run by the client 'cli', which sends NATS messages. You can watch them.",
-            "You can leave out the word 'nats'. To let another client run a command, type",
-            "'checkout> nats pub …' or add '--as checkout'. 'cli-eu-west> nats …' runs it through a",
-            "connection in the region eu-west. There is no authentication: --user, --creds and the like",
-            "are accepted and ignored. Commands and flags are those of natscli 0.4.",
-        ],
-    )
-};
+    ]);
+
+const JSON: Flag = Flag::new("json", Kind::Switch, "Print JSON").short('j');
+const FORCE: Flag = Flag::new("force", Kind::Switch, "Do not ask for confirmation").short('f');
+const NO_SELECT: Flag =
+    Flag::new("no-select", Kind::Switch, "Ignored: a list is offered only if the name is missing");
 
 /// The flags of every command.
 const GLOBAL: &[Flag] = &[
@@ -211,19 +211,51 @@ const GLOBAL: &[Flag] = &[
 ];
 
 impl Command {
-    const fn new(name: &'static str, help: &'static str, more: &'static [&'static str]) -> Self {
+    const fn new(name: &'static str, help: &'static str) -> Self {
         Self {
             name,
             aliases: &[],
             help,
-            more,
+            more: &[],
             handler: None,
             verb: Verb::Other,
             args: &[],
-            flags: &[],
+            flag_groups: &[],
             subs: &[],
             is_console_only: false,
         }
+    }
+
+    const fn more(self, more: &'static [&'static str]) -> Self {
+        Self { more, ..self }
+    }
+
+    const fn aliases(self, aliases: &'static [&'static str]) -> Self {
+        Self { aliases, ..self }
+    }
+
+    const fn verb(self, verb: Verb) -> Self {
+        Self { verb, ..self }
+    }
+
+    const fn handler(self, handler: Handler) -> Self {
+        Self { handler: Some(handler), ..self }
+    }
+
+    const fn args(self, args: &'static [Arg]) -> Self {
+        Self { args, ..self }
+    }
+
+    const fn flag_groups(self, flag_groups: &'static [&'static [Flag]]) -> Self {
+        Self { flag_groups, ..self }
+    }
+
+    const fn subs(self, subs: &'static [Self]) -> Self {
+        Self { subs, ..self }
+    }
+
+    const fn console_only(self) -> Self {
+        Self { is_console_only: true, ..self }
     }
 
     /// Returns the subcommand with this name or alias.
@@ -233,7 +265,7 @@ impl Command {
 
     /// Returns its own flags.
     pub fn flags(&self) -> impl Iterator<Item = &'static Flag> + use<> {
-        self.flags.iter().flat_map(|group| group.iter())
+        self.flag_groups.iter().flat_map(|group| group.iter())
     }
 }
 
@@ -321,9 +353,7 @@ mod tests {
         for flag in command.flags() {
             assert!(names.insert(flag.name), "{path}: --{} twice", flag.name);
             assert!(!flag.help.is_empty() && !flag.help.ends_with('.'), "{path} --{}", flag.name);
-            if flag.name != "as" {
-                assert!(flag.short != Some('h') || flag.name == "help");
-            }
+            assert!(flag.short != Some('h') || flag.name == "help");
         }
         let shorts: Vec<char> =
             NATS.flags().chain(command.flags()).filter_map(|flag| flag.short).collect();

@@ -2,24 +2,20 @@
 
 use crate::handlers::object::{bucket, change, list, transfer};
 
-use super::{Arg, Command, Flag, Kind, Verb};
+use super::{Arg, Command, FORCE, Flag, Kind, Verb};
 
-pub(super) const OBJECT: Command = Command {
-    aliases: &["obj"],
-    subs: &[ADD, EDIT, PUT, GET, DEL, INFO, LS, SEAL, WATCH, META, RENAME, LINK],
-    ..Command::new(
-        "object",
-        "Work with object stores",
-        &[
-            "The bucket NAME is the stream OBJ_NAME. An object consists of chunks, and a final message",
-            "that describes them.",
-        ],
-    )
-};
+pub(super) const OBJECT: Command = Command::new("object", "Work with object stores")
+    .more(&[
+        "The bucket NAME is the stream OBJ_NAME. An object consists of chunks, and a final message",
+        "that describes them.",
+    ])
+    .aliases(&["obj"])
+    .subs(&[ADD, EDIT, PUT, GET, DEL, INFO, LS, SEAL, WATCH, META, RENAME, LINK]);
 
-const BUCKET: Arg = Arg::new("bucket", Kind::Store, "The bucket");
-const OBJECT_NAME: Arg = Arg::new("file", Kind::Object, "The object");
-const FORCE: Flag = Flag::new("force", Kind::Switch, "Do not ask for confirmation").short('f');
+const BUCKET: Arg = Arg::required("bucket", Kind::Store, "The bucket");
+const OPTIONAL_BUCKET: Arg = Arg { required: false, ..BUCKET };
+const OBJECT_NAME: Arg = Arg::required("file", Kind::Object, "The object");
+const OPTIONAL_NAME: Arg = Arg { required: false, ..OBJECT_NAME };
 const PROGRESS: Flag =
     Flag::new("progress", Kind::Negatable, "Ignored: the page shows the progress").default("true");
 
@@ -41,39 +37,39 @@ const CONFIG: &[Flag] = &[
     Flag::new("compress", Kind::Negatable, "Compress its file"),
 ];
 
-const ADD: Command = Command {
-    handler: Some(bucket::add),
-    args: &[Arg::required("bucket", Kind::Text, "The bucket")],
-    flags: &[
+const ADD: Command = Command::new("add", "Create an object store")
+    .handler(bucket::add)
+    .args(&[Arg::required("bucket", Kind::Text, "The bucket")])
+    .flag_groups(&[
         CONFIG,
         &[Flag::new("storage", Kind::OneOf(&["file", "f", "memory", "m"]), "Where it is kept")],
-    ],
-    ..Command::new("add", "Create an object store", &[])
-};
+    ]);
 
-const EDIT: Command = Command {
-    handler: Some(bucket::edit),
-    args: &[Arg { required: true, ..BUCKET }],
-    flags: &[CONFIG],
-    ..Command::new("edit", "Change the configuration of an object store", &[])
-};
+const EDIT: Command = Command::new("edit", "Change the configuration of an object store")
+    .handler(bucket::edit)
+    .args(&[BUCKET])
+    .flag_groups(&[CONFIG]);
 
 const OBJECT_METADATA: Flag =
     Flag::new("metadata", Kind::Pair, "Metadata, as name=value (the real CLI has no such flag)")
         .many();
 
-const PUT: Command = Command {
-    verb: Verb::ObjectPut,
-    handler: Some(transfer::put),
-    args: &[
-        Arg { required: true, ..BUCKET },
+const PUT: Command = Command::new("put", "Put an object")
+    .more(&[
+        "The real CLI reads a file or its standard input. Here, drop the file on the console, or",
+        "give the content with --text, or its size with --size.",
+    ])
+    .verb(Verb::ObjectPut)
+    .handler(transfer::put)
+    .args(&[
+        BUCKET,
         Arg::new(
             "file",
             Kind::File,
             "The name of a file. If the console does not have the file, it asks for it",
         ),
-    ],
-    flags: &[&[
+    ])
+    .flag_groups(&[&[
         Flag::new("name", Kind::Text, "The name of the object, if it is not the file's"),
         DESCRIPTION,
         HEADER,
@@ -88,106 +84,63 @@ const PUT: Command = Command {
         ),
         Flag::new("seed", Kind::Number, "Choose different random bytes").default("0"),
         OBJECT_METADATA,
-    ]],
-    ..Command::new(
-        "put",
-        "Put an object",
-        &[
-            "The real CLI reads a file or its standard input. Here, drop the file on the console, or",
-            "give the content with --text, or its size with --size.",
-        ],
-    )
-};
+    ]]);
 
-const GET: Command = Command {
-    handler: Some(transfer::get),
-    args: &[Arg { required: true, ..BUCKET }, Arg { required: true, ..OBJECT_NAME }],
-    flags: &[&[
+const GET: Command = Command::new("get", "Get an object and check its digest")
+    .more(&["The real CLI writes a file. Here, you can download it from the page."])
+    .handler(transfer::get)
+    .args(&[BUCKET, OBJECT_NAME])
+    .flag_groups(&[&[
         Flag::new("output", Kind::Text, "The name of the file").short('O'),
         PROGRESS,
         FORCE,
-    ]],
-    ..Command::new(
-        "get",
-        "Get an object and check its digest",
-        &["The real CLI writes a file. Here, you can download it from the page."],
-    )
-};
+    ]]);
 
-const DEL: Command = Command {
-    aliases: &["rm"],
-    handler: Some(transfer::del),
-    args: &[Arg { required: true, ..BUCKET }, OBJECT_NAME],
-    flags: &[&[FORCE]],
-    ..Command::new("del", "Delete an object, or a whole bucket", &[])
-};
+const DEL: Command = Command::new("del", "Delete an object, or a whole bucket")
+    .aliases(&["rm"])
+    .handler(transfer::del)
+    .args(&[BUCKET, OPTIONAL_NAME])
+    .flag_groups(&[&[FORCE]]);
 
-const INFO: Command = Command {
-    aliases: &["show", "i"],
-    handler: Some(list::info),
-    args: &[BUCKET, OBJECT_NAME],
-    ..Command::new("info", "Show a bucket or an object", &[])
-};
+const INFO: Command = Command::new("info", "Show a bucket or an object")
+    .aliases(&["show", "i"])
+    .handler(list::info)
+    .args(&[OPTIONAL_BUCKET, OPTIONAL_NAME]);
 
-const LS: Command = Command {
-    handler: Some(list::ls),
-    args: &[BUCKET],
-    flags: &[&[Flag::new("names", Kind::Switch, "Names only").short('n')]],
-    ..Command::new("ls", "List the buckets, or the objects of one", &[])
-};
+const LS: Command = Command::new("ls", "List the buckets, or the objects of one")
+    .handler(list::ls)
+    .args(&[OPTIONAL_BUCKET])
+    .flag_groups(&[&[Flag::new("names", Kind::Switch, "Names only").short('n')]]);
 
-const SEAL: Command = Command {
-    handler: Some(bucket::seal),
-    args: &[Arg { required: true, ..BUCKET }],
-    flags: &[&[FORCE]],
-    ..Command::new("seal", "Make a bucket read-only, forever", &[])
-};
+const SEAL: Command = Command::new("seal", "Make a bucket read-only, forever")
+    .handler(bucket::seal)
+    .args(&[BUCKET])
+    .flag_groups(&[&[FORCE]]);
 
-const WATCH: Command = Command {
-    handler: Some(list::watch),
-    args: &[Arg { required: true, ..BUCKET }],
-    ..Command::new("watch", "Show all objects, then every change", &[])
-};
+const WATCH: Command = Command::new("watch", "Show all objects, then every change")
+    .handler(list::watch)
+    .args(&[BUCKET]);
 
-const META: Command = Command {
-    handler: Some(change::meta),
-    args: &[Arg { required: true, ..BUCKET }, Arg { required: true, ..OBJECT_NAME }],
-    flags: &[&[DESCRIPTION, HEADER, OBJECT_METADATA]],
-    ..Command::new(
-        "meta",
-        "Change an object's description, headers and metadata",
-        &[GO_ONLY_HELP, "store.UpdateMeta(…). It replaces all of them; the chunks stay."],
-    )
-};
+const META: Command = Command::new("meta", "Change an object's description, headers and metadata")
+    .more(&[GO_ONLY_HELP, "store.UpdateMeta(…). It replaces all of them; the chunks stay."])
+    .handler(change::meta)
+    .args(&[BUCKET, OBJECT_NAME])
+    .flag_groups(&[&[DESCRIPTION, HEADER, OBJECT_METADATA]]);
 
-const RENAME: Command = Command {
-    handler: Some(change::rename),
-    args: &[
-        Arg { required: true, ..BUCKET },
-        Arg { required: true, ..OBJECT_NAME },
-        Arg::required("name", Kind::Text, "Its new name"),
-    ],
-    ..Command::new(
-        "rename",
-        "Rename an object",
-        &[
-            GO_ONLY_HELP,
-            "store.UpdateMeta(…) with another name. Links to the old name stop working.",
-        ],
-    )
-};
+const RENAME: Command = Command::new("rename", "Rename an object")
+    .more(&[
+        GO_ONLY_HELP,
+        "store.UpdateMeta(…) with another name. Links to the old name stop working.",
+    ])
+    .handler(change::rename)
+    .args(&[BUCKET, OBJECT_NAME, Arg::required("name", Kind::Text, "Its new name")]);
 
-const LINK: Command = Command {
-    handler: Some(change::link),
-    args: &[
-        Arg { required: true, ..BUCKET },
+const LINK: Command = Command::new("link", "Create a link to another object or bucket")
+    .more(&[GO_ONLY_HELP, "store.AddLink(…) or store.AddBucketLink(…)."])
+    .handler(change::link)
+    .args(&[
+        BUCKET,
         Arg::required("name", Kind::Text, "The name of the link"),
         Arg::required("to", Kind::Store, "The bucket it points to"),
         Arg::new("object", Kind::Text, "The object it points to. Without it, the whole bucket"),
-    ],
-    ..Command::new(
-        "link",
-        "Create a link to another object or bucket",
-        &[GO_ONLY_HELP, "store.AddLink(…) or store.AddBucketLink(…)."],
-    )
-};
+    ]);

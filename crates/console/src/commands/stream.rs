@@ -4,28 +4,22 @@ use crate::handlers::{
     balance, cluster, stream_backup, stream_change, stream_find, stream_list, stream_read,
 };
 
-use super::{Arg, Command, Flag, Kind, Verb};
+use super::{Arg, Command, FORCE, Flag, JSON, Kind, NO_SELECT, Verb};
 
-pub(super) const STREAM: Command = Command {
-    aliases: &["str", "st", "ms", "s"],
-    subs: &[
+pub(super) const STREAM: Command = Command::new("stream", "Work with streams")
+    .aliases(&["str", "st", "ms", "s"])
+    .subs(&[
         ADD, LS, REPORT, FIND, INFO, STATE, SUBJECTS, EDIT, RM, PURGE, COPY, RMM, VIEW, GET, SEAL,
         GAPS, BACKUP, RESTORE, CLUSTER,
-    ],
-    flags: &[&[ALL]],
-    ..Command::new("stream", "Work with streams", &[])
-};
+    ])
+    .flag_groups(&[&[ALL]]);
 
 const NAME: Arg = Arg::new("stream", Kind::Stream, "The stream's name");
 /// Accepted and ignored: the real CLI needs this flag to list the streams of buckets.
 pub(super) const ALL: Flag =
     Flag::new("all", Kind::Switch, "Ignored: all streams are always shown").short('a');
-const JSON: Flag = Flag::new("json", Kind::Switch, "Print JSON").short('j');
-const FORCE: Flag = Flag::new("force", Kind::Switch, "Do not ask for confirmation").short('f');
 pub(super) const CONFIG_FILE: Flag =
     Flag::new("config", Kind::File, "A JSON file with the stream's configuration or info");
-const NO_SELECT: Flag =
-    Flag::new("no-select", Kind::Switch, "Ignored: a list is offered only if the name is missing");
 
 /// The flags of `add`, `copy` and `edit`.
 const CONFIG: &[Flag] = &[
@@ -129,36 +123,35 @@ const CREATE_ONLY: &[Flag] = &[
     ),
 ];
 
-const ADD: Command = Command {
-    aliases: &["create", "new"],
-    handler: Some(stream_change::add),
-    args: &[NAME],
-    flags: &[
+const ADD: Command = Command::new("add", "Create a stream")
+    .more(&[
+        "If the name or the subjects are missing, the console asks for them. The other settings",
+        "keep their defaults unless you change them: file storage, one replica, no limits.",
+        "The real CLI asks for every setting, unless you add --defaults.",
+        "",
+        "Give the settings of a mirror or source as JSON. You can use name, domain,",
+        "filter_subject, opt_start_seq, opt_start_time, subject_transforms (src and dest of each),",
+        "and external (api and deliver). For example:",
+        "  nats stream add COPY --mirror '{\"name\":\"ORDERS\",\"domain\":\"eu-west\"}'",
+    ])
+    .aliases(&["create", "new"])
+    .handler(stream_change::add)
+    .args(&[NAME])
+    .flag_groups(&[
         CONFIG,
         CREATE_ONLY,
         &[CONFIG_FILE, Flag::new("defaults", Kind::Switch, "Use the defaults for everything else")],
-    ],
-    ..Command::new(
-        "add",
-        "Create a stream",
-        &[
-            "If the name or the subjects are missing, the console asks for them. The other settings",
-            "keep their defaults unless you change them: file storage, one replica, no limits.",
-            "The real CLI asks for every setting, unless you add --defaults.",
-            "",
-            "Give the settings of a mirror or source as JSON. You can use name, domain,",
-            "filter_subject, opt_start_seq, opt_start_time, subject_transforms (src and dest of each),",
-            "and external (api and deliver). For example:",
-            "  nats stream add COPY --mirror '{\"name\":\"ORDERS\",\"domain\":\"eu-west\"}'",
-        ],
-    )
-};
+    ]);
 
-const EDIT: Command = Command {
-    aliases: &["update"],
-    handler: Some(stream_change::edit),
-    args: &[NAME],
-    flags: &[
+const EDIT: Command = Command::new("edit", "Change a stream's configuration")
+    .more(&[
+        "--source replaces all sources. The real CLI has no --no-source: there, remove them from the",
+        "configuration with --interactive or --config. The request to the server is the same.",
+    ])
+    .aliases(&["update"])
+    .handler(stream_change::edit)
+    .args(&[NAME])
+    .flag_groups(&[
         CONFIG,
         &[
             CONFIG_FILE,
@@ -169,31 +162,20 @@ const EDIT: Command = Command {
             Flag::new("no-transform", Kind::Switch, "Stop rewriting subjects"),
             Flag::new("no-republish", Kind::Switch, "Stop republishing"),
         ],
-    ],
-    ..Command::new(
-        "edit",
-        "Change a stream's configuration",
-        &[
-            "--source replaces all sources. The real CLI has no --no-source: there, remove them from the",
-            "configuration with --interactive or --config. The request to the server is the same.",
-        ],
-    )
-};
+    ]);
 
-const LS: Command = Command {
-    aliases: &["list", "l"],
-    handler: Some(stream_list::ls),
-    flags: &[&[
+const LS: Command = Command::new("ls", "List the streams")
+    .aliases(&["list", "l"])
+    .handler(stream_list::ls)
+    .flag_groups(&[&[
         Flag::new("subject", Kind::Pattern, "Only streams with matching subjects"),
         Flag::new("names", Kind::Switch, "Names only").short('n'),
         JSON,
-    ]],
-    ..Command::new("ls", "List the streams", &[])
-};
+    ]]);
 
-const REPORT: Command = Command {
-    handler: Some(stream_list::report),
-    flags: &[&[
+const REPORT: Command = Command::new("report", "Compare the streams: sizes, replicas, leaders")
+    .handler(stream_list::report)
+    .flag_groups(&[&[
         Flag::new("subject", Kind::Pattern, "Only streams with matching subjects"),
         Flag::new("cluster", Kind::Text, "Only streams in this cluster"),
         Flag::new("consumers", Kind::Switch, "Sort by the number of consumers").short('o'),
@@ -202,9 +184,7 @@ const REPORT: Command = Command {
         Flag::new("storage", Kind::Switch, "Sort by storage").short('t'),
         Flag::new("raw", Kind::Switch, "Show plain numbers").short('r'),
         Flag::new("leaders", Kind::Switch, "Count the streams that each server leads").short('l'),
-    ]],
-    ..Command::new("report", "Compare the streams: sizes, replicas, leaders", &[])
-};
+    ]]);
 
 /// The flags that select streams for `find` and `cluster balance`.
 const QUERY: &[Flag] = &[
@@ -226,154 +206,127 @@ const QUERY: &[Flag] = &[
     Flag::new("invert", Kind::Negatable, "Show those that do not match instead"),
 ];
 
-const FIND: Command = Command {
-    aliases: &["query"],
-    handler: Some(stream_find::find),
-    flags: &[
+const FIND: Command = Command::new("find", "List the streams that match")
+    .more(&["Names of servers and clusters are plain text, not regular expressions."])
+    .aliases(&["query"])
+    .handler(stream_find::find)
+    .flag_groups(&[
         QUERY,
         &[
             Flag::new("api-level", Kind::Number, "Only those that need at least this API level"),
             Flag::new("names", Kind::Switch, "Names only").short('n'),
         ],
-    ],
-    ..Command::new(
-        "find",
-        "List the streams that match",
-        &["Names of servers and clusters are plain text, not regular expressions."],
-    )
-};
+    ]);
 
-const INFO: Command = Command {
-    aliases: &["nfo", "i"],
-    verb: Verb::StreamInfo,
-    handler: Some(stream_read::info),
-    args: &[NAME],
-    flags: &[&[JSON, Flag::new("state", Kind::Switch, "Show the state only"), NO_SELECT]],
-    ..Command::new("info", "Show a stream's configuration, cluster and state", &[])
-};
+const INFO: Command = Command::new("info", "Show a stream's configuration, cluster and state")
+    .aliases(&["nfo", "i"])
+    .verb(Verb::StreamInfo)
+    .handler(stream_read::info)
+    .args(&[NAME])
+    .flag_groups(&[&[JSON, Flag::new("state", Kind::Switch, "Show the state only"), NO_SELECT]]);
 
-const STATE: Command = Command {
-    handler: Some(stream_read::state),
-    args: &[NAME],
-    flags: &[&[JSON, NO_SELECT]],
-    ..Command::new("state", "Show a stream's cluster and state", &[])
-};
+const STATE: Command = Command::new("state", "Show a stream's cluster and state")
+    .handler(stream_read::state)
+    .args(&[NAME])
+    .flag_groups(&[&[JSON, NO_SELECT]]);
 
-const SUBJECTS: Command = Command {
-    aliases: &["subj"],
-    handler: Some(stream_list::subjects),
-    args: &[NAME, Arg::new("filter", Kind::Pattern, "Only subjects that match")],
-    flags: &[&[
+const SUBJECTS: Command = Command::new("subjects", "List the subjects of a stream's messages")
+    .aliases(&["subj"])
+    .handler(stream_list::subjects)
+    .args(&[NAME, Arg::new("filter", Kind::Pattern, "Only subjects that match")])
+    .flag_groups(&[&[
         JSON,
         Flag::new("sort", Kind::OneOf(&["name", "subjects", "messages", "count"]), "Sort by")
             .default("messages"),
         Flag::new("reverse", Kind::Switch, "Reverse the order").short('R'),
         Flag::new("names", Kind::Switch, "Names only"),
-    ]],
-    ..Command::new("subjects", "List the subjects of a stream's messages", &[])
-};
+    ]]);
 
-const RM: Command = Command {
-    aliases: &["delete", "del"],
-    handler: Some(stream_change::rm),
-    args: &[NAME],
-    flags: &[&[FORCE]],
-    ..Command::new("rm", "Remove a stream with all its messages", &[])
-};
+const RM: Command = Command::new("rm", "Remove a stream with all its messages")
+    .aliases(&["delete", "del"])
+    .handler(stream_change::rm)
+    .args(&[NAME])
+    .flag_groups(&[&[FORCE]]);
 
-const PURGE: Command = Command {
-    handler: Some(stream_change::purge),
-    args: &[NAME],
-    flags: &[&[
-        JSON,
-        FORCE,
-        Flag::new("subject", Kind::Pattern, "Only messages with matching subjects"),
-        Flag::new("seq", Kind::Number, "Only messages before this sequence number"),
-        Flag::new("keep", Kind::Number, "Keep this many of the newest messages"),
-    ]],
-    ..Command::new(
-        "purge",
-        "Remove all messages from a stream, or those that the flags select",
-        &[],
-    )
-};
+const PURGE: Command =
+    Command::new("purge", "Remove all messages from a stream, or those that the flags select")
+        .handler(stream_change::purge)
+        .args(&[NAME])
+        .flag_groups(&[&[
+            JSON,
+            FORCE,
+            Flag::new("subject", Kind::Pattern, "Only messages with matching subjects"),
+            Flag::new("seq", Kind::Number, "Only messages before this sequence number"),
+            Flag::new("keep", Kind::Number, "Keep this many of the newest messages"),
+        ]]);
 
-const COPY: Command = Command {
-    aliases: &["cp"],
-    handler: Some(stream_change::copy),
-    args: &[
-        Arg::required("source", Kind::Stream, "The stream to copy"),
-        Arg::required("destination", Kind::Text, "The name of the new stream"),
-    ],
-    flags: &[CONFIG, CREATE_ONLY],
-    ..Command::new(
-        "copy",
-        "Create a stream with the same settings, without messages",
-        &[
-            "Two streams cannot capture the same subject, so give the new stream different --subjects.",
-        ],
-    )
-};
+const COPY: Command = Command::new(
+    "copy",
+    "Create a stream with the same settings, without messages",
+)
+.more(&[
+    "Two streams cannot capture the same subject, so give the new stream different --subjects.",
+])
+.aliases(&["cp"])
+.handler(stream_change::copy)
+.args(&[
+    Arg::required("source", Kind::Stream, "The stream to copy"),
+    Arg::required("destination", Kind::Text, "The name of the new stream"),
+])
+.flag_groups(&[CONFIG, CREATE_ONLY]);
 
-const RMM: Command = Command {
-    handler: Some(stream_change::rmm),
-    args: &[NAME, Arg::new("id", Kind::Number, "The message's sequence number")],
-    flags: &[&[FORCE]],
-    ..Command::new("rmm", "Remove one message from a stream", &[])
-};
+const RMM: Command = Command::new("rmm", "Remove one message from a stream")
+    .handler(stream_change::rmm)
+    .args(&[NAME, Arg::new("id", Kind::Number, "The message's sequence number")])
+    .flag_groups(&[&[FORCE]]);
 
-const VIEW: Command = Command {
-    handler: Some(stream_read::view),
-    args: &[NAME, Arg::new("size", Kind::Number, "How many messages, at most 25 (default 10)")],
-    flags: &[&[
+const VIEW: Command = Command::new("view", "Read a stream's messages, page by page")
+    .more(&[
+        "The real CLI reads a page through an ephemeral consumer. Here, each message is fetched",
+        "with its own request. At the end of a page, the console shows how to get the next",
+        "one.",
+    ])
+    .handler(stream_read::view)
+    .args(&[NAME, Arg::new("size", Kind::Number, "How many messages, at most 25 (default 10)")])
+    .flag_groups(&[&[
         Flag::new("id", Kind::Number, "Start at this sequence number"),
         Flag::new("subject", Kind::Pattern, "Only messages with matching subjects"),
         Flag::new("since", Kind::Duration, "Start with the messages stored this long ago"),
         Flag::new("raw", Kind::Switch, "Print the bodies only"),
-    ]],
-    ..Command::new(
-        "view",
-        "Read a stream's messages, page by page",
-        &[
-            "The real CLI reads a page through an ephemeral consumer. Here, each message is fetched",
-            "with its own request. At the end of a page, the console shows how to get the next",
-            "one.",
-        ],
-    )
-};
+    ]]);
 
-const GET: Command = Command {
-    verb: Verb::StreamGet,
-    handler: Some(stream_read::get),
-    args: &[NAME, Arg::new("id", Kind::Number, "The message's sequence number")],
-    flags: &[&[
+const GET: Command = Command::new("get", "Read one message from a stream")
+    .verb(Verb::StreamGet)
+    .handler(stream_read::get)
+    .args(&[NAME, Arg::new("id", Kind::Number, "The message's sequence number")])
+    .flag_groups(&[&[
         Flag::new("last-for", Kind::Pattern, "The last message on this subject").short('S'),
         JSON,
-    ]],
-    ..Command::new("get", "Read one message from a stream", &[])
-};
+    ]]);
 
-const GAPS: Command = Command {
-    handler: Some(stream_find::gaps),
-    args: &[NAME],
-    flags: &[&[
+const GAPS: Command = Command::new("gaps", "List the gaps left by removed messages")
+    .handler(stream_find::gaps)
+    .args(&[NAME])
+    .flag_groups(&[&[
         FORCE,
         Flag::new("progress", Kind::Negatable, "Ignored: there is no progress to show"),
         Flag::new("json", Kind::Switch, "Print JSON"),
-    ]],
-    ..Command::new("gaps", "List the gaps left by removed messages", &[])
-};
+    ]]);
 
 const PROGRESS: Flag = Flag::new("progress", Kind::Negatable, "Ignored: you can watch the chunks");
 
-const BACKUP: Command = Command {
-    aliases: &["snapshot"],
-    handler: Some(stream_backup::backup),
-    args: &[
+const BACKUP: Command = Command::new("backup", "Back up a stream over the network")
+    .more(&[
+        "There is no disk here. The client keeps the backup in memory, under the name of the",
+        "directory, and can restore it.",
+    ])
+    .aliases(&["snapshot"])
+    .handler(stream_backup::backup)
+    .args(&[
         Arg { required: true, ..NAME },
-        Arg { required: true, ..Arg::new("target", Kind::Text, "The directory for the backup") },
-    ],
-    flags: &[&[
+        Arg::required("target", Kind::Text, "The directory for the backup"),
+    ])
+    .flag_groups(&[&[
         PROGRESS,
         Flag::new("check", Kind::Switch, "Ignored: the server always checks the data"),
         Flag::new("consumers", Kind::Negatable, "Include its consumers").default("true"),
@@ -383,77 +336,56 @@ const BACKUP: Command = Command {
             Kind::Bytes,
             "How much data the server sends before it waits for an ack",
         ),
-    ]],
-    ..Command::new(
-        "backup",
-        "Back up a stream over the network",
-        &[
-            "There is no disk here. The client keeps the backup in memory, under the name of the",
-            "directory, and can restore it.",
-        ],
-    )
-};
+    ]]);
 
-const RESTORE: Command = Command {
-    verb: Verb::StreamRestore,
-    handler: Some(stream_backup::restore),
-    args: &[Arg {
-        required: true,
-        ..Arg::new("file", Kind::Text, "The directory that contains the backup")
-    }],
-    flags: &[&[
-        PROGRESS,
-        Flag::new("cluster", Kind::Text, "Place it in this cluster"),
-        Flag::new("tag", Kind::Text, "Place it on servers with this tag").many(),
-        Flag::new("replicas", Kind::Number, "The number of replicas"),
-    ]],
-    ..Command::new("restore", "Restore a stream from a backup that this client made", &[])
-};
+const RESTORE: Command =
+    Command::new("restore", "Restore a stream from a backup that this client made")
+        .verb(Verb::StreamRestore)
+        .handler(stream_backup::restore)
+        .args(&[Arg::required("file", Kind::Text, "The directory that contains the backup")])
+        .flag_groups(&[&[
+            PROGRESS,
+            Flag::new("cluster", Kind::Text, "Place it in this cluster"),
+            Flag::new("tag", Kind::Text, "Place it on servers with this tag").many(),
+            Flag::new("replicas", Kind::Number, "The number of replicas"),
+        ]]);
 
-const SEAL: Command = Command {
-    handler: Some(stream_change::seal),
-    args: &[Arg { required: true, ..NAME }],
-    flags: &[&[FORCE]],
-    ..Command::new("seal", "Make a stream read-only, forever", &[])
-};
+const SEAL: Command = Command::new("seal", "Make a stream read-only, forever")
+    .handler(stream_change::seal)
+    .args(&[Arg { required: true, ..NAME }])
+    .flag_groups(&[&[FORCE]]);
 
-const CLUSTER: Command = Command {
-    aliases: &["c"],
-    subs: &[STEP_DOWN, BALANCE, PEER_REMOVE],
-    ..Command::new("cluster", "Work with a stream's replicas", &[])
-};
+const CLUSTER: Command = Command::new("cluster", "Work with a stream's replicas")
+    .aliases(&["c"])
+    .subs(&[STEP_DOWN, BALANCE, PEER_REMOVE]);
 
-const STEP_DOWN: Command = Command {
-    aliases: &["stepdown", "sd", "elect", "down", "d"],
-    handler: Some(cluster::step_down),
-    args: &[NAME],
-    flags: &[&[
-        Flag::new("preferred", Kind::Server, "The server that should become the leader"),
-        FORCE,
-    ]],
-    ..Command::new("step-down", "Make a stream's leader step down so that another is elected", &[])
-};
+const STEP_DOWN: Command =
+    Command::new("step-down", "Make a stream's leader step down so that another is elected")
+        .aliases(&["stepdown", "sd", "elect", "down", "d"])
+        .handler(cluster::step_down)
+        .args(&[NAME])
+        .flag_groups(&[&[
+            Flag::new("preferred", Kind::Server, "The server that should become the leader"),
+            FORCE,
+        ]]);
 
-const BALANCE: Command = Command {
-    handler: Some(balance::streams),
-    flags: &[QUERY],
-    ..Command::new(
-        "balance",
-        "Spread the stream leaders evenly over the servers",
-        &[
-            "The real CLI picks streams and new leaders at random. Here, it picks the first by name and",
-            "the server that leads the fewest. A stream with one replica stays where it is.",
-        ],
-    )
-};
+const BALANCE: Command = Command::new(
+    "balance",
+    "Spread the stream leaders evenly over the servers",
+)
+.more(&[
+    "The real CLI picks streams and new leaders at random. Here, it picks the first by name and",
+    "the server that leads the fewest. A stream with one replica stays where it is.",
+])
+.handler(balance::streams)
+.flag_groups(&[QUERY]);
 
-const PEER_REMOVE: Command = Command {
-    aliases: &["pr"],
-    handler: Some(cluster::peer_remove),
-    args: &[
-        Arg { required: true, ..NAME },
-        Arg::required("peer", Kind::Server, "The server to remove"),
-    ],
-    flags: &[&[FORCE]],
-    ..Command::new("peer-remove", "Replace one of a stream's servers with another", &[])
-};
+const PEER_REMOVE: Command =
+    Command::new("peer-remove", "Replace one of a stream's servers with another")
+        .aliases(&["pr"])
+        .handler(cluster::peer_remove)
+        .args(&[
+            Arg { required: true, ..NAME },
+            Arg::required("peer", Kind::Server, "The server to remove"),
+        ])
+        .flag_groups(&[&[FORCE]]);
