@@ -85,7 +85,7 @@ impl Change {
     /// # Errors
     /// The line lacks an argument, or has one too many.
     pub fn read(invocation: &Invocation) -> Option<Result<Self, String>> {
-        let word = |n: usize| invocation.arg(n).unwrap_or_default().to_owned();
+        let word = |n: usize| invocation.word(n).to_owned();
         Some(Ok(Self::Input(match invocation.verb {
             Verb::Fault(kind) => return Some(Self::fault(kind, invocation)),
             Verb::Link => return Some(Self::link(invocation)),
@@ -233,7 +233,7 @@ impl NewApp {
         let text = |text: Option<&str>| text.map(str::to_owned);
         let pairs = invocation.values("set").iter().filter_map(|pair| pair.split_once('='));
         Self {
-            kind: invocation.arg(0).unwrap_or_default().to_owned(),
+            kind: invocation.word(0).to_owned(),
             name: text(invocation.arg(1)),
             cluster: text(invocation.text("cluster")),
             stream: text(invocation.text("stream")),

@@ -3,6 +3,7 @@
 
 use unicode_width::UnicodeWidthStr;
 
+use super::format::{api_duration, comma};
 use super::width::align_right;
 
 #[derive(Debug, Clone)]
@@ -34,6 +35,27 @@ impl Columns {
     pub(crate) fn row_if_any(&mut self, name: &str, value: &str) {
         if !value.is_empty() {
             self.row(name, value);
+        }
+    }
+
+    /// Adds a switch if it is on.
+    pub(crate) fn switch_if_on(&mut self, name: &str, is_on: bool) {
+        if is_on {
+            self.row(name, true);
+        }
+    }
+
+    /// Adds a number if it is positive.
+    pub(crate) fn count_if_any(&mut self, name: &str, count: i128) {
+        if count > 0 {
+            self.row(name, comma(count));
+        }
+    }
+
+    /// Adds a duration in nanoseconds if it is positive.
+    pub(crate) fn duration_if_any(&mut self, name: &str, nanos: i64) {
+        if nanos > 0 {
+            self.row(name, api_duration(nanos));
         }
     }
 

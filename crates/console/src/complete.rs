@@ -42,11 +42,8 @@ pub(crate) fn complete(line: &str, facts: &Facts) -> Completion {
     let (_, words) = split_prompt(&earlier_words);
     let mut position =
         CommandPosition { command: &NATS, path: vec![&NATS], args: Vec::new(), value_of: None };
-    let mut is_first = true;
-    for typed in words {
-        if std::mem::take(&mut is_first) && typed == "nats" {
-            continue;
-        }
+    let has_nats = words.first().is_some_and(|first| first == "nats");
+    for typed in &words[usize::from(has_nats)..] {
         if !position.advance(typed) {
             return Completion { start, options: Vec::new() };
         }
@@ -75,7 +72,7 @@ pub(crate) fn complete(line: &str, facts: &Facts) -> Completion {
         }
     } else {
         let mut options = command_options(position.command, word);
-        if words.first().is_some_and(|first| first == "nats") {
+        if has_nats {
             // Commands that only this console has are written without `nats`.
             let is_console_only = |option: &String| {
                 NATS.sub(option.trim_end()).is_some_and(|sub| sub.is_console_only)
@@ -234,12 +231,10 @@ pub(super) fn known_values<'f>(
             }
         }
         Kind::Server | Kind::Token => {
-            for server in &facts.servers {
-                match kind {
-                    Kind::Server => found.push(&server.name),
-                    _ => found.extend(server.domain.as_deref()),
-                }
-            }
+            push_all(
+                &mut found,
+                if kind == Kind::Server { &facts.servers } else { &facts.domains },
+            );
             found.dedup();
         }
         Kind::File => push_all(&mut found, &facts.files),
@@ -262,9 +257,7 @@ pub(super) fn known_values<'f>(
 }
 
 fn push_all<'f>(to: &mut Vec<&'f str>, names: &'f [String]) {
-    for name in names {
-        to.push(name);
-    }
+    to.extend(names.iter().map(String::as_str));
 }
 
 /// Returns the values that begin with a word. `prefix` is put in front of each value. It is `--flag=`, or an
@@ -297,13 +290,12 @@ mod tests {
     use proptest::prelude::*;
 
     use super::*;
-    use crate::facts::{ConsumerFacts, ServerFacts, StreamFacts};
+    use crate::facts::{ConsumerFacts, StreamFacts};
 
     fn facts() -> Facts {
         let stream = |name: &str, subject: &str| StreamFacts {
             name: name.to_owned(),
             subjects: vec![subject.to_owned()],
-            acknowledges: true,
             ..StreamFacts::default()
         };
         let bucket = StreamFacts {
@@ -311,7 +303,6 @@ mod tests {
             name: "KV_config".to_owned(),
             ..StreamFacts::default()
         };
-        let server = |name: &str| ServerFacts { name: name.to_owned(), ..ServerFacts::default() };
         let consumer = |stream: &str, name: &str| ConsumerFacts {
             stream: stream.to_owned(),
             name: name.to_owned(),
@@ -321,7 +312,7 @@ mod tests {
             clients: vec!["checkout".to_owned(), "cli".to_owned()],
             processes: ["us/n1", "us/n2", "checkout"].map(str::to_owned).to_vec(),
             clusters: vec!["us".to_owned()],
-            servers: vec![server("n1"), server("n2")],
+            servers: ["n1", "n2"].map(str::to_owned).to_vec(),
             streams: vec![stream("ORDERS", "orders.>"), stream("OFFERS", "offers"), bucket],
             subjects: vec!["orders.new".to_owned()],
             ..Facts::default()
@@ -376,11 +367,8 @@ mod tests {
             ("topology ", 9, &["ls ", "show "]),
         ] {
             let found = complete(line, &facts());
-            assert_eq!(
-                (found.start, found.options.as_slice()),
-                (start, &options.iter().map(|&o| o.to_owned()).collect::<Vec<_>>()[..]),
-                "{line}"
-            );
+            assert_eq!(found.start, start, "{line}");
+            assert_eq!(found.options, options, "{line}");
         }
         assert_eq!(complete("nats stream info O", &facts()).common(), "O");
         assert_eq!(complete("nats stream inf", &facts()).common(), "info ");

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 
 use serde::Serialize;
 
+use windtunnel_engine::kernel::CollectMap;
 use windtunnel_engine::world::{ClientSpec, ClusterId, World};
 
 use super::columns::Columns;
@@ -187,7 +188,7 @@ impl Contexts {
     /// Returns all contexts by their names.
     fn by_name(&self, world: &World) -> BTreeMap<String, Context> {
         let contexts = regions(world).map(Context::for_region).chain(self.added.values().cloned());
-        contexts.map(|context| (context.name.clone(), context)).collect()
+        contexts.map(|context| (context.name.clone(), context)).collect_map()
     }
 
     /// Returns the context in which a client's lines run. The selected context counts only if the client is

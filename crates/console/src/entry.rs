@@ -3,12 +3,12 @@
 use std::sync::Arc;
 
 use windtunnel_engine::client::object::File;
-use windtunnel_engine::client::{Call, OpId};
+use windtunnel_engine::client::{Call, Client, OpId, OpRecord};
 use windtunnel_engine::kernel::Time;
 use windtunnel_engine::world::{Input, World};
 
 use super::handlers::Invocation;
-use super::line::Line;
+use super::line::{Line, LineKind};
 use super::question::Question;
 
 /// A line that was typed. Its output follows from it and the world that is shown; see
@@ -54,6 +54,23 @@ pub(super) enum EntryKind {
 }
 
 impl EntryKind {
+    /// Creates the entry of a line that only prints. It has failed if one of the lines is an error.
+    pub(super) fn printed(lines: Vec<Line>) -> Self {
+        let has_failed = lines.iter().any(|line| line.kind == LineKind::Error);
+        let state = if has_failed { CommandState::Failed } else { CommandState::Done };
+        Self::Fixed(Output::new(lines, state))
+    }
+
+    /// Creates the entry of a line that fails at once.
+    pub(super) fn failed(why: impl std::fmt::Display) -> Self {
+        Self::printed(vec![Line::error(why)])
+    }
+
+    /// Creates the entry of a command that has started with these operations.
+    pub(super) fn started(invocation: Invocation, ops: Vec<IssuedOp>) -> Self {
+        Self::Handler { invocation: Box::new(invocation), ops, finished: None, is_echo: false }
+    }
+
     /// Returns the same entry kind with these hints in front of its output.
     pub(super) fn with_notes(mut self, notes: Vec<String>) -> Self {
         match &mut self {
@@ -77,6 +94,13 @@ pub(super) struct IssuedOp {
     pub(super) call: Call,
     /// The time when it ended, once noticed.
     pub(super) ended: Option<Time>,
+}
+
+impl IssuedOp {
+    /// Returns the client's record of the operation, if it has one on this branch of history.
+    pub(super) fn record<'c>(&self, client: &'c Client) -> Option<&'c OpRecord> {
+        client.op(self.op).filter(|record| *record.call == self.call)
+    }
 }
 
 /// What a command did before it asked a question. This is not repeated when it runs again with the answers.
@@ -107,6 +131,11 @@ pub struct Output {
 }
 
 impl Output {
+    /// Returns the lines as one text.
+    pub fn text(&self) -> String {
+        self.lines.iter().map(|line| line.text.as_str()).collect::<Vec<_>>().join("\n")
+    }
+
     /// Creates an output that consists only of lines.
     pub(super) const fn new(lines: Vec<Line>, state: CommandState) -> Self {
         Self { lines, state, err_code: None, next: None, questions: Vec::new() }

@@ -91,14 +91,27 @@ pub(crate) fn duration(span: Span) -> String {
     }
 }
 
+/// Formats a duration of the API, which is in nanoseconds.
+pub(crate) fn api_duration(nanos: i64) -> String {
+    duration(Span(u64::try_from(nanos).unwrap_or(0)))
+}
+
 /// Formats the time of day as in the CLI's log: `09:00:00`.
 pub(crate) fn clock(at: Time) -> String {
-    utc(at).strftime("%T").to_string()
+    format!("{:.0}", utc(at).time())
 }
 
 /// Formats a date and a time of day: `2026-01-05 09:00:00`.
 pub(crate) fn date_time(at: DateTime) -> String {
-    at.strftime("%F %T").to_string()
+    format!("{} {:.0}", at.date(), at.time())
+}
+
+/// Formats a time like Go's `StampMicro`: `Jan  5 09:00:00.250000`.
+pub(crate) fn stamp_micro(at: Time) -> String {
+    const MONTHS: [&str; 12] =
+        ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
+    let at = utc(at);
+    format!("{} {:2} {:.6}", MONTHS[at.month() as usize - 1], at.day(), at.time())
 }
 
 /// Formats an RFC 3339 time of the API like Go's `%v`: `2026-01-05 09:00:00.25 +0000 UTC`.

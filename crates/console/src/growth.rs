@@ -14,7 +14,7 @@ const DEFAULT_SERVERS: usize = 3;
 /// Returns the growth that a line asks for, or an error if it is impossible now. Returns `None` for other
 /// commands.
 pub(super) fn read(invocation: &Invocation, world: &World) -> Option<Result<Growth, String>> {
-    let word = |n: usize| invocation.arg(n).unwrap_or_default().to_owned();
+    let word = |n: usize| invocation.word(n).to_owned();
     let link = |to: &str| ClusterLink {
         kind: if invocation.text("link") == Some("gateway") {
             LinkKind::Gateway

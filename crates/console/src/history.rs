@@ -48,11 +48,6 @@ impl LineHistory {
         self.shown()
     }
 
-    /// Returns all lines, oldest first.
-    pub fn lines(&self) -> impl DoubleEndedIterator<Item = &str> {
-        self.lines.iter().map(String::as_str)
-    }
-
     fn shown(&self) -> Option<&str> {
         match self.back {
             0 => Some(&self.draft),
@@ -72,7 +67,7 @@ mod tests {
         for line in ["nats stream ls", " nats stream ls ", "", "nats pub a b"] {
             history.push(line);
         }
-        assert_eq!(history.lines().count(), 2);
+        assert_eq!(history.lines.len(), 2);
         assert_eq!(history.up("half a li"), Some("nats pub a b"));
         assert_eq!(history.up("nats pub a b"), Some("nats stream ls"));
         assert_eq!(history.up("nats stream ls"), None);
@@ -87,7 +82,7 @@ mod tests {
         for n in 0..MAX_LINES + 10 {
             history.push(&format!("nats pub a {n}"));
         }
-        assert_eq!(history.lines().count(), MAX_LINES);
-        assert_eq!(history.lines().next(), Some("nats pub a 10"));
+        assert_eq!(history.lines.len(), MAX_LINES);
+        assert_eq!(history.lines[0], "nats pub a 10");
     }
 }

@@ -45,6 +45,7 @@ mod session;
 mod suggest;
 mod table;
 mod terminal;
+pub mod testing;
 mod topology;
 mod usage;
 mod width;

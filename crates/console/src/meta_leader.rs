@@ -17,15 +17,8 @@ const CHECK_INTERVAL: Span = Span::millis(500);
 /// Returns the entry of the line, and the input that makes the meta leader of its region step down.
 pub(super) fn step_down(mut invocation: Invocation, world: &World) -> (EntryKind, Vec<Input>) {
     match hand_over(&mut invocation, world) {
-        Ok(input) => {
-            let invocation = Box::new(invocation);
-            let ops = Vec::new();
-            (EntryKind::Handler { invocation, ops, finished: None, is_echo: false }, vec![input])
-        }
-        Err(why) => (
-            EntryKind::Fixed(Output::new(vec![Line::error(why)], CommandState::Failed)),
-            Vec::new(),
-        ),
+        Ok(input) => (EntryKind::started(invocation, Vec::new()), vec![input]),
+        Err(why) => (EntryKind::failed(why), Vec::new()),
     }
 }
 

@@ -23,7 +23,7 @@ impl MoveApp {
     /// # Errors
     /// The line asks for no change.
     pub(super) fn read(invocation: &Invocation) -> Result<Self, String> {
-        let app = invocation.arg(0).unwrap_or_default().to_owned();
+        let app = invocation.word(0).to_owned();
         let setting = |name: &'static str| Some((name, invocation.text(name)?.to_owned()));
         let settings: Vec<_> = ["stream", "consumer"].into_iter().filter_map(setting).collect();
         let [cluster, fallback] =

@@ -4,153 +4,183 @@
 
 use std::collections::BTreeSet;
 
-use windtunnel_engine::world::JetStreamId;
+use windtunnel_engine::kernel::{OrderBy, ProcId, ProcState, Span};
+use windtunnel_engine::nats::api::Storage;
+use windtunnel_engine::nats::hash8;
+use windtunnel_engine::server::GroupRaft;
+use windtunnel_engine::world::{JetStreamId, World};
 
-use super::facts::{Facts, MetaFacts, ServerFacts};
 use super::format::{comma, duration, ibytes};
 use super::handlers::Invocation;
 use super::line::Line;
-use super::servers::NO_RESULTS;
+use super::servers::{NO_RESULTS, Responder};
 use super::table::{Cell, Table};
 
+/// The time without contact after which a server counts as offline.
+const OFFLINE_AFTER: Span = Span::secs(10);
+
+/// The replicas on one or more servers, and what they store.
+#[derive(Default)]
+struct Usage {
+    streams: u64,
+    consumers: u64,
+    messages: u64,
+    memory: u64,
+    file: u64,
+}
+
+impl Usage {
+    fn of(servers: &[Responder<'_>], world: &World) -> Self {
+        let is_counted = |process| servers.iter().any(|server| server.process == process);
+        let mut usage = Self::default();
+        let replicas = world.streams().into_iter().flat_map(|view| view.replicas);
+        for replica in replicas.filter(|replica| is_counted(replica.server)) {
+            let store = replica.stream.store();
+            usage.streams += 1;
+            usage.messages += store.len();
+            match store.storage() {
+                Storage::Memory => usage.memory += store.bytes(),
+                Storage::File => usage.file += store.bytes(),
+            }
+        }
+        for view in world.consumers().iter().filter(|view| !view.is_hidden()) {
+            usage.consumers +=
+                view.replicas.iter().filter(|it| is_counted(it.server)).count() as u64;
+        }
+        usage
+    }
+}
+
 /// `nats server report jetstream`
-pub(super) fn jetstream(invocation: &Invocation, facts: &Facts) -> Vec<Line> {
-    let mut servers = answering_servers(invocation, facts);
+pub(super) fn jetstream(invocation: &Invocation, world: &World) -> Vec<Line> {
+    let servers = answering_servers(invocation, world);
     if servers.is_empty() {
         return vec![Line::error(NO_RESULTS)];
     }
+    let mut rows: Vec<_> = servers.iter().map(|it| (*it, Usage::of(&[*it], world))).collect();
     let by = invocation.text("sort").unwrap_or("cluster");
     match by {
-        "streams" => servers.sort_by_key(|server| server.streams.len()),
-        "consumers" => servers.sort_by_key(|server| server.consumers),
-        "msgs" => servers.sort_by_key(|server| server.messages),
-        "bytes" | "mbytes" => servers.sort_by_key(|server| server.memory + server.file),
-        "mem" => servers.sort_by_key(|server| server.memory),
-        "file" | "store" => servers.sort_by_key(|server| server.file),
-        "name" => servers.sort_by(|a, b| a.name.cmp(&b.name)),
-        _ => servers.sort_by(|a, b| (&a.cluster, &a.name).cmp(&(&b.cluster, &b.name))),
+        "streams" => rows.order_by_key(|(_, usage)| usage.streams),
+        "consumers" => rows.order_by_key(|(_, usage)| usage.consumers),
+        "msgs" => rows.order_by_key(|(_, usage)| usage.messages),
+        "bytes" | "mbytes" => rows.order_by_key(|(_, usage)| usage.memory + usage.file),
+        "mem" => rows.order_by_key(|(_, usage)| usage.memory),
+        "file" | "store" => rows.order_by_key(|(_, usage)| usage.file),
+        "name" => rows.order_by_key(|(server, _)| server.name()),
+        _ => rows.order_by_key(|(server, _)| (server.cluster(), server.name())),
     }
     if invocation.is_on("reverse") {
-        servers.reverse();
+        rows.reverse();
     }
-    let mut lines = summary(&servers, facts);
-    let clustered = servers.iter().filter(|server| !server.cluster.is_empty());
-    let groups: BTreeSet<JetStreamId> = clustered.map(|server| server.meta_group).collect();
+    let mut lines = summary(&rows, &Usage::of(&servers, world), world);
+    let clustered = servers.iter().filter(|server| !server.cluster().is_empty());
+    let groups: BTreeSet<JetStreamId> =
+        clustered.map(|server| world.jetstream_of(server.process)).collect();
     for group in groups {
         lines.push(Line::plain(""));
-        match facts.metas.iter().find(|meta| meta.group == group) {
-            Some(meta) => lines.extend(meta_group(meta)),
-            None => lines.extend(no_leader_warning(group, facts)),
+        match meta_leader(group, world) {
+            Some((leader, raft)) => lines.extend(meta_group(leader, raft, world)),
+            None => lines.push(no_leader_warning(group, world)),
         }
     }
     lines
 }
 
 /// Returns the servers that answer and match the flags.
-fn answering_servers<'f>(invocation: &Invocation, facts: &'f Facts) -> Vec<&'f ServerFacts> {
-    let wanted = |server: &&ServerFacts| {
-        server.silence_reason.is_none()
-            && invocation.text("cluster").is_none_or(|cluster| server.cluster == cluster)
-            && invocation.text("host").is_none_or(|host| server.name == host)
-    };
-    facts.servers.iter().filter(wanted).collect()
+fn answering_servers<'w>(invocation: &Invocation, world: &'w World) -> Vec<Responder<'w>> {
+    let mut servers = Responder::all(world);
+    servers.retain(|server| invocation.text("cluster").is_none_or(|name| server.cluster() == name));
+    servers.retain(|server| invocation.text("host").is_none_or(|name| server.name() == name));
+    servers
 }
 
-fn summary(servers: &[&ServerFacts], facts: &Facts) -> Vec<Line> {
+/// Returns the leader of a meta group, with its member of the group.
+fn meta_leader(group: JetStreamId, world: &World) -> Option<(Responder<'_>, &GroupRaft)> {
+    let members =
+        Responder::all(world).into_iter().filter(|it| world.jetstream_of(it.process) == group);
+    let members = members.filter_map(|it| Some((it, it.server.meta()?)));
+    // A leader that was cut off may not know yet that there is a newer one.
+    members.filter(|(_, raft)| raft.is_leader()).max_by_key(|(_, raft)| raft.term())
+}
+
+fn summary(rows: &[(Responder<'_>, Usage)], total: &Usage, world: &World) -> Vec<Line> {
     // The real table's columns about API requests are left out: they are not counted here.
-    let has_domains = servers.iter().any(|server| server.domain.is_some());
+    let has_domains = rows.iter().any(|(server, _)| server.domain().is_some());
     let mut headers = vec!["Server", "Cluster"];
     if has_domains {
         headers.push("Domain");
     }
     headers.extend(["Streams", "Consumers", "Messages", "Bytes", "Memory", "File"]);
     let mut table = Table::new("JetStream Summary", &headers);
-    let row = |names: [&str; 3], numbers: [u64; 5]| {
-        let [streams, consumers, messages, memory, file] = numbers;
+    let row = |names: [&str; 3], usage: &Usage| {
+        let Usage { streams, consumers, messages, memory, file } = *usage;
         let mut cells: Vec<Cell> = vec![names[0].into(), names[1].into()];
         if has_domains {
             cells.push(names[2].into());
         }
-        cells.extend([
-            comma(streams.into()).into(),
-            comma(consumers.into()).into(),
-            comma(messages.into()).into(),
-            ibytes(memory + file).into(),
-            ibytes(memory).into(),
-            ibytes(file).into(),
-        ]);
+        cells.extend([streams, consumers, messages].map(|count| Cell::Text(comma(count.into()))));
+        cells.extend([memory + file, memory, file].map(|bytes| Cell::Text(ibytes(bytes))));
         cells
     };
-    let mut total = [0; 5];
-    for server in servers {
-        let leads = facts.metas.iter().any(|meta| {
-            meta.group == server.meta_group
-                && meta.peers.iter().any(|p| p.leads && p.name == server.name)
-        });
-        let name = format!("{}{}", server.name, if leads { "*" } else { "" });
-        let numbers = [
-            server.streams.len() as u64,
-            server.consumers,
-            server.messages,
-            server.memory,
-            server.file,
-        ];
-        for (sum, n) in total.iter_mut().zip(numbers) {
-            *sum += n;
-        }
-        let domain = server.domain.as_deref().unwrap_or_default();
-        table.row(row([&name, &server.cluster, domain], numbers));
+    for (server, usage) in rows {
+        let leader = meta_leader(world.jetstream_of(server.process), world);
+        let leads = leader.is_some_and(|(leader, _)| leader.name() == server.name());
+        let name = format!("{}{}", server.name(), if leads { "*" } else { "" });
+        table.row(row([&name, server.cluster(), server.domain().unwrap_or_default()], usage));
     }
     table.footer(row(["", "", ""], total));
     table.lines().into_iter().map(Line::plain).collect()
 }
 
-fn meta_group(meta: &MetaFacts) -> impl Iterator<Item = Line> {
-    let title = format!("RAFT Meta Group Information - Lead cluster: {}", meta.cluster);
+/// Returns the table of a meta group, as its leader sees it.
+fn meta_group(leader: Responder<'_>, raft: &GroupRaft, world: &World) -> Vec<Line> {
+    let title = format!("RAFT Meta Group Information - Lead cluster: {}", leader.cluster());
     let headers = ["Connection Name", "ID", "Leader", "Current", "Online", "Active", "Lag"];
     let mut table = Table::new(title, &headers);
-    for peer in &meta.peers {
-        let active = peer.active.map_or_else(|| "never".to_owned(), duration);
+    let mut peers: Vec<ProcId> = raft.peers().iter().map(|&peer| ProcId(peer)).collect();
+    peers.order_by_key(|peer| world.short_name(*peer));
+    for peer in peers {
+        let leads = peer == leader.process;
+        let heard = raft.progress(peer.0).and_then(|progress| progress.last_heard);
+        let active = if leads { Some(Span::ZERO) } else { heard.map(|at| world.now().since(at)) };
         table.row(vec![
-            peer.name.as_str().into(),
-            peer.id.as_str().into(),
-            if peer.leads { "yes" } else { "" }.into(),
-            peer.current.to_string().into(),
-            peer.online.to_string().into(),
-            if peer.leads { "0s".to_owned() } else { active }.into(),
-            comma(peer.lag.into()).into(),
+            world.short_name(peer).into(),
+            hash8(world.short_name(peer)).into(),
+            if leads { "yes" } else { "" }.into(),
+            (leads || raft.is_current(peer.0, world.now())).to_string().into(),
+            active.is_some_and(|active| active < OFFLINE_AFTER).to_string().into(),
+            active.map_or_else(|| "never".to_owned(), duration).into(),
+            comma(raft.lag(peer.0).into()).into(),
         ]);
     }
-    table.lines().into_iter().map(Line::plain)
+    table.lines().into_iter().map(Line::plain).collect()
 }
 
 /// Returns the warning for a meta group without a leader.
-fn no_leader_warning(group: JetStreamId, facts: &Facts) -> impl Iterator<Item = Line> + use<> {
-    let members = facts.servers.iter().filter(|server| server.meta_group == group);
-    let (expected, up) = members.fold((0, 0), |(total, up), server| {
-        (total + 1, up + usize::from(server.silence_reason.is_none()))
-    });
+fn no_leader_warning(group: JetStreamId, world: &World) -> Line {
+    let members = || world.servers().filter(|(id, ..)| world.jetstream_of(*id) == group);
+    let expected = members().count();
+    let up = members().filter(|(_, state, _)| *state == ProcState::Up).count();
     let quorum = expected / 2 + 1;
-    [Line::plain(format!(
+    Line::plain(format!(
         "WARNING: No cluster meta leader found. The cluster expects {expected} nodes but only {up} responded. JetStream operation require at least {quorum} up nodes."
-    ))]
-    .into_iter()
+    ))
 }
 
 /// `nats server report connections`
-pub(super) fn connections(invocation: &Invocation, facts: &Facts) -> Vec<Line> {
-    let servers = answering_servers(invocation, facts);
+pub(super) fn connections(invocation: &Invocation, world: &World) -> Vec<Line> {
+    let servers = answering_servers(invocation, world);
     if servers.is_empty() {
         return vec![Line::error(NO_RESULTS)];
     }
-    let mut rows: Vec<(&ServerFacts, &super::facts::ConnectionFacts)> = servers
-        .iter()
-        .flat_map(|server| server.clients.iter().map(|client| (*server, client)))
-        .collect();
+    let mut rows = Vec::new();
+    for it in servers {
+        rows.extend(it.server.router().clients().values().map(|client| (it, client)));
+    }
     let by = invocation.text("sort").unwrap_or("subs");
     match by {
-        "cid" => rows.sort_by_key(|(_, client)| client.id),
-        _ => rows.sort_by_key(|(_, client)| client.subscriptions),
+        "cid" => rows.order_by_key(|(_, client)| client.id),
+        _ => rows.order_by_key(|(_, client)| client.subs.len()),
     }
     if invocation.is_on("reverse") {
         rows.reverse();
@@ -165,11 +195,11 @@ pub(super) fn connections(invocation: &Invocation, facts: &Facts) -> Vec<Line> {
     for (server, client) in &rows[total - top..] {
         table.row(vec![
             client.id.into(),
-            client.name.as_str().into(),
-            server.name.as_str().into(),
-            server.cluster.as_str().into(),
+            client.options.name.as_deref().unwrap_or_default().into(),
+            server.name().into(),
+            server.cluster().into(),
             "$G".into(),
-            comma(client.subscriptions.into()).into(),
+            comma(client.subs.len() as i128).into(),
         ]);
     }
     table.lines().into_iter().map(Line::plain).collect()

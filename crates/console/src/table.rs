@@ -62,7 +62,7 @@ impl Table {
         }
     }
 
-    /// Adds a row, with as many cells as there are headers.
+    /// Adds a row. Cells beyond the last header are not shown.
     pub(crate) fn row(&mut self, cells: Vec<Cell>) {
         self.rows.push(cells);
     }
@@ -101,21 +101,16 @@ impl Table {
             }
             line
         };
-        let mut lines = Vec::new();
-        if self.title.is_empty() {
-            lines.push(rule("╭", "┬", "╮"));
-        } else {
-            lines.push(rule("╭", "─", "╮"));
-            // A width of three fits any character, so the loop below always advances.
-            let inner = widths.iter().map(|w| w + 3).sum::<usize>().saturating_sub(3).max(3);
-            let mut rest = self.title.as_str();
-            while !rest.is_empty() {
-                let part = head(rest, inner);
-                lines.push(format!("│ {} │", centre(part, inner)));
-                rest = &rest[part.len()..];
-            }
-            lines.push(rule("├", "┬", "┤"));
+        let mut lines = vec![rule("╭", "─", "╮")];
+        // A width of three fits any character, so the loop below always advances.
+        let inner = widths.iter().map(|w| w + 3).sum::<usize>().saturating_sub(3).max(3);
+        let mut rest = self.title.as_str();
+        while !rest.is_empty() {
+            let part = head(rest, inner);
+            lines.push(format!("│ {} │", centre(part, inner)));
+            rest = &rest[part.len()..];
         }
+        lines.push(rule("├", "┬", "┤"));
         lines.push(row(&header));
         lines.push(rule("├", "┼", "┤"));
         lines.extend(self.rows.iter().map(|cells| row(cells)));

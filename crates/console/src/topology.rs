@@ -1,82 +1,72 @@
 //! `fault`, `link`, `app`, `region` and `topology`: the commands that the real CLI lacks. They change the
 //! world directly, or show its topology; no client sends anything.
 
-use windtunnel_engine::kernel::{Link, LinkSpec, ProcId, ProcState, Ratio};
+use windtunnel_engine::kernel::{Link, LinkSpec, ProcId, Ratio};
 use windtunnel_engine::nats::time::go_duration;
 use windtunnel_engine::world::{Growth, Input, LinkKind, World};
 
 use super::change::Change;
 use super::echo::echo;
+use super::entry::{CommandState, EntryKind, Output};
 use super::format::ibytes;
 use super::growth;
 use super::handlers::{Invocation, Verb};
 use super::line::Line;
+use super::servers::state_name;
 use super::table::Table;
 
-/// The result of a `fault`, `link`, `app`, `region` or `topology` command.
-pub(super) struct CommandResult {
-    pub(super) lines: Vec<Line>,
-    /// False if it failed.
-    pub(super) is_ok: bool,
-    /// The inputs for the world.
-    pub(super) inputs: Vec<Input>,
-}
-
-impl CommandResult {
-    fn success(lines: Vec<Line>) -> Self {
-        Self { lines, is_ok: true, inputs: Vec::new() }
-    }
-    fn failure(why: impl std::fmt::Display) -> Self {
-        Self { is_ok: false, ..Self::success(vec![Line::error(why)]) }
-    }
-}
+/// The output of a command, and its inputs for the world.
+type Effects = (Vec<Line>, Vec<Input>);
 
 /// Runs a `fault`, `link`, `app`, `region` or `topology` command; returns `None` for all others.
-pub(super) fn run(invocation: &Invocation, world: &World) -> Option<CommandResult> {
-    let shown = |lines| Some(CommandResult::success(lines));
-    match (invocation.verb, invocation.arg(0)) {
+pub(super) fn run(invocation: &Invocation, world: &World) -> Option<(EntryKind, Vec<Input>)> {
+    if let Some(lines) = show(invocation, world) {
+        return Some((EntryKind::printed(lines), Vec::new()));
+    }
+    let effects = match growth::read(invocation, world) {
+        Some(growth) => growth.and_then(|growth| grow(growth, invocation.is_on("force"), world)),
+        None => Change::read(invocation)?.and_then(|change| apply(&change, world)),
+    };
+    Some(match effects {
+        Err(why) => (EntryKind::failed(why), Vec::new()),
+        Ok((lines, inputs)) if inputs.is_empty() => (EntryKind::printed(lines), inputs),
+        Ok((lines, inputs)) => (EntryKind::Applied(Output::new(lines, CommandState::Done)), inputs),
+    })
+}
+
+/// Returns the output of a command that only reads the topology; `None` for all others.
+fn show(invocation: &Invocation, world: &World) -> Option<Vec<Line>> {
+    Some(match (invocation.verb, invocation.arg(0)) {
         (Verb::Topology, Some("show")) => {
             let text = serde_json::to_string_pretty(world.topology()).unwrap_or_default();
-            return shown(text.lines().map(Line::plain).collect());
+            text.lines().map(Line::plain).collect()
         }
-        (Verb::Topology, _) => return shown(topology(world)),
-        (Verb::FaultLs, _) => return shown(faults(world)),
+        (Verb::Topology, _) => topology(world),
+        (Verb::FaultLs, _) => faults(world),
         (Verb::Link, Some("ls")) => {
-            return match invocation.arg(1).map(|end| world.full_name(end)).transpose() {
-                Ok(end) => shown(links(world, end.as_deref())),
-                Err(why) => Some(CommandResult::failure(why)),
-            };
+            match invocation.arg(1).map(|end| world.full_name(end)).transpose() {
+                Ok(end) => links(world, end.as_deref()),
+                Err(why) => vec![Line::error(why)],
+            }
         }
-        _ => {}
-    }
-    if let Some(growth) = growth::read(invocation, world) {
-        return Some(growth.map_or_else(CommandResult::failure, |growth| {
-            grow(growth, invocation.is_on("force"), world)
-        }));
-    }
-    let change = Change::read(invocation)?;
-    Some(match change.and_then(|change| Ok((change.inputs(world)?, change))) {
-        Err(why) => CommandResult::failure(why),
-        Ok((inputs, change)) => {
-            let lines = side_effects(&change, &inputs);
-            CommandResult { inputs, ..CommandResult::success(lines) }
-        }
+        _ => return None,
     })
 }
 
 /// Grows the world, and says what follows from that. A loss of data must be confirmed.
-fn grow(growth: Growth, is_confirmed: bool, world: &World) -> CommandResult {
+fn grow(growth: Growth, is_confirmed: bool, world: &World) -> Result<Effects, String> {
     let consequences = world.consequences(&growth);
     if let Some(loss) = consequences.iter().find(|one| one.loses_data && !is_confirmed) {
-        return CommandResult::failure(format!("{} To do it anyway, add --force.", loss.text));
+        return Err(format!("{} To do it anyway, add --force.", loss.text));
     }
     let lines = consequences.into_iter().map(|one| Line::hint(one.text)).collect();
-    CommandResult { inputs: vec![Input::Grow(growth)], ..CommandResult::success(lines) }
+    Ok((lines, vec![Input::Grow(growth)]))
 }
 
-/// Returns the effects of a change that the line itself does not name.
-fn side_effects(change: &Change, inputs: &[Input]) -> Vec<Line> {
-    match change {
+/// Returns the inputs of a change, with hints on the effects that its line does not name.
+fn apply(change: &Change, world: &World) -> Result<Effects, String> {
+    let inputs = change.inputs(world)?;
+    let lines = match change {
         Change::Input(_) | Change::Link { .. } | Change::MoveApp(_) => Vec::new(),
         Change::Dark { cluster, .. } if inputs.is_empty() => {
             vec![Line::hint(format!("All servers in {cluster} are already down."))]
@@ -84,7 +74,8 @@ fn side_effects(change: &Change, inputs: &[Input]) -> Vec<Line> {
         Change::Dark { .. } | Change::Leader { .. } | Change::AddApp(_) => {
             inputs.iter().filter_map(echo).map(Line::hint).collect()
         }
-    }
+    };
+    Ok((lines, inputs))
 }
 
 /// Returns the tables of clusters, servers, apps and links.
@@ -197,14 +188,6 @@ fn links(world: &World, end: Option<&str>) -> Vec<Line> {
 fn push_table(lines: &mut Vec<Line>, table: &Table) {
     lines.extend(table.lines().into_iter().map(Line::plain));
     lines.push(Line::plain(""));
-}
-
-const fn state_name(state: ProcState) -> &'static str {
-    match state {
-        ProcState::Up => "up",
-        ProcState::Paused => "paused",
-        ProcState::Down => "down",
-    }
 }
 
 /// Formats a ratio as a percentage, with at most one decimal.

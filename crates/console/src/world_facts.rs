@@ -1,20 +1,13 @@
 //! Reads the facts that the console needs from a world.
 
-use std::collections::BTreeMap;
-
 use windtunnel_engine::client::object::{ObjectInfo, name};
-use windtunnel_engine::client::{Client, Delivery, Dialect, OpRecord, Outcome};
-use windtunnel_engine::kernel::{ProcId, ProcState, Span, Time};
-use windtunnel_engine::nats::api::Storage;
-use windtunnel_engine::nats::{Subject, hash8};
-use windtunnel_engine::world::{
-    ClusterId, ConsumerReplica, ConsumerView, EventKind, JetStreamId, Note, Role, StreamView, World,
-};
+use windtunnel_engine::client::{CallOutcome, Client, Delivery, Dialect, OpRecord};
+use windtunnel_engine::kernel::{ProcId, ProcState, Time};
+use windtunnel_engine::nats::Subject;
+use windtunnel_engine::world::{ClusterId, EventKind, Note, Role, StreamView, World};
 
 use super::entry::IssuedOp;
-use super::facts::{
-    ConnectionFacts, ConsumerFacts, Facts, MetaFacts, MetaPeerFacts, ServerFacts, StreamFacts,
-};
+use super::facts::{ConsumerFacts, Facts, StreamFacts};
 use super::handlers::{Invocation, OpView, Verb};
 use super::line::Line;
 
@@ -22,77 +15,10 @@ use super::line::Line;
 pub fn facts(world: &World) -> Facts {
     let streams = world.streams();
     let mut consumers = world.consumers();
-    // The real server hides the consumers that serve mirrors and sources.
+    // nats-server hides the consumers that serve mirrors and sources (`getPublicConsumers`).
     consumers.retain(|consumer| !consumer.is_hidden());
-    let servers = world.servers().map(|(process, state, server)| {
-        let mut stream_names = Vec::new();
-        let mut messages = 0;
-        let mut memory = 0;
-        let mut file = 0;
-        for view in &streams {
-            if let Some(replica) = view.replicas.iter().find(|replica| replica.server == process) {
-                stream_names.push(format!(
-                    "{}{}",
-                    view.name,
-                    if replica.is_leader { "*" } else { "" }
-                ));
-                let store = replica.stream.store();
-                messages += store.len();
-                match store.storage() {
-                    Storage::Memory => memory += store.bytes(),
-                    Storage::File => file += store.bytes(),
-                }
-            }
-        }
-        let is_here = |replica: &ConsumerReplica<'_>| replica.server == process;
-        let has_replica_here = |view: &&ConsumerView<'_>| view.replicas.iter().any(is_here);
-        ServerFacts {
-            name: server.config().name.to_string(),
-            id: server.router().id().to_string(),
-            cluster: if server.config().is_clustered() {
-                server.config().cluster.to_string()
-            } else {
-                String::new()
-            },
-            max_payload: server.config().settings.max_payload as u64,
-            jetstream: server.config().settings.jetstream.is_some(),
-            domain: server.config().domain.as_ref().map(ToString::to_string),
-            silence_reason: match state {
-                ProcState::Up => None,
-                ProcState::Paused => Some("is paused"),
-                ProcState::Down => Some("is down"),
-            },
-            connections: server.router().clients().len() as u64,
-            subscriptions: server
-                .router()
-                .clients()
-                .values()
-                .map(|client| client.subs.len() as u64)
-                .sum(),
-            routes: server.router().peers().count() as u64,
-            gateways_out: server.router().gateways().filter(|one| one.is_outbound).count() as u64,
-            gateways_in: server.router().gateways().filter(|one| !one.is_outbound).count() as u64,
-            meta_group: world.jetstream_of(process),
-            uptime: world.now().since(start_time(world, process)),
-            streams: stream_names,
-            consumers: consumers.iter().filter(has_replica_here).count() as u64,
-            messages,
-            memory,
-            file,
-            clients: server
-                .router()
-                .clients()
-                .values()
-                .map(|client| ConnectionFacts {
-                    id: client.id,
-                    name: client.options.name.clone().unwrap_or_default(),
-                    subscriptions: client.subs.len() as u64,
-                })
-                .collect(),
-        }
-    });
+    let configs = || world.servers().map(|(.., server)| server.config());
     Facts {
-        now: world.now(),
         clients: world.apps().map(|app| world.name(app).to_owned()).collect(),
         processes: world
             .servers()
@@ -101,8 +27,8 @@ pub fn facts(world: &World) -> Facts {
             .map(|process| world.name(process).to_owned())
             .collect(),
         clusters: world.topology().clusters.iter().map(|cluster| cluster.name.clone()).collect(),
-        servers: servers.collect(),
-        metas: meta_groups(world),
+        servers: configs().map(|config| config.name.to_string()).collect(),
+        domains: configs().filter_map(|config| Some(config.domain.as_ref()?.to_string())).collect(),
         streams: streams
             .iter()
             .filter_map(|view| {
@@ -110,7 +36,6 @@ pub fn facts(world: &World) -> Facts {
                 Some(StreamFacts {
                     name: config.name.clone(),
                     subjects: config.subjects.clone(),
-                    acknowledges: !config.no_ack,
                     keys: keys(view),
                     origin: origin(world, view.cluster, view.name),
                 })
@@ -175,56 +100,18 @@ fn objects(view: &StreamView<'_>) -> Vec<(String, String)> {
     store.subjects(&meta_subjects).filter_map(|(subject, _)| live(subject)).collect()
 }
 
-/// Returns the meta groups that have a leader, as their leaders see them.
-fn meta_groups(world: &World) -> Vec<MetaFacts> {
-    /// The time without contact after which a server counts as offline.
-    const OFFLINE_AFTER: Span = Span::secs(10);
-    let now = world.now();
-    let leaders = world.servers().filter_map(|(process, state, server)| {
-        let raft = server.meta().filter(|raft| raft.is_leader() && state == ProcState::Up)?;
-        let peers = raft.peers().iter().map(|&peer| {
-            let name = world.short_name(ProcId(peer)).to_owned();
-            let leads = ProcId(peer) == process;
-            let heard = raft.progress(peer).and_then(|progress| progress.last_heard);
-            let active = heard.map(|at| now.since(at));
-            MetaPeerFacts {
-                id: hash8(&name),
-                name,
-                leads,
-                current: leads || raft.is_current(peer, now),
-                online: leads || active.is_some_and(|active| active < OFFLINE_AFTER),
-                active,
-                lag: raft.lag(peer),
-            }
-        });
-        let cluster = server.config().cluster.to_string();
-        let mut peers: Vec<MetaPeerFacts> = peers.collect();
-        peers.sort_by(|a, b| a.name.cmp(&b.name));
-        Some((raft.term(), MetaFacts { group: world.jetstream_of(process), cluster, peers }))
-    });
-    // A leader that was cut off may not know yet that there is a newer one.
-    let mut newest: BTreeMap<JetStreamId, (u64, MetaFacts)> = BTreeMap::new();
-    for (term, meta) in leaders {
-        let known = newest.entry(meta.group).or_insert_with(|| (term, meta.clone()));
-        if known.0 < term {
-            *known = (term, meta);
-        }
-    }
-    newest.into_values().map(|(_, meta)| meta).collect()
-}
-
 /// Adds the pseudo-flags that describe the client's state: its backups, its unanswered message or its
 /// connection, depending on the command.
 pub(super) fn add_client_state(world: &World, client: &Client, invocation: &mut Invocation) {
-    if invocation.verb == Verb::StreamRestore {
-        return add_backups(client, invocation);
+    match invocation.verb {
+        Verb::StreamRestore => add_backups(client, invocation),
+        Verb::Answer => add_unanswered(client, invocation),
+        Verb::AccountInfo | Verb::Rtt => add_server(world, client, invocation),
+        _ => {}
     }
-    if invocation.verb == Verb::Answer {
-        return add_unanswered(client, invocation);
-    }
-    if !matches!(invocation.verb, Verb::AccountInfo | Verb::Rtt) {
-        return;
-    }
+}
+
+fn add_server(world: &World, client: &Client, invocation: &mut Invocation) {
     let Some(server) = client.connection().connected_to().and_then(|process| world.server(process))
     else {
         return;
@@ -259,7 +146,7 @@ fn add_unanswered(client: &Client, invocation: &mut Invocation) {
 
 /// Adds the backups that a client keeps to a line that restores one.
 fn add_backups(client: &Client, invocation: &mut Invocation) {
-    let wanted = invocation.arg(0).unwrap_or_default().to_owned();
+    let wanted = invocation.word(0).to_owned();
     let mut names = Vec::new();
     for (name, files) in client.backups() {
         if **name == *wanted {
@@ -314,7 +201,7 @@ pub(super) fn view<'a>(
 ) -> OpView<'a> {
     let ended =
         || issued.ended.unwrap_or_else(|| end_time(world, process, issued.op.0, record.started));
-    let outcome: Option<&Outcome> = record.outcome.as_deref();
+    let outcome: Option<&CallOutcome> = record.outcome.as_deref();
     OpView {
         id: issued.op,
         started: record.started,
@@ -346,9 +233,4 @@ fn end_time(world: &World, process: ProcId, op: u64, started: Time) -> Time {
             && matches!(note, windtunnel_engine::client::Note::OpEnded { op: ended, .. } if ended.0 == op)
     });
     end.map_or(started, |event| event.at)
-}
-
-/// Returns the time when a process was last started.
-fn start_time(world: &World, process: ProcId) -> Time {
-    world.sim().slots().get(process.0 as usize).map_or(Time::ZERO, |slot| slot.started)
 }

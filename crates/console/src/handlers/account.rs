@@ -1,15 +1,12 @@
 //! `nats account info`: the connection, and the account's use of JetStream.
 
 use serde::Deserialize;
-
-use super::Invocation;
-use crate::columns::Columns;
-use crate::format::{comma, ibytes};
-
 use windtunnel_engine::nats::api::AccountLimits;
 
 use super::publish::MAX_PAYLOAD;
-use super::{HandlerResult, Run};
+use super::{HandlerResult, Invocation, Run};
+use crate::columns::Columns;
+use crate::format::{comma, ibytes};
 
 /// The part of the API's answer that is shown.
 #[derive(Debug, Default, Deserialize)]
@@ -25,14 +22,14 @@ struct Account {
 
 /// `nats account info`
 pub(crate) fn info(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
-    let response: Result<Account, String> = run.api("INFO", "")?;
+    let response = run.try_api::<Account>("INFO", "")?;
     let mut block = Columns::new("Account Information".to_owned());
     let pseudo_flag = |name| invocation.text(name).unwrap_or_default();
     block.row("User", "");
     block.row("Account", "$G");
     block.row("Expires", "never");
     block.row("Headers Supported", true);
-    let payload = invocation.number("@max-payload").and_then(|n| u64::try_from(n).ok());
+    let payload = invocation.unsigned("@max-payload");
     let payload = ibytes(payload.unwrap_or(MAX_PAYLOAD as u64));
     block.row("Maximum Payload", &payload);
     block.row_if_any("Connected Cluster", pseudo_flag("@cluster"));
@@ -55,32 +52,27 @@ pub(crate) fn info(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult 
 
 fn add_usage(block: &mut Columns, account: &Account, payload: &str) {
     let limits = &account.limits;
+    let count = |n: u64| comma(n.into());
     block.title("JetStream Account Information");
     block.row_if_any("Domain", &account.domain);
     block.title("Account Usage");
     block.row("Storage", ibytes(account.storage));
     block.row("Memory", ibytes(account.memory));
-    block.row("Streams", comma(account.streams.into()));
-    block.row("Consumers", comma(account.consumers.into()));
+    block.row("Streams", count(account.streams));
+    block.row("Consumers", count(account.consumers));
     block.title("Account Limits");
     block.row("Max Message Payload", payload);
     block.title("Configuration Requirements");
     block.row("Stream Requires Max Bytes Set", limits.max_bytes_required);
-    block.row("Consumer Maximum Ack Pending", limit_text(limits.max_ack_pending, comma_of));
+    block.row("Consumer Maximum Ack Pending", limit_text(limits.max_ack_pending, count));
     block.title("Stream Resource Usage Limits");
     let of = |used: String, limit: String| format!("{used} of {limit}");
-    block.row("Memory", of(ibytes(account.memory), limit_text(limits.max_memory, bytes_of)));
-    block.row("Memory Per Stream", limit_text(limits.memory_max_stream_bytes, bytes_of));
-    block.row("Storage", of(ibytes(account.storage), limit_text(limits.max_storage, bytes_of)));
-    block.row("Storage Per Stream", limit_text(limits.storage_max_stream_bytes, bytes_of));
-    block.row(
-        "Streams",
-        of(comma(account.streams.into()), limit_text(limits.max_streams, comma_of)),
-    );
-    block.row(
-        "Consumers",
-        of(comma(account.consumers.into()), limit_text(limits.max_consumers, comma_of)),
-    );
+    block.row("Memory", of(ibytes(account.memory), limit_text(limits.max_memory, ibytes)));
+    block.row("Memory Per Stream", limit_text(limits.memory_max_stream_bytes, ibytes));
+    block.row("Storage", of(ibytes(account.storage), limit_text(limits.max_storage, ibytes)));
+    block.row("Storage Per Stream", limit_text(limits.storage_max_stream_bytes, ibytes));
+    block.row("Streams", of(count(account.streams), limit_text(limits.max_streams, count)));
+    block.row("Consumers", of(count(account.consumers), limit_text(limits.max_consumers, count)));
 }
 
 /// Returns a limit as text; zero and negative values mean no limit.
@@ -89,12 +81,4 @@ fn limit_text(limit: i64, text: fn(u64) -> String) -> String {
         Ok(0) | Err(_) => "Unlimited".to_owned(),
         Ok(limit) => text(limit),
     }
-}
-
-fn comma_of(n: u64) -> String {
-    comma(n.into())
-}
-
-fn bytes_of(n: u64) -> String {
-    ibytes(n)
 }

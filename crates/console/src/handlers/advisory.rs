@@ -1,10 +1,10 @@
 //! Advisories and metrics of JetStream as `nats events` prints them.
 
 use serde::Deserialize;
-
-use crate::format::{capitalized, clock};
 use windtunnel_engine::nats::api::ServerTime;
 use windtunnel_engine::nats::time::go_duration;
+
+use crate::format::{capitalized, clock};
 
 /// The fields of all kinds of events; each kind has some of them.
 #[derive(Debug, Default, Deserialize)]

@@ -1,14 +1,12 @@
 //! `answer`: acknowledges a message by hand that was received with `nats consumer next --no-ack`.
 
-use super::Invocation;
 use windtunnel_engine::client::{Answer, Call, OpId};
 
-use super::{HandlerResult, Run};
+use super::{HandlerResult, Invocation, Run};
 
 /// `answer`
 pub(crate) fn answer(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
-    let number = |flag: &str| invocation.number(flag).and_then(|n| u64::try_from(n).ok());
-    let (Some(op), Some(seq)) = (number("@op"), number("@seq")) else {
+    let (Some(op), Some(seq)) = (invocation.unsigned("@op"), invocation.unsigned("@seq")) else {
         let stop = run.fail("there is no message to acknowledge");
         run.hint("Receive one without an ack: nats consumer next STREAM CONSUMER --no-ack");
         return Err(stop);
@@ -20,7 +18,8 @@ pub(crate) fn answer(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResul
         _ => Answer::Ack,
     };
     let payload = answer.payload();
-    run.await_op(Call::Answer { op: OpId(op), message: number("@number"), answer, wait: false })?;
+    let message = invocation.unsigned("@number");
+    run.await_op(Call::Answer { op: OpId(op), message, answer, wait: false })?;
     run.print(format!("Responded to message {seq} with {payload}"));
     run.hint(format!(
         "The response is a message sent to {}",

@@ -5,14 +5,13 @@
 
 use std::collections::BTreeMap;
 
-use serde::Deserialize;
-
-use super::Invocation;
+use serde_json::Value;
+use windtunnel_engine::kernel::OrderBy;
 use windtunnel_engine::nats::api::response::SuccessResponse;
 use windtunnel_engine::nats::api::{ClusterInfo, Placement};
 
 use super::cluster::step_down_body;
-use super::{HandlerResult, Run, consumer, stream_find};
+use super::{HandlerResult, Invocation, Run, consumer, stream_find};
 
 /// `nats stream cluster balance`
 pub(crate) fn streams(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
@@ -67,14 +66,14 @@ fn balance(
     error_context: &str,
 ) -> HandlerResult<u64> {
     check_server_version(run, error_context)?;
-    entities.sort_by(|a, b| a.name.cmp(&b.name));
+    entities.order_by(|a, b| a.name.cmp(&b.name));
     let mut clusters: BTreeMap<&str, BTreeMap<&str, Peer<'_>>> = BTreeMap::new();
     for entity in &entities {
         // A stream without replicas has no other server to move to.
         let Some(group) = &entity.group else { continue };
         let peers = clusters.entry(&group.name).or_default();
         if group.leader.is_empty() {
-            run.log(run.now(), format!("Found entity without leader {}", entity.name));
+            run.log(format!("Found entity without leader {}", entity.name));
         } else {
             peers.entry(&group.leader).or_default().leads.push(entity);
         }
@@ -83,56 +82,50 @@ fn balance(
         }
     }
     for (name, peers) in clusters.iter_mut() {
-        let leads: usize = peers.values().map(|peer| peer.leads.len()).sum();
-        let share = share(leads, peers.len());
-        run.log(run.now(), format!("Found cluster {name} with a balanced distribution of {share}"));
-        let count = peers.len();
-        run.log(run.now(), format!("Cluster {name} has {count} available peers"));
-        for (server, peer) in peers.iter_mut() {
-            let leads = peer.leads.len();
-            peer.offset = leads as i64 - share as i64;
-            let offset = peer.offset;
-            run.log(
-                run.now(),
-                format!(
-                    "Nats server '{server}' is the lead of {leads} entities with a offset of {offset}"
-                ),
-            );
-        }
-        run.log(run.now(), "");
+        set_offsets(run, name, peers);
     }
     let mut moved = 0;
     for (name, peers) in clusters.iter_mut() {
         let servers: Vec<&str> = peers.keys().copied().collect();
         for from in servers {
             moved += move_leaders(run, peers, from, |run, entity: &str, to: &str| {
-                run.log(
-                    run.now(),
-                    format!("Moving {entity} to available server in cluster {name}"),
-                );
-                run.log(
-                    run.now(),
-                    format!(
-                        "Requesting leader '{from}' step down for {what} '{entity}'. New preferred leader is {to}."
-                    ),
-                );
-                let placement = Placement {
+                run.log(format!("Moving {entity} to available server in cluster {name}"));
+                let request = format!("Requesting leader '{from}' step down for {what} '{entity}'");
+                run.log(format!("{request}. New preferred leader is {to}."));
+                let body = step_down_body(Placement {
                     preferred: to.to_owned(),
                     cluster: (*name).to_owned(),
                     ..Placement::default()
-                };
-                let done: Result<SuccessResponse, String> =
-                    run.api(&format!("{endpoint}.{entity}"), step_down_body(placement))?;
+                });
+                let done = run.try_api::<SuccessResponse>(&format!("{endpoint}.{entity}"), body)?;
                 let text = match &done {
                     Ok(_) => format!("Successful step down for {what} '{entity}'"),
                     Err(why) => format!("Unable to step down leader for  {entity} - {why}"),
                 };
-                run.log(run.now(), text);
+                run.log(text);
                 Ok(done.is_ok())
             })?;
         }
     }
     Ok(moved)
+}
+
+/// Works out by how much each server of the cluster `name` exceeds its share, and logs that.
+fn set_offsets(run: &mut Run<'_>, name: &str, peers: &mut BTreeMap<&str, Peer<'_>>) {
+    let leads: usize = peers.values().map(|peer| peer.leads.len()).sum();
+    let share = share(leads, peers.len());
+    run.log(format!("Found cluster {name} with a balanced distribution of {share}"));
+    let count = peers.len();
+    run.log(format!("Cluster {name} has {count} available peers"));
+    for (server, peer) in peers.iter_mut() {
+        let leads = peer.leads.len();
+        peer.offset = leads as i64 - share as i64;
+        let offset = peer.offset;
+        run.log(format!(
+            "Nats server '{server}' is the lead of {leads} entities with a offset of {offset}"
+        ));
+    }
+    run.log("");
 }
 
 /// Moves leaderships away from the server `from` while it leads more than its share and others lead less.
@@ -146,7 +139,7 @@ fn move_leaders(
     let Some(peer) = peers.get(from).filter(|peer| peer.offset > 0) else { return Ok(0) };
     let leads = peer.leads.clone();
     let mut excess = peer.offset;
-    run.log(run.now(), format!("Rebalancing server '{from}' with offset of {excess}"));
+    run.log(format!("Rebalancing server '{from}' with offset of {excess}"));
     let mut moved = 0;
     for Entity { name: entity, group } in leads {
         if excess <= 0 {
@@ -180,19 +173,8 @@ fn share(leads: usize, servers: usize) -> usize {
 
 /// Checks that the servers support a preferred leader, as the CLI does first.
 fn check_server_version(run: &mut Run<'_>, error_context: &str) -> HandlerResult {
-    #[derive(Default, Deserialize)]
-    #[serde(default)]
-    struct Api {
-        level: u64,
-    }
-    #[derive(Default, Deserialize)]
-    #[serde(default)]
-    struct Account {
-        api: Api,
-    }
-    let response: Result<Account, String> = run.api("INFO", "")?;
-    let account = run.check("", response)?;
-    if account.api.level < 1 {
+    let account: Value = run.api("", "INFO", "")?;
+    if account["api"]["level"].as_u64().unwrap_or(0) < 1 {
         let why = "invalid server version. Balancer requires server version 2.11.0 or higher";
         return Err(run.fail(format!("failed to {error_context} {why}")));
     }

@@ -2,17 +2,16 @@
 
 use serde::Serialize;
 use serde_json::json;
-
-use super::Invocation;
-use crate::format::quoted;
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::nats::api::response::SuccessResponse;
-use windtunnel_engine::nats::api::{Placement, to_json_text};
+use windtunnel_engine::nats::api::{ClusterInfo, Placement, to_json_text};
 use windtunnel_engine::nats::time::go_duration;
 
+use super::run::ApiFailure;
 use super::show::{Detail, stream};
 use super::stream::{info, pick};
-use super::{HandlerResult, Run};
+use super::{HandlerResult, Invocation, Run};
+use crate::format::quoted;
 
 /// The number of checks for a new leader, and the pause before each, as in the CLI.
 const MAX_CHECKS: usize = 10;
@@ -20,9 +19,9 @@ const CHECK_INTERVAL: Span = Span::millis(500);
 
 /// `nats stream cluster step-down`
 pub(crate) fn step_down(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
-    let mut latest_info = pick(run, invocation, "could not load Stream")?;
-    let name = latest_info.config.name.clone();
-    let group = latest_info.cluster.clone().unwrap_or_default();
+    let before = pick(run, invocation, "could not load Stream")?;
+    let name = before.config.name.clone();
+    let group = before.cluster.unwrap_or_default();
     if group.replicas.is_empty() {
         return Err(run.fail(format!("stream {} is not clustered", quoted(&name))));
     }
@@ -31,35 +30,19 @@ pub(crate) fn step_down(run: &mut Run<'_>, invocation: &Invocation) -> HandlerRe
     }
     let leader = if group.leader.is_empty() { "<unknown>".to_owned() } else { group.leader };
     let peers = group.replicas.len() + 1;
-    run.log(
-        run.now(),
-        format!(
-            "Requesting leader step down of {} for stream {} in a {peers} peer cluster group",
-            quoted(&leader),
-            quoted(&name)
-        ),
-    );
-    let done: Result<SuccessResponse, String> =
-        run.api(&format!("STREAM.LEADER.STEPDOWN.{name}"), preferred_leader_body(invocation))?;
-    run.check("", done)?;
-    let elected = watch_election(run, &leader, MAX_CHECKS, "Stream", |run| {
-        Ok(match info(run, &name)? {
-            Ok(current) => {
-                latest_info = current;
-                Ok(latest_info
-                    .cluster
-                    .as_ref()
-                    .map(|group| group.leader.clone())
-                    .unwrap_or_default())
-            }
-            Err(why) => Err(why),
-        })
-    })?;
-    if !elected {
-        return Err(
-            run.fail(format!("stream {} did not elect a new leader in time", quoted(&name)))
-        );
-    }
+    run.log(format!(
+        "Requesting leader step down of {} for stream {} in a {peers} peer cluster group",
+        quoted(&leader),
+        quoted(&name)
+    ));
+    let endpoint = format!("STREAM.LEADER.STEPDOWN.{name}");
+    run.api::<SuccessResponse>("", &endpoint, preferred_leader_body(invocation))?;
+    let reload = |run: &mut Run<'_>| info(run, &name);
+    let elected = watch_election(run, &leader, MAX_CHECKS, "Stream", reload, |it| &it.cluster)?;
+    let Some(latest_info) = elected else {
+        let name = quoted(&name);
+        return Err(run.fail(format!("stream {name} did not elect a new leader in time")));
+    };
     run.print("");
     run.print_all(stream(&latest_info, Detail::Full));
     Ok(())
@@ -75,14 +58,12 @@ pub(crate) fn peer_remove(run: &mut Run<'_>, invocation: &Invocation) -> Handler
             "removing the only peer on a stream will result in data loss, use --force to force";
         return Err(run.fail(why));
     }
-    let peer = invocation.arg(1).unwrap_or_default();
+    let peer = invocation.word(1);
     let body = json!({ "peer": peer }).to_string();
     let peer = quoted(peer);
-    run.log(run.now(), format!("Removing peer {peer}"));
-    let done: Result<SuccessResponse, String> =
-        run.api(&format!("STREAM.PEER.REMOVE.{name}"), body)?;
-    run.check("", done)?;
-    run.log(run.now(), format!("Requested removal of peer {peer}"));
+    run.log(format!("Removing peer {peer}"));
+    run.api::<SuccessResponse>("", &format!("STREAM.PEER.REMOVE.{name}"), body)?;
+    run.log(format!("Requested removal of peer {peer}"));
     Ok(())
 }
 
@@ -105,34 +86,35 @@ pub(super) fn step_down_body(placement: Placement) -> String {
     to_json_text(&Body { placement })
 }
 
-/// Checks repeatedly for a new leader, prints each result, and returns whether one was elected.
-/// `current_leader` returns the leader's name, empty if there is none, or an error.
-pub(super) fn watch_election(
+/// Checks repeatedly for a new leader, prints each result, and returns the first info that has one.
+pub(super) fn watch_election<T>(
     run: &mut Run<'_>,
     old_leader: &str,
     tries: usize,
     kind: &str,
-    mut current_leader: impl FnMut(&mut Run<'_>) -> HandlerResult<Result<String, String>>,
-) -> HandlerResult<bool> {
+    load_info: impl Fn(&mut Run<'_>) -> HandlerResult<Result<T, ApiFailure>>,
+    group_of: fn(&T) -> &Option<ClusterInfo>,
+) -> HandlerResult<Option<T>> {
     let began = run.now();
     for _ in 0..tries {
         run.pause(CHECK_INTERVAL);
-        let leader = match current_leader(run)? {
-            Ok(leader) => leader,
+        let info = match load_info(run)? {
+            Ok(info) => info,
             Err(why) => {
-                run.log(run.now(), format!("Failed to retrieve {kind} State: {why}"));
+                run.log(format!("Failed to retrieve {kind} State: {why}"));
                 continue;
             }
         };
+        let leader = group_of(&info).as_ref().map_or("", |group| &group.leader);
         if leader.is_empty() {
-            run.log(run.now(), "No leader elected");
+            run.log("No leader elected");
         } else if leader != old_leader {
-            run.log(run.now(), format!("New leader elected {}", quoted(&leader)));
-            return Ok(true);
+            run.log(format!("New leader elected {}", quoted(leader)));
+            return Ok(Some(info));
         }
     }
     let waited = go_duration(run.now().since(began).as_nanos());
     let times = if tries == 1 { "once".to_owned() } else { format!("{tries} times") };
     run.hint(format!("Checked {times} in {waited}."));
-    Ok(false)
+    Ok(None)
 }

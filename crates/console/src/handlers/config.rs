@@ -1,15 +1,15 @@
 //! Makes a stream's configuration from the flags of `nats stream add` and `edit`.
 
-use super::Invocation;
-use crate::format::comma;
 use serde::Deserialize;
 use windtunnel_engine::kernel::Span;
-use windtunnel_engine::nats::go_json;
-
 use windtunnel_engine::nats::api::{
     Compression, Discard, External, PersistMode, Placement, Republish, Retention, Storage,
     StreamConfig, StreamSource, SubjectTransform,
 };
+use windtunnel_engine::nats::go_json;
+
+use super::Invocation;
+use crate::format::comma;
 
 /// The CLI's errors if one flag of a pair is missing.
 const INCOMPLETE_REPUBLISH: &str =
@@ -62,11 +62,7 @@ pub(super) fn apply(config: &mut StreamConfig, invocation: &Invocation) -> Resul
         config.no_ack = !ack;
     }
     if invocation.has_flag("metadata") {
-        let pair = |text: &String| {
-            let (name, value) = text.split_once('=').unwrap_or((text, ""));
-            (name.to_owned(), value.to_owned())
-        };
-        config.metadata = invocation.values("metadata").iter().map(pair).collect();
+        config.metadata = invocation.metadata();
     }
     apply_placement(config, invocation);
     apply_origins(config, invocation)?;
@@ -140,7 +136,7 @@ fn apply_limits(config: &mut StreamConfig, invocation: &Invocation) -> Result<()
             format!("max value size {bytes} is too big maximum is {max}")
         })?;
     }
-    if let Some(seq) = invocation.number("first-sequence").and_then(|n| u64::try_from(n).ok()) {
+    if let Some(seq) = invocation.unsigned("first-sequence") {
         config.first_seq = seq;
     }
     for (flag, field) in [
@@ -246,6 +242,7 @@ fn apply_rewrites(config: &mut StreamConfig, invocation: &Invocation) -> Result<
     Ok(())
 }
 
-fn nanos(span: Span) -> i64 {
+/// Returns a duration as the API takes it.
+pub(super) fn nanos(span: Span) -> i64 {
     i64::try_from(span.as_nanos()).unwrap_or(i64::MAX)
 }

@@ -1,12 +1,11 @@
 //! `nats events`: JetStream's advisories and metrics.
 
-use super::Invocation;
 use windtunnel_engine::client::Call;
-use windtunnel_engine::kernel::Time;
+use windtunnel_engine::kernel::{OrderBy, Time};
 use windtunnel_engine::nats::Message;
 
 use super::received::{dropped_count, end_with_subscription};
-use super::{HandlerResult, OpView, Run, advisory};
+use super::{HandlerResult, Invocation, OpView, Run, advisory};
 
 const ADVISORIES: &str = "$JS.EVENT.ADVISORY.>";
 const METRICS: &str = "$JS.EVENT.METRIC.>";
@@ -47,7 +46,7 @@ pub(crate) fn events(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResul
     }
     let mut received: Vec<(Time, &Message)> =
         views.iter().flat_map(|view| view.received.iter().copied()).collect();
-    received.sort_by_key(|(at, _)| *at);
+    received.order_by_key(|(at, _)| *at);
     let filter = invocation.text("filter").map(str::to_lowercase);
     for (_, message) in received {
         let text = message.text();

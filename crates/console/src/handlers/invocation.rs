@@ -3,12 +3,15 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use crate::format::parse_bytes;
 use windtunnel_engine::client::object::File;
-use windtunnel_engine::kernel::{Rng, Span};
+use windtunnel_engine::kernel::{CollectMap, Rng, Span};
 use windtunnel_engine::nats::time::parse_duration;
 
 use super::{HandlerResult, Run, Verb};
+use crate::format::parse_bytes;
+
+/// The time that the real CLI waits for an answer by default.
+pub(super) const DEFAULT_TIMEOUT: Span = Span::secs(5);
 
 /// The handler of a command.
 pub(crate) type Handler = fn(&mut Run<'_>, &Invocation) -> HandlerResult;
@@ -47,6 +50,7 @@ pub struct Invocation {
     /// The values of each given flag by its long name, and the pseudo-flags. A switch has the value `true` or
     /// `false`. Defaults are not filled in.
     pub(crate) flags: BTreeMap<&'static str, Vec<String>>,
+    /// The file that the line names, if the console has it.
     pub(crate) file: Option<Arc<File>>,
 }
 
@@ -54,6 +58,11 @@ impl Invocation {
     /// Returns an argument by its index.
     pub(crate) fn arg(&self, index: usize) -> Option<&str> {
         self.args.get(index).map(String::as_str)
+    }
+
+    /// Returns an argument by its index, or an empty text if it is missing.
+    pub(crate) fn word(&self, index: usize) -> &str {
+        self.args.get(index).map_or("", String::as_str)
     }
 
     /// Returns whether a flag was given.
@@ -91,6 +100,11 @@ impl Invocation {
         self.text(flag)?.parse().ok()
     }
 
+    /// Returns the value of a flag for a number, unless it is negative.
+    pub(crate) fn unsigned(&self, flag: &str) -> Option<u64> {
+        u64::try_from(self.number(flag)?).ok()
+    }
+
     /// Returns the value of a flag for a size, in bytes.
     pub(crate) fn bytes(&self, flag: &str) -> Option<i64> {
         parse_bytes(self.text(flag)?)
@@ -101,14 +115,21 @@ impl Invocation {
         self.text(flag).map(|text| Span(parse_duration(text).unwrap_or(0)))
     }
 
-    /// Returns the file that the line names, if the console has it.
-    pub(crate) fn file(&self) -> Option<&Arc<File>> {
-        self.file.as_ref()
+    /// Returns the time to wait for an answer.
+    pub(crate) fn timeout(&self) -> Span {
+        self.span("timeout").unwrap_or(DEFAULT_TIMEOUT)
     }
 
-    /// Sets the file that the line names.
-    pub(crate) fn set_file(&mut self, file: Option<Arc<File>>) {
-        self.file = file;
+    /// Returns the names and values of `--header`.
+    pub(crate) fn headers(&self) -> Vec<(String, String)> {
+        let pairs = self.values("header").iter().filter_map(|text| text.split_once(':'));
+        pairs.map(|(name, value)| (name.trim().to_owned(), value.trim().to_owned())).collect()
+    }
+
+    /// Returns the names and values of `--metadata`.
+    pub(crate) fn metadata(&self) -> BTreeMap<String, String> {
+        let pairs = self.values("metadata").iter().filter_map(|text| text.split_once('='));
+        pairs.map(|(name, value)| (name.to_owned(), value.to_owned())).collect_map()
     }
 
     /// Sets a flag.

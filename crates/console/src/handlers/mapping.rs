@@ -6,7 +6,7 @@ use super::{HandlerResult, Invocation, Run};
 
 /// `nats server mappings`
 pub(crate) fn mappings(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
-    let [source, destination, subject] = [0, 1, 2].map(|n| invocation.arg(n).unwrap_or_default());
+    let [source, destination, subject] = [0, 1, 2].map(|n| invocation.word(n));
     let transform = Transform::new(source, destination).map_err(|why| run.fail(why))?;
     let mapped = transform.apply(subject, &mut invocation.rng()).map_err(|why| run.fail(why))?;
     let mapped = mapped.ok_or_else(|| run.fail(format!("{subject} does not match {source}")))?;

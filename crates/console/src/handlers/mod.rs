@@ -43,14 +43,3 @@ pub(crate) use run::{HandlerResult, OpView, Run, Stop};
 
 #[cfg(test)]
 mod tests;
-
-/// Runs the handler of a command. Some have none: their output is complete when they are typed.
-pub(crate) fn run(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
-    for note in invocation.values("@notes") {
-        run.hint(note);
-    }
-    if invocation.is_on("trace") {
-        run.set_tracing();
-    }
-    invocation.handler.map_or(Ok(()), |handler| handler(run, invocation))
-}

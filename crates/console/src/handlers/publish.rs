@@ -1,10 +1,7 @@
 //! `nats pub` and `nats request`.
 
-use super::Invocation;
-use crate::echo::COUNT_PLACEHOLDER;
-use crate::format::{comma, quoted};
 use windtunnel_engine::client::cli_template::{self, Values};
-use windtunnel_engine::client::{Call, Draft, Outcome};
+use windtunnel_engine::client::{Call, CallOutcome, Draft};
 use windtunnel_engine::kernel::{Span, Time};
 use windtunnel_engine::nats::Message;
 use windtunnel_engine::nats::api::PubAck;
@@ -13,7 +10,9 @@ use windtunnel_samples::shell::LITERAL_BRACES;
 
 use super::message::{header_lines, print_body};
 use super::run::describe_failure;
-use super::{HandlerResult, OpView, Run, Stop};
+use super::{HandlerResult, Invocation, OpView, Run, Stop};
+use crate::echo::COUNT_PLACEHOLDER;
+use crate::format::{comma, quoted};
 
 /// The number of messages above which the CLI shows a progress bar instead of a line for each.
 pub(crate) const MAX_LISTED_MESSAGES: u32 = 20;
@@ -23,8 +22,6 @@ const MAX_CALLS: u32 = 200;
 const MAX_RANDOM_BYTES: u64 = 100_000;
 /// The longest that the console waits for a line that sleeps. A slower one goes on in the background.
 const MAX_FOREGROUND_WAIT: Span = Span::secs(20);
-/// The default time that a request waits.
-const DEFAULT_TIMEOUT: Span = Span::secs(5);
 /// The servers' `max_payload` in bytes. The CLI sends nothing larger.
 pub(super) const MAX_PAYLOAD: usize = 1 << 20;
 
@@ -56,10 +53,10 @@ pub(crate) fn publish(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResu
             "Publishing continues while the clock runs, and you can type other commands. Ctrl+C \
             stops it.",
         );
-        run.set_continuous();
+        run.listens = Some(true);
     }
     let prints_each = !invocation.is_on("quiet") && count <= MAX_LISTED_MESSAGES;
-    let mut sent = u32::try_from(run.skipped()).unwrap_or(count);
+    let mut sent = u32::try_from(run.skipped).unwrap_or(count);
     let first = sent.saturating_add(1);
     let result = if sleep.is_some() || has_own_random_text {
         (first..=count).try_for_each(|n| {
@@ -103,7 +100,7 @@ fn send(
             let numbered = numbered(&message(), n.into());
             let size = numbered.text.len();
             let subject = quoted(&numbered.subject);
-            run.log(at, format!("Published {size} bytes to {subject}"));
+            run.log_at(at, format!("Published {size} bytes to {subject}"));
         }
     };
     if run.is_next_op_new() && message().text.len() > MAX_PAYLOAD {
@@ -116,7 +113,7 @@ fn send(
     if !invocation.is_on("jetstream") {
         let view = run.start_op_with(|| Call::Publish { message: message(), count })?;
         let outcome = view.outcome.ok_or(Stop::Waiting)?;
-        let Outcome::Sent { .. } = outcome else {
+        let CallOutcome::Sent { .. } = outcome else {
             return Err(run.fail(describe_failure(outcome)));
         };
         run.advance_past(view);
@@ -130,10 +127,21 @@ fn send(
     let view =
         run.start_op_with(|| Call::JsPublish { message: message(), count, retries: 0, timeout })?;
     run.advance_past(view);
+    print_acks(run, view, count, prints_each, &print)
+}
+
+/// Prints the acks of a publish of `count` messages, each after `print` has shown its message.
+fn print_acks(
+    run: &mut Run<'_>,
+    view: &OpView<'_>,
+    count: u32,
+    prints_each: bool,
+    print: &dyn Fn(&mut Run<'_>, Time, u32),
+) -> HandlerResult {
     let ended = view.ended.unwrap_or(view.started);
     let acks: &[Message] = match view.outcome {
-        Some(Outcome::Acked { acks, .. }) => acks,
-        Some(Outcome::TimedOut { replies, .. }) => replies,
+        Some(CallOutcome::Acked { acks, .. }) => acks,
+        Some(CallOutcome::TimedOut { replies, .. }) => replies,
         _ => &[],
     };
     print(run, view.started, 1);
@@ -144,34 +152,23 @@ fn send(
         let Some(ack) = PubAck::parse(&ack.payload) else {
             return Err(run.fail("invalid pub ack"));
         };
-        if let Some(error) = ack.error {
+        if let Some(error) = &ack.error {
             return Err(run.fail(error));
         }
-        let mut stored =
-            format!("Stored in Stream: {} Sequence: {}", ack.stream, comma(ack.seq.into()));
-        if let Some(domain) = &ack.domain {
-            stored.push_str(&format!(" Domain: {}", quoted(domain)));
-        }
-        if ack.duplicate {
-            stored.push_str(" Duplicate: true");
-        }
-        if let Some(total) = &ack.val {
-            stored.push_str(&format!(" Counter Value: {total}"));
-        }
         if prints_each {
-            run.log(ended, stored);
+            run.log_at(ended, describe_ack(&ack));
         }
     }
     let acked = acks.len() as u64;
     match view.outcome {
         None => Err(Stop::Waiting),
-        Some(Outcome::Acked { .. }) => Ok(()),
+        Some(CallOutcome::Acked { .. }) => Ok(()),
         Some(outcome) => {
             if acked > 0 && acked < u64::from(count) {
                 print(run, ended, u32::try_from(acked + 1).unwrap_or(count));
             }
             let why = match outcome {
-                Outcome::TimedOut { .. } => "nats: timeout".to_owned(),
+                CallOutcome::TimedOut { .. } => "nats: timeout".to_owned(),
                 other => describe_failure(other),
             };
             Err(run.fail(why))
@@ -179,10 +176,25 @@ fn send(
     }
 }
 
+fn describe_ack(ack: &PubAck) -> String {
+    let mut stored =
+        format!("Stored in Stream: {} Sequence: {}", ack.stream, comma(ack.seq.into()));
+    if let Some(domain) = &ack.domain {
+        stored.push_str(&format!(" Domain: {}", quoted(domain)));
+    }
+    if ack.duplicate {
+        stored.push_str(" Duplicate: true");
+    }
+    if let Some(total) = &ack.val {
+        stored.push_str(&format!(" Counter Value: {total}"));
+    }
+    stored
+}
+
 /// `nats request`
 pub(crate) fn request(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
     let raw = invocation.is_on("raw");
-    let timeout = invocation.span("timeout").unwrap_or(DEFAULT_TIMEOUT);
+    let timeout = invocation.timeout();
     let wanted = invocation.number("replies").unwrap_or(1);
     // `--replies 0` takes all replies until the timeout.
     let replies = match u32::try_from(wanted) {
@@ -197,7 +209,7 @@ pub(crate) fn request(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResu
     for n in 1..=count.min(MAX_CALLS) {
         let message = nth_message(invocation, n, run.now());
         if !raw {
-            run.log(run.now(), format!("Sending request on {}", quoted(&message.subject)));
+            run.log(format!("Sending request on {}", quoted(&message.subject)));
         }
         let view = run.start_op(Call::Request { message, timeout, replies })?;
         match view.outcome {
@@ -205,8 +217,8 @@ pub(crate) fn request(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResu
                 print_replies(run, view, &[], raw);
                 return Err(Stop::Waiting);
             }
-            Some(Outcome::Replies(replies)) => print_replies(run, view, replies, raw),
-            Some(Outcome::TimedOut { after, replies }) => {
+            Some(CallOutcome::Replies(replies)) => print_replies(run, view, replies, raw),
+            Some(CallOutcome::TimedOut { after, replies }) => {
                 print_replies(run, view, replies, raw);
                 if wanted > 0 {
                     let received = replies.len();
@@ -216,8 +228,8 @@ pub(crate) fn request(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResu
                     ));
                 }
             }
-            Some(Outcome::NoResponders) => {
-                run.log(view.ended.unwrap_or(view.started), "No responders are available");
+            Some(CallOutcome::NoResponders) => {
+                run.log_at(view.ended.unwrap_or(view.started), "No responders are available");
                 if invocation.arg(0).is_some_and(|subject| subject.starts_with("$SYS.")) {
                     run.hint("The system account is not simulated. See 'nats help server'.");
                 }
@@ -241,13 +253,13 @@ fn print_replies(run: &mut Run<'_>, view: &OpView<'_>, replies: &[Message], raw:
     for (at, reply) in dated {
         if !raw {
             let rtt = go_duration(at.since(view.started).as_nanos());
-            run.log(at, format!("Received with rtt {rtt}"));
+            run.log_at(at, format!("Received with rtt {rtt}"));
             let headers = header_lines(reply.headers.as_ref());
             if !headers.is_empty() {
                 for header in &headers {
-                    run.log(at, header);
+                    run.log_at(at, header);
                 }
-                run.log(at, "");
+                run.log_at(at, "");
             }
         }
         print_body(run, &reply.text());
@@ -256,15 +268,11 @@ fn print_replies(run: &mut Run<'_>, view: &OpView<'_>, replies: &[Message], raw:
 
 /// Returns the message of a line; its template functions are not filled in yet.
 pub(super) fn draft(invocation: &Invocation) -> Draft {
-    let header = |text: &String| {
-        let (name, value) = text.split_once(':').unwrap_or((text, ""));
-        (name.trim().to_owned(), value.trim().to_owned())
-    };
     Draft {
-        subject: invocation.arg(0).unwrap_or_default().to_owned(),
+        subject: invocation.word(0).to_owned(),
         reply: invocation.text("reply").map(str::to_owned),
-        headers: invocation.values("header").iter().map(header).collect(),
-        text: invocation.arg(1).unwrap_or_default().to_owned(),
+        headers: invocation.headers(),
+        text: invocation.word(1).to_owned(),
         padding: 0,
     }
 }

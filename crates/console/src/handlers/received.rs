@@ -1,17 +1,18 @@
 //! The messages that a command receives until it is interrupted, or has enough of them.
 
-use windtunnel_engine::client::Outcome;
+use windtunnel_engine::client::CallOutcome;
 use windtunnel_engine::kernel::Time;
 use windtunnel_engine::nats::Message;
-use windtunnel_engine::nats::time::{go_duration, utc};
+use windtunnel_engine::nats::time::go_duration;
 
 use super::message::print_received;
 use super::run::describe_failure;
 use super::{HandlerResult, Invocation, OpView, Run, Stop};
+use crate::format::stamp_micro;
 
 /// Returns the number of messages after which to end; `None` without `--count`, or if it is 0.
 pub(super) fn limit(invocation: &Invocation) -> Option<u64> {
-    invocation.number("count").and_then(|n| u64::try_from(n).ok()).filter(|n| *n > 0)
+    invocation.unsigned("count").filter(|n| *n > 0)
 }
 
 /// A message with its number and the time it was received.
@@ -35,7 +36,7 @@ impl NumberedMessage<'_> {
             return run.print(self.message.text());
         }
         let time = match (invocation.is_on("timestamp"), invocation.is_on("delta-time")) {
-            (true, _) => format!(" @ {}", utc(self.at).strftime("%b %e %H:%M:%S%.6f")),
+            (true, _) => format!(" @ {}", stamp_micro(self.at)),
             (_, true) => format!(" @ {}", go_duration(self.at.since(start).as_nanos())),
             _ => String::new(),
         };
@@ -72,7 +73,7 @@ pub(super) fn dropped_count(run: &mut Run<'_>, view: &OpView<'_>) -> u64 {
 pub(super) fn end_with_subscription(run: &mut Run<'_>, view: &OpView<'_>) -> HandlerResult {
     match view.outcome {
         None => Err(Stop::Waiting),
-        Some(Outcome::Ended { .. } | Outcome::Sent { .. }) => Ok(()),
+        Some(CallOutcome::Ended { .. } | CallOutcome::Sent { .. }) => Ok(()),
         Some(other) => Err(run.fail(describe_failure(other))),
     }
 }

@@ -1,11 +1,12 @@
 //! The second table of `nats stream report`: mirrors and sources, with their lag.
 
-use crate::format::{comma, duration};
-use crate::table::{Cell, Table};
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::nats::api::{SourceInfo, StreamInfo};
 
 use super::Run;
+use super::show::transform_text;
+use crate::format::{comma, duration};
+use crate::table::{Cell, Table};
 
 const HEADERS: [&str; 8] = [
     "Stream",
@@ -61,11 +62,6 @@ fn filters(from: &SourceInfo) -> String {
     if !from.filter_subject.is_empty() {
         parts.push(from.filter_subject.clone());
     }
-    for transform in &from.subject_transforms {
-        parts.push(match transform.dest.as_str() {
-            "" => format!("{} untransformed", transform.src),
-            dest => format!("{} to {dest}", transform.src),
-        });
-    }
+    parts.extend(from.subject_transforms.iter().map(transform_text));
     parts.join(", ")
 }

@@ -9,17 +9,17 @@
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
-
-use crate::format::clock;
-use crate::line::Line;
-use crate::question::Question;
-use windtunnel_engine::client::{Call, Dialect, Draft, OpId, Outcome};
+use windtunnel_engine::client::{Call, CallOutcome, Dialect, Draft, OpId};
 use windtunnel_engine::kernel::{Span, Time};
 use windtunnel_engine::nats::Message;
 use windtunnel_engine::nats::api::ApiError;
 use windtunnel_engine::nats::limits::check_fields;
 
 use super::Invocation;
+use super::invocation::DEFAULT_TIMEOUT;
+use crate::format::clock;
+use crate::line::Line;
+use crate::question::Question;
 
 /// The reason why a handler ended early.
 #[derive(Debug)]
@@ -57,7 +57,7 @@ pub(crate) struct OpView<'a> {
     /// The time when it ended, if it has.
     pub(crate) ended: Option<Time>,
     /// Its outcome, if it has ended.
-    pub(crate) outcome: Option<&'a Outcome>,
+    pub(crate) outcome: Option<&'a CallOutcome>,
     /// The time of the first message received for it.
     pub(crate) first_at: Option<Time>,
     /// The latest messages received for it.
@@ -71,73 +71,45 @@ pub(crate) struct OpView<'a> {
 /// A running handler.
 #[derive(Debug)]
 pub(crate) struct Run<'a> {
+    invocation: &'a Invocation,
     ops: &'a [OpView<'a>],
     /// The number of `ops` that the handler has reached.
-    used: usize,
+    pub(crate) used: usize,
     /// The number of its first operations that have succeeded, and are not among `ops`.
-    skipped: usize,
-    /// The virtual time that the handler has reached.
+    pub(crate) skipped: usize,
     at: Time,
-    domain: Option<&'a str>,
-    timeout: Option<Span>,
-    dialect: Dialect,
-    is_continuous: bool,
-    is_finite: bool,
-    /// True if API requests and their answers are printed, for `--trace`.
-    traces: bool,
+    /// Whether the command runs until it is interrupted. If this is `None`, its latest operation decides.
+    pub(crate) listens: Option<bool>,
     lines: Vec<Line>,
-    /// The questions with which it has ended; none if there is no one to ask.
-    questions: Option<Vec<Question>>,
+    /// The questions with which it has ended.
+    pub(crate) questions: Vec<Question>,
 }
 
 impl<'a> Run<'a> {
     /// Creates a handler that began at this time, with its operations so far.
-    pub(crate) fn new(
-        ops: &'a [OpView<'a>],
-        began: Time,
-        domain: Option<&'a str>,
-        timeout: Option<Span>,
-    ) -> Self {
+    pub(crate) fn new(invocation: &'a Invocation, ops: &'a [OpView<'a>], at: Time) -> Self {
+        let lines = invocation.values("@notes").iter().map(Line::hint).collect();
         Self {
+            invocation,
             ops,
             used: 0,
             skipped: 0,
-            at: began,
-            domain,
-            timeout,
-            dialect: Dialect::Go,
-            is_continuous: false,
-            is_finite: false,
-            traces: false,
-            lines: Vec::new(),
-            questions: None,
+            at,
+            listens: None,
+            lines,
+            questions: Vec::new(),
         }
     }
 
-    /// Changes the handler to run for an app (`web> nats kv get …`): the operation is the app's own, and apps
-    /// use nats-py.
-    pub(crate) fn for_app(self) -> Self {
-        Self { dialect: Dialect::Python, ..self }
-    }
-
-    /// Changes the handler to run for a person, who can answer questions.
-    pub(crate) fn at_terminal(self) -> Self {
-        Self { questions: Some(Vec::new()), ..self }
-    }
-
-    /// Makes the handler resume after this many operations, which have already succeeded.
-    pub(crate) fn skipping(self, skipped: usize) -> Self {
-        Self { skipped, ..self }
-    }
-
-    /// Returns the number of finished operations that the handler skips when it resumes.
-    pub(crate) fn skipped(&self) -> usize {
-        self.skipped
+    /// Runs the handler as far as its operations have outcomes.
+    pub(crate) fn execute(&mut self) -> HandlerResult {
+        let invocation = self.invocation;
+        invocation.handler.map_or(Ok(()), |handler| handler(self, invocation))
     }
 
     /// Returns whether there is someone to ask.
     pub(crate) fn has_terminal(&self) -> bool {
-        self.questions.is_some()
+        self.invocation.is_on("@terminal")
     }
 
     /// Ends the handler with these questions; it runs anew with the answers in its line. Without questions,
@@ -146,9 +118,10 @@ impl<'a> Run<'a> {
         &mut self,
         questions: impl IntoIterator<Item = Question>,
     ) -> HandlerResult {
-        let Some(asked) = &mut self.questions else { return Ok(()) };
-        asked.extend(questions);
-        if asked.is_empty() { Ok(()) } else { Err(Stop::Failed) }
+        if self.has_terminal() {
+            self.questions.extend(questions);
+        }
+        if self.questions.is_empty() { Ok(()) } else { Err(Stop::Failed) }
     }
 
     /// Asks for the next argument from a list, unless that is empty; see [`Self::prompt`].
@@ -159,15 +132,10 @@ impl<'a> Run<'a> {
 
     /// Asks for confirmation unless the line has `--force`. Without someone to ask, it fails with an error
     /// that begins with `error_prefix`.
-    pub(crate) fn confirm(
-        &mut self,
-        invocation: &Invocation,
-        error_prefix: &str,
-        text: &str,
-    ) -> HandlerResult {
-        if invocation.is_on("force") {
+    pub(crate) fn confirm(&mut self, error_prefix: &str, text: &str) -> HandlerResult {
+        if self.invocation.is_on("force") {
             // The output so far was already shown above the question that the user has confirmed.
-            if invocation.is_on("@confirmed") {
+            if self.invocation.is_on("@confirmed") {
                 self.lines.clear();
             }
             return Ok(());
@@ -179,54 +147,20 @@ impl<'a> Run<'a> {
         Err(stop)
     }
 
-    /// Takes the questions with which the handler has ended.
-    pub(crate) fn take_questions(&mut self) -> Vec<Question> {
-        self.questions.take().unwrap_or_default()
-    }
-
-    /// Returns the client library whose behaviour applies to buckets and object stores.
+    /// Returns the client library whose behaviour applies to buckets and object stores. A line that is typed
+    /// for an app (`web> nats kv get …`) is the app's own operation, and apps use nats-py.
     pub(crate) fn dialect(&self) -> Dialect {
-        self.dialect
+        if self.invocation.client.is_some() { Dialect::Python } else { Dialect::Go }
     }
 
     /// Returns the command's `--timeout`, unless that is the default.
-    pub(crate) const fn timeout(&self) -> Option<Span> {
-        self.timeout
+    pub(crate) fn timeout(&self) -> Option<Span> {
+        self.invocation.span("timeout").filter(|timeout| *timeout != DEFAULT_TIMEOUT)
     }
 
     /// Returns the virtual time that the handler has reached: the end of its last operation.
     pub(crate) fn now(&self) -> Time {
         self.at
-    }
-
-    /// Returns the number of operations that the handler has used.
-    pub(crate) fn used(&self) -> usize {
-        self.used
-    }
-
-    /// Marks the handler as running until it is interrupted, though each of its operations ends by itself.
-    pub(crate) fn set_continuous(&mut self) {
-        self.is_continuous = true;
-    }
-
-    /// Returns whether the handler now runs until it is interrupted.
-    pub(crate) fn is_continuous(&self) -> bool {
-        self.is_continuous
-    }
-
-    /// Marks the handler as ending by itself, though its operations would continue.
-    pub(crate) fn set_finite(&mut self) {
-        self.is_finite = true;
-    }
-
-    /// Returns whether the handler ends by itself.
-    pub(crate) fn is_finite(&self) -> bool {
-        self.is_finite
-    }
-
-    /// Makes the handler print its API requests and their answers, as `--trace` does.
-    pub(crate) fn set_tracing(&mut self) {
-        self.traces = true;
     }
 
     /// Returns the output, without blank lines at its end.
@@ -253,7 +187,12 @@ impl<'a> Run<'a> {
     }
 
     /// Prints a line as in the CLI's log, with the time in front.
-    pub(crate) fn log(&mut self, at: Time, text: impl AsRef<str>) {
+    pub(crate) fn log(&mut self, text: impl AsRef<str>) {
+        self.log_at(self.at, text);
+    }
+
+    /// Like [`Self::log`], with another time than [`Self::now`].
+    pub(crate) fn log_at(&mut self, at: Time, text: impl AsRef<str>) {
         self.print(format!("{} {}", clock(at), text.as_ref()).trim_end());
     }
 
@@ -273,7 +212,7 @@ impl<'a> Run<'a> {
     pub(crate) fn check<T>(
         &mut self,
         context: &str,
-        result: Result<T, String>,
+        result: Result<T, impl std::fmt::Display>,
     ) -> HandlerResult<T> {
         result.map_err(|why| match context {
             "" => self.fail(why),
@@ -297,7 +236,7 @@ impl<'a> Run<'a> {
         call: impl FnOnce() -> Call,
     ) -> HandlerResult<&'a OpView<'a>> {
         let Some(view) = self.ops.get(self.used) else {
-            let call = call().in_domain(self.domain);
+            let call = call().in_domain(self.invocation.domain());
             // The world would refuse such a call, and the command would wait for ever.
             check_fields(&call).map_err(|limit| self.fail(limit))?;
             return Err(Stop::Issue(Box::new(call), self.at));
@@ -312,11 +251,26 @@ impl<'a> Run<'a> {
     }
 
     /// Starts the next operation, waits for it, and returns its outcome.
-    pub(crate) fn await_op(&mut self, call: Call) -> HandlerResult<&'a Outcome> {
+    pub(crate) fn await_op(&mut self, call: Call) -> HandlerResult<&'a CallOutcome> {
         let view = self.start_op(call)?;
         let outcome = view.outcome.ok_or(Stop::Waiting)?;
         self.advance_past(view);
         Ok(outcome)
+    }
+
+    /// Starts the next operation and waits for it. Fails unless it is sent or answered, with `context` before
+    /// the error.
+    pub(crate) fn complete_op(
+        &mut self,
+        context: &str,
+        call: Call,
+    ) -> HandlerResult<&'a OpView<'a>> {
+        let view = self.start_op(call)?;
+        self.advance_past(view);
+        match view.outcome.ok_or(Stop::Waiting)? {
+            CallOutcome::Sent { .. } | CallOutcome::Replies(_) => Ok(view),
+            other => self.check(context, Err(describe_failure(other))),
+        }
     }
 
     /// Advances to the time when an operation ended.
@@ -324,13 +278,15 @@ impl<'a> Run<'a> {
         self.at = self.at.max(view.ended.unwrap_or(view.started));
     }
 
-    /// Calls the JetStream API. The inner error is one that the CLI would print.
+    /// Calls the JetStream API. An error ends the handler, and is printed after `context`.
     pub(crate) fn api<T: DeserializeOwned>(
         &mut self,
+        context: &str,
         endpoint: &str,
         body: impl Into<String>,
-    ) -> HandlerResult<Result<T, String>> {
-        Ok(self.try_api(endpoint, body)?.map_err(|why| why.to_string()))
+    ) -> HandlerResult<T> {
+        let result = self.try_api(endpoint, body)?;
+        self.check(context, result)
     }
 
     /// Calls the JetStream API, for a handler that treats some errors differently.
@@ -340,12 +296,13 @@ impl<'a> Run<'a> {
         body: impl Into<String>,
     ) -> HandlerResult<Result<T, ApiFailure>> {
         Ok(match self.request(endpoint, body)? {
-            Outcome::Replies(replies) => match replies.first() {
+            CallOutcome::Replies(replies) => match replies.first() {
                 Some(reply) => decode(reply),
                 None => Err(ApiFailure::Other("no reply".to_owned())),
             },
             other => {
-                if let (Outcome::NoResponders, Some(domain)) = (other, self.domain) {
+                if let (CallOutcome::NoResponders, Some(domain)) = (other, self.invocation.domain())
+                {
                     self.hint(format!("The JetStream domain {domain} is not responding."));
                 }
                 Err(other
@@ -360,17 +317,17 @@ impl<'a> Run<'a> {
         &mut self,
         endpoint: &str,
         body: impl Into<String>,
-    ) -> HandlerResult<&'a Outcome> {
-        let subject = match self.domain {
+    ) -> HandlerResult<&'a CallOutcome> {
+        let subject = match self.invocation.domain() {
             Some(domain) => format!("$JS.{domain}.API.{endpoint}"),
             None => format!("$JS.API.{endpoint}"),
         };
         let body = body.into();
-        if self.traces {
-            self.log(self.at, format!(">>> {subject}"));
+        if self.invocation.is_on("trace") {
+            self.log(format!(">>> {subject}"));
             self.print_all(body.lines().chain([""]).map(str::to_owned));
         }
-        let call = match self.timeout {
+        let call = match self.timeout() {
             None => Call::Api { subject, body },
             Some(timeout) => Call::Request {
                 message: Draft { subject, text: body, ..Draft::default() },
@@ -379,9 +336,9 @@ impl<'a> Run<'a> {
             },
         };
         let outcome = self.await_op(call)?;
-        if let (true, Outcome::Replies(replies)) = (self.traces, outcome) {
+        if let (true, CallOutcome::Replies(replies)) = (self.invocation.is_on("trace"), outcome) {
             for reply in replies {
-                self.log(self.at, format!("<<< {}", reply.text()));
+                self.log(format!("<<< {}", reply.text()));
                 self.print("");
             }
         }
@@ -391,20 +348,20 @@ impl<'a> Run<'a> {
 
 /// Reads an answer of the API, which may be an error.
 fn decode<T: DeserializeOwned>(reply: &Message) -> Result<T, ApiFailure> {
-    let answer = parse_answer(reply)?;
-    Ok(T::deserialize(answer)?)
+    check_answer(reply)?;
+    Ok(serde_json::from_slice(&reply.payload)?)
 }
 
-fn parse_answer(reply: &Message) -> Result<Value, ApiFailure> {
+fn check_answer(reply: &Message) -> Result<(), ApiFailure> {
     let answer = serde_json::from_slice::<Value>(&reply.payload)?;
     let error = answer.get("error").map(Option::<ApiError>::deserialize).transpose()?;
-    error.flatten().map_or(Ok(answer), |error| Err(error.into()))
+    error.flatten().map_or(Ok(()), |error| Err(error.into()))
 }
 
 /// Returns the client's error for a call. A write to a bucket has its own error for no responders.
-pub fn describe_failed_call(call: &Call, outcome: &Outcome) -> String {
+pub fn describe_failed_call(call: &Call, outcome: &CallOutcome) -> String {
     match (call, outcome) {
-        (Call::Kv(op), Outcome::NoResponders) if op.act.writes() => {
+        (Call::Kv(op), CallOutcome::NoResponders) if op.act.writes() => {
             "nats: no response from stream".to_owned()
         }
         _ => describe_failure(outcome),
@@ -412,24 +369,24 @@ pub fn describe_failed_call(call: &Call, outcome: &Outcome) -> String {
 }
 
 /// Returns the CLI's text for an outcome that is no answer: the errors of Go's client.
-pub(crate) fn describe_failure(outcome: &Outcome) -> String {
+pub(crate) fn describe_failure(outcome: &CallOutcome) -> String {
     match outcome {
-        Outcome::NoResponders => "nats: no responders available for request".to_owned(),
-        Outcome::TimedOut { .. } => "context deadline exceeded".to_owned(),
-        Outcome::Refused(refusal) => match parse_answer(refusal) {
+        CallOutcome::NoResponders => "nats: no responders available for request".to_owned(),
+        CallOutcome::TimedOut { .. } => "context deadline exceeded".to_owned(),
+        CallOutcome::Refused(refusal) => match check_answer(refusal) {
             Err(why) => why.to_string(),
-            Ok(_) => "nats: unexpected answer".to_owned(),
+            Ok(()) => "nats: unexpected answer".to_owned(),
         },
-        Outcome::ConnectionLost => "nats: connection closed".to_owned(),
-        Outcome::Invalid(why) => format!("nats: {why}"),
-        Outcome::Ended { .. } => "context canceled".to_owned(),
-        Outcome::Kv(Err(why)) => why.to_string(),
-        Outcome::Object(Err(why)) => why.to_string(),
-        Outcome::Sent { .. }
-        | Outcome::Kv(Ok(_))
-        | Outcome::Object(Ok(_))
-        | Outcome::Acked { .. }
-        | Outcome::Replies(_)
-        | Outcome::Fetched { .. } => "nats: unexpected answer".to_owned(),
+        CallOutcome::ConnectionLost => "nats: connection closed".to_owned(),
+        CallOutcome::Invalid(why) => format!("nats: {why}"),
+        CallOutcome::Ended { .. } => "context canceled".to_owned(),
+        CallOutcome::Kv(Err(why)) => why.to_string(),
+        CallOutcome::Object(Err(why)) => why.to_string(),
+        CallOutcome::Sent { .. }
+        | CallOutcome::Kv(Ok(_))
+        | CallOutcome::Object(Ok(_))
+        | CallOutcome::Acked { .. }
+        | CallOutcome::Replies(_)
+        | CallOutcome::Fetched { .. } => "nats: unexpected answer".to_owned(),
     }
 }

@@ -4,93 +4,42 @@
 
 use serde::de::DeserializeOwned;
 use serde_json::Value;
-
-use crate::question::Question;
 use windtunnel_engine::nats::go_json;
 
 use super::{HandlerResult, Invocation, Run};
+use crate::question::{Purpose, Question};
 
-/// A setting that is asked for only if the user declines the defaults.
-struct Setting {
-    flag: &'static str,
-    question: &'static str,
-    default: &'static str,
-    /// Empty if the answer is free text.
-    choices: &'static [&'static str],
+/// Returns the question for a setting that is asked for only if the user declines the defaults.
+fn setting(flag: &'static str, text: &str, default: &str) -> Question {
+    Question::flag(text, flag).with_default(default)
 }
 
-const STREAM_SETTINGS: &[Setting] = &[
-    Setting { flag: "storage", question: "Storage", default: "file", choices: &["file", "memory"] },
-    Setting { flag: "replicas", question: "Replication", default: "1", choices: &[] },
-    Setting {
-        flag: "retention",
-        question: "Retention Policy",
-        default: "limits",
-        choices: &["limits", "interest", "workq"],
-    },
-    Setting {
-        flag: "discard",
-        question: "Discard Policy",
-        default: "old",
-        choices: &["new", "old"],
-    },
-    Setting { flag: "max-msgs", question: "Stream Messages Limit", default: "-1", choices: &[] },
-    Setting {
-        flag: "max-msgs-per-subject",
-        question: "Per Subject Messages Limit",
-        default: "-1",
-        choices: &[],
-    },
-    Setting { flag: "max-bytes", question: "Total Stream Size", default: "-1", choices: &[] },
-    Setting { flag: "max-age", question: "Message TTL", default: "-1", choices: &[] },
-    Setting { flag: "max-msg-size", question: "Max Message Size", default: "-1", choices: &[] },
-    // Its default depends on the TTL.
-    Setting {
-        flag: "dupe-window",
-        question: "Duplicate tracking time window (empty for up to 2m)",
-        default: "",
-        choices: &[],
-    },
-];
+fn stream_settings() -> Vec<Question> {
+    vec![
+        setting("storage", "Storage", "file").among(["file", "memory"]),
+        setting("replicas", "Replication", "1"),
+        setting("retention", "Retention Policy", "limits").among(["limits", "interest", "workq"]),
+        setting("discard", "Discard Policy", "old").among(["new", "old"]),
+        setting("max-msgs", "Stream Messages Limit", "-1"),
+        setting("max-msgs-per-subject", "Per Subject Messages Limit", "-1"),
+        setting("max-bytes", "Total Stream Size", "-1"),
+        setting("max-age", "Message TTL", "-1"),
+        setting("max-msg-size", "Max Message Size", "-1"),
+        // Its default depends on the TTL.
+        setting("dupe-window", "Duplicate tracking time window (empty for up to 2m)", ""),
+    ]
+}
 
-const CONSUMER_SETTINGS: &[Setting] = &[
-    Setting {
-        flag: "deliver",
-        question: "Start policy (all, new, last, subject, 1h, msg sequence)",
-        default: "all",
-        choices: &[],
-    },
-    Setting {
-        flag: "ack",
-        question: "Acknowledgment policy",
-        default: "explicit",
-        choices: &["explicit", "all", "none"],
-    },
-    Setting {
-        flag: "replay",
-        question: "Replay policy",
-        default: "instant",
-        choices: &["instant", "original"],
-    },
-    Setting {
-        flag: "filter",
-        question: "Filter Stream by subjects (empty for all)",
-        default: "",
-        choices: &[],
-    },
-    Setting {
-        flag: "max-deliver",
-        question: "Maximum Allowed Deliveries",
-        default: "-1",
-        choices: &[],
-    },
-    Setting {
-        flag: "max-pending",
-        question: "Maximum Acknowledgments Pending",
-        default: "0",
-        choices: &[],
-    },
-];
+fn consumer_settings() -> Vec<Question> {
+    vec![
+        setting("deliver", "Start policy (all, new, last, subject, 1h, msg sequence)", "all"),
+        setting("ack", "Acknowledgment policy", "explicit").among(["explicit", "all", "none"]),
+        setting("replay", "Replay policy", "instant").among(["instant", "original"]),
+        setting("filter", "Filter Stream by subjects (empty for all)", ""),
+        setting("max-deliver", "Maximum Allowed Deliveries", "-1"),
+        setting("max-pending", "Maximum Acknowledgments Pending", "0"),
+    ]
+}
 
 /// Returns the questions of `nats stream add`.
 pub(super) fn stream_questions(invocation: &Invocation) -> Vec<Question> {
@@ -100,7 +49,7 @@ pub(super) fn stream_questions(invocation: &Invocation) -> Vec<Question> {
         invocation.arg(0).is_none().then(|| Question::argument("Stream Name")),
         (!has_message_source).then(|| Question::flag("Subjects, such as orders.*", "subjects")),
     ];
-    questions(invocation, essential, STREAM_SETTINGS)
+    questions(invocation, essential, stream_settings())
 }
 
 /// Returns the questions of `nats consumer add`, besides that for the stream.
@@ -111,14 +60,14 @@ pub(super) fn consumer_questions(invocation: &Invocation) -> Vec<Question> {
         || Question::flag("Delivery target (empty for Pull Consumers)", "target").with_default("");
     let essential =
         [(!has_name).then(|| Question::argument("Consumer name")), (!has_kind).then(target)];
-    questions(invocation, essential, CONSUMER_SETTINGS)
+    questions(invocation, essential, consumer_settings())
 }
 
 /// Returns the essential questions and, if there are any, those for the other settings that a line lacks.
 fn questions(
     invocation: &Invocation,
     essential: [Option<Question>; 2],
-    rest: &[Setting],
+    mut rest: Vec<Question>,
 ) -> Vec<Question> {
     if invocation.has_flag("config") {
         return Vec::new();
@@ -126,10 +75,8 @@ fn questions(
     let mut questions: Vec<Question> = essential.into_iter().flatten().collect();
     if !questions.is_empty() && !invocation.is_on("defaults") {
         questions.push(Question::defaults());
-        let missing = rest.iter().filter(|setting| !invocation.has_flag(setting.flag));
-        questions.extend(missing.map(|&Setting { flag, question, default, choices }| {
-            Question::flag(question, flag).among(choices.iter().copied()).with_default(default)
-        }));
+        rest.retain(|it| !matches!(it.purpose, Purpose::Flag(flag) if invocation.has_flag(flag)));
+        questions.extend(rest);
     }
     questions
 }
@@ -141,7 +88,7 @@ pub(super) fn from_file<T: DeserializeOwned>(
     invocation: &Invocation,
 ) -> HandlerResult<Option<T>> {
     let Some(path) = invocation.text("config") else { return Ok(None) };
-    let Some(content) = invocation.file().and_then(|file| file.bytes.as_ref()) else {
+    let Some(content) = invocation.file.as_ref().and_then(|file| file.bytes.as_ref()) else {
         run.prompt([Question::file(path)])?;
         let stop = run.fail(format!("open {path}: no such file or directory"));
         run.hint("Drop the file on the console first.");

@@ -3,16 +3,16 @@
 use std::collections::BTreeMap;
 
 use unicode_width::UnicodeWidthStr;
-
-use crate::columns::Columns;
-use crate::format::{comma, date_time, duration, ibytes};
-use crate::width::align_right;
-use windtunnel_engine::kernel::{Span, Time};
+use windtunnel_engine::kernel::Time;
 use windtunnel_engine::nats::api::{
     ClusterInfo, Compression, Discard, PersistMode, Retention, ServerTime, SourceInfo, Storage,
-    StreamConfig, StreamInfo, StreamSource,
+    StreamConfig, StreamInfo, StreamSource, SubjectTransform,
 };
 use windtunnel_engine::nats::time::utc;
+
+use crate::columns::Columns;
+use crate::format::{api_duration, comma, date_time, duration, ibytes};
+use crate::width::align_right;
 
 /// The prefix of the server's own metadata.
 const SERVER_METADATA_PREFIX: &str = "_nats.";
@@ -95,9 +95,7 @@ fn add_config(block: &mut Columns, config: &StreamConfig) {
     block.row_if_any("Description", &config.description);
     block.row_if_any("Subjects", &config.subjects.join(", "));
     block.row("Replicas", comma(config.num_replicas.into()));
-    if config.sealed {
-        block.row("Sealed", true);
-    }
+    block.switch_if_on("Sealed", config.sealed);
     block.row("Storage", storage(config.storage));
     if config.compression == Compression::S2 {
         block.row("Compression", "S2 Compression");
@@ -105,22 +103,14 @@ fn add_config(block: &mut Columns, config: &StreamConfig) {
     if config.persist_mode == PersistMode::Async {
         block.row("Persistence Mode", "Async");
     }
-    if config.first_seq > 0 {
-        block.row("First Sequence", comma(config.first_seq.into()));
-    }
+    block.count_if_any("First Sequence", config.first_seq.into());
     if let Some(placement) = &config.placement {
         block.row_if_any("Placement Cluster", &placement.cluster);
         block.row_if_any("Placement Tags", &placement.tags.join(", "));
     }
     add_options(block, config);
     add_limits(block, config);
-    let entries = user_metadata(&config.metadata);
-    if !entries.is_empty() {
-        block.title("Metadata");
-        for (name, value) in entries {
-            block.row(name, value);
-        }
-    }
+    add_user_metadata(block, &config.metadata);
     if config.mirror.is_some() || !config.sources.is_empty() {
         block.title("Replication");
     }
@@ -138,10 +128,7 @@ fn add_options(block: &mut Columns, config: &StreamConfig) {
         let from = if transform.src.is_empty() { ">" } else { &transform.src };
         block.row("Subject Transform", format!("{from} to {}", transform.dest));
     }
-    if let Some(republish) = &config.republish {
-        let name = if republish.headers_only { "Republishing Headers" } else { "Republishing" };
-        block.row(name, format!("{} to {}", republish.src, republish.dest));
-    }
+    add_republish(block, config);
     let retention = match config.retention {
         Retention::Limits => "Limits",
         Retention::Interest => "Interest",
@@ -155,13 +142,9 @@ fn add_options(block: &mut Columns, config: &StreamConfig) {
         Discard::New => "New",
     };
     block.row("Discard Policy", discard);
-    block.row("Duplicate Window", nanos(config.duplicate_window));
-    if config.allow_direct {
-        block.row("Direct Get", true);
-    }
-    if config.mirror_direct {
-        block.row("Mirror Direct Get", true);
-    }
+    block.row("Duplicate Window", api_duration(config.duplicate_window));
+    block.switch_if_on("Direct Get", config.allow_direct);
+    block.switch_if_on("Mirror Direct Get", config.mirror_direct);
     block.row("Allows Batch Publish", config.allow_atomic);
     block.row("Allows Counters", config.allow_msg_counter);
     block.row("Allows Msg Delete", !config.deny_delete);
@@ -169,29 +152,25 @@ fn add_options(block: &mut Columns, config: &StreamConfig) {
     block.row("Allows Purge", !config.deny_purge);
     block.row("Allows Schedules", config.allow_msg_schedules);
     if config.allow_msg_ttl && config.subject_delete_marker_ttl > 0 {
-        block.row("Subject Delete Markers TTL", nanos(config.subject_delete_marker_ttl));
+        block.row("Subject Delete Markers TTL", api_duration(config.subject_delete_marker_ttl));
     }
     block.row("Allows Rollups", config.allow_rollup_hdrs);
 }
 
 fn add_limits(block: &mut Columns, config: &StreamConfig) {
     let count = |n: i64| if n <= 0 { "unlimited".to_owned() } else { comma(n.into()) };
-    let size = |n: i64| u64::try_from(n).map_or_else(|_| "unlimited".to_owned(), ibytes);
     block.title("Limits");
     block.row("Maximum Messages", count(config.max_msgs));
     block.row("Maximum Per Subject", count(config.max_msgs_per_subject));
-    block.row("Maximum Bytes", size(config.max_bytes));
-    let age = if config.max_age <= 0 { "unlimited".to_owned() } else { nanos(config.max_age) };
+    block.row("Maximum Bytes", size_limit_text(config.max_bytes));
+    let age =
+        if config.max_age <= 0 { "unlimited".to_owned() } else { api_duration(config.max_age) };
     block.row("Maximum Age", age);
-    block.row("Maximum Message Size", size(config.max_msg_size.into()));
+    block.row("Maximum Message Size", size_limit_text(config.max_msg_size.into()));
     block.row("Maximum Consumers", count(config.max_consumers));
     let caps = &config.consumer_limits;
-    if caps.inactive_threshold > 0 {
-        block.row("Consumer Inactive Threshold", nanos(caps.inactive_threshold));
-    }
-    if caps.max_ack_pending > 0 {
-        block.row("Consumer Max Ack Pending", comma(caps.max_ack_pending.into()));
-    }
+    block.duration_if_any("Consumer Inactive Threshold", caps.inactive_threshold);
+    block.count_if_any("Consumer Max Ack Pending", caps.max_ack_pending.into());
 }
 
 fn source_text(source: &StreamSource) -> String {
@@ -235,7 +214,7 @@ pub(super) fn add_bucket_cluster(block: &mut Columns, group: &ClusterInfo) {
 }
 
 /// Adds the other servers of a Raft group.
-pub(super) fn add_replicas(block: &mut Columns, group: &ClusterInfo) {
+fn add_replicas(block: &mut Columns, group: &ClusterInfo) {
     for peer in &group.replicas {
         let mut words = vec![peer.name.clone()];
         words.push(if peer.current { "current" } else { "outdated" }.to_owned());
@@ -243,7 +222,7 @@ pub(super) fn add_replicas(block: &mut Columns, group: &ClusterInfo) {
             words.push("OFFLINE".to_owned());
         }
         words.push(match peer.active {
-            1.. if peer.active < i64::MAX => format!("seen {} ago", nanos(peer.active)),
+            1.. if peer.active < i64::MAX => format!("seen {} ago", api_duration(peer.active)),
             _ => "not seen".to_owned(),
         });
         match peer.lag {
@@ -262,20 +241,13 @@ fn add_source_info(block: &mut Columns, info: &SourceInfo) {
         for (i, transform) in info.subject_transforms.iter().enumerate() {
             let name = format!("Subject Filter{plural} and Transform{plural}");
             let name = if i == 0 { name } else { String::new() };
-            block.row(
-                name,
-                match transform.dest.as_str() {
-                    "" => format!("{} untransformed", transform.src),
-                    dest => format!("{} to {dest}", transform.src),
-                },
-            );
+            block.row(name, transform_text(transform));
         }
     } else {
         block.row("Subject Filter", &info.filter_subject);
     }
     block.row("Lag", comma(info.lag.into()));
-    let seen = info.active > 0 && info.active < i64::MAX;
-    block.row("Last Seen", if seen { nanos(info.active) } else { "never".to_owned() });
+    block.row("Last Seen", last_seen(info));
     if let Some(external) = &info.external {
         block.row("Ext. API Prefix", &external.api);
         block.row_if_any("Ext. Delivery Prefix", &external.deliver);
@@ -299,13 +271,9 @@ fn add_state(block: &mut Columns, info: &StreamInfo) {
         block.row(name, if at.0.is_some() { format!("{seq} @ {}", date(at)) } else { seq });
     }
     let deleted = (state.deleted.len() as u64).max(state.num_deleted);
-    if deleted > 0 {
-        block.row("Deleted Messages", comma(deleted.into()));
-    }
+    block.count_if_any("Deleted Messages", deleted.into());
     block.row("Active Consumers", comma(state.consumer_count.into()));
-    if state.num_subjects > 0 {
-        block.row("Number of Subjects", comma(state.num_subjects.into()));
-    }
+    block.count_if_any("Number of Subjects", state.num_subjects.into());
     let name_width = info.alternates.iter().map(|a| a.name.width()).max().unwrap_or(0);
     let cluster_width = info.alternates.iter().map(|a| a.cluster.width()).max().unwrap_or(0);
     for (i, other) in info.alternates.iter().enumerate() {
@@ -319,6 +287,38 @@ fn add_state(block: &mut Columns, info: &StreamInfo) {
     }
 }
 
-pub(super) fn nanos(nanos: i64) -> String {
-    duration(Span(u64::try_from(nanos).unwrap_or(0)))
+/// Adds the section with the user's metadata, if there is any.
+pub(super) fn add_user_metadata(block: &mut Columns, metadata: &BTreeMap<String, String>) {
+    let entries = user_metadata(metadata);
+    if !entries.is_empty() {
+        block.title("Metadata");
+    }
+    for (name, value) in entries {
+        block.row(name, value);
+    }
+}
+
+pub(super) fn add_republish(block: &mut Columns, config: &StreamConfig) {
+    if let Some(republish) = &config.republish {
+        let name = if republish.headers_only { "Republishing Headers" } else { "Republishing" };
+        block.row(name, format!("{} to {}", republish.src, republish.dest));
+    }
+}
+
+/// Formats a limit in bytes.
+pub(super) fn size_limit_text(limit: i64) -> String {
+    u64::try_from(limit).map_or_else(|_| "unlimited".to_owned(), ibytes)
+}
+
+/// Formats the time since a mirror or source heard from its origin.
+pub(super) fn last_seen(info: &SourceInfo) -> String {
+    if (1..i64::MAX).contains(&info.active) {
+        api_duration(info.active)
+    } else {
+        "never".to_owned()
+    }
+}
+
+pub(super) fn transform_text(SubjectTransform { src, dest }: &SubjectTransform) -> String {
+    if dest.is_empty() { format!("{src} untransformed") } else { format!("{src} to {dest}") }
 }

@@ -1,12 +1,13 @@
 //! Finds the stream that a command names, and other common steps of stream commands.
 
-use super::Invocation;
-use crate::question::Question;
-use crate::suggest::nearest;
 use windtunnel_engine::nats::api::StreamInfo;
 use windtunnel_engine::nats::api::response::StreamNamesResponse;
 
-use super::{HandlerResult, Run};
+use super::run::ApiFailure;
+use super::{HandlerResult, Invocation, Run};
+use crate::format::quoted;
+use crate::question::Question;
+use crate::suggest::nearest;
 
 /// Returns the info of the stream named by a line.
 ///
@@ -17,7 +18,7 @@ pub(super) fn pick(
     invocation: &Invocation,
     load_error: &str,
 ) -> HandlerResult<StreamInfo> {
-    let name = invocation.arg(0).unwrap_or_default();
+    let name = invocation.word(0);
     pick_named(run, name, "could not pick a Stream to operate on", load_error)
 }
 
@@ -33,8 +34,7 @@ pub(super) fn pick_named(
     {
         return Ok(info);
     }
-    let names: Result<StreamNamesResponse, String> = run.api("STREAM.NAMES", "")?;
-    let known = run.check(missing_error, names)?.streams.unwrap_or_default();
+    let known = stream_names(run, missing_error, "")?;
     if known.iter().any(|known| known == name) {
         let again = info(run, name)?;
         return run.check(load_error, again);
@@ -48,7 +48,7 @@ pub(super) fn pick_named(
             "{missing_error}: cannot pick a Stream without a terminal and no Stream name supplied"
         ))
     } else {
-        run.fail(format!("{missing_error}: unknown stream {}", crate::format::quoted(name)))
+        run.fail(format!("{missing_error}: unknown stream {}", quoted(name)))
     };
     match nearest(name, known.iter().map(String::as_str)) {
         Some(near) => run.hint(format!("Did you mean {near}?")),
@@ -58,13 +58,23 @@ pub(super) fn pick_named(
     Err(stop)
 }
 
+/// Requests the names of the streams. `context` precedes an error.
+pub(super) fn stream_names(
+    run: &mut Run<'_>,
+    context: &str,
+    body: &str,
+) -> HandlerResult<Vec<String>> {
+    let names: StreamNamesResponse = run.api(context, "STREAM.NAMES", body)?;
+    Ok(names.streams.unwrap_or_default())
+}
+
 /// Requests the info of a stream.
-pub(super) fn info(run: &mut Run<'_>, name: &str) -> HandlerResult<Result<StreamInfo, String>> {
+pub(super) fn info(run: &mut Run<'_>, name: &str) -> HandlerResult<Result<StreamInfo, ApiFailure>> {
     // A name with other characters would change the request's subject; the CLI rejects it, too.
     if !is_token(name) {
-        return Ok(Err(format!("{} is not a valid stream name", crate::format::quoted(name))));
+        return Ok(Err(ApiFailure::Other(format!("{} is not a valid stream name", quoted(name)))));
     }
-    run.api(&format!("STREAM.INFO.{name}"), "")
+    run.try_api(&format!("STREAM.INFO.{name}"), "")
 }
 
 /// Returns whether a name is a single valid token of a subject.
@@ -74,8 +84,8 @@ pub(super) fn is_token(name: &str) -> bool {
 }
 
 /// Asks for confirmation with this text, unless the line has `--force`.
-pub(super) fn confirm(run: &mut Run<'_>, invocation: &Invocation, text: &str) -> HandlerResult {
-    run.confirm(invocation, "could not obtain confirmation: ", text)
+pub(super) fn confirm(run: &mut Run<'_>, text: &str) -> HandlerResult {
+    run.confirm("could not obtain confirmation: ", text)
 }
 
 /// Asks for one of the buckets whose streams have this prefix, if there is someone to ask.
@@ -83,8 +93,7 @@ pub(super) fn select_bucket(run: &mut Run<'_>, prefix: &str) -> HandlerResult {
     if !run.has_terminal() {
         return Ok(());
     }
-    let names: Result<StreamNamesResponse, String> = run.api("STREAM.NAMES", "")?;
-    let streams = run.check("", names)?.streams.unwrap_or_default();
+    let streams = stream_names(run, "", "")?;
     let buckets: Vec<&str> = streams.iter().filter_map(|name| name.strip_prefix(prefix)).collect();
     run.select("Select a Bucket", &buckets)?;
     Err(run.fail("no buckets found"))

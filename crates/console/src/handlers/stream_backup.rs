@@ -1,43 +1,36 @@
 //! `nats stream backup` and `restore`.
 
-use serde_json::{Map, Value};
-
-use super::Invocation;
-use crate::echo::LineBuilder;
-use crate::format::{comma, ibytes, quoted};
-use windtunnel_engine::client::{Call, Outcome};
+use serde_json::{Map, Value, json};
+use windtunnel_engine::client::Call;
 use windtunnel_engine::jetstream::backup::s2;
 use windtunnel_engine::nats::time::go_duration;
 
-use super::run::describe_failure;
 use super::show::{self, Detail};
 use super::stream::{info, pick};
-use super::{HandlerResult, Run, Stop};
+use super::{HandlerResult, Invocation, Run};
+use crate::echo::LineBuilder;
+use crate::format::{comma, ibytes, quoted};
 
 /// `nats stream backup`
 pub(crate) fn backup(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
     let stream = pick(run, invocation, "could not load Stream")?;
     let name = &stream.config.name;
-    let directory = invocation.arg(1).unwrap_or_default();
+    let directory = invocation.word(1);
     let size = |flag| invocation.bytes(flag).and_then(|size| u64::try_from(size).ok());
     run.print(format!(
         "Starting backup of Stream {} with {}",
         quoted(name),
         ibytes(stream.state.bytes)
     ));
-    let view = run.start_op(Call::Backup {
+    let call = Call::Backup {
         stream: name.clone(),
         directory: directory.to_owned(),
         consumers: invocation.toggle("consumers") != Some(false),
         chunk: size("chunk-size"),
         window: size("window-size"),
         domain: None,
-    })?;
-    match view.outcome {
-        None => return Err(Stop::Waiting),
-        Some(Outcome::Replies(_)) => run.advance_past(view),
-        Some(other) => return Err(run.fail(describe_failure(other))),
-    }
+    };
+    let view = run.complete_op("", call)?;
     let chunks: Vec<&[u8]> = view.received.iter().map(|(_, chunk)| &chunk.payload[..]).collect();
     let bytes: usize = chunks.iter().map(|chunk| chunk.len()).sum();
     // The client forgets the first chunks of a very large backup. Then they cannot be unpacked, and their own
@@ -60,7 +53,7 @@ pub(crate) fn backup(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResul
 
 /// `nats stream restore`
 pub(crate) fn restore(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
-    let directory = invocation.arg(0).unwrap_or_default();
+    let directory = invocation.word(0);
     let Some(name) = invocation.text("@stream") else {
         let stop = run.fail(format!("path '{directory}' does not exist"));
         run.hint(match invocation.text("@backups") {
@@ -81,23 +74,16 @@ pub(crate) fn restore(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResu
     let cluster = invocation.text("cluster");
     let tags = invocation.values("tag");
     if cluster.is_some() || !tags.is_empty() {
-        let mut placement = Map::new();
-        placement.insert("cluster".to_owned(), Value::from(cluster.unwrap_or_default()));
-        placement.insert("tags".to_owned(), Value::from(tags.to_vec()));
-        change.insert("placement".to_owned(), Value::Object(placement));
+        let placement = json!({ "cluster": cluster.unwrap_or_default(), "tags": tags });
+        change.insert("placement".to_owned(), placement);
     }
     run.print(format!(
         "Starting restore of Stream {} from file {}",
         quoted(name),
         quoted(directory)
     ));
-    let view =
-        run.start_op(Call::Restore { directory: directory.to_owned(), change, domain: None })?;
-    match view.outcome {
-        None => return Err(Stop::Waiting),
-        Some(Outcome::Replies(_)) => run.advance_past(view),
-        Some(other) => return Err(run.fail(format!("restore failed: {}", describe_failure(other)))),
-    }
+    let call = Call::Restore { directory: directory.to_owned(), change, domain: None };
+    let view = run.complete_op("restore failed", call)?;
     let took_millis = run.now().since(view.started).as_millis();
     run.print("");
     run.print(format!("Restored stream {} in {}s", quoted(name), (took_millis + 500) / 1000));

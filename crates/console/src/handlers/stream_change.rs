@@ -1,10 +1,7 @@
 //! `nats stream add`, `edit`, `seal`, `rm`, `purge` and `rmm`.
 
 use serde::Serialize;
-
-use super::Invocation;
-use crate::echo::LineBuilder;
-use crate::format::pretty_json;
+use serde_json::json;
 use windtunnel_engine::nats::api::response::{StreamPurgeResponse, SuccessResponse};
 use windtunnel_engine::nats::api::{StreamConfig, StreamInfo, to_json_text};
 
@@ -13,7 +10,9 @@ use super::differences::print_differences;
 use super::settings::{from_file, stream_questions};
 use super::show::Detail;
 use super::stream::{ask_for_message, confirm, info, is_token, pick};
-use super::{HandlerResult, Run, show};
+use super::{HandlerResult, Invocation, Run, show};
+use crate::echo::LineBuilder;
+use crate::format::pretty_json;
 
 /// `nats stream add`
 pub(crate) fn add(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
@@ -40,7 +39,7 @@ pub(crate) fn copy(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult 
     let source = pick(run, invocation, "could not request Stream configuration")?;
     let mut config = StreamConfig::clone(&source.config);
     config.metadata.retain(|name, _| !name.starts_with("_nats."));
-    invocation.arg(1).unwrap_or_default().clone_into(&mut config.name);
+    invocation.word(1).clone_into(&mut config.name);
     create(run, invocation, config)
 }
 
@@ -52,12 +51,11 @@ fn create(run: &mut Run<'_>, invocation: &Invocation, mut config: StreamConfig) 
             run.fail(format!("could not create Stream: {quoted} is not a valid stream name"))
         );
     }
-    let applied = apply(&mut config, invocation);
-    run.check("", applied)?;
+    run.check("", apply(&mut config, invocation))?;
     let name = &config.name;
-    let created: Result<StreamInfo, String> =
-        run.api(&format!("STREAM.CREATE.{name}"), to_json_text(&config))?;
-    let created = run.check("could not create Stream", created)?;
+    let endpoint = format!("STREAM.CREATE.{name}");
+    let created: StreamInfo =
+        run.api("could not create Stream", &endpoint, to_json_text(&config))?;
     if !invocation.is_on("json") {
         run.print(format!("Stream {name} was created"));
         run.print("");
@@ -80,23 +78,24 @@ pub(crate) fn edit(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult 
     if !print_differences(run, &old, &new) || invocation.is_on("dry-run") {
         return Ok(());
     }
-    confirm(run, invocation, &format!("Really edit Stream {name}"))?;
-    update(run, invocation, name, &new)
+    confirm(run, &format!("Really edit Stream {name}"))?;
+    let updated = update(run, &format!("could not edit Stream {name}"), &new)?;
+    if !invocation.is_on("json") {
+        run.print(format!("Stream {name} was updated"));
+        run.print("");
+    }
+    print_info(run, invocation, &updated, Detail::Full);
+    Ok(())
 }
 
 /// `nats stream seal`
 pub(crate) fn seal(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
     let stream = pick(run, invocation, "could not seal Stream")?;
-    confirm(run, invocation, &format!("Really seal Stream {} permanently", stream.config.name))?;
+    confirm(run, &format!("Really seal Stream {} permanently", stream.config.name))?;
     let mut config = StreamConfig::clone(&stream.config);
     config.metadata.retain(|name, _| !name.starts_with("_nats."));
     config.sealed = true;
-    let name = config.name.clone();
-    let sealed: Result<StreamInfo, String> =
-        run.api(&format!("STREAM.UPDATE.{name}"), to_json_text(&config))?;
-    run.check("could not seal Stream", sealed)?;
-    let current = info(run, &name)?;
-    let current = run.check("", current)?;
+    let current = update(run, "could not seal Stream", &config)?;
     print_info(run, invocation, &current, Detail::Full);
     Ok(())
 }
@@ -105,13 +104,12 @@ pub(crate) fn seal(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult 
 pub(crate) fn rm(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
     if !invocation.is_on("force") {
         let stream = pick(run, invocation, "could not remove Stream")?;
-        return confirm(run, invocation, &format!("Really delete Stream {}", stream.config.name));
+        return confirm(run, &format!("Really delete Stream {}", stream.config.name));
     }
     let Some(name) = invocation.arg(0).filter(|name| is_token(name)) else {
         return Err(run.fail("--force requires a stream name"));
     };
-    let removed: Result<SuccessResponse, String> = run.api(&format!("STREAM.DELETE.{name}"), "")?;
-    run.check("", removed)?;
+    run.api::<SuccessResponse>("", &format!("STREAM.DELETE.{name}"), "")?;
     run.hint(format!("Stream {name} was removed. (The real CLI prints nothing.)"));
     Ok(())
 }
@@ -128,7 +126,7 @@ pub(crate) fn purge(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult
         keep: Option<i64>,
     }
     let stream = pick(run, invocation, "could not purge Stream")?;
-    confirm(run, invocation, &format!("Really purge Stream {}", stream.config.name))?;
+    confirm(run, &format!("Really purge Stream {}", stream.config.name))?;
     let given = |flag| invocation.number(flag).filter(|n| *n > 0);
     let body = Body { seq: given("seq"), filter: invocation.text("subject"), keep: given("keep") };
     if body.seq.is_some() && body.keep.is_some() {
@@ -137,9 +135,8 @@ pub(crate) fn purge(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult
     let purges_everything = body.seq.is_none() && body.keep.is_none() && body.filter.is_none();
     let name = &stream.config.name;
     let body = if purges_everything { String::new() } else { to_json_text(&body) };
-    let purged: Result<StreamPurgeResponse, String> =
-        run.api(&format!("STREAM.PURGE.{name}"), body)?;
-    let purged = run.check("could not purge Stream", purged)?.purged;
+    let endpoint = format!("STREAM.PURGE.{name}");
+    let purged = run.api::<StreamPurgeResponse>("could not purge Stream", &endpoint, body)?.purged;
     run.print(format!("Purged {purged} messages from {name}"));
     run.print("");
     let current = info(run, name)?;
@@ -150,12 +147,8 @@ pub(crate) fn purge(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult
 
 /// `nats stream rmm`
 pub(crate) fn rmm(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
-    #[derive(Serialize)]
-    struct Body {
-        seq: u64,
-    }
     ask_for_message(run, invocation, "Message Sequence to remove")?;
-    let Some(seq) = invocation.arg(1).and_then(|id| id.parse().ok()).filter(|seq| *seq > 0) else {
+    let Some(seq) = invocation.word(1).parse::<u64>().ok().filter(|seq| *seq > 0) else {
         let stop = run.fail("positive message ID required");
         let name = invocation.arg(0).unwrap_or("ORDERS");
         let line = LineBuilder::new("nats stream rmm").arg(name).arg("5").add("-f").build();
@@ -163,37 +156,20 @@ pub(crate) fn rmm(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
         return Err(stop);
     };
     let stream = pick(run, invocation, "could not load Stream")?;
-    confirm(
-        run,
-        invocation,
-        &format!("Really remove message {seq} from Stream {}", stream.config.name),
-    )?;
+    confirm(run, &format!("Really remove message {seq} from Stream {}", stream.config.name))?;
     let name = &stream.config.name;
-    let removed: Result<SuccessResponse, String> =
-        run.api(&format!("STREAM.MSG.DELETE.{name}"), to_json_text(&Body { seq }))?;
-    run.check("", removed)?;
+    let endpoint = format!("STREAM.MSG.DELETE.{name}");
+    run.api::<SuccessResponse>("", &endpoint, to_json_text(&json!({ "seq": seq })))?;
     run.hint(format!("Message {seq} of {name} was removed. (The real CLI prints nothing.)"));
     Ok(())
 }
 
-/// Sends a new configuration and shows the updated stream.
-fn update(
-    run: &mut Run<'_>,
-    invocation: &Invocation,
-    name: &str,
-    config: &StreamConfig,
-) -> HandlerResult {
-    let updated: Result<StreamInfo, String> =
-        run.api(&format!("STREAM.UPDATE.{name}"), to_json_text(config))?;
-    run.check(&format!("could not edit Stream {name}"), updated)?;
+/// Sends a new configuration, and then requests the stream's info. `context` precedes an error.
+fn update(run: &mut Run<'_>, context: &str, config: &StreamConfig) -> HandlerResult<StreamInfo> {
+    let name = &config.name;
+    run.api::<StreamInfo>(context, &format!("STREAM.UPDATE.{name}"), to_json_text(config))?;
     let current = info(run, name)?;
-    let current = run.check("", current)?;
-    if !invocation.is_on("json") {
-        run.print(format!("Stream {name} was updated"));
-        run.print("");
-    }
-    print_info(run, invocation, &current, Detail::Full);
-    Ok(())
+    run.check("", current)
 }
 
 fn print_info(run: &mut Run<'_>, invocation: &Invocation, info: &StreamInfo, detail: Detail) {

@@ -1,16 +1,14 @@
 //! `nats stream find` and `nats stream gaps`.
 
-use serde::Serialize;
-
-use super::Invocation;
-use crate::format::{comma, pretty_json};
-use crate::table::Table;
+use serde_json::json;
 use windtunnel_engine::kernel::Span;
-use windtunnel_engine::nats::api::{ServerTime, StreamInfo, to_json_text};
+use windtunnel_engine::nats::api::{ServerTime, StreamInfo};
 
 use super::stream::{confirm, pick};
 use super::stream_list::{all_streams, table};
-use super::{HandlerResult, Run};
+use super::{HandlerResult, Invocation, Run};
+use crate::format::{comma, pretty_json};
+use crate::table::Table;
 
 /// `nats stream find`
 pub(crate) fn find(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
@@ -40,24 +38,17 @@ pub(super) fn matching(
 
 /// Returns whether a stream matches all flags.
 fn matches(info: &StreamInfo, invocation: &Invocation) -> bool {
-    let is_older = |flag, at: ServerTime| {
-        let min = invocation.span(flag).filter(|span| *span > Span::ZERO);
-        min.is_none_or(|min| match (at.0, info.ts.0) {
-            (Some(at), Some(now)) => now.since(at) > min,
-            _ => true,
-        })
-    };
     let cluster = info.cluster.clone().unwrap_or_default();
     let mut members = vec![cluster.leader.as_str()];
     members.extend(cluster.replicas.iter().map(|peer| peer.name.as_str()));
-    let number = |flag| invocation.number(flag).and_then(|n| u64::try_from(n).ok());
+    let number = |flag| invocation.unsigned(flag);
     let level = info.config.metadata.get("_nats.req.level").and_then(|level| level.parse().ok());
     invocation.text("server-name").is_none_or(|part| members.iter().any(|name| name.contains(part)))
         && invocation.text("cluster").is_none_or(|part| cluster.name.contains(part))
         && invocation.text("leader").is_none_or(|name| cluster.leader == name)
         && (!invocation.is_on("empty") || info.state.messages == 0)
-        && is_older("idle", info.state.last_ts)
-        && is_older("created", info.created)
+        && is_older(invocation.span("idle"), info.state.last_ts, info.ts)
+        && is_older(invocation.span("created"), info.created, info.ts)
         && number("consumers").is_none_or(|limit| info.state.consumer_count < limit)
         && number("replicas").is_none_or(|limit| info.config.num_replicas.unsigned_abs() <= limit)
         && number("api-level").is_none_or(|min| level.unwrap_or(0u64) >= min)
@@ -65,17 +56,21 @@ fn matches(info: &StreamInfo, invocation: &Invocation) -> bool {
         && (!invocation.is_on("mirrored") || info.config.mirror.is_some())
 }
 
+/// Returns whether a moment is more than `min_age` ago. A missing or zero age matches all.
+pub(super) fn is_older(min_age: Option<Span>, at: ServerTime, now: ServerTime) -> bool {
+    match (min_age, at.0, now.0) {
+        (Some(min_age), Some(at), Some(now)) if min_age > Span::ZERO => now.since(at) > min_age,
+        _ => true,
+    }
+}
+
 /// `nats stream gaps`
 pub(crate) fn gaps(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
-    #[derive(Serialize)]
-    struct Body {
-        deleted_details: bool,
-    }
     let name = pick(run, invocation, "could not load Stream")?.config.name.clone();
     // The real CLI reads the whole stream; the server's answer has the same information.
-    let response: Result<StreamInfo, String> =
-        run.api(&format!("STREAM.INFO.{name}"), to_json_text(&Body { deleted_details: true }))?;
-    let deleted = run.check("could not load Stream", response)?.state.deleted;
+    let endpoint = format!("STREAM.INFO.{name}");
+    let body = json!({ "deleted_details": true }).to_string();
+    let deleted = run.api::<StreamInfo>("could not load Stream", &endpoint, body)?.state.deleted;
     if deleted.is_empty() {
         if invocation.is_on("json") {
             run.print("{}");
@@ -83,8 +78,9 @@ pub(crate) fn gaps(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult 
         run.print(format!("No deleted messages in {name}"));
         return Ok(());
     }
-    confirm(run, invocation, &format!("Really list the gaps of Stream {name}"))?;
-    let gaps = runs(&deleted);
+    confirm(run, &format!("Really list the gaps of Stream {name}"))?;
+    let runs = deleted.chunk_by(|a, b| a.checked_add(1) == Some(*b));
+    let gaps: Vec<[u64; 2]> = runs.map(|gap| [gap[0], gap[gap.len() - 1]]).collect();
     if invocation.is_on("json") {
         run.print_all(pretty_json(&gaps));
         return Ok(());
@@ -103,16 +99,4 @@ pub(crate) fn gaps(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult 
     table.footer(vec!["".into(), "".into(), comma(total.into()).into()]);
     run.print_all(table.lines());
     Ok(())
-}
-
-/// Returns the first and last number of each run of consecutive numbers.
-fn runs(numbers: &[u64]) -> Vec<[u64; 2]> {
-    let mut runs: Vec<[u64; 2]> = Vec::new();
-    for &n in numbers {
-        match runs.last_mut() {
-            Some([_, last]) if last.checked_add(1) == Some(n) => *last = n,
-            _ => runs.push([n, n]),
-        }
-    }
-    runs
 }

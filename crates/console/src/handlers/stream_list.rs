@@ -3,19 +3,17 @@
 use std::collections::BTreeMap;
 
 use serde::Serialize;
-
+use serde_json::json;
 use unicode_width::UnicodeWidthStr;
-
-use super::Invocation;
-use crate::format::{comma, ibytes, pretty_json};
-use crate::table::{Cell, Table};
-use windtunnel_engine::kernel::Time;
-use windtunnel_engine::nats::api::response::{StreamListResponse, StreamNamesResponse};
+use windtunnel_engine::kernel::{OrderBy, Time};
+use windtunnel_engine::nats::api::response::StreamListResponse;
 use windtunnel_engine::nats::api::{ClusterInfo, StreamInfo, to_json_text};
 
 use super::show::{ago, date, storage};
-use super::stream::pick;
-use super::{HandlerResult, Run};
+use super::stream::{pick, stream_names};
+use super::{HandlerResult, Invocation, Run};
+use crate::format::{comma, ibytes, pretty_json};
+use crate::table::{Cell, Table};
 
 /// The body of a request for a list.
 #[derive(Serialize)]
@@ -29,9 +27,7 @@ struct ListBody<'a> {
 pub(crate) fn ls(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
     let subject = invocation.text("subject").unwrap_or_default();
     if invocation.is_on("names") {
-        let names: Result<StreamNamesResponse, String> =
-            run.api("STREAM.NAMES", to_json_text(&ListBody { offset: 0, subject }))?;
-        let names = run.check("", names)?.streams.unwrap_or_default();
+        let names = stream_names(run, "", &to_json_text(&ListBody { offset: 0, subject }))?;
         if invocation.is_on("json") {
             run.print_all(pretty_json(&names));
         } else {
@@ -87,16 +83,7 @@ pub(crate) fn report(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResul
         run.print("No Streams defined");
         return Ok(());
     }
-    // They are already sorted by size.
-    if invocation.is_on("consumers") {
-        streams.sort_by_key(|info| info.state.consumer_count);
-    } else if invocation.is_on("messages") {
-        streams.sort_by_key(|info| info.state.messages);
-    } else if invocation.is_on("name") {
-        streams.sort_by(|a, b| a.config.name.cmp(&b.config.name));
-    } else if invocation.is_on("storage") {
-        streams.sort_by_key(|info| storage(info.config.storage));
-    }
+    sort_for_report(&mut streams, invocation);
     let mut leaders = Leaders::default();
     let raw = invocation.is_on("raw");
     let number = |n: u64| -> Cell { if raw { n.into() } else { comma(n.into()).into() } };
@@ -147,18 +134,26 @@ pub(crate) fn report(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResul
     Ok(())
 }
 
+/// Sorts streams by the column that a flag names. Without one, they stay sorted by size.
+fn sort_for_report(streams: &mut [StreamInfo], invocation: &Invocation) {
+    if invocation.is_on("consumers") {
+        streams.order_by_key(|info| info.state.consumer_count);
+    } else if invocation.is_on("messages") {
+        streams.order_by_key(|info| info.state.messages);
+    } else if invocation.is_on("name") {
+        streams.order_by(|a, b| a.config.name.cmp(&b.config.name));
+    } else if invocation.is_on("storage") {
+        streams.order_by_key(|info| storage(info.config.storage));
+    }
+}
+
 /// `nats stream subjects`
 pub(crate) fn subjects(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
-    #[derive(Serialize)]
-    struct Body<'a> {
-        subjects_filter: &'a str,
-    }
     let stream = pick(run, invocation, "could not load Stream")?;
     let name = &stream.config.name;
     let filter = invocation.arg(1).unwrap_or(">");
-    let counted: Result<StreamInfo, String> =
-        run.api(&format!("STREAM.INFO.{name}"), to_json_text(&Body { subjects_filter: filter }))?;
-    let counts = run.check("", counted)?.state.subjects;
+    let body = to_json_text(&json!({ "subjects_filter": filter }));
+    let counts = run.api::<StreamInfo>("", &format!("STREAM.INFO.{name}"), body)?.state.subjects;
     if invocation.is_on("json") {
         run.print_all(pretty_json(&counts));
         return Ok(());
@@ -170,7 +165,7 @@ pub(crate) fn subjects(run: &mut Run<'_>, invocation: &Invocation) -> HandlerRes
     let mut subjects: Vec<(&str, u64)> = counts.iter().map(|(s, n)| (s.as_str(), *n)).collect();
     // They are already sorted by name; sorting by count keeps that order among equals.
     if !matches!(invocation.text("sort"), Some("name" | "subjects")) {
-        subjects.sort_by_key(|&(_, count)| count);
+        subjects.order_by_key(|&(_, count)| count);
     }
     if invocation.is_on("reverse") {
         subjects.reverse();
@@ -206,8 +201,7 @@ pub(super) fn all_streams(run: &mut Run<'_>, subject: &str) -> HandlerResult<Vec
     let mut streams: Vec<StreamInfo> = Vec::new();
     loop {
         let body = to_json_text(&ListBody { offset: streams.len(), subject });
-        let page: Result<StreamListResponse, String> = run.api("STREAM.LIST", body)?;
-        let page = run.check("could not list streams", page)?;
+        let page: StreamListResponse = run.api("could not list streams", "STREAM.LIST", body)?;
         let page_streams = page.streams.unwrap_or_default();
         let is_last_page = page_streams.is_empty();
         streams.extend(page_streams);
@@ -215,7 +209,7 @@ pub(super) fn all_streams(run: &mut Run<'_>, subject: &str) -> HandlerResult<Vec
             break;
         }
     }
-    streams.sort_by(|a, b| (a.state.bytes, &a.config.name).cmp(&(b.state.bytes, &b.config.name)));
+    streams.order_by(|a, b| (a.state.bytes, &a.config.name).cmp(&(b.state.bytes, &b.config.name)));
     Ok(streams)
 }
 

@@ -2,11 +2,6 @@
 
 use bytes::Bytes;
 use serde::Serialize;
-
-use super::Invocation;
-use super::run::ApiFailure;
-use crate::echo::LineBuilder;
-use crate::format::{comma, go_time, pretty_json};
 use windtunnel_engine::kernel::Time;
 use windtunnel_engine::nats::Headers;
 use windtunnel_engine::nats::api::response::{MsgGetResponse, RawMessage, decode_base64};
@@ -14,9 +9,12 @@ use windtunnel_engine::nats::api::{ApiError, ClientTime, to_json_text};
 use windtunnel_engine::nats::go_json::is_default;
 
 use super::message::{header_lines, print_body};
+use super::run::ApiFailure;
 use super::show::{Detail, ago, date, stream};
 use super::stream::{ask_for_message, pick};
-use super::{HandlerResult, Run};
+use super::{HandlerResult, Invocation, Run};
+use crate::echo::LineBuilder;
+use crate::format::{comma, go_time, pretty_json};
 
 /// The number of messages that `view` shows by default, and at most.
 const DEFAULT_PAGE_SIZE: u64 = 10;
@@ -58,7 +56,7 @@ fn print_info(run: &mut Run<'_>, invocation: &Invocation, detail: Detail) -> Han
 
 /// `nats stream get`
 pub(crate) fn get(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
-    let seq = invocation.arg(1).and_then(|id| id.parse().ok()).unwrap_or(0u64);
+    let seq = invocation.word(1).parse().unwrap_or(0u64);
     let last_for = invocation.text("last-for").unwrap_or_default();
     if seq == 0 && last_for.is_empty() {
         ask_for_message(run, invocation, "Message Sequence to retrieve")?;
@@ -75,8 +73,7 @@ pub(crate) fn get(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
     };
     // The CLI calls the last message of a subject -1.
     let id = if seq > 0 { seq.to_string() } else { "-1".to_owned() };
-    let got = fetch(run, name, &request)?;
-    let message = match got {
+    let message = match fetch(run, name, &request)? {
         Ok(message) => message,
         Err(why) => {
             let stop = run.fail(format!("could not retrieve {name}#{id}: {why}"));
@@ -113,16 +110,12 @@ pub(crate) fn get(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
 
 /// `nats stream view`
 pub(crate) fn view(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
-    let size = invocation
-        .arg(1)
-        .and_then(|size| size.parse().ok())
-        .unwrap_or(DEFAULT_PAGE_SIZE)
-        .clamp(1, MAX_PAGE_SIZE);
+    let size = invocation.word(1).parse().unwrap_or(DEFAULT_PAGE_SIZE).clamp(1, MAX_PAGE_SIZE);
     let stream = pick(run, invocation, "could not load Stream")?;
     let name = &stream.config.name;
     let state = &stream.state;
     let filter = invocation.text("subject").unwrap_or(">");
-    let start = invocation.number("id").and_then(|id| u64::try_from(id).ok()).unwrap_or(1);
+    let start = invocation.unsigned("id").unwrap_or(1);
     let mut seq = start.max(state.first_seq).max(1);
     let mut since = invocation
         .span("since")
@@ -138,8 +131,7 @@ pub(crate) fn view(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult 
             start_time,
             ..GetBody::default()
         };
-        let got = fetch(run, name, &request)?;
-        let message = match got {
+        let message = match fetch(run, name, &request)? {
             Ok(message) => message,
             Err(ApiFailure::Server(error)) if error == ApiError::NO_MESSAGE_FOUND => {
                 // No later message matches, so this is the end of the data.
@@ -166,7 +158,7 @@ pub(crate) fn view(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult 
         }
     }
     if state.messages == 0 || seq > state.last_seq {
-        run.log(run.now(), "Reached apparent end of data");
+        run.log("Reached apparent end of data");
         return Ok(());
     }
     let line = LineBuilder::new("nats stream view")

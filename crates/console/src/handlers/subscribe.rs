@@ -11,7 +11,7 @@ use crate::format::quoted;
 
 /// `nats sub`
 pub(crate) fn subscribe(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
-    let subject = invocation.arg(0).unwrap_or_default();
+    let subject = invocation.word(0);
     if subject.is_empty() && !invocation.has_flag("stream") {
         let stop = run.fail("subject is required");
         run.hint("Give a subject, or read a stream: `nats sub --stream ORDERS --all`");
@@ -36,7 +36,7 @@ pub(crate) fn subscribe(run: &mut Run<'_>, invocation: &Invocation) -> HandlerRe
         max: limit(invocation),
     })?;
     if !invocation.is_on("raw") {
-        run.log(view.started, format!("Subscribing on {subject}"));
+        run.log_at(view.started, format!("Subscribing on {subject}"));
     }
     for received in numbered_messages(run, view) {
         received.print(run, invocation, view.started, &heading(received.message));
@@ -64,7 +64,7 @@ fn heading(message: &Message) -> String {
 
 /// `nats reply`
 pub(crate) fn reply(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
-    let subject = invocation.arg(0).unwrap_or_default();
+    let subject = invocation.word(0);
     let echoed = invocation.text("command").map(|command| echo_output(run, command)).transpose()?;
     let body = echoed
         .as_deref()
@@ -78,14 +78,17 @@ pub(crate) fn reply(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult
         max: limit(invocation),
     })?;
     if body.is_none() && !invocation.is_on("echo") {
-        run.log(view.started, "No body or command supplied, enabling echo mode");
+        run.log_at(view.started, "No body or command supplied, enabling echo mode");
     }
-    run.log(view.started, format!("Listening on {} in group {}", quoted(subject), quoted(queue)));
+    run.log_at(
+        view.started,
+        format!("Listening on {} in group {}", quoted(subject), quoted(queue)),
+    );
     for NumberedMessage { number: n, at, message } in numbered_messages(run, view) {
         // The CLI counts requests from zero, though it counts received messages from one.
-        run.log(at, format!("[#{}] Received on subject {}:", n - 1, quoted(&message.subject)));
+        run.log_at(at, format!("[#{}] Received on subject {}:", n - 1, quoted(&message.subject)));
         for header in header_lines(message.headers.as_ref()) {
-            run.log(at, header);
+            run.log_at(at, header);
         }
         run.print("");
         run.print(message.text());

@@ -1,14 +1,14 @@
 //! `nats sub` on a stream: through a consumer of its own, through a named one, or with direct gets.
 
 use serde_json::json;
-use windtunnel_engine::client::{Answer, Call, Deliver, Delivery, Outcome};
+use windtunnel_engine::client::{Answer, Call, CallOutcome, Deliver, Delivery};
 use windtunnel_engine::nats::Message;
 use windtunnel_engine::nats::api::AckPolicy;
-use windtunnel_engine::nats::api::response::StreamNamesResponse;
 use windtunnel_engine::nats::time::{parse_rfc3339, utc, utc_unix};
 
 use super::received::{NumberedMessage, end_with_subscription, limit, numbered_messages};
 use super::run::describe_failure;
+use super::stream::stream_names;
 use super::{HandlerResult, Invocation, Run, consumer, stream};
 use crate::echo::LineBuilder;
 use crate::format::{date_time, quoted};
@@ -69,9 +69,7 @@ fn stream_name(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult<Stri
     if let Some(name) = invocation.text("stream") {
         return Ok(name.to_owned());
     }
-    let names: Result<StreamNamesResponse, String> =
-        run.api("STREAM.NAMES", json!({ "subject": invocation.arg(0) }).to_string())?;
-    let names = run.check("", names)?.streams.unwrap_or_default();
+    let names = stream_names(run, "", &json!({ "subject": invocation.arg(0) }).to_string())?;
     let Some(name) = names.into_iter().next() else {
         return Err(run.fail("nats: no stream matches subject"));
     };
@@ -83,7 +81,7 @@ fn stream_name(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult<Stri
 
 /// Returns the start that the flags choose.
 fn start(invocation: &Invocation) -> Deliver {
-    match invocation.number("start-sequence").and_then(|n| u64::try_from(n).ok()) {
+    match invocation.unsigned("start-sequence") {
         Some(seq @ 1..) => Deliver::Sequence(seq),
         _ if invocation.is_on("last") => Deliver::Last,
         _ if invocation.is_on("new") => Deliver::New,
@@ -94,7 +92,7 @@ fn start(invocation: &Invocation) -> Deliver {
 
 fn announce(run: &mut Run<'_>, invocation: &Invocation, what: &str) {
     if !invocation.is_on("raw") {
-        run.log(run.now(), format!("Subscribing to {what}"));
+        run.log(format!("Subscribing to {what}"));
     }
 }
 
@@ -139,7 +137,8 @@ fn named_consumer(
         let add = LineBuilder::new("nats consumer add")
             .arg(&stream)
             .arg(name)
-            .add("--pull --defaults")
+            .add("--pull")
+            .add("--defaults")
             .build();
         run.hint("If the consumer is missing, the real CLI creates a temporary one without acks.");
         run.hint(format!("Here, create it first: `{add}`"));
@@ -173,7 +172,7 @@ fn named_consumer(
 /// Lets the next command of a block wait for this one, unless no message is there to end it.
 fn expect_end(run: &mut Run<'_>, has_messages: bool) {
     if has_messages {
-        run.set_finite();
+        run.listens = Some(false);
     } else {
         run.hint(
             "No message is waiting, so the command will end after the next one arrives. Ctrl+C \
@@ -207,7 +206,7 @@ fn get_directly(run: &mut Run<'_>, invocation: &Invocation, stream: &str) -> Han
     for number in 1..=MAX_DIRECT_GETS {
         let request = json!({ "seq": seq, "next_by_subj": invocation.arg(0).unwrap_or(">") });
         let message = match run.request(&format!("DIRECT.GET.{stream}"), request.to_string())? {
-            Outcome::Replies(replies) if !replies.is_empty() => &replies[0],
+            CallOutcome::Replies(replies) if !replies.is_empty() => &replies[0],
             other => return Err(run.fail(describe_failure(other))),
         };
         match message.status() {

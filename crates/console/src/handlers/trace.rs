@@ -1,11 +1,7 @@
 //! `nats trace`: the path of a message, as the servers on it report it.
 
 use serde_json::Value;
-
-use super::Invocation;
-use crate::columns::Columns;
-use crate::format::quoted;
-use windtunnel_engine::client::{Call, Outcome};
+use windtunnel_engine::client::{Call, CallOutcome};
 use windtunnel_engine::kernel::{Span, Time};
 use windtunnel_engine::nats::api::ServerTime;
 use windtunnel_engine::nats::time::go_duration;
@@ -13,14 +9,14 @@ use windtunnel_engine::nats::{TRACE_DEST, TRACE_HOP, TRACE_ONLY};
 
 use super::publish::draft;
 use super::run::describe_failure;
-use super::{HandlerResult, Run};
+use super::{HandlerResult, Invocation, Run};
+use crate::columns::Columns;
+use crate::format::quoted;
 
 /// The prefix of the subjects on which the console receives traces.
 pub const TRACE_INBOX_PREFIX: &str = "_INBOX.trace.";
 /// The time that the CLI gives its subscription to reach all servers.
 const SUBSCRIPTION_DELAY: Span = Span::millis(250);
-/// The time that the CLI waits for servers that do not report, unless the line sets another.
-const DEFAULT_TIMEOUT: Span = Span::secs(5);
 
 /// The kinds of connections: number in traces, arrow, name, and the name of their id.
 const CONNECTION_KINDS: [(u64, &str, &str, &str); 5] = [
@@ -35,12 +31,12 @@ const JETSTREAM: u64 = 5;
 
 /// `nats trace`
 pub(crate) fn trace(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
-    let subject = invocation.arg(0).unwrap_or_default();
+    let subject = invocation.word(0);
     let deliver = invocation.is_on("deliver");
     let how = if deliver { " with delivery to the final destination" } else { "" };
     run.print(format!("Tracing message route to subject {subject}{how}"));
     run.print("");
-    run.set_finite();
+    run.listens = Some(false);
     let inbox = format!("{TRACE_INBOX_PREFIX}{}", run.now().nanos());
     let subscription =
         run.start_op(Call::Subscribe { subject: inbox.clone(), queue: None, max: None })?;
@@ -61,13 +57,13 @@ pub(crate) fn trace(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult
     // Ctrl+C may have ended the subscription already.
     if subscription.outcome.is_none() {
         if first.is_none() || !is_complete(&traces) {
-            run.pause(invocation.span("timeout").unwrap_or(DEFAULT_TIMEOUT));
+            run.pause(invocation.timeout());
         }
         run.await_op(Call::Cancel { op: subscription.id })?;
     }
     let Some(first) = first else {
         return Err(match outcome {
-            Outcome::Sent { .. } => run.fail("nats: timeout"),
+            CallOutcome::Sent { .. } => run.fail("nats: timeout"),
             other => run.fail(describe_failure(other)),
         });
     };

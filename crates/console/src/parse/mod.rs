@@ -7,7 +7,7 @@
 use std::collections::BTreeMap;
 
 use super::commands::{
-    Arg, CREDENTIALS, Command, Flag, IGNORED_CONNECTION_FLAGS, Kind, NATS, instead_of_command,
+    CREDENTIALS, Command, Flag, IGNORED_CONNECTION_FLAGS, Kind, NATS, instead_of_command,
     instead_of_flag, real,
 };
 use super::handlers::{Invocation, Verb};
@@ -85,6 +85,9 @@ pub(crate) fn split_prompt(words: &[String]) -> (Option<String>, &[String]) {
     }
 }
 
+/// The words of a line that are not parsed yet.
+type Words<'a> = std::iter::Peekable<std::slice::Iter<'a, String>>;
+
 struct Parser {
     path: Vec<&'static Command>,
     client: Option<String>,
@@ -96,7 +99,7 @@ struct Parser {
 
 impl Parser {
     fn parse_words(&mut self, words: &[String]) -> Result<(), UsageError> {
-        let mut words = words.iter().map(String::as_str).peekable();
+        let mut words = words.iter().peekable();
         while let Some(word) = words.next() {
             if word == "--" {
                 return words.try_for_each(|word| self.parse_word(word));
@@ -140,7 +143,7 @@ impl Parser {
                 }
                 return Err(UsageError::Unexpected { word: word.to_owned(), path: self.path() });
             };
-            check(arg.kind, word, || arg_name(arg))?;
+            check(arg.kind, word, || format!("<{}>", arg.name))?;
             self.args.push(word.to_owned());
             return Ok(());
         }
@@ -165,11 +168,11 @@ impl Parser {
         Err(UsageError::UnknownCommand { word: word.to_owned(), near, path: self.path() })
     }
 
-    fn parse_long<'w>(
+    fn parse_long(
         &mut self,
         name: &str,
         value: Option<&str>,
-        rest: &mut std::iter::Peekable<impl Iterator<Item = &'w str>>,
+        rest: &mut Words<'_>,
     ) -> Result<(), UsageError> {
         if let Some(flag) = self.find(|flag| flag.name == name) {
             return self.parse_flag(flag, value, rest);
@@ -206,11 +209,7 @@ impl Parser {
         })
     }
 
-    fn parse_short<'w>(
-        &mut self,
-        letters: &str,
-        rest: &mut std::iter::Peekable<impl Iterator<Item = &'w str>>,
-    ) -> Result<(), UsageError> {
+    fn parse_short(&mut self, letters: &str, rest: &mut Words<'_>) -> Result<(), UsageError> {
         let mut letters = letters.chars();
         while let Some(letter) = letters.next() {
             let Some(flag) = self.find(|flag| flag.short == Some(letter)) else {
@@ -233,11 +232,11 @@ impl Parser {
         Ok(())
     }
 
-    fn parse_flag<'w>(
+    fn parse_flag(
         &mut self,
         flag: &'static Flag,
         value: Option<&str>,
-        rest: &mut std::iter::Peekable<impl Iterator<Item = &'w str>>,
+        rest: &mut Words<'_>,
     ) -> Result<(), UsageError> {
         if flag.is_switch() {
             self.help |= flag.name == "help";
@@ -248,13 +247,13 @@ impl Parser {
             };
         }
         // A value does not begin with a dash, unless it is a negative number.
-        let is_value = |word: &&str| {
+        let is_value = |word: &&String| {
             let mut chars = word.chars();
             chars.next() != Some('-')
                 || word.len() == 1
                 || chars.next().is_some_and(|c| c.is_ascii_digit())
         };
-        let Some(value) = value.or_else(|| rest.next_if(is_value)) else {
+        let Some(value) = value.or_else(|| rest.next_if(is_value).map(String::as_str)) else {
             return Err(UsageError::MissingValue { flag: format!("--{}", flag.name) });
         };
         check(flag.kind, value, || format!("--{}", flag.name)).map_err(|error| {
@@ -349,8 +348,4 @@ fn domain_of_prefix(prefix: &str) -> Result<Option<&str>, UsageError> {
             instead: "all clients share one account here; a domain has the prefix '$JS.DOMAIN.API'",
         }),
     }
-}
-
-fn arg_name(arg: &Arg) -> String {
-    format!("<{}>", arg.name)
 }

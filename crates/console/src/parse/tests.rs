@@ -71,7 +71,7 @@ fn the_line_may_say_who_types_it() {
 }
 
 #[test]
-fn errors_are_worded_as_in_the_cli_and_add_a_suggestion() {
+fn errors_have_the_text_of_the_cli_and_add_a_suggestion() {
     for (line, expected) in [
         (
             "nats steam ls",

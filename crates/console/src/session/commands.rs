@@ -29,7 +29,7 @@ impl Session {
             let EntryKind::Handler { invocation, ops, is_echo: false, .. } = &entry.kind else {
                 return None;
             };
-            if invocation.file().is_some() {
+            if invocation.file.is_some() {
                 return None;
             }
             let prompt = format!("{}> ", entry.client);

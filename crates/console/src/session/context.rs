@@ -3,11 +3,10 @@
 use crate::contexts::ignored_flag_notes;
 use crate::entry::{CommandState, EntryKind, Output};
 use crate::handlers::{ContextAction, Invocation};
-use crate::line::Line;
 use crate::question::Question;
 use windtunnel_engine::world::World;
 
-use super::{Session, failure, success};
+use super::Session;
 
 impl Session {
     /// Runs a `nats context …` line.
@@ -27,8 +26,8 @@ impl Session {
             });
         }
         let kind = match self.contexts.run(action, invocation, &mut self.client, world) {
-            Ok(lines) => success(lines),
-            Err(why) => failure(vec![Line::error(why)]),
+            Ok(lines) => EntryKind::printed(lines),
+            Err(why) => EntryKind::failed(why),
         };
         kind.with_notes(ignored_flag_notes(invocation))
     }

@@ -13,8 +13,8 @@
 use std::sync::Arc;
 
 use windtunnel_engine::client::object::{Download, File, ObjectResult};
-use windtunnel_engine::client::{Call, OpId, Outcome};
-use windtunnel_engine::kernel::{Rng, Span};
+use windtunnel_engine::client::{Call, CallOutcome, Client, OpId};
+use windtunnel_engine::kernel::Rng;
 use windtunnel_engine::world::{ClientSpec, Input, Role, World};
 
 mod commands;
@@ -31,15 +31,10 @@ use super::contexts::Contexts;
 use super::entry::{CommandState, ConsoleEntry, EarlierWork, EntryKind, IssuedOp, Output};
 use super::facts::Facts;
 use super::handlers::{Invocation, Verb};
-use super::line::{Line, LineKind};
+use super::line::Line;
 use super::parse::{Parsed, parse};
 use super::usage::{UsageError, help};
-use super::world_facts;
-use super::{meta_leader, random_values, regions, reports, servers, topology};
-
-/// The time that the real CLI waits for an answer by default. Only a different timeout is passed on to the
-/// client.
-const DEFAULT_TIMEOUT: Span = Span::secs(5);
+use super::{meta_leader, random_values, regions, reports, servers, topology, world_facts};
 
 /// A console of a world.
 #[derive(Debug, Clone)]
@@ -86,7 +81,7 @@ impl Session {
     /// Prints why the last line failed.
     pub fn fail(&mut self, why: &str) {
         if let Some(entry) = self.entries.last_mut() {
-            entry.kind = failure(vec![Line::error(why)]);
+            entry.kind = EntryKind::failed(why);
         }
     }
 
@@ -119,12 +114,11 @@ impl Session {
 
     /// Returns the object that a line downloaded, if any.
     pub fn download_of<'a>(&self, entry: &ConsoleEntry, world: &'a World) -> Option<&'a Download> {
-        let EntryKind::Handler { ops, .. } = &entry.kind else { return None };
         let (_, client) = world_facts::client(world, &entry.client)?;
-        ops.iter().rev().find_map(|issued| {
-            let record = client.op(issued.op).filter(|record| *record.call == issued.call)?;
+        entry.ops().iter().rev().find_map(|issued| {
+            let record = issued.record(client)?;
             match record.outcome.as_deref()? {
-                Outcome::Object(Ok(ObjectResult::Downloaded(got))) => Some(&**got),
+                CallOutcome::Object(Ok(ObjectResult::Downloaded(got))) => Some(&**got),
                 _ => None,
             }
         })
@@ -135,70 +129,61 @@ impl Session {
     /// # Errors
     /// What is wrong with the line. In this case, nothing has changed.
     pub fn submit(&mut self, line: &str, world: &World) -> Result<Submission, UsageError> {
-        let parsed = parse(line)?;
-        let nothing = Submission { entry: None, inputs: Vec::new() };
-        let (kind, client, inputs) = match parsed {
-            Parsed::Nothing => return Ok(nothing),
+        let client = self.client.clone();
+        let kind = match parse(line)? {
+            Parsed::Nothing => return Ok(Submission { entry: None, inputs: Vec::new() }),
             Parsed::Help(path) => {
-                let lines = help(&path).into_iter().map(Line::plain).collect();
-                (success(lines), self.client.clone(), Vec::new())
+                EntryKind::printed(help(&path).into_iter().map(Line::plain).collect())
             }
-            Parsed::Run(invocation) if invocation.verb == Verb::Until => {
-                // The condition is cut from the line, because the parsed arguments have lost their quotes.
-                let condition = line.split_once("until").map_or("", |(_, condition)| condition);
-                self.awaited = Some(condition.trim().to_owned());
-                (success(Vec::new()), self.client.clone(), Vec::new())
-            }
-            Parsed::Run(invocation @ Invocation { verb: Verb::Context(action), .. }) => {
-                let client = self.client.clone();
-                (self.run_context(action, &invocation, world), client, Vec::new())
-            }
-            Parsed::Run(mut invocation) => {
-                let mut notes = self.contexts.apply_to(&mut invocation, &self.client, world);
-                if let Some(earlier) = &self.earlier {
-                    notes.retain(|note| earlier.lines.iter().all(|line| line.text != *note));
+            Parsed::Run(invocation) => match invocation.verb {
+                Verb::Until => {
+                    // The condition is cut from the line, as the parsed arguments have lost their quotes.
+                    let condition = line.split_once("until").map_or("", |(_, condition)| condition);
+                    self.awaited = Some(condition.trim().to_owned());
+                    EntryKind::printed(Vec::new())
                 }
-                if invocation.verb == Verb::MetaStepDown {
-                    let (kind, inputs) = meta_leader::step_down(invocation, world);
-                    let client = self.client.clone();
-                    let kind = kind.with_notes(notes);
-                    return Ok(self.push_entry(line, client, kind, inputs, world));
-                }
-                if let Some(done) = topology::run(&invocation, world) {
-                    let kind = match done.inputs.as_slice() {
-                        [] => fixed(done.lines, done.is_ok),
-                        _ => applied(done.lines),
-                    };
-                    return Ok(self.push_entry(
-                        line,
-                        self.client.clone(),
-                        kind.with_notes(notes),
-                        done.inputs,
-                        world,
-                    ));
-                }
-                let client = invocation.client.clone().unwrap_or_else(|| self.client.clone());
-                // A region gets its console with the first line that sends something there.
-                let add_console = regions::missing_console(world, &client).map(Input::AddClient);
-                let world_with_console = add_console.as_ref().and_then(|input| {
-                    let mut world_with_console = world.clone();
-                    world_with_console.try_apply_input(input).is_ok().then_some(world_with_console)
-                });
-                let world = world_with_console.as_ref().unwrap_or(world);
-                // `client` stays set only for a line that is typed for an app, which makes its handler behave
-                // like nats-py.
-                let specs = &world.topology().clients;
-                let at_console =
-                    |spec: &ClientSpec| spec.name == client && spec.role == Role::Console;
-                if client == self.client || specs.iter().any(at_console) {
-                    invocation.client = None;
-                }
-                let (kind, input) = self.begin(invocation, &client, line, world)?;
-                let add_console = if input.is_some() { add_console } else { None };
-                (kind.with_notes(notes), client, add_console.into_iter().chain(input).collect())
-            }
+                Verb::Context(action) => self.run_context(action, &invocation, world),
+                _ => return self.submit_in_context(invocation, line, world),
+            },
         };
-        Ok(self.push_entry(line, client, kind, inputs, world))
+        Ok(self.push_entry(line, client, kind, Vec::new(), world))
+    }
+
+    /// Submits a command whose client and domain depend on the context.
+    fn submit_in_context(
+        &mut self,
+        mut invocation: Invocation,
+        line: &str,
+        world: &World,
+    ) -> Result<Submission, UsageError> {
+        let mut notes = self.contexts.apply_to(&mut invocation, &self.client, world);
+        if let Some(earlier) = &self.earlier {
+            notes.retain(|note| earlier.lines.iter().all(|line| line.text != *note));
+        }
+        let mut client = self.client.clone();
+        let (kind, inputs) = if invocation.verb == Verb::MetaStepDown {
+            meta_leader::step_down(invocation, world)
+        } else if let Some(done) = topology::run(&invocation, world) {
+            done
+        } else {
+            client = invocation.client.clone().unwrap_or(client);
+            // A region gets its console with the first line that sends something there.
+            let add_console = regions::missing_console(world, &client).map(Input::AddClient);
+            let world_with_console = add_console.as_ref().and_then(|input| {
+                let mut world_with_console = world.clone();
+                world_with_console.try_apply_input(input).is_ok().then_some(world_with_console)
+            });
+            let world = world_with_console.as_ref().unwrap_or(world);
+            // `client` stays set only for a line that is typed for an app; see `Run::dialect`.
+            let at_console = |spec: &ClientSpec| spec.name == client && spec.role == Role::Console;
+            if client == self.client || world.topology().clients.iter().any(at_console) {
+                invocation.client = None;
+            }
+            let (kind, input) = self.begin(invocation, &client, line, world)?;
+            let add_console = if input.is_some() { add_console } else { None };
+            (kind, add_console.into_iter().chain(input).collect())
+        };
+        Ok(self.push_entry(line, client, kind.with_notes(notes), inputs, world))
     }
 
     /// Adds a line to the entries.
@@ -226,7 +211,8 @@ impl Session {
             Err(error) => {
                 let mut lines = vec![Line::error(&error)];
                 lines.extend(error.hint().map(|hint| Line::hint(hint.to_string())));
-                let entry = ConsoleEntry::new(line, self.client.clone(), failure(lines), world);
+                let entry =
+                    ConsoleEntry::new(line, self.client.clone(), EntryKind::printed(lines), world);
                 self.entries.push(ConsoleEntry { is_python: error == UsageError::Python, ..entry });
                 Vec::new()
             }
@@ -242,7 +228,8 @@ impl Session {
             Input::Call { client, call } => self.entry_for_call(client, call, &line, world),
             _ => None,
         };
-        let (client, kind) = called.unwrap_or_else(|| (self.client.clone(), applied(Vec::new())));
+        let applied = EntryKind::Applied(Output::new(Vec::new(), CommandState::Done));
+        let (client, kind) = called.unwrap_or_else(|| (self.client.clone(), applied));
         self.entries.push(ConsoleEntry::new(&line, client, kind, world));
         Some(line)
     }
@@ -272,7 +259,6 @@ impl Session {
         line: &str,
         world: &World,
     ) -> Result<(EntryKind, Option<Input>), UsageError> {
-        let facts = world_facts::facts(world);
         let Some((process, console)) = world_facts::client(world, client) else {
             let clients = world.clients().map(|(.., one)| one.name().to_string()).collect();
             let name = client.to_owned();
@@ -282,32 +268,11 @@ impl Session {
                 UsageError::NoClient { name, clients }
             });
         };
-        match invocation.verb {
-            Verb::ServerLs => return Ok((success(servers::ls(&invocation, &facts)), None)),
-            Verb::ReportJetStream | Verb::ReportConnections => {
-                let lines = match invocation.verb {
-                    Verb::ReportJetStream => reports::jetstream(&invocation, &facts),
-                    _ => reports::connections(&invocation, &facts),
-                };
-                let is_ok = lines.iter().all(|line| line.kind != LineKind::Error);
-                return Ok((fixed(lines, is_ok), None));
-            }
-            Verb::ServerInfo => {
-                if invocation.args.is_empty()
-                    && let Some(server) = console.connection().connected_to()
-                {
-                    invocation.args.push(world.name(server).to_owned());
-                }
-                let output = match world.full_name(invocation.arg(0).unwrap_or_default()) {
-                    Ok(_) => servers::info(&invocation, &facts),
-                    Err(why) => Output::new(vec![Line::error(why)], CommandState::Failed),
-                };
-                return Ok((EntryKind::Fixed(output), None));
-            }
-            _ => {}
+        if let Some(kind) = server_report(&invocation, console, world) {
+            return Ok((kind, None));
         }
         if let Some(lines) = world_facts::disconnected(world, process, console) {
-            return Ok((failure(lines), None));
+            return Ok((EntryKind::printed(lines), None));
         }
         // The same line at the same moment gets the same IDs in every replay.
         let mut rng = Rng::new(world.position() ^ world.now().nanos()).fork(line);
@@ -315,7 +280,7 @@ impl Session {
         world_facts::add_client_state(world, console, &mut invocation);
         let path = if invocation.verb == Verb::ObjectPut { invocation.arg(1) } else { None };
         let file = path.or_else(|| invocation.text("config")).and_then(|path| self.file(path));
-        invocation.set_file(file.cloned());
+        invocation.file = file.cloned();
         if let Some(earlier) = &self.earlier {
             invocation.set("@terminal", "true");
             if earlier.is_confirmed {
@@ -328,13 +293,12 @@ impl Session {
         };
         let input = Input::Call { client: client.to_owned(), call: call.clone() };
         if let Err(why) = world.check(&input) {
-            return Ok((failure(vec![Line::error(why)]), None));
+            return Ok((EntryKind::failed(why), None));
         }
         let queued_before = 0;
         let op = self.next_op(client, console.next_op(), queued_before, world.position());
         ops.push(IssuedOp { position: world.position(), op, call, ended: None });
-        let invocation = Box::new(invocation);
-        Ok((EntryKind::Handler { invocation, ops, finished: None, is_echo: false }, Some(input)))
+        Ok((EntryKind::started(invocation, ops), Some(input)))
     }
 
     /// Interrupts the latest running line, like Ctrl+C. Returns the inputs for that; a command that only
@@ -345,7 +309,7 @@ impl Session {
             let EntryKind::Handler { ops, finished: None, .. } = &entry.kind else { continue };
             let Some((_, client)) = world_facts::client(world, &entry.client) else { continue };
             let open = ops.iter().filter(|issued| {
-                let record = client.op(issued.op).filter(|record| *record.call == issued.call);
+                let record = issued.record(client);
                 record.is_some_and(|record| record.outcome.is_none())
             });
             let cancel = |issued: &IssuedOp| Input::Call {
@@ -405,18 +369,18 @@ fn has_same_effect(one: &Call, other: &Call) -> bool {
     }
 }
 
-fn success(lines: Vec<Line>) -> EntryKind {
-    EntryKind::Fixed(Output::new(lines, CommandState::Done))
-}
-
-fn failure(lines: Vec<Line>) -> EntryKind {
-    EntryKind::Fixed(Output::new(lines, CommandState::Failed))
-}
-
-fn fixed(lines: Vec<Line>, is_ok: bool) -> EntryKind {
-    if is_ok { success(lines) } else { failure(lines) }
-}
-
-fn applied(lines: Vec<Line>) -> EntryKind {
-    EntryKind::Applied(Output::new(lines, CommandState::Done))
+/// Runs a `nats server` command that reads the simulation itself; returns `None` for other commands.
+fn server_report(invocation: &Invocation, console: &Client, world: &World) -> Option<EntryKind> {
+    Some(match invocation.verb {
+        Verb::ServerLs => {
+            EntryKind::Fixed(Output::new(servers::ls(invocation, world), CommandState::Done))
+        }
+        Verb::ReportJetStream => EntryKind::printed(reports::jetstream(invocation, world)),
+        Verb::ReportConnections => EntryKind::printed(reports::connections(invocation, world)),
+        Verb::ServerInfo => {
+            let own = console.connection().connected_to().map_or("", |server| world.name(server));
+            EntryKind::printed(servers::info(invocation.arg(0).unwrap_or(own), world))
+        }
+        _ => return None,
+    })
 }

@@ -1,14 +1,14 @@
 //! The progress of running commands: their next inputs and their output so far.
 
-use windtunnel_engine::client::{Call, Client, Outcome};
+use windtunnel_engine::client::{Call, CallOutcome, Client};
 use windtunnel_engine::kernel::{ProcId, Span, Time};
 use windtunnel_engine::nats::NO_RESPONDERS;
 use windtunnel_engine::world::{Input, World};
 
-use super::{DEFAULT_TIMEOUT, Session};
+use super::Session;
 use crate::entry::{CommandState, ConsoleEntry, EntryKind, IssuedOp, Output, Progress};
 use crate::handlers::publish::MAX_LISTED_MESSAGES;
-use crate::handlers::{self, Invocation, OpView, Run, Stop, Verb};
+use crate::handlers::{Invocation, OpView, Run, Stop, Verb};
 use crate::line::Line;
 use crate::{meta_leader, world_facts};
 
@@ -26,7 +26,7 @@ fn only_listens(entry: &ConsoleEntry, world: &World) -> bool {
     let last = ops.last().filter(|last| last.position < world.position());
     let record = last.and_then(|last| {
         let (_, client) = world_facts::client(world, &entry.client)?;
-        client.op(last.op).filter(|record| *record.call == last.call)
+        last.record(client)
     });
     record.is_some_and(|record| {
         // The handlers of these calls may still answer a message, so they do more than listen.
@@ -52,13 +52,13 @@ impl Session {
         let mut ops = Vec::<IssuedOp>::new();
         let mut views = Vec::new();
         loop {
-            let mut run = new_run(invocation, &views, world.now());
-            let call = match handlers::run(&mut run, invocation) {
+            let mut run = Run::new(invocation, &views, world.now());
+            let call = match run.execute() {
                 Err(Stop::Issue(call, _)) => *call,
                 result => {
                     let state =
                         if result.is_ok() { CommandState::Done } else { CommandState::Failed };
-                    let questions = run.take_questions();
+                    let questions = std::mem::take(&mut run.questions);
                     return Err(Box::new(Output {
                         questions,
                         ..Output::new(run.into_lines(), state)
@@ -126,36 +126,45 @@ impl Session {
 
     /// Returns the times when the latest operations of an entry ended, as far as they have, newest first.
     fn end_times(&self, entry: &ConsoleEntry, world: &World) -> Vec<Option<Time>> {
-        let EntryKind::Handler { ops, .. } = &entry.kind else { return Vec::new() };
         let found = world_facts::client(world, &entry.client);
         let end = |issued: &IssuedOp| {
             let (process, client) = found?;
-            let record = client.op(issued.op).filter(|record| *record.call == issued.call)?;
+            let record = issued.record(client)?;
             world_facts::view(world, process, issued, record).ended
         };
-        ops.iter().rev().take(MAX_POLLED_OPS).map(end).collect()
+        entry.ops().iter().rev().take(MAX_POLLED_OPS).map(end).collect()
     }
 
     /// Runs a world, giving it the inputs of the commands, until no command waits any more or the time limit
     /// is reached. For worlds without a player.
     pub fn run(&mut self, world: &mut World, limit: Span) {
+        self.run_while(world, limit, Self::is_running, &mut |_| {});
+    }
+
+    /// Runs a world while a condition holds, but at most for `limit`. `observe` sees each step and input.
+    pub(crate) fn run_while(
+        &mut self,
+        world: &mut World,
+        limit: Span,
+        goes_on: fn(&Self, &World) -> bool,
+        observe: &mut dyn FnMut(&World),
+    ) {
         let end = world.now() + limit;
-        while world.now() < end {
+        loop {
             for input in self.poll(world) {
                 // It was checked when it was requested; an invalid one has no effect.
                 let _ = world.try_apply_input(&input);
+                observe(world);
             }
-            if !self.is_running(world) {
+            if world.now() >= end || !goes_on(self, world) {
                 return;
             }
-            match (world.next_at(), self.wakes_at(world)) {
-                (next, Some(at)) if next.is_none_or(|next| at < next) => {
-                    world.run_until(at.min(end));
-                }
-                (Some(_), _) => {
-                    world.step();
-                }
-                (None, _) => return,
+            let until = self.wakes_at(world).map_or(end, |at| at.min(end));
+            if world.next_at().is_some_and(|next| next <= until) {
+                world.step();
+                observe(world);
+            } else {
+                world.run_until(until);
             }
         }
     }
@@ -242,30 +251,27 @@ impl Session {
             0
         };
         let ops = &ops[skipped..];
+        let found = world_facts::client(world, &entry.client);
+        let is_disconnected =
+            found.is_some_and(|(_, client)| client.connection().connected_to().is_none());
         let mut views: Vec<OpView<'_>> = Vec::new();
         let mut is_op_forgotten = false;
         let mut is_lasting = false;
-        let mut is_disconnected = false;
-        if let Some((process, client)) = world_facts::client(world, &entry.client) {
-            is_disconnected = client.connection().connected_to().is_none();
-            for issued in ops {
-                match client.op(issued.op) {
-                    Some(record) if *record.call == issued.call => {
-                        is_lasting = record.runs_until_cancelled();
-                        views.push(world_facts::view(world, process, issued, record));
-                    }
-                    _ => {
-                        is_op_forgotten = issued.op < client.next_op();
-                        break;
-                    }
-                }
-            }
+        for issued in ops {
+            let Some((process, client)) = found else { break };
+            let Some(record) = issued.record(client) else {
+                is_op_forgotten = issued.op < client.next_op();
+                break;
+            };
+            is_lasting = record.runs_until_cancelled();
+            views.push(world_facts::view(world, process, issued, record));
         }
-        let mut run = new_run(invocation, &views, entry.at).skipping(skipped);
-        let result = handlers::run(&mut run, invocation);
-        let all_used = run.used() == ops.len();
-        is_lasting = (is_lasting || run.is_continuous()) && !run.is_finite();
-        let questions = run.take_questions();
+        let mut run = Run::new(invocation, &views, entry.at);
+        run.skipped = skipped;
+        let result = run.execute();
+        let all_used = run.used == ops.len();
+        is_lasting = run.listens.unwrap_or(is_lasting);
+        let questions = std::mem::take(&mut run.questions);
         let mut lines = run.into_lines();
         let waiting_state =
             if is_lasting { CommandState::Listening } else { CommandState::Running };
@@ -294,18 +300,11 @@ impl Session {
         }
         let failed = if state == CommandState::Failed { views.last() } else { None };
         let err_code = failed.and_then(|op| match op.outcome? {
-            Outcome::NoResponders => Some(NO_RESPONDERS),
+            CallOutcome::NoResponders => Some(NO_RESPONDERS),
             other => Some(other.error()?.err_code),
         });
         Progress { output: Output { lines, state, err_code, next, questions }, wakes_at }
     }
-}
-
-fn new_run<'a>(invocation: &'a Invocation, views: &'a [OpView<'a>], at: Time) -> Run<'a> {
-    let timeout = invocation.span("timeout").filter(|timeout| *timeout != DEFAULT_TIMEOUT);
-    let run = Run::new(views, at, invocation.domain(), timeout);
-    let run = if invocation.is_on("@terminal") { run.at_terminal() } else { run };
-    if invocation.client.is_some() { run.for_app() } else { run }
 }
 
 fn is_call_by(input: &Input, name: &str) -> bool {

@@ -10,7 +10,7 @@ use crate::line::{Line, LineKind};
 use windtunnel_engine::client::object::{File, Hasher};
 use windtunnel_engine::world::{Input, World};
 
-use super::{Session, fixed};
+use super::Session;
 
 /// The largest downloaded object that later commands can name, in bytes. It is copied and hashed at once.
 const MAX_KEPT_BYTES: u64 = 4 << 20;
@@ -53,8 +53,7 @@ impl Session {
 
     /// Adds an entry that only prints.
     pub(crate) fn print(&mut self, label: Label, lines: Vec<Line>, world: &World) {
-        let is_ok = lines.iter().all(|line| line.kind != LineKind::Error);
-        self.push_entry("", self.client.clone(), fixed(lines, is_ok), Vec::new(), world);
+        self.push_entry("", self.client.clone(), EntryKind::printed(lines), Vec::new(), world);
         self.label_last(label);
     }
 

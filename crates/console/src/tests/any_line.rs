@@ -88,30 +88,23 @@ fn every_random_command_ends_or_listens() {
     let commands = runnable_commands(&NATS, "", &[]);
     let mut understood = 0;
     for round in 0..4 {
-        let mut console = TestConsole::new();
-        for setup in [
+        let mut console = TestConsole::after(&[
             "nats stream add TASKS --subjects 'tasks.*' --retention work --defaults",
             "nats pub -J orders.new '{{Count}}' --count 3",
             "nats consumer add ORDERS worker --pull --defaults",
             "nats consumer add ORDERS pusher --target deliver.here --defaults",
-        ] {
-            let (printed, state) = console.types(setup);
-            assert_eq!(state, CommandState::Done, "{setup}: {printed}");
-        }
+        ]);
         for (path, command, flags) in &commands {
             let line = random_line(&mut rng, path, command, flags);
             understood += usize::from(parse(&line).is_ok());
-            let (printed, state) = console.types(&line);
+            let (printed, state) = console.enter(&line);
             assert_ne!(state, CommandState::Running, "round {round}: {line}: {printed}");
             assert_ne!(state, CommandState::NotYet, "round {round}: {line}: {printed}");
-            let entry = console.session.entries().last().expect("an entry");
-            let output = console.session.render(entry, &console.world);
+            let output = console.last_output();
             let error = output.lines.iter().find(|line| line.kind == LineKind::Error);
             assert_eq!(error.is_some(), state == CommandState::Failed, "{line}: {printed}");
             assert!(error.is_none_or(|line| line.text.starts_with("nats: error: ")), "{line}");
-            for input in console.session.interrupt(&console.world) {
-                console.world.try_apply_input(&input).expect("an interruption");
-            }
+            console.interrupt();
         }
     }
     assert!(understood > commands.len(), "of {} lines {understood} make sense", commands.len() * 4);
@@ -133,8 +126,8 @@ const fn extremes(kind: Kind) -> &'static [&'static str] {
 fn extreme_numbers_cause_no_panic() {
     let mut rng = Rng::new(11);
     let mut console = TestConsole::new();
-    console.types("nats pub -J orders.new '{{Count}}' --count 3");
-    console.types("nats consumer add ORDERS worker --pull --defaults");
+    console.enter("nats pub -J orders.new '{{Count}}' --count 3");
+    console.enter("nats consumer add ORDERS worker --pull --defaults");
     let mut seen: Vec<(&str, &str)> = Vec::new();
     let mut lines = vec!["nats bench js pub sync a --create --msgs 9007199254740992".to_owned()];
     for (path, command, flags) in runnable_commands(&NATS, "", &[]) {
@@ -164,19 +157,12 @@ fn extreme_numbers_cause_no_panic() {
     }
     let mut panicking_lines = Vec::new();
     for line in lines {
-        let mut console =
-            TestConsole { world: console.world.clone(), session: console.session.clone() };
+        let mut console = console.clone();
         let typed = std::panic::AssertUnwindSafe(|| {
-            let TestConsole { world, session } = &mut console;
-            for input in session.enter(&line, world) {
-                world.try_apply_input(&input).expect("what the console gives");
-            }
-            session.run(world, Span::millis(200));
-            let entry = session.entries().last().expect("an entry");
-            let _ = session.render(entry, world);
-            for input in session.interrupt(world) {
-                world.try_apply_input(&input).expect("an interruption");
-            }
+            console.start(&line);
+            console.session.run(&mut console.world, Span::millis(200));
+            console.last_output();
+            console.interrupt();
         });
         if std::panic::catch_unwind(typed).is_err() {
             panicking_lines.push(line);
@@ -189,8 +175,9 @@ fn extreme_numbers_cause_no_panic() {
 fn a_new_region_has_one_to_five_servers() {
     let mut console = TestConsole::new();
     for servers in ["9223372036854775807", "6", "0", "4294967296"] {
-        let (printed, state) = console.types(&format!("region add eu --servers {servers}"));
-        assert_eq!(state, CommandState::Failed);
-        assert!(printed.contains("servers; it can have 1 to 5"), "{printed}");
+        console.assert_fails(
+            &format!("region add eu --servers {servers}"),
+            "servers; it can have 1 to 5",
+        );
     }
 }

@@ -16,26 +16,25 @@ fn leads(report: &str) -> Vec<(String, u64)> {
 fn after_balancing_no_server_leads_more_than_its_share() {
     let mut console = TestConsole::new();
     for stream in ["A", "B", "C", "D", "E"] {
-        console.types(&format!("nats stream add {stream} --replicas 3 --defaults"));
-        console.types(&format!("nats stream cluster step-down {stream} --preferred n1"));
-        console.types(&format!("nats consumer add A c{stream} --pull --defaults"));
-        console.types(&format!("nats consumer cluster step-down A c{stream} --preferred n1"));
+        console.enter(&format!("nats stream add {stream} --replicas 3 --defaults"));
+        console.enter(&format!("nats stream cluster step-down {stream} --preferred n1"));
+        console.enter(&format!("nats consumer add A c{stream} --pull --defaults"));
+        console.enter(&format!("nats consumer cluster step-down A c{stream} --preferred n1"));
     }
     for (line, report, ending) in [
         ("nats stream cluster balance", "nats stream report -l", "streams."),
         ("nats consumer cluster balance A", "nats consumer report A -l", "consumers on A"),
     ] {
-        let (before, _) = console.types(report);
+        let (before, _) = console.enter(report);
         let max_led = |report: &str| leads(report).into_iter().map(|(_, count)| count).max();
         assert!(max_led(&before) >= Some(5), "{before}");
-        let (text, state) = console.types(line);
-        assert_eq!(state, CommandState::Done, "{text}");
+        let text = console.assert_done(line);
         assert!(text.contains("Rebalancing server 'n1' with offset of "), "{text}");
         assert!(text.ends_with(ending) && !text.contains("Unable"), "{text}");
-        console.world.run_until(console.world.now() + Span::secs(10));
-        let (after, _) = console.types(report);
+        console.wait(Span::secs(10));
+        let (after, _) = console.enter(report);
         assert!(max_led(&after) <= Some(3) && leads(&after).len() == 3, "{after}");
-        let (text, _) = console.types(line);
+        let (text, _) = console.enter(line);
         assert!(text.ends_with(&format!("Balanced 0 {ending}")), "{text}");
     }
 }

@@ -5,25 +5,14 @@ use super::*;
 use crate::echo::echo;
 use crate::{Change, Parsed, parse};
 use windtunnel_engine::kernel::{ProcState, Ratio};
-use windtunnel_engine::world::faults::Example;
-use windtunnel_engine::world::faults::{CRASH, FAULTS, LOSE_DISK};
+use windtunnel_engine::world::faults::{CRASH, Example, FAULTS, LOSE_DISK};
 use windtunnel_engine::world::{ClusterId, Fault, Input, Topology};
 
 impl TestConsole {
-    fn assert_done(&mut self, line: &str) -> String {
-        let (output, state) = self.types(line);
-        assert_eq!(state, CommandState::Done, "{line}: {output}");
-        output
-    }
-
     fn assert_refused(&mut self, line: &str, expected: &str) {
         let before = self.world.digest();
-        let (output, state) = self.types(line);
-        assert_eq!(state, CommandState::Failed, "{line}: {output}");
-        assert!(
-            output.starts_with("nats: error: ") && output.contains(expected),
-            "{line}: {output}"
-        );
+        let output = self.assert_fails(line, expected);
+        assert!(output.starts_with("nats: error: "), "{line}: {output}");
         assert_eq!(self.world.digest(), before, "{line} did something");
     }
 
@@ -47,7 +36,7 @@ fn processes_die_freeze_and_come_back() {
         assert_eq!(console.state(process), Some(state), "{line}");
     }
     console.assert_done("fault stop us-east/n1");
-    console.world.run_until(console.world.now() + Span::secs(20));
+    console.wait(Span::secs(20));
     assert_eq!(console.state("us-east/n1"), Some(ProcState::Down));
     assert!(console.assert_done("fault dark us-east").contains("fault crash us-east"));
     assert!(console.world.servers().all(|(_, state, _)| state == ProcState::Down));
@@ -111,8 +100,8 @@ fn every_fault_does_what_its_examples_say() {
         assert!(!kind.examples.is_empty(), "{kind:?} has no example");
         for Example { command, json, state } in kind.examples {
             let mut console = TestConsole::new();
-            console.types("nats pub orders.new 1");
-            console.world.run_until(console.world.now() + Span::secs(2));
+            console.enter("nats pub orders.new 1");
+            console.wait(Span::secs(2));
             let line = format!("fault {command}");
             let Ok(Parsed::Run(read)) = parse(&line) else { panic!("{line}") };
             let Some(Ok(Change::Input(input))) = Change::read(&read) else { panic!("{line}") };
@@ -153,8 +142,8 @@ fn the_leader_of_a_stream_is_found() {
     console.assert_refused("fault pause leader", "leader of which stream?");
 
     let mut console = two_regions();
-    console.types("nats stream add ORDERS --subjects a");
-    console.types("nats stream add ORDERS --subjects a --domain eu");
+    console.enter("nats stream add ORDERS --subjects a");
+    console.enter("nats stream add ORDERS --subjects a --domain eu");
     console.assert_refused(
         "fault pause leader ORDERS",
         "Type us/ORDERS or eu/ORDERS, or add --domain",
@@ -235,7 +224,7 @@ fn an_unknown_name_lists_the_existing_ones() {
 
 #[test]
 fn a_click_is_shown_as_a_command() {
-    let TestConsole { world, mut session } = TestConsole::new();
+    let TestConsole { world, mut session, .. } = TestConsole::new();
     session.echo(&CRASH.set("us-east/n1", LOSE_DISK), &world);
     assert_eq!(
         session.entries().last().expect("a line").line,
@@ -268,20 +257,13 @@ fn a_command_waits_while_its_client_reconnects() {
     while console.world.client(cli).unwrap().connection().connected_to().is_some() {
         assert!(console.world.step());
     }
-    let inputs = console.session.enter("nats stream ls", &console.world);
-    for input in &inputs {
-        console.world.try_apply_input(input).unwrap();
-    }
-    let render = |console: &TestConsole| {
-        let entry = console.session.entries().last().unwrap();
-        console.session.render(entry, &console.world)
-    };
-    let output = render(&console);
+    console.start("nats stream ls");
+    let output = console.last_output();
     assert_eq!(output.state, CommandState::Running);
     let hint = "cli is reconnecting. The command continues as soon as it is connected.";
     assert_eq!(output.lines.last().unwrap().text, hint);
     console.session.run(&mut console.world, Span::secs(60));
-    let output = render(&console);
+    let output = console.last_output();
     assert_eq!(output.state, CommandState::Done);
     assert!(output.lines.iter().all(|line| !line.text.contains("reconnecting")), "{output:?}");
 }
@@ -291,20 +273,19 @@ fn a_console_without_a_connection_says_so_and_names_one_that_has() {
     let mut console = TestConsole::new();
     console.assert_done("fault dark us-east");
     for _ in 0..2 {
-        let (output, state) = console.types("nats stream ls");
+        let (output, state) = console.enter("nats stream ls");
         assert_eq!(state, CommandState::Failed);
         let hint = "cli has no connection. Heal its servers or links first.";
         assert_eq!(
             output,
             format!("nats: error: nats: no servers available for connection\n{hint}")
         );
-        console.world.run_until(console.world.now() + Span::secs(1));
+        console.wait(Span::secs(1));
     }
-    let world = World::new(scenes::whole_picture()).unwrap();
-    let mut console = TestConsole { world, session: Session::new("cli") };
-    console.world.run_until(console.world.now() + Span::secs(1));
+    let mut console: TestConsole = TestConsole::with_topology(scenes::whole_picture());
+    console.wait(Span::secs(1));
     console.assert_done("fault dark us-east");
-    let (output, _) = console.types("nats stream ls");
+    let (output, _) = console.enter("nats stream ls");
     let hint = "cli has no connection, but cli-eu-west does. Type: cli-eu-west> nats …";
     assert!(output.ends_with(hint), "{output}");
 }

@@ -15,7 +15,8 @@ fn rejected(
     let mut form = Form::new(String::new(), line, &Facts::default(), |_| None).expect(line);
     let field = form.fields.iter_mut().find(|field| field.flag.name == changed).expect(changed);
     to.clone_into(&mut field.value);
-    let output = console.output_of(&form.line());
+    console.enter(&form.line());
+    let output = console.last_output();
     let found =
         form.rejected_field(output.err_code.unwrap_or_else(|| panic!("{line}: {output:?}")))?;
     Some(form.fields[found].flag.name)
@@ -23,10 +24,11 @@ fn rejected(
 
 #[test]
 fn an_error_is_about_the_field_that_was_wrong() {
-    let mut console = TestConsole::new();
-    for line in ["kv add config", "kv put config db.host a", "kv put config db.host b"] {
-        console.types(line);
-    }
+    let mut console = TestConsole::after(&[
+        "kv add config",
+        "kv put config db.host a",
+        "kv put config db.host b",
+    ]);
     let stream = "stream add ?NEW --subjects=?new --replicas=?1 --max-age=?";
     let update = "kv update config db.host ?c ?2";
     for (line, (field, value)) in [
@@ -48,7 +50,7 @@ fn an_error_is_about_the_field_that_was_wrong() {
         );
     }
     // No value is wrong here: the stream is sealed.
-    console.types("stream add DONE --subjects done --defaults");
-    console.types("stream seal DONE --force");
+    console.enter("stream add DONE --subjects done --defaults");
+    console.enter("stream seal DONE --force");
     assert_eq!(rejected(&mut console, "stream rmm DONE ?1 --force", "id", "2"), None);
 }

@@ -27,7 +27,7 @@ impl TestConsole {
         self.world.run_until(end);
     }
 
-    fn types_heavy(&mut self, line: &str) {
+    fn enter_heavy(&mut self, line: &str) {
         if let Some(seconds) = line.strip_prefix("sleep ") {
             return self.steps_through(line, Span::secs(seconds.parse().expect(line)));
         }
@@ -40,7 +40,7 @@ impl TestConsole {
             inputs = self.session.poll(&self.world);
         }
         self.steps_through(line, PAUSE);
-        let output = self.session.render(self.session.entries().last().expect(line), &self.world);
+        let output = self.last_output();
         assert_ne!(output.state, CommandState::Failed, "{line}: {:?}", output.lines.last());
     }
 }
@@ -52,7 +52,7 @@ fn no_step_of_a_heavy_session_exceeds_its_budget() {
         let mut console = TestConsole::new();
         // The first line is the session's title.
         for line in session.lines().skip(1) {
-            console.types_heavy(line);
+            console.enter_heavy(line);
         }
     }
 }
@@ -60,7 +60,7 @@ fn no_step_of_a_heavy_session_exceeds_its_budget() {
 #[test]
 fn a_count_that_is_too_large_is_named_as_it_was_typed() {
     for count in ["1000000", "5000000000"] {
-        let (text, state) = TestConsole::new().types(&format!("nats pub a b --count {count}"));
+        let (text, state) = TestConsole::new().enter(&format!("nats pub a b --count {count}"));
         assert!(state == CommandState::Failed && text.contains(&format!("not {count}")), "{text}");
     }
 }
@@ -69,7 +69,6 @@ fn a_count_that_is_too_large_is_named_as_it_was_typed() {
 fn a_message_that_no_server_takes_is_not_sent() {
     let mut console = TestConsole::new();
     let before = console.world.position();
-    let (text, state) = console.types("nats pub a '{{Random 9000000 9000000}}'");
-    assert!(state == CommandState::Failed && text.contains("at most 1 MiB"), "{text}");
+    console.assert_fails("nats pub a '{{Random 9000000 9000000}}'", "at most 1 MiB");
     assert_eq!(console.world.position(), before);
 }

@@ -9,42 +9,33 @@ impl TestConsole {
         client.expect("cli").next_op().0
     }
 
-    /// Returns the current output of the line with this index.
-    fn shows(&self, entry: usize) -> (String, CommandState) {
-        let output = self.session.render(&self.session.entries()[entry], &self.world);
-        let lines: Vec<&str> = output.lines.iter().map(|line| line.text.as_str()).collect();
-        (lines.join("\n"), output.state)
-    }
-
-    /// Presses Ctrl+C.
-    fn interrupts(&mut self) {
-        for input in self.session.interrupt(&self.world) {
-            self.world.try_apply_input(&input).expect("an interruption");
-        }
+    fn shown(&self) -> (String, CommandState) {
+        let output = self.last_output();
+        (output.text(), output.state)
     }
 }
 
 #[test]
 fn a_command_that_waits_for_time_ends_at_once_and_keeps_its_output() {
     let mut console = TestConsole::new();
-    console.types("nats pub orders.new x --count 1000 --sleep 1s");
-    console.waits(Span::millis(2_500));
-    let (text, state) = console.shows(0);
+    console.enter("nats pub orders.new x --count 1000 --sleep 1s");
+    console.wait(Span::millis(2_500));
+    let (text, state) = console.shown();
     assert_eq!(state, CommandState::Listening, "{text}");
 
-    console.interrupts();
-    assert_eq!(console.shows(0), (text.clone(), CommandState::Done));
+    console.interrupt();
+    assert_eq!(console.shown(), (text.clone(), CommandState::Done));
     let op_count = console.op_count();
-    console.waits(Span::secs(5));
+    console.wait(Span::secs(5));
     assert_eq!(console.op_count(), op_count, "it still publishes");
-    assert_eq!(console.shows(0), (text, CommandState::Done));
+    assert_eq!(console.shown(), (text, CommandState::Done));
 }
 
 #[test]
 fn an_open_operation_is_cancelled() {
     let mut console = TestConsole::new();
-    assert_eq!(console.types("nats sub news").1, CommandState::Listening);
-    console.interrupts();
-    console.waits(Span::secs(3));
-    assert_eq!(console.shows(0).1, CommandState::Done);
+    assert_eq!(console.enter("nats sub news").1, CommandState::Listening);
+    console.interrupt();
+    console.wait(Span::secs(3));
+    assert_eq!(console.shown().1, CommandState::Done);
 }

@@ -87,13 +87,7 @@ const LINES: &[(&str, &str)] = &[
 fn common_invocations_print_the_headings_of_the_cli() {
     let mut console = TestConsole::new();
     for (line, heading) in LINES {
-        assert!(parse(line).is_ok(), "{line}");
-        let (printed, state) = console.types(line);
-        assert!(
-            matches!(state, CommandState::Done | CommandState::Listening),
-            "{line} ({state:?}): {printed}"
-        );
-        assert!(printed.contains(heading), "{line}: {printed}");
+        console.assert_output(line, &[heading]);
     }
 }
 
@@ -154,20 +148,15 @@ const CONSUMERS: &[(&str, &str)] = &[
 fn consumers_are_used_as_with_the_cli() {
     let mut console = TestConsole::new();
     for (line, heading) in CONSUMERS {
-        let (printed, state) = console.types(line);
-        assert!(
-            matches!(state, CommandState::Done | CommandState::Listening),
-            "{line} ({state:?}): {printed}"
-        );
-        assert!(printed.contains(heading), "{line}: {printed}");
+        console.assert_output(line, &[heading]);
     }
 }
 
 #[test]
 fn a_new_consumer_is_completed() {
     let mut console = TestConsole::new();
-    console.types("nats consumer add ORDERS worker --pull --defaults");
-    let TestConsole { world, session } = &console;
+    console.enter("nats consumer add ORDERS worker --pull --defaults");
+    let TestConsole { world, session, .. } = &console;
     assert_eq!(session.complete("nats consumer info ORDERS ", world).options, ["worker "]);
 }
 
@@ -211,9 +200,7 @@ fn unsupported_commands_are_refused_with_an_alternative() {
 fn a_graph_is_not_simulated_and_points_to_the_results() {
     let mut console = TestConsole::new();
     for line in ["nats stream graph ORDERS", "nats consumer graph ORDERS worker"] {
-        let (text, state) = console.types(line);
-        assert_eq!(state, CommandState::Failed, "{text}");
-        assert!(text.contains("is not part of this simulation"), "{text}");
+        let text = console.assert_fails(line, "is not part of this simulation");
         assert!(text.contains("The Results tab has charts"), "{text}");
     }
 }

@@ -2,20 +2,20 @@
 
 use super::*;
 
-/// Types lines, each of which must print exactly this.
-fn assert_outputs(console: &mut TestConsole, lines: &[(&str, &str)]) {
-    for (line, expected) in lines {
-        let (printed, _) = console.types(line);
-        assert_eq!(printed.trim_end(), *expected, "{line}");
+impl TestConsole {
+    /// Enters lines, each of which must print exactly this.
+    fn assert_outputs(&mut self, lines: &[(&str, &str)]) {
+        for (line, expected) in lines {
+            assert_eq!(self.enter(line).0.trim_end(), *expected, "{line}");
+        }
     }
 }
 
 #[test]
 fn bucket_and_key_commands_print_as_the_cli_does() {
     let mut console = TestConsole::new();
-    let (added, state) =
-        console.types("nats kv add CONFIG --history 5 --ttl 1h --description 'Settings'");
-    assert_eq!(state, CommandState::Done, "{added}");
+    let added =
+        console.assert_done("nats kv add CONFIG --history 5 --ttl 1h --description 'Settings'");
     let at = added.split_once("created ").expect("a date").1.split_once('\n').expect("lines").0;
     let expected = format!(
         "\
@@ -44,62 +44,57 @@ Cluster Information:
     );
     assert!(added.starts_with(&expected), "{added}");
     let conflict = "nats: error: nats: nats: API error: code=400 err_code=10071 description=wrong last sequence";
-    assert_outputs(
-        &mut console,
-        &[
-            ("nats kv ls CONFIG", "No keys found in bucket"),
-            ("nats kv put CONFIG db.host localhost", "localhost"),
-            (
-                "nats kv create CONFIG db.port",
-                "nats: error: there is no input to read a value from\n\
+    console.assert_outputs(&[
+        ("nats kv ls CONFIG", "No keys found in bucket"),
+        ("nats kv put CONFIG db.host localhost", "localhost"),
+        (
+            "nats kv create CONFIG db.port",
+            "nats: error: there is no input to read a value from\n\
                  Add the value: nats kv create CONFIG db.port VALUE",
-            ),
-            ("nats kv create CONFIG db.port 5432", "5432"),
-            ("nats kv create CONFIG db.port 1", &format!("{conflict}: 2: key exists")),
-            ("nats kv update CONFIG db.host db1 1", "db1"),
-            (
-                "nats kv update CONFIG db.host db2 1",
-                &format!("{conflict}: 3: nats: key revision mismatch"),
-            ),
-            ("nats kv get CONFIG db.host --raw", "db1"),
-            ("nats kv get CONFIG db.host --revision 1 --raw", "localhost"),
-            ("nats kv get CONFIG none", "nats: error: nats: key not found"),
-            (
-                "nats kv del CONFIG db.port",
-                "nats: error: cannot ask for confirmation without a terminal\nAdd -f to confirm.",
-            ),
-            (
-                "nats kv del CONFIG db.port -f",
-                "Key db.port of CONFIG was marked as deleted. (The real CLI prints nothing.)",
-            ),
-            ("nats kv get CONFIG db.port", "nats: error: nats: key not found"),
-            ("nats kv ls CONFIG", "db.host"),
-            ("nats kv ls CONFIG 'mail.*'", "No keys found in bucket"),
-        ],
-    );
-    let (got, _) = console.types("nats kv get CONFIG db.host");
+        ),
+        ("nats kv create CONFIG db.port 5432", "5432"),
+        ("nats kv create CONFIG db.port 1", &format!("{conflict}: 2: key exists")),
+        ("nats kv update CONFIG db.host db1 1", "db1"),
+        (
+            "nats kv update CONFIG db.host db2 1",
+            &format!("{conflict}: 3: nats: key revision mismatch"),
+        ),
+        ("nats kv get CONFIG db.host --raw", "db1"),
+        ("nats kv get CONFIG db.host --revision 1 --raw", "localhost"),
+        ("nats kv get CONFIG none", "nats: error: nats: key not found"),
+        (
+            "nats kv del CONFIG db.port",
+            "nats: error: cannot ask for confirmation without a terminal\nAdd -f to confirm.",
+        ),
+        (
+            "nats kv del CONFIG db.port -f",
+            "Key db.port of CONFIG was marked as deleted. (The real CLI prints nothing.)",
+        ),
+        ("nats kv get CONFIG db.port", "nats: error: nats: key not found"),
+        ("nats kv ls CONFIG", "db.host"),
+        ("nats kv ls CONFIG 'mail.*'", "No keys found in bucket"),
+    ]);
+    let (got, _) = console.enter("nats kv get CONFIG db.host");
     assert!(got.starts_with("CONFIG > db.host revision: 3 created @ 2026-"), "{got}");
     assert!(got.ends_with("\n\ndb1"), "{got}");
-    let (history, _) = console.types("nats kv history CONFIG db.port");
+    let (history, _) = console.enter("nats kv history CONFIG db.port");
     let lines: Vec<&str> = history.lines().collect();
     assert_eq!(lines[1].trim_matches(['│', ' ']), "History for CONFIG > db.port");
     assert!(lines[5].starts_with("│ db.port │        2 │ PUT    │ 2026-"), "{history}");
     assert!(lines[6].ends_with(" │ 0      │       │"), "{history}");
-    let (table, _) = console.types("nats kv ls CONFIG -v --display-value");
+    let (table, _) = console.enter("nats kv ls CONFIG -v --display-value");
     assert!(table.contains("Contents for bucket 'CONFIG'"), "{table}");
     assert!(table.contains("│     0 │        3 │ db1   │"), "{table}");
-    let (reverted, _) = console.types("nats kv revert CONFIG db.host 1 --force");
+    let (reverted, _) = console.enter("nats kv revert CONFIG db.host 1 --force");
     assert!(reverted.contains("│ db.host │        5 │ PUT │"), "{reverted}");
-    let (buckets, _) = console.types("nats kv ls");
+    let (buckets, _) = console.enter("nats kv ls");
     assert!(buckets.contains("│ CONFIG │ Settings    │ 2026-"), "{buckets}");
-    assert_outputs(&mut console, &[("nats kv ls -n", "CONFIG")]);
-    let (edited, _) = console.types("nats kv edit CONFIG --history 2 --marker-ttl 30s");
+    console.assert_outputs(&[("nats kv ls -n", "CONFIG")]);
+    let (edited, _) = console.enter("nats kv edit CONFIG --history 2 --marker-ttl 30s");
     assert!(edited.contains("History Kept: 2\n"), "{edited}");
     assert!(edited.contains("Limit Marker TTL: 30.00s\n"), "{edited}");
     assert!(edited.contains("Maximum Age: 1h0m0s\n"), "{edited}");
-    assert_outputs(
-        &mut console,
-        &[
+    console.assert_outputs(&[
             ("nats kv create CONFIG lock me --ttl 5s", "me"),
             (
                 "nats kv purge CONFIG db.host -f",
@@ -115,26 +110,23 @@ Cluster Information:
                 "nats: error: nats: bucket not found\n`nats kv ls` lists all buckets. `nats kv add CONFIG` creates this one.",
             ),
             ("nats kv ls", "No Key-Value buckets found"),
-        ],
-    );
+        ]);
 }
 
 #[test]
 fn a_watch_shows_current_values_and_updates() {
     let mut console = TestConsole::new();
-    console.types("nats kv add CONFIG");
-    console.types("nats kv put CONFIG db.host localhost");
-    console.types("nats kv put CONFIG mail m1");
-    let (printed, state) = console.types("nats kv watch CONFIG 'db.*'");
+    console.enter("nats kv add CONFIG");
+    console.enter("nats kv put CONFIG db.host localhost");
+    console.enter("nats kv put CONFIG mail m1");
+    let (printed, state) = console.enter("nats kv watch CONFIG 'db.*'");
     assert_eq!(state, CommandState::Listening, "{printed}");
-    let wait =
-        |console: &mut TestConsole| console.world.run_until(console.world.now() + Span::secs(1));
-    wait(&mut console);
+    console.wait(Span::secs(1));
     let watching = console.session.entries().len() - 1;
-    console.types("nats kv put CONFIG db.host db1");
-    console.types("nats kv put CONFIG mail m2");
-    console.types("nats kv del CONFIG db.host -f");
-    wait(&mut console);
+    console.enter("nats kv put CONFIG db.host db1");
+    console.enter("nats kv put CONFIG mail m2");
+    console.enter("nats kv del CONFIG db.host -f");
+    console.wait(Span::secs(1));
     let entry = &console.session.entries()[watching];
     let output = console.session.render(entry, &console.world);
     let texts: Vec<&str> =
@@ -143,10 +135,9 @@ fn a_watch_shows_current_values_and_updates() {
         texts,
         ["PUT CONFIG > db.host: localhost", "PUT CONFIG > db.host: db1", "DELETE CONFIG > db.host"]
     );
-    console.types("nats kv watch NOPE");
-    wait(&mut console);
-    let last = console.session.entries().last().expect("an entry");
-    let output = console.session.render(last, &console.world);
+    console.enter("nats kv watch NOPE");
+    console.wait(Span::secs(1));
+    let output = console.last_output();
     let texts: Vec<&str> = output.lines.iter().map(|line| line.text.as_str()).collect();
     let hint = "`nats kv ls` lists all buckets. `nats kv add NOPE` creates this one.";
     assert_eq!(texts, ["nats: error: nats: bucket not found", hint]);
@@ -155,34 +146,27 @@ fn a_watch_shows_current_values_and_updates() {
 #[test]
 fn buckets_can_be_mirrored_and_sourced() {
     let mut console = TestConsole::new();
-    let wait =
-        |console: &mut TestConsole| console.world.run_until(console.world.now() + Span::secs(3));
-    console.types("nats kv add A");
-    console.types("nats kv put A db.host a1");
-    let (made, _) = console.types("nats kv add ALL --source A");
-    assert!(made.contains("Source Bucket: A\n"), "{made}");
-    let (made, _) = console.types("nats kv add COPY --mirror A");
-    assert!(made.contains("Origin Bucket: A\n"), "{made}");
-    wait(&mut console);
-    assert_outputs(
-        &mut console,
-        &[
-            ("nats kv get ALL db.host --raw", "a1"),
-            ("nats kv put ALL own x", "x"),
-            ("nats kv ls ALL", "db.host\nown"),
-            // A mirror in the same domain stores its values under the subjects of its origin: Go's client
-            // looks for the mirror's own subjects and finds nothing. What is put into it goes to the origin.
-            ("nats kv get COPY db.host", "nats: error: nats: key not found"),
-            ("nats kv put COPY db.host a2", "a2"),
-            ("nats kv get A db.host --raw", "a2"),
-        ],
-    );
+    console.enter("nats kv add A");
+    console.enter("nats kv put A db.host a1");
+    console.assert_output("nats kv add ALL --source A", &["Source Bucket: A\n"]);
+    console.assert_output("nats kv add COPY --mirror A", &["Origin Bucket: A\n"]);
+    console.wait(Span::secs(3));
+    console.assert_outputs(&[
+        ("nats kv get ALL db.host --raw", "a1"),
+        ("nats kv put ALL own x", "x"),
+        ("nats kv ls ALL", "db.host\nown"),
+        // A mirror in the same domain stores its values under the subjects of its origin: Go's client
+        // looks for the mirror's own subjects and finds nothing. What is put into it goes to the origin.
+        ("nats kv get COPY db.host", "nats: error: nats: key not found"),
+        ("nats kv put COPY db.host a2", "a2"),
+        ("nats kv get A db.host --raw", "a2"),
+    ]);
 }
 
 #[test]
-fn errors_are_worded_as_in_the_go_client() {
+fn errors_have_the_text_of_the_go_client() {
     let mut console = TestConsole::new();
-    console.types("nats kv add CONFIG");
+    console.enter("nats kv add CONFIG");
     for (line, error, hint) in [
         ("nats kv add a.b", "nats: invalid bucket name", "Use only A–Z, a–z, 0–9, _ and -"),
         ("nats kv put CONFIG 'a b' x", "nats: invalid key", "Use only A–Z, a–z, 0–9, - _ = /"),
@@ -216,7 +200,7 @@ fn errors_are_worded_as_in_the_go_client() {
             "",
         ),
     ] {
-        let (printed, state) = console.types(line);
+        let (printed, state) = console.enter(line);
         assert_eq!(state, CommandState::Failed, "{line}: {printed}");
         assert!(printed.contains(error) && printed.contains(hint), "{line}: {printed}");
     }
@@ -224,79 +208,67 @@ fn errors_are_worded_as_in_the_go_client() {
 
 #[test]
 fn lists_sort_buckets_by_size_and_names_alphabetically_and_show_values_only_if_verbose() {
-    let mut console = TestConsole::new();
-    for line in ["nats kv add A", "nats kv put A k 'quite a long value'", "nats kv add B"] {
-        console.types(line);
-    }
-    let (printed, _) = console.types("nats kv ls");
+    let mut console = TestConsole::after(&[
+        "nats kv add A",
+        "nats kv put A k 'quite a long value'",
+        "nats kv add B",
+    ]);
+    let (printed, _) = console.enter("nats kv ls");
     let place = |name: &str| printed.find(name).expect(name);
     assert!(place("│ B ") < place("│ A "), "{printed}");
-    assert_outputs(
-        &mut console,
-        &[("nats kv ls A --display-value", "k"), ("nats kv ls -n", "A\nB")],
-    );
-    let (printed, _) = console.types("nats kv ls A -v");
+    console.assert_outputs(&[("nats kv ls A --display-value", "k"), ("nats kv ls -n", "A\nB")]);
+    let (printed, _) = console.enter("nats kv ls A -v");
     assert!(printed.contains("│ Key │ Created") && !printed.contains("Value"), "{printed}");
 }
 
 #[test]
 fn values_that_the_go_client_treats_as_unset_are_ignored() {
     let mut console = TestConsole::new();
-    let (added, _) = console.types("nats kv add CONFIG --history 0 --replicas 0");
-    assert!(added.contains("History Kept: 1\n"), "{added}");
-    assert_outputs(
-        &mut console,
-        &[
-            ("nats kv create CONFIG a 1 --ttl 0s", "1"),
-            ("nats kv put CONFIG b 2", "2"),
-            ("nats kv get CONFIG a --revision 2", "nats: error: nats: key not found"),
-        ],
-    );
+    console.assert_output("nats kv add CONFIG --history 0 --replicas 0", &["History Kept: 1\n"]);
+    console.assert_outputs(&[
+        ("nats kv create CONFIG a 1 --ttl 0s", "1"),
+        ("nats kv put CONFIG b 2", "2"),
+        ("nats kv get CONFIG a --revision 2", "nats: error: nats: key not found"),
+    ]);
 }
 
 #[test]
 fn an_app_has_only_the_options_of_nats_py_and_its_edits_keep_the_others() {
     let mut console = TestConsole::new();
-    console.types("nats kv add A --compress --metadata team=web");
-    let (refused, state) = console.types("checkout> nats kv add B --mirror A");
+    console.enter("nats kv add A --compress --metadata team=web");
+    let (refused, state) = console.enter("checkout> nats kv add B --mirror A");
     assert_eq!(state, CommandState::Failed);
     assert_eq!(
         refused,
         "nats: error: nats: unexpected keyword argument 'mirror'; the Go client and the console support it"
     );
     for option in ["--source A", "--compress"] {
-        let (refused, _) = console.types(&format!("checkout> nats kv add B {option}"));
+        let (refused, _) = console.enter(&format!("checkout> nats kv add B {option}"));
         assert!(refused.contains("unexpected keyword argument"), "{option}: {refused}");
     }
-    console.types("checkout> nats kv add TAGGED --metadata team=shop");
-    let (info, _) = console.types("nats stream info KV_TAGGED");
-    assert!(info.contains("team: shop"), "{info}");
-    let (edited, _) = console.types("checkout> nats kv edit A --history 3");
+    console.enter("checkout> nats kv add TAGGED --metadata team=shop");
+    console.assert_output("nats stream info KV_TAGGED", &["team: shop"]);
+    let (edited, _) = console.enter("checkout> nats kv edit A --history 3");
     assert!(
         edited.contains("History Kept: 3\n") && edited.contains("Compressed: true\n"),
         "{edited}"
     );
-    let (info, _) = console.types("nats stream info KV_A");
-    assert!(info.contains("team: web"), "{info}");
-    console.types("nats kv add B");
-    console.types("nats kv put B late x");
-    let (edited, _) = console.types("nats kv edit B --source A");
-    assert!(edited.contains("Source Bucket: A\n"), "{edited}");
-    console.types("nats kv add COPY --mirror A");
-    let (edited, _) = console.types("checkout> nats kv edit COPY --description 'A copy'");
+    console.assert_output("nats stream info KV_A", &["team: web"]);
+    console.enter("nats kv add B");
+    console.enter("nats kv put B late x");
+    console.assert_output("nats kv edit B --source A", &["Source Bucket: A\n"]);
+    console.enter("nats kv add COPY --mirror A");
+    let (edited, _) = console.enter("checkout> nats kv edit COPY --description 'A copy'");
     assert!(edited.contains("Origin Bucket: A\n"), "{edited}");
 }
 
 #[test]
 fn non_ascii_values_are_shown_in_base64_by_get_and_history_but_not_by_ls() {
     let mut console = TestConsole::new();
-    console.types("nats kv add CONFIG");
-    console.types("nats kv put CONFIG name Zoë");
-    let (got, _) = console.types("nats kv get CONFIG name");
-    assert!(got.contains("\n\nWm/Dqw==\nShown in base64"), "{got}");
-    assert_outputs(&mut console, &[("nats kv get CONFIG name --raw", "Zoë")]);
-    let (history, _) = console.types("nats kv history CONFIG name");
-    assert!(history.contains("│ 4      │ Wm/Dqw== │"), "{history}");
-    let (list, _) = console.types("nats kv ls CONFIG -v --display-value");
-    assert!(list.contains("│ Zoë   │"), "{list}");
+    console.enter("nats kv add CONFIG");
+    console.enter("nats kv put CONFIG name Zoë");
+    console.assert_output("nats kv get CONFIG name", &["\n\nWm/Dqw==\nShown in base64"]);
+    console.assert_outputs(&[("nats kv get CONFIG name --raw", "Zoë")]);
+    console.assert_output("nats kv history CONFIG name", &["│ 4      │ Wm/Dqw== │"]);
+    console.assert_output("nats kv ls CONFIG -v --display-value", &["│ Zoë   │"]);
 }

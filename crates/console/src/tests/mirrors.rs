@@ -14,34 +14,25 @@ pub(super) fn two_regions() -> TestConsole {
     topology.clusters = vec![region("us", "n1"), region("eu", "n2")];
     topology.links = vec![ClusterLink::leaf("eu", "us")];
     topology.clients = vec![ClientSpec::new("cli", "us", Role::Console)];
-    let mut world = World::new(topology).expect("a world");
-    world.run_until(world.now() + Span::secs(2));
-    TestConsole { world, session: Session::new("cli") }
-}
-
-impl TestConsole {
-    fn assert_prints(&mut self, line: &str, parts: &[&str]) {
-        let (output, _) = self.types(line);
-        for part in parts {
-            assert!(output.contains(part), "{line}: {part:?} is not in\n{output}");
-        }
-    }
+    let mut console: TestConsole = TestConsole::with_topology(topology);
+    console.wait(Span::secs(2));
+    console
 }
 
 #[test]
 fn a_mirror_of_another_domain_is_made_and_looked_at() {
     let mut console = two_regions();
-    console.types("nats stream add ORDERS --subjects 'orders.>'");
-    console.types("nats pub orders.us.new hello --count 3 -J");
+    console.enter("nats stream add ORDERS --subjects 'orders.>'");
+    console.enter("nats pub orders.us.new hello --count 3 -J");
     let line = r#"nats stream add COPY --domain eu --mirror '{"name":"ORDERS","domain":"us"}'"#;
-    console.assert_prints(line, &["Stream COPY was created", "ORDERS, API Prefix: $JS.us.API"]);
-    console.types("nats rtt");
-    console.world.run_until(console.world.now() + Span::secs(1));
-    console.assert_prints(
+    console.assert_output(line, &["Stream COPY was created", "ORDERS, API Prefix: $JS.us.API"]);
+    console.enter("nats rtt");
+    console.wait(Span::secs(1));
+    console.assert_output(
         "nats stream info COPY --domain eu",
         &["Mirror Information:", "Stream Name: ORDERS", "Lag: 0", "Messages: 3"],
     );
-    console.assert_prints(
+    console.assert_output(
         "nats stream report --domain eu",
         &["Replication Report", "│ Mirror │ $JS.us.API"],
     );
@@ -49,27 +40,27 @@ fn a_mirror_of_another_domain_is_made_and_looked_at() {
         r#"nats stream add PART --source '{"name":"ORDERS","subject_transforms":["#,
         r#"{"src":"orders.us.>","dest":"part.>"}],"opt_start_seq":2}'"#
     );
-    console.assert_prints(line, &["ORDERS, Start Seq: 2"]);
-    console.world.run_until(console.world.now() + Span::secs(1));
-    console.assert_prints(
+    console.assert_output(line, &["ORDERS, Start Seq: 2"]);
+    console.wait(Span::secs(1));
+    console.assert_output(
         "nats stream info PART",
         &["Source Information:", "orders.us.> to part.>", "Messages: 2", "Last Seen:"],
     );
-    console.assert_prints("nats stream get PART 1", &["part.new"]);
+    console.assert_output("nats stream get PART 1", &["part.new"]);
     // A mirror has no subjects, so no stream captures a message published to its name.
-    console.assert_prints("nats pub COPY x -J --domain eu", &["no responders"]);
+    console.assert_fails("nats pub COPY x -J --domain eu", "no responders");
 }
 
 #[test]
 fn a_mirror_is_promoted() {
     let mut console = two_regions();
-    console.types("nats stream add ORDERS --subjects 'orders.>'");
-    console.types("nats stream add COPY --mirror ORDERS");
-    console.types("nats pub orders.us.new hello -J");
-    console.world.run_until(console.world.now() + Span::secs(1));
-    let (output, _) = console.types("nats stream edit COPY --no-mirror --subjects copies -f");
+    console.enter("nats stream add ORDERS --subjects 'orders.>'");
+    console.enter("nats stream add COPY --mirror ORDERS");
+    console.enter("nats pub orders.us.new hello -J");
+    console.wait(Span::secs(1));
+    let (output, _) = console.enter("nats stream edit COPY --no-mirror --subjects copies -f");
     assert!(!output.contains("Mirror Information:") && output.contains("Messages: 1"), "{output}");
-    console.assert_prints("nats pub copies x -J", &["Stored in Stream: COPY Sequence: 2"]);
+    console.assert_output("nats pub copies x -J", &["Stored in Stream: COPY Sequence: 2"]);
 }
 
 #[test]
@@ -80,13 +71,13 @@ fn code_names_the_region_that_it_is_for() {
         ("nats kv add config --domain eu", "eu"),
         ("nats kv add config", "us"),
     ] {
-        console.types(line);
+        console.enter(line);
         let code = samples::latest(&console.world).expect(line);
         let program = code.program(Language::Python);
         assert!(program.contains(&format!("    # A server in {region}.\n")), "{program}");
         let command = code.text_within(Language::Cli, usize::MAX);
         assert_eq!(command.contains("--js-domain eu"), region == "eu", "{command}");
         // What is shown can be typed.
-        assert_eq!(console.types(command.trim()).1, CommandState::Done, "{command}");
+        assert_eq!(console.enter(command.trim()).1, CommandState::Done, "{command}");
     }
 }

@@ -21,50 +21,54 @@ mod walkthroughs;
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::world::{World, scenes};
 
-use super::{CommandState, Output, Session};
-
-/// A user of the console.
-struct TestConsole {
-    world: World,
-    session: Session,
-}
+use super::testing::TestConsole;
+use super::{CommandState, Session};
 
 impl TestConsole {
     fn new() -> Self {
-        let world = World::new(scenes::one_order()).expect("a scene");
-        Self { world, session: Session::new("cli") }
+        Self::with_topology(scenes::one_order())
     }
 
-    /// Lets time pass, giving the world the inputs of running lines.
-    fn waits(&mut self, span: Span) {
-        let end = self.world.now() + span;
-        loop {
-            for input in self.session.poll(&self.world) {
-                self.world.try_apply_input(&input).expect("what a line needs");
-            }
-            if self.world.now() >= end {
-                return;
-            }
-            let next = (self.world.now() + Span::millis(50)).min(end);
-            let wakes = self.session.wakes_at(&self.world);
-            self.world.run_until(wakes.map_or(next, |at| at.min(next)));
+    /// Creates a console in which these lines have run.
+    fn after(lines: &[&str]) -> Self {
+        let mut console = Self::new();
+        for line in lines {
+            console.assert_done(line);
         }
+        console
     }
 
-    /// Types a line, waits until it ends or listens, and returns its output.
-    fn output_of(&mut self, line: &str) -> Output {
-        let Self { world, session } = self;
-        for input in session.enter(line, world) {
-            world.try_apply_input(&input).expect(line);
+    /// Enters a line that must end without an error, and returns its output.
+    #[track_caller]
+    fn assert_done(&mut self, line: &str) -> String {
+        let (output, state) = self.enter(line);
+        assert_eq!(state, CommandState::Done, "{line}: {output}");
+        output
+    }
+
+    /// Enters a line that must end or listen, and print all these texts. Returns its output.
+    #[track_caller]
+    fn assert_output(&mut self, line: &str, texts: &[&str]) -> String {
+        let (output, state) = self.enter(line);
+        assert!(matches!(state, CommandState::Done | CommandState::Listening), "{line}: {output}");
+        for text in texts {
+            assert!(output.contains(text), "{line}: no {text:?} in {output}");
         }
-        session.run(world, Span::secs(30));
-        session.render(session.entries().last().expect(line), world)
+        output
     }
 
-    /// Types a line, waits until it ends or listens, and returns its output as text, and its state.
-    fn types(&mut self, line: &str) -> (String, CommandState) {
-        let output = self.output_of(line);
-        let lines: Vec<&str> = output.lines.iter().map(|line| line.text.as_str()).collect();
-        (lines.join("\n"), output.state)
+    /// Enters a line that must fail, and print this text. Returns its output.
+    #[track_caller]
+    fn assert_fails(&mut self, line: &str, text: &str) -> String {
+        let (output, state) = self.enter(line);
+        assert!(state == CommandState::Failed && output.contains(text), "{line}: {output}");
+        output
+    }
+
+    /// Presses Ctrl+C.
+    fn interrupt(&mut self) {
+        for input in self.session.interrupt(&self.world) {
+            self.world.try_apply_input(&input).expect("an interruption");
+        }
     }
 }

@@ -43,26 +43,21 @@ fn a_store_is_used_as_with_the_cli() {
         ("nats object ls", "No Object Store buckets found"),
     ];
     for (line, heading) in lines {
-        let (printed, state) = console.types(line);
-        assert!(
-            matches!(state, CommandState::Done | CommandState::Listening),
-            "{line} ({state:?}): {printed}"
-        );
-        assert!(printed.contains(heading), "{line}: {printed}");
+        console.assert_output(line, &[heading]);
     }
 }
 
 #[test]
 fn a_watch_shows_current_objects_and_updates() {
     let mut console = TestConsole::new();
-    console.types("nats object add FILES");
-    console.types("nats object put FILES blob.bin --size 300000");
-    let (_, state) = console.types("nats object watch FILES");
+    console.enter("nats object add FILES");
+    console.enter("nats object put FILES blob.bin --size 300000");
+    let (_, state) = console.enter("nats object watch FILES");
     assert_eq!(state, CommandState::Listening);
     let watch = console.session.entries().len() - 1;
-    console.world.run_until(console.world.now() + Span::secs(1));
-    console.types("nats object rm FILES blob.bin -f");
-    let TestConsole { world, session } = &mut console;
+    console.wait(Span::secs(1));
+    console.enter("nats object rm FILES blob.bin -f");
+    let TestConsole { world, session, .. } = &mut console;
     world.run_until(world.now() + Span::secs(1));
     let entry = session.entries().get(watch).expect("a watch");
     let printed: Vec<String> =
@@ -77,7 +72,7 @@ fn a_watch_shows_current_objects_and_updates() {
 #[test]
 fn a_bucket_is_shown_as_by_the_cli() {
     let mut console = TestConsole::new();
-    let (printed, _) = console.types("nats object add FILES --ttl 1h --storage memory");
+    let (printed, _) = console.enter("nats object add FILES --ttl 1h --storage memory");
     let (_, block) = printed.split_once('\n').expect("more lines");
     let expected = "
 Configuration:
@@ -102,8 +97,8 @@ Cluster Information:
 #[test]
 fn errors_are_those_of_the_cli() {
     let mut console = TestConsole::new();
-    console.types("nats object add FILES --max-bucket-size 200KB");
-    console.types("nats object put FILES hello.txt --text hello");
+    console.enter("nats object add FILES --max-bucket-size 200KB");
+    console.enter("nats object put FILES hello.txt --text hello");
     for (line, expected) in [
         ("nats object info FILES nothing", "nats: error: nats: object not found"),
         ("nats object get NOPE x", "nats: error: nats: bucket not found"),
@@ -133,28 +128,26 @@ fn errors_are_those_of_the_cli() {
             "nats: error: an object can be at most 64 MiB here",
         ),
     ] {
-        let (printed, state) = console.types(line);
-        assert_eq!(state, CommandState::Failed, "{line}: {printed}");
-        assert!(printed.contains(expected), "{line}: {printed}");
+        console.assert_fails(line, expected);
     }
 }
 
 #[test]
 fn a_file_that_was_given_to_the_console_can_be_put_and_got() {
     let mut console = TestConsole::new();
-    console.types("nats object add FILES");
+    console.enter("nats object add FILES");
     let content = Content::file("photo.png", vec![7u8; 200_000]);
     let Content::File(file) = &content else { panic!("no file") };
     console.session.add_file(Arc::clone(file));
-    let TestConsole { world, session } = &console;
+    let TestConsole { world, session, .. } = &console;
     assert_eq!(session.complete("nats object put FILES ph", world).options, ["photo.png "]);
-    console.types("nats object put FILES photo.png");
-    let TestConsole { world, session } = &console;
+    console.enter("nats object put FILES photo.png");
+    let TestConsole { world, session, .. } = &console;
     assert_eq!(session.complete("nats object add --", world).options.len(), 9);
     assert_eq!(session.complete("nats object info F", world).options, ["FILES "]);
     assert_eq!(session.complete("nats object get FILES p", world).options, ["photo.png "]);
-    console.types("nats object get FILES photo.png");
-    let TestConsole { world, session } = &console;
+    console.enter("nats object get FILES photo.png");
+    let TestConsole { world, session, .. } = &console;
     let entry = session.entries().last().expect("a line");
     let got = session.download_of(entry, world).expect("an object");
     assert_eq!(digest(&got.chunks), file.digest);
@@ -167,9 +160,9 @@ fn a_file_that_was_given_to_the_console_can_be_put_and_got() {
 #[test]
 fn go_client_features_that_the_cli_lacks_have_own_commands() {
     let mut console = TestConsole::new();
-    console.types("nats object add FILES");
-    console.types("nats object add OTHER");
-    console.types("nats object put FILES a.txt --text hello --description 'A greeting'");
+    console.enter("nats object add FILES");
+    console.enter("nats object add OTHER");
+    console.enter("nats object put FILES a.txt --text hello --description 'A greeting'");
     for (line, wanted) in [
         ("nats object rename FILES a.txt b.txt", "Object information for FILES > b.txt"),
         ("nats object info FILES b.txt", "Description: A greeting"),
@@ -185,7 +178,7 @@ fn go_client_features_that_the_cli_lacks_have_own_commands() {
         ("nats object put FILES c.txt --text c", "FILES > c.txt"),
         ("nats object rename FILES c.txt b.txt", "an object already exists with that name"),
     ] {
-        let (printed, _) = console.types(line);
+        let (printed, _) = console.enter(line);
         assert!(printed.contains(wanted), "{line}: {printed}");
     }
 }

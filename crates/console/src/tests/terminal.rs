@@ -19,14 +19,14 @@ impl User {
 
     /// Types commands or an answer, and waits until all have ended or one asks. Returns their output, and
     /// then the open question.
-    pub(super) fn types(&mut self, text: &str) -> String {
+    pub(super) fn enter(&mut self, text: &str) -> String {
         let known = self.session.entries().len();
         self.terminal.type_text(text, &mut self.session, &self.world);
-        self.waits(known)
+        self.wait(known)
     }
 
-    /// Runs the commands, and returns what [`Self::types`] does, from the entry with this index on.
-    fn waits(&mut self, first: usize) -> String {
+    /// Runs the commands, and returns what [`Self::enter`] does, from the entry with this index on.
+    fn wait(&mut self, first: usize) -> String {
         let Self { world, session, terminal } = self;
         while terminal.is_ready() {
             for input in terminal.start_next(session, world) {
@@ -45,9 +45,9 @@ impl User {
     }
 
     /// Types each text, and checks that its output contains the text beside it.
-    pub(super) fn follows(&mut self, steps: &[(&str, &str)]) {
+    pub(super) fn follow(&mut self, steps: &[(&str, &str)]) {
         for (text, expected) in steps {
-            let output = self.types(text);
+            let output = self.enter(text);
             assert!(output.contains(expected), "{text}: no {expected:?} in\n{output}");
         }
     }
@@ -59,7 +59,7 @@ fn user() -> User {
 
 #[test]
 fn missing_names_are_chosen_from_a_list() {
-    user().follows(&[
+    user().follow(&[
         ("nats consumer info", r#"? Select a Stream ["ORDERS"]"#),
         ("nope", "Answer with one of these: ORDERS."),
         ("ord", "no Consumers are defined"),
@@ -94,13 +94,13 @@ fn an_answer_does_not_repeat_the_requests_before_it() {
         ("object del O", "y"),
     ] {
         let mut user = user();
-        user.types(
+        user.enter(
             "c add ORDERS w --pull; kv add B; kv put B k 1; object add O; pub -J orders.new 1",
         );
         let last_ops = |user: &User| user.session.entries().last().unwrap().ops().to_vec();
-        user.types(&format!("{line} --user ada"));
+        user.enter(&format!("{line} --user ada"));
         let before = last_ops(&user);
-        let output = user.types(answer);
+        let output = user.enter(answer);
         assert!(!output.contains("error") && !output.contains("--user"), "{line}: {output}");
         let after = last_ops(&user);
         let new = after.iter().find(|it| before.iter().all(|old| old.op != it.op)).expect(line);
@@ -111,7 +111,7 @@ fn an_answer_does_not_repeat_the_requests_before_it() {
 #[test]
 fn commands_with_a_force_flag_ask_for_confirmation_without_it() {
     let mut user = user();
-    user.types(
+    user.enter(
         "kv add B --history 5; kv put B k 1; kv put B k 2; object add O; object put O f --text 1
         c add ORDERS w --pull; pub -J orders.new 1 --count 3",
     );
@@ -137,10 +137,10 @@ fn commands_with_a_force_flag_ask_for_confirmation_without_it() {
         "s rm ORDERS",
     ] {
         let asked = r#"["Yes", "No"]"#;
-        user.follows(&[(line, asked), ("", "Nothing was done.")]);
-        let before = user.types(line);
+        user.follow(&[(line, asked), ("", "Nothing was done.")]);
+        let before = user.enter(line);
         assert!(before.ends_with(asked), "{line}: {before}");
-        let output = user.types("y");
+        let output = user.enter("y");
         assert!(!output.contains("error") && !output.contains(asked), "{line}: {output}");
         // The text above the question is not printed again.
         let shown = before.rsplit_once("\n? ").map(|(shown, _)| shown);
@@ -154,12 +154,12 @@ fn an_edit_shows_its_differences_once_whatever_it_asks() {
     let mut user = user();
     for (n, texts) in [&["", "y"][..], &["-f"], &["--trace", "y"]].into_iter().enumerate() {
         let first = user.session.entries().len();
-        user.types(&format!("s edit --description v{n} {}", texts[0]));
-        user.types("ORDERS");
+        user.enter(&format!("s edit --description v{n} {}", texts[0]));
+        user.enter("ORDERS");
         for answer in &texts[1..] {
-            _ = user.types(answer);
+            _ = user.enter(answer);
         }
-        let output = user.waits(first);
+        let output = user.wait(first);
         assert!(output.contains("ORDERS was updated"), "{output}");
         assert_eq!(output.matches("Differences").count(), 1, "{output}");
     }
@@ -168,7 +168,7 @@ fn an_edit_shows_its_differences_once_whatever_it_asks() {
 #[test]
 fn add_asks_for_the_essential_settings_and_offers_the_rest() {
     let mut user = user();
-    user.follows(&[
+    user.follow(&[
         ("nats stream add", "? Stream Name"),
         ("A", "? Subjects"),
         ("", "An answer is required"),
@@ -182,9 +182,9 @@ fn add_asks_for_the_essential_settings_and_offers_the_rest() {
         ("n", "? Storage"),
         ("m", "? Retention"),
     ]);
-    let outputs: Vec<String> = (0..8).map(|_| user.types("")).collect();
+    let outputs: Vec<String> = (0..8).map(|_| user.enter("")).collect();
     assert!(outputs[7].contains("Storage: Memory") && outputs[7].contains("Replicas: 3"));
-    user.follows(&[
+    user.follow(&[
         ("nats consumer add", "? Select a Stream"),
         ("A", "? Consumer name"),
         ("w", "? Delivery target"),
@@ -192,9 +192,9 @@ fn add_asks_for_the_essential_settings_and_offers_the_rest() {
         ("no", "? Start policy"),
         ("new", "? Ack"),
     ]);
-    let outputs: Vec<String> = (0..5).map(|_| user.types("")).collect();
+    let outputs: Vec<String> = (0..5).map(|_| user.enter("")).collect();
     assert!(outputs[4].contains("Pull Mode: true") && outputs[4].contains("Deliver Policy: New"));
-    user.follows(&[("nats consumer add A v --defaults", "Consumer A > v")]);
+    user.follow(&[("nats consumer add A v --defaults", "Consumer A > v")]);
 }
 
 #[test]
@@ -202,29 +202,29 @@ fn a_block_runs_in_order_and_waits_at_a_question() {
     let mut user = user();
     let block = "$ nats sub news\n12:00 Subscribing on news\n$ nats stream purge ORDERS\n? Really\n\
         $ nats pub news \\\n  hello";
-    let output = user.types(block);
+    let output = user.enter(block);
     assert!(output.contains("It keeps listening") && output.contains("? Really purge"), "{output}");
-    user.follows(&[("y", "Published 5 bytes")]);
-    assert!(user.waits(0).contains("[#1] Received on \"news\""));
-    user.follows(&[
+    user.follow(&[("y", "Published 5 bytes")]);
+    assert!(user.wait(0).contains("[#1] Received on \"news\""));
+    user.follow(&[
         ("s info NOPE && pub a 1 || pub a 22", "Not run because the previous command failed."),
         ("s info NOPE && pub a 1 || pub a 22", "Published 2 bytes"),
         ("c add ORDERS w --pull; c next ORDERS w & pub orders.new late", "\nlate"),
         ("s rm ORDERS; pub a 1", "? Really delete Stream ORDERS"),
     ]);
     assert!(user.terminal.cancel(&mut user.session, &user.world));
-    assert!(user.waits(0).ends_with("Cancelled. One more command was not run."));
+    assert!(user.wait(0).ends_with("Cancelled. One more command was not run."));
 }
 
 #[test]
 fn a_file_cannot_double_without_end() {
     let line = format!("echo aaaaaaa > f{}", "; cat f >> f".repeat(22));
-    user().follows(&[(&line, "the console can write at most 16 MiB")]);
+    user().follow(&[(&line, "the console can write at most 16 MiB")]);
 }
 
 #[test]
 fn text_comes_from_pipes_and_goes_to_files() {
-    user().follows(&[
+    user().follow(&[
         ("echo hi | nats pub a", "Published 3 bytes"),
         (
             "kv add B; echo -n \"-it's\" | kv put B k; kv get B k --raw > v; cat ./v",
@@ -248,7 +248,7 @@ fn text_comes_from_pipes_and_goes_to_files() {
 #[test]
 fn a_missing_file_is_asked_for() {
     let mut user = user();
-    user.follows(&[
+    user.follow(&[
         ("nats stream add --config conf/s.json", "? Drop or choose a file for conf/s.json"),
         ("{\n\"name\": \"S\", \"subjects\": [\"s\"]\n}", "Stream S was created"),
         ("object add O; object put O ~/film.mov", "? Drop or choose"),
@@ -257,13 +257,13 @@ fn a_missing_file_is_asked_for() {
     ]);
     let known = user.session.entries().len();
     user.terminal.give_file(&new_file("mine.txt", "12345"), &mut user.session, &user.world);
-    let output = user.waits(known);
+    let output = user.wait(known);
     assert!(output.contains("O > notes.txt") && output.contains("5 B"), "{output}");
 }
 
 #[test]
 fn wrappers_filters_and_old_syntax_from_tutorials_are_adapted() {
-    user().follows(&[
+    user().follow(&[
         (
             "docker compose exec box nats stream ls --names",
             "ORDERS\nThat ran here, without `docker",
@@ -293,7 +293,7 @@ fn what_needs_a_shell_is_explained_and_sends_nothing() {
     let mut user = user();
     let next_op = |world: &World| world.client(world.process("cli").unwrap()).unwrap().next_op();
     let first = next_op(&user.world);
-    user.follows(&[
+    user.follow(&[
         ("nats stream ls --json | jq . > a", "Run it without the pipe: `nats stream ls --json`"),
         ("nats pub a \"at $(date)\"", "shell variables"),
         ("nats pub $SUBJECT a", "shell variables"),
@@ -320,20 +320,20 @@ fn a_line_of_python_is_kept_for_the_tab_program() {
     let mut user = user();
     let python = r#"await kv.put("db.host", b"db-1")"#;
     let connect = "nc = await nats.connect()";
-    user.follows(&[(connect, "not Python"), (python, "not Python")]);
-    user.types("steam ls");
+    user.follow(&[(connect, "not Python"), (python, "not Python")]);
+    user.enter("steam ls");
     let entries = user.session.entries().iter().filter(|entry| entry.is_python);
     assert_eq!(entries.map(|entry| entry.line.as_str()).collect::<Vec<_>>(), [connect, python]);
 }
 
 #[test]
 fn sub_reads_a_stream_to_its_end_through_a_consumer_or_directly() {
-    user().follows(&[
+    user().follow(&[
         (
             "s add LOG --subjects 'log.*' --defaults; pub -J log.a 'line {{Count}}' --count 3",
             "Sequence: 3",
         ),
-        ("sub --stream LOG --durable tail", "nats consumer add LOG tail"),
+        ("sub --stream LOG --durable tail", "`nats consumer add LOG tail --pull --defaults`"),
         (
             "c add LOG tail --pull --defaults; sub --stream LOG --durable tail -T",
             "seq: 3 / pending: 0",
@@ -355,7 +355,7 @@ fn sub_reads_a_stream_to_its_end_through_a_consumer_or_directly() {
 #[test]
 fn the_advice_for_shell_syntax_fits_the_command_in_it() {
     let worker = "app add worker --stream ORDERS --set consumer=mail";
-    user().follows(&[
+    user().follow(&[
         ("while :; do nats c next ORDERS mail; done", worker),
         (&format!("{worker} && {worker} && echo both"), "both"),
         (

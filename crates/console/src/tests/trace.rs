@@ -7,8 +7,7 @@ use windtunnel_engine::world::{ClusterId, Input};
 
 /// Returns the output without the IDs of connections.
 fn traced(console: &mut TestConsole, line: &str) -> String {
-    let (output, state) = console.types(line);
-    assert_eq!(state, CommandState::Done, "{output}");
+    let output = console.assert_done(line);
     let mut text = String::new();
     for part in output.split_inclusive("id:") {
         text.push_str(part.trim_start_matches(|c: char| c.is_ascii_digit()));
@@ -68,8 +67,8 @@ fn a_message_that_goes_nowhere_says_so() {
 #[test]
 fn a_message_is_followed_to_another_region() {
     let mut console = two_regions();
-    console.types("nats stream add COPY --domain eu --subjects 'copy.*'");
-    console.world.run_until(console.world.now() + Span::secs(1));
+    console.enter("nats stream add COPY --domain eu --subjects 'copy.*'");
+    console.wait(Span::secs(1));
     let expected = r#"server:"n1" version:"2.15.1"
 ~~> Leafnode "n2" lid:
     Leafnode "n1" lid: server:"n2" version:"2.15.1"
@@ -89,7 +88,7 @@ fn a_message_is_followed_to_another_region() {
 #[test]
 fn servers_that_send_no_trace_are_named() {
     let mut console = TestConsole::new();
-    console.types("fault pause us-east/n3");
+    console.enter("fault pause us-east/n3");
     let before = console.world.now();
     let output = traced(&mut console, "nats trace orders.new --timeout 2s");
     assert!(output.contains("\nn3 has not reported what it did with the message.\n"), "{output}");
@@ -102,10 +101,8 @@ fn servers_that_send_no_trace_are_named() {
 fn forged_traces_do_no_harm() {
     let mut console = TestConsole::new();
     let inbox = format!("{}{}", crate::TRACE_INBOX_PREFIX, console.world.now().nanos());
-    let TestConsole { world, session } = &mut console;
-    for input in session.enter("nats trace orders.new", world) {
-        world.try_apply_input(&input).unwrap();
-    }
+    console.start("nats trace orders.new");
+    let TestConsole { world, session, .. } = &mut console;
     let cyclic = r#"{"request":{"header":{"Nats-Trace-Hop":["1"]}},
         "events":[{"type":"eg","kind":1,"hop":"1"},{"type":"eg","kind":77,"hop":"1"}]}"#;
     let first_hop = r#"{"events":[{"type":"eg","kind":1,"hop":"1"},{"type":"in","cid":-1},3]}"#;

@@ -1,27 +1,9 @@
 //! Commands that only tutorials use: connection flags, contexts, templates and raw requests.
 
 use super::*;
-use windtunnel_engine::world::{ClusterId, Topology};
+use windtunnel_engine::world::ClusterId;
 
 impl TestConsole {
-    fn with_topology(topology: Topology) -> Self {
-        Self { world: World::new(topology).expect("a scene"), session: Session::new("cli") }
-    }
-
-    /// Types a line that must not fail, and whose output must contain all these texts. Returns the output.
-    #[track_caller]
-    fn assert_output(&mut self, line: &str, texts: &[&str]) -> String {
-        let (printed, state) = self.types(line);
-        assert!(
-            matches!(state, CommandState::Done | CommandState::Listening),
-            "{line}: {state:?}: {printed}"
-        );
-        for text in texts {
-            assert!(printed.contains(text), "{line}: no {text:?} in {printed}");
-        }
-        printed
-    }
-
     /// Returns the bodies of the first messages of a stream.
     fn bodies(&mut self, stream: &str) -> Vec<String> {
         let printed = self.assert_output(&format!("nats stream view {stream} --raw"), &[]);
@@ -53,7 +35,7 @@ fn credentials_and_addresses_are_accepted_with_a_note() {
 
 #[test]
 fn a_context_selects_a_region_and_a_domain() {
-    let mut console = TestConsole::with_topology(scenes::empty_regions());
+    let mut console: TestConsole = TestConsole::with_topology(scenes::empty_regions());
     console.assert_output("nats kv add near", &[]);
     console.assert_output(
         "nats context save edge -s nats://eu-west.example.org:4222",
@@ -78,7 +60,7 @@ fn a_context_selects_a_region_and_a_domain() {
     console.assert_output("nats kv ls --no-context", &["far"]);
     console.assert_output("nats context -", &["\"edge\""]);
     console.assert_output("nats context rm edge", &[]);
-    let (printed, state) = console.types("nats context select edge");
+    let (printed, state) = console.enter("nats context select edge");
     assert_eq!(state, CommandState::Failed);
     assert!(printed.ends_with("available: eu-west, home, us-east"), "{printed}");
     console.assert_output("nats context unselect", &[]);
@@ -110,7 +92,7 @@ fn a_slow_publisher_goes_on_for_longer_than_its_client_remembers() {
         "nats pub a '#{{Count}}' --count 520 --sleep 1ms",
         &["Published 520 messages"],
     );
-    console.waits(Span::millis(10));
+    console.wait(Span::millis(10));
     assert_eq!(console.bodies("A"), ["#519", "#520"]);
 }
 
@@ -121,17 +103,16 @@ fn a_reply_can_echo_parts_of_the_subject() {
         r#"checkout> nats reply 'ask.*' --command "echo 'for {{1}}:' {{Request}}""#,
         &[],
     );
-    console.waits(Span::millis(50));
+    console.wait(Span::millis(50));
     console.assert_output("nats req ask.ada 7", &["for ada: 7"]);
-    let (printed, state) = console.types("nats reply ask --command 'curl example.org'");
-    assert!(state == CommandState::Failed && printed.contains("only echo"), "{printed}");
+    console.assert_fails("nats reply ask --command 'curl example.org'", "only echo");
 }
 
 #[test]
 fn a_reply_has_templates_too() {
     let mut console = TestConsole::new();
     console.assert_output("checkout> nats reply ask 'no. {{Count}} for {{.Request}}'", &[]);
-    console.waits(Span::millis(50));
+    console.wait(Span::millis(50));
     console.assert_output("nats req ask 'q{{Count}}' --count 2", &["no. 0 for q1", "no. 1 for q2"]);
 }
 
@@ -176,18 +157,18 @@ fn the_meta_leader_steps_down() {
         printed.ends_with(&format!("New leader elected \"{}\"", leader(&console))),
         "{printed}"
     );
-    console.waits(Span::secs(2));
+    console.wait(Span::secs(2));
     assert_ne!(leader(&console), first);
     console.assert_output(&format!("nats server raft sd --host {first}"), &[]);
-    console.waits(Span::secs(2));
+    console.wait(Span::secs(2));
     assert_eq!(leader(&console), first);
     assert_eq!(
-        console.types(&format!("nats server raft sd --host {first}")).1,
+        console.enter(&format!("nats server raft sd --host {first}")).1,
         CommandState::Failed
     );
     for server in ["n1", "n2"] {
         console.assert_output(&format!("fault take-over {server} ORDERS"), &[]);
-        console.waits(Span::secs(2));
+        console.wait(Span::secs(2));
         console.assert_output("nats stream info ORDERS", &[&format!("Leader: {server}")]);
     }
     assert_eq!(leader(&console), first);
@@ -205,9 +186,8 @@ fn smaller_commands_and_flags_work() {
     console
         .assert_output("nats c add F c --prioritized-groups g --defaults -j", &["\"prioritized\""]);
     console.assert_output("nats pub -J f secret", &[]);
-    let printed = console.assert_output("nats sub f --all --count 1 -t --subjects-only", &[]);
-    console.waits(Span::secs(1));
-    let entry = console.session.entries().last().expect(&printed);
-    let lines = console.session.render(entry, &console.world).lines;
+    console.assert_output("nats sub f --all --count 1 -t --subjects-only", &[]);
+    console.wait(Span::secs(1));
+    let lines = console.last_output().lines;
     assert!(lines.last().unwrap().text.starts_with("[#1] @ Jan  5 09:00:"), "{lines:?}");
 }

@@ -6,14 +6,14 @@ use windtunnel_engine::world::{World, scenes};
 
 fn user_in_empty_world() -> User {
     let mut user = User::new(World::new(scenes::empty()).unwrap());
-    user.follows(&[("nats account info", "JetStream Account Information")]);
+    user.follow(&[("nats account info", "JetStream Account Information")]);
     user
 }
 
 #[test]
 fn the_jetstream_walkthrough_can_be_followed() {
     let mut user = user_in_empty_world();
-    user.follows(&[
+    user.follow(&[
         ("nats stream add tide_log", "? Subjects"),
         ("tide", "? Use the defaults"),
         ("", "Stream tide_log was created"),
@@ -54,7 +54,7 @@ fn the_jetstream_walkthrough_can_be_followed() {
 #[test]
 fn the_key_value_walkthrough_can_be_followed() {
     let mut user = user_in_empty_world();
-    user.follows(&[
+    user.follow(&[
         ("nats kv add ship-log", "KV_ship-log"),
         ("nats kv put ship-log Course North", "North"),
         ("nats kv get ship-log Course", "North"),
@@ -74,13 +74,13 @@ fn the_key_value_walkthrough_can_be_followed() {
         ("nats kv rm ship-log", "? Delete"),
         ("y", ""),
     ]);
-    assert_eq!(user.types("nats kv ls --names"), "berths");
+    assert_eq!(user.enter("nats kv ls --names"), "berths");
 }
 
 #[test]
 fn the_object_store_walkthrough_can_be_followed() {
     let mut user = user_in_empty_world();
-    user.follows(&[
+    user.follow(&[
         ("nats object add charts", "OBJ_charts"),
         ("nats object put charts ~/Maps/north-sea.png", "? Drop or choose a file"),
         ("depths and buoys", "Object information for charts > ~/Maps/north-sea.png"),
@@ -104,7 +104,7 @@ fn the_object_store_walkthrough_can_be_followed() {
 
 #[test]
 fn a_context_is_chosen_from_a_list() {
-    User::new(World::new(scenes::empty_regions()).unwrap()).follows(&[
+    User::new(World::new(scenes::empty_regions()).unwrap()).follow(&[
         ("nats context select", r#"? Select a Context ["eu-west", "us-east"]"#),
         ("eu", "now run in eu-west"),
         ("echo hi | nats pub a --force-stdin", "Published 3 bytes"),

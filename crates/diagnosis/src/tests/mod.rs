@@ -11,16 +11,14 @@
 //! is the whole expected text, or `nothing`. `SNAPSHOTS=overwrite` renews those lines; read what has changed.
 //! The cases in `public_mistakes.txt` are modelled on questions that people have asked about the real server.
 
-mod console;
-
 use std::path::Path;
 
 use strum::VariantNames;
 use windtunnel_console::CommandState;
+use windtunnel_console::testing::{Observer, TestConsole};
 use windtunnel_engine::kernel::{Rng, Span};
-use windtunnel_engine::world::{ClusterId, StreamReader};
+use windtunnel_engine::world::{ClusterId, StreamReader, Topology, World, scenes};
 
-use crate::About;
 use crate::cause::absence::AbsenceCause;
 use crate::cause::consumer;
 use crate::cause::message::Fate;
@@ -30,100 +28,99 @@ use crate::cause::stream::StreamCause;
 use crate::cause::subscription::SubscriptionCause;
 use crate::cause::surprise::Surprise;
 use crate::status::{describe_removal, describe_storage, status};
-use crate::{Caller, Cause, Diagnosis, Ending};
-use console::TestConsole;
+use crate::{About, Caller, Cause, Diagnosis, Ending, Facts};
 
 /// The maximum number of remedies that a case applies in a row.
 const MAX_REMEDIES: usize = 5;
 /// The time after a remedy in which servers start, connect and elect.
 const RECOVERY_TIME: Span = Span::secs(20);
 
-impl TestConsole {
-    fn play_line(&mut self, line: &str) -> CommandState {
-        match line.strip_prefix("sleep ") {
-            Some(seconds) => self.wait(Span::secs(seconds.parse().expect(line))),
-            None => return self.enter(line).1,
-        }
-        CommandState::Done
-    }
+type Console = TestConsole<Facts>;
 
-    /// Returns the diagnosis for the query of a case.
-    fn diagnosis(&self, query: &str) -> Option<Diagnosis> {
-        let world = &self.world;
-        let stream = |name: &str| world.streams().into_iter().find(|view| **view.name == *name);
-        match query.split(' ').collect::<Vec<_>>()[..] {
-            ["?", "stream", name] => crate::diagnose_stream(world, &stream(name)?),
-            ["?", "consumer", stream_name, name] => {
-                crate::diagnose_consumer(world, &world.consumer(ClusterId(0), stream_name, name)?)
-            }
-            ["?", "message", stream_name, seq] => {
-                crate::diagnose_message(world, &stream(stream_name)?, seq.parse().ok()?)
-            }
-            ["?", "app", name] => {
-                let caller = Caller { world, facts: &self.facts, app: world.process(name)? };
-                caller.diagnose(caller.latest_call().as_slice(), Ending::Listening)
-            }
-            _ => crate::diagnose_session(&self.session, world, &self.facts).map(|(_, found)| found),
-        }
+impl Observer for Facts {
+    fn observe(&mut self, world: &World) {
+        self.capture(world);
     }
+}
 
-    /// Returns the status of a message, if the query of a case asks for one.
-    fn status(&self, query: &str) -> Option<String> {
-        let (stream, seq) = query.strip_prefix("? status ")?.split_once(' ')?;
-        let world = &self.world;
-        let view = world.stream(ClusterId(0), stream)?;
-        let key = view.key();
-        let placement = world.placements(&key).find(|it| it.id.seq.to_string() == seq)?;
-        let mut texts = vec![match &placement.removal {
-            Some(removal) => describe_removal(world.past(), removal),
-            None => {
-                describe_storage(world, &view, view.best()?.stream.store().get(placement.id.seq)?)
-            }
-        }];
-        for consumer in world.consumers_of(ClusterId(0), stream) {
-            texts.push(
-                status(world, &view, placement.into(), StreamReader::Consumer(&consumer)).text,
-            );
-        }
-        Some(texts.join(" "))
+fn play_line(console: &mut Console, line: &str) -> CommandState {
+    match line.strip_prefix("sleep ") {
+        Some(seconds) => console.wait(Span::secs(seconds.parse().expect(line))),
+        None => return console.enter(line).1,
     }
+    CommandState::Done
+}
 
-    /// Applies the remedy with the index `choice`, then the first of each diagnosis until there is none, and
-    /// repeats the call.
-    fn apply_remedies(&mut self, query: &str, mut choice: usize) -> Result<(), String> {
-        // A consumer that was stuck and then has worked off its messages has nothing to do.
-        let was_stuck = query.starts_with("? consumer")
-            && self.diagnosis(query).is_some_and(|found| !found.cause.is_idle());
-        let remaining_diagnosis = |console: &Self| {
-            console.diagnosis(query).filter(|found| !(was_stuck && found.cause.is_idle()))
+/// Returns the diagnosis for the query of a case.
+fn diagnosis(console: &Console, query: &str) -> Option<Diagnosis> {
+    let world = &console.world;
+    let stream = |name: &str| world.streams().into_iter().find(|view| **view.name == *name);
+    match query.split(' ').collect::<Vec<_>>()[..] {
+        ["?", "stream", name] => crate::diagnose_stream(world, &stream(name)?),
+        ["?", "consumer", stream_name, name] => {
+            crate::diagnose_consumer(world, &world.consumer(ClusterId(0), stream_name, name)?)
+        }
+        ["?", "message", stream_name, seq] => {
+            crate::diagnose_message(world, &stream(stream_name)?, seq.parse().ok()?)
+        }
+        ["?", "app", name] => {
+            let caller = Caller { world, facts: &console.observer, app: world.process(name)? };
+            caller.diagnose(caller.latest_call().as_slice(), Ending::Listening)
+        }
+        _ => crate::diagnose_session(&console.session, world, &console.observer)
+            .map(|(_, found)| found),
+    }
+}
+
+/// Returns the status of a message, if the query of a case asks for one.
+fn message_status(console: &Console, query: &str) -> Option<String> {
+    let (stream, seq) = query.strip_prefix("? status ")?.split_once(' ')?;
+    let world = &console.world;
+    let view = world.stream(ClusterId(0), stream)?;
+    let key = view.key();
+    let placement = world.placements(&key).find(|it| it.id.seq.to_string() == seq)?;
+    let mut texts = vec![match &placement.removal {
+        Some(removal) => describe_removal(world.past(), removal),
+        None => describe_storage(world, &view, view.best()?.stream.store().get(placement.id.seq)?),
+    }];
+    for consumer in world.consumers_of(ClusterId(0), stream) {
+        texts.push(status(world, &view, placement.into(), StreamReader::Consumer(&consumer)).text);
+    }
+    Some(texts.join(" "))
+}
+
+/// Applies the remedy with the index `choice`, then the first of each diagnosis until there is none, and
+/// repeats the call.
+fn apply_remedies(console: &mut Console, query: &str, mut choice: usize) -> Result<(), String> {
+    // A consumer that was stuck and then has worked off its messages has nothing to do.
+    let was_stuck = query.starts_with("? consumer")
+        && diagnosis(console, query).is_some_and(|found| !found.cause.is_idle());
+    let remaining_diagnosis = |console: &Console| {
+        diagnosis(console, query).filter(|found| !(was_stuck && found.cause.is_idle()))
+    };
+    let mut replaces_call = false;
+    for _ in 0..MAX_REMEDIES {
+        let Some(found) = remaining_diagnosis(console) else { break };
+        let Some(remedy) = found.remedies.get(choice) else {
+            break;
         };
-        let mut replaces_call = false;
-        for _ in 0..MAX_REMEDIES {
-            let Some(found) = remaining_diagnosis(self) else { break };
-            let Some(remedy) = found.remedies.get(choice) else {
-                break;
-            };
-            choice = 0;
-            replaces_call |= matches!(
-                found.cause,
-                Cause::Sourcing(_) | Cause::Stream(StreamCause::Differs { .. })
-            );
-            let (printed, state) = self.enter(&remedy.line);
-            if state == CommandState::Failed {
-                return Err(format!("the remedy {:?} fails: {printed}", remedy.line));
-            }
-            let takes_time = remedy.line.starts_with("fault") || remedy.line.starts_with("region");
-            self.wait(if takes_time { RECOVERY_TIME } else { Span::secs(8) });
+        choice = 0;
+        replaces_call |=
+            matches!(found.cause, Cause::Sourcing(_) | Cause::Stream(StreamCause::Differs { .. }));
+        let (printed, state) = console.enter(&remedy.line);
+        if state == CommandState::Failed {
+            return Err(format!("the remedy {:?} fails: {printed}", remedy.line));
         }
-        if !replaces_call && let Some(call) = query.strip_prefix("! ") {
-            let (printed, state) = self.enter(call);
-            if state == CommandState::Failed {
-                return Err(format!("after its remedy, the call fails: {printed}"));
-            }
-        }
-        remaining_diagnosis(self)
-            .map_or(Ok(()), |found| Err(format!("after its remedy: {found:?}")))
+        let takes_time = remedy.line.starts_with("fault") || remedy.line.starts_with("region");
+        console.wait(if takes_time { RECOVERY_TIME } else { Span::secs(8) });
     }
+    if !replaces_call && let Some(call) = query.strip_prefix("! ") {
+        let (printed, state) = console.enter(call);
+        if state == CommandState::Failed {
+            return Err(format!("after its remedy, the call fails: {printed}"));
+        }
+    }
+    remaining_diagnosis(console).map_or(Ok(()), |found| Err(format!("after its remedy: {found:?}")))
 }
 
 /// The result of a case.
@@ -135,18 +132,18 @@ struct Played {
 
 /// Plays the lines of a case, and tries each remedy.
 fn play(lines: &str) -> Result<Played, String> {
-    let mut console = TestConsole::new();
+    let mut console = Console::with_topology(scenes::one_order());
     let mut query = None;
     for line in lines.lines().skip(1) {
         match line.split_once(' ') {
             Some(("?", _)) => query = Some(line),
             Some(("!", call)) => {
                 query = Some(line);
-                console.play_line(call);
+                play_line(&mut console, call);
             }
             _ => {
                 let failing = line.strip_prefix("fails ");
-                let state = console.play_line(failing.unwrap_or(line));
+                let state = play_line(&mut console, failing.unwrap_or(line));
                 if (state == CommandState::Failed) != failing.is_some() {
                     return Err(format!("{line:?} is {state:?}"));
                 }
@@ -156,15 +153,15 @@ fn play(lines: &str) -> Result<Played, String> {
     let query = query.ok_or("it has no query")?;
     if query.starts_with("? status") {
         return Ok(Played {
-            text: console.status(query).ok_or("there is no such message")?,
+            text: message_status(&console, query).ok_or("there is no such message")?,
             cause: None,
         });
     }
-    let Some(found) = console.diagnosis(query) else {
+    let Some(found) = diagnosis(&console, query) else {
         return Ok(Played { text: "nothing".to_owned(), cause: None });
     };
     for choice in 0..found.remedies.len() {
-        console.clone().apply_remedies(query, choice)?;
+        apply_remedies(&mut console.clone(), query, choice)?;
     }
     Ok(Played { text: found.text(), cause: Some(found.cause) })
 }
@@ -252,18 +249,19 @@ const MISTAKES: [(&[&str], &str); 9] = [
 fn one_random_mistake_gets_its_cause_and_a_working_world_gets_none() {
     for seed in 0..30 {
         let mut rng = Rng::new(seed);
-        let mut console = TestConsole::with_seed(seed);
+        let mut console = Console::with_topology(Topology { seed, ..scenes::one_order() });
         let storage = ["file", "memory"][rng.below(2) as usize];
         let retention = ["limits", "work", "interest"][rng.below(3) as usize];
         let settings = format!("--storage {storage} --retention {retention}");
-        console
-            .play_line(&format!("stream add S --subjects s.> --replicas 3 {settings} --defaults"));
-        console.play_line("consumer add S c --pull --defaults");
-        let find_problem = |console: &mut TestConsole| {
+        play_line(
+            &mut console,
+            &format!("stream add S --subjects s.> --replicas 3 {settings} --defaults"),
+        );
+        play_line(&mut console, "consumer add S c --pull --defaults");
+        let find_problem = |console: &mut Console| {
             ["pub -J s.a order", "consumer next S c --timeout 1s"].into_iter().find_map(|line| {
-                let state = console.play_line(line);
-                let found = console
-                    .diagnosis("")
+                let state = play_line(console, line);
+                let found = diagnosis(console, "")
                     .filter(|it| it.about != About::FollowUp)
                     .map(|it| it.text());
                 found.or_else(|| {
@@ -277,7 +275,7 @@ fn one_random_mistake_gets_its_cause_and_a_working_world_gets_none() {
         }
         let (lines, expected) = MISTAKES[seed as usize % MISTAKES.len()];
         for line in lines {
-            console.play_line(line);
+            play_line(&mut console, line);
         }
         console.wait(Span::millis(rng.below(3_000)));
         let problem = find_problem(&mut console).unwrap_or_default();

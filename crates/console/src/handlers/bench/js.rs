@@ -1,19 +1,18 @@
 //! `nats bench js …`
 
-use serde::Serialize;
-
-use crate::echo::LineBuilder;
-use crate::format::comma;
-use crate::handlers::Invocation;
-use crate::handlers::run::describe_failure;
-use crate::handlers::stream::is_token;
-use crate::handlers::{HandlerResult, OpView, Run, Stop};
-use windtunnel_engine::client::{Answer, Call, Deliver, Outcome};
+use windtunnel_engine::client::{Answer, Call, CallOutcome, Deliver};
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::nats::api::response::StreamPurgeResponse;
-use windtunnel_engine::nats::api::{AckPolicy, ConsumerConfig, ConsumerInfo, to_json_text};
+use windtunnel_engine::nats::api::{AckPolicy, ConsumerConfig};
 
-use super::{Bench, MAX_MESSAGES, sleep_text};
+use super::{Bench, sleep_text};
+use crate::echo::LineBuilder;
+use crate::format::comma;
+use crate::handlers::consumer::change::create;
+use crate::handlers::consumer::take::pull_request;
+use crate::handlers::run::describe_failure;
+use crate::handlers::stream::is_token;
+use crate::handlers::{HandlerResult, Invocation, OpView, Run, Stop};
 
 /// The consumer that is created if no other is named.
 const DEFAULT_CONSUMER: &str = "nats-bench";
@@ -31,18 +30,8 @@ pub(crate) fn fetch(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult
     let mut done = 0;
     while done < bench.messages {
         let wanted = batch.min(u32::try_from(bench.messages - done).unwrap_or(u32::MAX));
-        let call = Call::Next {
-            stream: stream.to_owned(),
-            consumer: consumer.to_owned(),
-            batch: wanted,
-            expires: Some(PULL_EXPIRY),
-            no_wait: false,
-            heartbeat: None,
-            max_bytes: None,
-            domain: None,
-            more: serde_json::Map::new(),
-            answer: (acks == "explicit").then_some(Answer::Ack),
-        };
+        let answer = (acks == "explicit").then_some(Answer::Ack);
+        let call = pull_request(stream, consumer, wanted, PULL_EXPIRY, answer);
         let view = match run.start_op(call) {
             Ok(view) if view.outcome.is_some() => view,
             other => {
@@ -53,8 +42,8 @@ pub(crate) fn fetch(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult
         };
         run.advance_past(view);
         let received = match view.outcome {
-            Some(Outcome::Fetched { messages, .. }) => messages.len() as u64,
-            Some(Outcome::NoResponders) => {
+            Some(CallOutcome::Fetched { messages, .. }) => messages.len() as u64,
+            Some(CallOutcome::NoResponders) => {
                 let stop = run.fail("nats: no responders available for request");
                 run.hint(format!("Consumer {consumer} of stream {stream} has no leader."));
                 return Err(stop);
@@ -65,7 +54,6 @@ pub(crate) fn fetch(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult
         if received == 0 {
             bench.show_progress(run, "Fetching", done, run.now());
             run.log(
-                run.now(),
                 "WARNING: at least one of the pull consumer Fetch operation timed out. These results are not optimal!",
             );
             return Err(fail_with_too_few(run, stream, done, bench.messages));
@@ -106,12 +94,12 @@ pub(crate) fn consume(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResu
 fn receive(run: &mut Run<'_>, bench: &Bench, view: &OpView<'_>, state: &str) -> HandlerResult {
     let now = view.received.last().map_or(view.started, |(at, _)| *at);
     match view.outcome {
-        Some(Outcome::Ended { messages }) if *messages >= bench.messages => {
+        Some(CallOutcome::Ended { messages }) if *messages >= bench.messages => {
             bench.show_progress(run, "Finished", bench.messages, now);
             bench.report(run, now.since(view.started));
             Ok(())
         }
-        Some(Outcome::Ended { messages }) => {
+        Some(CallOutcome::Ended { messages }) => {
             bench.show_progress(run, state, *messages, now);
             Ok(())
         }
@@ -152,7 +140,7 @@ fn begin_consumer_bench<'l>(
     if consumer == DEFAULT_CONSUMER {
         create_consumer(run, invocation, stream, batch)?;
     }
-    log_start(run, &bench, label);
+    bench.log_start(run, "expecting");
     let batch = u32::try_from(batch).unwrap_or(u32::MAX);
     Ok(ConsumerBench { bench, stream, consumer, batch, acks })
 }
@@ -173,14 +161,9 @@ fn begin(
     if invocation.has_flag("filter") {
         settings.push(("filter", invocation.values("filter").join(",")));
     }
-    let bench = Bench::begin(run, invocation, label, MAX_MESSAGES, settings)?;
+    let bench = Bench::begin(run, invocation, label, settings)?;
     purge_if_asked(run, invocation, stream)?;
     Ok(bench)
-}
-
-fn log_start(run: &mut Run<'_>, bench: &Bench, label: &str) {
-    let count = comma(bench.messages.into());
-    run.log(run.now(), format!("[1] Starting {label}, expecting {count} messages"));
 }
 
 fn fail_with_too_few(run: &mut Run<'_>, stream: &str, done: u64, wanted: u64) -> Stop {
@@ -197,7 +180,7 @@ pub(crate) fn ordered(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResu
     let label = "JetStream ordered ephemeral consumer";
     let stream = stream(run, invocation)?;
     let bench = begin(run, invocation, label, stream, Vec::new())?;
-    log_start(run, &bench, label);
+    bench.log_start(run, "expecting");
     let view = run.start_op(Call::Ordered {
         stream: stream.to_owned(),
         filters: invocation.values("filter").to_vec(),
@@ -226,11 +209,6 @@ fn create_consumer(
     stream: &str,
     batch: i64,
 ) -> HandlerResult {
-    #[derive(Serialize)]
-    struct Body<'a> {
-        stream_name: &'a str,
-        config: ConsumerConfig,
-    }
     let config = ConsumerConfig {
         name: DEFAULT_CONSUMER.to_owned(),
         durable_name: DEFAULT_CONSUMER.to_owned(),
@@ -244,10 +222,7 @@ fn create_consumer(
         filter_subjects: invocation.values("filter").to_vec(),
         ..ConsumerConfig::default()
     };
-    let body = to_json_text(&Body { stream_name: stream, config });
-    let created: Result<ConsumerInfo, String> =
-        run.api(&format!("CONSUMER.CREATE.{stream}.{DEFAULT_CONSUMER}"), body)?;
-    run.check(&format!("creating the durable consumer '{DEFAULT_CONSUMER}'"), created)?;
+    create(run, &format!("creating the durable consumer '{DEFAULT_CONSUMER}'"), stream, &config)?;
     Ok(())
 }
 
@@ -257,10 +232,9 @@ pub(super) fn purge_if_asked(
     stream: &str,
 ) -> HandlerResult {
     if invocation.is_on("purge") {
-        run.log(run.now(), "Purging the stream");
-        let purged: Result<StreamPurgeResponse, String> =
-            run.api(&format!("STREAM.PURGE.{stream}"), "")?;
-        run.check(&format!("purging stream '{stream}'"), purged)?;
+        run.log("Purging the stream");
+        let endpoint = format!("STREAM.PURGE.{stream}");
+        run.api::<StreamPurgeResponse>(&format!("purging stream '{stream}'"), &endpoint, "")?;
     }
     Ok(())
 }

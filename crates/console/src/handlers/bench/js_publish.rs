@@ -1,11 +1,6 @@
 //! `nats bench js pub …`
 
-use crate::echo::LineBuilder;
-use crate::format::comma;
-use crate::handlers::Invocation;
-use crate::handlers::run::describe_failure;
-use crate::handlers::{HandlerResult, Run, Stop};
-use windtunnel_engine::client::{Call, Draft, Outcome};
+use windtunnel_engine::client::{Call, CallOutcome};
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::nats::api::{
     Discard, PubAck, Storage, StreamConfig, StreamInfo, to_json_text,
@@ -13,7 +8,12 @@ use windtunnel_engine::nats::api::{
 use windtunnel_engine::nats::time::go_duration;
 
 use super::js::{purge_if_asked, stream};
-use super::{Bench, MAX_MESSAGES, message, pattern, publish_parts, publish_settings};
+use super::{Bench, MAX_MESSAGES, message, part_message, pattern, publish_parts, publish_settings};
+use crate::echo::LineBuilder;
+use crate::format::comma;
+use crate::handlers::config::{defaults, nanos};
+use crate::handlers::run::describe_failure;
+use crate::handlers::{HandlerResult, Invocation, Run};
 
 /// The default number of messages sent before it waits for their acknowledgements.
 const DEFAULT_BATCH: i64 = 500;
@@ -79,84 +79,49 @@ pub(crate) fn publish(
         settings.push(("deduplication", invocation.is_on("dedup").to_string()));
         settings.push(("dedup-window", go_duration(window.as_nanos())));
     }
-    let bench = Bench::begin(run, invocation, label, MAX_MESSAGES, settings)?;
+    let bench = Bench::begin(run, invocation, label, settings)?;
     if invocation.is_on("create") {
         create_stream(run, invocation, stream)?;
     }
-    let found: Result<StreamInfo, String> = run.api(&format!("STREAM.INFO.{stream}"), "")?;
-    if let Err(why) = found {
+    if let Err(why) = run.try_api::<StreamInfo>(&format!("STREAM.INFO.{stream}"), "")? {
         let stop = run.fail(format!("could not access stream {stream}: {why}"));
         run.hint("Name a stream with --stream, or create one with --create.");
         return Err(stop);
     }
-    run.log(run.now(), format!("Using stream: {stream}"));
+    run.log(format!("Using stream: {stream}"));
     purge_if_asked(run, invocation, stream)?;
-    let count = comma(bench.messages.into());
-    run.log(run.now(), format!("[1] Starting {label}, publishing {count} messages"));
     let draft = message(invocation, &bench);
-    let took = match mode {
-        PublishMode::Sync => {
-            let call =
-                |message, count| Call::JsPublish { message, count, retries: 0, timeout: None };
-            publish_parts(run, &bench, &draft, call, |outcome| check_publish(mode, outcome))?
-        }
-        PublishMode::Async | PublishMode::Batch => {
-            let batch = u32::try_from(batch).unwrap_or(u32::MAX);
-            publish_at_once(run, &bench, &draft, batch, mode)?
-        }
+    let check = |outcome: &CallOutcome| check_publish(mode, outcome);
+    let took = if mode == PublishMode::Sync {
+        let call = |done, count| {
+            let message = part_message(&draft, done, count);
+            Call::JsPublish { message, count, retries: 0, timeout: None }
+        };
+        publish_parts(run, &bench, "Publishing", bench.parts(&draft, true), call, check)?
+    } else {
+        let atomic = mode == PublishMode::Batch;
+        let state = if atomic { "Committing" } else { "AckWait" };
+        // All of these numbers are at most `MAX_MESSAGES`.
+        let starts = (0..bench.messages).step_by(batch as usize);
+        let batches = starts.map(|done| (bench.messages - done).min(batch as u64) as u32);
+        let call = |done: u64, count| {
+            let from = done as u32 + 1;
+            Call::JsPublishAll { message: draft.clone(), count, from, atomic }
+        };
+        publish_parts(run, &bench, state, batches, call, check)?
     };
     bench.report(run, took);
     Ok(())
 }
 
-/// Publishes in batches: sends a batch, waits for its acknowledgements, then sends the next one.
-fn publish_at_once(
-    run: &mut Run<'_>,
-    bench: &Bench,
-    draft: &Draft,
-    batch: u32,
-    mode: PublishMode,
-) -> HandlerResult<Span> {
-    let began = run.now();
-    let mut done = 0;
-    while done < bench.messages {
-        let count = batch.min(u32::try_from(bench.messages - done).unwrap_or(u32::MAX));
-        let from = u32::try_from(done).unwrap_or(u32::MAX).saturating_add(1);
-        let call = Call::JsPublishAll {
-            message: draft.clone(),
-            count,
-            from,
-            atomic: mode == PublishMode::Batch,
-        };
-        let state = if mode == PublishMode::Batch { "Committing" } else { "AckWait" };
-        let view = match run.start_op(call) {
-            Ok(view) if view.outcome.is_some() => view,
-            other => {
-                bench.show_progress(run, state, done, run.now());
-                return Err(other.err().unwrap_or(Stop::Waiting));
-            }
-        };
-        run.advance_past(view);
-        if let Some(Err(why)) = view.outcome.map(|outcome| check_publish(mode, outcome)) {
-            run.log(run.now(), format!("Fatal error from client 0: {why}"));
-            return Err(run.fail(why));
-        }
-        done += u64::from(count);
-        run.pause(Span(bench.sleep.as_nanos().saturating_mul(count.into())));
-    }
-    let took = run.now().since(began);
-    bench.show_progress(run, "Finished", done, run.now());
-    Ok(took)
-}
-
 /// Returns an error if a publish failed.
-fn check_publish(mode: PublishMode, outcome: &Outcome) -> Result<(), String> {
+fn check_publish(mode: PublishMode, outcome: &CallOutcome) -> Result<(), String> {
     let why = match outcome {
-        Outcome::Acked { acks, .. } => acks.iter().find_map(|ack| {
+        CallOutcome::Acked { acks, .. } => acks.iter().find_map(|ack| {
             let error = PubAck::parse(&ack.payload).map(|ack| ack.error)?;
             error.map(|error| error.to_string())
         }),
-        Outcome::NoResponders => Some("nats: no response from stream".to_owned()),
+        CallOutcome::NoResponders => Some("nats: no response from stream".to_owned()),
         other => Some(describe_failure(other)),
     };
     why.map_or(Ok(()), |why| Err(format!("publishing: {}: {why}", mode.description())))
@@ -165,7 +130,6 @@ fn check_publish(mode: PublishMode, outcome: &Outcome) -> Result<(), String> {
 fn create_stream(run: &mut Run<'_>, invocation: &Invocation, stream: &str) -> HandlerResult {
     let window = invocation.span("dedupwindow").unwrap_or(DEFAULT_DEDUP_WINDOW);
     let config = StreamConfig {
-        name: stream.to_owned(),
         subjects: vec![pattern(invocation)],
         discard: Discard::New,
         storage: match invocation.text("storage") {
@@ -174,21 +138,14 @@ fn create_stream(run: &mut Run<'_>, invocation: &Invocation, stream: &str) -> Ha
         },
         num_replicas: invocation.number("replicas").unwrap_or(1),
         max_bytes: invocation.bytes("maxbytes").unwrap_or(DEFAULT_MAX_BYTES),
-        max_msgs: -1,
-        max_consumers: -1,
-        max_msgs_per_subject: -1,
-        max_msg_size: -1,
-        duplicate_window: i64::try_from(window.as_nanos()).unwrap_or(i64::MAX),
-        allow_direct: true,
+        duplicate_window: nanos(window),
         allow_atomic: true,
-        ..StreamConfig::default()
+        ..defaults(stream, invocation)
     };
-    let created: Result<StreamInfo, String> =
-        run.api(&format!("STREAM.CREATE.{stream}"), to_json_text(&config))?;
     let what = format!(
         "could not create the stream. If you want to delete and re-define the stream use `{}`",
         LineBuilder::new("nats stream delete").arg(stream).build()
     );
-    run.check(&what, created)?;
+    run.api::<StreamInfo>(&what, &format!("STREAM.CREATE.{stream}"), to_json_text(&config))?;
     Ok(())
 }

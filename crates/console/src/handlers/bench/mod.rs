@@ -4,14 +4,13 @@ pub(crate) mod core;
 pub(crate) mod js;
 pub(crate) mod js_publish;
 
-use super::Invocation;
-use crate::format::{comma, ibytes};
-use windtunnel_engine::client::{Call, Draft, Outcome};
-use windtunnel_engine::kernel::{Span, Time};
+use windtunnel_engine::client::{Call, CallOutcome, Draft};
+use windtunnel_engine::kernel::{OrderBy, Span, Time};
 use windtunnel_engine::nats::time::go_duration;
 
 use super::publish::{MAX_PAYLOAD, numbered};
-use super::{HandlerResult, Run, Stop};
+use super::{HandlerResult, Invocation, Run, Stop};
+use crate::format::{comma, ibytes};
 
 /// The default number of messages; the real CLI's is 100,000.
 const DEFAULT_MESSAGES: u64 = 100;
@@ -43,7 +42,6 @@ impl Bench {
         run: &mut Run<'_>,
         invocation: &Invocation,
         label: &'static str,
-        max_messages: u64,
         mut settings: Vec<(&'static str, String)>,
     ) -> HandlerResult<Self> {
         let wanted = invocation.number("msgs").unwrap_or(DEFAULT_MESSAGES as i64);
@@ -61,16 +59,15 @@ impl Bench {
             return Err(run.fail("nats: maximum payload exceeded"));
         }
         let sleep = invocation.span("sleep").unwrap_or(Span::ZERO);
-        let max_messages =
-            if sleep > Span::ZERO { max_messages.min(MAX_SEPARATE_MESSAGES) } else { max_messages };
+        let max_messages = if sleep > Span::ZERO { MAX_SEPARATE_MESSAGES } else { MAX_MESSAGES };
         let messages = wanted.min(max_messages).min((MAX_BYTES / size).max(1));
         settings.push(("msgs", comma(messages.into())));
         settings.push(("msg-size", ibytes(size)));
         settings.push(("clients", "1".to_owned()));
-        settings.sort();
+        settings.order_by(Ord::cmp);
         let settings: Vec<String> =
             settings.into_iter().map(|(name, value)| format!("{name}={value}")).collect();
-        run.log(run.now(), format!("Starting {label} benchmark [{}]", settings.join(", ")));
+        run.log(format!("Starting {label} benchmark [{}]", settings.join(", ")));
         if messages < wanted {
             let wanted = comma(wanted.into());
             let messages = comma(messages.into());
@@ -92,11 +89,9 @@ impl Bench {
     /// the messages are not numbered, because the numbers would restart in each part.
     fn parts(&self, message: &Draft, awaits_acks: bool) -> impl Iterator<Item = u32> + use<> {
         let messages = self.messages;
-        let parts = if self.sleep == Span::ZERO && !awaits_acks {
-            1
-        } else if self.sleep > Span::ZERO {
+        let parts = if self.sleep > Span::ZERO {
             messages
-        } else if numbered(message, 1) == *message {
+        } else if awaits_acks && numbered(message, 1) == *message {
             PARTS.min(messages)
         } else {
             1
@@ -105,6 +100,12 @@ impl Bench {
             let part = messages / parts + u64::from(n < messages % parts);
             u32::try_from(part).unwrap_or(u32::MAX)
         })
+    }
+
+    /// Logs that its client starts. `activity` is "publishing" or "expecting".
+    fn log_start(&self, run: &mut Run<'_>, activity: &str) {
+        let count = comma(self.messages.into());
+        run.log(format!("[1] Starting {}, {activity} {count} messages", self.label));
     }
 
     /// Shows the progress.
@@ -150,17 +151,12 @@ impl Bench {
 
 /// Returns the message to publish, with a separate subject for each if asked to.
 fn message(invocation: &Invocation, bench: &Bench) -> Draft {
-    let header = |text: &String| {
-        let (name, value) = text.split_once(':').unwrap_or((text, ""));
-        (name.trim().to_owned(), value.trim().to_owned())
-    };
-    let mut headers: Vec<(String, String)> =
-        invocation.values("header").iter().map(header).collect();
+    let mut headers = invocation.headers();
     if invocation.is_on("dedup") {
         let id = bench.began.unix_ns() / 1_000_000;
         headers.push(("Nats-Msg-Id".to_owned(), format!("{id:x}-0-{{{{Count}}}}")));
     }
-    let subject = invocation.arg(0).unwrap_or_default();
+    let subject = invocation.word(0);
     let subject = if invocation.is_on("multisubject") {
         format!("{subject}.{{{{Count}}}}")
     } else {
@@ -172,7 +168,7 @@ fn message(invocation: &Invocation, bench: &Bench) -> Draft {
 
 /// Returns the subject that receives what is published.
 fn pattern(invocation: &Invocation) -> String {
-    let subject = invocation.arg(0).unwrap_or_default();
+    let subject = invocation.word(0);
     if invocation.is_on("multisubject") { format!("{subject}.*") } else { subject.to_owned() }
 }
 
@@ -191,34 +187,39 @@ fn sleep_text(invocation: &Invocation) -> String {
     go_duration(invocation.span("sleep").unwrap_or(Span::ZERO).as_nanos())
 }
 
-/// Publishes part after part, each after the outcome of the one before. `call` makes the call for a part,
-/// `check` returns an error if its outcome is a failure.
+/// Returns the message for a part of `count` messages that follows `done` others.
+fn part_message(message: &Draft, done: u64, count: u32) -> Draft {
+    if count == 1 { numbered(message, done + 1) } else { message.clone() }
+}
+
+/// Publishes part after part, each after the outcome of the one before. `call` makes the call from the
+/// numbers of messages before the part and in it. `check` returns an error if its outcome is a failure.
 fn publish_parts(
     run: &mut Run<'_>,
     bench: &Bench,
-    message: &Draft,
-    call: impl Fn(Draft, u32) -> Call,
-    check: impl Fn(&Outcome) -> Result<(), String>,
+    state: &str,
+    parts: impl Iterator<Item = u32>,
+    call: impl Fn(u64, u32) -> Call,
+    check: impl Fn(&CallOutcome) -> Result<(), String>,
 ) -> HandlerResult<Span> {
+    bench.log_start(run, "publishing");
     let began = run.now();
     let mut done = 0;
-    let awaits_acks = matches!(call(message.clone(), 1), Call::JsPublish { .. });
-    for part in bench.parts(message, awaits_acks) {
-        let draft = if part == 1 { numbered(message, done + 1) } else { message.clone() };
-        let view = match run.start_op(call(draft, part)) {
+    for part in parts {
+        let view = match run.start_op(call(done, part)) {
             Ok(view) if view.outcome.is_some() => view,
             other => {
-                bench.show_progress(run, "Publishing", done, run.now());
+                bench.show_progress(run, state, done, run.now());
                 return Err(other.err().unwrap_or(Stop::Waiting));
             }
         };
         run.advance_past(view);
         if let Some(Err(why)) = view.outcome.map(&check) {
-            run.log(run.now(), format!("Fatal error from client 0: {why}"));
+            run.log(format!("Fatal error from client 0: {why}"));
             return Err(run.fail(why));
         }
         done += u64::from(part);
-        run.pause(bench.sleep);
+        run.pause(Span(bench.sleep.as_nanos().saturating_mul(part.into())));
     }
     let took = run.now().since(began);
     bench.show_progress(run, "Finished", done, run.now());

@@ -1,20 +1,18 @@
 //! `nats consumer add`, `copy`, `edit` and `rm`.
 
 use serde::Serialize;
-
-use crate::echo::LineBuilder;
-use crate::format::pretty_json;
-use crate::handlers::Invocation;
-use crate::handlers::differences::print_differences;
-use crate::handlers::settings::{consumer_questions, from_file};
-use crate::handlers::show::Detail;
-use crate::handlers::stream::{confirm, is_token};
-use crate::handlers::{HandlerResult, Run};
 use windtunnel_engine::nats::api::response::SuccessResponse;
 use windtunnel_engine::nats::api::{ConsumerConfig, ConsumerInfo, to_json_text};
 use windtunnel_engine::nats::subject;
 
 use super::{config, load, pick, pick_stream, show};
+use crate::echo::LineBuilder;
+use crate::format::pretty_json;
+use crate::handlers::differences::print_differences;
+use crate::handlers::settings::{consumer_questions, from_file};
+use crate::handlers::show::Detail;
+use crate::handlers::stream::{confirm, is_token};
+use crate::handlers::{HandlerResult, Invocation, Run};
 
 /// The CLI's words before the server's error.
 const CREATE_FAILED: &str = "Consumer creation failed";
@@ -28,7 +26,7 @@ pub(crate) fn add(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
         run.prompt(questions)?;
     }
     let file = from_file::<ConsumerConfig>(run, invocation)?;
-    let name = invocation.arg(1).unwrap_or_default();
+    let name = invocation.word(1);
     if name.is_empty() && !invocation.is_on("ephemeral") && file.is_none() {
         let why = "cannot prompt for user input without a terminal";
         let stop = run.fail(format!("could not request durable name: {why}"));
@@ -53,7 +51,7 @@ pub(crate) fn add(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
         .and_then(|()| config::apply_create_only(&mut new, invocation, run.now()));
     run.check("", applied)?;
     let stream = pick_stream(run, invocation)?.config.name.clone();
-    let created = create(run, &stream, &new)?;
+    let created = create(run, CREATE_FAILED, &stream, &new)?;
     print_info(run, invocation, &created);
     if !invocation.is_on("defaults") && file.is_none() {
         run.hint("All other settings have their defaults. The real CLI asks for them.");
@@ -64,9 +62,9 @@ pub(crate) fn add(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
 /// `nats consumer copy`
 pub(crate) fn copy(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
     let stream = pick_stream(run, invocation)?.config.name.clone();
-    let source = load(run, &stream, invocation.arg(1).unwrap_or_default())?;
+    let source = load(run, &stream, invocation.word(1))?;
     let source = run.check("could not load source Consumer", source)?;
-    let name = invocation.arg(2).unwrap_or_default();
+    let name = invocation.word(2);
     if !is_token(name) {
         return Err(run.fail("durable name can not contain '.', '*', '>'"));
     }
@@ -87,7 +85,7 @@ pub(crate) fn copy(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult 
     let applied = config::apply(&mut new, invocation)
         .and_then(|()| config::apply_create_only(&mut new, invocation, run.now()));
     run.check("", applied)?;
-    let created = create(run, &stream, &new)?;
+    let created = create(run, CREATE_FAILED, &stream, &new)?;
     print_info(run, invocation, &created);
     Ok(())
 }
@@ -110,8 +108,8 @@ pub(crate) fn edit(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult 
     if !print_differences(run, &old, &new) || invocation.is_on("dry-run") {
         return Ok(());
     }
-    confirm(run, invocation, &format!("Really edit Consumer {} > {name}", consumer.stream_name))?;
-    let updated = create(run, &consumer.stream_name, &new)?;
+    confirm(run, &format!("Really edit Consumer {} > {name}", consumer.stream_name))?;
+    let updated = create(run, CREATE_FAILED, &consumer.stream_name, &new)?;
     print_info(run, invocation, &updated);
     Ok(())
 }
@@ -122,7 +120,6 @@ pub(crate) fn rm(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
         let info = pick(run, invocation)?;
         return confirm(
             run,
-            invocation,
             &format!("Really delete Consumer {} > {}", info.stream_name, info.name),
         );
     }
@@ -131,15 +128,18 @@ pub(crate) fn rm(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
     let (Some(stream), Some(name)) = names else {
         return Err(run.fail("--force requires a stream and consumer name"));
     };
-    let removed: Result<SuccessResponse, String> =
-        run.api(&format!("CONSUMER.DELETE.{stream}.{name}"), "")?;
-    run.check("", removed)?;
+    run.api::<SuccessResponse>("", &format!("CONSUMER.DELETE.{stream}.{name}"), "")?;
     run.hint(format!("Consumer {stream} > {name} was removed. (The real CLI prints nothing.)"));
     Ok(())
 }
 
-/// Sends a configuration; an existing consumer of that name is updated.
-fn create(run: &mut Run<'_>, stream: &str, config: &ConsumerConfig) -> HandlerResult<ConsumerInfo> {
+/// Sends a configuration; an existing consumer of that name is updated. `context` precedes an error.
+pub(crate) fn create(
+    run: &mut Run<'_>,
+    context: &str,
+    stream: &str,
+    config: &ConsumerConfig,
+) -> HandlerResult<ConsumerInfo> {
     #[derive(Serialize)]
     struct Body<'a> {
         stream_name: &'a str,
@@ -156,8 +156,7 @@ fn create(run: &mut Run<'_>, stream: &str, config: &ConsumerConfig) -> HandlerRe
         }
     }
     let body = to_json_text(&Body { stream_name: stream, config });
-    let created: Result<ConsumerInfo, String> = run.api(&endpoint, body)?;
-    run.check(CREATE_FAILED, created)
+    run.api(context, &endpoint, body)
 }
 
 /// Returns a configuration without the server's own metadata.

@@ -1,12 +1,13 @@
 //! Makes a consumer's configuration from the flags of `nats consumer add`, `copy` and `edit`.
 
-use crate::format::ibytes;
-use crate::handlers::Invocation;
 use windtunnel_engine::kernel::{Span, Time};
 use windtunnel_engine::nats::api::{
     AckPolicy, ClientTime, ConsumerConfig, DeliverPolicy, PriorityPolicy, ReplayPolicy,
 };
 use windtunnel_engine::nats::time::parse_duration;
+
+use crate::handlers::Invocation;
+use crate::handlers::config::nanos;
 
 /// Returns the configuration that `nats consumer add --defaults` starts from.
 pub(super) fn defaults(name: &str, invocation: &Invocation) -> ConsumerConfig {
@@ -71,11 +72,7 @@ pub(super) fn apply(config: &mut ConsumerConfig, invocation: &Invocation) -> Res
         config.headers_only = on;
     }
     if invocation.has_flag("metadata") {
-        let pair = |text: &String| {
-            let (name, value) = text.split_once('=').unwrap_or((text, ""));
-            (name.to_owned(), value.to_owned())
-        };
-        config.metadata = invocation.values("metadata").iter().map(pair).collect();
+        config.metadata = invocation.metadata();
     }
     apply_backoff(config, invocation)
         .map_err(|why| format!("could not determine backoff policy: {why}"))
@@ -123,7 +120,7 @@ pub(super) fn apply_create_only(
             config.idle_heartbeat = nanos(span);
         }
         config.flow_control |= invocation.is_on("flow-control");
-        if let Some(bits) = invocation.number("bps").and_then(|n| u64::try_from(n).ok()) {
+        if let Some(bits) = invocation.unsigned("bps") {
             config.rate_limit_bps = bits;
         }
     } else {
@@ -171,7 +168,7 @@ fn apply_deliver_policy(config: &mut ConsumerConfig, text: &str, now: Time) -> R
                 config.opt_start_seq = seq;
                 DeliverPolicy::ByStartSequence
             } else if let Some(ago) = parse_duration(text) {
-                config.opt_start_time = Some(time_ago(now, ago));
+                config.opt_start_time = Some(Time(now.nanos().saturating_sub(ago)).into());
                 DeliverPolicy::ByStartTime
             } else {
                 let quoted = crate::format::quoted(text);
@@ -183,11 +180,6 @@ fn apply_deliver_policy(config: &mut ConsumerConfig, text: &str, now: Time) -> R
         }
     };
     Ok(())
-}
-
-/// Returns the time this many nanoseconds ago, but not before the world's beginning.
-fn time_ago(now: Time, ago: u64) -> ClientTime {
-    ClientTime::from(Time(now.nanos().saturating_sub(ago)))
 }
 
 /// Sets the waits between redeliveries as `--backoff linear` does: equal steps from the shortest towards the
@@ -266,13 +258,4 @@ pub(super) fn parse_pause_end(text: &str, now: Time) -> Result<ClientTime, Strin
         Some(nanos) => Ok(ClientTime::from(now + Span(nanos))),
         None => Err("could not parse the pause time as either timestamp or duration".to_owned()),
     }
-}
-
-/// Formats a rate given in bits per second as the CLI shows it.
-pub(super) fn rate(bits: u64) -> String {
-    format!("{} / second", ibytes(bits / 8))
-}
-
-fn nanos(span: Span) -> i64 {
-    i64::try_from(span.as_nanos()).unwrap_or(i64::MAX)
 }

@@ -1,20 +1,18 @@
 //! `nats consumer ls`, `find` and `report`.
 
-use serde::Serialize;
-
-use crate::format::{comma, duration, pretty_json};
-use crate::handlers::Invocation;
-use crate::handlers::show::{ago, date};
-use crate::handlers::stream_list::{Leaders, members};
-use crate::handlers::{HandlerResult, Run};
-use crate::table::{Cell, Table};
-use windtunnel_engine::kernel::Span;
+use serde_json::json;
 use windtunnel_engine::nats::api::{
     ConsumerInfo, ConsumerListResponse, ConsumerNamesResponse, ServerTime, to_json_text,
 };
 
 use super::pick_stream;
 use super::show::ack_policy_name;
+use crate::format::{api_duration, comma, pretty_json};
+use crate::handlers::show::{ago, date};
+use crate::handlers::stream_find::is_older;
+use crate::handlers::stream_list::{Leaders, members};
+use crate::handlers::{HandlerResult, Invocation, Run};
+use crate::table::{Cell, Table};
 
 /// `nats consumer ls`
 pub(crate) fn ls(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
@@ -71,16 +69,10 @@ pub(in crate::handlers) fn matching(
 /// Returns whether a consumer matches all flags.
 fn matches(info: &ConsumerInfo, invocation: &Invocation) -> bool {
     let is_below = |flag, value: u64| {
-        let limit = invocation.number(flag).and_then(|n| u64::try_from(n).ok()).filter(|n| *n > 0);
+        let limit = invocation.unsigned(flag).filter(|n| *n > 0);
         limit.is_none_or(|limit| value < limit)
     };
-    let is_older = |flag, at: ServerTime| {
-        let min_age = invocation.span(flag).filter(|span| *span > Span::ZERO);
-        min_age.is_none_or(|min_age| match (at.0, info.ts.0) {
-            (Some(at), Some(now)) => now.since(at) > min_age,
-            _ => true,
-        })
-    };
+    let is_older = |flag, at| is_older(invocation.span(flag), at, info.ts);
     let push = info.config.is_push();
     let cluster = info.cluster.clone().unwrap_or_default();
     let replicas = invocation.number("replicas").and_then(|n| usize::try_from(n).ok());
@@ -128,7 +120,6 @@ pub(crate) fn report(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResul
     let number = |n: u64| -> Cell { if raw { n.into() } else { comma(n.into()).into() } };
     for info in &consumers {
         leaders.count(info.cluster.as_ref());
-        let wait = Span(u64::try_from(info.config.ack_wait).unwrap_or(0));
         let unprocessed = match (info.num_pending, state.messages) {
             (pending, _) if raw => pending.into(),
             (0, _) | (_, 0) => comma(info.num_pending.into()).into(),
@@ -141,7 +132,7 @@ pub(crate) fn report(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResul
             info.name.as_str().into(),
             if info.config.is_push() { "Push" } else { "Pull" }.into(),
             ack_policy_name(info.config.ack_policy).into(),
-            duration(wait).into(),
+            api_duration(info.config.ack_wait).into(),
             number(info.num_ack_pending),
             number(info.num_redelivered),
             unprocessed,
@@ -160,9 +151,9 @@ pub(crate) fn report(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResul
 fn consumer_names(run: &mut Run<'_>, stream: &str) -> HandlerResult<Vec<String>> {
     let mut names: Vec<String> = Vec::new();
     loop {
-        let page: Result<ConsumerNamesResponse, String> =
-            run.api(&format!("CONSUMER.NAMES.{stream}"), page_body(names.len()))?;
-        let page = run.check("could not load Consumers", page)?;
+        let endpoint = format!("CONSUMER.NAMES.{stream}");
+        let page: ConsumerNamesResponse =
+            run.api("could not load Consumers", &endpoint, page_body(names.len()))?;
         let is_last_page = page.consumers.is_empty();
         names.extend(page.consumers);
         if is_last_page || names.len() as u64 >= page.total {
@@ -175,9 +166,9 @@ fn consumer_names(run: &mut Run<'_>, stream: &str) -> HandlerResult<Vec<String>>
 fn all_consumers(run: &mut Run<'_>, stream: &str) -> HandlerResult<Vec<ConsumerInfo>> {
     let mut consumers: Vec<ConsumerInfo> = Vec::new();
     loop {
-        let page: Result<ConsumerListResponse, String> =
-            run.api(&format!("CONSUMER.LIST.{stream}"), page_body(consumers.len()))?;
-        let page = run.check("could not load Consumers", page)?;
+        let endpoint = format!("CONSUMER.LIST.{stream}");
+        let page: ConsumerListResponse =
+            run.api("could not load Consumers", &endpoint, page_body(consumers.len()))?;
         let is_last_page = page.consumers.is_empty();
         consumers.extend(page.consumers);
         if is_last_page || (consumers.len() + page.missing.len()) as u64 >= page.total {
@@ -190,9 +181,5 @@ fn all_consumers(run: &mut Run<'_>, stream: &str) -> HandlerResult<Vec<ConsumerI
 }
 
 fn page_body(offset: usize) -> String {
-    #[derive(Serialize)]
-    struct Body {
-        offset: usize,
-    }
-    to_json_text(&Body { offset })
+    to_json_text(&json!({ "offset": offset }))
 }

@@ -7,17 +7,17 @@ mod show;
 pub(crate) mod state;
 pub(crate) mod take;
 
-use super::Invocation;
-use crate::format::quoted;
-use crate::suggest::nearest;
 use windtunnel_engine::nats::api::{ConsumerInfo, ConsumerNamesResponse, StreamInfo};
 
+use super::run::ApiFailure;
 use super::stream::{is_token, pick_named};
-use super::{HandlerResult, Run};
+use super::{HandlerResult, Invocation, Run};
+use crate::format::quoted;
+use crate::suggest::nearest;
 
 /// Returns the info of the stream named by a line.
 fn pick_stream(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult<StreamInfo> {
-    let name = invocation.arg(0).unwrap_or_default();
+    let name = invocation.word(0);
     pick_named(run, name, "could not select Stream", "could not load Stream")
 }
 
@@ -26,7 +26,7 @@ fn pick_stream(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult<Stre
 /// As the real CLI does, it first requests that info; if this fails, it lists the streams and consumers to
 /// find out what is wrong.
 pub(super) fn pick(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult<ConsumerInfo> {
-    let name = invocation.arg(1).unwrap_or_default();
+    let name = invocation.word(1);
     if let Some(stream) = invocation.arg(0)
         && !name.is_empty()
         && let Ok(info) = load(run, stream, name)?
@@ -34,9 +34,9 @@ pub(super) fn pick(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult<
         return Ok(info);
     }
     let stream = pick_stream(run, invocation)?.config.name.clone();
-    let names: Result<ConsumerNamesResponse, String> =
-        run.api(&format!("CONSUMER.NAMES.{stream}"), "")?;
-    let known = run.check("could not select Consumer", names)?.consumers;
+    let endpoint = format!("CONSUMER.NAMES.{stream}");
+    let known =
+        run.api::<ConsumerNamesResponse>("could not select Consumer", &endpoint, "")?.consumers;
     if known.iter().any(|known| known == name) {
         let again = load(run, &stream, name)?;
         return run.check(&format!("could not load Consumer {stream} > {name}"), again);
@@ -63,11 +63,12 @@ pub(super) fn load(
     run: &mut Run<'_>,
     stream: &str,
     name: &str,
-) -> HandlerResult<Result<ConsumerInfo, String>> {
+) -> HandlerResult<Result<ConsumerInfo, ApiFailure>> {
     for (what, name) in [("stream", stream), ("consumer", name)] {
         if !is_token(name) {
-            return Ok(Err(format!("{} is not a valid {what} name", quoted(name))));
+            let why = format!("{} is not a valid {what} name", quoted(name));
+            return Ok(Err(ApiFailure::Other(why)));
         }
     }
-    run.api(&format!("CONSUMER.INFO.{stream}.{name}"), "")
+    run.try_api(&format!("CONSUMER.INFO.{stream}.{name}"), "")
 }

@@ -1,8 +1,5 @@
 //! `Information for Consumer …`: the block in which the CLI shows a consumer.
 
-use crate::columns::Columns;
-use crate::format::{comma, date_time, duration, go_time};
-use crate::handlers::show::{Detail, add_server_metadata, ago, user_metadata};
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::nats::api::{
     AckPolicy, ClientTime, ClusterInfo, ConsumerConfig, ConsumerInfo, DeliverPolicy,
@@ -10,7 +7,9 @@ use windtunnel_engine::nats::api::{
 };
 use windtunnel_engine::nats::time::{go_duration, utc, utc_unix};
 
-use super::config::rate;
+use crate::columns::Columns;
+use crate::format::{api_duration, comma, date_time, go_time, ibytes};
+use crate::handlers::show::{Detail, add_server_metadata, add_user_metadata, ago};
 
 /// The maximum number of backoff waits that are all listed.
 const MAX_LISTED_WAITS: usize = 15;
@@ -19,22 +18,15 @@ const MAX_LISTED_WAITS: usize = 15;
 pub(super) fn consumer(info: &ConsumerInfo, detail: Detail) -> Vec<String> {
     let kind = if detail == Detail::StateOnly { "State" } else { "Information" };
     let ConsumerInfo { stream_name, name, created, .. } = info;
-    let created = created.0.map_or_else(
-        || "0001-01-01T00:00:00Z".to_owned(),
-        |at| utc(at).strftime("%FT%TZ").to_string(),
-    );
+    let created = created
+        .0
+        .map_or_else(|| "0001-01-01T00:00:00Z".to_owned(), |at| format!("{:.0}Z", utc(at)));
     let mut block =
         Columns::new(format!("{kind} for Consumer {stream_name} > {name} created {created}"));
     if detail == Detail::Full {
         block.title("Configuration");
         add_config(&mut block, info);
-        let metadata = user_metadata(&info.config.metadata);
-        if !metadata.is_empty() {
-            block.title("Metadata");
-            for (name, value) in metadata {
-                block.row(name, value);
-            }
-        }
+        add_user_metadata(&mut block, &info.config.metadata);
     }
     if let Some(group) = info.cluster.as_ref().filter(|group| !group.name.is_empty()) {
         add_cluster(&mut block, group);
@@ -63,7 +55,7 @@ fn add_config(block: &mut Columns, info: &ConsumerInfo) {
     }
     block.row("Ack Policy", ack_policy_name(config.ack_policy));
     if config.ack_policy != AckPolicy::None {
-        block.row("Ack Wait", nanos(config.ack_wait));
+        block.row("Ack Wait", api_duration(config.ack_wait));
     }
     let replay = match config.replay_policy {
         ReplayPolicy::Instant => "Instant",
@@ -75,7 +67,7 @@ fn add_config(block: &mut Columns, info: &ConsumerInfo) {
     }
     block.row_if_any("Sampling Rate", &config.sample_freq);
     if config.rate_limit_bps > 0 {
-        block.row("Rate Limit", rate(config.rate_limit_bps));
+        block.row("Rate Limit", format!("{} / second", ibytes(config.rate_limit_bps / 8)));
     }
     add_limits(block, config);
     add_pause(block, info);
@@ -89,44 +81,30 @@ fn add_config(block: &mut Columns, info: &ConsumerInfo) {
         block.row("Priority Policy", policy);
         block.row("Priority Groups", config.priority_groups.join(", "));
         if config.priority_policy == PriorityPolicy::PinnedClient {
-            block.row("Pinned TTL", nanos(config.priority_timeout));
+            block.row("Pinned TTL", api_duration(config.priority_timeout));
         }
     }
 }
 
 fn add_limits(block: &mut Columns, config: &ConsumerConfig) {
-    let count = |block: &mut Columns, name: &str, n: i64| {
-        if n > 0 {
-            block.row(name, comma(n.into()));
-        }
-    };
-    let span = |block: &mut Columns, name: &str, n: i64| {
-        if n > 0 {
-            block.row(name, nanos(n));
-        }
-    };
-    count(block, "Max Ack Pending", config.max_ack_pending);
-    count(block, "Max Waiting Pulls", config.max_waiting);
-    span(block, "Idle Heartbeat", config.idle_heartbeat);
+    block.count_if_any("Max Ack Pending", config.max_ack_pending.into());
+    block.count_if_any("Max Waiting Pulls", config.max_waiting.into());
+    block.duration_if_any("Idle Heartbeat", config.idle_heartbeat);
     if config.is_push() {
         block.row("Flow Control", config.flow_control);
     }
-    if config.headers_only {
-        block.row("Headers Only", true);
-    }
+    block.switch_if_on("Headers Only", config.headers_only);
     if !config.is_push() {
-        span(block, "Inactive Threshold", config.inactive_threshold);
+        block.duration_if_any("Inactive Threshold", config.inactive_threshold);
     }
-    span(block, "Max Pull Expire", config.max_expires);
-    count(block, "Max Pull Batch", config.max_batch);
-    count(block, "Max Pull MaxBytes", config.max_bytes);
+    block.duration_if_any("Max Pull Expire", config.max_expires);
+    block.count_if_any("Max Pull Batch", config.max_batch.into());
+    block.count_if_any("Max Pull MaxBytes", config.max_bytes.into());
     if !config.backoff.is_empty() {
         block.row("Backoff", backoff_text(&config.backoff));
     }
-    count(block, "Replicas", config.num_replicas);
-    if config.mem_storage {
-        block.row("Memory Storage", true);
-    }
+    block.count_if_any("Replicas", config.num_replicas.into());
+    block.switch_if_on("Memory Storage", config.mem_storage);
 }
 
 fn add_pause(block: &mut Columns, info: &ConsumerInfo) {
@@ -188,7 +166,7 @@ fn add_cluster(block: &mut Columns, group: &ClusterInfo) {
     for peer in &group.replicas {
         let current = if peer.current { "current" } else { "outdated" };
         let seen = match peer.active {
-            1.. if peer.active < i64::MAX => format!("seen {} ago", nanos(peer.active)),
+            1.. if peer.active < i64::MAX => format!("seen {} ago", api_duration(peer.active)),
             _ => "not seen".to_owned(),
         };
         block.row("Replica", format!("{}, {current}, {seen}", peer.name));
@@ -267,8 +245,4 @@ pub(super) fn seconds(nanos: i64) -> String {
     const SECOND: u64 = 1_000_000_000;
     let nanos = u64::try_from(nanos).unwrap_or(0);
     go_duration((nanos + SECOND / 2) / SECOND * SECOND)
-}
-
-fn nanos(nanos: i64) -> String {
-    duration(Span(u64::try_from(nanos).unwrap_or(0)))
 }

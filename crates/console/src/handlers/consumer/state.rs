@@ -1,14 +1,6 @@
 //! `nats consumer info`, `state`, `pause`, `resume`, `reset`, `unpin` and `cluster step-down`.
 
-use serde::Serialize;
 use serde_json::json;
-
-use crate::format::{date_time, pretty_json, quoted};
-use crate::handlers::Invocation;
-use crate::handlers::cluster::{preferred_leader_body, watch_election};
-use crate::handlers::show::Detail;
-use crate::handlers::stream::confirm;
-use crate::handlers::{HandlerResult, Run};
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::nats::api::response::{EmptyResponse, SuccessResponse};
 use windtunnel_engine::nats::api::{
@@ -18,6 +10,11 @@ use windtunnel_engine::nats::time::utc;
 
 use super::config::parse_pause_end;
 use super::{load, pick, show};
+use crate::format::{date_time, pretty_json, quoted};
+use crate::handlers::cluster::{preferred_leader_body, watch_election};
+use crate::handlers::show::Detail;
+use crate::handlers::stream::confirm;
+use crate::handlers::{HandlerResult, Invocation, Run};
 
 /// The number of checks for a new leader, as in the CLI.
 const MAX_CHECKS: usize = 5;
@@ -48,19 +45,11 @@ fn print_info(run: &mut Run<'_>, invocation: &Invocation, detail: Detail) -> Han
 pub(crate) fn pause(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
     let info = pick(run, invocation)?;
     let until = match invocation.arg(2) {
-        Some(text) => {
-            let until = parse_pause_end(text, run.now());
-            run.check("", until)?
-        }
+        Some(text) => run.check("", parse_pause_end(text, run.now()))?,
         None => ClientTime::from(run.now() + DEFAULT_PAUSE),
     };
-    confirm(
-        run,
-        invocation,
-        &format!("Really pause Consumer {} > {}", info.stream_name, info.name),
-    )?;
-    let stream = &info.stream_name;
-    let name = &info.name;
+    confirm(run, &format!("Really pause Consumer {} > {}", info.stream_name, info.name))?;
+    let ConsumerInfo { stream_name: stream, name, .. } = &info;
     let paused = send_pause(run, stream, name, Some(&until))?;
     if !paused.paused {
         return Err(run.fail("consumer failed to pause, perhaps a time in the past was given"));
@@ -80,13 +69,8 @@ pub(crate) fn resume(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResul
     if !info.paused {
         return Err(run.fail("consumer is not paused"));
     }
-    confirm(
-        run,
-        invocation,
-        &format!("Really resume Consumer {} > {}", info.stream_name, info.name),
-    )?;
-    let stream = &info.stream_name;
-    let name = &info.name;
+    confirm(run, &format!("Really resume Consumer {} > {}", info.stream_name, info.name))?;
+    let ConsumerInfo { stream_name: stream, name, .. } = &info;
     send_pause(run, stream, name, None)?;
     let left = Span(u64::try_from(info.pause_remaining).unwrap_or(0));
     let until = date_time(utc(info.ts.0.unwrap_or(run.now()) + left));
@@ -102,34 +86,23 @@ fn send_pause(
     name: &str,
     until: Option<&ClientTime>,
 ) -> HandlerResult<ConsumerPauseResponse> {
-    #[derive(Serialize)]
-    struct Body<'a> {
-        pause_until: &'a ClientTime,
-    }
-    let body = until.map(|pause_until| to_json_text(&Body { pause_until })).unwrap_or_default();
-    let paused: Result<ConsumerPauseResponse, String> =
-        run.api(&format!("CONSUMER.PAUSE.{stream}.{name}"), body)?;
-    run.check("", paused)
+    let body = until.map(|until| to_json_text(&json!({ "pause_until": until })));
+    run.api("", &format!("CONSUMER.PAUSE.{stream}.{name}"), body.unwrap_or_default())
 }
 
 /// `nats consumer reset`
 pub(crate) fn reset(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
     let info = pick(run, invocation)?;
-    confirm(run, invocation, "Really reset the consumer")?;
+    confirm(run, "Really reset the consumer")?;
     let body = invocation.number("sequence").map(|seq| json!({ "seq": seq }).to_string());
     let endpoint = format!("CONSUMER.RESET.{}.{}", info.stream_name, info.name);
-    let after: Result<ConsumerInfo, String> = run.api(&endpoint, body.unwrap_or_default())?;
-    let after = run.check("", after)?;
+    let after: ConsumerInfo = run.api("", &endpoint, body.unwrap_or_default())?;
     run.print_all(show::consumer(&after, Detail::StateOnly));
     Ok(())
 }
 
 /// `nats consumer unpin`
 pub(crate) fn unpin(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
-    #[derive(Serialize)]
-    struct Body<'a> {
-        group: &'a str,
-    }
     let info = pick(run, invocation)?;
     if info.config.priority_policy != PriorityPolicy::PinnedClient {
         return Err(run.fail("consumer is not a pinned priority consumer"));
@@ -149,14 +122,11 @@ pub(crate) fn unpin(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult
     };
     confirm(
         run,
-        invocation,
         &format!("Really unpin the client of Consumer {} > {}", info.stream_name, info.name),
     )?;
-    let stream = &info.stream_name;
-    let name = &info.name;
-    let done: Result<EmptyResponse, String> =
-        run.api(&format!("CONSUMER.UNPIN.{stream}.{name}"), to_json_text(&Body { group }))?;
-    run.check("", done)?;
+    let ConsumerInfo { stream_name: stream, name, .. } = &info;
+    let endpoint = format!("CONSUMER.UNPIN.{stream}.{name}");
+    run.api::<EmptyResponse>("", &endpoint, to_json_text(&json!({ "group": group })))?;
     let client = info.priority_groups.iter().find(|state| state.group == group);
     let client = client.map(|state| state.pinned_client_id.as_str()).unwrap_or_default();
     run.print(format!("Unpinned client {client} from Priority Group {stream} > {name} > {group}"));
@@ -165,10 +135,8 @@ pub(crate) fn unpin(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult
 
 /// `nats consumer cluster step-down`
 pub(crate) fn step_down(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
-    let info = pick(run, invocation)?;
-    let stream = info.stream_name.clone();
-    let name = info.name.clone();
-    let group = info.cluster.clone().unwrap_or_default();
+    let ConsumerInfo { stream_name: stream, name, cluster, .. } = pick(run, invocation)?;
+    let group = cluster.unwrap_or_default();
     if group.replicas.is_empty() {
         let stream = quoted(&stream);
         let name = quoted(&name);
@@ -179,32 +147,17 @@ pub(crate) fn step_down(run: &mut Run<'_>, invocation: &Invocation) -> HandlerRe
     }
     let leader = if group.leader.is_empty() { "<unknown>".to_owned() } else { group.leader };
     let peers = group.replicas.len() + 1;
-    run.log(
-        run.now(),
-        format!("Requesting leader step down of {} in a {peers} peer RAFT group", quoted(&leader)),
-    );
-    let done: Result<SuccessResponse, String> = run.api(
-        &format!("CONSUMER.LEADER.STEPDOWN.{stream}.{name}"),
-        preferred_leader_body(invocation),
-    )?;
-    run.check("", done)?;
-    let mut latest_info = info;
-    let elected = watch_election(run, &leader, MAX_CHECKS, "Consumer", |run| {
-        Ok(match load(run, &stream, &name)? {
-            Ok(current) => {
-                latest_info = current;
-                Ok(latest_info
-                    .cluster
-                    .as_ref()
-                    .map(|group| group.leader.clone())
-                    .unwrap_or_default())
-            }
-            Err(why) => Err(why),
-        })
-    })?;
-    if !elected {
+    run.log(format!(
+        "Requesting leader step down of {} in a {peers} peer RAFT group",
+        quoted(&leader)
+    ));
+    let endpoint = format!("CONSUMER.LEADER.STEPDOWN.{stream}.{name}");
+    run.api::<SuccessResponse>("", &endpoint, preferred_leader_body(invocation))?;
+    let reload = |run: &mut Run<'_>| load(run, &stream, &name);
+    let elected = watch_election(run, &leader, MAX_CHECKS, "Consumer", reload, |it| &it.cluster)?;
+    let Some(latest_info) = elected else {
         return Err(run.fail("consumer did not elect a new leader in time"));
-    }
+    };
     run.print("");
     run.print_all(show::consumer(&latest_info, Detail::Full));
     Ok(())

@@ -1,13 +1,6 @@
 //! `nats consumer next` and `nats consumer sub`: receive the messages of a consumer.
 
-use crate::echo::LineBuilder;
-use crate::format::{clock, comma, quoted};
-use crate::handlers::Invocation;
-use crate::handlers::message::header_lines;
-use crate::handlers::received::{NumberedMessage, end_with_subscription, numbered_messages};
-use crate::handlers::run::describe_failure;
-use crate::handlers::{HandlerResult, Run};
-use windtunnel_engine::client::{Answer, Call, Delivery, Outcome};
+use windtunnel_engine::client::{Answer, Call, CallOutcome, Delivery};
 use windtunnel_engine::kernel::{Span, Time};
 use windtunnel_engine::nats::Message;
 use windtunnel_engine::nats::api::AckPolicy;
@@ -15,9 +8,12 @@ use windtunnel_engine::nats::time::go_duration;
 
 use super::show::ack_policy_name;
 use super::{load, pick};
-
-/// The default time that a pull waits.
-const DEFAULT_TIMEOUT: Span = Span::secs(5);
+use crate::echo::LineBuilder;
+use crate::format::{clock, comma, quoted};
+use crate::handlers::message::header_lines;
+use crate::handlers::received::{NumberedMessage, end_with_subscription, numbered_messages};
+use crate::handlers::run::describe_failure;
+use crate::handlers::{HandlerResult, Invocation, Run, Stop};
 
 /// The status with which a pull expires.
 const REQUEST_TIMEOUT: u16 = 408;
@@ -28,8 +24,8 @@ const MAX_MESSAGES: i64 = 200;
 /// `nats consumer next`
 pub(crate) fn next(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
     let answer = chosen_answer(run, invocation)?;
-    let stream = invocation.arg(0).unwrap_or_default();
-    let name = invocation.arg(1).unwrap_or_default();
+    let stream = invocation.word(0);
+    let name = invocation.word(1);
     let wanted = invocation.number("count").unwrap_or(1);
     let count = wanted.clamp(1, MAX_MESSAGES);
     if wanted > MAX_MESSAGES {
@@ -111,45 +107,26 @@ fn pull_one(
 ) -> HandlerResult {
     // With --wait, the answer is sent later; the delay was chosen when the line was typed.
     let answer_delay = invocation.span("@wait").filter(|wait| *wait > Span::ZERO);
-    let call = Call::Next {
-        stream: stream.to_owned(),
-        consumer: name.to_owned(),
-        batch: 1,
-        expires: Some(invocation.span("timeout").unwrap_or(DEFAULT_TIMEOUT)),
-        no_wait: false,
-        heartbeat: None,
-        max_bytes: None,
-        domain: None,
-        more: serde_json::Map::new(),
-        answer: if answer_delay.is_none() { answer.cloned() } else { None },
-    };
+    let at_once = if answer_delay.is_none() { answer.cloned() } else { None };
+    let call = pull_request(stream, name, 1, invocation.timeout(), at_once);
     let view = run.start_op(call)?;
     let message = match view.outcome {
-        None => return Err(super::super::Stop::Waiting),
-        Some(Outcome::Fetched { messages, status }) => match (messages.first(), status) {
+        None => return Err(Stop::Waiting),
+        Some(CallOutcome::Fetched { messages, status }) => match (messages.first(), status) {
             (Some(message), _) => message,
             (None, Some((code, words))) if *code != REQUEST_TIMEOUT => {
                 return Err(explain_empty_pull(run, stream, name, &format!("nats: {words}"))?);
             }
             (None, _) => return Err(explain_empty_pull(run, stream, name, "nats: timeout")?),
         },
-        Some(Outcome::NoResponders) => {
+        Some(CallOutcome::NoResponders) => {
             let why = "nats: no responders available for request";
             return Err(explain_empty_pull(run, stream, name, why)?);
         }
         Some(other) => return Err(run.fail(describe_failure(other))),
     };
     run.advance_past(view);
-    if invocation.is_on("raw") {
-        run.print(message.text());
-    } else {
-        print_heading(run, run.now(), message);
-        if print_headers(run, message, "  ") {
-            run.print("");
-        }
-        run.print("");
-        run.print_all(message.text().lines().map(str::to_owned));
-    }
+    print_pulled(run, invocation, message);
     let Some(answer) = answer else { return Ok(()) };
     if let Some(answer_delay) = answer_delay {
         run.pause(answer_delay);
@@ -174,13 +151,47 @@ fn pull_one(
     Ok(())
 }
 
+/// Returns a plain pull request, which gives each message this answer at once.
+pub(crate) fn pull_request(
+    stream: &str,
+    consumer: &str,
+    batch: u32,
+    expires: Span,
+    answer: Option<Answer>,
+) -> Call {
+    Call::Next {
+        stream: stream.to_owned(),
+        consumer: consumer.to_owned(),
+        batch,
+        expires: Some(expires),
+        no_wait: false,
+        heartbeat: None,
+        max_bytes: None,
+        domain: None,
+        more: serde_json::Map::new(),
+        answer,
+    }
+}
+
+fn print_pulled(run: &mut Run<'_>, invocation: &Invocation, message: &Message) {
+    if invocation.is_on("raw") {
+        return run.print(message.text());
+    }
+    print_heading(run, run.now(), message);
+    if print_headers(run, message, "  ") {
+        run.print("");
+    }
+    run.print("");
+    run.print_all(message.text().lines().map(str::to_owned));
+}
+
 /// Prints why no message came, as the real CLI does, after a request for the consumer's info.
 fn explain_empty_pull(
     run: &mut Run<'_>,
     stream: &str,
     name: &str,
     why: &str,
-) -> HandlerResult<super::super::Stop> {
+) -> HandlerResult<Stop> {
     Ok(match load(run, stream, name)? {
         Err(why) => run.fail(format!("could not load consumer {}: {why}", quoted(name))),
         Ok(info) if info.config.is_push() => {

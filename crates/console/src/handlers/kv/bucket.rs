@@ -1,32 +1,29 @@
 //! `nats kv add`, `edit`, `info`, `compact` and the table of buckets of `nats kv ls`.
 
-use crate::columns::Columns;
-use crate::format::{comma, ibytes};
-use crate::handlers::Invocation;
-use crate::handlers::stream::select_bucket;
-use crate::table::Table;
 use windtunnel_engine::client::kv::{Bucket, KvResult, Op, OpKind};
+use windtunnel_engine::kernel::OrderBy;
 use windtunnel_engine::nats::api::{Compression, SourceInfo, Storage, StreamConfig, StreamInfo};
 use windtunnel_engine::nats::time::go_duration;
 
-use super::super::show::{add_replicas, ago, date, nanos, storage};
-use super::super::stream_list::all_streams;
-use super::super::{HandlerResult, Run};
 use super::{execute, op, status};
+use crate::columns::Columns;
+use crate::format::{comma, ibytes};
+use crate::handlers::show::{
+    add_bucket_cluster, add_republish, ago, date, last_seen, size_limit_text, storage,
+};
+use crate::handlers::stream::select_bucket;
+use crate::handlers::stream_list::all_streams;
+use crate::handlers::{HandlerResult, Invocation, Run};
+use crate::table::Table;
 
 /// `nats kv add`
 pub(crate) fn add(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
-    let mut bucket = Bucket::default();
-    let applied = apply(&mut bucket, invocation);
-    run.check("", applied)?;
-    change(run, invocation, OpKind::Add, bucket)
+    change(run, invocation, OpKind::Add, Bucket::default())
 }
 
 /// `nats kv edit`
 pub(crate) fn edit(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
-    let mut bucket = Bucket::from_stream_config(&status(run, invocation)?.config);
-    let applied = apply(&mut bucket, invocation);
-    run.check("", applied)?;
+    let bucket = Bucket::from_stream_config(&status(run, invocation)?.config);
     change(run, invocation, OpKind::Edit, bucket)
 }
 
@@ -35,8 +32,9 @@ fn change(
     run: &mut Run<'_>,
     invocation: &Invocation,
     act: OpKind,
-    bucket: Bucket,
+    mut bucket: Bucket,
 ) -> HandlerResult {
+    run.check("", apply(&mut bucket, invocation))?;
     execute(run, Op { config: Some(Box::new(bucket)), ..op(act, invocation) })?;
     let info = status(run, invocation)?;
     run.print_report(block(info));
@@ -80,11 +78,7 @@ fn apply(bucket: &mut Bucket, invocation: &Invocation) -> Result<(), String> {
             *field = words.map(str::to_owned).collect();
         }
     }
-    for pair in invocation.values("metadata") {
-        if let Some((name, value)) = pair.split_once('=') {
-            bucket.metadata.insert(name.to_owned(), value.to_owned());
-        }
-    }
+    bucket.metadata.extend(invocation.metadata());
     bucket.compression = invocation.toggle("compress").unwrap_or(bucket.compression);
     bucket.republish_headers |= invocation.is_on("republish-headers");
     match invocation.text("storage") {
@@ -116,11 +110,6 @@ fn bucket_of(stream: &str) -> &str {
     stream.strip_prefix("KV_").unwrap_or(stream)
 }
 
-/// Formats a limit in bytes.
-fn size_limit_text(limit: i64) -> String {
-    u64::try_from(limit).map_or_else(|_| "unlimited".to_owned(), ibytes)
-}
-
 /// Returns the block in which the CLI shows a bucket.
 fn block(info: &StreamInfo) -> Vec<String> {
     let config: &StreamConfig = &info.config;
@@ -146,10 +135,7 @@ fn block(info: &StreamInfo) -> Vec<String> {
     block.row("Maximum Age", age.unwrap_or_else(|| "unlimited".to_owned()));
     block.row("JetStream Stream", &config.name);
     block.row("Storage", storage(config.storage));
-    if let Some(republish) = &config.republish {
-        let kind = if republish.headers_only { "Republishing Headers" } else { "Republishing" };
-        block.row(kind, format!("{} to {}", republish.src, republish.dest));
-    }
+    add_republish(&mut block, config);
     if let Some(mirror) = &info.mirror {
         block.title("Mirror Information");
         add_origin(&mut block, "Origin Bucket", mirror);
@@ -161,10 +147,7 @@ fn block(info: &StreamInfo) -> Vec<String> {
         }
     }
     if let Some(group) = &info.cluster {
-        block.title("Cluster Information");
-        block.row("Name", &group.name);
-        block.row("Leader", &group.leader);
-        add_replicas(&mut block, group);
+        add_bucket_cluster(&mut block, group);
     }
     block.lines()
 }
@@ -175,27 +158,20 @@ fn add_origin(block: &mut Columns, name: &str, info: &SourceInfo) {
     if let Some(external) = &info.external {
         block.row("External API", &external.api);
     }
-    let was_seen = info.active > 0 && info.active < i64::MAX;
-    block.row("Last Seen", if was_seen { nanos(info.active) } else { "never".to_owned() });
+    block.row("Last Seen", last_seen(info));
     block.row("Lag", comma(info.lag.into()));
 }
 
 /// `nats kv compact`
 pub(crate) fn compact(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
-    run.confirm(
-        invocation,
-        "",
-        &format!("Purge the history of deleted keys in {}", invocation.arg(0).unwrap_or_default()),
-    )?;
+    run.confirm("", &format!("Purge the history of deleted keys in {}", invocation.word(0)))?;
     if let KvResult::Purged(keys) = execute(run, op(OpKind::PurgeDeletes, invocation))? {
-        run.hint(match keys {
-            0 => "There are no deleted keys. (The real CLI prints nothing.)".to_owned(),
-            1 => "The history of 1 deleted key was removed. (The real CLI prints nothing.)"
-                .to_owned(),
-            keys => format!(
-                "The history of {keys} deleted keys was removed. (The real CLI prints nothing.)"
-            ),
-        });
+        let result = match keys {
+            0 => "There are no deleted keys".to_owned(),
+            1 => "The history of 1 deleted key was removed".to_owned(),
+            keys => format!("The history of {keys} deleted keys was removed"),
+        };
+        run.hint(format!("{result}. (The real CLI prints nothing.)"));
     }
     Ok(())
 }
@@ -212,7 +188,7 @@ pub(crate) fn ls(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
         return Ok(());
     }
     if invocation.is_on("names") {
-        buckets.sort_by(|a, b| a.config.name.cmp(&b.config.name));
+        buckets.order_by(|a, b| a.config.name.cmp(&b.config.name));
         run.print_all(buckets.iter().map(|info| bucket_of(&info.config.name).to_owned()));
         return Ok(());
     }

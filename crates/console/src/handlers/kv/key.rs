@@ -1,13 +1,12 @@
 //! `nats kv put`, `create`, `update`, `del`, `purge` and `revert`: commands that change a key.
 
-use crate::echo::LineBuilder;
-use crate::handlers::Invocation;
 use windtunnel_engine::client::kv::{KvResult, Op, OpKind};
 use windtunnel_engine::kernel::Span;
 
-use super::super::{HandlerResult, Run};
 use super::read::{print_history, shortened, value};
 use super::{entries, execute, key_op, op};
+use crate::echo::LineBuilder;
+use crate::handlers::{HandlerResult, Invocation, Run};
 
 /// Returns the value in a line of this command; if there is none, the real CLI reads it from its input.
 fn value_arg<'l>(
@@ -17,7 +16,7 @@ fn value_arg<'l>(
 ) -> HandlerResult<&'l str> {
     invocation.arg(2).ok_or_else(|| {
         let stop = run.fail("there is no input to read a value from");
-        let [bucket, key] = [0, 1].map(|n| invocation.arg(n).unwrap_or_default());
+        let [bucket, key] = [0, 1].map(|n| invocation.word(n));
         let line =
             LineBuilder::new("nats kv").add(command).arg(bucket).arg(key).arg("VALUE").build();
         run.hint(format!("Add the value: {line}"));
@@ -32,7 +31,7 @@ fn ttl(invocation: &Invocation) -> Option<Span> {
 
 /// Returns the key or the bucket that a line names, for a question.
 fn target_text(invocation: &Invocation) -> String {
-    let bucket = invocation.arg(0).unwrap_or_default();
+    let bucket = invocation.word(0);
     invocation
         .arg(1)
         .map_or_else(|| format!("bucket {bucket}"), |key| format!("key {bucket} > {key}"))
@@ -57,7 +56,7 @@ pub(crate) fn create(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResul
 /// `nats kv update`
 pub(crate) fn update(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
     let value = value_arg(run, invocation, "update")?;
-    let revision = invocation.arg(3).and_then(|revision| revision.parse().ok()).unwrap_or(0);
+    let revision = invocation.word(3).parse().unwrap_or(0);
     execute(run, key_op(OpKind::Update, invocation).value(value).revision(revision))?;
     run.print(value);
     Ok(())
@@ -65,8 +64,8 @@ pub(crate) fn update(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResul
 
 /// `nats kv del`: deletes a key, or the bucket if no key is given.
 pub(crate) fn del(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
-    run.confirm(invocation, "", &format!("Delete {}", target_text(invocation)))?;
-    let bucket = invocation.arg(0).unwrap_or_default();
+    run.confirm("", &format!("Delete {}", target_text(invocation)))?;
+    let bucket = invocation.word(0);
     match invocation.arg(1) {
         Some(key) => {
             execute(run, key_op(OpKind::Delete, invocation))?;
@@ -84,10 +83,10 @@ pub(crate) fn del(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
 
 /// `nats kv purge`
 pub(crate) fn purge(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
-    run.confirm(invocation, "", &format!("Purge {}", target_text(invocation)))?;
+    run.confirm("", &format!("Purge {}", target_text(invocation)))?;
     execute(run, Op { ttl: ttl(invocation), ..key_op(OpKind::Purge, invocation) })?;
-    let bucket = invocation.arg(0).unwrap_or_default();
-    let key = invocation.arg(1).unwrap_or_default();
+    let bucket = invocation.word(0);
+    let key = invocation.word(1);
     run.hint(format!(
         "The history of key {key} of {bucket} was removed. (The real CLI prints nothing.)"
     ));
@@ -100,7 +99,7 @@ pub(crate) fn revert(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResul
     let [_, .., last] = history else {
         return Err(run.fail("cannot revert key in a bucket where history=1"));
     };
-    let revision = invocation.arg(2).and_then(|revision| revision.parse().ok()).unwrap_or(0);
+    let revision = invocation.word(2).parse().unwrap_or(0);
     let KvResult::Entry(old) = execute(run, key_op(OpKind::Get, invocation).revision(revision))?
     else {
         return Err(run.fail("nats: unexpected answer"));
@@ -111,11 +110,7 @@ pub(crate) fn revert(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResul
         run.print(shortened(&value(old)));
         run.print("");
     }
-    run.confirm(
-        invocation,
-        "",
-        &format!("Really revert {} to revision {revision}", target_text(invocation)),
-    )?;
+    run.confirm("", &format!("Really revert {} to revision {revision}", target_text(invocation)))?;
     execute(run, key_op(OpKind::Update, invocation).value(&old.text()).revision(last.revision))?;
     let now = entries(run, key_op(OpKind::History, invocation))?;
     print_history(run, invocation, now);

@@ -4,59 +4,58 @@ pub(crate) mod bucket;
 pub(crate) mod key;
 pub(crate) mod read;
 
-use super::Invocation;
-use crate::echo::LineBuilder;
 use windtunnel_engine::client::kv::{KvEntry, KvError, KvResult, Op, OpKind};
-use windtunnel_engine::client::{Call, InvalidCall, Outcome};
+use windtunnel_engine::client::{Call, CallOutcome, InvalidCall};
 use windtunnel_engine::nats::api::{ApiError, ServerTime, StreamInfo};
 
 use super::run::describe_failure;
 use super::show::date;
-use super::{HandlerResult, Run, Stop};
+use super::{HandlerResult, Invocation, Run, Stop};
+use crate::echo::LineBuilder;
 
 /// Returns an operation on the bucket named by a line's first argument.
 fn op(act: OpKind, invocation: &Invocation) -> Op {
-    Op::new(act, invocation.arg(0).unwrap_or_default())
+    Op::new(act, invocation.word(0))
 }
 
 /// Returns an operation on the key named by a line's second argument.
 fn key_op(act: OpKind, invocation: &Invocation) -> Op {
-    Op { key: invocation.arg(1).unwrap_or_default().to_owned(), ..op(act, invocation) }
+    Op { key: invocation.word(1).to_owned(), ..op(act, invocation) }
 }
 
-/// Runs an operation. Errors are worded as in Go's client.
+/// Runs an operation. Errors have the same text as in Go's client.
 fn execute<'a>(run: &mut Run<'a>, op: Op) -> HandlerResult<&'a KvResult> {
     let act = op.act;
     let dialect = run.dialect();
     let bucket = op.bucket.clone();
     match run.await_op(Call::Kv(Box::new(Op { dialect, ..op })))? {
-        Outcome::Kv(Ok(result)) => Ok(result),
+        CallOutcome::Kv(Ok(result)) => Ok(result),
         outcome => Err(print_failure(run, act, &bucket, outcome)),
     }
 }
 
 /// Prints why an operation failed, and a hint if there is one.
-fn print_failure(run: &mut Run<'_>, act: OpKind, bucket: &str, outcome: &Outcome) -> Stop {
+fn print_failure(run: &mut Run<'_>, act: OpKind, bucket: &str, outcome: &CallOutcome) -> Stop {
     let stop = run.fail(match outcome {
-        Outcome::Kv(Err(KvError::Api(error)))
-            if act == OpKind::Add && has_code(error, BUCKET_EXISTS) =>
+        CallOutcome::Kv(Err(KvError::Api(error)))
+            if act == OpKind::Add && error.err_code == ApiError::STREAM_NAME_EXISTS.err_code =>
         {
             name_in_use_error(bucket)
         }
         // Go's client prints its own error, then the server's.
-        Outcome::Kv(Err(KvError::Api(error)))
-            if act == OpKind::Remove && has_code(error, BUCKET_NOT_FOUND) =>
+        CallOutcome::Kv(Err(KvError::Api(error)))
+            if act == OpKind::Remove && error.err_code == ApiError::STREAM_NOT_FOUND.err_code =>
         {
             format!("nats: bucket not found: {bucket}\n{}", error_text(act, outcome))
         }
         _ => error_text(act, outcome),
     });
     match outcome {
-        Outcome::Kv(Err(KvError::BucketNotFound)) => {
+        CallOutcome::Kv(Err(KvError::BucketNotFound)) => {
             let line = LineBuilder::new("nats kv add").arg(bucket).build();
             run.hint(format!("`nats kv ls` lists all buckets. `{line}` creates this one."));
         }
-        Outcome::Invalid(InvalidCall { rule: Some(rule), .. }) => {
+        CallOutcome::Invalid(InvalidCall { rule: Some(rule), .. }) => {
             run.hint(format!("{}.", crate::format::capitalized(rule)))
         }
         _ => {}
@@ -72,16 +71,8 @@ pub(super) fn name_in_use_error(bucket: &str) -> String {
     )
 }
 
-const BUCKET_EXISTS: ApiError = ApiError::STREAM_NAME_EXISTS;
-const BUCKET_NOT_FOUND: ApiError = ApiError::STREAM_NOT_FOUND;
-
-/// Returns whether an error has the same code as another, whatever its description.
-fn has_code(error: &ApiError, other: ApiError) -> bool {
-    error.err_code == other.err_code
-}
-
 /// Returns the error text of Go's client for a failed operation.
-fn error_text(act: OpKind, outcome: &Outcome) -> String {
+fn error_text(act: OpKind, outcome: &CallOutcome) -> String {
     let writes = act.writes();
     let api = |error: &ApiError| {
         let ApiError { code, err_code, description, .. } = error;
@@ -91,14 +82,14 @@ fn error_text(act: OpKind, outcome: &Outcome) -> String {
         if writes { format!("nats: {text}") } else { text }
     };
     match outcome {
-        Outcome::Kv(Err(KvError::Exists(error))) => format!("{}: key exists", api(error)),
-        Outcome::Kv(Err(KvError::WrongLast(error))) if act == OpKind::Update => {
+        CallOutcome::Kv(Err(KvError::Exists(error))) => format!("{}: key exists", api(error)),
+        CallOutcome::Kv(Err(KvError::WrongLast(error))) if act == OpKind::Update => {
             format!("{}: nats: key revision mismatch", api(error))
         }
-        Outcome::Kv(Err(KvError::WrongLast(error) | KvError::Api(error))) => api(error),
+        CallOutcome::Kv(Err(KvError::WrongLast(error) | KvError::Api(error))) => api(error),
         // Go's client does not state the rule; this console prints it as a hint.
-        Outcome::Invalid(why) => format!("nats: {}", why.problem),
-        Outcome::NoResponders if writes => "nats: no response from stream".to_owned(),
+        CallOutcome::Invalid(why) => format!("nats: {}", why.problem),
+        CallOutcome::NoResponders if writes => "nats: no response from stream".to_owned(),
         other => describe_failure(other),
     }
 }

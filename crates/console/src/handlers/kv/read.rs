@@ -1,25 +1,23 @@
 //! `nats kv get`, `history`, `watch` and the keys of `nats kv ls`: commands that read keys.
 
 use unicode_width::UnicodeWidthStr;
-
-use crate::format::comma;
-use crate::handlers::Invocation;
-use crate::table::{Cell, Table};
-use crate::width::{head, tail};
 use windtunnel_engine::client::kv::{KvEntry, KvResult, Op, OpKind, Operation};
-use windtunnel_engine::client::{Call, Outcome};
+use windtunnel_engine::client::{Call, CallOutcome};
 use windtunnel_engine::nats::api::response::encode_base64;
 
-use super::super::received::{NumberedMessage, end_with_subscription, numbered_messages};
-use super::super::{HandlerResult, Run};
 use super::{created, entries, execute, key_op, op, print_failure};
+use crate::format::comma;
+use crate::handlers::received::{NumberedMessage, end_with_subscription, numbered_messages};
+use crate::handlers::{HandlerResult, Invocation, Run};
+use crate::table::Table;
+use crate::width::{head, tail};
 
 /// The number of bytes of a value that `get` shows without `--raw`.
 const MAX_SHOWN_BYTES: usize = 120;
 
 /// `nats kv get`
 pub(crate) fn get(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
-    let revision = invocation.number("revision").and_then(|n| u64::try_from(n).ok());
+    let revision = invocation.unsigned("revision");
     let KvResult::Entry(entry) = execute(run, Op { revision, ..key_op(OpKind::Get, invocation) })?
     else {
         return Err(run.fail("nats: unexpected answer"));
@@ -28,7 +26,7 @@ pub(crate) fn get(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
         run.print(entry.text());
         return Ok(());
     }
-    let bucket = invocation.arg(0).unwrap_or_default();
+    let bucket = invocation.word(0);
     let key = &entry.key;
     let at = created(entry);
     run.print(format!("{bucket} > {key} revision: {} created @ {at}", entry.revision));
@@ -73,8 +71,8 @@ pub(crate) fn history(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResu
 
 /// Prints the table of a key's history.
 pub(super) fn print_history(run: &mut Run<'_>, invocation: &Invocation, entries: &[KvEntry]) {
-    let bucket = invocation.arg(0).unwrap_or_default();
-    let key = invocation.arg(1).unwrap_or_default();
+    let bucket = invocation.word(0);
+    let key = invocation.word(1);
     let title = format!("History for {bucket} > {key}");
     let headers = ["Key", "Revision", "Op", "Created", "Length", "Value"];
     let mut table = Table::new(title, &headers);
@@ -101,8 +99,8 @@ pub(super) fn shortened(text: &str) -> String {
 
 /// `nats kv watch`
 pub(crate) fn watch(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
-    let bucket = invocation.arg(0).unwrap_or_default();
-    let revision = invocation.number("revision").and_then(|n| u64::try_from(n).ok());
+    let bucket = invocation.word(0);
+    let revision = invocation.unsigned("revision");
     if invocation.is_on("history") && invocation.is_on("updates") {
         let why = "updates only can not be used with include history";
         return Err(run.fail(format!("nats: invalid jetstream option: {why}")));
@@ -127,7 +125,7 @@ pub(crate) fn watch(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult
         });
     }
     match view.outcome {
-        Some(outcome @ (Outcome::Kv(Err(_)) | Outcome::Invalid(_))) => {
+        Some(outcome @ (CallOutcome::Kv(Err(_)) | CallOutcome::Invalid(_))) => {
             Err(print_failure(run, OpKind::Watch, bucket, outcome))
         }
         _ => end_with_subscription(run, view),
@@ -137,7 +135,7 @@ pub(crate) fn watch(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult
 /// `nats kv ls BUCKET`: lists the keys.
 pub(in super::super) fn keys(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
     let patterns: Vec<String> = invocation.arg(1).map(str::to_owned).into_iter().collect();
-    let bucket = invocation.arg(0).unwrap_or_default();
+    let bucket = invocation.word(0);
     let shows_values = invocation.is_on("display-value");
     if !invocation.is_on("verbose") {
         let keys = match execute(run, Op { keys: patterns, ..op(OpKind::Keys, invocation) })? {
@@ -156,19 +154,17 @@ pub(in super::super) fn keys(run: &mut Run<'_>, invocation: &Invocation) -> Hand
         return Ok(());
     }
     let headers = ["Key", "Created", "Delta", "Revision", "Value"];
+    // The table leaves out the cells that have no header.
     let columns = if shows_values { 5 } else { 4 };
     let mut table = Table::new(format!("Contents for bucket '{bucket}'"), &headers[..columns]);
     for entry in entries {
-        let mut row: Vec<Cell> = vec![
+        table.row(vec![
             entry.key.as_str().into(),
             created(entry).into(),
             entry.delta.into(),
             entry.revision.into(),
-        ];
-        if shows_values {
-            row.push(entry.text().replace('\n', " ").into());
-        }
-        table.row(row);
+            entry.text().replace('\n', " ").into(),
+        ]);
     }
     run.print_all(table.lines());
     Ok(())

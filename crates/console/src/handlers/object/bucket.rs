@@ -1,8 +1,5 @@
 //! `nats object add`, `edit` and `seal`.
 
-use crate::handlers::Invocation;
-use crate::handlers::stream::confirm;
-use crate::handlers::{HandlerResult, Run};
 use windtunnel_engine::client::object::{
     BucketConfig, ObjectError, ObjectResult, Op, OpKind, name,
 };
@@ -11,12 +8,14 @@ use windtunnel_engine::nats::api::{
     Compression, Placement, Storage, StreamConfig, StreamInfo, to_json_text,
 };
 
-use super::super::kv::name_in_use_error;
-use super::{execute, op, print_failure, show, try_execute};
+use super::{execute, print_failure, show, try_execute};
+use crate::handlers::kv::name_in_use_error;
+use crate::handlers::stream::confirm;
+use crate::handlers::{HandlerResult, Invocation, Run};
 
 /// `nats object add`
 pub(crate) fn add(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
-    let bucket = invocation.arg(0).unwrap_or_default();
+    let bucket = invocation.word(0);
     let config = BucketConfig {
         description: invocation.text("description").unwrap_or_default().to_owned(),
         ttl: invocation.span("ttl").filter(|ttl| *ttl > Span::ZERO),
@@ -29,9 +28,9 @@ pub(crate) fn add(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
         cluster: invocation.text("cluster").unwrap_or_default().to_owned(),
         tags: invocation.values("tags").to_vec(),
         compression: invocation.is_on("compress"),
-        metadata: invocation.values("metadata").iter().map(|text| parse_pair(text)).collect(),
+        metadata: invocation.metadata(),
     };
-    let created = Op { config: Some(config.into()), ..op(OpKind::Add, bucket, "") };
+    let created = Op { config: Some(config.into()), ..Op::object(OpKind::Add, bucket, "") };
     match try_execute(run, created)? {
         Ok(_) => print_report(run, bucket),
         Err(ObjectError::BucketExists) => Err(run.fail(name_in_use_error(bucket))),
@@ -41,16 +40,15 @@ pub(crate) fn add(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
 
 /// `nats object edit`
 pub(crate) fn edit(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
-    let bucket = invocation.arg(0).unwrap_or_default();
-    let (ObjectResult::Bucket(info), _) = execute(run, op(OpKind::Status, bucket, ""))? else {
+    let bucket = invocation.word(0);
+    let ObjectResult::Bucket(info) = execute(run, Op::object(OpKind::Status, bucket, ""))? else {
         return Ok(());
     };
     let mut config = StreamConfig::clone(&info.config);
     config.metadata.retain(|name, _| !name.starts_with("_nats."));
     apply_flags(&mut config, invocation);
     let endpoint = format!("STREAM.UPDATE.{}", name::stream(bucket));
-    let updated: Result<StreamInfo, String> = run.api(&endpoint, to_json_text(&config))?;
-    run.check("", updated)?;
+    run.api::<StreamInfo>("", &endpoint, to_json_text(&config))?;
     print_report(run, bucket)
 }
 
@@ -80,21 +78,15 @@ fn apply_flags(config: &mut StreamConfig, invocation: &Invocation) {
         config.placement = Some(Placement { cluster, tags, ..Placement::default() });
     }
     if invocation.has_flag("metadata") {
-        config.metadata =
-            invocation.values("metadata").iter().map(|text| parse_pair(text)).collect();
+        config.metadata = invocation.metadata();
     }
-}
-
-fn parse_pair(text: &str) -> (String, String) {
-    let (name, value) = text.split_once('=').unwrap_or((text, ""));
-    (name.to_owned(), value.to_owned())
 }
 
 /// `nats object seal`
 pub(crate) fn seal(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
-    let bucket = invocation.arg(0).unwrap_or_default();
-    confirm(run, invocation, &format!("Really seal Bucket {bucket} permanently"))?;
-    execute(run, op(OpKind::Seal, bucket, ""))?;
+    let bucket = invocation.word(0);
+    confirm(run, &format!("Really seal Bucket {bucket} permanently"))?;
+    execute(run, Op::object(OpKind::Seal, bucket, ""))?;
     run.print(format!("{bucket} has been sealed"));
     print_report(run, bucket)
 }
@@ -114,9 +106,8 @@ fn print_report(run: &mut Run<'_>, bucket: &str) -> HandlerResult {
 }
 
 fn describe(run: &mut Run<'_>, bucket: &str) -> HandlerResult<Vec<String>> {
-    match try_execute(run, op(OpKind::Status, bucket, ""))? {
-        Ok((ObjectResult::Bucket(info), _)) => Ok(show::bucket(bucket, &info)),
-        Ok(_) => Ok(Vec::new()),
-        Err(why) => Err(print_failure(run, &why)),
+    match execute(run, Op::object(OpKind::Status, bucket, ""))? {
+        ObjectResult::Bucket(info) => Ok(show::bucket(bucket, &info)),
+        _ => Ok(Vec::new()),
     }
 }

@@ -1,11 +1,10 @@
 //! `nats object meta`, `rename` and `link`: operations of Go's client that the real CLI lacks.
 
-use crate::handlers::Invocation;
-use crate::handlers::{HandlerResult, Run};
 use windtunnel_engine::client::Dialect;
 use windtunnel_engine::client::object::{Link, ObjectMeta, ObjectResult, Op, OpKind};
 
-use super::{content, execute, op, show};
+use super::{content, execute, show};
+use crate::handlers::{HandlerResult, Invocation, Run};
 
 /// `nats object meta`
 pub(crate) fn meta(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
@@ -15,13 +14,13 @@ pub(crate) fn meta(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult 
 
 /// `nats object rename`: keeps the description, headers and metadata.
 pub(crate) fn rename(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
-    let bucket = invocation.arg(0).unwrap_or_default();
-    let name = invocation.arg(1).unwrap_or_default();
-    let (ObjectResult::Info(info, _), _) = execute(run, op(OpKind::Info, bucket, name))? else {
+    let bucket = invocation.word(0);
+    let name = invocation.word(1);
+    let ObjectResult::Info(info, _) = execute(run, Op::object(OpKind::Info, bucket, name))? else {
         return Ok(());
     };
     let new_meta = ObjectMeta {
-        name: invocation.arg(2).unwrap_or_default().to_owned(),
+        name: invocation.word(2).to_owned(),
         headers: info.header_lines(),
         description: info.description,
         metadata: info.metadata,
@@ -31,9 +30,8 @@ pub(crate) fn rename(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResul
 }
 
 fn update(run: &mut Run<'_>, invocation: &Invocation, new_meta: ObjectMeta) -> HandlerResult {
-    let bucket = invocation.arg(0).unwrap_or_default();
-    let name = invocation.arg(1).unwrap_or_default();
-    execute_and_show(run, Op { meta: Some(new_meta.into()), ..op(OpKind::Update, bucket, name) })
+    let op = Op::object(OpKind::Update, invocation.word(0), invocation.word(1));
+    execute_and_show(run, Op { meta: Some(new_meta.into()), ..op })
 }
 
 /// `nats object link`
@@ -41,15 +39,15 @@ pub(crate) fn link(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult 
     if run.dialect() == Dialect::Python {
         return Err(run.fail("nats-py cannot create links; the Go client and the console can"));
     }
-    let word = |n| invocation.arg(n).unwrap_or_default();
+    let word = |n| invocation.word(n);
     let to = Link { bucket: word(2).to_owned(), name: word(3).to_owned() };
-    execute_and_show(run, Op { link: Some(to), ..op(OpKind::Link, word(0), word(1)) })
+    execute_and_show(run, Op { link: Some(to), ..Op::object(OpKind::Link, word(0), word(1)) })
 }
 
 /// Runs an operation that changes an object, and shows the result.
 fn execute_and_show(run: &mut Run<'_>, op: Op) -> HandlerResult {
-    if let (ObjectResult::Stored(info), at) = execute(run, op)? {
-        run.print_all(show::object(&info, at));
+    if let ObjectResult::Stored(info) = execute(run, op)? {
+        run.print_all(show::object(&info, run.now()));
         if let Some(link) = info.link() {
             run.hint(show::describe_link(link));
         }

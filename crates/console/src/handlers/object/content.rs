@@ -3,12 +3,12 @@
 
 use std::sync::Arc;
 
-use crate::format::quoted;
-use crate::handlers::Invocation;
-use crate::handlers::{HandlerResult, Run};
-use crate::question::Question;
 use windtunnel_engine::client::Dialect;
 use windtunnel_engine::client::object::{Content, MAX_SIZE, ObjectMeta};
+
+use crate::format::quoted;
+use crate::handlers::{HandlerResult, Invocation, Run};
+use crate::question::Question;
 
 /// Returns the content that a line names.
 pub(super) fn content(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult<Content> {
@@ -26,7 +26,7 @@ pub(super) fn content(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResu
         let seed = invocation.number("seed").unwrap_or(0);
         return Ok(Content::Generated { size, seed: seed.unsigned_abs() });
     }
-    if let Some(file) = invocation.file() {
+    if let Some(file) = &invocation.file {
         return Ok(Content::File(Arc::clone(file)));
     }
     run.prompt(invocation.arg(1).map(Question::file_or_sample))?;
@@ -52,15 +52,10 @@ pub(super) fn check_metadata(run: &mut Run<'_>, invocation: &Invocation) -> Hand
 
 /// Returns the object's metadata from a line's flags.
 pub(super) fn meta(invocation: &Invocation) -> ObjectMeta {
-    let header = |text: &String| {
-        let (name, value) = text.split_once(':').unwrap_or((text, ""));
-        (name.trim().to_owned(), value.trim().to_owned())
-    };
-    let pairs = invocation.values("metadata").iter().filter_map(|pair| pair.split_once('='));
     ObjectMeta {
         description: invocation.text("description").map(str::to_owned),
-        headers: invocation.values("header").iter().map(header).collect(),
-        metadata: pairs.map(|(name, value)| (name.to_owned(), value.to_owned())).collect(),
+        headers: invocation.headers(),
+        metadata: invocation.metadata(),
         max_chunk_size: invocation.bytes("chunk-size").and_then(|size| u32::try_from(size).ok()),
         ..ObjectMeta::default()
     }

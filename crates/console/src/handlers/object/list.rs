@@ -1,24 +1,24 @@
 //! `nats object info`, `ls` and `watch`.
 
+use windtunnel_engine::client::object::{ObjectError, ObjectInfo, ObjectResult, Op, OpKind, name};
+use windtunnel_engine::client::{Call, CallOutcome, Delivery};
+use windtunnel_engine::kernel::OrderBy;
+use windtunnel_engine::nats::api::ServerTime;
+
+use super::bucket::print_bucket;
+use super::{execute, print_failure, show, try_execute};
 use crate::format::{comma, ibytes};
-use crate::handlers::Invocation;
 use crate::handlers::received::{NumberedMessage, end_with_subscription, numbered_messages};
 use crate::handlers::run::describe_failure;
 use crate::handlers::show::{ago, date};
 use crate::handlers::stream::select_bucket;
 use crate::handlers::stream_list::all_streams;
-use crate::handlers::{HandlerResult, Run};
+use crate::handlers::{HandlerResult, Invocation, Run};
 use crate::table::Table;
-use windtunnel_engine::client::object::{ObjectError, ObjectInfo, ObjectResult, Op, OpKind, name};
-use windtunnel_engine::client::{Call, Delivery, Outcome};
-use windtunnel_engine::nats::api::ServerTime;
-
-use super::bucket::print_bucket;
-use super::{execute, op, print_failure, show, try_execute};
 
 /// `nats object info`
 pub(crate) fn info(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
-    let bucket = invocation.arg(0).unwrap_or_default();
+    let bucket = invocation.word(0);
     let Some(object) = invocation.arg(1) else {
         if bucket.is_empty() {
             select_bucket(run, "OBJ_")?;
@@ -28,7 +28,8 @@ pub(crate) fn info(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult 
         }
         return print_bucket(run, bucket);
     };
-    let (ObjectResult::Info(info, at), _) = execute(run, op(OpKind::Info, bucket, object))? else {
+    let ObjectResult::Info(info, at) = execute(run, Op::object(OpKind::Info, bucket, object))?
+    else {
         return Ok(());
     };
     run.print_all(show::object(&info, at));
@@ -41,9 +42,9 @@ pub(crate) fn info(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult 
 /// `nats object ls`
 pub(crate) fn ls(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
     let Some(bucket) = invocation.arg(0) else { return list_buckets(run, invocation) };
-    let list = Op { ignore_deletes: true, ..op(OpKind::List, bucket, "") };
+    let list = Op { ignore_deletes: true, ..Op::object(OpKind::List, bucket, "") };
     let found = match try_execute(run, list)? {
-        Ok((ObjectResult::List(found), _)) => found,
+        Ok(ObjectResult::List(found)) => found,
         Ok(_) | Err(ObjectError::NoObjects) => Vec::new(),
         Err(why) => return Err(print_failure(run, &why)),
     };
@@ -73,11 +74,11 @@ fn list_buckets(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
     }
     let bucket = |name: &str| name::bucket_of(name).unwrap_or_default().to_owned();
     if invocation.is_on("names") {
-        found.sort_by(|a, b| a.config.name.cmp(&b.config.name));
+        found.order_by(|a, b| a.config.name.cmp(&b.config.name));
         run.print_all(found.iter().map(|info| bucket(&info.config.name)));
         return Ok(());
     }
-    found.sort_by_key(|info| info.state.bytes);
+    found.order_by_key(|info| info.state.bytes);
     let headers = ["Bucket", "Description", "Created", "Size", "Last Update"];
     let mut table = Table::new("Object Store Buckets", &headers);
     for info in found {
@@ -95,9 +96,9 @@ fn list_buckets(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
 
 /// `nats object watch`
 pub(crate) fn watch(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
-    let bucket = invocation.arg(0).unwrap_or_default();
+    let bucket = invocation.word(0);
     let dialect = run.dialect();
-    let watch = Op { history: true, dialect, ..op(OpKind::Watch, bucket, "") };
+    let watch = Op { history: true, dialect, ..Op::object(OpKind::Watch, bucket, "") };
     let view = run.start_op(Call::Object(watch.into()))?;
     for NumberedMessage { message, .. } in numbered_messages(run, view) {
         let (Ok(info), Some(delivery)) =
@@ -116,8 +117,8 @@ pub(crate) fn watch(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult
         });
     }
     match view.outcome {
-        Some(Outcome::Object(Err(why))) => Err(print_failure(run, why)),
-        Some(Outcome::Ended { .. }) | None => end_with_subscription(run, view),
+        Some(CallOutcome::Object(Err(why))) => Err(print_failure(run, why)),
+        Some(CallOutcome::Ended { .. }) | None => end_with_subscription(run, view),
         Some(other) => Err(run.fail(describe_failure(other))),
     }
 }

@@ -7,36 +7,23 @@ pub(crate) mod list;
 mod show;
 pub(crate) mod transfer;
 
-use windtunnel_engine::client::object::{ObjectError, ObjectResult, Op, OpKind, hex};
-use windtunnel_engine::client::{Call, Outcome};
-use windtunnel_engine::kernel::Time;
+use windtunnel_engine::client::object::{ObjectError, ObjectResult, Op, hex};
+use windtunnel_engine::client::{Call, CallOutcome};
 
 use super::run::describe_failure;
 use super::{HandlerResult, Run, Stop};
 
-/// Returns an operation on a bucket or object.
-fn op(act: OpKind, bucket: &str, name: &str) -> Op {
-    Op::object(act, bucket, name)
-}
-
-/// Runs an operation and returns its result with the time it ended; the inner error is one of the store.
-fn try_execute(
-    run: &mut Run<'_>,
-    op: Op,
-) -> HandlerResult<Result<(ObjectResult, Time), ObjectError>> {
+/// Runs an operation and returns its result; the inner error is one of the store.
+fn try_execute(run: &mut Run<'_>, op: Op) -> HandlerResult<Result<ObjectResult, ObjectError>> {
     let op = Op { dialect: run.dialect(), ..op };
-    let view = run.start_op(Call::Object(op.into()))?;
-    let outcome = view.outcome.ok_or(Stop::Waiting)?;
-    run.advance_past(view);
-    match outcome {
-        Outcome::Object(Ok(result)) => Ok(Ok((result.clone(), view.ended.unwrap_or(view.started)))),
-        Outcome::Object(Err(why)) => Ok(Err(why.clone())),
+    match run.await_op(Call::Object(op.into()))? {
+        CallOutcome::Object(result) => Ok(result.clone()),
         other => Err(run.fail(describe_failure(other))),
     }
 }
 
-/// Runs an operation and returns its result with the time it ended; an error ends the handler.
-fn execute(run: &mut Run<'_>, op: Op) -> HandlerResult<(ObjectResult, Time)> {
+/// Runs an operation and returns its result; an error ends the handler.
+fn execute(run: &mut Run<'_>, op: Op) -> HandlerResult<ObjectResult> {
     let result = try_execute(run, op)?;
     result.map_err(|why| print_failure(run, &why))
 }

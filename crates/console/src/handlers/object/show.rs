@@ -1,12 +1,13 @@
 //! The blocks in which the CLI shows a bucket and an object.
 
-use crate::columns::Columns;
-use crate::format::{comma, ibytes};
-use crate::handlers::show::{add_bucket_cluster, date, storage, user_metadata};
 use windtunnel_engine::client::object::{Link, ObjectInfo, hex};
 use windtunnel_engine::kernel::{Span, Time};
 use windtunnel_engine::nats::api::{ServerTime, StreamInfo};
 use windtunnel_engine::nats::time::go_duration;
+
+use crate::columns::Columns;
+use crate::format::{comma, ibytes};
+use crate::handlers::show::{add_bucket_cluster, date, size_limit_text, storage, user_metadata};
 
 /// Returns the block of a bucket.
 pub(super) fn bucket(bucket: &str, info: &StreamInfo) -> Vec<String> {
@@ -23,8 +24,7 @@ pub(super) fn bucket(bucket: &str, info: &StreamInfo) -> Vec<String> {
     block.row("TTL", ttl.map_or_else(|| "unlimited".to_owned(), |ttl| go_duration(ttl.as_nanos())));
     block.row("Sealed", config.sealed);
     block.row("Size", ibytes(info.state.bytes));
-    let max_bytes = u64::try_from(config.max_bytes).ok();
-    block.row("Maximum Bucket Size", max_bytes.map_or_else(|| "unlimited".to_owned(), ibytes));
+    block.row("Maximum Bucket Size", size_limit_text(config.max_bytes));
     block.row("Storage", storage(config.storage));
     block.row("Backing Store Kind", "JetStream");
     block.row("JetStream Stream", &config.name);
@@ -47,9 +47,7 @@ pub(super) fn object(info: &ObjectInfo, at: Time) -> Vec<String> {
     if let Some(digest) = &info.digest {
         block.row("Digest", format!("SHA-256 {}", hex(digest).unwrap_or_default()));
     }
-    if info.deleted {
-        block.row("Deleted", true);
-    }
+    block.switch_if_on("Deleted", info.deleted);
     for (n, (name, value)) in info.header_lines().into_iter().enumerate() {
         block.row(if n == 0 { "Headers" } else { "" }, format!("{name}: {value}"));
     }

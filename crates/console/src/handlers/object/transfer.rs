@@ -1,19 +1,18 @@
 //! `nats object put`, `get` and `del`.
 
-use crate::format::{duration, ibytes};
-use crate::handlers::Invocation;
-use crate::handlers::stream::confirm;
-use crate::handlers::{HandlerResult, Run};
 use windtunnel_engine::client::object::{ObjectError, ObjectResult, Op, OpKind};
 use windtunnel_engine::kernel::Span;
 
 use super::bucket::print_bucket;
 use super::content::{content, meta};
-use super::{execute, op, print_failure, show, try_execute};
+use super::{execute, print_failure, show, try_execute};
+use crate::format::{duration, ibytes};
+use crate::handlers::stream::confirm;
+use crate::handlers::{HandlerResult, Invocation, Run};
 
 /// `nats object put`
 pub(crate) fn put(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
-    let bucket = invocation.arg(0).unwrap_or_default();
+    let bucket = invocation.word(0);
     let file = invocation.arg(1);
     let Some(name) = invocation.text("name").or(file) else {
         let stop = run.fail("--name is required when reading from stdin");
@@ -26,11 +25,11 @@ pub(crate) fn put(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
     super::content::check_metadata(run, invocation)?;
     let content = content(run, invocation)?;
     let name = clean_path(name);
-    match try_execute(run, Op { show_deleted: true, ..op(OpKind::Info, bucket, &name) })? {
-        Ok((ObjectResult::Info(info, at), _)) if !info.deleted && !invocation.is_on("force") => {
+    match try_execute(run, Op { show_deleted: true, ..Op::object(OpKind::Info, bucket, &name) })? {
+        Ok(ObjectResult::Info(info, at)) if !info.deleted && !invocation.is_on("force") => {
             run.print_all(show::object(&info, at));
             run.print("");
-            confirm(run, invocation, &format!("Replace existing file {bucket} > {name}"))?;
+            confirm(run, &format!("Replace existing file {bucket} > {name}"))?;
         }
         Ok(_) | Err(ObjectError::NotFound | ObjectError::BadMeta) => {}
         Err(why) => return Err(print_failure(run, &why)),
@@ -39,11 +38,11 @@ pub(crate) fn put(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
         meta: Some(meta(invocation).into()),
         content: Some(content),
         bound: true,
-        ..op(OpKind::Put, bucket, &name)
+        ..Op::object(OpKind::Put, bucket, &name)
     };
-    if let (ObjectResult::Stored(info), at) = execute(run, put)? {
+    if let ObjectResult::Stored(info) = execute(run, put)? {
         run.print("");
-        run.print_all(show::object(&info, at));
+        run.print_all(show::object(&info, run.now()));
     }
     Ok(())
 }
@@ -70,16 +69,16 @@ fn clean_path(path: &str) -> String {
 
 /// `nats object get`
 pub(crate) fn get(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
-    let bucket = invocation.arg(0).unwrap_or_default();
-    let name = invocation.arg(1).unwrap_or_default();
+    let bucket = invocation.word(0);
+    let name = invocation.word(1);
     let began = run.now();
-    let (ObjectResult::Downloaded(download), at) = execute(run, op(OpKind::Get, bucket, name))?
+    let ObjectResult::Downloaded(download) = execute(run, Op::object(OpKind::Get, bucket, name))?
     else {
         return Ok(());
     };
     let base = download.info.name.rsplit('/').next().unwrap_or_default();
     let file = invocation.text("output").unwrap_or(base);
-    let took = at.since(began);
+    let took = run.now().since(began);
     let mut text = format!("Wrote: {} to {file} in {}", ibytes(download.info.size), duration(took));
     if took > Span::secs(2) {
         let bytes_per_second =
@@ -93,19 +92,19 @@ pub(crate) fn get(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
 
 /// `nats object del`
 pub(crate) fn del(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
-    let bucket = invocation.arg(0).unwrap_or_default();
+    let bucket = invocation.word(0);
     let Some(name) = invocation.arg(1) else {
-        execute(run, op(OpKind::Status, bucket, ""))?;
-        run.confirm(invocation, "", &format!("Delete bucket {bucket} and all its files"))?;
-        execute(run, op(OpKind::Remove, bucket, ""))?;
+        execute(run, Op::object(OpKind::Status, bucket, ""))?;
+        run.confirm("", &format!("Delete bucket {bucket} and all its files"))?;
+        execute(run, Op::object(OpKind::Remove, bucket, ""))?;
         run.hint(format!("Bucket {bucket} was removed. (The real CLI prints nothing.)"));
         return Ok(());
     };
     if !invocation.is_on("force") {
-        execute(run, op(OpKind::Info, bucket, name))?;
-        return run.confirm(invocation, "", &format!("Delete file {bucket} > {name}"));
+        execute(run, Op::object(OpKind::Info, bucket, name))?;
+        return run.confirm("", &format!("Delete file {bucket} > {name}"));
     }
-    execute(run, op(OpKind::Delete, bucket, name))?;
+    execute(run, Op::object(OpKind::Delete, bucket, name))?;
     run.print(format!("Removed {bucket} > {name}"));
     print_bucket(run, bucket)
 }

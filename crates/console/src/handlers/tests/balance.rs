@@ -2,7 +2,7 @@
 
 use super::*;
 
-fn account(level: u32) -> Outcome {
+fn account(level: u32) -> CallOutcome {
     answer(&format!(
         r#"{{"memory":0,"storage":0,"streams":4,"api":{{"level":{level},"total":9}}}}"#
     ))
@@ -17,7 +17,7 @@ fn group(leader: &str, replicas: &[&str]) -> String {
     format!(r#"{{"name":"C1","leader":"{leader}","replicas":[{}]}}"#, peers.join(","))
 }
 
-fn streams(groups: &[(&str, String)]) -> Outcome {
+fn streams(groups: &[(&str, String)]) -> CallOutcome {
     let infos: Vec<String> = groups
         .iter()
         .map(|(name, group)| {
@@ -37,7 +37,7 @@ fn streams(groups: &[(&str, String)]) -> Outcome {
     ))
 }
 
-fn done() -> Outcome {
+fn done() -> CallOutcome {
     answer(r#"{"success":true}"#)
 }
 

@@ -4,7 +4,7 @@ use super::*;
 use windtunnel_engine::client::Answer;
 
 /// Returns the server's info about a consumer of ORDERS, with more fields of its configuration.
-fn consumer(more: &str) -> Outcome {
+fn consumer(more: &str) -> CallOutcome {
     answer(&format!(
         r#"{{"type":"io.nats.jetstream.api.v1.consumer_info_response","stream_name":"ORDERS",
         "name":"worker","created":"2026-01-05T09:00:01.5Z","config":{{"durable_name":"worker",
@@ -291,8 +291,8 @@ fn a_consumer_is_paused_and_resumed() {
 }
 
 /// Returns a page with this consumer.
-fn list(outcome: &Outcome) -> Outcome {
-    let Outcome::Replies(replies) = outcome else { panic!("{outcome:?}") };
+fn list(outcome: &CallOutcome) -> CallOutcome {
+    let CallOutcome::Replies(replies) = outcome else { panic!("{outcome:?}") };
     let text = replies[0].text();
     answer(&format!(r#"{{"total":1,"offset":0,"limit":256,"consumers":[{text}]}}"#))
 }
@@ -374,8 +374,8 @@ fn delivered() -> Message {
     }
 }
 
-fn fetched(messages: Vec<Message>, status: Option<(u16, &str)>) -> Outcome {
-    Outcome::Fetched { messages, status: status.map(|(code, words)| (code, words.into())) }
+fn fetched(messages: Vec<Message>, status: Option<(u16, &str)>) -> CallOutcome {
+    CallOutcome::Fetched { messages, status: status.map(|(code, words)| (code, words.into())) }
 }
 
 #[test]
@@ -430,13 +430,13 @@ fn an_empty_pull_prints_its_reason() {
         output,
         "nats: error: could not load consumer \"worker\": consumer not found (10014)"
     );
-    let (_, output) = drive("nats c next ORDERS worker", &[Outcome::NoResponders, missing()]);
+    let (_, output) = drive("nats c next ORDERS worker", &[CallOutcome::NoResponders, missing()]);
     assert_eq!(
         output,
         "nats: error: could not load consumer \"worker\": consumer not found (10014)"
     );
     let push = consumer(r#","deliver_subject":"out""#);
-    let (_, output) = drive("nats c next ORDERS worker", &[Outcome::NoResponders, push]);
+    let (_, output) = drive("nats c next ORDERS worker", &[CallOutcome::NoResponders, push]);
     assert_eq!(
         output,
         "nats: error: consumer \"worker\" is not a Pull consumer\nUse `nats consumer sub ORDERS worker` instead."

@@ -5,7 +5,7 @@ use super::*;
 #[test]
 fn publish_prints_what_it_sent() {
     let (calls, output) =
-        drive("nats pub orders.new hello --count 2", &[Outcome::Sent { messages: 2 }]);
+        drive("nats pub orders.new hello --count 2", &[CallOutcome::Sent { messages: 2 }]);
     assert!(matches!(&calls[0], Call::Publish { count: 2, .. }));
     assert_eq!(
         output,
@@ -20,7 +20,7 @@ fn publish_prints_what_it_sent() {
         ),
     ];
     let (_, output) =
-        drive("nats pub o {{Count}} --count 3 -J", &[Outcome::Acked { acks, retries: 0 }]);
+        drive("nats pub o {{Count}} --count 3 -J", &[CallOutcome::Acked { acks, retries: 0 }]);
     let expected = "\
 09:00:00 Published 1 bytes to \"o\"
 09:00:00 Stored in Stream: ORDERS Sequence: 1,001
@@ -29,12 +29,12 @@ fn publish_prints_what_it_sent() {
 09:00:00 Published 1 bytes to \"o\"
 nats: error: wrong last sequence: 3 (10071)";
     assert_eq!(output, expected);
-    let (_, output) = drive("nats pub o x -J", &[Outcome::NoResponders]);
+    let (_, output) = drive("nats pub o x -J", &[CallOutcome::NoResponders]);
     assert_eq!(
         output,
         "09:00:00 Published 1 bytes to \"o\"\nnats: error: nats: no responders available for request"
     );
-    let (_, output) = drive("nats pub o x --count 1000", &[Outcome::Sent { messages: 1000 }]);
+    let (_, output) = drive("nats pub o x --count 1000", &[CallOutcome::Sent { messages: 1000 }]);
     assert_eq!(output, "Published 1,000 messages");
 }
 
@@ -46,7 +46,7 @@ fn requests_and_replies_are_printed() {
     };
     let (calls, output) = drive(
         "nats req help me --replies 2",
-        &[Outcome::TimedOut { after: Span::secs(5), replies: vec![reply] }],
+        &[CallOutcome::TimedOut { after: Span::secs(5), replies: vec![reply] }],
     );
     assert!(matches!(&calls[0], Call::Request { replies: 2, .. }));
     let expected = "\
@@ -59,7 +59,7 @@ hi
 
 1 of 2 replies came within 5s.";
     assert_eq!(output, expected);
-    let (_, output) = drive("nats req help me", &[Outcome::NoResponders]);
+    let (_, output) = drive("nats req help me", &[CallOutcome::NoResponders]);
     assert_eq!(
         output,
         "09:00:00 Sending request on \"help\"\n09:00:00 No responders are available"
@@ -86,8 +86,8 @@ fn subscriptions_print_received_messages() {
     let output = |text: &str| {
         let Ok(Parsed::Run(invocation)) = parse(text) else { panic!("{text}") };
         let views = [view.clone()];
-        let mut handler = Run::new(&views, Time::ZERO, None, None);
-        assert!(matches!(run(&mut handler, &invocation), Err(Stop::Waiting)));
+        let mut handler = Run::new(&invocation, &views, Time::ZERO);
+        assert!(matches!(handler.execute(), Err(Stop::Waiting)));
         handler.into_lines().into_iter().map(|line| line.text).collect::<Vec<_>>().join("\n")
     };
     let expected = "\

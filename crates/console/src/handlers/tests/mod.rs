@@ -10,13 +10,13 @@ mod stream_read;
 
 use super::*;
 use crate::parse::{Parsed, parse};
-use windtunnel_engine::client::{Call, OpId, Outcome};
+use windtunnel_engine::client::{Call, CallOutcome, OpId};
 use windtunnel_engine::kernel::{Span, Time};
 use windtunnel_engine::nats::{Headers, Message};
 
 /// Runs a line to its end; each operation takes a millisecond and has the given outcome. Returns the calls
 /// and the output.
-fn drive(text: &str, outcomes: &[Outcome]) -> (Vec<Call>, String) {
+fn drive(text: &str, outcomes: &[CallOutcome]) -> (Vec<Call>, String) {
     let Ok(Parsed::Run(invocation)) = parse(text) else { panic!("{text}") };
     let mut calls = Vec::new();
     let mut times: Vec<Time> = Vec::new();
@@ -35,9 +35,8 @@ fn drive(text: &str, outcomes: &[Outcome]) -> (Vec<Call>, String) {
                 reply_times: &[],
             })
             .collect();
-        let mut handler =
-            Run::new(&views, Time::ZERO, invocation.domain(), invocation.span("timeout"));
-        match run(&mut handler, &invocation) {
+        let mut handler = Run::new(&invocation, &views, Time::ZERO);
+        match handler.execute() {
             Err(Stop::Issue(call, at)) if calls.len() < outcomes.len() => {
                 calls.push(*call);
                 times.push(at);
@@ -54,8 +53,8 @@ fn drive(text: &str, outcomes: &[Outcome]) -> (Vec<Call>, String) {
     }
 }
 
-fn answer(text: &str) -> Outcome {
-    Outcome::Replies(vec![Message::new("_INBOX.x", Bytes::from(text.to_owned()))])
+fn answer(text: &str) -> CallOutcome {
+    CallOutcome::Replies(vec![Message::new("_INBOX.x", Bytes::from(text.to_owned()))])
 }
 
 fn subject_and_body(call: &Call) -> (&str, &str) {
@@ -73,7 +72,7 @@ const CONFIG: &str = r#"{"name":"ORDERS","subjects":["orders.\u003e"],"retention
     "consumer_limits":{},"allow_msg_ttl":false,
     "metadata":{"_nats.level":"5","_nats.req.level":"0","_nats.ver":"2.15.1","team":"shop"}}"#;
 
-fn stream_info() -> Outcome {
+fn stream_info() -> CallOutcome {
     answer(&format!(
         r#"{{"type":"io.nats.jetstream.api.v1.stream_info_response","total":0,"offset":0,"limit":0,
         "config":{CONFIG},"created":"2026-01-05T09:00:00.25Z","state":{{"messages":2,"bytes":2100,
@@ -86,6 +85,6 @@ fn stream_info() -> Outcome {
     ))
 }
 
-fn error(err_code: u16, text: &str) -> Outcome {
+fn error(err_code: u16, text: &str) -> CallOutcome {
     answer(&format!(r#"{{"error":{{"code":404,"err_code":{err_code},"description":"{text}"}}}}"#))
 }

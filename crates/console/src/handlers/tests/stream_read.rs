@@ -88,10 +88,11 @@ fn an_unknown_stream_gets_a_suggestion() {
         output,
         "nats: error: could not pick a Stream to operate on: cannot pick a Stream without a terminal and no Stream name supplied\nThere are no streams."
     );
-    let silent = || Outcome::TimedOut { after: Span::secs(5), replies: Vec::new() };
+    let silent = || CallOutcome::TimedOut { after: Span::secs(5), replies: Vec::new() };
     let (_, output) = drive("nats s info ORDERS", &[silent(), names(r#"["ORDERS"]"#), silent()]);
     assert_eq!(output, "nats: error: could not request Stream info: context deadline exceeded");
-    let (_, output) = drive("nats s info ORDERS", &[Outcome::NoResponders, Outcome::NoResponders]);
+    let (_, output) =
+        drive("nats s info ORDERS", &[CallOutcome::NoResponders, CallOutcome::NoResponders]);
     assert_eq!(
         output,
         "nats: error: could not pick a Stream to operate on: nats: no responders available for request"
@@ -100,7 +101,7 @@ fn an_unknown_stream_gets_a_suggestion() {
     assert_eq!(output, "nats: error: stream not found (10059)");
 }
 
-fn stored(seq: u64) -> Outcome {
+fn stored(seq: u64) -> CallOutcome {
     let headers = if seq == 3 { r#""hdrs":"TkFUUy8xLjANCkE6IGINCg0K","# } else { "" };
     answer(&format!(
         r#"{{"message":{{"subject":"orders.new","seq":{seq},{headers}"data":"eyJpZCI6MTAxfQ==","time":"2026-01-05T09:00:0{seq}.5Z"}}}}"#
