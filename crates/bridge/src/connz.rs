@@ -52,7 +52,7 @@ struct Stop {
     reason: &'static str,
 }
 
-/// Adds the connections of a server to `page`, as nats-server lists them.
+/// Adds the connections of a server to `page`, as nats-server's `Server.Connz` lists them.
 ///
 /// # Errors
 /// Fails with nats-server's message if the query is invalid.
@@ -111,7 +111,7 @@ pub(crate) fn connz(
     Ok(page)
 }
 
-/// Sorts connections as nats-server does: counters descending, and otherwise by connection ID.
+/// Sorts connections as `Server.Connz` does: counters descending, and otherwise by connection ID.
 fn sort(rows: &mut [ConnRow<'_>], by: &str) {
     rows.sort_by_key(|row| row.client.id);
     match by {

@@ -36,20 +36,15 @@ pub(crate) async fn run_line(bridge: &Rc<Bridge>, line: &str) -> Result<String> 
     loop {
         let inputs = session.poll(bridge.engine.borrow().world());
         inputs.iter().try_for_each(|input| bridge.apply_input(input))?;
-        let (text, state) = {
-            let engine = bridge.engine.borrow();
-            let Some(entry) = session.entries().last() else { return Ok(String::new()) };
-            let output = session.render(entry, engine.world());
-            let lines: Vec<&str> = output.lines.iter().map(|line| line.text.as_str()).collect();
-            (lines.join("\n"), output.state)
-        };
-        let deadline = match state {
-            CommandState::Done | CommandState::Failed => return Ok(text),
+        let Some(entry) = session.entries().last() else { return Ok(String::new()) };
+        let output = session.render(entry, bridge.engine.borrow().world());
+        let deadline = match output.state {
+            CommandState::Done | CommandState::Failed => return Ok(output.text()),
             CommandState::Listening => began + LISTEN_TIME,
             CommandState::Running | CommandState::NotYet => began + TIMEOUT,
         };
         if timeout_at(deadline, bridge.wait_for_poll()).await.is_err() {
-            return Ok(text);
+            return Ok(output.text());
         }
     }
 }

@@ -19,28 +19,14 @@ use tokio::task::spawn_local;
 use tokio::time::{sleep, timeout};
 use windtunnel_console as console;
 use windtunnel_engine::kernel::ProcState;
-use windtunnel_engine::world::Input;
 use windtunnel_engine::world::faults::{CORRUPT_MESSAGE, CRASH, CUT, LAME_DUCK, PAUSE, STOP};
+use windtunnel_engine::world::{FaultKind, Input};
 
-use super::console_client;
 use super::engine::ServerName;
-use super::links;
 use super::listener::{DEFAULT_HOST, Listener};
 use super::serve::Bridge;
-use super::shutdown;
+use super::{console_client, links, shutdown};
 
-/// The faults that the bridge implements itself. Any other kind is passed to the console.
-const KINDS: [&str; 9] = [
-    "stop_server",
-    "kill_server",
-    "lame_duck_server",
-    "pause_server",
-    "resume_server",
-    "start_server",
-    "cut_link",
-    "restore_link",
-    "corrupt_message",
-];
 /// The maximum size of a request with its line break, in bytes.
 const MAX_REQUEST: u64 = 1 << 20;
 /// The time after which a fault is given up.
@@ -48,22 +34,13 @@ const TIMEOUT: Duration = Duration::from_secs(50);
 /// The pause after a fault, in which all servers learn of it. The tests give a real cluster the same pause.
 const SETTLE_TIME: Duration = Duration::from_millis(300);
 
-/// One of the [`KINDS`] of faults. Arguments that its kind does not use are empty.
-#[derive(Debug, Serialize, Deserialize)]
-struct Fault {
-    kind: String,
-    server: String,
-    from: String,
-    to: String,
-    stream: String,
-}
-
 /// A request to a running bridge.
 #[derive(Debug, Serialize, Deserialize)]
 enum Request {
-    Fault(Fault),
-    /// A `fault` line of the console.
-    ConsoleFault(String),
+    Fault {
+        kind: String,
+        args: Vec<String>,
+    },
     /// A console line for a simulated application.
     Type(String),
 }
@@ -80,14 +57,7 @@ pub(crate) fn fault_command(args: &[String]) -> Result<()> {
     let [topology, kind, rest @ ..] = args else {
         bail!("usage: bridge fault TOPOLOGY_FILE KIND SERVER FROM TO STREAM");
     };
-    let request = if KINDS.contains(&kind.as_str()) {
-        let [server, from, to, stream] =
-            std::array::from_fn(|n| rest.get(n).cloned().unwrap_or_default());
-        Request::Fault(Fault { kind: kind.clone(), server, from, to, stream })
-    } else {
-        Request::ConsoleFault(format!("fault {kind} {}", rest.join(" ")))
-    };
-    send(topology, &request).map(drop)
+    send(topology, &Request::Fault { kind: kind.clone(), args: rest.to_vec() }).map(drop)
 }
 
 /// Runs `bridge type`.
@@ -138,40 +108,36 @@ async fn run_request(bridge: &Rc<Bridge>, stream: &mut tokio::net::TcpStream) ->
         bail!("a request must be a line of at most {MAX_REQUEST} bytes");
     }
     match serde_json::from_slice(&line)? {
-        Request::Fault(fault) => apply_named_fault(bridge, &fault).await?,
-        Request::ConsoleFault(line) => apply_console_fault(bridge, &line).await?,
-        Request::Type(line) => return console_client::run_line(bridge, &line).await,
+        Request::Fault { kind, args } => {
+            let done = timeout(TIMEOUT, apply_fault(bridge, &kind, &args)).await;
+            done.context("the fault does not complete")??;
+            sleep(SETTLE_TIME).await;
+            Ok(String::new())
+        }
+        Request::Type(line) => console_client::run_line(bridge, &line).await,
     }
-    Ok(String::new())
 }
 
-/// Applies one of the [`KINDS`] of faults.
-async fn apply_named_fault(bridge: &Rc<Bridge>, fault: &Fault) -> Result<()> {
-    let done = async {
-        match fault.kind.as_str() {
-            "stop_server" | "kill_server" => stop_server(bridge, fault).await,
-            "lame_duck_server" => {
-                shutdown::begin(bridge, &find_server(bridge, &fault.server)?, &LAME_DUCK)
-            }
-            "pause_server" => {
-                bridge.apply_input(&PAUSE.at(find_server(bridge, &fault.server)?.process()))
-            }
-            "resume_server" => {
-                let process = find_server(bridge, &fault.server)?.process();
-                bridge.apply_input(&Input::Resume { process })
-            }
-            "start_server" => start_server(bridge, fault).await,
-            "cut_link" | "restore_link" => cut_or_restore_link(bridge, fault).await,
-            "corrupt_message" => {
-                let process = find_server(bridge, &fault.server)?.process();
-                bridge.apply_input(&CORRUPT_MESSAGE.for_stream(process, Some(fault.stream.clone())))
-            }
-            other => bail!("there is no fault {other:?}; there are {}", KINDS.join(", ")),
+/// Applies a fault that the bridge implements itself, or else one of the console.
+async fn apply_fault(bridge: &Rc<Bridge>, kind: &str, args: &[String]) -> Result<()> {
+    // Arguments that a kind does not use are empty.
+    let [server, from, to, stream] =
+        std::array::from_fn(|n| args.get(n).map_or("", String::as_str));
+    let server = || find_server(bridge, server);
+    match kind {
+        "stop_server" => stop_server(bridge, &server()?, &STOP).await,
+        "kill_server" => stop_server(bridge, &server()?, &CRASH).await,
+        "lame_duck_server" => shutdown::begin(bridge, &server()?, &LAME_DUCK),
+        "pause_server" => bridge.apply_input(&PAUSE.at(server()?.process())),
+        "resume_server" => bridge.apply_input(&Input::Resume { process: server()?.process() }),
+        "start_server" => start_server(bridge, &server()?).await,
+        "cut_link" | "restore_link" => set_link(bridge, from, to, kind == "restore_link").await,
+        "corrupt_message" => {
+            let stream = Some(stream.to_owned());
+            bridge.apply_input(&CORRUPT_MESSAGE.for_stream(server()?.process(), stream))
         }
-    };
-    timeout(TIMEOUT, done).await.context("the fault does not complete")??;
-    sleep(SETTLE_TIME).await;
-    Ok(())
+        _ => apply_console_fault(bridge, &format!("fault {kind} {}", args.join(" "))).await,
+    }
 }
 
 /// Applies a `fault` line of the console. Then closes the ports of the servers that are down, and reopens
@@ -194,7 +160,6 @@ async fn apply_console_fault(bridge: &Rc<Bridge>, line: &str) -> Result<()> {
             bridge.close_port(&server_name);
         }
     }
-    sleep(SETTLE_TIME).await;
     Ok(())
 }
 
@@ -209,42 +174,32 @@ fn find_server(bridge: &Bridge, server: &str) -> Result<ServerName> {
 }
 
 /// Stops or kills a server, and waits until it is down.
-async fn stop_server(bridge: &Rc<Bridge>, fault: &Fault) -> Result<()> {
-    let server_name = find_server(bridge, &fault.server)?;
-    bridge.close_port(&server_name);
-    let process = server_name.process();
-    bridge.apply_input(&match fault.kind.as_str() {
-        "stop_server" => STOP.at(process.clone()),
-        _ => CRASH.at(process.clone()),
-    })?;
-    while bridge.engine.borrow().state(&process) != Some(ProcState::Down) {
+async fn stop_server(
+    bridge: &Bridge,
+    server: &ServerName,
+    fault: &'static FaultKind,
+) -> Result<()> {
+    shutdown::begin(bridge, server, fault)?;
+    while bridge.engine.borrow().state(&server.process()) != Some(ProcState::Down) {
         bridge.wait_for_poll().await;
     }
     Ok(())
 }
 
 /// Restarts a server, and opens its port once the world is ready.
-async fn start_server(bridge: &Rc<Bridge>, fault: &Fault) -> Result<()> {
-    let server_name = find_server(bridge, &fault.server)?;
+async fn start_server(bridge: &Rc<Bridge>, server_name: &ServerName) -> Result<()> {
     bridge.apply_input(&Input::Restart { process: server_name.process() })?;
     while !bridge.engine.borrow().world().is_ready() {
         bridge.wait_for_poll().await;
     }
-    Ok(bridge.reopen_port(&server_name).await?)
+    Ok(bridge.reopen_port(server_name).await?)
 }
 
 /// Cuts or heals the link between two clusters, and waits until their servers have noticed.
-async fn cut_or_restore_link(bridge: &Rc<Bridge>, fault: &Fault) -> Result<()> {
-    let a = fault.from.clone();
-    let b = fault.to.clone();
-    let is_cut = fault.kind == "cut_link";
-    bridge.apply_input(&if is_cut {
-        CUT.between(a.clone(), b.clone())
-    } else {
-        Input::Heal { a: a.clone(), b: b.clone() }
-    })?;
-    let should_be_up = !is_cut;
-    while !links::are_all_in_state(bridge.engine.borrow().world(), &a, &b, should_be_up) {
+async fn set_link(bridge: &Bridge, a: &str, b: &str, is_up: bool) -> Result<()> {
+    let heal = Input::Heal { a: a.to_owned(), b: b.to_owned() };
+    bridge.apply_input(&if is_up { heal } else { CUT.between(a, b) })?;
+    while !links::are_all_in_state(bridge.engine.borrow().world(), a, b, is_up) {
         bridge.wait_for_poll().await;
     }
     Ok(())

@@ -1,44 +1,18 @@
 //! The command line, in the manner of Go's flags: one dash or two, `-flag=value` or `-flag value`.
 
+use super::options::Options;
 use super::unsupported;
-
-/// The flags of the command line; those that were not given are absent.
-#[derive(Debug, Default, Clone, PartialEq, Eq)]
-pub(crate) struct Flags {
-    pub(crate) host: Option<String>,
-    /// -1 means any free port.
-    pub(crate) port: Option<i32>,
-    /// -1 means any free port, 0 none.
-    pub(crate) http_port: Option<i32>,
-    pub(crate) name: Option<String>,
-    pub(crate) config: Option<String>,
-    pub(crate) pid_file: Option<String>,
-    pub(crate) log_file: Option<String>,
-    pub(crate) ports_file_dir: Option<String>,
-    pub(crate) store_dir: Option<String>,
-    pub(crate) jetstream: Option<bool>,
-    pub(crate) debug: Option<bool>,
-    pub(crate) trace: Option<bool>,
-    pub(crate) logtime: Option<bool>,
-    /// True if the configuration is only checked, and no server is started.
-    pub(crate) test: bool,
-    pub(crate) topology: Option<String>,
-    pub(crate) help: bool,
-    pub(crate) version: bool,
-    /// The warnings for flags that have no effect.
-    pub(crate) notices: Vec<String>,
-}
 
 /// The effect of a flag.
 enum FlagKind {
     /// A flag that takes a value.
-    Value(fn(&mut Flags, &str) -> Result<(), String>),
+    Value(fn(&mut Options, &str) -> Result<(), String>),
     /// A boolean flag, which may be written with `=true` or `=false`.
-    Switch(fn(&mut Flags, bool)),
+    Switch(fn(&mut Options, bool)),
 }
 
-fn set_text(slot: &mut Option<String>, value: &str) -> Result<(), String> {
-    *slot = Some(value.to_owned());
+fn set_text<T: From<String>>(slot: &mut Option<T>, value: &str) -> Result<(), String> {
+    *slot = Some(value.to_owned().into());
     Ok(())
 }
 
@@ -52,43 +26,42 @@ fn set_port(slot: &mut Option<i32>, value: &str) -> Result<(), String> {
 fn supported_flag(name: &str) -> Option<FlagKind> {
     use FlagKind::{Switch, Value};
     Some(match name {
-        "a" | "addr" | "net" => Value(|flags, value| set_text(&mut flags.host, value)),
-        "p" | "port" => Value(|flags, value| set_port(&mut flags.port, value)),
-        "m" | "http_port" => Value(|flags, value| set_port(&mut flags.http_port, value)),
-        "n" | "name" | "server_name" => Value(|flags, value| set_text(&mut flags.name, value)),
-        "c" | "config" => Value(|flags, value| set_text(&mut flags.config, value)),
-        "P" | "pid" => Value(|flags, value| set_text(&mut flags.pid_file, value)),
-        "l" | "log" => Value(|flags, value| set_text(&mut flags.log_file, value)),
-        "ports_file_dir" => Value(|flags, value| set_text(&mut flags.ports_file_dir, value)),
-        "sd" | "store_dir" => Value(|flags, value| set_text(&mut flags.store_dir, value)),
-        "topology" => Value(|flags, value| set_text(&mut flags.topology, value)),
-        "js" | "jetstream" => Switch(|flags, on| flags.jetstream = Some(on)),
-        "D" | "debug" => Switch(|flags, on| flags.debug = Some(on)),
-        "V" | "VV" | "trace" => Switch(|flags, on| flags.trace = Some(on)),
-        "DV" | "DVV" => Switch(|flags, on| {
-            flags.debug = Some(on);
-            flags.trace = Some(on);
+        "a" | "addr" | "net" => Value(|options, value| set_text(&mut options.host, value)),
+        "p" | "port" => Value(|options, value| set_port(&mut options.port, value)),
+        "m" | "http_port" => Value(|options, value| set_port(&mut options.http_port, value)),
+        "n" | "name" | "server_name" => Value(|options, value| set_text(&mut options.name, value)),
+        "c" | "config" => Value(|options, value| set_text(&mut options.config, value)),
+        "P" | "pid" => Value(|options, value| set_text(&mut options.pid_file, value)),
+        "l" | "log" => Value(|options, value| set_text(&mut options.log_file, value)),
+        "ports_file_dir" => Value(|options, value| set_text(&mut options.ports_file_dir, value)),
+        "sd" | "store_dir" => Value(|options, value| set_text(&mut options.store_dir, value)),
+        "topology" => Value(|options, value| set_text(&mut options.topology, value)),
+        "js" | "jetstream" => Switch(|options, on| options.jetstream = on),
+        "D" | "debug" => Switch(|options, on| options.debug = on),
+        "V" | "VV" | "trace" => Switch(|options, on| options.trace = on),
+        "DV" | "DVV" => Switch(|options, on| {
+            options.debug = on;
+            options.trace = on;
         }),
-        "T" | "logtime" => Switch(|flags, on| flags.logtime = Some(on)),
-        "t" => Switch(|flags, on| flags.test = on),
-        "h" | "help" => Switch(|flags, on| flags.help = on),
-        "v" | "version" => Switch(|flags, on| flags.version = on),
+        "T" | "logtime" => Switch(|options, on| options.logtime = Some(on)),
+        "t" => Switch(|options, on| options.test = on),
+        "h" | "help" => Switch(|options, on| options.help = on),
+        "v" | "version" => Switch(|options, on| options.version = on),
         _ => return None,
     })
 }
 
-/// Reads the words of the command line.
+/// Overrides options with the words of the command line.
 ///
 /// # Errors
 /// Fails at the first invalid argument, with a message like that of Go's `flag` package.
-pub(crate) fn parse(words: &[String]) -> Result<Flags, String> {
-    let mut flags = Flags::default();
+pub(crate) fn parse(mut options: Options, words: &[String]) -> Result<Options, String> {
     let mut words = words.iter();
     while let Some(word) = words.next() {
         let Some(flag) = word.strip_prefix('-').filter(|rest| !rest.is_empty()) else {
             match word.as_str() {
-                "help" => flags.help = true,
-                "version" => flags.version = true,
+                "help" => options.help = true,
+                "version" => options.version = true,
                 other => return Err(format!("unrecognized command: {other:?}")),
             }
             continue;
@@ -101,7 +74,7 @@ pub(crate) fn parse(words: &[String]) -> Result<Flags, String> {
         let kind = match supported_flag(name) {
             Some(kind) => kind,
             None => {
-                flags.notices.push(unsupported::check_flag(name)?);
+                options.notices.push(unsupported::check_flag(name)?);
                 if unsupported::SWITCHES.contains(&name) {
                     FlagKind::Switch(|_, _| {})
                 } else {
@@ -116,16 +89,16 @@ pub(crate) fn parse(words: &[String]) -> Result<Flags, String> {
             }
         };
         match kind {
-            FlagKind::Switch(set) => set(&mut flags, parse_switch(name, value)?),
+            FlagKind::Switch(set) => set(&mut options, parse_switch(name, value)?),
             FlagKind::Value(set) => {
                 let value = value.or_else(|| words.next().map(String::as_str));
                 let value = value.ok_or_else(|| format!("flag needs an argument: -{name}"))?;
-                set(&mut flags, value)
+                set(&mut options, value)
                     .map_err(|why| format!("invalid value {value:?} for flag -{name}: {why}"))?;
             }
         }
     }
-    Ok(flags)
+    Ok(options)
 }
 
 fn parse_switch(name: &str, value: Option<&str>) -> Result<bool, String> {
@@ -170,13 +143,14 @@ The bridge has one of its own:
 mod tests {
     use super::*;
 
-    fn parsed(line: &str) -> Result<Flags, String> {
-        parse(&line.split_whitespace().map(str::to_owned).collect::<Vec<_>>())
+    fn parsed(line: &str) -> Result<Options, String> {
+        parse(Options::default(), &line.split_whitespace().map(str::to_owned).collect::<Vec<_>>())
     }
 
     #[test]
     fn a_value_may_follow_a_space_or_an_equals_sign() {
-        let expected = Flags { port: Some(-1), store_dir: Some("/x".into()), ..Flags::default() };
+        let expected =
+            Options { port: Some(-1), store_dir: Some("/x".into()), ..Options::default() };
         for line in ["-p -1 -sd /x", "--port -1 --store_dir=/x", "-p=-1 -sd=/x", "-port=-1 --sd /x"]
         {
             assert_eq!(parsed(line), Ok(expected.clone()), "{line}");
@@ -185,19 +159,16 @@ mod tests {
 
     #[test]
     fn a_switch_takes_no_second_word() {
-        let flags = parsed("-js -DV -a 127.0.0.1").unwrap();
-        assert_eq!(
-            (flags.jetstream, flags.debug, flags.trace),
-            (Some(true), Some(true), Some(true))
-        );
-        assert_eq!(flags.host.as_deref(), Some("127.0.0.1"));
-        assert_eq!(parsed("-js=false").unwrap().jetstream, Some(false));
+        let options = parsed("-js -DV -a 127.0.0.1").unwrap();
+        assert!(options.jetstream && options.debug && options.trace);
+        assert_eq!(options.host.as_deref(), Some("127.0.0.1"));
+        assert!(!parsed("-js -js=false").unwrap().jetstream);
     }
 
     #[test]
     fn tuning_is_accepted_and_security_and_clustering_are_refused() {
-        let flags = parsed("--logtime_utc --connect_retries 3 -p 1").unwrap();
-        assert_eq!((flags.port, flags.notices.len()), (Some(1), 2));
+        let options = parsed("--logtime_utc --connect_retries 3 -p 1").unwrap();
+        assert_eq!((options.port, options.notices.len()), (Some(1), 2));
         for line in ["--user a", "-pass=b", "--auth t", "--tls", "--tlsverify", "-ms 1", "-s -tls"]
         {
             assert!(

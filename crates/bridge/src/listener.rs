@@ -77,7 +77,7 @@ impl Listener {
     }
 
     /// Waits for a connection. An error most likely means that file descriptors have run out, so it tries
-    /// again, like nats-server.
+    /// again, like nats-server's `acceptError`.
     pub(crate) async fn next_connection(&self, log: &Log) -> (TcpStream, SocketAddr) {
         loop {
             let accepted = poll_fn(|cx| {

@@ -44,11 +44,9 @@ mod start;
 mod topology;
 mod unsupported;
 
-use std::path::Path;
 use std::process::ExitCode;
 
 use anyhow::{Result, anyhow, bail};
-use flags::Flags;
 use options::Options;
 use windtunnel_engine::nats::api::SERVER_VERSION;
 
@@ -78,7 +76,9 @@ fn run(args: &[String]) -> Result<()> {
 }
 
 fn run_server(args: &[String]) -> Result<()> {
-    let flags = flags::parse(args).map_err(|why| anyhow!("{why}\n{}", flags::USAGE))?;
+    let parse =
+        |options| flags::parse(options, args).map_err(|why| anyhow!("{why}\n{}", flags::USAGE));
+    let flags = parse(Options::default())?;
     if flags.help {
         println!("{}", flags::USAGE);
         return Ok(());
@@ -87,13 +87,21 @@ fn run_server(args: &[String]) -> Result<()> {
         println!("nats-server: v{SERVER_VERSION} (simulated by windtunnel)");
         return Ok(());
     }
-    let options = Options::new(&flags).map_err(|error| anyhow!("{error}"))?;
+    let mut options = match &flags.config {
+        // The flags override the file, so they are parsed again, as in nats-server's `ConfigureOptions`.
+        Some(file) => parse(Options::read(file).map_err(|error| anyhow!("{error}"))?)?,
+        None => flags.clone(),
+    };
+    if options.trace {
+        let notice = "Trace is accepted, but the bridge writes no protocol lines into the log";
+        options.notices.push(notice.to_owned());
+    }
     if flags.test {
         for notice in &options.notices {
             eprintln!("bridge: {notice}");
         }
         if let Some(file) = &flags.config {
-            println!("bridge: configuration file {file} is valid");
+            println!("bridge: configuration file {} is valid", file.display());
         }
         return Ok(());
     }
@@ -103,7 +111,7 @@ fn run_server(args: &[String]) -> Result<()> {
         match &flags.topology {
             Some(file) => {
                 reject_single_server_flags(&flags)?;
-                start::topology(Path::new(file), &options).await
+                start::topology(file, &options).await
             }
             None => start::server(&options).await,
         }
@@ -111,7 +119,7 @@ fn run_server(args: &[String]) -> Result<()> {
 }
 
 /// Fails if a flag sets something that a topology file sets for each server.
-fn reject_single_server_flags(flags: &Flags) -> Result<()> {
+fn reject_single_server_flags(flags: &Options) -> Result<()> {
     let single_server_flags = [
         ("-p", flags.port.is_some()),
         ("-a", flags.host.is_some()),

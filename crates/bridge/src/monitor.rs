@@ -8,8 +8,7 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tokio::task::spawn_local;
 use windtunnel_engine::kernel::Time;
-use windtunnel_engine::nats::api::Storage;
-use windtunnel_engine::nats::api::{API_LEVEL, SERVER_VERSION};
+use windtunnel_engine::nats::api::{API_LEVEL, SERVER_VERSION, Storage};
 use windtunnel_engine::nats::time::{go_duration, rfc3339};
 use windtunnel_engine::server::Server;
 
@@ -41,6 +40,12 @@ struct Response {
     status: &'static str,
     content_type: &'static str,
     body: String,
+}
+
+impl Response {
+    fn new(status: &'static str, content_type: &'static str, body: impl Into<String>) -> Self {
+        Self { status, content_type, body: body.into() }
+    }
 }
 
 impl Monitor {
@@ -80,7 +85,7 @@ impl Monitor {
                 self.page(path)
             } else {
                 let body = "the Host must be localhost, an IP address or the configured host\n";
-                Response { status: "403 Forbidden", content_type: TEXT, body: body.to_owned() }
+                Response::new("403 Forbidden", TEXT, body)
             };
             let connection = if is_last_request { "Connection: close\r\n" } else { "" };
             // There is no CORS header, unlike in nats-server, so that no other site can read the answer.
@@ -109,11 +114,7 @@ impl Monitor {
         let world = engine.world();
         let process = world.process(&self.server_name.process());
         let Some(server) = process.and_then(|process| world.server(process)) else {
-            return Response {
-                status: "503 Service Unavailable",
-                content_type: TEXT,
-                body: "the server is not there\n".to_owned(),
-            };
+            return Response::new("503 Service Unavailable", TEXT, "the server is not there\n");
         };
         let (path, query) = path.split_once('?').unwrap_or((path, ""));
         let page = match path {
@@ -122,25 +123,13 @@ impl Monitor {
                     .iter()
                     .map(|page| format!("<a href=\"/{page}\">{page}</a><br>\n"))
                     .collect();
-                return Response {
-                    status: "200 OK",
-                    content_type: "text/html; charset=utf-8",
-                    body: links,
-                };
+                return Response::new("200 OK", "text/html; charset=utf-8", links);
             }
-            "/healthz" => {
-                return Response {
-                    status: "200 OK",
-                    content_type: JSON,
-                    body: r#"{"status":"ok"}"#.to_owned(),
-                };
-            }
+            "/healthz" => return Response::new("200 OK", JSON, r#"{"status":"ok"}"#),
             "/varz" => self.varz(&engine, server),
             "/connz" => match connz(&engine, server, query, common_fields(&engine, server)) {
                 Ok(page) => page,
-                Err(why) => {
-                    return Response { status: "400 Bad Request", content_type: TEXT, body: why };
-                }
+                Err(why) => return Response::new("400 Bad Request", TEXT, why),
             },
             "/jsz" => jsz(&engine, server, &self.store_dir),
             "/routez" => {
@@ -149,19 +138,9 @@ impl Monitor {
                 page["routes"] = json!([]);
                 page
             }
-            _ => {
-                return Response {
-                    status: "404 Not Found",
-                    content_type: TEXT,
-                    body: "404 page not found\n".to_owned(),
-                };
-            }
+            _ => return Response::new("404 Not Found", TEXT, "404 page not found\n"),
         };
-        Response {
-            status: "200 OK",
-            content_type: JSON,
-            body: serde_json::to_string_pretty(&page).unwrap_or_default(),
-        }
+        Response::new("200 OK", JSON, serde_json::to_string_pretty(&page).unwrap_or_default())
     }
 
     fn varz(&self, engine: &Engine, server: &Server) -> Value {

@@ -7,26 +7,26 @@ use windtunnel_engine::nats::time::go_duration;
 use windtunnel_engine::server::{JetStreamSettings, ServerSettings};
 
 use super::conf::{self, ConfEntry, ConfError, Value};
-use super::flags::Flags;
 use super::listener::DEFAULT_HOST;
 use super::unsupported;
 
 /// The options of the bridge.
-#[derive(Debug, Clone, PartialEq)]
+#[derive(Debug, Default, Clone, PartialEq)]
 pub(crate) struct Options {
     pub(crate) name: Option<String>,
     /// Without one, the bridge listens on the loopback addresses. nats-server listens on all interfaces, but
     /// the bridge has no authentication.
     pub(crate) host: Option<String>,
-    /// -1 means any free port.
-    pub(crate) port: i32,
+    /// -1 means any free port. The default is 4222.
+    pub(crate) port: Option<i32>,
     pub(crate) http_host: Option<String>,
-    /// The port of the monitoring pages; -1 means any free port.
+    /// The port of the monitoring pages; -1 means any free port, and 0 none.
     pub(crate) http_port: Option<i32>,
     pub(crate) pid_file: Option<PathBuf>,
     pub(crate) log_file: Option<PathBuf>,
     pub(crate) ports_file_dir: Option<PathBuf>,
-    pub(crate) logtime: bool,
+    /// On by default.
+    pub(crate) logtime: Option<bool>,
     pub(crate) debug: bool,
     pub(crate) trace: bool,
     pub(crate) jetstream: bool,
@@ -35,73 +35,28 @@ pub(crate) struct Options {
     pub(crate) config: Option<PathBuf>,
     /// The warnings for settings that are accepted but have no effect.
     pub(crate) notices: Vec<String>,
-    settings: ServerSettings,
-    js: JetStreamSettings,
-}
-
-impl Default for Options {
-    fn default() -> Self {
-        Self {
-            name: None,
-            host: None,
-            port: 4222,
-            http_host: None,
-            http_port: None,
-            pid_file: None,
-            log_file: None,
-            ports_file_dir: None,
-            logtime: true,
-            debug: false,
-            trace: false,
-            jetstream: false,
-            store_dir: None,
-            domain: None,
-            config: None,
-            notices: Vec::new(),
-            settings: ServerSettings::default(),
-            js: JetStreamSettings::default(),
-        }
-    }
+    pub(crate) settings: ServerSettings,
+    pub(crate) js: JetStreamSettings,
+    pub(crate) topology: Option<PathBuf>,
+    /// True if the configuration is only checked, and no server is started.
+    pub(crate) test: bool,
+    pub(crate) help: bool,
+    pub(crate) version: bool,
 }
 
 type Result<T> = std::result::Result<T, ConfError>;
 
 impl Options {
-    /// Reads the configuration file that the flags name, if any, and overrides its settings with the flags.
+    /// Reads a configuration file.
     ///
     /// # Errors
     /// Fails if the file cannot be read or has a mistake.
-    pub(crate) fn new(flags: &Flags) -> Result<Self> {
+    pub(crate) fn read(file: &Path) -> Result<Self> {
         let mut options = Self::default();
-        if let Some(file) = &flags.config {
-            options.config = Some(file.into());
-            for entry in conf::read(Path::new(file))? {
-                options.apply_entry(&entry)?;
-            }
-        }
-        options.apply_flags(flags);
-        if options.trace {
-            let notice = "Trace is accepted, but the bridge writes no protocol lines into the log";
-            options.notices.push(notice.to_owned());
+        for entry in conf::read(file)? {
+            options.apply_entry(&entry)?;
         }
         Ok(options)
-    }
-
-    fn apply_flags(&mut self, flags: &Flags) {
-        let path = |text: &Option<String>| text.as_ref().map(PathBuf::from);
-        self.host = flags.host.clone().or(self.host.take());
-        self.notices.extend(flags.notices.iter().cloned());
-        self.port = flags.port.unwrap_or(self.port);
-        self.http_port = flags.http_port.or(self.http_port).filter(|port| *port != 0);
-        self.name = flags.name.clone().or(self.name.take());
-        self.pid_file = path(&flags.pid_file).or(self.pid_file.take());
-        self.log_file = path(&flags.log_file).or(self.log_file.take());
-        self.ports_file_dir = path(&flags.ports_file_dir).or(self.ports_file_dir.take());
-        self.store_dir = path(&flags.store_dir).or(self.store_dir.take());
-        self.jetstream = flags.jetstream.unwrap_or(self.jetstream);
-        self.debug = flags.debug.unwrap_or(self.debug);
-        self.trace = flags.trace.unwrap_or(self.trace);
-        self.logtime = flags.logtime.unwrap_or(self.logtime);
     }
 
     fn apply_entry(&mut self, entry: &ConfEntry) -> Result<()> {
@@ -109,10 +64,10 @@ impl Options {
             "listen" => {
                 let (host, port) = entry.address()?;
                 self.host = host.or(self.host.take());
-                self.port = port;
+                self.port = Some(port);
             }
             "host" | "net" => self.host = Some(entry.text()?),
-            "port" => self.port = entry.port()?,
+            "port" => self.port = Some(entry.port()?),
             "server_name" => {
                 let name = entry.text()?;
                 if name.contains(char::is_whitespace) {
@@ -160,7 +115,7 @@ impl Options {
             "ports_file_dir" => self.ports_file_dir = Some(entry.text()?.into()),
             "pidfile" | "pid_file" => self.pid_file = Some(entry.text()?.into()),
             "logfile" | "log_file" => self.log_file = Some(entry.text()?.into()),
-            "logtime" => self.logtime = entry.boolean()?,
+            "logtime" => self.logtime = Some(entry.boolean()?),
             "debug" => self.debug = entry.boolean()?,
             "trace" => self.trace = entry.boolean()?,
             "jetstream" => self.apply_jetstream(entry)?,
@@ -171,7 +126,7 @@ impl Options {
     }
 
     fn apply_jetstream(&mut self, entry: &ConfEntry) -> Result<()> {
-        match &entry.item.value {
+        match &entry.value {
             Value::Bool(on) => self.jetstream = *on,
             Value::Text(text) => match text.to_ascii_lowercase().as_str() {
                 "enabled" | "enable" => self.jetstream = true,
@@ -222,12 +177,12 @@ impl Options {
     }
 
     fn apply_jetstream_limits(&mut self, entry: &ConfEntry) -> Result<()> {
-        let Value::Block(inner) = &entry.item.value else {
+        let Value::Block(inner) = &entry.value else {
             return Err(entry.error("\"limits\" wants a block"));
         };
         for entry in inner {
             match entry.key.as_str() {
-                "default_max_consumers" => match entry.item.value {
+                "default_max_consumers" => match entry.value {
                     // 0 keeps the default, and -1 means no limit.
                     Value::Int(0) => {}
                     Value::Int(-1) => self.js.default_max_consumers = -1,
@@ -292,12 +247,12 @@ mod tests {
             options.notices.iter().filter_map(|text| text.split('"').nth(1)).collect();
         let expected =
             ["write_deadline", "server_metadata", "request_queue_limit", "batch", "leafnodes"];
-        assert_eq!((options.port, names), (5, expected.to_vec()));
+        assert_eq!((options.port, names), (Some(5), expected.to_vec()));
     }
 
     #[test]
     fn an_unknown_key_is_accepted_only_if_it_is_used_as_a_variable() {
-        assert_eq!(options("MINE: 5, port: $MINE").unwrap().port, 5);
+        assert_eq!(options("MINE: 5, port: $MINE").unwrap().port, Some(5));
         assert_refused(&["MINE: 5, port: 5"], "unknown field");
     }
 

@@ -1,8 +1,8 @@
 //! The signals to which nats-server reacts. Outside Unix there is only Ctrl-C.
 
-use anyhow::Result;
+use anyhow::{Result};
 
-use super::serve::Bridge;
+use super::serve::{Bridge};
 
 /// Handles signals until one asks for a shutdown, or until lame duck mode has ended.
 #[cfg(unix)]
@@ -25,7 +25,7 @@ pub(crate) async fn wait_for_shutdown(bridge: &Bridge) -> Result<()> {
             }
             _ = terminate.recv() => {
                 log_signal(bridge, "terminated");
-                // As in nats-server, only SIGINT cuts lame duck mode short.
+                // As in nats-server's `handleSignal`, only SIGINT cuts lame duck mode short.
                 if !is_lame_duck {
                     return Ok(());
                 }

@@ -13,7 +13,6 @@ use windtunnel_engine::world::faults::STOP;
 
 use super::address::{address, local_address};
 use super::clock::unix_ns;
-use super::control;
 use super::engine::{Engine, ServerName};
 use super::input_log::{FILE_NAME, StoredLog};
 use super::listener::{DEFAULT_HOST, Listener};
@@ -21,7 +20,9 @@ use super::log::Log;
 use super::monitor::Monitor;
 use super::options::Options;
 use super::serve::Bridge;
-use super::{shutdown, signals, topology};
+use super::{control, shutdown, signals, topology};
+
+const DEFAULT_PORT: i32 = 4222;
 
 /// Serves a lone server until a signal ends the process.
 pub(crate) async fn server(options: &Options) -> Result<()> {
@@ -40,13 +41,14 @@ pub(crate) async fn server(options: &Options) -> Result<()> {
     for notice in &options.notices {
         log.warn(notice);
     }
-    let client_listener = bind(&log, options.host.as_deref(), options.port).await?;
+    let client_listener =
+        bind(&log, options.host.as_deref(), options.port.unwrap_or(DEFAULT_PORT)).await?;
     let host = options.host.as_deref().unwrap_or(DEFAULT_HOST);
     let port = client_listener.port();
     let http_host = options.http_host.as_deref().or(options.host.as_deref());
     let monitor = match options.http_port {
+        None | Some(0) => None,
         Some(port) => Some(bind(&log, http_host, port).await?),
-        None => None,
     };
     let server_name = ServerName { cluster: "bridge".to_owned(), server: name };
     let settings = BTreeMap::from([(server_name.server.clone(), options.settings(port))]);
@@ -57,7 +59,7 @@ pub(crate) async fn server(options: &Options) -> Result<()> {
     let start = engine.world().now();
     let bridge = Bridge::new(engine, log);
     if options.jetstream {
-        announce_jetstream(&bridge.log, options, port);
+        announce_jetstream(&bridge.log, options);
     }
     let mut ports = vec![("nats", format!("nats://{}", local_address(host, port)))];
     if let Some(listener) = monitor {
@@ -149,7 +151,7 @@ async fn run(bridge: &Rc<Bridge>, ports_file: Option<&Path>) -> Result<()> {
 
 fn open_log(options: &Options) -> Result<Log> {
     let file = options.log_file.as_deref();
-    Log::new(file, options.logtime, options.debug).with_context(|| {
+    Log::new(file, options.logtime.unwrap_or(true), options.debug).with_context(|| {
         format!("log file {} cannot be opened", file.unwrap_or(Path::new("")).display())
     })
 }
@@ -192,9 +194,8 @@ fn store_dir(options: &Options) -> Option<PathBuf> {
         .map(|dir| dir.join("jetstream"))
 }
 
-fn announce_jetstream(log: &Log, options: &Options, port: u16) {
-    let settings = options.settings(port);
-    let Some(js) = settings.jetstream else { return };
+fn announce_jetstream(log: &Log, options: &Options) {
+    let js = &options.js;
     log.info("Starting JetStream");
     log.info("---------------- JETSTREAM ----------------");
     log.info(format!("  Strict:          {}", js.strict));
@@ -214,7 +215,7 @@ fn announce_jetstream(log: &Log, options: &Options, port: u16) {
     log.info("-------------------------------------------");
 }
 
-/// Formats a number of bytes as nats-server's log has it.
+/// Formats a number of bytes for the log, in the form of nats-server's `friendlyBytes`.
 fn human_bytes(bytes: u64) -> String {
     let mut unit = 1_u64;
     for name in ["B", "KB", "MB", "GB", "TB"] {

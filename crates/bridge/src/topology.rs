@@ -23,10 +23,8 @@ struct Document {
 #[serde(deny_unknown_fields)]
 struct ClusterEntry {
     name: String,
-    #[serde(default)]
     domain: Option<String>,
     /// The limit of each server's memory and file storage, in bytes.
-    #[serde(default)]
     max_store: Option<u64>,
     servers: Vec<ServerEntry>,
 }

@@ -204,7 +204,7 @@ pub(crate) fn check_entry(block: &str, entry: &ConfEntry) -> Result<Option<Strin
         None if entry.is_variable => return Ok(None),
         None => return Err(entry.unknown()),
     };
-    match (kind, &entry.item.value) {
+    match (kind, &entry.value) {
         (Refused(advice), _) => return Err(entry.error(refusal(key, advice))),
         (Tuning | Listener, Value::Block(inner)) => {
             inner.iter().try_for_each(|inner| check_entry(key, inner).map(drop))?;
@@ -224,11 +224,11 @@ fn reject_blocks(entry: &ConfEntry) -> Result<(), ConfError> {
     fn has_block(value: &Value) -> bool {
         match value {
             Value::Block(_) => true,
-            Value::List(items) => items.iter().any(|item| has_block(&item.value)),
+            Value::List(items) => items.iter().any(has_block),
             _ => false,
         }
     }
-    if has_block(&entry.item.value) {
+    if has_block(&entry.value) {
         return Err(entry.error(format!("{:?} wants a value, not a block", entry.key)));
     }
     Ok(())

@@ -7,13 +7,6 @@ mod parser;
 use std::fmt;
 use std::path::{Path, PathBuf};
 
-/// A value with its location in a file.
-#[derive(Debug, Clone, PartialEq)]
-pub(crate) struct Item {
-    pub(crate) value: Value,
-    location: Location,
-}
-
 /// A value of a configuration file.
 #[derive(Debug, Clone, PartialEq)]
 pub(crate) enum Value {
@@ -21,15 +14,15 @@ pub(crate) enum Value {
     Int(i64),
     Float(f64),
     Bool(bool),
-    List(Vec<Item>),
+    List(Vec<Self>),
     Block(Vec<ConfEntry>),
 }
 
-/// A key with its value. Keys are compared in lower case, as nats-server does.
+/// A key with its value. Keys are compared in lower case, as in nats-server's `processConfigFileLine`.
 #[derive(Debug, Clone, PartialEq)]
 pub(crate) struct ConfEntry {
     pub(crate) key: String,
-    pub(crate) item: Item,
+    pub(crate) value: Value,
     /// True if a `$key` refers to it. Then nats-server accepts it under any key.
     pub(crate) is_variable: bool,
     location: Location,

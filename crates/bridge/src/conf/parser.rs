@@ -4,7 +4,7 @@
 use std::fs;
 use std::path::Path;
 
-use super::{ConfEntry, ConfError, Item, Location, Result, Value, parse_size};
+use super::{ConfEntry, ConfError, Location, Result, Value, parse_size};
 
 /// The maximum depth of files that include each other.
 const MAX_INCLUDES: usize = 16;
@@ -156,10 +156,10 @@ impl Parser<'_> {
                 if self.rest().starts_with([':', '=']) {
                     self.next();
                 }
-                let item = self.item()?;
+                let value = self.value()?;
                 vec![ConfEntry {
                     key: key.to_ascii_lowercase(),
-                    item,
+                    value,
                     is_variable: false,
                     location,
                 }]
@@ -191,13 +191,12 @@ impl Parser<'_> {
         word
     }
 
-    fn item(&mut self) -> Result<Item> {
+    fn value(&mut self) -> Result<Value> {
         // A value may stand on the next line.
         while self.peek().is_some_and(char::is_whitespace) {
             self.next();
         }
-        let location = self.location();
-        let value = match self.peek() {
+        Ok(match self.peek() {
             None => return Err(self.error("a value is missing")),
             Some(open @ ('{' | '[')) => {
                 if self.nesting_depth == MAX_DEPTH {
@@ -223,11 +222,10 @@ impl Parser<'_> {
                     _ => parse_unquoted(&word),
                 }
             }
-        };
-        Ok(Item { value, location })
+        })
     }
 
-    fn list(&mut self) -> Result<Vec<Item>> {
+    fn list(&mut self) -> Result<Vec<Value>> {
         let mut items = Vec::new();
         loop {
             self.skip_blank();
@@ -237,7 +235,7 @@ impl Parser<'_> {
                     self.next();
                     return Ok(items);
                 }
-                Some(_) => items.push(self.item()?),
+                Some(_) => items.push(self.value()?),
             }
         }
     }
@@ -294,20 +292,20 @@ impl Parser<'_> {
 
     /// Returns the value of a variable: a key of this block or of an enclosing one, or else an environment
     /// variable.
-    fn variable(&mut self, name: &str) -> Result<Item> {
+    fn variable(&mut self, name: &str) -> Result<Value> {
         let key = name.to_ascii_lowercase();
         let found = self.scopes.iter_mut().rev().flat_map(|scope| scope.iter_mut().rev());
         if let Some(entry) = found.into_iter().find(|entry| entry.key == key) {
             entry.is_variable = true;
-            self.expanded_values += count(&entry.item);
+            self.expanded_values += count(&entry.value);
             if self.expanded_values > MAX_EXPANDED_VALUES {
                 let what = format!("variables stand for more than {MAX_EXPANDED_VALUES} values");
                 return Err(self.error(what));
             }
-            return Ok(entry.item.clone());
+            return Ok(entry.value.clone());
         }
         match std::env::var(name) {
-            Ok(text) => Ok(Item { value: parse_unquoted(&text), location: self.location() }),
+            Ok(text) => Ok(parse_unquoted(&text)),
             Err(_) => Err(self.error(format!("variable reference for '{name}' can not be found"))),
         }
     }
@@ -325,11 +323,11 @@ impl Parser<'_> {
     }
 }
 
-/// Counts the values in an item.
-fn count(item: &Item) -> usize {
-    1 + match &item.value {
+/// Counts the values in a value, itself included.
+fn count(value: &Value) -> usize {
+    1 + match value {
         Value::List(items) => items.iter().map(count).sum(),
-        Value::Block(entries) => entries.iter().map(|entry| count(&entry.item)).sum(),
+        Value::Block(entries) => entries.iter().map(|entry| count(&entry.value)).sum(),
         _ => 0,
     }
 }
@@ -359,7 +357,7 @@ mod tests {
     fn value(text: &str) -> Value {
         let entries = read_text("value.conf", &format!("key {text}\n")).unwrap();
         assert_eq!(entries.len(), 1, "{text}");
-        entries[0].item.value.clone()
+        entries[0].value.clone()
     }
 
     #[test]
@@ -405,10 +403,10 @@ mod tests {
     #[test]
     fn blocks_and_lists_nest() {
         let outer = entry("js { one: [1, 2 3], two { three: \"x\" } }");
-        let Value::Block(inner) = &outer.item.value else { panic!("{outer:?}") };
-        let Value::List(items) = &inner[0].item.value else { panic!("{inner:?}") };
+        let Value::Block(inner) = &outer.value else { panic!("{outer:?}") };
+        let Value::List(items) = &inner[0].value else { panic!("{inner:?}") };
         assert_eq!(items.len(), 3);
-        let Value::Block(innermost) = &inner[1].item.value else { panic!("{inner:?}") };
+        let Value::Block(innermost) = &inner[1].value else { panic!("{inner:?}") };
         assert_eq!(innermost[0].text().unwrap(), "x");
     }
 
@@ -417,8 +415,8 @@ mod tests {
         read_text("inner.conf", "limit: 7\n").unwrap();
         let entries = read_text("outer.conf", "p: 4\nb { q: $P\n include inner.conf\n r: $limit }");
         let entries = entries.unwrap();
-        let Value::Block(inner) = &entries[1].item.value else { panic!("{entries:?}") };
-        let numbers: Vec<Value> = inner.iter().map(|entry| entry.item.value.clone()).collect();
+        let Value::Block(inner) = &entries[1].value else { panic!("{entries:?}") };
+        let numbers: Vec<Value> = inner.iter().map(|entry| entry.value.clone()).collect();
         assert_eq!(numbers, [Value::Int(4), Value::Int(7), Value::Int(7)]);
     }
 
