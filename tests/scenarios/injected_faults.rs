@@ -2,7 +2,7 @@
 //! winner of an election, a partition; and that all of it can be healed at once.
 
 use crate::cluster::{Cluster, R3};
-use windtunnel_engine::client::Outcome;
+use windtunnel_engine::client::CallOutcome;
 use windtunnel_engine::kernel::{DropReason, EventKind, Span};
 use windtunnel_engine::server;
 use windtunnel_engine::world::faults::{
@@ -17,7 +17,7 @@ fn a_lost_acknowledgement_leaves_the_publisher_in_doubt() {
     cluster.apply_input(&LOSE_ACK.at("app"));
     assert_eq!(cluster.faults(), ["the next ack to or from app will be dropped"]);
     let outcome = cluster.client("app").publish_with(&[("Nats-Msg-Id", "1")]);
-    assert!(matches!(outcome, Outcome::TimedOut { .. }), "{outcome:?}");
+    assert!(matches!(outcome, CallOutcome::TimedOut { .. }), "{outcome:?}");
     assert_eq!(cluster.last_seqs("S"), [1], "it is stored");
     let lost = cluster.count_events(|kind| {
         matches!(kind, EventKind::Dropped { reason: DropReason::OneShotFault, .. })
@@ -25,7 +25,7 @@ fn a_lost_acknowledgement_leaves_the_publisher_in_doubt() {
     assert_eq!(lost, 1);
     assert!(cluster.faults().is_empty());
     let outcome = cluster.client("app").publish_with(&[("Nats-Msg-Id", "1")]);
-    assert!(matches!(outcome, Outcome::Acked { .. }), "only the next one was to be lost");
+    assert!(matches!(outcome, CallOutcome::Acked { .. }), "only the next one was to be lost");
     assert_eq!(cluster.last_seqs("S"), [1], "the second attempt is known");
 }
 
@@ -55,7 +55,7 @@ fn a_leader_that_dies_before_it_replies_has_copied_the_message() {
     cluster.run_for(Span::secs(10));
     assert_eq!(cluster.leader("S"), leader, "heartbeats do not kill it");
     let outcome = cluster.client("app").publish_with(&[]);
-    assert!(!matches!(outcome, Outcome::Acked { .. }), "{outcome:?}");
+    assert!(!matches!(outcome, CallOutcome::Acked { .. }), "{outcome:?}");
     cluster.run_for(Span::secs(10));
     assert_ne!(cluster.leader("S"), leader);
     assert_eq!(cluster.faults(), [format!("c/{leader} is down")], "it happens once");

@@ -1,7 +1,7 @@
 //! Picks a learner's design out of all that they have done in a task: the successful commands that create,
 //! edit or delete streams, buckets and consumers, and the changes of apps or links that its controls offer.
 
-use windtunnel_engine::client::{Call, Client, OpId, Outcome, kv, object};
+use windtunnel_engine::client::{Call, CallOutcome, Client, OpId, kv, object};
 use windtunnel_engine::kernel::{LoggedInput, Machine, Meter, ProcId};
 use windtunnel_engine::nats::api::ApiError;
 use windtunnel_engine::world::{Input, Role, World};
@@ -49,10 +49,10 @@ impl MadeCall {
             return Some(false);
         };
         Some(match op.outcome.as_deref()? {
-            Outcome::Replies(replies) => {
+            CallOutcome::Replies(replies) => {
                 replies.first().is_some_and(|it| ApiError::in_answer(it).is_none())
             }
-            outcome => matches!(outcome, Outcome::Kv(Ok(_)) | Outcome::Object(Ok(_))),
+            outcome => matches!(outcome, CallOutcome::Kv(Ok(_)) | CallOutcome::Object(Ok(_))),
         })
     }
 }

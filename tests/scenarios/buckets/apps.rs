@@ -3,7 +3,7 @@
 
 use windtunnel_engine::client::kv::{Bucket, KvResult, Op, OpKind};
 use windtunnel_engine::client::{
-    Activity, Behaviour, KvAppEvent, Note as ClientNote, Outcome, StepDown,
+    Activity, Behaviour, CallOutcome, KvAppEvent, Note as ClientNote, StepDown,
 };
 use windtunnel_engine::kernel::{EventKind, Span, Time};
 use windtunnel_engine::world::{ClientSpec, Note, Role};
@@ -37,8 +37,8 @@ fn with_apps(ttl: Span, marker_ttl: Option<Span>, apps: &[Spec<'_>]) -> Cluster 
 
 fn value(cluster: &mut Cluster, key: &str) -> Option<String> {
     match cluster.client("app").call(Op::key(OpKind::Get, BUCKET, key).call()) {
-        Outcome::Kv(Ok(KvResult::Entry(entry))) => Some(entry.text()),
-        Outcome::Kv(Err(_)) => None,
+        CallOutcome::Kv(Ok(KvResult::Entry(entry))) => Some(entry.text()),
+        CallOutcome::Kv(Err(_)) => None,
         other => panic!("{other:?}"),
     }
 }

@@ -3,7 +3,7 @@
 use windtunnel_engine::client::object::{
     BucketConfig, Content, ObjectError, ObjectResult, Op, OpKind,
 };
-use windtunnel_engine::client::{Call, Dialect, OpId, Outcome};
+use windtunnel_engine::client::{Call, CallOutcome, Dialect, OpId};
 use windtunnel_engine::kernel::Span;
 
 use super::{add, with_store};
@@ -60,7 +60,7 @@ fn a_cancelled_upload_leaves_its_chunks_and_keeps_the_old_object() {
     let op = begin_upload(&mut app);
     app.start(Call::Cancel { op });
     app.wait(Span::secs(1));
-    assert!(matches!(&*app.outcome(op).unwrap(), Outcome::Ended { .. }));
+    assert!(matches!(&*app.outcome(op).unwrap(), CallOutcome::Ended { .. }));
     assert!(app.chunks().len() >= 3);
     assert_eq!(app.get_object("x").chunks.concat(), b"old");
 }
@@ -78,7 +78,7 @@ fn a_server_that_dies_under_an_upload_makes_it_fail_and_be_cleaned_up() {
     let mut app = cluster.client("app");
     // The chunk under way was never acknowledged; the client purges the stored chunks of the upload.
     let outcome = app.outcome(op).unwrap();
-    assert!(matches!(&*outcome, Outcome::TimedOut { .. }), "{outcome:?}");
+    assert!(matches!(&*outcome, CallOutcome::TimedOut { .. }), "{outcome:?}");
     assert_eq!(app.chunks().len(), 1);
     assert_eq!(app.get_object("x").chunks.concat(), b"old");
 }
@@ -118,7 +118,6 @@ fn a_missing_or_changed_chunk_is_found_by_the_digest() {
     let ObjectError::DigestMismatch { expected, found } = &why else { panic!("{why:?}") };
     assert_eq!(*expected, windtunnel_engine::client::object::digest(&[LARGE.piece(0, u64::MAX)]));
     assert_ne!(expected, found);
-    assert_eq!(why.python_name(), "DigestMismatchError");
     for seq in app.chunks() {
         delete_message(&mut app, seq);
     }

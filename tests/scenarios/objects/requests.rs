@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 use windtunnel_engine::client::object::{
     BucketConfig, Content, Link, ObjectError, ObjectMeta, ObjectResult, Op, OpKind,
 };
-use windtunnel_engine::client::{Call, Dialect, Outcome};
+use windtunnel_engine::client::{Call, CallOutcome, Dialect};
 use windtunnel_engine::kernel::Span;
 
 use super::{add, with_store};
@@ -378,7 +378,7 @@ fn a_chunk_that_no_server_would_take_is_not_sent() {
     let put = Op { meta: Some(meta.into()), ..Op::put("b", "x", content) };
     let outcome = app.call(Call::Object(Box::new(put)));
     assert!(
-        matches!(&outcome, Outcome::Invalid(why) if why.to_string().contains("maximum payload exceeded"))
+        matches!(&outcome, CallOutcome::Invalid(why) if why.to_string().contains("maximum payload exceeded"))
     );
     // nats-py purges the chunks of the upload, although it sent none.
     assert_eq!(app.take_sent()[1..], [PURGE]);

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use windtunnel_engine::client::Outcome;
+use windtunnel_engine::client::CallOutcome;
 use windtunnel_engine::jetstream::api::{ConsumerCall, Endpoint};
 use windtunnel_engine::world::Addressee;
 use windtunnel_engine::world::bucket::SubjectKind;
@@ -15,8 +15,11 @@ use crate::facts::{Fact, Facts, Role};
 use crate::find::{consumer, message, outage, subscription};
 
 /// Returns whether an operation can have failed although all its requests were answered.
-pub(super) const fn has_waited_in_vain(outcome: &Outcome) -> bool {
-    matches!(outcome, Outcome::TimedOut { .. } | Outcome::ConnectionLost | Outcome::Object(Err(_)))
+pub(super) const fn has_waited_in_vain(outcome: &CallOutcome) -> bool {
+    matches!(
+        outcome,
+        CallOutcome::TimedOut { .. } | CallOutcome::ConnectionLost | CallOutcome::Object(Err(_))
+    )
 }
 
 /// Returns whether a request has got an error, a status, or nothing.

@@ -67,16 +67,8 @@ impl PullBench {
         let stream = &self.stream;
         let rng = &mut self.rng;
         let interest = &|_: &str| true;
-        let cx = &mut ConsumerContext {
-            now,
-            store,
-            stream,
-            rng,
-            interest,
-            linked: false,
-            more: false,
-            out: &mut out,
-        };
+        let cx =
+            &mut ConsumerContext { now, store, stream, rng, interest, more: false, out: &mut out };
         act(&mut self.consumer, cx);
         out
     }

@@ -1,7 +1,7 @@
 //! Scenarios with key-value buckets: puts and gets one after the other, and a bucket with many watchers.
 
 use windtunnel_engine::client::kv::{Bucket, Op, OpKind};
-use windtunnel_engine::client::{Call, Outcome};
+use windtunnel_engine::client::{Call, CallOutcome};
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::world::World;
 
@@ -40,7 +40,7 @@ pub(crate) fn put_get(mut world: World) -> World {
     let app = world.process("app").and_then(|app| world.client(app)).expect("the client");
     let last = app.ops().rfind(|(_, op)| matches!(*op.call, Call::Kv(_)));
     let got = last.and_then(|(_, op)| op.outcome.as_deref()).expect("an outcome");
-    assert!(matches!(got, Outcome::Kv(Ok(_))), "{got:?}");
+    assert!(matches!(got, CallOutcome::Kv(Ok(_))), "{got:?}");
     world
 }
 

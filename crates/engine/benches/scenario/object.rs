@@ -1,7 +1,7 @@
 //! Scenarios with object stores: one large object put, and got with its digest checked.
 
 use windtunnel_engine::client::object::{BucketConfig, Content, ObjectResult, Op, OpKind};
-use windtunnel_engine::client::{Call, Outcome};
+use windtunnel_engine::client::{Call, CallOutcome};
 use windtunnel_engine::world::World;
 
 use super::{run, world};
@@ -26,18 +26,18 @@ pub(crate) fn store(servers: &[&str], replicas: u32) -> (World, Content) {
 /// Puts the object, chunk after chunk.
 pub(crate) fn put((mut world, content): (World, Content)) -> World {
     run(&mut world, object(Op::put("files", "blob.bin", content)));
-    assert!(matches!(outcome(&world), Outcome::Object(Ok(ObjectResult::Stored(_)))));
+    assert!(matches!(outcome(&world), CallOutcome::Object(Ok(ObjectResult::Stored(_)))));
     world
 }
 
 /// Gets the object.
 pub(crate) fn get(mut world: World) -> World {
     run(&mut world, object(Op::object(OpKind::Get, "files", "blob.bin")));
-    assert!(matches!(outcome(&world), Outcome::Object(Ok(ObjectResult::Downloaded(_)))));
+    assert!(matches!(outcome(&world), CallOutcome::Object(Ok(ObjectResult::Downloaded(_)))));
     world
 }
 
-fn outcome(world: &World) -> &Outcome {
+fn outcome(world: &World) -> &CallOutcome {
     let app = world.process("app").and_then(|app| world.client(app)).expect("the client");
     let last = app.ops().rfind(|(_, op)| matches!(*op.call, Call::Object(_)));
     last.and_then(|(_, op)| op.outcome.as_deref()).expect("an outcome")

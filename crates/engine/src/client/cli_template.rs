@@ -61,7 +61,11 @@ fn evaluate(call: &str, values: &Values<'_>, rng: &mut Rng) -> Option<String> {
         ["UnixNano"] => now.unix_ns().to_string(),
         ["TimeStamp"] => rfc3339(Time(now.nanos() / SECOND * SECOND)),
         // Go's "kitchen" format.
-        ["Time"] => utc(now).strftime("%-I:%M%p").to_string(),
+        ["Time"] => {
+            let (hour, minute) = (utc(now).hour(), utc(now).minute());
+            let half = if hour < 12 { "AM" } else { "PM" };
+            format!("{}:{minute:02}{half}", (hour + 11) % 12 + 1)
+        }
         ["Request"] => values.request?.to_owned(),
         ["Random", one, other] => {
             let one = u64::from(one.parse::<u32>().ok()?);

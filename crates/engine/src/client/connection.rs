@@ -188,8 +188,7 @@ impl Connection {
 
     fn disconnected(&mut self, cx: &mut Context<'_>, server: ProcId, why: Disconnect) {
         self.status = Status::Disconnected;
-        let note = cx.note(Note::Disconnected { server, why });
-        cx.because(note);
+        cx.note_as_cause(Note::Disconnected { server, why });
         cx.set_timer(RECONNECT_WAIT, Timer::Reconnect);
     }
 
@@ -214,8 +213,7 @@ impl Connection {
         self.status = Status::Connected { conn, server };
         self.last_server = Some(server);
         self.max_payload = info.max_payload as u64;
-        let note = cx.note(Note::Connected { server });
-        cx.because(note);
+        cx.note_as_cause(Note::Connected { server });
         let options = ConnectOptions::client(&self.config.name);
         self.send(cx, ClientOp::Connect(Box::new(options)));
         true

@@ -9,7 +9,7 @@ use crate::nats::{Message, NO_RESPONDERS};
 
 use super::connection::new_inbox;
 use super::open_op::{Next, OpenOp};
-use super::{API_TIMEOUT, Call, Outcome};
+use super::{API_TIMEOUT, Call, CallOutcome};
 
 /// The time that a client waits for the end of a fetch after it expired on the server (nats.go: 1 s).
 const GRACE: Span = Span::secs(1);
@@ -99,7 +99,7 @@ impl OpenOp<'_> {
         }
         match status {
             None | Some((100, _)) => self.wait_for_server(*heartbeat),
-            Some((NO_RESPONDERS, _)) => return Some(Next::End(Outcome::NoResponders)),
+            Some((NO_RESPONDERS, _)) => return Some(Next::End(CallOutcome::NoResponders)),
             Some((code, text)) => return Some(self.end_fetch(Some((code, text.into())))),
         }
         status.map(|_| Next::Wait)
@@ -108,6 +108,6 @@ impl OpenOp<'_> {
     /// Ends the fetch with the messages it has.
     pub(super) fn end_fetch(&mut self, status: Option<(u16, Arc<str>)>) -> Next {
         let messages = std::mem::take(&mut self.progress.replies);
-        Next::End(Outcome::Fetched { messages, status })
+        Next::End(CallOutcome::Fetched { messages, status })
     }
 }

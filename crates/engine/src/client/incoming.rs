@@ -11,7 +11,7 @@ use super::connection::INBOX;
 use super::open_op::Next;
 use super::publish::is_no_responders;
 use super::{
-    AppEvent, Call, Client, Context, Delivery, Note, OpId, OpRecord, Outcome, RECEIVED_KEPT,
+    AppEvent, Call, CallOutcome, Client, Context, Delivery, Note, OpId, OpRecord, RECEIVED_KEPT,
 };
 
 impl Client {
@@ -76,20 +76,22 @@ impl Client {
             Call::Consume { .. } | Call::Ordered { .. } => {
                 states.consuming.get_or_insert_default().on_reply(&mut op, message)
             }
-            _ if is_no_responders(&message) => Next::End(Outcome::NoResponders),
+            _ if is_no_responders(&message) => Next::End(CallOutcome::NoResponders),
             Call::Request { replies, .. } => {
                 op.progress.replies.push(message);
                 if (op.progress.replies.len() as u64) < u64::from(*replies) {
                     return;
                 }
-                Next::End(Outcome::Replies(std::mem::take(&mut op.progress.replies)))
+                Next::End(CallOutcome::Replies(std::mem::take(&mut op.progress.replies)))
             }
             Call::JsPublishAll { .. } => op.on_async_ack(message),
             Call::Backup { .. } | Call::Restore { .. } => {
                 states.transfer.get_or_insert_default().on_reply(&mut op, message)
             }
             Call::Upload(upload) => op.on_chunk_ack(upload, message),
-            Call::Api { .. } | Call::Answer { .. } => Next::End(Outcome::Replies(vec![message])),
+            Call::Api { .. } | Call::Answer { .. } => {
+                Next::End(CallOutcome::Replies(vec![message]))
+            }
             _ => return,
         };
         self.advance(cx, id, next);
@@ -136,11 +138,11 @@ impl Client {
         let subject = Arc::clone(&message.subject);
         let mut is_last = false;
         if record.call.read_options().is_some_and(|read_options| read_options.to_end) {
-            let whole = record.part_of;
+            let parent = record.part_of;
             record.progress.replies.push(message);
-            self.hash_chunk(whole, &payload);
-        } else if let Some(whole) = record.part_of {
-            self.forward_to_call(cx, whole, message);
+            self.hash_chunk(parent, &payload);
+        } else if let Some(parent) = record.part_of {
+            self.forward_to_call(cx, parent, message);
         } else {
             is_last = max.is_some_and(|max| total >= max);
             let note = cx.note(Note::Received { op, subject: Arc::clone(&message.subject) });
@@ -151,7 +153,7 @@ impl Client {
         }
         let next = self.answer(cx, op, &subject, reply, payload);
         if is_last {
-            self.end(cx, op, Outcome::Ended { messages: total });
+            self.end(cx, op, CallOutcome::Ended { messages: total });
         }
         self.advance(cx, op, next);
         cx.because(before);
@@ -173,13 +175,13 @@ impl Client {
         record.caught_up = true;
         if record.call.read_options().is_some_and(|read_options| read_options.to_end) {
             let messages = std::mem::take(&mut record.progress.replies);
-            return self.end(cx, op, Outcome::Fetched { messages, status: None });
+            return self.end(cx, op, CallOutcome::Fetched { messages, status: None });
         }
-        let Some(whole) = record.part_of else { return };
-        let Some(record) = self.ops.get_mut(&whole) else { return };
+        let Some(parent) = record.part_of else { return };
+        let Some(record) = self.ops.get_mut(&parent) else { return };
         record.caught_up = true;
         let own = record.own;
-        let note = cx.note(Note::CaughtUp { op: whole });
+        let note = cx.note(Note::CaughtUp { op: parent });
         if own {
             self.events.push_back((note, AppEvent::CaughtUp));
         }

@@ -42,7 +42,7 @@ mod wire;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
-use crate::kernel::{CloseReason, ConnId, Digest, EventId, Fold, Host, ProcId, Span, Time};
+use crate::kernel::{ConnId, Digest, EventId, Fold, Host, ProcId, Span, Stimulus, Time};
 use crate::nats::{Message, Subject};
 use crate::server::Frame;
 
@@ -60,7 +60,7 @@ pub use dialect::{Dialect, ReadOptions};
 pub use draft::{Draft, OpId};
 pub use invalid_call::InvalidCall;
 pub use note::{Disconnect, Note};
-pub use outcome::Outcome;
+pub use outcome::CallOutcome;
 pub use send_buffer::BurstCall;
 pub use transfer::{BackupFiles, Backups};
 pub use unanswered::Unanswered;
@@ -154,7 +154,7 @@ pub struct Client {
 }
 
 /// An operation and its outcome.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, Default)]
 pub struct OpRecord {
     /// What the client was asked to do.
     pub call: Arc<Call>,
@@ -165,7 +165,7 @@ pub struct OpRecord {
     /// The start time.
     pub started: Time,
     /// The outcome; `None` while it runs.
-    pub outcome: Option<Arc<Outcome>>,
+    pub outcome: Option<Arc<CallOutcome>>,
     /// The last messages it received, with their times.
     pub received: VecDeque<(Time, Message)>,
     /// The number of messages it received.
@@ -327,19 +327,19 @@ impl Client {
             app.crash();
         }
         for op in self.ops.values_mut().filter(|op| op.outcome.is_none()) {
-            op.outcome = Some(Arc::new(Outcome::ConnectionLost));
+            op.outcome = Some(Arc::new(CallOutcome::ConnectionLost));
         }
     }
 
     /// Reacts to an event.
-    pub fn handle(&mut self, cx: &mut Context<'_>, stimulus: ClientStimulus) {
+    pub fn handle(&mut self, cx: &mut Context<'_>, stimulus: Stimulus<Frame, Timer, ClientInput>) {
         match stimulus {
-            ClientStimulus::Closed { conn, why } => self.connection.closed(cx, conn, why),
-            ClientStimulus::Frame { conn, frame: Frame::Server(op) } => {
-                self.on_server_op(cx, conn, op)
-            }
-            ClientStimulus::Frame { .. } => {}
-            ClientStimulus::Timer(timer) => match timer {
+            // A client waits for the server's `INFO`.
+            Stimulus::Opened { .. } => return,
+            Stimulus::Closed { conn, reason, .. } => self.connection.closed(cx, conn, reason),
+            Stimulus::Frame { conn, frame: Frame::Server(op) } => self.on_server_op(cx, conn, op),
+            Stimulus::Frame { .. } => {}
+            Stimulus::Timer(timer) => match timer {
                 Timer::ConnectLate(conn) => self.connection.connect_timed_out(cx, conn),
                 Timer::Reconnect => self.connection.connect(cx),
                 Timer::Late(op, attempt) => self.timed_out(cx, op, attempt),
@@ -349,11 +349,11 @@ impl Client {
                     self.events.push_back((cx.cause(), AppEvent::AppTimer(kind, n)));
                 }
             },
-            ClientStimulus::Call(call) => {
+            Stimulus::Input(ClientInput::Call(call)) => {
                 self.call_for_user(cx, call);
             }
-            ClientStimulus::Behave(behaviour) => self.apply_behaviour(cx, behaviour),
-            ClientStimulus::Reconnect => self.connection.reconnect(cx),
+            Stimulus::Input(ClientInput::Behave(behaviour)) => self.apply_behaviour(cx, behaviour),
+            Stimulus::Input(ClientInput::Reconnect) => self.connection.reconnect(cx),
         }
         self.drain_events(cx);
     }
@@ -389,25 +389,9 @@ impl Client {
     }
 }
 
-/// An event that a client reacts to.
+/// A request to a client from outside the simulation.
 #[derive(Debug, Clone)]
-pub enum ClientStimulus {
-    /// A connection is closed.
-    Closed {
-        /// Identifies the connection at both of its ends.
-        conn: ConnId,
-        /// The reason, as the kernel reports it.
-        why: CloseReason,
-    },
-    /// A frame arrived.
-    Frame {
-        /// Identifies the connection at both of its ends.
-        conn: ConnId,
-        /// One whole protocol operation; frames are never split.
-        frame: Frame,
-    },
-    /// A timer fired.
-    Timer(Timer),
+pub enum ClientInput {
     /// A user makes a call.
     Call(Call),
     /// Its behaviour changes.

@@ -6,7 +6,7 @@ use crate::kernel::{CloseReason, Digest, Fold, ProcId, Span};
 use crate::nats::Subject;
 
 use super::app_config::{KvAppEvent, Task};
-use super::{Answer, Behaviour, Outcome};
+use super::{Answer, Behaviour, CallOutcome};
 use super::{Call, OpId};
 
 /// An event inside a client.
@@ -97,7 +97,7 @@ pub enum Note {
         /// The number under which [`super::Client::op`] finds the operation.
         op: OpId,
         /// The result, or the reason for the failure.
-        outcome: Arc<Outcome>,
+        outcome: Arc<CallOutcome>,
     },
     /// An event inside a user's program.
     Program(ProgramNote),
@@ -177,20 +177,20 @@ impl Fold for Note {
                 digest.word(op.0);
                 digest.variant(&**outcome);
                 let size = match &**outcome {
-                    Outcome::Sent { messages } | Outcome::Ended { messages } => *messages,
-                    Outcome::Acked { acks, .. } => acks.len() as u64,
-                    Outcome::Replies(replies) => replies.len() as u64,
-                    Outcome::TimedOut { after, .. } => after.0,
-                    Outcome::Fetched { messages, status } => {
+                    CallOutcome::Sent { messages } | CallOutcome::Ended { messages } => *messages,
+                    CallOutcome::Acked { acks, .. } => acks.len() as u64,
+                    CallOutcome::Replies(replies) => replies.len() as u64,
+                    CallOutcome::TimedOut { after, .. } => after.0,
+                    CallOutcome::Fetched { messages, status } => {
                         let status = status.as_ref().map_or(0, |(code, _)| u64::from(*code));
                         messages.len() as u64 ^ status << 32
                     }
-                    Outcome::Kv(result) => return result.fold(digest),
-                    Outcome::Object(result) => return result.fold(digest),
-                    Outcome::NoResponders
-                    | Outcome::Invalid(_)
-                    | Outcome::ConnectionLost
-                    | Outcome::Refused(_) => 0,
+                    CallOutcome::Kv(result) => return result.fold(digest),
+                    CallOutcome::Object(result) => return result.fold(digest),
+                    CallOutcome::NoResponders
+                    | CallOutcome::Invalid(_)
+                    | CallOutcome::ConnectionLost
+                    | CallOutcome::Refused(_) => 0,
                 };
                 digest.word(size);
             }

@@ -1,6 +1,5 @@
 //! The life of an operation, which executes one call: it starts, waits, retries and ends.
 
-use std::collections::VecDeque;
 use std::sync::Arc;
 
 use crate::nats::Message;
@@ -10,10 +9,10 @@ use crate::nats::protocol::ClientOp;
 use super::check::check;
 use super::consume::ConsumeState;
 use super::invalid_call::InvalidCall;
-use super::open_op::{Next, OpenOp, Progress};
+use super::open_op::{Next, OpenOp};
 use super::operations::Composite;
 use super::transfer::{Backups, Transfer};
-use super::{API_TIMEOUT, AppEvent, Call, Client, Context, Note, OpId, OpRecord, Outcome};
+use super::{API_TIMEOUT, AppEvent, Call, CallOutcome, Client, Context, Note, OpId, OpRecord};
 
 /// The state that only some kinds of operations have.
 #[derive(Debug, Clone, Default)]
@@ -39,10 +38,10 @@ impl Client {
         self.start_op(cx, call, own, None)
     }
 
-    /// Starts a call that is a step of the operation `whole`.
-    pub(super) fn call_as_step(&mut self, cx: &mut Context<'_>, call: Call, whole: OpId) -> OpId {
+    /// Starts a call that is a step of the operation `parent`.
+    pub(super) fn call_as_step(&mut self, cx: &mut Context<'_>, call: Call, parent: OpId) -> OpId {
         let own = false;
-        self.start_op(cx, call, own, Some(whole))
+        self.start_op(cx, call, own, Some(parent))
     }
 
     /// Records a new operation for a call, checks the call, and begins it.
@@ -61,25 +60,16 @@ impl Client {
             own,
             part_of,
             started: cx.now(),
-            outcome: None,
-            received: VecDeque::new(),
-            received_total: 0,
-            reply_times: Vec::new(),
-            received_bytes: 0,
-            first_at: None,
-            caught_up: false,
-            progress: Progress::default(),
-            states: OpStates::default(),
+            ..OpRecord::default()
         };
         self.add_op(op, record);
-        let note = cx.note(Note::OpStarted { op, call: Arc::clone(&call) });
-        let before = cx.because(note);
+        let before = cx.note_as_cause(Note::OpStarted { op, call: Arc::clone(&call) });
         // A behaviour limits its own calls, and a cancellation makes room.
         let needs_room = !own && part_of.is_none() && !matches!(*call, Call::Cancel { .. });
         let room = if needs_room { self.check_open_calls() } else { Ok(()) };
         match room.and_then(|()| check(&call)) {
             Ok(()) => self.begin(cx, op),
-            Err(why) => self.end(cx, op, Outcome::Invalid(why)),
+            Err(why) => self.end(cx, op, CallOutcome::Invalid(why)),
         }
         cx.because(before);
         op
@@ -119,7 +109,7 @@ impl Client {
                     "the server's max_payload allows {} bytes for a message, whatever a stream or bucket allows",
                     op.connection.max_payload
                 );
-                Next::End(Outcome::Invalid(InvalidCall::with_rule(
+                Next::End(CallOutcome::Invalid(InvalidCall::with_rule(
                     "maximum payload exceeded",
                     rule,
                 )))
@@ -166,7 +156,7 @@ impl Client {
                     Some(_) => self.cancel(cx, target),
                     None => {
                         let why = format!("there is no operation {} to end", target.0);
-                        Outcome::Invalid(why.into())
+                        CallOutcome::Invalid(why.into())
                     }
                 };
                 Next::End(outcome)
@@ -196,9 +186,9 @@ impl Client {
                     return op.request(message, API_TIMEOUT);
                 }
                 op.connection.publish(op.cx, message);
-                Outcome::Sent { messages: 1 }
+                CallOutcome::Sent { messages: 1 }
             }
-            (Err(why), _) => Outcome::Invalid(why.into()),
+            (Err(why), _) => CallOutcome::Invalid(why.into()),
             (Ok(_), None) => return,
         };
         self.end(cx, id, outcome);
@@ -231,7 +221,7 @@ impl Client {
                 let mut replies = std::mem::take(&mut op.progress.replies);
                 let awaited = std::mem::take(&mut op.progress.awaited);
                 replies.extend(awaited.into_iter().filter_map(|(_, ack)| ack));
-                Next::End(Outcome::TimedOut { after, replies })
+                Next::End(CallOutcome::TimedOut { after, replies })
             }
         };
         self.advance(cx, id, next);
@@ -244,7 +234,7 @@ impl Client {
             is_sent && *record.call == Call::Flush
         };
         if let Some(op) = self.ops.iter().find(is_open_flush).map(|(op, _)| *op) {
-            self.end(cx, op, Outcome::Sent { messages: 0 });
+            self.end(cx, op, CallOutcome::Sent { messages: 0 });
         }
     }
 
@@ -256,8 +246,7 @@ impl Client {
         }
         if matches!(op.call, Call::JsPublish { .. }) {
             let attempt = op.progress.tries + 1;
-            let note = op.cx.note(Note::Retried { op: id, attempt });
-            op.cx.because(note);
+            op.cx.note_as_cause(Note::Retried { op: id, attempt });
         }
         self.begin(cx, id);
     }
@@ -274,7 +263,7 @@ impl Client {
             match *record.call {
                 // The server forgot the request when the connection closed.
                 Call::Next { .. } if !waited && record.own => {
-                    self.end(cx, id, Outcome::ConnectionLost);
+                    self.end(cx, id, CallOutcome::ConnectionLost);
                 }
                 Call::Subscribe { .. }
                 | Call::Reply { .. }
@@ -287,19 +276,19 @@ impl Client {
     }
 
     /// Ends an operation that is not needed any more, and returns its outcome.
-    pub(super) fn cancel(&mut self, cx: &mut Context<'_>, op: OpId) -> Outcome {
+    pub(super) fn cancel(&mut self, cx: &mut Context<'_>, op: OpId) -> CallOutcome {
         let handled = |record: &OpRecord| match *record.call {
             Call::Publish { .. } | Call::JsPublishAll { .. } => u64::from(record.progress.sent),
             Call::JsPublish { .. } => u64::from(record.progress.done),
             _ => record.received_total,
         };
         let messages = self.ops.get(&op).map_or(0, handled);
-        self.end(cx, op, Outcome::Ended { messages });
-        Outcome::Ended { messages }
+        self.end(cx, op, CallOutcome::Ended { messages });
+        CallOutcome::Ended { messages }
     }
 
     /// Ends an operation.
-    pub(super) fn end(&mut self, cx: &mut Context<'_>, op: OpId, outcome: Outcome) {
+    pub(super) fn end(&mut self, cx: &mut Context<'_>, op: OpId, outcome: CallOutcome) {
         let Some(record) = self.ops.get_mut(&op) else { return };
         if record.outcome.is_some() {
             return;
@@ -328,15 +317,15 @@ impl Client {
                 consuming.delete_reader(cx, &record.call, &self.connection);
             }
         }
-        if let (Some(hasher), Some(whole)) = (upload_hasher, part_of) {
-            self.keep_digest(whole, *hasher);
+        if let (Some(hasher), Some(parent)) = (upload_hasher, part_of) {
+            self.keep_digest(parent, *hasher);
         }
         if composite.is_some() {
             self.end_parts(cx, op);
         }
         let note = cx.note(Note::OpEnded { op, outcome: Arc::clone(&outcome) });
-        if let Some(whole) = part_of {
-            self.on_step_ended(note, whole, Arc::clone(&outcome));
+        if let Some(parent) = part_of {
+            self.on_step_ended(note, parent, Arc::clone(&outcome));
         }
         if own {
             self.events.push_back((note, AppEvent::Ended { op, outcome }));

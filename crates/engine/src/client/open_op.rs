@@ -11,7 +11,7 @@ use crate::nats::{Message, Subject};
 
 use super::connection::Connection;
 use super::object::Hasher;
-use super::{Call, Context, OpId, Outcome, Timer};
+use super::{Call, CallOutcome, Context, OpId, Timer};
 
 /// The requests of an operation, and the replies so far.
 #[derive(Debug, Clone, Default)]
@@ -72,7 +72,7 @@ pub(super) enum Next {
     Restart,
     /// It has received all messages that existed when it started.
     CaughtUp,
-    End(Outcome),
+    End(CallOutcome),
 }
 
 impl OpenOp<'_> {

@@ -12,7 +12,7 @@ use super::object::{self, ObjectError};
 
 /// The outcome of an operation.
 #[derive(Debug, Clone, PartialEq)]
-pub enum Outcome {
+pub enum CallOutcome {
     /// Everything was sent; the client knows no more.
     Sent {
         /// The number of messages.
@@ -61,7 +61,7 @@ pub enum Outcome {
     ConnectionLost,
 }
 
-impl Outcome {
+impl CallOutcome {
     /// Returns the JetStream API's error, if the operation ended with one.
     pub fn error(&self) -> Option<ApiError> {
         match self {

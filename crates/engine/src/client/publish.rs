@@ -9,7 +9,8 @@ use crate::nats::{Headers, Message, NO_RESPONDERS, Subject};
 
 use super::open_op::{Next, OpenOp, Progress};
 use super::{
-    API_TIMEOUT, Behaviour, Call, Client, Draft, OpId, OpRecord, Outcome, RETRY_WAIT, Timer, Upload,
+    API_TIMEOUT, Behaviour, Call, CallOutcome, Client, Draft, OpId, OpRecord, RETRY_WAIT, Timer,
+    Upload,
 };
 
 /// Returns whether this is the answer of a server to a message that nobody receives.
@@ -29,17 +30,19 @@ impl OpRecord {
         let awaited = &self.progress.awaited;
         let arrived = awaited.iter().filter(|(_, arrived)| arrived.is_some()).count();
         let done = match self.outcome.as_deref() {
-            Some(Outcome::Acked { acks, .. }) => acks.iter().filter(|ack| !is_error(ack)).count(),
-            Some(Outcome::TimedOut { replies, .. }) => replies.len(),
+            Some(CallOutcome::Acked { acks, .. }) => {
+                acks.iter().filter(|ack| !is_error(ack)).count()
+            }
+            Some(CallOutcome::TimedOut { replies, .. }) => replies.len(),
             _ => self.progress.replies.len() + arrived,
         };
         Some((done as u64, upload.messages()))
     }
 
     /// Returns the number of messages that a series of publishes leaves out if it ends with this outcome.
-    pub(super) fn abandoned_messages(&self, outcome: &Outcome) -> u64 {
+    pub(super) fn abandoned_messages(&self, outcome: &CallOutcome) -> u64 {
         let Call::JsPublish { count, .. } = *self.call else { return 0 };
-        let has_failed_try = !matches!(outcome, Outcome::Acked { .. });
+        let has_failed_try = !matches!(outcome, CallOutcome::Acked { .. });
         count.saturating_sub(self.progress.done + u32::from(has_failed_try)).into()
     }
 }
@@ -103,7 +106,7 @@ impl OpenOp<'_> {
         let Call::JsPublish { message, count, retries, .. } = self.call else { return Next::Wait };
         if is_no_responders(&ack) {
             if self.progress.tries >= *retries {
-                return Next::End(Outcome::NoResponders);
+                return Next::End(CallOutcome::NoResponders);
             }
             self.progress.tries += 1;
             self.progress.retries += 1;
@@ -119,7 +122,7 @@ impl OpenOp<'_> {
             return Next::Wait;
         }
         let acks = std::mem::take(&mut self.progress.replies);
-        Next::End(Outcome::Acked { acks, retries: self.progress.retries })
+        Next::End(CallOutcome::Acked { acks, retries: self.progress.retries })
     }
 
     /// Adds the headers of an atomic batch to a message, whose number is `progress.sent`. The batch's last
@@ -157,7 +160,7 @@ impl OpenOp<'_> {
         }
         let acks =
             std::mem::take(&mut progress.awaited).into_iter().filter_map(|(_, arrived)| arrived);
-        Next::End(Outcome::Acked { acks: acks.collect(), retries: 0 })
+        Next::End(CallOutcome::Acked { acks: acks.collect(), retries: 0 })
     }
 
     /// Publishes the first chunk, as nats-py does, or all, as nats.go does.
@@ -168,10 +171,10 @@ impl OpenOp<'_> {
             let why = format!(
                 "maximum payload exceeded: a chunk has {size} bytes of at most {max_payload}"
             );
-            return Next::End(Outcome::Invalid(why.into()));
+            return Next::End(CallOutcome::Invalid(why.into()));
         }
         if upload.messages() == 0 {
-            return Next::End(Outcome::Acked { acks: Vec::new(), retries: 0 });
+            return Next::End(CallOutcome::Acked { acks: Vec::new(), retries: 0 });
         }
         if upload.at_once {
             return self.send_more();
@@ -202,6 +205,6 @@ impl OpenOp<'_> {
             return Next::Wait;
         }
         let acks = std::mem::take(&mut self.progress.replies);
-        Next::End(Outcome::Acked { acks, retries: 0 })
+        Next::End(CallOutcome::Acked { acks, retries: 0 })
     }
 }

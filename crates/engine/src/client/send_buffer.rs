@@ -6,7 +6,7 @@ use crate::nats::Message;
 use crate::nats::protocol::ClientOp;
 
 use super::open_op::{Next, OpenOp};
-use super::{API_TIMEOUT, Call, Client, OpId, Outcome, Timer};
+use super::{API_TIMEOUT, Call, CallOutcome, Client, OpId, Timer};
 
 /// The most messages that are written at once.
 pub(super) const BUFFER_MESSAGES: usize = 100;
@@ -54,7 +54,7 @@ impl OpenOp<'_> {
         match self.call {
             _ if self.has_unsent() => self.set_timer(DRAIN_TIME, Timer::Retry),
             Call::Publish { count, .. } => {
-                return Next::End(Outcome::Sent { messages: u64::from(*count) });
+                return Next::End(CallOutcome::Sent { messages: u64::from(*count) });
             }
             _ => self.wait_for(API_TIMEOUT),
         }

@@ -14,7 +14,7 @@ use crate::nats::{Message, Subject};
 
 use super::connection::new_inbox;
 use super::open_op::{Next, OpenOp};
-use super::{API_TIMEOUT, Call, Outcome};
+use super::{API_TIMEOUT, Call, CallOutcome};
 
 /// The size of a chunk in bytes (jsm.go: 128 KiB).
 const CHUNK_BYTES: usize = 128 << 10;
@@ -80,7 +80,7 @@ impl Transfer {
     /// Requests a restore.
     pub(super) fn begin_restore(&mut self, op: &mut OpenOp<'_>, backups: &Backups) -> Next {
         let Call::Restore { directory, change, .. } = op.call else { return Next::Wait };
-        let invalid = |why: String| Next::End(Outcome::Invalid(why.into()));
+        let invalid = |why: String| Next::End(CallOutcome::Invalid(why.into()));
         let Some(files) = backups.get(&**directory) else {
             return invalid(format!("there is no backup in {directory:?}"));
         };
@@ -95,7 +95,7 @@ impl Transfer {
     /// Handles a reply for a backup or a restore.
     pub(super) fn on_reply(&mut self, op: &mut OpenOp<'_>, message: Message) -> Next {
         if ApiError::in_response(&message.payload).is_some() {
-            return Next::End(Outcome::Refused(message));
+            return Next::End(CallOutcome::Refused(message));
         }
         if matches!(op.call, Call::Backup { .. }) {
             self.begun = Some(message);
@@ -107,7 +107,7 @@ impl Transfer {
             self.to = answer.get("deliver_subject").and_then(Value::as_str).map(Into::into);
             self.begun = Some(message);
         } else if self.ended {
-            return Next::End(Outcome::Replies(vec![message]));
+            return Next::End(CallOutcome::Replies(vec![message]));
         }
         let Some(to) = self.to.clone() else { return Next::Wait };
         let rest = self.archive.slice(self.sent..);
@@ -134,13 +134,13 @@ impl Transfer {
         }
         let failed = message.status().filter(|(status, _)| *status >= 400);
         if let Some((status, text)) = failed {
-            return Some(Next::End(Outcome::Invalid(format!("{status} {text}").into())));
+            return Some(Next::End(CallOutcome::Invalid(format!("{status} {text}").into())));
         }
         let Some(begun) = self.begun.clone() else { return Some(Next::Wait) };
         let files =
             BackupFiles { info: begun.payload.clone(), archive: self.chunks.concat().into() };
         backups.insert(directory.as_str().into(), Arc::new(files));
-        Some(Next::End(Outcome::Replies(vec![begun])))
+        Some(Next::End(CallOutcome::Replies(vec![begun])))
     }
 }
 

@@ -299,7 +299,7 @@ mod tests {
     use super::*;
 
     #[derive(Debug, Clone)]
-    enum Step {
+    enum MapOp {
         Insert(u16, u16),
         Append(u16),
         Remove(u16),
@@ -307,13 +307,13 @@ mod tests {
         Clone,
     }
 
-    fn step() -> impl Strategy<Value = Step> {
+    fn step() -> impl Strategy<Value = MapOp> {
         prop_oneof![
-            3 => (0..600u16, any::<u16>()).prop_map(|(k, v)| Step::Insert(k, v)),
-            3 => any::<u16>().prop_map(Step::Append),
-            3 => (0..600u16).prop_map(Step::Remove),
-            1 => (0..600u16).prop_map(Step::Change),
-            1 => Just(Step::Clone),
+            3 => (0..600u16, any::<u16>()).prop_map(|(k, v)| MapOp::Insert(k, v)),
+            3 => any::<u16>().prop_map(MapOp::Append),
+            3 => (0..600u16).prop_map(MapOp::Remove),
+            1 => (0..600u16).prop_map(MapOp::Change),
+            1 => Just(MapOp::Clone),
         ]
     }
 
@@ -349,20 +349,20 @@ mod tests {
             let mut clones = vec![];
             for (step, probe) in steps {
                 match step {
-                    Step::Insert(k, v) => prop_assert_eq!(map.insert(k, v), model.insert(k, v)),
-                    Step::Append(v) => {
+                    MapOp::Insert(k, v) => prop_assert_eq!(map.insert(k, v), model.insert(k, v)),
+                    MapOp::Append(v) => {
                         let key = model.last_key_value().map_or(0, |(k, _)| k + 1);
                         map.insert(key, v);
                         model.insert(key, v);
                     }
-                    Step::Remove(k) => prop_assert_eq!(map.remove(&k), model.remove(&k)),
-                    Step::Change(k) => {
+                    MapOp::Remove(k) => prop_assert_eq!(map.remove(&k), model.remove(&k)),
+                    MapOp::Change(k) => {
                         if let (Some(a), Some(b)) = (map.get_mut(&k), model.get_mut(&k)) {
                             *a = a.wrapping_add(1);
                             *b = b.wrapping_add(1);
                         }
                     }
-                    Step::Clone => clones.push((map.clone(), model.clone())),
+                    MapOp::Clone => clones.push((map.clone(), model.clone())),
                 }
                 assert_matches_model(&map, &model, probe);
             }

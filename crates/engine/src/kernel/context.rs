@@ -6,7 +6,7 @@ use super::core::{ArmedFault, Core, Exit};
 use super::net::Packet;
 use super::{
     ConnId, EventId, EventKind, Loss, OneShotFault, Port, ProcId, ProcState, ProcessTypes, Rng,
-    Span, Stimulus, Time, TimerId,
+    Span, StimulusOf, Time, TimerId,
 };
 
 /// A simulated process: a plain struct that reacts to events. Everything it wants done goes through its
@@ -19,7 +19,7 @@ pub trait Process: ProcessTypes {
     fn crash(&mut self, now: Time, loss: Loss);
 
     /// Handles an event.
-    fn handle(&mut self, cx: &mut Context<'_, Self>, stimulus: Stimulus<Self>);
+    fn handle(&mut self, cx: &mut Context<'_, Self>, stimulus: StimulusOf<Self>);
 
     /// Handles an input at once, whatever state the process is in. Inputs to a program wait while it is
     /// frozen and are lost while it is down; inputs that change its machine or its configuration on disk
@@ -34,86 +34,49 @@ pub trait Process: ProcessTypes {
     }
 }
 
-/// The part of a [`Context`] that a server or a client uses. It depends only on their own frames, timers and
+/// A [`Context`] as a server or a client sees it. It depends only on their own frames, timers and
 /// notes, not on the type of the process they run in.
 pub trait Host<Frame, Timer, Note> {
-    /// See [`Context::now`].
+    /// Returns the virtual time.
     fn now(&self) -> Time;
-    /// See `Context::has_more_events_now`.
+    /// Returns whether any process has another event at this very moment. Only for use while a process
+    /// handles a frame, a connection or a timer, not an input.
     fn has_more_events_now(&self) -> bool;
-    /// See [`Context::rng`].
+    /// Returns the process's own random generator.
     fn rng(&mut self) -> &mut Rng;
-    /// See [`Context::cause`].
+    /// Returns the event that causes what happens now.
     fn cause(&self) -> EventId;
-    /// See [`Context::because`].
+    /// Sets the cause of what happens from here on. Returns the previous one.
     fn because(&mut self, cause: EventId) -> EventId;
-    /// See [`Context::note`].
+    /// Records an event of the process in the trace.
     fn note(&mut self, note: Note) -> EventId;
-    /// See [`Context::send`].
+    /// Records an event, which becomes the cause of what happens from here on. Returns the previous cause.
+    fn note_as_cause(&mut self, note: Note) -> EventId {
+        let event = self.note(note);
+        self.because(event)
+    }
+    /// Sends a frame. Returns its `Sent` event, or `None` if this process has no such open connection any
+    /// more (such a frame would be lost on a real socket, too).
     fn send(&mut self, conn: ConnId, frame: Frame) -> Option<EventId>;
-    /// See [`Context::dial`].
+    /// Opens a connection. The process gets a [`super::Stimulus::Opened`] or [`super::Stimulus::Closed`] as
+    /// the result, or nothing at all if the link is blocked.
     fn dial(&mut self, to: ProcId, port: Port) -> ConnId;
-    /// See [`Context::close`].
+    /// Closes a connection. The other side learns of it after all frames that were sent before.
     fn close(&mut self, conn: ConnId);
-    /// See `Context::set_timer`.
+    /// Sets a timer that fires after this span.
     fn set_timer(&mut self, after: Span, timer: Timer) -> TimerId;
-    /// See `Context::cancel_timer`.
+    /// Cancels a timer; does nothing if it fired already.
     fn cancel_timer(&mut self, id: TimerId);
-    /// See [`Context::exit`].
+    /// Ends the process in an orderly way, as soon as it has handled the current event. What it has sent
+    /// still arrives.
     fn exit(&mut self);
-    /// See `Context::crash_if_armed`.
+    /// Ends the process as [`Host::exit`] does if [`OneShotFault::Crash`] is set for it, and returns
+    /// whether it was set. Call it at a crash point where the process sends no frame that could trigger the
+    /// fault.
     fn crash_if_armed(&mut self) -> bool;
-    /// See `Context::exit_and_start_again`.
+    /// Ends the process as [`Host::exit`] does. Its supervisor restarts it after this span, unless it was
+    /// started earlier.
     fn exit_and_start_again(&mut self, after: Span);
-}
-
-impl<P: ProcessTypes, Timer, Note> Host<P::Frame, Timer, Note> for Context<'_, P>
-where
-    P::Timer: From<Timer>,
-    P::Note: From<Note>,
-{
-    fn now(&self) -> Time {
-        self.now()
-    }
-    fn has_more_events_now(&self) -> bool {
-        self.has_more_events_now()
-    }
-    fn rng(&mut self) -> &mut Rng {
-        self.rng()
-    }
-    fn cause(&self) -> EventId {
-        self.cause()
-    }
-    fn because(&mut self, cause: EventId) -> EventId {
-        self.because(cause)
-    }
-    fn note(&mut self, note: Note) -> EventId {
-        self.note(note.into())
-    }
-    fn send(&mut self, conn: ConnId, frame: P::Frame) -> Option<EventId> {
-        self.send(conn, frame)
-    }
-    fn dial(&mut self, to: ProcId, port: Port) -> ConnId {
-        self.dial(to, port)
-    }
-    fn close(&mut self, conn: ConnId) {
-        self.close(conn);
-    }
-    fn set_timer(&mut self, after: Span, timer: Timer) -> TimerId {
-        self.set_timer(after, timer.into())
-    }
-    fn cancel_timer(&mut self, id: TimerId) {
-        self.cancel_timer(id);
-    }
-    fn exit(&mut self) {
-        self.exit();
-    }
-    fn crash_if_armed(&mut self) -> bool {
-        self.crash_if_armed()
-    }
-    fn exit_and_start_again(&mut self, after: Span) {
-        self.exit_and_start_again(after);
-    }
 }
 
 /// A process's access to time, randomness, the network and the trace.
@@ -136,51 +99,6 @@ impl<'a, P: ProcessTypes> Context<'a, P> {
         Self { core, me, rng, timers, cause }
     }
 
-    /// Returns the process that this context belongs to.
-    pub fn me(&self) -> ProcId {
-        self.me
-    }
-
-    /// Returns the virtual time.
-    pub fn now(&self) -> Time {
-        self.core.now
-    }
-
-    /// Returns whether any process has another event at this very moment. Only for use while a process
-    /// handles a frame, a connection or a timer, not an input.
-    pub(crate) fn has_more_events_now(&self) -> bool {
-        self.core.queue.peek().is_some_and(|(at, _)| at <= self.core.now)
-    }
-
-    /// Returns the process's own random generator.
-    pub fn rng(&mut self) -> &mut Rng {
-        self.rng
-    }
-
-    /// Returns the event that causes what happens now.
-    pub fn cause(&self) -> EventId {
-        self.cause
-    }
-
-    /// Sets the cause of what happens from here on. Returns the previous one.
-    pub fn because(&mut self, cause: EventId) -> EventId {
-        std::mem::replace(&mut self.cause, cause)
-    }
-
-    /// Records an event of the process in the trace.
-    pub fn note(&mut self, note: P::Note) -> EventId {
-        self.core.record(self.me, Some(self.cause), EventKind::Note(note))
-    }
-
-    /// Sends a frame. Returns its `Sent` event, or `None` if this process has no such open connection any
-    /// more (such a frame would be lost on a real socket, too).
-    pub fn send(&mut self, conn: ConnId, frame: P::Frame) -> Option<EventId> {
-        if !self.core.one_shots.is_empty() && self.is_open(conn) {
-            return self.send_with_faults(conn, frame);
-        }
-        self.send_once(conn, frame)
-    }
-
     fn is_open(&self, conn: ConnId) -> bool {
         self.core.net.conns.get(&conn).is_some_and(|state| state.open[state.side(self.me)])
     }
@@ -197,9 +115,9 @@ impl<'a, P: ProcessTypes> Context<'a, P> {
         let duplicate = fault_event.map(|event| (event, frame.clone()));
         let first = self.send_once(conn, frame);
         if let Some((fault_event, frame)) = duplicate {
-            let previous_cause = self.because(fault_event);
+            let previous_cause = std::mem::replace(&mut self.cause, fault_event);
             self.send_once(conn, frame);
-            self.because(previous_cause);
+            self.cause = previous_cause;
         }
         first
     }
@@ -226,10 +144,45 @@ impl<'a, P: ProcessTypes> Context<'a, P> {
         });
         event
     }
+}
 
-    /// Opens a connection. The process gets a [`super::Stimulus::Opened`] or [`super::Stimulus::Closed`] as
-    /// the result, or nothing at all if the link is blocked.
-    pub fn dial(&mut self, to: ProcId, port: Port) -> ConnId {
+impl<P: ProcessTypes, Timer, Note> Host<P::Frame, Timer, Note> for Context<'_, P>
+where
+    P::Timer: From<Timer>,
+    P::Note: From<Note>,
+{
+    fn now(&self) -> Time {
+        self.core.now
+    }
+
+    fn has_more_events_now(&self) -> bool {
+        self.core.queue.peek().is_some_and(|(at, _)| at <= self.core.now)
+    }
+
+    fn rng(&mut self) -> &mut Rng {
+        self.rng
+    }
+
+    fn cause(&self) -> EventId {
+        self.cause
+    }
+
+    fn because(&mut self, cause: EventId) -> EventId {
+        std::mem::replace(&mut self.cause, cause)
+    }
+
+    fn note(&mut self, note: Note) -> EventId {
+        self.core.record(self.me, Some(self.cause), EventKind::Note(note.into()))
+    }
+
+    fn send(&mut self, conn: ConnId, frame: P::Frame) -> Option<EventId> {
+        if !self.core.one_shots.is_empty() && self.is_open(conn) {
+            return self.send_with_faults(conn, frame);
+        }
+        self.send_once(conn, frame)
+    }
+
+    fn dial(&mut self, to: ProcId, port: Port) -> ConnId {
         let me = self.me;
         let cause = self.cause;
         let now = self.core.now;
@@ -247,28 +200,25 @@ impl<'a, P: ProcessTypes> Context<'a, P> {
         id
     }
 
-    /// Closes a connection. The other side learns of it after all frames that were sent before.
-    pub fn close(&mut self, conn: ConnId) {
+    fn close(&mut self, conn: ConnId) {
         self.core.close_end(conn, self.me);
     }
 
-    /// Sets a timer that fires after this span.
-    pub(crate) fn set_timer(&mut self, after: Span, timer: P::Timer) -> TimerId {
-        let id = self.core.set_timer(self.me, after, timer, self.cause);
+    fn set_timer(&mut self, after: Span, timer: Timer) -> TimerId {
+        let id = self.core.set_timer(self.me, after, timer.into(), self.cause);
         self.timers.insert(id);
         id
     }
 
-    /// Ends the process in an orderly way, as soon as it has handled the current event. What it has sent
-    /// still arrives.
-    pub fn exit(&mut self) {
+    fn cancel_timer(&mut self, id: TimerId) {
+        self.timers.remove(&id);
+    }
+
+    fn exit(&mut self) {
         self.core.exits.push(Exit { process: self.me, cause: self.cause, restart_after: None });
     }
 
-    /// Ends the process as [`Context::exit`] does if [`OneShotFault::Crash`] is set for it, and returns
-    /// whether it was set. Call it at a crash point where the process sends no frame that could trigger the
-    /// fault.
-    pub(crate) fn crash_if_armed(&mut self) -> bool {
+    fn crash_if_armed(&mut self) -> bool {
         let armed = &mut self.core.one_shots;
         let index =
             armed.iter().position(|it| (it.process, it.fault) == (self.me, OneShotFault::Crash));
@@ -279,18 +229,11 @@ impl<'a, P: ProcessTypes> Context<'a, P> {
         true
     }
 
-    /// Ends the process as [`Context::exit`] does. Its supervisor restarts it after this span, unless it was
-    /// started earlier.
-    pub(crate) fn exit_and_start_again(&mut self, after: Span) {
+    fn exit_and_start_again(&mut self, after: Span) {
         self.core.exits.push(Exit {
             process: self.me,
             cause: self.cause,
             restart_after: Some(after),
         });
-    }
-
-    /// Cancels a timer; does nothing if it fired already.
-    pub(crate) fn cancel_timer(&mut self, id: TimerId) {
-        self.timers.remove(&id);
     }
 }

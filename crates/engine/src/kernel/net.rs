@@ -15,7 +15,7 @@ use super::{ConnId, Digest, EventId, Fold, Port, ProcId, ProcessTypes, Ratio, Rn
 const MAX_RETRANSMISSIONS: u32 = 8;
 
 /// The properties of a link, the same in both directions.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, Default)]
 pub struct LinkSpec {
     /// The time a packet takes.
     pub latency: Span,
@@ -34,13 +34,6 @@ impl LinkSpec {
     /// Returns a link with this latency and no faults.
     pub const fn latency(latency: Span) -> Self {
         Self { latency, jitter: Span::ZERO, loss: Ratio::ZERO, bandwidth: 0 }
-    }
-}
-
-impl Default for LinkSpec {
-    /// Returns a link that takes no time and loses nothing.
-    fn default() -> Self {
-        Self::latency(Span::ZERO)
     }
 }
 
@@ -136,9 +129,8 @@ impl<P: ProcessTypes> Net<P> {
 
     /// Returns the link between two processes; creates it with the default properties if there is none yet.
     pub(super) fn link_mut(&mut self, a: ProcId, b: ProcId) -> &mut Link {
-        let spec = self.default;
         self.links.entry((a.min(b), a.max(b))).or_insert(Link {
-            spec,
+            spec: self.default,
             cut: false,
             blocked: [false; 2],
         })

@@ -51,7 +51,7 @@ pub enum OneShotFault {
 
 /// An event that a process handles.
 #[derive(Debug, Clone)]
-pub enum Stimulus<P: ProcessTypes> {
+pub enum Stimulus<Frame, Timer, Input> {
     /// A connection is open.
     Opened {
         /// Identifies the connection at both of its ends.
@@ -77,12 +77,35 @@ pub enum Stimulus<P: ProcessTypes> {
         /// Identifies the connection at both of its ends.
         conn: ConnId,
         /// One whole protocol operation; frames are never split.
-        frame: P::Frame,
+        frame: Frame,
     },
     /// A timer fired.
-    Timer(P::Timer),
+    Timer(Timer),
     /// A request from outside the simulation.
-    Input(P::Input),
+    Input(Input),
+}
+
+/// The [`Stimulus`] of a type of process.
+pub type StimulusOf<P> =
+    Stimulus<<P as ProcessTypes>::Frame, <P as ProcessTypes>::Timer, <P as ProcessTypes>::Input>;
+
+impl<Frame, Timer, Input> Stimulus<Frame, Timer, Input> {
+    /// Converts the timer or the input. Returns `None` if the conversion does.
+    pub(crate) fn filter_map<T, I>(
+        self,
+        timer: fn(Timer) -> Option<T>,
+        input: fn(Input) -> Option<I>,
+    ) -> Option<Stimulus<Frame, T, I>> {
+        Some(match self {
+            Self::Opened { conn, peer, port, dialled } => {
+                Stimulus::Opened { conn, peer, port, dialled }
+            }
+            Self::Closed { conn, peer, reason } => Stimulus::Closed { conn, peer, reason },
+            Self::Frame { conn, frame } => Stimulus::Frame { conn, frame },
+            Self::Timer(it) => Stimulus::Timer(timer(it)?),
+            Self::Input(it) => Stimulus::Input(input(it)?),
+        })
+    }
 }
 
 /// The reason why a connection closed.

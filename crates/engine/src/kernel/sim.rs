@@ -7,7 +7,8 @@ use super::core::{Core, Exit, QueueEntry};
 use super::net::Packet;
 use super::{
     CloseReason, Conn, ConnId, Context, DropReason, EventId, EventKind, Link, LinkSpec, Loss,
-    OneShotFault, ProcId, ProcState, Process, Rng, Stimulus, Time, TimerId, Trace, Work,
+    OneShotFault, ProcId, ProcState, Process, Rng, Stimulus, StimulusOf, Time, TimerId, Trace,
+    Work,
 };
 
 /// A process and what the kernel keeps for it.
@@ -23,7 +24,7 @@ pub struct Slot<P: Process> {
     pub(super) rng: Rng,
     pub(super) timers: BTreeSet<TimerId>,
     /// The events that came while it was frozen, with their causes.
-    pub(super) backlog: VecDeque<(EventId, Stimulus<P>)>,
+    pub(super) backlog: VecDeque<(EventId, StimulusOf<P>)>,
     /// The entry of the queue that will start it again.
     pub(super) boot: Option<TimerId>,
 }
@@ -133,7 +134,8 @@ impl<P: Process> Sim<P> {
         id: ProcId,
         predicate: impl Fn(&P::Input) -> bool,
     ) -> bool {
-        let is_match = |it: &Stimulus<P>| matches!(it, Stimulus::Input(input) if predicate(input));
+        let is_match =
+            |it: &StimulusOf<P>| matches!(it, Stimulus::Input(input) if predicate(input));
         self.slots
             .get(id.0 as usize)
             .is_some_and(|slot| slot.backlog.iter().any(|(_, it)| is_match(it)))
@@ -343,7 +345,7 @@ impl<P: Process> Sim<P> {
     }
 
     /// Passes an event to a process: now if it runs, later if it is frozen, never if it is down.
-    fn dispatch(&mut self, process: ProcId, cause: EventId, stimulus: Stimulus<P>) {
+    fn dispatch(&mut self, process: ProcId, cause: EventId, stimulus: StimulusOf<P>) {
         let Some(slot) = self.slots.get_mut(process.0 as usize) else { return };
         match slot.state {
             ProcState::Down => {}
@@ -355,7 +357,7 @@ impl<P: Process> Sim<P> {
     }
 
     /// Lets a running process handle an event.
-    fn handle(&mut self, process: ProcId, cause: EventId, stimulus: Stimulus<P>) {
+    fn handle(&mut self, process: ProcId, cause: EventId, stimulus: StimulusOf<P>) {
         let Some(slot) = self.slots.get_mut(process.0 as usize) else { return };
         let mut cx = Context::new(&mut self.core, process, &mut slot.rng, &mut slot.timers, cause);
         Arc::make_mut(&mut slot.process).handle(&mut cx, stimulus);

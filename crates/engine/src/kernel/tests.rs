@@ -5,6 +5,8 @@ mod silent;
 
 use super::*;
 
+type NumberHost<'a> = dyn Host<u64, u64, u64> + 'a;
+
 /// A process that sends numbers on all its connections, and records the numbers that it receives.
 #[derive(Debug, Clone, Default)]
 struct Talker {
@@ -26,20 +28,12 @@ enum Command {
 
 impl Fold for Command {
     fn fold(&self, digest: &mut Digest) {
-        let (tag, n) = match self {
-            Self::Say(n) => (1, *n),
-            Self::SayLater(n) => (2, *n),
-            Self::CancelTimer => (3, 0),
-            Self::SayAndExit(n) => (4, *n),
-            Self::ExitAndRestart => (5, 0),
-        };
-        digest.word(tag);
-        digest.word(n);
+        digest.bytes(format!("{self:?}").as_bytes());
     }
 }
 
 impl Talker {
-    fn say(&self, cx: &mut Context<'_, Self>, n: u64) {
+    fn say(&self, cx: &mut NumberHost<'_>, n: u64) {
         for conn in &self.conns {
             cx.send(*conn, n);
         }
@@ -63,6 +57,7 @@ impl ProcessTypes for Talker {
 
 impl Process for Talker {
     fn start(&mut self, cx: &mut Context<'_, Self>) {
+        let cx: &mut NumberHost<'_> = cx;
         if let Some(peer) = self.dials {
             cx.dial(peer, Port(1));
         }
@@ -72,7 +67,8 @@ impl Process for Talker {
         *self = Self { dials: self.dials, ..Self::default() };
     }
 
-    fn handle(&mut self, cx: &mut Context<'_, Self>, stimulus: Stimulus<Self>) {
+    fn handle(&mut self, cx: &mut Context<'_, Self>, stimulus: StimulusOf<Self>) {
+        let cx: &mut NumberHost<'_> = cx;
         match stimulus {
             Stimulus::Opened { conn, .. } => self.conns.push(conn),
             Stimulus::Closed { conn, .. } => self.conns.retain(|known| *known != conn),

@@ -231,12 +231,7 @@ impl<P: ProcessTypes> Trace<P> {
 
     /// Returns the chain of causes from this event back to an input, a start or a fault, this one first.
     pub fn causes(&self, id: EventId) -> impl Iterator<Item = &Event<P>> {
-        let mut next = self.get(id);
-        std::iter::from_fn(move || {
-            let event = next?;
-            next = event.cause.and_then(|cause| self.get(cause));
-            Some(event)
-        })
+        std::iter::successors(self.get(id), |event| self.get(event.cause?))
     }
 
     /// Returns the digest of all events so far.

@@ -191,7 +191,8 @@ impl ConnectOptions {
     }
 }
 
-/// The body of `INFO`, in nats-server's field order; empty and false options are omitted.
+/// The fields of `INFO` that are simulated, in nats-server's field order; empty and false options are
+/// omitted.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub struct ServerInfo {
@@ -203,9 +204,6 @@ pub struct ServerInfo {
     pub version: String,
     /// The protocol version, 1.
     pub proto: u32,
-    /// The commit it was built from.
-    #[serde(skip_serializing_if = "String::is_empty")]
-    pub git_commit: String,
     /// The Go version it was built with.
     pub go: String,
     /// The address it listens on.
@@ -214,18 +212,6 @@ pub struct ServerInfo {
     pub port: u16,
     /// True if headers are supported.
     pub headers: bool,
-    /// True if clients must authenticate.
-    #[serde(skip_serializing_if = "is_default")]
-    pub auth_required: bool,
-    /// True if clients must use TLS.
-    #[serde(skip_serializing_if = "is_default")]
-    pub tls_required: bool,
-    /// True if clients must present a certificate.
-    #[serde(skip_serializing_if = "is_default")]
-    pub tls_verify: bool,
-    /// True if clients may use TLS.
-    #[serde(skip_serializing_if = "is_default")]
-    pub tls_available: bool,
     /// The greatest size of headers and payload together, in bytes.
     pub max_payload: usize,
     /// True if JetStream is enabled.
@@ -237,15 +223,9 @@ pub struct ServerInfo {
     /// The client's address as the server sees it.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub client_ip: String,
-    /// The nonce that an NKey client must sign.
-    #[serde(skip_serializing_if = "String::is_empty")]
-    pub nonce: String,
     /// The name of the server's cluster.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cluster: Option<String>,
-    /// True if the server made up the cluster's name.
-    #[serde(skip_serializing_if = "is_default")]
-    pub cluster_dynamic: bool,
     /// The JetStream domain.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub domain: Option<String>,
@@ -255,9 +235,6 @@ pub struct ServerInfo {
     /// The simulated counterpart of `connect_urls`: the numbers of the cluster's servers.
     #[serde(skip)]
     pub servers: Vec<u32>,
-    /// The addresses for WebSockets.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub ws_connect_urls: Vec<String>,
     /// True in lame duck mode: the server will soon close its connections.
     #[serde(skip_serializing_if = "is_default")]
     pub ldm: bool,
@@ -267,15 +244,9 @@ pub struct ServerInfo {
     /// The account the client is in; only with `connect_info`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub remote_account: Option<String>,
-    /// True if that account is the system account.
-    #[serde(skip_serializing_if = "is_default")]
-    pub acc_is_sys: bool,
     /// The level of the JetStream API.
     #[serde(skip_serializing_if = "is_default")]
     pub api_lvl: u64,
-    /// The server's public curve key.
-    #[serde(skip_serializing_if = "String::is_empty")]
-    pub xkey: String,
 }
 
 #[cfg(test)]

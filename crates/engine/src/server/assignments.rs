@@ -41,12 +41,7 @@ impl Server {
                 if !changed => {}
             MetaCommand::Create { assignment, preferred, requester } => {
                 let name: Arc<str> = assignment.config.name.as_str().into();
-                self.create_replica(
-                    cx,
-                    &Asset { stream: Arc::clone(&name), consumer: None },
-                    *preferred,
-                    None,
-                );
+                self.create_replica(cx, &Asset::new(&name, None), *preferred, None);
                 if let Some(stream) = self.streams.get_mut(&name) {
                     stream.created_for = Some(requester.clone());
                 }
@@ -58,12 +53,7 @@ impl Server {
             MetaCommand::Update { config, moved, requester } => {
                 let name: Arc<str> = config.name.as_str().into();
                 if moved.is_some() {
-                    self.reconcile(
-                        cx,
-                        &Asset { stream: Arc::clone(&name), consumer: None },
-                        me,
-                        None,
-                    );
+                    self.reconcile(cx, &Asset::new(&name, None), me, None);
                     self.adopt_consumer_configs(cx, &name);
                 }
                 self.reconfigure_stream(cx, &name, config);
@@ -75,26 +65,14 @@ impl Server {
                 }
             }
             MetaCommand::Move { stream, consumer, to } => {
-                self.follow_move(
-                    cx,
-                    &Asset { stream: Arc::clone(stream), consumer: consumer.clone() },
-                    me,
-                );
+                self.follow_move(cx, &Asset::new(stream, consumer.as_ref()), me);
                 self.with_group(cx, &to.group, GroupCall::LeadAlone);
             }
             MetaCommand::Step { stream, consumer, .. } => {
-                self.follow_move(
-                    cx,
-                    &Asset { stream: Arc::clone(stream), consumer: consumer.clone() },
-                    me,
-                );
+                self.follow_move(cx, &Asset::new(stream, consumer.as_ref()), me);
             }
             MetaCommand::Replace { stream, consumer, to, .. } => {
-                self.follow_move(
-                    cx,
-                    &Asset { stream: Arc::clone(stream), consumer: consumer.clone() },
-                    *to,
-                );
+                self.follow_move(cx, &Asset::new(stream, consumer.as_ref()), *to);
                 self.reconcile_consumers(cx, stream);
             }
             MetaCommand::Delete { stream, requester } => {
@@ -128,7 +106,7 @@ impl Server {
     ) {
         match command {
             MetaCommand::CreateConsumer { stream, consumer, preferred, requester, .. } => {
-                let id = ConsumerId { stream: Arc::clone(stream), name: Arc::clone(consumer) };
+                let id = ConsumerId::new(stream, consumer);
                 if self.cluster.assignments.get(stream).is_none() {
                     return self.refuse_deleted(cx, &id, requester);
                 }
@@ -147,14 +125,13 @@ impl Server {
                 });
             }
             MetaCommand::UpdateConsumer { stream, consumer, config, moved, pause, requester } => {
-                let id = ConsumerId { stream: Arc::clone(stream), name: Arc::clone(consumer) };
+                let id = ConsumerId::new(stream, consumer);
                 if !changed {
                     return self.refuse_deleted(cx, &id, requester);
                 }
                 let answers_pause = *pause && self.answers_for_meta();
                 if moved.is_some() {
-                    let asset =
-                        Asset { stream: Arc::clone(stream), consumer: Some(Arc::clone(consumer)) };
+                    let asset = Asset::new(stream, Some(consumer));
                     self.reconcile(cx, &asset, self.cluster.config.me, None);
                 }
                 self.reconfigure_consumer(cx, &id, config, (!pause).then_some(requester));
@@ -171,7 +148,7 @@ impl Server {
             MetaCommand::DeleteConsumer { stream, consumer, requester } => {
                 self.remove_consumer(
                     cx,
-                    &ConsumerId { stream: Arc::clone(stream), name: Arc::clone(consumer) },
+                    &ConsumerId::new(stream, consumer),
                     ReplicaRemoval::Deleted,
                 );
                 self.with_led_stream(cx, stream, |led, cx, cluster, effects| {
@@ -235,12 +212,7 @@ impl Server {
             if before.get(name) == Some(assignment) {
                 continue;
             }
-            self.reconcile(
-                cx,
-                &Asset { stream: Arc::clone(name), consumer: None },
-                assignment.peers[0],
-                None,
-            );
+            self.reconcile(cx, &Asset::new(name, None), assignment.peers[0], None);
             self.reconfigure_stream(cx, name, &assignment.config);
             self.reconcile_consumers(cx, name);
             let groups = assignment.consumers.values().filter_map(|known| known.group.as_ref());
@@ -267,13 +239,9 @@ impl Server {
             self.remove_consumer(cx, &id, ReplicaRemoval::Deleted);
         }
         for (consumer, known) in &*assigned {
-            let asset = Asset { stream: Arc::clone(name), consumer: Some(Arc::clone(consumer)) };
+            let asset = Asset::new(name, Some(consumer));
             self.reconcile(cx, &asset, known.peers[0], None);
-            self.adopt_consumer_config(
-                cx,
-                &ConsumerId { stream: Arc::clone(name), name: Arc::clone(consumer) },
-                &known.config,
-            );
+            self.adopt_consumer_config(cx, &ConsumerId::new(name, consumer), &known.config);
         }
     }
 
@@ -281,11 +249,7 @@ impl Server {
     fn adopt_consumer_configs(&mut self, cx: &mut Context<'_>, name: &Arc<str>) {
         let Some(assignment) = self.cluster.assignments.get(name) else { return };
         for (consumer, known) in &*Arc::clone(&assignment.consumers) {
-            self.adopt_consumer_config(
-                cx,
-                &ConsumerId { stream: Arc::clone(name), name: Arc::clone(consumer) },
-                &known.config,
-            );
+            self.adopt_consumer_config(cx, &ConsumerId::new(name, consumer), &known.config);
         }
     }
 }

@@ -95,8 +95,7 @@ impl Server {
                         let reply = Arc::clone(&to);
                         let text = text.into();
                         let what = ConsumerNote::PullEnded { reply, code, text, refusal };
-                        let note = cx.note(hosted.note(what));
-                        cx.because(note);
+                        cx.note_as_cause(hosted.note(what));
                     }
                     let headers = Some(headers);
                     self.publish(cx, &Message { reply, headers, ..Message::new(to, "") });
@@ -136,8 +135,7 @@ impl Server {
                 Output::Inactive => {
                     let threshold =
                         Span(hosted.consumer.config().inactive_threshold.unsigned_abs());
-                    let note = cx.note(hosted.note(ConsumerNote::Inactive { threshold }));
-                    cx.because(note);
+                    cx.note_as_cause(hosted.note(ConsumerNote::Inactive { threshold }));
                     let ConsumerId { stream, name: consumer } = id.clone();
                     let requester = None;
                     let command = MetaCommand::DeleteConsumer { stream, consumer, requester };

@@ -80,8 +80,7 @@ impl Server {
         then: impl FnOnce(&mut Self, &mut Context<'_>),
     ) {
         let Some(note) = note else { return then(self, cx) };
-        let event = cx.note(note);
-        let before = cx.because(event);
+        let before = cx.note_as_cause(note);
         then(self, cx);
         cx.because(before);
     }
@@ -104,8 +103,7 @@ impl Server {
         let cluster = &self.cluster;
         match effect {
             Effect::Note(note) => {
-                let note = cx.note(note);
-                cx.because(note);
+                cx.note_as_cause(note);
             }
             Effect::Record(note) => {
                 cx.note(note);

@@ -17,7 +17,7 @@ use crate::nats::api::{
 use crate::nats::{Answerer, Message, Subject};
 
 use super::answer::{Answer, AuditEntry, answer, refusal};
-use super::api::{Call, Gather, Outcome, Responder, check_body, info_response};
+use super::api::{ApiAction, Call, Gather, Responder, check_body, info_response};
 use super::cluster::Cluster;
 use super::hosted::{Effect, ServerParts};
 use super::meta::Requester;
@@ -101,10 +101,8 @@ impl Front {
         let body = message.payload.clone();
         let request = Request { reply, subject: Arc::clone(subject), body, by };
         let Requester { reply, .. } = self.remember(server.cluster, request);
-        let subject = Arc::clone(subject);
-        let headers = message.headers.clone();
-        let payload = message.payload.clone();
-        let request = Message { subject, reply: Some(reply), headers, payload, answered_by: None };
+        let request = Message::new(Arc::clone(subject), message.payload.clone()).with_reply(reply);
+        let request = Message { headers: message.headers.clone(), ..request };
         server.cluster.router.routes.announce(server.cx, RouteOp::system(request.clone()));
         request
     }
@@ -284,7 +282,7 @@ impl Front {
             body,
             requester: &requester,
         };
-        let outcome = match call.responsible() {
+        let action = match call.responsible() {
             Responder::Other => return,
             Responder::Refuses(error) => Err(error),
             Responder::This => check_api_level(headers)
@@ -292,30 +290,30 @@ impl Front {
                 .and_then(|()| server.cluster.check_identity(endpoint, headers))
                 .and_then(|()| call.execute(server.cx.rng())),
         };
-        let result = outcome
-            .and_then(|outcome| self.handle_outcome(server, outcome, endpoint, body, &requester));
+        let result = action
+            .and_then(|action| self.handle_action(server, action, endpoint, body, &requester));
         if let Err(error) = result {
             self.refuse(server, &request.subject, requester, error);
         }
     }
 
-    /// Handles the outcome of a request.
-    fn handle_outcome(
+    /// Carries out the reaction to a request.
+    fn handle_action(
         &mut self,
         server: &mut ServerParts<'_>,
-        outcome: Outcome,
+        action: ApiAction,
         endpoint: Endpoint<'_>,
         body: &[u8],
         requester: &Requester,
     ) -> Result<(), ApiError> {
         let asker = self.requests.get(&requester.reply).and_then(|request| request.by);
-        match outcome {
-            Outcome::Effects(mut outcome) => server.effects.append(&mut outcome),
-            Outcome::Gather(gather) => self.gather(server, *gather),
-            Outcome::Receive(config) => {
+        match action {
+            ApiAction::Effects(effects) => server.effects.extend(effects),
+            ApiAction::Gather(gather) => self.gather(server, *gather),
+            ApiAction::Receive(config) => {
                 self.transfers.receive(server, config, requester, asker);
             }
-            Outcome::Send(consumers) => {
+            ApiAction::Send(consumers) => {
                 let request = SnapshotRequest::decode(body)?;
                 let name = endpoint.stream().unwrap_or_default();
                 let stream = server.streams.get(name).ok_or(ApiError::STREAM_NOT_FOUND)?;
@@ -357,9 +355,9 @@ impl Front {
         };
         let last_seq =
             server.streams.get(&name).map_or(0, |stream| stream.stream.store().last_seq());
-        let outcome = Outcome::Send(gather.saved_consumers(last_seq));
+        let action = ApiAction::Send(gather.saved_consumers(last_seq));
         let endpoint = Endpoint::StreamSnapshot(&name);
-        let result = self.handle_outcome(server, outcome, endpoint, &body[..], &requester);
+        let result = self.handle_action(server, action, endpoint, &body[..], &requester);
         if let Err(error) = result {
             self.respond(server, &requester, refusal(endpoint, error));
         }
@@ -399,8 +397,7 @@ impl Front {
         // stream.
         let reply = Some(Arc::clone(reply));
         let body = Bytes::new();
-        let by = receiving.asker;
-        let request = Request { reply, subject: Arc::clone(key), body, by };
+        let request = Request { reply, subject: Arc::clone(key), body, by: receiving.asker };
         let requester = self.remember(server.cluster, request);
         self.restores.insert(Arc::clone(&requester.reply), (receiving.began, receiving.bytes));
         match receiving.restore_command(server, requester.clone()) {

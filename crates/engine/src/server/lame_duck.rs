@@ -63,8 +63,7 @@ impl Server {
     pub(super) fn stop_jetstream(&mut self, cx: &mut Context<'_>) {
         let clients: VecDeque<ConnId> = self.cluster.router.clients.keys().copied().collect();
         let count = clients.len() as u64;
-        let note = cx.note(Note::JetStreamStopped { clients: count });
-        cx.because(note);
+        cx.note_as_cause(Note::JetStreamStopped { clients: count });
         // This server may have won an election that was under way.
         self.transfer_leaderships(cx);
         // The stop is announced again: the other members have heard from this server since the first
@@ -109,7 +108,7 @@ impl Server {
             cx.set_timer(Span::ZERO, Timer::Exit);
             return;
         }
-        // As in nats-server, the pause is random, but at least half of the longest one.
+        // As in nats-server's `lameDuckMode`, the pause is random, but at least half of the longest one.
         let longest = self.draining.pause;
         let pause = cx.rng().span(Span::ZERO, longest).max(Span(longest.0 / 2));
         cx.set_timer(pause, Timer::CloseClient);

@@ -108,8 +108,7 @@ impl Server {
         if let LeafOp::Message { message, to, queues, plain } = op {
             let to = to.as_ref().unwrap_or(&message.subject);
             let queues = &*queues;
-            let cluster = &cluster;
-            let origin = Origin::Leaf { conn, cluster, from_hub, queues, plain };
+            let origin = Origin::Leaf { conn, cluster: &cluster, from_hub, queues, plain };
             self.route(cx, to, &message, origin);
         } else {
             let changes = self.cluster.router.handle_leaf_op(cx, conn, op);
@@ -332,7 +331,7 @@ impl Server {
                 stream.direct_get(message, cluster.domain(), effects);
             }),
             Target::Consumer(stream, consumer) => {
-                let id = ConsumerId { stream: Arc::clone(stream), name: Arc::clone(consumer) };
+                let id = ConsumerId::new(stream, consumer);
                 let before = cx.cause();
                 self.with_consumer(cx, &id, |local, cx, cluster, effects| {
                     local.handle_message(cx, cluster, message, effects)

@@ -30,7 +30,6 @@ mod replicas;
 mod router;
 mod settings;
 mod shutdown;
-mod stimulus;
 #[cfg(test)]
 mod test_host;
 mod timer;
@@ -40,7 +39,7 @@ mod view;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-use crate::kernel::{Host, Loss, Span, Time};
+use crate::kernel::{Host, Loss, Span, Stimulus, Time};
 use crate::nats::Message;
 use crate::server::hosted::ConsumerId;
 
@@ -64,7 +63,6 @@ pub use note::{ConsumerNote, Delivery, Note, Redelivery, Removal, RemovedMessage
 pub use raft_member::{GroupEntry, GroupRaft, GroupState, META, Member};
 pub use router::{ClientConn, Clients, DOMAIN_QUEUE, GatewayView, LeafView, Router, Traffic};
 pub use settings::{JetStreamSettings, ServerSettings};
-pub use stimulus::ServerStimulus;
 pub use timer::Timer;
 
 /// The largest message, in bytes, headers included (nats-server's default).
@@ -88,6 +86,22 @@ pub struct Server {
     disk: Disk,
     front: Front,
     draining: Draining,
+}
+
+/// A request to a server from outside the simulation.
+#[derive(Debug, Clone)]
+pub enum ServerInput {
+    /// The server is to read its configuration file.
+    Reload {
+        /// The time after which it restarts, if it must for a part of the file.
+        restart_in: Option<Span>,
+    },
+    /// The server is to shut down in an orderly way.
+    Stop,
+    /// The server is to enter lame duck mode.
+    LameDuck,
+    /// A condition of its machine, or the bias of its elections, changes.
+    Condition(Condition),
 }
 
 /// Messages on their way, which are lost when the process dies.
@@ -166,37 +180,31 @@ impl Server {
     }
 
     /// Handles an event.
-    pub fn handle(&mut self, cx: &mut Context<'_>, stimulus: ServerStimulus) {
+    pub fn handle(&mut self, cx: &mut Context<'_>, stimulus: Stimulus<Frame, Timer, ServerInput>) {
         self.cluster.router.clients.begin_step();
         let sync_interval = self.cluster.config.sync_interval();
         self.disk.sync_if_due(cx.now(), sync_interval, &mut self.streams);
         match stimulus {
-            ServerStimulus::Opened { conn, peer, port, dialled } => {
+            Stimulus::Opened { conn, peer, port, dialled } => {
                 let changes = self.cluster.router.opened(cx, conn, peer, port, dialled);
                 self.change_interest(cx, changes);
             }
-            ServerStimulus::Closed { conn, peer } => {
+            Stimulus::Closed { conn, peer, .. } => {
                 let changes = self.cluster.router.closed(cx, conn, peer);
                 self.change_interest(cx, changes);
             }
-            ServerStimulus::Frame { conn, frame: Frame::Client(op) } => {
-                self.handle_client_op(cx, conn, op)
-            }
-            ServerStimulus::Frame { conn, frame: Frame::Route(op) } => {
-                self.handle_route_op(cx, conn, op)
-            }
-            ServerStimulus::Frame { conn, frame: Frame::Leaf(op) } => {
-                self.handle_leaf_op(cx, conn, op)
-            }
-            ServerStimulus::Frame { conn, frame: Frame::Gateway(op) } => {
-                self.handle_gateway_op(cx, conn, op)
-            }
-            ServerStimulus::Frame { frame: Frame::Server(_), .. } => {}
-            ServerStimulus::Timer(timer) => self.handle_timer(cx, timer),
-            ServerStimulus::Reload { restart_in } => self.reload(cx, restart_in),
-            ServerStimulus::Stop => self.stop(cx),
-            ServerStimulus::LameDuck => self.enter_lame_duck_mode(cx),
-            ServerStimulus::Condition(what) => self.set_condition(cx, &what),
+            Stimulus::Frame { conn, frame } => match frame {
+                Frame::Client(op) => self.handle_client_op(cx, conn, op),
+                Frame::Route(op) => self.handle_route_op(cx, conn, op),
+                Frame::Leaf(op) => self.handle_leaf_op(cx, conn, op),
+                Frame::Gateway(op) => self.handle_gateway_op(cx, conn, op),
+                Frame::Server(_) => {}
+            },
+            Stimulus::Timer(timer) => self.handle_timer(cx, timer),
+            Stimulus::Input(ServerInput::Reload { restart_in }) => self.reload(cx, restart_in),
+            Stimulus::Input(ServerInput::Stop) => self.stop(cx),
+            Stimulus::Input(ServerInput::LameDuck) => self.enter_lame_duck_mode(cx),
+            Stimulus::Input(ServerInput::Condition(what)) => self.set_condition(cx, &what),
         }
     }
 

@@ -108,8 +108,7 @@ impl Server {
         let mut outputs = Outputs::new();
         if let Ok(index) = member.raft.propose(cx.now(), entry, &mut outputs) {
             let term = member.raft.term();
-            let note = cx.note(Note::Proposed { group: Arc::clone(group), term, index });
-            cx.because(note);
+            cx.note_as_cause(Note::Proposed { group: Arc::clone(group), term, index });
         }
         self.execute_raft_outputs(cx, group, outputs);
     }
@@ -139,10 +138,13 @@ impl Server {
     /// Executes the outputs of a group's Raft, and sets its timer.
     fn execute_raft_outputs(&mut self, cx: &mut Context<'_>, group: &Arc<str>, outputs: Outputs) {
         let group_name = || Arc::clone(group);
+        let report = |server: &mut Self, cx: &mut Context<'_>, note, event| {
+            server.caused_by(cx, Some(note), |it, cx| it.handle_group_event(cx, group, event));
+        };
         let is_disk_slow = self.disk.is_slow();
         let mut outgoing = Outgoing::default();
         for output in outputs {
-            let (note, event) = match output {
+            match output {
                 Output::Send { to, message } => {
                     let frame = Arc::new(RaftFrame { group: group_name(), message });
                     if is_disk_slow {
@@ -150,70 +152,51 @@ impl Server {
                     } else {
                         self.cluster.router.routes.send(cx, ProcId(to), RouteOp::Raft(frame));
                     }
-                    continue;
                 }
-                Output::Write { index, alone } => {
-                    outgoing.entry = Some((index, alone));
-                    continue;
-                }
-                Output::Apply { index, entry, .. } => {
-                    self.apply_entry(cx, group, &entry, index);
-                    continue;
-                }
+                Output::Write { index, alone } => outgoing.entry = Some((index, alone)),
+                Output::Apply { index, entry, .. } => self.apply_entry(cx, group, &entry, index),
                 Output::InstallSnapshot { snapshot, index } => {
-                    let note = cx.note(Note::SnapshotInstalled { group: group_name(), index });
-                    cx.because(note);
+                    cx.note_as_cause(Note::SnapshotInstalled { group: group_name(), index });
                     self.install(cx, group, snapshot);
-                    continue;
                 }
                 Output::BecameLeader { term } => {
-                    (Some(Note::Elected { group: group_name(), term }), Some(GroupEvent::Elected))
+                    let note = Note::Elected { group: group_name(), term };
+                    report(self, cx, note, GroupEvent::Elected);
                 }
                 Output::LostLeadership { term, why } => {
                     let note = Note::LostLeadership { group: group_name(), term, why };
-                    (Some(note), Some(GroupEvent::Deposed))
+                    report(self, cx, note, GroupEvent::Deposed);
                 }
                 Output::QuorumLost => {
-                    (Some(Note::QuorumLost { group: group_name() }), Some(GroupEvent::QuorumLost))
+                    let note = Note::QuorumLost { group: group_name() };
+                    report(self, cx, note, GroupEvent::QuorumLost);
                 }
                 Output::LeaderChanged { leader, .. } => {
-                    let me = self.cluster.config.me.0;
-                    let follows = leader.is_some_and(|leader| leader != me);
-                    (None, follows.then_some(GroupEvent::Follows))
-                }
-                Output::Committed { .. }
-                    if !self.member(group).is_some_and(|member| member.raft.is_leader()) =>
-                {
-                    continue;
+                    if leader.is_some_and(|leader| leader != self.cluster.config.me.0) {
+                        self.handle_group_event(cx, group, GroupEvent::Follows);
+                    }
                 }
                 Output::Committed { term, index } => {
-                    (Some(Note::Committed { group: group_name(), term, index }), None)
+                    if self.member(group).is_some_and(|member| member.raft.is_leader()) {
+                        cx.note_as_cause(Note::Committed { group: group_name(), term, index });
+                    }
                 }
                 Output::Appended { term, index } => {
-                    (Some(Note::Appended { group: group_name(), term, index }), None)
+                    cx.note_as_cause(Note::Appended { group: group_name(), term, index });
                 }
                 Output::Campaigned { term } => {
-                    (Some(Note::Campaigned { group: group_name(), term }), None)
+                    cx.note_as_cause(Note::Campaigned { group: group_name(), term });
                 }
                 Output::VotedFor { term, candidate } => {
                     let candidate = ProcId(candidate);
-                    (Some(Note::Voted { group: group_name(), term, candidate }), None)
+                    cx.note_as_cause(Note::Voted { group: group_name(), term, candidate });
                 }
                 Output::MembersChanged { peers } => {
                     let members = peers.iter().map(|peer| ProcId(*peer)).collect();
-                    let note = cx.note(Note::MembersChanged { group: group_name(), members });
-                    cx.because(note);
-                    (None, Some(GroupEvent::MembersChanged))
+                    cx.note_as_cause(Note::MembersChanged { group: group_name(), members });
+                    self.handle_group_event(cx, group, GroupEvent::MembersChanged);
                 }
-            };
-            let Some(event) = event else {
-                if let Some(note) = note {
-                    let note = cx.note(note);
-                    cx.because(note);
-                }
-                continue;
-            };
-            self.caused_by(cx, note, |server, cx| server.handle_group_event(cx, group, event));
+            }
         }
         let goes_through_disk = match outgoing.entry {
             Some((_, alone)) => is_disk_slow || alone,

@@ -91,7 +91,7 @@ pub(crate) enum GroupCall {
     /// Continues after the entry with this index was written to disk.
     Written(u64),
     /// Transfers the leadership to the given member, or to any. If that is not possible, the leadership just
-    /// ends, as on the real server.
+    /// ends, as in nats-server's `raft.StepDown`.
     StepDown(Option<PeerId>),
     /// Leads a group that this member has founded, without waiting for an election timeout.
     LeadAlone,

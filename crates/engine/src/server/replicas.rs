@@ -43,11 +43,7 @@ impl Server {
                 self.remove_stream(cx, stream, ReplicaRemoval::Moved)
             }
             (ReconcileAction::Remove, Asset { stream, consumer: Some(name) }) => {
-                self.remove_consumer(
-                    cx,
-                    &ConsumerId { stream: Arc::clone(stream), name: Arc::clone(name) },
-                    ReplicaRemoval::Moved,
-                );
+                self.remove_consumer(cx, &ConsumerId::new(stream, name), ReplicaRemoval::Moved);
             }
             (ReconcileAction::FoundGroup(group), _) => {
                 self.streams.bootstrap_group(cx, self.cluster.config.me, asset, group);
@@ -81,11 +77,7 @@ impl Server {
         match asset {
             Asset { stream, consumer: None } => self.start_stream(cx, stream),
             Asset { stream, consumer: Some(name) } => {
-                self.start_consumer(
-                    cx,
-                    &ConsumerId { stream: Arc::clone(stream), name: Arc::clone(name) },
-                    GroupCall::Start,
-                );
+                self.start_consumer(cx, &ConsumerId::new(stream, name), GroupCall::Start);
             }
         }
     }
@@ -148,9 +140,7 @@ impl Server {
 
     /// Starts the new replica of a stream: as a member of its group, or as its leader if it has none.
     fn start_stream(&mut self, cx: &mut Context<'_>, name: &Arc<str>) {
-        if let Some(group) =
-            self.streams.group_name(&Asset { stream: Arc::clone(name), consumer: None })
-        {
+        if let Some(group) = self.streams.group_name(&Asset::new(name, None)) {
             self.offer_direct(cx, name);
             self.with_group(cx, &group, GroupCall::Start);
         } else {
@@ -161,10 +151,7 @@ impl Server {
 
     /// Starts the replica of a consumer: with this call to its group, or as its leader if it has none.
     fn start_consumer(&mut self, cx: &mut Context<'_>, id: &ConsumerId, start: GroupCall) {
-        match self.streams.group_name(&Asset {
-            stream: Arc::clone(&id.stream),
-            consumer: Some(Arc::clone(&id.name)),
-        }) {
+        match self.streams.group_name(&Asset::new(&id.stream, Some(&id.name))) {
             Some(group) => self.with_group(cx, &group, start),
             None => self.lead_consumer(cx, id),
         }
@@ -179,10 +166,9 @@ impl Server {
         match asset {
             Asset { stream, consumer: name } if self.streams.leads(stream, name.as_deref()) => {}
             Asset { stream, consumer: None } => self.lead_stream(cx, stream),
-            Asset { stream, consumer: Some(name) } => self.lead_consumer(
-                cx,
-                &ConsumerId { stream: Arc::clone(stream), name: Arc::clone(name) },
-            ),
+            Asset { stream, consumer: Some(name) } => {
+                self.lead_consumer(cx, &ConsumerId::new(stream, name))
+            }
         }
     }
 

@@ -197,8 +197,7 @@ impl Statuses<'_> {
         source: &StreamSource,
     ) -> MessageStatus {
         let world = self.world;
-        let (Some(best), Some(jetstream)) =
-            (view.best(), world.origin_jetstream(view.cluster, source))
+        let (Some(best), Some(origin)) = (view.best(), world.origin_key(&view.key(), source))
         else {
             return MessageStatus::Waiting(None);
         };
@@ -208,7 +207,6 @@ impl Statuses<'_> {
         if is_mirror && store.get(seq).is_some_and(|copy| copy.at == at) {
             return MessageStatus::Copied(Some(seq));
         }
-        let origin = StreamKey { jetstream, name: source.name.as_str().into() };
         let tracked = world.tracked_as(&origin, message.id);
         let stream_log = world.stream_log(&view.key());
         let log = stream_log.and_then(|log| log.copy(source));

@@ -234,6 +234,11 @@ impl World {
     pub fn is_removed(&self, process: ProcId) -> bool {
         self.retired.contains(&process) || self.removed.contains_key(&process)
     }
+
+    /// Returns whether a process is running: neither down nor paused.
+    pub(crate) fn is_up(&self, process: ProcId) -> bool {
+        self.sim.state(process) == Some(ProcState::Up)
+    }
     fn processes(&self) -> impl Iterator<Item = (ProcId, ProcState)> {
         self.sim.slots().iter().enumerate().map(|(n, slot)| (ProcId(n as u32), slot.state))
     }

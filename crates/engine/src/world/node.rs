@@ -3,14 +3,14 @@
 use std::sync::Arc;
 
 use crate::client::user_program::{ProgramInput, UserProgram};
-use crate::client::{self, Behaviour, Call, Client, ClientStimulus, Wire};
+use crate::client::{self, Behaviour, Call, Client, ClientInput, Wire};
 use crate::kernel::{
     Context, Digest, Fold, Loss, OneShotFault, Port, ProcId, ProcState, Process, ProcessTypes,
-    Span, Stimulus, Time,
+    Span, Stimulus, StimulusOf, Time,
 };
 use crate::nats::api::PubAck;
 use crate::nats::protocol::{ClientOp, ServerOp};
-use crate::server::{self, Condition, Frame, Server, ServerConfig, ServerStimulus};
+use crate::server::{self, Condition, Frame, Server, ServerConfig, ServerInput};
 
 use super::topology::Growth;
 
@@ -198,31 +198,15 @@ impl Process for Node {
         }
     }
 
-    fn handle(&mut self, cx: &mut Context<'_, Self>, stimulus: Stimulus<Self>) {
+    fn handle(&mut self, cx: &mut Context<'_, Self>, stimulus: StimulusOf<Self>) {
         match (self, stimulus) {
-            (Self::Server(server), Stimulus::Input(NodeInput::Stop)) => {
-                server.handle(cx, ServerStimulus::Stop);
-            }
-            (Self::Server(server), Stimulus::Input(NodeInput::LameDuck)) => {
-                server.handle(cx, ServerStimulus::LameDuck);
-            }
-            (Self::Server(server), Stimulus::Input(NodeInput::Condition(condition))) => {
-                server.handle(cx, ServerStimulus::Condition(condition));
-            }
-            (Self::Server(server), Stimulus::Input(NodeInput::Configure(new))) => {
-                server.handle(cx, ServerStimulus::Reload { restart_in: new.restart_in });
-            }
             (Self::Server(server), stimulus) => {
-                let timer = |timer| match timer {
-                    NodeTimer::Server(timer) => Some(timer),
-                    NodeTimer::Client(_) => None,
-                };
-                if let Some(stimulus) = ServerStimulus::from_kernel(stimulus, timer) {
+                if let Some(stimulus) = stimulus.filter_map(server_timer, server_input) {
                     server.handle(cx, stimulus);
                 }
             }
             (Self::Client(client), stimulus) => {
-                if let Some(stimulus) = client_stimulus(stimulus) {
+                if let Some(stimulus) = stimulus.filter_map(client_timer, client_input) {
                     client.handle(cx, stimulus);
                 }
             }
@@ -277,16 +261,29 @@ impl Process for Node {
     }
 }
 
-fn client_stimulus(stimulus: Stimulus<Node>) -> Option<ClientStimulus> {
-    Some(match stimulus {
-        // A client waits for the server's `INFO`, so it has nothing to do yet.
-        Stimulus::Opened { .. } => return None,
-        Stimulus::Closed { conn, reason, .. } => ClientStimulus::Closed { conn, why: reason },
-        Stimulus::Frame { conn, frame } => ClientStimulus::Frame { conn, frame },
-        Stimulus::Timer(NodeTimer::Client(timer)) => ClientStimulus::Timer(timer),
-        Stimulus::Input(NodeInput::Call(call)) => ClientStimulus::Call(call),
-        Stimulus::Input(NodeInput::Behave(behaviour)) => ClientStimulus::Behave(behaviour),
-        Stimulus::Input(NodeInput::Servers(_)) => ClientStimulus::Reconnect,
-        Stimulus::Timer(NodeTimer::Server(_)) | Stimulus::Input(_) => return None,
-    })
+fn server_timer(timer: NodeTimer) -> Option<server::Timer> {
+    if let NodeTimer::Server(timer) = timer { Some(timer) } else { None }
+}
+
+fn client_timer(timer: NodeTimer) -> Option<client::Timer> {
+    if let NodeTimer::Client(timer) = timer { Some(timer) } else { None }
+}
+
+fn server_input(input: NodeInput) -> Option<ServerInput> {
+    match input {
+        NodeInput::Stop => Some(ServerInput::Stop),
+        NodeInput::LameDuck => Some(ServerInput::LameDuck),
+        NodeInput::Condition(condition) => Some(ServerInput::Condition(condition)),
+        NodeInput::Configure(new) => Some(ServerInput::Reload { restart_in: new.restart_in }),
+        _ => None,
+    }
+}
+
+fn client_input(input: NodeInput) -> Option<ClientInput> {
+    match input {
+        NodeInput::Call(call) => Some(ClientInput::Call(call)),
+        NodeInput::Behave(behaviour) => Some(ClientInput::Behave(behaviour)),
+        NodeInput::Servers(_) => Some(ClientInput::Reconnect),
+        _ => None,
+    }
 }

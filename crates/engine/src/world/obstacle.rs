@@ -220,8 +220,7 @@ impl World {
         if self.jetstream_of(from) == self.topology.jetstream_of(cluster) {
             return self.meta_outage(from);
         }
-        let running =
-            self.processes_of(cluster).find(|id| self.sim.state(*id) == Some(ProcState::Up));
+        let running = self.processes_of(cluster).find(|id| self.is_up(*id));
         self.outage_between(from, cluster, None, None).or_else(|| self.meta_outage(running?))
     }
 }

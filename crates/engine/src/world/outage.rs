@@ -82,7 +82,7 @@ impl World {
     }
 
     fn running(&self, servers: &[ProcId]) -> Vec<ProcId> {
-        servers.iter().copied().filter(|it| self.sim.state(*it) == Some(ProcState::Up)).collect()
+        servers.iter().copied().filter(|it| self.is_up(*it)).collect()
     }
 
     /// Returns the outage of the direct link or route between two running servers, if there is one.
@@ -210,9 +210,7 @@ impl World {
         let Some(route) = self.route(here, cluster) else {
             return Some(Outage::NotLinked { from: here, to: cluster });
         };
-        let is_down = |region: &&ClusterId| {
-            self.processes_of(**region).all(|id| self.sim.state(id) != Some(ProcState::Up))
-        };
+        let is_down = |region: &&ClusterId| self.processes_of(**region).all(|id| !self.is_up(id));
         if let Some(&region) = route.iter().find(is_down) {
             return Some(Outage::RegionDown { region, affected });
         }

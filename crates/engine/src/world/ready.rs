@@ -26,7 +26,7 @@ impl World {
     /// Returns whether a server is connected to all running members, hubs and remote clusters, and knows a
     /// meta leader if one can be elected.
     fn has_joined(&self, server: &Server) -> bool {
-        let is_up = |server: ProcId| self.sim.state(server) == Some(ProcState::Up);
+        let is_up = |server: ProcId| self.is_up(server);
         let config = server.config();
         let router = server.router();
         let running = config.peers().filter(|(id, _)| is_up(*id)).count();

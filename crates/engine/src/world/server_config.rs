@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use crate::kernel::ProcId;
+use crate::kernel::{CollectMap, ProcId};
 use crate::server::{GatewayRemote, LeafRemote, ServerConfig, ServerSettings};
 
 use super::{ClusterId, ClusterLink, LinkKind, World};
@@ -47,19 +47,19 @@ impl World {
                 .settings_in(cluster)
                 .filter(|(_, own)| !own.tags.is_empty())
                 .map(|(server, own)| (server, own.tags.clone()))
-                .collect(),
+                .collect_map(),
             jetstreams: self
                 .settings_in(cluster)
                 .filter_map(|(server, own)| Some((server, own.jetstream.clone()?)))
-                .collect(),
+                .collect_map(),
             first_leaders: self
                 .settings_in(cluster)
                 .flat_map(|(server, own)| {
                     own.leads_first.iter().map(move |it| (it.clone(), server))
                 })
-                .collect(),
+                .collect_map(),
             accepts_leafs: self.topology.links.iter().any(is_from_leaf),
-            retired: retired.map(|id| (*id, self.cluster_name(*id).into())).collect(),
+            retired: retired.map(|id| (*id, self.cluster_name(*id).into())).collect_map(),
         })
     }
 

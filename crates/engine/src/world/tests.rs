@@ -6,7 +6,7 @@ mod numbers;
 mod tracing;
 
 use super::*;
-use crate::client::{Call, Draft, OpId, Outcome};
+use crate::client::{Call, CallOutcome, Draft, OpId};
 use crate::world::faults::{CRASH, CUT, PAUSE, STOP};
 
 fn one_order() -> World {
@@ -29,7 +29,7 @@ fn publish(text: &str) -> Input {
     }
 }
 
-fn outcome(world: &World, client: &str, op: u64) -> Option<Arc<Outcome>> {
+fn outcome(world: &World, client: &str, op: u64) -> Option<Arc<CallOutcome>> {
     let process = world.process(client).unwrap();
     world.client(process).unwrap().op(OpId(op)).unwrap().outcome.clone()
 }
@@ -40,7 +40,7 @@ fn one_order_is_stored_three_times_and_acknowledged() {
     world.try_apply_input(&publish("{\"id\":101}")).unwrap();
     assert!(world.run_idle(Span::secs(5)));
     let Some(outcome) = outcome(&world, "checkout", 1) else { panic!("no outcome") };
-    let Outcome::Acked { acks, retries: 0 } = &*outcome else { panic!("{outcome:?}") };
+    let CallOutcome::Acked { acks, retries: 0 } = &*outcome else { panic!("{outcome:?}") };
     assert_eq!(acks[0].text(), r#"{"stream":"ORDERS","seq":1}"#);
     world.run_until(world.now() + Span::secs(1));
     let view = world.stream(ClusterId(0), "ORDERS").unwrap();
@@ -64,7 +64,7 @@ fn a_killed_leader_is_replaced_and_comes_back() {
     world.try_apply_input(&publish("2")).unwrap();
     assert!(world.run_idle(Span::secs(6)));
     let Some(outcome) = outcome(&world, "checkout", 2) else { panic!("no outcome") };
-    let Outcome::Acked { acks, .. } = &*outcome else { panic!("{outcome:?}") };
+    let CallOutcome::Acked { acks, .. } = &*outcome else { panic!("{outcome:?}") };
     assert_eq!(acks[0].text(), r#"{"stream":"ORDERS","seq":2}"#);
     world.try_apply_input(&Input::Restart { process: name }).unwrap();
     world.run_until(world.now() + Span::secs(15));
@@ -133,7 +133,7 @@ fn a_resumed_server_handles_its_backlog() {
     assert!(world.run_idle(Span::secs(1)));
     for n in 1..=3 {
         let outcome = outcome(&world, "checkout", n);
-        assert!(matches!(outcome.as_deref(), Some(Outcome::Acked { .. })), "{outcome:?}");
+        assert!(matches!(outcome.as_deref(), Some(CallOutcome::Acked { .. })), "{outcome:?}");
     }
 }
 

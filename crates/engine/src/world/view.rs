@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use crate::jetstream::api::Endpoint;
 use crate::jetstream::stream::Stream;
-use crate::kernel::{ProcId, ProcState};
+use crate::kernel::{OrderBy, ProcId, ProcState};
 use crate::nats::api::{StreamConfig, StreamInfoRequest};
 use crate::server::{GroupRaft, HostedStream};
 
@@ -123,7 +123,7 @@ impl World {
             view.cluster =
                 view.best().and_then(|best| self.cluster_of(best.server)).unwrap_or(view.cluster);
         }
-        views.sort_by_key(|view| view.cluster);
+        views.order_by_key(|view| view.cluster);
         views
     }
 

@@ -291,14 +291,12 @@ impl Workers {
         self.terminate_where(|other| other == key);
         let id = WorkerId(self.spawned);
         self.spawned += 1;
-        let sent = Vec::new();
-        let replies = Vec::new();
         let worker = Worker {
             id,
             language,
             is_ready: false,
-            sent,
-            replies,
+            sent: Vec::new(),
+            replies: Vec::new(),
             current_turn: None,
             failure: None,
             library_change: None,

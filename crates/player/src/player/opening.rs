@@ -7,7 +7,7 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
-use windtunnel_engine::client::Outcome;
+use windtunnel_engine::client::CallOutcome;
 use windtunnel_engine::kernel::{Job, Meter, Work, block_on};
 use windtunnel_engine::world::{Role, World};
 use windtunnel_lesson::index::DEMO_FOLDER;
@@ -173,7 +173,7 @@ pub(crate) async fn open(
 fn check_setup(world: &World) -> Result<(), OpenError> {
     let mut ops = world.clients().flat_map(|(.., client)| client.ops());
     let refusal = ops.find_map(|(_, op)| match op.outcome.as_deref()? {
-        Outcome::Invalid(why) => Some(OpenError::Setup(why.to_string().into())),
+        CallOutcome::Invalid(why) => Some(OpenError::Setup(why.to_string().into())),
         _ => None,
     });
     refusal.map_or(Ok(()), Err)

@@ -4,7 +4,7 @@
 //! forgotten.
 
 use windtunnel_engine::client::user_program::{ProgramInput, ProgramNote};
-use windtunnel_engine::client::{self, Answer, KvAppEvent, Outcome};
+use windtunnel_engine::client::{self, Answer, CallOutcome, KvAppEvent};
 use windtunnel_engine::kernel::EventKind;
 use windtunnel_engine::server::{self, ConsumerNote, Removal, SourcingNote};
 use windtunnel_engine::world::{Event, NodeInput, Note};
@@ -175,10 +175,10 @@ fn client_kind_info(note: &client::Note) -> &'static KindInfo {
         Note::Retried { .. } => row!("retried", 85, step(Refused)),
         Note::OpEnded { outcome, .. } => match &**outcome {
             // The call's caption has already said what was sent.
-            Outcome::Sent { .. } => row!("ended", 0, part(Done)),
+            CallOutcome::Sent { .. } => row!("ended", 0, part(Done)),
             // The result of a whole operation says more than its last step.
-            Outcome::Kv(Ok(_)) | Outcome::Object(Ok(_)) => row!("ended", 90, part(Done)),
-            Outcome::Kv(Err(_)) | Outcome::Object(Err(_)) => {
+            CallOutcome::Kv(Ok(_)) | CallOutcome::Object(Ok(_)) => row!("ended", 90, part(Done)),
+            CallOutcome::Kv(Err(_)) | CallOutcome::Object(Err(_)) => {
                 row!("ended", 90, step(Refused))
             }
             outcome if failed(outcome) => row!("ended", 88, step(Refused)),
@@ -216,28 +216,28 @@ fn client_kind_info(note: &client::Note) -> &'static KindInfo {
 }
 
 /// Returns whether an operation failed, or got an error for an answer.
-pub(crate) fn went_wrong(outcome: &Outcome) -> bool {
+pub(crate) fn went_wrong(outcome: &CallOutcome) -> bool {
     failed(outcome) || is_answered_by_error(outcome)
 }
 
-fn is_answered_by_error(outcome: &Outcome) -> bool {
+fn is_answered_by_error(outcome: &CallOutcome) -> bool {
     match outcome {
-        Outcome::Acked { acks: answers, .. } | Outcome::Replies(answers) => {
+        CallOutcome::Acked { acks: answers, .. } | CallOutcome::Replies(answers) => {
             answers.iter().any(is_error)
         }
         _ => false,
     }
 }
 
-fn failed(outcome: &Outcome) -> bool {
+fn failed(outcome: &CallOutcome) -> bool {
     matches!(
         outcome,
-        Outcome::NoResponders
-            | Outcome::TimedOut { .. }
-            | Outcome::Invalid(_)
-            | Outcome::ConnectionLost
-            | Outcome::Refused(_)
-            | Outcome::Kv(Err(_))
-            | Outcome::Object(Err(_))
+        CallOutcome::NoResponders
+            | CallOutcome::TimedOut { .. }
+            | CallOutcome::Invalid(_)
+            | CallOutcome::ConnectionLost
+            | CallOutcome::Refused(_)
+            | CallOutcome::Kv(Err(_))
+            | CallOutcome::Object(Err(_))
     )
 }

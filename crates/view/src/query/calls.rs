@@ -1,8 +1,8 @@
 //! The calls that a developer would write for the selected thing, and the last one that was made.
 
-use windtunnel_engine::client::object::name::{SubjectKind, subject_kind};
 use windtunnel_engine::client::{Call, kv, object};
 use windtunnel_engine::world::World;
+use windtunnel_engine::world::bucket::SubjectKind;
 use windtunnel_engine::world::{ClusterId, Input};
 use windtunnel_samples::{self as samples, Code, KeyCall, ObjectCall, Snippet, WorkAnswer};
 
@@ -81,7 +81,7 @@ fn samples_for(world: &World, thing: &Entity) -> Vec<Code> {
             let best = view.as_ref().and_then(|view| view.best());
             let message = best.and_then(|best| best.stream.store().get(*seq));
             let subject = message.map(|message| &*message.subject).unwrap_or_default();
-            let cluster = cluster_name(world, *cluster);
+            let cluster = world.past().cluster_name(*cluster).to_owned();
             let last = best.and_then(|best| best.stream.store().last_of(subject));
             let old_revision = last.is_some_and(|last| last.seq != *seq).then_some(*seq);
             match entry_snippets(&cluster, stream, subject, old_revision) {
@@ -102,8 +102,11 @@ fn samples_for(world: &World, thing: &Entity) -> Vec<Code> {
                 consumer: name.clone(),
                 answer: WorkAnswer::Ack,
             };
-            let mut snippets =
-                vec![Snippet::Consumer { cluster: cluster_name(world, *cluster), stream, name }];
+            let mut snippets = vec![Snippet::Consumer {
+                cluster: world.past().cluster_name(*cluster).to_owned(),
+                stream,
+                name,
+            }];
             if !is_push {
                 snippets.push(work);
             }
@@ -118,12 +121,8 @@ fn samples_for(world: &World, thing: &Entity) -> Vec<Code> {
     codes.chain(stored).collect()
 }
 
-fn cluster_name(world: &World, cluster: ClusterId) -> String {
-    world.topology().cluster(cluster).map(|cluster| cluster.name.clone()).unwrap_or_default()
-}
-
 fn stream_snippets(world: &World, index: ClusterId, name: &str) -> Vec<Snippet> {
-    let cluster = cluster_name(world, index);
+    let cluster = world.past().cluster_name(index).to_owned();
     if let Some(bucket) = name.strip_prefix("KV_") {
         let mut snippets = on_key(&cluster, bucket, ">", &[KeyCall::Watch, KeyCall::Keys]);
         snippets.insert(0, Snippet::Bucket { cluster, bucket: bucket.to_owned() });
@@ -161,9 +160,9 @@ fn entry_snippets(
         let calls = [get, KeyCall::Update, KeyCall::History, KeyCall::Delete];
         return Some(on_key(cluster, bucket, key, &calls));
     }
-    let Some(SubjectKind::Meta { bucket, name }) = subject_kind(subject) else { return None };
+    let SubjectKind::Meta { store, object } = SubjectKind::parse(subject)? else { return None };
     let calls = [ObjectCall::Get, ObjectCall::Info, ObjectCall::Put, ObjectCall::Delete];
-    Some(on_object(cluster, bucket, &name, &calls))
+    Some(on_object(cluster, store, &object, &calls))
 }
 
 /// Returns these calls on a key.

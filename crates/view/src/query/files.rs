@@ -6,7 +6,7 @@ use bytes::Bytes;
 use windtunnel_engine::client::object::{
     Content, File, MAX_SIZE, ObjectInfo, ObjectResult, Op, OpKind, name,
 };
-use windtunnel_engine::client::{Call, Dialect, OpId, Outcome};
+use windtunnel_engine::client::{Call, CallOutcome, Dialect, OpId};
 use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::nats::api::StreamConfig;
 use windtunnel_engine::world::{ClusterId, Input, Role, World};
@@ -156,10 +156,10 @@ pub type Download = Result<(String, Vec<Bytes>), String>;
 pub fn download(world: &World, process: ProcId, op: OpId) -> Option<Download> {
     let record = world.client(process)?.op(op)?;
     Some(match record.outcome.as_deref()? {
-        Outcome::Object(Ok(ObjectResult::Downloaded(got))) => {
+        CallOutcome::Object(Ok(ObjectResult::Downloaded(got))) => {
             Ok((got.info.name.clone(), got.chunks.clone()))
         }
-        Outcome::Object(Err(why)) => Err(why.to_string()),
+        CallOutcome::Object(Err(why)) => Err(why.to_string()),
         _ => Err("no answer".to_owned()),
     })
 }

@@ -3,7 +3,7 @@
 use windtunnel_console::{describe_failed_call, ibytes};
 use windtunnel_engine::client::kv::{KvEntry, KvResult, Operation};
 use windtunnel_engine::client::object::ObjectResult;
-use windtunnel_engine::client::{Call, Outcome};
+use windtunnel_engine::client::{Call, CallOutcome};
 use windtunnel_engine::kernel::{ProcState, Time};
 use windtunnel_engine::nats::api::PubAck;
 use windtunnel_engine::nats::api::response::{MsgGetResponse, decode_base64};
@@ -40,7 +40,7 @@ pub enum Answer {
 pub fn last_call(world: &World, since: Time) -> Option<LastCall> {
     let call = samples::latest_call(world).filter(|call| call.record.started >= since)?;
     let answer = match call.record.outcome.as_deref() {
-        Some(Outcome::Sent { .. }) if matches!(*call.record.call, Call::Answer { .. }) => {
+        Some(CallOutcome::Sent { .. }) if matches!(*call.record.call, Call::Answer { .. }) => {
             Answer::Value("sent".to_owned())
         }
         Some(outcome) => answer(&call.record.call, outcome),
@@ -52,18 +52,20 @@ pub fn last_call(world: &World, since: Time) -> Option<LastCall> {
     Some(LastCall { code: call.code, answer })
 }
 
-fn answer(call: &Call, outcome: &Outcome) -> Answer {
+fn answer(call: &Call, outcome: &CallOutcome) -> Answer {
     if let Some(error) = outcome.error() {
         return Answer::Error(format!("nats: {} ({})", error.description, error.err_code));
     }
     Answer::Value(match outcome {
-        Outcome::Sent { .. } => "sent without an ack".to_owned(),
+        CallOutcome::Sent { .. } => "sent without an ack".to_owned(),
         // The code beside it shows the first of several messages.
-        Outcome::Acked { acks, .. } => acks.first().and_then(ack).unwrap_or_else(done),
-        Outcome::Fetched { messages, .. } => count(messages.len() as u64, "message"),
-        Outcome::Kv(Ok(result)) => describe_kv_result(result),
-        Outcome::Object(Ok(result)) => describe_object_result(result),
-        Outcome::Replies(replies) => replies.last().and_then(stored_message).unwrap_or_else(done),
+        CallOutcome::Acked { acks, .. } => acks.first().and_then(ack).unwrap_or_else(done),
+        CallOutcome::Fetched { messages, .. } => count(messages.len() as u64, "message"),
+        CallOutcome::Kv(Ok(result)) => describe_kv_result(result),
+        CallOutcome::Object(Ok(result)) => describe_object_result(result),
+        CallOutcome::Replies(replies) => {
+            replies.last().and_then(stored_message).unwrap_or_else(done)
+        }
         _ => return Answer::Error(describe_failed_call(call, outcome)),
     })
 }

@@ -8,7 +8,7 @@ use crate::client::app_config::{
 };
 use crate::client::consume::RETRY_DELAY;
 use crate::client::kv::{KvEntry, KvError, KvResult, Op, OpKind, Operation};
-use crate::client::{Call, Context, Note, OpId, Outcome};
+use crate::client::{Call, CallOutcome, Context, Note, OpId};
 use crate::kernel::Time;
 
 use super::{AppEvent, PendingTimer, Running};
@@ -115,8 +115,7 @@ impl RunningKvApp<'_> {
     }
 
     fn note_event(&mut self, cx: &mut Context<'_>, event: KvAppEvent) {
-        let note = cx.note(Note::KvAppEvent(event));
-        cx.because(note);
+        cx.note_as_cause(Note::KvAppEvent(event));
     }
 
     /// Writes again, or starts the watch.
@@ -224,23 +223,23 @@ impl RunningKvApp<'_> {
     }
 
     /// Handles the outcome of a call.
-    fn on_reply(&mut self, cx: &mut Context<'_>, outcome: &Outcome) {
+    fn on_reply(&mut self, cx: &mut Context<'_>, outcome: &CallOutcome) {
         let now = cx.now();
         let was_leader = self.state.leads.is_some();
         self.state.problem = None;
         match outcome {
-            Outcome::Kv(Ok(KvResult::Entry(entry))) => {
+            CallOutcome::Kv(Ok(KvResult::Entry(entry))) => {
                 let number = entry.text().parse().unwrap_or(0);
                 self.state.seen = Some((number, Some(entry.revision)));
                 self.start_think_time(cx);
             }
-            Outcome::Kv(Err(KvError::KeyNotFound))
+            CallOutcome::Kv(Err(KvError::KeyNotFound))
                 if self.settings.job == Job::Counter && self.state.seen.is_none() =>
             {
                 self.state.seen = Some((0, None));
                 self.start_think_time(cx);
             }
-            Outcome::Kv(Ok(KvResult::Revision(revision))) => {
+            CallOutcome::Kv(Ok(KvResult::Revision(revision))) => {
                 if self.settings.job == Job::Elector {
                     self.state.leads = Some((*revision, now));
                 }
@@ -254,7 +253,7 @@ impl RunningKvApp<'_> {
             }
             // Another client wrote first. After a failed create, reading that client's key may even give
             // `KeyNotFound`.
-            Outcome::Kv(Err(
+            CallOutcome::Kv(Err(
                 why @ (KvError::Exists(_) | KvError::WrongLast(_) | KvError::KeyNotFound),
             )) => {
                 let text = match why {
@@ -279,12 +278,12 @@ impl RunningKvApp<'_> {
             outcome => {
                 self.state.seen = None;
                 let why = match outcome {
-                    Outcome::Kv(Err(KvError::BucketNotFound)) => {
+                    CallOutcome::Kv(Err(KvError::BucketNotFound)) => {
                         format!("no bucket {}", self.settings.bucket)
                     }
-                    Outcome::Kv(Err(why)) => why.to_string(),
-                    Outcome::TimedOut { .. } => "timed out".to_owned(),
-                    Outcome::NoResponders => "no responders".to_owned(),
+                    CallOutcome::Kv(Err(why)) => why.to_string(),
+                    CallOutcome::TimedOut { .. } => "timed out".to_owned(),
+                    CallOutcome::NoResponders => "no responders".to_owned(),
                     _ => "trying again".to_owned(),
                 };
                 if !was_leader {

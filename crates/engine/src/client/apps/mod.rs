@@ -8,7 +8,7 @@ mod worker;
 use std::sync::Arc;
 
 use crate::client::app_config::{Activity, AppTimer, Behaviour, Counters, KvAppData, Task};
-use crate::client::{Client, Context, Note, OpId, Outcome, Timer};
+use crate::client::{CallOutcome, Client, Context, Note, OpId, Timer};
 use crate::kernel::{Span, TimerId};
 use crate::nats::Message;
 
@@ -20,7 +20,7 @@ pub(in crate::client) enum AppEvent {
     /// A message arrived for one of its calls.
     Message { op: OpId, message: Message },
     /// One of its calls has ended.
-    Ended { op: OpId, outcome: Arc<Outcome> },
+    Ended { op: OpId, outcome: Arc<CallOutcome> },
     /// One of its watches has delivered all initial values.
     CaughtUp,
     /// A timer fired: its kind, and its number (see [`PendingTimer`]).
@@ -190,8 +190,7 @@ impl Client {
         let behaviour = Arc::clone(&app.behaviour);
         let changes =
             before.as_ref().map_or_else(Vec::new, |before| before.changed_settings(&behaviour));
-        let note = cx.note(Note::BehaviourChanged { behaviour, changes });
-        let cause = cx.because(note);
+        let cause = cx.note_as_cause(Note::BehaviourChanged { behaviour, changes });
         self.run_app(cx, &AppEvent::Configured(before));
         cx.because(cause);
     }

@@ -2,7 +2,7 @@
 
 use crate::client::app_config::{Activity, AppTimer, Behaviour, Counters, Publisher};
 use crate::client::publish::is_error;
-use crate::client::{Call, Context, Draft, OpId, Outcome, template};
+use crate::client::{Call, CallOutcome, Context, Draft, OpId, template};
 use crate::kernel::{Span, Time};
 
 use super::{AppEvent, PendingTimer, Running};
@@ -137,7 +137,7 @@ impl RunningPublisher<'_> {
     }
 
     /// Handles the end of a publish.
-    fn on_publish_ended(&mut self, cx: &mut Context<'_>, op: OpId, outcome: &Outcome) {
+    fn on_publish_ended(&mut self, cx: &mut Context<'_>, op: OpId, outcome: &CallOutcome) {
         if self.state.open != Some(op) {
             return;
         }
@@ -145,8 +145,8 @@ impl RunningPublisher<'_> {
         let is_due = std::mem::take(&mut self.state.is_due);
         let repeat = match outcome {
             // The message was certainly not stored, so sending it again is safe.
-            Outcome::NoResponders => true,
-            Outcome::TimedOut { .. } | Outcome::ConnectionLost => {
+            CallOutcome::NoResponders => true,
+            CallOutcome::TimedOut { .. } | CallOutcome::ConnectionLost => {
                 let repeat = self.settings.may_repeat(self.state.repeated);
                 self.state.repeated =
                     if repeat { self.state.repeated.saturating_add(1) } else { 0 };
@@ -163,7 +163,7 @@ impl RunningPublisher<'_> {
             }
             _ => None,
         });
-        if matches!(outcome, Outcome::Acked { acks, .. } if !acks.iter().any(is_error)) {
+        if matches!(outcome, CallOutcome::Acked { acks, .. } if !acks.iter().any(is_error)) {
             self.counters.acked += 1;
         }
         if is_due {

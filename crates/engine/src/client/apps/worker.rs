@@ -9,7 +9,7 @@ use serde_json::Map;
 use crate::client::app_config::{Activity, AppTimer, Behaviour, Task, Worker, WorkerMode};
 use crate::client::consume::{CONSUMER_EXISTS_CODES, PULL_EXPIRES, PULL_HEARTBEAT, RETRY_DELAY};
 use crate::client::consumer::CreateRequest;
-use crate::client::{Answer, Call, Context, Note, OpId, Outcome};
+use crate::client::{Answer, Call, CallOutcome, Context, Note, OpId};
 use crate::kernel::Time;
 use crate::nats::api::ApiError;
 use crate::nats::{Message, Subject};
@@ -166,7 +166,7 @@ impl RunningWorker<'_> {
     }
 
     /// Handles the end of one of its calls.
-    fn on_call_ended(&mut self, cx: &mut Context<'_>, op: OpId, outcome: &Outcome) {
+    fn on_call_ended(&mut self, cx: &mut Context<'_>, op: OpId, outcome: &CallOutcome) {
         if self.state.source == Some(op) {
             self.state.source = None;
             if self.settings.mode == WorkerMode::Pull && may_ask_again_at_once(outcome) {
@@ -177,7 +177,7 @@ impl RunningWorker<'_> {
         }
         // `None`: no answer came. `Some(None)`: the answer is not an error.
         let error = match outcome {
-            Outcome::Replies(replies) => {
+            CallOutcome::Replies(replies) => {
                 replies.first().map(|answer| ApiError::in_response(&answer.payload))
             }
             _ => None,
@@ -229,8 +229,7 @@ impl RunningWorker<'_> {
     fn start_work(&mut self, cx: &mut Context<'_>) {
         let (None, Some(first)) = (&self.state.work, self.state.held.front()) else { return };
         let takes = self.settings.processing;
-        let note = cx.note(Note::WorkStarted { task: Arc::clone(&first.task), takes });
-        let before = cx.because(note);
+        let before = cx.note_as_cause(Note::WorkStarted { task: Arc::clone(&first.task), takes });
         let done = Some(self.timers.set(cx, takes, AppTimer::WorkDone));
         let in_progress_timer = self.settings.in_progress.filter(|every| *every < takes);
         let in_progress_timer =
@@ -259,8 +258,7 @@ impl RunningWorker<'_> {
         PendingTimer::cancel(&mut self.state.still_working, cx);
         let is_poison = self.state.held.front().is_some_and(|held| held.is_poison);
         if cx.rng().chance(self.settings.crash) || is_poison {
-            let note = cx.note(Note::WorkerCrashes { tasks: self.state.tasks() });
-            cx.because(note);
+            cx.note_as_cause(Note::WorkerCrashes { tasks: self.state.tasks() });
             self.counters.crashes += 1;
             match self.settings.restart {
                 Some(after) => cx.exit_and_start_again(after),
@@ -281,8 +279,7 @@ impl RunningWorker<'_> {
             Answer::Term { .. } => self.counters.terminated += 1,
             Answer::Ack | Answer::InProgress => self.counters.finished += 1,
         }
-        let note = cx.note(Note::WorkEnded { task, answer: answer.clone() });
-        let before = cx.because(note);
+        let before = cx.note_as_cause(Note::WorkEnded { task, answer: answer.clone() });
         self.client.connection.answer(cx, Some(reply), Some(&answer));
         cx.because(before);
         self.start_work(cx);
@@ -291,10 +288,10 @@ impl RunningWorker<'_> {
 }
 
 /// Returns whether another fetch may follow this one immediately.
-fn may_ask_again_at_once(outcome: &Outcome) -> bool {
+fn may_ask_again_at_once(outcome: &CallOutcome) -> bool {
     match outcome {
-        Outcome::Fetched { status: None, .. } | Outcome::ConnectionLost => true,
-        Outcome::Fetched { status: Some((code, text)), .. } => {
+        CallOutcome::Fetched { status: None, .. } | CallOutcome::ConnectionLost => true,
+        CallOutcome::Fetched { status: Some((code, text)), .. } => {
             *code == 408 || matches!(&**text, "Leadership Change" | "Batch Completed")
         }
         _ => false,

@@ -6,7 +6,7 @@ use serde_json::Map;
 use crate::client::consumer::ORDERED_HEARTBEAT;
 use crate::client::fetch::PullRequest;
 use crate::client::open_op::{Next, OpenOp};
-use crate::client::{Call, Delivery, Outcome, Timer};
+use crate::client::{Call, CallOutcome, Delivery, Timer};
 use crate::kernel::Span;
 use crate::nats::{Message, Subject};
 
@@ -106,7 +106,7 @@ impl ConsumeState {
         let is_fatal = code == 400 || matches!(text, "Consumer Deleted" | "Consumer is push based");
         if is_fatal {
             let status = Some((code, text.into()));
-            return Next::End(Outcome::Fetched { messages: Vec::new(), status });
+            return Next::End(CallOutcome::Fetched { messages: Vec::new(), status });
         }
         let undelivered =
             message.header("Nats-Pending-Messages").and_then(|n| n.parse::<u32>().ok());

@@ -19,7 +19,7 @@ use crate::nats::{Message, Subject};
 use super::connection::new_inbox;
 use super::open_op::{Next, OpenOp};
 use super::publish::is_no_responders;
-use super::{API_TIMEOUT, Call, ConsumerDraft, Deliver, Note, Outcome, Timer};
+use super::{API_TIMEOUT, Call, CallOutcome, ConsumerDraft, Deliver, Note, Timer};
 
 pub(super) use messages::{PULL_EXPIRES, PULL_HEARTBEAT};
 
@@ -183,7 +183,7 @@ impl ConsumeState {
                 op.set_timer(RETRY_DELAY, Timer::Retry);
                 return Next::Wait;
             }
-            return Next::End(Outcome::NoResponders);
+            return Next::End(CallOutcome::NoResponders);
         }
         let info: Info = serde_json::from_slice(&answer.payload).unwrap_or_default();
         if self.infos > 0 {
@@ -195,7 +195,7 @@ impl ConsumeState {
             (Call::Consume { stream, consumer: Some(name), create, queue, .. }, Some(error))
                 if !self.creating && error.err_code == ApiError::CONSUMER_NOT_FOUND.err_code =>
             {
-                let Some(draft) = create else { return Next::End(Outcome::Refused(answer)) };
+                let Some(draft) = create else { return Next::End(CallOutcome::Refused(answer)) };
                 let inbox = new_inbox(op.cx);
                 let request = draft.push(stream, name, &inbox, queue.as_deref());
                 self.create(op, request, inbox, queue.as_deref().map(Into::into));
@@ -209,7 +209,7 @@ impl ConsumeState {
                 op.unsubscribe();
                 Next::Restart
             }
-            (_, Some(_)) => Next::End(Outcome::Refused(answer)),
+            (_, Some(_)) => Next::End(CallOutcome::Refused(answer)),
             (_, None) => {
                 self.subscribed = true;
                 let InfoConfig { deliver_subject, deliver_group } = info.config;
@@ -217,7 +217,7 @@ impl ConsumeState {
                 let group = deliver_group.filter(|group| !group.is_empty());
                 if !self.creating && deliver.is_some() && group.is_none() && info.push_bound {
                     let why = "consumer is already bound to a subscription";
-                    return Next::End(Outcome::Invalid(why.into()));
+                    return Next::End(CallOutcome::Invalid(why.into()));
                 }
                 if self.creating && self.deliver.is_some() {
                     op.restart_timeout();
@@ -255,14 +255,13 @@ impl ConsumeState {
             op.unsubscribe();
             return Next::Restart;
         }
-        Next::End(Outcome::TimedOut { after: API_TIMEOUT, replies: Vec::new() })
+        Next::End(CallOutcome::TimedOut { after: API_TIMEOUT, replies: Vec::new() })
     }
 
     /// Gives up an ordered consumer that has failed; the next one starts after the last good message.
     fn replace_ordered(&mut self, op: &mut OpenOp<'_>, why: &'static str) -> Next {
         self.subscribed = false;
-        let note = op.cx.note(Note::OrderLost { op: op.id, after: self.stream_seq, why });
-        op.cx.because(note);
+        op.cx.note_as_cause(Note::OrderLost { op: op.id, after: self.stream_seq, why });
         op.unsubscribe();
         Next::Restart
     }

@@ -1,13 +1,13 @@
 //! Reading a bucket or an object in order as the libraries do: with ADR-17's ordered consumer, in each
 //! library's variant.
 
-use serde_json::{Map, Value};
+use serde_json::{Value, json};
 
 use crate::client::connection::{Connection, new_inbox};
 use crate::client::consumer::{CreateRequest, ORDERED_ACK_WAIT, ORDERED_HEARTBEAT};
 use crate::client::open_op::{Next, OpenOp};
 use crate::client::{
-    API_TIMEOUT, Call, ConsumerDraft, Context, Deliver, Delivery, Dialect, OpRecord, Outcome,
+    API_TIMEOUT, Call, CallOutcome, ConsumerDraft, Context, Deliver, Delivery, Dialect, OpRecord,
     ReadOptions,
 };
 use crate::nats::Message;
@@ -49,10 +49,8 @@ impl ReadOptions {
                 draft.create_subject(stream, name)
             }
         };
-        let mut body = Map::new();
-        body.insert("stream_name".to_owned(), Value::from(stream));
-        body.insert("config".to_owned(), Value::Object(config));
-        CreateRequest { subject, body: Value::from(body).to_string() }
+        let body = json!({ "stream_name": stream, "config": config });
+        CreateRequest { subject, body: body.to_string() }
     }
 }
 
@@ -62,7 +60,7 @@ impl OpRecord {
     pub fn read_progress(&self) -> Option<(u64, u64)> {
         self.call.read_options().filter(|read_options| read_options.to_end)?;
         let received = match self.outcome.as_deref() {
-            Some(Outcome::Fetched { messages, .. }) => messages,
+            Some(CallOutcome::Fetched { messages, .. }) => messages,
             _ => &self.progress.replies,
         };
         let count = received.len() as u64;

@@ -203,7 +203,7 @@ mod tests {
     }
 
     #[test]
-    fn other_contents_come_back_whole() {
+    fn other_contents_come_back_unchanged() {
         for text in [r#"{"text":"hi"}"#, r#"{"generated":300000,"seed":7}"#, r#"{"generated":1}"#] {
             let content: Content = serde_json::from_str(text).expect(text);
             assert_eq!(serde_json::to_string(&content).unwrap(), text);
@@ -222,7 +222,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn pieces_of_any_size_make_the_same_whole(
+        fn pieces_of_any_size_make_the_same_content(
             size in 0..500u64, seed in any::<u64>(), step in 1..60u64
         ) {
             let file = Content::file("f", Content::Generated { size, seed }.piece(0, size));

@@ -34,33 +34,9 @@ pub fn meta(bucket: &str, name: &str) -> String {
     format!("$O.{bucket}.M.{}", URL_SAFE.encode(name))
 }
 
-/// The meaning of a subject in an object store.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub enum SubjectKind<'a> {
-    /// A chunk of an upload.
-    Chunk {
-        /// The object store's name, without the `OBJ_` of its stream.
-        bucket: &'a str,
-        /// The id of the upload.
-        nuid: &'a str,
-    },
-    /// The meta of an object.
-    Meta {
-        /// The object store's name, without the `OBJ_` of its stream.
-        bucket: &'a str,
-        /// The object's name.
-        name: String,
-    },
-}
-
-/// Returns the meaning of a subject, if it belongs to an object store.
-pub fn subject_kind(subject: &str) -> Option<SubjectKind<'_>> {
-    let (bucket, rest) = subject.strip_prefix("$O.")?.split_once('.')?;
-    if let Some(nuid) = rest.strip_prefix("C.") {
-        return Some(SubjectKind::Chunk { bucket, nuid });
-    }
-    let name = URL_SAFE.decode(rest.strip_prefix("M.")?).ok()?;
-    Some(SubjectKind::Meta { bucket, name: String::from_utf8(name).ok()? })
+/// Returns the name of an object from the last token of its meta subject.
+pub(crate) fn decode(token: &str) -> Option<String> {
+    String::from_utf8(URL_SAFE.decode(token).ok()?).ok()
 }
 
 /// Checks whether this can be the name of a bucket.
@@ -88,22 +64,6 @@ mod tests {
         assert_eq!(stream("assets"), "OBJ_assets");
         assert_eq!(bucket_of("OBJ_assets"), Some("assets"));
         assert_eq!((bucket_of("OBJ_"), bucket_of("KV_a")), (None, None));
-    }
-
-    #[test]
-    fn subjects_are_read_again() {
-        for name in ["a b/ü.txt", ">", "x"] {
-            let subject = meta("b", name);
-            assert_eq!(
-                subject_kind(&subject),
-                Some(SubjectKind::Meta { bucket: "b", name: name.to_owned() })
-            );
-        }
-        let chunk = chunks("b", "N1");
-        assert_eq!(subject_kind(&chunk), Some(SubjectKind::Chunk { bucket: "b", nuid: "N1" }));
-        for other in ["$O.b", "$O.b.X.y", "$O.b.M.!", "orders.new", "$KV.b.k"] {
-            assert_eq!(subject_kind(other), None, "{other}");
-        }
     }
 
     #[test]

@@ -97,29 +97,6 @@ pub enum ObjectError {
     Api(ApiError),
 }
 
-impl ObjectError {
-    /// Returns the name of the matching error in nats-py.
-    pub fn python_name(&self) -> &'static str {
-        match self {
-            Self::BucketNotFound => "BucketNotFoundError",
-            Self::NotFound => "ObjectNotFoundError",
-            Self::NoObjects | Self::NoStream => "NotFoundError",
-            Self::BadMeta | Self::Unreadable => "BadObjectMetaError",
-            Self::LinkToBucket => "LinkIsABucketError",
-            Self::DigestMismatch { .. } => "DigestMismatchError",
-            Self::AlreadyExists => "ObjectAlreadyExists",
-            Self::UpdateDeleted => "ObjectDeletedError",
-            Self::BucketExists => "BadRequestError",
-            Self::Api(_)
-            | Self::Refused(_)
-            | Self::BadAnswer
-            | Self::EndlessLink
-            | Self::LinkToDeleted
-            | Self::LinkToLink => "APIError",
-        }
-    }
-}
-
 impl Fold for ObjectResult {
     fn fold(&self, digest: &mut Digest) {
         digest.variant(self);

@@ -18,7 +18,7 @@ use crate::nats::api::PubAck;
 
 use super::kv::KvError;
 use super::object::ObjectError;
-use super::{Call, Client, Context, Draft, OpId, OpRecord, Outcome};
+use super::{Call, CallOutcome, Client, Context, Draft, OpId, OpRecord};
 
 /// The reason why a script stopped.
 #[derive(Debug)]
@@ -26,7 +26,7 @@ pub(super) enum Stop {
     /// The script needs the outcome of this step.
     Call(Box<Call>),
     /// A step failed, and the whole call with it.
-    Finished(Box<Outcome>),
+    Finished(Box<CallOutcome>),
 }
 
 /// The result of a step of a script.
@@ -34,20 +34,20 @@ pub(super) type StepResult<T> = Result<T, Stop>;
 
 impl Stop {
     /// Ends the whole call with this outcome.
-    pub(super) fn finish<T>(outcome: Outcome) -> StepResult<T> {
+    pub(super) fn finish<T>(outcome: CallOutcome) -> StepResult<T> {
         Err(Self::Finished(Box::new(outcome)))
     }
 }
 
 impl From<KvError> for Stop {
     fn from(why: KvError) -> Self {
-        Self::Finished(Box::new(Outcome::Kv(Err(why))))
+        Self::Finished(Box::new(CallOutcome::Kv(Err(why))))
     }
 }
 
 impl From<ObjectError> for Stop {
     fn from(why: ObjectError) -> Self {
-        Self::Finished(Box::new(Outcome::Object(Err(why))))
+        Self::Finished(Box::new(CallOutcome::Object(Err(why))))
     }
 }
 
@@ -55,7 +55,7 @@ impl From<ObjectError> for Stop {
 #[derive(Debug)]
 pub(super) struct Script<'a> {
     /// The outcomes of the steps so far, in order.
-    answers: &'a [Arc<Outcome>],
+    answers: &'a [Arc<CallOutcome>],
     /// The number of `answers` that this run has used.
     used: usize,
     /// The current time. It differs in each run, so only the next step may depend on it.
@@ -77,7 +77,7 @@ pub(super) struct Script<'a> {
 
 impl<'a> Script<'a> {
     /// Returns the outcome of the next step. The call is only built if the step is still to be taken.
-    pub(super) fn ask_with(&mut self, call: impl FnOnce() -> Call) -> StepResult<&'a Outcome> {
+    pub(super) fn ask_with(&mut self, call: impl FnOnce() -> Call) -> StepResult<&'a CallOutcome> {
         let Some(answer) = self.answers.get(self.used) else {
             return Err(Stop::Call(Box::new(call())));
         };
@@ -86,7 +86,7 @@ impl<'a> Script<'a> {
     }
 
     /// Returns the outcome of the next step.
-    pub(super) fn ask(&mut self, call: Call) -> StepResult<&'a Outcome> {
+    pub(super) fn ask(&mut self, call: Call) -> StepResult<&'a CallOutcome> {
         self.ask_with(|| call)
     }
 
@@ -103,7 +103,7 @@ impl<'a> Script<'a> {
     pub(super) fn api(&mut self, endpoint: &str, body: String) -> StepResult<&'a Message> {
         let subject = self.api_subject(endpoint);
         match self.ask(Call::Api { subject, body })? {
-            Outcome::Replies(replies) if !replies.is_empty() => Ok(&replies[0]),
+            CallOutcome::Replies(replies) if !replies.is_empty() => Ok(&replies[0]),
             other => Stop::finish(other.clone()),
         }
     }
@@ -111,10 +111,9 @@ impl<'a> Script<'a> {
     /// Publishes to a stream and returns the acknowledgement, which may be an error. Without one the whole
     /// call ends.
     pub(super) fn publish(&mut self, message: Draft) -> StepResult<PubAck> {
-        let count = 1;
         let retries = self.retries;
-        match self.ask(Call::JsPublish { message, count, retries, timeout: None })? {
-            Outcome::Acked { acks, .. } => {
+        match self.ask(Call::JsPublish { message, count: 1, retries, timeout: None })? {
+            CallOutcome::Acked { acks, .. } => {
                 Ok(acks.last().and_then(|ack| PubAck::parse(&ack.payload)).unwrap_or_default())
             }
             other => Stop::finish(other.clone()),
@@ -125,7 +124,7 @@ impl<'a> Script<'a> {
     /// API refuses to create the consumer, the whole call ends.
     pub(super) fn read(&mut self, ordered: Call) -> StepResult<&'a [Message]> {
         match self.ask(ordered)? {
-            Outcome::Fetched { messages, .. } => Ok(messages),
+            CallOutcome::Fetched { messages, .. } => Ok(messages),
             other => Stop::finish(other.clone()),
         }
     }
@@ -138,7 +137,7 @@ pub(super) struct Composite {
     id: Arc<str>,
     /// See [`Script::known`].
     known: Option<bool>,
-    answers: Vec<Arc<Outcome>>,
+    answers: Vec<Arc<CallOutcome>>,
     /// The digest of an object's chunks so far. It is updated with each chunk, so that the end needs no long
     /// computation.
     hasher: super::object::Hasher,
@@ -148,9 +147,9 @@ pub(super) struct Composite {
 #[derive(Debug, Clone)]
 pub(super) struct Part {
     /// The call.
-    whole: OpId,
+    parent: OpId,
     /// The outcome of the step; `None` to start the script.
-    outcome: Option<Arc<Outcome>>,
+    outcome: Option<Arc<CallOutcome>>,
 }
 
 impl Client {
@@ -162,7 +161,7 @@ impl Client {
                 record.call.bucket_stream().and_then(|stream| self.buckets.get(&stream).copied());
             let composite = Composite { id, known, ..Composite::default() };
             record.states.composite = Some(Box::new(composite));
-            self.parts.push_back((cx.cause(), Part { whole: op, outcome: None }));
+            self.parts.push_back((cx.cause(), Part { parent: op, outcome: None }));
         }
     }
 
@@ -170,10 +169,10 @@ impl Client {
     pub(super) fn on_step_ended(
         &mut self,
         event: crate::kernel::EventId,
-        whole: OpId,
-        outcome: Arc<Outcome>,
+        parent: OpId,
+        outcome: Arc<CallOutcome>,
     ) {
-        self.parts.push_back((event, Part { whole, outcome: Some(outcome) }));
+        self.parts.push_back((event, Part { parent, outcome: Some(outcome) }));
     }
 
     /// Runs the scripts and the app until they have handled all events.
@@ -195,7 +194,7 @@ impl Client {
     /// Continues the script of a call.
     fn continue_script(&mut self, cx: &mut Context<'_>, part: Part) {
         let now = cx.now();
-        let Some(record) = self.ops.get_mut(&part.whole) else { return };
+        let Some(record) = self.ops.get_mut(&part.parent) else { return };
         let call = Arc::clone(&record.call);
         let Some(composite) = record.states.composite.as_deref_mut() else { return };
         composite.answers.extend(part.outcome);
@@ -223,15 +222,15 @@ impl Client {
             self.buckets.insert(bucket, direct);
         }
         match result {
-            Err(Stop::Call(step)) => drop(self.call_as_step(cx, *step, part.whole)),
-            Err(Stop::Finished(outcome)) => self.end(cx, part.whole, *outcome),
-            Ok(outcome) => self.end(cx, part.whole, outcome),
+            Err(Stop::Call(step)) => drop(self.call_as_step(cx, *step, part.parent)),
+            Err(Stop::Finished(outcome)) => self.end(cx, part.parent, *outcome),
+            Ok(outcome) => self.end(cx, part.parent, outcome),
         }
     }
 
     /// Adds a chunk to the digest of an object that is being read.
-    pub(super) fn hash_chunk(&mut self, whole: Option<OpId>, chunk: &[u8]) {
-        let record = whole.and_then(|whole| self.ops.get_mut(&whole));
+    pub(super) fn hash_chunk(&mut self, parent: Option<OpId>, chunk: &[u8]) {
+        let record = parent.and_then(|parent| self.ops.get_mut(&parent));
         if let Some(record) = record
             && matches!(&*record.call, Call::Object(op) if op.act == super::object::OpKind::Get)
             && let Some(composite) = record.states.composite.as_deref_mut()
@@ -241,28 +240,28 @@ impl Client {
     }
 
     /// Gives a call the digest of the chunks that one of its steps has sent.
-    pub(super) fn keep_digest(&mut self, whole: OpId, hasher: super::object::Hasher) {
-        let record = self.ops.get_mut(&whole);
+    pub(super) fn keep_digest(&mut self, parent: OpId, hasher: super::object::Hasher) {
+        let record = self.ops.get_mut(&parent);
         if let Some(composite) = record.and_then(|record| record.states.composite.as_deref_mut()) {
             composite.hasher = hasher;
         }
     }
 
     /// Passes a step's message on to the whole call, if the call wants it.
-    pub(super) fn forward_to_call(&mut self, cx: &mut Context<'_>, whole: OpId, message: Message) {
-        let wanted = self.ops.get(&whole).is_some_and(|record| match &*record.call {
+    pub(super) fn forward_to_call(&mut self, cx: &mut Context<'_>, parent: OpId, message: Message) {
+        let wanted = self.ops.get(&parent).is_some_and(|record| match &*record.call {
             Call::Kv(op) => super::kv::is_watched(op, &message),
             Call::Object(op) => object::is_watched(op, &message),
             _ => true,
         });
         if wanted {
-            self.record_message(cx, whole, message);
+            self.record_message(cx, parent, message);
         }
     }
 
     /// Ends the open steps of a call that has ended.
-    pub(super) fn end_parts(&mut self, cx: &mut Context<'_>, whole: OpId) {
-        let is_open_part = |op: &OpRecord| op.part_of == Some(whole) && op.outcome.is_none();
+    pub(super) fn end_parts(&mut self, cx: &mut Context<'_>, parent: OpId) {
+        let is_open_part = |op: &OpRecord| op.part_of == Some(parent) && op.outcome.is_none();
         while let Some(&part) =
             self.internal.iter().find(|id| self.op(**id).is_some_and(is_open_part))
         {

@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 use crate::client::object::{
     ObjectError, ObjectInfo, ObjectOptions, ObjectResult, Op, OpKind, name, written_time,
 };
-use crate::client::{Call, Deliver, Delivery, Dialect, Draft, Outcome, ReadOptions};
+use crate::client::{Call, CallOutcome, Deliver, Delivery, Dialect, Draft, ReadOptions};
 use crate::kernel::{Span, Time};
 use crate::nats::Message;
 use crate::nats::api::response::{MsgGetResponse, StreamNamesResponse, decode_base64};
@@ -26,7 +26,7 @@ fn body(op: &Op, field: &str, value: &str) -> String {
 }
 
 /// Runs the script of an operation.
-pub(in crate::client) fn run(op: &Op, script: &mut Script<'_>) -> StepResult<Outcome> {
+pub(in crate::client) fn run(op: &Op, script: &mut Script<'_>) -> StepResult<CallOutcome> {
     if !matches!(op.act, OpKind::Add | OpKind::Remove) {
         bind(op, script)?;
     }
@@ -48,7 +48,7 @@ pub(in crate::client) fn run(op: &Op, script: &mut Script<'_>) -> StepResult<Out
         OpKind::Update => update(op, script)?,
         OpKind::Link => link(op, script)?,
     };
-    Ok(Outcome::Object(Ok(done)))
+    Ok(CallOutcome::Object(Ok(done)))
 }
 
 /// Looks up the bucket: nats-py once, the CLI for every command.

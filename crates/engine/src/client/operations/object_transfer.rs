@@ -6,7 +6,7 @@ use crate::client::object::{
     Download, ObjectError, ObjectInfo, ObjectOptions, ObjectResult, Op, name, written_time,
 };
 use crate::client::upload::{DIGEST, Upload};
-use crate::client::{Call, Deliver, Dialect, Outcome};
+use crate::client::{Call, CallOutcome, Deliver, Dialect};
 use crate::kernel::Time;
 use crate::nats::api::PubAck;
 
@@ -88,10 +88,10 @@ fn check_published(
     op: &Op,
     script: &mut Script<'_>,
     chunks: &str,
-    outcome: &Outcome,
+    outcome: &CallOutcome,
 ) -> StepResult<()> {
     let failed: Stop = match outcome {
-        Outcome::Acked { acks, .. } => {
+        CallOutcome::Acked { acks, .. } => {
             let refused = acks.iter().find_map(|ack| match PubAck::parse(&ack.payload) {
                 Some(ack) => ack.error.map(ObjectError::Api),
                 None => Some(ObjectError::BadAnswer),

@@ -25,9 +25,7 @@ fn settings() -> Worker {
 fn start_worker(settings: Worker) -> Fixture {
     let mut fixture = Fixture::new();
     fixture.apply_behaviour(worker(settings));
-    let request = fixture.request();
-    assert_eq!(&*request.subject, "$JS.API.CONSUMER.INFO.S.c");
-    fixture.answer(&request, r#"{"config":{}}"#);
+    assert_eq!(fixture.answer_next(r#"{"config":{}}"#), "$JS.API.CONSUMER.INFO.S.c");
     assert!(fixture.sent_text()[1].starts_with("PUB $JS.API.CONSUMER.MSG.NEXT.S.c "));
     fixture
 }
@@ -97,11 +95,8 @@ fn a_publisher_keeps_its_pace_and_its_limit() {
 fn a_worker_creates_its_consumer_and_processes_its_messages() {
     let mut fixture = Fixture::new();
     fixture.apply_behaviour(worker(settings()));
-    let request = fixture.request();
-    fixture.answer(&request, CONSUMER_NOT_FOUND);
-    let create = fixture.request();
-    assert_eq!(&*create.subject, "$JS.API.CONSUMER.CREATE.S.c");
-    fixture.answer(&create, r#"{"config":{}}"#);
+    fixture.answer_next(CONSUMER_NOT_FOUND);
+    assert_eq!(fixture.answer_next(r#"{"config":{}}"#), "$JS.API.CONSUMER.CREATE.S.c");
     assert_eq!(
         fixture.sent_text(),
         [
@@ -126,9 +121,7 @@ fn a_worker_that_may_not_create_its_consumer_waits_for_it() {
     let mut fixture = Fixture::new();
     fixture.apply_behaviour(worker(Worker { create: None, ..settings() }));
     for _ in 0..3 {
-        let request = fixture.request();
-        assert_eq!(&*request.subject, "$JS.API.CONSUMER.INFO.S.c");
-        fixture.answer(&request, CONSUMER_NOT_FOUND);
+        assert_eq!(fixture.answer_next(CONSUMER_NOT_FOUND), "$JS.API.CONSUMER.INFO.S.c");
         assert!(matches!(fixture.client().activity(), Some(Activity::Preparing { .. })));
         fixture.run(Span::secs(1));
     }
@@ -248,8 +241,7 @@ fn a_worker_acknowledges_after_a_reconnect() {
 fn a_worker_of_a_queue_group_takes_what_is_pushed() {
     let mut fixture = Fixture::new();
     fixture.apply_behaviour(worker(Worker { mode: WorkerMode::Queue, ..settings() }));
-    let request = fixture.request();
-    fixture.answer(&request, r#"{"config":{"deliver_subject":"d","deliver_group":"c"}}"#);
+    fixture.answer_next(r#"{"config":{"deliver_subject":"d","deliver_group":"c"}}"#);
     assert_eq!(fixture.sent_text(), ["SUB d c 1"]);
     fixture.deliver("1", 7, 1, 1);
     fixture.deliver("1", 8, 2, 1);

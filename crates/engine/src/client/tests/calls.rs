@@ -30,12 +30,13 @@ fn consume(consumer: Option<&str>, create: bool, queue: Option<&str>) -> Call {
     }
 }
 
-fn ordered() -> Call {
+const PULL: bool = true;
+const PUSH: bool = false;
+
+fn ordered(pull: bool) -> Call {
     let stream = "S".to_owned();
     let deliver = Deliver::All;
-    let pull = false;
-    let domain = None;
-    Call::Ordered { stream, filters: Vec::new(), deliver, pull, how: None, domain, max: None }
+    Call::Ordered { stream, filters: Vec::new(), deliver, pull, how: None, domain: None, max: None }
 }
 
 #[test]
@@ -51,7 +52,7 @@ fn a_fetch_ends_when_all_messages_have_arrived() {
     );
     fixture.deliver("1", 7, 1, 1);
     fixture.deliver("1", 8, 2, 1);
-    let Outcome::Fetched { messages, status: None } = fixture.outcome(op) else {
+    let CallOutcome::Fetched { messages, status: None } = fixture.outcome(op) else {
         panic!("{:?}", fixture.outcome(op));
     };
     assert_eq!(messages.iter().map(Message::text).collect::<Vec<_>>(), ["7", "8"]);
@@ -70,14 +71,14 @@ fn a_fetch_ends_with_the_status_from_the_server() {
     assert!(fixture.client().op(op).expect("it").outcome.is_none());
     fixture.status("1", 408, "Request Timeout", &[("Nats-Pending-Messages", "1")]);
     match fixture.outcome(op) {
-        Outcome::Fetched { messages, status: Some((408, text)) } => {
+        CallOutcome::Fetched { messages, status: Some((408, text)) } => {
             assert_eq!((messages.len(), &*text), (1, "Request Timeout"));
         }
         other => panic!("{other:?}"),
     }
     let op = fixture.call(next(1));
     fixture.status("2", 503, "", &[]);
-    assert_eq!(fixture.outcome(op), Outcome::NoResponders);
+    assert_eq!(fixture.outcome(op), CallOutcome::NoResponders);
 }
 
 #[test]
@@ -87,28 +88,17 @@ fn a_fetch_without_a_response_times_out() {
     fixture.run(Span::millis(5_900));
     assert!(fixture.client().op(op).expect("it").outcome.is_none());
     fixture.run(Span::millis(200));
-    assert_eq!(fixture.outcome(op), Outcome::Fetched { messages: Vec::new(), status: None });
+    assert_eq!(fixture.outcome(op), CallOutcome::Fetched { messages: Vec::new(), status: None });
 }
 
 #[test]
 fn a_received_message_is_answered_later() {
     let mut fixture = Fixture::new();
-    let Call::Next { stream, consumer, batch, expires, no_wait, .. } = next(2) else { return };
-    let heartbeat = None;
-    let max_bytes = None;
-    let more = serde_json::Map::new();
-    let fetch = fixture.call(Call::Next {
-        stream,
-        consumer,
-        batch,
-        expires,
-        no_wait,
-        heartbeat,
-        max_bytes,
-        domain: None,
-        more,
-        answer: None,
-    });
+    let mut call = next(2);
+    if let Call::Next { answer, .. } = &mut call {
+        *answer = None;
+    }
+    let fetch = fixture.call(call);
     fixture.deliver("1", 7, 1, 1);
     fixture.deliver("1", 8, 2, 1);
     fixture.sent();
@@ -122,11 +112,11 @@ fn a_received_message_is_answered_later() {
     let request = fixture.request();
     assert!(request.subject.starts_with("$JS.ACK.S.c.1.8."), "{request:?}");
     fixture.answer(&request, "");
-    assert!(matches!(fixture.outcome(double), Outcome::Replies(_)));
+    assert!(matches!(fixture.outcome(double), CallOutcome::Replies(_)));
 
     let wrong = fixture.call(answer(Some(3), Answer::Ack, false));
     assert!(
-        matches!(fixture.outcome(wrong), Outcome::Invalid(why) if why.to_string().contains("received 2"))
+        matches!(fixture.outcome(wrong), CallOutcome::Invalid(why) if why.to_string().contains("received 2"))
     );
 }
 
@@ -144,7 +134,7 @@ fn a_push_consumer_is_looked_up_and_subscribed_to_with_its_group() {
     // It runs until it is cancelled.
     fixture.call(Call::Cancel { op });
     assert_eq!(fixture.sent_text(), ["UNSUB 1"]);
-    assert_eq!(fixture.outcome(op), Outcome::Ended { messages: 1 });
+    assert_eq!(fixture.outcome(op), CallOutcome::Ended { messages: 1 });
 }
 
 #[test]
@@ -152,13 +142,11 @@ fn a_push_consumer_that_is_not_there_is_made_or_refused() {
     let missing = r#"{"error":{"code":404,"err_code":10014,"description":"consumer not found"}}"#;
     let mut fixture = Fixture::new();
     let op = fixture.call(consume(Some("c"), false, None));
-    let request = fixture.request();
-    fixture.answer(&request, missing);
-    assert!(matches!(fixture.outcome(op), Outcome::Refused(_)));
+    fixture.answer_next(missing);
+    assert!(matches!(fixture.outcome(op), CallOutcome::Refused(_)));
 
     let op = fixture.call(consume(Some("c"), true, Some("g")));
-    let request = fixture.request();
-    fixture.answer(&request, missing);
+    fixture.answer_next(missing);
     let sent = fixture.sent();
     assert!(summarize(&sent[0]).starts_with("SUB _INBOX g "), "{sent:?}");
     let create = published(sent[1].clone()).expect("a request");
@@ -181,9 +169,7 @@ fn a_push_consumer_that_is_not_there_is_made_or_refused() {
 fn flow_control_and_stalls_are_answered() {
     let mut fixture = Fixture::new();
     fixture.call(consume(None, false, None));
-    let create = fixture.request();
-    assert_eq!(&*create.subject, "$JS.API.CONSUMER.CREATE.S");
-    fixture.answer(&create, "{}");
+    assert_eq!(fixture.answer_next("{}"), "$JS.API.CONSUMER.CREATE.S");
     let flow = Headers::status_block::<&str, &str>(100, "FlowControl Request", []);
     fixture.send("1", Message::new("d", "").with_headers(flow).with_reply("$JS.FC.S.c.ABCD"));
     assert_eq!(fixture.sent_text(), ["PUB $JS.FC.S.c.ABCD "]);
@@ -195,8 +181,7 @@ fn flow_control_and_stalls_are_answered() {
 fn a_pull_consumer_is_asked_again_when_half_has_come() {
     let mut fixture = Fixture::new();
     fixture.call(consume(Some("c"), false, None));
-    let request = fixture.request();
-    fixture.answer(&request, r#"{"config":{}}"#);
+    fixture.answer_next(r#"{"config":{}}"#);
     let pull = |batch: u32| {
         format!(
             "PUB $JS.API.CONSUMER.MSG.NEXT.S.c \
@@ -220,7 +205,7 @@ fn a_pull_consumer_is_asked_again_when_half_has_come() {
 #[test]
 fn an_ordered_consumer_is_made_anew_when_a_message_is_missing() {
     let mut fixture = Fixture::new();
-    let op = fixture.call(ordered());
+    let op = fixture.call(ordered(PUSH));
     let sent = fixture.sent();
     let create = sent.iter().cloned().find_map(published).expect("a request");
     assert!(create.text().contains(r#""ack_policy":"none""#), "{}", create.text());
@@ -248,9 +233,8 @@ fn an_ordered_consumer_is_made_anew_when_a_message_is_missing() {
 #[test]
 fn an_ordered_consumer_is_made_anew_after_two_silent_heartbeats() {
     let mut fixture = Fixture::new();
-    fixture.call(ordered());
-    let create = fixture.request();
-    fixture.answer(&create, "{}");
+    fixture.call(ordered(PUSH));
+    fixture.answer_next("{}");
     fixture.sent();
     fixture.run(Span::millis(9_900));
     assert_eq!(fixture.sent_text(), Vec::<String>::new());
@@ -267,28 +251,13 @@ fn an_ordered_consumer_is_made_anew_after_two_silent_heartbeats() {
 fn after_a_reconnect_consumers_are_listened_to_again() {
     let mut fixture = Fixture::new();
     fixture.call(consume(Some("c"), false, None));
-    let request = fixture.request();
-    fixture.answer(&request, r#"{"config":{"deliver_subject":"d.c"}}"#);
+    fixture.answer_next(r#"{"config":{"deliver_subject":"d.c"}}"#);
     fixture.sim.crash(SERVER, Loss::Memory);
     fixture.sim.start(SERVER);
     fixture.seen = 0;
     fixture.run(Span::secs(1));
     let sent_text = fixture.sent_text();
     assert!(sent_text.contains(&"SUB d.c - 2".to_owned()), "{sent_text:?}");
-}
-
-fn ordered_pull() -> Call {
-    let stream = "S".to_owned();
-    let deliver = Deliver::All;
-    Call::Ordered {
-        stream,
-        filters: Vec::new(),
-        deliver,
-        pull: true,
-        how: None,
-        domain: None,
-        max: None,
-    }
 }
 
 /// Returns the last token of a request's subject: the consumer's name.
@@ -299,7 +268,7 @@ fn consumer_name(request: &Message) -> String {
 #[test]
 fn an_ordered_pull_consumer_asks_and_is_made_anew_under_another_name() {
     let mut fixture = Fixture::new();
-    let op = fixture.call(ordered_pull());
+    let op = fixture.call(ordered(PULL));
     let create = fixture.request();
     let first = consumer_name(&create);
     assert!(first.ends_with("_1"), "{first}");
@@ -344,9 +313,8 @@ fn an_ordered_pull_consumer_asks_and_is_made_anew_under_another_name() {
 #[test]
 fn an_ordered_pull_consumer_is_made_anew_after_two_silent_heartbeats() {
     let mut fixture = Fixture::new();
-    fixture.call(ordered_pull());
-    let create = fixture.request();
-    fixture.answer(&create, "{}");
+    fixture.call(ordered(PULL));
+    fixture.answer_next("{}");
     fixture.status("1", 408, "Request Timeout", &[("Nats-Pending-Messages", "100")]);
     assert!(fixture.sent_text().iter().filter(|sent| sent.contains("MSG.NEXT")).count() == 2);
     fixture.run(Span::millis(29_900));
@@ -364,12 +332,12 @@ fn a_call_in_a_domain_asks_that_domain() {
     assert!(sent_text[1].starts_with("PUB $JS.hub.API.CONSUMER.MSG.NEXT.S.c "), "{sent_text:?}");
     fixture.call(consume(Some("c"), false, None).in_domain(Some("hub")));
     assert_eq!(*fixture.request().subject, *"$JS.hub.API.CONSUMER.INFO.S.c");
-    fixture.call(ordered().in_domain(Some("hub")));
+    fixture.call(ordered(PUSH).in_domain(Some("hub")));
     let create = fixture.sent().into_iter().filter_map(published).last().expect("a request");
     assert_eq!(*create.subject, *"$JS.hub.API.CONSUMER.CREATE.S");
-    let op = fixture.call(ordered().in_domain(Some("a.b")));
+    let op = fixture.call(ordered(PUSH).in_domain(Some("a.b")));
     assert!(
-        matches!(fixture.outcome(op), Outcome::Invalid(why) if why.to_string().contains("domain"))
+        matches!(fixture.outcome(op), CallOutcome::Invalid(why) if why.to_string().contains("domain"))
     );
 }
 
@@ -389,7 +357,7 @@ fn messages_are_published_at_once_and_end_with_the_last_acknowledgement() {
         assert!(fixture.client().op(op).expect("it").outcome.is_none());
         fixture.answer(&sent[n], &format!("{{\"stream\":\"S\",\"seq\":{seq}}}"));
     }
-    let Outcome::Acked { acks, .. } = fixture.outcome(op) else {
+    let CallOutcome::Acked { acks, .. } = fixture.outcome(op) else {
         panic!("{:?}", fixture.outcome(op))
     };
     let texts: Vec<_> = acks.iter().map(Message::text).collect();
@@ -401,7 +369,7 @@ fn messages_are_published_at_once_and_end_with_the_last_acknowledgement() {
     fixture.answer(&sent[1], "{}");
     fixture.run(Span::secs(6));
     match fixture.outcome(op) {
-        Outcome::TimedOut { replies, .. } => assert_eq!(replies.len(), 1),
+        CallOutcome::TimedOut { replies, .. } => assert_eq!(replies.len(), 1),
         other => panic!("{other:?}"),
     }
 }
@@ -420,7 +388,7 @@ fn a_batch_is_committed_with_its_last_message() {
     assert_eq!(sent[0].header("Nats-Batch-Id"), sent[2].header("Nats-Batch-Id"));
     assert!(sent[0].reply.is_none() && sent[1].reply.is_none());
     fixture.answer(&sent[2], "{\"stream\":\"S\",\"seq\":3,\"batch\":\"x\",\"count\":3}");
-    assert!(matches!(fixture.outcome(op), Outcome::Acked { acks, .. } if acks.len() == 1));
+    assert!(matches!(fixture.outcome(op), CallOutcome::Acked { acks, .. } if acks.len() == 1));
 }
 
 #[test]

@@ -2,7 +2,7 @@
 
 use crate::kernel::{
     ConnId, Context, Digest, EventKind, Fold, LinkSpec, Loss, ProcId, ProcState, Process,
-    ProcessTypes, Ratio, Sim, Span, Stimulus, Time,
+    ProcessTypes, Ratio, Sim, Span, Stimulus, StimulusOf, Time,
 };
 use crate::nats::protocol::{ClientOp, ServerInfo, ServerOp};
 use crate::nats::{Headers, Message};
@@ -37,11 +37,7 @@ enum TestInput {
 
 impl Fold for TestInput {
     fn fold(&self, digest: &mut Digest) {
-        digest.word(match self {
-            Self::Call(_) => 1,
-            Self::Behave(_) => 2,
-            Self::Send(_) => 3,
-        });
+        digest.variant(self);
     }
 }
 
@@ -70,23 +66,17 @@ impl Process for Node {
         }
     }
 
-    fn handle(&mut self, cx: &mut Context<'_, Self>, stimulus: Stimulus<Self>) {
+    fn handle(&mut self, cx: &mut Context<'_, Self>, stimulus: StimulusOf<Self>) {
+        let cx: &mut crate::client::Context<'_> = cx;
         match self {
-            Self::Client(client) => client.handle(
-                cx,
-                match stimulus {
-                    Stimulus::Closed { conn, reason, .. } => {
-                        ClientStimulus::Closed { conn, why: reason }
-                    }
-                    Stimulus::Frame { conn, frame } => ClientStimulus::Frame { conn, frame },
-                    Stimulus::Timer(timer) => ClientStimulus::Timer(timer),
-                    Stimulus::Input(TestInput::Call(call)) => ClientStimulus::Call(call),
-                    Stimulus::Input(TestInput::Behave(behaviour)) => {
-                        ClientStimulus::Behave(behaviour)
-                    }
-                    Stimulus::Opened { .. } | Stimulus::Input(TestInput::Send(_)) => return,
-                },
-            ),
+            Self::Client(client) => {
+                let input = |input| match input {
+                    TestInput::Call(call) => Some(ClientInput::Call(call)),
+                    TestInput::Behave(behaviour) => Some(ClientInput::Behave(behaviour)),
+                    TestInput::Send(_) => None,
+                };
+                client.handle(cx, stimulus.filter_map(Some, input).expect("a client's input"));
+            }
             Self::Server(server) => match stimulus {
                 Stimulus::Opened { conn, .. } => {
                     server.conn = Some(conn);
@@ -203,6 +193,13 @@ impl Fixture {
         self.send("inbox", Message::new(inbox, body.to_owned()));
     }
 
+    /// Answers the only request since the test last looked, and returns its subject.
+    fn answer_next(&mut self, body: &str) -> String {
+        let request = self.request();
+        self.answer(&request, body);
+        request.subject.to_string()
+    }
+
     /// Delivers a message as consumer `c` of stream `S` does. Its payload is its stream sequence `seq`.
     fn deliver(&mut self, sid: &str, seq: u64, consumer_seq: u64, deliveries: u64) {
         let ack = format!("$JS.ACK.S.c.{deliveries}.{seq}.{consumer_seq}.1767603601000000000.0");
@@ -214,7 +211,7 @@ impl Fixture {
         self.send(sid, Message::new("inbox", "").with_headers(headers));
     }
 
-    fn outcome(&self, op: OpId) -> Outcome {
+    fn outcome(&self, op: OpId) -> CallOutcome {
         let record = self.client().op(op).expect("remembered");
         (**record.outcome.as_ref().expect("over")).clone()
     }

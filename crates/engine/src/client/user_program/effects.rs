@@ -96,8 +96,7 @@ impl UserProgram {
             EffectKind::Bytes { conn, bytes, source } => {
                 let before = cx.cause();
                 if let Some(Source { fragment, line }) = source {
-                    let note = cx.note(Note::Program(ProgramNote::Sends { fragment, line }));
-                    cx.because(note);
+                    cx.note_as_cause(Note::Program(ProgramNote::Sends { fragment, line }));
                 }
                 let sent = self.sockets.send(cx, conn, &bytes);
                 cx.because(before);

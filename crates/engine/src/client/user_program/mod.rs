@@ -286,15 +286,12 @@ impl UserProgram {
                 // When the program starts again, this fragment must not overtake one that had ended before it
                 // was run.
                 let is_queued = queued || !self.is_running();
-                let error = None;
-                let hint = None;
-                let files = files.into();
                 self.fragments.push(Fragment {
                     code,
                     is_done: false,
-                    error,
-                    hint,
-                    files,
+                    error: None,
+                    hint: None,
+                    files: files.into(),
                     is_queued,
                 });
                 self.language = language;
@@ -379,8 +376,7 @@ impl UserProgram {
         if count == 0 {
             let seed = cx.rng().next_u64() as u32 ^ self.process.0;
             let unix_ms = Time::UNIX_NS / 1_000_000;
-            let region = Arc::clone(&self.region);
-            events.push(Event::Start { seed, unix_ms, region });
+            events.push(Event::Start { seed, unix_ms, region: Arc::clone(&self.region) });
         }
         let memory = &mut self.memory;
         events.append(&mut self.sockets.take_events());

@@ -15,7 +15,7 @@ const REAL_BACKUP: &[u8] = include_bytes!("../../../../../tests/backup/orders.s2
 const OUR_BACKUP: &[u8] = include_bytes!("../../../../../tests/backup/ours.s2");
 
 #[test]
-fn a_backup_of_the_real_server_is_read_whole() {
+fn a_backup_of_the_real_server_is_read_completely() {
     let backup = Backup::unpack(REAL_BACKUP).unwrap();
     assert_eq!((backup.state.first_seq, backup.state.last_seq, backup.state.messages), (2, 20, 16));
     let seqs: Vec<u64> = backup.messages.iter().map(|message| message.seq).collect();

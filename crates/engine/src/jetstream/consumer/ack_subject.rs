@@ -23,21 +23,6 @@ fn parse_number(token: &str) -> Option<u64> {
     if is_all_digits { token.parse().ok() } else { None }
 }
 
-/// Appends a number in decimal, without allocating.
-fn push_number(text: &mut String, mut number: u64) {
-    let mut digits = [0; 20];
-    let mut start = digits.len();
-    loop {
-        start -= 1;
-        digits[start] = b'0' + (number % 10) as u8;
-        number /= 10;
-        if number == 0 {
-            break;
-        }
-    }
-    text.extend(digits[start..].iter().copied().map(char::from));
-}
-
 impl AckSubject {
     /// Reads an ack subject: 9 tokens without domain and account, 11 or more with them. None if one of its
     /// numbers is invalid.
@@ -72,10 +57,10 @@ impl AckSubject {
         let Self { deliveries, sseq, dseq } = self;
         let mut text = String::with_capacity(prefix.len() + 64);
         text.push_str(prefix);
-        push_number(&mut text, deliveries);
+        text.push_str(itoa::Buffer::new().format(deliveries));
         for number in [sseq, dseq, stored.unix_ns(), pending] {
             text.push('.');
-            push_number(&mut text, number);
+            text.push_str(itoa::Buffer::new().format(number));
         }
         text.into()
     }
@@ -92,7 +77,7 @@ mod tests {
         assert_eq!(AckSubject::parse("$JS.ACK._.szMpdrwD.S.C.2.7.9.17.3"), Some(ack));
         for number in [0, 7, 10, u64::MAX] {
             let mut text = "x".to_owned();
-            push_number(&mut text, number);
+            text.push_str(itoa::Buffer::new().format(number));
             assert_eq!(text, format!("x{number}"));
         }
         assert_eq!(AckSubject::parse("$JS.ACK.HUB.szMpdrwD.S.C.2.7.9.17.3.more.x"), Some(ack));

@@ -1,15 +1,13 @@
 //! The context of every event for a consumer, and its outputs.
 
 use crate::jetstream::store::MessageStore;
-use crate::kernel::{Rng, Span, Time};
+use crate::kernel::{Rng, Time};
 use crate::nats::Subject;
 use crate::nats::api::{ConsumerAdvisory, Retention, StreamConfig};
 
 use super::command::ConsumerCommand;
+use super::note::ConsumerNote;
 use super::output::{ConsumerEvent, Output};
-
-/// The time that interest in other clusters may take to become known.
-const GATEWAY_INTEREST_GRACE: Span = Span::secs(2);
 
 /// What a consumer may use while it handles an event, and where it puts its outputs.
 pub struct ConsumerContext<'a> {
@@ -23,9 +21,6 @@ pub struct ConsumerContext<'a> {
     pub rng: &'a mut Rng,
     /// Returns whether anybody subscribes to a subject, as far as the host knows.
     pub interest: &'a dyn Fn(&str) -> bool,
-    /// True if the server is connected to other clusters: interest there becomes known late, so pull requests
-    /// count as having a subscriber for their first two seconds.
-    pub linked: bool,
     /// True if more events may follow at this time, so that deliveries for a new request wait until after
     /// them.
     pub more: bool,
@@ -34,20 +29,14 @@ pub struct ConsumerContext<'a> {
 }
 
 impl ConsumerContext<'_> {
-    /// Releases the messages that a reset has skipped, if the stream has interest retention. As on the real
-    /// server, a reset beyond the end of the stream releases nothing.
+    /// Releases the messages that a reset has skipped, if the stream has interest retention. As in
+    /// nats-server's `checkStateForInterestStream`, a reset beyond the end of the stream releases nothing.
     pub(super) fn release_skipped(&mut self, command: &ConsumerCommand) {
         let ConsumerCommand::Reset { sseq, .. } = command else { return };
         let last = sseq.saturating_sub(1);
         if self.stream.retention == Retention::Interest && last <= self.store.last_seq() {
             self.out.push(Output::Released { first: 0, last });
         }
-    }
-
-    /// Returns whether anybody subscribes to the reply subject of a pull request that came at `since`.
-    pub(super) fn is_interested(&self, reply: &str, since: Time) -> bool {
-        let is_in_grace_period = self.linked && self.now.since(since) < GATEWAY_INTEREST_GRACE;
-        is_in_grace_period || (self.interest)(reply)
     }
 
     /// Asks the host to publish an advisory.
@@ -60,8 +49,13 @@ impl ConsumerContext<'_> {
         self.out.push(Output::Event(event));
     }
 
+    /// Reports a note for the trace.
+    pub(super) fn note(&mut self, note: ConsumerNote) {
+        self.report(ConsumerEvent::Note(note));
+    }
+
     /// Reports that a pull request was dropped without a response.
     pub(super) fn forget_pull(&mut self, reply: &Subject) {
-        self.report(ConsumerEvent::PullForgotten { reply: reply.clone() });
+        self.note(ConsumerNote::PullForgotten { reply: reply.clone() });
     }
 }

@@ -159,8 +159,8 @@ impl Cursor {
         self.num_pending = self.num_pending.min(i64::try_from(max_count).unwrap_or(i64::MAX));
     }
 
-    /// Counts a new message that matches. Returns false if it was counted before. As in the real server,
-    /// this also counts messages below a start sequence in the future.
+    /// Counts a new message that matches. Returns false if it was counted before. As in nats-server's
+    /// `processStreamSignal`, this also counts messages below a start sequence in the future.
     pub(super) fn count_stored(&mut self, sseq: u64) -> bool {
         let is_new = sseq > self.counted_to;
         self.num_pending += i64::from(is_new);

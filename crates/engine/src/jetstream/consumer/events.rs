@@ -158,8 +158,8 @@ impl Consumer {
     }
 
     /// Tells waiting pull requests that the leader's server shuts down. Returns whether there are any. A
-    /// consumer configured with several replicas sends nothing, as on the real server: its next leader will
-    /// tell them.
+    /// consumer configured with several replicas sends nothing, as in nats-server's `signalPullConsumers`:
+    /// its next leader will tell them.
     pub(crate) fn shut_down(&self, cx: &mut ConsumerContext<'_>) -> bool {
         if self.config().num_replicas > 1 {
             return false;

@@ -77,7 +77,7 @@ impl FlowControl {
         Some(request.response)
     }
 
-    /// Handles a reset of the consumer. The request stays open, as in the real server.
+    /// Handles a reset of the consumer. The request stays open, as in nats-server's `resetLocalStartingSeq`.
     pub(super) fn reset(&mut self) {
         if let Some(request) = &mut self.request {
             request.response = Response::Stale;

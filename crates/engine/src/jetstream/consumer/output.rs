@@ -9,6 +9,7 @@ use crate::nats::api::{ConsumerAdvisory, ConsumerInfo};
 use crate::nats::{Headers, Message, Subject};
 
 use super::command::ConsumerCommand;
+use super::note::ConsumerNote;
 
 /// An action that a consumer asks its host for, or an event that it reports.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -109,13 +110,8 @@ pub enum PullRefusal {
 /// An event inside a consumer that no other output reports.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum ConsumerEvent {
-    /// A pull request waits.
-    PullQueued {
-        /// Its reply subject.
-        reply: Subject,
-        /// The number of messages it asks for.
-        batch: u64,
-    },
+    /// Something that goes into the trace as it is.
+    Note(ConsumerNote),
     /// Deliveries for a new request or subscription wait until all other events of this time are handled.
     /// Their cause is the current event.
     Postponed {
@@ -127,50 +123,9 @@ pub enum ConsumerEvent {
         /// The subject they go to.
         to: Subject,
     },
-    /// A pull request was dropped because nobody subscribes to its reply subject any more.
-    PullForgotten {
-        /// The reply subject.
-        reply: Subject,
-    },
-    /// A message was acknowledged.
-    Acked {
-        /// Its sequence.
-        sseq: u64,
-        /// True if the ack also covers all earlier messages.
-        all: bool,
-    },
-    /// A message was negatively acknowledged.
-    Nak {
-        /// Its sequence.
-        sseq: u64,
-        /// The time until it is redelivered; zero is at once.
-        delay: Span,
-    },
-    /// A client asked for more time.
-    InProgress {
-        /// The message's sequence.
-        sseq: u64,
-    },
-    /// A message was terminated, and will not be delivered again.
-    Terminated {
-        /// Its sequence.
-        sseq: u64,
-    },
     /// The ack wait of messages ended, and they are to be redelivered.
     AckWaitOver {
         /// Their sequences.
         sseqs: Arc<[u64]>,
-    },
-    /// A message reached `max_deliver`, and will not be delivered again.
-    GaveUp {
-        /// Its sequence.
-        sseq: u64,
-        /// The number of its deliveries.
-        deliveries: u64,
-    },
-    /// No new messages are delivered, because `max_ack_pending` is reached.
-    Stalled {
-        /// The number of pending messages.
-        pending: u64,
     },
 }

@@ -1,7 +1,7 @@
 //! The leader's bookkeeping of messages that await acknowledgement: ack floor, ack waits and redeliveries.
 //!
-//! As in the real server there is one timer. When it fires, all pending messages are checked, and it is set
-//! to the earliest end of the remaining ack waits. An acknowledgement does not change it.
+//! As in nats-server's `checkPending`, there is one timer. When it fires, all pending messages are checked,
+//! and it is set to the earliest end of the remaining ack waits. An acknowledgement does not change it.
 
 use crate::jetstream::cow::CowMap;
 use crate::kernel::{Span, Time};

@@ -174,9 +174,8 @@ impl Record {
                 }
                 self.delivered = *delivered;
                 self.floor = *floor;
-                while let Some((sseq, _)) = self.pending.first().filter(|(s, _)| **s <= floor.sseq)
+                while let Some((&sseq, _)) = self.pending.first().filter(|(s, _)| **s <= floor.sseq)
                 {
-                    let sseq = *sseq;
                     self.pending.remove(&sseq);
                     self.redelivered.remove(&sseq);
                 }
@@ -209,8 +208,7 @@ impl Record {
         self.last_acked = Some(at);
         if purged.dseq > self.floor.dseq && purged.sseq > self.floor.sseq {
             self.floor = purged;
-            while let Some((sseq, _)) = self.pending.first().filter(|(s, _)| **s <= purged.sseq) {
-                let sseq = *sseq;
+            while let Some((&sseq, _)) = self.pending.first().filter(|(s, _)| **s <= purged.sseq) {
                 self.pending.remove(&sseq);
             }
         }
@@ -244,8 +242,7 @@ impl Record {
             return;
         }
         self.floor = acked;
-        while let Some((sseq, _)) = self.pending.first().filter(|(sseq, _)| **sseq <= acked.sseq) {
-            let sseq = *sseq;
+        while let Some((&sseq, _)) = self.pending.first().filter(|(sseq, _)| **sseq <= acked.sseq) {
             self.pending.remove(&sseq);
             self.redelivered.remove(&sseq);
             release(out, sseq);

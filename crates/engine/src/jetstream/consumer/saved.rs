@@ -6,7 +6,7 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize, Serializer};
 
 use crate::jetstream::cow::CowMap;
-use crate::kernel::Time;
+use crate::kernel::{CollectMap, Time};
 use crate::nats::api::{ConsumerConfig, ConsumerInfo, SequenceInfo, remove_version};
 
 use super::Consumer;
@@ -57,7 +57,7 @@ fn sorted_as_strings<T: Serialize, S: Serializer>(
     map: &BTreeMap<u64, T>,
     serializer: S,
 ) -> Result<S::Ok, S::Error> {
-    let sorted: BTreeMap<_, _> = map.iter().map(|(seq, value)| (seq.to_string(), value)).collect();
+    let sorted = map.iter().map(|(seq, value)| (seq.to_string(), value)).collect_map();
     sorted.serialize(serializer)
 }
 

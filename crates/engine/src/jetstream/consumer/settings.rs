@@ -148,7 +148,8 @@ impl Settings {
     /// Returns whether to publish a metric for an acknowledgement.
     pub(super) fn is_sampled(&self, rng: &mut Rng) -> bool {
         let percent: u64 = self.config.sample_freq.trim_end_matches('%').parse().unwrap_or(0);
-        // Like the real server, this compares a number from 0 to 99 with `<=`, which samples 1% too many.
+        // Like nats-server's `shouldSample`, this compares a number from 0 to 99 with `<=`, which samples 1%
+        // too many.
         percent > 0 && (percent >= 100 || rng.below(100) <= percent)
     }
 

@@ -37,30 +37,7 @@ pub(super) fn fill_in(
     if config.max_deliver == 0 || config.max_deliver < -1 {
         config.max_deliver = -1;
     }
-    raise_to_minimum(&mut config.max_waiting, 0, pedantic, "max_waiting must not be negative")?;
-    raise_to_minimum(
-        &mut config.max_ack_pending,
-        -1,
-        pedantic,
-        "max_ack_pending must be set to -1",
-    )?;
-    raise_to_minimum(&mut config.max_batch, 0, pedantic, "max_batch must not be negative")?;
-    raise_to_minimum(&mut config.max_expires, 0, pedantic, "max_expires must not be negative")?;
-    raise_to_minimum(&mut config.max_bytes, 0, pedantic, "max_bytes must not be negative")?;
-    raise_to_minimum(
-        &mut config.idle_heartbeat,
-        0,
-        pedantic,
-        "idle_heartbeat must not be negative",
-    )?;
-    let text = "inactive_threshold must not be negative";
-    raise_to_minimum(&mut config.inactive_threshold, 0, pedantic, text)?;
-    raise_to_minimum(
-        &mut config.priority_timeout,
-        0,
-        pedantic,
-        "priority_timeout must not be negative",
-    )?;
+    raise_to_minimums(config, pedantic)?;
     if !config.is_push() && config.max_waiting == 0 {
         config.max_waiting = DEFAULT_MAX_WAITING;
     }
@@ -99,20 +76,23 @@ pub(super) fn fill_in(
     Ok(())
 }
 
-/// Raises a value to its minimum, or refuses it with `text` if `pedantic`.
-fn raise_to_minimum(
-    value: &mut i64,
-    minimum: i64,
-    pedantic: bool,
-    text: &str,
-) -> Result<(), ApiError> {
-    if *value >= minimum {
-        return Ok(());
+/// Raises each value that is below its minimum, or refuses the first if `pedantic`.
+fn raise_to_minimums(config: &mut ConsumerConfig, pedantic: bool) -> Result<(), ApiError> {
+    for (value, minimum, text) in [
+        (&mut config.max_waiting, 0, "max_waiting must not be negative"),
+        (&mut config.max_ack_pending, -1, "max_ack_pending must be set to -1"),
+        (&mut config.max_batch, 0, "max_batch must not be negative"),
+        (&mut config.max_expires, 0, "max_expires must not be negative"),
+        (&mut config.max_bytes, 0, "max_bytes must not be negative"),
+        (&mut config.idle_heartbeat, 0, "idle_heartbeat must not be negative"),
+        (&mut config.inactive_threshold, 0, "inactive_threshold must not be negative"),
+        (&mut config.priority_timeout, 0, "priority_timeout must not be negative"),
+    ] {
+        if pedantic && *value < minimum {
+            return Err(ApiError::pedantic(text));
+        }
+        *value = minimum.max(*value);
     }
-    if pedantic {
-        return Err(ApiError::pedantic(text));
-    }
-    *value = minimum;
     Ok(())
 }
 

@@ -132,7 +132,7 @@ impl WaitingPulls {
                         group.unpin();
                     }
                 }
-                _ if !cx.is_interested(&request.reply, request.since) => {
+                _ if !(cx.interest)(&request.reply) => {
                     cx.forget_pull(&request.reply);
                 }
                 _ => return Some(self.serve(cx, config, replication, request, size)),
@@ -219,7 +219,7 @@ impl WaitingPulls {
                 propose_pull_ended(cx, replication, &request.reply);
                 return false;
             }
-            // The sum wraps on overflow, as in the real server.
+            // The sum wraps on overflow, as in nats-server's `processWaiting`.
             wanted = wanted.wrapping_add(request.batch);
             if request.heartbeat_at.is_some_and(|due| due <= cx.now) {
                 cx.out.push(heartbeat(&request.reply));
@@ -250,7 +250,7 @@ fn end_if_over(
         && (request.expires.is_none() || request.delivered > 0 || replication.holds(reply))
     {
         time_out(cx, replication, request, status(reply, 404, "No Messages"));
-    } else if !cx.is_interested(reply, request.since) {
+    } else if !(cx.interest)(reply) {
         cx.forget_pull(reply);
     } else {
         return false;

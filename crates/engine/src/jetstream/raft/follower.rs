@@ -139,7 +139,7 @@ impl<E: Clone, S: Clone> Raft<E, S> {
 
     /// Removes the entries from `index` on: they are from an earlier leader. Committed ones are never among
     /// them, unless disks were lost. Entries that were already applied then stay applied, and this member's
-    /// state differs from the others' for good, as on a real server.
+    /// state differs from the others' for good, as in nats-server's `truncateWAL`.
     pub(super) fn drop_from(&mut self, index: u64, out: &mut Vec<Output<E, S>>) {
         if index > self.disk.log.start().index {
             self.disk.log.truncate_after(index - 1);

@@ -11,8 +11,8 @@
 //! then becomes a member.
 //!
 //! There is one change that no majority agrees to. A member that campaigns *evicts* those that an operator
-//! has removed, if the others that stay are no majority without it, as on nats-server. If half of the group
-//! or more was removed, the operator accepts that committed entries may be lost.
+//! has removed, if the others that stay are no majority without it, as in nats-server's `EvictPeers`. If half
+//! of the group or more was removed, the operator accepts that committed entries may be lost.
 
 use std::sync::Arc;
 
@@ -75,11 +75,9 @@ impl<E: Clone, S: Clone> Raft<E, S> {
     /// Tells contacts that were never heard from where the log ends: they may have started by now.
     pub(crate) fn probe_contacts(&self, out: &mut Vec<Output<E, S>>) {
         if self.is_leader() {
-            let unheard = |progress: &&Progress| progress.last_heard.is_none();
-            let peers: Vec<PeerId> =
-                self.volatile.progress.iter().filter(unheard).map(|other| other.peer).collect();
-            for peer in peers {
-                self.send_heartbeat_to(peer, out);
+            for unheard in self.volatile.progress.iter().filter(|other| other.last_heard.is_none())
+            {
+                self.send_heartbeat_to(unheard.peer, out);
             }
         }
     }

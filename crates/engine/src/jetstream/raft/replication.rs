@@ -249,9 +249,7 @@ impl<E: Clone, S: Clone> Raft<E, S> {
                 && !self.disk.log.was_applied(entry)
             {
                 let index = entry.index;
-                let term = entry.term;
-                let entry = data.clone();
-                out.push(Output::Apply { index, term, entry });
+                out.push(Output::Apply { index, term: entry.term, entry: data.clone() });
             }
             if let RoleState::Leader(leader) = &mut self.volatile.state
                 && leader.peer_state_index == self.volatile.applied

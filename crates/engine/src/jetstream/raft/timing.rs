@@ -1,4 +1,4 @@
-//! The times and limits of the protocol, as in nats-server 2.15.
+//! The times and limits of the protocol, as in `raft.go` of nats-server 2.15.
 //!
 //! They are a value, not constants, so that tests and lessons can use others.
 

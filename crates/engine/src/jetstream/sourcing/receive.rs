@@ -69,8 +69,8 @@ impl Sourcing {
             return Received::Lost;
         }
         match message.header("Nats-Consumer-Stalled") {
-            // As on the real server, this response acknowledges nothing; the consumer sends another flow
-            // control request for that.
+            // As in nats-server's `processInboundMirrorMsg`, this response acknowledges nothing; the consumer
+            // sends another flow control request for that.
             Some(subject) => Received::Flow(Message::new(subject, "")),
             None => Received::Nothing,
         }
@@ -161,12 +161,6 @@ impl Sourcing {
             _ => None,
         };
         let subject = subject.map_or_else(|| message.subject.clone(), Subject::from);
-        Ok(Message {
-            subject,
-            reply: None,
-            headers,
-            payload: message.payload.clone(),
-            answered_by: None,
-        })
+        Ok(Message { headers, ..Message::new(subject, message.payload.clone()) })
     }
 }

@@ -77,9 +77,7 @@ impl Sourcing {
             let reply: Subject = format!("$JSC.R.{}", rng.base62(RANDOM_TOKEN_LEN)).into();
             self.phase = Phase::Asking { reply: reply.clone(), deliver, until: now + RESET_WAIT };
             let headers = (self.kind == Kind::Source).then(|| self.headers());
-            let subject = subject.into();
-            let reply = Some(reply);
-            return Message { subject, reply, headers, payload: Bytes::new(), answered_by: None };
+            return Message { reply: Some(reply), headers, ..Message::new(subject, Bytes::new()) };
         }
         let prefix = external.map_or("", |external| &*external.deliver);
         let prefix = if prefix.is_empty() { "$JS" } else { prefix };
@@ -274,16 +272,12 @@ fn parse_response(payload: &Bytes) -> Result<ConsumerStatus, ApiError> {
     if let Some(error) = value.get("error") {
         return Err(ApiError::deserialize(error).unwrap_or(ApiError::BAD_REQUEST));
     }
-    let number = |object: Option<&Value>, key: &str| {
-        object.and_then(|object| object.get(key)).and_then(Value::as_u64).unwrap_or(0)
-    };
-    let delivered = value.get("delivered");
-    let policy = value.get("config").and_then(|config| config.get("ack_policy"));
+    let number = |field: &Value| field.as_u64().unwrap_or(0);
     Ok(ConsumerStatus {
-        name: value.get("name").and_then(Value::as_str).unwrap_or_default().to_owned(),
-        dseq: number(delivered, "consumer_seq"),
-        seq: number(delivered, "stream_seq"),
-        pending: number(Some(&value), "num_pending"),
-        acks: policy.and_then(Value::as_str) == Some("flow_control"),
+        name: value["name"].as_str().unwrap_or_default().to_owned(),
+        dseq: number(&value["delivered"]["consumer_seq"]),
+        seq: number(&value["delivered"]["stream_seq"]),
+        pending: number(&value["num_pending"]),
+        acks: value["config"]["ack_policy"] == "flow_control",
     })
 }

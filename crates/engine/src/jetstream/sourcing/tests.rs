@@ -37,8 +37,7 @@ fn sourcing(kind: Kind, rng: &mut Rng) -> Sourcing {
     let source = StreamSource { name: "O".to_owned(), ..StreamSource::default() };
     let stream = Arc::from("S");
     let account = "$G";
-    let domain = None;
-    let owner = Owner { stream, account, domain, several: false };
+    let owner = Owner { stream, account, domain: None, several: false };
     Sourcing::new(kind, source, owner, false, Time::ZERO, rng)
 }
 

@@ -22,7 +22,7 @@ pub(crate) use message::message_size;
 pub use message::{StoredId, StoredMessage, Ttl};
 
 /// The messages of a stream.
-#[derive(Debug, Clone, PartialEq)]
+#[derive(Debug, Clone, PartialEq, Default)]
 pub struct MessageStore {
     storage: Storage,
     messages: CowMap<u64, Arc<StoredMessage>>,
@@ -60,17 +60,9 @@ impl MessageStore {
     pub fn new(storage: Storage, first_seq: u64) -> Self {
         Self {
             storage,
-            messages: CowMap::default(),
-            subjects: CowMap::default(),
-            by_subject: CowMap::default(),
-            ttls: CowMap::default(),
-            next_subject: 0,
-            bytes: 0,
             last_seq: first_seq.saturating_sub(1),
-            last_at: None,
             first_when_empty: first_seq,
-            damaged: BTreeSet::new(),
-            lost: None,
+            ..Self::default()
         }
     }
 

@@ -63,7 +63,7 @@ impl Model {
 }
 
 #[derive(Debug, Clone)]
-enum Step {
+enum StoreOp {
     /// Stores a message: an index into `SUBJECTS`, and the argument of `ttl`.
     Store(usize, u8),
     Skip,
@@ -74,15 +74,15 @@ enum Step {
     Clear,
 }
 
-fn step() -> impl Strategy<Value = Step> {
+fn step() -> impl Strategy<Value = StoreOp> {
     prop_oneof![
-        12 => (0..SUBJECTS.len(), 0..6u8).prop_map(|(s, t)| Step::Store(s, t)),
-        1 => Just(Step::Skip),
-        1 => (1..4u64).prop_map(Step::Gap),
-        5 => (0..80u64).prop_map(Step::Remove),
-        1 => (0..60u64, 0..=PATTERNS.len(), Just(0)).prop_map(|(s, p, k)| Step::Purge(s, p, k)),
-        1 => (Just(0), 0..=PATTERNS.len(), 0..9u64).prop_map(|(s, p, k)| Step::Purge(s, p, k)),
-        1 => Just(Step::Clear),
+        12 => (0..SUBJECTS.len(), 0..6u8).prop_map(|(s, t)| StoreOp::Store(s, t)),
+        1 => Just(StoreOp::Skip),
+        1 => (1..4u64).prop_map(StoreOp::Gap),
+        5 => (0..80u64).prop_map(StoreOp::Remove),
+        1 => (0..60u64, 0..=PATTERNS.len(), Just(0)).prop_map(|(s, p, k)| StoreOp::Purge(s, p, k)),
+        1 => (Just(0), 0..=PATTERNS.len(), 0..9u64).prop_map(|(s, p, k)| StoreOp::Purge(s, p, k)),
+        1 => Just(StoreOp::Clear),
     ]
 }
 
@@ -94,30 +94,30 @@ fn ttl(n: u8) -> Ttl {
     }
 }
 
-fn run(store: &mut MessageStore, model: &mut Model, step: &Step) {
+fn run(store: &mut MessageStore, model: &mut Model, step: &StoreOp) {
     let next = model.slots.len() as u64 + 1;
     match *step {
-        Step::Store(subject, n) => {
+        StoreOp::Store(subject, n) => {
             store.store(message(next, SUBJECTS[subject], ttl(n))).unwrap();
             model.slots.push(Some((SUBJECTS[subject].to_owned(), ttl(n))));
         }
-        Step::Skip => {
+        StoreOp::Skip => {
             assert_eq!(store.skip(Time(next * 10)), next);
             model.slots.push(None);
         }
-        Step::Gap(n) => {
+        StoreOp::Gap(n) => {
             store.skip_to(next + n - 1);
             model.slots.resize((next + n - 1) as usize, None);
         }
-        Step::Remove(seq) => assert_eq!(store.remove(seq).is_some(), model.remove(seq)),
-        Step::Purge(seq, pattern, keep) => {
+        StoreOp::Remove(seq) => assert_eq!(store.remove(seq).is_some(), model.remove(seq)),
+        StoreOp::Purge(seq, pattern, keep) => {
             let filter = PATTERNS.get(pattern).copied().unwrap_or_default().to_owned();
             let request = PurgeRequest { seq, filter, keep };
             let purged: Vec<u64> =
                 store.purge(&request).iter().map(|message| message.seq).collect();
             assert_eq!(purged, model.purge(&request), "{request:?}");
         }
-        Step::Clear => {
+        StoreOp::Clear => {
             store.clear();
             model.slots.fill(None);
             model.touched = true;

@@ -81,25 +81,17 @@ impl Stream {
         arrival: Arrival<'_>,
     ) -> PublishDecision {
         let id = known.batch_id.unwrap_or_default();
-        if let Err(error) = self.check_batchable(message) {
-            return PublishDecision::refused(error);
-        }
-        if !self.config.allow_atomic {
-            return PublishDecision::refused(ApiError::BATCH_DISABLED);
-        }
-        if id.len() > MAX_ID_BYTES {
-            return PublishDecision::refused(ApiError::BATCH_INVALID_ID);
-        }
-        let Some(number) = known.batch_seq.and_then(|text| text.parse::<u64>().ok()) else {
-            return PublishDecision::refused(ApiError::BATCH_MISSING_SEQUENCE);
+        let number = match self.number_in_batch(message, known) {
+            Ok(number) => number,
+            Err(error) => return PublishDecision::refused(error),
         };
         let batches = &mut leader.batches.open;
         let abandoned = |reason| Some(Abandoned { id: id.into(), reason });
         let staged_count = batches.get(id).map_or(0, |open| open.messages.len());
         if staged_count == 0 {
             if number != 1 {
-                // A message with `eob` (end of batch) only commits, and is not stored. As in the real server,
-                // its number 0 wraps around.
+                // A message with `eob` (end of batch) only commits, and is not stored. As in nats-server's
+                // `processJetStreamAtomicBatchMsg`, its number 0 wraps around.
                 let stored = number.wrapping_sub(u64::from(known.batch_commit == Some("eob")));
                 return PublishDecision::refused(if stored > MAX_MESSAGES as u64 {
                     ApiError::batch_too_large(MAX_MESSAGES)
@@ -165,6 +157,22 @@ impl Stream {
                 PublishDecision::Refused { error, abandoned }
             }
         }
+    }
+
+    /// Returns the number of a message in its batch, after the checks that do not depend on the open batches.
+    fn number_in_batch(
+        &self,
+        message: &Message,
+        known: &KnownHeaders<'_>,
+    ) -> Result<u64, ApiError> {
+        self.check_batchable(message)?;
+        if !self.config.allow_atomic {
+            return Err(ApiError::BATCH_DISABLED);
+        }
+        if known.batch_id.is_some_and(|id| id.len() > MAX_ID_BYTES) {
+            return Err(ApiError::BATCH_INVALID_ID);
+        }
+        known.batch_seq.and_then(|text| text.parse().ok()).ok_or(ApiError::BATCH_MISSING_SEQUENCE)
     }
 
     /// Checks the messages of a batch one after the other, each as if the previous ones were in flight. A

@@ -41,7 +41,7 @@ pub(super) struct FastBatches {
     open: BTreeMap<Arc<str>, FastBatch>,
 }
 
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, Default)]
 struct FastBatch {
     /// The number of messages between two acknowledgements.
     flow: u64,
@@ -230,10 +230,11 @@ impl Stream {
         }
         let mut replies = Vec::new();
         // A message that is its whole batch starts and ends it.
-        let is_whole = operation == Operation::Commit && number == 1;
-        if operation == Operation::Start || (is_whole && !leader.fast.open.contains_key(id)) {
+        let is_only_message = operation == Operation::Commit && number == 1;
+        if operation == Operation::Start || (is_only_message && !leader.fast.open.contains_key(id))
+        {
             match Self::start_fast_batch(leader, &parsed, arrival.now) {
-                Ok(_) if is_whole => {}
+                Ok(_) if is_only_message => {}
                 Ok(flow) => replies.push(flow_reply(reply, &FlowReply::Ack { seq: 0, msgs: flow })),
                 Err(error) => return PublishDecision::refused(error),
             }
@@ -292,17 +293,7 @@ impl Stream {
         }
         // If other batches are open, a new one starts slowly.
         let flow = if open_batches.is_empty() { flow.min(FIRST_FLOW) } else { 1 };
-        let batch = FastBatch {
-            flow,
-            allows_gaps,
-            last_number: 0,
-            stored: 0,
-            acknowledged: 0,
-            seq: 0,
-            inflight: 0,
-            last_message_at: now,
-            end: None,
-        };
+        let batch = FastBatch { flow, allows_gaps, last_message_at: now, ..FastBatch::default() };
         open_batches.insert(id.into(), batch);
         Ok(flow)
     }

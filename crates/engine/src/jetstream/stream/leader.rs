@@ -51,14 +51,7 @@ impl Leader {
 }
 
 fn messages(command: &StreamCommand) -> impl Iterator<Item = &Message> {
-    let (single, batch) = match command {
-        StreamCommand::Publish(publication) | StreamCommand::Copy { publication, .. } => {
-            (Some(publication), &[][..])
-        }
-        StreamCommand::Batch(batch) => (None, &batch.messages[..]),
-        _ => (None, &[][..]),
-    };
-    single.into_iter().chain(batch).map(|publication| &*publication.message)
+    command.publications().iter().map(|publication| &*publication.message)
 }
 
 impl Inflight {

@@ -16,10 +16,6 @@ impl ProcessTypes for Echo {
     type Note = u64;
     type Input = u64;
 
-    fn is_hit_by(_: &u64, _: OneShotFault) -> bool {
-        false
-    }
-
     fn wire_len(_: &u64) -> u64 {
         8
     }
@@ -27,6 +23,7 @@ impl ProcessTypes for Echo {
 
 impl Process for Echo {
     fn start(&mut self, cx: &mut Context<'_, Self>) {
+        let cx: &mut NumberHost<'_> = cx;
         if let Some(peer) = self.dials {
             cx.dial(peer, Port(1));
         }
@@ -34,7 +31,8 @@ impl Process for Echo {
 
     fn crash(&mut self, _now: Time, _loss: Loss) {}
 
-    fn handle(&mut self, cx: &mut Context<'_, Self>, stimulus: Stimulus<Self>) {
+    fn handle(&mut self, cx: &mut Context<'_, Self>, stimulus: StimulusOf<Self>) {
+        let cx: &mut NumberHost<'_> = cx;
         match stimulus {
             Stimulus::Opened { conn, .. } => self.conn = Some(conn),
             Stimulus::Frame { conn, frame: 1.. } => {

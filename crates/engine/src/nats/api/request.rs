@@ -286,7 +286,7 @@ mod tests {
     }
 
     #[test]
-    fn a_configuration_is_read_whole() {
+    fn a_configuration_is_read_completely() {
         let body = br#"{"name":"S","subjects":["a"],"max_age":5,"storage":"memory","pedantic":true,
             "sources":[{"name":"A","opt_start_time":"2024-01-01T00:00:00Z"}],"metadata":{"k":"v"}}"#;
         let request = StreamCreateRequest::decode(body).unwrap();

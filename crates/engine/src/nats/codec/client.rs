@@ -1,4 +1,4 @@
-//! Parses the bytes of a client as nats-server does.
+//! Parses the bytes of a client as nats-server's `parser.go` does.
 
 use super::ProtocolError;
 use super::line::{InputBuffer, Line, PendingMessage, Verb, parse_size, split_arguments, text};
@@ -164,7 +164,8 @@ fn parse_sub(line: &[u8]) -> Result<ClientOp, ProtocolError> {
     Ok(ClientOp::Sub { subject: text(subject), queue: queue.map(text), sid: text(sid) })
 }
 
-/// Parses `<sid> [max]`; a maximum that is zero or not a number means at once, as in the real server.
+/// Parses `<sid> [max]`; a maximum that is zero or not a number means at once, as in nats-server's
+/// `processUnsub`.
 fn parse_unsub(line: &[u8]) -> Result<ClientOp, ProtocolError> {
     let (sid, max) = match split_arguments::<2>(line) {
         Some(([sid, _], 1)) => (sid, None),

@@ -139,13 +139,7 @@ impl PendingMessage {
             .header_len
             .filter(|len| *len > 0)
             .map(|len| Headers::from_block(body.split_to(len)));
-        Message {
-            subject: self.subject,
-            reply: self.reply,
-            headers,
-            payload: body,
-            answered_by: None,
-        }
+        Message { reply: self.reply, headers, ..Message::new(self.subject, body) }
     }
 }
 
@@ -161,7 +155,7 @@ pub(super) fn split_arguments<const N: usize>(line: &[u8]) -> Option<([&[u8]; N]
     Some((arguments, count))
 }
 
-/// Parses a number as nats-server parses sizes: one to nine digits, nothing else.
+/// Parses a number as nats-server's `parseSize` does: one to nine digits, nothing else.
 pub(super) fn parse_size(text: &[u8]) -> Option<usize> {
     if text.is_empty() || text.len() > 9 {
         return None;

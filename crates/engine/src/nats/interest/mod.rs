@@ -1,8 +1,8 @@
 //! The interest index: finds the subscribers of a subject.
 //!
 //! A trie over the tokens of the patterns, with a cache of results, because the same few subjects are
-//! published to again and again. Members of a queue group are found by the group's name across all
-//! patterns, as in the real server.
+//! published to again and again. Members of a queue group are found by the group's name across all patterns,
+//! as in nats-server's `addNodeToResults`.
 //!
 //! Clones share everything: a change copies only the nodes on its path through the trie.
 
@@ -108,16 +108,7 @@ impl<T: Clone + Ord> Interest<T> {
 
     /// Returns whether the index has this value for this pattern and queue group.
     pub(crate) fn contains(&self, pattern: &str, queue: Option<&str>, value: &T) -> bool {
-        let mut node = &self.root;
-        for token in tokens(pattern) {
-            let Some(child) = node.child(token) else { return false };
-            node = child;
-        }
-        let values = match queue {
-            None => Some(&node.plain),
-            Some(queue) => node.queues.get(queue),
-        };
-        values.is_some_and(|values| values.binary_search(value).is_ok())
+        self.values(pattern, queue).is_some_and(|values| values.binary_search(value).is_ok())
     }
 
     /// Returns the subscribers for a message on this subject, which is taken literally. Caches the result
@@ -163,14 +154,14 @@ impl<T: Clone + Ord> Interest<T> {
     /// Returns whether anybody has subscribed to exactly this pattern, as a member of this queue group or
     /// without one.
     pub(crate) fn has_exactly(&self, pattern: &str, queue: Option<&str>) -> bool {
-        let mut node = &self.root;
-        for token in tokens(pattern) {
-            let Some(child) = node.child(token) else { return false };
-            node = child;
-        }
+        self.values(pattern, queue).is_some_and(|values| !values.is_empty())
+    }
+
+    fn values(&self, pattern: &str, queue: Option<&str>) -> Option<&Vec<T>> {
+        let node = tokens(pattern).try_fold(&self.root, |node, token| node.child(token))?;
         match queue {
-            None => !node.plain.is_empty(),
-            Some(queue) => node.queues.contains_key(queue),
+            None => Some(&node.plain),
+            Some(queue) => node.queues.get(queue),
         }
     }
 }

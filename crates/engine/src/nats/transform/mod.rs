@@ -74,11 +74,6 @@ impl Transform {
         &self.destination
     }
 
-    /// Returns whether the result is random, so that applying it twice may give two results.
-    pub fn is_random(&self) -> bool {
-        self.parts.iter().any(|part| matches!(part, Part::Function(Function::Random(_), _)))
-    }
-
     /// Returns the new subject. `None` if `subject` does not match the source, or is not a literal subject.
     /// Uses `rng` for the function `random` only.
     ///

@@ -92,7 +92,6 @@ fn a_subject_that_does_not_match_is_left_alone() {
 #[test]
 fn random_numbers_are_drawn_from_the_given_generator() {
     let transform = Transform::new("a", "b.{{random(10)}}").unwrap();
-    assert!(transform.is_random() && !Transform::new("*", "b.$1").unwrap().is_random());
     let run = |seed| -> Vec<_> {
         let mut rng = Rng::new(seed);
         (0..20).map(|_| transform.apply("a", &mut rng).unwrap().unwrap()).collect()

@@ -17,7 +17,7 @@ use crate::server::cluster::Placement;
 use crate::server::hosted::{ConsumerId, Effect, HostedConsumer, has_subscribers};
 use crate::server::meta::{Assignment, ConsumerAssignment, MetaCommand};
 
-use super::{Call, Outcome, Result};
+use super::{ApiAction, Call, Result};
 
 /// The length of generated names.
 pub(super) const GENERATED_NAME_LEN: usize = 8;
@@ -29,7 +29,7 @@ impl Call<'_> {
         rng: &mut Rng,
         stream: &str,
         call: ConsumerCall<'_>,
-    ) -> Result<Outcome> {
+    ) -> Result<ApiAction> {
         let id = |name: &str| ConsumerId { stream: stream.into(), name: name.into() };
         let requester = || self.requester.clone();
         let effects = match call {
@@ -67,7 +67,7 @@ impl Call<'_> {
                 Ok(vec![Effect::ProposeMeta(command), self.done()])
             }
         };
-        effects.map(Outcome::Effects)
+        effects.map(ApiAction::Effects)
     }
 
     /// Returns a consumer that has a replica here.

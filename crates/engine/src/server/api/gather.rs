@@ -24,7 +24,7 @@ use crate::server::cluster::Cluster;
 use crate::server::hosted::{Effect, Streams};
 use crate::server::meta::Requester;
 
-use super::{Call, Outcome, Result};
+use super::{ApiAction, Call, Result};
 
 /// An answer that is being gathered.
 #[derive(Debug, Clone)]
@@ -57,13 +57,13 @@ enum GatherKind {
 }
 
 impl Call<'_> {
-    pub(super) fn account_info(&self) -> Outcome {
+    pub(super) fn account_info(&self) -> ApiAction {
         self.gather_streams(GatherKind::Account, self.cluster.assignments.names_matching(""))
     }
 
     /// Asks the leader of an existing stream for the answer to a request to create it. `known` is the answer
     /// if the leader stays silent.
-    pub(super) fn gather_existing(&self, known: StreamInfo) -> Outcome {
+    pub(super) fn gather_existing(&self, known: StreamInfo) -> ApiAction {
         let name: Arc<str> = known.config.name.as_str().into();
         let mut gather = self.new_gather(GatherKind::Existing(Arc::clone(&name)));
         gather.missing.insert(Arc::clone(&name));
@@ -71,7 +71,7 @@ impl Call<'_> {
         self.answer_or_gather(gather)
     }
 
-    pub(super) fn stream_list(&self) -> Result<Outcome> {
+    pub(super) fn stream_list(&self) -> Result<ApiAction> {
         let request = StreamListRequest::decode(self.body)?;
         let names = self.cluster.assignments.names_matching(&request.subject);
         let total = names.len() as u64;
@@ -79,7 +79,7 @@ impl Call<'_> {
         Ok(self.gather_streams(GatherKind::Streams(total, offset), page))
     }
 
-    pub(super) fn consumer_list(&self, stream: &str) -> Result<Outcome> {
+    pub(super) fn consumer_list(&self, stream: &str) -> Result<ApiAction> {
         let request = ConsumerListRequest::decode(self.body)?;
         let names: Vec<_> = self.assignment(stream)?.listed_consumers().cloned().collect();
         let total = names.len() as u64;
@@ -94,7 +94,7 @@ impl Call<'_> {
 
     /// Handles a request for a stream's backup. In a cluster, the state of each consumer is first gathered
     /// from its leader.
-    pub(super) fn send_stream(&self, name: &str) -> Result<Outcome> {
+    pub(super) fn send_stream(&self, name: &str) -> Result<ApiAction> {
         let request = SnapshotRequest::decode(self.body)?;
         let hosted = self.stream(name)?;
         if !is_valid_subject(&request.deliver_subject) {
@@ -106,45 +106,41 @@ impl Call<'_> {
             let what = GatherKind::Snapshot(name.into(), Bytes::copy_from_slice(self.body));
             let gather = self.gather_consumers(what, name, names);
             if gather.missing.is_empty() {
-                return Ok(Outcome::Send(gather.saved_consumers(last_seq)));
+                return Ok(ApiAction::Send(gather.saved_consumers(last_seq)));
             }
-            return Ok(Outcome::Gather(Box::new(gather)));
+            return Ok(ApiAction::Gather(Box::new(gather)));
         }
         if request.no_consumers {
-            return Ok(Outcome::Send(Vec::new()));
+            return Ok(ApiAction::Send(Vec::new()));
         }
         let visible = hosted.consumers.values().filter(|hosted| !hosted.is_hidden());
         let saved = visible.map(|hosted| hosted.consumer.saved(last_seq));
-        Ok(Outcome::Send(saved.collect()))
+        Ok(ApiAction::Send(saved.collect()))
     }
 
     fn new_gather(&self, what: GatherKind) -> Gather {
-        let missing = BTreeSet::new();
-        let streams = BTreeMap::new();
-        let consumers = BTreeMap::new();
-        let requester = self.requester.clone();
         Gather {
             what,
-            requester,
-            missing,
-            streams,
-            consumers,
+            requester: self.requester.clone(),
+            missing: BTreeSet::new(),
+            streams: BTreeMap::new(),
+            consumers: BTreeMap::new(),
             offline: Vec::new(),
             offline_consumers: Vec::new(),
         }
     }
 
     /// Returns the answer if nothing is missing, and otherwise the outcome that asks other servers.
-    fn answer_or_gather(&self, gather: Gather) -> Outcome {
+    fn answer_or_gather(&self, gather: Gather) -> ApiAction {
         if !gather.missing.is_empty() {
-            return Outcome::Gather(Box::new(gather));
+            return ApiAction::Gather(Box::new(gather));
         }
         let answer = gather.answer(self.cluster, self.stats);
-        Outcome::Effects(vec![Effect::Respond(self.requester.clone(), answer)])
+        ApiAction::Effects(vec![Effect::Respond(self.requester.clone(), answer)])
     }
 
     /// Collects what this server knows about these streams.
-    fn gather_streams(&self, what: GatherKind, names: Vec<Arc<str>>) -> Outcome {
+    fn gather_streams(&self, what: GatherKind, names: Vec<Arc<str>>) -> ApiAction {
         // For the account's information any replica will do, and the answer does not wait for servers that
         // are not online.
         let is_for_account = matches!(what, GatherKind::Account);
@@ -292,11 +288,10 @@ impl Gather {
                     info
                 });
                 let streams = Some(streams.collect());
-                let limit = LIST_LIMIT;
                 let list = StreamListResponse {
                     total,
                     offset,
-                    limit,
+                    limit: LIST_LIMIT,
                     streams,
                     missing,
                     ..StreamListResponse::default()

@@ -41,7 +41,7 @@ pub(super) struct Call<'a> {
 }
 
 /// The server's reaction to a request.
-pub(super) enum Outcome {
+pub(super) enum ApiAction {
     /// The server executes these effects. Without an answer among them, it answers when a change is applied,
     /// or not at all.
     Effects(Effects),
@@ -58,7 +58,7 @@ impl Call<'_> {
     ///
     /// # Errors
     /// The error for the answer.
-    pub(super) fn execute(&self, rng: &mut Rng) -> Result<Outcome> {
+    pub(super) fn execute(&self, rng: &mut Rng) -> Result<ApiAction> {
         let effects = match self.endpoint {
             Endpoint::AccountInfo => return Ok(self.account_info()),
             Endpoint::StreamList => return self.stream_list(),
@@ -87,7 +87,7 @@ impl Call<'_> {
                 return self.consumer_call(rng, stream, call);
             }
         };
-        effects.map(Outcome::Effects)
+        effects.map(ApiAction::Effects)
     }
 
     /// Returns a stream that has a replica here.

@@ -74,6 +74,12 @@ impl Call<'_> {
                 _ => this_if(answers),
             };
         }
+        self.responsible_replica(name, call)
+    }
+
+    /// Decides for a request to the leader of an existing stream, or with a `call`, of one of its consumers.
+    fn responsible_replica(&self, name: &str, call: Option<ConsumerCall<'_>>) -> Responder {
+        let consumer = call.and_then(|call| call.consumer()).unwrap_or_default();
         let is_info = matches!(self.endpoint, Endpoint::StreamInfo(_));
         let group = match call {
             Some(ConsumerCall::Info(_))

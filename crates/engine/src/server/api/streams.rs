@@ -22,7 +22,7 @@ use crate::server::hosted::{Effect, Effects};
 use crate::server::meta::{Assignment, MetaCommand};
 use crate::server::raft_member::{GroupCall, Member};
 
-use super::{Call, Outcome, Result};
+use super::{ApiAction, Call, Result};
 
 impl Call<'_> {
     /// Returns the effect that answers that the request has succeeded.
@@ -48,7 +48,7 @@ impl Call<'_> {
         Ok(config)
     }
 
-    pub(super) fn create_stream(&self, rng: &mut Rng, name: &str) -> Result<Outcome> {
+    pub(super) fn create_stream(&self, rng: &mut Rng, name: &str) -> Result<ApiAction> {
         let request = StreamCreateRequest::decode(self.body)?;
         if request.config.name != name {
             return Err(ApiError::STREAM_MISMATCH);
@@ -84,11 +84,11 @@ impl Call<'_> {
         let assignment = Assignment { config, created, peers, group, desired: None, consumers };
         let requester = self.requester.clone();
         let command = MetaCommand::Create { assignment, preferred, requester };
-        Ok(Outcome::Effects(vec![Effect::ProposeMeta(command)]))
+        Ok(ApiAction::Effects(vec![Effect::ProposeMeta(command)]))
     }
 
     /// Answers a request to create a stream that exists with the same configuration.
-    fn answer_existing_stream(&self, name: &str, existing: &Assignment) -> Outcome {
+    fn answer_existing_stream(&self, name: &str, existing: &Assignment) -> ApiAction {
         let (info, did_create) = match self.stream(name) {
             Ok(stream) => {
                 let clustered = self.cluster.config.is_clustered();
@@ -96,7 +96,7 @@ impl Call<'_> {
             }
             // The stream's leader would have to answer, but all its servers are offline.
             Err(_) if !self.cluster.router.routes.is_any_online(&existing.peers) => {
-                return Outcome::Effects(Effects::new());
+                return ApiAction::Effects(Effects::new());
             }
             // The server that leads the stream knows more. Within a cluster, what the meta leader knows has
             // to be enough; in a super-cluster, the answer has to say where the stream is.
@@ -113,7 +113,7 @@ impl Call<'_> {
                 (info, false)
             }
         };
-        Outcome::Effects(vec![self.answer(StreamCreateResponse { info: Some(info), did_create })])
+        ApiAction::Effects(vec![self.answer(StreamCreateResponse { info: Some(info), did_create })])
     }
 
     pub(super) fn update_stream(&self, rng: &mut Rng, name: &str) -> Result {
@@ -166,9 +166,8 @@ impl Call<'_> {
 
     pub(super) fn delete_stream(&self, name: &str) -> Result {
         self.cluster.assignments.get(name).ok_or(ApiError::STREAM_NOT_FOUND)?;
-        let stream = name.into();
         let requester = self.requester.clone();
-        Ok(vec![Effect::ProposeMeta(MetaCommand::Delete { stream, requester })])
+        Ok(vec![Effect::ProposeMeta(MetaCommand::Delete { stream: name.into(), requester })])
     }
 
     pub(super) fn stream_names(&self) -> Result {
@@ -243,7 +242,7 @@ impl Call<'_> {
     }
 
     /// Prepares to receive a stream.
-    pub(super) fn receive_stream(&self, name: &str) -> Result<Outcome> {
+    pub(super) fn receive_stream(&self, name: &str) -> Result<ApiAction> {
         let RestoreRequest { config, .. } = RestoreRequest::decode(self.body)?;
         let mut request = StreamCreateRequest { config, pedantic: false };
         if request.config.name.is_empty() {
@@ -256,6 +255,6 @@ impl Call<'_> {
         if self.cluster.assignments.get(name).is_some() {
             return Err(ApiError::STREAM_NAME_EXISTS_RESTORE);
         }
-        Ok(Outcome::Receive(config.into()))
+        Ok(ApiAction::Receive(config.into()))
     }
 }

@@ -23,6 +23,12 @@ pub(crate) struct Asset {
     pub(crate) consumer: Option<Arc<str>>,
 }
 
+impl Asset {
+    pub(crate) fn new(stream: &Arc<str>, consumer: Option<&Arc<str>>) -> Self {
+        Self { stream: Arc::clone(stream), consumer: consumer.cloned() }
+    }
+}
+
 /// The time when a stream or consumer was created, its servers and its group.
 type Home<'a> = (Time, &'a [ProcId], Option<&'a Arc<str>>);
 

@@ -42,8 +42,7 @@ fn a_stream_lives_on_servers_that_are_up_if_there_are_enough() {
 fn an_assignment_decides_how_a_replica_is_reconciled() {
     let member = |peers: &[u32]| {
         let peers = peers.to_vec();
-        let timing = Timing::default();
-        let config = Config { id: 0, peers, preferred: false, timing };
+        let config = Config { id: 0, peers, preferred: false, timing: Timing::default() };
         Member::new(Raft::new(config, Rng::new(1), Time::ZERO))
     };
     let group: Arc<str> = "group".into();

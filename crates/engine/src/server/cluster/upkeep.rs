@@ -132,8 +132,7 @@ fn recreate_empty(stream: &Arc<str>, consumer: Option<&Arc<str>>, moved: Move) -
     // `Replace` only applies if all servers but `from` count as removed; the move marks them so.
     if moved.removed.len() > 1 {
         let stream = Arc::clone(&stream);
-        let consumer = consumer.clone();
-        commands.push(MetaCommand::Move { stream, consumer, to: moved });
+        commands.push(MetaCommand::Move { stream, consumer: consumer.clone(), to: moved });
     }
     commands.push(MetaCommand::Replace { stream, consumer, from, to });
     commands

@@ -145,12 +145,11 @@ impl RouteOp {
     /// Returns a message in the system account.
     pub(super) fn system(message: Message) -> Self {
         let account = Account::System;
-        let queues = Vec::new();
         Self::Message {
             account,
             message,
             to: None,
-            queues,
+            queues: Vec::new(),
             plain: true,
             origin: None,
             reply_to: None,

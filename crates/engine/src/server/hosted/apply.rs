@@ -84,8 +84,7 @@ impl LedStream<'_> {
     /// Returns the effect that records that a batch is abandoned, and publishes an advisory.
     pub(super) fn abandon(&self, Abandoned { id, reason }: Abandoned) -> Effect {
         let stream = Arc::clone(&self.name);
-        let batch = Arc::clone(&id);
-        let note = Note::BatchAbandoned { stream, batch, reason };
+        let note = Note::BatchAbandoned { stream, batch: Arc::clone(&id), reason };
         let advisory = StreamAdvisory::BatchAbandoned { batch: id, reason };
         Effect::Within(note, vec![Effect::AdviseStream(Arc::clone(&self.name), advisory)])
     }
@@ -186,47 +185,50 @@ impl HostedStream {
             Applied::Refused(error) if leading => self.reject(reply, error, effects),
             Applied::Refused(_) | Applied::Passed => {}
             Applied::Deleted(result) => {
-                let error = match result {
+                let endpoint = Endpoint::MsgDelete(&self.name);
+                let answer = match result {
                     Ok(message) => {
                         self.record_removed(vec![message], Removal::Deleted, effects);
-                        None
+                        answer(endpoint, SuccessResponse::DONE)
                     }
-                    Err(error) => Some(error),
+                    Err(error) => refusal(endpoint, error),
                 };
-                if let Some(requester) = requester {
-                    let endpoint = Endpoint::MsgDelete(&self.name);
-                    let answer = match error {
-                        None => answer(endpoint, SuccessResponse::DONE),
-                        Some(error) => refusal(endpoint, error),
-                    };
-                    effects.push(Effect::Respond(requester, answer));
-                }
+                effects.extend(requester.map(|requester| Effect::Respond(requester, answer)));
             }
-            Applied::Purged(messages) => {
-                let purged = messages.len() as u64;
-                self.record_removed(messages.clone(), Removal::Purged, effects);
-                if let StreamCommand::Purge(purge) = command {
-                    // Only a purge with `keep` or a filter looks at single messages; otherwise the real
-                    // server just cuts off the stream's beginning.
-                    let is_selective = purge.keep > 0 || !matches!(&*purge.filter, "" | ">");
-                    if is_selective {
-                        self.notify_single_purged(&messages, effects);
-                    }
-                    effects.push(self.notify(StoreEvent::Purged(purge.filter.clone())));
-                    if is_selective {
-                        self.finish_single_purged(&messages, effects);
-                    }
-                }
-                if let Some(requester) = requester {
-                    let purged = StreamPurgeResponse { success: true, purged };
-                    let answer = answer(Endpoint::StreamPurge(&self.name), purged);
-                    effects.push(Effect::Respond(requester, answer));
-                }
-            }
+            Applied::Purged(messages) => self.finish_purge(command, &messages, requester, effects),
             Applied::Unneeded(messages) => {
                 self.record_removed(messages, Removal::Consumed, effects)
             }
             Applied::Expired(messages) => self.record_expired(messages, Removal::Age, effects),
+        }
+    }
+
+    /// Tells the consumers and the requester what a purge has removed.
+    fn finish_purge(
+        &self,
+        command: &StreamCommand,
+        messages: &Removed,
+        requester: Option<Requester>,
+        effects: &mut Effects,
+    ) {
+        let purged = messages.len() as u64;
+        self.record_removed(messages.clone(), Removal::Purged, effects);
+        if let StreamCommand::Purge(purge) = command {
+            // Only a purge with `keep` or a filter looks at single messages; otherwise the real
+            // server just cuts off the stream's beginning.
+            let is_selective = purge.keep > 0 || !matches!(&*purge.filter, "" | ">");
+            if is_selective {
+                self.notify_single_purged(messages, effects);
+            }
+            effects.push(self.notify(StoreEvent::Purged(purge.filter.clone())));
+            if is_selective {
+                self.finish_single_purged(messages, effects);
+            }
+        }
+        if let Some(requester) = requester {
+            let purged = StreamPurgeResponse { success: true, purged };
+            let answer = answer(Endpoint::StreamPurge(&self.name), purged);
+            effects.push(Effect::Respond(requester, answer));
         }
     }
 
@@ -274,9 +276,8 @@ impl HostedStream {
         replaced: &Removed,
         effects: &mut Effects,
     ) {
-        let stream = Arc::clone(&self.name);
         effects.push(Effect::Note(Note::Unwanted {
-            stream,
+            stream: Arc::clone(&self.name),
             seq,
             publication: publication.clone(),
         }));
@@ -327,8 +328,8 @@ impl HostedStream {
             effects.push(self.notify(StoreEvent::Stored(Arc::clone(message))));
             self.finish_single_purged(replaced, effects);
         }
-        // As on the real server, only a message with a deadline of its own makes the timer follow a clock
-        // that was changed.
+        // As in nats-server's `storeRawMsg`, only a message with a deadline of its own makes the timer follow
+        // a clock that was changed.
         let has_deadline = |Stored { message, .. }: &Stored| {
             message.ttl != Ttl::Unset || self.stream.is_schedule(message)
         };

@@ -82,10 +82,7 @@ impl HostedConsumer {
 
     /// Returns its stream and its name.
     pub(crate) fn id(&self) -> ConsumerId {
-        ConsumerId {
-            stream: Arc::clone(self.consumer.stream()),
-            name: Arc::clone(self.consumer.name()),
-        }
+        ConsumerId::new(self.consumer.stream(), self.consumer.name())
     }
 
     /// Returns the note for an event of the consumer.
@@ -223,7 +220,6 @@ impl HostedStream {
             // Reading needs no randomness.
             rng: &mut Rng::new(0),
             interest: &|subject| cluster.interest().has_interest(subject),
-            linked: false,
             more: false,
             out: &mut Vec::new(),
         });
@@ -245,7 +241,6 @@ fn consumer_context<'a>(
         stream: stream.config(),
         rng: cx.rng(),
         interest,
-        linked: false,
         out,
     }
 }
@@ -286,8 +281,9 @@ impl LocalConsumer<'_> {
         effects.push(Effect::Respond(requester, answer));
     }
 
-    /// Answers a request with the consumer's state. As on the real server, this drops waiting pull requests
-    /// whose reply subject has no more subscribers. `created`: whether the request was to create it.
+    /// Answers a request with the consumer's state. As in nats-server's `infoWithSnapAndReply`, this drops
+    /// waiting pull requests whose reply subject has no more subscribers. `created`: whether the request was
+    /// to create it.
     pub(crate) fn answer_info(
         &mut self,
         cx: &mut Context<'_>,

@@ -48,43 +48,14 @@ impl HostedConsumer {
         consumer_event: ConsumerEvent,
     ) -> EventId {
         let outer_cause = cx.cause();
-        // `redelivery` is set if the message stays unacknowledged: its sequence, and the reason to give if
-        // it is delivered again. This event then becomes that message's last one.
-        let (what, redelivery) = match consumer_event {
-            ConsumerEvent::PullQueued { reply, batch } => {
-                (ConsumerNote::PullWaits { reply, batch }, None)
-            }
+        match consumer_event {
+            ConsumerEvent::Note(what) => return self.record_note(cx, what),
             // Deliveries to the subject `to` wait for the other events of this time. Keep their cause, so
             // that they get it back when they resume.
-            ConsumerEvent::Postponed { to } => {
-                self.postponed.push((to, outer_cause));
-                return outer_cause;
-            }
+            ConsumerEvent::Postponed { to } => self.postponed.push((to, outer_cause)),
             ConsumerEvent::Resumed { to } => {
                 let postponed = self.postponed.iter().find(|(subject, _)| *subject == to);
                 return postponed.map_or(outer_cause, |(_, cause)| *cause);
-            }
-            ConsumerEvent::PullForgotten { reply } => (ConsumerNote::PullForgotten { reply }, None),
-            ConsumerEvent::Acked { sseq, all } => {
-                self.last_events.remove(&sseq);
-                if all {
-                    let known = self.last_events.iter().map(|(seq, _)| *seq);
-                    let below: Vec<u64> = known.take_while(|seq| *seq < sseq).collect();
-                    for seq in below {
-                        self.last_events.remove(&seq);
-                    }
-                }
-                (ConsumerNote::Acked { seq: sseq, all }, None)
-            }
-            ConsumerEvent::Nak { sseq, delay } => {
-                (ConsumerNote::Nak { seq: sseq, delay }, Some((sseq, Redelivery::Nak)))
-            }
-            ConsumerEvent::InProgress { sseq } => {
-                (ConsumerNote::InProgress { seq: sseq }, Some((sseq, Redelivery::Unknown)))
-            }
-            ConsumerEvent::Terminated { sseq } => {
-                self.last_events.remove(&sseq);
-                (ConsumerNote::Terminated { seq: sseq }, None)
             }
             ConsumerEvent::AckWaitOver { sseqs } => {
                 for &seq in sseqs.iter() {
@@ -98,20 +69,39 @@ impl HostedConsumer {
                     self.last_events.insert(seq, LastEvent { event, again: Redelivery::AckWait });
                     cx.because(outer_cause);
                 }
-                return outer_cause;
             }
-            ConsumerEvent::GaveUp { sseq, deliveries } => {
-                let last = self.last_events.remove(&sseq);
-                cx.because(last.map_or(outer_cause, |last| last.event));
-                (ConsumerNote::GaveUp { seq: sseq, deliveries }, None)
-            }
-            ConsumerEvent::Stalled { pending } => (ConsumerNote::Stalled { pending }, None),
-        };
-        let event = cx.note(self.note(what));
-        if let Some((seq, again)) = redelivery {
-            self.last_events.insert(seq, LastEvent { event, again });
         }
+        outer_cause
+    }
+
+    /// Records a note, and continues or ends the chain of its message's events.
+    fn record_note(&mut self, cx: &mut Context<'_>, what: ConsumerNote) -> EventId {
+        let outer_cause = cx.cause();
+        if let ConsumerNote::GaveUp { seq, .. } = what
+            && let Some(last) = self.last_events.remove(&seq)
+        {
+            cx.because(last.event);
+        }
+        let event = cx.note(self.note(what.clone()));
         cx.because(outer_cause);
+        match what {
+            ConsumerNote::Acked { seq, all: true } => {
+                while let Some((&first, _)) = self.last_events.first().filter(|(it, _)| **it <= seq)
+                {
+                    self.last_events.remove(&first);
+                }
+            }
+            ConsumerNote::Acked { seq, .. } | ConsumerNote::Terminated { seq } => {
+                self.last_events.remove(&seq);
+            }
+            ConsumerNote::Nak { seq, .. } => {
+                self.last_events.insert(seq, LastEvent { event, again: Redelivery::Nak });
+            }
+            ConsumerNote::InProgress { seq } => {
+                self.last_events.insert(seq, LastEvent { event, again: Redelivery::Unknown });
+            }
+            _ => {}
+        }
         event
     }
 }

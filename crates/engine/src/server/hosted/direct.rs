@@ -35,14 +35,8 @@ impl HostedStream {
         let Some(reply) = &request.reply else { return };
         let replies = self.replies(&subject_without_domain(&request.subject, domain), request);
         for DirectReply { headers, payload } in replies {
-            let subject = Arc::clone(reply);
-            effects.push(Effect::Publish(Message {
-                subject,
-                reply: None,
-                headers,
-                payload,
-                answered_by: None,
-            }));
+            let message = Message { headers, ..Message::new(Arc::clone(reply), payload) };
+            effects.push(Effect::Publish(message));
         }
     }
 

@@ -28,6 +28,12 @@ pub(crate) struct ConsumerId {
     pub(crate) name: Arc<str>,
 }
 
+impl ConsumerId {
+    pub(crate) fn new(stream: &Arc<str>, name: &Arc<str>) -> Self {
+        Self { stream: Arc::clone(stream), name: Arc::clone(name) }
+    }
+}
+
 pub(crate) type Effects = Vec<Effect>;
 
 /// The parts of a server that its API front end uses: the cluster and the streams, which requests only read,

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use crate::jetstream::api::Endpoint;
 use crate::jetstream::consumer::with_server_metadata;
-use crate::kernel::{ProcId, Time};
+use crate::kernel::{CollectMap, ProcId, Time};
 use crate::nats::api::response::{SUBJECTS_LIMIT, StreamInfoResponse};
 use crate::nats::api::{ConsumerInfo, StreamInfo, StreamInfoRequest, StreamState, add_version};
 use crate::server::answer::{Answer, answer, page};
@@ -21,7 +21,7 @@ impl HostedStream {
         let assigned = cluster.assignments.get(&self.name);
         let consumer_count = assigned.map_or(0, |known| known.listed_consumers().count() as u64);
         let (mirror, sources) = self.sourcings.infos(now, &self.stream);
-        let asset = Asset { stream: Arc::clone(&self.name), consumer: None };
+        let asset = Asset::new(&self.name, None);
         StreamInfo {
             mirror,
             sources,
@@ -71,7 +71,7 @@ impl HostedStream {
                 body.limit = SUBJECTS_LIMIT;
                 body.offset = u64::try_from(request.offset).unwrap_or(0);
                 info.state.subjects =
-                    page(subjects, request.offset, SUBJECTS_LIMIT).0.into_iter().collect();
+                    page(subjects, request.offset, SUBJECTS_LIMIT).0.into_iter().collect_map();
             }
         }
         body.info = Some(info);

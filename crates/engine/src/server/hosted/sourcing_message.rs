@@ -75,19 +75,19 @@ impl LedStream<'_> {
         };
         let seq = incoming.seq;
         let what = match &decision {
-            Ok(Some(_)) => SourcingNote::Accepted { seq },
-            Ok(None) => SourcingNote::Duplicate { seq },
-            Err(error) => SourcingNote::NotAccepted { seq, error: error.clone() },
+            Ok(Some(_)) => {
+                *proposed = next_index.unwrap_or(*proposed);
+                SourcingNote::Accepted { seq }
+            }
+            Ok(None) => {
+                sourcing.drop_duplicate(seq);
+                SourcingNote::Duplicate { seq }
+            }
+            Err(error) => {
+                sourcing.reject(seq);
+                SourcingNote::NotAccepted { seq, error: error.clone() }
+            }
         };
-        let is_stored = matches!(decision, Ok(Some(_)));
-        if is_stored && let Some(index) = next_index {
-            *proposed = index;
-        }
-        match decision {
-            Ok(Some(_)) => {}
-            Ok(None) => sourcing.drop_duplicate(seq),
-            Err(_) => sourcing.reject(seq),
-        }
         let note = note_sourcing(name, sourcing, what);
         let mut caused = Effects::new();
         match decision {

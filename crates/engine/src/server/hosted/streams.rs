@@ -136,12 +136,12 @@ impl Streams {
     pub(crate) fn owner_of(&self, group: &str) -> Option<Asset> {
         self.all.iter().find_map(|(name, stream)| {
             if is_named(stream.group.as_ref(), group) {
-                return Some(Asset { stream: Arc::clone(name), consumer: None });
+                return Some(Asset::new(name, None));
             }
             let mut consumers = stream.consumers.iter();
             let (consumer, _) =
                 consumers.find(|(_, hosted)| is_named(hosted.group.as_ref(), group))?;
-            Some(Asset { stream: Arc::clone(name), consumer: Some(Arc::clone(consumer)) })
+            Some(Asset::new(name, Some(consumer)))
         })
     }
 

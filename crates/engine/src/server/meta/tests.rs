@@ -46,11 +46,9 @@ fn create_consumer(state: &mut MetaState, name: &str, peers: &[ProcId]) {
         group: (peers.len() > 1).then(|| "C-R3F-x".into()),
         desired: None,
     };
-    let stream = "S".into();
-    let consumer = name.into();
     assert!(state.apply(&MetaCommand::CreateConsumer {
-        stream,
-        consumer,
+        stream: "S".into(),
+        consumer: name.into(),
         assignment,
         preferred: peers[0],
         requester: requester(),

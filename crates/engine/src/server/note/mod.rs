@@ -3,7 +3,6 @@
 //! These events explain what happens between the frames: proposed, appended, committed, stored, elected.
 //! The trace is their only record; the page reads them from there.
 
-mod consumer;
 mod sourcing;
 
 use std::sync::Arc;
@@ -16,7 +15,7 @@ use crate::jetstream::sourcing::Kind;
 use crate::jetstream::store::StoredId;
 use crate::jetstream::stream::{Publication, Replacement};
 
-pub use consumer::{ConsumerNote, Delivery, Redelivery};
+pub use crate::jetstream::consumer::{ConsumerNote, Delivery, Redelivery};
 pub use sourcing::SourcingNote;
 
 /// Something that happened inside a server.

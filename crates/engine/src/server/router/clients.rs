@@ -121,15 +121,12 @@ impl Deref for Clients {
 
 impl Clients {
     pub(super) fn new(config: Arc<ServerConfig>, server_id: Arc<str>) -> Self {
-        let all = BTreeMap::new();
-        let connected = 0;
-        let recently_closed = VecDeque::new();
         Self {
             config,
             server_id,
-            all,
-            connected,
-            recently_closed,
+            all: BTreeMap::new(),
+            connected: 0,
+            recently_closed: VecDeque::new(),
             in_msgs: 0,
             in_bytes: 0,
             step_deliveries: 0,
@@ -364,8 +361,7 @@ impl Clients {
         let subscription =
             client.subs.iter().find(|(_, sub)| sub.queue.is_none() && matches(&sub.subject, reply));
         let Some((sid, _)) = subscription else { return };
-        let note = cx.note(Note::NoResponders { subject: Arc::clone(&message.subject) });
-        let before = cx.because(note);
+        let before = cx.note_as_cause(Note::NoResponders { subject: Arc::clone(&message.subject) });
         let subject = subject_without_domain(&message.subject, self.config.domain.as_deref());
         let headers = Some(Headers::status_block(NO_RESPONDERS, "", [("Nats-Subject", subject)]));
         let answer = Message { headers, ..Message::new(Arc::clone(reply), "") };

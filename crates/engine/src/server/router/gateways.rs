@@ -167,12 +167,9 @@ impl Router {
         let Some((other_cluster, _)) = self.routes.gateways.end_dial(conn) else {
             return cx.close(conn);
         };
-        let note =
-            cx.note(Note::Gateway { cluster: Arc::clone(&other_cluster), peer, is_up: true });
-        cx.because(note);
+        cx.note_as_cause(Note::Gateway { cluster: Arc::clone(&other_cluster), peer, is_up: true });
         let interest = BTreeSet::new();
-        let reached = Vec::new();
-        let out = Outbound { conn, peer, pings_out: 0, interest, reached };
+        let out = Outbound { conn, peer, pings_out: 0, interest, reached: Vec::new() };
         self.routes.gateways.outbound.insert(other_cluster, out);
         cx.set_timer(GATEWAY_PING, Timer::Ping(conn));
         let name = Arc::clone(&self.config.name);
@@ -217,8 +214,7 @@ impl Router {
         let (cluster, _) = gateways.outbound.iter().find(|(_, out)| out.conn == conn)?;
         let (cluster, out) = gateways.outbound.remove_entry(&Arc::clone(cluster))?;
         let lost = Note::Gateway { cluster: Arc::clone(&cluster), peer: out.peer, is_up: false };
-        let note = cx.note(lost);
-        cx.because(note);
+        cx.note_as_cause(lost);
         for server in out.reached {
             self.routes.disconnected(cx.now(), server);
         }

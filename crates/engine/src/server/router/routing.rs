@@ -216,17 +216,15 @@ impl Router {
             Origin::Leaf { .. } if *had_domain_prefix => None,
             _ => origin.selection(),
         };
-        let had_domain_prefix = *had_domain_prefix;
-        let forwards = Forwards::default();
         Some(Routing {
             origin,
-            had_domain_prefix,
+            had_domain_prefix: *had_domain_prefix,
             preselected,
             interested,
             next_plain: 0,
             next_queue: 0,
             refusing_leafs,
-            forwards,
+            forwards: Forwards::default(),
         })
     }
 

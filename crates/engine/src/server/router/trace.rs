@@ -20,7 +20,7 @@ use crate::nats::{
 
 use super::{Origin, Router, Target};
 
-// The kinds of connections, as nats-server numbers them.
+// The kinds of connections, as nats-server's `client.go` numbers them.
 const KIND_CLIENT: u32 = 0;
 const KIND_ROUTE: u32 = 1;
 const KIND_GATEWAY: u32 = 2;

@@ -1,9 +1,9 @@
 //! Transfers of backups: `STREAM.SNAPSHOT` sends a stream in chunks to the requester, `STREAM.RESTORE`
 //! receives one. Both are acknowledged chunk by chunk.
 //!
-//! As in the real server, the leader of a stream sends it. A restored stream is received by the meta leader
-//! here, and comes to all its servers with its assignment; in the real server the new stream's leader
-//! receives it, and the others catch up with that one.
+//! As in nats-server's `jsStreamSnapshotRequest`, the leader of a stream sends it. A restored stream is
+//! received by the meta leader here, and comes to all its servers with its assignment; in the real server the
+//! new stream's leader receives it, and the others catch up with that one.
 
 mod receive;
 mod send;

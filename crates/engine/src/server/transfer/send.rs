@@ -175,7 +175,7 @@ impl Transfers {
         let Some(sending) = self.sendings.remove(key) else { return };
         let status = match failure {
             Some((_, text)) => Some((408, text)),
-            // As in the real server, there is no status if there was no full chunk.
+            // As in nats-server's `streamSnapshot`, there is no status if there was no full chunk.
             None => (sending.chunks > 0).then_some((204, "")),
         };
         let headers = status.map(|(code, text)| Headers::status_block(code, text, NO_HEADERS));

@@ -106,10 +106,9 @@ impl Bucket {
             }
         }
         bucket.left_out = stream.store().len().saturating_sub(seen);
-        for (name, revisions) in keys.iter_mut() {
+        for (name, mut revisions) in keys {
             revisions.reverse();
-            let revisions = std::mem::take(revisions);
-            bucket.keys.push(Key { name: name.clone(), revisions });
+            bucket.keys.push(Key { name, revisions });
         }
         bucket
     }

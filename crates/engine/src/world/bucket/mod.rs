@@ -101,14 +101,11 @@ impl<'a> SubjectKind<'a> {
         if let Some((bucket, key)) = subject.strip_prefix("$KV.").and_then(|s| s.split_once('.')) {
             return Some(Self::Key { bucket, key });
         }
-        Some(match object::name::subject_kind(subject)? {
-            object::name::SubjectKind::Chunk { bucket, nuid } => {
-                Self::Chunk { store: bucket, nuid }
-            }
-            object::name::SubjectKind::Meta { bucket, name } => {
-                Self::Meta { store: bucket, object: name }
-            }
-        })
+        let (store, rest) = subject.strip_prefix("$O.")?.split_once('.')?;
+        if let Some(nuid) = rest.strip_prefix("C.") {
+            return Some(Self::Chunk { store, nuid });
+        }
+        Some(Self::Meta { store, object: object::name::decode(rest.strip_prefix("M.")?)? })
     }
 
     /// Returns the path of the key or object for display: `config/db.host`.
@@ -117,6 +114,24 @@ impl<'a> SubjectKind<'a> {
             Self::Key { bucket, key } => format!("{bucket}/{key}"),
             Self::Meta { store, object } => format!("{store}/{object}"),
             Self::Chunk { store, .. } => (*store).to_owned(),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_subjects_of_an_object_store_are_parsed() {
+        for name in ["a b/ü.txt", ">", "x"] {
+            let meta = SubjectKind::Meta { store: "b", object: name.to_owned() };
+            assert_eq!(SubjectKind::parse(&object::name::meta("b", name)), Some(meta));
+        }
+        let chunk = object::name::chunks("b", "N1");
+        assert_eq!(SubjectKind::parse(&chunk), Some(SubjectKind::Chunk { store: "b", nuid: "N1" }));
+        for other in ["$O.b", "$O.b.X.y", "$O.b.M.!", "orders.new"] {
+            assert_eq!(SubjectKind::parse(other), None, "{other}");
         }
     }
 }

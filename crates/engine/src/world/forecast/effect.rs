@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use crate::client::app_config::Job;
-use crate::client::{self, Behaviour, Call, OpId, Outcome};
+use crate::client::{self, Behaviour, Call, CallOutcome, OpId};
 use crate::kernel::ProcId;
 use crate::server::{self, ConsumerNote, Removal, SourcingNote};
 use crate::world::bucket::SubjectKind;
@@ -141,7 +141,7 @@ impl EffectFinder {
         world: &World,
         app: ProcId,
         op: OpId,
-        outcome: &Outcome,
+        outcome: &CallOutcome,
     ) -> Option<bool> {
         let client = world.client(app)?;
         let record = client.op(op)?;
@@ -151,7 +151,7 @@ impl EffectFinder {
         if record.part_of.is_some() || !matches!(*record.call, Call::JsPublish { .. }) {
             return Some(false);
         }
-        if matches!(outcome, Outcome::Acked { .. }) {
+        if matches!(outcome, CallOutcome::Acked { .. }) {
             return Some(true);
         }
         let message = client.app()?.counters().published;

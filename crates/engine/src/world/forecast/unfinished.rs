@@ -150,14 +150,10 @@ fn of_app(world: &World, app: ProcId, state: ProcState, client: &Client) -> Opti
     }
 }
 
-fn is_up(world: &World, process: ProcId) -> bool {
-    world.sim().state(process) == Some(ProcState::Up)
-}
-
 fn of_stream(world: &World, stream: &StreamView<'_>) -> Option<Unfinished> {
     let name = stream.stream_name();
     let running = || stream.replicas.iter().filter(|replica| replica.state == ProcState::Up);
-    let has_leader = stream.leader().is_some_and(|leader| is_up(world, leader));
+    let has_leader = stream.leader().is_some_and(|leader| world.is_up(leader));
     if !has_leader || running().count() * 2 <= stream.replicas.len() {
         return Some(Unfinished::Election(name));
     }
@@ -186,7 +182,7 @@ fn add_of_consumer(world: &World, view: &ConsumerView<'_>, work: &mut Vec<Unfini
     let config = best.consumer.config();
     let stream = StreamName { cluster: view.cluster, name: Arc::clone(view.stream) };
     let consumer = ConsumerName { stream, name: Arc::clone(view.name) };
-    if view.leader().is_none_or(|leader| !is_up(world, leader)) {
+    if view.leader().is_none_or(|leader| !world.is_up(leader)) {
         return work.push(Unfinished::ConsumerElection(consumer));
     }
     if let Some(until) = config.pause_until.as_ref().map(|until| until.at())

@@ -147,8 +147,7 @@ impl World {
             let other = self.find_cluster(name)?;
             if other == home || others.contains(&other) {
                 let client = client.to_owned();
-                let cluster = name.clone();
-                return Err(InputError::SameCluster { client, cluster });
+                return Err(InputError::SameCluster { client, cluster: name.clone() });
             }
             others.push(other);
         }
@@ -169,8 +168,7 @@ impl World {
                 streams.iter().filter(|view| view.cluster == at && view.group.is_some());
             if !replicated.any(|view| **view.name == *stream) {
                 let stream = stream.to_owned();
-                let cluster = cluster.to_owned();
-                return Err(InputError::NoStream { stream, cluster });
+                return Err(InputError::NoStream { stream, cluster: cluster.to_owned() });
             }
         }
         Ok(self.processes_of(at).collect())

@@ -4,7 +4,7 @@
 
 use std::sync::Arc;
 
-use crate::client::{self, Activity, Call, Outcome, Task};
+use crate::client::{self, Activity, Call, CallOutcome, Task};
 use crate::jetstream::cow::CowMap;
 use crate::kernel::{EventId, ProcId, ProcState, Time};
 use crate::nats::subject::matches;
@@ -230,7 +230,7 @@ fn of_call(world: &World, app: ProcId, note: &client::Note) -> Option<Circumstan
         client::Note::OpEnded { op, outcome }
             if matches!(
                 **outcome,
-                Outcome::Replies(_) | Outcome::Refused(_) | Outcome::Ended { .. }
+                CallOutcome::Replies(_) | CallOutcome::Refused(_) | CallOutcome::Ended { .. }
             ) =>
         {
             let op = world.client(app)?.op(*op)?;

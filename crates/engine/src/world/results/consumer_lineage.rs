@@ -68,11 +68,7 @@ fn is_or_was_mirror(
 ) -> bool {
     let mirror = replica(world, stream).and_then(|stream| stream.config().mirror.as_ref());
     failovers.origins_of(stream).any(|former| former == origin)
-        || mirror.is_some_and(|mirror| {
-            *mirror.name == *origin.name
-                && world.origin_jetstream(stream.jetstream.first_cluster(), mirror)
-                    == Some(origin.jetstream)
-        })
+        || mirror.and_then(|it| world.origin_key(stream, it)).as_ref() == Some(origin)
 }
 
 impl ConsumerLineages {

@@ -363,8 +363,7 @@ impl ConsumerLogs {
         else {
             return;
         };
-        let stream =
-            StreamKey { jetstream: world.jetstream_of(event.place), name: Arc::clone(stream) };
+        let stream = world.stream_key(event.place, Arc::clone(stream));
         let log = self.get_mut(&ConsumerKey { stream, name: Arc::clone(consumer) });
         let Some((log, seq)) = log.zip(what.seq()) else { return };
         let previous = log.deliveries.iter_back_from(&seq.saturating_sub(1)).next();

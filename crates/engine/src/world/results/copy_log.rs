@@ -19,7 +19,7 @@ use super::placements::Placements;
 use super::{HistoryPoint, Placement};
 
 /// The history of a mirror or source.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, Default)]
 pub struct CopyLog {
     pub(super) source: StreamSource,
     /// Its origin, if a cluster has the domain.
@@ -54,20 +54,7 @@ enum KnownFrom {
 
 impl CopyLog {
     pub(super) fn new(source: StreamSource, is_mirror: bool, since: HistoryPoint) -> Self {
-        Self {
-            source,
-            origin: None,
-            is_mirror,
-            since,
-            start: None,
-            started: since,
-            passed: 0,
-            rejected: None,
-            consumer: None,
-            lacking: RangeInclusiveSet::new(),
-            dropped: CowMap::default(),
-            lost_before: CowMap::default(),
-        }
+        Self { source, is_mirror, since, started: since, ..Self::default() }
     }
 
     /// Returns whether it has dropped a message of the origin, because it had copied an earlier try of it.
@@ -82,11 +69,8 @@ impl CopyLog {
 
     /// Looks up the origin of the stream `copy`, unless it is known. Its domain may be added later.
     pub(super) fn find_origin(&mut self, world: &World, copy: &StreamKey) {
-        if self.origin.is_none()
-            && let Some(jetstream) =
-                world.origin_jetstream(copy.jetstream.first_cluster(), &self.source)
-        {
-            self.origin = Some(StreamKey { jetstream, name: self.source.name.as_str().into() });
+        if self.origin.is_none() {
+            self.origin = world.origin_key(copy, &self.source);
         }
     }
 

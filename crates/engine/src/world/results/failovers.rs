@@ -156,11 +156,7 @@ impl Failovers {
         if is_known {
             return;
         }
-        let Some(jetstream) = world.origin_jetstream(promoted.jetstream.first_cluster(), mirror)
-        else {
-            return;
-        };
-        let origin = StreamKey { jetstream, name: mirror.name.as_str().into() };
+        let Some(origin) = world.origin_key(&promoted, mirror) else { return };
         let last_shared_seq = *last_shared_seq;
         let moment = HistoryPoint::now(world);
         // The record, not the origin, says what is missing: the origin's disks may be lost.

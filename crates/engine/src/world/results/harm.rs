@@ -266,11 +266,8 @@ impl World {
 
     /// Returns the number of messages that a stream has missed of the origin of a mirror or source.
     pub fn missed_from(&self, copy: &StreamKey, source: &StreamSource) -> u64 {
-        let jetstream = self.origin_jetstream(copy.jetstream.first_cluster(), source);
-        let is_origin = |origin: &StreamKey| {
-            Some(origin.jetstream) == jetstream && *origin.name == *source.name
-        };
-        self.misses_of(copy).find(|(origin, _)| is_origin(origin)).map_or(0, |(_, misses)| misses)
+        let Some(origin) = self.origin_key(copy, source) else { return 0 };
+        self.misses_of(copy).find(|(it, _)| **it == origin).map_or(0, |(_, misses)| misses)
     }
 
     /// Returns the latest tasks that a built-in worker has finished, oldest first.

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use crate::kernel::{ProcId, ProcState, Time};
+use crate::kernel::{ProcId, Time};
 use crate::world::World;
 
 use super::HistoryPoint;
@@ -24,7 +24,7 @@ impl LeaderGaps {
     /// Updates the streams that a server leads, after an event at that server.
     pub(super) fn read_server(&mut self, world: &World, subjects: &Subjects, process: ProcId) {
         let Some(server) = world.server(process) else { return };
-        let is_up = world.sim().state(process) == Some(ProcState::Up);
+        let is_up = world.is_up(process);
         let led_streams =
             || server.streams().filter(|(_, it)| is_up && it.leading).map(|(name, _)| name);
         if led_streams().eq(self.led.get(&process).into_iter().flatten()) {

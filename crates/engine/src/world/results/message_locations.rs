@@ -7,7 +7,7 @@ use std::sync::Arc;
 use crate::jetstream::raft::EntryData;
 use crate::jetstream::store::StoredId;
 use crate::jetstream::stream::{Publication, Stream, StreamCommand};
-use crate::kernel::{ProcId, ProcState, Time};
+use crate::kernel::{CollectMap, OrderBy, ProcId, Time};
 use crate::server::{GroupEntry, GroupRaft, HostedStream};
 use crate::world::{ClusterId, JetStreamId, Replica, StreamView, World};
 
@@ -70,10 +70,10 @@ impl World {
                 && locate(&streams, message) == MessageLocation::Nowhere
         };
         let at_risk = record.placements.at_risk(key, last_seq);
-        let lost: BTreeMap<MessageId, u64> = at_risk
+        let lost = at_risk
             .filter(|(_, id)| record.messages.get(*id).is_some_and(is_lost))
             .map(|(place, id)| (id, place.seq))
-            .collect();
+            .collect_map();
         lost.into_values().collect()
     }
 
@@ -167,7 +167,7 @@ fn should_exist(message: &TrackedMessage) -> bool {
 /// Returns whether a server runs, and has working links to at least half of the running servers of its
 /// cluster, itself included.
 fn is_reachable(world: &World, server: ProcId) -> bool {
-    let runs = |id: &ProcId| world.sim().state(*id) == Some(ProcState::Up);
+    let runs = |id: &ProcId| world.is_up(*id);
     let cluster = world.processes_of(world.cluster_of(server).unwrap_or(ClusterId::FIRST));
     let running: Vec<ProcId> = cluster.filter(runs).collect();
     let is_linked =
@@ -177,7 +177,7 @@ fn is_reachable(world: &World, server: ProcId) -> bool {
 
 impl<'a> Holders<'a> {
     fn for_all_streams(world: &'a World) -> BTreeMap<StreamKey, Self> {
-        world.streams().iter().map(|view| (view.key(), Self::new(world, view))).collect()
+        world.streams().iter().map(|view| (view.key(), Self::new(world, view))).collect_map()
     }
 
     fn new(world: &World, view: &StreamView<'a>) -> Self {
@@ -191,7 +191,7 @@ impl<'a> Holders<'a> {
             },
         };
         let mut replicas: Vec<Holder<'a>> = view.replicas.iter().map(holder).collect();
-        replicas.sort_by_key(|holder| std::cmp::Reverse(holder.location));
+        replicas.order_by_key(|holder| std::cmp::Reverse(holder.location));
         Self { leader: view.best().filter(|best| best.is_leader).map(|best| best.stream), replicas }
     }
 

@@ -57,9 +57,10 @@ pub struct HistoryPoint {
 }
 
 /// What a publisher knows about its message.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub enum PublishOutcome {
     /// It waits for an answer, or has not asked for one.
+    #[default]
     Sent,
     /// It got this error.
     Rejected(Arc<str>),
@@ -214,7 +215,7 @@ pub(super) struct AckedPosition {
 }
 
 /// A message, with all its publishes.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct TrackedMessage {
     /// The client that published it first; `None` if a server made it, such as a scheduled message.
     pub client: Option<Arc<str>>,
@@ -320,25 +321,10 @@ impl TrackedMessage {
             excerpt: message.payload.iter().take(EXCERPT_BYTES).copied().collect(),
             published: moment,
             tries: 1,
-            is_deduplicated: false,
-            asks_for_ack: false,
             outcome: PublishOutcome::Sent,
             answered: moment,
-            answered_tries: 0,
-            earlier_outcomes: Vec::new(),
-            placements: Vec::new(),
-            earlier_placements: Vec::new(),
-            redeliveries: 0,
-            redelivered: None,
             payload: digest(&[&message.payload]),
-            acked_as: None,
-            finishes: Vec::new(),
-            give_ups: Vec::new(),
-            left_behind: None,
-            skipped: None,
-            overwritten: None,
-            missed: Vec::new(),
-            is_terminated: false,
+            ..Self::default()
         }
     }
 

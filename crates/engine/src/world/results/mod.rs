@@ -50,6 +50,7 @@ use std::sync::Arc;
 
 use crate::jetstream::store::{StoredId, StoredMessage};
 use crate::kernel::{EventId, ProcId, Span, Time};
+use crate::nats::api::StreamSource;
 use crate::world::{ClusterId, JetStreamId, StreamView, World};
 
 use messages::{ConsumerKey, MessageId, Messages};
@@ -197,6 +198,17 @@ impl World {
     /// Returns the stream with this key, in whichever cluster of its JetStream it is placed.
     pub fn stream_by_key(&self, key: &StreamKey) -> Option<StreamView<'_>> {
         self.stream(key.jetstream.first_cluster(), &key.name)
+    }
+
+    /// Returns the key of the stream with this name in the JetStream of a server or an app.
+    pub(crate) fn stream_key(&self, process: ProcId, name: impl Into<Arc<str>>) -> StreamKey {
+        StreamKey { jetstream: self.jetstream_of(process), name: name.into() }
+    }
+
+    /// Returns the key of the stream that a mirror or a source of `copy` reads, unless its domain is unknown.
+    pub(crate) fn origin_key(&self, copy: &StreamKey, source: &StreamSource) -> Option<StreamKey> {
+        let jetstream = self.origin_jetstream(copy.jetstream.first_cluster(), source)?;
+        Some(StreamKey { jetstream, name: source.name.as_str().into() })
     }
 
     /// Stops recording results, which saves time and memory where they are never read.

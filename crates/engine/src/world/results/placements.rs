@@ -11,7 +11,7 @@ use crate::jetstream::stream::Publication;
 use crate::kernel::{ProcId, Time};
 use crate::nats::api::StreamConfig;
 use crate::nats::{Delivery, Message};
-use crate::world::{ClusterId, JetStreamId, World};
+use crate::world::{JetStreamId, World};
 
 use super::consumer_logs::ConsumerLogs;
 use super::messages::{ConsumerKey, MessageId, Messages, RemovalCause, Removed, StreamKey, digest};
@@ -111,17 +111,12 @@ impl Placements {
         &self,
         world: &World,
         messages: &Messages,
-        cluster: ClusterId,
+        copy: &StreamKey,
         config: &StreamConfig,
         seq: u64,
         Publication { message, at, .. }: &Publication,
     ) -> Option<Original> {
-        let origin = |source| {
-            Some(StreamKey {
-                jetstream: world.origin_jetstream(cluster, source)?,
-                name: source.name.as_str().into(),
-            })
-        };
+        let origin = |source| world.origin_key(copy, source);
         if let Some(mirror) = &config.mirror {
             let origin = origin(mirror)?;
             let message = self.get(&origin, StoredId { seq, at: *at })?;

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
 use crate::client::user_program::ProgramNote;
-use crate::client::{self, Outcome};
+use crate::client::{self, CallOutcome};
 use crate::kernel::{ConnId, DropReason, EventId, ProcId, Span, Time};
 use crate::nats::protocol::{ClientOp, ServerOp, Sid};
 use crate::nats::{Delivery, Message, Subject};
@@ -272,9 +272,9 @@ impl Traffic {
             EventKind::Note(Note::Client(client::Note::OpEnded { op, outcome }))
                 if matches!(
                     **outcome,
-                    Outcome::TimedOut { .. }
-                        | Outcome::ConnectionLost
-                        | Outcome::Fetched { status: None, .. }
+                    CallOutcome::TimedOut { .. }
+                        | CallOutcome::ConnectionLost
+                        | CallOutcome::Fetched { status: None, .. }
                 ) =>
             {
                 let outermost = world.client(app).map_or(*op, |client| client.outermost(*op));

@@ -268,8 +268,7 @@ fn setup_call(cluster: &str, call: Call) -> Setup {
 
 fn api(cluster: &str, subject: &str, body: &str) -> Setup {
     let subject = format!("$JS.API.{subject}");
-    let body = body.to_owned();
-    setup_call(cluster, Call::Api { subject, body })
+    setup_call(cluster, Call::Api { subject, body: body.to_owned() })
 }
 
 fn stream(cluster: &str, config: &Stream<'_>) -> Setup {

@@ -39,7 +39,7 @@ fn a_trace_is_compressed_as_its_sender_asks() {
     }
 }
 
-/// The publisher is disconnected, as on the real server, but the trace is still sent.
+/// The publisher is disconnected, as in nats-server's `maxPayloadViolation`, but the trace is still sent.
 #[test]
 fn a_message_that_is_too_large_is_traced() {
     let traces = traces("x".repeat(crate::server::MAX_PAYLOAD), &[]);

@@ -24,8 +24,8 @@ pub struct ClusterLink {
     /// The properties of the network between any server of one cluster and any of the other.
     #[serde(default = "default_link")]
     pub link: LinkSpec,
-    /// Subjects that the leaf does not accept from the hub. Despite the name, the leaf does not send them
-    /// to the hub either, as in the real server.
+    /// Subjects that the leaf does not accept from the hub. Despite the name, the leaf does not send them to
+    /// the hub either, as in nats-server's `deliverMsg`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub deny_imports: Vec<String>,
     /// Subjects that the leaf does not send to the hub.

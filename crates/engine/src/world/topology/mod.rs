@@ -109,9 +109,7 @@ impl ClientSpec {
 
     /// Returns a client that connects to the servers of a cluster in turn, without a behaviour.
     pub fn new(name: &str, cluster: &str, role: Role) -> Self {
-        let name = name.to_owned();
-        let cluster = cluster.to_owned();
-        Self { name, cluster, role, ..Self::default() }
+        Self { name: name.to_owned(), cluster: cluster.to_owned(), role, ..Self::default() }
     }
 
     /// Returns a client that only sends and receives bytes, for an application outside that speaks the
@@ -263,12 +261,11 @@ const fn default_access() -> LinkSpec {
 
 impl Cluster {
     pub(super) const fn new(name: String, servers: Vec<String>) -> Self {
-        let settings = BTreeMap::new();
         Self {
             name,
             domain: None,
             servers,
-            settings,
+            settings: BTreeMap::new(),
             route: default_route(),
             access: default_access(),
         }
@@ -373,10 +370,10 @@ impl Topology {
         if let Some((subject, _)) = &client.publishes {
             check_subject("a subject", subject)?;
         }
-        let unknown = |what, name: &str| {
-            let client = client.name.clone();
-            let name = name.to_owned();
-            TopologyError::Unknown { client, what, name }
+        let unknown = |what, name: &str| TopologyError::Unknown {
+            client: client.name.clone(),
+            what,
+            name: name.to_owned(),
         };
         let Some(cluster) = self.clusters.iter().find(|c| c.name == client.cluster) else {
             return Err(unknown("cluster", &client.cluster));

@@ -12,7 +12,8 @@ use super::Topology;
 const LATEST_START: Time = Time(174 * 365 * 86_400 * 1_000_000_000);
 /// The shortest interval between pings.
 const MIN_PING_INTERVAL: Span = Span::millis(10);
-/// The maximum payload that a server can be configured with, as in the real one: 64 MiB.
+/// The maximum payload that a server can be configured with: 64 MiB. nats-server's `validateOptions` allows
+/// no more than `max_pending`, and this is its default.
 const MAX_PAYLOAD: usize = 64 << 20;
 /// The maximum number of clients, and of setup calls, in a topology.
 pub(super) const MAX_ITEMS: usize = 200;

@@ -1,12 +1,11 @@
 //! A run as data, and the limits of a run that can be repeated.
 
 use std::collections::BTreeMap;
-use std::io;
 
 use serde::Serialize;
 
 use crate::client::user_program::{Library, ProgramInput};
-use crate::kernel::LoggedInput;
+use crate::kernel::{CollectMap, LoggedInput};
 use crate::world::{ClientSpec, Input, Topology};
 
 /// The most inputs of a run that can be repeated, without the replies of programs.
@@ -58,8 +57,7 @@ impl Run {
             return Err(TooLarge::Actions);
         }
         let apps = self.topology.clients.iter();
-        let mut app_bytes: BTreeMap<&str, usize> =
-            apps.map(|app| (app.name.as_str(), json_len(app))).collect();
+        let mut app_bytes = apps.map(|app| (app.name.as_str(), json_len(app))).collect_map();
         let mut total = json_len(&self.topology);
         for input in actions {
             let mut bytes = json_len(input);
@@ -94,21 +92,7 @@ pub enum TooLarge {
     Bytes,
 }
 
-/// Returns the length of a value's JSON, without keeping the text.
+/// Returns the length of a value's JSON.
 fn json_len(value: &impl Serialize) -> usize {
-    let mut counter = ByteCounter(0);
-    serde_json::to_writer(&mut counter, value).map_or(0, |()| counter.0)
-}
-
-struct ByteCounter(usize);
-
-impl io::Write for ByteCounter {
-    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
-        self.0 += bytes.len();
-        Ok(bytes.len())
-    }
-
-    fn flush(&mut self) -> io::Result<()> {
-        Ok(())
-    }
+    serde_json::to_vec(value).map_or(0, |json| json.len())
 }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use crate::client::kv::KvError;
 use crate::client::object::ObjectError;
-use crate::client::{self, Call, OpId, Outcome};
+use crate::client::{self, Call, CallOutcome, OpId};
 use crate::kernel::{EventId, LoggedInput, Machine, ProcId, ProcState, Span, Time};
 use crate::nats::api::ApiError;
 use crate::world::results::StreamKey;
@@ -224,7 +224,7 @@ impl Runner {
                 && let Some(OpenCall { action, is_publish }) = self.open.remove(&(event.place, *op))
             {
                 let is_acknowledged =
-                    matches!(**outcome, Outcome::Acked { .. }) && outcome.error().is_none();
+                    matches!(**outcome, CallOutcome::Acked { .. }) && outcome.error().is_none();
                 let failure = if is_publish { None } else { CallFailure::from_outcome(outcome) };
                 self.open_actions.remove(&action);
                 self.ended.insert(action, EndedCall { is_acknowledged, failure });
@@ -255,15 +255,15 @@ pub(super) enum CallFailure {
 
 impl CallFailure {
     /// Returns `None` if the call succeeded.
-    pub(super) fn from_outcome(outcome: &Outcome) -> Option<Self> {
+    pub(super) fn from_outcome(outcome: &CallOutcome) -> Option<Self> {
         if let Some(error) = outcome.error() {
             return Some(Self::Api(error));
         }
         match outcome {
-            Outcome::NoResponders => Some(Self::NoResponders),
-            Outcome::TimedOut { .. } | Outcome::ConnectionLost => Some(Self::NoAnswer),
-            Outcome::Kv(Err(error)) => Some(Self::Kv(error.clone())),
-            Outcome::Object(Err(error)) => Some(Self::Object(error.clone())),
+            CallOutcome::NoResponders => Some(Self::NoResponders),
+            CallOutcome::TimedOut { .. } | CallOutcome::ConnectionLost => Some(Self::NoAnswer),
+            CallOutcome::Kv(Err(error)) => Some(Self::Kv(error.clone())),
+            CallOutcome::Object(Err(error)) => Some(Self::Object(error.clone())),
             _ => None,
         }
     }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use windtunnel_engine::client::kv::{KvEntry, KvError, KvResult, OpKind, Operation};
 use windtunnel_engine::client::object::ObjectResult;
-use windtunnel_engine::client::{Call, Delivery, Outcome};
+use windtunnel_engine::client::{Call, CallOutcome, Delivery};
 use windtunnel_engine::kernel::CollectMap;
 use windtunnel_engine::nats::Message;
 use windtunnel_view::base::format::{count, size};
@@ -25,7 +25,7 @@ pub(super) fn fetches(run: &SettledRun) -> Readings {
 pub(super) fn gets(run: &SettledRun) -> Readings {
     answers(run, |call, outcome| match (call, outcome) {
         (Call::Kv(op), _) if op.act == OpKind::Get => Some(op.key.to_string()),
-        (Call::Object(op), Outcome::Object(Ok(ObjectResult::Downloaded(_)))) => {
+        (Call::Object(op), CallOutcome::Object(Ok(ObjectResult::Downloaded(_)))) => {
             Some(op.name.to_string())
         }
         _ => None,
@@ -40,7 +40,7 @@ pub(super) fn histories(run: &SettledRun) -> Readings {
 }
 
 /// Returns the latest answers that each app got, for the calls in which `read` finds the name of something.
-fn answers(run: &SettledRun, read: impl Fn(&Call, &Outcome) -> Option<String>) -> Readings {
+fn answers(run: &SettledRun, read: impl Fn(&Call, &CallOutcome) -> Option<String>) -> Readings {
     let mut answers: BTreeMap<Subject, Vec<String>> = BTreeMap::new();
     for (process, _, client) in run.world.clients() {
         for (_, op) in client.ops().filter(|(_, op)| !op.own && op.part_of.is_none()) {
@@ -64,13 +64,13 @@ fn join_latest(answers: &[String]) -> String {
     if left_out == 0 { latest } else { format!("… {latest}") }
 }
 
-fn describe(outcome: &Outcome) -> String {
+fn describe(outcome: &CallOutcome) -> String {
     match outcome {
-        Outcome::Fetched { messages, .. } => describe_fetch(messages),
-        Outcome::Kv(Ok(KvResult::Entry(entry))) => format!("revision {}", entry.revision),
-        Outcome::Kv(Ok(KvResult::Entries(entries))) => describe_history(entries),
-        Outcome::Kv(Err(KvError::KeyNotFound)) => "not found".to_owned(),
-        Outcome::Object(Ok(ObjectResult::Downloaded(download))) => size(download.info.size),
+        CallOutcome::Fetched { messages, .. } => describe_fetch(messages),
+        CallOutcome::Kv(Ok(KvResult::Entry(entry))) => format!("revision {}", entry.revision),
+        CallOutcome::Kv(Ok(KvResult::Entries(entries))) => describe_history(entries),
+        CallOutcome::Kv(Err(KvError::KeyNotFound)) => "not found".to_owned(),
+        CallOutcome::Object(Ok(ObjectResult::Downloaded(download))) => size(download.info.size),
         _ => "an error".to_owned(),
     }
 }

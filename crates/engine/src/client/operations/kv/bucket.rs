@@ -4,7 +4,7 @@ use serde::de::DeserializeOwned;
 use serde_json::json;
 
 use crate::client::kv::{Bucket, KvEntry, KvError, KvResult, Op, OpKind, Operation};
-use crate::client::{Call, Deliver, Dialect, Outcome, ReadOptions};
+use crate::client::{Call, CallOutcome, Deliver, Dialect, ReadOptions};
 use crate::kernel::Span;
 use crate::nats::Message;
 use crate::nats::api::response::{EmptyResponse, MsgGetResponse, StreamListResponse};
@@ -302,7 +302,7 @@ pub(super) fn watch(op: &Op, script: &mut Script<'_>) -> StepResult<KvResult> {
     let read_options = ReadOptions { headers_only: op.meta_only, ..ReadOptions::default() };
     match script.ask(ordered(op, &bucket, &op.keys, deliver, read_options))? {
         // It ends only when it is cancelled.
-        Outcome::Ended { .. } => Ok(KvResult::Done),
+        CallOutcome::Ended { .. } => Ok(KvResult::Done),
         other => Stop::finish(other.clone()),
     }
 }

@@ -5,10 +5,10 @@ mod writes;
 
 use super::{Script, StepResult};
 use crate::client::kv::{Op, OpKind};
-use crate::client::{Dialect, Outcome};
+use crate::client::{CallOutcome, Dialect};
 
 /// Runs the script of an operation.
-pub(in crate::client) fn run(op: &Op, script: &mut Script<'_>) -> StepResult<Outcome> {
+pub(in crate::client) fn run(op: &Op, script: &mut Script<'_>) -> StepResult<CallOutcome> {
     script.retries = match op.dialect {
         Dialect::Python => 0,
         Dialect::Go => 2,
@@ -28,5 +28,5 @@ pub(in crate::client) fn run(op: &Op, script: &mut Script<'_>) -> StepResult<Out
         OpKind::Delete | OpKind::Purge => writes::delete(op, script),
         OpKind::PurgeDeletes => writes::purge_deletes(op, script),
     };
-    Ok(Outcome::Kv(Ok(result?)))
+    Ok(CallOutcome::Kv(Ok(result?)))
 }

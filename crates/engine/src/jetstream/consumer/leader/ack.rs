@@ -5,7 +5,8 @@ use serde::Deserialize;
 use crate::jetstream::consumer::ack_subject::AckSubject;
 use crate::jetstream::consumer::command::ConsumerCommand;
 use crate::jetstream::consumer::nanos::nanos;
-use crate::jetstream::consumer::output::{ConsumerEvent, Output};
+use crate::jetstream::consumer::note::ConsumerNote;
+use crate::jetstream::consumer::output::Output;
 use crate::jetstream::consumer::sequence::SequencePair;
 use crate::kernel::Span;
 use crate::nats::Subject;
@@ -85,7 +86,7 @@ impl Leader<'_, '_> {
                 return true;
             }
             state.wakeup.signal_if(was_full);
-            self.cx.report(ConsumerEvent::Acked { sseq, all });
+            self.cx.note(ConsumerNote::Acked { seq: sseq, all });
         } else if let Some(pending) = state.acks.ack(sseq, state.cursor.delivered()) {
             dseq = pending.dseq;
             state.wakeup.signal_if(was_full);
@@ -95,7 +96,7 @@ impl Leader<'_, '_> {
                     let delay = nanos(self.cx.now).saturating_sub(pending.at);
                     self.cx.advise(ConsumerAdvisory::Acked { dseq, sseq, delay, deliveries });
                 }
-                self.cx.report(ConsumerEvent::Acked { sseq, all });
+                self.cx.note(ConsumerNote::Acked { seq: sseq, all });
             }
         }
         self.commit(ConsumerCommand::Acked { dseq, sseq, reply: reply.cloned(), at: self.cx.now });
@@ -113,13 +114,13 @@ impl Leader<'_, '_> {
         }
         self.cx.advise(ConsumerAdvisory::Nak { dseq, sseq, deliveries });
         let Some(delay) = parse_nak_delay(argument) else {
-            self.cx.report(ConsumerEvent::Nak { sseq, delay: Span::ZERO });
+            self.cx.note(ConsumerNote::Nak { seq: sseq, delay: Span::ZERO });
             state.acks.enqueue(sseq);
             state.wakeup.signal();
             return;
         };
         let span = Span(u64::try_from(delay).unwrap_or(0));
-        self.cx.report(ConsumerEvent::Nak { sseq, delay: span });
+        self.cx.note(ConsumerNote::Nak { seq: sseq, delay: span });
         // Moves the start of the ack wait so that the wait ends with the delay. With backoff, later
         // deliveries wait longer than that.
         let ack_wait = self.settings.config.ack_wait;
@@ -136,7 +137,7 @@ impl Leader<'_, '_> {
         if !self.state.acks.touch(sseq, from) {
             return;
         }
-        self.cx.report(ConsumerEvent::InProgress { sseq });
+        self.cx.note(ConsumerNote::InProgress { seq: sseq });
         self.commit(ConsumerCommand::Touched { sseq, from, at });
     }
 
@@ -144,7 +145,7 @@ impl Leader<'_, '_> {
     fn terminate(&mut self, ack: AckSubject, reason: &str, reply: Option<&Subject>) -> bool {
         let confirms_now = self.acknowledge(ack, reply, AckKind::Implied);
         let AckSubject { deliveries, sseq, dseq } = ack;
-        self.cx.report(ConsumerEvent::Terminated { sseq });
+        self.cx.note(ConsumerNote::Terminated { seq: sseq });
         let reason = reason.into();
         self.cx.advise(ConsumerAdvisory::Terminated { dseq, sseq, deliveries, reason });
         confirms_now
@@ -169,7 +170,7 @@ impl Leader<'_, '_> {
     pub(super) fn give_up(&mut self, sseq: u64, deliveries: u64) {
         if self.state.acks.give_up(sseq, self.state.cursor.delivered()).is_some() {
             self.cx.advise(ConsumerAdvisory::MaxDeliver { sseq, deliveries });
-            self.cx.report(ConsumerEvent::GaveUp { sseq, deliveries });
+            self.cx.note(ConsumerNote::GaveUp { seq: sseq, deliveries });
             self.commit(ConsumerCommand::Exceeded { sseq, deliveries, at: self.cx.now });
         }
     }

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use crate::jetstream::consumer::ack_subject::AckSubject;
 use crate::jetstream::consumer::command::ConsumerCommand;
-use crate::jetstream::consumer::output::ConsumerEvent;
+use crate::jetstream::consumer::note::ConsumerNote;
 use crate::jetstream::consumer::sequence::SequencePair;
 use crate::jetstream::consumer::settings::same_filters;
 use crate::jetstream::store::StoredMessage;
@@ -51,8 +51,7 @@ impl Leader<'_, '_> {
     /// Forgets the redeliveries of a removed message that is not pending.
     fn forget_given_up(&mut self, sseq: u64) {
         if self.state.acks.forget_redeliveries(sseq) {
-            let at = self.cx.now;
-            self.commit(ConsumerCommand::Acked { dseq: 0, sseq, reply: None, at });
+            self.commit(ConsumerCommand::Acked { dseq: 0, sseq, reply: None, at: self.cx.now });
         }
     }
 
@@ -80,7 +79,7 @@ impl Leader<'_, '_> {
             let deliveries = self.state.acks.redeliveries(sseq).max(1);
             let ack = AckSubject { deliveries, sseq, dseq: pending.dseq };
             self.acknowledge(ack, None, AckKind::Implied);
-            self.cx.report(ConsumerEvent::Terminated { sseq });
+            self.cx.note(ConsumerNote::Terminated { seq: sseq });
             self.deliver();
         }
     }
@@ -133,8 +132,8 @@ impl Leader<'_, '_> {
         self.record_purge();
     }
 
-    /// Records the effect of a purge. As in the real server, the other replicas do not get the command: the
-    /// next leader finds out by itself which messages are gone.
+    /// Records the effect of a purge. As in nats-server's `consumer.purge`, the other replicas do not get the
+    /// command: the next leader finds out by itself which messages are gone.
     pub(super) fn record_purge(&mut self) {
         let delivered = self.state.cursor.delivered();
         let floor = self.state.acks.floor();

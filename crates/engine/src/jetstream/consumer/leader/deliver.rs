@@ -12,6 +12,7 @@ use crate::jetstream::consumer::ack_subject::AckSubject;
 use crate::jetstream::consumer::command::ConsumerCommand;
 use crate::jetstream::consumer::cursor::Lookup;
 use crate::jetstream::consumer::nanos::{after, nanos};
+use crate::jetstream::consumer::note::ConsumerNote;
 use crate::jetstream::consumer::output::{ConsumerEvent, Output};
 use crate::jetstream::consumer::sequence::SequencePair;
 use crate::jetstream::consumer::status::unserved;
@@ -105,7 +106,7 @@ impl Leader<'_, '_> {
         state.pacer.end_replay(state.cursor.next().sseq);
         let was_stalled = std::mem::replace(&mut state.is_stalled, is_stalled);
         if is_stalled && !was_stalled {
-            self.cx.report(ConsumerEvent::Stalled { pending: state.acks.pending().len() as u64 });
+            self.cx.note(ConsumerNote::Stalled { pending: state.acks.pending().len() as u64 });
         }
         self.check_pulls(if is_stalled { ReadState::MayHaveMore } else { ReadState::EndOfStream });
     }

@@ -4,7 +4,8 @@ use crate::jetstream::api::check_api_level;
 use crate::jetstream::consumer::command::ConsumerCommand;
 use crate::jetstream::consumer::flow_control::FlowControl;
 use crate::jetstream::consumer::nanos::after;
-use crate::jetstream::consumer::output::{ConsumerEvent, PullRefusal};
+use crate::jetstream::consumer::note::ConsumerNote;
+use crate::jetstream::consumer::output::PullRefusal;
 use crate::jetstream::consumer::priority_group::Backlog;
 use crate::jetstream::consumer::pull_request::PullRequest;
 use crate::jetstream::consumer::status::{idle_heartbeat, status};
@@ -60,7 +61,7 @@ impl Leader<'_, '_> {
         let batch = request.wanted();
         self.state.activity.touch(now);
         self.state.pulls.push(request, config.priority_policy);
-        self.cx.report(ConsumerEvent::PullQueued { reply: reply.clone(), batch });
+        self.cx.note(ConsumerNote::PullWaits { reply: reply.clone(), batch });
         self.deliver_later(&reply);
         self.state.replication.propose(self.cx.out, || ConsumerCommand::PullWaits { reply });
         Ok(())

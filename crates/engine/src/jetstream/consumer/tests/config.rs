@@ -184,15 +184,7 @@ fn pedantic_mode_refuses_values_instead_of_correcting_them() {
     let refused = |json: &str| {
         let body = format!(r#"{{"stream_name":"S","pedantic":true,"config":{json}}}"#);
         let request = ConsumerCreateRequest::decode(body.as_bytes()).unwrap();
-        let stream = stream();
-        let cx = AdmissionContext {
-            stream: &stream,
-            existing: None,
-            others: &[],
-            is_bound: false,
-            max_consumers: -1,
-        };
-        admit(request, cx).unwrap_err().description.into_owned()
+        admit(request, first_consumer(&stream())).unwrap_err().description.into_owned()
     };
     assert_eq!(refused(r#"{"max_deliver":-2}"#), "pedantic mode: max_deliver must be set to -1");
     assert_eq!(refused(r#"{"max_bytes":-2}"#), "pedantic mode: max_bytes must not be negative");
@@ -243,13 +235,7 @@ fn update(old: &str, new: &str, action: &str) -> Result<Admission, ApiError> {
     let Admission::Create(old) = config(&stream, old).unwrap() else { panic!("exists") };
     let body = format!(r#"{{"stream_name":"S","config":{new},"action":"{action}"}}"#);
     let request = ConsumerCreateRequest::decode(body.as_bytes()).unwrap();
-    let cx = AdmissionContext {
-        stream: &stream,
-        existing: Some(&old),
-        others: &[],
-        is_bound: true,
-        max_consumers: -1,
-    };
+    let cx = AdmissionContext { existing: Some(&old), is_bound: true, ..first_consumer(&stream) };
     admit(request, cx)
 }
 
@@ -299,13 +285,7 @@ fn a_work_queue_has_one_consumer_for_each_message() {
     let err_code = |json: &str, others: &[&ConsumerConfig]| {
         let body = format!(r#"{{"stream_name":"S","config":{json}}}"#);
         let request = ConsumerCreateRequest::decode(body.as_bytes()).unwrap();
-        let cx = AdmissionContext {
-            stream: &stream,
-            existing: None,
-            others,
-            is_bound: false,
-            max_consumers: -1,
-        };
+        let cx = AdmissionContext { others, ..first_consumer(&stream) };
         admit(request, cx).map_or_else(|error| error.err_code, |_| 0)
     };
     let explicit = |more: &str| format!(r#"{{"ack_policy":"explicit"{more}}}"#);

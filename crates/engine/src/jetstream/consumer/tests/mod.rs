@@ -49,16 +49,12 @@ pub(super) struct Bench {
 pub(super) fn config(stream: &StreamConfig, json: &str) -> Result<Admission, ApiError> {
     let body = format!(r#"{{"stream_name":"S","config":{json}}}"#);
     let request = ConsumerCreateRequest::decode(body.as_bytes())?;
-    admit(
-        request,
-        AdmissionContext {
-            stream,
-            existing: None,
-            others: &[],
-            is_bound: false,
-            max_consumers: -1,
-        },
-    )
+    admit(request, first_consumer(stream))
+}
+
+/// Returns the context in which the first consumer of a stream is admitted.
+pub(super) fn first_consumer(stream: &StreamConfig) -> AdmissionContext<'_> {
+    AdmissionContext { stream, existing: None, others: &[], is_bound: false, max_consumers: -1 }
 }
 
 /// Returns the configuration of a stream with subjects `s.>`.
@@ -127,7 +123,6 @@ impl Bench {
             stream: &self.stream,
             rng: &mut self.rng,
             interest: &|subject| !unsubscribed.contains(subject),
-            linked: false,
             more: self.more,
             out: &mut out,
         };

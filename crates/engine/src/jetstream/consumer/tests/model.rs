@@ -7,7 +7,7 @@ use proptest::prelude::*;
 use super::*;
 
 #[derive(Debug, Clone)]
-enum Step {
+enum ConsumerOp {
     /// Publishes on `s.a`, which the filter matches, if true; otherwise on `s.b`.
     Publish(bool),
     Pull {
@@ -22,18 +22,18 @@ enum Step {
     Restart,
 }
 
-fn step() -> impl Strategy<Value = Step> {
+fn step() -> impl Strategy<Value = ConsumerOp> {
     let body = prop_oneof![
         6 => Just("+ACK"), 2 => Just("-NAK"), 1 => Just("-NAK 700ms"), 1 => Just("+WPI"),
         1 => Just("+TERM"),
     ];
     prop_oneof![
-        6 => any::<bool>().prop_map(Step::Publish),
-        3 => (-1..5i64, any::<bool>()).prop_map(|(batch, no_wait)| Step::Pull { batch, no_wait }),
-        7 => (any::<usize>(), body).prop_map(|(which, body)| Step::Answer(which, body)),
-        3 => (0..1_500u64).prop_map(Step::Wait),
-        1 => (1..20u64).prop_map(Step::Remove),
-        1 => Just(Step::Restart),
+        6 => any::<bool>().prop_map(ConsumerOp::Publish),
+        3 => (-1..5i64, any::<bool>()).prop_map(|(batch, no_wait)| ConsumerOp::Pull { batch, no_wait }),
+        7 => (any::<usize>(), body).prop_map(|(which, body)| ConsumerOp::Answer(which, body)),
+        3 => (0..1_500u64).prop_map(ConsumerOp::Wait),
+        1 => (1..20u64).prop_map(ConsumerOp::Remove),
+        1 => Just(ConsumerOp::Restart),
     ]
 }
 
@@ -149,10 +149,10 @@ fn bench(max_deliver: u64, max_ack_pending: usize, filtered: bool) -> (Bench, Mo
     (bench, Model { max_deliver, max_ack_pending, ..Model::default() })
 }
 
-fn take_step(bench: &mut Bench, model: &mut Model, step: &Step) {
+fn take_step(bench: &mut Bench, model: &mut Model, step: &ConsumerOp) {
     match step {
-        Step::Pull { batch, .. } => model.wanted += (*batch).max(1),
-        Step::Restart => {
+        ConsumerOp::Pull { batch, .. } => model.wanted += (*batch).max(1),
+        ConsumerOp::Restart => {
             bench.with(|consumer, cx| {
                 consumer.stop_leading();
                 consumer.lead(cx, false, true);
@@ -172,15 +172,15 @@ fn take_step(bench: &mut Bench, model: &mut Model, step: &Step) {
 fn finish(bench: &mut Bench, model: &mut Model) {
     for _ in 0..200 {
         model.wanted += 20;
-        take_step(bench, model, &Step::Pull { batch: 20, no_wait: true });
+        take_step(bench, model, &ConsumerOp::Pull { batch: 20, no_wait: true });
         let unacked: Vec<u64> = model.unacked.keys().copied().collect();
         for sseq in unacked {
             let at = model.deliveries.iter().rposition(|(_, other, _)| *other == sseq);
             if let Some(at) = at {
-                take_step(bench, model, &Step::Answer(at, "+ACK"));
+                take_step(bench, model, &ConsumerOp::Answer(at, "+ACK"));
             }
         }
-        take_step(bench, model, &Step::Wait(1_100));
+        take_step(bench, model, &ConsumerOp::Wait(1_100));
     }
     assert!(model.unacked.is_empty());
     for message in bench.store.iter_from(0).filter(|m| bench.consumer.matches(&m.subject)) {
@@ -244,24 +244,24 @@ proptest! {
 fn perform_step(
     bench: &mut Bench,
     deliveries: &[(u64, u64, u64)],
-    step: &Step,
+    step: &ConsumerOp,
 ) -> Option<(u64, &'static str)> {
     match step {
-        Step::Publish(is_on_a) => bench.publish(if *is_on_a { "s.a" } else { "s.b" }),
-        Step::Pull { batch, no_wait } => {
+        ConsumerOp::Publish(is_on_a) => bench.publish(if *is_on_a { "s.a" } else { "s.b" }),
+        ConsumerOp::Pull { batch, no_wait } => {
             bench.pull("in", &format!(r#"{{"batch":{batch},"no_wait":{no_wait}}}"#));
         }
-        Step::Answer(which, body) if !deliveries.is_empty() => {
+        ConsumerOp::Answer(which, body) if !deliveries.is_empty() => {
             let (count, sseq, dseq) = deliveries[which % deliveries.len()];
             bench.ack(&format!("{count}.{sseq}.{dseq}"), body);
             return Some((sseq, body));
         }
-        Step::Wait(millis) => {
+        ConsumerOp::Wait(millis) => {
             let now = bench.now.0 / 1_000_000;
             bench.until(now + millis);
         }
-        Step::Remove(seq) => bench.remove(*seq),
-        Step::Answer(..) | Step::Restart => {}
+        ConsumerOp::Remove(seq) => bench.remove(*seq),
+        ConsumerOp::Answer(..) | ConsumerOp::Restart => {}
     }
     None
 }

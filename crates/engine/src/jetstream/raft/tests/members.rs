@@ -135,7 +135,7 @@ fn a_snapshot_brings_the_members_along() {
 }
 
 #[test]
-fn a_single_member_starts_from_existing_state_and_can_commit_its_whole_log() {
+fn a_single_member_starts_from_existing_state_and_can_commit_its_entire_log() {
     let config = Config { id: 1, peers: vec![1], preferred: true, timing: Timing::default() };
     let mut member: Member = Raft::with_state(config, Rng::new(7), Time::ZERO, "before");
     let mut out = Vec::new();

@@ -55,8 +55,8 @@ impl Cron {
     }
 
     /// Returns the first time after this one at which the clocks of a zone show a match, in nanoseconds since
-    /// 1970; none if there is none within five years. As on the real server, a time of day matches twice when
-    /// the clocks go back over it, and not at all when they skip it.
+    /// 1970; none if there is none within five years. As in nats-server's `parseCron`, a time of day matches
+    /// twice when the clocks go back over it, and not at all when they skip it.
     pub(super) fn next(&self, after: i128, zone: &TimeZone) -> Option<i128> {
         let second = i64::try_from(after.div_euclid(SECOND) + 1).ok()?;
         let mut at = Timestamp::from_second(second).ok()?;

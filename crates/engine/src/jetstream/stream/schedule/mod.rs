@@ -252,13 +252,7 @@ impl Stream {
         }
         let kept = origin.headers.as_ref().and_then(|headers| headers.without(is_dropped));
         let headers = Some(Headers::appended(kept.as_ref(), &added));
-        Some(Message {
-            subject: target,
-            reply: None,
-            headers,
-            payload: origin.payload.clone(),
-            answered_by: None,
-        })
+        Some(Message { headers, ..Message::new(target, origin.payload.clone()) })
     }
 }
 

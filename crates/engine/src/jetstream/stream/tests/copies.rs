@@ -8,7 +8,7 @@ use crate::nats::api::{Discard, PurgeRequest};
 const SUBJECTS: &[&str] = &["a", "a.b", "b", "c"];
 
 #[derive(Debug, Clone)]
-enum Step {
+enum CopyOp {
     /// Publish a message: indexes into `SUBJECTS` and `HEADERS`.
     Publish(usize, usize),
     /// Publish a message of an atomic batch: an index into `SUBJECTS`, and whether it commits.
@@ -35,16 +35,16 @@ const HEADERS: &[&[(&str, &str)]] = &[
     &[("Nats-Expected-Last-Sequence", "5")],
 ];
 
-fn step() -> impl Strategy<Value = Step> {
+fn step() -> impl Strategy<Value = CopyOp> {
     prop_oneof![
-        8 => (0..SUBJECTS.len(), 0..HEADERS.len()).prop_map(|(s, h)| Step::Publish(s, h)),
-        2 => (0..SUBJECTS.len(), any::<bool>()).prop_map(|(s, last)| Step::Staged(s, last)),
-        1 => (0..30u64).prop_map(Step::Delete),
-        1 => (0..30u64, 0..3u64, 0..=SUBJECTS.len()).prop_map(|(s, k, f)| Step::Purge(s, k, f)),
-        1 => prop::collection::vec(0..30u64, 0..4).prop_map(Step::Unneeded),
-        6 => (0..3usize, 0..6usize).prop_map(|(replica, n)| Step::Apply(replica, n)),
-        1 => (1..3usize).prop_map(Step::Install),
-        1 => (0..1_500u64).prop_map(Step::Wait),
+        8 => (0..SUBJECTS.len(), 0..HEADERS.len()).prop_map(|(s, h)| CopyOp::Publish(s, h)),
+        2 => (0..SUBJECTS.len(), any::<bool>()).prop_map(|(s, last)| CopyOp::Staged(s, last)),
+        1 => (0..30u64).prop_map(CopyOp::Delete),
+        1 => (0..30u64, 0..3u64, 0..=SUBJECTS.len()).prop_map(|(s, k, f)| CopyOp::Purge(s, k, f)),
+        1 => prop::collection::vec(0..30u64, 0..4).prop_map(CopyOp::Unneeded),
+        6 => (0..3usize, 0..6usize).prop_map(|(replica, n)| CopyOp::Apply(replica, n)),
+        1 => (1..3usize).prop_map(CopyOp::Install),
+        1 => (0..1_500u64).prop_map(CopyOp::Wait),
     ]
 }
 
@@ -99,12 +99,12 @@ impl Group {
         }
     }
 
-    fn run(&mut self, step: &Step) {
+    fn run(&mut self, step: &CopyOp) {
         match step {
-            Step::Publish(subject, headers) => {
+            CopyOp::Publish(subject, headers) => {
                 self.publish(&message(SUBJECTS[*subject], HEADERS[*headers], "x"));
             }
-            Step::Staged(subject, last) => {
+            CopyOp::Staged(subject, last) => {
                 self.staged += 1;
                 let number = self.staged.to_string();
                 let mut headers = vec![("Nats-Batch-Id", "b"), ("Nats-Batch-Sequence", &*number)];
@@ -114,21 +114,21 @@ impl Group {
                 }
                 self.publish(&message(SUBJECTS[*subject], &headers, "b"));
             }
-            Step::Delete(seq) => self.propose(StreamCommand::Delete { seq: *seq }),
-            Step::Purge(seq, keep, filter) => {
+            CopyOp::Delete(seq) => self.propose(StreamCommand::Delete { seq: *seq }),
+            CopyOp::Purge(seq, keep, filter) => {
                 let filter = SUBJECTS.get(*filter).copied().unwrap_or_default().to_owned();
                 let (seq, keep) = if *seq > 0 { (*seq, 0) } else { (0, *keep) };
                 self.propose(StreamCommand::Purge(PurgeRequest { seq, filter, keep }));
             }
-            Step::Unneeded(seqs) => self.propose(StreamCommand::Unneeded { seqs: seqs.clone() }),
-            Step::Apply(replica, entries) => self.apply(*replica, *entries),
-            Step::Install(replica) => {
+            CopyOp::Unneeded(seqs) => self.propose(StreamCommand::Unneeded { seqs: seqs.clone() }),
+            CopyOp::Apply(replica, entries) => self.apply(*replica, *entries),
+            CopyOp::Install(replica) => {
                 let (state, applied) = self.replicas[0].clone();
                 if self.replicas[*replica].1 < applied {
                     self.replicas[*replica] = (state, applied);
                 }
             }
-            Step::Wait(millis) => {
+            CopyOp::Wait(millis) => {
                 self.now += Span::millis(*millis);
                 let due = self.replicas[0].0.due(self.now, true, &|_| true);
                 assert!(due.gone.is_empty(), "with markers the leader only proposes");

@@ -65,8 +65,8 @@ fn a_message_can_be_refused() {
     assert!(replies[1].starts_with(r#"{"error":{"code":400,"err_code":10071"#), "{replies:?}");
     assert_eq!(send(&mut replica, "b.9.fail.1.2", wrong), ["10071"]);
     // One message can be a whole batch.
-    let whole = r#"{"stream":"S","seq":1,"batch":"b","count":1}"#;
-    assert_eq!(send(&mut fast(), "b.9.ok.1.2", &[]), [whole]);
+    let ack = r#"{"stream":"S","seq":1,"batch":"b","count":1}"#;
+    assert_eq!(send(&mut fast(), "b.9.ok.1.2", &[]), [ack]);
     send(&mut replica, "b.9.fail.1.0", &[]);
     let replies = send(&mut replica, "b.9.fail.2.1", wrong);
     assert!(

@@ -11,7 +11,7 @@ const IDS: &[&str] = &["one", "two", "three"];
 const WINDOW: Span = Span::secs(2);
 
 #[derive(Debug, Clone)]
-enum Step {
+enum StreamOp {
     Publish { subject: usize, rollup: u8, ttl: u8, id: Option<usize>, len: usize },
     Delete(u64),
     Purge { seq: u64, keep: u64, filter: usize },
@@ -19,22 +19,22 @@ enum Step {
     Limits { msgs: i64, bytes: i64, per_subject: i64 },
 }
 
-fn step() -> impl Strategy<Value = Step> {
+fn step() -> impl Strategy<Value = StreamOp> {
     let limit = |most: i64| prop_oneof![2 => Just(-1), 3 => 1..most];
     let publish =
         (0..SUBJECTS.len(), 0..8u8, 0..8u8, prop::option::weighted(0.2, 0..IDS.len()), 0..9usize);
     prop_oneof![
         12 => publish.prop_map(|(subject, rollup, ttl, id, len)| {
-            Step::Publish { subject, rollup, ttl, id, len }
+            StreamOp::Publish { subject, rollup, ttl, id, len }
         }),
-        2 => (0..40u64).prop_map(Step::Delete),
+        2 => (0..40u64).prop_map(StreamOp::Delete),
         1 => (0..40u64, 0..4u64, 0..=SUBJECTS.len()).prop_map(|(seq, keep, filter)| {
             let keep = if seq > 0 { 0 } else { keep };
-            Step::Purge { seq, keep, filter }
+            StreamOp::Purge { seq, keep, filter }
         }),
-        3 => (0..1_500u64).prop_map(Step::Wait),
+        3 => (0..1_500u64).prop_map(StreamOp::Wait),
         1 => (limit(9), limit(300), limit(4)).prop_map(|(msgs, bytes, per_subject)| {
-            Step::Limits { msgs, bytes, per_subject }
+            StreamOp::Limits { msgs, bytes, per_subject }
         }),
     ]
 }
@@ -165,9 +165,9 @@ impl Model {
     }
 }
 
-fn run(replica: &mut SingleReplica, model: &mut Model, step: &Step) {
+fn run(replica: &mut SingleReplica, model: &mut Model, step: &StreamOp) {
     match step {
-        Step::Publish { subject, rollup, ttl, id, len } => {
+        StreamOp::Publish { subject, rollup, ttl, id, len } => {
             let subject = SUBJECTS[*subject];
             let rollup = match rollup {
                 0 => Some("sub"),
@@ -200,13 +200,13 @@ fn run(replica: &mut SingleReplica, model: &mut Model, step: &Step) {
             let replies = replica.take(&sent, &|_| true);
             assert_eq!(replies, model.publish(kept, rollup, *id));
         }
-        Step::Delete(seq) => {
+        StreamOp::Delete(seq) => {
             let exists = model.kept.iter().any(|kept| kept.seq == *seq);
             model.kept.retain(|kept| kept.seq != *seq);
             let applied = replica.stream.apply(&StreamCommand::Delete { seq: *seq });
             assert!(matches!(applied, Applied::Deleted(result) if result.is_ok() == exists));
         }
-        Step::Purge { seq, keep, filter } => {
+        StreamOp::Purge { seq, keep, filter } => {
             let filter = SUBJECTS.get(*filter).copied().unwrap_or_default();
             let before = model.kept.len();
             model.purge(*seq, *keep, filter);
@@ -215,11 +215,11 @@ fn run(replica: &mut SingleReplica, model: &mut Model, step: &Step) {
             let Applied::Purged(gone) = applied else { panic!("{applied:?}") };
             assert_eq!(gone.len(), before - model.kept.len());
         }
-        Step::Wait(millis) => {
+        StreamOp::Wait(millis) => {
             replica.wait(Span::millis(*millis));
             model.expire(replica.now);
         }
-        Step::Limits { msgs, bytes, per_subject } => {
+        StreamOp::Limits { msgs, bytes, per_subject } => {
             model.msgs = *msgs;
             model.bytes = *bytes;
             if !model.new_per_subject || *per_subject > 0 {

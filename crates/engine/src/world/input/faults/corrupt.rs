@@ -31,7 +31,7 @@ pub static CORRUPT_MESSAGE: FaultKind = FaultKind {
         value: 0,
     }],
     limit: |world, fault| check_has_record(world, fault, "message", middle_message),
-    active: |kind, world| active(kind, world, |hosted| !hosted.stream.store().damaged().is_empty()),
+    active: |kind, world| active(kind, world, has_damaged_message),
     examples: &[Example {
         command: "corrupt-message us-east/n2 ORDERS",
         json: r#"{"input":"corrupt_message","process":"us-east/n2","stream":"ORDERS"}"#,
@@ -56,11 +56,7 @@ pub static CORRUPT_LOG: FaultKind = FaultKind {
     badge: "damaged log",
     menu_entries: &[MenuEntry { on: MenuTarget::Member, label: "Damage its Raft logs", value: 0 }],
     limit: |world, fault| check_has_record(world, fault, "Raft log", middle_entry),
-    active: |kind, world| {
-        active(kind, world, |hosted| {
-            hosted.group.as_ref().is_some_and(|(_, member)| member.raft.damaged().is_some())
-        })
-    },
+    active: |kind, world| active(kind, world, has_damaged_log),
     examples: &[Example {
         command: "corrupt-log us-east/n2",
         json: r#"{"input":"corrupt_log","process":"us-east/n2","stream":null}"#,
@@ -94,12 +90,15 @@ const fn corrupt(
 }
 
 fn is_damaged(server: &Server) -> bool {
-    let mut streams = server.streams().map(|(_, hosted)| hosted);
-    streams.any(|hosted| {
-        let raft = hosted.group.as_ref().map(|(_, member)| &member.raft);
-        !hosted.stream.store().damaged().is_empty()
-            || raft.is_some_and(|raft| raft.damaged().is_some())
-    })
+    server.streams().any(|(_, hosted)| has_damaged_message(hosted) || has_damaged_log(hosted))
+}
+
+fn has_damaged_message(hosted: &HostedStream) -> bool {
+    !hosted.stream.store().damaged().is_empty()
+}
+
+fn has_damaged_log(hosted: &HostedStream) -> bool {
+    hosted.group.as_ref().is_some_and(|(_, member)| member.raft.damaged().is_some())
 }
 
 /// Returns the undamaged message in the middle.

@@ -3,7 +3,7 @@
 use crate::server::Condition;
 use crate::world::NodeInput;
 
-use super::{Example, FaultKind, MenuEntry, MenuTarget, Target, ValueKind};
+use super::{Example, FaultKind, MenuEntry, MenuTarget, Target, ValueKind, election};
 
 /// A server takes over from a leader.
 pub static TAKE_OVER: FaultKind = FaultKind {
@@ -19,11 +19,7 @@ pub static TAKE_OVER: FaultKind = FaultKind {
         label: "Make it the meta leader",
         value: 0,
     }],
-    limit: |world, fault| {
-        let cluster = world.cluster_name(world.find("server", fault.target_name())?);
-        // Checks that the cluster has the replicated stream, if the fault names one.
-        world.voters(&cluster, fault.stream.as_deref()).map(|_| ())
-    },
+    limit: election::check_has_voters,
     examples: &[
         Example {
             command: "take-over us-east/n1",

@@ -19,11 +19,7 @@ pub static WIN: FaultKind = FaultKind {
         label: "Favour it in the next election",
         value: 0,
     }],
-    limit: |world, fault| {
-        let cluster = world.cluster_name(world.find("server", fault.target_name())?);
-        // Checks that the cluster has the replicated stream, if the fault names one.
-        world.voters(&cluster, fault.stream.as_deref()).map(|_| ())
-    },
+    limit: election::check_has_voters,
     active: |kind, world| {
         election::active(kind, world, ElectionBias::First, |server| world.name(server).to_owned())
     },

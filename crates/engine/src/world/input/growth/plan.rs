@@ -155,7 +155,7 @@ impl World {
         if self.processes_of(at).count() == 1 {
             return refuse("it is the only server in its cluster");
         }
-        let runs = |id: &ProcId| self.sim.state(*id) == Some(ProcState::Up);
+        let runs = |id: &ProcId| self.is_up(*id);
         let metas = self.peers_of(at).filter(runs).filter_map(|id| self.server(id)?.meta());
         let mut leaders = metas.filter(|meta| meta.is_established());
         let can_commit = leaders.any(|meta| {

@@ -24,7 +24,7 @@ use super::gauges::Gauges;
 use super::harm::FinishedTasks;
 use super::leader_gaps::LeaderGaps;
 use super::lost_updates::LostUpdates;
-use super::messages::{ConsumerKey, MessageId, Messages, StreamKey};
+use super::messages::{ConsumerKey, MessageId, Messages};
 use super::misses::Misses;
 use super::placements::Placements;
 use super::publishes::Publishes;
@@ -152,41 +152,12 @@ impl Record {
         let Self { messages, publishes, placements, failovers, .. } = self;
         let place = event.place;
         let moment = HistoryPoint::now(world);
-        let jetstream = || world.jetstream_of(place);
         match &event.kind {
             EventKind::Sent { frame: Frame::Client(ClientOp::Pub(message)), .. } => {
-                if message.subject.starts_with("$JS.ACK.") {
-                    let membership = |consumer: &_| self.lineages.membership(consumer);
-                    return placements.read_ack(messages, world, place, message, membership);
-                }
-                let is_duplicate =
-                    event.cause.is_some_and(|cause| self.duplicate_faults.contains(&cause));
-                self.duplicate_faults.retain(|set| Some(*set) != event.cause);
-                self.faults_changed |= is_duplicate;
-                self.lost_updates.read_request(world.name(place), message);
-                publishes.read_publish(world, messages, place, event.id, message, is_duplicate);
-                if world.program(place).is_some() {
-                    self.waits.read_publish(world, &publishes.subjects, place, message);
-                    self.read_pull(world, place, message);
-                }
+                self.read_publish(world, event, message);
             }
             EventKind::Sent { frame: Frame::Server(ServerOp::Msg { message, .. }), to, .. } => {
-                match message.reply {
-                    Some(_) => {
-                        placements.read_delivery(
-                            messages,
-                            &self.consumer_logs,
-                            jetstream(),
-                            message,
-                            moment,
-                        );
-                        self.consumer_logs.read_receiver(world, event.id, *to);
-                    }
-                    None => {
-                        publishes.read_answer(event.id, message);
-                        self.lost_updates.read_answer(message);
-                    }
-                }
+                self.read_message(world, event, *to, message);
             }
             EventKind::Arrived { sent, .. } => {
                 if let Some((latency, count)) = publishes
@@ -211,27 +182,57 @@ impl Record {
                 self.duplicate_faults.push(event.id)
             }
             EventKind::Note(Note::Server(note)) => self.read_note(world, event, note),
-            EventKind::Note(Note::Client(note)) => {
-                self.waits.read_note(
-                    world,
-                    &publishes.subjects,
-                    &mut publishes.outages,
-                    place,
-                    note,
-                );
-                self.read_call(world, place, note);
-                self.read_work(world, place, note);
-                self.read_finish(world, place, note);
-                if matches!(note, client::Note::Program(ProgramNote::Done { .. })) {
-                    let is_done = true;
-                    self.read_turn(world, place, is_done);
-                }
-            }
+            EventKind::Note(Note::Client(note)) => self.read_client_note(world, place, note),
             EventKind::Input(NodeInput::Program(_)) => {
                 let is_done = false;
                 self.read_turn(world, place, is_done);
             }
             _ => {}
+        }
+    }
+
+    /// Reads a message that an app sends.
+    fn read_publish(&mut self, world: &World, event: &Event, message: &Message) {
+        let Self { messages, publishes, placements, .. } = self;
+        let place = event.place;
+        if message.subject.starts_with("$JS.ACK.") {
+            let membership = |consumer: &_| self.lineages.membership(consumer);
+            return placements.read_ack(messages, world, place, message, membership);
+        }
+        let is_duplicate = event.cause.is_some_and(|cause| self.duplicate_faults.contains(&cause));
+        self.duplicate_faults.retain(|set| Some(*set) != event.cause);
+        self.faults_changed |= is_duplicate;
+        self.lost_updates.read_request(world.name(place), message);
+        publishes.read_publish(world, messages, place, event.id, message, is_duplicate);
+        if world.program(place).is_some() {
+            self.waits.read_publish(world, &publishes.subjects, place, message);
+            self.read_pull(world, place, message);
+        }
+    }
+
+    /// Reads a message that a server sends to an app: a delivery has a reply subject, and an answer has none.
+    fn read_message(&mut self, world: &World, event: &Event, to: ProcId, message: &Message) {
+        let Self { messages, placements, consumer_logs, .. } = self;
+        if message.reply.is_some() {
+            let jetstream = world.jetstream_of(event.place);
+            let moment = HistoryPoint::now(world);
+            placements.read_delivery(messages, consumer_logs, jetstream, message, moment);
+            consumer_logs.read_receiver(world, event.id, to);
+        } else {
+            self.publishes.read_answer(event.id, message);
+            self.lost_updates.read_answer(message);
+        }
+    }
+
+    fn read_client_note(&mut self, world: &World, place: ProcId, note: &client::Note) {
+        let Publishes { subjects, outages, .. } = &mut self.publishes;
+        self.waits.read_note(world, subjects, outages, place, note);
+        self.read_call(world, place, note);
+        self.read_work(world, place, note);
+        self.read_finish(world, place, note);
+        if matches!(note, client::Note::Program(ProgramNote::Done { .. })) {
+            let is_done = true;
+            self.read_turn(world, place, is_done);
         }
     }
 
@@ -285,16 +286,9 @@ impl Record {
         let Some((stream, consumer)) = names.and_then(|names| names.split_once('.')) else {
             return;
         };
-        let Self { messages, placements, failovers, lineages, .. } = self;
-        let stream = StreamKey { jetstream: world.jetstream_of(program), name: stream.into() };
-        let consumer = ConsumerKey { stream, name: consumer.into() };
-        lineages.read_work(
-            world,
-            messages,
-            placements,
-            failovers,
-            Work { worker: program, consumer, seq: None },
-        );
+        let consumer =
+            ConsumerKey { stream: world.stream_key(program, stream), name: consumer.into() };
+        self.add_work(world, Work { worker: program, consumer, seq: None });
     }
 
     /// Reads a note of a client, in case it is a worker that pulls from its consumer or starts a task.
@@ -312,15 +306,11 @@ impl Record {
             },
             _ => return,
         };
-        let Self { messages, placements, failovers, lineages, .. } = self;
-        let stream = StreamKey { jetstream: world.jetstream_of(client), name: stream };
-        let consumer = ConsumerKey { stream, name: consumer };
-        lineages.read_work(
-            world,
-            messages,
-            placements,
-            failovers,
-            Work { worker: client, consumer, seq },
-        );
+        let consumer = ConsumerKey { stream: world.stream_key(client, stream), name: consumer };
+        self.add_work(world, Work { worker: client, consumer, seq });
+    }
+
+    fn add_work(&mut self, world: &World, work: Work) {
+        self.lineages.read_work(world, &mut self.messages, &self.placements, &self.failovers, work);
     }
 }

@@ -61,8 +61,7 @@ impl Record {
             return;
         };
         self.changed_at = Some(world.now());
-        let stream =
-            StreamKey { jetstream: world.jetstream_of(event.place), name: Arc::clone(name) };
+        let stream = world.stream_key(event.place, Arc::clone(name));
         match note {
             Note::StreamCreated { .. }
             | Note::StreamRestored { .. }
@@ -252,14 +251,7 @@ impl Record {
         }
         let Self { messages, placements, stream_logs, misses, .. } = self;
         let original = replica.and_then(|replica| {
-            placements.original_of(
-                world,
-                messages,
-                stream.jetstream.first_cluster(),
-                replica.config(),
-                seq,
-                publication,
-            )
+            placements.original_of(world, messages, stream, replica.config(), seq, publication)
         });
         let message = original
             .as_ref()

@@ -54,12 +54,9 @@ pub static IN_PROGRESS: ChangeKind = ChangeKind {
     title: "In-progress interval",
     value_type: ValueType::Time { range: Span::millis(100)..=Span::secs(120), zero: Some(NONE) },
     ready: &["2 s", "10 s", "none"],
-    label: |value| {
-        if value == NONE {
-            "without progress reports".to_owned()
-        } else {
-            format!("with a progress report every {value}")
-        }
+    label: |value| match value {
+        NONE => "without progress reports".to_owned(),
+        _ => format!("with a progress report every {value}"),
     },
     note: "A progress report restarts the ack wait, so it helps only if it arrives before the wait \
         expires. A stuck worker that keeps reporting never gives its task back.",
@@ -72,12 +69,9 @@ pub static NAK_DELAY: ChangeKind = ChangeKind {
     title: "Nak delay",
     value_type: ValueType::Time { range: Span::millis(10)..=Span::secs(3_600), zero: Some(NONE) },
     ready: &["1 s", "10 s", "none"],
-    label: |value| {
-        if value == NONE {
-            "without a nak delay".to_owned()
-        } else {
-            format!("with naks delayed by {value}")
-        }
+    label: |value| match value {
+        NONE => "without a nak delay".to_owned(),
+        _ => format!("with naks delayed by {value}"),
     },
     note: "A delay gives a failing service time to recover, but later messages can overtake the delayed \
         one.",

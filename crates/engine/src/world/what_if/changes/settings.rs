@@ -65,12 +65,9 @@ pub static MAX_MSGS: ChangeKind = ChangeKind {
     title: "Max messages",
     value_type: LIMIT,
     ready: &["1", "10", "none"],
-    label: |value| {
-        if value == NONE {
-            "without a message limit".to_owned()
-        } else {
-            format!("with max_msgs {value}")
-        }
+    label: |value| match value {
+        NONE => "without a message limit".to_owned(),
+        _ => format!("with max_msgs {value}"),
     },
     note: LIMIT_NOTE,
     scope: field("max_msgs", &[Stream], 0),
@@ -82,12 +79,9 @@ pub static MAX_MSGS_PER_SUBJECT: ChangeKind = ChangeKind {
     title: "Max messages per subject",
     value_type: LIMIT,
     ready: &["1", "10", "none"],
-    label: |value| {
-        if value == NONE {
-            "without a per-subject limit".to_owned()
-        } else {
-            format!("with at most {value} per subject")
-        }
+    label: |value| match value {
+        NONE => "without a per-subject limit".to_owned(),
+        _ => format!("with at most {value} per subject"),
     },
     note: LIMIT_NOTE,
     scope: field("max_msgs_per_subject", &[Stream], 0),
@@ -99,12 +93,9 @@ pub static MAX_BYTES: ChangeKind = ChangeKind {
     title: "Max bytes",
     value_type: ValueType::Size,
     ready: &["100 B", "1 MiB", "none"],
-    label: |value| {
-        if value == NONE {
-            "without a byte limit".to_owned()
-        } else {
-            format!("with room for {value}")
-        }
+    label: |value| match value {
+        NONE => "without a byte limit".to_owned(),
+        _ => format!("with room for {value}"),
     },
     note: LIMIT_NOTE,
     scope: field("max_bytes", ALL_STREAMS, 0),
@@ -116,12 +107,9 @@ pub static MAX_MSG_SIZE: ChangeKind = ChangeKind {
     title: "Max message size",
     value_type: ValueType::Size,
     ready: &["4 B", "1 KiB", "none"],
-    label: |value| {
-        if value == NONE {
-            "without max_msg_size".to_owned()
-        } else {
-            format!("with messages of up to {value}")
-        }
+    label: |value| match value {
+        NONE => "without max_msg_size".to_owned(),
+        _ => format!("with messages of up to {value}"),
     },
     note: "The stream rejects any larger message. Headers count towards the size.",
     scope: field("max_msg_size", &[Stream, Bucket], 0),
@@ -133,12 +121,9 @@ pub static MAX_AGE: ChangeKind = ChangeKind {
     title: "Max age",
     value_type: AGE,
     ready: &["5 s", "1 h", "none"],
-    label: |value| {
-        if value == NONE {
-            "without an age limit".to_owned()
-        } else {
-            format!("with an age limit of {value}")
-        }
+    label: |value| match value {
+        NONE => "without an age limit".to_owned(),
+        _ => format!("with an age limit of {value}"),
     },
     note: "With an age limit, the stream removes a message even if a consumer, mirror or source still \
         needs it. A run shorter than the max age does not show this.",
@@ -186,8 +171,9 @@ pub static TTL: ChangeKind = ChangeKind {
     title: "TTL",
     value_type: AGE,
     ready: &["1 s", "30 s", "none"],
-    label: |value| {
-        if value == NONE { "without a TTL".to_owned() } else { format!("with a TTL of {value}") }
+    label: |value| match value {
+        NONE => "without a TTL".to_owned(),
+        _ => format!("with a TTL of {value}"),
     },
     note: "Without a TTL, nothing ever expires, so a crashed owner's lock is never released. A short TTL \
         frees it sooner, but can expire while its owner is still working. A run can end before the TTL \
@@ -213,12 +199,9 @@ pub static FILTER: ChangeKind = ChangeKind {
     title: "Filter subject",
     value_type: ValueType::Subjects,
     ready: &["none"],
-    label: |value| {
-        if value == NONE {
-            "without a filter".to_owned()
-        } else {
-            format!("with the filter {value}")
-        }
+    label: |value| match value {
+        NONE => "without a filter".to_owned(),
+        _ => format!("with the filter {value}"),
     },
     note: "A consumer never delivers messages that do not match its filter, and they do not count as \
         unread.",
@@ -255,12 +238,9 @@ pub static MAX_DELIVER: ChangeKind = ChangeKind {
     title: "Max deliver",
     value_type: LIMIT,
     ready: &["1", "3", "10", "none"],
-    label: |value| {
-        if value == NONE {
-            "without a delivery limit".to_owned()
-        } else {
-            format!("with max_deliver {value}")
-        }
+    label: |value| match value {
+        NONE => "without a delivery limit".to_owned(),
+        _ => format!("with max_deliver {value}"),
     },
     note: "Without a limit, a message that always fails is redelivered forever and keeps a worker busy. \
         A low limit prevents this, but also gives up on messages that would have succeeded on another \
@@ -286,12 +266,9 @@ pub static BACKOFF: ChangeKind = ChangeKind {
     title: "Backoff",
     value_type: ValueType::Delays,
     ready: &["1 s, 10 s, 1 min", "none"],
-    label: |value| {
-        if value == NONE {
-            "without a backoff".to_owned()
-        } else {
-            format!("with a backoff of {value}")
-        }
+    label: |value| match value {
+        NONE => "without a backoff".to_owned(),
+        _ => format!("with a backoff of {value}"),
     },
     note: "A backoff replaces the ack wait. Longer steps give a failing service more time to recover, \
         but delay the message.",

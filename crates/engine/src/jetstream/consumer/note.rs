@@ -3,9 +3,10 @@
 
 use std::sync::Arc;
 
-use crate::jetstream::consumer::PullRefusal;
 use crate::kernel::{Digest, Fold, Span, Time};
 use crate::nats::Subject;
+
+use super::output::PullRefusal;
 
 /// Something that happened to a consumer.
 #[derive(Debug, Clone, PartialEq, Eq)]
