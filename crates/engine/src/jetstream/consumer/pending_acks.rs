@@ -204,8 +204,8 @@ impl PendingAcks {
     }
 
     /// Returns the number of a message's deliveries if it is given up as soon as its ack wait is over, and
-    /// records that number as its count of redeliveries. The real server compares the redeliveries with the
-    /// limit here, so this happens only if `max_deliver` is 1 or was lowered.
+    /// records that number as its count of redeliveries. nats-server's `hasMaxDeliveries` compares the
+    /// redeliveries with the limit, so this happens only if `max_deliver` is 1 or was lowered.
     pub(super) fn exhaust(&mut self, sseq: u64, settings: &Settings) -> Option<u64> {
         let redeliveries = self.redeliveries(sseq);
         if !settings.is_last_delivery(redeliveries.max(1)) {

@@ -1,5 +1,5 @@
-//! Validation of consumer configurations: defaults, corrections and errors, in the real server's order and
-//! words.
+//! Validation of consumer configurations: defaults, corrections and errors, in the order and words of
+//! nats-server's `setConsumerConfigDefaults` and `checkConsumerCfg`.
 
 use crate::nats::api::{
     AckPolicy, ApiError, ConsumerConfig, DeliverPolicy, PriorityPolicy, Retention, StreamConfig,
@@ -315,7 +315,7 @@ fn check_start(config: &ConsumerConfig) -> Result<(), ApiError> {
         DeliverPolicy::ByStartTime if !has_start_time => {
             refuse("by start time", "start time", missing)
         }
-        // The real server repeats the word "start" too.
+        // `checkConsumerCfg` repeats the word "start" too.
         DeliverPolicy::ByStartTime if has_start_seq => {
             refuse("by start time", "start start sequence", set)
         }
@@ -332,7 +332,7 @@ fn check_sampling(frequency: &str) -> Result<(), ApiError> {
     let is_number = !unsigned.is_empty() && unsigned.bytes().all(|b| b.is_ascii_digit());
     let why = match digits.parse::<i64>() {
         Ok(0..) => return Ok(()),
-        // A negative number parses, so the real server prints Go's nil error.
+        // A negative number parses, so `checkConsumerCfg` prints Go's nil error.
         Ok(_) => "<nil>".to_owned(),
         Err(_) if is_number => format!("strconv.Atoi: parsing {digits:?}: value out of range"),
         Err(_) => format!("strconv.Atoi: parsing {digits:?}: invalid syntax"),

@@ -20,7 +20,7 @@ use super::{ANSWER_WAIT, Kind, Phase, RESET_WAIT, STALL_CHECK_INTERVAL, Sourcing
 /// The header with which an origin identifies itself.
 pub(super) const IDENTITY_HEADER: &str = "Nats-Stream-Identity";
 const SECOND: i64 = 1_000_000_000;
-/// The ack wait that the real server sets for consumers without acknowledgements: 22 hours.
+/// The ack wait of consumers without acknowledgements: 22 hours, as in nats-server's `setupMirrorConsumer`.
 const ACK_WAIT: i64 = 22 * 3600 * SECOND;
 const RANDOM_TOKEN_LEN: usize = 8;
 /// The error code for an origin that is not the same stream as before.

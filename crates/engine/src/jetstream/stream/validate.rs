@@ -1,5 +1,5 @@
-//! Validation of stream configurations: defaults, corrections and errors, in the real server's order and
-//! words.
+//! Validation of stream configurations: defaults, corrections and errors, in the order and words of
+//! nats-server's `checkStreamCfgLocked`.
 
 use crate::nats::api::{
     ApiError, Discard, PersistMode, Refusal, Retention, Storage, StreamConfig, StreamCreateRequest,

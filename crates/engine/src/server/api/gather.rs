@@ -299,7 +299,8 @@ impl Gather {
                 answer(Endpoint::StreamList, list)
             }
             GatherKind::Consumers(stream, total, offset) => {
-                // Offline consumers come first: the real server sorts by name, and leaves their names empty.
+                // Offline consumers come first: nats-server's `jsClusteredConsumerListRequest` sorts by name,
+                // and leaves their names empty.
                 let consumers =
                     self.offline_consumers.into_iter().chain(self.consumers.into_values());
                 let consumers = consumers.map(|mut info| {

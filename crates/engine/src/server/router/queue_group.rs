@@ -23,11 +23,11 @@ pub(super) fn nearest<'a>(
 
 /// Chooses the member of a queue group that gets a message, among those that may get it.
 ///
-/// The real server starts at a random member and continues until it finds one that is not behind a leaf
-/// link. A leaf's members are adjacent in its list, as many as the leaf has, and never get anything as long
-/// as there is a local member. So their share goes to the member that follows them: with two members here
-/// and two at a leaf, one gets three quarters. Which one depends on the order in the real server's list;
-/// here it is the member with the oldest connection.
+/// nats-server's `processMsgResults` starts at a random member and continues until it finds one that is not
+/// behind a leaf link. A leaf's members are adjacent in its list, as many as the leaf has, and never get
+/// anything as long as there is a local member. So their share goes to the member that follows them: with two
+/// members here and two at a leaf, one gets three quarters. Which one depends on the order in the real
+/// server's list; here it is the member with the oldest connection.
 pub(super) fn choose<'a>(
     members: &'a [Target],
     origin: Origin<'_>,

@@ -34,8 +34,9 @@ impl Leader<'_, '_> {
         }
     }
 
-    /// Handles the removal of messages. The real server tells only the consumers whose current filters match:
-    /// a message delivered before an update of the filter stays pending until its ack wait is over.
+    /// Handles the removal of messages. nats-server's `storeUpdates` tells only the consumers whose current
+    /// filters match: a message delivered before an update of the filter stays pending until its ack wait is
+    /// over.
     pub(crate) fn removed(&mut self, messages: &[Arc<StoredMessage>]) {
         for message in messages.iter().filter(|message| self.settings.matches(&message.subject)) {
             let sseq = message.seq;
