@@ -21,21 +21,16 @@ pub(crate) fn LinkSliders() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let sliders = current_sliders(player);
     let title = title(sliders);
-    view! {
-        {move || {
-            title
-                .get()
-                .map(|title| {
-                    let name = format!("Link settings: {title}");
-                    view! {
-                        <section class="settings tuner" translate="no" data-testid="tuner" aria-label=name>
-                            <h3 class="kick">{title}</h3>
-                            {LinkProperty::ALL.map(|property| slider(player, sliders, property, "link")).collect_view()}
-                            {reset_button(player, sliders)}
-                        </section>
-                    }
-                })
-        }}
+    move || {
+        let title = title.get()?;
+        let name = format!("Link settings: {title}");
+        Some(view! {
+            <section class="settings tuner" translate="no" data-testid="tuner" aria-label=name>
+                <h3 class="kick">{title}</h3>
+                {LinkProperty::ALL.map(|property| slider(player, sliders, property, "link")).collect_view()}
+                {reset_button(player, sliders)}
+            </section>
+        })
     }
 }
 
@@ -45,48 +40,38 @@ pub(crate) fn StageLinkSliders() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let sliders = current_sliders(player);
     let title = title(sliders);
-    let has_place =
-        Memo::new(move |_| sliders.with(|t| t.as_ref().is_some_and(|t| t.place.is_some())));
-    let corner =
-        Memo::new(move |_| sliders.with(|t| t.as_ref().and_then(|t| t.place)).unwrap_or_default());
-    let shown_title = move || {
-        let title = title.get()?;
-        has_place.get().then_some(title)
-    };
-    view! {
-        {move || {
-            shown_title()
-                .map(|title| {
-                    let [first, rest @ ..] = LinkProperty::ALL;
-                    let name = title.clone();
-                    view! {
-                        <foreignObject
-                            class="stage__tuner"
-                            x=move || px(corner.get().x).to_string()
-                            y=move || px(corner.get().y).to_string()
-                            width=px(SLIDERS_SIZE.0).to_string()
-                            height=px(EXPANDED_HEIGHT).to_string()
-                            on:click=move |event| event.stop_propagation()
-                            on:keydown=move |event| {
-                                if event.key() != "Escape" {
-                                    event.stop_propagation();
-                                }
-                            }
-                        >
-                            <div class="tuner tuner--stage" role="group" aria-label=name data-testid="stage-tuner">
-                                {slider(player, sliders, first, "stage")}
-                                <details>
-                                    <summary>
-                                        <span class="tuner__title">{title}</span>
-                                        <span class="tuner__more">"More"</span>
-                                    </summary>
-                                    {rest.map(|property| slider(player, sliders, property, "stage")).collect_view()}
-                                </details>
-                            </div>
-                        </foreignObject>
+    let place = move || sliders.read().as_ref()?.place;
+    let has_place = Memo::new(move |_| place().is_some());
+    let corner = Memo::new(move |_| place().unwrap_or_default());
+    move || {
+        let title = title.get().filter(|_| has_place.get())?;
+        let [first, rest @ ..] = LinkProperty::ALL;
+        let name = title.clone();
+        Some(view! {
+            <foreignObject
+                class="stage__tuner"
+                x=move || px(corner.get().x).to_string()
+                y=move || px(corner.get().y).to_string()
+                width=px(SLIDERS_SIZE.0).to_string()
+                height=px(EXPANDED_HEIGHT).to_string()
+                on:keydown=move |event| {
+                    if event.key() != "Escape" {
+                        event.stop_propagation();
                     }
-                })
-        }}
+                }
+            >
+                <div class="tuner tuner--stage" role="group" aria-label=name data-testid="stage-tuner">
+                    {slider(player, sliders, first, "stage")}
+                    <details>
+                        <summary>
+                            <span class="tuner__title">{title}</span>
+                            <span class="tuner__more">"More"</span>
+                        </summary>
+                        {rest.map(|property| slider(player, sliders, property, "stage")).collect_view()}
+                    </details>
+                </div>
+            </foreignObject>
+        })
     }
 }
 
@@ -98,9 +83,7 @@ fn current_sliders(player: PlayerHandle) -> CurrentSliders {
 
 /// Returns the title as a memo. The sliders are drawn anew only when it changes.
 fn title(sliders: CurrentSliders) -> Memo<Option<String>> {
-    Memo::new(move |_| {
-        sliders.with(|sliders| sliders.as_ref().map(|sliders| sliders.title.clone()))
-    })
+    Memo::new(move |_| Some(sliders.read().as_ref()?.title.clone()))
 }
 
 /// Returns the slider of one property. Releasing it applies one input. `id_prefix` tells the slider on the
@@ -111,11 +94,8 @@ fn slider(
     property: LinkProperty,
     id_prefix: &'static str,
 ) -> impl IntoView {
-    let steps = move || {
-        sliders.with(|sliders| sliders.as_ref().map(|t| t.steps(property))).unwrap_or_default()
-    };
-    let current_step =
-        Memo::new(move |_| sliders.with(|sliders| sliders.as_ref().map_or(0, |t| t.at(property))));
+    let steps = move || sliders.read().as_ref().map(|it| it.steps(property)).unwrap_or_default();
+    let current_step = Memo::new(move |_| sliders.read().as_ref().map_or(0, |it| it.at(property)));
     let last_step = Memo::new(move |_| steps().len().saturating_sub(1));
     // The step while the slider is held, before it is released.
     let held_step = RwSignal::new(None::<usize>);
@@ -173,8 +153,7 @@ fn slider(
 
 /// Returns the button that restores the link's settings in the topology.
 fn reset_button(player: PlayerHandle, sliders: CurrentSliders) -> impl IntoView {
-    let reset_input =
-        move || sliders.with(|sliders| sliders.as_ref().and_then(|sliders| sliders.reset()));
+    let reset_input = move || sliders.read().as_ref()?.reset();
     let is_disabled = Memo::new(move |_| reset_input().is_none());
     view! {
         <button

@@ -8,7 +8,7 @@ use super::cut::{self, Segment};
 use super::dragging::{self, Press};
 use super::pan_zoom::PanZoom;
 use super::zoom::Zoom;
-use crate::browser::dom::{closest, entity_of};
+use crate::browser::dom::{capture_pointer, closest, entity_of};
 use crate::state::handle::PlayerHandle;
 use crate::state::overlays::Overlays;
 
@@ -68,9 +68,6 @@ impl Gestures {
     /// Begins a gesture.
     pub(super) fn on_down(self, event: &PointerEvent) {
         self.take_ended();
-        if closest(event, ".stage__tuner").is_some() {
-            return;
-        }
         // A second finger turns whatever the first one began into a pinch.
         let is_pinch = self.pan_zoom.on_down(event) > 1;
         let gesture = if is_pinch { None } else { self.begin(event) };
@@ -112,7 +109,7 @@ impl Gestures {
         if !press.is_far_from(at, self.zoom) {
             return None;
         }
-        cut::capture(event);
+        capture_pointer(event);
         if !matches!(press.entity, Entity::Link(..)) {
             return Some(Gesture::Copying {
                 stream: press.entity,

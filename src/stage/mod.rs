@@ -57,6 +57,9 @@ pub(crate) fn Stage() -> impl IntoView {
             selection.on_click(&event);
         }
     };
+    let window = move || view_box(zoom.viewport.read().window);
+    let glides = move || zoom.glides.get() && !player.reduced_motion.get();
+    let transform = move || zoom.transform();
     let drawing = view! {
         <svg
             class="stage__svg"
@@ -65,7 +68,7 @@ pub(crate) fn Stage() -> impl IntoView {
             class:pannable=move || !zoom.viewport.read().shows_all()
             role="group"
             aria-label="Play area"
-            viewBox=move || view_box(zoom.viewport.read().window)
+            viewBox=window
             class:cutting=move || overlays.cutting.get()
             on:click=on_click
             on:contextmenu=move |event| selection.on_menu(&event)
@@ -84,17 +87,18 @@ pub(crate) fn Stage() -> impl IntoView {
             on:focusout=move |_| player.dispatch(PlayerCommand::Hover(None))
         >
             <Drawing shapes=background/>
-            <g
-                class="stage__picture"
-                class:glides=move || zoom.glides.get() && !player.reduced_motion.get()
-                style:transform=move || zoom.transform()
-            >
+            <g class="stage__picture" class:glides=glides style:transform=transform>
                 <Drawing shapes=move || picture.with(|picture| topology(picture, &here.read(), &dropping.over.read()))/>
                 {move || {
                     let (cut::Segment { from, to }, copies) = line.get()?;
                     let d = format!("M{} {}L{} {}", px(from.x), px(from.y), px(to.x), px(to.y));
                     Some(view! { <path class="stage__cut" class:copy=copies d=d></path> })
                 }}
+            </g>
+        </svg>
+        // A browser paints all of an `svg` again when a part of it moves, so moving things have their own.
+        <svg class="stage__overlay" role="none" viewBox=window>
+            <g class="stage__picture" class:glides=glides style:transform=transform>
                 <g aria-hidden="true">
                     <Drawing class="motion" shapes=move || player.motion.with(motion)/>
                 </g>

@@ -4,10 +4,10 @@ import { expect, fullUnless, test } from "./support/fixtures.mjs";
 import { open, rest } from "./support/page.mjs";
 
 /** Returns the texts that overlap, leave their cell or are too small, and says if no stream is seen. */
-function findings(svg) {
+function findings(stage) {
   const overlap = (a, b, by) =>
     a.left + 1 < b.right && b.left + 1 < a.right && a.top + by < b.bottom && b.top + by < a.bottom;
-  const texts = [...svg.querySelectorAll("text")].filter(
+  const texts = [...stage.querySelectorAll("text")].filter(
     (text) => text.textContent && text.checkVisibility(),
   );
   const found = [];
@@ -24,8 +24,8 @@ function findings(svg) {
     const size = Number.parseFloat(getComputedStyle(text).fontSize) * text.getScreenCTM().a;
     if (size < 10.9) found.push(`${text.textContent} has ${size} px`);
   }
-  const rows = [...svg.querySelectorAll(".stream-row")].map((row) => row.getBoundingClientRect());
-  if (!rows.some((row) => overlap(row, svg.getBoundingClientRect(), 20))) found.push("no stream is in view");
+  const rows = [...stage.querySelectorAll(".stream-row")].map((row) => row.getBoundingClientRect());
+  if (!rows.some((row) => overlap(row, stage.getBoundingClientRect(), 20))) found.push("no stream is in view");
   return found;
 }
 
@@ -45,7 +45,7 @@ for (const [address, width, height] of [
         await rest(page);
         await page.locator('.ask.open .choice, .way__next[aria-disabled="false"]').first().click();
         await rest(page);
-        expect(await page.locator(".stage__svg").evaluate(findings)).toEqual([]);
+        expect(await page.locator(".stage__window").evaluate(findings)).toEqual([]);
       }
       await expect(page.locator(".cell.live").first()).toBeAttached();
     },

@@ -36,7 +36,7 @@ async function toTakeaway(page, look) {
 /** The size of the smallest text on the stage and that of the slide, as they are on the screen. */
 const sizes = (page) =>
   page.evaluate(() => {
-    const texts = [...document.querySelectorAll(".stage__svg text")].filter(
+    const texts = [...document.querySelectorAll(".stage__picture text")].filter(
       (text) => text.textContent.trim() && text.getClientRects().length,
     );
     const size = (element) => parseFloat(getComputedStyle(element).fontSize);
