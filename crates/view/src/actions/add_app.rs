@@ -39,21 +39,19 @@ pub(crate) fn stream_of(entity: &Entity) -> Option<&str> {
 /// Returns the cluster that a thing is in.
 pub(crate) fn cluster_of(world: &World, entity: &Entity) -> Option<ClusterId> {
     match entity {
-        Entity::Cluster(cluster)
-        | Entity::Stream { cluster, .. }
-        | Entity::Message { cluster, .. }
-        | Entity::Consumer { cluster, .. }
-        | Entity::Flow { cluster, .. } => Some(*cluster),
+        Entity::Cluster(cluster) => Some(*cluster),
         Entity::Server(process) | Entity::App(process) => world.cluster_of(*process),
         Entity::Link(a, _) => world.cluster_of(*a),
-        _ => None,
+        _ => entity.stream().map(|(cluster, _)| cluster),
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use windtunnel_engine::world::scenes;
+    use windtunnel_engine::kernel::Span;
+    use windtunnel_engine::world::results::Count;
+    use windtunnel_engine::world::{Input, scenes};
 
     #[test]
     fn new_apps_fit_into_the_world_they_are_added_to() {
@@ -67,9 +65,7 @@ mod tests {
             let text = serde_json::to_string(&spec).unwrap();
             assert!(text.contains(expected), "{text}");
             assert_eq!(spec.name, format!("{kind}-1"));
-            world
-                .try_apply_input(&windtunnel_engine::world::Input::AddClient(spec))
-                .expect("possible");
+            world.try_apply_input(&Input::AddClient(spec)).expect("possible");
         }
         let second = new_app(&world, "worker", None).expect("a worker");
         assert_eq!(second.name, "worker-2");
@@ -86,17 +82,10 @@ mod tests {
             let mut world = World::new(scenes::config_bucket()).expect("a scene");
             for wait in [delay_millis, 5_000] {
                 let spec = new_app(&world, "counter", None).expect("a counter");
-                world
-                    .try_apply_input(&windtunnel_engine::world::Input::AddClient(spec))
-                    .expect("possible");
-                world.run_until(world.now() + windtunnel_engine::kernel::Span::millis(wait));
+                world.try_apply_input(&Input::AddClient(spec)).expect("possible");
+                world.run_until(world.now() + Span::millis(wait));
             }
-            let refused = |name| {
-                Some(world.count_of(
-                    world.process(name)?,
-                    windtunnel_engine::world::results::Count::Rejected,
-                ))
-            };
+            let refused = |name| Some(world.count_of(world.process(name)?, Count::Rejected));
             assert!(refused("counter-1").max(refused("counter-2")) > Some(0), "{delay_millis} ms");
         }
     }

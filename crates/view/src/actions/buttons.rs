@@ -37,7 +37,7 @@ pub fn publish(world: &World, process: ProcId) -> Option<Input> {
 /// Returns an application's *Publish* button as an action for the menu and the inspector.
 pub(crate) fn publish_action(world: &World, process: ProcId) -> Option<Action> {
     let input = publish(world, process)?;
-    Some(Action { label: "Publish".to_owned(), fault: false, kind: ActionKind::Publish, input })
+    Some(Action::new("Publish", ActionKind::Publish, input))
 }
 
 /// Returns the action that deletes a message, like `nats stream rmm`; none if the stream denies deletes.
@@ -56,5 +56,5 @@ pub(crate) fn delete_action(
     let call = Call::Api { subject, body: json!({ "seq": seq }).to_string() };
     let input = Input::Call { client, call };
     let label = format!("Delete message {seq}");
-    Some(Action { label, fault: false, kind: ActionKind::Remove, input })
+    Some(Action::new(label, ActionKind::Remove, input))
 }

@@ -2,8 +2,8 @@
 //! thing. All of it comes from the table of faults.
 
 use windtunnel_engine::kernel::{ProcId, ProcState};
-use windtunnel_engine::world::faults::{CRASH, FAULTS, MenuEntry, MenuTarget, PAUSE, Target};
-use windtunnel_engine::world::{ClusterId, Fault, FaultKind, Input, Node, World};
+use windtunnel_engine::world::faults::{CRASH, FAULTS, MenuTarget, PAUSE, Target};
+use windtunnel_engine::world::{ClusterId, Fault, Input, Node, World};
 
 use super::fault_levels;
 use super::growth::leaf_link;
@@ -149,14 +149,10 @@ fn more_actions(names: Names<'_>, entity: &Entity) -> Vec<Action> {
                 Some(clusters) => clusters.map(|cluster| names.cluster(cluster).to_owned()),
                 None => leaf_ends.unwrap_or_else(|| [name(a), name(b)]),
             };
-            let mut actions =
-                offered_faults(&[(MenuTarget::Link, true)], &[low.clone(), high.clone()], None);
-            actions.extend(offered_faults(
-                &[(MenuTarget::Direction, true)],
-                &[high.clone(), low.clone()],
-                None,
-            ));
-            actions.extend(offered_faults(&[(MenuTarget::Direction, true)], &[low, high], None));
+            let (up, down) = ([low.clone(), high.clone()], [high, low]);
+            let mut actions = offered_faults(&[(MenuTarget::Link, true)], &up, None);
+            actions.extend(offered_faults(&[(MenuTarget::Direction, true)], &down, None));
+            actions.extend(offered_faults(&[(MenuTarget::Direction, true)], &up, None));
             actions
         }
         _ => Vec::new(),
@@ -171,21 +167,14 @@ fn offered_faults(
 ) -> Vec<Action> {
     let mut actions = Vec::new();
     for kind in FAULTS {
-        let offers = kind.menu_entries.iter().filter(|offer| menus.contains(&(offer.on, true)));
-        actions.extend(offers.map(|offer| action(kind, offer, at, stream)));
+        for offer in kind.menu_entries.iter().filter(|offer| menus.contains(&(offer.on, true))) {
+            let mut fault = kind.fault(at.to_vec(), offer.value);
+            fault.stream = stream.map(str::to_owned);
+            let label = offer.label.replace("{}", at.last().map_or("", String::as_str));
+            actions.push(Action::new(label, ActionKind::Fault(kind), Input::Fault(fault)));
+        }
     }
     actions
-}
-
-fn action(
-    kind: &'static FaultKind,
-    offer: &MenuEntry,
-    at: &[String],
-    stream: Option<&str>,
-) -> Action {
-    let fault = Fault { stream: stream.map(str::to_owned), ..kind.fault(at.to_vec(), offer.value) };
-    let label = offer.label.replace("{}", at.last().map_or("", String::as_str));
-    Action { label, fault: true, kind: ActionKind::Fault(kind), input: Input::Fault(fault) }
 }
 
 fn cluster_actions(names: Names<'_>, cluster: ClusterId) -> Vec<Action> {
@@ -198,7 +187,7 @@ fn cluster_actions(names: Names<'_>, cluster: ClusterId) -> Vec<Action> {
     let mut actions = offered_faults(&menus, &[process()], None);
     let mut heal = |is_possible: bool, label: &str, kind, input| {
         if is_possible {
-            actions.push(Action { label: label.to_owned(), fault: false, kind, input });
+            actions.push(Action::new(label, kind, input));
         }
     };
     let restart = Input::Restart { process: process() };

@@ -72,12 +72,8 @@ fn place(stage: &Stage, line: &LinkLine) -> Point {
         };
         for Point { x, y } in corners {
             let x = x.min(stage.bounds.w - w - EDGE_MARGIN).max(EDGE_MARGIN);
-            let rect = Rect::new(
-                x.round(),
-                y.min(stage.bounds.h - h - EDGE_MARGIN).max(EDGE_MARGIN).round(),
-                w,
-                h,
-            );
+            let y = y.min(stage.bounds.h - h - EDGE_MARGIN).max(EDGE_MARGIN);
+            let rect = Rect::new(x.round(), y.round(), w, h);
             let covered = covered_area(stage, rect);
             if best.is_none_or(|(least, _)| covered < least) {
                 best = Some((covered, Point::new(rect.x, rect.y)));
@@ -89,9 +85,7 @@ fn place(stage: &Stage, line: &LinkLine) -> Point {
 
 /// Returns the area of selectable things under a rectangle. Servers count more, because they are small.
 fn covered_area(stage: &Stage, rect: Rect) -> f64 {
-    let hex = |server: &ServerHex| {
-        Rect::new(server.centre.x, server.centre.y, 0.0, 0.0).grow(server.radius + CLEARANCE)
-    };
+    let hex = |server: &ServerHex| Rect::around(server.centre, server.radius + CLEARANCE);
     let servers = stage.servers.iter().map(hex).flat_map(|server| [server; SERVER_WEIGHT]);
     let apps = stage.apps.iter().map(|app| app.rect);
     let stream_rows = stage.stream_rows.iter().map(|stream_row| stream_row.rect.grow(CLEARANCE));

@@ -1,20 +1,19 @@
 //! The most instructive faults, which the menu *Faults* offers whatever is selected.
 
+use windtunnel_engine::kernel::ProcState;
 use windtunnel_engine::world::faults::{CRASH, CUT, PAUSE};
 
-use crate::model::{Action, ActionKind, LinkKind, LinkState, Stage, StreamRow, UpState};
+use crate::model::{Action, ActionKind, LinkKind, LinkState, Stage, StreamRow};
 
 /// Returns the faults of the leader and of the links that matter.
 pub fn quick_faults(stage: &Stage) -> Vec<Action> {
-    let fault =
-        |label, kind, input| Action { label, fault: true, kind: ActionKind::Fault(kind), input };
+    let fault = |label: String, kind, input| Action::new(label, ActionKind::Fault(kind), input);
     let has_several_clusters = stage.clusters.len() > 1;
     let mut actions = Vec::new();
     let leader_of = |stream_row: &StreamRow| {
-        stage
-            .servers
-            .iter()
-            .find(|server| Some(server.process) == stream_row.leader && server.state == UpState::Up)
+        stage.servers.iter().find(|server| {
+            Some(server.process) == stream_row.leader && server.state == ProcState::Up
+        })
     };
     if let Some(stream_row) = stage.main_stream(|stream_row| leader_of(stream_row).is_some())
         && let Some(leader) = leader_of(stream_row)

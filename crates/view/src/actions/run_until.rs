@@ -91,12 +91,15 @@ struct Target {
     name: String,
 }
 
+impl Target {
+    fn new(kinds: &[AppliesTo], short: &str, name: &str) -> Self {
+        Self { kinds: kinds.to_vec(), short: short.to_owned(), name: name.to_owned() }
+    }
+}
+
 fn target(world: &World, selection: Option<&Entity>) -> Target {
-    let cluster = |n: ClusterId| {
-        world.topology().cluster(n).map_or_else(String::new, |found| found.name.clone())
-    };
-    let whole_world =
-        || Target { kinds: vec![AppliesTo::World], short: String::new(), name: String::new() };
+    let cluster = |id: ClusterId| world.past().cluster_name(id);
+    let whole_world = || Target::new(&[AppliesTo::World], "", "");
     match selection {
         Some(
             Entity::Stream { cluster: at, name: stream }
@@ -119,11 +122,7 @@ fn target(world: &World, selection: Option<&Entity>) -> Target {
         }
         Some(Entity::Consumer { cluster: at, stream, name }) => {
             let full = format!("{}/{stream}/{name}", cluster(*at));
-            Target {
-                kinds: vec![AppliesTo::Consumer, AppliesTo::Queue],
-                short: name.to_string(),
-                name: full,
-            }
+            Target::new(&[AppliesTo::Consumer, AppliesTo::Queue], name, &full)
         }
         // A process that is down has no conditions of its own.
         Some(Entity::App(id) | Entity::Server(id))
@@ -131,22 +130,16 @@ fn target(world: &World, selection: Option<&Entity>) -> Target {
         {
             whole_world()
         }
-        Some(Entity::Server(id)) => Target {
-            kinds: vec![AppliesTo::Server],
-            short: world.short_name(*id).to_owned(),
-            name: world.name(*id).to_owned(),
-        },
+        Some(Entity::Server(id)) => {
+            Target::new(&[AppliesTo::Server], world.short_name(*id), world.name(*id))
+        }
         Some(Entity::App(id)) => {
             let program = world.client(*id).and_then(|client| client.app());
             let kind = match program.map(|program| program.behaviour().kind()) {
                 Some("worker") => AppliesTo::Worker,
                 _ => AppliesTo::App,
             };
-            Target {
-                kinds: vec![kind],
-                short: world.name(*id).to_owned(),
-                name: world.name(*id).to_owned(),
-            }
+            Target::new(&[kind], world.name(*id), world.name(*id))
         }
         _ => whole_world(),
     }

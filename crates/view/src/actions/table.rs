@@ -10,7 +10,7 @@ use windtunnel_engine::world::bucket::{BucketKind, SubjectKind};
 use windtunnel_engine::world::{ClusterId, World};
 
 use super::add_app::cluster_of;
-use super::advice::{Step, advice};
+use super::advice::{AdviceStep, advice};
 use super::arguments::Selection;
 use super::growth::leaf_link;
 use crate::base::entity::Entity;
@@ -397,7 +397,7 @@ pub fn form(
 }
 
 /// Returns a step of advice as an action.
-const fn step_action(step: &Step) -> MenuAction {
+const fn step_action(step: &AdviceStep) -> MenuAction {
     action(AppliesTo::Stream, step.label, step.line)
 }
 

@@ -55,6 +55,14 @@ pub enum Entity {
 }
 
 impl Entity {
+    pub(crate) fn message(cluster: ClusterId, stream: &Arc<str>, seq: u64) -> Self {
+        Self::Message { cluster, stream: Arc::clone(stream), seq }
+    }
+
+    pub(crate) fn consumer(cluster: ClusterId, stream: &Arc<str>, name: &Arc<str>) -> Self {
+        Self::Consumer { cluster, stream: Arc::clone(stream), name: Arc::clone(name) }
+    }
+
     /// Returns whether it is a stream, or belongs to one.
     pub(crate) const fn is_data(&self) -> bool {
         self.stream().is_some()

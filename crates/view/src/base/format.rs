@@ -4,6 +4,8 @@ use std::str::Utf8Error;
 
 use windtunnel_engine::kernel::{LinkSpec, Span, Time};
 
+pub use windtunnel_diagnosis::{count, list};
+
 /// Returns minutes, seconds and milliseconds: `00:04.312`. From an hour on, hours as well.
 pub fn clock(now: Time) -> String {
     let millis = now.0 / 1_000_000;
@@ -76,15 +78,7 @@ pub(crate) fn time_left(span: Span) -> String {
 
 /// Returns a number with thousands separators: `1,284`.
 pub fn grouped(number: u64) -> String {
-    let digits = number.to_string();
-    let mut text = String::with_capacity(digits.len() + digits.len() / 3);
-    for (n, digit) in digits.chars().enumerate() {
-        if n > 0 && (digits.len() - n).is_multiple_of(3) {
-            text.push(',');
-        }
-        text.push(digit);
-    }
-    text
+    windtunnel_console::comma(number.into())
 }
 
 /// Returns a number of bytes: `12 B`, `1.5 KiB`, `128 KiB`.
@@ -143,18 +137,6 @@ pub(crate) fn decimal(value: f64, decimals: u32) -> String {
     String::from_utf8(text).unwrap_or_default()
 }
 
-/// Returns a count and its noun: `1 message`, `3 messages`, `2 retries`.
-pub fn count(number: u64, noun: &str) -> String {
-    let (stem, suffix) = if number == 1 {
-        (noun, "")
-    } else if let Some(stem) = noun.strip_suffix("ry") {
-        (stem, "ries")
-    } else {
-        (noun, "s")
-    };
-    format!("{} {stem}{suffix}", grouped(number))
-}
-
 /// The maximum number of bytes shown of data that is not UTF-8.
 const MAX_BINARY_BYTES: usize = 120;
 
@@ -211,15 +193,6 @@ pub(crate) fn spelled(number: u64) -> String {
         ["no", "one", "two", "three", "four", "five", "six", "seven", "eight", "nine", "ten"];
     let word = usize::try_from(number).ok().and_then(|number| WORDS.get(number));
     word.map_or_else(|| grouped(number), |word| (*word).to_owned())
-}
-
-/// Returns a list of words: `a`, `a and b`, `a, b and c`.
-pub fn list(words: &[String]) -> String {
-    match words {
-        [] => String::new(),
-        [one] => one.clone(),
-        [rest @ .., last] => format!("{} and {last}", rest.join(", ")),
-    }
 }
 
 /// Truncates a text to at most `max_chars` characters, including the ellipsis.
@@ -314,7 +287,7 @@ mod tests {
         assert_eq!(size(64 << 20), "64 MiB");
         assert_eq!(count(1, "message"), "1 message");
         assert_eq!([1, 2].map(|n| count(n, "retry")), ["1 retry", "2 retries"]);
-        assert_eq!(list(&["a".into(), "b".into(), "c".into()]), "a, b and c");
+        assert_eq!(list(&["a", "b", "c"]), "a, b and c");
     }
 
     #[test]

@@ -4,6 +4,7 @@ pub mod entity;
 mod entity_id;
 pub mod format;
 pub mod names;
+pub(crate) mod notes;
 pub(crate) mod pace;
 pub(crate) mod palette;
 pub(crate) mod tints;

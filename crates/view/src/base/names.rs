@@ -1,7 +1,5 @@
 //! Names and entities of the processes, streams and consumers in events.
 
-use std::sync::Arc;
-
 use windtunnel_engine::kernel::{EventId, EventKind, ProcId, Trace};
 use windtunnel_engine::nats::subject::matches;
 use windtunnel_engine::server::{ClientConn, Frame};
@@ -66,6 +64,14 @@ pub(crate) fn stream_name(world: &World, cluster: ClusterId, stream: &str) -> St
         return format!("{name} in {}", Names::new(world).cluster(cluster));
     }
     name.to_owned()
+}
+
+/// Returns the name of a stream, with its region if there are several.
+pub(crate) fn with_region<'a>(past: impl Into<Past<'a>>, cluster: ClusterId, name: &str) -> String {
+    match past.into().region(cluster) {
+        Some(region) => format!("{name} in {region}"),
+        None => name.to_owned(),
+    }
 }
 
 impl<'a> From<Names<'a>> for Past<'a> {
@@ -153,33 +159,12 @@ impl<'a> Names<'a> {
 
     /// Returns the name of a cluster.
     pub fn cluster(&self, cluster: ClusterId) -> &'a str {
-        self.world.topology().cluster(cluster).map_or("", |cluster| &cluster.name)
+        self.world.past().cluster_name(cluster)
     }
 
     /// Returns the event in which a frame was sent, with the receiver and the frame.
     pub(crate) fn sent(&self, id: EventId) -> Option<SentFrame<'a>> {
         SentFrame::from_event(self.world.past(), id)
-    }
-
-    /// Returns the stream that stores a subject in the JetStream to which `member` belongs, and the stream's
-    /// leader.
-    pub(crate) fn stream_for(
-        &self,
-        member: ProcId,
-        subject: &str,
-    ) -> Option<(Entity, Option<ProcId>)> {
-        let jetstream = self.world.jetstream_of(member);
-        let streams = self.world.streams();
-        let found = streams.iter().find(|stream| {
-            stream.jetstream == jetstream
-                && stream.config().is_some_and(|config| {
-                    config.subjects.iter().any(|pattern| matches(pattern, subject))
-                })
-        })?;
-        Some((
-            Entity::Stream { cluster: found.cluster, name: Arc::clone(found.name) },
-            found.leader(),
-        ))
     }
 
     /// Returns the entity with its cluster set to the one that hosts its stream now. In a super-cluster, the

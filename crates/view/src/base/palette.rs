@@ -56,12 +56,6 @@ struct Definition {
     light: u32,
 }
 
-impl Definition {
-    const fn new(css: &'static str, dark: u32, light: u32) -> Self {
-        Self { css, dark, light }
-    }
-}
-
 impl Token {
     /// All tokens.
     pub const ALL: [Self; 25] = [
@@ -94,34 +88,35 @@ impl Token {
 
     /// Returns the name, and the colour in the dark and the light theme as `0xRRGGBB`.
     const fn definition(self) -> Definition {
-        match self {
-            Self::Bg => Definition::new("--bg", 0x0a_0f1c, 0xf4_f6fb),
-            Self::Panel => Definition::new("--panel", 0x11_1930, 0xff_ffff),
-            Self::Panel2 => Definition::new("--panel2", 0x0e_1528, 0xfa_fbfe),
-            Self::Raise => Definition::new("--raise", 0x18_223d, 0xee_f2fb),
-            Self::Line => Definition::new("--line", 0x23_3054, 0xdd_e4f2),
-            Self::Line2 => Definition::new("--line2", 0x2f_3f6b, 0xc3_cee5),
-            Self::Edge => Definition::new("--edge", 0x68_7bb0, 0x71_81a6),
-            Self::Text => Definition::new("--text", 0xe8_eeff, 0x13_1b30),
-            Self::Muted => Definition::new("--muted", 0x9f_aed2, 0x4d_5c82),
-            Self::Faint => Definition::new("--faint", 0x82_93bf, 0x5c_6b92),
-            Self::Publish => Definition::new("--publish", 0x5a_a9ff, 0x15_62c9),
-            Self::Ack => Definition::new("--ack", 0x3d_dc97, 0x07_734a),
-            Self::Replicate => Definition::new("--replicate", 0xb4_8cff, 0x74_3fd0),
-            Self::Deliver => Definition::new("--deliver", 0xff_c857, 0x8a_5700),
-            Self::Mirror => Definition::new("--mirror", 0x4f_d6e8, 0x0b_6e80),
-            Self::Control => Definition::new("--control", 0x8f_a3c7, 0x52_6287),
-            Self::Fault => Definition::new("--fault", 0xff_6b6b, 0xc6_2424),
-            Self::OnMark => Definition::new("--on-mark", 0x06_0c18, 0xff_ffff),
-            Self::Pink => Definition::new("--pink", 0xff_8fb1, 0xc2_275a),
-            Self::Tint(0) => Definition::new("--tint-0", 0x5a_a9ff, 0x15_62c9),
+        let (css, dark, light) = match self {
+            Self::Bg => ("--bg", 0x0a_0f1c, 0xf4_f6fb),
+            Self::Panel => ("--panel", 0x11_1930, 0xff_ffff),
+            Self::Panel2 => ("--panel2", 0x0e_1528, 0xfa_fbfe),
+            Self::Raise => ("--raise", 0x18_223d, 0xee_f2fb),
+            Self::Line => ("--line", 0x23_3054, 0xdd_e4f2),
+            Self::Line2 => ("--line2", 0x2f_3f6b, 0xc3_cee5),
+            Self::Edge => ("--edge", 0x68_7bb0, 0x71_81a6),
+            Self::Text => ("--text", 0xe8_eeff, 0x13_1b30),
+            Self::Muted => ("--muted", 0x9f_aed2, 0x4d_5c82),
+            Self::Faint => ("--faint", 0x82_93bf, 0x5c_6b92),
+            Self::Publish => ("--publish", 0x5a_a9ff, 0x15_62c9),
+            Self::Ack => ("--ack", 0x3d_dc97, 0x07_734a),
+            Self::Replicate => ("--replicate", 0xb4_8cff, 0x74_3fd0),
+            Self::Deliver => ("--deliver", 0xff_c857, 0x8a_5700),
+            Self::Mirror => ("--mirror", 0x4f_d6e8, 0x0b_6e80),
+            Self::Control => ("--control", 0x8f_a3c7, 0x52_6287),
+            Self::Fault => ("--fault", 0xff_6b6b, 0xc6_2424),
+            Self::OnMark => ("--on-mark", 0x06_0c18, 0xff_ffff),
+            Self::Pink => ("--pink", 0xff_8fb1, 0xc2_275a),
+            Self::Tint(0) => ("--tint-0", 0x5a_a9ff, 0x15_62c9),
             // No tint looks like a fault, a warning or an ack.
-            Self::Tint(1) => Definition::new("--tint-1", 0x4f_d6e8, 0x0b_6e80),
-            Self::Tint(2) => Definition::new("--tint-2", 0xb4_8cff, 0x74_3fd0),
-            Self::Tint(3) => Definition::new("--tint-3", 0xc9_d3f0, 0x2e_3a66),
-            Self::Tint(4) => Definition::new("--tint-4", 0xf0_9bf0, 0x9c_1f9e),
-            Self::Tint(_) => Definition::new("--tint-5", 0xc8_d66a, 0x59_6410),
-        }
+            Self::Tint(1) => ("--tint-1", 0x4f_d6e8, 0x0b_6e80),
+            Self::Tint(2) => ("--tint-2", 0xb4_8cff, 0x74_3fd0),
+            Self::Tint(3) => ("--tint-3", 0xc9_d3f0, 0x2e_3a66),
+            Self::Tint(4) => ("--tint-4", 0xf0_9bf0, 0x9c_1f9e),
+            Self::Tint(_) => ("--tint-5", 0xc8_d66a, 0x59_6410),
+        };
+        Definition { css, dark, light }
     }
 
     /// Returns the name of its custom property.
@@ -149,21 +144,6 @@ impl Token {
 mod tests {
     use super::*;
 
-    /// The contrast that a token needs.
-    #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-    enum MinContrast {
-        /// A background: it lies under everything else.
-        Surface,
-        /// Decoration without a meaning.
-        Decoration,
-        /// A mark, visible on every surface: 3:1.
-        Mark,
-        /// Text, readable on every surface: 4.5:1.
-        Text,
-        /// Text, readable on every coloured mark: 4.5:1.
-        OnMark,
-    }
-
     /// Returns the contrast between two colours as WCAG 2 defines it, 1 to 21.
     fn contrast(a: u32, b: u32) -> f64 {
         let a = luminance(a);
@@ -180,37 +160,19 @@ mod tests {
         0.2126 * channel(16) + 0.7152 * channel(8) + 0.0722 * channel(0)
     }
 
-    fn min_contrast(token: Token) -> MinContrast {
-        match token {
-            Token::Bg | Token::Panel | Token::Panel2 | Token::Raise => MinContrast::Surface,
-            Token::Line | Token::Line2 => MinContrast::Decoration,
-            Token::Edge | Token::Pink | Token::Tint(_) => MinContrast::Mark,
-            Token::Text
-            | Token::Muted
-            | Token::Faint
-            | Token::Publish
-            | Token::Ack
-            | Token::Replicate
-            | Token::Deliver
-            | Token::Mirror
-            | Token::Control
-            | Token::Fault => MinContrast::Text,
-            Token::OnMark => MinContrast::OnMark,
-        }
-    }
-
     #[test]
     fn text_and_marks_have_enough_contrast_on_every_surface() {
+        let surfaces = [Token::Bg, Token::Panel, Token::Panel2, Token::Raise];
         for theme in [Token::dark, Token::light] {
             for token in Token::ALL {
-                let min_ratio = match min_contrast(token) {
-                    MinContrast::Mark => 3.0,
-                    MinContrast::Text => 4.5,
-                    _ => continue,
+                let min_ratio = match token {
+                    _ if surfaces.contains(&token) => continue,
+                    // Lines are decoration, and text on marks has its own test.
+                    Token::Line | Token::Line2 | Token::OnMark => continue,
+                    Token::Edge | Token::Pink | Token::Tint(_) => 3.0,
+                    _ => 4.5,
                 };
-                for surface in
-                    Token::ALL.into_iter().filter(|t| min_contrast(*t) == MinContrast::Surface)
-                {
+                for surface in surfaces {
                     let ratio = contrast(theme(token), theme(surface));
                     assert!(ratio >= min_ratio, "{token:?} on {surface:?}: {ratio:.2}");
                 }

@@ -26,17 +26,6 @@ pub(crate) struct Origin {
     pub(crate) name: Arc<str>,
 }
 
-/// The properties of a message that determine its colour.
-#[derive(Clone, Copy)]
-pub(crate) struct MessageToTint<'a> {
-    /// The stream that has it, or will get it.
-    pub(crate) stream: &'a StreamKey,
-    /// The message's sequence in that stream; none if it is not stored yet.
-    pub(crate) seq: Option<u64>,
-    pub(crate) subject: &'a str,
-    pub(crate) payload: &'a [u8],
-}
-
 /// The colours that have been handed out, each for a topic: an origin, a subject, a key or an upload.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(crate) struct Tints {
@@ -58,24 +47,32 @@ impl Tints {
     }
 
     /// Returns the topic that determines a message's colour: its key, upload, origin or subject.
-    pub(crate) fn topic(&self, world: &World, message: MessageToTint<'_>) -> Arc<str> {
-        match SubjectKind::parse(message.subject) {
+    /// A message that `stream` has not stored yet has no `seq`.
+    pub(crate) fn topic(
+        &self,
+        world: &World,
+        stream: &StreamKey,
+        seq: Option<u64>,
+        subject: &str,
+        payload: &[u8],
+    ) -> Arc<str> {
+        match SubjectKind::parse(subject) {
             Some(SubjectKind::Key { key, .. }) => return key.into(),
             // Chunks carry the upload's id, but not the object's name, which comes last.
             Some(SubjectKind::Chunk { nuid, .. }) => return nuid.into(),
             Some(SubjectKind::Meta { object, .. }) => {
-                let info = ObjectInfo::read(message.payload, Dialect::Python);
+                let info = ObjectInfo::read(payload, Dialect::Python);
                 return info.map_or(object, |info| info.nuid).into();
             }
             None => {}
         }
-        let tracked = message.seq.and_then(|seq| world.tracked_at(message.stream, seq, Time::MAX));
+        let tracked = seq.and_then(|seq| world.tracked_at(stream, seq, Time::MAX));
         let tracked = tracked.map(|(_, tracked)| tracked);
         let places = tracked.iter().flat_map(|it| &it.placements).map(|place| &place.stream);
-        let mut streams = places.chain([message.stream]);
+        let mut streams = places.chain([stream]);
         match streams.find_map(|stream| self.origins.iter().find(|it| it.stream == *stream)) {
             Some(origin) => Arc::clone(&origin.name),
-            None => tracked.map_or_else(|| message.subject.into(), |it| Arc::clone(&it.subject)),
+            None => tracked.map_or_else(|| subject.into(), |it| Arc::clone(&it.subject)),
         }
     }
 

@@ -10,9 +10,10 @@ use windtunnel_engine::server::{self, Account, Frame, GatewayOp, LeafOp, RouteOp
 use windtunnel_engine::world::{Event, Node, Note};
 
 use super::palette::Token;
+use strum::VariantArray;
 
 /// A class of traffic, from the most to the least interesting.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, VariantArray)]
 pub enum Class {
     /// A message on its way to a stream or to subscribers.
     Publish,
@@ -61,20 +62,7 @@ pub enum Symbol {
 
 impl Class {
     /// All classes, most interesting first.
-    pub const ALL: [Self; 12] = [
-        Self::Publish,
-        Self::Deliver,
-        Self::Rejection,
-        Self::Ack,
-        Self::Mirror,
-        Self::Control,
-        Self::ControlReply,
-        Self::Replicate,
-        Self::ReplicateAck,
-        Self::Vote,
-        Self::Heartbeat,
-        Self::Protocol,
-    ];
+    pub const ALL: &[Self] = Self::VARIANTS;
 
     /// The classes of internal traffic between servers: Raft replication, votes and heartbeats.
     pub const INNER: [Self; 4] = [Self::Replicate, Self::ReplicateAck, Self::Vote, Self::Heartbeat];
@@ -139,11 +127,6 @@ impl Class {
             Self::Replicate | Self::ReplicateAck | Self::Vote => Token::Replicate,
             Self::Control | Self::ControlReply | Self::Heartbeat | Self::Protocol => Token::Control,
         }
-    }
-
-    /// Returns its place in [`Class::ALL`]; the lower, the more interesting.
-    pub fn rank(self) -> usize {
-        Self::ALL.iter().position(|&class| class == self).unwrap_or(Self::ALL.len())
     }
 }
 
@@ -354,14 +337,13 @@ mod tests {
 
     #[test]
     fn every_class_differs_from_every_other_by_more_than_its_colour() {
-        for a in Class::ALL {
-            for b in Class::ALL {
+        for &a in Class::ALL {
+            for &b in Class::ALL {
                 if a != b && a.shape() == b.shape() {
                     assert!(a.token() != b.token() || a.shape() == Symbol::Dot, "{a:?} {b:?}");
                 }
                 assert!(a == b || a.label() != b.label());
             }
-            assert_eq!(Class::ALL[a.rank()], a);
         }
     }
 }

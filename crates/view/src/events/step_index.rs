@@ -10,6 +10,7 @@ use windtunnel_engine::world::{Event, History, World};
 
 use super::filter::{Appearance, Filter};
 use crate::base::traffic_class::Class;
+use std::ops::Range;
 
 /// A step of the player.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -116,7 +117,7 @@ impl StepIndex {
         self.events.resize(offset, first_event);
         self.events.push(end_event);
         self.facts.capture(world);
-        self.index_events(world, filter, world.position(), first_event, end_event)
+        self.index_events(world, filter, world.position(), first_event..end_event)
     }
 
     /// Rebuilds the remembered stretch with another filter. The index is that of the current branch.
@@ -135,13 +136,8 @@ impl StepIndex {
             if let &[first_event, end_event] = pair
                 && first_event < end_event
             {
-                self.index_events(
-                    history.furthest_state_covering(position),
-                    filter,
-                    position,
-                    first_event,
-                    end_event,
-                );
+                let world = history.furthest_state_covering(position);
+                self.index_events(world, filter, position, first_event..end_event);
             }
         }
         self.events = events;
@@ -230,24 +226,15 @@ impl StepIndex {
         world: &World,
         filter: &Filter,
         position: u64,
-        first_event: u64,
-        end_event: u64,
+        events: Range<u64>,
     ) -> Option<Hop> {
         let trace = world.sim().trace();
-        let hop_at = |event: &Event| Hop {
-            position,
-            at: event.at,
-            first: EventId(first_event),
-            end: EventId(end_event),
-            class: None,
-            input: false,
-            fault: false,
-        };
-        let mut hop = None;
+        let (first, end) = (EventId(events.start), EventId(events.end));
+        let mut at = None;
         let mut class = None::<Class>;
         let mut input = false;
         let mut fault = false;
-        for event in trace.since(EventId(first_event)).take_while(|event| event.id.0 < end_event) {
+        for event in trace.since(first).take_while(|event| event.id < end) {
             if let EventKind::Crashed { .. } | EventKind::Removed | EventKind::Started = event.kind
                 && self.lifecycle.last().is_none_or(|last| last.event < event.id)
             {
@@ -272,10 +259,10 @@ impl StepIndex {
                 fault |= matches!(kind, MarkKind::Fault | MarkKind::Healed);
             }
             if appearance.is_step(filter) {
-                hop = Some(hop_at(event));
+                at = Some(event.at);
             }
         }
-        let hop = Hop { class, input, fault, ..hop? };
+        let hop = Hop { position, at: at?, first, end, class, input, fault };
         // Splices instead of pushing: if a stretch is recorded again, this hop and later ones may be there
         // already.
         self.hops.splice(self.hops_until(position - 1)..self.hops_until(position), [hop]);

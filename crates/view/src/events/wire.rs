@@ -23,7 +23,7 @@ use windtunnel_engine::world::{Event, Node};
 use crate::base::format::{count, escaped};
 use crate::base::names::Names;
 use crate::base::traffic_class::Class;
-use crate::model::{Direction, WireLine};
+use crate::model::WireLine;
 use crate::query::stream_content::{command_text, consumer_command_text};
 
 use super::gateway_reply::with_prefixes;
@@ -50,12 +50,7 @@ pub struct WireText {
 impl WireText {
     /// Returns the whole text, for copying.
     pub fn all(&self) -> String {
-        let mut text = self.line.clone();
-        for line in &self.body {
-            text.push('\n');
-            text.push_str(line);
-        }
-        text
+        [std::slice::from_ref(&self.line), &self.body].concat().join("\n")
     }
 }
 
@@ -69,11 +64,6 @@ pub fn line(names: Names<'_>, event: &Event, highlighted: bool) -> Option<WireLi
         at: event.at,
         from: names.name(event.place),
         to: names.name(*to),
-        direction: match frame {
-            Frame::Client(_) => Direction::ToServer,
-            Frame::Server(_) => Direction::ToApp,
-            Frame::Route(_) | Frame::Leaf(_) | Frame::Gateway(_) => Direction::Between,
-        },
         link: link(frame),
         verb: verb.to_owned(),
         rest: rest.to_owned(),
@@ -118,10 +108,7 @@ pub fn wire_text(frame: &Frame) -> WireText {
             let queues: Vec<Subject> = leaf_queues(queues.iter()).cloned().collect();
             write_routed(["LMSG", ""], message, to.as_ref(), &queues, &mut bytes);
         }
-        Frame::Leaf(op) => {
-            bytes.extend_from_slice(leaf_line(op).as_bytes());
-            bytes.extend_from_slice(b"\r\n");
-        }
+        Frame::Leaf(op) => bytes = format!("{}\r\n", leaf_line(op)).into_bytes(),
         Frame::Route(RouteOp::Relayed(relayed)) | Frame::Gateway(GatewayOp::Relayed(relayed)) => {
             return wire_text(&Frame::Route(relayed.op.clone()));
         }
@@ -134,15 +121,9 @@ pub fn wire_text(frame: &Frame) -> WireText {
                 &mut bytes,
             );
         }
-        Frame::Gateway(op) => {
-            bytes.extend_from_slice(gateway_line(op).as_bytes());
-            bytes.extend_from_slice(b"\r\n");
-        }
+        Frame::Gateway(op) => bytes = format!("{}\r\n", gateway_line(op)).into_bytes(),
         Frame::Route(RouteOp::Raft(raft)) => return raft_text(frame, raft),
-        Frame::Route(op) => {
-            bytes.extend_from_slice(route_line(op).as_bytes());
-            bytes.extend_from_slice(b"\r\n");
-        }
+        Frame::Route(op) => bytes = format!("{}\r\n", route_line(op)).into_bytes(),
     }
     split_into_lines(&bytes)
 }
@@ -413,46 +394,33 @@ mod tests {
         assert_eq!(text.bytes, 131_072 + "PUB $O.a.C.x 131072\r\n\r\n".len());
     }
 
-    #[test]
-    fn a_routed_message_names_account_and_queue_groups() {
-        let mut message = Message::new("tasks.x", "y");
-        message.reply = Some("_INBOX.1".into());
-        let frame = |queues: Vec<Subject>, message: &Message| {
-            let account = Account::Global;
-            let message = message.clone();
-            let op = RouteOp::Message {
-                account,
-                message,
-                to: None,
-                queues,
-                plain: true,
-                origin: None,
-                reply_to: None,
-            };
-            wire_text(&Frame::Route(op)).line
-        };
-        assert_eq!(frame(vec![], &message), "RMSG $G tasks.x _INBOX.1 1");
-        assert_eq!(frame(vec!["q".into()], &message), "RMSG $G tasks.x + _INBOX.1 q 1");
-        message.reply = None;
-        assert_eq!(frame(vec!["q".into()], &message), "RMSG $G tasks.x | q 1");
-    }
-
-    #[test]
-    fn what_a_consumer_delivers_goes_to_its_delivery_subject() {
-        let account = Account::Global;
-        let queues = Vec::new();
-        let message = Message::new("tasks.x", "y").with_reply("$JS.ACK.S.c.1.1.1.0.0");
-        let to = Some("_INBOX.1".into());
+    fn routed_line(message: &Message, to: Option<Subject>, queues: Vec<Subject>) -> String {
         let op = RouteOp::Message {
-            account,
-            message,
+            account: Account::Global,
+            message: message.clone(),
             to,
             queues,
             plain: true,
             origin: None,
             reply_to: None,
         };
-        let line = wire_text(&Frame::Route(op)).line;
+        wire_text(&Frame::Route(op)).line
+    }
+
+    #[test]
+    fn a_routed_message_names_account_and_queue_groups() {
+        let mut message = Message::new("tasks.x", "y");
+        message.reply = Some("_INBOX.1".into());
+        assert_eq!(routed_line(&message, None, vec![]), "RMSG $G tasks.x _INBOX.1 1");
+        assert_eq!(routed_line(&message, None, vec!["q".into()]), "RMSG $G tasks.x + _INBOX.1 q 1");
+        message.reply = None;
+        assert_eq!(routed_line(&message, None, vec!["q".into()]), "RMSG $G tasks.x | q 1");
+    }
+
+    #[test]
+    fn what_a_consumer_delivers_goes_to_its_delivery_subject() {
+        let message = Message::new("tasks.x", "y").with_reply("$JS.ACK.S.c.1.1.1.0.0");
+        let line = routed_line(&message, Some("_INBOX.1".into()), Vec::new());
         assert_eq!(line, "RMSG $G _INBOX.1 $JS.ACK.S.c.1.1.1.0.0@tasks.x 1");
     }
 

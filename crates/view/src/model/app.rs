@@ -1,39 +1,12 @@
 //! Applications as they are drawn: cards with a button and their tasks, values or chunks.
 
 use crate::base::entity::Entity;
-use windtunnel_engine::kernel::ProcId;
+use windtunnel_engine::kernel::{ProcId, ProcState};
 
 use super::chip::Chip;
 use super::geometry::{Label, Pill, Point, Rect};
-use super::stage::UpState;
+use super::icon::Icon;
 use super::timer::Timer;
-
-/// The icon of an application.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum AppIcon {
-    /// A publisher: a cart.
-    Publisher,
-    /// A subscriber: a chart.
-    Subscriber,
-    /// A worker that processes tasks: a cog.
-    Worker,
-    /// The person at the console: a prompt.
-    Console,
-    /// A connection from outside: a plug.
-    Wire,
-    /// A user's program: angle brackets.
-    Program,
-    /// An application that reads its configuration: sliders.
-    Config,
-    /// A service that sends heartbeats: a heartbeat.
-    Service,
-    /// A candidate in a leader election: a ballot box.
-    Candidate,
-    /// The candidate that leads, as far as it knows: a crown.
-    Leader,
-    /// A counter: +1.
-    Counter,
-}
 
 /// An application's card, with its icon, name, activity, and tasks, values or chunks.
 #[derive(Debug, Clone, PartialEq)]
@@ -45,7 +18,7 @@ pub struct AppPill {
     /// The card.
     pub rect: Rect,
     /// Shows what kind of application it is.
-    pub icon: AppIcon,
+    pub icon: Icon,
     /// The centre of the icon, if there is room for it.
     pub icon_at: Option<Point>,
     /// True if it is the leader, as far as it knows: its crown is filled.
@@ -55,7 +28,7 @@ pub struct AppPill {
     /// Its activity in words.
     pub activity: Option<Label>,
     /// Its process state.
-    pub state: UpState,
+    pub state: ProcState,
     /// True if it is switched off: it runs, but does nothing.
     pub is_off: bool,
     /// The server it is connected to.

@@ -104,6 +104,16 @@ impl CaptionBuilder {
         self.entity(process_entity(past, process), &process_name(past, process))
     }
 
+    /// Adds text with the name of a process in the place of each `{}`.
+    #[must_use]
+    pub(crate) fn naming(mut self, past: Past<'_>, text: &'static str, ids: &[ProcId]) -> Self {
+        let mut parts = text.split("{}");
+        for (id, before) in ids.iter().zip(&mut parts) {
+            self = self.text(before).process(past, *id);
+        }
+        parts.fold(self, Self::text)
+    }
+
     /// Adds several processes: `n2`, `n2 and n3`.
     #[must_use]
     pub(crate) fn processes<'a>(mut self, past: impl Into<Past<'a>>, processes: &[ProcId]) -> Self {

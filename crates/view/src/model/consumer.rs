@@ -4,15 +4,6 @@ use crate::base::entity::Entity;
 
 use super::{ConsumerLane, Label, Point};
 
-/// The shape of a consumer.
-#[derive(Debug, Clone, PartialEq)]
-pub enum ConsumerForm {
-    /// A lane in the stream's frame.
-    Lane(ConsumerLane),
-    /// A consumer that a client library has created for an app: a dot at the start of the arrow to the app.
-    Dot,
-}
-
 /// A consumer.
 #[derive(Debug, Clone, PartialEq)]
 pub struct ConsumerMark {
@@ -20,8 +11,9 @@ pub struct ConsumerMark {
     pub entity: Entity,
     /// The centre of its lane or dot.
     pub at: Point,
-    /// Its shape.
-    pub form: ConsumerForm,
+    /// Its lane in the stream's frame. A consumer that a client library has created has none: it is a dot at
+    /// the start of the arrow to its app.
+    pub lane: Option<ConsumerLane>,
     /// Its name, and its settings or what holds it back, as far as there is room.
     pub labels: Vec<Label>,
     /// True if it is paused.
@@ -34,14 +26,4 @@ pub struct ConsumerMark {
     pub highlighted: bool,
     /// Its name and state in words.
     pub a11y: String,
-}
-
-impl ConsumerMark {
-    /// Returns its lane, if it has one.
-    pub const fn lane(&self) -> Option<&ConsumerLane> {
-        match &self.form {
-            ConsumerForm::Lane(lane) => Some(lane),
-            ConsumerForm::Dot => None,
-        }
-    }
 }

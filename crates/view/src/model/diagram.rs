@@ -6,7 +6,7 @@ use std::ops::Range;
 use crate::base::entity::Entity;
 use crate::base::palette::Token;
 use crate::base::traffic_class::Class;
-use windtunnel_engine::kernel::{EventId, ProcId, Time};
+use windtunnel_engine::kernel::{EventId, ProcId};
 use windtunnel_engine::world::ClusterId;
 
 use super::geometry::{Label, Point, Rect};
@@ -27,28 +27,15 @@ pub struct Diagram {
     /// The events on the lanes.
     pub marks: Vec<Mark>,
     /// Times along the upper edge.
-    pub ticks: Vec<Tick>,
+    pub ticks: Vec<Label>,
     /// Idle stretches drawn narrower than they are.
     pub idle_gaps: Vec<IdleGap>,
     /// The x position of the current moment. Everything to the right of it is drawn faint.
     pub cursor_x: f64,
-    /// The virtual times at the left and right edge.
-    pub window: (Time, Time),
     /// A note on omitted events: "Earlier events are not shown".
     pub truncated: Option<String>,
     /// The diagram in words.
     pub a11y: String,
-}
-
-/// What a lane stands for.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum LaneKind {
-    /// A server.
-    Server,
-    /// An application.
-    App,
-    /// All processes of a cluster.
-    Cluster,
 }
 
 /// The control that folds the lanes of a cluster into one, left of them. There is none for a single
@@ -63,8 +50,6 @@ pub struct FoldHead {
     pub y: f64,
     /// Height of all its lanes.
     pub h: f64,
-    /// The number of lanes it has when unfolded.
-    pub holds: usize,
     /// The lanes that it folds, for screen readers: "5 lanes of us-east".
     pub a11y: String,
 }
@@ -76,8 +61,6 @@ pub struct Lane {
     pub entity: Entity,
     /// The process; none where a cluster is folded.
     pub process: Option<ProcId>,
-    /// What it stands for.
-    pub kind: LaneKind,
     /// The cluster.
     pub cluster: Option<ClusterId>,
     /// Its y position in the diagram.
@@ -112,10 +95,6 @@ pub struct Arrow {
     pub from_lane: usize,
     /// The index of the receiver's lane.
     pub to_lane: usize,
-    /// The time it was sent.
-    pub leaves: Time,
-    /// The time it arrives, was lost, or would arrive.
-    pub arrives: Time,
     /// Its start, on the sender's lane.
     pub a: Point,
     /// Its tip; short of the receiver's lane while the frame is held or in flight.
@@ -130,8 +109,6 @@ pub struct Arrow {
     pub label: Option<Label>,
     /// True if it, or a part of the same operation, is selected or under the pointer.
     pub highlighted: bool,
-    /// Its description in words.
-    pub a11y: String,
 }
 
 impl Arrow {
@@ -185,16 +162,10 @@ impl MarkKind {
 pub struct Mark {
     /// The event in the trace that it stands for.
     pub event: EventId,
-    /// Index of the lane.
-    pub lane: usize,
     /// Its centre, in diagram coordinates.
     pub at: Point,
-    /// The virtual time of the event.
-    pub time: Time,
     /// Its kind.
     pub kind: MarkKind,
-    /// Its colour.
-    pub tone: Token,
     /// A short label, if there is room.
     pub label: Option<Label>,
     /// True if it happens after the current moment.
@@ -203,15 +174,6 @@ pub struct Mark {
     pub highlighted: bool,
     /// Its description in words.
     pub a11y: String,
-}
-
-/// A time on the axis.
-#[derive(Debug, Clone, PartialEq)]
-pub struct Tick {
-    /// Its x position.
-    pub x: f64,
-    /// Its label: "4.312 s".
-    pub label: Label,
 }
 
 /// An idle stretch drawn narrower than it is.

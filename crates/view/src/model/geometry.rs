@@ -251,6 +251,16 @@ fn is_wide(letter: char) -> bool {
 }
 
 impl Label {
+    /// Creates a label that starts at `at`.
+    pub(crate) const fn new(text: String, at: Point, style: TextStyle, tone: Token) -> Self {
+        Self { text, at, anchor: Anchor::Start, style, tone }
+    }
+
+    /// Returns it with another of its points at its position.
+    pub(crate) fn anchored(self, anchor: Anchor) -> Self {
+        Self { anchor, ..self }
+    }
+
     /// Returns it moved by this much.
     pub(crate) fn moved(&self, by: Point) -> Self {
         Self { at: Point::new(self.at.x + by.x, self.at.y + by.y), ..self.clone() }

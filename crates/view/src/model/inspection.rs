@@ -35,6 +35,24 @@ pub struct Inspection {
     pub settings: Option<SettingsPanel>,
 }
 
+impl Inspection {
+    /// Creates an inspection that has only its heading.
+    pub(crate) const fn new(entity: Entity, kind: &'static str, title: String) -> Self {
+        Self {
+            entity,
+            kind,
+            title,
+            place: String::new(),
+            badges: Vec::new(),
+            shown_as: None,
+            stats: Vec::new(),
+            tabs: Vec::new(),
+            actions: Vec::new(),
+            settings: None,
+        }
+    }
+}
+
 /// The current view of a bucket or an object store, which can also be shown as the plain stream.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ShownAs {
@@ -357,6 +375,12 @@ pub struct Action {
     pub kind: ActionKind,
     /// The input to give to the player with `PlayerCommand::ApplyInput`.
     pub input: Input,
+}
+
+impl Action {
+    pub(crate) fn new(label: impl Into<String>, kind: ActionKind, input: Input) -> Self {
+        Self { label: label.into(), fault: matches!(kind, ActionKind::Fault(_)), kind, input }
+    }
 }
 
 /// The kinds of actions, for their icons.

@@ -51,15 +51,25 @@ impl fmt::Display for MarkCount {
     }
 }
 
-/// The state of a message in a lane.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+/// The state of a message in a lane. A range shows the first of these that one of its messages has.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, strum::VariantArray)]
 pub enum MarkState {
-    /// It has not been delivered yet.
-    Undelivered,
-    /// It was delivered, and the consumer waits for its ack.
-    AckPending,
+    /// It has reached `max_deliver` without an ack.
+    GivenUp,
+    /// The consumer wanted it, and will never deliver it.
+    Missed,
+    /// The consumer's apps have finished it more than once.
+    DoneTwice,
+    /// It has got an ack that was meant for another consumer.
+    WrongAck,
     /// It has got a nak, or no ack in time, and is to be delivered again.
     Redelivery,
+    /// It was delivered, and the consumer waits for its ack.
+    AckPending,
+    /// It has not been delivered yet.
+    Undelivered,
+    /// It was delivered, and removed before an ack arrived.
+    RemovedUnacked,
     /// The consumer has its ack, or an app finished it after it had reached `max_deliver`.
     Done,
     /// It was delivered by a consumer that expects no acks.
@@ -72,16 +82,6 @@ pub enum MarkState {
     BeforeStart,
     /// The consumer will not deliver it, and the details are not known.
     Passed,
-    /// It has reached `max_deliver` without an ack.
-    GivenUp,
-    /// The consumer wanted it, and will never deliver it.
-    Missed,
-    /// It was delivered, and removed before an ack arrived.
-    RemovedUnacked,
-    /// The consumer's apps have finished it more than once.
-    DoneTwice,
-    /// It has got an ack that was meant for another consumer.
-    WrongAck,
 }
 
 /// The way in which a mark is drawn.

@@ -3,13 +3,15 @@
 
 use crate::base::palette::Token;
 
-use super::{Cell, CellKind, LinkKind, LinkState, ServerHex, Stage, StreamRow, TimerKind, UpState};
+use super::{Cell, CellKind, LinkKind, LinkState, ServerHex, Stage, StreamRow, TimerKind};
+use strum::VariantArray;
+use windtunnel_engine::kernel::ProcState;
 
 /// The maximum number of subjects that are listed for a colour.
 const MAX_SUBJECTS_PER_COLOUR: usize = 3;
 
-/// A sign on the stage other than traffic.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+/// A sign on the stage other than traffic, the most informative first.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, VariantArray)]
 pub enum Sign {
     /// The crown of the server that leads a stream.
     Leader,
@@ -33,6 +35,18 @@ pub enum Sign {
     Next,
     /// The gap in a link.
     Cut,
+    /// A red, dashed message: it is gone, and should not be.
+    LostMessage,
+    /// A solid red message: it was stored twice, done twice, given up or left behind.
+    HarmedMessage,
+    /// The sign ≠ on a message: a promoted mirror and its former origin have different ones there.
+    Differs,
+    /// A hatched message: its server is down.
+    Unreachable,
+    /// A small ring: the message is not on disk yet.
+    Unflushed,
+    /// The crack in a message: a server cannot read it.
+    Damaged,
     /// The arrow from stream to stream.
     Flow,
     /// A message with a corner cut off: its origin has removed it.
@@ -41,14 +55,6 @@ pub enum Sign {
     Appended,
     /// An amber outline: other replicas have the message, and this one does not.
     Missing,
-    /// A small ring: the message is not on disk yet.
-    Unflushed,
-    /// A hatched message: its server is down.
-    Unreachable,
-    /// A red, dashed message: it is gone, and should not be.
-    LostMessage,
-    /// A solid red message: it was stored twice, done twice, given up or left behind.
-    HarmedMessage,
     /// The gap left by a removed message.
     Removed,
     /// A hollow cell of a key: an old value.
@@ -59,43 +65,9 @@ pub enum Sign {
     Orphan,
     /// The cross beside a key: a rejected update.
     Lost,
-    /// The crack in a message: a server cannot read it.
-    Damaged,
-    /// The sign ≠ on a message: a promoted mirror and its former origin have different ones there.
-    Differs,
 }
 
 impl Sign {
-    /// All signs, the most informative first.
-    pub const ALL: [Self; 26] = [
-        Self::Leader,
-        Self::MetaLeader,
-        Self::Gateway,
-        Self::LeafLink,
-        Self::CutOff,
-        Self::Dead,
-        Self::Paused,
-        Self::Solid,
-        Self::AckPending,
-        Self::Next,
-        Self::Cut,
-        Self::LostMessage,
-        Self::HarmedMessage,
-        Self::Differs,
-        Self::Unreachable,
-        Self::Unflushed,
-        Self::Damaged,
-        Self::Flow,
-        Self::Retained,
-        Self::Appended,
-        Self::Missing,
-        Self::Removed,
-        Self::Old,
-        Self::Marker,
-        Self::Orphan,
-        Self::Lost,
-    ];
-
     /// Returns its name and explanation.
     pub const fn words(self) -> (&'static str, &'static str) {
         match self {
@@ -134,12 +106,9 @@ impl Sign {
 
     /// Returns whether the sign appears on the stage.
     fn appears_on(self, stage: &Stage) -> bool {
-        let has_cell = |kind: CellKind| {
-            stage
-                .stream_rows
-                .iter()
-                .any(|stream_row| stream_row.all_cells().any(|cell| cell.kind == kind))
-        };
+        let mut rows = stage.stream_rows.iter();
+        let all_cells = || stage.stream_rows.iter().flat_map(StreamRow::all_cells);
+        let has_cell = |kind: CellKind| all_cells().any(|cell| cell.kind == kind);
         let has_link = |kind: LinkKind| stage.links.iter().any(|link| link.kind == kind);
         let mut cells = stage.stream_rows.iter().flat_map(StreamRow::message_cells);
         let mut servers = stage.servers.iter();
@@ -149,50 +118,36 @@ impl Sign {
             Self::Gateway => has_link(LinkKind::Gateway),
             Self::LeafLink => has_link(LinkKind::Leaf) && has_link(LinkKind::Gateway),
             Self::CutOff => servers.any(|server| server.cut_off.is_some()),
-            Self::Dead => servers.any(|server| server.state == UpState::Down),
-            Self::Paused => servers.any(|server| server.state == UpState::Paused),
-            Self::AckPending => stage
-                .stream_rows
-                .iter()
-                .flat_map(|stream_row| &stream_row.timers)
-                .any(|timer| timer.kind != TimerKind::Expiry),
-            Self::Next => stage
-                .stream_rows
-                .iter()
-                .flat_map(|stream_row| &stream_row.consumers)
-                .any(|consumer| consumer.lane().is_some_and(|lane| lane.next.is_some())),
+            Self::Dead => servers.any(|server| server.state == ProcState::Down),
+            Self::Paused => servers.any(|server| server.state == ProcState::Paused),
+            Self::AckPending => {
+                rows.flat_map(|row| &row.timers).any(|timer| timer.kind != TimerKind::Expiry)
+            }
+            Self::Next => rows
+                .flat_map(|row| &row.consumers)
+                .any(|consumer| consumer.lane.as_ref().is_some_and(|lane| lane.next.is_some())),
             Self::Cut => stage.links.iter().any(|link| link.state == LinkState::Cut),
             Self::Flow => !stage.flows.is_empty(),
-            Self::Solid => stage
-                .stream_rows
-                .iter()
-                .flat_map(|stream_row| stream_row.all_cells())
-                .any(|cell| cell.is_lit),
+            Self::Solid => all_cells().any(|cell| cell.is_lit),
             Self::Damaged => has_cell(CellKind::Damaged),
             Self::Retained => has_cell(CellKind::Retained),
             Self::Appended => has_cell(CellKind::Appended),
             Self::Missing => has_cell(CellKind::Missing),
             Self::Unflushed => has_cell(CellKind::Unflushed),
-            Self::Unreachable => stage.stream_rows.iter().any(|stream_row| {
+            Self::Unreachable => rows.any(|stream_row| {
                 let mut replicas = stream_row.replicas.iter();
                 stream_row.all_cells().any(|cell| stream_row.is_unreachable(cell))
                     || replicas.any(|row| row.cells.iter().any(|cell| row.is_unreachable(cell)))
             }),
             Self::LostMessage => cells.any(Cell::is_gone_by_harm),
             Self::HarmedMessage => cells.any(|cell| cell.harm.is_some() && !cell.is_gone_by_harm()),
-            Self::Differs => stage
-                .stream_rows
-                .iter()
-                .flat_map(|stream_row| stream_row.all_cells())
-                .any(|cell| cell.differs),
+            Self::Differs => all_cells().any(|cell| cell.differs),
             Self::Removed => cells.any(|cell| cell.kind == CellKind::Gap && cell.harm.is_none()),
             Self::Old => has_cell(CellKind::Old),
             Self::Marker => has_cell(CellKind::Tombstone),
             Self::Orphan => has_cell(CellKind::Orphan),
-            Self::Lost => stage
-                .stream_rows
-                .iter()
-                .flat_map(|stream_row| &stream_row.card)
+            Self::Lost => rows
+                .flat_map(|row| &row.card)
                 .any(|card| card.rows.iter().any(|row| row.lost.is_some())),
         }
     }
@@ -210,7 +165,7 @@ pub struct Legend {
 impl Legend {
     /// Returns the legend of a stage.
     pub fn new(stage: &Stage) -> Self {
-        let signs = Sign::ALL.into_iter().filter(|sign| sign.appears_on(stage)).collect();
+        let signs = Sign::VARIANTS.iter().copied().filter(|sign| sign.appears_on(stage)).collect();
         let mut tones: Vec<(Token, Vec<&str>)> = Vec::new();
         let plain = stage.stream_rows.iter().filter(|stream_row| stream_row.card.is_none());
         for cell in plain.flat_map(StreamRow::message_cells) {

@@ -9,7 +9,7 @@ use windtunnel_samples::Code;
 use crate::base::entity::Entity;
 
 /// The lesson panel.
-#[derive(Debug, Clone, PartialEq)]
+#[derive(Debug, Clone, PartialEq, Default)]
 pub struct LessonView {
     /// The name of its file.
     pub file: Arc<str>,
@@ -174,9 +174,10 @@ pub struct StepDot {
 }
 
 /// What has to happen for a lesson to go on.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub enum NextStep {
     /// The learner goes to the next step.
+    #[default]
     Next,
     /// Something is being shown; the learner can skip to its end.
     Engine,

@@ -41,6 +41,18 @@ pub enum LinkState {
     BlockedBoth,
 }
 
+impl LinkState {
+    /// Returns the label of a link that does not let all frames pass.
+    pub(crate) const fn fault_word(self) -> Option<&'static str> {
+        match self {
+            Self::Ok | Self::Lossy => None,
+            Self::Cut => Some("cut"),
+            Self::BlockedBoth => Some("blocked"),
+            Self::BlockedForward | Self::BlockedBack => Some("one way"),
+        }
+    }
+}
+
 /// The distance from the middle of a band to its label, which leaves room for the sequence of a message.
 pub(crate) const BAND_CLEARANCE: f64 = 24.0;
 

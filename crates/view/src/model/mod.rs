@@ -17,6 +17,7 @@ mod flow;
 mod fold;
 mod fragment_numbers;
 mod geometry;
+mod icon;
 mod inspection;
 mod journey;
 mod lane;
@@ -35,25 +36,24 @@ mod timer;
 use std::sync::Arc;
 
 use windtunnel_diagnosis::Diagnosis;
-use windtunnel_engine::kernel::{EventId, Time};
+use windtunnel_engine::kernel::{EventId, OrderBy, Time};
 
 use super::base::entity::Entity;
 use super::base::traffic_class::Class;
 use lesson::LessonView;
 
-pub use app::{AppButton, AppIcon, AppPill};
+pub use app::{AppButton, AppPill};
 pub use card::{Card, CardRow, ViewSwitch};
 pub use cell::{Cell, CellKind};
 pub use chip::{Chip, ChipLook};
-pub use consumer::{ConsumerForm, ConsumerMark};
-pub use diagram::{
-    Arrow, ArrowState, Diagram, FoldHead, IdleGap, Lane, LaneKind, Mark, MarkKind, Tick,
-};
+pub use consumer::ConsumerMark;
+pub use diagram::{Arrow, ArrowState, Diagram, FoldHead, IdleGap, Lane, Mark, MarkKind};
 pub use faults::{ActiveFault, FaultLevel, FaultLevels, Faults};
 pub use flow::{AppArrow, CopyPath, FlowLine};
 pub use fold::{AppCount, FoldButton, HarmBadge, Health};
 pub use fragment_numbers::FragmentNumbers;
 pub use geometry::{Anchor, Label, LayoutHints, Pill, Point, Rect, TextStyle};
+pub use icon::Icon;
 pub use inspection::{
     Action, ActionKind, Badge, EntryCell, Fact, Inspection, LogMark, LogRow, Reason, ReplicaCells,
     Row, Section, SettingRow, SettingsPanel, ShownAs, Stat, StoredEntry, StripCell, StripState,
@@ -69,7 +69,7 @@ pub use motion::{Motion, Packet, Pulse};
 pub use path::Path;
 pub use playback::{BranchInfo, Busy, Pace, PlaybackView, TimelineEvent, TimelineLabel};
 pub use program::{ProgramState, ProgramView, Programs};
-pub use stage::{ClusterPanel, ServerHex, Stage, UpState};
+pub use stage::{ClusterPanel, ServerHex, Stage};
 pub use stream_row::{Column, ReplicaRow, StreamRow};
 pub use timer::{Countdown, Timer, TimerKind, TimerText};
 
@@ -114,8 +114,6 @@ pub struct ViewModel {
     pub sliders: Option<Arc<LinkSliders>>,
     /// Active faults, and faults that can be injected.
     pub faults: Arc<Faults>,
-    /// The thing under the pointer; everything related to it is marked `highlighted`.
-    pub hover: Option<Entity>,
     /// The lesson panel, if a lesson is played.
     pub lesson: Option<Arc<LessonView>>,
     /// The part of the lesson that a talk shows; none while it shows the caption.
@@ -130,9 +128,6 @@ pub struct ViewModel {
     pub programs: Arc<Programs>,
     /// The seed and the digest of the run.
     pub status: Status,
-    /// The text of the ARIA live region. A new `serial` means that it is to be announced, at most every 500
-    /// ms.
-    pub announcement: Announcement,
     /// A notice for the user: an input could not be carried out.
     pub notice: Option<String>,
 }
@@ -144,7 +139,7 @@ impl ViewModel {
         let mut in_caption: Vec<Entity> = self.caption.entities().cloned().collect();
         // Streams and their parts come first, except after a fault, which is about a process or link.
         if !self.caption.fault {
-            in_caption.sort_by_key(|entity| !entity.is_data());
+            in_caption.order_by_key(|entity| !entity.is_data());
         }
         let in_details = self.details.iter().flat_map(Caption::entities).cloned().collect();
         let waits_for_learner = self.playback.ends_part
@@ -233,15 +228,6 @@ impl Caption {
     }
 }
 
-/// The text of the ARIA live region, which screen readers announce.
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
-pub struct Announcement {
-    /// The number of announcements so far.
-    pub serial: u64,
-    /// What a screen reader says.
-    pub text: String,
-}
-
 /// A frame on the wire as protocol text.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct WireLine {
@@ -253,8 +239,6 @@ pub struct WireLine {
     pub from: String,
     /// The receiver's name.
     pub to: String,
-    /// Its direction: from an app to its server, back, or between servers.
-    pub direction: Direction,
     /// The kind of link that it takes between two servers: "route", "leaf link" or "gateway".
     pub link: Option<&'static str>,
     /// The verb: `PUB`, `MSG`, `RMSG` …
@@ -271,15 +255,4 @@ pub struct WireLine {
     pub highlighted: bool,
     /// True if it was sent in the current step.
     pub now: bool,
-}
-
-/// The direction of a frame.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Direction {
-    /// From an app to its server.
-    ToServer,
-    /// From a server to an app.
-    ToApp,
-    /// From a server to another server.
-    Between,
 }

@@ -1,7 +1,7 @@
 //! The moving parts of the picture.
 
 use crate::base::palette::Token;
-use crate::base::traffic_class::{Class, Symbol};
+use crate::base::traffic_class::Class;
 use windtunnel_engine::kernel::{EventId, ProcId};
 
 use super::chip::Chip;
@@ -29,8 +29,6 @@ pub struct Packet {
     pub class: Class,
     /// The colour of its message, or else of its class.
     pub tone: Token,
-    /// The symbol of its class of traffic.
-    pub shape: Symbol,
     /// Its centre, in stage coordinates.
     pub at: Point,
     /// Its direction, of length 1.

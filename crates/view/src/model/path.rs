@@ -25,46 +25,35 @@ fn travel_time([a, b]: [Point; 2]) -> f64 {
     (a.y - b.y).abs() + HORIZONTAL_TIME_FACTOR * (a.x - b.x).abs()
 }
 
+/// Formats a point for SVG path data.
+fn xy(point: Point) -> String {
+    format!("{} {}", px(point.x), px(point.y))
+}
+
 impl Path {
     /// Returns the line for an SVG `d` attribute.
     pub fn svg_data(&self) -> String {
-        let at = |point: Point| format!("{} {}", px(point.x), px(point.y));
         let points = match self {
-            Self::Curve([a, c, b]) => return format!("M{}Q{} {}", at(*a), at(*c), at(*b)),
+            Self::Curve([a, c, b]) => return format!("M{}Q{} {}", xy(*a), xy(*c), xy(*b)),
             Self::Legs(points) => points,
         };
         let [first, .., last] = points[..] else { return String::new() };
-        let mut d = format!("M{}", at(first));
+        let mut d = format!("M{}", xy(first));
         for &[a, b, c] in points.array_windows() {
             let radius = CORNER_RADIUS.min(a.distance(b) / 2.0).min(b.distance(c) / 2.0);
-            d.push_str(&format!(
-                "L{}Q{} {}",
-                at(b.towards(a, radius)),
-                at(b),
-                at(b.towards(c, radius))
-            ));
+            let [before, corner, after] = [b.towards(a, radius), b, b.towards(c, radius)].map(xy);
+            d.push_str(&format!("L{before}Q{corner} {after}"));
         }
-        format!("{d}L{}", at(last))
+        format!("{d}L{}", xy(last))
     }
 
     /// Returns a triangle at its end, for an SVG `d` attribute.
     pub(crate) fn tip(&self) -> String {
         let end = self.point(1.0);
-        let direction = self.direction(1.0);
-        let corner = |side: f64| {
-            format!(
-                "{} {}",
-                px(end.x - direction.x * TIP_LENGTH - direction.y * side),
-                px(end.y - direction.y * TIP_LENGTH + direction.x * side)
-            )
-        };
-        format!(
-            "M{} {}L{}L{}z",
-            px(end.x),
-            px(end.y),
-            corner(TIP_HALF_WIDTH),
-            corner(-TIP_HALF_WIDTH)
-        )
+        let Point { x, y } = self.direction(1.0);
+        let base = Point::new(end.x - x * TIP_LENGTH, end.y - y * TIP_LENGTH);
+        let corner = |side: f64| xy(Point::new(base.x - y * side, base.y + x * side));
+        format!("M{}L{}L{}z", xy(end), corner(TIP_HALF_WIDTH), corner(-TIP_HALF_WIDTH))
     }
 
     /// Returns the point at `t`, which is 0 at the start of the path and 1 at its end.

@@ -31,8 +31,6 @@ pub struct PlaybackView {
     pub start: u64,
     /// The last position reached on this branch.
     pub end: u64,
-    /// The number of the current hop; 0 is the beginning.
-    pub hop: usize,
     /// The number of hops on the branch so far.
     pub hops: usize,
     /// The cursor's place on the timeline, 0 to 1.

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use crate::base::entity::Entity;
 use crate::base::tints::Tints;
-use windtunnel_engine::kernel::ProcId;
+use windtunnel_engine::kernel::{ProcId, ProcState};
 use windtunnel_engine::world::ClusterId;
 
 use super::app::AppPill;
@@ -81,29 +81,18 @@ impl Stage {
     /// Returns the most relevant stream for which `fits` holds: the selected one, or else the one with
     /// subjects and the highest last sequence.
     pub(crate) fn main_stream(&self, fits: impl Fn(&StreamRow) -> bool) -> Option<&StreamRow> {
-        let has_app = |stream_row: &StreamRow| {
-            self.arrows.iter().any(|arrow| arrow.stream == stream_row.entity)
-        };
-        let candidates = self.stream_rows.iter().rev().filter(|stream_row| fits(stream_row));
-        candidates.max_by_key(|stream_row| {
-            (
-                stream_row.selected,
-                !stream_row.subjects.is_empty(),
-                stream_row.last_seq,
-                has_app(stream_row),
-            )
-        })
+        let has_app = |row: &StreamRow| self.arrows.iter().any(|arrow| arrow.stream == row.entity);
+        let candidates = self.stream_rows.iter().rev().filter(|row| fits(row));
+        candidates
+            .max_by_key(|row| (row.selected, !row.subjects.is_empty(), row.last_seq, has_app(row)))
     }
 
     /// Returns the bounding box of an entity; none if it is not on the stage. For a cluster, this is its
     /// title line. For a message or consumer that is not drawn, it is the box of its stream.
     pub fn place_of(&self, entity: &Entity) -> Option<Rect> {
         let around = |at: Point| Rect::around(at, 12.0);
-        let stream_row = |cluster: ClusterId, name: &Arc<str>| {
-            let stream = Entity::Stream { cluster, name: Arc::clone(name) };
-            self.stream_rows.iter().find(|stream_row| stream_row.entity == stream)
-        };
-        let row_bounds = StreamRow::bounds_with_name;
+        let row = || self.stream_rows.iter().find(|row| row.entity.stream() == entity.stream());
+        let row_bounds = || row().map(StreamRow::bounds_with_name);
         match entity {
             Entity::Cluster(cluster) => {
                 Some(Rect { h: TITLE_LINE_HEIGHT, ..self.cluster(*cluster)?.rect })
@@ -116,41 +105,25 @@ impl Stage {
                 let card = self.apps.iter().find(|app| app.process == *process).map(|app| app.rect);
                 card.or_else(|| Some(counts.find(|count| count.apps.contains(process))?.pill.rect))
             }
-            Entity::Stream { cluster, name } => stream_row(*cluster, name).map(row_bounds),
-            Entity::Message { cluster, stream, .. } => {
-                stream_row(*cluster, stream).map(|stream_row| {
-                    let cell = stream_row.all_cells().find(|cell| cell.entity == *entity);
-                    cell.map_or_else(|| row_bounds(stream_row), |cell| cell.rect)
-                })
+            Entity::Stream { .. } | Entity::Flow { .. } => row_bounds(),
+            Entity::Message { .. } => {
+                let cell = row()?.all_cells().find(|cell| cell.entity == *entity);
+                cell.map(|cell| cell.rect).or_else(row_bounds)
             }
-            Entity::Consumer { cluster, stream, .. } => {
-                stream_row(*cluster, stream).map(|stream_row| {
-                    let mark = stream_row.consumers.iter().find(|mark| mark.entity == *entity);
-                    match mark {
-                        Some(mark) => mark.lane().map_or_else(|| around(mark.at), |lane| lane.rect),
-                        None => row_bounds(stream_row),
+            Entity::Consumer { .. } => {
+                match row()?.consumers.iter().find(|it| it.entity == *entity) {
+                    Some(mark) => {
+                        Some(mark.lane.as_ref().map_or(around(mark.at), |lane| lane.rect))
                     }
-                })
+                    None => row_bounds(),
+                }
             }
-            Entity::Flow { cluster, stream, .. } => stream_row(*cluster, stream).map(row_bounds),
             Entity::Link(a, b) => Some(around(
                 self.links.iter().find(|link| link.carries(*a, *b).is_some())?.path.point(0.5),
             )),
             Entity::Event(_) => None,
         }
     }
-}
-
-/// The state of a process.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
-pub enum UpState {
-    /// Running.
-    #[default]
-    Up,
-    /// Paused: hatched.
-    Paused,
-    /// Crashed: hollow, crossed, dimmed.
-    Down,
 }
 
 /// A cluster: a rounded panel.
@@ -198,7 +171,7 @@ pub struct ServerHex {
     /// Its name, in the centre.
     pub name: Label,
     /// Its process state.
-    pub state: UpState,
+    pub state: ProcState,
     /// True if it leads a stream, in an unfolded region the one in the rows: bright outline and crown.
     pub crowned: bool,
     /// The place of its crown or, if it is down, of a cross.
@@ -230,7 +203,7 @@ impl ServerHex {
     /// Returns whether it has the meta leader's star. A small server has it only in a super-cluster.
     pub fn has_star(&self) -> bool {
         self.meta_leader
-            && self.state != UpState::Down
+            && self.state != ProcState::Down
             && (self.radius > SMALL_SERVER_RADIUS || self.in_super_cluster)
     }
 }

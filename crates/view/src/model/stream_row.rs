@@ -154,6 +154,11 @@ impl StreamRow {
         self.rect.union(&self.name.rect())
     }
 
+    /// Returns the x position at which its name, or the switch after it, ends.
+    pub(crate) fn title_end(&self) -> f64 {
+        self.switch.as_ref().map_or_else(|| self.name.rect(), |switch| switch.rect).right()
+    }
+
     /// Returns whether a cell's message exists only on servers that are down. Always false for a removed,
     /// lost or expected message.
     pub const fn is_unreachable(&self, cell: &Cell) -> bool {

@@ -150,25 +150,18 @@ pub(crate) fn progress(since: Time, until: Time, now: Time) -> f64 {
 /// Returns the messages that an application holds, each with its status in words, the one in progress first.
 pub(crate) fn held_tasks(client: &Client, now: Time) -> Vec<(Arc<Task>, String)> {
     let doing = client.activity();
-    let in_hand = client.app().map_or_else(Vec::new, App::held_tasks);
-    let (tasks, work_ends_at) = match &doing {
-        Some(Activity::Crashed { tasks }) => (tasks.clone(), None),
-        Some(Activity::Working { until, .. }) => (in_hand, Some(*until)),
-        _ => (in_hand, None),
+    let tasks = match &doing {
+        Some(Activity::Crashed { tasks }) => tasks.clone(),
+        _ => client.app().map_or_else(Vec::new, App::held_tasks),
     };
-    let crashed = matches!(doing, Some(Activity::Crashed { .. }));
-    tasks
-        .into_iter()
-        .enumerate()
-        .map(|(n, task)| {
-            let status = match work_ends_at {
-                _ if crashed => "not acknowledged before the crash".to_owned(),
-                Some(until) if n == 0 => format!("in progress, {} left", until.since(now)),
-                _ => "waiting".to_owned(),
-            };
-            (task, status)
-        })
-        .collect()
+    let status = |n: usize| match &doing {
+        Some(Activity::Crashed { .. }) => "not acknowledged before the crash".to_owned(),
+        Some(Activity::Working { until, .. }) if n == 0 => {
+            format!("in progress, {} left", until.since(now))
+        }
+        _ => "waiting".to_owned(),
+    };
+    tasks.into_iter().enumerate().map(|(n, task)| (task, status(n))).collect()
 }
 
 #[cfg(test)]

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use windtunnel_engine::client::app_config::{Job, Source};
 use windtunnel_engine::client::{Behaviour, Call, Client, kv, object};
-use windtunnel_engine::kernel::ProcId;
+use windtunnel_engine::kernel::{OrderBy, ProcId};
 use windtunnel_engine::nats::subject;
 use windtunnel_engine::world::{ConsumerView, StreamView};
 
@@ -54,19 +54,11 @@ impl Uses {
             // A program or an outside connection has no configuration here, so its traffic is used.
             let mut latest = world.latest_messages_of(app).take(MAX_LOOK_BACK);
             let mut local_consumers = consumers.iter().filter(|it| Some(it.cluster) == cluster);
-            return Self {
-                recent_writes: Vec::new(),
-                writes: latest
-                    .find_map(|message| stream_storing(&message.subject))
-                    .into_iter()
-                    .collect(),
-                reads: local_consumers.find(|it| delivers_to(names, it, app)).map(|consumer| {
-                    Reading {
-                        stream: Arc::clone(consumer.stream),
-                        consumer: Some(Arc::clone(consumer.name)),
-                    }
-                }),
-            };
+            let read = local_consumers.find(|it| delivers_to(names, it, app));
+            let mut uses =
+                read.map(|it| Self::reading(it.stream, Some(it.name))).unwrap_or_default();
+            uses.writes.extend(latest.find_map(|message| stream_storing(&message.subject)));
+            return uses;
         };
         let mut uses = match client.app().map(|it| &**it.behaviour()) {
             Some(Behaviour::Publisher(it)) => {
@@ -92,7 +84,7 @@ impl Uses {
         };
         let button = names.spec(app).and_then(|spec| spec.publishes.as_ref());
         uses.writes.extend(button.and_then(|(subject, _)| stream_storing(subject)));
-        uses.writes.sort();
+        uses.writes.order_by(Ord::cmp);
         uses.writes.dedup();
         uses
     }

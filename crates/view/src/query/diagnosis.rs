@@ -2,7 +2,7 @@
 
 use windtunnel_diagnosis::{self as diagnosis, Caller, Diagnosis, Ending, Facts};
 use windtunnel_engine::client::user_program::ProgramNote;
-use windtunnel_engine::client::{self, Activity, Client, Outcome};
+use windtunnel_engine::client::{self, Activity, CallOutcome, Client};
 use windtunnel_engine::kernel::{EventId, ProcId, ProcState};
 use windtunnel_engine::server;
 use windtunnel_engine::world::results::CallId;
@@ -20,11 +20,8 @@ pub fn of_entity(world: &World, facts: &Facts, entity: &Entity) -> Option<Diagno
         Entity::Flow { cluster, stream, source } => {
             let view = world.stream(*cluster, stream)?;
             let config = view.config()?;
-            return diagnosis::diagnose_source(
-                world,
-                &view,
-                config.mirror.iter().chain(&config.sources).nth(*source)?,
-            );
+            let source = config.mirror.iter().chain(&config.sources).nth(*source)?;
+            return diagnosis::diagnose_source(world, &view, source);
         }
         Entity::Message { cluster, stream, seq } => {
             diagnosis::diagnose_message(world, &world.stream(*cluster, stream)?, *seq)
@@ -59,7 +56,7 @@ pub fn of_event(world: &World, facts: &Facts, event: EventId, ending: Ending) ->
         Note::Client(client::Note::OpEnded { outcome, op }) => {
             let call = CallId::Op(world.client(app)?.outermost(*op));
             let is_empty =
-                matches!(&**outcome, Outcome::Fetched { messages, .. } if messages.is_empty());
+                matches!(&**outcome, CallOutcome::Fetched { messages, .. } if messages.is_empty());
             let ending =
                 if is_empty && !call.is_automatic(world, app) { Ending::Failed } else { ending };
             Caller { world, facts, app }.diagnose(&[call], ending)

@@ -15,6 +15,7 @@ use super::stream_content::{self, StoredMessage};
 use crate::base::entity::Entity;
 use crate::base::format::grouped;
 use crate::base::palette::Token;
+use crate::query::stream_content::Stream;
 
 /// The number of newest messages that are compared with the origin's.
 const MAX_COMPARED: usize = 1_000;
@@ -301,6 +302,11 @@ impl<'a> Flow<'a> {
         self.origin_cluster == Some(stream.cluster) && *self.source.name == **stream.name
     }
 
+    /// Returns the best replica of its origin, if that is among `streams`.
+    pub(crate) fn origin_content(&self, streams: &[StreamView<'a>]) -> Option<&'a Stream> {
+        Some(streams.iter().find(|it| self.has_origin(it))?.best()?.stream)
+    }
+
     /// Returns whether no working link leads from the origin to the destination, even if the servers have not
     /// noticed yet.
     pub(crate) fn is_cut_off(&self, world: &World) -> bool {
@@ -323,28 +329,14 @@ impl<'a> Flow<'a> {
 
     /// Describes the flow for screen readers.
     pub(crate) fn a11y(&self, world: &World) -> String {
-        let topology = world.topology();
-        let place = |cluster: ClusterId| match topology.cluster(cluster) {
-            Some(cluster) if topology.clusters.len() > 1 => format!(" in {}", cluster.name),
-            _ => String::new(),
+        let place = |cluster| world.past().region(cluster).map(|region| format!(" in {region}"));
+        let own_place = place(self.cluster).unwrap_or_default();
+        let origin_place = self.origin_place(world).and_then(place).unwrap_or_default();
+        let (stream, origin) = (self.stream, &self.source.name);
+        let mut text = match self.kind {
+            Kind::Mirror => format!("mirror {stream}{own_place} of {origin}{origin_place}"),
+            Kind::Source => format!("{stream}{own_place} copies from {origin}{origin_place}"),
         };
-        let mut text = format!(
-            "{} {}{} of {}{}",
-            if self.kind == Kind::Mirror { "mirror" } else { "source of" },
-            self.stream,
-            place(self.cluster),
-            self.source.name,
-            self.origin_place(world).map(place).unwrap_or_default(),
-        );
-        if self.kind == Kind::Source {
-            text = format!(
-                "{} {} copies from {}{}",
-                self.stream,
-                place(self.cluster).trim(),
-                self.source.name,
-                self.origin_place(world).map(place).unwrap_or_default()
-            );
-        }
         if let Some(takes) = self.describe_filter() {
             text.push_str(&format!(", {takes}"));
         }
@@ -362,24 +354,17 @@ impl<'a> Flow<'a> {
     }
 
     /// Returns whether the origin once had a message that it has removed. `origin` is the replica to look at.
-    pub(crate) fn is_gone(&self, origin: &stream_content::Stream, message: &StoredMessage) -> bool {
+    pub(crate) fn is_gone(&self, origin: &Stream, message: &StoredMessage) -> bool {
         self.origin_seq(message).is_some_and(|seq| stream_content::get(origin, seq).is_none())
     }
 
     /// Returns the messages that the origin has removed and the stream still has, newest first: deletes,
     /// purges and removals by limits are not replicated.
     pub fn removed_at_origin(&self, streams: &[StreamView<'a>]) -> Vec<&'a Arc<StoredMessage>> {
-        let best = |cluster: ClusterId, name: &str| {
-            let mut views = streams.iter();
-            views
-                .find(|view| view.cluster == cluster && **view.name == *name)
-                .and_then(|view| view.best())
-                .map(|best| best.stream)
-        };
-        let copy = best(self.cluster, self.stream);
-        let origin = self.origin_cluster.and_then(|cluster| best(cluster, &self.source.name));
+        let copy = streams.iter().find(|it| self.has_destination(it)).and_then(StreamView::best);
+        let origin = self.origin_content(streams);
         let (Some(copy), Some(origin)) = (copy, origin) else { return Vec::new() };
-        let newest = stream_content::newest(copy).take(MAX_COMPARED);
+        let newest = stream_content::newest(copy.stream).take(MAX_COMPARED);
         newest.filter(|message| self.is_gone(origin, message)).collect()
     }
 }

@@ -8,7 +8,9 @@ use std::sync::Arc;
 use windtunnel_engine::client::app_config::Job;
 use windtunnel_engine::client::kv::Operation;
 use windtunnel_engine::client::object::{self, ObjectError, ObjectResult};
-use windtunnel_engine::client::{Activity, Behaviour, Call, Client, OpId, OpRecord, Outcome, Task};
+use windtunnel_engine::client::{
+    Activity, Behaviour, Call, CallOutcome, Client, OpId, OpRecord, Task,
+};
 use windtunnel_engine::kernel::{ProcId, Time};
 use windtunnel_engine::world::World;
 use windtunnel_engine::world::bucket::{ObjectStore, SubjectKind};
@@ -151,7 +153,7 @@ fn upload(client: &Client, id: OpId, op: &OpRecord, put: &object::Op) -> Transfe
         _ => None,
     };
     let (nuid, progress) = match op.outcome.as_deref() {
-        Some(Outcome::Object(Ok(ObjectResult::Stored(info)))) => {
+        Some(CallOutcome::Object(Ok(ObjectResult::Stored(info)))) => {
             (Some(info.nuid.clone()), Progress::Sent)
         }
         Some(_) => (steps(client, id).find_map(upload_id), Progress::NotSent),
@@ -176,18 +178,15 @@ fn download(
 ) -> Transfer {
     let name = get.name.clone();
     let progress = match op.outcome.as_deref() {
-        Some(Outcome::Object(Ok(ObjectResult::Downloaded(got)))) => {
+        Some(CallOutcome::Object(Ok(ObjectResult::Downloaded(got)))) => {
             let object::ObjectInfo { nuid, size, chunks, .. } = &got.info;
             let progress = Progress::DigestMatches;
-            return Transfer {
-                name,
-                nuid: nuid.clone(),
-                size: *size,
-                chunks: all_chunks(*chunks),
-                progress,
-            };
+            let chunks = all_chunks(*chunks);
+            return Transfer { name, nuid: nuid.clone(), size: *size, chunks, progress };
         }
-        Some(Outcome::Object(Err(ObjectError::DigestMismatch { .. }))) => Progress::DigestDiffers,
+        Some(CallOutcome::Object(Err(ObjectError::DigestMismatch { .. }))) => {
+            Progress::DigestDiffers
+        }
         Some(_) => Progress::NotReceived,
         None => Progress::Receiving(reader.map_or(0, |reader| reader.received_bytes)),
     };

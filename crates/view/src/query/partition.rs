@@ -21,14 +21,10 @@ pub(crate) fn partitions(
     faults: &[Fault],
     mut unassigned: Vec<usize>,
 ) -> Vec<Partition> {
-    unassigned.retain(|n| {
-        faults.get(*n).is_some_and(|fault| *fault.kind == CUT || *fault.kind == BLACK_HOLE)
-    });
+    unassigned.retain(|n| [&CUT, &BLACK_HOLE].contains(&faults[*n].kind));
     let mut found = Vec::new();
     // Each round starts with one link, and adds links of the same kind that touch the sides found so far.
-    while let Some(kind) =
-        unassigned.first().and_then(|first| faults.get(*first)).map(|fault| fault.kind)
-    {
+    while let Some(kind) = unassigned.first().map(|first| faults[*first].kind) {
         let mut sides: [Vec<&str>; 2] = Default::default();
         let mut links = Vec::new();
         loop {
@@ -45,10 +41,8 @@ pub(crate) fn partitions(
             let opposite = side_of(&sides, b).map_or(0, |side| 1 - side);
             let side = side_of(&sides, a).unwrap_or(opposite);
             for (end, side) in [(a, side), (b, 1 - side)] {
-                if side_of(&sides, end).is_none()
-                    && let Some(side) = sides.get_mut(side)
-                {
-                    side.push(end);
+                if side_of(&sides, end).is_none() {
+                    sides[side].push(end);
                 }
             }
         }

@@ -4,11 +4,12 @@ use std::collections::BTreeSet;
 
 use windtunnel_engine::jetstream::sourcing::{origin_id, source_id};
 use windtunnel_engine::jetstream::stream::MSG_ID;
+use windtunnel_engine::kernel::OrderBy;
 use windtunnel_engine::nats::Subject;
 use windtunnel_engine::nats::api::StreamSource;
 use windtunnel_engine::nats::subject::{matches, overlaps};
 use windtunnel_engine::world::bucket::BucketKind;
-use windtunnel_engine::world::results::{StreamKey, TrackedMessage};
+use windtunnel_engine::world::results::TrackedMessage;
 use windtunnel_engine::world::{ClusterId, StreamView, World};
 
 use super::fence::{is_fenced, subjects};
@@ -68,7 +69,7 @@ impl<'a> Promoted<'a> {
             stream.replicas.iter().filter_map(|replica| replica.stream.promotion()).collect();
         // A replica that was away learns of the promotion with fewer or more messages than the majority had,
         // so the median is taken.
-        known.sort_by_key(|promotion| promotion.seq);
+        known.order_by_key(|promotion| promotion.seq);
         let promotion = *known.get(known.len() / 2)?;
         let source = &promotion.origin;
         let origin_cluster = world.origin_cluster(stream.cluster, source)?;
@@ -152,7 +153,7 @@ impl<'a> Promoted<'a> {
         let ids: BTreeSet<&str> =
             since_promotion.filter_map(|message| message.header(MSG_ID)).collect();
         let filters: Vec<Subject> = self.source.filters().map(Subject::from).collect();
-        let key = StreamKey { jetstream: self.stream.jetstream, name: self.stream.name.clone() };
+        let key = self.stream.key();
         for message in origin.stream.store().iter_from(self.seq.max(recovered).saturating_add(1)) {
             let is_wanted =
                 filters.is_empty() || filters.iter().any(|it| matches(it, &message.subject));

@@ -87,21 +87,20 @@ pub(crate) fn in_log<'a>(replica: &Replica<'a>, wanted: u64) -> Option<&'a Messa
     let mut last = last_seq(replica.stream);
     unapplied(replica).find_map(|command| {
         last = last_after(command, last);
-        match command {
-            StreamCommand::Publish(publication) | StreamCommand::Copy { publication, .. } => {
-                (last == wanted).then_some(&*publication.message)
-            }
-            _ => None,
-        }
+        if last == wanted { message_in(command) } else { None }
     })
 }
 
 /// Returns the message that an entry of a stream's log adds, unless it adds a batch.
 pub(crate) fn published_in(entry: &LogEntry<GroupEntry>) -> Option<&Message> {
     let EntryData::Normal(GroupEntry::Stream(command)) = &entry.data else { return None };
-    match &**command {
-        StreamCommand::Publish(publication) | StreamCommand::Copy { publication, .. } => {
-            Some(&publication.message)
+    message_in(command)
+}
+
+fn message_in(command: &StreamCommand) -> Option<&Message> {
+    match command {
+        StreamCommand::Publish(it) | StreamCommand::Copy { publication: it, .. } => {
+            Some(&it.message)
         }
         _ => None,
     }
@@ -156,8 +155,6 @@ pub(crate) fn consumer_command_text(command: &ConsumerCommand) -> String {
 
 /// Returns whether a message marks a deletion: in a key-value bucket, or in a stream with delete markers.
 pub(crate) fn is_tombstone(message: &StoredMessage) -> bool {
-    message.headers.as_ref().is_some_and(|headers| {
-        headers.get("KV-Operation").is_some_and(|op| op != "PUT")
-            || headers.get("Nats-Marker-Reason").is_some()
-    })
+    message.header("KV-Operation").is_some_and(|op| op != "PUT")
+        || message.header("Nats-Marker-Reason").is_some()
 }

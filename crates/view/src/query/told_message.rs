@@ -3,11 +3,11 @@
 
 use std::sync::Arc;
 
-use windtunnel_engine::client::{self, Delivery, Outcome};
+use windtunnel_engine::client::{self, CallOutcome, Delivery};
 use windtunnel_engine::kernel::{EventId, EventKind};
 use windtunnel_engine::nats::Message;
 use windtunnel_engine::nats::api::PubAck;
-use windtunnel_engine::server::{self, ConsumerNote, SourcingNote};
+use windtunnel_engine::server::{self, SourcingNote};
 use windtunnel_engine::world::{Event, Note};
 
 use crate::base::entity::Entity;
@@ -21,10 +21,10 @@ pub fn told_message(names: Names<'_>, event: EventId) -> Option<Entity> {
     let event = names.event(event)?;
     let cluster = names.world().cluster_of(event.place)?;
     let in_step = |other: &&Event| (other.place, other.at) == (event.place, event.at);
-    let later = (1..=MAX_EVENTS_IN_STEP)
+    let mut later = (1..=MAX_EVENTS_IN_STEP)
         .filter_map(|n| names.event(EventId(event.id.0 + n)))
         .take_while(in_step);
-    let earlier = names
+    let mut earlier = names
         .trace()
         .causes(event.id)
         .skip(1)
@@ -35,12 +35,9 @@ pub fn told_message(names: Names<'_>, event: EventId) -> Option<Entity> {
         EventKind::Note(Note::Server(
             server::Note::Committed { .. }
             | server::Note::Sourcing { what: SourcingNote::Accepted { .. }, .. },
-        )) => later
-            .filter_map(|it| stream_and_seq(names, it))
-            .next()
-            .or_else(|| accepted(names, event)),
+        )) => later.find_map(|it| stream_and_seq(names, it)).or_else(|| accepted(names, event)),
         EventKind::Note(Note::Client(_)) => stream_and_seq(names, event)
-            .or_else(|| earlier.filter_map(|it| stream_and_seq(names, it)).next()),
+            .or_else(|| earlier.find_map(|it| stream_and_seq(names, it))),
         _ => stream_and_seq(names, event),
     }?;
     Some(names.with_current_cluster(&Entity::Message { cluster, stream, seq }))
@@ -52,7 +49,7 @@ fn stream_and_seq(names: Names<'_>, event: &Event) -> Option<(Arc<str>, u64)> {
         EventKind::Note(Note::Server(note)) => {
             let seq = match note {
                 server::Note::Stored { seq, .. } | server::Note::Duplicate { seq, .. } => *seq,
-                server::Note::Consumer { what, .. } => consumer_note_seq(what)?,
+                server::Note::Consumer { what, .. } => what.seq()?,
                 _ => return None,
             };
             Some((Arc::clone(note.stream()?), seq))
@@ -65,7 +62,7 @@ fn stream_and_seq(names: Names<'_>, event: &Event) -> Option<(Arc<str>, u64)> {
                 tasks.first().map(|task| (Arc::clone(&task.stream), task.seq))
             }
             client::Note::OpEnded { outcome, .. } => match &**outcome {
-                Outcome::Acked { acks, .. } => named_by_message(acks.last()?),
+                CallOutcome::Acked { acks, .. } => named_by_message(acks.last()?),
                 _ => None,
             },
             _ => None,
@@ -84,21 +81,6 @@ fn accepted(names: Names<'_>, event: &Event) -> Option<(Arc<str>, u64)> {
     let view = names.world().stream(names.world().cluster_of(event.place)?, stream)?;
     view.config()?.mirror.as_ref()?;
     Some((Arc::clone(stream), what.seq()?))
-}
-
-const fn consumer_note_seq(note: &ConsumerNote) -> Option<u64> {
-    match note {
-        ConsumerNote::Delivered(delivery) | ConsumerNote::Redelivered { delivery, .. } => {
-            Some(delivery.seq)
-        }
-        ConsumerNote::Acked { seq, .. }
-        | ConsumerNote::Nak { seq, .. }
-        | ConsumerNote::InProgress { seq }
-        | ConsumerNote::Terminated { seq }
-        | ConsumerNote::AckWaitOver { seq }
-        | ConsumerNote::GaveUp { seq, .. } => Some(*seq),
-        _ => None,
-    }
 }
 
 /// Returns the message that a delivery carries, or that an ack of a stream names.

@@ -5,7 +5,7 @@ use crate::base::format::px;
 use crate::base::palette::Token;
 use crate::model::{ClusterPanel, Health, Point, Rect};
 
-use super::shape::{Shape, classes};
+use super::shape::{Shape, classes, cross_path};
 use super::signs::{HEALTH, hit_area};
 
 /// Returns the optional CSS classes of a cluster, each with whether it applies.
@@ -55,10 +55,8 @@ pub(super) fn harm_badges(cluster: &ClusterPanel) -> impl Iterator<Item = Shape>
         let name = badge.count.name();
         let rect = badge.pill.rect;
         let button = Shape::rect("harm-badge__plate", rect, rect.h / 2.0)
-            .attr("role", "button")
-            .attr("tabindex", "0")
-            .attr("aria-label", badge.a11y.clone())
-            .child(Shape::new("title").text(badge.count.meaning()));
+            .button(&badge.a11y)
+            .title(badge.count.meaning());
         let (attribute, target) = match &badge.hidden_stream {
             Some(stream) => ("data-entity", stream.id()),
             None => ("data-harm", name.to_owned()),
@@ -78,11 +76,7 @@ fn health(health: Health, Point { x, y }: Point) -> Shape {
             ("health well", format!("M{} {}a4 4 0 1 0 8 0a4 4 0 1 0-8 0z", px(x - 4.0), px(y)))
         }
         Health::Ailing => ("health ailing", format!("M{} {}l5.5 9.5h-11z", px(x), px(y - 5.5))),
-        Health::Dark => {
-            let left = x - 4.0;
-            let top = y - 4.0;
-            ("health dark", format!("M{} {}l8 8m0-8l-8 8", px(left), px(top)))
-        }
+        Health::Dark => ("health dark", cross_path(Point { x, y }, 8.0)),
     };
     Shape::path(class, d)
 }
@@ -105,11 +99,9 @@ pub(super) fn fold(cluster: &ClusterPanel) -> Option<Shape> {
         )
     };
     let button = Shape::rect("fold__plate", fold.rect, 7.0)
-        .attr("role", "button")
-        .attr("tabindex", "0")
+        .button(&fold.a11y)
         .attr("aria-expanded", (!fold.folded).to_string())
-        .attr("aria-label", fold.a11y.clone())
-        .child(Shape::new("title").text(fold.a11y.clone()));
+        .title(&fold.a11y);
     let group = Shape::group("fold").key(format!("fold {n}")).attr("data-fold", n.to_string());
     Some(group.child(button).child(Shape::path("fold__icon", d)))
 }

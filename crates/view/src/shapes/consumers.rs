@@ -3,7 +3,7 @@
 use super::shape::{Shape, classes};
 use super::signs::LANE_SIGNS;
 use crate::base::format::px;
-use crate::model::{ConsumerForm, ConsumerMark, LaneMark, MarkLook, Point, Rect, Sign};
+use crate::model::{ConsumerMark, LaneMark, MarkLook, Point, Rect, Sign};
 
 /// The space between the words of a mark and the dots beside them.
 const DOTS_GAP: f64 = 8.0;
@@ -19,13 +19,13 @@ pub(super) fn consumer(consumer: &ConsumerMark, focusable: impl Fn(Shape) -> Sha
         ("leaderless", !consumer.has_leader),
     ];
     let group = Shape::entity(&consumer.entity, classes("consumer", &flags));
-    match &consumer.form {
-        ConsumerForm::Lane(lane) => group
+    match &consumer.lane {
+        Some(lane) => group
             .child(focusable(Shape::rect("consumer__lane", lane.rect, 6.0)))
             .children(consumer.labels.iter().map(Shape::label))
             .child(Shape::group("consumer__marks").children(lane.marks.iter().map(mark)))
             .children(lane.next.and_then(|seq| lane.mark(seq)).map(|it| pointer(it.rect))),
-        ConsumerForm::Dot => group
+        None => group
             .child(focusable(Shape::circle(consumer.at, 12.0).attr("class", "consumer__touch")))
             .child(Shape::circle(consumer.at, 3.5).attr("class", "consumer__dot")),
     }

@@ -6,7 +6,7 @@ use crate::base::format::px;
 use crate::model::{Arrow, ArrowState, Diagram, Lane, Mark, MarkKind, Point, Rect};
 use crate::{Entity, Token};
 
-use super::shape::{Shape, classes};
+use super::shape::{Shape, classes, cross_path};
 
 /// Draws the whole diagram, lowest layer first.
 pub fn diagram(picture: &Diagram) -> Vec<Shape> {
@@ -40,7 +40,7 @@ pub fn diagram(picture: &Diagram) -> Vec<Shape> {
         ("lanes", picture.lanes.iter().map(|l| lane(picture, l)).collect()),
         ("arrows", picture.arrows.iter().map(arrow).collect()),
         ("marks", picture.marks.iter().map(mark).collect()),
-        ("ticks", picture.ticks.iter().map(|tick| Shape::label(&tick.label)).collect()),
+        ("ticks", picture.ticks.iter().map(Shape::label).collect()),
         ("now", cursor.into()),
         ("words", labels.collect()),
     ];
@@ -66,9 +66,8 @@ fn tick(arrow: &Arrow) -> Shape {
     let a = Point::new(x, y - 5.0);
     let b = Point::new(x, y + 5.0);
     let flags = [("hot", arrow.highlighted), ("future", arrow.future)];
-    let cross = (arrow.state == ArrowState::Dropped).then(|| {
-        Shape::path("diagram__cross", format!("M{} {}l6 6m0-6l-6 6", px(x - 3.0), px(y - 3.0)))
-    });
+    let cross = (arrow.state == ArrowState::Dropped)
+        .then(|| Shape::path("diagram__cross", cross_path(arrow.a, 6.0)));
     Shape::entity(&Entity::Event(arrow.sent), classes("diagram__arrow", &flags))
         .child(Shape::line("diagram__hit", a, b))
         .child(Shape::line("diagram__way", a, b).attr("stroke", arrow.class.token().var()))
@@ -87,10 +86,7 @@ fn arrow(arrow: &Arrow) -> Shape {
             Shape::circle(b, 2.6).attr("class", "diagram__end").attr("stroke", tone.clone())
         }
         ArrowState::InFlight => Shape::circle(b, 3.4).attr("fill", tone.clone()),
-        ArrowState::Dropped => {
-            let d = format!("M{} {}l6 6m0-6l-6 6", px(b.x - 3.0), px(b.y - 3.0));
-            Shape::path("diagram__cross", d)
-        }
+        ArrowState::Dropped => Shape::path("diagram__cross", cross_path(b, 6.0)),
         ArrowState::Held => {
             Shape::path("diagram__cross", format!("M{} {}v8", px(b.x), px(b.y - 4.0)))
         }
@@ -104,9 +100,8 @@ fn arrow(arrow: &Arrow) -> Shape {
 }
 
 fn mark(mark: &Mark) -> Shape {
-    let x = mark.at.x;
-    let y = mark.at.y;
-    let tone = mark.tone.var();
+    let Point { x, y } = mark.at;
+    let tone = mark.kind.tone().var();
     let (d, filled) = match mark.kind {
         MarkKind::Input => (format!("M{} {}v-11l7 3-7 3", px(x), px(y)), true),
         MarkKind::Stored => (format!("M{} {}h6v6h-6z", px(x - 3.0), px(y - 3.0)), true),
@@ -115,9 +110,7 @@ fn mark(mark: &Mark) -> Shape {
         MarkKind::Election => {
             (format!("M{} {}a3.5 3.5 0 1 0 7 0a3.5 3.5 0 1 0 -7 0", px(x - 3.5), px(y)), false)
         }
-        MarkKind::Refused | MarkKind::Fault => {
-            (format!("M{} {}l7 7m0-7l-7 7", px(x - 3.5), px(y - 3.5)), false)
-        }
+        MarkKind::Refused | MarkKind::Fault => (cross_path(mark.at, 7.0), false),
         MarkKind::Done | MarkKind::Healed => {
             (format!("M{} {}a3 3 0 1 0 6 0a3 3 0 1 0 -6 0", px(x - 3.0), px(y)), false)
         }
@@ -127,7 +120,7 @@ fn mark(mark: &Mark) -> Shape {
     let flags = [("hot", mark.highlighted), ("future", mark.future)];
     let sign = Shape::path("diagram__sign", d).attr("stroke", tone).attr("fill", fill);
     Shape::entity(&Entity::Event(mark.event), classes("diagram__mark", &flags))
-        .child(Shape::new("title").text(mark.a11y.clone()))
+        .title(&mark.a11y)
         .child(Shape::circle(mark.at, 9.0).attr("class", "diagram__touch"))
         .child(sign)
 }

@@ -8,7 +8,6 @@ mod apps;
 mod clusters;
 mod consumers;
 mod diagram;
-mod icon;
 mod links;
 mod motion;
 mod servers;
@@ -19,8 +18,8 @@ mod streams;
 pub mod svg;
 mod symbols;
 
+pub use crate::model::Icon;
 pub use diagram::diagram;
-pub use icon::Icon;
 pub use motion::motion;
 pub use shape::{LOGO, Shape, view_box};
 pub use stage::{background, topology};

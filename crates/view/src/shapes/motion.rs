@@ -70,10 +70,9 @@ fn packet(packet: &Packet) -> Shape {
         return group.child(shape.attr("transform", format!("translate({} {})", px(x), px(y))));
     }
     let tone = packet.tone.var();
-    let x = packet.at.x;
-    let y = packet.at.y;
+    let [x, y] = [packet.at.x, packet.at.y].map(px);
     let size = if packet.highlighted { 7.5 } else { 6.0 };
-    let (d, filled) = symbol_path(packet.shape, size);
+    let (d, filled) = symbol_path(packet.class.shape(), size);
     let fill = if filled { tone.clone() } else { "none".to_owned() };
     let tail = tail(packet, size * 0.72)
         .map(|d| Shape::path("packet__tail", d).attr("fill", tone.clone()));
@@ -82,19 +81,12 @@ fn packet(packet: &Packet) -> Shape {
         Shape::group("packet__tag").child(plate).child(Shape::label(&tag.label))
     });
     // Only shapes with a direction are turned.
-    let direction = match packet.shape {
+    let direction = match packet.class.shape() {
         Symbol::Triangle | Symbol::HollowTriangle => packet.heading,
         _ => Point::new(1.0, 0.0),
     };
-    let transform = format!(
-        "matrix({} {} {} {} {} {})",
-        rounded(direction.x, 2),
-        rounded(direction.y, 2),
-        rounded(-direction.y, 2),
-        rounded(direction.x, 2),
-        px(x),
-        px(y)
-    );
+    let [cos, sin, minus_sin] = [direction.x, direction.y, -direction.y].map(|it| rounded(it, 2));
+    let transform = format!("matrix({cos} {sin} {minus_sin} {cos} {x} {y})");
     let glow = Shape::circle(Point::new(0.0, 0.0), size * 1.9).attr("opacity", "0.17");
     // As with a chip, one attribute moves all of it.
     let symbol = Shape::group("packet__symbol")
@@ -110,8 +102,7 @@ fn tail(packet: &Packet, width: f64) -> Option<String> {
     let path: Vec<Point> = std::iter::once(packet.at).chain(packet.trail.iter().copied()).collect();
     let mut right_edge = Vec::new();
     let mut left_edge = Vec::new();
-    for (n, pair) in path.windows(2).enumerate() {
-        let &[a, b] = pair else { continue };
+    for (n, [a, b]) in path.array_windows().enumerate() {
         let dx = b.x - a.x;
         let dy = b.y - a.y;
         let distance = Point::new(dx, dy).length().max(0.01);
@@ -123,11 +114,6 @@ fn tail(packet: &Packet, width: f64) -> Option<String> {
     }
     let end = packet.trail.last()?;
     let points = right_edge.iter().chain(std::iter::once(end)).chain(left_edge.iter().rev());
-    let mut d = String::new();
-    for (n, point) in points.enumerate() {
-        d.push_str(if n == 0 { "M" } else { "L" });
-        d.push_str(&format!("{} {}", px(point.x), px(point.y)));
-    }
-    d.push('z');
-    Some(d)
+    let points: Vec<String> = points.map(|at| format!("{} {}", px(at.x), px(at.y))).collect();
+    Some(format!("M{}z", points.join("L")))
 }

@@ -1,43 +1,36 @@
 //! Servers on the stage: hexagons with their crowns, roles and faults.
 
 use crate::base::format::px;
-use crate::model::{Point, Rect, ServerHex, Sign, UpState};
+use crate::model::{Point, Rect, ServerHex, Sign};
 
-use super::shape::{Shape, classes};
+use super::shape::{Shape, classes, cross_path};
 use super::signs::{ROLE, hit_area};
+use windtunnel_engine::kernel::ProcState;
 
 /// Draws a server.
 pub(super) fn server(server: &ServerHex, focusable: impl Fn(Shape) -> Shape) -> Shape {
     let r = server.radius;
     let points = hexagon(server.centre, r);
     let state = match server.state {
-        UpState::Up => "server up",
-        UpState::Paused => "server paused",
-        UpState::Down => "server down",
+        ProcState::Up => "server up",
+        ProcState::Paused => "server paused",
+        ProcState::Down => "server down",
     };
     let sign = server.sign.centre();
-    let is_alive = server.state != UpState::Down;
+    let is_alive = server.state != ProcState::Down;
     let crown = if server.crowned && is_alive {
         format!("M{} {}l-1-9 4.2 4 3.3-5 3.3 5 4.2-4-1 9z", px(sign.x - 6.5), px(sign.y + 5.0))
     } else {
         String::new()
     };
     let star = if server.has_star() {
-        let Point { x: sx, y: sy } = star_centre(server);
-        let top = sy - 4.0;
-        format!(
-            "M{} {}l1.4 2.9 3.2.4-2.3 2.2.6 3.2-2.9-1.5-2.9 1.5.6-3.2-2.3-2.2 3.2-.4z",
-            px(sx),
-            px(top)
-        )
+        let centre = star_centre(server);
+        let [x, y] = [centre.x, centre.y - 4.0].map(px);
+        format!("M{x} {y}l1.4 2.9 3.2.4-2.3 2.2.6 3.2-2.9-1.5-2.9 1.5.6-3.2-2.3-2.2 3.2-.4z")
     } else {
         String::new()
     };
-    let cross = if is_alive {
-        String::new()
-    } else {
-        format!("M{} {}l8 8m0-8l-8 8", px(sign.x - 4.0), px(sign.y - 4.0))
-    };
+    let cross = if is_alive { String::new() } else { cross_path(sign, 8.0) };
     let flags =
         [("crowned", server.crowned), ("selected", server.selected), ("hot", server.highlighted)];
     let hex = Shape::new("polygon").attr("class", "server__hex").attr("points", points.clone());
@@ -77,7 +70,7 @@ fn sign_areas(server: &ServerHex) -> Vec<Shape> {
     if server.has_star() {
         areas.push(hit_area(Rect::around(star_centre(server), 8.0)).sign(Sign::MetaLeader));
     }
-    if server.state == UpState::Down {
+    if server.state == ProcState::Down {
         areas.push(hit_area(server.sign.grow(2.0)).sign(Sign::Dead));
     }
     areas

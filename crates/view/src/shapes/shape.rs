@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 
 use crate::Entity;
-use crate::base::format::{decimal, rounded};
+use crate::base::format::{decimal, px, rounded};
 use crate::model::{Anchor, Chip, ChipLook, Label, Pill, Point, Rect};
 
 /// The lines of the logo, 24 by 24, each with its class.
@@ -145,6 +145,16 @@ impl Shape {
         self
     }
 
+    /// Adds a tooltip.
+    pub(crate) fn title(self, text: &str) -> Self {
+        self.child(Self::new("title").text(text))
+    }
+
+    /// Makes it a button with its own tab stop.
+    pub(super) fn button(self, name: &str) -> Self {
+        self.attr("role", "button").attr("tabindex", "0").attr("aria-label", name.to_owned())
+    }
+
     /// Adds a child.
     pub fn child(mut self, child: Self) -> Self {
         self.children.push(child);
@@ -161,6 +171,12 @@ impl Shape {
 /// Returns the `viewBox` of a drawing of this size.
 pub fn view_box(view: Rect) -> String {
     format!("0 0 {} {}", rounded(view.w.max(1.0), 0), rounded(view.h.max(1.0), 0))
+}
+
+/// Returns the path data of a diagonal cross.
+pub(super) fn cross_path(centre: Point, size: f64) -> String {
+    let [x, y] = [centre.x, centre.y].map(|it| px(it - size / 2.0));
+    format!("M{x} {y}l{size} {size}m0-{size}l-{size} {size}")
 }
 
 /// Returns a `class` attribute: `base`, followed by each name in `flags` whose flag is true.

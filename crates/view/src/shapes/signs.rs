@@ -99,11 +99,12 @@ mod tests {
     use windtunnel_lesson::glossary::Entry;
 
     use super::*;
+    use strum::VariantArray;
 
     #[test]
     fn the_glossary_explains_every_sign_of_the_legend_and_the_stage() {
-        for id in Sign::ALL.map(entry_id).into_iter().chain([ROLE, HEALTH, COPY_STATE, LANE_SIGNS])
-        {
+        let ids = Sign::VARIANTS.iter().copied().map(entry_id);
+        for id in ids.chain([ROLE, HEALTH, COPY_STATE, LANE_SIGNS]) {
             assert!(Entry::from_id(id).is_some(), "{id}");
         }
     }

@@ -119,14 +119,7 @@ fn tab_stop(stage: &Stage, focused: &str) -> String {
         .flat_map(|stream_row| &stream_row.consumers)
         .map(|part| &part.entity);
     let clusters = stage.clusters.iter().map(|part| &part.entity);
-    let in_tab_order = || {
-        let first = servers.clone().chain(stream_rows.clone()).chain(consumers.clone());
-        let rest = apps.clone().chain(flows.clone()).chain(links.clone());
-        first.chain(rest).chain(clusters.clone())
-    };
-    in_tab_order()
-        .map(Entity::id)
-        .find(|id| id == focused)
-        .or_else(|| in_tab_order().next().map(Entity::id))
-        .unwrap_or_default()
+    let first = servers.chain(stream_rows).chain(consumers).chain(apps);
+    let mut ids = first.chain(flows).chain(links).chain(clusters).map(Entity::id);
+    ids.clone().find(|id| id == focused).or_else(|| ids.next()).unwrap_or_default()
 }

@@ -7,7 +7,7 @@ use crate::model::{
     Card, Cell, CellKind, Pill, Point, Rect, ReplicaRow, Sign, StreamRow, ViewSwitch,
 };
 
-use super::shape::{Shape, classes};
+use super::shape::{Shape, classes, cross_path};
 use super::signs::{COPY_STATE, cell_sign, label_with_terms};
 
 /// Draws a stream. `drop_target` is the id of the object store over which files are dragged, or empty.
@@ -32,24 +32,19 @@ pub(super) fn stream_row(
         group = group.attr("data-takes", "");
     }
     // The title has the full name if it is shortened on the stage.
-    let full_name = Some(stream_row.stream_name())
-        .filter(|name| **name != *stream_row.name.text)
-        .map(str::to_owned);
+    if stream_row.stream_name() != stream_row.name.text {
+        group = group.title(stream_row.stream_name());
+    }
+    let ruled_lanes =
+        stream_row.lane_places.iter().skip(usize::from(!stream_row.replicas.is_empty()));
     group
-        .children(full_name.map(|name| Shape::new("title").text(name)))
         .child(focusable(frame))
         .children(stream_row.replicas.iter().map(replica))
         .children(below_replicas(stream_row))
         .children(stream_row.level.map(|level| Shape::rect("stream-row__level", level, 1.0)))
         .child(Shape::label(&stream_row.name))
         .children(stream_row.kind.iter().map(label_with_terms))
-        .children(
-            stream_row
-                .lane_places
-                .iter()
-                .map(lane_rule)
-                .skip(usize::from(!stream_row.replicas.is_empty())),
-        )
+        .children(ruled_lanes.map(lane_rule))
         .children(stream_row.statuses.iter().chain(&stream_row.lane_notes).map(Shape::label))
         .children(stream_row.harm_ranges.iter().map(harm_range))
         .children(stream_row.range_labels.iter().map(Shape::label))
@@ -151,7 +146,7 @@ fn cell(cell: &Cell, unreachable: bool) -> Shape {
     });
     Shape::entity(&cell.entity, classes(kind, &flags))
         .sign(cell_sign(cell, unreachable))
-        .child(Shape::new("title").text(cell.a11y.clone()))
+        .title(&cell.a11y)
         .child(plate.attr("fill", tone.clone()).attr("stroke", tone))
         .children(cut_corner)
         .children(crack)
@@ -197,13 +192,10 @@ fn card(card: &Card, stream_row: &StreamRow) -> Shape {
         shapes.extend(row.cells.iter().map(|part| cell(part, stream_row.is_unreachable(part))));
         shapes
             .extend(row.gaps.iter().map(|gap| Shape::rect("chunk-gap", *gap, corner_radius(*gap))));
-        shapes.extend(row.lost.map(|Point { x, y }| {
-            let cross = format!("M{} {}l6 6m0-6l-6 6", px(x - 3.0), px(y - 3.0));
-            let plate = Shape::circle(Point::new(x, y), 5.5).attr("class", "lost__plate");
-            Shape::group("lost")
-                .sign(Sign::Lost)
-                .child(plate)
-                .child(Shape::path("lost__cross", cross))
+        shapes.extend(row.lost.map(|at| {
+            let plate = Shape::circle(at, 5.5).attr("class", "lost__plate");
+            let cross = Shape::path("lost__cross", cross_path(at, 6.0));
+            Shape::group("lost").sign(Sign::Lost).child(plate).child(cross)
         }));
     }
     shapes.extend(card.more.as_ref().map(Shape::label));
@@ -215,11 +207,7 @@ fn switch(switch: &ViewSwitch, stream: &Entity) -> Shape {
     let rect = switch.rect;
     // The button is high enough for a finger.
     let hit = Rect::new(rect.x, rect.y - 6.0, rect.w, 26.0);
-    let button = Shape::rect("switch__hit", hit, 6.0)
-        .attr("role", "button")
-        .attr("tabindex", "0")
-        .attr("aria-label", switch.a11y.clone())
-        .child(Shape::new("title").text(switch.a11y.clone()));
+    let button = Shape::rect("switch__hit", hit, 6.0).button(&switch.a11y).title(&switch.a11y);
     Shape::group("switch")
         .attr("data-switch", stream.id())
         .child(Shape::rect("switch__plate", rect, 5.0))

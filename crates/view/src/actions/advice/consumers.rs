@@ -6,7 +6,7 @@ use windtunnel_engine::nats::time::go_duration;
 use windtunnel_engine::world::bucket::BucketKind;
 use windtunnel_engine::world::{ConsumerView, World};
 
-use super::step::{Advice, Step, named, region};
+use super::step::{Advice, AdviceStep, named};
 
 const CREATE_COMMAND: &str = "consumer add {stream} ?{name} --deliver=?{start} --filter={filter} --ack={ack} \
     --wait={wait} --max-deliver={max_deliver} --max-pending={max_pending} --target={target} \
@@ -44,14 +44,18 @@ pub(super) fn advise(world: &World, promoted: &Promoted<'_>, advice: &mut Advice
 /// domain: if both were the same, one ack would count in both regions (recorded in `domain-stored-twice`).
 fn new_name(world: &World, promoted: &Promoted<'_>, old: &ConsumerView<'_>) -> String {
     if old.stream == promoted.stream.name {
-        format!("{}-{}", old.name, region(world, promoted.stream.cluster))
+        format!("{}-{}", old.name, world.past().cluster_name(promoted.stream.cluster))
     } else {
         old.name.to_string()
     }
 }
 
 /// Returns the step that creates a consumer like one of the old origin.
-fn create_step(world: &World, promoted: &Promoted<'_>, old: &ConsumerView<'_>) -> Option<Step> {
+fn create_step(
+    world: &World,
+    promoted: &Promoted<'_>,
+    old: &ConsumerView<'_>,
+) -> Option<AdviceStep> {
     let config = old.config()?;
     let info = world.consumer_info(old.cluster, old.stream, old.name)?;
     // Starts no later than just after the promotion: from there on, the two streams have different messages
@@ -64,7 +68,7 @@ fn create_step(world: &World, promoted: &Promoted<'_>, old: &ConsumerView<'_>) -
         old.name
     );
     let ack = serde_json::to_value(config.ack_policy).ok()?;
-    let step = Step::on(&promoted.stream, "Create consumer {name}", CREATE_COMMAND)
+    let step = AdviceStep::on(&promoted.stream, "Create consumer {name}", CREATE_COMMAND)
         .with("name", new_name(world, promoted, old))
         .with("start", start)
         .with("filter", config.filters().collect::<Vec<_>>().join(","))

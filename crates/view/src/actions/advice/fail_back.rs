@@ -14,7 +14,7 @@ use windtunnel_engine::world::{StreamView, World};
 
 use super::copies::warnings;
 use super::promote::fence;
-use super::step::{Advice, Step, named, region};
+use super::step::{Advice, AdviceStep, named};
 
 const RECOVER: &str = "stream edit {stream} --source={sources} --force";
 const REMOVE_SOURCE: &str = "stream edit {stream} --no-source --source={sources} --force";
@@ -37,7 +37,7 @@ pub(super) fn advise(world: &World, promoted: &Promoted<'_>, advice: &mut Advice
         advice.offer(remove_sources_step(promoted, is_itself).with_note(note));
     }
     let is_home = promoted.is_home(world);
-    let origin_region = region(world, promoted.origin_cluster);
+    let origin_region = world.past().cluster_name(promoted.origin_cluster);
     let home_note = if promoted.stream.cluster == promoted.origin_cluster {
         format!("{new} is the origin again.")
     } else {
@@ -96,7 +96,7 @@ fn next_step_with_old_origin(
     world: &World,
     promoted: &Promoted<'_>,
     origin: &StreamView<'_>,
-) -> (String, Option<Step>) {
+) -> (String, Option<AdviceStep>) {
     let new = named(world, &promoted.stream);
     let old = named(world, origin);
     let missing = promoted.missing(world);
@@ -141,7 +141,7 @@ fn next_step_with_old_origin(
                  stream has to replace it.{}",
                 warnings(world, promoted)
             );
-            let step = Step::on(origin, "Delete old {stream}", DELETE).with_note(note);
+            let step = AdviceStep::on(origin, "Delete old {stream}", DELETE).with_note(note);
             let next = if promoted.is_home(world) {
                 format!("To make {old} a mirror again, delete it first.")
             } else {
@@ -171,7 +171,7 @@ fn recover_step(
     promoted: &Promoted<'_>,
     origin: &StreamView<'_>,
     missing: Missing,
-) -> Step {
+) -> AdviceStep {
     let from = missing.first.unwrap_or(promoted.seq.saturating_add(1));
     let source =
         StreamSource { opt_start_seq: from, opt_start_time: None, ..promoted.source.clone() };
@@ -193,7 +193,7 @@ fn recover_step(
         named(world, origin),
     );
     let new_sources = sources_as_lines(sources(promoted).iter().chain([&source]));
-    Step::on(&promoted.stream, "Recover {messages}", RECOVER)
+    AdviceStep::on(&promoted.stream, "Recover {messages}", RECOVER)
         .with("sources", new_sources)
         .with_note(note)
 }
@@ -202,26 +202,26 @@ fn recover_step(
 fn remove_sources_step(
     promoted: &Promoted<'_>,
     should_remove: impl Fn(&StreamSource) -> bool,
-) -> Step {
+) -> AdviceStep {
     let rest = sources_as_lines(sources(promoted).iter().filter(|source| !should_remove(source)));
-    Step::on(&promoted.stream, "Remove source", REMOVE_SOURCE).with("sources", rest)
+    AdviceStep::on(&promoted.stream, "Remove source", REMOVE_SOURCE).with("sources", rest)
 }
 
 /// Returns the step that creates a mirror of the promoted stream in the place of its former origin.
-fn mirror_back(world: &World, promoted: &Promoted<'_>, label: &'static str) -> Option<Step> {
+fn mirror_back(world: &World, promoted: &Promoted<'_>, label: &'static str) -> Option<AdviceStep> {
     let stream = &promoted.stream;
     let origin = &promoted.source.name;
     let mut step =
         match (BucketKind::from_stream_name(stream.name), BucketKind::from_stream_name(origin)) {
             (Some(BucketKind::Bucket(own)), Some(BucketKind::Bucket(origin))) => {
                 let history = stream.config()?.max_msgs_per_subject;
-                let step = Step::on(stream, label, MIRROR_BUCKET).with("history", history);
+                let step = AdviceStep::on(stream, label, MIRROR_BUCKET).with("history", history);
                 step.with("bucket", own).with("origin", origin)
             }
-            _ => Step::on(stream, label, MIRROR).with("origin", origin),
+            _ => AdviceStep::on(stream, label, MIRROR).with("origin", origin),
         };
     step.cluster = promoted.origin_cluster;
-    let origin_region = region(world, promoted.origin_cluster);
+    let origin_region = world.past().cluster_name(promoted.origin_cluster);
     let note = format!(
         "{origin} in {origin_region} starts again as a mirror and copies all of {}.{}",
         named(world, stream),

@@ -15,7 +15,7 @@ use crate::query::overlap::overlaps_of;
 use crate::query::promotion::Promoted;
 use windtunnel_engine::world::World;
 
-pub(crate) use step::{Advice, Step};
+pub(crate) use step::{Advice, AdviceStep};
 
 /// Returns the advice for an entity. It is empty for anything but a stream, and for most streams.
 pub fn advice(world: &World, entity: &Entity) -> Advice {

@@ -11,7 +11,7 @@ use windtunnel_engine::nats::subject::tokens;
 use windtunnel_engine::world::bucket::BucketKind;
 use windtunnel_engine::world::{StreamView, World};
 
-use super::step::{Advice, Step, named};
+use super::step::{Advice, AdviceStep, named};
 
 const PROMOTE: &str = "stream edit {stream} --no-mirror --subjects=?{subjects} --force";
 const PROMOTE_BUCKET: &str = "kv edit {bucket} --no-mirror";
@@ -90,8 +90,8 @@ fn promotion(
     mirror: &StreamView<'_>,
     source: &StreamSource,
     origin: Option<&StreamView<'_>>,
-) -> (Step, String) {
-    let step = |line| Step::on(mirror, "Promote", line);
+) -> (AdviceStep, String) {
+    let step = |line| AdviceStep::on(mirror, "Promote", line);
     match (BucketKind::from_stream_name(mirror.name), BucketKind::from_stream_name(&source.name)) {
         (Some(BucketKind::Bucket(bucket)), Some(BucketKind::Bucket(origin_bucket)))
             if bucket != origin_bucket && source.subject_transforms.is_empty() =>
@@ -126,7 +126,7 @@ fn new_subjects(mirror: &StreamView<'_>, origin: Option<&StreamView<'_>>) -> Str
 }
 
 /// Returns the step that takes a stream's subjects away.
-pub(super) fn fence(world: &World, stream: &StreamView<'_>) -> Step {
+pub(super) fn fence(world: &World, stream: &StreamView<'_>) -> AdviceStep {
     let fenced: Vec<String> = subjects(stream).iter().map(|it| format!("{FENCED}{it}")).collect();
     let note = format!(
         "{} gets subjects that no app uses, so it stores nothing new. It keeps its messages and consumers.",
@@ -142,9 +142,9 @@ pub(super) fn fence(world: &World, stream: &StreamView<'_>) -> Step {
             "{note} It is offline, so the request gets no answer. The change still takes effect if the \
              servers have a meta leader."
         );
-        return Step::on(stream, label, FENCE_OFFLINE)
+        return AdviceStep::on(stream, label, FENCE_OFFLINE)
             .with("config", typed_json(&config))
             .with_note(note);
     }
-    Step::on(stream, label, FENCE).with("subjects", fenced.join(",")).with_note(note)
+    AdviceStep::on(stream, label, FENCE).with("subjects", fenced.join(",")).with_note(note)
 }

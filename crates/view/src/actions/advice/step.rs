@@ -1,5 +1,6 @@
 //! The types that advice consists of: notes, and steps that can be run.
 
+use crate::base::names::with_region;
 use windtunnel_console::form::filled;
 use windtunnel_console::{Form, facts};
 use windtunnel_engine::world::{ClusterId, StreamView, World};
@@ -10,12 +11,12 @@ pub struct Advice {
     /// Its situation, in paragraphs.
     pub notes: Vec<String>,
     /// The steps that apply now, the most urgent first.
-    pub(crate) steps: Vec<Step>,
+    pub(crate) steps: Vec<AdviceStep>,
 }
 
 impl Advice {
     /// Adds a step, unless one with the same command line exists already.
-    pub(super) fn offer(&mut self, step: Step) {
+    pub(super) fn offer(&mut self, step: AdviceStep) {
         if self.steps.iter().all(|known| known.line != step.line) {
             self.steps.push(step);
         }
@@ -24,7 +25,7 @@ impl Advice {
 
 /// An action with the values for its placeholders.
 #[derive(Debug, Clone)]
-pub(crate) struct Step {
+pub(crate) struct AdviceStep {
     /// The text of its button, with placeholders.
     pub(crate) label: &'static str,
     /// The command line that it runs, with placeholders.
@@ -38,7 +39,7 @@ pub(crate) struct Step {
     choice: Option<(&'static str, Vec<String>)>,
 }
 
-impl Step {
+impl AdviceStep {
     /// Creates a step that runs where a stream is. The placeholder `stream` is its name.
     pub(super) fn on(stream: &StreamView<'_>, label: &'static str, line: &'static str) -> Self {
         let values = vec![("stream", stream.name.to_string())];
@@ -82,15 +83,7 @@ impl Step {
     }
 }
 
-/// Returns the name of a cluster.
-pub(super) fn region(world: &World, cluster: ClusterId) -> &str {
-    world.topology().cluster(cluster).map_or("", |cluster| &cluster.name)
-}
-
 /// Returns the name of a stream, with its region if there are several: "ORDERS in us-east".
 pub(super) fn named(world: &World, stream: &StreamView<'_>) -> String {
-    match world.topology().clusters.len() {
-        1 => stream.name.to_string(),
-        _ => format!("{} in {}", stream.name, region(world, stream.cluster)),
-    }
+    with_region(world.past(), stream.cluster, stream.name)
 }

@@ -8,7 +8,7 @@ use crate::query::overlap::Overlap;
 use windtunnel_engine::nats::subject::overlaps;
 use windtunnel_engine::world::{StreamView, World};
 
-use super::step::{Advice, Step, named, region};
+use super::step::{Advice, AdviceStep, named};
 
 const DENY: &str = "region deny {leaf} {hub} {denied}";
 const RENAME: &str = "stream edit {stream} --subjects=?{subjects} --force";
@@ -35,13 +35,13 @@ pub(super) fn advise(
     // The command replaces the whole list, so it has to repeat the subjects that are denied already.
     let denied = link.deny_imports.iter().chain(&link.deny_exports).map(String::as_str);
     let denied = Vec::from_iter(denied.chain([*subject]).collect::<BTreeSet<_>>()).join(",");
-    let deny = Step::on(stream, "Keep {subject} off the link", DENY).with("subject", subject);
+    let deny = AdviceStep::on(stream, "Keep {subject} off the link", DENY).with("subject", subject);
     advice.offer(
         deny.with("leaf", &link.from).with("hub", &link.to).with("denied", denied).with_note(note),
     );
     let with_region_prefix = |it: &String| {
         if overlaps(it, subject) {
-            format!("{}.{it}", region(world, stream.cluster))
+            format!("{}.{it}", world.past().cluster_name(stream.cluster))
         } else {
             it.clone()
         }
@@ -51,6 +51,6 @@ pub(super) fn advise(
         "Give {name} subjects that {other} does not have. Its publishers must use the new subjects."
     );
     let rename =
-        Step::on(stream, "Change subjects", RENAME).with("subjects", new_subjects.join(","));
+        AdviceStep::on(stream, "Change subjects", RENAME).with("subjects", new_subjects.join(","));
     advice.offer(rename.with_note(note));
 }

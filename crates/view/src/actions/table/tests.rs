@@ -21,6 +21,15 @@ fn message(stream: &str, seq: u64) -> Entity {
     Entity::Message { cluster: ClusterId(0), stream: stream.into(), seq }
 }
 
+fn consumer(name: &str) -> Entity {
+    Entity::consumer(ClusterId(0), &"ORDERS".into(), &name.into())
+}
+
+fn awaits_answer(world: &World, name: &str) -> bool {
+    let actions = menu_actions(world, &consumer(name), CONSOLE_CLIENT);
+    actions.iter().any(|(_, action)| action.on == AppliesTo::Received)
+}
+
 /// Returns the line of an action with all its defaults.
 fn line(world: &World, entity: &Entity, label: &str) -> String {
     let offered = menu_actions(world, entity, CONSOLE_CLIENT);
@@ -50,8 +59,7 @@ fn every_action_works_with_the_values_its_form_has() {
     run(&mut orders, "stream add OLD --subjects old --defaults");
     let mut paused = orders.clone();
     run(&mut paused, "consumer pause ORDERS workers 1h -f");
-    let consumer =
-        Entity::Consumer { cluster: ClusterId(0), stream: "ORDERS".into(), name: "workers".into() };
+    let consumer = consumer("workers");
     let server = Entity::Server(orders.process("us-east/n1").unwrap());
     let app = Entity::App(orders.process("checkout").unwrap());
     let config = world(scenes::config_bucket());
@@ -114,10 +122,7 @@ fn every_action_works_with_the_values_its_form_has() {
         let answer = line(&orders, &consumer, label);
         let (state, text) = run(&mut world, &answer);
         assert_eq!(state, CommandState::Done, "{text}");
-        let awaits_answer = menu_actions(&world, &consumer, CONSOLE_CLIENT)
-            .iter()
-            .any(|(_, action)| action.on == AppliesTo::Received);
-        assert_eq!(awaits_answer, label.ends_with("progress"), "{label}");
+        assert_eq!(awaits_answer(&world, "workers"), label.ends_with("progress"), "{label}");
     }
     let tested = |action: &&MenuAction| {
         action.on == AppliesTo::Received
@@ -182,22 +187,13 @@ fn every_button_does_something() {
         entities.extend(world.servers().map(|(process, ..)| Entity::Server(process)));
         entities.extend(world.clients().map(|(process, ..)| Entity::App(process)));
         for view in world.streams() {
-            let cluster = view.cluster;
-            let name = view.name.clone();
-            let message = |seq| Entity::Message { cluster, stream: name.clone(), seq };
-            entities.extend((1..12).map(message));
-            entities.push(Entity::Stream { cluster, name: name.clone() });
+            entities.extend((1..12).map(|seq| Entity::message(view.cluster, view.name, seq)));
+            entities.push(Entity::Stream { cluster: view.cluster, name: view.name.clone() });
         }
         for view in world.consumers() {
-            let stream = view.stream.clone();
-            let name = view.name.clone();
-            entities.push(Entity::Consumer { cluster: view.cluster, stream, name });
+            entities.push(Entity::consumer(view.cluster, view.stream, view.name));
         }
-        entities.push(Entity::Consumer {
-            cluster: ClusterId(0),
-            stream: "ORDERS".into(),
-            name: "gone".into(),
-        });
+        entities.push(consumer("gone"));
         for entity in entities {
             for (label, action) in menu_actions(world, &entity, CONSOLE_CLIENT) {
                 assert!(
@@ -222,11 +218,6 @@ fn a_value_that_a_form_cannot_show_is_not_put_again() {
 fn an_answer_goes_to_the_consumer_that_delivered() {
     let mut world = world(scenes::one_order());
     run(&mut world, "pub orders.new first -J");
-    let consumer = |name: &str| Entity::Consumer {
-        cluster: ClusterId(0),
-        stream: "ORDERS".into(),
-        name: name.into(),
-    };
     for name in ["a", "b"] {
         run(&mut world, &format!("consumer add ORDERS {name} --defaults"));
         run(&mut world, &format!("consumer next ORDERS {name} --no-ack"));
@@ -234,11 +225,6 @@ fn an_answer_goes_to_the_consumer_that_delivered() {
     assert_eq!(run(&mut world, "answer ack -- -5").0, CommandState::Failed);
     let answer = line(&world, &consumer("a"), "Ack message 1");
     assert_eq!(run(&mut world, &answer).0, CommandState::Done);
-    let awaits_answer = |world: &World, name: &str| {
-        menu_actions(world, &consumer(name), CONSOLE_CLIENT)
-            .iter()
-            .any(|(_, action)| action.on == AppliesTo::Received)
-    };
     assert!(!awaits_answer(&world, "a") && awaits_answer(&world, "b"));
     // The button to receive stays first, so that a second click there does not acknowledge the message.
     assert_eq!(menu_actions(&world, &consumer("b"), CONSOLE_CLIENT)[0].0, "Receive a message");

@@ -2,7 +2,6 @@
 
 use windtunnel_engine::kernel::Time;
 use windtunnel_engine::world::bucket::{MAX_READ_MESSAGES, Object};
-use windtunnel_engine::world::results::StreamKey;
 use windtunnel_engine::world::{StreamView, World};
 
 /// Returns the sequence of each chunk of an object; none for one that is missing. A missing chunk that the
@@ -16,7 +15,7 @@ pub(crate) fn chunk_sequences(
     if !object.is_broken() {
         return existing.map(Some).collect();
     }
-    let stream = StreamKey { jetstream: store.jetstream, name: store.name.clone() };
+    let stream = store.key();
     let was_chunk = |seq: &u64| {
         let tracked = world.tracked_at(&stream, *seq, Time::MAX);
         tracked.is_some_and(|(_, message)| message.subject.ends_with(&object.info.nuid))

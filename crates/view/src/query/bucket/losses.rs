@@ -3,15 +3,16 @@
 use std::sync::Arc;
 
 use crate::base::names::Names;
+use crate::base::notes::server_note;
 use crate::query::causes::causes;
 use windtunnel_engine::kernel::{EventId, EventKind, ProcId, Span, Time};
 use windtunnel_engine::nats::LAST_SUBJECT_SEQUENCE;
 use windtunnel_engine::nats::api::{ApiError, Refusal};
 use windtunnel_engine::nats::protocol::ClientOp;
 use windtunnel_engine::server::{self, Frame};
+use windtunnel_engine::world::Event;
 use windtunnel_engine::world::bucket::{Bucket, SubjectKind};
 use windtunnel_engine::world::results::Past;
-use windtunnel_engine::world::{Event, Note};
 
 /// The number of last events in which refused updates are looked for.
 const MAX_EVENTS_SEARCHED: u64 = 600;
@@ -40,8 +41,7 @@ impl Loss {
     /// Returns the refused update that an event reports; `None` if the event is not a rejection for a wrong
     /// revision.
     pub(crate) fn from_event(past: Past<'_>, event: &Event) -> Option<Self> {
-        let EventKind::Note(Note::Server(server::Note::Rejected { error, .. })) = &event.kind
-        else {
+        let Some(server::Note::Rejected { error, .. }) = server_note(event) else {
             return None;
         };
         let found = match error.reason.as_deref() {
@@ -73,9 +73,7 @@ impl Loss {
         let from = EventId(trace.len().saturating_sub(MAX_EVENTS_SEARCHED));
         let mut losses: Vec<(String, Self)> = Vec::new();
         for event in trace.since(from) {
-            let EventKind::Note(Note::Server(server::Note::Rejected {
-                stream: rejected_by, ..
-            })) = &event.kind
+            let Some(server::Note::Rejected { stream: rejected_by, .. }) = server_note(event)
             else {
                 continue;
             };

@@ -150,7 +150,8 @@ impl<'a> Painter<'a> {
 fn parse_translucent(value: &str) -> Option<(&str, f64)> {
     let mix = value.strip_prefix("color-mix(in srgb, ")?.strip_suffix("%, transparent)")?;
     let (colour, percent) = mix.split_once(' ')?;
-    Some((colour, percent.parse::<f64>().ok()? / 100.0))
+    // Our percentages are integers, and Rust's parser for floats would add 13 kB to the download.
+    Some((colour, f64::from(percent.parse::<u8>().ok()?) / 100.0))
 }
 
 /// A shape at its place in a drawing, as selectors see it.

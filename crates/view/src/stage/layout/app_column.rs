@@ -1,13 +1,15 @@
 //! A column of cards at the left of a region: the apps of an unfolded one, or the writers of streams that are
 //! compared. With less height the cards shrink, and finally the last ones are replaced by a count.
 
+use windtunnel_engine::kernel::OrderBy;
+
 use super::Rect;
 use super::cards::{
     CARD_GAP, CardGroup, LOW_CARD_HEIGHT, MIN_CARD_WIDTH, min_card_width, name_order,
     preferred_size,
 };
 use super::form::CardSize;
-use super::slots::{AppSlot, ClusterSlots};
+use super::slots::ClusterSlots;
 
 /// The number of cards for which the region grows.
 const MIN_CARDS: usize = 3;
@@ -17,28 +19,24 @@ const MAX_SHARE: f64 = 0.36;
 /// The usual width of the column in a wide panel.
 const WIDE_COLUMN: f64 = 200.0;
 
-fn has_card(app: &AppSlot) -> bool {
-    !app.is_unused && !app.is_gone
-}
-
 /// Returns the width of the column in a panel of this width.
 pub(super) fn width(cluster: &ClusterSlots, panel_width: f64) -> f64 {
     let usual = (USUAL_SHARE * panel_width).clamp(MIN_CARD_WIDTH, WIDE_COLUMN);
-    let names = cluster.apps.iter().filter(|app| has_card(app)).map(min_card_width);
+    let names = cluster.apps.iter().filter(|app| app.has_card()).map(min_card_width);
     names.fold(usual, f64::max).min(MAX_SHARE * panel_width)
 }
 
 /// Returns the height that the column needs.
 pub(super) fn min_height(cluster: &ClusterSlots) -> f64 {
-    let cards = cluster.apps.iter().filter(|app| has_card(app)).count().min(MIN_CARDS);
+    let cards = cluster.apps.iter().filter(|app| app.has_card()).count().min(MIN_CARDS);
     cards as f64 * (LOW_CARD_HEIGHT + CARD_GAP) - CARD_GAP
 }
 
 /// Places the apps in `column`. `rows` has the row of each server.
 pub(super) fn place(cluster: &ClusterSlots, column: Rect, rows: &[Rect]) -> CardGroup {
     let apps = &cluster.apps;
-    let mut slots: Vec<usize> = (0..apps.len()).filter(|slot| has_card(&apps[*slot])).collect();
-    slots.sort_by_key(|slot| (apps[*slot].server, name_order(&apps[*slot].name)));
+    let mut slots: Vec<usize> = (0..apps.len()).filter(|slot| apps[*slot].has_card()).collect();
+    slots.order_by_key(|slot| (apps[*slot].server, name_order(&apps[*slot].name)));
     let centre = |slot: &usize| {
         let row = apps[*slot].server.and_then(|server| rows.get(server));
         row.map_or(column.y, |row| row.centre().y)

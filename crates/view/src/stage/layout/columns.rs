@@ -1,5 +1,7 @@
 //! The rows of streams in a folded region, and the horizontal place of each stream in its row.
 
+use windtunnel_engine::kernel::OrderBy;
+
 use super::cards::name_order;
 use super::form::Form;
 use super::slots::ClusterSlots;
@@ -20,9 +22,7 @@ pub(super) struct Column {
 }
 
 /// Streams that stand side by side.
-pub(super) struct ColumnRow {
-    pub(super) columns: Vec<Column>,
-}
+pub(super) type ColumnRow = Vec<Column>;
 
 /// Returns the rows of a region's streams: by rank, and within a rank by name, buckets last. Those that are
 /// compared come first, in the order of their creation, with a row each.
@@ -30,7 +30,7 @@ pub(super) fn column_rows(cluster: &ClusterSlots, width: f64, form: &Form) -> Ve
     let are_lines = form.has_lines;
     let rank = |slot: &usize| cluster.streams[*slot].rank;
     let mut slots: Vec<usize> = (0..cluster.streams.len()).collect();
-    slots.sort_by_key(|slot| {
+    slots.order_by_key(|slot| {
         let stream = &cluster.streams[*slot];
         // The lines of a stream and of its mirrors have the same order in all regions.
         let original = if are_lines { stream.original.as_ref() } else { None };
@@ -42,13 +42,13 @@ pub(super) fn column_rows(cluster: &ClusterSlots, width: f64, form: &Form) -> Ve
         stream.is_plain() && stream.has_lanes() && !are_lines && cluster.compares_streams()
     };
     let mut compared: Vec<usize> = slots.extract_if(.., is_compared).collect();
-    compared.sort_by_key(|slot| cluster.streams[*slot].created);
-    let own_row = |slot| ColumnRow { columns: vec![Column { slot, x: 0.0, w: width }] };
+    compared.order_by_key(|slot| cluster.streams[*slot].created);
+    let own_row = |slot| vec![Column { slot, x: 0.0, w: width }];
     let mut rows: Vec<ColumnRow> = compared.into_iter().map(own_row).collect();
     for peers in slots.chunk_by_mut(|a, b| rank(a) == rank(b)) {
         if are_lines {
             let per_row = streams_per_row(peers.len(), width, MIN_BUCKET_WIDTH);
-            let row = |slots| ColumnRow { columns: equal_columns(slots, per_row, 0.0, width) };
+            let row = |slots| equal_columns(slots, per_row, 0.0, width);
             rows.extend(peers.chunks(per_row).map(row));
         } else {
             add_rank(cluster, peers, width, &mut rows);
@@ -73,14 +73,14 @@ fn add_rank(cluster: &ClusterSlots, peers: &mut [usize], width: f64, rows: &mut 
     let is_origin = |slot: &usize| cluster.streams[*slot].needs.is_origin;
     let mut first_row = per_row;
     if peers.len() > per_row && peers.iter().any(is_origin) {
-        peers.sort_by_key(is_origin);
+        peers.order_by_key(is_origin);
         first_row = (peers.len() - 1) % per_row + 1;
     }
     let (first, others) = peers.split_at(first_row);
     for slots in std::iter::once(first).chain(others.chunks(per_row)) {
         let columns = columns_below_origins(cluster, slots, rows.last())
             .unwrap_or_else(|| equal_columns(slots, slots.len(), margin, width));
-        rows.push(ColumnRow { columns });
+        rows.push(columns);
     }
 }
 
@@ -104,7 +104,7 @@ fn columns_below_origins(
     slots: &[usize],
     above: Option<&ColumnRow>,
 ) -> Option<Vec<Column>> {
-    let mut free = above?.columns.clone();
+    let mut free = above?.clone();
     let column = |slot: &usize| {
         let [origin] = cluster.streams[*slot].origins.as_slice() else { return None };
         let found = free.iter().position(|column| cluster.streams[column.slot].name == *origin)?;

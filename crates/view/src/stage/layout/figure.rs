@@ -165,7 +165,7 @@ fn height_in_rows(slots: &Slots, width: f64) -> f64 {
 /// Returns whether the world is one stream with two apps, and one consumer at most.
 fn is_simple(slots: &Slots) -> bool {
     let [cluster] = slots.clusters.as_slice() else { return false };
-    let apps = cluster.apps.iter().filter(|app| !app.is_unused && !app.is_gone);
+    let apps = cluster.apps.iter().filter(|app| app.has_card());
     matches!(cluster.streams.as_slice(), [only] if only.is_plain())
         && apps.count() == 2
         && cluster.lane_count() <= 1

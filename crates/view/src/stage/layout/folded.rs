@@ -4,10 +4,12 @@
 
 use std::ops::Range;
 
+use windtunnel_engine::kernel::OrderBy;
+
 use super::cards::{self, CardGroup, name_order};
 use super::columns::{Column, ColumnRow, column_rows};
 use super::form::{Form, Stretch};
-use super::slots::{ClusterSlots, Framing, Side};
+use super::slots::{AppSlot, ClusterSlots, Framing, Side};
 use super::streams::{LINE_GAP, StreamRowPlace, USUAL_KEYS, key_rows, name_room};
 use super::{
     ClusterLayout, FOOTER_HEIGHT, Point, Position, REGION_PADDING, Rect, TIGHT_PADDING, app_column,
@@ -107,7 +109,7 @@ impl<'a> Folded<'a> {
         let left_writers = left_writers_width(cluster, inner_width, form);
         let indent = left_writers.map_or(0.0, |width| width + LEFT_ARROW_LENGTH);
         let mut rows = column_rows(cluster, inner_width - indent, form);
-        for column in rows.iter_mut().flat_map(|row| &mut row.columns) {
+        for column in rows.iter_mut().flatten() {
             column.x += indent;
         }
         let mut region = Self {
@@ -165,11 +167,8 @@ impl<'a> Folded<'a> {
             let stream = &self.cluster.streams[column.slot];
             stream.bucket().map_or(0.0, |_| key_rows(stream, self.form) as f64 - USUAL_KEYS as f64)
         };
-        let keys: f64 = self
-            .rows
-            .iter()
-            .filter_map(|row| row.columns.iter().map(extra_keys).reduce(f64::max))
-            .sum();
+        let keys: f64 =
+            self.rows.iter().filter_map(|row| row.iter().map(extra_keys).reduce(f64::max)).sum();
         keys * self.form.key_row
     }
 
@@ -190,7 +189,7 @@ impl<'a> Folded<'a> {
                 let gap = self.gap_above(row, stretch);
                 (y + gap, gap - self.label_height(row))
             };
-            for column in &row.columns {
+            for column in row {
                 let stream = &cluster.streams[column.slot];
                 let corner = Point::new(left + column.x, top);
                 let stream_row = if form.has_lines {
@@ -233,7 +232,7 @@ impl<'a> Folded<'a> {
                 && !apps.iter().any(|group| group.slots.contains(slot))
         };
         let mut left_over: Vec<usize> = (0..cluster.apps.len()).filter(is_left_over).collect();
-        left_over.sort_by_key(|slot| name_order(&cluster.apps[*slot].name));
+        left_over.order_by_key(|slot| name_order(&cluster.apps[*slot].name));
         let left_over = CardGroup::new(cluster, left_over, inner_width, form);
         let left_over = left_over.moved(Point::new(left, y + form.arrow));
         y = y.max(left_over.bottom());
@@ -304,39 +303,9 @@ impl<'a> Folded<'a> {
         if self.left_writers.is_some() {
             return CardGroup::default();
         }
-        let x_between_arrows = match regions_above {
-            0 => None,
-            1 => Some(0.0),
-            several => Some(width / several as f64),
-        };
         let mut slots = writers(cluster);
         let has_several = slots.len() > 1;
-        let centre = |slot: &usize| {
-            let stream =
-                cluster.apps[*slot].writes.as_ref().and_then(|it| cluster.stream_named(it));
-            let rows: &[ColumnRow] = if form.has_lines { &[] } else { &self.rows };
-            match self.position {
-                Position::Free => {}
-                Position::Spoke | Position::SlimSpoke => return width / 2.0,
-                Position::Hub => return HUB_APPS_AT * width,
-            }
-            // A console appears late, and should not push the other writers aside.
-            if has_several && cluster.apps[*slot].side == Side::Any {
-                return 0.0;
-            }
-            match rows
-                .iter()
-                .flat_map(|row| &row.columns)
-                .find(|column| Some(column.slot) == stream)
-            {
-                Some(column) if x_between_arrows.is_none() || column.x > 0.0 => {
-                    padding + column.x + column.w / 2.0
-                }
-                // The arrow from above turns left, and must not seem to come from this app.
-                None if regions_above == 1 => width,
-                _ => x_between_arrows.unwrap_or(width / 2.0),
-            }
-        };
+        let centre = |slot: &usize| self.wanted_centre(&cluster.apps[*slot], has_several);
         slots.sort_by_cached_key(|slot| {
             let app = &cluster.apps[*slot];
             (centre(slot) as i64, app.side == Side::Any, name_order(&app.name))
@@ -404,12 +373,41 @@ impl<'a> Folded<'a> {
         writers.moved(Point::new(0.0, y))
     }
 
+    /// Returns the x position at which the card of a writer would stand if it had the room.
+    fn wanted_centre(&self, app: &AppSlot, has_several: bool) -> f64 {
+        let Self { cluster, form, width, padding, regions_above, .. } = *self;
+        let x_between_arrows = match regions_above {
+            0 => None,
+            1 => Some(0.0),
+            several => Some(width / several as f64),
+        };
+        let stream = app.writes.as_ref().and_then(|it| cluster.stream_named(it));
+        let rows: &[ColumnRow] = if form.has_lines { &[] } else { &self.rows };
+        match self.position {
+            Position::Free => {}
+            Position::Spoke | Position::SlimSpoke => return width / 2.0,
+            Position::Hub => return HUB_APPS_AT * width,
+        }
+        // A console appears late, and should not push the other writers aside.
+        if has_several && app.side == Side::Any {
+            return 0.0;
+        }
+        match rows.iter().flatten().find(|column| Some(column.slot) == stream) {
+            Some(column) if x_between_arrows.is_none() || column.x > 0.0 => {
+                padding + column.x + column.w / 2.0
+            }
+            // The arrow from above turns left, and must not seem to come from this app.
+            None if regions_above == 1 => width,
+            _ => x_between_arrows.unwrap_or(width / 2.0),
+        }
+    }
+
     /// Returns the distance of a row of streams from what is above it.
     fn gap_above(&self, row: &ColumnRow, stretch: Stretch) -> f64 {
         if self.form.has_lines {
             return LINE_GAP;
         }
-        let streams = || row.columns.iter().map(|column| &self.cluster.streams[column.slot]);
+        let streams = || row.iter().map(|column| &self.cluster.streams[column.slot]);
         let label = self.label_height(row);
         let extra_length = if streams().any(|it| it.needs.is_copy) {
             COPY_ARROW_STRETCH
@@ -421,8 +419,7 @@ impl<'a> Folded<'a> {
 
     /// Returns the room that the labels of the arrows into a row's streams need above it.
     fn label_height(&self, row: &ColumnRow) -> f64 {
-        let has_label =
-            row.columns.iter().any(|column| self.cluster.streams[column.slot].needs.labels > 0);
+        let has_label = row.iter().any(|column| self.cluster.streams[column.slot].needs.labels > 0);
         let fits_title_line = self.position == Position::Hub && self.width >= WIDE_HUB_WIDTH;
         if has_label && !fits_title_line { LABEL_HEIGHT } else { 0.0 }
     }
@@ -430,10 +427,7 @@ impl<'a> Folded<'a> {
 
 /// Returns the slots of the apps that do not only read.
 fn writers(cluster: &ClusterSlots) -> Vec<usize> {
-    let is_writer = |slot: &usize| {
-        let app = &cluster.apps[*slot];
-        !app.is_below && !app.is_unused && !app.is_gone
-    };
+    let is_writer = |slot: &usize| !cluster.apps[*slot].is_below && cluster.apps[*slot].has_card();
     (0..cluster.apps.len()).filter(is_writer).collect()
 }
 

@@ -5,6 +5,8 @@
 
 use std::ops::Range;
 
+use windtunnel_engine::kernel::OrderBy;
+
 use crate::base::palette::Token;
 use crate::model::{Anchor, Chip, ChipLook, Label, Pill, Point, Rect, TextStyle};
 
@@ -26,9 +28,14 @@ impl LabelPlacer {
         self.taken.push(rect);
     }
 
-    /// Reserves the place of a label, even if it is not free.
-    pub(crate) fn take_label(&mut self, label: Option<&Label>) {
-        self.taken.extend(label.map(Label::rect));
+    /// Marks the places of these labels as taken.
+    pub(crate) fn take_labels<'a>(&mut self, labels: impl IntoIterator<Item = &'a Label>) {
+        self.taken.extend(labels.into_iter().map(Label::rect));
+    }
+
+    /// Marks the places of these plates as taken.
+    pub(crate) fn take_pills<'a>(&mut self, pills: impl IntoIterator<Item = &'a Pill>) {
+        self.taken.extend(pills.into_iter().map(|pill| pill.rect));
     }
 
     pub(crate) fn is_free(&self, rect: &Rect) -> bool {
@@ -70,10 +77,8 @@ impl LabelPlacer {
 
     /// Returns a plate centred at a point, if the place is free.
     pub(crate) fn plate_at(&mut self, at: Point, text: &str, tone: Token) -> Option<Pill> {
-        let w = TextStyle::SmallMono.width(text) + 14.0;
-        let h = 18.0;
-        let rect = Rect::new(at.x - w / 2.0, at.y - h / 2.0, w, h);
-        self.try_take(rect).then(|| pill(rect, text, tone))
+        let plate = plate(at, text, tone);
+        self.try_take(plate.rect).then_some(plate)
     }
 }
 
@@ -87,12 +92,17 @@ pub(crate) fn plate(at: Point, text: &str, tone: Token) -> Pill {
 fn pill(rect: Rect, text: &str, tone: Token) -> Pill {
     let at = Point::new(rect.centre().x, rect.y + 13.0);
     let style = TextStyle::SmallMono;
-    Pill { rect, label: Label { text: text.to_owned(), at, anchor: Anchor::Middle, style, tone } }
+    Pill { rect, label: Label::new(text.to_owned(), at, style, tone).anchored(Anchor::Middle) }
 }
 
 /// Returns a label that begins at `x` and is vertically centred in `row`.
 pub(crate) fn in_row(text: String, row: Rect, x: f64, style: TextStyle, tone: Token) -> Label {
-    Label { text, at: Point::new(x, row.centre().y + 4.0), anchor: Anchor::Start, style, tone }
+    Label::new(text, Point::new(x, row.centre().y + 4.0), style, tone)
+}
+
+/// Returns a label in the middle of a box.
+pub(crate) fn centred(text: String, rect: Rect, style: TextStyle, tone: Token) -> Label {
+    in_row(text, rect, rect.centre().x, style, tone).anchored(Anchor::Middle)
 }
 
 /// Returns a chip of a height, centred at a point.
@@ -100,8 +110,7 @@ pub(crate) fn chip(at: Point, text: &str, tone: Token, look: ChipLook, height: f
     let style = TextStyle::Mono;
     let w = style.width(text) + height / 2.0;
     let rect = Rect::new(at.x - w / 2.0, at.y - height / 2.0, w, height);
-    let label =
-        Label { anchor: Anchor::Middle, ..in_row(text.to_owned(), rect, at.x, style, Token::Text) };
+    let label = in_row(text.to_owned(), rect, at.x, style, Token::Text).anchored(Anchor::Middle);
     Chip { rect, label: Some(label), tone, look }
 }
 
@@ -113,7 +122,7 @@ pub(crate) fn pick_most_urgent<T, K: Ord>(
     urgency: impl Fn(&T) -> K,
 ) -> Vec<&T> {
     let mut chosen: Vec<usize> = (0..items.len()).collect();
-    chosen.sort_by_key(|n| std::cmp::Reverse(urgency(&items[*n])));
+    chosen.order_by_key(|n| std::cmp::Reverse(urgency(&items[*n])));
     chosen.truncate(places);
     chosen.sort_unstable();
     let mut later = chosen.iter().copied().filter(|n| *n >= places);
@@ -170,13 +179,7 @@ mod tests {
     #[test]
     fn a_label_that_would_overlap_an_earlier_one_is_left_out() {
         let mut placer = LabelPlacer::new(Rect::new(0.0, 0.0, 200.0, 100.0));
-        let at = |x| Label {
-            text: "ORDERS".into(),
-            at: Point::new(x, 50.0),
-            anchor: Anchor::Start,
-            style: TextStyle::Mono,
-            tone: Token::Text,
-        };
+        let at = |x| Label::new("ORDERS".into(), Point::new(x, 50.0), TextStyle::Mono, Token::Text);
         assert!(placer.label(at(10.0)).is_some());
         assert!(placer.label(at(20.0)).is_none());
         assert!(placer.label(at(100.0)).is_some());

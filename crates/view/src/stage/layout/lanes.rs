@@ -76,25 +76,20 @@ impl LanePlaces {
         let mark_height = MARK_HEIGHT.min(form.lane - 2.0 * MARK_MARGIN);
         for slot in stream.lanes.most_urgent(form.max_lanes) {
             let name = Arc::clone(&slot.name);
-            let lane = match names {
+            let (rect, heading, marks) = match names {
                 LaneNames::Beside(width) => {
                     let rect = lanes.add_row(form.lane.max(min_height(&name)));
                     let y = rect.centre().y - mark_height / 2.0;
                     let marks = Rect::new(rect.x + width, y, rect.w - width, mark_height);
-                    LanePlace { name, rect, heading: Rect { w: width, ..rect }, marks: Some(marks) }
+                    (rect, Rect { w: width, ..rect }, marks)
                 }
                 LaneNames::Above(height) => {
                     let rect = lanes.add_row(height + mark_height + MARK_MARGIN);
                     let marks = Rect { y: rect.y + height, h: mark_height, ..rect };
-                    LanePlace {
-                        name,
-                        rect,
-                        heading: Rect { h: height, ..rect },
-                        marks: Some(marks),
-                    }
+                    (rect, Rect { h: height, ..rect }, marks)
                 }
             };
-            lanes.all.push(lane);
+            lanes.all.push(LanePlace { name, rect, heading, marks: Some(marks) });
         }
         if stream.lanes.named.len() > form.max_lanes {
             lanes.more = Some(lanes.add_row(NAME_LINE_HEIGHT));
@@ -107,13 +102,8 @@ impl LanePlaces {
         let room = form.max_lanes - self.all.len();
         for index in 0..stream.lanes.internal_room.min(room) {
             let rect = self.add_row(NAME_LINE_HEIGHT);
-            if let Some(name) = stream.lanes.internal.get(index) {
-                self.all.push(LanePlace {
-                    name: Arc::clone(name),
-                    rect,
-                    heading: rect,
-                    marks: None,
-                });
+            if let Some(name) = stream.lanes.internal.get(index).cloned() {
+                self.all.push(LanePlace { name, rect, heading: rect, marks: None });
             }
         }
         if stream.lanes.internal_room > room && self.more.is_none() {

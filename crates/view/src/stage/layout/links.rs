@@ -100,20 +100,12 @@ mod tests {
             let others = laid_out.iter().take(n).flat_map(|path| legs(path));
             for (a, b) in others {
                 for (c, d) in legs(path) {
-                    let overlap = |p: f64, q: f64, r: f64, s: f64| {
-                        p.max(q).min(r.max(s)) - p.min(q).max(r.min(s))
-                    };
-                    let are_horizontal = (a.y - b.y).abs() < 0.1 && (c.y - d.y).abs() < 0.1;
-                    let are_vertical = (a.x - b.x).abs() < 0.1 && (c.x - d.x).abs() < 0.1;
-                    let near = |p: f64, q: f64| (p - q).abs() < 3.0;
-                    assert!(
-                        !(are_horizontal && near(a.y, c.y) && overlap(a.x, b.x, c.x, d.x) > 1.0),
-                        "{laid_out:?}"
-                    );
-                    assert!(
-                        !(are_vertical && near(a.x, c.x) && overlap(a.y, b.y, c.y, d.y) > 1.0),
-                        "{laid_out:?}"
-                    );
+                    // The second round checks vertical legs.
+                    let pair = [Rect::between(a, b), Rect::between(c, d)];
+                    for [one, other] in [pair, pair.map(|leg| leg.transposed())] {
+                        let shared = one.right().min(other.right()) - one.x.max(other.x);
+                        assert!(shared <= 1.0 || (one.y - other.y).abs() >= 3.0, "{laid_out:?}");
+                    }
                 }
             }
         }

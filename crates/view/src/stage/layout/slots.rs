@@ -16,9 +16,10 @@ use crate::base::tints::Tints;
 use crate::query::app_streams::Reading;
 
 /// The role of an app in the layout.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub enum Side {
     /// It writes, and perhaps reads too.
+    #[default]
     Writer,
     /// It only reads.
     Reader,
@@ -75,7 +76,7 @@ pub(crate) enum CardBody {
 }
 
 /// The place of an app.
-#[derive(Debug, Clone, PartialEq)]
+#[derive(Debug, Clone, PartialEq, Default)]
 pub(crate) struct AppSlot {
     pub(super) name: Arc<str>,
     pub(super) side: Side,
@@ -93,6 +94,12 @@ pub(crate) struct AppSlot {
     pub(crate) writes: Option<Arc<str>>,
     /// The stream of its region that it has last read.
     pub(crate) reads: Option<Reading>,
+}
+
+impl AppSlot {
+    pub(super) const fn has_card(&self) -> bool {
+        !self.is_unused && !self.is_gone
+    }
 }
 
 /// The room that a stream needs around its cells.
@@ -115,7 +122,7 @@ pub(crate) struct StreamNeeds {
 }
 
 /// The place of a stream.
-#[derive(Debug, Clone, PartialEq)]
+#[derive(Debug, Clone, PartialEq, Default)]
 pub(crate) struct StreamSlot {
     pub(super) name: Arc<str>,
     /// Its keys or objects, if it is shown as rows of them.
@@ -344,16 +351,10 @@ impl Slots {
             return;
         }
         cluster_slots.streams.retain(|stream| names.contains(&&stream.name));
-        cluster_slots.streams.extend(new.into_iter().map(|name| StreamSlot {
-            name: Arc::clone(name),
-            rows: Vec::new(),
-            needs: StreamNeeds::default(),
-            created: Time::ZERO,
-            lanes: LaneSlots::default(),
-            origins: Vec::new(),
-            original: None,
-            rank: 0,
-        }));
+        cluster_slots.streams.extend(
+            new.into_iter()
+                .map(|name| StreamSlot { name: Arc::clone(name), ..StreamSlot::default() }),
+        );
     }
 
     /// Takes the slots from the streams of a cluster that are not shown, of which `count` exist now.
@@ -403,13 +404,8 @@ impl Slots {
                 name: name.into(),
                 side,
                 is_below: side == Side::Reader,
-                has_button: false,
-                body: CardBody::Text,
-                server: None,
                 is_unused: side == Side::Any,
-                is_gone: false,
-                writes: None,
-                reads: None,
+                ..AppSlot::default()
             });
             apps.len() - 1
         });

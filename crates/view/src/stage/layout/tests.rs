@@ -248,7 +248,7 @@ fn the_usual_scenes_fit_the_usual_stages() {
 /// The sizes are those of the stage beside a lesson in a frame of 358 by 640, in one of 700 by 520 with the
 /// console open, and of the flattest stage that has room for five rows.
 #[test]
-fn a_small_stage_shows_an_unfolded_cluster_whole() {
+fn a_small_stage_shows_all_of_an_unfolded_cluster() {
     for size in [(358.0, 236.0), (428.0, 249.0), (1160.0, 210.0)] {
         for servers in 1..=5 {
             let mut slots = slots_for_regions(&[servers], &["A"], 4);

@@ -1,7 +1,7 @@
 //! The arrows of a folded region: from writers to the cell that is being written, and from a stream or a lane
 //! to its readers. Collapsed streams have no room for them.
 
-use windtunnel_engine::kernel::{Link, ProcId};
+use windtunnel_engine::kernel::{Link, ProcId, ProcState};
 use windtunnel_engine::world::StreamView;
 
 use super::app_words::{failed_write, last_call};
@@ -11,7 +11,7 @@ use super::context::StageContext;
 use super::flows::entry_ports;
 use super::hub_routes::straight_down;
 use super::places::AppPlace;
-use crate::model::{AppArrow, AppPill, ConsumerForm, Path, Point, Rect, Stage, StreamRow, UpState};
+use crate::model::{AppArrow, AppPill, Path, Point, Rect, Stage, StreamRow};
 use crate::query::bucket::Watcher;
 use crate::stage::layout::routing::{OBSTACLE_DISTANCE, Port, Router};
 use crate::stage::layout::{ClusterLayout, StreamRowPlace};
@@ -101,7 +101,7 @@ pub(super) fn draw(
                 is_idle: card.is_off
                     || lacks_consumer
                     || (writes && has_failed_to_write(cx, app.process))
-                    || card.state != UpState::Up
+                    || card.state != ProcState::Up
                     || is_cut_off(cx, app.process),
             }));
         }
@@ -110,12 +110,12 @@ pub(super) fn draw(
 
 /// Returns whether an app's last write has failed. A solid arrow would tie that to the last stored message.
 fn has_failed_to_write(cx: StageContext<'_>, app: ProcId) -> bool {
-    cx.names.world().client(app).and_then(last_call).and_then(failed_write).is_some()
+    cx.world().client(app).and_then(last_call).and_then(failed_write).is_some()
 }
 
 /// Returns whether the link between an app and the server of its last connection is broken.
 fn is_cut_off(cx: StageContext<'_>, app: ProcId) -> bool {
-    let world = cx.names.world();
+    let world = cx.world();
     world
         .last_server(app)
         .and_then(|server| world.sim().link(app, server))
@@ -220,7 +220,5 @@ fn add_consumer(
     let apps_consumer = without_lane.find(|it| {
         Watcher::from_consumer(cx.names, it).is_some_and(|it| it.app == Some(app.process))
     });
-    stream_row
-        .consumers
-        .extend(apps_consumer.map(|it| consumers::mark(cx, stream, it, at, ConsumerForm::Dot)));
+    stream_row.consumers.extend(apps_consumer.map(|it| consumers::mark(cx, stream, it, at, None)));
 }

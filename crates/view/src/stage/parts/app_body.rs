@@ -6,7 +6,7 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use windtunnel_engine::client::{Activity, Client, Task};
-use windtunnel_engine::kernel::Time;
+use windtunnel_engine::kernel::{ProcState, Time};
 use windtunnel_engine::world::bucket::SubjectKind;
 use windtunnel_engine::world::results::StreamKey;
 
@@ -19,14 +19,12 @@ use super::places::AppPlace;
 use crate::base::entity::Entity;
 use crate::base::format::{count, escaped, grouped, size};
 use crate::base::palette::Token;
-use crate::base::tints::MessageToTint;
 use crate::model::{
     Anchor, AppPill, Chip, ChipLook, Label, Point, Rect, TextStyle, Timer, TimerKind, TimerText,
-    UpState,
 };
 use crate::query::holding::{Holding, Progress, Transfer};
 use crate::query::stream_content::get;
-use crate::stage::layout::labels::{chip, fit, in_row};
+use crate::stage::layout::labels::{centred, chip, fit};
 use crate::stage::layout::{TWO_LINE_CARD_HEIGHT, VALUE_LINE_HEIGHT};
 
 /// The room at the right of a low card for the number of its task.
@@ -60,12 +58,9 @@ pub(super) fn add(cx: StageContext<'_>, place: &AppPlace, card: &mut AppPill) {
     if has_consumer
         && card.rect.h < TWO_LINE_CARD_HEIGHT
         && card.chips.is_empty()
-        && card.state == UpState::Up
+        && card.state == ProcState::Up
     {
-        add_summary(
-            cx.names.world().client(place.process).into_iter().flat_map(brief_states),
-            card,
-        );
+        add_summary(cx.world().client(place.process).into_iter().flat_map(brief_states), card);
         if card.is_off
             && let Some(state) = card.words.last_mut()
         {
@@ -78,8 +73,7 @@ pub(super) fn add(cx: StageContext<'_>, place: &AppPlace, card: &mut AppPill) {
 fn add_summary(texts: impl IntoIterator<Item = String>, card: &mut AppPill) {
     let x = card.button.as_ref().map_or(card.rect.right() - PAD, |button| button.rect.x - CHIP_GAP);
     let at = Point::new(x, card.name.at.y);
-    let label =
-        |text| Label { text, at, anchor: Anchor::End, style: TextStyle::Small, tone: Token::Muted };
+    let label = |text| Label::new(text, at, TextStyle::Small, Token::Muted).anchored(Anchor::End);
     let name_end = card.name.rect().right() + CHIP_GAP;
     card.words.extend(texts.into_iter().map(label).find(|label| label.rect().x > name_end));
 }
@@ -87,13 +81,7 @@ fn add_summary(texts: impl IntoIterator<Item = String>, card: &mut AppPill) {
 /// Returns a line of a card's body, with its base line this far below the card's top.
 fn body_line(card: &AppPill, text: &str, y: f64, style: TextStyle, tone: Token) -> Label {
     let at = Point::new(card.rect.x + PAD, card.rect.y + y);
-    Label {
-        text: fit(text, style, card.rect.w - 2.0 * PAD),
-        at,
-        anchor: Anchor::Start,
-        style,
-        tone,
-    }
+    Label::new(fit(text, style, card.rect.w - 2.0 * PAD), at, style, tone)
 }
 
 /// Adds the keys and values that an app watches, one per line.
@@ -145,30 +133,18 @@ fn add_tasks(
     card: &mut AppPill,
 ) {
     let rect = card.rect;
-    let client = cx.names.world().client(place.process);
-    let work = if card.state == UpState::Up { work } else { None };
-    let mut timer = work.map(|during| Timer {
-        owner: card.entity.clone(),
-        kind: TimerKind::Work,
-        bar: Rect::new(
-            rect.x + PAD,
-            rect.bottom() - (rect.h / 8.0).min(5.0),
-            rect.w - 2.0 * PAD,
-            2.5,
-        ),
-        during,
-        text: None,
-    });
+    let client = cx.world().client(place.process);
+    let work = if card.state == ProcState::Up { work } else { None };
+    let inner = Rect { x: rect.x + PAD, w: rect.w - 2.0 * PAD, ..rect };
+    let bar = Rect { y: rect.bottom() - (rect.h / 8.0).min(5.0), h: 2.5, ..inner };
+    let owner = card.entity.clone();
+    card.timer = work.map(|during| Timer { owner, kind: TimerKind::Work, bar, during, text: None });
     let finished = client.and_then(Client::app).map_or(0, |app| app.counters().finished);
     if rect.h <= TWO_LINE_CARD_HEIGHT {
         // A card without a body shows its first few tasks beside its name, and those that it did below them.
         let free = card.name.rect().right() + CHIP_GAP..rect.right() - CHIP_GAP;
-        let row = Rect::new(
-            free.start,
-            (card.name.at.y - 14.0).max(rect.y + 1.5),
-            free.end - free.start,
-            16.0,
-        );
+        let y = (card.name.at.y - 14.0).max(rect.y + 1.5);
+        let row = Rect::new(free.start, y, free.end - free.start, 16.0);
         add_chips(cx, place, tasks, row, card);
         let unused = card.chips.last().map_or(0.0, |last| free.end - last.rect.right());
         card.chips = card.chips.iter().map(|it| it.moved(Point::new(unused, 0.0))).collect();
@@ -187,18 +163,18 @@ fn add_tasks(
             add_finished_tasks(cx, finished, &activity, card);
             card.activity = Some(activity);
         }
-        card.timer = timer;
         return;
     }
     add_finished_tasks(cx, finished, &card.name.clone(), card);
-    add_chips(
-        cx,
-        place,
-        tasks,
-        Rect::new(rect.x + PAD, rect.y + BODY_TOP - 1.0, rect.w - 2.0 * PAD, 20.0),
-        card,
-    );
+    add_chips(cx, place, tasks, Rect { y: rect.y + BODY_TOP - 1.0, h: 20.0, ..inner }, card);
+    add_work_status(client, tasks, card);
+}
+
+/// Turns the activity of a tall card into the line below its tasks.
+fn add_work_status(client: Option<&Client>, tasks: &[Arc<Task>], card: &mut AppPill) {
+    let rect = card.rect;
     let Some(activity) = card.activity.take() else { return };
+    let mut timer = card.timer.take();
     // Without a task, the state takes its place.
     let status_y = if tasks.is_empty() { BODY_TOP + 18.0 } else { rect.h - 12.0 };
     let status = |text: &str| body_line(card, text, status_y, activity.style, activity.tone);
@@ -208,15 +184,12 @@ fn add_tasks(
     match (&mut timer, client.and_then(Client::activity)) {
         (Some(timer), _) => {
             timer.bar = Rect { y: rect.bottom() - 7.5, h: 3.5, ..timer.bar };
-            let words = match tasks.len() {
-                ..=1 => vec!["Working,".to_owned()],
-                held => {
-                    vec![format!("Working, {} in its buffer,", held - 1), "Working,".to_owned()]
-                }
-            };
+            let with_buffer =
+                (tasks.len() > 1).then(|| format!("Working, {} in its buffer,", tasks.len() - 1));
+            let mut words = with_buffer.into_iter().chain(["Working,".to_owned()]);
             let fits =
                 |text: &String| activity.style.width(text) + TIME_LEFT_WIDTH <= rect.w - 2.0 * PAD;
-            let label = status(&words.into_iter().find(fits).unwrap_or_default());
+            let label = status(&words.find(fits).unwrap_or_default());
             timer.text = Some(TimerText { label, after: "left" });
         }
         (_, Some(Activity::Idle)) => {
@@ -239,7 +212,7 @@ fn add_chips(
     row: Rect,
     card: &mut AppPill,
 ) {
-    let jetstream = cx.names.world().jetstream_of(place.process);
+    let jetstream = cx.world().jetstream_of(place.process);
     let chip_at = |text: &str, x: f64, tone: Token, look: ChipLook| {
         let chip = chip(Point::new(0.0, row.centre().y), text, tone, look, row.h);
         chip.moved(Point::new(x - chip.rect.x, 0.0))
@@ -263,16 +236,11 @@ fn add_chips(
             return;
         }
         let stream = StreamKey { jetstream, name: Arc::clone(&task.stream) };
-        let (tone, _) = cx.tint(MessageToTint {
-            stream: &stream,
-            seq: Some(task.seq),
-            subject: &task.subject,
-            payload: &[],
-        });
+        let (tone, _) = cx.tint(&stream, Some(task.seq), &task.subject, &[]);
         let message =
             Entity::Message { cluster: place.cluster, stream: stream.name, seq: task.seq };
         // A crashed worker no longer has its tasks.
-        let look = if card.state == UpState::Down {
+        let look = if card.state == ProcState::Down {
             ChipLook::Dashed
         } else if cx.attention.solid().contains(&message) {
             ChipLook::Solid
@@ -346,10 +314,7 @@ fn add_transfer(cx: StageContext<'_>, transfer: &Transfer, card: &mut AppPill) {
         let style = TextStyle::Small;
         let fits = |text: &String| style.width(text) + 6.0 <= run.rect.w;
         let text = [format!("chunk {numbers}"), numbers].into_iter().find(fits);
-        let label = text.map(|text| Label {
-            anchor: Anchor::Middle,
-            ..in_row(text, run.rect, run.rect.centre().x, style, Token::Muted)
-        });
+        let label = text.map(|text| centred(text, run.rect, style, Token::Muted));
         card.chips.push(Chip { rect: run.rect, label, tone, look });
     }
 }

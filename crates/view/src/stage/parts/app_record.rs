@@ -7,7 +7,6 @@ use super::app_words::last_call;
 use super::context::StageContext;
 use crate::base::format::grouped;
 use crate::base::palette::Token;
-use crate::base::tints::MessageToTint;
 use crate::model::{Anchor, AppPill, Chip, ChipLook, Label, Point, TextStyle};
 use crate::stage::layout::TWO_LINE_CARD_HEIGHT;
 use crate::stage::layout::labels::chip;
@@ -22,7 +21,7 @@ const CHIP_HEIGHT: f64 = 16.0;
 /// Adds the number of an app's publishes that were rejected or got no answer: beside its name, or else in
 /// place of its activity, and to its description.
 pub(super) fn add_failed_publishes(cx: StageContext<'_>, card: &mut AppPill) {
-    let world = cx.names.world();
+    let world = cx.world();
     let app = world.client(card.process).and_then(Client::app);
     // An election or a counter works by having writes rejected.
     let expects_rejections = app.is_some_and(|app| matches!(**app.behaviour(), Behaviour::Kv(_)));
@@ -47,13 +46,8 @@ pub(super) fn add_failed_publishes(cx: StageContext<'_>, card: &mut AppPill) {
     }
     let right = card.button.as_ref().map_or(card.rect.right() - PAD, |button| button.rect.x - GAP);
     let at = Point::new(right, card.name.at.y);
-    let label = |text| Label {
-        text,
-        at,
-        anchor: Anchor::End,
-        style: TextStyle::Strong,
-        tone: Token::Deliver,
-    };
+    let label =
+        |text| Label::new(text, at, TextStyle::Strong, Token::Deliver).anchored(Anchor::End);
     let name_end = card.name.rect().right() + GAP;
     let texts =
         [text, format!("{} not acked", grouped(total)), format!("{} unacked", grouped(total))];
@@ -84,19 +78,16 @@ pub(super) fn add_finished_tasks(
     beside: &Label,
     card: &mut AppPill,
 ) {
-    let world = cx.names.world();
+    let world = cx.world();
     let is_done_twice =
         |task: &FinishedTask| world.harm_in(&task.stream).has(Count::DoneTwice, task.id.seq);
     // A crash at the end of the work shows only once the task has turned out to be done twice.
     let tasks: Vec<&FinishedTask> =
         world.finished_by(card.process).filter(|it| !it.has_crashed || is_done_twice(it)).collect();
     let acked = tasks.iter().filter(|task| !task.has_crashed).count() as u64;
-    let words = |text: String, right: f64| Label {
-        text,
-        at: Point::new(right, beside.at.y),
-        anchor: Anchor::End,
-        style: TextStyle::Small,
-        tone: Token::Muted,
+    let words = |text: String, right: f64| {
+        Label::new(text, Point::new(right, beside.at.y), TextStyle::Small, Token::Muted)
+            .anchored(Anchor::End)
     };
     let chip_before = |task: &FinishedTask, right: f64| {
         let (tone, look) = if is_done_twice(task) {
@@ -106,13 +97,7 @@ pub(super) fn add_finished_tasks(
             let subject = tracked
                 .and_then(|it| it.placement(&task.stream, task.id))
                 .map_or("", |it| &it.subject);
-            let message = MessageToTint {
-                stream: &task.stream,
-                seq: Some(task.id.seq),
-                subject,
-                payload: &[],
-            };
-            (cx.tint(message).0, ChipLook::Pale)
+            (cx.tint(&task.stream, Some(task.id.seq), subject, &[]).0, ChipLook::Pale)
         };
         let at = Point::new(0.0, beside.at.y - 4.0);
         let chip = chip(at, &format!("#{}", task.id.seq), tone, look, CHIP_HEIGHT);

@@ -2,7 +2,7 @@
 
 use windtunnel_engine::client::app_config::Job;
 use windtunnel_engine::client::kv::{KvResult, OpKind};
-use windtunnel_engine::client::{Activity, Behaviour, Call, Client, OpRecord, Outcome};
+use windtunnel_engine::client::{Activity, Behaviour, Call, CallOutcome, Client, OpRecord};
 use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::world::bucket::SubjectKind;
 use windtunnel_engine::world::{ClientSpec, Role, World};
@@ -11,7 +11,7 @@ use crate::base::format::{count, escaped};
 use crate::base::names::Names;
 use crate::base::palette::Token;
 use crate::model::caption_builder::inbox_owner;
-use crate::model::{AppIcon, ProgramState, TextStyle};
+use crate::model::{Icon, ProgramState, TextStyle};
 use crate::query::activity;
 
 /// The maximum number of characters that are shown of a value.
@@ -23,7 +23,7 @@ pub(super) fn icon(
     process: ProcId,
     client: Option<&Client>,
     leads: bool,
-) -> AppIcon {
+) -> Icon {
     let behaviour = client.and_then(Client::app).map(|program| &**program.behaviour());
     let has_button = || names.spec(process).is_some_and(|spec| spec.publishes.is_some());
     let subject = match behaviour {
@@ -34,30 +34,30 @@ pub(super) fn icon(
     };
     // A publisher that writes to a bucket or an object store does not get the shopping cart.
     if subject.is_some_and(|subject| SubjectKind::parse(subject).is_some()) {
-        return AppIcon::Console;
+        return Icon::Prompt;
     }
     match behaviour {
         Some(Behaviour::Kv(app)) => match app.job {
-            Job::Config => AppIcon::Config,
-            Job::Service => AppIcon::Service,
-            Job::Elector if leads => AppIcon::Leader,
-            Job::Elector => AppIcon::Candidate,
-            Job::Counter => AppIcon::Counter,
+            Job::Config => Icon::Sliders,
+            Job::Service => Icon::Beat,
+            Job::Elector if leads => Icon::Crown,
+            Job::Elector => Icon::Ballot,
+            Job::Counter => Icon::PlusOne,
         },
         _ => match role(names, process) {
             // Without a behaviour or a button, it only runs commands that are typed for it.
-            Role::Publisher if behaviour.is_none() && !has_button() => AppIcon::Console,
-            Role::Publisher => AppIcon::Publisher,
-            Role::Subscriber => AppIcon::Subscriber,
-            Role::Worker => AppIcon::Worker,
-            Role::Console => AppIcon::Console,
-            Role::Wire => AppIcon::Wire,
-            Role::Program => AppIcon::Program,
+            Role::Publisher if behaviour.is_none() && !has_button() => Icon::Prompt,
+            Role::Publisher => Icon::Cart,
+            Role::Subscriber => Icon::Chart,
+            Role::Worker => Icon::Cog,
+            Role::Console => Icon::Prompt,
+            Role::Wire => Icon::Plug,
+            Role::Program => Icon::Code,
         },
     }
 }
 
-/// Returns an app's activity, worded for a line of this width.
+/// Returns an app's activity, formatted for a line of this width.
 pub(super) fn activity_line(names: Names<'_>, process: ProcId, width: f64) -> String {
     let world = names.world();
     let spec = names.spec(process);
@@ -144,7 +144,7 @@ pub(super) fn is_idle(client: &Client) -> bool {
 fn has_published(client: &Client) -> bool {
     last_call(client).is_some_and(|op| {
         matches!(*op.call, Call::Publish { .. })
-            && matches!(op.outcome.as_deref(), Some(Outcome::Sent { .. }))
+            && matches!(op.outcome.as_deref(), Some(CallOutcome::Sent { .. }))
     })
 }
 
@@ -182,12 +182,14 @@ pub(super) fn tone(client: &Client) -> Token {
         (None | Some(Activity::Off), _) if last_call(client).and_then(failed_write).is_some() => {
             Token::Fault
         }
-        (None | Some(Activity::Off), Some(Some(outcome @ Outcome::Acked { .. })))
+        (None | Some(Activity::Off), Some(Some(outcome @ CallOutcome::Acked { .. })))
             if outcome.error().is_none() =>
         {
             Token::Ack
         }
-        (None | Some(Activity::Off), Some(None | Some(Outcome::TimedOut { .. }))) => Token::Deliver,
+        (None | Some(Activity::Off), Some(None | Some(CallOutcome::TimedOut { .. }))) => {
+            Token::Deliver
+        }
         _ => Token::Muted,
     }
 }
@@ -195,12 +197,12 @@ pub(super) fn tone(client: &Client) -> Token {
 /// Returns the words for a rejected publish, or a put without success; none for any other call.
 pub(super) fn failed_write(op: &OpRecord) -> Option<&'static str> {
     match (&*op.call, op.outcome.as_deref()?) {
-        (Call::JsPublish { .. }, Outcome::NoResponders) => Some("no responders"),
+        (Call::JsPublish { .. }, CallOutcome::NoResponders) => Some("no responders"),
         (Call::JsPublish { .. }, outcome) if outcome.error().is_some() => Some("rejected"),
-        (Call::Kv(call), Outcome::TimedOut { .. }) if call.act == OpKind::Put => {
+        (Call::Kv(call), CallOutcome::TimedOut { .. }) if call.act == OpKind::Put => {
             Some("put timed out")
         }
-        (Call::Kv(call), Outcome::NoResponders | Outcome::Kv(Err(_)))
+        (Call::Kv(call), CallOutcome::NoResponders | CallOutcome::Kv(Err(_)))
             if call.act == OpKind::Put =>
         {
             Some("put failed")
@@ -251,18 +253,18 @@ fn last_call_text(client: &Client) -> Option<String> {
     Some(match op.outcome.as_deref() {
         None => format!("no {asks_for} yet"),
         Some(outcome) if outcome.error().is_some() => "failed".to_owned(),
-        Some(Outcome::Acked { .. }) => "got ack".to_owned(),
-        Some(Outcome::Kv(Ok(KvResult::Revision(revision)))) => format!("revision {revision}"),
-        Some(Outcome::Kv(Ok(KvResult::Entry(entry)))) => {
+        Some(CallOutcome::Acked { .. }) => "got ack".to_owned(),
+        Some(CallOutcome::Kv(Ok(KvResult::Revision(revision)))) => format!("revision {revision}"),
+        Some(CallOutcome::Kv(Ok(KvResult::Entry(entry)))) => {
             format!("got {} = {}", entry.key, escaped(&entry.value, MAX_VALUE_CHARS))
         }
-        Some(Outcome::Kv(Ok(KvResult::Entries(entries)))) => {
+        Some(CallOutcome::Kv(Ok(KvResult::Entries(entries)))) => {
             format!("got {}", count(entries.len() as u64, "revision"))
         }
-        Some(Outcome::Kv(Err(_))) => "failed".to_owned(),
-        Some(Outcome::Replies(replies)) => format!("got {}", replies.first()?.text()),
-        Some(Outcome::TimedOut { .. }) => format!("no {asks_for}"),
-        Some(Outcome::NoResponders) => "no responders".to_owned(),
+        Some(CallOutcome::Kv(Err(_))) => "failed".to_owned(),
+        Some(CallOutcome::Replies(replies)) => format!("got {}", replies.first()?.text()),
+        Some(CallOutcome::TimedOut { .. }) => format!("no {asks_for}"),
+        Some(CallOutcome::NoResponders) => "no responders".to_owned(),
         _ => return None,
     })
 }

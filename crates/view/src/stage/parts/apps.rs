@@ -1,7 +1,7 @@
 //! Applications: cards with their name, their activity, their contents, and a button to publish.
 
 use windtunnel_engine::client::{Activity, Client};
-use windtunnel_engine::kernel::{EventKind, ProcState};
+use windtunnel_engine::kernel::{EventKind, OrderBy, ProcState};
 use windtunnel_engine::nats::subject;
 use windtunnel_engine::world::{ClientSpec, ClusterId, Role, StreamView};
 
@@ -9,14 +9,12 @@ use super::app_words::{activity_line, icon, is_idle, received, role, tone};
 use super::context::StageContext;
 use super::fault_mark::mark;
 use super::places::AppPlace;
-use super::{app_body, app_record, up_state};
+use super::{app_body, app_record};
 use crate::actions::faults;
 use crate::base::entity::Entity;
 use crate::base::format::count;
 use crate::base::palette::Token;
-use crate::model::{
-    Anchor, AppButton, AppCount, AppPill, Label, Pill, Point, Rect, Stage, TextStyle, UpState,
-};
+use crate::model::{AppButton, AppCount, AppPill, Label, Pill, Point, Rect, Stage, TextStyle};
 use crate::query::activity;
 use crate::query::holding::Holding;
 use crate::stage::layout::labels::{LabelPlacer, fit, pick_most_urgent, plate};
@@ -57,13 +55,13 @@ pub(super) fn draw(
             }
         }
     }
-    stage.apps.sort_by_key(|app| app.process);
+    stage.apps.order_by_key(|app| app.process);
 }
 
 /// Returns whether an app is an idle console that gets no card. It keeps its slot, so that the other apps do
 /// not move at each command.
 fn is_hidden(cx: StageContext<'_>, place: &AppPlace) -> bool {
-    let world = cx.names.world();
+    let world = cx.world();
     let entity = Entity::App(place.process);
     cx.attention.hides_idle_consoles
         && role(cx.names, place.process) == Role::Console
@@ -76,7 +74,7 @@ fn is_hidden(cx: StageContext<'_>, place: &AppPlace) -> bool {
 
 /// Returns an app's priority for getting a card: 2 if it does not run, 1 if it has tasks, and otherwise 0.
 fn urgency(cx: StageContext<'_>, place: &AppPlace) -> u8 {
-    if cx.names.world().sim().state(place.process) != Some(ProcState::Up) {
+    if cx.world().sim().state(place.process) != Some(ProcState::Up) {
         return 2;
     }
     match &place.holding {
@@ -86,14 +84,14 @@ fn urgency(cx: StageContext<'_>, place: &AppPlace) -> u8 {
 }
 
 fn app(cx: StageContext<'_>, placer: &mut LabelPlacer, place: &AppPlace, rect: Rect) -> AppPill {
-    let world = cx.names.world();
+    let world = cx.world();
     let process = place.process;
     let client = world.client(process);
-    let state = up_state(world.sim().state(process));
+    let state = world.sim().state(process).unwrap_or(ProcState::Down);
     placer.take(rect);
     let button = match cx.names.spec(process) {
         Some(spec) if !cx.is_figure && !cx.follows_one_flow() => {
-            button(spec, rect, state == UpState::Up)
+            button(spec, rect, state == ProcState::Up)
         }
         _ => None,
     };
@@ -110,12 +108,8 @@ fn app(cx: StageContext<'_>, placer: &mut LabelPlacer, place: &AppPlace, rect: R
     let name = world.short_name(process);
     let has_icon = TextStyle::Name.width(name) <= right - rect.x - 32.0 && rect.w >= 160.0;
     let left = rect.x + if has_icon { 32.0 } else { 9.0 };
-    let label = |text: &str, y: f64, style: TextStyle, tone: Token| Label {
-        text: fit(text, style, right - left),
-        at: Point::new(left, rect.y + y),
-        anchor: Anchor::Start,
-        style,
-        tone,
+    let label = |text: &str, y: f64, style: TextStyle, tone: Token| {
+        Label::new(fit(text, style, right - left), Point::new(left, rect.y + y), style, tone)
     };
     let (activity_text, tone) = status(cx, place, right - left);
     let entity = Entity::App(process);
@@ -161,9 +155,7 @@ fn app(cx: StageContext<'_>, placer: &mut LabelPlacer, place: &AppPlace, rect: R
     if rect.h < LOW_CARD_HEIGHT {
         move_fault_inside(&mut pill);
     }
-    if let Some(mark) = &pill.mark {
-        placer.take(mark.rect);
-    }
+    placer.take_pills(&pill.mark);
     let spoken_activity = client.and_then(activity::words).unwrap_or(activity_text);
     pill.a11y = a11y::app(cx.names, &pill, &spoken_activity) + &pill.a11y;
     pill
@@ -171,7 +163,7 @@ fn app(cx: StageContext<'_>, placer: &mut LabelPlacer, place: &AppPlace, rect: R
 
 /// Returns the line below an app's name, and its colour.
 fn status(cx: StageContext<'_>, place: &AppPlace, width: f64) -> (String, Token) {
-    let world = cx.names.world();
+    let world = cx.world();
     let process = place.process;
     let client = world.client(process);
     let tone = client.map_or(Token::Muted, tone);
@@ -195,7 +187,7 @@ fn status(cx: StageContext<'_>, place: &AppPlace, width: f64) -> (String, Token)
 /// Returns whether an app sent its last request over an earlier connection. That ack would pass for the
 /// answer to a publish that was attempted during the outage, or in the app's new region.
 fn has_reconnected_since_request(cx: StageContext<'_>, place: &AppPlace) -> bool {
-    let world = cx.names.world();
+    let world = cx.world();
     let request = world.traffic_of(place.process).and_then(|it| it.requests.iter().next_back());
     let Some(sent) = request.and_then(|it| cx.names.event(it.event)) else { return false };
     let EventKind::Sent { conn, .. } = sent.kind else { return false };
@@ -244,7 +236,7 @@ fn remote_target(cx: StageContext<'_>, place: &AppPlace, tone: Token) -> Option<
             .is_some_and(|it| it.subjects.iter().any(|own| subject::matches(own, subject)))
     };
     let stream = cx.streams.iter().find(stores_it)?;
-    let has_called = cx.names.world().client(place.process)?.ops().next().is_some();
+    let has_called = cx.world().client(place.process)?.ops().next().is_some();
     (!has_called || tone == Token::Ack)
         .then(|| format!("writes to {}", cx.names.cluster(stream.cluster)))
 }
@@ -253,14 +245,7 @@ fn remote_target(cx: StageContext<'_>, place: &AppPlace, tone: Token) -> Option<
 fn button(spec: &ClientSpec, rect: Rect, enabled: bool) -> Option<AppButton> {
     let (subject, _) = spec.publishes.as_ref()?;
     let inset = ((rect.h.min(TWO_LINE_CARD_HEIGHT) - BUTTON_SIZE) / 2.0).max(1.0);
-    Some(AppButton {
-        rect: Rect::new(
-            rect.right() - BUTTON_SIZE - inset,
-            rect.y + inset,
-            BUTTON_SIZE,
-            BUTTON_SIZE,
-        ),
-        a11y: format!("{}: publish {}", spec.name, subject),
-        enabled,
-    })
+    let rect =
+        Rect::new(rect.right() - BUTTON_SIZE - inset, rect.y + inset, BUTTON_SIZE, BUTTON_SIZE);
+    Some(AppButton { rect, a11y: format!("{}: publish {}", spec.name, subject), enabled })
 }

@@ -17,7 +17,7 @@ use super::sequences::Sequences;
 use crate::base::format::count;
 use crate::base::palette::Token;
 use crate::model::{
-    Anchor, Card, CardRow, CellKind, Label, Point, Rect, StreamRow, TextStyle, ViewSwitch,
+    Anchor, Card, CardRow, Cell, CellKind, Label, Point, Rect, StreamRow, TextStyle, ViewSwitch,
 };
 use crate::stage::layout::labels::{fit, fit_name, in_row, pick_most_urgent};
 use crate::stage::layout::{KEYS_HEADING_HEIGHT, KEYS_PAD, StreamRowPlace};
@@ -71,14 +71,7 @@ pub(super) fn fill<'a>(
         strip.inlet_x = stream_row.inlet_x;
     }
     let of_replicas = stream_row.replicas.iter_mut().flat_map(|row| &mut row.cells);
-    for cell in strip.cells.iter_mut().chain(of_replicas) {
-        if cell.kind.is_held() && contents.is_orphan(cell.seq) {
-            cell.kind = CellKind::Orphan;
-            cell.tone = Token::Fault;
-            cell.label.tone = Token::Fault;
-            cell.topic = None;
-        }
-    }
+    mark_orphans(contents, strip.cells.iter_mut().chain(of_replicas));
     if has_stream {
         let line = Rect { y: rect.y + place.cells_height + 3.0, h: KEYS_HEADING_HEIGHT, ..rect };
         let text = fit(&format!("The same messages, by {noun}"), TextStyle::Small, rect.w - PAD);
@@ -104,12 +97,9 @@ pub(super) fn fill<'a>(
         if n > 0 && place.key_row > 20.0 {
             card.rules.push([Point::new(rect.x, row(n).y), Point::new(rect.right(), row(n).y)]);
         }
-        let lit = drawn.cells.iter().find(|cell| cell.is_lit && is_aligned);
-        let above =
-            lit.and_then(|lit| Some((lit, strip.cells.iter().find(|it| it.seq == lit.seq)?)));
-        card.tie = card.tie.or(above.map(|(lit, cell)| {
-            [cell.rect.bottom(), lit.rect.y].map(|y| Point::new(cell.rect.centre().x, y))
-        }));
+        if is_aligned && card.tie.is_none() {
+            card.tie = tie(&strip, &drawn);
+        }
         drawn.words.retain(|label| !label.text.is_empty());
         card.rows.push(drawn);
     }
@@ -131,6 +121,22 @@ pub(super) fn fill<'a>(
     stream_row.range_labels = strip.range_labels;
     stream_row.harm_ranges = strip.harm_ranges;
     a11y
+}
+
+fn mark_orphans<'a>(contents: &Contents, cells: impl Iterator<Item = &'a mut Cell>) {
+    for cell in cells.filter(|cell| cell.kind.is_held() && contents.is_orphan(cell.seq)) {
+        cell.kind = CellKind::Orphan;
+        cell.tone = Token::Fault;
+        cell.label.tone = Token::Fault;
+        cell.topic = None;
+    }
+}
+
+/// Returns the line between the solid revision in a key's row and the same message in the stream.
+fn tie(strip: &CellRow, row: &CardRow) -> Option<[Point; 2]> {
+    let lit = row.cells.iter().find(|cell| cell.is_lit)?;
+    let above = strip.cells.iter().find(|cell| cell.seq == lit.seq)?.rect;
+    Some([above.bottom(), lit.rect.y].map(|y| Point::new(above.centre().x, y)))
 }
 
 /// Returns the names and contents of the rows that fit, and the number of entries that have no row. If there
@@ -184,7 +190,7 @@ pub(super) fn switch(stream: &str, kind: BucketKind<'_>, is_plain: bool, at: Poi
         let tone = if on { Token::Text } else { Token::Muted };
         (
             Rect::new(x, y, w, 16.0),
-            Label { text: text.to_owned(), at, anchor: Anchor::Middle, style, tone },
+            Label::new(text.to_owned(), at, style, tone).anchored(Anchor::Middle),
         )
     };
     let (left, first) = half(kind.short(), at.x, !is_plain);

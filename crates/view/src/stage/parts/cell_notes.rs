@@ -3,7 +3,6 @@
 use std::collections::BTreeMap;
 
 use windtunnel_engine::world::StreamView;
-use windtunnel_engine::world::results::StreamKey;
 
 use super::{StageContext, divergence};
 use crate::base::format::short;
@@ -40,7 +39,7 @@ pub(super) fn relation(
     owner: &StreamView<'_>,
     message: &StoredMessage,
 ) -> Option<String> {
-    let flows = cx.flows.iter().filter(|it| (it.cluster, it.stream) == (owner.cluster, owner.name));
+    let flows = cx.flows_into(owner);
     if let Some((flow, origin)) =
         flows.clone().find_map(|flow| Some((flow, flow.origin_seq(message)?)))
     {
@@ -55,8 +54,7 @@ pub(super) fn relation(
         let region = origin_cluster.map(|it| cx.names.cluster(it));
         return Some(format!("from {} #{origin}", short(region.unwrap_or(&flow.source.name), 20)));
     }
-    let key = StreamKey { jetstream: owner.jetstream, name: owner.name.clone() };
-    let (_, tracked) = cx.names.world().tracked_at(&key, message.seq, message.at)?;
+    let (_, tracked) = cx.world().tracked_at(&owner.key(), message.seq, message.at)?;
     if tracked.tries < 2 {
         return None;
     }

@@ -8,11 +8,11 @@ use windtunnel_engine::world::results::Count;
 use super::cell_row::{CELL_GAP, Piece, range_text};
 use super::harm::Tally;
 use super::sequences::{Content, Sequences};
-use super::single_cell::centred;
 use crate::base::format::grouped;
 use crate::base::palette::Token;
 use crate::model::{Anchor, Label, Point, Rect, TextStyle};
 use crate::query::stream_content::last_seq;
+use crate::stage::layout::labels::centred;
 
 /// The most messages of a range whose reasons for removal are compared.
 const MAX_REASONS_LOOKED_UP: u64 = 20;
@@ -208,7 +208,7 @@ fn stacked(lines: Vec<String>, rect: Rect, style: TextStyle, tone: Token) -> Vec
     let top = rect.centre().y + 4.0 - (lines.len() as f64 - 1.0) * LINE_HEIGHT / 2.0;
     let label = |(n, text): (usize, String)| {
         let at = Point::new(rect.centre().x, top + n as f64 * LINE_HEIGHT);
-        Label { text, at, anchor: Anchor::Middle, style, tone }
+        Label::new(text, at, style, tone).anchored(Anchor::Middle)
     };
     lines.into_iter().enumerate().map(label).collect()
 }

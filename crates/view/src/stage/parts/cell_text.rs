@@ -4,7 +4,7 @@ use windtunnel_engine::world::bucket::SubjectKind;
 
 use crate::base::format::{escaped, size};
 use crate::base::palette::Token;
-use crate::model::{Anchor, Cell, Label, Point, TextStyle};
+use crate::model::{Cell, Label, Point, TextStyle};
 use crate::stage::layout::labels::{fit, fit_name};
 
 /// The maximum widths of a subject and of a payload.
@@ -125,7 +125,7 @@ impl CellWords {
             }
             let text = fit(text, style, room);
             ends[line] += style.width(&text) + TEXT_GAP;
-            let label = |tone: Token| Label { text, at, anchor: Anchor::Start, style, tone };
+            let label = |tone: Token| Label::new(text, at, style, tone);
             match role {
                 Role::Number => cell.label = label(cell.label.tone),
                 Role::Note if self.harm.is_some() => cell.content.push(label(Token::Muted)),

@@ -8,13 +8,13 @@ use super::cell_columns::{ROOMY_CELL_WIDTH, divide, removed_before};
 use super::cell_ranges::numbers;
 use super::cell_row::{CELL_GAP, Piece};
 use super::cell_text::CellWords;
-use super::context::{StageContext, stream_key};
+use super::context::StageContext;
 use super::sequences::Sequences;
 use super::single_cell::{add_signs, cell, last_flushed_seq};
 use super::{cell_ranges, flow_status};
 use crate::base::format::count;
 use crate::base::palette::Token;
-use crate::model::{Anchor, Cell, CellKind, Column, Label, Point, Rect, TextStyle};
+use crate::model::{Cell, CellKind, Column, Label, Point, Rect, TextStyle};
 use crate::stage::layout::cells_height;
 
 /// The cells of a stream.
@@ -82,13 +82,8 @@ pub(super) fn draw(
             }
             Piece::Range { range, .. } if is_tall => {
                 let follows_cell = row.cells.last().is_some_and(|cell| cell.seq >= first);
-                row.range_labels.extend(cell_ranges::labels(
-                    sequences,
-                    &range,
-                    place,
-                    end,
-                    follows_cell,
-                ));
+                let labels = cell_ranges::labels(sequences, &range, place, end, follows_cell);
+                row.range_labels.extend(labels);
                 if *range.end() >= first {
                     row.range.get_or_insert(place);
                 }
@@ -131,8 +126,7 @@ fn inlet_x(
     let is_for_stream = |wanted: &&str| {
         sequences.stream.config().subjects.iter().any(|it| subject::matches(it, wanted))
     };
-    let is_behind =
-        cx.flows.iter().any(|flow| flow.has_destination(sequences.owner) && flow.behind() > 0);
+    let is_behind = cx.flows_into(sequences.owner).any(|flow| flow.behind() > 0);
     let last = cells.last().filter(|cell| cell.kind != CellKind::Lost);
     let awaits_message = (is_behind || cx.publishes.iter().any(is_for_stream))
         && last.is_none_or(|cell| cell.kind != CellKind::Appended);
@@ -147,8 +141,8 @@ fn inlet_x(
 
 /// Returns whether a message was published by an app outside its stream's region.
 fn has_remote_writer(cx: StageContext<'_>, sequences: &Sequences<'_>, seq: u64) -> bool {
-    let world = cx.names.world();
-    let tracked = world.tracked_at(&stream_key(sequences.owner), seq, Time::MAX);
+    let world = cx.world();
+    let tracked = world.tracked_at(&sequences.owner.key(), seq, Time::MAX);
     let writer = tracked.and_then(|(_, message)| world.process(message.client.as_deref()?));
     let region = writer.and_then(|app| world.cluster_of(app));
     region.is_some_and(|region| region != sequences.owner.cluster)
@@ -204,6 +198,6 @@ pub(super) fn remark(
         .chain(row.range_labels.iter().map(Label::rect));
     let x = taken.map(|it| it.right()).fold(row.start_x, f64::max) + 8.0;
     let at = Point::new(x, rect.centre().y + 4.0);
-    let label = |text| Label { text, at, anchor: Anchor::Start, style: TextStyle::Small, tone };
+    let label = |text| Label::new(text, at, TextStyle::Small, tone);
     texts.into_iter().map(label).find(|label| label.rect().right() <= rect.right() - CELL_GAP)
 }

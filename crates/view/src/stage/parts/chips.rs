@@ -11,7 +11,6 @@ use windtunnel_engine::world::results::StreamKey;
 use super::cell_text::payload;
 use crate::base::entity::Entity;
 use crate::base::format::short;
-use crate::base::tints::MessageToTint;
 use crate::model::{Chip, ChipLook, Point, Stage, StreamRow};
 use crate::stage::layout::labels::chip;
 
@@ -34,13 +33,8 @@ pub(super) fn message_chip(
     let stream =
         StreamKey { jetstream: world.topology().jetstream_of(*cluster), name: Arc::clone(name) };
     let seq = Delivery::from_message(message).map(|delivery| delivery.stream_seq);
-    let tinted = MessageToTint {
-        stream: &stream,
-        seq,
-        subject: &message.subject,
-        payload: &message.payload,
-    };
-    let tone = stage.tints.get(&stage.tints.topic(world, tinted));
+    let topic = stage.tints.topic(world, &stream, seq, &message.subject, &message.payload);
+    let tone = stage.tints.get(&topic);
     let content = match SubjectKind::parse(&message.subject) {
         Some(SubjectKind::Key { key, .. }) if message.payload.is_empty() => key.to_owned(),
         Some(SubjectKind::Key { key, .. }) => format!("{key} = {}", payload(&message.payload)),

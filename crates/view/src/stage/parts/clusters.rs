@@ -1,6 +1,6 @@
 //! The panels of regions: name, state, and the button that folds them.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use windtunnel_engine::kernel::{ProcId, ProcState, Span};
 use windtunnel_engine::world::{ClusterId, StreamView};
@@ -9,15 +9,15 @@ use super::StageContext;
 use crate::base::entity::Entity;
 use crate::base::format::{brief, count, list};
 use crate::base::palette::Token;
-use crate::model::{Anchor, ClusterPanel, FoldButton, Health, Label, Pill, Point, Rect, TextStyle};
+use crate::model::{ClusterPanel, FoldButton, Health, Label, Pill, Point, Rect, TextStyle};
 use crate::query::flow::FlowState;
 use crate::query::retry::Retry;
-use crate::stage::layout::labels::{LabelPlacer, fit, in_row, plate};
+use crate::stage::layout::labels::{LabelPlacer, centred, fit, plate};
 use crate::stage::layout::{ClusterLayout, Framing, Position};
 
 /// Draws the panels.
 pub(super) fn draw(cx: StageContext<'_>, placer: &mut LabelPlacer) -> Vec<ClusterPanel> {
-    let world = cx.names.world();
+    let world = cx.world();
     let panel = |(cluster, layout): (ClusterId, &ClusterLayout)| {
         let entity = Entity::Cluster(cluster);
         let rect = layout.panel;
@@ -26,17 +26,9 @@ pub(super) fn draw(cx: StageContext<'_>, placer: &mut LabelPlacer) -> Vec<Cluste
         let at = Point::new(header.x + 32.0, header.y + 24.0);
         let style = TextStyle::Title;
         let is_frameless = layout.framing == Framing::Frameless;
-        let name = Label {
-            text: if is_frameless {
-                String::new()
-            } else {
-                fit(title, style, layout.fold().x - at.x)
-            },
-            at,
-            anchor: Anchor::Start,
-            style,
-            tone: Token::Text,
-        };
+        let text =
+            if is_frameless { String::new() } else { fit(title, style, layout.fold().x - at.x) };
+        let name = Label::new(text, at, style, Token::Text);
         if !is_frameless {
             placer.take(name.rect().grow(3.0));
             placer.take(Rect { w: 28.0, h: 28.0, ..header });
@@ -52,7 +44,7 @@ pub(super) fn draw(cx: StageContext<'_>, placer: &mut LabelPlacer) -> Vec<Cluste
             .collect();
         let hidden = cx.hidden_streams().filter(|stream| stream.cluster == cluster).count();
         let more_streams = (hidden > 0).then(|| hidden_count(layout, hidden as u64));
-        placer.take_label(more_streams.as_ref());
+        placer.take_labels(&more_streams);
         let not_shown = if hidden > 0 { format!(" ({hidden} not shown)") } else { String::new() };
         words.extend([count(streams as u64, "stream") + &not_shown, count(apps as u64, "app")]);
         if !leads.is_empty() {
@@ -89,7 +81,7 @@ fn hidden_count(layout: &ClusterLayout, hidden: u64) -> Label {
         _ => count(hidden, "more stream"),
     };
     let at = Point::new(layout.header().x + 16.0, layout.panel.bottom() - 8.0);
-    Label { text, at, anchor: Anchor::Start, style: TextStyle::Small, tone: Token::Muted }
+    Label::new(text, at, TextStyle::Small, Token::Muted)
 }
 
 /// Adds a region's state in words, once everything else in its first line has a place. A healthy
@@ -102,7 +94,7 @@ pub(super) fn add_note(
 ) {
     if cx.layout.clusters[cluster].framing == Framing::Frameless {
         // The streams say that their server is down, but not that it is frozen.
-        if cx.names.world().servers().any(|(_, state, _)| state == ProcState::Paused) {
+        if cx.world().servers().any(|(_, state, _)| state == ProcState::Paused) {
             let warning = plate(Point::default(), "server frozen", Token::Fault);
             panel.warning = Some(on_lower_edge(panel.rect, &warning, placer));
         }
@@ -131,7 +123,7 @@ pub(super) fn add_note(
         }
     }
     let style = TextStyle::Small;
-    let note = Label { text: note, at, anchor: Anchor::Start, style, tone };
+    let note = Label::new(note, at, style, tone);
     let below_name = Label { at: Point::new(panel.name.at.x, at.y + 15.0), ..note.clone() };
     panel.note = [note, below_name]
         .into_iter()
@@ -157,7 +149,7 @@ fn add_latencies(
     panel: &mut ClusterPanel,
     placer: &mut LabelPlacer,
 ) {
-    let world = cx.names.world();
+    let world = cx.world();
     let latency = |a, b| Some(world.sim().link(a, b)?.spec.latency);
     let apps = world.apps().filter(|app| world.cluster_of(*app) == Some(cluster));
     let of_apps: BTreeSet<Span> =
@@ -196,13 +188,7 @@ fn add_latencies(
     panel.note = texts.iter().find_map(|text| {
         [beside, below].into_iter().find_map(|at| {
             let style = TextStyle::Small;
-            placer.label(Label {
-                text: text.clone(),
-                at,
-                anchor: Anchor::Start,
-                style,
-                tone: Token::Faint,
-            })
+            placer.label(Label::new(text.clone(), at, style, Token::Faint))
         })
     });
 }
@@ -222,8 +208,7 @@ fn region_down_plate(text: &str) -> Pill {
     let style = TextStyle::Title;
     let w = style.width(text) + 16.0;
     let rect = Rect::new(-w / 2.0, -11.0, w, 20.0);
-    let label = in_row(text.to_owned(), rect, 0.0, style, Token::OnMark);
-    Pill { rect, label: Label { anchor: Anchor::Middle, ..label } }
+    Pill { rect, label: centred(text.to_owned(), rect, style, Token::OnMark) }
 }
 
 /// Moves a plate from the origin to the lower edge of a panel, beside the links that leave in its middle.
@@ -258,7 +243,7 @@ struct RegionStatus {
 }
 
 fn region_status(cx: StageContext<'_>, cluster: ClusterId) -> RegionStatus {
-    let world = cx.names.world();
+    let world = cx.world();
     let streams = cx.streams;
     let is_in_cluster = |stream: &&StreamView<'_>| stream.cluster == cluster;
     let servers: Vec<ProcState> = world
@@ -314,14 +299,10 @@ fn region_status(cx: StageContext<'_>, cluster: ClusterId) -> RegionStatus {
 }
 
 /// Returns the servers that lead streams of a cluster, each with the number of those streams.
-fn streams_per_leader(streams: &[StreamView<'_>], cluster: ClusterId) -> Vec<(ProcId, usize)> {
-    let mut counts: Vec<(ProcId, usize)> = Vec::new();
+fn streams_per_leader(streams: &[StreamView<'_>], cluster: ClusterId) -> BTreeMap<ProcId, usize> {
+    let mut counts = BTreeMap::new();
     for leader in streams.iter().filter(|s| s.cluster == cluster).filter_map(StreamView::leader) {
-        match counts.iter_mut().find(|(server, _)| *server == leader) {
-            Some((_, leads)) => *leads += 1,
-            None => counts.push((leader, 1)),
-        }
+        *counts.entry(leader).or_default() += 1;
     }
-    counts.sort_by_key(|(server, _)| *server);
     counts
 }

@@ -1,14 +1,11 @@
 //! Which consumers of a stream are shown, and what is said about them.
 
-use std::sync::Arc;
-
 use windtunnel_diagnosis::cause::hold;
 use windtunnel_engine::jetstream::consumer::{DeliveryKind, Hold};
 use windtunnel_engine::nats::api::{AckPolicy, DeliverPolicy};
 use windtunnel_engine::world::{ConsumerView, ServedStream, StreamView};
 
 use super::context::StageContext;
-use crate::base::entity::Entity;
 use crate::base::format::grouped;
 use crate::base::palette::Token;
 use crate::query::bucket::Watcher;
@@ -23,10 +20,7 @@ pub(super) fn consumers_in_use<'a>(
     // The names of the consumers of one mirror or source differ only in a random suffix.
     let owner_and_created = |consumer: &&ConsumerView<'a>| {
         let name: &'a str = consumer.name;
-        let is_sourcing = consumer.serves().is_some();
-        if !is_sourcing {
-            return None;
-        }
+        consumer.serves()?;
         let (owner, _) = name.split_once('-')?;
         Some((owner, consumer.best()?.consumer.created()))
     };
@@ -51,15 +45,6 @@ pub(super) fn has_lane(consumer: &ConsumerView<'_>) -> bool {
     })
 }
 
-/// Returns the entity of a consumer of a stream.
-pub(super) fn entity(stream: &StreamView<'_>, consumer: &ConsumerView<'_>) -> Entity {
-    Entity::Consumer {
-        cluster: stream.cluster,
-        stream: Arc::clone(stream.name),
-        name: Arc::clone(consumer.name),
-    }
-}
-
 /// Returns the name of a consumer. Those of watches, mirrors and sources are random, so they are described.
 pub(super) fn name(cx: StageContext<'_>, consumer: &ConsumerView<'_>) -> String {
     let watcher =
@@ -76,7 +61,7 @@ fn sourcing_name(
     consumer: &ConsumerView<'_>,
     served: ServedStream<'_>,
 ) -> String {
-    let topology = cx.names.world().topology();
+    let topology = cx.world().topology();
     let is_used = cx.flows.iter().any(|flow| {
         flow.origin_cluster.map(|at| topology.jetstream_of(at))
             == Some(topology.jetstream_of(consumer.cluster))
@@ -104,7 +89,7 @@ pub(super) fn hold(cx: StageContext<'_>, consumer: &ConsumerView<'_>) -> Option<
     if !has_lane(consumer) {
         return None;
     }
-    let held = consumer.best()?.consumer.hold(cx.names.world().now(), DeliveryKind::First)?;
+    let held = consumer.best()?.consumer.hold(cx.world().now(), DeliveryKind::First)?;
     let tone = match held {
         Hold::NoPull => return None,
         Hold::Pacing(_) | Hold::Standby => Token::Muted,
@@ -119,7 +104,7 @@ pub(super) fn backlog(
     stream: &StreamView<'_>,
     consumer: &ConsumerView<'_>,
 ) -> Option<Note> {
-    let world = cx.names.world();
+    let world = cx.world();
     let server = world.server(consumer.best()?.server)?;
     let info = server.consumer_info(world.now(), stream.name, consumer.name)?;
     let mut words = Vec::new();

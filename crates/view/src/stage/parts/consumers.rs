@@ -3,16 +3,15 @@
 use windtunnel_engine::world::{ConsumerView, StreamView};
 
 use super::cell_row::CELL_GAP;
-use super::consumer_words::{self, Note, consumers_in_use, entity, has_lane};
+use super::consumer_words::{self, Note, consumers_in_use, has_lane};
 use super::context::StageContext;
 use super::lane_marks::{self, MarkPainter};
 use super::lane_state::LaneState;
 use super::places::AppPlace;
+use crate::Entity;
 use crate::base::format::count;
 use crate::base::palette::Token;
-use crate::model::{
-    Column, ConsumerForm, ConsumerLane, ConsumerMark, Label, Point, Rect, StreamRow, TextStyle,
-};
+use crate::model::{Column, ConsumerLane, ConsumerMark, Label, Point, Rect, StreamRow, TextStyle};
 use crate::stage::layout::labels::{fit, fit_name, in_row};
 use crate::stage::layout::{LanePlace, StreamRowPlace};
 use crate::text::caption::a11y;
@@ -68,15 +67,15 @@ pub(super) fn mark(
     stream: &StreamView<'_>,
     consumer: &ConsumerView<'_>,
     at: Point,
-    form: ConsumerForm,
+    lane: Option<ConsumerLane>,
 ) -> ConsumerMark {
-    let world = cx.names.world();
+    let world = cx.world();
     let server = consumer.best().and_then(|best| world.server(best.server));
     let info = server.and_then(|it| it.consumer_info(world.now(), stream.name, consumer.name));
-    let entity = entity(stream, consumer);
+    let entity = Entity::consumer(stream.cluster, stream.name, consumer.name);
     ConsumerMark {
         at,
-        form,
+        lane,
         labels: Vec::new(),
         paused: info.as_ref().is_some_and(|info| info.paused),
         has_leader: consumer.leader().is_some(),
@@ -97,7 +96,7 @@ fn add_lane<'a>(
 ) {
     let mut lane = ConsumerLane { rect: place.rect, marks: Vec::new(), next: None };
     if let Some(strip) = place.marks
-        && let Some(state) = LaneState::new(cx.names.world(), cx.statuses, stream, consumer)
+        && let Some(state) = LaneState::new(cx.world(), cx.statuses, stream, consumer)
     {
         // A bucket may show only its keys. One mark then stands for all its messages.
         let seqs = stream_row.first_seq.max(1)..=stream_row.last_seq;
@@ -115,7 +114,7 @@ fn add_lane<'a>(
         stream_row.timers.extend(painter.fill(columns, &mut lane));
     }
     let marks_in_words = lane_marks::describe(&lane);
-    let mut mark = mark(cx, stream, consumer, place.rect.centre(), ConsumerForm::Lane(lane));
+    let mut mark = mark(cx, stream, consumer, place.rect.centre(), Some(lane));
     let name = if has_lane(consumer) {
         consumer.name.to_string()
     } else {
@@ -143,7 +142,7 @@ fn vacant_lane(
     place: &LanePlace,
     app_count: usize,
 ) -> Vec<Label> {
-    let log = cx.names.world().consumer_log(stream.key(), &place.name);
+    let log = cx.world().consumer_log(stream.key(), &place.name);
     let texts = if log.is_some_and(|log| log.deletion.is_some()) {
         vec!["deleted".to_owned()]
     } else if app_count > 0 {

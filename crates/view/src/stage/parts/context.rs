@@ -5,12 +5,12 @@ use std::sync::Arc;
 
 use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::world::results::{Divergence, StreamKey};
-use windtunnel_engine::world::{ClusterId, ConsumerView, Fault, Statuses, StreamView};
+use windtunnel_engine::world::{ClusterId, ConsumerView, Fault, Statuses, StreamView, World};
 
 use crate::base::entity::Entity;
 use crate::base::names::Names;
 use crate::base::palette::Token;
-use crate::base::tints::{MessageToTint, Tints};
+use crate::base::tints::Tints;
 use crate::events::related::Related;
 use crate::query::flow::Flow;
 use crate::stage::layout::{Layout, Position, StreamRowPlace};
@@ -90,6 +90,18 @@ pub(super) struct StageContext<'a> {
 }
 
 impl<'a> StageContext<'a> {
+    pub(super) fn world(&self) -> &'a World {
+        self.names.world()
+    }
+
+    /// Returns the mirror or the sources of a stream.
+    pub(super) fn flows_into(
+        self,
+        stream: &StreamView<'_>,
+    ) -> impl Iterator<Item = &'a Flow<'a>> + Clone {
+        self.flows.iter().filter(move |flow| flow.has_destination(stream))
+    }
+
     /// Returns the sequences under which a stream has the message that the user looks at.
     pub(super) fn lit_in(&self, at: ClusterId, name: &str) -> impl Iterator<Item = u64> {
         self.attention.lit.iter().filter_map(move |copy| match copy {
@@ -151,9 +163,15 @@ impl<'a> StageContext<'a> {
     }
 
     /// Returns the colour of a message, and the topic that the colour stands for.
-    pub(super) fn tint(&self, message: MessageToTint<'_>) -> (Token, Arc<str>) {
+    pub(super) fn tint(
+        &self,
+        stream: &StreamKey,
+        seq: Option<u64>,
+        subject: &str,
+        payload: &[u8],
+    ) -> (Token, Arc<str>) {
         let mut tints = self.tints.borrow_mut();
-        let topic = tints.topic(self.names.world(), message);
+        let topic = tints.topic(self.world(), stream, seq, subject, payload);
         (tints.assign(&topic), topic)
     }
 
@@ -163,11 +181,6 @@ impl<'a> StageContext<'a> {
     }
 }
 
-/// Returns the key by which the engine's record knows a stream.
-pub(super) fn stream_key(stream: &StreamView<'_>) -> StreamKey {
-    StreamKey { jetstream: stream.jetstream, name: Arc::clone(stream.name) }
-}
-
 /// Returns the entity of a stream.
 pub(super) fn stream_entity(stream: &StreamView<'_>) -> Entity {
     Entity::Stream { cluster: stream.cluster, name: Arc::clone(stream.name) }
@@ -175,5 +188,5 @@ pub(super) fn stream_entity(stream: &StreamView<'_>) -> Entity {
 
 /// Returns the entity of a message of a stream.
 pub(super) fn message_entity(stream: &StreamView<'_>, seq: u64) -> Entity {
-    Entity::Message { cluster: stream.cluster, stream: Arc::clone(stream.name), seq }
+    Entity::message(stream.cluster, stream.name, seq)
 }

@@ -1,11 +1,9 @@
 //! The state of a mirror or aggregate: the words for its badge, and the messages that its origin has removed.
 
-use std::sync::Arc;
-
 use windtunnel_engine::world::StreamView;
 
 use super::StageContext;
-use super::stream_health::stream_health;
+use super::stream_health::problem;
 use crate::base::format::grouped;
 use crate::base::palette::Token;
 use crate::query::flow::{Flow, FlowState, lag, lag_while_waiting};
@@ -18,14 +16,14 @@ pub(super) fn status_texts(
     cx: StageContext<'_>,
     stream: &StreamView<'_>,
 ) -> Option<(Vec<String>, Token)> {
-    let words = stream_health(cx.names, stream).words;
+    let words = problem(cx.names, stream);
     if !words.is_empty() {
         return Some((words, Token::Fault));
     }
-    if let Some(Move::Cluster(to)) = Move::from_stream(cx.names.world(), stream) {
+    if let Some(Move::Cluster(to)) = Move::from_stream(cx.world(), stream) {
         return Some((vec![format!("moving to {to}"), "moving".to_owned()], Token::Muted));
     }
-    let flows: Vec<&Flow<'_>> = flows_into(cx, stream).collect();
+    let flows: Vec<&Flow<'_>> = cx.flows_into(stream).collect();
     // Messages in the logs of its servers have arrived, and will be stored in a moment, so they do not count
     // as behind.
     let in_log = stream
@@ -43,7 +41,7 @@ pub(super) fn status_texts(
         return None;
     }
     // It may have missed messages of a source that it no longer has.
-    let has_missed = cx.names.world().misses_of(&stream.key()).next().is_some();
+    let has_missed = cx.world().misses_of(&stream.key()).next().is_some();
     if has_missed && flows.iter().all(|flow| flow.state == FlowState::InStep) {
         return Some((vec![FlowState::Incomplete.word().to_owned()], FlowState::Incomplete.tone()));
     }
@@ -61,13 +59,12 @@ fn common_status(flows: &[&Flow<'_>]) -> (Vec<String>, Token) {
             let word = worst.word();
             let origins = flows.iter().filter(|flow| flow.state == worst).map(|flow| flow.origin());
             let named = format!("{word}: {}", origins.collect::<Vec<_>>().join(", "));
+            let share = format!("{in_worst_state} of {total}");
+            let has = if in_worst_state == 1 { "has" } else { "have" };
             vec![
                 named,
-                format!(
-                    "{in_worst_state} of {total} {} {word}",
-                    if in_worst_state == 1 { "has" } else { "have" }
-                ),
-                format!("{word}: {in_worst_state} of {total}"),
+                format!("{share} {has} {word}"),
+                format!("{word}: {share}"),
                 word.to_owned(),
             ]
         }
@@ -84,19 +81,9 @@ fn common_status(flows: &[&Flow<'_>]) -> (Vec<String>, Token) {
 
 /// Returns whether a mirror or source of a stream has no contact with its origin.
 pub(super) fn lacks_contact(cx: StageContext<'_>, stream: &StreamView<'_>) -> bool {
-    flows_into(cx, stream).any(|flow| {
+    cx.flows_into(stream).any(|flow| {
         matches!(flow.state, FlowState::Waiting | FlowState::Stalled | FlowState::Unreachable)
     })
-}
-
-/// Returns the flows into a stream.
-fn flows_into<'a>(
-    cx: StageContext<'a>,
-    stream: &StreamView<'_>,
-) -> impl Iterator<Item = &'a Flow<'a>> {
-    let cluster = stream.cluster;
-    let name = Arc::clone(stream.name);
-    cx.flows.iter().filter(move |flow| flow.cluster == cluster && **flow.stream == *name)
 }
 
 /// The flows into a stream, each with a replica of its origin.
@@ -104,13 +91,8 @@ pub(super) type Origins<'a> = Vec<(&'a Flow<'a>, &'a Stream)>;
 
 /// Returns the existing origins of a stream, to check whether they still have a message.
 pub(super) fn origins<'a>(cx: StageContext<'a>, stream: &StreamView<'_>) -> Origins<'a> {
-    let origin = |flow: &'a Flow<'a>| {
-        let found = cx.streams.iter().find(|origin| {
-            Some(origin.cluster) == flow.origin_cluster && **origin.name == *flow.source.name
-        });
-        Some((flow, found?.best()?.stream))
-    };
-    flows_into(cx, stream).filter_map(origin).collect()
+    let origin = |flow: &'a Flow<'a>| Some((flow, flow.origin_content(cx.streams)?));
+    cx.flows_into(stream).filter_map(origin).collect()
 }
 
 /// Returns whether the origin of a message has removed it.

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use windtunnel_engine::kernel::OrderBy;
 use windtunnel_engine::world::ClusterId;
 
 use super::context::StageContext;
@@ -45,63 +46,49 @@ const EMPTY_STREAM_REACH: f64 = 250.0;
 pub(super) fn draw(cx: StageContext<'_>, router: &mut Router, stage: &Stage) -> Vec<FlowLine> {
     let end = |cluster: ClusterId, name: &str| {
         let (_, place) = cx.stream_row(cluster, name)?;
-        Some(End {
-            cluster,
-            place,
-            stream_row: stage
-                .stream_rows
-                .iter()
-                .find(|stream_row| stream_row.rect == place.rect)?,
-        })
+        let stream_row = stage.stream_rows.iter().find(|row| row.rect == place.rect)?;
+        Some(End { cluster, place, stream_row })
     };
-    let mut arrows: Vec<_> = cx
-        .flows
-        .iter()
-        .filter_map(|flow| {
-            let to = end(flow.cluster, flow.stream)?;
-            let from = flow.origin_cluster.and_then(|cluster| end(cluster, &flow.source.name));
-            if from.is_none() && cx.hidden_streams().any(|stream| flow.has_origin(stream)) {
-                return None;
-            }
-            let is_pointed_at = touches_focus(cx.selected, flow)
-                || touches_focus(cx.hovered, flow)
-                || (cx.attention.pins_lit && carries_lit(cx, flow));
-            let highlighted = is_pointed_at || carries_lit(cx, flow);
-            let has_collapsed_end = to.place.is_line || from.is_some_and(|it| it.place.is_line);
-            let is_optional = has_collapsed_end
-                && cx.flows.len() > MAX_ALWAYS_DRAWN
-                && flow.origin_cluster != Some(flow.cluster);
-            if is_optional && !is_pointed_at {
-                return None;
-            }
-            Some((flow, from, to, highlighted, is_optional))
-        })
-        .collect();
     // Arrows that are drawn only while highlighted are routed last, so that they move no other arrow.
-    arrows.sort_by_key(|(.., is_optional)| *is_optional);
-    let line =
-        |(flow, from, to, highlighted, _): (&Flow<'_>, Option<End<'_>>, End<'_>, bool, bool)| {
-            FlowLine {
-                entity: flow.entity(),
-                origin: from.and(flow.origin_entity()),
-                path: match from {
-                    Some(from) => route(cx, router, from, to),
-                    None => stub(router, to),
-                },
-                joins_lines: to.place.is_line || from.is_some_and(|it| it.place.is_line),
-                state: flow.state,
-                is_cut_off: flow.is_cut_off(cx.names.world()),
-                plate: None,
-                count: None,
-                selected: cx.selected.is_focus(&flow.entity()),
-                highlighted,
-                a11y: flow.a11y(cx.names.world()),
-            }
-        };
-    let mut lines: Vec<FlowLine> = arrows.into_iter().take(MAX_ARROWS).map(line).collect();
+    let mut lasting = Vec::new();
+    let mut optional = Vec::new();
+    let is_in_focus = |flow| touches_focus(cx.selected, flow) || touches_focus(cx.hovered, flow);
+    for flow in cx.flows {
+        let Some(to) = end(flow.cluster, flow.stream) else { continue };
+        let from = flow.origin_cluster.and_then(|cluster| end(cluster, &flow.source.name));
+        if from.is_none() && cx.hidden_streams().any(|stream| flow.has_origin(stream)) {
+            continue;
+        }
+        let joins_lines = to.place.is_line || from.is_some_and(|it| it.place.is_line);
+        let is_local = flow.origin_cluster == Some(flow.cluster);
+        if !joins_lines || is_local || cx.flows.len() <= MAX_ALWAYS_DRAWN {
+            lasting.push((flow, from, to, joins_lines));
+        } else if is_in_focus(flow) || (cx.attention.pins_lit && carries_lit(cx, flow)) {
+            optional.push((flow, from, to, joins_lines));
+        }
+    }
+    let mut lines = Vec::new();
+    for (flow, from, to, joins_lines) in lasting.into_iter().chain(optional).take(MAX_ARROWS) {
+        lines.push(FlowLine {
+            entity: flow.entity(),
+            origin: from.and(flow.origin_entity()),
+            path: match from {
+                Some(from) => route(cx, router, from, to),
+                None => stub(router, to),
+            },
+            joins_lines,
+            state: flow.state,
+            is_cut_off: flow.is_cut_off(cx.world()),
+            plate: None,
+            count: None,
+            selected: cx.selected.is_focus(&flow.entity()),
+            highlighted: is_in_focus(flow) || carries_lit(cx, flow),
+            a11y: flow.a11y(cx.world()),
+        });
+    }
     if stage.has_hub {
         // Where arrows share a link, a working one lies on top, because that link does carry messages.
-        lines.sort_by_key(|line| !line.is_cut_off && line.state <= FlowState::CatchingUp);
+        lines.order_by_key(|line| !line.is_cut_off && line.state <= FlowState::CatchingUp);
     }
     lines
 }
@@ -134,7 +121,7 @@ fn route(cx: StageContext<'_>, router: &mut Router, from: End<'_>, to: End<'_>) 
         }
         // An upward arrow leaves to the right of the origin's name.
         let start = from.place.with_title();
-        let name_end = title_end(from.stream_row);
+        let name_end = from.stream_row.title_end();
         let start = Rect { x: name_end, w: start.right() - name_end, ..start };
         let up = router.straight(start, copy.bottom(), x, &walls);
         if let Some(x) = up.filter(|x| copy.bottom() < origin.y && overlap.contains(x)) {
@@ -176,14 +163,8 @@ pub(super) fn copy_paths(cx: StageContext<'_>, stage: &Stage) -> Vec<CopyPath> {
         let has_room = flow.origin_cluster == Some(flow.cluster)
             && arrow.is_some_and(|line| line.plate.is_none() && !line.joins_lines);
         let consumer = Arc::clone(flow.view?.consumer()?);
-        Some(CopyPath {
-            consumer,
-            origin,
-            to: flow.cluster,
-            path,
-            midway: in_hub.unwrap_or(0.5),
-            is_brief: !has_room,
-        })
+        let midway = in_hub.unwrap_or(0.5);
+        Some(CopyPath { consumer, origin, to: flow.cluster, path, midway, is_brief: !has_room })
     };
     cx.flows.iter().filter_map(copy_path).collect()
 }
@@ -251,12 +232,7 @@ fn sides(place: &StreamRowPlace) -> Vec<Port> {
 
 /// Returns the place nearest to `x` at which an arrow can come down into a stream.
 fn beside_title(place: &StreamRowPlace, stream_row: &StreamRow, x: f64) -> f64 {
-    x.max(title_end(stream_row) + 10.0).min(place.rect.right() - 8.0)
-}
-
-/// Returns the end of a stream's name, or of the switch after it.
-fn title_end(stream_row: &StreamRow) -> f64 {
-    stream_row.switch.as_ref().map_or_else(|| stream_row.name.rect(), |switch| switch.rect).right()
+    x.max(stream_row.title_end() + 10.0).min(place.rect.right() - 8.0)
 }
 
 /// Labels arrows with their filters and transforms, each beside a stretch that it shares with no other arrow.
@@ -315,7 +291,7 @@ fn below_slim_spoke(
     let at = Point::new(link.x - OBSTACLE_DISTANCE, link.y + 13.0);
     let room = at.x.min(spoke.panel.w - OBSTACLE_DISTANCE);
     let text = fit(&flow.brief_label().or_else(|| flow.label())?, style, room);
-    let label = Label { text, at, anchor: Anchor::End, style, tone };
+    let label = Label::new(text, at, style, tone).anchored(Anchor::End);
     Some(Pill { rect: label.rect(), label })
 }
 
@@ -360,7 +336,7 @@ fn spots(cx: StageContext<'_>, lines: &[FlowLine], index: usize) -> Vec<Spot> {
         // In a hub, a label keeps away from the arrows that pass along the upper edge.
         let inside = if enters_hub { b.towards(a, 1.5 * LABEL_HEIGHT) } else { a.lerp(b, 0.5) };
         let best = outside.get(outside.len() / 2).copied().unwrap_or(inside);
-        points.sort_by(|p, q| p.distance(best).total_cmp(&q.distance(best)));
+        points.order_by(|p, q| p.distance(best).total_cmp(&q.distance(best)));
         let is_vertical = a.x == b.x;
         for at in points.into_iter().take(MAX_SPOTS_PER_LEG) {
             let by = if is_vertical && is_outside(at) { LABEL_GAP_AT_LINK } else { LABEL_GAP };
@@ -372,7 +348,7 @@ fn spots(cx: StageContext<'_>, lines: &[FlowLine], index: usize) -> Vec<Spot> {
             }
         }
     }
-    spots.sort_by_key(|(is_horizontal, is_inside, _)| (*is_horizontal, *is_inside));
+    spots.order_by_key(|(is_horizontal, is_inside, _)| (*is_horizontal, *is_inside));
     spots.into_iter().map(|(.., spot)| spot).collect()
 }
 
@@ -400,20 +376,15 @@ pub(super) fn add_counts(cx: StageContext<'_>, placer: &mut LabelPlacer, lines: 
             (Point::new(plate.rect.x, y), Anchor::End),
         ];
         line.count = places.into_iter().find_map(|(at, anchor)| {
-            placer.label(Label {
-                text: text.clone(),
-                at,
-                anchor,
-                style: TextStyle::Small,
-                tone: Token::Muted,
-            })
+            let label = Label::new(text.clone(), at, TextStyle::Small, Token::Muted);
+            placer.label(label.anchored(anchor))
         });
     }
 }
 
 /// Returns a text that counts the origin's messages that a flow's filter takes; none if it takes all.
 fn match_count_text(cx: StageContext<'_>, flow: &Flow<'_>) -> Option<String> {
-    let origin = cx.streams.iter().find(|stream| flow.has_origin(stream))?.best()?.stream.store();
+    let origin = flow.origin_content(cx.streams)?.store();
     let matched = origin.pending_of_any(&flow.view?.sourcing.filters(), 0);
     if matched >= origin.len() {
         return None;

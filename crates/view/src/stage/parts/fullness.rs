@@ -10,8 +10,10 @@ use crate::query::stream_content;
 pub(super) struct Usage {
     /// The used fraction, 0 to 1.
     fraction: f64,
-    /// The usage as text, in a long and a short form.
-    pub(super) texts: [String; 2],
+    /// The usage in words: "2 of 3 messages".
+    pub(super) long: String,
+    /// The same for little room: "2 of 3".
+    pub(super) short: String,
 }
 
 impl Usage {
@@ -34,24 +36,14 @@ impl Usage {
     }
 
     fn new(used: u64, max: u64, [long, short]: [String; 2]) -> Self {
-        let texts =
+        let [long, short] =
             if used < max { [long, short] } else { [format!("full: {long}"), "full".to_owned()] };
-        Self { fraction: (used as f64 / max as f64).min(1.0), texts }
+        Self { fraction: (used as f64 / max as f64).min(1.0), long, short }
     }
 
     /// Returns whether the limit is reached.
     pub(super) fn is_full(&self) -> bool {
         self.fraction >= 1.0
-    }
-
-    /// Returns the usage in its long form: "3 of 5 messages".
-    pub(super) fn long_text(&self) -> &str {
-        &self.texts[0]
-    }
-
-    /// Returns the usage in its short form: "3 of 5".
-    pub(super) fn short_text(&self) -> &str {
-        &self.texts[1]
     }
 
     /// Returns a bar on the upper edge of a frame, as long as the used part.

@@ -49,7 +49,7 @@ fn gateway(
     join: &Join<'_>,
     prefix: &str,
 ) -> Option<LinkLine> {
-    let world = cx.names.world();
+    let world = cx.world();
     let link = join.link;
     let pairs = join.pairs(world);
     let (line, remark) = bundled_line(cx, &pairs, join)?;
@@ -65,11 +65,8 @@ fn gateway(
     let specs = pairs.iter().filter_map(|[a, b]| Some(world.sim().link(*a, *b)?.spec));
     let slowest = specs.max_by_key(|spec| spec.latency).unwrap_or(link.link);
     let is_slow = slowest.latency > link.link.latency;
-    let state_text = match (&remark, line.state) {
-        (Some(remark), _) => remark.clone(),
-        (_, LinkState::Cut) => "cut".to_owned(),
-        (_, LinkState::BlockedBoth) => "blocked".to_owned(),
-        (_, LinkState::BlockedForward | LinkState::BlockedBack) => "one way".to_owned(),
+    let state_text = match remark.as_deref().or(line.state.fault_word()) {
+        Some(text) => text.to_owned(),
         _ if is_slow => format!("slow: {}", link_properties(&slowest)),
         _ => link_properties(&slowest),
     };
@@ -122,7 +119,7 @@ pub(super) fn add_meta_leader_warning(
     panel: &mut ClusterPanel,
     placer: &mut LabelPlacer,
 ) {
-    let world = cx.names.world();
+    let world = cx.world();
     let runs = world.processes_of(cluster).any(|id| world.sim().state(id) == Some(ProcState::Up));
     if !runs || !world.is_in_super_cluster(cluster) {
         return;

@@ -5,13 +5,12 @@ use std::ops::RangeInclusive;
 use windtunnel_engine::world::results::{Count, StreamHarm, StreamKey};
 use windtunnel_engine::world::{ClusterId, StreamView};
 
-use super::context::{StageContext, stream_entity, stream_key};
-use super::single_cell::centred;
+use super::context::{StageContext, stream_entity};
 use crate::base::format::{count, grouped};
 use crate::base::palette::Token;
-use crate::model::{Anchor, ClusterPanel, HarmBadge, Label, Pill, Point, Rect, TextStyle};
+use crate::model::{ClusterPanel, HarmBadge, Pill, Point, Rect, TextStyle};
 use crate::stage::layout::Slots;
-use crate::stage::layout::labels::{LabelPlacer, fit, in_row};
+use crate::stage::layout::labels::{LabelPlacer, centred, fit};
 
 /// The usual size of a badge.
 const LARGE: BadgeSize = BadgeSize { style: TextStyle::Name, height: 22.0, pad: 10.0 };
@@ -51,8 +50,8 @@ impl Tally {
 
     /// Returns the harm in a stream.
     pub(super) fn in_stream(cx: StageContext<'_>, stream: &StreamView<'_>) -> Vec<Self> {
-        let world = cx.names.world();
-        let harm = world.harm_in(&stream_key(stream));
+        let world = cx.world();
+        let harm = world.harm_in(&stream.key());
         Self::all(|count| match count {
             Count::Lost => world.lost_sequences(stream).len() as u64,
             _ => harm.affected(count),
@@ -67,9 +66,9 @@ impl Tally {
 
 /// Returns the harm in a region, including that in streams which it no longer has.
 fn in_region(cx: StageContext<'_>, cluster: ClusterId) -> Vec<Tally> {
-    let world = cx.names.world();
+    let world = cx.world();
     let is_here = |key: &_| {
-        let stream = cx.streams.iter().find(|stream| stream_key(stream) == *key);
+        let stream = cx.streams.iter().find(|stream| stream.key() == *key);
         stream.map_or(key.jetstream.first_cluster(), |stream| stream.cluster) == cluster
     };
     Tally::all(|count| {
@@ -91,7 +90,7 @@ pub(super) fn lost_streams(
     placer: &mut LabelPlacer,
 ) -> Vec<Pill> {
     let plate = |(key, lost): &(&StreamKey, u64)| {
-        let (cluster, slot) = slots.find_stream(cx.names.world().topology(), key)?;
+        let (cluster, slot) = slots.find_stream(cx.world().topology(), key)?;
         let rect = cx.layout.cluster(cluster)?.stream_rows.get(slot)?.rect;
         placer.take(rect);
         let style = TextStyle::Name;
@@ -115,8 +114,7 @@ impl BadgeSize {
     fn pill(self, text: &str, end: Point) -> Pill {
         let w = self.style.width(text) + 2.0 * self.pad;
         let rect = Rect::new(end.x - w, end.y - self.height / 2.0, w, self.height);
-        let label = in_row(text.to_owned(), rect, rect.centre().x, self.style, Token::OnMark);
-        Pill { rect, label: Label { anchor: Anchor::Middle, ..label } }
+        Pill { rect, label: centred(text.to_owned(), rect, self.style, Token::OnMark) }
     }
 
     /// Returns a badge at the rightmost free place in a line of a panel.

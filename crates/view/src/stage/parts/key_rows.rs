@@ -144,13 +144,8 @@ impl KeyColumns {
         }
         let last = key.last()?;
         let (at, span) = last.expires(sequences.stream.config())?;
-        let label = in_row(
-            String::new(),
-            row,
-            self.expiry + EXPIRY_BAR_WIDTH + 4.0,
-            TextStyle::Small,
-            Token::Muted,
-        );
+        let x = self.expiry + EXPIRY_BAR_WIDTH + 4.0;
+        let label = in_row(String::new(), row, x, TextStyle::Small, Token::Muted);
         Some(Timer {
             owner: message_entity(sequences.owner, last.number()),
             kind: TimerKind::Expiry,
@@ -174,18 +169,13 @@ pub(super) fn in_two_lines(
     let place = Rect { x: row.right() - REVISION_WIDTH, w: REVISION_WIDTH, ..upper };
     let name = fit_name(&key.name, TextStyle::Mono, row.w - REVISION_WIDTH);
     let (value, tone) = value(key);
+    let value = fit(&value, TextStyle::SmallMono, row.w);
     let tint = cx.tints.borrow_mut().assign(&key.name);
     CardRow {
         rect: row,
         words: vec![
             in_row(name, upper, row.x, TextStyle::Mono, Token::Text),
-            in_row(
-                fit(&value, TextStyle::SmallMono, row.w),
-                lower,
-                row.x,
-                TextStyle::SmallMono,
-                tone,
-            ),
+            in_row(value, lower, row.x, TextStyle::SmallMono, tone),
         ],
         cells: Vec::from_iter(key.last().map(|last| revision(cx, owner, key, last, place, tint))),
         meta: key.last().map(|last| message_entity(owner, last.number())),
@@ -196,12 +186,8 @@ pub(super) fn in_two_lines(
 
 /// Returns a key's current value, or what has become of it.
 fn value(key: &Key) -> (String, Token) {
-    match key.last() {
-        Some(last) if last.operation == Operation::Put => {
-            (format!("= {}", value_or_state(key)), Token::Text)
-        }
-        _ => (value_or_state(key), Token::Muted),
-    }
+    let text = value_or_state(key);
+    if key.is_live() { (format!("= {text}"), Token::Text) } else { (text, Token::Muted) }
 }
 
 fn value_or_state(key: &Key) -> String {
@@ -277,7 +263,7 @@ fn revision(
         let room = rect.right() - cell.label.rect().right() - REVISION_GAP - 7.0;
         let value = fit(&value, TextStyle::SmallMono, room);
         let label = in_row(value, rect, rect.right() - 7.0, TextStyle::SmallMono, Token::Text);
-        cell.content.push(Label { anchor: Anchor::End, ..label });
+        cell.content.push(label.anchored(Anchor::End));
     } else {
         let texts =
             marker.map(str::to_owned).into_iter().chain([format!("rev {seq}"), seq.to_string()]);

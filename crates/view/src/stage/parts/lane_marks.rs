@@ -7,12 +7,12 @@ use windtunnel_engine::world::{Holder, MessageStatus, StreamView};
 use super::cell_row::range_text;
 use super::context::{StageContext, message_entity};
 use super::lane_state::{LaneState, MessageState, RangeState};
-use super::single_cell::centred;
 use crate::base::palette::Token;
 use crate::model::{
     Column, ConsumerLane, Label, LaneMark, MarkLook, MarkState, Point, Rect, TextStyle, Timer,
     TimerKind, TimerText,
 };
+use crate::stage::layout::labels::centred;
 
 /// The width that the pointer takes of its mark.
 const POINTER_WIDTH: f64 = 8.0;

@@ -14,26 +14,10 @@ use windtunnel_engine::world::{
 };
 
 use crate::model::{MarkCount, MarkState};
+use strum::VariantArray;
 
 /// The most messages of a range that are looked up one by one.
 const MAX_LOOKED_UP: u64 = 50;
-/// The states in the order in which a range shows them: harm, open work, finished work.
-const BY_IMPORTANCE: [MarkState; 14] = [
-    MarkState::GivenUp,
-    MarkState::Missed,
-    MarkState::DoneTwice,
-    MarkState::WrongAck,
-    MarkState::Redelivery,
-    MarkState::AckPending,
-    MarkState::Undelivered,
-    MarkState::RemovedUnacked,
-    MarkState::Done,
-    MarkState::Delivered,
-    MarkState::Terminated,
-    MarkState::FilteredOut,
-    MarkState::BeforeStart,
-    MarkState::Passed,
-];
 
 /// A consumer with its stream and its record.
 pub(super) struct LaneState<'a> {
@@ -150,7 +134,7 @@ impl<'a> LaneState<'a> {
     pub(super) fn range(&self, seqs: &RangeInclusive<u64>) -> Option<RangeState> {
         let seqs = *seqs.start()..=self.store.last_seq().min(*seqs.end());
         let length = seqs.end().checked_sub(*seqs.start())?.saturating_add(1);
-        let mut counts = [0; BY_IMPORTANCE.len()];
+        let mut counts = [0; MarkState::VARIANTS.len()];
         let mut add = |state: MarkState, count: u64| counts[state as usize] += count;
         if length <= MAX_LOOKED_UP {
             for message in seqs.clone().filter_map(|seq| self.message(seq)) {
@@ -163,7 +147,7 @@ impl<'a> LaneState<'a> {
             self.count_finished(&seqs, &mut add);
         }
         let of_all = |state| Some(RangeState { state, count: None });
-        match BY_IMPORTANCE.into_iter().find(|state| counts[*state as usize] > 0) {
+        match MarkState::VARIANTS.iter().copied().find(|state| counts[*state as usize] > 0) {
             Some(state @ (MarkState::FilteredOut | MarkState::BeforeStart))
                 if counts[state as usize] == length =>
             {

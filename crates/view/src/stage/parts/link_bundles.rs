@@ -33,7 +33,7 @@ impl Join<'_> {
 /// Returns the pairs of regions that have links.
 pub(super) fn joins<'a>(cx: StageContext<'a>, stage: &Stage) -> Vec<Join<'a>> {
     let flows = stage.flows.as_slice();
-    let world = cx.names.world();
+    let world = cx.world();
     let layouts = &cx.layout.clusters;
     let (links, ends): (Vec<_>, Vec<_>) = world
         .topology()
@@ -119,7 +119,7 @@ pub(super) fn draw(
 }
 
 fn bundle(cx: StageContext<'_>, placer: &mut LabelPlacer, join: &Join<'_>) -> Option<LinkLine> {
-    let world = cx.names.world();
+    let world = cx.world();
     let mut pairs = join.pairs(world);
     pairs.retain(|[a, b]| has_leaf_line(world, *a, *b));
     let (drawn, remark) = bundled_line(cx, &pairs, join)?;
@@ -146,7 +146,7 @@ pub(super) fn bundled_line(
     pairs: &[[ProcId; 2]],
     join: &Join<'_>,
 ) -> Option<(LinkLine, Option<String>)> {
-    let world = cx.names.world();
+    let world = cx.world();
     let (&[a, b], others) = pairs.split_first()?;
     // The line has the state of its links if all are broken, and is drawn as lossy if only some are.
     let states = pairs

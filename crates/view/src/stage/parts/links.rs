@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use windtunnel_engine::kernel::{Link, LinkSpec, ProcId};
+use windtunnel_engine::kernel::{Link, LinkSpec, OrderBy, ProcId, ProcState};
 use windtunnel_engine::world::{self, ClusterId, World};
 
 use super::{StageContext, packet_path};
@@ -11,7 +11,7 @@ use crate::base::format::{format_delay, link_properties, loss};
 use crate::base::palette::Token;
 use crate::model::{
     AppPill, BAND_CLEARANCE, LinkKind, LinkLine, LinkState, Path, Pill, Point, Rect, ServerHex,
-    Stage, UpState,
+    Stage,
 };
 use crate::stage::layout::labels::{LabelPlacer, plate};
 use crate::text::caption::a11y;
@@ -29,7 +29,7 @@ const STUB_LENGTH: f64 = 22.0;
 
 /// Draws the links within regions. In a folded region, only broken and selected ones are drawn.
 pub(super) fn draw(cx: StageContext<'_>, placer: &mut LabelPlacer, stage: &Stage) -> Vec<LinkLine> {
-    let world = cx.names.world();
+    let world = cx.world();
     let mut lines = Vec::new();
     for cluster in world.topology().cluster_ids() {
         let own = stage.servers.iter().filter(|it| world.cluster_of(it.process) == Some(cluster));
@@ -81,7 +81,7 @@ fn access_ends(world: &World, app: &AppPill) -> Vec<ProcId> {
 
 /// Returns whether a link within a region is drawn.
 fn is_drawn(cx: StageContext<'_>, a: ProcId, b: ProcId) -> bool {
-    let link = cx.names.world().sim().link(a, b);
+    let link = cx.world().sim().link(a, b);
     !cx.is_folded(a)
         || cx.selected.is_focus(&Entity::link(a, b))
         || link.is_some_and(|link| state(link, a < b) != LinkState::Ok)
@@ -121,11 +121,11 @@ fn route(
     [a, b]: [&ServerHex; 2],
     path: Path,
 ) -> LinkLine {
-    let world = cx.names.world();
+    let world = cx.world();
     let link = world.sim().link(a.process, b.process);
     let is_peer =
         world.server(a.process).is_some_and(|it| it.router().peers().any(|it| it == b.process));
-    let connected = is_peer && a.state != UpState::Down && b.state != UpState::Down;
+    let connected = is_peer && a.state != ProcState::Down && b.state != ProcState::Down;
     let mut line = LinkLine { connected, ..line(cx, a.process, b.process, path, link) };
     // The band of a server that is cut off says it for all its links.
     let is_broken = matches!(line.state, LinkState::Cut | LinkState::BlockedBoth);
@@ -184,13 +184,13 @@ fn access(
     app: &AppPill,
     server: &ServerHex,
 ) -> LinkLine {
-    let link = cx.names.world().sim().link(app.process, server.process);
+    let link = cx.world().sim().link(app.process, server.process);
     let line = LinkLine {
         kind: LinkKind::Access,
-        connected: app.connected_to == Some(server.process) && app.state != UpState::Down,
+        connected: app.connected_to == Some(server.process) && app.state != ProcState::Down,
         ..line(cx, app.process, server.process, access_path(cx, stage, app, server), link)
     };
-    let world = cx.names.world();
+    let world = cx.world();
     let cluster = world.cluster_of(server.process);
     let usual = cluster.and_then(|n| world.topology().cluster(n)).map(|c| c.access);
     with_label(cx, placer, line, link, usual, None)
@@ -204,7 +204,7 @@ pub(super) fn line(
     path: Path,
     link: Option<&Link>,
 ) -> LinkLine {
-    let world = cx.names.world();
+    let world = cx.world();
     let entity = Entity::link(a, b);
     LinkLine {
         selected: cx.selected.is_focus(&entity),
@@ -250,15 +250,13 @@ pub(super) fn with_label(
 ) -> LinkLine {
     let spec = link.map(|link| link.spec).or(usual);
     let is_unusual = spec.is_some() && spec != usual;
-    let text = instead.map(str::to_owned).or_else(|| match line.state {
-        LinkState::Cut => Some("cut".to_owned()),
-        LinkState::BlockedBoth => Some("blocked".to_owned()),
-        LinkState::BlockedForward | LinkState::BlockedBack => Some("one way".to_owned()),
-        LinkState::Lossy | LinkState::Ok if is_unusual => spec.map(|spec| link_properties(&spec)),
-        LinkState::Lossy | LinkState::Ok => None,
-    });
+    let text = match instead.or(line.state.fault_word()) {
+        Some(text) => Some(text.to_owned()),
+        None if is_unusual => spec.as_ref().map(link_properties),
+        None => None,
+    };
     // If the world has gateways too, a leaf link is labelled as such where there is room.
-    let mut links = cx.names.world().topology().links.iter();
+    let mut links = cx.world().topology().links.iter();
     let is_named =
         line.kind == LinkKind::Leaf && links.any(|link| link.kind == world::LinkKind::Gateway);
     let named = if is_named { text.as_ref().map(|text| format!("leaf {text}")) } else { None };
@@ -294,7 +292,7 @@ pub(super) fn label_selected_and_hovered(
     for line in
         lines.iter_mut().filter(|line| line.pill.is_none() && (line.selected || line.highlighted))
     {
-        let link = cx.names.world().sim().link(line.ends[0], line.ends[1]);
+        let link = cx.world().sim().link(line.ends[0], line.ends[1]);
         line.pill = link.and_then(|link| pill(cx, placer, line, &link_properties(&link.spec)));
     }
 }
@@ -338,7 +336,7 @@ pub(super) fn between_regions(
     if line.path.legs().count() <= 2 {
         return None;
     }
-    let [one, other] = line.ends.map(|server| cx.names.world().cluster_name(server));
+    let [one, other] = line.ends.map(|server| cx.world().cluster_name(server));
     let leg =
         line.path.legs().map(|[a, b]| Rect::between(a, b)).max_by(|a, b| a.h.total_cmp(&b.h))?;
     let pill = plate(Point::default(), &format!("{one} – {other}: {text}"), tone);
@@ -386,6 +384,6 @@ fn between_panels(cx: StageContext<'_>, line: &LinkLine) -> Vec<f64> {
     }
     let places = (1..SAMPLES).map(|n| f64::from(n) / f64::from(SAMPLES));
     let mut places: Vec<f64> = places.filter(|t| room(*t) > 0.0).collect();
-    places.sort_by(|a, b| room(*b).total_cmp(&room(*a)));
+    places.order_by(|a, b| room(*b).total_cmp(&room(*a)));
     places
 }

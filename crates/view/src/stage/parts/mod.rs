@@ -52,21 +52,19 @@ mod stream_title;
 use std::cell::RefCell;
 use std::sync::Arc;
 
-use windtunnel_engine::kernel::ProcState;
 use windtunnel_engine::world::{ClusterId, World};
 
 use super::layout::labels::LabelPlacer;
 use super::layout::{Framing, Slots};
 use crate::base::names::Names;
 use crate::events::related::Related;
-use crate::model::{BAND_CLEARANCE, LayoutHints, Legend, Point, Rect, Stage, UpState};
+use crate::model::{BAND_CLEARANCE, LayoutHints, Legend, Point, Rect, Stage};
 use crate::query::flow::Flow;
 use crate::query::shown::Shown;
 use crate::text::caption::a11y;
 
 pub use context::Attention;
 use context::StageContext;
-pub(crate) use stream_title::{kind_words, tone as stream_tone};
 
 /// The place of the page's zoom buttons, relative to the lower right corner.
 const ZOOM_BUTTONS: Rect = Rect::new(-26.0, -90.0, 26.0, 90.0);
@@ -163,16 +161,7 @@ pub fn build(
         clusters::add_note(cx, cluster, panel, &mut placer);
         harm::add_badges(cx, cluster, panel, &mut placer);
     }
-    let joins = link_bundles::joins(cx, &stage);
-    stage.links = gateways::draw(cx, &mut placer, &joins);
-    stage.links.extend(link_bundles::draw(cx, &mut placer, &joins));
-    let within_regions = links::draw(cx, &mut placer, &stage);
-    stage.links.extend(within_regions);
-    for link in stage.links.iter().filter(|link| link.is_band) {
-        let [from, to] = [0.0, 1.0].map(|end| link.path.point(end));
-        let middle = Rect::between(from, to);
-        placer.take(Rect { x: middle.x - BAND_CLEARANCE / 2.0, w: BAND_CLEARANCE, ..middle });
-    }
+    add_links(cx, &mut placer, &mut stage);
     flows::add_counts(cx, &mut placer, &mut stage.flows);
     links::label_selected_and_hovered(cx, &mut placer, &mut stage.links);
     stage.summary = a11y::summary(names, &stage);
@@ -183,11 +172,16 @@ pub fn build(
     stage
 }
 
-/// Returns a process's state as it is drawn.
-pub(crate) fn up_state(state: Option<ProcState>) -> UpState {
-    match state {
-        Some(ProcState::Up) => UpState::Up,
-        Some(ProcState::Paused) => UpState::Paused,
-        Some(ProcState::Down) | None => UpState::Down,
+/// Adds the links, first those between regions, so that their labels get the best places.
+fn add_links(cx: StageContext<'_>, placer: &mut LabelPlacer, stage: &mut Stage) {
+    let joins = link_bundles::joins(cx, stage);
+    stage.links = gateways::draw(cx, placer, &joins);
+    stage.links.extend(link_bundles::draw(cx, placer, &joins));
+    let within_regions = links::draw(cx, placer, stage);
+    stage.links.extend(within_regions);
+    for link in stage.links.iter().filter(|link| link.is_band) {
+        let [from, to] = [0.0, 1.0].map(|end| link.path.point(end));
+        let middle = Rect::between(from, to);
+        placer.take(Rect { x: middle.x - BAND_CLEARANCE / 2.0, w: BAND_CLEARANCE, ..middle });
     }
 }

@@ -1,6 +1,6 @@
 //! Moving things on the stage: frames in flight, and arrivals that just happened.
 
-use windtunnel_engine::kernel::{OrderBy, EventId, EventKind, Time};
+use windtunnel_engine::kernel::{EventId, EventKind, OrderBy, ProcId, Time};
 use windtunnel_engine::nats::api::PubAck;
 use windtunnel_engine::nats::{TRACE_DEST, TRACE_DISABLED};
 use windtunnel_engine::server::Frame;
@@ -15,7 +15,7 @@ use crate::base::palette::Token;
 use crate::base::traffic_class::Class;
 use crate::events::filter::{Appearance, Filter};
 use crate::events::related::Related;
-use crate::model::{Chip, Packet, Path, Point, Pulse, Rect, ServerHex, Stage};
+use crate::model::{Chip, Packet, Path, Point, Pulse, Rect, Stage};
 use crate::stage::layout::labels::LabelPlacer;
 use crate::text::caption::{AckMessage, Pull, api_name};
 
@@ -95,12 +95,11 @@ pub fn packets(
     let mut order: Vec<&Flight> = flights.iter().collect();
     // The most interesting frames come first, so that they get a packet and room for a tag. They are drawn in
     // reverse order.
-    order.order_by_key(|flight| (flight.class.rank(), flight.sent));
+    order.order_by_key(|flight| (flight.class, flight.sent));
     order.truncate(MAX_PACKETS);
     let mut placer = stage_placer(stage);
     // Among many regions, there is no room for more than a message's number.
-    let is_dense = stage.has_hub || stage.is_overview();
-    let fixed = is_dense.then(|| placer.clone());
+    let fixed = (stage.has_hub || stage.is_overview()).then(|| placer.clone());
     let mut packets: Vec<Packet> = Vec::new();
     let mut tags = Vec::new();
     for flight in order {
@@ -113,14 +112,7 @@ pub fn packets(
             continue;
         };
         let held = flight.arrives == Time::MAX;
-        // What piles up at a server that is cut off would hide the breaks in its links.
-        let is_cut_off =
-            |hex: &ServerHex| hex.cut_off.is_some() && [from, to].contains(&hex.process);
-        if held
-            && names.is_server(from)
-            && names.is_server(to)
-            && stage.servers.iter().any(is_cut_off)
-        {
+        if held && is_at_cut_off_server(names, stage, [from, to]) {
             continue;
         }
         let progress = if held { HELD_AT } else { progress(flight, now) };
@@ -132,14 +124,15 @@ pub fn packets(
             (false, false) => ease(progress),
         };
         let place = part.start + place * (part.end - part.start);
-        let pose_at = |t: f64| pose(&path, t);
-        let Pose { mut at, heading } = pose_at(place);
+        let mut at = right_of(&path, place);
         let mut chip = None;
         let mut tone = flight.class.token();
         let mut arrows = Vec::new();
         if let (Some(stream_row), Some(message)) = (stream, packet_path::carried_message(frame)) {
             at = path.advanced(CHIP_CLEARANCE, -CHIP_CLEARANCE).point_in_time(place);
-            chip = chips::message_chip(world, stage, stream_row, message, at, is_brief || is_dense);
+            let chip_with =
+                |is_brief| chips::message_chip(world, stage, stream_row, message, at, is_brief);
+            chip = chip_with(is_brief || fixed.is_some());
             tone = chip.as_ref().map_or(tone, |chip| chip.tone);
             if let Some(fixed) = &fixed {
                 // A message is a dot while it has no number, or while its chip would cover something.
@@ -150,8 +143,7 @@ pub fn packets(
                 });
             } else if chip.as_ref().is_some_and(|chip| overlapped_chip(&packets, chip).is_some()) {
                 let is_brief = true;
-                let brief = chips::message_chip(world, stage, stream_row, message, at, is_brief);
-                chip = brief.and_then(|chip| shifted_clear_of_others(&packets, chip));
+                chip = chip_with(is_brief).and_then(|chip| shifted_clear_of_others(&packets, chip));
             }
             arrows = arrows_along(stage, &path);
             arrows.retain(|arrow| !packets.iter().any(|it| it.arrows.contains(arrow)));
@@ -167,13 +159,12 @@ pub fn packets(
             sent: flight.sent,
             class: flight.class,
             tone,
-            shape: flight.class.shape(),
             at,
-            heading,
+            heading: path.direction(place),
             trail: (1..=tail)
                 .map(|n| place - TAIL_STEP * n as f64)
                 .take_while(|t| *t > 0.0)
-                .map(|t| pose_at(t).at)
+                .map(|t| right_of(&path, t))
                 .collect(),
             progress,
             chip,
@@ -191,6 +182,13 @@ pub fn packets(
     }
     packets.reverse();
     packets
+}
+
+/// Returns whether two servers include one that is cut off. Frames that pile up there would hide the breaks
+/// in its links.
+fn is_at_cut_off_server(names: Names<'_>, stage: &Stage, ends: [ProcId; 2]) -> bool {
+    ends.iter().all(|end| names.is_server(*end))
+        && stage.servers.iter().any(|hex| hex.cut_off.is_some() && ends.contains(&hex.process))
 }
 
 /// Returns the box of a packet's chip that another chip would cover.
@@ -230,18 +228,11 @@ fn progress(flight: &Flight, now: Time) -> f64 {
     (now.since(flight.leaves).0 as f64 / duration).clamp(0.0, 1.0)
 }
 
-/// Where a packet is, and where it points.
-struct Pose {
-    at: Point,
-    /// A unit vector.
-    heading: Point,
-}
-
-/// Returns the place and direction of a packet, to the right of its path.
-fn pose(path: &Path, t: f64) -> Pose {
+/// Returns the position of a frame on its path. Frames keep right, so that opposite ones pass each other.
+fn right_of(path: &Path, t: f64) -> Point {
     let heading = path.direction(t);
     let at = path.point(t);
-    Pose { at: Point::new(at.x - KEEP_RIGHT * heading.y, at.y + KEEP_RIGHT * heading.x), heading }
+    Point::new(at.x - KEEP_RIGHT * heading.y, at.y + KEEP_RIGHT * heading.x)
 }
 
 /// Returns a placer for tags, in which servers, apps, streams and all their labels are taken.
@@ -249,50 +240,32 @@ fn stage_placer(stage: &Stage) -> LabelPlacer {
     let mut placer = LabelPlacer::new(stage.bounds);
     for cluster in &stage.clusters {
         placer.take(cluster.name.rect());
-        placer.take_label(cluster.note.as_ref());
-        placer.take_label(cluster.more_streams.as_ref());
-        for pill in cluster.warning.iter().chain(cluster.more_apps.iter().map(|it| &it.pill)) {
-            placer.take(pill.rect);
-        }
+        placer.take_labels(cluster.note.iter().chain(&cluster.more_streams));
+        placer.take_pills(&cluster.warning);
+        placer.take_pills(cluster.more_apps.iter().map(|it| &it.pill));
     }
     for server in &stage.servers {
         placer.take(Rect::around(server.centre, server.radius));
-        for label in &server.words {
-            placer.take(label.rect());
-        }
+        placer.take_labels(&server.words);
+        placer.take_pills(&server.mark);
     }
     for app in &stage.apps {
         placer.take(app.rect);
-    }
-    let of_servers = stage.servers.iter().flat_map(|server| &server.mark);
-    for mark in of_servers.chain(stage.apps.iter().flat_map(|app| &app.mark)) {
-        placer.take(mark.rect);
+        placer.take_pills(&app.mark);
     }
     for stream_row in &stage.stream_rows {
         placer.take(stream_row.rect);
         placer.take(stream_row.name.rect());
-        let consumers = stream_row.consumers.iter().flat_map(|mark| &mark.labels);
-        for label in stream_row.kind.iter().chain(consumers) {
-            placer.take(label.rect());
-        }
-        if let Some(badge) = &stream_row.badge {
-            placer.take(badge.rect);
-        }
+        placer.take_labels(&stream_row.kind);
+        placer.take_labels(stream_row.consumers.iter().flat_map(|mark| &mark.labels));
+        placer.take_pills(&stream_row.badge);
         if let Some(switch) = &stream_row.switch {
             placer.take(switch.rect);
         }
     }
-    for pill in stage
-        .links
-        .iter()
-        .filter_map(|line| line.pill.as_ref())
-        .chain(stage.flows.iter().flat_map(|line| &line.plate))
-    {
-        placer.take(pill.rect);
-    }
-    for line in &stage.flows {
-        placer.take_label(line.count.as_ref());
-    }
+    placer.take_pills(stage.links.iter().flat_map(|line| &line.pill));
+    placer.take_pills(stage.flows.iter().flat_map(|line| &line.plate));
+    placer.take_labels(stage.flows.iter().flat_map(|line| &line.count));
     placer
 }
 

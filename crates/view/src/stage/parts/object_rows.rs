@@ -9,7 +9,7 @@ use super::context::{StageContext, message_entity};
 use super::single_cell::plain_cell;
 use crate::base::format::{count, escaped, short, size};
 use crate::base::palette::Token;
-use crate::model::{Anchor, CardRow, CellKind, Label, Rect, TextStyle};
+use crate::model::{Anchor, CardRow, CellKind, Rect, TextStyle};
 use crate::query::bucket;
 use crate::stage::layout::labels::{fit, fit_name, in_row};
 
@@ -74,20 +74,17 @@ impl ObjectColumns {
         let style = TextStyle::Small;
         let name = fit_name(contents.name, TextStyle::Mono, self.name_end - row.x + 0.1);
         let bytes = contents.size.map(size).unwrap_or_default();
+        let facts = format!("{bytes}, {}", contents.note);
         let mut drawn = CardRow {
             rect: row,
             words: vec![in_row(name, row, row.x, TextStyle::Mono, Token::Text)],
-            a11y: format!(
-                "{}: {}",
-                contents.name,
-                [&*bytes, &contents.note].join(", ").trim_matches([',', ' '])
-            ),
+            a11y: format!("{}: {}", contents.name, facts.trim_matches([',', ' '])),
             ..CardRow::default()
         };
         let mut note = contents.note.clone();
         if row.w >= MIN_WIDTH_FOR_SIZES {
             let label = in_row(bytes, row, self.chunks - GUTTER, style, Token::Text);
-            drawn.words.push(Label { anchor: Anchor::End, ..label });
+            drawn.words.push(label.anchored(Anchor::End));
         } else if contents.tone == Token::Muted && !bytes.is_empty() {
             note = bytes;
         }
@@ -115,10 +112,8 @@ impl ObjectColumns {
                 && !cx.is_figure
                 && let Some(digest) = digest(object)
             {
-                let label = Label {
-                    anchor: Anchor::End,
-                    ..in_row(digest, row, end, TextStyle::SmallMono, Token::Muted)
-                };
+                let label = in_row(digest, row, end, TextStyle::SmallMono, Token::Muted)
+                    .anchored(Anchor::End);
                 if label.rect().x > x + style.width(&note) + 2.0 * GUTTER {
                     end = label.rect().x - GUTTER;
                     drawn.words.push(label);
@@ -220,11 +215,8 @@ fn add_chunks(
         let mut cell = plain_cell(cx, owner, *first, contents.kind, run.rect);
         let text = if first == last { format!("#{first}") } else { format!("#{first}–{last}") };
         let fits = TextStyle::Small.width(&text) + 2.0 <= run.rect.w;
-        cell.label = Label {
-            text: if fits { text } else { String::new() },
-            style: TextStyle::Small,
-            ..cell.label
-        };
+        cell.label.text = if fits { text } else { String::new() };
+        cell.label.style = TextStyle::Small;
         cell.is_lit &= first == last;
         if contents.kind == CellKind::Orphan {
             cell.tone = Token::Fault;

@@ -164,7 +164,7 @@ fn path_through_lane(
     let lane_named = |wanted: &str| {
         let is_wanted =
             |it: &Entity| matches!(it, Entity::Consumer { name, .. } if **name == *wanted);
-        stream_row.consumers.iter().find(|it| is_wanted(&it.entity))?.lane()
+        stream_row.consumers.iter().find(|it| is_wanted(&it.entity))?.lane.as_ref()
     };
     let delivery = Delivery::from_message(message);
     let is_delivery = delivery.is_some();

@@ -3,12 +3,12 @@
 use std::sync::Arc;
 
 use windtunnel_engine::client::Client;
-use windtunnel_engine::kernel::{ProcId, ProcState, Time};
+use windtunnel_engine::kernel::{OrderBy, ProcId, ProcState, Time};
 use windtunnel_engine::world::bucket::BucketKind;
 use windtunnel_engine::world::{ClientSpec, ClusterId, ConsumerView, Role, StreamView};
 
-use super::consumer_words::{consumers_in_use, entity, has_lane};
-use super::context::{Attention, StreamPlace, stream_entity, stream_key};
+use super::consumer_words::{consumers_in_use, has_lane};
+use super::context::{Attention, StreamPlace, stream_entity};
 use super::copy_status::filtered_copies;
 use super::lane_state::LaneState;
 use crate::base::entity::Entity;
@@ -148,7 +148,7 @@ impl<'a> SlotAssigner<'a> {
             let is_hidden = |name: &Arc<str>| self.shown.hides_stream(cluster, name);
             let hidden = names.extract_if(.., |name| is_hidden(name)).count();
             slots.hide_streams(cluster, hidden, is_hidden);
-            names.sort_by_key(|name| BucketKind::from_stream_name(name).is_some());
+            names.order_by_key(|name| BucketKind::from_stream_name(name).is_some());
             slots.place_streams(cluster, &names);
         }
         let may_unfold = slots.may_unfold();
@@ -201,7 +201,7 @@ impl<'a> SlotAssigner<'a> {
             Some(CopyEdge { from: from.0, to: flow.cluster.0 })
         };
         slots.rank(&self.flows.iter().filter_map(edge_between_regions).collect::<Vec<_>>());
-        placed.sort_by_key(|place| (place.stream.cluster, place.slot));
+        placed.order_by_key(|place| (place.stream.cluster, place.slot));
         placed
     }
 
@@ -217,9 +217,9 @@ impl<'a> SlotAssigner<'a> {
         let world = self.names.world();
         let statuses = world.statuses();
         consumers.retain(|it| has_lane(it));
-        consumers.sort_by_key(|it| it.best().map_or(Time::MAX, |best| best.consumer.created()));
+        consumers.order_by_key(|it| it.best().map_or(Time::MAX, |best| best.consumer.created()));
         let urgency = |consumer: &ConsumerView<'a>| {
-            let entity = entity(stream, consumer);
+            let entity = Entity::consumer(stream.cluster, stream.name, consumer.name);
             let mut own_apps =
                 apps.iter().filter(|app| app.consumer_in(stream) == Some(consumer.name));
             let has_harm = || {
@@ -302,7 +302,7 @@ impl<'a> SlotAssigner<'a> {
             }
             for origin in sourced {
                 let name = format!("{} in {}", origin.name, self.names.cluster(origin.cluster));
-                let origin = Origin { stream: stream_key(origin), name: name.into() };
+                let origin = Origin { stream: origin.key(), name: name.into() };
                 if !origins.contains(&origin) {
                     origins.push(origin);
                 }

@@ -26,7 +26,7 @@ pub(super) fn add<'a>(
     let replicas: Vec<Sequences<'a>> =
         owner.replicas.iter().map(|replica| sequences.on_replica(replica)).collect();
     let best = owner.best().map(|replica| replica.server);
-    let servers = cx.names.world().processes_of(owner.cluster);
+    let servers = cx.world().processes_of(owner.cluster);
     for (server, rect) in servers.zip(&place.replicas) {
         let Some(index) = owner.replicas.iter().position(|it| it.server == server) else {
             stream_row.replicas.push(without_replica(cx, owner, server, *rect));
@@ -57,7 +57,7 @@ fn without_replica(
     server: ProcId,
     rect: Rect,
 ) -> ReplicaRow {
-    let best = owner.best().and_then(|best| cx.names.world().server(best.server));
+    let best = owner.best().and_then(|best| cx.world().server(best.server));
     let assignment = best.and_then(|it| it.assignments().get(owner.name));
     let (text, tone) = if assignment.is_some_and(|it| it.peers.contains(&server)) {
         ("its replica is missing", Token::Deliver)

@@ -15,7 +15,7 @@ use super::bucket_rows::Contents;
 use super::cell_notes;
 use super::cell_text::{CellWords, describe, describe_plainly, payload};
 use super::consumer_words::consumers_in_use;
-use super::context::{StageContext, stream_key};
+use super::context::StageContext;
 use super::harm::Tally;
 use super::stream_health::rivals;
 use crate::query::flow::{Flow, FlowState};
@@ -86,7 +86,7 @@ impl<'a> Sequences<'a> {
         owner: &'a StreamView<'a>,
         contents: Option<&'a Contents>,
     ) -> Option<Self> {
-        let world = cx.names.world();
+        let world = cx.world();
         let lost = BTreeSet::from_iter(world.lost_sequences(owner));
         let stream = owner.best()?.stream;
         let rivals = rivals(owner);
@@ -94,7 +94,7 @@ impl<'a> Sequences<'a> {
         let mut without_majority = Vec::new();
         for replica in &owner.replicas {
             let last_held = stream_content::last_seq_with_log(replica);
-            let is_rival = rivals.iter().any(|rival| rival.server == replica.server);
+            let is_rival = rivals.contains(&replica.server);
             if is_rival && !std::ptr::eq(replica.stream, stream) {
                 without_majority.push(replica);
             } else {
@@ -102,10 +102,8 @@ impl<'a> Sequences<'a> {
             }
         }
         let last_lost = lost.iter().copied().fold(last_in_log, u64::max);
-        let mirror = cx.flows.iter().find(|flow| flow.is_mirror() && flow.has_destination(owner));
-        let origin = mirror.and_then(|flow| {
-            Some((flow, cx.streams.iter().find(|it| flow.has_origin(it))?.best()?.stream))
-        });
+        let mirror = cx.flows_into(owner).find(|flow| flow.is_mirror());
+        let origin = mirror.and_then(|flow| Some((flow, flow.origin_content(cx.streams)?)));
         Some(Self {
             cx,
             owner,
@@ -119,7 +117,7 @@ impl<'a> Sequences<'a> {
             last_in_log,
             last_lost,
             lost,
-            harm: world.harm_in(&stream_key(owner)),
+            harm: world.harm_in(&owner.key()),
             rivals: without_majority,
             origin,
             deliveries: cell_notes::deliveries(cx, owner),
@@ -306,8 +304,7 @@ impl<'a> Sequences<'a> {
         let (flow, origin) = self.origin?;
         let reader = StreamReader::Copy { stream: self.owner, source: flow.source };
         let status = self.cx.statuses.status(stream_content::get(origin, seq)?.into(), reader);
-        let is_in_flight =
-            flow.state == FlowState::CatchingUp && !flow.is_cut_off(self.cx.names.world());
+        let is_in_flight = flow.state == FlowState::CatchingUp && !flow.is_cut_off(self.cx.world());
         let is_expected = matches!(status, MessageStatus::Waiting(_));
         is_expected.then_some(Content::Expected { is_in_flight })
     }
@@ -318,37 +315,7 @@ impl<'a> Sequences<'a> {
         let with_title =
             |title: &str| CellWords { title: title.to_owned(), ..CellWords::numbered(seq) };
         let words = match self.at(seq) {
-            Content::Stored(message) => {
-                let is_brief = cx.follows_one_flow();
-                let relation = || {
-                    if has_room_for_notes && !is_brief {
-                        cell_notes::relation(cx, owner, message)
-                    } else {
-                        None
-                    }
-                };
-                let mut words = self.describe(seq, &message.subject, &message.payload);
-                match self.contents {
-                    Some(contents) => contents.explain(seq, &mut words),
-                    None => words.note = self.redelivery_note(seq).or_else(relation),
-                }
-                words.note = self.damage_note(seq).or(words.note);
-                // In a stream with sources, the subject may show a transform.
-                let is_quiet =
-                    cx.is_figure && owner.config().is_some_and(|it| it.sources.is_empty());
-                let is_implied =
-                    (self.is_compared || is_quiet) && self.stream.store().num_subjects() == 1;
-                // One subject is enough to show what a source's transform or filter does.
-                let is_example = seq == self.stream.store().last_seq()
-                    && !self.stream.config().sources.is_empty();
-                if (cx.is_talk || is_implied || (is_brief && !is_example))
-                    && self.contents.is_none()
-                    && !message.payload.is_empty()
-                {
-                    words.title.clear();
-                }
-                words
-            }
+            Content::Stored(message) => self.stored_words(message, has_room_for_notes),
             Content::InLog(message) if self.replica.is_some() => {
                 let reaches_it = |it: &&Replica<'_>| stream_content::last_seq_with_log(it) >= seq;
                 let is_alone = owner.replicas.iter().filter(reaches_it).count() < 2
@@ -357,7 +324,7 @@ impl<'a> Sequences<'a> {
                 self.without_sequence(heading.to_owned(), message)
             }
             Content::WithRival(server, message) => {
-                let server = cx.names.world().short_name(server);
+                let server = cx.world().short_name(server);
                 self.without_sequence(format!("only in {server}'s log"), message)
             }
             Content::Missing => with_title("missing"),
@@ -368,38 +335,60 @@ impl<'a> Sequences<'a> {
                     ..words.unwrap_or_else(|| with_title(""))
                 }
             }
-            Content::Lost | Content::Removed if self.harm_at(seq).is_some() => {
-                // Streams are compared for their rules, so the reason matters more than the payload.
-                if self.is_compared
-                    && self.harm_at(seq) == Some(Count::RemovedUnread)
-                    && let Some(reason) = self.removal_label(seq)
-                {
-                    return Some(CellWords {
-                        note: Some(reason),
-                        harm: Some(Count::RemovedUnread.state()),
-                        ..with_title("")
-                    });
-                }
-                let tracked = cx.names.world().tracked_at(&stream_key(owner), seq, Time::MAX);
-                let detail = tracked.map(|(_, it)| payload(&it.excerpt)).unwrap_or_default();
-                // These words do not say that the message is gone.
-                let is_solid = matches!(
-                    self.harm_at(seq),
-                    Some(
-                        Count::LeftBehind | Count::StoredTwice | Count::DoneTwice | Count::GivenUp
-                    )
-                );
-                CellWords { detail, ..with_title(if is_solid { "removed" } else { "" }) }
-            }
+            Content::Lost | Content::Removed => self.gone_words(seq, self.harm_at(seq)?),
             // In a single line, these words would push the stored messages out of view.
             Content::Expected { .. } if !has_room_for_notes => return None,
             Content::Expected { is_in_flight: true } => with_title("on its way"),
             Content::Expected { is_in_flight: false } => with_title("not copied"),
-            Content::Lost | Content::Removed | Content::Nothing => {
-                return None;
-            }
+            Content::Nothing => return None,
         };
         Some(CellWords { harm: self.harm_at(seq).map(Count::state), ..words })
+    }
+
+    fn stored_words(&self, message: &StoredMessage, has_room_for_notes: bool) -> CellWords {
+        let Self { cx, owner, .. } = *self;
+        let seq = message.seq;
+        let is_brief = cx.follows_one_flow();
+        let has_relation = has_room_for_notes && !is_brief;
+        let relation =
+            || if has_relation { cell_notes::relation(cx, owner, message) } else { None };
+        let mut words = self.describe(seq, &message.subject, &message.payload);
+        match self.contents {
+            Some(contents) => contents.explain(seq, &mut words),
+            None => words.note = self.redelivery_note(seq).or_else(relation),
+        }
+        words.note = self.damage_note(seq).or(words.note);
+        // In a stream with sources, the subject may show a transform.
+        let is_quiet = cx.is_figure && owner.config().is_some_and(|it| it.sources.is_empty());
+        let is_implied = (self.is_compared || is_quiet) && self.stream.store().num_subjects() == 1;
+        // One subject is enough to show what a source's transform or filter does.
+        let is_example =
+            seq == self.stream.store().last_seq() && !self.stream.config().sources.is_empty();
+        if (cx.is_talk || is_implied || (is_brief && !is_example))
+            && self.contents.is_none()
+            && !message.payload.is_empty()
+        {
+            words.title.clear();
+        }
+        words
+    }
+
+    /// Returns the words for a harmed message that is no longer stored.
+    fn gone_words(&self, seq: u64, harm: Count) -> CellWords {
+        let mut words = CellWords::numbered(seq);
+        // Streams are compared for their rules, so the reason matters more than the payload.
+        if self.is_compared && harm == Count::RemovedUnread {
+            words.note = self.removal_label(seq);
+        }
+        if words.note.is_none() {
+            let tracked = self.cx.world().tracked_at(&self.owner.key(), seq, Time::MAX);
+            words.detail = tracked.map(|(_, it)| payload(&it.excerpt)).unwrap_or_default();
+        }
+        // The names of these harms do not say that the message is gone.
+        if let Count::LeftBehind | Count::StoredTwice | Count::DoneTwice | Count::GivenUp = harm {
+            "removed".clone_into(&mut words.title);
+        }
+        words
     }
 
     /// Returns the words for the outline of a message that was removed without harm, if its reason is known.
@@ -422,8 +411,8 @@ impl<'a> Sequences<'a> {
 
     /// Returns why the stream removed a message; none if that is not recorded.
     fn removal_label(&self, seq: u64) -> Option<String> {
-        let world = self.cx.names.world();
-        let stream = stream_key(self.owner);
+        let world = self.cx.world();
+        let stream = self.owner.key();
         let (id, tracked) = world.tracked_at(&stream, seq, Time::MAX)?;
         let removed = tracked.placement(&stream, id)?.removal.as_deref()?;
         // An earlier stream of the same name may have used this sequence.

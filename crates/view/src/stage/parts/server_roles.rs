@@ -2,7 +2,7 @@
 //! term if that is disputed, its faults, and how many of its messages are not on disk yet.
 
 use windtunnel_engine::jetstream::raft::Role;
-use windtunnel_engine::kernel::ProcId;
+use windtunnel_engine::kernel::{ProcId, ProcState};
 use windtunnel_engine::server::Server;
 use windtunnel_engine::world::faults::WIN;
 use windtunnel_engine::world::{ClusterId, Replica, StreamView, World};
@@ -12,7 +12,7 @@ use crate::actions::faults::words_besides_state;
 use crate::base::entity::Entity;
 use crate::base::format::{count, grouped};
 use crate::base::palette::Token;
-use crate::model::{Anchor, Label, Point, Rect, ServerHex, TextStyle, UpState};
+use crate::model::{Label, Point, Rect, ServerHex, TextStyle};
 use crate::query::stream_content::{last_seq, last_seq_with_log, unsynced};
 use crate::stage::layout::labels::fit;
 
@@ -47,12 +47,12 @@ pub(super) fn add(
     selection: Option<&Entity>,
     hex: &mut ServerHex,
 ) -> ServerRole {
-    let world = cx.names.world();
+    let world = cx.world();
     let server = hex.process;
     let stream = cx.stream_in_rows(cluster);
     let replica = stream.and_then(|it| it.replicas.iter().find(|it| it.server == server));
     let is_cut_off = is_cut_off(world, cluster, server);
-    hex.crowned = hex.state == UpState::Up && replica.is_some_and(|it| it.is_leader);
+    hex.crowned = hex.state == ProcState::Up && replica.is_some_and(|it| it.is_leader);
     if is_cut_off {
         let x = hex.centre.x - hex.radius - BAND_MARGIN;
         hex.cut_off = Some(Rect { x, w: row.right() - x, ..row }.grow(BAND_MARGIN - 1.0));
@@ -66,7 +66,7 @@ pub(super) fn add(
         details.push(Detail { text: reach.join(", "), tone });
     }
     let has_led = replica.and_then(|it| it.raft).is_some_and(|it| it.role() == Role::Leader);
-    if hex.state == UpState::Down && has_led {
+    if hex.state == ProcState::Down && has_led {
         details.push(Detail { text: "was the leader".to_owned(), tone: Token::Muted });
     }
     // In a talk, a fixed election would give away the answer to a question.
@@ -91,34 +91,35 @@ pub(super) fn add(
         details.push(Detail { text, tone: Token::Faint });
     }
 
-    let role = role(world, hex, replica);
-    let left = hex.centre.x + hex.radius + PAD;
-    let has_words = row.x - left >= MIN_WIDTH;
-    let lines = if has_words { ((row.h / LINE_HEIGHT) as usize).max(1) } else { 1 };
-    let shown = details.len().min(lines - 1);
-    let top = row.centre().y + 4.0 - shown as f64 * LINE_HEIGHT / 2.0;
-    let line = |n: usize, x: f64, text: &str, style: TextStyle, tone: Token| Label {
-        text: fit(text, style, row.x - 2.0 - x),
-        at: Point::new(x, top + n as f64 * LINE_HEIGHT),
-        anchor: Anchor::Start,
-        style,
-        tone,
-    };
-    hex.sign = Rect { x: left - 2.0, y: top - hex.sign.h + 2.0, ..hex.sign };
-    if has_words {
-        let has_sign = hex.crowned || hex.state == UpState::Down;
-        let x = if has_sign { hex.sign.right() + 3.0 } else { left };
-        let style = if has_sign { TextStyle::Name } else { TextStyle::Small };
-        hex.words.extend(role.as_ref().map(|role| line(0, x, &role.text, style, role.tone)));
-        for (n, detail) in details.iter().take(shown).enumerate() {
-            hex.words.push(line(n + 1, left, &detail.text, TextStyle::Small, detail.tone));
-        }
-    }
+    add_words(role(world, hex, replica), &details, row, hex);
     let is_named = |fault: &String| hex.words.iter().any(|label| label.text == *fault);
     let contents = stream.zip(replica).map(|(stream, replica)| describe(stream, replica));
     ServerRole {
         names_faults: faults.iter().all(is_named),
         a11y: reach.into_iter().chain(contents).collect(),
+    }
+}
+
+/// Writes the role, and as many details as fit, between a server and its row.
+fn add_words(role: Option<Detail>, details: &[Detail], row: Rect, hex: &mut ServerHex) {
+    let left = hex.centre.x + hex.radius + PAD;
+    let has_words = row.x - left >= MIN_WIDTH;
+    let lines = if has_words { ((row.h / LINE_HEIGHT) as usize).max(1) } else { 1 };
+    let shown = details.len().min(lines - 1);
+    let top = row.centre().y + 4.0 - shown as f64 * LINE_HEIGHT / 2.0;
+    let line = |n: usize, x: f64, text: &str, style: TextStyle, tone: Token| {
+        let at = Point::new(x, top + n as f64 * LINE_HEIGHT);
+        Label::new(fit(text, style, row.x - 2.0 - x), at, style, tone)
+    };
+    hex.sign = Rect { x: left - 2.0, y: top - hex.sign.h + 2.0, ..hex.sign };
+    if has_words {
+        let has_sign = hex.crowned || hex.state == ProcState::Down;
+        let x = if has_sign { hex.sign.right() + 3.0 } else { left };
+        let style = if has_sign { TextStyle::Name } else { TextStyle::Small };
+        hex.words.extend(role.map(|role| line(0, x, &role.text, style, role.tone)));
+        for (n, detail) in details.iter().take(shown).enumerate() {
+            hex.words.push(line(n + 1, left, &detail.text, TextStyle::Small, detail.tone));
+        }
     }
 }
 
@@ -134,11 +135,11 @@ fn is_cut_off(world: &World, cluster: ClusterId, server: ProcId) -> bool {
 fn role(world: &World, hex: &ServerHex, replica: Option<&Replica<'_>>) -> Option<Detail> {
     let has_stopped = world.server(hex.process).is_some_and(Server::has_stopped_jetstream);
     let (text, tone) = match hex.state {
-        UpState::Down => ("down", Token::Fault),
-        UpState::Paused => ("paused", Token::Deliver),
-        UpState::Up if replica?.is_leader => ("leader", Token::Text),
-        UpState::Up if has_stopped => ("JetStream off", Token::Fault),
-        UpState::Up => match replica?.raft?.role() {
+        ProcState::Down => ("down", Token::Fault),
+        ProcState::Paused => ("paused", Token::Deliver),
+        ProcState::Up if replica?.is_leader => ("leader", Token::Text),
+        ProcState::Up if has_stopped => ("JetStream off", Token::Fault),
+        ProcState::Up => match replica?.raft?.role() {
             Role::Follower => ("follower", Token::Muted),
             Role::Candidate => ("candidate", Token::Deliver),
             Role::Leader => ("elected", Token::Text),
@@ -149,8 +150,8 @@ fn role(world: &World, hex: &ServerHex, replica: Option<&Replica<'_>>) -> Option
 
 /// Returns the term of a server that is one of several leaders.
 fn disputed_term(stream: &StreamView<'_>, replica: &Replica<'_>) -> Option<String> {
-    let rival = stream_health::rivals(stream).into_iter().find(|it| it.server == replica.server)?;
-    Some(format!("term {}", rival.term))
+    let term = replica.raft?.term();
+    stream_health::rivals(stream).contains(&replica.server).then(|| format!("term {term}"))
 }
 
 /// Describes how much of a stream a replica has.

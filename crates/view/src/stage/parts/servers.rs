@@ -1,15 +1,15 @@
 //! Servers: hexagons with their state and their crown. In an unfolded region, words and a row follow each.
 
-use windtunnel_engine::kernel::ProcId;
+use windtunnel_engine::kernel::{ProcId, ProcState};
 use windtunnel_engine::world::ClusterId;
 
 use super::fault_mark::mark;
-use super::{StageContext, server_roles, stream_health, up_state};
+use super::{StageContext, server_roles, stream_health};
 use crate::base::entity::Entity;
 use crate::base::palette::Token;
-use crate::model::{Anchor, Label, Point, Rect, ServerHex, TextStyle, UpState};
+use crate::model::{Point, Rect, ServerHex, TextStyle};
 use crate::stage::layout::Framing;
-use crate::stage::layout::labels::{LabelPlacer, fit, plate};
+use crate::stage::layout::labels::{LabelPlacer, centred, fit, plate};
 use crate::text::caption::a11y;
 
 /// The size of the place for a crown or a cross.
@@ -22,7 +22,7 @@ pub(super) fn draw(
     placer: &mut LabelPlacer,
     selection: Option<&Entity>,
 ) -> Vec<ServerHex> {
-    let world = cx.names.world();
+    let world = cx.world();
     let mut drawn = Vec::new();
     for ((id, cluster), layout) in world.topology().clusters_with_ids().zip(&cx.layout.clusters) {
         for (n, (name, centre)) in cluster.servers.iter().zip(&layout.servers).enumerate() {
@@ -43,16 +43,14 @@ pub(super) fn draw(
             }
             // That a server does not run is visible anyway.
             if has_unnamed_faults
-                && hex.state == UpState::Up
+                && hex.state == ProcState::Up
                 && layout.framing != Framing::Frameless
             {
                 let at = Point::new(centre.x, centre.y + (0.8 * hex.radius).max(14.0));
                 hex.mark = Some(plate(at, "!", Token::Fault));
             }
             placer.take(hex.rect());
-            for label in &hex.words {
-                placer.take(label.rect());
-            }
+            placer.take_labels(&hex.words);
             hex.a11y = a11y::server(cx.names, cx.streams, cx.faults, &hex, replica_a11y);
             drawn.push(hex);
         }
@@ -68,13 +66,15 @@ fn hexagon(
     centre: Point,
     radius: f64,
 ) -> ServerHex {
-    let world = cx.names.world();
-    let state = up_state(world.sim().state(process));
+    let world = cx.world();
+    let state = world.sim().state(process).unwrap_or(ProcState::Down);
     // A figure has no legend that could explain the star of the meta leader.
     let meta =
         if cx.is_figure { None } else { world.server(process).and_then(|server| server.meta()) };
     let entity = Entity::Server(process);
     let sign_y = centre.y - radius - SIGN_HEIGHT - 1.0;
+    let name = fit(world.short_name(process), TextStyle::Mono, radius * 1.75);
+    let tone = if state == ProcState::Up { Token::Text } else { Token::Muted };
     ServerHex {
         selected: cx.selected.is_focus(&entity),
         highlighted: cx.hovered.process(process),
@@ -83,19 +83,13 @@ fn hexagon(
         full_name: world.name(process).into(),
         centre,
         radius,
-        name: Label {
-            text: fit(world.short_name(process), TextStyle::Mono, radius * 1.75),
-            at: Point::new(centre.x, centre.y + 4.0),
-            anchor: Anchor::Middle,
-            style: TextStyle::Mono,
-            tone: if state == UpState::Up { Token::Text } else { Token::Muted },
-        },
+        name: centred(name, Rect::around(centre, 0.0), TextStyle::Mono, tone),
         state,
         crowned: false,
         sign: Rect::new(centre.x - SIGN_WIDTH / 2.0, sign_y, SIGN_WIDTH, SIGN_HEIGHT),
         words: Vec::new(),
         cut_off: None,
-        meta_leader: meta.is_some_and(|meta| meta.is_leader() && state != UpState::Down),
+        meta_leader: meta.is_some_and(|meta| meta.is_leader() && state != ProcState::Down),
         in_super_cluster: world.is_in_super_cluster(cluster),
         mark: None,
         a11y: String::new(),
@@ -108,8 +102,7 @@ fn add_crown(cx: StageContext<'_>, at: ClusterId, selection: Option<&Entity>, he
     let server = hex.process;
     let has_several = cx.streams.iter().filter(|it| it.cluster == at).count() > 1;
     let mut led_streams = cx.streams.iter().filter(|stream| {
-        stream.leader() == Some(server)
-            || stream_health::rivals(stream).iter().any(|rival| rival.server == server)
+        stream.leader() == Some(server) || stream_health::rivals(stream).contains(&server)
     });
     let leads =
         match selection {
@@ -118,10 +111,10 @@ fn add_crown(cx: StageContext<'_>, at: ClusterId, selection: Option<&Entity>, he
             ) if *cluster == at => led_streams.any(|stream| stream.name == name),
             // It is the consumer's own leader that delivers the messages.
             Some(Entity::Consumer { cluster, stream, name }) if *cluster == at => {
-                let consumer = cx.names.world().consumer(at, stream, name);
+                let consumer = cx.world().consumer(at, stream, name);
                 consumer.is_some_and(|it| it.leader() == Some(server))
             }
             _ => !has_several && led_streams.next().is_some(),
         };
-    hex.crowned = leads && hex.state == UpState::Up;
+    hex.crowned = leads && hex.state == ProcState::Up;
 }

@@ -3,15 +3,15 @@
 
 use windtunnel_engine::world::{Replica, StreamView};
 
-use super::context::{StageContext, message_entity, stream_key};
+use super::context::{StageContext, message_entity};
 use super::flow_status;
 use super::sequences::{Content, Sequences};
 use crate::base::entity::Entity;
 use crate::base::format::count;
 use crate::base::palette::Token;
-use crate::base::tints::MessageToTint;
-use crate::model::{Anchor, Cell, CellKind, Label, Point, Rect, TextStyle};
+use crate::model::{Cell, CellKind, Rect, TextStyle};
 use crate::query::stream_content::{self, is_tombstone, last_seq, unsynced};
+use crate::stage::layout::labels::centred;
 
 /// Returns the cell of a sequence with only its number; none if nothing is there.
 pub(super) fn cell(
@@ -37,39 +37,21 @@ pub(super) fn cell(
     let mut cell = plain_cell(cx, sequences.owner, seq, kind, rect);
     cell.a11y = format!("sequence {seq}, {description}");
     cell.harm = sequences.harm_at(seq);
-    let stream = &stream_key(sequences.owner);
-    let tinted = match content {
-        Content::Stored(it) => Some(MessageToTint {
-            stream,
-            seq: Some(seq),
-            subject: &it.subject,
-            payload: &it.payload,
-        }),
+    match content {
+        Content::Stored(it) => {
+            let (tone, topic) =
+                cx.tint(&sequences.owner.key(), Some(seq), &it.subject, &it.payload);
+            cell.tone = tone;
+            cell.topic = Some(topic);
+        }
         Content::InLog(Some(it)) | Content::WithRival(_, Some(it)) => {
             // A mirror's message has the colour that it has in the origin.
-            let origin = cx
-                .flows
-                .iter()
-                .find(|flow| flow.is_mirror() && flow.has_destination(sequences.owner));
-            let origin = origin.and_then(|flow| cx.streams.iter().find(|it| flow.has_origin(it)));
-            let (key, seq) =
-                origin.map_or((stream.clone(), None), |it| (stream_key(it), Some(seq)));
-            cell.tone = cx
-                .tint(MessageToTint {
-                    stream: &key,
-                    seq,
-                    subject: &it.subject,
-                    payload: &it.payload,
-                })
-                .0;
-            None
+            let mirror = cx.flows_into(sequences.owner).find(|flow| flow.is_mirror());
+            let origin = mirror.and_then(|flow| cx.streams.iter().find(|it| flow.has_origin(it)));
+            let key = origin.unwrap_or(sequences.owner).key();
+            (cell.tone, _) = cx.tint(&key, origin.map(|_| seq), &it.subject, &it.payload);
         }
-        _ => None,
-    };
-    if let Some(message) = tinted {
-        let (tone, topic) = cx.tint(message);
-        cell.tone = tone;
-        cell.topic = Some(topic);
+        _ => {}
     }
     cell.label.tone = match kind {
         _ if cell.harm.is_some() => Token::Fault,
@@ -149,7 +131,7 @@ pub(super) fn add_signs(
 /// some server has flushed, and none before the first flush: all messages are alike then, and a mark on each
 /// would only distract. In a talk or a figure, that holds for a replica too.
 pub(super) fn last_flushed_seq(cx: StageContext<'_>, sequences: &Sequences<'_>) -> Option<u64> {
-    let world = cx.names.world();
+    let world = cx.world();
     let on_disk =
         |replica: &Replica<'_>| last_seq(replica.stream).saturating_sub(unsynced(world, replica));
     match sequences.replica {
@@ -158,10 +140,4 @@ pub(super) fn last_flushed_seq(cx: StageContext<'_>, sequences: &Sequences<'_>) 
         }
         None => sequences.owner.replicas.iter().map(on_disk).max().filter(|seq| *seq > 0),
     }
-}
-
-/// Returns a label in the middle of a box.
-pub(super) fn centred(text: String, rect: Rect, style: TextStyle, tone: Token) -> Label {
-    let at = Point::new(rect.centre().x, rect.centre().y + 4.0);
-    Label { text, at, anchor: Anchor::Middle, style, tone }
 }

@@ -7,10 +7,10 @@ use super::sequences::Sequences;
 use super::{StageContext, cell_notes, cells, flow_status};
 use crate::base::format::escaped;
 use crate::base::palette::Token;
-use crate::model::{Anchor, Label, Point, Rect, StreamRow, TextStyle};
+use crate::model::{Anchor, Label, Rect, StreamRow, TextStyle};
 use crate::query::flow::Flow;
 use crate::query::partition::is_region_down;
-use crate::stage::layout::labels::fit;
+use crate::stage::layout::labels::{fit, in_row};
 
 /// The maximum number of keys or objects that a line lists.
 const MAX_LISTED_ENTRIES: usize = 8;
@@ -29,16 +29,12 @@ pub(super) fn fill(
     let stream = sequences.owner;
     let rect = stream_row.rect;
     let style = TextStyle::SmallMono;
-    let label = |text: String, x: f64, anchor: Anchor, tone: Token| Label {
-        text,
-        at: Point::new(x, rect.centre().y + 4.0),
-        anchor,
-        style,
-        tone,
+    let label = |text: &str, room: Rect, x: f64, tone| {
+        in_row(fit(text, style, room.w - 10.0), rect, x, style, tone)
     };
     let harm = Tally::in_stream(cx, stream).first().map(|worst| (vec![worst.text()], Token::Fault));
     // A region that is down says so once, for all its streams.
-    let is_dark = is_region_down(cx.names.world(), stream.cluster);
+    let is_dark = is_region_down(cx.world(), stream.cluster);
     let status = if is_dark { None } else { flow_status::status_texts(cx, stream) };
     let is_failing = status.as_ref().is_some_and(|(_, tone)| *tone == Token::Fault);
     let lacks_contact = flow_status::lacks_contact(cx, stream);
@@ -46,8 +42,7 @@ pub(super) fn fill(
         .unwrap_or((Vec::new(), Token::Ack));
     let notes = cell_notes::summary(cx, stream);
     let is_mirror = stream.config().is_some_and(|config| config.mirror.is_some());
-    let mut sources =
-        cx.flows.iter().filter(|it| (it.cluster, it.stream) == (stream.cluster, stream.name));
+    let mut sources = cx.flows_into(stream);
     let first = sources.next();
     let only_source = if sources.next().is_none() { first } else { None };
     let filter = only_source.and_then(Flow::label).filter(|text| style.width(text) < rect.w / 2.0);
@@ -60,13 +55,11 @@ pub(super) fn fill(
         _ if filter.is_some() => (filter, Token::Text),
         _ if rect.w < MIN_CELLS_WIDTH + MIN_STATUS_WIDTH => (None, tone),
         (Token::Ack, None) if is_mirror => (Some("mirror".to_owned()), Token::Muted),
-        (Token::Ack, None) => {
-            (Usage::from_stream(stream).map(|usage| usage.short_text().to_owned()), Token::Muted)
-        }
+        (Token::Ack, None) => (Usage::from_stream(stream).map(|usage| usage.short), Token::Muted),
         (_, None) => (states.last().cloned(), tone),
     };
-    let status = text
-        .map(|text| label(fit(&text, style, rect.w - 10.0), rect.right() - 5.0, Anchor::End, tone));
+    let status =
+        text.map(|text| label(&text, rect, rect.right() - 5.0, tone).anchored(Anchor::End));
     let min_status_width = if states.is_empty() || rect.w < MIN_CELLS_WIDTH + MIN_STATUS_WIDTH {
         0.0
     } else {
@@ -80,16 +73,10 @@ pub(super) fn fill(
     let has_lit_message = cx.lit_in(stream.cluster, stream.name).next().is_some();
     let listing = if has_lit_message { None } else { contents.map(names) };
     match listing {
-        Some(text) => words.push(label(
-            fit(&text, style, rest.w - 10.0),
-            rect.x + 6.0,
-            Anchor::Start,
-            Token::Text,
-        )),
+        Some(text) => words.push(label(&text, rest, rect.x + 6.0, Token::Text)),
         None if sequences.end() == 0 && !stream_row.subjects.is_empty() => {
-            let text =
-                fit(&format!("stores {}", stream_row.subjects.join(", ")), style, rest.w - 10.0);
-            words.push(label(text, rect.x + 6.0, Anchor::Start, Token::Faint));
+            let text = format!("stores {}", stream_row.subjects.join(", "));
+            words.push(label(&text, rest, rect.x + 6.0, Token::Faint));
         }
         None => {
             let row = cells::draw(cx, sequences, &[], rest, 0.0);

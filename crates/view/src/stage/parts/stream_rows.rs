@@ -1,7 +1,6 @@
 //! Streams: a frame of numbered cells below the name or, if the stream is collapsed, a line beside the name.
 
-use std::collections::BTreeMap;
-
+use windtunnel_engine::kernel::CollectMap;
 use windtunnel_engine::world::StreamView;
 use windtunnel_engine::world::bucket::BucketKind;
 
@@ -11,13 +10,13 @@ use super::context::{StageContext, StreamPlace, stream_entity};
 use super::fullness::Usage;
 use super::places::AppPlace;
 use super::sequences::Sequences;
-use super::stream_health::stream_health;
+use super::stream_health::is_offline;
 use super::{cards, cells, consumers, copy_status, divergence, replica_rows, stream_line};
 use crate::base::palette::Token;
-use crate::model::{Anchor, CellKind, Label, Pill, Point, Rect, StreamRow, TextStyle};
+use crate::model::{CellKind, Label, Pill, Point, Rect, StreamRow, TextStyle};
 use crate::query::flow::Flow;
 use crate::query::{files, stream_content};
-use crate::stage::layout::labels::{LabelPlacer, fit, fit_name, in_row};
+use crate::stage::layout::labels::{LabelPlacer, centred, fit, fit_name, in_row};
 use crate::stage::layout::{StreamRowPlace, cells_height};
 use crate::text::caption::a11y;
 
@@ -56,8 +55,7 @@ fn stream_row<'a>(
     place: &StreamRowPlace,
     contents: Option<&'a Contents>,
 ) -> StreamRow {
-    let is_offline = stream_health(cx.names, stream).is_offline;
-    let mut stream_row = frame(cx, stream, place, is_offline);
+    let mut stream_row = frame(cx, stream, place);
     let bucket = stream.config().and_then(|config| BucketKind::from_config(config)).zip(contents);
     let name_room = name_room(cx, stream, place);
     let has_switch = bucket.is_some() && place.has_switch;
@@ -125,30 +123,28 @@ fn stream_row<'a>(
     stream_row.highlighted |= cx.lit_in(stream.cluster, stream.name).next().is_some()
         && !stream_row.all_cells().any(|cell| cx.attention.lit.contains(&cell.entity));
 
-    stream_row.a11y = a11y::stream(cx.names, stream, &stream_row);
+    let mut text = a11y::stream(cx.names, stream, &stream_row);
+    text.extend(Usage::from_stream(stream).map(|usage| format!(", {}", usage.long)));
+    stream_row.a11y = text + &contents_a11y + &spoken_remarks(&stream_row, place, &differing);
     stream_row
-        .a11y
-        .extend(Usage::from_stream(stream).map(|usage| format!(", {}", usage.long_text())));
-    stream_row.a11y.push_str(&contents_a11y);
-    let remark = stream_row
-        .remark
-        .as_ref()
-        .map(|remark| &remark.text)
-        .filter(|text| !differing.contains(text) && stream_row.last_seq > 0);
+}
+
+/// Returns the remarks on a stream and the notes on its cells, for a screen reader.
+fn spoken_remarks(stream_row: &StreamRow, place: &StreamRowPlace, differing: &[String]) -> String {
+    let remark = stream_row.remark.as_ref().map(|remark| &remark.text);
+    let remark = remark.filter(|text| !differing.contains(text) && stream_row.last_seq > 0);
     let difference = if place.is_line { None } else { differing.first() };
-    let remarks = remark.into_iter().chain(difference);
-    stream_row.a11y.extend(remarks.map(|text| format!(", {text}")));
+    let remarks = remark.into_iter().chain(difference).map(|text| format!(", {text}"));
     // Cells cannot be focused, so their notes are read with the stream.
     let notes = stream_row.message_cells().filter_map(|it| Some((it, it.note.as_ref()?)));
-    let notes: BTreeMap<u64, String> = notes
+    let notes = notes
         .map(|(cell, note)| {
             let is_outline = cell.kind == CellKind::Gap && cell.harm.is_none();
             let removed = if is_outline { " removed" } else { "" };
             (cell.seq, format!("; message {}{removed}: {}", cell.seq, note.text))
         })
-        .collect();
-    stream_row.a11y.extend(notes.into_values());
-    stream_row
+        .collect_map();
+    remarks.chain(notes.into_values()).collect()
 }
 
 /// Returns the width that a name above a frame may take.
@@ -160,12 +156,7 @@ fn name_room(cx: StageContext<'_>, stream: &StreamView<'_>, place: &StreamRowPla
 }
 
 /// Returns a stream with its name and an empty frame.
-fn frame(
-    cx: StageContext<'_>,
-    stream: &StreamView<'_>,
-    place: &StreamRowPlace,
-    is_offline: bool,
-) -> StreamRow {
+fn frame(cx: StageContext<'_>, stream: &StreamView<'_>, place: &StreamRowPlace) -> StreamRow {
     let rect = place.rect;
     let entity = stream_entity(stream);
     let state = stream.best().map(|replica| stream_content::state(replica.stream));
@@ -175,22 +166,11 @@ fn frame(
         in_row(text, rect, rect.x - place.beside, style, Token::Text)
     } else if place.has_title_inside() {
         let text = fit_name(stream.name, style, place.indent - consumers::PAD);
-        in_row(
-            text,
-            Rect { h: cells_height(1), ..rect },
-            rect.x + consumers::PAD,
-            style,
-            Token::Text,
-        )
+        let line = Rect { h: cells_height(1), ..rect };
+        in_row(text, line, rect.x + consumers::PAD, style, Token::Text)
     } else {
         let text = fit_name(stream.name, style, name_room(cx, stream, place));
-        Label {
-            text,
-            at: Point::new(rect.x, rect.y - 6.0),
-            anchor: Anchor::Start,
-            style,
-            tone: Token::Text,
-        }
+        Label::new(text, Point::new(rect.x, rect.y - 6.0), style, Token::Text)
     };
     // Shared columns begin with the messages of other streams, so a bar would mislead there.
     let usage = if place.is_compared { None } else { Usage::from_stream(stream) };
@@ -202,7 +182,7 @@ fn frame(
         name,
         kind: Vec::new(),
         inlet_x: rect.centre().x,
-        is_offline,
+        is_offline: is_offline(stream),
         remark: None,
         cells: Vec::new(),
         replicas: Vec::new(),
@@ -288,7 +268,7 @@ fn compared<'a>(
 
 /// Returns the text on a store while files are dragged over the page, if it accepts them.
 fn drop_hint(cx: StageContext<'_>, stream: &StreamView<'_>, rect: Rect) -> Option<Pill> {
-    if !files::takes_files(cx.names.world(), stream.cluster, stream.config()?) {
+    if !files::takes_files(cx.world(), stream.cluster, stream.config()?) {
         return None;
     }
     let style = TextStyle::Small;
@@ -296,9 +276,6 @@ fn drop_hint(cx: StageContext<'_>, stream: &StreamView<'_>, rect: Rect) -> Optio
     let middle = rect.centre();
     let w = style.width(&text) + 20.0;
     let h = rect.h.min(22.0);
-    let at = Point::new(middle.x, middle.y + 4.0);
-    Some(Pill {
-        rect: Rect::new(middle.x - w / 2.0, middle.y - h / 2.0, w, h),
-        label: Label { text, at, anchor: Anchor::Middle, style, tone: Token::Text },
-    })
+    let rect = Rect::new(middle.x - w / 2.0, middle.y - h / 2.0, w, h);
+    Some(Pill { rect, label: centred(text, rect, style, Token::Text) })
 }

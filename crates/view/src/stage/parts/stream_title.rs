@@ -40,11 +40,7 @@ pub(super) fn add(
     {
         return add_inside(cx, stream, place, stream_row);
     }
-    let name_end = stream_row
-        .switch
-        .as_ref()
-        .map_or_else(|| stream_row.name.rect(), |switch| switch.rect)
-        .right();
+    let name_end = stream_row.title_end();
     let mut free = gaps_between_arrows(name_end + TEXT_GAP..stream_row.rect.right(), arrow_xs);
     if let Some((texts, tone)) = flow_status::status_texts(cx, stream) {
         stream_row.a11y.extend(texts.first().map(|text| format!(", {text}")));
@@ -56,17 +52,26 @@ pub(super) fn add(
             }
             None => badge(texts, tone, stream_row.rect.y, &mut free),
         };
-        if let Some(badge) = &stream_row.badge {
-            placer.take(badge.rect);
-        }
+        placer.take_pills(&stream_row.badge);
     }
-    let Some(config) = stream.config() else { return };
+    let settings = settings_label(cx, stream, &free, stream_row);
+    stream_row.kind.extend(settings.and_then(|label| placer.label(label)));
+}
+
+/// Returns as many of a stream's settings as fit into one of the `free` stretches of its title line.
+fn settings_label(
+    cx: StageContext<'_>,
+    stream: &StreamView<'_>,
+    free: &[Range<f64>],
+    stream_row: &StreamRow,
+) -> Option<Label> {
+    let config = stream.config()?;
     let style = TextStyle::Small;
     let widest = free.iter().map(|room| room.end - room.start).fold(0.0, f64::max);
     let usage = Usage::from_stream(stream);
     let is_full = usage.as_ref().is_some_and(Usage::is_full);
     let at_limit = is_full.then(|| discard_words(config).to_owned());
-    let usage = usage.map(|Usage { texts: [long, short], .. }| {
+    let usage = usage.map(|Usage { long, short, .. }| {
         let with_policy = at_limit.as_ref().map_or(0.0, |it| style.width(&format!(" · {it}")));
         if style.width(&long) + with_policy <= widest { long } else { short }
     });
@@ -74,7 +79,7 @@ pub(super) fn add(
         Some(kind) if stream_row.card.is_some() => {
             bucket_words(cx, kind, config, usage, stream_row)
         }
-        _ if place.is_some_and(|it| it.is_compared) => {
+        _ if cx.stream_row(stream.cluster, stream.name).is_some_and(|(_, it)| it.is_compared) => {
             std::iter::once(retention_rule(config).to_owned())
                 .chain(usage)
                 .chain(at_limit)
@@ -89,23 +94,20 @@ pub(super) fn add(
     // The words stay in one piece: after the name if they fit there, and otherwise in the widest gap.
     let whole = style.width(&words.join(" · "));
     let first = free.first().filter(|room| room.end - room.start >= whole);
-    let Some(room) = first.or(free.iter().find(|room| room.end - room.start >= widest)) else {
-        return;
-    };
+    let room = first.or(free.iter().find(|room| room.end - room.start >= widest))?;
     let width = room.end - room.start;
     let mut text = shortened(&words).find(|text| style.width(text) <= width);
     if text.is_none() && width >= MIN_TRUNCATED_WIDTH {
         text = words.first().map(|first| fit(first, style, width));
     }
-    let Some(text) = text else { return };
     // Behind an arrow they keep away from it, so that it does not seem to run through the heading.
-    let (x, anchor) = if room.start > name_end + TEXT_GAP {
+    let (x, anchor) = if room.start > stream_row.title_end() + TEXT_GAP {
         (room.end, Anchor::End)
     } else {
         (room.start, Anchor::Start)
     };
     let at = Point::new(x, stream_row.name.at.y);
-    stream_row.kind.extend(placer.label(Label { text, at, anchor, style, tone: Token::Muted }));
+    Some(Label { text: text?, at, anchor, style, tone: Token::Muted })
 }
 
 /// Adds the usage after a name that stands inside the frame, and below it the stream's state or its rule.
@@ -131,8 +133,7 @@ fn add_inside(
     if let Some(usage) = usage {
         let at = Point::new(stream_row.name.rect().right() + TEXT_GAP, stream_row.name.at.y);
         let tone = if usage.is_full() { Token::Deliver } else { Token::Muted };
-        let label =
-            Label { text: usage.short_text().to_owned(), at, anchor: Anchor::Start, style, tone };
+        let label = Label::new(usage.short, at, style, tone);
         if label.rect().right() <= line.at.x + room {
             stream_row.kind.push(label);
         }
@@ -180,7 +181,7 @@ fn badge(texts: Vec<String>, tone: Token, frame_top: f64, free: &mut [Range<f64>
         let rect = Rect::new(room.end - w, frame_top - 18.0, w, 16.0);
         room.end = rect.x - TEXT_GAP;
         let at = Point::new(rect.centre().x, rect.y + 12.0);
-        Some(Pill { rect, label: Label { text, at, anchor: Anchor::Middle, style, tone } })
+        Some(Pill { rect, label: Label::new(text, at, style, tone).anchored(Anchor::Middle) })
     })
 }
 
@@ -256,47 +257,4 @@ fn bucket_words(
 fn replicas(cx: StageContext<'_>, config: &StreamConfig) -> Option<String> {
     let is_implied = cx.has_one_server() || (cx.is_figure && config.num_replicas <= 1);
     (!is_implied).then(|| count(config.num_replicas.max(1) as u64, "replica"))
-}
-
-/// Returns the colour of a stream, by its kind.
-pub(crate) fn tone(config: &StreamConfig) -> Token {
-    if config.name.starts_with("KV_") {
-        Token::Ack
-    } else if config.name.starts_with("OBJ_") {
-        Token::Replicate
-    } else if config.mirror.is_some() || !config.sources.is_empty() {
-        Token::Mirror
-    } else if config.retention == Retention::WorkQueue {
-        Token::Deliver
-    } else {
-        Token::Publish
-    }
-}
-
-/// Describes a stream briefly, the most important first: "limits", "R3", "orders.>".
-pub(crate) fn kind_words(config: &StreamConfig) -> Vec<String> {
-    let copying = match (&config.mirror, config.sources.len()) {
-        (Some(_), _) => Some("mirror".to_owned()),
-        (None, 0) => None,
-        (None, n) => Some(count(n as u64, "source")),
-    };
-    let retention = match config.retention {
-        Retention::Limits => "limits",
-        Retention::Interest => "interest",
-        Retention::WorkQueue => "work queue",
-    };
-    // A mirror or aggregate nearly always has the limits policy, so that is left out.
-    let is_implied = copying.is_some() && config.retention == Retention::Limits;
-    let mut words: Vec<String> = copying.into_iter().collect();
-    if !is_implied {
-        words.push(retention.to_owned());
-    }
-    words.push(format!("R{}", config.num_replicas.max(1)));
-    if config.storage == Storage::Memory {
-        words.push("memory".to_owned());
-    }
-    if !config.subjects.is_empty() {
-        words.push(config.subjects.join(", "));
-    }
-    words
 }

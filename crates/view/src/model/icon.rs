@@ -1,6 +1,6 @@
 //! Icons, 16 by 16, drawn with the current colour.
 
-use crate::model::{ActionKind, AppIcon};
+use super::inspection::ActionKind;
 use windtunnel_engine::world::FaultKind;
 use windtunnel_engine::world::faults::{CUT, PAUSE, POWER_CUT, STOP, WIN};
 
@@ -126,23 +126,6 @@ impl Icon {
             }
             Self::Server => "M8 1.5l5.5 3.25v6.5L8 14.5l-5.5-3.25v-6.5z",
             Self::More => "M3 8h.01M8 8h.01M13 8h.01",
-        }
-    }
-
-    /// Returns the icon of an application.
-    pub(crate) const fn for_app(icon: AppIcon) -> Self {
-        match icon {
-            AppIcon::Publisher => Self::Cart,
-            AppIcon::Subscriber => Self::Chart,
-            AppIcon::Worker => Self::Cog,
-            AppIcon::Console => Self::Prompt,
-            AppIcon::Wire => Self::Plug,
-            AppIcon::Program => Self::Code,
-            AppIcon::Config => Self::Sliders,
-            AppIcon::Service => Self::Beat,
-            AppIcon::Candidate => Self::Ballot,
-            AppIcon::Leader => Self::Crown,
-            AppIcon::Counter => Self::PlusOne,
         }
     }
 
