@@ -144,7 +144,7 @@ mod tests {
     use windtunnel_samples::Code;
 
     #[test]
-    fn fragments_and_whole_programs_are_recognised() {
+    fn fragments_and_complete_programs_are_recognised() {
         let program = |language| Code::default().program(language);
         for code in [
             "await kv.put(\"db.host\", b\"db-1\")",

@@ -10,13 +10,13 @@ use windtunnel_diagnosis::status::{
 };
 use windtunnel_engine::kernel::{ProcId, Time};
 use windtunnel_engine::nats::api::AckPolicy;
-use windtunnel_engine::world::results::{Acknowledgement, ConsumerLog, Past, StreamKey};
+use windtunnel_engine::world::results::{Acknowledgement, ConsumerLog, StreamKey};
 use windtunnel_engine::world::{
-    ClusterId, ConsumerView, MessageRef, MessageStatus, StreamReader, StreamView, World,
+    ConsumerView, MessageRef, MessageStatus, StreamReader, StreamView, World,
 };
 
 use crate::base::entity::Entity;
-use crate::base::names::Names;
+use crate::base::names::{Names, with_region};
 use crate::model::StatusLine;
 use crate::query::bucket::Watcher;
 use crate::query::flow::Flow;
@@ -59,17 +59,9 @@ pub fn status_lines(
     lines.unwrap_or_default()
 }
 
-/// Returns the name of a stream, with its region if there are several.
-pub(super) fn stream_name<'a>(past: impl Into<Past<'a>>, cluster: ClusterId, name: &str) -> String {
-    match past.into().region(cluster) {
-        Some(region) => format!("{name} in {region}"),
-        None => name.to_owned(),
-    }
-}
-
 fn stream_title(names: Names<'_>, view: &StreamView<'_>) -> Title {
     Title {
-        text: stream_name(names, view.cluster, view.name),
+        text: with_region(names, view.cluster, view.name),
         entity: Some(Entity::Stream { cluster: view.cluster, name: Arc::clone(view.name) }),
     }
 }
@@ -129,7 +121,7 @@ fn reader_lines(
     }
     for flow in flows.iter().take(MAX_READERS) {
         let Some(copy) = world.stream(flow.cluster, flow.stream) else { continue };
-        let name = stream_name(names, flow.cluster, flow.stream);
+        let name = with_region(names, flow.cluster, flow.stream);
         let text =
             if flow.is_mirror() { format!("Mirror {name}") } else { format!("Sourced by {name}") };
         let title = Title { text, entity: Some(flow.entity()) };
@@ -234,7 +226,7 @@ fn message_lines(names: Names<'_>, view: &StreamView<'_>, seq: u64) -> Vec<Statu
         let Some(other) = world.stream_by_key(&place.stream) else {
             continue;
         };
-        let name = stream_name(names, other.cluster, other.name);
+        let name = with_region(names, other.cluster, other.name);
         lines.extend(reader_lines(names, &other, |mut title, reader| {
             let status = status(world, &other, place.into(), reader);
             title.text.push_str(&format!(", from {name}"));

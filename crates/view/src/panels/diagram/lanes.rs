@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use windtunnel_engine::kernel::{ProcId, Time};
+use windtunnel_engine::kernel::{OrderBy, ProcId, Time};
 use windtunnel_engine::world::{ClientSpec, ClusterId, Role, World};
 
 use super::axis::Axis;
@@ -12,7 +12,7 @@ use crate::base::format::count;
 use crate::base::names::Names;
 use crate::base::palette::Token;
 use crate::events::step_index::StepIndex;
-use crate::model::{Anchor, FoldHead, Label, Lane, LaneKind, Point, TextStyle};
+use crate::model::{FoldHead, Label, Lane, Point, TextStyle};
 use crate::stage::layout::labels::fit;
 
 /// The height of the time axis, above the first lane.
@@ -78,103 +78,33 @@ impl Lanes {
                 && clusters > 1
                 && folds.get(&cluster).copied().unwrap_or(is_too_tight)
         };
-        let mut rows: Vec<(ClusterId, Vec<LaneOrder>)> = Vec::new();
-        for place in order {
-            match rows.last_mut() {
-                Some((cluster, row)) if *cluster == place.cluster && is_folded(place.cluster) => {
-                    row.push(place);
-                }
-                _ => rows.push((place.cluster, vec![place])),
-            }
-        }
-        let lane_gap = (room / rows.len().max(1) as f64).min(MAX_LANE_GAP);
+        let shares_lane =
+            |a: &LaneOrder, b: &LaneOrder| a.cluster == b.cluster && is_folded(a.cluster);
+        let lane_gap = (room / order.chunk_by(shares_lane).count().max(1) as f64).min(MAX_LANE_GAP);
+        let y_of = |lane: usize| AXIS_HEIGHT + 12.0 + lane as f64 * lane_gap;
+        let names_x = if clusters > 1 { 12.0 + FOLD_CONTROL_WIDTH } else { 12.0 };
         let mut lanes = Self::default();
-        for (n, (cluster, row)) in rows.into_iter().enumerate() {
-            let y = AXIS_HEIGHT + 12.0 + n as f64 * lane_gap;
+        for members in order.chunk_by(|a, b| a.cluster == b.cluster) {
+            let cluster = members[0].cluster;
             let folded = is_folded(cluster);
+            let first = lanes.lanes.len();
+            for sharing in members.chunk_by(shares_lane) {
+                let index = lanes.lanes.len();
+                lanes.index.extend(sharing.iter().map(|it| (it.process, index)));
+                lanes.lanes.push(lane(names, sharing[0], folded, names_x..lanes_x, y_of(index)));
+            }
             if clusters > 1 && cluster != NO_CLUSTER {
-                lanes.extend_fold_control(names, cluster, folded, y, lane_gap, row.len());
+                let y = y_of(first) - lane_gap / 2.0;
+                let h = (lanes.lanes.len() - first) as f64 * lane_gap;
+                let a11y = format!(
+                    "{} of {}",
+                    count(members.len() as u64, "lane"),
+                    names.cluster(cluster)
+                );
+                lanes.heads.push(FoldHead { cluster, folded, y, h, a11y });
             }
-            lanes.add_lane(names, folded.then_some(cluster), &row, lanes_x, y);
         }
-        lanes.describe_heads(names);
         lanes
-    }
-
-    /// Extends the fold control of a cluster by one of its lanes.
-    fn extend_fold_control(
-        &mut self,
-        names: Names<'_>,
-        cluster: ClusterId,
-        folded: bool,
-        y: f64,
-        step: f64,
-        holds: usize,
-    ) {
-        match self.heads.last_mut().filter(|head| head.cluster == cluster) {
-            Some(head) => {
-                head.h += step;
-                head.holds += holds;
-            }
-            None => self.heads.push(FoldHead {
-                cluster,
-                folded,
-                y: y - step / 2.0,
-                h: step,
-                holds,
-                a11y: names.cluster(cluster).to_owned(),
-            }),
-        }
-    }
-
-    fn describe_heads(&mut self, names: Names<'_>) {
-        for head in &mut self.heads {
-            let lanes = count(head.holds as u64, "lane");
-            head.a11y = format!("{} of {}", lanes, names.cluster(head.cluster));
-        }
-    }
-
-    fn add_lane(
-        &mut self,
-        names: Names<'_>,
-        folded: Option<ClusterId>,
-        row: &[LaneOrder],
-        lanes_x: f64,
-        y: f64,
-    ) {
-        let Some(LaneOrder { cluster, tier, process }) = row.first().copied() else { return };
-        for LaneOrder { process, .. } in row {
-            self.index.insert(*process, self.lanes.len());
-        }
-        let clusters = names.world().topology().clusters.len();
-        let x = if clusters > 1 { 12.0 + FOLD_CONTROL_WIDTH } else { 12.0 };
-        let (entity, kind, name, style, tone) = match folded {
-            Some(cluster) => {
-                let name = names.cluster(cluster).to_owned();
-                (Entity::Cluster(cluster), LaneKind::Cluster, name, TextStyle::Mono, Token::Text)
-            }
-            None => {
-                let kind = if tier == Tier::Server { LaneKind::Server } else { LaneKind::App };
-                let name = names.name(process);
-                (names.entity(process), kind, name, TextStyle::SmallMono, Token::Muted)
-            }
-        };
-        self.lanes.push(Lane {
-            entity,
-            process: folded.is_none().then_some(process),
-            kind,
-            cluster: Some(cluster).filter(|cluster| *cluster != NO_CLUSTER),
-            y,
-            name: Label {
-                text: fit(&name, style, lanes_x - x - 6.0),
-                at: Point::new(x, y + 4.0),
-                anchor: Anchor::Start,
-                style,
-                tone,
-            },
-            down: Vec::new(),
-            highlighted: false,
-        });
     }
 
     /// Returns the number of a process's lane and its vertical position.
@@ -200,6 +130,26 @@ impl Lanes {
     }
 }
 
+/// Returns the lane of a process, or that of its cluster if that is folded.
+fn lane(names: Names<'_>, owner: LaneOrder, is_folded: bool, for_name: Range<f64>, y: f64) -> Lane {
+    let LaneOrder { cluster, process, .. } = owner;
+    let (entity, name, style, tone) = if is_folded {
+        (Entity::Cluster(cluster), names.cluster(cluster).to_owned(), TextStyle::Mono, Token::Text)
+    } else {
+        (names.entity(process), names.name(process), TextStyle::SmallMono, Token::Muted)
+    };
+    let name = fit(&name, style, for_name.end - for_name.start - 6.0);
+    Lane {
+        entity,
+        process: (!is_folded).then_some(process),
+        cluster: (cluster != NO_CLUSTER).then_some(cluster),
+        y,
+        name: Label::new(name, Point::new(for_name.start, y + 4.0), style, tone),
+        down: Vec::new(),
+        highlighted: false,
+    }
+}
+
 /// Returns all processes in the order of their lanes.
 fn order(names: Names<'_>) -> Vec<LaneOrder> {
     let world = names.world();
@@ -214,7 +164,7 @@ fn order(names: Names<'_>) -> Vec<LaneOrder> {
         };
         order.push(LaneOrder { cluster, tier, process });
     }
-    order.sort();
+    order.order_by(Ord::cmp);
     order
 }
 

@@ -8,12 +8,13 @@ pub mod lanes;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use windtunnel_engine::kernel::{EventId, EventKind, Time};
+use windtunnel_engine::kernel::{EventId, EventKind, OrderBy, Time};
 use windtunnel_engine::server;
+use windtunnel_engine::server::Frame;
 use windtunnel_engine::world::{Event, Note, World};
 
 use crate::base::format::{count, seconds};
-use crate::base::names::Names;
+use crate::base::names::{Names, SentFrame};
 use crate::base::palette::Token;
 use crate::base::traffic_class::Class;
 use crate::events::filter::Appearance;
@@ -21,10 +22,10 @@ use crate::events::related::Related;
 use crate::events::step_index::{StepIndex, VisibleEvent};
 use crate::model::{
     Anchor, Arrow, ArrowState, Diagram, IdleGap, Label, LayoutHints, Mark, Point, Rect, TextStyle,
-    Tick,
 };
 use crate::stage::layout::labels::LabelPlacer;
-use crate::text::caption::a11y;
+use crate::stage::parts::motion::tag;
+use crate::text::caption;
 use axis::Axis;
 use lanes::{Folds, Lanes};
 
@@ -104,7 +105,6 @@ pub fn build(input: DiagramInput<'_>) -> Diagram {
         view: Rect::new(0.0, 0.0, w, h),
         lanes_x,
         cursor_x: axis.x(input.world.now()),
-        window: axis.window(),
         lanes: lanes.lanes,
         folds: lanes.heads,
         arrows,
@@ -119,8 +119,7 @@ pub fn build(input: DiagramInput<'_>) -> Diagram {
 /// Returns the visible events around the cursor, and whether there were earlier ones.
 fn window<'a>(input: DiagramInput<'a>) -> (&'a [VisibleEvent], bool) {
     let items = input.step_index.items();
-    let events_so_far = EventId(input.world.sim().trace().len());
-    let cursor = items.partition_point(|item| item.event < events_so_far);
+    let cursor = input.step_index.count_visible(input.world.sim().trace().len());
     let trace = input.head.sim().trace();
     let from = cursor
         .saturating_sub(EVENTS_BEFORE_CURSOR)
@@ -237,47 +236,32 @@ impl Drawing<'_> {
         if !self.axis.shows(a.x) || b.x > self.input.hints.diagram_width + 40.0 {
             return None;
         }
-        let names = Names::new(self.input.head);
         Some(Arrow {
             sent: event.id,
             from_lane,
             to_lane,
-            leaves: event.at,
-            arrives: until,
             a,
             b,
-            class: Class::from_event(names.trace(), event)?,
+            class: Class::from_event(self.input.head.sim().trace(), event)?,
             state,
             future,
             label: None,
             highlighted: self.is_highlighted(event.id),
-            a11y: a11y::event(names, event),
         })
     }
 
     /// Labels arrows where there is room: highlighted ones and the most interesting classes first.
     fn label_arrows(&mut self, arrows: &mut [Arrow]) {
-        let trace = self.input.head.sim().trace();
-        let mut order: Vec<usize> = (0..arrows.len()).collect();
-        order.sort_by_key(|&n| {
-            arrows
-                .get(n)
-                .map(|arrow| (!arrow.highlighted, arrow.class.rank(), std::cmp::Reverse(n)))
-        });
-        for n in order {
-            let Some(arrow) = arrows.get_mut(n) else { continue };
-            let frame = trace.get(arrow.sent).and_then(|event| match &event.kind {
-                EventKind::Sent { frame, .. } => Some(frame),
-                _ => None,
-            });
+        let names = Names::new(self.input.head);
+        let mut arrows: Vec<&mut Arrow> = arrows.iter_mut().rev().collect();
+        arrows.order_by_key(|arrow| (!arrow.highlighted, arrow.class));
+        for arrow in arrows {
+            let Some(SentFrame { frame, .. }) = names.sent(arrow.sent) else { continue };
             // A message that is forwarded between servers has its label on the first hop.
-            let to_or_from_app = !matches!(
-                frame,
-                Some(server::Frame::Route(_) | server::Frame::Leaf(_) | server::Frame::Gateway(_))
-            );
+            let to_or_from_app = matches!(frame, Frame::Client(_) | Frame::Server(_));
             // A hop over a gateway is labelled too, because the lanes do not show how two clusters are
             // joined.
-            let is_gateway = matches!(frame, Some(server::Frame::Gateway(_)));
+            let is_gateway = matches!(frame, Frame::Gateway(_));
             let deserves_label = match arrow.class {
                 Class::Mirror => true,
                 Class::Publish | Class::Deliver | Class::Rejection | Class::Ack => {
@@ -289,20 +273,15 @@ impl Drawing<'_> {
             if has_no_room || !(deserves_label || arrow.highlighted) {
                 continue;
             }
-            let Some(text) =
-                frame.and_then(|frame| crate::stage::parts::motion::tag(frame, arrow.class))
-            else {
-                continue;
-            };
+            let Some(text) = tag(frame, arrow.class) else { continue };
             let label = |text: &String, t: f64| {
                 let at = arrow.a.lerp(arrow.b, t);
-                Label {
-                    text: text.clone(),
-                    at: Point::new(at.x + 7.0, at.y + 4.0),
-                    anchor: Anchor::Start,
-                    style: TextStyle::SmallMono,
-                    tone: arrow.class.token(),
-                }
+                Label::new(
+                    text.clone(),
+                    Point::new(at.x + 7.0, at.y + 4.0),
+                    TextStyle::SmallMono,
+                    arrow.class.token(),
+                )
             };
             let places = [0.5, 0.3, 0.7, 0.2, 0.8];
             let with_gateway_prefix = is_gateway.then(|| format!("gateway: {text}"));
@@ -338,25 +317,21 @@ impl Drawing<'_> {
             }
             let tone = kind.tone();
             let label = mark_text(event).and_then(|text| {
-                self.placer.label(Label {
+                self.placer.label(Label::new(
                     text,
-                    at: Point::new(x + 6.0, y - 6.0),
-                    anchor: Anchor::Start,
-                    style: TextStyle::SmallMono,
+                    Point::new(x + 6.0, y - 6.0),
+                    TextStyle::SmallMono,
                     tone,
-                })
+                ))
             });
             marks.push(Mark {
                 event: event.id,
-                lane,
                 at: Point::new(x, y),
-                time: item.at,
                 kind,
-                tone,
                 label,
                 future: event.id.0 >= events_so_far,
                 highlighted: self.is_highlighted(event.id),
-                a11y: a11y::event(names, event),
+                a11y: caption::event(names.into(), event).text(),
             });
         }
         marks.reverse();
@@ -366,13 +341,13 @@ impl Drawing<'_> {
     fn idle_gaps(&mut self) -> Vec<IdleGap> {
         let mut idle_gaps = Vec::new();
         for axis::IdleStretch { x, w, span } in &self.axis.idle_gaps {
-            let label = Label {
-                text: span.to_string(),
-                at: Point::new(x + w / 2.0, self.input.hints.diagram_height - 4.0),
-                anchor: Anchor::Middle,
-                style: TextStyle::SmallMono,
-                tone: Token::Faint,
-            };
+            let label = Label::new(
+                span.to_string(),
+                Point::new(x + w / 2.0, self.input.hints.diagram_height - 4.0),
+                TextStyle::SmallMono,
+                Token::Faint,
+            )
+            .anchored(Anchor::Middle);
             idle_gaps.push(IdleGap { x: *x, w: *w, label: self.placer.label(label) });
         }
         idle_gaps
@@ -399,23 +374,18 @@ fn mark_text(event: &Event) -> Option<String> {
 }
 
 /// Returns times along the axis, where there is room. The cursor's own time is on the clock.
-fn ticks(axis: &Axis, cursor: f64) -> Vec<Tick> {
-    let mut ticks: Vec<Tick> = Vec::new();
+fn ticks(axis: &Axis, cursor: f64) -> Vec<Label> {
+    let mut ticks: Vec<Label> = Vec::new();
     let mut next_free_x = f64::MIN;
     for (at, x) in axis.moments() {
-        let label = Label {
-            text: seconds(at, false),
-            at: Point::new(x, 12.0),
-            anchor: Anchor::Start,
-            style: TextStyle::SmallMono,
-            tone: Token::Faint,
-        };
-        let repeats_label = ticks.last().is_some_and(|tick| tick.label.text == label.text);
+        let label =
+            Label::new(seconds(at, false), Point::new(x, 12.0), TextStyle::SmallMono, Token::Faint);
+        let repeats_label = ticks.last().is_some_and(|tick| tick.text == label.text);
         let right = x + label.rect().w;
         let under_cursor = x - 8.0 < cursor && cursor < right + 8.0;
         if x >= next_free_x && !repeats_label && !under_cursor && axis.shows(right) {
             next_free_x = x + label.rect().w + 28.0;
-            ticks.push(Tick { x, label });
+            ticks.push(label);
         }
     }
     ticks

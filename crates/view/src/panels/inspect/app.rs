@@ -4,17 +4,17 @@ use std::sync::Arc;
 
 use windtunnel_engine::client::app_config::{AppSetting, Job, KvApp, KvAppData};
 use windtunnel_engine::client::{
-    Activity, Behaviour, Call, Client, Counters, OpId, OpRecord, Outcome,
+    Activity, Behaviour, Call, CallOutcome, Client, Counters, OpId, OpRecord,
 };
-use windtunnel_engine::kernel::{ProcId, ProcState};
+use windtunnel_engine::kernel::{OrderBy, ProcId, ProcState};
 use windtunnel_engine::nats::api::{ApiError, PubAck};
 use windtunnel_engine::nats::{Answerer, Message};
 use windtunnel_engine::world::results::Count;
 use windtunnel_engine::world::{ClusterId, Input, Role, World};
 
 use super::parts::{
-    MAX_DATA_CHARS, MAX_TABLE_ROWS, badge, fact, facts, linked_fact, process_actions, row, stat,
-    state_badge, table,
+    MAX_DATA_CHARS, MAX_TABLE_ROWS, badge, fact, facts, linked_fact, note, process_actions,
+    process_fact, row, server_fact, stat, state_badge, table,
 };
 use crate::actions::buttons::publish_action;
 use crate::base::entity::Entity;
@@ -47,74 +47,59 @@ pub(super) fn inspect(names: Names<'_>, process: ProcId) -> Option<Inspection> {
         Some(server) => badge(format!("on {}", names.name(server)), Token::Muted),
         None => badge("not connected", Token::Fault),
     });
-    let received: u64 = client.iter().flat_map(|c| c.ops()).map(|(_, op)| op.received_total).sum();
-    let outcomes = || {
-        let ops = client.iter().flat_map(|client| client.ops());
-        ops.filter_map(|(_, op)| op.outcome.as_deref())
-    };
     Some(Inspection {
-        entity: Entity::App(process),
-        kind: "app",
-        title: world.short_name(process).to_owned(),
         place: format!("in {}", names.cluster(world.home_of(process).unwrap_or(ClusterId::FIRST))),
         badges,
-        shown_as: None,
         stats: match (client.and_then(Client::app), program) {
-            (Some(program), _) => {
-                behaviour_stats(world, process, program.behaviour(), program.counters())
-            }
+            (Some(app), _) => behaviour_stats(world, process, app.behaviour(), app.counters()),
             (None, Some(program)) => super::program::stats(program),
-            (None, None) => vec![
-                stat("open", client.map_or(0, Client::open_ops)),
-                stat("done", outcomes().filter(|outcome| !went_wrong(outcome)).count()),
-                stat("failed", outcomes().filter(|outcome| went_wrong(outcome)).count()),
-                stat("received", grouped(received)),
-            ],
+            (None, None) => call_stats(client),
         },
         tabs: match (client, program) {
             (_, Some(program)) => vec![super::program::tab(names, program, state?)],
-            (Some(client), None) => vec![
-                activity_tab(names, process, client),
-                Some(Tab { name: "Operations", sections: vec![operations(names, client)] }),
-                Some(Tab { name: "Received", sections: vec![messages(names, client)] }),
-                Some(Tab { name: "Connection", sections: vec![connection(names, client)] }),
-            ]
-            .into_iter()
-            .flatten()
-            .collect(),
+            (Some(client), None) => client_tabs(names, process, client),
             (None, None) => vec![Tab {
                 name: "Connection",
-                sections: vec![Section::Note(
-                    "A real program, connected from outside the simulation.".to_owned(),
-                )],
+                sections: vec![note("A real program, connected from outside the simulation.")],
             }],
         },
         settings: client.and_then(|client| settings(world.name(process), client)),
-        actions: publish_action(world, process)
-            .into_iter()
-            .chain(switch_action(world.name(process), client))
-            .chain(process_actions(world.name(process), world.short_name(process), state))
-            .chain(
-                (program.is_some() || (client.is_some() && !is_console(names, process)))
-                    .then(|| remove_action(world.name(process))),
-            )
-            .collect(),
+        actions: actions(world, process),
+        ..Inspection::new(Entity::App(process), "app", world.short_name(process).to_owned())
     })
 }
 
-/// Returns whether a process is the console's client, which cannot be removed.
-fn is_console(names: Names<'_>, process: ProcId) -> bool {
-    names.spec(process).is_some_and(|spec| spec.shown_role() == Role::Console)
+fn client_tabs(names: Names<'_>, process: ProcId, client: &Client) -> Vec<Tab> {
+    let mut tabs = Vec::from_iter(activity_tab(names, process, client));
+    tabs.push(Tab { name: "Operations", sections: vec![operations(names, client)] });
+    tabs.push(Tab { name: "Received", sections: vec![messages(names, client)] });
+    tabs.push(Tab { name: "Connection", sections: vec![connection(names, client)] });
+    tabs
 }
 
-/// Returns the action that removes an application.
-fn remove_action(name: &str) -> Action {
-    Action {
-        label: format!("Remove {name}"),
-        fault: false,
-        kind: ActionKind::Remove,
-        input: Input::RemoveClient { client: name.to_owned() },
+fn call_stats(client: Option<&Client>) -> Vec<Stat> {
+    let ops = || client.iter().flat_map(|client| client.ops()).map(|(_, op)| op);
+    let outcomes = || ops().filter_map(|op| op.outcome.as_deref());
+    vec![
+        stat("open", client.map_or(0, Client::open_ops)),
+        stat("done", outcomes().filter(|outcome| !went_wrong(outcome)).count()),
+        stat("failed", outcomes().filter(|outcome| went_wrong(outcome)).count()),
+        stat("received", grouped(ops().map(|op| op.received_total).sum())),
+    ]
+}
+
+fn actions(world: &World, app: ProcId) -> Vec<Action> {
+    let name = world.name(app);
+    let client = world.client(app);
+    let mut actions = Vec::from_iter(publish_action(world, app));
+    actions.extend(switch_action(name, client));
+    actions.extend(process_actions(name, world.short_name(app), world.sim().state(app)));
+    let is_console = world.client_spec(app).is_some_and(|spec| spec.shown_role() == Role::Console);
+    if world.program(app).is_some() || (client.is_some() && !is_console) {
+        let input = Input::RemoveClient { client: name.to_owned() };
+        actions.push(Action::new(format!("Remove {name}"), ActionKind::Remove, input));
     }
+    actions
 }
 
 /// Returns the action that switches an application's behaviour on or off.
@@ -127,12 +112,8 @@ fn switch_action(name: &str, client: Option<&Client>) -> Option<Action> {
     };
     let client = name.to_owned();
     let setting = "running".to_owned();
-    Some(Action {
-        label: format!("{label} {name}"),
-        fault: false,
-        kind,
-        input: Input::ChangeSetting { client, setting, value: value.to_owned() },
-    })
+    let input = Input::ChangeSetting { client, setting, value: value.to_owned() };
+    Some(Action::new(format!("{label} {name}"), kind, input))
 }
 
 /// Returns the counters of an application's behaviour. The counts of publishes come from the run's results.
@@ -180,8 +161,7 @@ fn activity_tab(names: Names<'_>, process: ProcId, client: &Client) -> Option<Ta
     if let Some(words) = activity::words(client) {
         let mut list = vec![fact("now", words)];
         for (task, how) in activity::held_tasks(client, world.now()) {
-            let entity =
-                Entity::Message { cluster, stream: Arc::clone(&task.stream), seq: task.seq };
+            let entity = Entity::message(cluster, &task.stream, task.seq);
             let name = format!("message {}", task.seq);
             list.push(linked_fact(&name, format!("{}, {how}", task.subject), entity));
         }
@@ -208,7 +188,7 @@ fn bucket_as_seen(
     } else {
         fact("bucket", format!("{}: does not exist", app.bucket))
     };
-    let none = || "none".to_owned();
+    let optional = |name, value: Option<String>| fact(name, value.as_deref().unwrap_or("none"));
     let list = match app.job {
         Job::Config => {
             let values = known.values.iter();
@@ -221,21 +201,16 @@ fn bucket_as_seen(
         Job::Elector => vec![
             bucket,
             fact("leader", if known.leads.is_some() { "yes, as far as it knows" } else { "no" }),
-            fact("its revision", known.leads.map_or_else(none, |(seq, _)| seq.to_string())),
-            fact(
+            optional("its revision", known.leads.map(|(seq, _)| seq.to_string())),
+            optional(
                 "renewed",
-                known
-                    .leads
-                    .map_or_else(none, |(_, since)| format!("{} ago", age(now.since(since)))),
+                known.leads.map(|(_, since)| format!("{} ago", age(now.since(since)))),
             ),
         ],
         Job::Counter => vec![
             bucket,
-            fact("number read", known.seen.map_or_else(none, |(number, _)| number.to_string())),
-            fact(
-                "at revision",
-                known.seen.and_then(|(_, seq)| seq).map_or_else(none, |seq| seq.to_string()),
-            ),
+            optional("number read", known.seen.map(|(number, _)| number.to_string())),
+            optional("at revision", known.seen.and_then(|(_, seq)| seq).map(|seq| seq.to_string())),
             fact("checks the revision", if app.safe { "yes" } else { "no, it overwrites" }),
         ],
     };
@@ -259,23 +234,17 @@ fn settings(name: &str, client: &Client) -> Option<SettingsPanel> {
 /// Returns the table of a client's operations, newest first.
 fn operations(names: Names<'_>, client: &Client) -> Section {
     let now = names.world().now();
-    let rows: Vec<Row> = client
-        .ops()
-        .rev()
-        .map(|(id, op)| Row {
-            tone: op
-                .outcome
-                .as_ref()
-                .map(|outcome| if went_wrong(outcome) { Token::Fault } else { Token::Ack }),
-            ..row(vec![
-                id.0.to_string(),
-                call_text(&op.call),
-                state_text(op),
-                age(now.since(op.started)),
-            ])
-        })
-        .collect();
-    table("", vec!["No.", "Call", "Outcome", "Age"], rows, "No operations yet.")
+    let tone = |outcome| if went_wrong(outcome) { Token::Fault } else { Token::Ack };
+    let rows = client.ops().rev().map(|(id, op)| Row {
+        tone: op.outcome.as_deref().map(tone),
+        ..row(vec![
+            id.0.to_string(),
+            call_text(&op.call),
+            state_text(op),
+            age(now.since(op.started)),
+        ])
+    });
+    table("", vec!["No.", "Call", "Outcome", "Age"], rows.collect(), "No operations yet.")
 }
 
 /// Returns the table of messages that a client's subscriptions have received, newest first.
@@ -286,7 +255,7 @@ fn messages(names: Names<'_>, client: &Client) -> Section {
         .filter(|(_, op)| op.runs_until_cancelled())
         .flat_map(|(id, op)| op.received.iter().map(move |(at, message)| (id, *at, message)))
         .collect();
-    received.sort_by_key(|(id, at, _)| (std::cmp::Reverse(*at), *id));
+    received.order_by_key(|(id, at, _)| (std::cmp::Reverse(*at), *id));
     let rows = received.into_iter().take(MAX_TABLE_ROWS).map(|(_, at, message)| {
         row(vec![
             message.subject.to_string(),
@@ -299,14 +268,9 @@ fn messages(names: Names<'_>, client: &Client) -> Section {
 
 fn connection(names: Names<'_>, client: &Client) -> Section {
     let mut list = vec![fact("name", client.name())];
-    match client.connection().connected_to() {
-        Some(server) => {
-            list.push(linked_fact("connected to", names.name(server), names.entity(server)))
-        }
-        None => list.push(fact("connected to", "no server")),
-    }
+    list.push(server_fact(names, "connected to", client.connection().connected_to(), "no server"));
     if let Some(server) = client.connection().connecting_to() {
-        list.push(linked_fact("trying", names.name(server), names.entity(server)));
+        list.push(process_fact(names, "trying", server));
     }
     let servers: Vec<String> =
         client.connection().servers().iter().map(|server| names.name(*server)).collect();
@@ -334,38 +298,40 @@ fn state_text(op: &OpRecord) -> String {
 }
 
 /// Describes the outcome of an operation in a few words.
-fn outcome_text(outcome: &Outcome) -> String {
+fn outcome_text(outcome: &CallOutcome) -> String {
     match outcome {
-        Outcome::Sent { messages } => format!("{} sent", count(*messages, "message")),
-        Outcome::Acked { acks, retries } => {
+        CallOutcome::Sent { messages } => format!("{} sent", count(*messages, "message")),
+        CallOutcome::Acked { acks, retries } => {
             let last = acks.last().map_or_else(String::new, summarize_reply);
             match retries {
                 0 => last,
                 n => format!("{last} after {}", count(u64::from(*n), "retry")),
             }
         }
-        Outcome::Replies(replies) => {
+        CallOutcome::Replies(replies) => {
             let text = replies.first().map_or_else(String::new, summarize_reply);
             match replies.len() {
                 0 | 1 => text,
                 n => format!("{text} and {} more", n - 1),
             }
         }
-        Outcome::Fetched { messages, status } => {
+        CallOutcome::Fetched { messages, status } => {
             let got = count(messages.len() as u64, "message");
             match status {
                 None => got,
                 Some((code, text)) => format!("{got}, then {code} {text}"),
             }
         }
-        Outcome::Refused(reply) => summarize_reply(reply),
-        Outcome::Kv(result) => kv::outcome(result),
-        Outcome::Object(result) => object::outcome(result),
-        Outcome::NoResponders => "no responders".to_owned(),
-        Outcome::TimedOut { after, .. } => format!("timed out after {after}"),
-        Outcome::Ended { messages } => format!("ended after {}", count(*messages, "message")),
-        Outcome::Invalid(why) => format!("invalid: {why}"),
-        Outcome::ConnectionLost => "connection lost".to_owned(),
+        CallOutcome::Refused(reply) => summarize_reply(reply),
+        CallOutcome::Kv(Ok(result)) => kv::result_text(result),
+        CallOutcome::Kv(Err(why)) => why.to_string(),
+        CallOutcome::Object(Ok(result)) => object::result_text(result),
+        CallOutcome::Object(Err(why)) => why.to_string(),
+        CallOutcome::NoResponders => "no responders".to_owned(),
+        CallOutcome::TimedOut { after, .. } => format!("timed out after {after}"),
+        CallOutcome::Ended { messages } => format!("ended after {}", count(*messages, "message")),
+        CallOutcome::Invalid(why) => format!("invalid: {why}"),
+        CallOutcome::ConnectionLost => "connection lost".to_owned(),
     }
 }
 

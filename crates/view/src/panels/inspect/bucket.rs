@@ -62,7 +62,7 @@ fn key_entry(names: Names<'_>, view: &StreamView<'_>, stream: &Stream, key: &Key
         };
         let word = bucket::word(revision);
         EntryCell {
-            entity: entries::message(view, number),
+            entity: Entity::message(view.cluster, view.name, number),
             text: word.map_or_else(|| number.to_string(), |word| format!("{word} {number}")),
             kind,
             a11y: match word {

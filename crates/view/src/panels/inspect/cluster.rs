@@ -48,39 +48,20 @@ pub(super) fn inspect(names: Names<'_>, index: ClusterId) -> Option<Inspection> 
         entity: Some(Entity::App(app)),
         ..row(vec![names.name(app), super::parts::state_badge(world.sim().state(app)).text])
     });
-    Some(Inspection {
-        entity: Entity::Cluster(index),
-        kind: "cluster",
-        title: cluster.name.clone(),
-        place: String::new(),
-        badges: Vec::new(),
-        shown_as: None,
-        stats: vec![stat("servers", servers.len()), stat("streams", streams.len())],
-        tabs: vec![Tab {
-            name: "Cluster",
-            sections: [
-                facts(
-                    "",
-                    vec![
-                        fact("JetStream domain", cluster.domain.as_deref().unwrap_or("none")),
-                        fact("latency between servers", cluster.route.latency),
-                        fact("latency to apps", cluster.access.latency),
-                    ],
-                ),
-                table("Servers", vec!["Server", "Status", "Meta", "Apps"], servers, "No servers."),
-                table(
-                    "Streams",
-                    vec!["Stream", "Leader", "Replicas", "Messages"],
-                    rows,
-                    "No streams.",
-                ),
-                table("Apps", vec!["App", "Status"], apps.collect(), "No apps."),
-            ]
-            .into_iter()
-            .chain(gateway::of_cluster(names, index))
-            .collect(),
-        }],
-        settings: None,
-        actions: Vec::new(),
-    })
+    let stats = vec![stat("servers", servers.len()), stat("streams", streams.len())];
+    let overview = vec![
+        fact("JetStream domain", cluster.domain.as_deref().unwrap_or("none")),
+        fact("latency between servers", cluster.route.latency),
+        fact("latency to apps", cluster.access.latency),
+    ];
+    let mut sections = vec![
+        facts("", overview),
+        table("Servers", vec!["Server", "Status", "Meta", "Apps"], servers, "No servers."),
+        table("Streams", vec!["Stream", "Leader", "Replicas", "Messages"], rows, "No streams."),
+        table("Apps", vec!["App", "Status"], apps.collect(), "No apps."),
+    ];
+    sections.extend(gateway::of_cluster(names, index));
+    let tabs = vec![Tab { name: "Cluster", sections }];
+    let heading = Inspection::new(Entity::Cluster(index), "cluster", cluster.name.clone());
+    Some(Inspection { stats, tabs, ..heading })
 }

@@ -2,13 +2,14 @@
 //! and one state, and are cut and healed together.
 
 use windtunnel_engine::kernel::{Link, ProcId};
-use windtunnel_engine::world::faults::CUT;
-use windtunnel_engine::world::{ClusterId, Input};
+use windtunnel_engine::world::ClusterId;
 
-use super::parts::badge;
+use super::link::{cut_action, flights, flights_table, heal_action};
+use super::parts::{badge, facts, note, stat, table};
+use crate::Entity;
 use crate::base::names::Names;
 use crate::base::palette::Token;
-use crate::model::{Action, ActionKind, Badge};
+use crate::model::{Action, Badge, Fact, Inspection, Row, Tab};
 
 /// Two clusters with links between their servers.
 #[derive(Clone, Copy)]
@@ -30,14 +31,41 @@ impl<'a> ClusterPair<'a> {
         homes == [one, other] || homes == [other, one]
     }
 
-    /// Returns the name of the link: "eu-west – us-east".
-    pub(super) fn title(self) -> String {
+    /// Returns the inspection of the gateway or leaf link, which was selected by two of its servers.
+    pub(super) fn inspect(
+        self,
+        [a, b]: [ProcId; 2],
+        overview: Vec<Fact>,
+        connections: Vec<Row>,
+        explanation: &str,
+    ) -> Option<Inspection> {
+        let world = self.names.world();
+        let is_gateway = world.gateway_between(a, b).is_some();
+        let (kind, name) = if is_gateway { ("gateway", "Gateway") } else { ("leaf link", "Link") };
+        let flights = flights(self.names, |from, to| self.joins(from, to));
+        let stats = vec![
+            stat("latency", world.sim().link(a, b)?.spec.latency),
+            stat("connections", connections.len()),
+            stat("in flight", flights.len()),
+        ];
+        let columns = vec!["From", "To", "Remote interest"];
+        let connections = table("Connections", columns, connections, "No connections.");
+        let sections =
+            vec![facts("", overview), connections, flights_table(flights), note(explanation)];
+        let tabs = vec![Tab { name, sections }];
         let [one, other] = self.clusters.map(|cluster| self.names.cluster(cluster));
-        format!("{one} – {other}")
+        let heading = Inspection::new(Entity::link(a, b), kind, format!("{one} – {other}"));
+        Some(Inspection {
+            badges: vec![self.state()],
+            stats,
+            tabs,
+            actions: self.actions(),
+            ..heading
+        })
     }
 
     /// Returns the state of all their links, in a word or two.
-    pub(super) fn state(self) -> Badge {
+    fn state(self) -> Badge {
         let links = self.links();
         match links.iter().filter(|link| link.is_faulty()).count() {
             0 => badge("open", Token::Ack),
@@ -48,25 +76,15 @@ impl<'a> ClusterPair<'a> {
     }
 
     /// Returns *Heal* if one of their links is broken, and *Cut* if one is not.
-    pub(super) fn actions(self) -> Vec<Action> {
+    fn actions(self) -> Vec<Action> {
         let [one, other] = self.clusters.map(|cluster| self.names.cluster(cluster));
         let links = self.links();
         let mut actions = Vec::new();
         if links.iter().any(|link| link.is_faulty()) {
-            actions.push(Action {
-                label: "Heal".to_owned(),
-                fault: false,
-                kind: ActionKind::Heal,
-                input: Input::Heal { a: one.to_owned(), b: other.to_owned() },
-            });
+            actions.push(heal_action(one, other));
         }
         if links.iter().any(|link| !link.is_faulty()) {
-            actions.push(Action {
-                label: "Cut".to_owned(),
-                fault: true,
-                kind: ActionKind::Fault(&CUT),
-                input: CUT.between(one, other),
-            });
+            actions.push(cut_action(one, other));
         }
         actions
     }

@@ -5,12 +5,13 @@ use std::sync::Arc;
 
 use serde_json::json;
 use windtunnel_console::LineBuilder;
-use windtunnel_engine::kernel::{ProcState, Time};
-use windtunnel_engine::nats::api::{ConsumerConfig, ConsumerInfo, SequenceInfo};
+use windtunnel_engine::kernel::{ProcId, ProcState, Time};
+use windtunnel_engine::nats::api::{ConsumerInfo, SequenceInfo};
 use windtunnel_engine::world::{ClusterId, ConsumerView, MessageStatus, StreamReader};
 
 use super::parts::{
-    badge, fact, facts, json, linked_fact, one_line, peer, role, row, settings, stat, table,
+    api_tab, badge, fact, facts, linked_fact, note, one_line, or_dash, role, row, server_fact,
+    settings, stat, table,
 };
 use super::raft_log::raft_log;
 use crate::base::entity::Entity;
@@ -33,14 +34,11 @@ pub(super) fn inspect(
     let world = names.world();
     let view = world.consumer(cluster, stream, name)?;
     let info = world.consumer_info(cluster, stream, name)?;
+    let reply = world.consumer_info_json(cluster, stream, name);
     let owner = Entity::Stream { cluster, name: Arc::clone(stream) };
     Some(Inspection {
-        entity: Entity::Consumer { cluster, stream: Arc::clone(stream), name: Arc::clone(name) },
-        kind: "consumer",
-        title: name.to_string(),
         place: format!("of {stream} in {}", names.cluster(cluster)),
         badges: badges(&view, &info),
-        shown_as: None,
         stats: vec![
             stat("pending", grouped(info.num_pending)),
             stat("ack pending", grouped(info.num_ack_pending)),
@@ -58,11 +56,10 @@ pub(super) fn inspect(
             Tab { name: "Ack pending", sections: vec![ack_pending(names, cluster, stream, &view)] },
             Tab { name: "Pulls", sections: vec![pulls(names, &view)] },
             Tab { name: "Raft", sections: raft(names, &view, rows) },
-            Tab { name: "Config", sections: vec![config(&info.config)] },
-            Tab { name: "API", sections: api(names, cluster, stream, name) },
+            Tab { name: "Config", sections: vec![settings(&json!(info.config))] },
+            api_tab(&format!("CONSUMER.INFO.{stream}.{name}"), reply),
         ],
-        actions: Vec::new(),
-        settings: None,
+        ..Inspection::new(Entity::consumer(cluster, stream, name), "consumer", name.to_string())
     })
 }
 
@@ -118,7 +115,7 @@ fn strip(
             | MessageStatus::Copied(_)
             | MessageStatus::Duplicate => StripState::Done,
         };
-        let entity = Entity::Message { cluster, stream: Arc::clone(stream), seq };
+        let entity = Entity::message(cluster, stream, seq);
         Some(StripCell { entity, seq, state })
     });
     let mut note = vec![format!("ack floor {}", info.ack_floor.stream_seq)];
@@ -163,10 +160,7 @@ fn state(names: Names<'_>, view: &ConsumerView<'_>, info: &ConsumerInfo, owner: 
         let left = u64::try_from(info.pause_remaining).unwrap_or(0);
         list.push(fact("paused for", age(windtunnel_engine::kernel::Span(left))));
     }
-    match view.leader() {
-        Some(leader) => list.push(linked_fact("leader", names.name(leader), names.entity(leader))),
-        None => list.push(fact("leader", "none: nothing is delivered")),
-    }
+    list.push(server_fact(names, "leader", view.leader(), "none: nothing is delivered"));
     list.push(linked_fact("stream", view.stream, owner));
     facts("", list)
 }
@@ -185,11 +179,7 @@ fn ack_pending(
         let message = content.and_then(|stream| stream_content::get(stream, pending.sseq));
         let is_overdue = pending.queued;
         Row {
-            entity: Some(Entity::Message {
-                cluster,
-                stream: Arc::clone(stream),
-                seq: pending.sseq,
-            }),
+            entity: Some(Entity::message(cluster, stream, pending.sseq)),
             tone: Some(if is_overdue { Token::Fault } else { Token::Deliver }),
             ..row(vec![
                 pending.sseq.to_string(),
@@ -221,19 +211,13 @@ fn pulls(names: Names<'_>, view: &ConsumerView<'_>) -> Section {
             },
         ])
     });
-    table(
-        "",
-        vec!["Batch", "Reply subject", "Waiting", "Expires in"],
-        rows.collect(),
-        "No pull request is waiting.",
-    )
+    let columns = vec!["Batch", "Reply subject", "Waiting", "Expires in"];
+    table("", columns, rows.collect(), "No pull request is waiting.")
 }
 
 fn raft(names: Names<'_>, view: &ConsumerView<'_>, rows: usize) -> Vec<Section> {
     let Some(group) = view.group else {
-        return vec![Section::Note(
-            "This consumer has one replica, so it does not need a Raft group.".to_owned(),
-        )];
+        return vec![note("This consumer has one replica, so it does not need a Raft group.")];
     };
     let leader = view.leader();
     let members = view.replicas.iter().filter_map(|replica| Some((replica, replica.raft?)));
@@ -250,7 +234,7 @@ fn raft(names: Names<'_>, view: &ConsumerView<'_>, rows: usize) -> Vec<Section> 
                 raft.term().to_string(),
                 raft.commit().to_string(),
                 raft.applied().to_string(),
-                raft.leader().map_or_else(|| "–".to_owned(), |id| names.name(peer(id))),
+                or_dash(raft.leader().map(|id| names.name(ProcId(id)))),
             ])
         }
     });
@@ -264,17 +248,6 @@ fn raft(names: Names<'_>, view: &ConsumerView<'_>, rows: usize) -> Vec<Section> 
         ),
         raft_log(&named, rows),
     ]
-}
-
-fn config(config: &ConsumerConfig) -> Section {
-    settings(&json!(config))
-}
-
-fn api(names: Names<'_>, cluster: ClusterId, stream: &str, name: &str) -> Vec<Section> {
-    match names.world().consumer_info_json(cluster, stream, name) {
-        Some(text) => vec![json(&format!("$JS.API.CONSUMER.INFO.{stream}.{name}"), &text)],
-        None => vec![Section::Note("No server can answer this request now.".to_owned())],
-    }
 }
 
 /// Returns the consumers of a stream, for the stream's own inspection.
@@ -302,12 +275,8 @@ pub(super) fn of_stream(names: Names<'_>, cluster: ClusterId, stream: &Arc<str>)
     });
     let rows: Vec<Row> = rows.collect();
     if rows.is_empty() {
-        let line = LineBuilder::new("nats consumer add")
-            .arg(stream)
-            .arg("worker")
-            .add("--pull")
-            .add("--defaults")
-            .build();
+        let mut line = LineBuilder::new("nats consumer add");
+        let line = line.arg(stream).arg("worker").add("--pull").add("--defaults").build();
         return Section::Note(format!("No consumers. To add one: `{line}`"));
     }
     table("", vec!["Consumer", "Kind", "Pending", "Ack pending", "Ack floor"], rows, "")

@@ -1,7 +1,5 @@
 //! The messages that a promoted mirror and its former origin have under the same sequence.
 
-use std::sync::Arc;
-
 use windtunnel_engine::world::ClusterId;
 use windtunnel_engine::world::results::Side;
 
@@ -31,7 +29,7 @@ pub(super) fn sections(
         let place = format!("{stream} in {}", names.cluster(cluster));
         let cells =
             vec![place, message.subject.to_string(), escaped(&message.payload, MAX_DATA_CHARS)];
-        let entity = Entity::Message { cluster, stream: Arc::clone(stream), seq };
+        let entity = Entity::message(cluster, stream, seq);
         Some(Row { entity: Some(entity), ..row(cells) })
     };
     let rows = [&divergence.origin, &divergence.promoted].into_iter().filter_map(side).collect();

@@ -1,8 +1,6 @@
 //! The parts common to buckets and object stores: the contents, the watchers, and a note if older messages
 //! were not searched.
 
-use std::sync::Arc;
-
 use windtunnel_engine::world::StreamView;
 
 use super::parts::{row, table};
@@ -36,20 +34,11 @@ fn watchers(names: Names<'_>, view: &StreamView<'_>) -> Section {
     let consumers = names.world().consumers_of(view.cluster, view.name);
     let rows = consumers.iter().filter_map(|consumer| {
         let watcher = Watcher::from_consumer(names, consumer)?;
-        let entity = Entity::Consumer {
-            cluster: view.cluster,
-            stream: Arc::clone(view.name),
-            name: Arc::clone(consumer.name),
-        };
+        let entity = Entity::consumer(view.cluster, view.name, consumer.name);
         let who = watcher.app.map_or_else(|| "no subscriber".to_owned(), |app| names.name(app));
         let cells = vec![who, watcher.what, consumer.name.to_string()];
         Some(Row { entity: Some(entity), tone: Some(Token::Deliver), ..row(cells) })
     });
     let empty = "No watchers.";
     table("Watchers", vec!["App", "Watches", "Consumer"], rows.collect(), empty)
-}
-
-/// Returns the entity of a message in the stream.
-pub(super) fn message(view: &StreamView<'_>, seq: u64) -> Entity {
-    Entity::Message { cluster: view.cluster, stream: Arc::clone(view.name), seq }
 }

@@ -1,11 +1,10 @@
 //! An event, such as a packet in flight or an arrival: its bytes, and its causes.
 
-use windtunnel_engine::kernel::{EventId, EventKind, ProcId, Time};
-use windtunnel_engine::nats::Message;
+use windtunnel_engine::kernel::{EventId, EventKind, Time};
 use windtunnel_engine::server::Frame;
 use windtunnel_engine::world::Event;
 
-use super::parts::{badge, fact, facts, linked_fact, row, stat, table};
+use super::parts::{badge, fact, facts, headers_table, linked_fact, process_fact, stat};
 use crate::base::entity::Entity;
 use crate::base::format::{age, escaped, seconds, size};
 use crate::base::names::{Names, SentFrame};
@@ -33,7 +32,6 @@ pub(super) fn inspect(names: Names<'_>, id: EventId) -> Option<Inspection> {
     let sending = sent.and_then(|sent| names.sent(sent));
     let class = sending.and_then(|sent| Class::from_event(names.trace(), sent.event));
     let tone = class.map_or(Token::Muted, Class::token);
-    let mut tabs = Vec::new();
     let mut about = overview(names, event);
     about.extend(sending.and_then(|sent| link(sent.frame)).map(|link| fact("link", link)));
     let mut sections = vec![facts("", about)];
@@ -41,26 +39,25 @@ pub(super) fn inspect(names: Names<'_>, id: EventId) -> Option<Inspection> {
     if let Some(SentFrame { event: sending, frame, .. }) = sending {
         let text = sent_text(names, sending, frame);
         stats.push(stat("bytes", text.bytes));
-        sections.extend(frame.message().map(headers));
+        sections.extend(frame.message().map(|it| headers_table(it.headers.as_ref())));
         sections.push(Section::Code {
             title: Some("On the wire".to_owned()),
             text: text.all(),
             json: false,
         });
     }
-    tabs.push(Tab { name: "Event", sections });
+    let mut tabs = vec![Tab { name: "Event", sections }];
     tabs.push(Tab { name: "Why", sections: vec![Section::Why(why(names.into(), id))] });
     Some(Inspection {
-        entity: Entity::Event(id),
-        kind: if sending.is_some() { "packet" } else { "event" },
-        title: title(names, event, class),
         place: format!("at {}", seconds(event.at, true)),
         badges: vec![badge(class.map_or(kinds::kind_info(event).name, Class::label), tone)],
-        shown_as: None,
         stats,
         tabs,
-        settings: None,
-        actions: Vec::new(),
+        ..Inspection::new(
+            Entity::Event(id),
+            if sending.is_some() { "packet" } else { "event" },
+            title(names, event, class),
+        )
     })
 }
 
@@ -83,25 +80,21 @@ fn title(names: Names<'_>, event: &Event, class: Option<Class>) -> String {
     }
     match frame.and_then(Frame::message) {
         Some(message) => caption::api_name(&message.subject),
-        None => {
-            class.map_or_else(|| kinds::kind_info(event).name.to_owned(), |c| c.label().to_owned())
-        }
+        None => class.map_or(kinds::kind_info(event).name, Class::label).to_owned(),
     }
 }
 
 fn overview(names: Names<'_>, event: &Event) -> Vec<Fact> {
-    let process_fact =
-        |name: &str, process: ProcId| linked_fact(name, names.name(process), names.entity(process));
     let elapsed = names.world().now().since(event.at);
     let ago =
         if elapsed.as_millis() == 0 { "now".to_owned() } else { format!("{} ago", age(elapsed)) };
     let mut list = vec![
         fact("what", caption::event(names.into(), event).text()),
         fact("when", format!("{} ({ago})", seconds(event.at, true))),
-        process_fact("where", event.place),
+        process_fact(names, "where", event.place),
     ];
     if let EventKind::Sent { to, arrives, .. } = &event.kind {
-        list.push(process_fact("to", *to));
+        list.push(process_fact(names, "to", *to));
         list.push(match *arrives {
             Time::MAX => fact("arrives", "when the link is healed"),
             at => fact("takes", at.since(event.at)),
@@ -113,8 +106,8 @@ fn overview(names: Names<'_>, event: &Event) -> Vec<Fact> {
         _ => None,
     } {
         if sending.id != event.id {
-            list.push(process_fact("from", sending.place));
-            list.push(process_fact("to", to));
+            list.push(process_fact(names, "from", sending.place));
+            list.push(process_fact(names, "to", to));
             list.push(linked_fact(
                 "was sent",
                 seconds(sending.at, true),
@@ -134,14 +127,4 @@ fn overview(names: Names<'_>, event: &Event) -> Vec<Fact> {
         list.push(linked_fact("caused by", format!("event {}", cause.0), Entity::Event(cause)));
     }
     list
-}
-
-fn headers(message: &Message) -> Section {
-    let rows = message
-        .headers
-        .iter()
-        .flat_map(|headers| headers.iter())
-        .map(|(name, value)| row(vec![name.to_owned(), value.to_owned()]))
-        .collect();
-    table("Headers", vec!["Name", "Value"], rows, "No headers.")
 }

@@ -8,7 +8,8 @@ use windtunnel_engine::jetstream::sourcing::{Kind, Phase};
 use windtunnel_engine::nats::api::to_json_text;
 
 use super::parts::{
-    MAX_DATA_CHARS, badge, fact, facts, json, linked_fact, one_line, row, stat, table,
+    MAX_DATA_CHARS, badge, fact, facts, json, linked_fact, note, one_line, or_dash, process_fact,
+    row, stat, table,
 };
 use crate::base::entity::Entity;
 use crate::base::format::{age, count, escaped, grouped};
@@ -27,7 +28,7 @@ pub(super) fn inspect(names: Names<'_>, entity: &Entity) -> Option<Inspection> {
     let mut badges =
         vec![badge(flow.word(), Token::Mirror), badge(flow.state.word(), flow.state.tone())];
     badges.extend(flow.describe_filter().map(|takes| badge(takes, Token::Muted)));
-    let mut status_sections = vec![Section::Note(flow.state.explanation().to_owned())];
+    let mut status_sections = vec![note(flow.state.explanation())];
     status_sections.push(facts("", overview(names, &flow)));
     status_sections.extend(transforms(&flow));
     status_sections.push(facts("Internal consumer at the origin", consumer(names, &flow)));
@@ -35,13 +36,9 @@ pub(super) fn inspect(names: Names<'_>, entity: &Entity) -> Option<Inspection> {
 
     let mut tabs = vec![Tab { name: "Status", sections: status_sections }];
     tabs.extend(api(names, &flow));
-    let copied = flow.view.map_or_else(|| "–".to_owned(), |view| grouped(view.seq));
-    let reported_lag =
-        flow.view.map_or_else(|| "–".to_owned(), |view| grouped(view.sourcing.lag()));
+    let copied = or_dash(flow.view.map(|view| grouped(view.seq)));
+    let reported_lag = or_dash(flow.view.map(|view| grouped(view.sourcing.lag())));
     Some(Inspection {
-        entity: entity.clone(),
-        kind: "replication",
-        title: format!("{} → {}", flow.source.name, flow.stream),
         place: match flow.origin_place(names.world()) {
             Some(origin) if origin != flow.cluster => {
                 format!("from {} to {}", names.cluster(origin), names.cluster(flow.cluster))
@@ -49,7 +46,6 @@ pub(super) fn inspect(names: Names<'_>, entity: &Entity) -> Option<Inspection> {
             _ => format!("in {}", names.cluster(flow.cluster)),
         },
         badges,
-        shown_as: None,
         stats: vec![
             stat("last sequence", copied),
             stat("behind", grouped(flow.behind())),
@@ -57,8 +53,11 @@ pub(super) fn inspect(names: Names<'_>, entity: &Entity) -> Option<Inspection> {
             stat("last heard", time_since_heard(&flow)),
         ],
         tabs,
-        settings: None,
-        actions: Vec::new(),
+        ..Inspection::new(
+            entity.clone(),
+            "replication",
+            format!("{} → {}", flow.source.name, flow.stream),
+        )
     })
 }
 
@@ -78,7 +77,7 @@ fn overview(names: Names<'_>, flow: &Flow<'_>) -> Vec<Fact> {
         linked_fact(flow.word(), flow.stream, stream),
     ];
     if let Some(view) = &flow.view {
-        list.push(linked_fact("copied by", names.name(view.server), names.entity(view.server)));
+        list.push(process_fact(names, "copied by", view.server));
     }
     list.push(fact(
         "copies",
@@ -140,11 +139,7 @@ fn consumer(names: Names<'_>, flow: &Flow<'_>) -> Vec<Fact> {
             });
             list.push(fact("kind", "internal push consumer, not listed by the API"));
             list.push(fact("delivers to", deliver));
-            list.extend(
-                view.origin_server.map(|server| {
-                    linked_fact("on server", names.name(server), names.entity(server))
-                }),
-            );
+            list.extend(view.origin_server.map(|server| process_fact(names, "on server", server)));
             list.push(fact("next check in", age(check_at.since(now))));
         }
         Phase::Asking { until, .. } => {
@@ -169,14 +164,10 @@ fn consumer(names: Names<'_>, flow: &Flow<'_>) -> Vec<Fact> {
 pub(super) fn removed_at_origin(names: Names<'_>, flow: &Flow<'_>) -> Section {
     let kept = flow.removed_at_origin(&names.world().streams());
     if kept.is_empty() {
-        return Section::Note(NOT_REPLICATED.to_owned());
+        return note(NOT_REPLICATED);
     }
     let message_row = |message: &Arc<StoredMessage>| Row {
-        entity: Some(Entity::Message {
-            cluster: flow.cluster,
-            stream: Arc::clone(flow.stream),
-            seq: message.seq,
-        }),
+        entity: Some(Entity::message(flow.cluster, flow.stream, message.seq)),
         ..row(vec![
             message.seq.to_string(),
             message.subject.to_string(),

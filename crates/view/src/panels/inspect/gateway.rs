@@ -5,12 +5,11 @@ use windtunnel_engine::kernel::{ProcId, ProcState};
 use windtunnel_engine::world::ClusterId;
 
 use super::cluster_link::ClusterPair;
-use super::link::flights;
-use super::parts::{fact, facts, linked_fact, row, stat, table};
+use super::parts::{fact, facts, linked_fact, row, server_fact, table};
 use crate::base::entity::Entity;
 use crate::base::format::loss;
 use crate::base::names::Names;
-use crate::model::{Inspection, Row, Section, Tab};
+use crate::model::{Inspection, Row, Section};
 
 /// Inspects the gateway between the clusters of two servers; none if these have none.
 pub(super) fn inspect(names: Names<'_>, a: ProcId, b: ProcId) -> Option<Inspection> {
@@ -28,43 +27,15 @@ pub(super) fn inspect(names: Names<'_>, a: ProcId, b: ProcId) -> Option<Inspecti
             ..row(vec![names.name(id), names.name(to.peer), to.wanted.to_string()])
         })
     });
-    let connections: Vec<Row> = connections.collect();
-    let flights = flights(names, |from, to| pair.joins(from, to));
-    let stats = vec![
-        stat("latency", spec.latency),
-        stat("connections", connections.len()),
-        stat("in flight", flights.len()),
+    let list = vec![
+        linked_fact("one end", one, Entity::Cluster(clusters[0])),
+        linked_fact("other end", other, Entity::Cluster(clusters[1])),
+        fact("latency", spec.latency),
+        fact("loss", loss(&spec)),
     ];
-    let sections = vec![
-        facts(
-            "",
-            vec![
-                linked_fact("one end", one, Entity::Cluster(clusters[0])),
-                linked_fact("other end", other, Entity::Cluster(clusters[1])),
-                fact("latency", spec.latency),
-                fact("loss", loss(&spec)),
-            ],
-        ),
-        table("Connections", vec!["From", "To", "Remote interest"], connections, "No connections."),
-        table("In flight", vec!["Class", "What", "Arrives in"], flights, "Nothing is in flight."),
-        Section::Note(
-            "Each server connects to one server in the other cluster and sends only over that \
-             connection. A message crosses only if the other cluster has a subscriber for it."
-                .to_owned(),
-        ),
-    ];
-    Some(Inspection {
-        entity: Entity::link(a, b),
-        kind: "gateway",
-        title: pair.title(),
-        place: String::new(),
-        badges: vec![pair.state()],
-        shown_as: None,
-        stats,
-        tabs: vec![Tab { name: "Gateway", sections }],
-        settings: None,
-        actions: pair.actions(),
-    })
+    let explanation = "Each server connects to one server in the other cluster and sends only over that \
+        connection. A message crosses only if the other cluster has a subscriber for it.";
+    pair.inspect([a, b], list, connections.collect(), explanation)
 }
 
 /// Returns the gateway connections of a server; none outside a super-cluster.
@@ -94,10 +65,7 @@ pub(super) fn of_cluster(names: Names<'_>, cluster: ClusterId) -> Option<Section
     let meta = world.meta_group(cluster)?;
     let others = world.topology().gateways_of(names.cluster(cluster));
     let others: Vec<&str> = others.into_iter().map(|(name, _)| name).collect();
-    let leader = match meta.leader {
-        Some(leader) => linked_fact("meta leader", names.name(leader), names.entity(leader)),
-        None => fact("meta leader", "none"),
-    };
+    let leader = server_fact(names, "meta leader", meta.leader, "none");
     let votes =
         format!("{} of {}; a meta leader needs {}", meta.running, meta.servers, meta.quorum());
     Some(facts(

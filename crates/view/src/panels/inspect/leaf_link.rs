@@ -5,11 +5,11 @@ use windtunnel_engine::kernel::{ProcId, ProcState};
 use windtunnel_engine::world::{ClusterLink, LinkKind};
 
 use super::cluster_link::ClusterPair;
-use super::link::{flights, properties};
-use super::parts::{fact, facts, linked_fact, row, stat, table};
+use super::link::properties;
+use super::parts::{fact, linked_fact, row};
 use crate::base::entity::Entity;
 use crate::base::names::Names;
-use crate::model::{Fact, Inspection, Row, Section, Tab};
+use crate::model::{Fact, Inspection, Row};
 
 /// Inspects the leaf link between the clusters of two servers; none if these have none.
 pub(super) fn inspect(names: Names<'_>, a: ProcId, b: ProcId) -> Option<Inspection> {
@@ -27,35 +27,9 @@ pub(super) fn inspect(names: Names<'_>, a: ProcId, b: ProcId) -> Option<Inspecti
     ];
     list.extend(properties(&spec));
     list.extend(denied_subjects(link_config));
-    let connections = connections(pair);
-    let flights = flights(names, |from, to| pair.joins(from, to));
-    let stats = vec![
-        stat("latency", spec.latency),
-        stat("connections", connections.len()),
-        stat("in flight", flights.len()),
-    ];
-    let sections = vec![
-        facts("", list),
-        table("Connections", vec!["From", "To", "Remote interest"], connections, "No connections."),
-        table("In flight", vec!["Class", "What", "Arrives in"], flights, "Nothing is in flight."),
-        Section::Note(
-            "Each leaf server connects to one hub server. If that connection fails, it tries another \
-             server."
-                .to_owned(),
-        ),
-    ];
-    Some(Inspection {
-        entity: Entity::link(a, b),
-        kind: "leaf link",
-        title: pair.title(),
-        place: String::new(),
-        badges: vec![pair.state()],
-        shown_as: None,
-        stats,
-        tabs: vec![Tab { name: "Link", sections }],
-        settings: None,
-        actions: pair.actions(),
-    })
+    let explanation = "Each leaf server connects to one hub server. If that connection fails, it \
+        tries another server.";
+    pair.inspect([a, b], list, connections(pair), explanation)
 }
 
 /// Returns a row for each connection that a running server of the leaf has to the hub.

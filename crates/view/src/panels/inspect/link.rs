@@ -4,7 +4,7 @@ use windtunnel_engine::kernel::{EventKind, LinkSpec, ProcId, Time};
 use windtunnel_engine::world::Input;
 use windtunnel_engine::world::faults::{BLOCK, CUT};
 
-use super::parts::{badge, fact, facts, linked_fact, row, stat, table};
+use super::parts::{badge, fact, facts, note, process_fact, row, stat, table};
 use crate::base::entity::Entity;
 use crate::base::format::loss;
 use crate::base::names::Names;
@@ -27,10 +27,8 @@ pub(super) fn inspect(names: Names<'_>, a: ProcId, b: ProcId) -> Option<Inspecti
         };
         fact(&format!("{} to {}", names.name(from), names.name(to)), state)
     };
-    let mut list = vec![
-        linked_fact("one end", names.name(low), names.entity(low)),
-        linked_fact("other end", names.name(high), names.entity(high)),
-    ];
+    let mut list =
+        vec![process_fact(names, "one end", low), process_fact(names, "other end", high)];
     list.extend(properties(&spec));
     list.extend([direction(low, high, link.blocked[0]), direction(high, low, link.blocked[1])]);
     let flights = flights(names, |from, to| (from.min(to), from.max(to)) == (low, high));
@@ -45,35 +43,26 @@ pub(super) fn inspect(names: Names<'_>, a: ProcId, b: ProcId) -> Option<Inspecti
     if spec.loss.numerator > 0 {
         badges.push(badge("lossy", Token::Fault));
     }
-    let in_flight = flights.len();
-    let actions = actions(world.name(low), world.name(high), link.is_faulty());
     Some(Inspection {
-        entity: Entity::link(a, b),
-        kind: "link",
-        title: format!("{} – {}", names.name(low), names.name(high)),
-        place: String::new(),
         badges,
-        shown_as: None,
-        stats: vec![stat("latency", spec.latency), stat("in flight", in_flight)],
+        stats: vec![stat("latency", spec.latency), stat("in flight", flights.len())],
         tabs: vec![Tab {
             name: "Link",
             sections: vec![
                 facts("", list),
-                table(
-                    "In flight",
-                    vec!["Class", "What", "Arrives in"],
-                    flights,
-                    "Nothing is in flight.",
-                ),
-                Section::Note(
+                flights_table(flights),
+                note(
                     "Links behave like TCP: a lost packet is sent again after at least 200 ms, \
-                     and everything behind it waits."
-                        .to_owned(),
+                     and everything behind it waits.",
                 ),
             ],
         }],
-        settings: None,
-        actions,
+        actions: actions(world.name(low), world.name(high), link.is_faulty()),
+        ..Inspection::new(
+            Entity::link(a, b),
+            "link",
+            format!("{} – {}", names.name(low), names.name(high)),
+        )
     })
 }
 
@@ -103,6 +92,10 @@ pub(super) fn flights(names: Names<'_>, is_between: impl Fn(ProcId, ProcId) -> b
     flights.collect()
 }
 
+pub(super) fn flights_table(flights: Vec<Row>) -> Section {
+    table("In flight", vec!["Class", "What", "Arrives in"], flights, "Nothing is in flight.")
+}
+
 /// Returns the properties that a link's sliders change.
 pub(super) fn properties(spec: &LinkSpec) -> [Fact; 4] {
     [
@@ -114,28 +107,17 @@ pub(super) fn properties(spec: &LinkSpec) -> [Fact; 4] {
 }
 
 fn actions(a: &str, b: &str, faulty: bool) -> Vec<Action> {
-    let a = a.to_owned();
-    let b = b.to_owned();
     if faulty {
-        return vec![Action {
-            label: "Heal".to_owned(),
-            fault: false,
-            kind: ActionKind::Heal,
-            input: Input::Heal { a, b },
-        }];
+        return vec![heal_action(a, b)];
     }
-    vec![
-        Action {
-            label: "Cut".to_owned(),
-            fault: true,
-            kind: ActionKind::Fault(&CUT),
-            input: CUT.between(&a, &b),
-        },
-        Action {
-            label: format!("Block traffic to {b}"),
-            fault: true,
-            kind: ActionKind::Fault(&BLOCK),
-            input: BLOCK.between(a, b),
-        },
-    ]
+    let label = format!("Block traffic to {b}");
+    vec![cut_action(a, b), Action::new(label, ActionKind::Fault(&BLOCK), BLOCK.between(a, b))]
+}
+
+pub(super) fn heal_action(a: &str, b: &str) -> Action {
+    Action::new("Heal", ActionKind::Heal, Input::Heal { a: a.to_owned(), b: b.to_owned() })
+}
+
+pub(super) fn cut_action(a: &str, b: &str) -> Action {
+    Action::new("Cut", ActionKind::Fault(&CUT), CUT.between(a, b))
 }

@@ -23,7 +23,6 @@ mod raft_log;
 mod server;
 mod stream;
 
-use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::world::World;
 
 use crate::actions::faults::words_besides_state;
@@ -45,12 +44,10 @@ pub fn inspect(
 ) -> Option<Inspection> {
     let names = Names::new(world);
     let entity = &names.with_current_cluster(entity);
-    match entity {
+    let mut inspection = match entity {
         Entity::Cluster(cluster) => cluster::inspect(names, *cluster),
-        Entity::Server(process) => {
-            with_fault_badges(world, *process, server::inspect(names, *process))
-        }
-        Entity::App(process) => with_fault_badges(world, *process, app::inspect(names, *process)),
+        Entity::Server(process) => server::inspect(names, *process),
+        Entity::App(process) => app::inspect(names, *process),
         Entity::Stream { cluster, name } => {
             stream::inspect(names, *cluster, name, rows, plain.contains(entity))
         }
@@ -63,18 +60,11 @@ pub fn inspect(
             .or_else(|| leaf_link::inspect(names, *a, *b))
             .or_else(|| link::inspect(names, *a, *b)),
         Entity::Event(event) => event::inspect(names, *event),
-    }
-}
-
-/// Adds a process's faults as badges.
-fn with_fault_badges(
-    world: &World,
-    process: ProcId,
-    inspection: Option<Inspection>,
-) -> Option<Inspection> {
-    let mut inspection = inspection?;
-    for text in words_besides_state(Names::new(world), &world.faults(), process) {
-        inspection.badges.push(parts::badge(text, Token::Fault));
+    }?;
+    if let Entity::Server(process) | Entity::App(process) = entity {
+        for text in words_besides_state(names, &world.faults(), *process) {
+            inspection.badges.push(parts::badge(text, Token::Fault));
+        }
     }
     Some(inspection)
 }

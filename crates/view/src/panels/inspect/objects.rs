@@ -58,7 +58,7 @@ fn object_entry(names: Names<'_>, view: &StreamView<'_>, object: &Object) -> Sto
     };
     let seq = object.meta.seq;
     cells.push(EntryCell {
-        entity: entries::message(view, seq),
+        entity: Entity::message(view.cluster, view.name, seq),
         text: format!("{text} {seq}"),
         kind,
         a11y: format!("{}: {text} {seq}, {what}", object.name),
@@ -134,7 +134,7 @@ fn chunk_cells(
     kind: CellKind,
 ) -> Vec<EntryCell> {
     let cell = |(n, seq): (usize, &u64)| EntryCell {
-        entity: entries::message(view, *seq),
+        entity: Entity::message(view.cluster, view.name, *seq),
         text: seq.to_string(),
         kind,
         a11y: format!("{name}: chunk {} of {}, sequence {seq}", n + 1, chunks.len()),

@@ -3,7 +3,7 @@
 use windtunnel_engine::world::StreamView;
 
 use super::flow::{removed_at_origin, time_since_heard};
-use super::parts::{row, table};
+use super::parts::{or_dash, row, table};
 use crate::base::format::grouped;
 use crate::base::names::Names;
 use crate::model::{Row, Section};
@@ -13,12 +13,8 @@ use crate::query::flow::Flow;
 /// tables are left out.
 pub(super) fn sections(names: Names<'_>, view: &StreamView<'_>) -> Vec<Section> {
     let flows = Flow::all(names.world());
-    let inbound = |flow: &&Flow<'_>| (flow.cluster, flow.stream) == (view.cluster, view.name);
-    let outbound = |flow: &&Flow<'_>| {
-        flow.origin_cluster == Some(view.cluster) && *flow.source.name == **view.name
-    };
-    let inbound: Vec<&Flow<'_>> = flows.iter().filter(inbound).collect();
-    let outbound: Vec<&Flow<'_>> = flows.iter().filter(outbound).collect();
+    let inbound: Vec<_> = flows.iter().filter(|flow| flow.has_destination(view)).collect();
+    let outbound: Vec<_> = flows.iter().filter(|flow| flow.has_origin(view)).collect();
     let mut sections = Vec::new();
     if !inbound.is_empty() {
         let title =
@@ -48,7 +44,7 @@ pub(super) fn sections(names: Names<'_>, view: &StreamView<'_>) -> Vec<Section> 
 /// none if it copies from nowhere.
 pub(super) fn last_heard(names: Names<'_>, view: &StreamView<'_>) -> Option<String> {
     let mut inbound = Flow::all(names.world());
-    inbound.retain(|flow| (flow.cluster, flow.stream) == (view.cluster, view.name));
+    inbound.retain(|flow| flow.has_destination(view));
     // A flow that has never heard from its origin counts as the longest silence.
     let longest = inbound.iter().max_by_key(|flow| flow.silent.map_or(u64::MAX, |silent| silent.0));
     longest.map(time_since_heard)
@@ -69,7 +65,7 @@ fn origin(flow: &Flow<'_>) -> Row {
 }
 
 fn progress(flow: &Flow<'_>) -> Row {
-    let copied = flow.view.as_ref().map_or_else(|| "–".to_owned(), |view| grouped(view.seq));
+    let copied = or_dash(flow.view.as_ref().map(|view| grouped(view.seq)));
     Row { entity: Some(flow.entity()), ..row(vec![flow.origin(), copied, consumer(flow)]) }
 }
 
@@ -86,21 +82,10 @@ fn follower(names: Names<'_>, flow: &Flow<'_>) -> Row {
     } else {
         format!("{} {}", names.cluster(flow.cluster), flow.stream)
     };
-    Row {
-        entity: Some(flow.entity()),
-        tone: Some(flow.state.tone()),
-        ..row(vec![
-            name,
-            // The kind and state of the flow, and its lag if it has any.
-            match flow.behind() {
-                0 => format!("{}, {}", flow.word(), flow.state.word()),
-                behind => {
-                    let word = flow.word();
-                    let state = flow.state.word();
-                    format!("{word}, {state}, {} behind", grouped(behind))
-                }
-            },
-            consumer(flow),
-        ])
+    let mut status = format!("{}, {}", flow.word(), flow.state.word());
+    if flow.behind() > 0 {
+        status.push_str(&format!(", {} behind", grouped(flow.behind())));
     }
+    let cells = vec![name, status, consumer(flow)];
+    Row { entity: Some(flow.entity()), tone: Some(flow.state.tone()), ..row(cells) }
 }

@@ -3,14 +3,16 @@
 use serde_json::Value;
 use windtunnel_engine::jetstream::raft::Role;
 use windtunnel_engine::kernel::{ProcId, ProcState, Span};
+use windtunnel_engine::nats::Headers;
 use windtunnel_engine::server::{GroupRaft, Server};
 use windtunnel_engine::world::Input;
 use windtunnel_engine::world::faults::{CRASH, PAUSE};
 
 use crate::base::entity::Entity;
 use crate::base::format::{brief, short};
+use crate::base::names::Names;
 use crate::base::palette::Token;
-use crate::model::{Action, ActionKind, Badge, Fact, Row, Section, Stat};
+use crate::model::{Action, ActionKind, Badge, Fact, Row, Section, Stat, Tab};
 
 /// The highest number of rows in a table.
 pub(super) const MAX_TABLE_ROWS: usize = 60;
@@ -28,6 +30,26 @@ pub(super) fn fact(name: &str, value: impl ToString) -> Fact {
 
 pub(super) fn linked_fact(name: &str, value: impl ToString, entity: Entity) -> Fact {
     Fact { entity: Some(entity), ..fact(name, value) }
+}
+
+/// Returns a fact whose value is a server or an app.
+pub(super) fn process_fact(names: Names<'_>, name: &str, process: ProcId) -> Fact {
+    linked_fact(name, names.name(process), names.entity(process))
+}
+
+/// Returns a fact whose value is a server, or `otherwise` if there is none.
+pub(super) fn server_fact(
+    names: Names<'_>,
+    name: &str,
+    id: Option<ProcId>,
+    otherwise: &str,
+) -> Fact {
+    id.map_or_else(|| fact(name, otherwise), |server| process_fact(names, name, server))
+}
+
+/// Formats the value of a table cell that may have none.
+pub(super) fn or_dash(value: Option<impl ToString>) -> String {
+    value.map_or_else(|| "–".to_owned(), |value| value.to_string())
 }
 
 pub(super) fn facts(title: &str, facts: Vec<Fact>) -> Section {
@@ -89,26 +111,39 @@ pub(super) fn json(title: &str, text: &str) -> Section {
     }
 }
 
+/// Returns the tab with a server's reply to an API request.
+pub(super) fn api_tab(request: &str, reply: Option<String>) -> Tab {
+    let section = match reply {
+        Some(text) => json(&format!("$JS.API.{request}"), &text),
+        None => note("No server can answer this request now."),
+    };
+    Tab { name: "API", sections: vec![section] }
+}
+
+pub(super) fn note(text: &str) -> Section {
+    Section::Note(text.to_owned())
+}
+
+pub(super) fn headers_table(headers: Option<&Headers>) -> Section {
+    let headers = headers.into_iter().flat_map(Headers::iter);
+    let rows = headers.map(|(name, value)| row(vec![name.to_owned(), value.to_owned()]));
+    table("Headers", vec!["Name", "Value"], rows.collect(), "No headers.")
+}
+
 /// Returns the actions for a process.
 pub(super) fn process_actions(name: &str, short: &str, state: Option<ProcState>) -> Vec<Action> {
     let process = name.to_owned();
-    let action = |what: &str, kind, fault, input| Action {
-        label: format!("{what} {short}"),
-        fault,
-        kind,
-        input,
-    };
+    let action = |what: &str, kind, input| Action::new(format!("{what} {short}"), kind, input);
+    let kill = action("Kill", ActionKind::Fault(&CRASH), CRASH.at(process.clone()));
     match state {
-        Some(ProcState::Up) => vec![
-            action("Kill", ActionKind::Fault(&CRASH), true, CRASH.at(process.clone())),
-            action("Pause", ActionKind::Fault(&PAUSE), true, PAUSE.at(process)),
-        ],
-        Some(ProcState::Paused) => vec![
-            action("Kill", ActionKind::Fault(&CRASH), true, CRASH.at(process.clone())),
-            action("Resume", ActionKind::Resume, false, Input::Resume { process }),
-        ],
+        Some(ProcState::Up) => {
+            vec![kill, action("Pause", ActionKind::Fault(&PAUSE), PAUSE.at(process))]
+        }
+        Some(ProcState::Paused) => {
+            vec![kill, action("Resume", ActionKind::Resume, Input::Resume { process })]
+        }
         Some(ProcState::Down) | None => {
-            vec![action("Restart", ActionKind::Restart, false, Input::Restart { process })]
+            vec![action("Restart", ActionKind::Restart, Input::Restart { process })]
         }
     }
 }
@@ -121,11 +156,6 @@ pub(super) fn role(raft: &GroupRaft, state: Option<ProcState>) -> &'static str {
         (_, Role::Candidate) => "candidate",
         (_, Role::Follower) => "follower",
     }
-}
-
-/// Returns a Raft peer's process: both have the same number.
-pub(super) const fn peer(peer: u32) -> ProcId {
-    ProcId(peer)
 }
 
 /// The settings that are times, in nanoseconds.

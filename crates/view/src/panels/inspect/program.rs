@@ -7,9 +7,10 @@ use windtunnel_engine::kernel::{EventId, EventKind, ProcId, ProcState};
 use windtunnel_engine::server;
 use windtunnel_engine::world::{ClusterId, Event, Note, Workers, World};
 
-use super::parts::{fact, facts, linked_fact, stat};
+use super::parts::{fact, facts, process_fact, stat};
 use crate::base::entity::Entity;
 use crate::base::names::Names;
+use crate::base::notes::server_note;
 use crate::model::{ProgramState, ProgramView, Programs, Stat, Tab};
 use crate::query::causes::causes;
 
@@ -75,15 +76,11 @@ fn publish_event(names: Names<'_>, cluster: ClusterId, stream: &str, seq: u64) -
     let trace = names.trace();
     let jetstream = world.topology().jetstream_of(cluster);
     let mut newest_first = (0..trace.len()).rev().map_while(|id| trace.get(EventId(id)));
-    let publication = newest_first.find_map(|event| match &event.kind {
-        EventKind::Note(Note::Server(server::Note::Stored {
-            stream: stored_in,
-            seq: stored_seq,
-            publication,
-            ..
-        })) if **stored_in == *stream
-            && *stored_seq == seq
-            && world.jetstream_of(event.place) == jetstream =>
+    let publication = newest_first.find_map(|event| match server_note(event) {
+        Some(server::Note::Stored { stream: stored_in, seq: stored_seq, publication, .. })
+            if **stored_in == *stream
+                && *stored_seq == seq
+                && world.jetstream_of(event.place) == jetstream =>
         {
             Some(publication)
         }
@@ -117,7 +114,7 @@ pub(super) fn tab(names: Names<'_>, program: &UserProgram, state: ProcState) -> 
     list.extend(program.waiting_line().map(|Source { fragment, line }| {
         fact("waiting at", format!("line {line} of fragment {fragment}"))
     }));
-    let connected = |server| linked_fact("connected to", names.name(server), names.entity(server));
+    let connected = |server| process_fact(names, "connected to", server);
     list.extend(program.servers().map(connected));
     Tab { name: "Now", sections: vec![facts("", list)] }
 }

@@ -4,6 +4,7 @@ use windtunnel_engine::server::GroupRaft;
 
 use crate::events::wire::entry_text;
 use crate::model::{LogMark, LogRow, Section};
+use std::collections::BTreeSet;
 
 /// Returns the newest entries that any member has, newest first, at most `rows`. Where members have different
 /// entries at one index, which happens after a leader was cut off, each has a row.
@@ -29,17 +30,9 @@ pub(super) fn raft_log(members: &[(String, &GroupRaft)], rows: usize) -> Section
 }
 
 /// Returns the terms of the entries that members have at an index, the newest first.
-fn terms(members: &[(String, &GroupRaft)], index: u64) -> Vec<u64> {
-    let mut terms = Vec::new();
-    for (_, raft) in members {
-        if let Some(entry) = raft.entry(index)
-            && !terms.contains(&entry.term)
-        {
-            let place = terms.iter().take_while(|term| **term > entry.term).count();
-            terms.insert(place, entry.term);
-        }
-    }
-    terms
+fn terms(members: &[(String, &GroupRaft)], index: u64) -> impl Iterator<Item = u64> {
+    let terms = members.iter().filter_map(|(_, raft)| Some(raft.entry(index)?.term));
+    terms.collect::<BTreeSet<_>>().into_iter().rev()
 }
 
 fn entry(members: &[(String, &GroupRaft)], index: u64, term: u64) -> LogRow {

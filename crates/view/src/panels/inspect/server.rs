@@ -9,11 +9,11 @@ use windtunnel_engine::world::{ClusterId, LinkKind};
 
 use super::gateway;
 use super::parts::{
-    badge, fact, facts, is_meta_leader, linked_fact, peer, process_actions, role, row, stat,
+    badge, fact, facts, is_meta_leader, or_dash, process_actions, role, row, server_fact, stat,
     state_badge, table,
 };
 use crate::base::entity::Entity;
-use crate::base::format::{brief, grouped};
+use crate::base::format::{brief, format_delay, grouped};
 use crate::base::names::Names;
 use crate::base::palette::Token;
 use crate::model::{Inspection, Row, Section, Tab};
@@ -38,12 +38,8 @@ pub(super) fn inspect(names: Names<'_>, process: ProcId) -> Option<Inspection> {
     connections.extend(leafs(names, server, process));
     connections.extend(gateway::of_server(names, process));
     Some(Inspection {
-        entity: Entity::Server(process),
-        kind: "server",
-        title: world.short_name(process).to_owned(),
         place: format!("in {}", names.cluster(cluster)),
         badges,
-        shown_as: None,
         stats: vec![
             stat("streams", server.streams().count()),
             stat("leader of", leads),
@@ -59,8 +55,8 @@ pub(super) fn inspect(names: Names<'_>, process: ProcId) -> Option<Inspection> {
             Tab { name: "Connections", sections: connections },
             Tab { name: "Interest", sections: vec![interest(server)] },
         ],
-        settings: None,
         actions: process_actions(world.name(process), world.short_name(process), state),
+        ..Inspection::new(Entity::Server(process), "server", world.short_name(process).to_owned())
     })
 }
 
@@ -71,24 +67,12 @@ fn overview(names: Names<'_>, server: &Server) -> Section {
         fact("cluster", &server.config().cluster),
         fact("domain", server.config().domain.as_deref().unwrap_or("none")),
     ];
-    match server.meta() {
-        Some(meta) => list.push(match meta.leader() {
-            Some(leader) => {
-                linked_fact("meta leader", names.name(peer(leader)), names.entity(peer(leader)))
-            }
-            None => fact("meta leader", "unknown"),
-        }),
-        None => list.push(fact("meta group", "not needed on a single server")),
-    }
+    list.push(match server.meta() {
+        Some(meta) => server_fact(names, "meta leader", meta.leader().map(ProcId), "unknown"),
+        None => fact("meta group", "not needed on a single server"),
+    });
     let now = names.world().now();
-    let disk = server.disk_latency();
-    list.push(fact(
-        "disk write time",
-        match disk {
-            Span::ZERO => "0 ms".to_owned(),
-            slow => slow.to_string(),
-        },
-    ));
+    list.push(fact("disk write time", format_delay(server.disk_latency())));
     list.push(fact(
         "disk flush",
         match (server.config().sync_interval(), server.next_sync(now)) {
@@ -121,12 +105,8 @@ fn streams(names: Names<'_>, server: &Server, cluster: ClusterId) -> Section {
             ])
         }
     });
-    table(
-        "Streams",
-        vec!["Stream", "Role", "Messages", "Last", "Unflushed"],
-        rows.collect(),
-        "No streams on this server.",
-    )
+    let columns = vec!["Stream", "Role", "Messages", "Last", "Unflushed"];
+    table("Streams", columns, rows.collect(), "No streams on this server.")
 }
 
 fn groups(names: Names<'_>, server: &Server, process: ProcId) -> Section {
@@ -144,7 +124,7 @@ fn groups(names: Names<'_>, server: &Server, process: ProcId) -> Section {
                 owner,
                 role(raft, state).to_owned(),
                 raft.term().to_string(),
-                raft.leader().map_or_else(|| "–".to_owned(), |id| names.name(peer(id))),
+                or_dash(raft.leader().map(|id| names.name(ProcId(id)))),
                 match raft.first_index() {
                     first if first > raft.last_index() => "–".to_owned(),
                     first => format!("{first}–{}", raft.last_index()),
@@ -154,12 +134,8 @@ fn groups(names: Names<'_>, server: &Server, process: ProcId) -> Section {
             ])
         }
     });
-    table(
-        "",
-        vec!["Group", "Role", "Term", "Leader", "Log", "Commit", "Applied"],
-        rows.collect(),
-        "This server is not in any Raft group.",
-    )
+    let columns = vec!["Group", "Role", "Term", "Leader", "Log", "Commit", "Applied"];
+    table("", columns, rows.collect(), "This server is not in any Raft group.")
 }
 
 fn connections(names: Names<'_>, server: &Server) -> Section {
@@ -172,12 +148,8 @@ fn connections(names: Names<'_>, server: &Server) -> Section {
             client.subs.values().map(|sub| sub.delivered).sum::<u64>().to_string(),
         ])
     });
-    table(
-        "Clients",
-        vec!["Id", "Client", "Subscriptions", "Delivered"],
-        rows.collect(),
-        "No clients connected.",
-    )
+    let columns = vec!["Id", "Client", "Subscriptions", "Delivered"];
+    table("Clients", columns, rows.collect(), "No clients connected.")
 }
 
 fn routes(names: Names<'_>, server: &Server, process: ProcId) -> Section {
@@ -189,41 +161,29 @@ fn routes(names: Names<'_>, server: &Server, process: ProcId) -> Section {
 }
 
 fn leafs(names: Names<'_>, server: &Server, process: ProcId) -> Option<Section> {
-    let rows: Vec<Row> = server
-        .router()
-        .leafs()
-        .map(|leaf| {
-            let denied: Vec<&str> = leaf.deny_out.iter().map(|pattern| &**pattern).collect();
-            Row {
-                entity: Some(Entity::link(process, leaf.peer)),
-                ..row(vec![
-                    names.name(leaf.peer),
-                    if leaf.is_spoke { "hub" } else { "leaf" }.to_owned(),
-                    leaf.wanted.to_string(),
-                    if denied.is_empty() { "–".to_owned() } else { denied.join(", ") },
-                ])
-            }
-        })
-        .collect();
+    let rows = server.router().leafs().map(|leaf| {
+        let denied: Vec<&str> = leaf.deny_out.iter().map(|pattern| &**pattern).collect();
+        Row {
+            entity: Some(Entity::link(process, leaf.peer)),
+            ..row(vec![
+                names.name(leaf.peer),
+                if leaf.is_spoke { "hub" } else { "leaf" }.to_owned(),
+                leaf.wanted.to_string(),
+                if denied.is_empty() { "–".to_owned() } else { denied.join(", ") },
+            ])
+        }
+    });
     let columns = vec!["Server", "Role", "Subject interest", "Not sent to it"];
     let empty_text = "No leaf links to other clusters.";
     let has_leaf_links =
         names.world().topology().links.iter().any(|link| link.kind == LinkKind::Leaf);
-    has_leaf_links.then(|| table("Leaf links", columns, rows, empty_text))
+    has_leaf_links.then(|| table("Leaf links", columns, rows.collect(), empty_text))
 }
 
 fn interest(server: &Server) -> Section {
     let rows = server.router().local_interest().map(|(subject, queue, count)| {
-        row(vec![
-            subject.to_string(),
-            queue.map_or_else(|| "–".to_owned(), ToString::to_string),
-            count.to_string(),
-        ])
+        row(vec![subject.to_string(), or_dash(queue), count.to_string()])
     });
-    table(
-        "Subscriptions of its clients and streams",
-        vec!["Subject", "Queue group", "Count"],
-        rows.collect(),
-        "No subscriptions.",
-    )
+    let columns = vec!["Subject", "Queue group", "Count"];
+    table("Subscriptions of its clients and streams", columns, rows.collect(), "No subscriptions.")
 }

@@ -3,13 +3,14 @@
 use std::sync::Arc;
 
 use serde_json::json;
-use windtunnel_engine::kernel::ProcState;
+use windtunnel_engine::kernel::{ProcId, ProcState};
+use windtunnel_engine::nats::api::{Retention, StreamConfig};
 use windtunnel_engine::world::bucket::BucketKind;
 use windtunnel_engine::world::{ClusterId, Replica, StreamView};
 
 use super::parts::{
-    MAX_DATA_CHARS, MAX_TABLE_ROWS, badge, fact, facts, json, linked_fact, one_line, peer, role,
-    row, settings, stat, table,
+    MAX_DATA_CHARS, MAX_TABLE_ROWS, api_tab, badge, fact, facts, note, one_line, or_dash,
+    process_fact, role, row, server_fact, settings, stat, table,
 };
 use super::raft_log::raft_log;
 use crate::actions::advice::advice;
@@ -19,7 +20,6 @@ use crate::base::names::Names;
 use crate::base::palette::Token;
 use crate::model::{Badge, Inspection, Row, Section, ShownAs, Tab};
 use crate::query::stream_content::{self, is_tombstone};
-use crate::stage::parts::{kind_words, stream_tone};
 
 pub(super) fn inspect(
     names: Names<'_>,
@@ -53,8 +53,8 @@ pub(super) fn inspect(
         Tab { name: "Consumers", sections: vec![super::consumer::of_stream(names, cluster, name)] },
         Tab { name: "State", sections: vec![state_facts(names, &view, best)] },
         Tab { name: "Raft", sections: raft(names, &view, rows) },
-        Tab { name: "Config", sections: vec![config_facts(best)] },
-        Tab { name: "API", sections: api(names, cluster, name) },
+        Tab { name: "Config", sections: vec![settings(&json!(**config))] },
+        api_tab(&format!("STREAM.INFO.{name}"), names.world().stream_info_json(cluster, name)),
     ];
     Some(Inspection {
         entity,
@@ -90,12 +90,8 @@ pub(super) fn inspect(
 
 fn badges(view: &StreamView<'_>, best: &Replica<'_>) -> Vec<Badge> {
     let config = best.stream.config();
-    let mut badges: Vec<Badge> = kind_words(config)
-        .into_iter()
-        .take(2)
-        .enumerate()
-        .map(|(n, word)| badge(word, if n == 0 { stream_tone(config) } else { Token::Muted }))
-        .collect();
+    let [kind, detail] = kind_words(config);
+    let mut badges = vec![badge(kind, stream_tone(config)), badge(detail, Token::Muted)];
     badges.push(badge(one_line(&json!(config.storage)), Token::Muted));
     if view.leader().is_none() {
         badges.push(badge("no leader", Token::Fault));
@@ -105,6 +101,38 @@ fn badges(view: &StreamView<'_>, best: &Replica<'_>) -> Vec<Badge> {
         badges.push(badge(format!("a replica is {lag} behind"), Token::Deliver));
     }
     badges
+}
+
+/// Returns the colour of a stream, by its kind.
+fn stream_tone(config: &StreamConfig) -> Token {
+    if config.name.starts_with("KV_") {
+        Token::Ack
+    } else if config.name.starts_with("OBJ_") {
+        Token::Replicate
+    } else if config.mirror.is_some() || !config.sources.is_empty() {
+        Token::Mirror
+    } else if config.retention == Retention::WorkQueue {
+        Token::Deliver
+    } else {
+        Token::Publish
+    }
+}
+
+/// Returns the two settings that say most about a stream.
+fn kind_words(config: &StreamConfig) -> [String; 2] {
+    let retention = match config.retention {
+        Retention::Limits => "limits",
+        Retention::Interest => "interest",
+        Retention::WorkQueue => "work queue",
+    };
+    let replicas = format!("R{}", config.num_replicas.max(1));
+    let copying = match (&config.mirror, config.sources.len()) {
+        (Some(_), _) => "mirror".to_owned(),
+        (None, 0) => return [retention.to_owned(), replicas],
+        (None, n) => count(n as u64, "source"),
+    };
+    // A mirror or aggregate nearly always has the limits policy, so that is left out.
+    [copying, if config.retention == Retention::Limits { replicas } else { retention.to_owned() }]
 }
 
 /// Returns the number of messages that the slowest replica lacks.
@@ -120,11 +148,7 @@ fn messages(names: Names<'_>, view: &StreamView<'_>, best: &Replica<'_>) -> Sect
     let rows: Vec<Row> = stream_content::newest(best.stream)
         .take(MAX_TABLE_ROWS)
         .map(|message| Row {
-            entity: Some(Entity::Message {
-                cluster: view.cluster,
-                stream: Arc::clone(view.name),
-                seq: message.seq,
-            }),
+            entity: Some(Entity::message(view.cluster, view.name, message.seq)),
             tone: is_tombstone(message).then_some(Token::Muted),
             ..row(vec![
                 message.seq.to_string(),
@@ -141,16 +165,11 @@ fn messages(names: Names<'_>, view: &StreamView<'_>, best: &Replica<'_>) -> Sect
     } else {
         "No messages. Publish to one of this stream's subjects."
     };
-    match table("", columns, rows, empty) {
-        Section::Table { title, columns, rows, empty, .. } => Section::Table {
-            title,
-            columns,
-            rows,
-            truncated: (left_out > 0).then(|| count(left_out, "older message")),
-            empty,
-        },
-        other => other,
+    let mut section = table("", columns, rows, empty);
+    if let Section::Table { truncated, .. } = &mut section {
+        *truncated = (left_out > 0).then(|| count(left_out, "older message"));
     }
+    section
 }
 
 /// Returns the replicas with their progress.
@@ -196,21 +215,17 @@ fn state_facts(names: Names<'_>, view: &StreamView<'_>, best: &Replica<'_>) -> S
         fact("subjects", grouped(state.num_subjects)),
         fact("deleted messages", grouped(state.num_deleted)),
     ];
-    match view.leader() {
-        Some(leader) => list.push(linked_fact("leader", names.name(leader), names.entity(leader))),
-        None => list.push(fact("leader", "none: it cannot store messages")),
-    }
-    list.push(linked_fact("as seen on", names.name(best.server), names.entity(best.server)));
+    list.push(server_fact(names, "leader", view.leader(), "none: it cannot store messages"));
+    list.push(process_fact(names, "as seen on", best.server));
     facts("", list)
 }
 
 /// Returns each replica's Raft state, as its own server has it.
 fn raft(names: Names<'_>, view: &StreamView<'_>, rows: usize) -> Vec<Section> {
     let Some(group) = view.group else {
-        return vec![Section::Note(
+        return vec![note(
             "This stream has one replica, so it does not need a Raft group. If its server is down, the \
-             stream is unavailable."
-                .to_owned(),
+             stream is unavailable.",
         )];
     };
     let leader = view.leader();
@@ -223,19 +238,15 @@ fn raft(names: Names<'_>, view: &StreamView<'_>, rows: usize) -> Vec<Section> {
             names.name(replica.server),
             role(raft, Some(replica.state)).to_owned(),
             raft.term().to_string(),
-            raft.voted_for().map_or_else(|| "–".to_owned(), |id| names.name(peer(id))),
-            raft.leader().map_or_else(|| "–".to_owned(), |id| names.name(peer(id))),
+            or_dash(raft.voted_for().map(|id| names.name(ProcId(id)))),
+            or_dash(raft.leader().map(|id| names.name(ProcId(id)))),
         ])
     });
     let named: Vec<_> =
         members.clone().map(|(replica, raft)| (names.name(replica.server), raft)).collect();
     let logs = members.map(|(replica, raft)| {
         let is_leader = Some(replica.server) == leader;
-        let leader_raft = if is_leader {
-            None
-        } else {
-            leader_replica.and_then(|leader_replica| leader_replica.raft)
-        };
+        let leader_raft = if is_leader { None } else { leader_replica.and_then(|it| it.raft) };
         let progress = leader_raft.and_then(|leader_raft| leader_raft.progress(replica.server.0));
         Row {
             entity: Some(names.entity(replica.server)),
@@ -245,24 +256,15 @@ fn raft(names: Names<'_>, view: &StreamView<'_>, rows: usize) -> Vec<Section> {
                 format!("{}–{}", raft.first_index(), raft.last_index()),
                 raft.commit().to_string(),
                 raft.applied().to_string(),
-                progress.map_or_else(|| "–".to_owned(), |p| p.match_index.to_string()),
-                leader_raft.map_or_else(
-                    || "–".to_owned(),
-                    |leader_raft| leader_raft.lag(replica.server.0).to_string(),
-                ),
+                or_dash(progress.map(|p| p.match_index)),
+                or_dash(leader_raft.map(|it| it.lag(replica.server.0))),
             ])
         }
     });
-    let quorum = view.replicas.len() / 2 + 1;
+    let total = view.replicas.len();
+    let group = vec![fact("group", group), fact("members", total), fact("majority", total / 2 + 1)];
     vec![
-        facts(
-            "",
-            vec![
-                fact("group", group),
-                fact("members", view.replicas.len()),
-                fact("majority", quorum),
-            ],
-        ),
+        facts("", group),
         table(
             "Roles",
             vec!["Server", "Role", "Term", "Voted for", "Leader"],
@@ -277,15 +279,4 @@ fn raft(names: Names<'_>, view: &StreamView<'_>, rows: usize) -> Vec<Section> {
         ),
         raft_log(&named, rows),
     ]
-}
-
-fn config_facts(best: &Replica<'_>) -> Section {
-    settings(&json!(**best.stream.config()))
-}
-
-fn api(names: Names<'_>, cluster: ClusterId, name: &str) -> Vec<Section> {
-    match names.world().stream_info_json(cluster, name) {
-        Some(text) => vec![json(&format!("$JS.API.STREAM.INFO.{name}"), &text)],
-        None => vec![Section::Note("No server can answer this request now.".to_owned())],
-    }
 }

@@ -66,11 +66,7 @@ impl MessageKey {
 
     /// Returns the entity of the stored copy that this key refers to.
     pub fn entity(&self) -> Entity {
-        Entity::Message {
-            cluster: self.stream.jetstream.first_cluster(),
-            stream: Arc::clone(&self.stream.name),
-            seq: self.id.seq,
-        }
+        Entity::message(self.stream.jetstream.first_cluster(), &self.stream.name, self.id.seq)
     }
 
     /// Returns the record that a world keeps of the message.

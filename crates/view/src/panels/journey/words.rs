@@ -10,8 +10,8 @@ use windtunnel_engine::world::Event;
 use windtunnel_engine::world::results::{Past, Placement, PublishOutcome, Removed, TrackedMessage};
 
 use crate::base::entity::Entity;
+use crate::base::names::with_region;
 use crate::model::caption_builder::CaptionBuilder;
-use crate::panels::status::stream_name;
 use crate::text::caption::{AckKind, AckMessage, MIN_NOTABLE_WEIGHT, Role, Story, Topic};
 
 /// Returns a step of a journey. All steps have the same weight: the least that counts as notable.
@@ -30,7 +30,7 @@ fn story(label: &str, sentence: CaptionBuilder) -> Story {
 fn stream(past: Past<'_>, placement: &Placement) -> CaptionBuilder {
     let Placement { ref stream, cluster, .. } = *placement;
     let entity = Entity::Stream { cluster, name: Arc::clone(&stream.name) };
-    CaptionBuilder::default().entity(entity, &stream_name(past, cluster, &stream.name))
+    CaptionBuilder::default().entity(entity, &with_region(past, cluster, &stream.name))
 }
 
 /// Begins a sentence with the publisher; none if a server has made the message.

@@ -38,6 +38,8 @@ pub fn panel(play: &Playthrough, world: &World, is_free: bool) -> LessonView {
         start: exercise.start.clone(),
         solution: exercise.solution.clone(),
     });
+    let panels =
+        needed_panels(&lesson.panels(here), lesson.requested_panels(here), exercise.is_some());
     let mut view = LessonView {
         file: lesson.file.clone(),
         docs: lesson.docs.clone(),
@@ -49,26 +51,13 @@ pub fn panel(play: &Playthrough, world: &World, is_free: bool) -> LessonView {
         takeaway: lesson.takeaway.clone(),
         steps: dots.collect(),
         step: here,
-        items: Vec::new(),
-        here: None,
-        item_to_scroll_to: None,
-        code: Vec::new(),
         next,
         is_free,
-        changed_world: None,
-        has_tried: false,
-        miss: None,
-        panels: needed_panels(
-            &lesson.panels(here),
-            lesson.requested_panels(here),
-            exercise.is_some(),
-        ),
+        panels,
         exercise,
-        test: TestState::None,
         design: design(play),
         line: lesson.steps.get(here).and_then(|step| step.show.line.clone()),
-        has_learner_acted: false,
-        trouble: Vec::new(),
+        ..LessonView::default()
     };
     let Some(step) = lesson.steps.get(here) else { return view };
     let cx = PanelContext { play, world };
