@@ -1,58 +1,37 @@
 //! The scene in words, for screen readers: its parts, their state, and what moves.
 
-use windtunnel_engine::kernel::LinkSpec;
+use windtunnel_engine::kernel::{LinkSpec, ProcState};
 use windtunnel_engine::nats::api::ConsumerInfo;
-use windtunnel_engine::world::{ConsumerView, Event, Fault, StreamView};
+use windtunnel_engine::world::{ConsumerView, Fault, StreamView};
 
 use crate::actions::faults::words_besides_state;
 use crate::base::format::{count, link_properties, list};
 use crate::base::names::Names;
-use crate::model::{AppPill, LinkLine, LinkState, ServerHex, Stage, StreamRow, UpState};
-use crate::text::caption;
+use crate::model::{AppPill, LinkLine, LinkState, ServerHex, Stage, StreamRow};
 
 /// Describes the scene in a few sentences: its parts and their state.
 pub(crate) fn summary(names: Names<'_>, stage: &Stage) -> String {
-    let world = names.world();
-    let clusters: Vec<String> = world
-        .topology()
-        .clusters
-        .iter()
-        .map(|cluster| {
-            format!("{} with {}", cluster.name, count(cluster.servers.len() as u64, "server"))
-        })
-        .collect();
-    let mut text = format!(
-        "{}: {}.",
-        if clusters.len() == 1 { "One cluster" } else { "Clusters" },
-        list(&clusters)
-    );
-    let streams: Vec<String> = stage
-        .stream_rows
-        .iter()
-        .map(|stream_row| {
-            format!("{} with {}", stream_row.stream_name(), count(stream_row.messages, "message"))
-        })
-        .collect();
-    if !streams.is_empty() {
-        text.push_str(&format!(" Streams: {}.", list(&streams)));
+    let mut sentences = Vec::new();
+    let mut add = |heading: &str, items: Vec<String>| {
+        if !items.is_empty() {
+            sentences.push(format!("{heading}: {}.", list(&items)));
+        }
+    };
+    let with = |name: &str, number, noun| format!("{name} with {}", count(number, noun));
+    let clusters = names.world().topology().clusters.iter();
+    let heading = if clusters.len() == 1 { "One cluster" } else { "Clusters" };
+    add(heading, clusters.map(|it| with(&it.name, it.servers.len() as u64, "server")).collect());
+    let streams = stage.stream_rows.iter();
+    add("Streams", streams.map(|row| with(row.stream_name(), row.messages, "message")).collect());
+    add("Apps", stage.apps.iter().map(|app| names.name(app.process)).collect());
+    let mut faults = Vec::new();
+    for server in stage.servers.iter().filter(|server| server.state != ProcState::Up) {
+        faults.push(format!("{} is {}", names.name(server.process), state_word(server.state)));
     }
-    let apps: Vec<String> = stage.apps.iter().map(|app| names.name(app.process)).collect();
-    if !apps.is_empty() {
-        text.push_str(&format!(" Apps: {}.", list(&apps)));
-    }
-    let mut troubles: Vec<String> = stage
-        .servers
-        .iter()
-        .filter(|server| server.state != UpState::Up)
-        .map(|server| format!("{} is {}", names.name(server.process), state_word(server.state)))
-        .collect();
-    troubles
-        .extend(stage.links.iter().filter(|l| l.state != LinkState::Ok).map(|l| l.a11y.clone()));
-    troubles.extend(stage.flows.iter().filter(|f| f.state.is_bad()).map(|f| f.a11y.clone()));
-    if !troubles.is_empty() {
-        text.push_str(&format!(" Faults: {}.", list(&troubles)));
-    }
-    text
+    faults.extend(stage.links.iter().filter(|l| l.state != LinkState::Ok).map(|l| l.a11y.clone()));
+    faults.extend(stage.flows.iter().filter(|f| f.state.is_bad()).map(|f| f.a11y.clone()));
+    add("Faults", faults);
+    sentences.join(" ")
 }
 
 /// Describes a server and its state. `replica` has the words for its row, if it has one.
@@ -131,7 +110,7 @@ pub(crate) fn consumer(
 /// Describes an application and its state.
 pub(crate) fn app(names: Names<'_>, pill: &AppPill, does: &str) -> String {
     let mut parts = vec![format!("app {}", names.name(pill.process)), does.to_owned()];
-    if pill.state != UpState::Up {
+    if pill.state != ProcState::Up {
         parts.push(state_word(pill.state).to_owned());
     } else {
         parts.extend(pill.mark.iter().map(|mark| mark.label.text.clone()));
@@ -162,16 +141,11 @@ pub(crate) fn link(names: Names<'_>, line: &LinkLine, spec: Option<LinkSpec>) ->
     format!("link between {a} and {b}: {state}")
 }
 
-/// Describes a packet or an arrow.
-pub(crate) fn event(names: Names<'_>, event: &Event) -> String {
-    caption::event(names.into(), event).text()
-}
-
 /// Returns a process's state in a word.
-pub(crate) const fn state_word(state: UpState) -> &'static str {
+pub(crate) const fn state_word(state: ProcState) -> &'static str {
     match state {
-        UpState::Up => "up",
-        UpState::Paused => "paused",
-        UpState::Down => "down",
+        ProcState::Up => "up",
+        ProcState::Paused => "paused",
+        ProcState::Down => "down",
     }
 }

@@ -14,30 +14,25 @@ use crate::model::caption_builder::CaptionBuilder;
 use crate::query::bucket;
 use crate::query::bucket::Loss;
 
-/// The parts of a message to be published that decide its meaning.
-pub(super) struct PublishParts<'a> {
-    pub subject: &'a str,
-    pub header: &'a dyn Fn(&str) -> Option<String>,
-    pub payload: &'a [u8],
-}
-
 /// Adds the meaning of a publish, to follow the client's name: " puts config/db.host". Returns the unchanged
 /// sentence as `Err` if the subject belongs to neither a bucket nor a store.
-pub(super) fn publishes(
+pub(super) fn publishes<'a>(
     out: CaptionBuilder,
-    written: &PublishParts<'_>,
+    subject: &str,
+    header: impl Fn(&str) -> Option<&'a str>,
+    payload: &[u8],
 ) -> Result<CaptionBuilder, CaptionBuilder> {
-    let Some(kind) = SubjectKind::parse(written.subject) else { return Err(out) };
+    let Some(kind) = SubjectKind::parse(subject) else { return Err(out) };
     let name = kind.text();
     Ok(match &kind {
         SubjectKind::Key { .. } => {
-            let expected = (written.header)(LAST_SUBJECT_SEQUENCE);
-            let condition = match expected.as_deref() {
+            let expected = header(LAST_SUBJECT_SEQUENCE);
+            let condition = match expected {
                 None => String::new(),
                 Some("0") => " if the key does not exist".to_owned(),
                 Some(revision) => format!(" if it is still at revision {revision}"),
             };
-            match ((written.header)("KV-Operation").as_deref(), expected.as_deref()) {
+            match (header("KV-Operation"), expected) {
                 (Some("DEL"), _) => out.text(" deletes ").code(&name).text(&condition),
                 (Some("PURGE"), _) => {
                     out.text(" purges ").code(&name).text(" and its history").text(&condition)
@@ -48,11 +43,11 @@ pub(super) fn publishes(
             }
         }
         SubjectKind::Chunk { .. } => {
-            let bytes = size(written.payload.len() as u64);
+            let bytes = size(payload.len() as u64);
             out.text(&format!(" uploads a chunk of {bytes} to object store ")).code(&name)
         }
         SubjectKind::Meta { .. } => {
-            let info = ObjectInfo::read(written.payload, Dialect::Python).unwrap_or_default();
+            let info = ObjectInfo::read(payload, Dialect::Python).unwrap_or_default();
             match info.link() {
                 _ if info.deleted => out.text(" deletes ").code(&name),
                 Some(to) => {
@@ -67,17 +62,6 @@ pub(super) fn publishes(
             }
         }
     })
-}
-
-/// Adds the meaning of a published message like [`publishes`], for a message on the wire.
-pub(super) fn publishes_message(
-    out: CaptionBuilder,
-    message: &Message,
-) -> Result<CaptionBuilder, CaptionBuilder> {
-    let header = |name: &str| Some(message.headers.as_ref()?.get(name)?.to_owned());
-    let written =
-        PublishParts { subject: &message.subject, header: &header, payload: &message.payload };
-    publishes(out, &written)
 }
 
 /// Adds the meaning of storing a message: ": config/db.host is at revision 7".

@@ -7,7 +7,7 @@ use windtunnel_engine::world::{Event, Note};
 use crate::base::entity::Entity;
 use crate::base::format::{count, seconds};
 use crate::base::traffic_class::Class;
-use crate::model::{CaptionSpan, Reason};
+use crate::model::Reason;
 use crate::query::causes::causes;
 use crate::text::caption;
 
@@ -17,18 +17,9 @@ const MAX_CAUSES: usize = 40;
 /// Returns the chain of causes of an event, the event itself first. An arrival and its sending are listed
 /// once, as the sending, except at the very beginning of the chain.
 pub(crate) fn why(past: Past<'_>, event: EventId) -> Vec<Reason> {
-    let mut reasons: Vec<Reason> = Vec::new();
-    let mut left_out = 0_usize;
-    for (n, event) in causes(past, event).enumerate() {
-        if n > 0 && is_redundant(event) {
-            continue;
-        }
-        if reasons.len() >= MAX_CAUSES {
-            left_out += 1;
-            continue;
-        }
-        reasons.push(reason(past, event));
-    }
+    let mut events = causes(past, event).filter(|it| it.id == event || !is_redundant(it));
+    let mut reasons: Vec<_> = events.by_ref().take(MAX_CAUSES).map(|it| reason(past, it)).collect();
+    let left_out = events.count();
     if left_out > 0
         && let Some(last) = reasons.last_mut()
     {
@@ -53,7 +44,7 @@ fn reason(past: Past<'_>, event: &Event) -> Reason {
     Reason {
         entity: Entity::Event(event.id),
         at: seconds(event.at, true),
-        text: caption.spans.iter().map(CaptionSpan::text).collect(),
+        text: caption.text(),
         class: caption.class.or_else(|| Class::from_event(past.trace(), event)),
     }
 }

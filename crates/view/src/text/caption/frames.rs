@@ -27,277 +27,319 @@ const ROUTE: LinkWords = LinkWords { verb: " routes ", preposition: " to " };
 const GATEWAY: LinkWords = LinkWords { verb: " sends ", preposition: " over the gateway to " };
 const LEAF_LINK: LinkWords = LinkWords { verb: " sends ", preposition: " over the leaf link to " };
 
-pub(super) fn client_op(
-    past: Past<'_>,
-    out: CaptionBuilder,
-    op: &ClientOp,
-    to: ProcId,
-) -> CaptionBuilder {
-    match op {
-        ClientOp::Pub(message) if is_api(&message.subject) => match Pull::from_message(message) {
-            Some(pull) => pull.describe(past, out, to),
-            None => out
-                .text(" sends ")
-                .process(past, to)
-                .text(" an API request: ")
-                .code(&api_name(&message.subject)),
-        },
-        ClientOp::Pub(message) if message.subject.starts_with("$JS.ACK.") => {
-            match AckMessage::from_message(message) {
-                Some(answered) => answered.describe(past, out, to),
-                None => out.text(" sends ").process(past, to).text(" an ack"),
-            }
-        }
-        ClientOp::Pub(message) => match bucket::publishes_message(out, message) {
-            Ok(out) => out.text(": it publishes ").message(&message.subject),
-            Err(out) => out.text(" publishes ").message(&message.subject),
-        }
-        .text(" to ")
-        .process(past, to),
-        ClientOp::Connect(_) => out.text(" sends ").process(past, to).text(" its name and options"),
-        ClientOp::Sub { subject, queue, .. } => {
-            let out = out.text(" subscribes to ");
-            let out = match inbox_owner(subject) {
-                Some(_) => out.text("its inbox"),
-                None => out.code(subject),
-            };
-            let out = out.text(" at ").process(past, to);
-            match queue {
-                Some(queue) => out.text(", in queue group ").code(queue),
-                None => out,
-            }
-        }
-        ClientOp::Unsub { .. } => out.text(" unsubscribes at ").process(past, to),
-        ClientOp::Ping => describe_ping(past, out, to),
-        ClientOp::Pong => describe_pong(past, out, to),
-    }
+const PING: &str = " asks {} whether it is still there";
+const PONG: &str = " tells {} that it is still there";
+
+/// The receiver of a frame. Its methods continue a sentence that has begun with the sender's name.
+#[derive(Clone, Copy)]
+pub(super) struct Receiver<'a> {
+    pub(super) past: Past<'a>,
+    pub(super) to: ProcId,
+    /// What it leads, if that is why it gets the frame.
+    pub(super) role: Option<&'a Circumstance>,
 }
 
-pub(super) fn server_op(
-    past: Past<'_>,
-    out: CaptionBuilder,
-    op: &ServerOp,
-    to: ProcId,
-) -> CaptionBuilder {
-    match op {
-        ServerOp::Msg { message, .. } => match kind_of_reply(message) {
-            Reply::Stored(ack) => {
-                out.text(" sends ").process(past, to).text(" the ack: ").code(&ack.stream).text(
-                    &format!(" {} the message at sequence {}", has_or_already_has(&ack), ack.seq),
-                )
+impl Receiver<'_> {
+    /// Adds text with the receiver's name in the place of `{}`.
+    fn say(self, out: CaptionBuilder, text: &'static str) -> CaptionBuilder {
+        out.naming(self.past, text, &[self.to])
+    }
+
+    pub(super) fn client_op(self, out: CaptionBuilder, op: &ClientOp) -> CaptionBuilder {
+        let Self { past, to, .. } = self;
+        match op {
+            ClientOp::Pub(message) if is_api(&message.subject) => match Pull::from_message(message)
+            {
+                Some(pull) => pull.describe(past, self.say(out, " asks {} for "), to),
+                None => {
+                    self.say(out, " sends {} an API request: ").code(&api_name(&message.subject))
+                }
+            },
+            ClientOp::Pub(message) if message.subject.starts_with("$JS.ACK.") => {
+                match AckMessage::from_message(message) {
+                    Some(answered) => answered.describe(past, self.say(out, " sends {} "), to),
+                    None => self.say(out, " sends {} an ack"),
+                }
             }
-            Reply::Refused => {
-                let out = out.text(" tells ").process(past, to);
-                error_text(out.text(" that the stream rejected the message"), message)
+            ClientOp::Pub(message) => {
+                let header = |name: &str| message.header(name);
+                let out = match bucket::publishes(out, &message.subject, header, &message.payload) {
+                    Ok(out) => out.text(": it"),
+                    Err(out) => out,
+                };
+                self.say(out.text(" publishes ").message(&message.subject), " to {}")
             }
-            Reply::NoResponders => {
-                out.text(" tells ").process(past, to).text(" that the subject has no responders")
-            }
-            Reply::Api => out.text(" answers ").process(past, to),
-            Reply::ApiError => {
-                error_text(out.text(" sends ").process(past, to).text(" an error"), message).fault()
-            }
-            Reply::Status(status) => {
-                let out = out.text(" sends ").process(past, to);
-                out.text(" a status message: ").code(&status)
-            }
-            Reply::Trace => {
-                out.text(" gives ").process(past, to).text(" a report on the traced message")
-            }
-            Reply::Ordinary => {
-                let out = out.text(" delivers ").message(&message.subject);
-                let out = out.text(" to ").process(past, to);
-                match Delivery::from_message(message) {
-                    Some(delivery) => out.text(&delivered(message, &delivery)),
+            ClientOp::Connect(_) => self.say(out, " sends {} its name and options"),
+            ClientOp::Sub { subject, queue, .. } => {
+                let out = out.text(" subscribes to ");
+                let out = match inbox_owner(subject) {
+                    Some(_) => out.text("its inbox"),
+                    None => out.code(subject),
+                };
+                let out = self.say(out, " at {}");
+                match queue {
+                    Some(queue) => out.text(", in queue group ").code(queue),
                     None => out,
                 }
             }
-        },
-        ServerOp::Info(_) => out.text(" sends ").process(past, to).text(" its name and limits"),
-        ServerOp::Ok => out.text(" tells ").process(past, to).text(" that the operation succeeded"),
-        ServerOp::Err(text) => {
-            out.text(" reports an error to ").process(past, to).text(": ").code(text).fault()
+            ClientOp::Unsub { .. } => self.say(out, " unsubscribes at {}"),
+            ClientOp::Ping => self.say(out, PING),
+            ClientOp::Pong => self.say(out, PONG),
         }
-        ServerOp::Ping => describe_ping(past, out, to),
-        ServerOp::Pong => describe_pong(past, out, to),
     }
-}
 
-pub(super) fn route_op(
-    past: Past<'_>,
-    out: CaptionBuilder,
-    op: &RouteOp,
-    to: ProcId,
-    role: Option<&Circumstance>,
-) -> CaptionBuilder {
-    match op {
-        RouteOp::Message { account: Account::System, message, .. } => {
-            if message.subject.contains(".API.") {
-                let out = out.text(" forwards the request to ").process(past, to);
-                if role == Some(&Circumstance::ToMetaLeader) {
-                    out.text(", the meta leader")
-                } else {
-                    out
+    pub(super) fn server_op(self, out: CaptionBuilder, op: &ServerOp) -> CaptionBuilder {
+        match op {
+            ServerOp::Msg { message, .. } => match kind_of_reply(message) {
+                Reply::Stored(ack) => self.say(out, " sends {} the ack: ").code(&ack.stream).text(
+                    &format!(" {} the message at sequence {}", has_or_already_has(&ack), ack.seq),
+                ),
+                Reply::Refused => error_text(
+                    self.say(out, " tells {} that the stream rejected the message"),
+                    message,
+                ),
+                Reply::NoResponders => {
+                    self.say(out, " tells {} that the subject has no responders")
                 }
+                Reply::Api => self.say(out, " answers {}"),
+                Reply::ApiError => error_text(self.say(out, " sends {} an error"), message).fault(),
+                Reply::Status(status) => {
+                    self.say(out, " sends {} a status message: ").code(&status)
+                }
+                Reply::Trace => self.say(out, " gives {} a report on the traced message"),
+                Reply::Ordinary => {
+                    let out = out.text(" delivers ").message(&message.subject);
+                    let out = self.say(out, " to {}");
+                    match Delivery::from_message(message) {
+                        Some(delivery) => out.text(&delivered(message, &delivery)),
+                        None => out,
+                    }
+                }
+            },
+            ServerOp::Info(_) => self.say(out, " sends {} its name and limits"),
+            ServerOp::Ok => self.say(out, " tells {} that the operation succeeded"),
+            ServerOp::Err(text) => self.say(out, " reports an error to {}: ").code(text).fault(),
+            ServerOp::Ping => self.say(out, PING),
+            ServerOp::Pong => self.say(out, PONG),
+        }
+    }
+
+    pub(super) fn route_op(self, out: CaptionBuilder, op: &RouteOp) -> CaptionBuilder {
+        let Self { to, role, .. } = self;
+        match op {
+            RouteOp::Message { account: Account::System, message, .. } => {
+                if message.subject.contains(".API.") {
+                    let out = self.say(out, " forwards the request to {}");
+                    if role == Some(&Circumstance::ToMetaLeader) {
+                        out.text(", the meta leader")
+                    } else {
+                        out
+                    }
+                } else {
+                    self.say(out, " sends the reply to {}")
+                }
+            }
+            RouteOp::Message { message, to: meant, .. } => {
+                self.passed_on(out, message, meant.as_deref(), ROUTE)
+            }
+            RouteOp::Info { .. } => self.say(out, " sends its name to {}"),
+            RouteOp::Sub { subject, .. } => {
+                self.say(out, " tells {} that it has a subscriber for ").subject(subject)
+            }
+            RouteOp::Unsub { subject, .. } => {
+                let out = self.say(out, " tells {} that it has no subscriber for ");
+                out.subject(subject)
+            }
+            RouteOp::Proposal(_) => self.say(out, " proposes a change to {}, the meta leader"),
+            RouteOp::Raft(raft) => self.raft_message(out, raft),
+            RouteOp::Relayed(relayed) => {
+                Self { to: relayed.to.unwrap_or(to), ..self }.route_op(out, &relayed.op)
+            }
+            RouteOp::Ping => self.say(out, PING),
+            RouteOp::Pong => self.say(out, PONG),
+        }
+    }
+
+    /// Describes a message that a server forwards to another one. `deliver_subject` is set for a consumer's
+    /// delivery.
+    fn passed_on(
+        self,
+        out: CaptionBuilder,
+        message: &Message,
+        deliver_subject: Option<&str>,
+        LinkWords { verb, preposition }: LinkWords,
+    ) -> CaptionBuilder {
+        let Self { past, to, role } = self;
+        let say_to = |out: CaptionBuilder, what: &str| {
+            out.text(verb).text(what).text(preposition).process(past, to)
+        };
+        if let Some(deliver_subject) = deliver_subject {
+            let out = out.text(verb).message(&message.subject).text(preposition).process(past, to);
+            return out.text(if deliver_subject.starts_with("$JS.M.") {
+                ", for a mirror"
+            } else if deliver_subject.starts_with("$JS.S.") {
+                ", for a stream that sources it"
             } else {
-                out.text(" sends the reply to ").process(past, to)
+                ", where its receiver is connected"
+            });
+        }
+        let leader =
+            if role == Some(&Circumstance::ToConsumerLeader) { ", its leader" } else { "" };
+        let forward = |out| self.say(out, " to {}").text(leader);
+        match kind_of_reply(message) {
+            Reply::Stored(_) => say_to(out, "the ack"),
+            Reply::Refused | Reply::ApiError => say_to(out, "the error"),
+            Reply::Api => say_to(out, "the reply"),
+            Reply::NoResponders => say_to(out, "the error “no responders”"),
+            Reply::Status(status) => say_to(out, &format!("the status “{status}”")),
+            Reply::Trace => say_to(out, "its report on the traced message"),
+            Reply::Ordinary => {
+                match (Pull::from_message(message), AckMessage::from_message(message)) {
+                    (Some(pull), _) => {
+                        forward(pull.describe(past, out.text(" forwards the request for "), to))
+                    }
+                    (_, Some(answered)) => {
+                        forward(answered.describe(past, out.text(" forwards "), to))
+                    }
+                    _ => {
+                        let out = out
+                            .text(verb)
+                            .message(&message.subject)
+                            .text(preposition)
+                            .process(past, to);
+                        match role {
+                            Some(Circumstance::ToStreamLeader(name)) => {
+                                out.text(", the leader of ").stream(past.cluster_of(to), name)
+                            }
+                            _ => out.text(", which has a subscriber for it"),
+                        }
+                    }
+                }
             }
         }
-        RouteOp::Message { message, to: meant, .. } => {
-            passed_on(past, out, message, meant.as_deref(), to, role, ROUTE)
-        }
-        RouteOp::Info { .. } => out.text(" sends its name to ").process(past, to),
-        RouteOp::Sub { subject, .. } => out
-            .text(" tells ")
-            .process(past, to)
-            .text(" that it has a subscriber for ")
-            .subject(subject),
-        RouteOp::Unsub { subject, .. } => {
-            let out = out.text(" tells ").process(past, to).text(" that it has no subscriber for ");
-            out.subject(subject)
-        }
-        RouteOp::Proposal(_) => {
-            out.text(" proposes a change to ").process(past, to).text(", the meta leader")
-        }
-        RouteOp::Raft(raft) => raft_message(past, out, raft, to),
-        RouteOp::Relayed(relayed) => {
-            route_op(past, out, &relayed.op, relayed.to.unwrap_or(to), role)
-        }
-        RouteOp::Ping => describe_ping(past, out, to),
-        RouteOp::Pong => describe_pong(past, out, to),
     }
-}
 
-/// Describes a message that a server forwards to another one. `deliver_subject` is set for a consumer's
-/// delivery.
-fn passed_on(
-    past: Past<'_>,
-    out: CaptionBuilder,
-    message: &Message,
-    deliver_subject: Option<&str>,
-    to: ProcId,
-    role: Option<&Circumstance>,
-    LinkWords { verb, preposition }: LinkWords,
-) -> CaptionBuilder {
-    let say_to = |out: CaptionBuilder, what: &str| {
-        out.text(verb).text(what).text(preposition).process(past, to)
-    };
-    if let Some(deliver_subject) = deliver_subject {
-        let out = out.text(verb).message(&message.subject).text(preposition).process(past, to);
-        return out.text(if deliver_subject.starts_with("$JS.M.") {
-            ", for a mirror"
-        } else if deliver_subject.starts_with("$JS.S.") {
-            ", for a stream that sources it"
-        } else {
-            ", where its receiver is connected"
-        });
+    pub(super) fn gateway_op(self, out: CaptionBuilder, op: &GatewayOp) -> CaptionBuilder {
+        let Self { past, to, .. } = self;
+        let tells =
+            |out: CaptionBuilder, what| self.say(out, " tells {} over the gateway").text(what);
+        match op {
+            GatewayOp::Message { message, to: None, queues, plain, .. }
+                if matches!(kind_of_reply(message), Reply::Ordinary)
+                    && !message.subject.starts_with("$JS") =>
+            {
+                let out =
+                    out.text(" sends ").message(&message.subject).text(" over the gateway to ");
+                let out = out.process(past, to);
+                if !*plain && let Some(queue) = queues.first() {
+                    out.text(", whose cluster is the nearest with a member of ").code(queue)
+                } else {
+                    out.text(", whose cluster has a subscriber for it")
+                }
+            }
+            GatewayOp::Message { message, .. } if is_api(&message.subject) => out
+                .text(" forwards the API request ")
+                .code(&api_name(&message.subject))
+                .text(" over the gateway to ")
+                .process(past, to),
+            GatewayOp::Message { message, to: meant, .. } => {
+                self.passed_on(out, message, meant.as_deref(), GATEWAY)
+            }
+            GatewayOp::Relayed(relayed) => {
+                let meant = relayed.to.unwrap_or(to);
+                let out = Self { to: meant, ..self }.route_op(out, &relayed.op);
+                let out = out.text(", over the gateway");
+                if meant == to { out } else { self.say(out, " via {}") }
+            }
+            GatewayOp::Info { .. } | GatewayOp::Connect { .. } => {
+                self.say(out, " sends its name over the gateway to {}")
+            }
+            GatewayOp::Servers { .. } => tells(out, " which servers in its cluster are up"),
+            GatewayOp::Sub { subject, .. } => {
+                tells(out, " that its cluster has a subscriber for ").subject(subject)
+            }
+            GatewayOp::Unsub { subject, .. } => {
+                tells(out, " that its cluster has no subscriber for ").subject(subject)
+            }
+            GatewayOp::Ping => self.say(out, PING).text(", over the gateway"),
+            GatewayOp::Pong => self.say(out, PONG).text(", over the gateway"),
+        }
     }
-    let leader = if role == Some(&Circumstance::ToConsumerLeader) { ", its leader" } else { "" };
-    match kind_of_reply(message) {
-        Reply::Stored(_) => say_to(out, "the ack"),
-        Reply::Refused | Reply::ApiError => say_to(out, "the error"),
-        Reply::Api => say_to(out, "the reply"),
-        Reply::NoResponders => say_to(out, "the error “no responders”"),
-        Reply::Status(status) => say_to(out, &format!("the status “{status}”")),
-        Reply::Trace => say_to(out, "its report on the traced message"),
-        Reply::Ordinary => match (Pull::from_message(message), AckMessage::from_message(message)) {
-            (Some(pull), _) => pull.passed_on(past, out, to).text(leader),
-            (_, Some(answered)) => answered.passed_on(past, out, to).text(leader),
-            _ => routed(past, out.text(verb), message, preposition, to, role),
-        },
-    }
-}
 
-pub(super) fn gateway_op(
-    past: Past<'_>,
-    out: CaptionBuilder,
-    op: &GatewayOp,
-    to: ProcId,
-    role: Option<&Circumstance>,
-) -> CaptionBuilder {
-    let tells = |out: CaptionBuilder, what| {
-        out.text(" tells ").process(past, to).text(" over the gateway").text(what)
-    };
-    match op {
-        GatewayOp::Message { message, to: None, queues, plain, .. }
-            if matches!(kind_of_reply(message), Reply::Ordinary)
-                && !message.subject.starts_with("$JS") =>
-        {
-            let out = out.text(" sends ").message(&message.subject).text(" over the gateway to ");
-            let out = out.process(past, to);
-            if !*plain && let Some(queue) = queues.first() {
-                out.text(", whose cluster is the nearest with a member of ").code(queue)
-            } else {
-                out.text(", whose cluster has a subscriber for it")
+    pub(super) fn leaf_op(self, out: CaptionBuilder, op: &LeafOp) -> CaptionBuilder {
+        let Self { past, to, .. } = self;
+        match op {
+            LeafOp::Message { message, .. } if is_api(&message.subject) => out
+                .text(" forwards the API request ")
+                .code(&api_name(&message.subject))
+                .text(" over the leaf link to ")
+                .process(past, to),
+            LeafOp::Message { message, to: meant, .. } => {
+                self.passed_on(out, message, meant.as_deref(), LEAF_LINK)
             }
+            LeafOp::Info(_) => self.say(out, " sends its name over the leaf link to {}"),
+            LeafOp::Connect(_) => self.say(out, " connects to {} as a leaf node"),
+            LeafOp::Sub { subject, .. } => {
+                let out = self.say(out, " tells {}");
+                if subject.starts_with("$LDS.") {
+                    return out
+                        .text(" its loop detection subject. ")
+                        .text("If that comes back, the leaf links form a loop");
+                }
+                match domain_of(subject) {
+                    Some(domain) => out.text(" that it can reach the API of domain ").code(domain),
+                    None => out.text(" that its side has a subscriber for ").subject(subject),
+                }
+            }
+            LeafOp::Unsub { subject, .. } => {
+                self.say(out, " tells {} that its side has no subscriber for ").subject(subject)
+            }
+            LeafOp::Err(text) => self.say(out, " reports an error to {}: ").code(text).fault(),
+            LeafOp::Ping => self.say(out, PING),
+            LeafOp::Pong => self.say(out, PONG),
         }
-        GatewayOp::Message { message, .. } if is_api(&message.subject) => out
-            .text(" forwards the API request ")
-            .code(&api_name(&message.subject))
-            .text(" over the gateway to ")
-            .process(past, to),
-        GatewayOp::Message { message, to: meant, .. } => {
-            passed_on(past, out, message, meant.as_deref(), to, role, GATEWAY)
-        }
-        GatewayOp::Relayed(relayed) => {
-            let meant = relayed.to.unwrap_or(to);
-            let out = route_op(past, out, &relayed.op, meant, role).text(", over the gateway");
-            if meant == to { out } else { out.text(" via ").process(past, to) }
-        }
-        GatewayOp::Info { .. } | GatewayOp::Connect { .. } => {
-            out.text(" sends its name over the gateway to ").process(past, to)
-        }
-        GatewayOp::Servers { .. } => tells(out, " which servers in its cluster are up"),
-        GatewayOp::Sub { subject, .. } => {
-            tells(out, " that its cluster has a subscriber for ").subject(subject)
-        }
-        GatewayOp::Unsub { subject, .. } => {
-            tells(out, " that its cluster has no subscriber for ").subject(subject)
-        }
-        GatewayOp::Ping => describe_ping(past, out, to).text(", over the gateway"),
-        GatewayOp::Pong => describe_pong(past, out, to).text(", over the gateway"),
     }
-}
 
-pub(super) fn leaf_op(
-    past: Past<'_>,
-    out: CaptionBuilder,
-    op: &LeafOp,
-    to: ProcId,
-    role: Option<&Circumstance>,
-) -> CaptionBuilder {
-    match op {
-        LeafOp::Message { message, .. } if is_api(&message.subject) => out
-            .text(" forwards the API request ")
-            .code(&api_name(&message.subject))
-            .text(" over the leaf link to ")
-            .process(past, to),
-        LeafOp::Message { message, to: meant, .. } => {
-            passed_on(past, out, message, meant.as_deref(), to, role, LEAF_LINK)
-        }
-        LeafOp::Info(_) => out.text(" sends its name over the leaf link to ").process(past, to),
-        LeafOp::Connect(_) => out.text(" connects to ").process(past, to).text(" as a leaf node"),
-        LeafOp::Sub { subject, .. } => {
-            let out = out.text(" tells ").process(past, to);
-            if subject.starts_with("$LDS.") {
-                return out.text(
-                    " its loop detection subject. If that comes back, the leaf links form a loop",
-                );
+    fn raft_message(self, out: CaptionBuilder, raft: &RaftFrame) -> CaptionBuilder {
+        let Self { past, to, .. } = self;
+        let group = |out: CaptionBuilder| out.group(past, &raft.group, to);
+        match &raft.message {
+            raft::Message::Append { entries, commit, .. } if entries.is_empty() => {
+                group(self.say(out, " tells {} that it still leads "))
+                    .text(&format!(" and that its log is committed up to entry {commit}"))
             }
-            match domain_of(subject) {
-                Some(domain) => out.text(" that it can reach the API of domain ").code(domain),
-                None => out.text(" that its side has a subscriber for ").subject(subject),
+            raft::Message::Append { entries, .. } => {
+                let what = match &entries[..] {
+                    [first, .., last] => format!(" entries {} to {}", first.index, last.index),
+                    _ => format!(" entry {}", entries[0].index),
+                };
+                group(self.say(out, " sends {}").text(&what).text(" of the log for "))
+            }
+            raft::Message::AppendResponse { success: true, index, .. } => {
+                group(self.say(out, " tells {} that it has the log for "))
+                    .text(&format!(" up to entry {index}"))
+            }
+            raft::Message::AppendResponse { index, .. } => {
+                group(self.say(out, " rejects the append from {} and asks for the log for "))
+                    .text(&format!(" after entry {index}"))
+            }
+            raft::Message::VoteRequest { term, .. } => {
+                group(self.say(out, " asks {} for its vote to lead "))
+                    .text(&format!(" in term {term}"))
+            }
+            raft::Message::VoteResponse { granted: true, term, .. } => {
+                group(self.say(out, " votes for {} as the leader of "))
+                    .text(&format!(" in term {term}"))
+            }
+            raft::Message::VoteResponse { term, .. } => {
+                group(self.say(out, " does not vote for {} as the leader of "))
+                    .text(&format!(" in term {term}"))
+            }
+            raft::Message::InstallSnapshot { last_index, .. } => {
+                group(self.say(out, " sends {} a snapshot of "))
+                    .text(&format!(", up to entry {last_index} of the log"))
             }
         }
-        LeafOp::Unsub { subject, .. } => {
-            let out = out.text(" tells ").process(past, to);
-            out.text(" that its side has no subscriber for ").subject(subject)
-        }
-        LeafOp::Err(text) => {
-            out.text(" reports an error to ").process(past, to).text(": ").code(text).fault()
-        }
-        LeafOp::Ping => describe_ping(past, out, to),
-        LeafOp::Pong => describe_pong(past, out, to),
     }
 }
 
@@ -314,83 +356,4 @@ fn delivered(message: &Message, delivery: &Delivery) -> String {
             .unwrap_or_else(|| format!(": sequence {}", delivery.stream_seq)),
         n => format!(": sequence {}, delivery attempt {n}", delivery.stream_seq),
     }
-}
-
-/// Adds "orders.new to n1, the leader of ORDERS".
-fn routed(
-    past: Past<'_>,
-    out: CaptionBuilder,
-    message: &Message,
-    preposition: &str,
-    to: ProcId,
-    role: Option<&Circumstance>,
-) -> CaptionBuilder {
-    let out = out.message(&message.subject).text(preposition).process(past, to);
-    match role {
-        Some(Circumstance::ToStreamLeader(name)) => {
-            out.text(", the leader of ").stream(past.cluster_of(to), name)
-        }
-        _ => out.text(", which has a subscriber for it"),
-    }
-}
-
-pub(super) fn raft_message(
-    past: Past<'_>,
-    out: CaptionBuilder,
-    raft: &RaftFrame,
-    to: ProcId,
-) -> CaptionBuilder {
-    let group = |out: CaptionBuilder| out.group(past, &raft.group, to);
-    match &raft.message {
-        raft::Message::Append { entries, commit, .. } if entries.is_empty() => {
-            group(out.text(" tells ").process(past, to).text(" that it still leads "))
-                .text(&format!(" and that its log is committed up to entry {commit}"))
-        }
-        raft::Message::Append { entries, .. } => {
-            let first = entries.first().map(|e| e.index);
-            let last = entries.last().map(|e| e.index);
-            let what = indexes(first, last);
-            group(out.text(" sends ").process(past, to).text(&what).text(" of the log for "))
-        }
-        raft::Message::AppendResponse { success: true, index, .. } => {
-            group(out.text(" tells ").process(past, to).text(" that it has the log for "))
-                .text(&format!(" up to entry {index}"))
-        }
-        raft::Message::AppendResponse { index, .. } => {
-            let out = out.text(" rejects the append from ").process(past, to);
-            group(out.text(" and asks for the log for ")).text(&format!(" after entry {index}"))
-        }
-        raft::Message::VoteRequest { term, .. } => {
-            group(out.text(" asks ").process(past, to).text(" for its vote to lead "))
-                .text(&format!(" in term {term}"))
-        }
-        raft::Message::VoteResponse { granted: true, term, .. } => {
-            group(out.text(" votes for ").process(past, to).text(" as the leader of "))
-                .text(&format!(" in term {term}"))
-        }
-        raft::Message::VoteResponse { term, .. } => {
-            group(out.text(" does not vote for ").process(past, to).text(" as the leader of "))
-                .text(&format!(" in term {term}"))
-        }
-        raft::Message::InstallSnapshot { last_index, .. } => {
-            group(out.text(" sends ").process(past, to).text(" a snapshot of "))
-                .text(&format!(", up to entry {last_index} of the log"))
-        }
-    }
-}
-
-fn indexes(first: Option<u64>, last: Option<u64>) -> String {
-    match (first, last) {
-        (Some(first), Some(last)) if first < last => format!(" entries {first} to {last}"),
-        (Some(first), _) => format!(" entry {first}"),
-        _ => " no new entry".to_owned(),
-    }
-}
-
-fn describe_ping(past: Past<'_>, out: CaptionBuilder, to: ProcId) -> CaptionBuilder {
-    out.text(" asks ").process(past, to).text(" whether it is still there")
-}
-
-fn describe_pong(past: Past<'_>, out: CaptionBuilder, to: ProcId) -> CaptionBuilder {
-    out.text(" tells ").process(past, to).text(" that it is still there")
 }

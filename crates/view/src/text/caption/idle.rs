@@ -1,7 +1,7 @@
 //! Captions that are not about an event: the start of a run, and a press that did nothing.
 
 use windtunnel_engine::client::{Activity, Client};
-use windtunnel_engine::kernel::{EventId, ProcId};
+use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::world::World;
 use windtunnel_engine::world::bucket::BucketKind;
 
@@ -32,7 +32,7 @@ pub fn beginning(names: Names<'_>, invites: bool) -> Caption {
         } else {
             "There is no stream yet."
         };
-        return Caption { event: None, ..CaptionBuilder::about(EventId(0)).text(text).build() };
+        return CaptionBuilder::default().text(text).build();
     };
     let is_working = |client: &Client| {
         use Activity::{Preparing, Publishing, Working};
@@ -54,12 +54,12 @@ pub fn beginning(names: Names<'_>, invites: bool) -> Caption {
     } else {
         ("The apps are running: ", "")
     };
-    let out = CaptionBuilder::about(EventId(0)).text(opening);
+    let out = CaptionBuilder::default().text(opening);
     let out = match stream.leader() {
         Some(leader) => {
             out.process(names, leader).text(" leads ").stream(stream.cluster, stream.name)
         }
         None => out.stream(stream.cluster, stream.name).text(" has no leader"),
     };
-    Caption { event: None, ..out.text(if invites { closing } else { "" }).build() }
+    out.text(if invites { closing } else { "" }).build()
 }

@@ -13,108 +13,82 @@ use windtunnel_engine::world::results::{Circumstance, Past};
 use windtunnel_engine::world::{Event, Fault, NodeInput};
 
 use super::api_name::api_name;
-use super::bucket::{self, PublishParts};
+use super::bucket;
 use crate::base::format::{count, link_properties};
-use crate::model::Caption;
 use crate::model::caption_builder::{CaptionBuilder, inbox_owner};
 
 /// Returns the caption for an event that is neither traffic nor a note.
-pub(super) fn fault_or_input(past: Past<'_>, event: &Event) -> Caption {
+pub(super) fn fault_or_input(past: Past<'_>, event: &Event) -> CaptionBuilder {
     let out = CaptionBuilder::about(event.id);
     let me = event.place;
+    let process = |does: &str| CaptionBuilder::about(event.id).process(past, me).text(does);
     match &event.kind {
-        EventKind::Started => out.process(past, me).text(" starts"),
+        EventKind::Started => process(" starts"),
         EventKind::Crashed { loss } => {
-            let out = out.fault().process(past, me).text(" crashes");
+            let out = process(" crashes").fault();
             match (held_at_crash(past, event), loss) {
                 ([], Loss::Memory) => out.text(". Everything in its memory is lost"),
                 ([], Loss::Disk) => out.text(". Its memory and its disk are lost"),
                 ([], Loss::Unsynced) => {
                     out.text(": the power fails. Everything not yet written to its disk is lost")
                 }
-                ([first], _) => out.text(&format!(
-                    " while working on sequence {} of {}. It has not acknowledged it",
-                    first.seq, first.stream
-                )),
-                ([first, others @ ..], _) => out.text(&format!(
-                    " while working on sequence {} of {} and holding {} more, none of them acknowledged",
-                    first.seq,
-                    first.stream,
-                    others.len()
-                )),
+                ([first, others @ ..], _) => {
+                    let task = format!("sequence {} of {}", first.seq, first.stream);
+                    out.text(" while working on ").text(&task).text(&match others.len() {
+                        0 => ". It has not acknowledged it".to_owned(),
+                        n => format!(" and holding {n} more, none of them acknowledged"),
+                    })
+                }
             }
         }
-        EventKind::Removed if past.is_server(me) => {
-            out.process(past, me).text(" is retired")
-        }
-        EventKind::Removed => {
-            out.process(past, me).text(" closes its connection and leaves")
-        }
+        EventKind::Removed if past.is_server(me) => process(" is retired"),
+        EventKind::Removed => process(" closes its connection and leaves"),
         EventKind::Paused => {
-            out.fault().process(past, me).text(" freezes. Its connections stay open, but it does nothing")
+            process(" freezes. Its connections stay open, but it does nothing").fault()
         }
         EventKind::Resumed => {
-            out.process(past, me).text(" resumes and handles everything that arrived in the meantime")
+            process(" resumes and handles everything that arrived in the meantime")
         }
         EventKind::LinkCut { peer } => out
             .fault()
-            .text("The link between ")
-            .process(past, me)
-            .text(" and ")
-            .process(past, *peer)
+            .naming(past, "The link between {} and {}", &[me, *peer])
             .text(" is cut. Both ends notice, and everything in transit is lost"),
-        EventKind::LinkBlocked { peer } => out
-            .fault()
-            .text("Traffic from ")
-            .process(past, me)
-            .text(" to ")
-            .process(past, *peer)
-            .text(" is silently dropped"),
-        EventKind::LinkHealed { peer } => out
-            .text("The link between ")
-            .process(past, me)
-            .text(" and ")
-            .process(past, *peer)
-            .text(" is restored"),
+        EventKind::LinkBlocked { peer } => {
+            out.fault().naming(past, "Traffic from {} to {} is silently dropped", &[me, *peer])
+        }
+        EventKind::LinkHealed { peer } => {
+            out.naming(past, "The link between {} and {} is restored", &[me, *peer])
+        }
         EventKind::LinkChanged { peer, spec } => {
-            let out = out.text("The link between ").process(past, me).text(" and ").process(past, *peer);
+            let out = out.naming(past, "The link between {} and {}", &[me, *peer]);
             out.text(&format!(" now has a latency of {}", link_properties(spec)))
         }
-        EventKind::OneShotSet { one_shot: OneShotFault::Lose } => out
-            .fault()
-            .text("The next ack to or from ")
-            .process(past, me)
-            .text(" will be dropped"),
+        EventKind::OneShotSet { one_shot: OneShotFault::Lose } => {
+            out.fault().naming(past, "The next ack to or from {} will be dropped", &[me])
+        }
         EventKind::OneShotSet { one_shot: OneShotFault::Twice } => {
-            out.fault().process(past, me).text(" will publish its next message twice")
+            process(" will publish its next message twice").fault()
         }
-        EventKind::OneShotSet { one_shot: OneShotFault::Crash } => out
-            .fault()
-            .process(past, me)
-            .text(" will be killed between appending the next message and replying"),
-        EventKind::OneShotsCleared => {
-            out.process(past, me).text(" has its pending faults cleared")
+        EventKind::OneShotSet { one_shot: OneShotFault::Crash } => {
+            process(" will be killed between appending the next message and replying").fault()
         }
+        EventKind::OneShotsCleared => process(" has its pending faults cleared"),
         EventKind::Endless => out
             .fault()
             .text("Messages are caught in an endless loop at ")
             .process(past, me)
             .text(". Look for streams or apps that send to each other"),
-        EventKind::Input(NodeInput::Condition(what)) => return condition(past, out, me, what).build(),
-        EventKind::Input(NodeInput::Servers(_)) => out.process(past, me).text(" gets a new list of servers"),
-        EventKind::Input(NodeInput::LameDuck) => out.process(past, me).text(" gets SIGUSR2: lame duck mode"),
+        EventKind::Input(NodeInput::Condition(what)) => condition(past, out, me, what),
+        EventKind::Input(NodeInput::Servers(_)) => process(" gets a new list of servers"),
+        EventKind::Input(NodeInput::LameDuck) => process(" gets SIGUSR2: lame duck mode"),
         EventKind::Input(NodeInput::Configure(new)) => {
             let sentence = new.growth.sentence();
             out.text(&if new.growth.begins_with_name() { sentence } else { capitalized(&sentence) })
         }
-        EventKind::Input(NodeInput::Program(input)) => {
-            out.process(past, me).text(describe_program_input(input))
-        }
-        EventKind::Input(_) => out.process(past, me).text(" gets a command"),
-        EventKind::Dialled { to, .. } => out.process(past, me).text(" connects to ").process(past, *to),
-        EventKind::Opened { peer, .. } => {
-            out.process(past, me).text(" is connected to ").process(past, *peer)
-        }
+        EventKind::Input(NodeInput::Program(input)) => process(describe_program_input(input)),
+        EventKind::Input(_) => process(" gets a command"),
+        EventKind::Dialled { to, .. } => out.naming(past, "{} connects to {}", &[me, *to]),
+        EventKind::Opened { peer, .. } => out.naming(past, "{} is connected to {}", &[me, *peer]),
         EventKind::Closed { peer, reason, .. } => {
             let (out, what) = match reason {
                 CloseReason::Refused => (out, " cannot connect to "),
@@ -122,10 +96,9 @@ pub(super) fn fault_or_input(past: Past<'_>, event: &Event) -> Caption {
             };
             out.process(past, me).text(what).process(past, *peer).text(": ").text(reason.describe())
         }
-        EventKind::Timer(_) => out.text("A timer at ").process(past, me).text(" fires"),
+        EventKind::Timer(_) => out.naming(past, "A timer at {} fires", &[me]),
         _ => out.text(super::UNDESCRIBED_EVENT).process(past, me),
     }
-    .build()
 }
 
 /// Returns the description of an input for a program, to follow its name.
@@ -148,7 +121,7 @@ fn condition(past: Past<'_>, out: CaptionBuilder, me: ProcId, what: &Condition) 
     }
     match what {
         Condition::Damage(Some(damage)) => {
-            let out = out.fault().text("A bit flips on the disk of ").process(past, me).text(": ");
+            let out = out.fault().naming(past, "A bit flips on the disk of {}: ", &[me]);
             match damage.record {
                 Record::Message(seq) => out.text(&format!("sequence {seq} of ")),
                 Record::Entry(index) => out.text(&format!("entry {index} in the log for ")),
@@ -156,7 +129,7 @@ fn condition(past: Past<'_>, out: CaptionBuilder, me: ProcId, what: &Condition) 
             .code(&damage.stream)
             .text(" can no longer be read there")
         }
-        Condition::Damage(None) => out.text("The disk of ").process(past, me).text(" is repaired"),
+        Condition::Damage(None) => out.naming(past, "The disk of {} is repaired", &[me]),
         Condition::HandOver { stream, to } => {
             let out = out.process(past, *to).text(" is asked to take over as the ");
             match stream {
@@ -188,14 +161,11 @@ fn held_at_crash<'a>(past: Past<'a>, crash: &Event) -> &'a [Arc<Task>] {
 fn publishes(out: CaptionBuilder, message: &Draft) -> CaptionBuilder {
     let header = |name: &str| {
         let found = message.headers.iter().find(|(other, _)| other == name);
-        found.map(|(_, value)| value.clone())
+        found.map(|(_, value)| value.as_str())
     };
     let subject = message.subject.as_str();
-    let payload = message.text.as_bytes();
-    match bucket::publishes(out, &PublishParts { subject, header: &header, payload }) {
-        Ok(out) => out,
-        Err(out) => out.text(" publishes ").code(subject),
-    }
+    bucket::publishes(out, subject, header, message.text.as_bytes())
+        .unwrap_or_else(|out| out.text(" publishes ").code(subject))
 }
 
 /// Adds the description of a call, to follow the client's name: " publishes orders.new".

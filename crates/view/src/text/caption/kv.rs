@@ -100,15 +100,7 @@ pub(super) fn app_event(out: CaptionBuilder, event: &KvAppEvent) -> CaptionBuild
     }
 }
 
-/// Returns the result of a call in a few words.
-pub(crate) fn outcome(result: &Result<KvResult, KvError>) -> String {
-    match result {
-        Ok(got) => result_text(got),
-        Err(why) => why.to_string(),
-    }
-}
-
-fn result_text(got: &KvResult) -> String {
+pub(crate) fn result_text(got: &KvResult) -> String {
     match got {
         KvResult::Done => "done".to_owned(),
         KvResult::Revision(revision) => format!("revision {revision}"),

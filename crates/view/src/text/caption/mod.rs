@@ -33,6 +33,7 @@ use windtunnel_engine::server;
 use windtunnel_engine::world::results::Past;
 use windtunnel_engine::world::{Event, Note};
 
+use crate::base::notes::server_note;
 use crate::events::kinds;
 use crate::events::step_index::Hop;
 use crate::model::Caption;
@@ -65,10 +66,7 @@ impl<'a> HopEvents<'a> {
 
     /// Returns the first `Some` that `fits` returns for a server note of the step.
     fn server_note<T>(self, fits: impl Fn(&'a server::Note) -> Option<T>) -> Option<T> {
-        self.events().find_map(|event| match &event.kind {
-            EventKind::Note(Note::Server(note)) => fits(note),
-            _ => None,
-        })
+        self.events().find_map(|event| fits(server_note(event)?))
     }
 }
 
@@ -85,8 +83,7 @@ pub fn hop(past: Past<'_>, hop: &Hop) -> Caption {
     }
     let Some((_, event)) = best else { return Caption::default() };
     let caption = match &event.kind {
-        EventKind::Note(Note::Server(note)) => note::server(step, event, note),
-        EventKind::Note(Note::Client(note)) => client_note::caption(past, event, note),
+        EventKind::Note(Note::Server(note)) => note::server(step, event, note).build(),
         EventKind::Arrived { sent, .. } => traffic::arrived(step, event, *sent),
         _ => self::event(past, event),
     };
@@ -101,8 +98,8 @@ pub fn event(past: Past<'_>, event: &Event) -> Caption {
         EventKind::Arrived { sent, .. } => traffic::arrives(past, event, *sent),
         EventKind::Dropped { sent, reason } => traffic::lost(past, event, *sent, *reason),
         EventKind::Retransmitted { times, .. } => traffic::retransmission(past, event, *times),
-        EventKind::Note(Note::Server(note)) => note::server(step, event, note),
-        EventKind::Note(Note::Client(note)) => client_note::caption(past, event, note),
-        _ => input::fault_or_input(past, event),
+        EventKind::Note(Note::Server(note)) => note::server(step, event, note).build(),
+        EventKind::Note(Note::Client(note)) => client_note::caption(past, event, note).build(),
+        _ => input::fault_or_input(past, event).build(),
     }
 }

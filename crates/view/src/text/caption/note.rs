@@ -2,34 +2,34 @@
 
 use windtunnel_diagnosis::Tense;
 use windtunnel_diagnosis::cause::removal;
+use windtunnel_engine::jetstream::sourcing::Kind;
 use windtunnel_engine::kernel::{EventKind, ProcId};
+use windtunnel_engine::nats::protocol::ClientOp;
 use windtunnel_engine::server::{self, Frame, GatewayOp, LeafOp, Removal, RemovedMessage, RouteOp};
 use windtunnel_engine::world::Event;
-use windtunnel_engine::world::results::{Circumstance, Past, RemovalCause};
+use windtunnel_engine::world::results::{Circumstance, RemovalCause};
 
 use super::{HopEvents, bucket};
 use crate::base::format::count;
 use crate::base::names::SentFrame;
 use crate::base::traffic_class::Class;
 use crate::events::message_trace::TraceHop;
-use crate::model::Caption;
 use crate::model::caption_builder::CaptionBuilder;
 
 /// Returns the caption for a note of a server, taking into account the other events of its step.
-pub(super) fn server(step: HopEvents<'_>, event: &Event, note: &server::Note) -> Caption {
+pub(super) fn server(step: HopEvents<'_>, event: &Event, note: &server::Note) -> CaptionBuilder {
     use server::Note;
     let past = step.past;
     let me = event.place;
     let out = CaptionBuilder::about(event.id);
+    let cluster = past.cluster_of(me);
+    let server = || CaptionBuilder::about(event.id).process(past, me);
+    let in_group = |does: &str, group: &str| server().text(does).group(past, group, me);
+    let in_stream = |does: &str, stream| server().text(does).stream(cluster, stream);
     match note {
         Note::Proposed { group, index, .. } => {
-            let out = out.class(Class::Replicate).process(past, me);
-            let out = out.text(", the leader of ").group(past, group, me).text(", adds ");
-            let out = match arrived(step) {
-                Some(MessageText::Subject(subject)) => out.message(&subject),
-                Some(MessageText::Words(words)) => out.text(&words),
-                None => out.text("the change"),
-            };
+            let out = in_group(", the leader of ", group).class(Class::Replicate).text(", adds ");
+            let out = describe_proposal(step, out);
             let out = out.text(&format!(" to its log as entry {index}"));
             match receivers(step, group).as_slice() {
                 [] => out,
@@ -37,61 +37,45 @@ pub(super) fn server(step: HopEvents<'_>, event: &Event, note: &server::Note) ->
             }
         }
         Note::Appended { group, index, .. } => {
-            let out = out.class(Class::ReplicateAck).process(past, me);
-            out.text(&format!(" adds entry {index} to its log for "))
-                .group(past, group, me)
+            in_group(&format!(" adds entry {index} to its log for "), group)
+                .class(Class::ReplicateAck)
                 .text(" and tells the leader")
         }
         Note::Committed { group, index, .. } => committed(step, out, me, group, *index),
         Note::Campaigned { group, term } => {
-            let out = out.class(Class::Vote).process(past, me);
-            let (before, after) = if has_resigned(past, event) {
+            let has_resigned = past.circumstance(event.id) == Some(&Circumstance::AfterStepDown);
+            let (before, after) = if has_resigned {
                 (" wants to replace the former leader of ", "")
             } else {
                 (" has not heard from the leader of ", " for too long")
             };
-            out.text(before)
-                .group(past, group, me)
+            in_group(before, group)
+                .class(Class::Vote)
                 .text(&format!("{after}, so it asks for votes in term {term}"))
         }
-        Note::Voted { group, term, candidate } => out
+        Note::Voted { group, term, candidate } => server()
             .class(Class::Vote)
-            .process(past, me)
-            .text(" votes for ")
-            .process(past, *candidate)
-            .text(" as the leader of ")
+            .naming(past, " votes for {} as the leader of ", &[*candidate])
             .group(past, group, me)
             .text(&format!(
                 " in term {term}: this is its only vote in that term, and its own log is no newer"
             )),
-        Note::Elected { group, term } => out
+        Note::Elected { group, term } => in_group(" has a majority of the votes and leads ", group)
             .class(Class::Vote)
-            .process(past, me)
-            .text(" has a majority of the votes and leads ")
-            .group(past, group, me)
             .text(&format!(" in term {term}")),
-        Note::LostLeadership { group, why, .. } => out
-            .class(Class::Vote)
+        Note::LostLeadership { group, why, .. } => {
+            in_group(" no longer leads ", group).class(Class::Vote).fault().text(": ").text(why)
+        }
+        Note::QuorumLost { group } => in_group(" has not heard from a majority of ", group)
             .fault()
-            .process(past, me)
-            .text(" no longer leads ")
-            .group(past, group, me)
-            .text(": ")
-            .text(why),
-        Note::QuorumLost { group } => out
-            .fault()
-            .process(past, me)
-            .text(" has not heard from a majority of ")
-            .group(past, group, me)
             .text(" for too long, so it cannot commit anything"),
-        Note::SnapshotInstalled { group, index } => out
-            .class(Class::Replicate)
-            .process(past, me)
-            .text(" was too far behind, so it installs a snapshot of ")
-            .group(past, group, me)
-            .text(&format!(", up to entry {index} of the log")),
+        Note::SnapshotInstalled { group, index } => {
+            in_group(" was too far behind, so it installs a snapshot of ", group)
+                .class(Class::Replicate)
+                .text(&format!(", up to entry {index} of the log"))
+        }
         Note::MembersChanged { group, members } => {
-            let out = out.class(Class::Replicate).process(past, me).text(" now has ");
+            let out = server().class(Class::Replicate).text(" now has ");
             let out = out.processes(past, members).text(match members.len() {
                 1 => " as the only member of ",
                 _ => " as the members of ",
@@ -100,106 +84,97 @@ pub(super) fn server(step: HopEvents<'_>, event: &Event, note: &server::Note) ->
             out.group(past, group, me)
                 .text(&format!(": a majority is {majority} of {}", members.len()))
         }
-        Note::StreamCreated { stream } => {
-            stream_name(out.process(past, me).text(" now has a replica of "), past, me, stream)
-        }
-        Note::StreamRestored { stream, messages } => {
-            let out = out.process(past, me).text(" restores its replica of ");
-            let what = count(*messages, "message");
-            stream_name(out, past, me, stream).text(&format!(" from the backup: {what}"))
-        }
-        Note::StreamUpdated { stream } => stream_name(
-            out.process(past, me).text(" applies the new configuration of "),
-            past,
-            me,
-            stream,
-        ),
+        Note::StreamCreated { stream } => in_stream(" now has a replica of ", stream),
+        Note::StreamRestored { stream, messages } => in_stream(" restores its replica of ", stream)
+            .text(&format!(" from the backup: {}", count(*messages, "message"))),
+        Note::StreamUpdated { stream } => in_stream(" applies the new configuration of ", stream),
         Note::StreamDeleted { stream, .. } => {
-            out.process(past, me).text(" deletes its replica of ").code(stream)
+            server().text(" deletes its replica of ").code(stream)
         }
         Note::Orphaned { stream } => {
-            let out = out.fault().process(past, me).text(" deletes ").code(stream);
+            let out = server().fault().text(" deletes ").code(stream);
             out.text(" and all its messages: its new cluster's meta group has no record of it")
         }
         Note::CopyRemoved { stream } => {
-            let out = out.process(past, me).text(" removes its replica of ");
-            stream_name(out, past, me, stream).text(", which has moved to other servers")
+            in_stream(" removes its replica of ", stream).text(", which has moved to other servers")
         }
         Note::Stored { stream, seq, subject, publication } => {
-            let out = out.class(Class::Publish).process(past, me).text(" stores ").code(subject);
-            let out = stream_name(out.text(&format!(" at sequence {seq} of ")), past, me, stream);
+            let out = server().class(Class::Publish).text(" stores ").code(subject);
+            let out = out.text(&format!(" at sequence {seq} of ")).stream(cluster, stream);
             bucket::stored(out, *seq, &publication.message)
         }
         Note::Duplicate { stream, seq } => {
-            let out = out.class(Class::Ack).process(past, me).text(" recognises the message ID: ");
-            stream_name(out, past, me, stream).text(&format!(
+            in_stream(" recognises the message ID: ", stream).class(Class::Ack).text(&format!(
                 " already has the message at sequence {seq}, so it is not stored again"
             ))
         }
         Note::MessagesDropped { stream, seq, count: n, replicated } => {
-            let out = out.fault().process(past, me).text(&format!(
+            let out = server().fault().text(&format!(
                 " cannot read sequence {seq} on its disk. It drops that message and all later ones of "
             ));
             let dropped = count(*n, "message");
-            stream_name(out, past, me, stream).text(&match (replicated, n) {
+            out.stream(cluster, stream).text(&match (replicated, n) {
                 (true, _) => format!(": {dropped}, which the other servers still have"),
                 (false, 1) => format!(": {dropped} is lost"),
                 (false, _) => format!(": {dropped} are lost"),
             })
         }
         Note::EntriesDropped { stream, index, count: n } => {
-            let out = out.fault().process(past, me).text(&format!(
+            let out = server().fault().text(&format!(
                 " cannot read entry {index} of its log. It drops {} of ",
                 count(*n, "entry")
             ));
-            stream_name(out, past, me, stream).text(", which the leader sends again")
+            out.stream(cluster, stream).text(", which the leader sends again")
         }
         Note::Staged { stream, batch, number } => {
-            let out = out.class(Class::Publish).process(past, me).text(" holds message ");
+            let out = server().class(Class::Publish).text(" holds message ");
             let out = out.text(&format!("{number} of batch ")).code(batch).text(" for ");
-            stream_name(out, past, me, stream).text(" until the batch is complete")
+            out.stream(cluster, stream).text(" until the batch is complete")
         }
         Note::BatchAbandoned { stream, batch, reason } => {
-            let out = out.fault().process(past, me).text(" abandons batch ").code(batch).text(" of ");
-            stream_name(out, past, me, stream).text(match *reason {
+            let out = server().fault().text(" abandons batch ").code(batch).text(" of ");
+            out.stream(cluster, stream).text(match *reason {
                 "timeout" => ": its next message did not arrive within 10 seconds. None are stored",
                 "large" => ": it has too many messages. None are stored",
-                "unsupported" => ": a message has a condition that batches do not support. None are stored",
+                "unsupported" => {
+                    ": a message has a condition that batches do not support. None are stored"
+                }
                 _ => ": a message is missing. None are stored",
             })
         }
         Note::Unwanted { stream, seq, .. } => {
-            let out = stream_name(out.class(Class::Ack), past, me, stream);
+            let out = out.class(Class::Ack).stream(cluster, stream);
             let why = removal::reason(RemovalCause::Unwanted, 1, Tense::Present);
             out.text(&format!(" drops the message {why}. Sequence {seq} stays empty"))
         }
         Note::Consumer { stream, consumer, what } => {
-            let about = super::consumer::ConsumerContext { past, event: event.id, me, stream, consumer };
-            super::consumer::note(about, out, what)
+            super::consumer::note(past, event, stream, consumer, what)
         }
         Note::Sourcing { stream, origin, kind, what, .. } => {
-            let about = super::sourcing::SourcingContext { past, me, stream, origin, kind: *kind };
-            super::sourcing::note(about, out, what)
+            let behalf =
+                if *kind == Kind::Mirror { ", on behalf of mirror " } else { ", on behalf of " };
+            let out = in_stream(behalf, stream).text(", ");
+            super::sourcing::note(out, origin, *kind, what)
         }
         Note::Rejected { stream, error } => {
             let out = match bucket::lost(past, out, event) {
                 Ok(out) => out.text(". "),
                 Err(out) => out,
             };
-            let out = stream_name(out.fault(), past, me, stream).text(" rejects the message: ");
+            let out = out.fault().stream(cluster, stream).text(" rejects the message: ");
             out.code(&error.description).text(&format!(" (error {})", error.err_code))
         }
         Note::Removed { stream, count: n, reason, messages, .. } => {
-            let out = out.process(past, me).text(&format!(" removes {} from ", count(*n, "message")));
-            let out = stream_name(out, past, me, stream);
+            let out = in_stream(&format!(" removes {} from ", count(*n, "message")), stream);
             match shared_cause(*reason, messages) {
-                Some(cause) => out.text(" ").text_with_code(&removal::reason(cause, *n, Tense::Present)),
+                Some(cause) => {
+                    out.text(" ").text_with_code(&removal::reason(cause, *n, Tense::Present))
+                }
                 None => out,
             }
         }
-        Note::NoResponders { subject } => out
+        Note::NoResponders { subject } => server()
             .class(Class::ControlReply)
-            .process(past, me)
             .text(" has no subscriber for ")
             .subject(subject)
             .text(" and reports “no responders”"),
@@ -211,42 +186,36 @@ pub(super) fn server(step: HopEvents<'_>, event: &Event, note: &server::Note) ->
                 None => out.text(" leads nowhere: no subscriber or stream wants it"),
             }
         }
-        Note::Withheld { subject, peer, pattern } => out
+        Note::Withheld { subject, peer, pattern } => server()
             .class(Class::Deliver)
-            .process(past, me)
             .text(" does not send ")
             .code(subject)
-            .text(" to ")
-            .process(past, *peer)
-            .text(": their leaf link is configured not to carry ")
+            .naming(past, " to {}: their leaf link is configured not to carry ", &[*peer])
             .code(pattern),
-        Note::Gateway { cluster, peer, is_up } => out
+        Note::Gateway { cluster, peer, is_up } => server()
             .class(Class::Protocol)
-            .process(past, me)
             .text(if *is_up { " opens its gateway to " } else { " loses its gateway to " })
             .process(past, *peer)
             .text(&format!(" in {cluster}")),
-        Note::JetStreamStopped { clients } => out
-            .fault()
-            .process(past, me)
-            .text(&format!(" stops JetStream and sends INFO with ldm to {}", count(*clients, "client"))),
-        Note::LoopFound { peer } => out
+        Note::JetStreamStopped { clients } => server().fault().text(&format!(
+            " stops JetStream and sends INFO with ldm to {}",
+            count(*clients, "client")
+        )),
+        Note::LoopFound { peer } => server()
             .class(Class::Protocol)
             .fault()
-            .process(past, me)
             .text(" gets its own loop detection subject back from ")
             .process(past, *peer)
             .text(": the leaf links form a loop, so it closes this one"),
         Note::ApiHandled { subject, error } => {
             let name = super::api_name(subject);
-            let out = out.class(Class::Control).process(past, me);
+            let out = server().class(Class::Control);
             match error.as_ref().map(|error| error.err_code) {
                 None => out.text(" handles ").code(&name),
                 Some(code) => out.text(" rejects ").code(&name).text(&format!(" (error {code})")),
             }
         }
     }
-    .build()
 }
 
 /// Returns the cause that a note gives for all its removals; none if they differ. A note does not name the
@@ -261,12 +230,6 @@ pub(super) fn shared_cause(reason: Removal, messages: &[RemovedMessage]) -> Opti
     });
     let first = causes.next()?;
     if causes.all(|cause| cause == first) { first } else { None }
-}
-
-/// Returns whether the last leader of a group gave up its leadership before an event, and did not just fall
-/// silent.
-fn has_resigned(past: Past<'_>, event: &Event) -> bool {
-    past.circumstance(event.id) == Some(&Circumstance::AfterStepDown)
 }
 
 /// Adds "n1 has a quorum. Entry 7 of the log for ORDERS is committed, and orders.new is stored at sequence
@@ -296,44 +259,24 @@ fn committed(
     }
 }
 
-pub(super) fn stream_name(
-    out: CaptionBuilder,
-    past: Past<'_>,
-    member: ProcId,
-    stream: &std::sync::Arc<str>,
-) -> CaptionBuilder {
-    out.stream(past.cluster_of(member), stream)
-}
-
-/// The description of a message.
-enum MessageText {
-    Subject(String),
-    Words(String),
-}
-
-/// Returns the message whose arrival began the step.
-fn arrived(step: HopEvents<'_>) -> Option<MessageText> {
-    step.events().find_map(|event| {
+/// Adds the message that has arrived in this step, which is what the leader proposes.
+fn describe_proposal(step: HopEvents<'_>, out: CaptionBuilder) -> CaptionBuilder {
+    let arrived = step.events().find_map(|event| {
         let EventKind::Arrived { sent, .. } = &event.kind else { return None };
-        let frame = SentFrame::from_event(step.past, *sent)?.frame;
-        match frame {
-            Frame::Client(windtunnel_engine::nats::protocol::ClientOp::Pub(message))
+        match SentFrame::from_event(step.past, *sent)?.frame {
+            Frame::Client(ClientOp::Pub(message))
             | Frame::Route(RouteOp::Message { message, .. })
             | Frame::Gateway(GatewayOp::Message { message, .. })
-            | Frame::Leaf(LeafOp::Message { message, .. }) => Some(
-                match (super::Pull::from_message(message), super::AckMessage::from_message(message))
-                {
-                    (Some(pull), _) => MessageText::Words(format!(
-                        "the request for {}",
-                        count(pull.batch, "message")
-                    )),
-                    (_, Some(answered)) => MessageText::Words(answered.words()),
-                    _ => MessageText::Subject(super::api_name(&message.subject)),
-                },
-            ),
+            | Frame::Leaf(LeafOp::Message { message, .. }) => Some(message),
             _ => None,
         }
-    })
+    });
+    let Some(message) = arrived else { return out.text("the change") };
+    match (super::Pull::from_message(message), super::AckMessage::from_message(message)) {
+        (Some(pull), _) => out.text("the request for ").text(&count(pull.batch, "message")),
+        (_, Some(answered)) => out.text(&answered.words()),
+        _ => out.message(&super::api_name(&message.subject)),
+    }
 }
 
 /// Returns the servers to which a leader sends its new entries in this step.

@@ -77,15 +77,7 @@ pub(super) fn ended(
     }
 }
 
-/// Returns the result of a call in a few words.
-pub(crate) fn outcome(result: &Result<ObjectResult, ObjectError>) -> String {
-    match result {
-        Ok(done) => result_text(done),
-        Err(why) => why.to_string(),
-    }
-}
-
-fn result_text(done: &ObjectResult) -> String {
+pub(crate) fn result_text(done: &ObjectResult) -> String {
     match done {
         ObjectResult::Bucket(info) => {
             format!("the store holds {}", count(info.state.messages, "message"))

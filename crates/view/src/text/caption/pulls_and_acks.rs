@@ -33,27 +33,14 @@ impl Pull {
         Some(Self { stream: stream.into(), consumer: consumer.into(), batch: batch.unwrap_or(1) })
     }
 
-    /// Adds " asks n2 for 3 messages of consumer work".
+    /// Adds what it asks for: "2 messages of consumer workers".
     pub(super) fn describe(
         &self,
         past: Past<'_>,
         out: CaptionBuilder,
         to: ProcId,
     ) -> CaptionBuilder {
-        let out = out.text(" asks ").process(past, to).text(" for ");
         consumer(past, out.text(&count(self.batch, "message")), to, &self.stream, &self.consumer)
-    }
-
-    /// Adds " forwards the request for 3 messages of consumer work to n1".
-    pub(super) fn passed_on(
-        &self,
-        past: Past<'_>,
-        out: CaptionBuilder,
-        to: ProcId,
-    ) -> CaptionBuilder {
-        let out = out.text(" forwards the request for ").text(&count(self.batch, "message"));
-        let out = consumer(past, out, to, &self.stream, &self.consumer);
-        out.text(" to ").process(past, to)
     }
 }
 
@@ -109,27 +96,14 @@ impl AckMessage {
         format!("the {word} for sequence {}", self.delivery.stream_seq)
     }
 
-    /// Adds " sends n2 the ack for sequence 3 of consumer work".
+    /// Adds "the ack for sequence 3 of consumer workers".
     pub(super) fn describe(
         &self,
         past: Past<'_>,
         out: CaptionBuilder,
         to: ProcId,
     ) -> CaptionBuilder {
-        let out = out.text(" sends ").process(past, to).text(" ").text(&self.words());
-        consumer(past, out, to, &self.delivery.stream, &self.delivery.consumer)
-    }
-
-    /// Adds " passes the ack for sequence 3 of consumer work to n1".
-    pub(super) fn passed_on(
-        &self,
-        past: Past<'_>,
-        out: CaptionBuilder,
-        to: ProcId,
-    ) -> CaptionBuilder {
-        let Delivery { stream, consumer: name, .. } = &self.delivery;
-        let out = out.text(" forwards ").text(&self.words());
-        consumer(past, out, to, stream, name).text(" to ").process(past, to)
+        consumer(past, out.text(&self.words()), to, &self.delivery.stream, &self.delivery.consumer)
     }
 }
 
@@ -142,11 +116,7 @@ fn consumer(
     name: &Arc<str>,
 ) -> CaptionBuilder {
     let out = out.text(" of consumer ");
-    let entity = Entity::Consumer {
-        cluster: past.cluster_of(at),
-        stream: Arc::clone(stream),
-        name: Arc::clone(name),
-    };
+    let entity = Entity::consumer(past.cluster_of(at), stream, name);
     out.entity(entity, name)
 }
 

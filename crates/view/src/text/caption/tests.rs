@@ -1,16 +1,16 @@
 //! Checks that captions are correct for every outcome, including rejected, refused, empty and duplicate ones.
 
-use windtunnel_engine::client::Outcome;
+use windtunnel_engine::client::CallOutcome;
 use windtunnel_engine::jetstream::raft::Message as Raft;
 use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::nats::protocol::ServerOp;
 use windtunnel_engine::nats::{Answerer, Headers, Message};
-use windtunnel_engine::server::{Frame, META, RaftFrame, RouteOp};
+use windtunnel_engine::server::{Frame, GroupEntry, GroupState, META, RaftFrame, RouteOp};
 use windtunnel_engine::world::World;
 use windtunnel_engine::world::scenes::two_regions;
 
 use super::client_note::ended;
-use super::frames::{raft_message, server_op};
+use super::frames::Receiver;
 use super::reply::reply;
 use super::traffic::{contents, frame_name};
 use crate::events::kinds::went_wrong;
@@ -31,35 +31,34 @@ fn status(code: u16, text: &str) -> Message {
     Message::new("_INBOX.a.b", "").with_headers(Headers::status_block(code, text, [("", ""); 0]))
 }
 
+fn receiver(world: &World) -> Receiver<'_> {
+    Receiver { past: world.past(), to: ProcId(0), role: None }
+}
+
 /// Returns what is said of a Raft message when it is sent, and when it arrives.
-fn raft(
-    message: Raft<windtunnel_engine::server::GroupEntry, windtunnel_engine::server::GroupState>,
-) -> (String, String) {
+fn raft(message: Raft<GroupEntry, GroupState>) -> (String, String) {
     let world = World::new(two_regions()).unwrap();
-    let raft = RaftFrame { group: META.into(), message };
-    let sent = raft_message(world.past(), CaptionBuilder::default().text("n3"), &raft, ProcId(0));
-    let frame = Frame::Route(RouteOp::Raft(raft.into()));
+    let op = RouteOp::Raft(RaftFrame { group: META.into(), message }.into());
+    let sent = receiver(&world).route_op(CaptionBuilder::default().text("n3"), &op);
+    let frame = Frame::Route(op);
     (sent.build().text(), format!("{}{}", frame_name(&frame), contents(&frame)))
 }
 
 #[test]
 fn a_vote_that_is_refused_is_no_vote() {
     let (yes, on_arrival) = raft(Raft::VoteResponse { term: 2, granted: true, empty: false });
-    assert!(yes.contains(" votes for ") && on_arrival == "the vote", "{yes} {on_arrival}");
+    assert!(yes.contains(" votes for "), "{yes}");
+    assert_eq!(on_arrival, "the vote");
     let (no, on_arrival) = raft(Raft::VoteResponse { term: 2, granted: false, empty: false });
-    assert!(
-        no.contains(" does not vote for ") && on_arrival == "the reply: no vote",
-        "{no} {on_arrival}"
-    );
+    assert!(no.contains(" does not vote for "), "{no}");
+    assert_eq!(on_arrival, "the reply: no vote");
 }
 
 #[test]
 fn a_follower_confirms_or_rejects_an_append() {
     let (yes, on_arrival) = raft(Raft::AppendResponse { term: 2, index: 5, success: true });
-    assert!(
-        yes.contains("that it has the log for") && on_arrival == "the confirmation",
-        "{yes} {on_arrival}"
-    );
+    assert!(yes.contains("that it has the log for"), "{yes}");
+    assert_eq!(on_arrival, "the confirmation");
     let (no, on_arrival) = raft(Raft::AppendResponse { term: 2, index: 5, success: false });
     assert!(
         no.starts_with("n3 rejects the append from ") && no.ends_with("after entry 5."),
@@ -71,16 +70,6 @@ fn a_follower_confirms_or_rejects_an_append() {
 #[test]
 fn the_caption_of_a_reply_depends_on_its_content() {
     let world = World::new(two_regions()).unwrap();
-    let says = |message: &Message| {
-        let op = ServerOp::Msg { sid: "1".into(), message: message.clone() };
-        let sent =
-            server_op(world.past(), CaptionBuilder::default(), &op, ProcId(0)).build().text();
-        (
-            sent,
-            reply(CaptionBuilder::default(), message).build().text(),
-            frame_name(&Frame::Server(op)),
-        )
-    };
     let cases = [
         (answer(ACK), "has the message at", "ORDERS has it at sequence 3", "the ack"),
         (answer(AGAIN), "already has the message at", "ORDERS already has it at", "the ack"),
@@ -96,33 +85,34 @@ fn the_caption_of_a_reply_depends_on_its_content() {
         (status(503, ""), "no responders", "“no responders”", "the reply"),
     ];
     for (message, sent, arrives, name) in cases {
-        let (when_sent, on_arrival_text, frame) = says(&message);
-        assert!(
-            when_sent.contains(sent) && on_arrival_text.contains(arrives) && frame == name,
-            "{when_sent} {on_arrival_text} {frame}"
-        );
+        let text = reply(CaptionBuilder::default(), &message).build().text();
+        assert!(text.contains(arrives), "{text}");
+        let op = ServerOp::Msg { sid: "1".into(), message };
+        let text = receiver(&world).server_op(CaptionBuilder::default(), &op).build().text();
+        assert!(text.contains(sent), "{text}");
+        assert_eq!(frame_name(&Frame::Server(op)), name);
     }
 }
 
 #[test]
 fn the_caption_of_a_call_matches_its_outcome() {
-    let said = |outcome: &Outcome| ended(CaptionBuilder::default(), outcome).build().text();
+    let said = |outcome: &CallOutcome| ended(CaptionBuilder::default(), outcome).build().text();
     let acked = |acks: &[&'static str]| {
-        said(&Outcome::Acked { acks: acks.iter().map(|ack| answer(ack)).collect(), retries: 0 })
+        said(&CallOutcome::Acked { acks: acks.iter().map(|ack| answer(ack)).collect(), retries: 0 })
     };
     assert!(acked(&[ACK]).contains("gets the ack: ORDERS has"));
     assert!(acked(&[AGAIN]).contains("ORDERS already has"));
     assert!(acked(&[ACK, REJECTED, ACK]).contains("rejected its message: wrong last sequence"));
     let replies = |texts: &[&'static str]| {
-        said(&Outcome::Replies(texts.iter().map(|text| answer(text)).collect()))
+        said(&CallOutcome::Replies(texts.iter().map(|text| answer(text)).collect()))
     };
     assert_eq!(replies(&[INFO]), " gets a reply.");
     assert_eq!(replies(&[NOT_FOUND]), " gets an error: stream not found.");
     assert_eq!(replies(&[]), " gets no reply.");
     for (text, wrong) in [(INFO, false), (NOT_FOUND, true), (ACK, false), (REJECTED, true)] {
-        assert_eq!(went_wrong(&Outcome::Replies(vec![answer(text)])), wrong, "{text}");
+        assert_eq!(went_wrong(&CallOutcome::Replies(vec![answer(text)])), wrong, "{text}");
     }
-    let fetched = |messages| said(&Outcome::Fetched { messages, status: None });
+    let fetched = |messages| said(&CallOutcome::Fetched { messages, status: None });
     assert_eq!(fetched(vec![answer("x")]), " gets 1 message.");
     assert_eq!(fetched(Vec::new()), " gets no messages.");
 }

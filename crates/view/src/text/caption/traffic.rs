@@ -9,7 +9,7 @@ use windtunnel_engine::world::results::{Circumstance, Past};
 
 use super::HopEvents;
 use super::api_name::api_name;
-use super::frames::{client_op, gateway_op, leaf_op, route_op, server_op};
+use super::frames::Receiver;
 use super::pulls_and_acks::AckMessage;
 use super::reply::{Reply, kind_of_reply, reply};
 use crate::base::names::SentFrame;
@@ -23,19 +23,21 @@ pub(super) fn sent(past: Past<'_>, event: &Event) -> Caption {
     let class = Class::from_event(past.trace(), event).unwrap_or(Class::Protocol);
     let from = event.place;
     let to = *to;
+    let receiver = Receiver { past, to, role: past.circumstance(event.id) };
     let out = CaptionBuilder::about(event.id).class(class).process(past, from);
     match frame {
-        Frame::Client(op) => client_op(past, out, op, to),
-        Frame::Server(op) => server_op(past, out, op, to),
-        Frame::Route(RouteOp::Relayed(relayed)) => out
-            .text(&format!(" passes {} from ", frame_name(frame)))
-            .process(past, relayed.from)
-            .text(" on to ")
-            .process(past, to)
-            .text(": a gateway ends at only one server in each cluster"),
-        Frame::Route(op) => route_op(past, out, op, to, past.circumstance(event.id)),
-        Frame::Leaf(op) => leaf_op(past, out, op, to, past.circumstance(event.id)),
-        Frame::Gateway(op) => gateway_op(past, out, op, to, past.circumstance(event.id)),
+        Frame::Client(op) => receiver.client_op(out, op),
+        Frame::Server(op) => receiver.server_op(out, op),
+        Frame::Route(RouteOp::Relayed(relayed)) => {
+            out.text(&format!(" passes {} from ", frame_name(frame))).naming(
+                past,
+                "{} on to {}: a gateway ends at only one server in each cluster",
+                &[relayed.from, to],
+            )
+        }
+        Frame::Route(op) => receiver.route_op(out, op),
+        Frame::Leaf(op) => receiver.leaf_op(out, op),
+        Frame::Gateway(op) => receiver.gateway_op(out, op),
     }
     .build()
 }

@@ -135,11 +135,7 @@ pub(super) fn blocked(world: &World, work: &Unfinished) -> Option<Words> {
             if world.stream_outage(&stream).is_some() {
                 return None;
             }
-            let about = Entity::Consumer {
-                cluster: stream.cluster,
-                stream: Arc::clone(stream.name),
-                name: Arc::clone(&consumer.name),
-            };
+            let about = Entity::consumer(stream.cluster, stream.name, &consumer.name);
             Words::plain(format!("the consumer {} has no working leader", consumer.name))
                 .about(about)
         }

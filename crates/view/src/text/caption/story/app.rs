@@ -2,7 +2,8 @@
 
 use windtunnel_console::TRACE_INBOX_PREFIX;
 use windtunnel_engine::client::{
-    Answer, Call, Delivery, Disconnect, KvAppEvent, Note, Outcome, StepDown, Task, kv, object,
+    Answer, Call, CallOutcome, Delivery, Disconnect, KvAppEvent, Note, OpId, StepDown, Task, kv,
+    object,
 };
 use windtunnel_engine::kernel::{CloseReason, EventKind, ProcId};
 use windtunnel_engine::nats::Message;
@@ -13,47 +14,15 @@ use super::key_change::KeyChange;
 use super::template::{Template, exact, tell};
 use super::words::Word;
 use super::{Context, Topic, app_settings, call_result};
+use crate::base::notes::client_note;
 use crate::events::routine::is_retry;
 
 pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'a>> {
-    let me = Word::Me;
     let by = cx.event.place;
     match note {
         // A new setting matters more than the call with which the app reacts to it.
         Note::OpStarted { .. } | Note::Retried { .. } if has_new_settings(cx) => None,
-        Note::OpStarted { op, call } => {
-            let app_call = AppCall::from_id(cx, by, *op)?;
-            // A call that the client rejects at once has no story of its start.
-            if let Some(Outcome::Invalid(_)) = app_call.op.outcome.as_deref() {
-                return None;
-            }
-            // The whole call has a story; its steps have none.
-            if app_call.op.part_of.is_some() || app_call.is_routine(cx, Prospect::Unknown) {
-                return None;
-            }
-            let client = cx.names().world().client(by)?;
-            if let (None, Call::JsPublish { message, .. }) =
-                (client.connection().connected_to(), &**call)
-                // An app that publishes by itself and has never lost a connection is just about to connect.
-                && (!app_call.op.own
-                    || has_happened_before(cx, |note| matches!(note, Note::Disconnected { .. })))
-            {
-                return tell!(
-                    Topic::NoConnection,
-                    "{} is not connected to any server, so it cannot publish {} yet",
-                    me,
-                    Word::The(&message.subject)
-                );
-            }
-            if is_retry(cx.names().world(), by, *op) {
-                return retries(call);
-            }
-            if app_call.op.own {
-                return call_started(call);
-            }
-            // Whatever the user does has a caption, if only its exact sentence.
-            call_started(call).or_else(|| exact(Topic::OtherRequest))
-        }
+        Note::OpStarted { op, call } => started(cx, *op, call),
         Note::OpEnded { op, outcome } => {
             let app_call = AppCall::from_id(cx, by, *op)?;
             call_result::ended(cx, app_call, outcome)
@@ -64,18 +33,17 @@ pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'
         // A refused connection is no story: the client tries one server after the other.
         Note::Disconnected { why: Disconnect::Closed(CloseReason::Refused), .. } => None,
         Note::Disconnected { server, .. } if is_app(cx) => {
-            tell!(Topic::Disconnected, "{} loses its connection to {}", me, Word::Who(*server))
+            tell!(Topic::Disconnected, "{me} loses its connection to {}", Word::Who(*server))
         }
         Note::Connected { server } if is_app(cx) => reconnects(cx, *server),
         Note::KvAppEvent(event) => kv_app_event(cx, event),
         Note::WorkStarted { task, .. } => {
             let what = Word::Task(task);
             match task.deliveries {
-                0 | 1 => tell!(Topic::DeliveryReceived, "{} gets {}", me, what),
+                0 | 1 => tell!(Topic::DeliveryReceived, "{me} gets {}", what),
                 n => tell!(
                     Topic::ReceivedAgain,
-                    "{} gets {} on delivery attempt {}",
-                    me,
+                    "{me} gets {} on delivery attempt {}",
                     what,
                     Word::Number(n)
                 ),
@@ -89,24 +57,54 @@ pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'
             });
             tell!(
                 if again { Topic::KeepsWorking } else { Topic::StillWorking },
-                "{} reports that it is still working on {}. The ack wait restarts",
-                me,
+                "{me} reports that it is still working on {}. The ack wait restarts",
                 Word::Task(task)
             )
         }
-        Note::WorkerCrashes { tasks } => {
-            tell!(
-                Topic::Crashes,
-                "{} crashes after processing {}, before sending the ack",
-                me,
-                Word::Task(tasks.first()?)
-            )
-        }
+        Note::WorkerCrashes { tasks } => tell!(
+            Topic::Crashes,
+            "{me} crashes after processing {}, before sending the ack",
+            Word::Task(tasks.first()?)
+        ),
         Note::BehaviourChanged { behaviour, changes } => {
             app_settings::changed(cx, behaviour, changes)
         }
         _ => None,
     }
+}
+
+fn started<'a>(cx: &Context<'a>, op: OpId, call: &'a Call) -> Option<Template<'a>> {
+    let by = cx.event.place;
+    let app_call = AppCall::from_id(cx, by, op)?;
+    // A call that the client rejects at once has no story of its start.
+    if let Some(CallOutcome::Invalid(_)) = app_call.op.outcome.as_deref() {
+        return None;
+    }
+    // The whole call has a story; its steps have none.
+    if app_call.op.part_of.is_some() || app_call.is_routine(cx, Prospect::Unknown) {
+        return None;
+    }
+    let client = cx.world().client(by)?;
+    if let (None, Call::JsPublish { message, .. }) =
+        (client.connection().connected_to(), call)
+        // An app that publishes by itself and has never lost a connection is just about to connect.
+        && (!app_call.op.own
+            || has_happened_before(cx, |note| matches!(note, Note::Disconnected { .. })))
+    {
+        return tell!(
+            Topic::NoConnection,
+            "{me} is not connected to any server, so it cannot publish {} yet",
+            Word::The(&message.subject)
+        );
+    }
+    if is_retry(cx.world(), by, op) {
+        return retries(call);
+    }
+    if app_call.op.own {
+        return call_started(call);
+    }
+    // Whatever the user does has a caption, if only its exact sentence.
+    call_started(call).or_else(|| exact(Topic::OtherRequest))
 }
 
 /// Returns whether the step begins with new settings for an application.
@@ -117,57 +115,42 @@ fn has_new_settings(cx: &Context<'_>) -> bool {
 
 /// Returns whether the event is about an application, not the person at a console.
 fn is_app(cx: &Context<'_>) -> bool {
-    cx.names().spec(cx.event.place).is_some_and(|spec| spec.role != Role::Console)
+    cx.names.spec(cx.event.place).is_some_and(|spec| spec.role != Role::Console)
 }
 
 /// Returns whether any application of the same cluster has had such a note before.
 fn has_happened_before(cx: &Context<'_>, matches_note: impl Fn(&Note) -> bool) -> bool {
-    let is_in_cluster = |event: &world::Event| match &event.kind {
-        EventKind::Note(world::Note::Client(note)) => {
-            matches_note(note) && cx.names().world().cluster_of(event.place) == Some(cx.cluster())
-        }
-        _ => false,
-    };
-    cx.earlier(is_in_cluster).is_some()
+    let mut found = cx.before().filter(|event| client_note(event).is_some_and(&matches_note));
+    found.any(|event| cx.world().cluster_of(event.place) == Some(cx.cluster()))
 }
 
 /// Returns the story of a worker that finishes or gives up a task.
 fn task_ended<'a>(cx: &Context<'a>, task: &'a Task, answer: &Answer) -> Option<Template<'a>> {
-    let me = Word::Me;
     let what = Word::Task(task);
     match answer {
-        Answer::Nak { .. } => tell!(
-            Topic::Nak,
-            "{} cannot process {} and sends a nak to request redelivery",
-            me,
+        Answer::Nak { .. } => {
+            tell!(Topic::Nak, "{me} cannot process {} and sends a nak to request redelivery", what)
+        }
+        Answer::Term { .. } => {
+            tell!(Topic::Term, "{me} sends a term for {} to stop its redelivery", what)
+        }
+        _ if cx.world().is_repeated_at(cx.event.at, &task.stream, task.seq) => tell!(
+            Topic::WorkRepeated,
+            "{me} finishes {}, which had already been processed before the failover",
             what
         ),
-        Answer::Term { .. } => {
-            tell!(Topic::Term, "{} sends a term for {} to stop its redelivery", me, what)
-        }
-        _ if cx.names().world().is_repeated_at(cx.event.at, &task.stream, task.seq) => {
-            tell!(
-                Topic::WorkRepeated,
-                "{} finishes {}, which had already been processed before the failover",
-                me,
-                what
-            )
-        }
         _ => match times_done(cx, task) {
-            ..=1 => tell!(Topic::WorkDone, "{} finishes {} and sends the ack", me, what),
-            _ => tell!(
-                Topic::DoneTwice,
-                "{} finishes {}, which had already been processed",
-                me,
-                what
-            ),
+            ..=1 => tell!(Topic::WorkDone, "{me} finishes {} and sends the ack", what),
+            _ => {
+                tell!(Topic::DoneTwice, "{me} finishes {}, which had already been processed", what)
+            }
         },
     }
 }
 
 /// Returns how often workers have finished this task, including this time.
 fn times_done(cx: &Context<'_>, task: &Task) -> usize {
-    let world = cx.names().world();
+    let world = cx.world();
     let mut finished = world.finished_by(cx.event.place);
     let Some(finished) = finished.rfind(|it| (it.id.seq, it.id.at) == (task.seq, task.stored))
     else {
@@ -181,10 +164,7 @@ fn times_done(cx: &Context<'_>, task: &Task) -> usize {
 fn reconnects<'a>(cx: &Context<'a>, server: ProcId) -> Option<Template<'a>> {
     let by = cx.event.place;
     let last_note = |matches_note: fn(&Note) -> bool| {
-        let found = cx.earlier(|event| match &event.kind {
-            EventKind::Note(world::Note::Client(note)) => event.place == by && matches_note(note),
-            _ => false,
-        });
+        let found = cx.earlier(|it| it.place == by && client_note(it).is_some_and(matches_note));
         found.map(|event| event.id)
     };
     let disconnected = last_note(|note| matches!(note, Note::Disconnected { .. }))?;
@@ -195,25 +175,19 @@ fn reconnects<'a>(cx: &Context<'a>, server: ProcId) -> Option<Template<'a>> {
     if !has_waited && last_note(|_| true) != Some(disconnected) {
         return None;
     }
-    let world = cx.names().world();
+    let world = cx.world();
     let to = Word::Who(server);
     match (world.home_of(server) == world.home_of(by), has_waited) {
-        (false, _) => {
-            tell!(Topic::FallsBack, "{} reconnects to {}, in another region", Word::Me, to)
-        }
+        (false, _) => tell!(Topic::FallsBack, "{me} reconnects to {}, in another region", to),
         // This topic has the weight of the "no connection" warning, so that it replaces it.
-        (true, true) => tell!(Topic::CanPublishAgain, "{} reconnects to {}", Word::Me, to),
-        (true, false) => tell!(Topic::Connected, "{} reconnects to {}", Word::Me, to),
+        (true, true) => tell!(Topic::CanPublishAgain, "{me} reconnects to {}", to),
+        (true, false) => tell!(Topic::Connected, "{me} reconnects to {}", to),
     }
 }
 
 /// Returns the story of a message that reaches a subscriber or a reader of its stream.
 fn receives<'a>(cx: &Context<'a>, app_call: AppCall<'a>, subject: &'a str) -> Option<Template<'a>> {
-    let me = Word::Me;
-    let arrived = cx.step.events().find_map(|event| {
-        let EventKind::Arrived { sent, .. } = &event.kind else { return None };
-        cx.names().sent(*sent)?.frame.message()
-    });
+    let arrived = cx.arrived();
     let outer_op = app_call.outermost().op;
     match &*outer_op.call {
         Call::Kv(op) if op.act == kv::OpKind::Watch && !outer_op.own => return watched(arrived?),
@@ -224,8 +198,7 @@ fn receives<'a>(cx: &Context<'a>, app_call: AppCall<'a>, subject: &'a str) -> Op
     if subject.starts_with("$JS.EVENT.") && subject.contains("MAX_DELIVERIES") {
         return tell!(
             Topic::GivenUpAdvisory,
-            "{} gets an advisory: a message has reached max deliver",
-            me
+            "{me} gets an advisory: a message has reached max deliver"
         );
     }
     match arrived.and_then(Delivery::from_message) {
@@ -236,23 +209,18 @@ fn receives<'a>(cx: &Context<'a>, app_call: AppCall<'a>, subject: &'a str) -> Op
                 && view.config().is_some_and(|config| !config.sources.is_empty())
             {
                 let stream = Word::Plain(view.cluster, view.name);
-                return tell!(Topic::Received, "{} gets {} from {}", me, what, stream);
+                return tell!(Topic::Received, "{me} gets {} from {}", what, stream);
             }
-            tell!(Topic::Received, "{} gets {}", me, what)
+            tell!(Topic::Received, "{me} gets {}", what)
         }
-        None => tell!(Topic::Received, "{} gets {}", me, Word::The(subject)),
+        None => tell!(Topic::Received, "{me} gets {}", Word::The(subject)),
     }
 }
 
 /// Returns the story of a publish that is tried again.
 fn retries(call: &Call) -> Option<Template<'_>> {
     let Call::JsPublish { message, .. } = call else { return None };
-    tell!(
-        Topic::Retry,
-        "{} got no ack, so it publishes {} again",
-        Word::Me,
-        Word::The(&message.subject)
-    )
+    tell!(Topic::Retry, "{me} got no ack, so it publishes {} again", Word::The(&message.subject))
 }
 
 /// Returns the story of a change of a key that reaches a person who watches it.
@@ -261,18 +229,16 @@ fn watched(message: &Message) -> Option<Template<'_>> {
     match kv::Operation::from_message(message) {
         kv::Operation::Put => tell!(
             Topic::WatchReports,
-            "{}'s watcher sees that {} is {}",
-            Word::Me,
+            "{me}'s watcher sees that {} is {}",
             key,
             Word::Value(&message.payload)
         ),
-        _ => tell!(Topic::WatchReports, "{}'s watcher sees that {} is gone", Word::Me, key),
+        _ => tell!(Topic::WatchReports, "{me}'s watcher sees that {} is gone", key),
     }
 }
 
 /// Returns the story of a call that begins something.
 fn call_started(call: &Call) -> Option<Template<'_>> {
-    let me = Word::Me;
     match call {
         Call::Publish { message, count }
         | Call::JsPublish { message, count, .. }
@@ -280,24 +246,24 @@ fn call_started(call: &Call) -> Option<Template<'_>> {
             Some(change) => change.begins(),
             None => {
                 let what = Word::Some(&message.subject, u64::from(*count));
-                tell!(Topic::Publish, "{} publishes {}", me, what)
+                tell!(Topic::Publish, "{me} publishes {}", what)
             }
         },
         Call::Object(op) => {
             let name = Word::Code(&op.name);
             match op.act {
-                object::OpKind::Put => tell!(Topic::Upload, "{} uploads {}", me, name),
-                object::OpKind::Get => tell!(Topic::Download, "{} downloads {}", me, name),
-                object::OpKind::Delete => tell!(Topic::ObjectDelete, "{} deletes {}", me, name),
+                object::OpKind::Put => tell!(Topic::Upload, "{me} uploads {}", name),
+                object::OpKind::Get => tell!(Topic::Download, "{me} downloads {}", name),
+                object::OpKind::Delete => tell!(Topic::ObjectDelete, "{me} deletes {}", name),
                 _ => None,
             }
         }
         Call::Kv(op) if op.act == kv::OpKind::Watch => {
-            tell!(Topic::Watch, "{} starts watching {}", me, Word::Code(&op.bucket))
+            tell!(Topic::Watch, "{me} starts watching {}", Word::Code(&op.bucket))
         }
         Call::Kv(op) => KeyChange::from_op(op).begins(),
         Call::Next { consumer, .. } => {
-            tell!(Topic::Fetch, "{} fetches from the consumer {}", me, Word::Code(consumer))
+            tell!(Topic::Fetch, "{me} fetches from the consumer {}", Word::Code(consumer))
         }
         _ => None,
     }
@@ -305,26 +271,25 @@ fn call_started(call: &Call) -> Option<Template<'_>> {
 
 /// Returns the story of an event that matters to an application with a bucket.
 fn kv_app_event<'a>(cx: &Context<'a>, event: &'a KvAppEvent) -> Option<Template<'a>> {
-    let me = Word::Me;
     match event {
-        KvAppEvent::Leads { .. } => tell!(Topic::AppLeads, "{} becomes the leader", me),
+        KvAppEvent::Leads { .. } => tell!(Topic::AppLeads, "{me} becomes the leader"),
         KvAppEvent::StepsDown(StepDown::Rejected(_)) => {
-            tell!(Topic::AppStepsDown, "{} fails to renew its key and is no longer the leader", me)
+            tell!(Topic::AppStepsDown, "{me} fails to renew its key and is no longer the leader")
         }
         KvAppEvent::StepsDown(_) => exact(Topic::AppStepsDown),
         KvAppEvent::Loses(_) => {
-            tell!(Topic::CounterTooLate, "{} loses the race and reads the key again", me)
+            tell!(Topic::CounterTooLate, "{me} loses the race and reads the key again")
         }
         _ if is_routine(cx, Prospect::Succeeds) => None,
         KvAppEvent::Loaded { values: 0 } => {
-            tell!(Topic::ConfigEmpty, "{} finds no matching keys", me)
+            tell!(Topic::ConfigEmpty, "{me} finds no matching keys")
         }
         KvAppEvent::Loaded { .. } => {
-            tell!(Topic::ConfigLoaded, "{} has loaded the current values", me)
+            tell!(Topic::ConfigLoaded, "{me} has loaded the current values")
         }
         KvAppEvent::Changed { key, value } => {
             let value = value.as_deref().map_or(Word::Said("gone"), Word::Code);
-            tell!(Topic::ConfigChanges, "{} gets the change: {} is {}", me, Word::Code(key), value)
+            tell!(Topic::ConfigChanges, "{me} gets the change: {} is {}", Word::Code(key), value)
         }
     }
 }

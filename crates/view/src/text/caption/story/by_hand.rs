@@ -21,12 +21,11 @@ pub(super) fn fetched<'a>(
 ) -> Option<Template<'a>> {
     let Call::Next { stream, consumer, answer: None, domain: None, .. } = call else { return None };
     let delivery = Delivery::from_message(message)?;
-    let view = cx.names().world().consumer(cx.cluster(), stream, consumer)?;
+    let view = cx.world().consumer(cx.cluster(), stream, consumer)?;
     view.best()?.consumer.pending_ack(delivery.stream_seq)?;
     tell!(
         Topic::AnswerReceived,
-        "{} gets {}{}. The consumer {} is waiting for the ack",
-        Word::Me,
+        "{me} gets {}{}. The consumer {} is waiting for the ack",
         Word::Item(&message.subject, delivery.stream_seq),
         Word::Said(if delivery.deliveries > 1 { " again" } else { "" }),
         Word::Code(consumer)
@@ -51,7 +50,7 @@ pub(super) fn answered<'a>(
     if op.own || !matches!(*op.call, Call::Answer { .. }) {
         return None;
     }
-    let view = cx.names().world().consumer(cx.cluster(), stream, consumer)?;
+    let view = cx.world().consumer(cx.cluster(), stream, consumer)?;
     let state = view.best()?.consumer;
     // With the ack policy `all`, a server notes a term as an ack, and one answer covers several messages.
     if state.config().ack_policy != AckPolicy::Explicit {

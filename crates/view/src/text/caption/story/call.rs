@@ -1,11 +1,11 @@
 //! Calls of applications: the call that caused an event, and whether it only repeats another.
 
 use windtunnel_engine::client::kv::OpKind;
-use windtunnel_engine::client::{Behaviour, Call, Client, Note, OpId, OpRecord, Outcome};
+use windtunnel_engine::client::{Behaviour, Call, CallOutcome, Client, Note, OpId, OpRecord};
 use windtunnel_engine::kernel::{EventKind, ProcId, Time};
-use windtunnel_engine::world;
 
 use super::Context;
+use crate::base::notes::client_note;
 use crate::events::kinds::went_wrong;
 use crate::query::causes::causes;
 
@@ -30,17 +30,15 @@ pub(super) struct AppCall<'a> {
 impl<'a> AppCall<'a> {
     /// Returns the call that caused the event.
     pub(super) fn from_cause(cx: &Context<'a>) -> Option<Self> {
-        causes(cx.names(), cx.event.id).find_map(|cause| match &cause.kind {
-            EventKind::Note(world::Note::Client(Note::OpStarted { op, .. })) => {
-                Self::from_id(cx, cause.place, *op)
-            }
+        causes(cx.names, cx.event.id).find_map(|cause| match client_note(cause) {
+            Some(Note::OpStarted { op, .. }) => Self::from_id(cx, cause.place, *op),
             _ => None,
         })
     }
 
     /// Returns a call of an application by its ID.
     pub(super) fn from_id(cx: &Context<'a>, by: ProcId, id: OpId) -> Option<Self> {
-        let client = cx.names().world().client(by)?;
+        let client = cx.world().client(by)?;
         Some(Self { by, client, id, op: client.op(id)? })
     }
 
@@ -78,7 +76,7 @@ impl<'a> AppCall<'a> {
             return false;
         }
         let went_well = |op: &OpRecord| {
-            op.outcome.as_ref().map(|outcome| matches!(**outcome, Outcome::Kv(Ok(_))))
+            op.outcome.as_ref().map(|outcome| matches!(**outcome, CallOutcome::Kv(Ok(_))))
         };
         let earlier = client.ops().rev().find(|(other, op)| *other < id && writes_by_itself(op));
         earlier.is_some_and(|(_, earlier)| {
@@ -97,7 +95,7 @@ impl<'a> AppCall<'a> {
 /// Returns whether the event was caused by a repeated call.
 pub(super) fn is_routine(cx: &Context<'_>, prospect: Prospect) -> bool {
     // A shortcut, because the search for the call is slow: in a burst, each event has thousands of causes.
-    if !cx.names().world().clients().any(|(_, _, client)| has_bucket_behaviour(client)) {
+    if !cx.world().clients().any(|(_, _, client)| has_bucket_behaviour(client)) {
         return false;
     }
     AppCall::from_cause(cx).is_some_and(|app_call| app_call.is_routine(cx, prospect))
@@ -109,10 +107,8 @@ fn has_bucket_behaviour(client: &Client) -> bool {
 
 /// Returns whether a process has restarted since a time.
 pub(super) fn has_restarted(cx: &Context<'_>, process: ProcId, since: Time) -> bool {
-    let found = cx.earlier(|event| {
-        event.at <= since || (event.place == process && matches!(event.kind, EventKind::Started))
-    });
-    found.is_some_and(|event| event.at > since)
+    let mut recent = cx.before().take_while(|event| event.at > since);
+    recent.any(|event| event.place == process && matches!(event.kind, EventKind::Started))
 }
 
 fn writes_by_itself(op: &OpRecord) -> bool {

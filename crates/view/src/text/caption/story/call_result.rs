@@ -1,19 +1,20 @@
 //! Stories about the results of calls.
 
 use windtunnel_console::TRACE_INBOX_PREFIX;
-use windtunnel_engine::client::{self, Call, Outcome, kv, object};
-use windtunnel_engine::kernel::{EventKind, Time};
+use windtunnel_engine::client::{self, Call, CallOutcome, kv, object};
+use windtunnel_engine::kernel::Time;
 use windtunnel_engine::nats::Message;
 use windtunnel_engine::nats::api::PubAck;
 use windtunnel_engine::server::{self, Removal};
+use windtunnel_engine::world::Event;
 use windtunnel_engine::world::bucket::SubjectKind;
-use windtunnel_engine::world::{Event, Note};
 
 use super::call::{AppCall, Prospect};
 use super::key_change::KeyChange;
 use super::template::{Template, exact, tell};
 use super::words::Word;
 use super::{Context, Topic, by_hand, duplicate, failure, lost, unanswered};
+use crate::base::notes::{client_note, server_note};
 use crate::base::traffic_class::is_error;
 use crate::events::kinds::went_wrong;
 use crate::events::routine::is_retry;
@@ -23,16 +24,15 @@ use crate::text::caption::reply::{Reply, kind_of_reply};
 pub(super) fn ended<'a>(
     cx: &Context<'a>,
     app_call: AppCall<'a>,
-    outcome: &'a Outcome,
+    outcome: &'a CallOutcome,
 ) -> Option<Template<'a>> {
-    let me = Word::Me;
     let op = app_call.op;
     if let Some(story) = lost::update(cx, app_call) {
         return Some(story);
     }
     if app_call.is_routine(cx, Prospect::Unknown) {
         return match (outcome, &*op.call) {
-            (Outcome::Kv(Ok(_)), Call::Kv(call)) => KeyChange::from_op(call).repeated(),
+            (CallOutcome::Kv(Ok(_)), Call::Kv(call)) => KeyChange::from_op(call).repeated(),
             _ => None,
         };
     }
@@ -49,36 +49,32 @@ pub(super) fn ended<'a>(
         return Some(template);
     }
     match (outcome, &*op.call) {
-        (Outcome::Acked { acks, .. }, _) if is_top_level => acked(cx, app_call, subject, acks),
-        (Outcome::Replies(replies), Call::Request { .. })
+        (CallOutcome::Acked { acks, .. }, _) if is_top_level => acked(cx, app_call, subject, acks),
+        (CallOutcome::Replies(replies), Call::Request { .. })
             if let Some(Reply::Stored(_)) = replies.first().map(kind_of_reply) =>
         {
             tell!(
                 Topic::Ack,
-                "The first reply that {} gets is an ack from a stream that listens on this subject",
-                me
+                "The first reply that {me} gets is an ack from a stream that listens on this subject"
             )
         }
-        (Outcome::Replies(replies), Call::Request { message, .. })
+        (CallOutcome::Replies(replies), Call::Request { message, .. })
             if !message.subject.starts_with('$') =>
         {
             let answer = Word::Value(&replies.first()?.payload);
-            tell!(Topic::AnswerReceived, "{} gets the reply: {}", me, answer)
+            tell!(Topic::AnswerReceived, "{me} gets the reply: {}", answer)
         }
-        (Outcome::TimedOut { after, .. }, Call::JsPublish { .. }) if is_top_level => {
+        (CallOutcome::TimedOut { after, .. }, Call::JsPublish { .. }) if is_top_level => {
             let wait = Word::Wait(*after);
             let what = Word::The(subject);
-            let is_retry = |event: &Event| match &event.kind {
-                EventKind::Note(Note::Client(client::Note::OpStarted { op, .. })) => {
-                    is_retry(cx.names().world(), event.place, *op)
-                }
+            let is_retry = |event: &Event| match client_note(event) {
+                Some(client::Note::OpStarted { op, .. }) => is_retry(cx.world(), event.place, *op),
                 _ => false,
             };
             if cx.step.events().any(is_retry) {
                 return tell!(
                     Topic::RetryAfterTimeout,
-                    "{} gets no ack within {}, so it publishes {} again",
-                    me,
+                    "{me} gets no ack within {}, so it publishes {} again",
                     wait,
                     what
                 );
@@ -87,35 +83,31 @@ pub(super) fn ended<'a>(
             let truth = Word::Said(if is_stored { ". In fact, it was" } else { "" });
             tell!(
                 Topic::PublishTimesOut,
-                "{} gives up after {} and cannot tell whether {} was stored{}",
-                me,
+                "{me} gives up after {} and cannot tell whether {} was stored{}",
                 wait,
                 what,
                 truth
             )
         }
-        (Outcome::ConnectionLost, Call::JsPublish { .. }) if is_top_level => {
-            tell!(
-                Topic::PublishCutOff,
-                "{} loses its connection and cannot tell whether {} was stored",
-                me,
-                Word::The(subject)
-            )
+        (CallOutcome::ConnectionLost, Call::JsPublish { .. }) if is_top_level => tell!(
+            Topic::PublishCutOff,
+            "{me} loses its connection and cannot tell whether {} was stored",
+            Word::The(subject)
+        ),
+        (CallOutcome::Fetched { messages, .. }, _) if !op.own && messages.is_empty() => {
+            tell!(Topic::NothingFetched, "{me}'s fetch returns no messages")
         }
-        (Outcome::Fetched { messages, .. }, _) if !op.own && messages.is_empty() => {
-            tell!(Topic::NothingFetched, "{}'s fetch returns no messages", me)
-        }
-        (Outcome::Fetched { messages, .. }, _) if !op.own => {
+        (CallOutcome::Fetched { messages, .. }, _) if !op.own => {
             if let [only] = &messages[..]
                 && let Some(story) = by_hand::fetched(cx, &op.call, only)
             {
                 return Some(story);
             }
             let got = Word::Some(&messages.first()?.subject, messages.len() as u64);
-            tell!(Topic::AnswerReceived, "{} gets {}", me, got)
+            tell!(Topic::AnswerReceived, "{me} gets {}", got)
         }
-        (Outcome::Kv(result), Call::Kv(call)) => bucket_result(cx, op.started, call, result),
-        (Outcome::Object(result), Call::Object(call)) => store_result(call, result),
+        (CallOutcome::Kv(result), Call::Kv(call)) => bucket_result(cx, op.started, call, result),
+        (CallOutcome::Object(result), Call::Object(call)) => store_result(call, result),
         _ => None,
     }
 }
@@ -124,14 +116,14 @@ pub(super) fn ended<'a>(
 pub(super) fn other<'a>(
     cx: &Context<'a>,
     app_call: AppCall<'a>,
-    outcome: &'a Outcome,
+    outcome: &'a CallOutcome,
 ) -> Option<Template<'a>> {
     let op = app_call.op;
     match (outcome, &*op.call) {
-        (Outcome::Sent { .. }, _) => None,
+        (CallOutcome::Sent { .. }, _) => None,
         _ if op.part_of.is_some() => None,
         // The rejection has its own story with the reason.
-        (Outcome::Kv(Err(kv::KvError::WrongLast(_) | kv::KvError::Exists(_))), _) => None,
+        (CallOutcome::Kv(Err(kv::KvError::WrongLast(_) | kv::KvError::Exists(_))), _) => None,
         // An app retries its own lookups, and the stage shows that it is not ready.
         (
             _,
@@ -142,7 +134,7 @@ pub(super) fn other<'a>(
             | Call::Ordered { .. },
         ) if op.own => None,
         // The client checks whether an object exists before it puts one.
-        (Outcome::Object(Err(_)), Call::Object(call)) if call.act == object::OpKind::Info => {
+        (CallOutcome::Object(Err(_)), Call::Object(call)) if call.act == object::OpKind::Info => {
             Some(Template { topic: Topic::LookupFails, ..failure::of_call(cx, app_call, outcome)? })
         }
         _ if went_wrong(outcome) => failure::of_call(cx, app_call, outcome),
@@ -155,8 +147,8 @@ pub(super) fn other<'a>(
 }
 
 /// Returns the story of a stream, a consumer or a message that a person looked up at the console.
-fn looked_up<'a>(call: &'a Call, outcome: &Outcome) -> Option<Template<'a>> {
-    let (Call::Api { subject, .. }, Outcome::Replies(_)) = (call, outcome) else {
+fn looked_up<'a>(call: &'a Call, outcome: &CallOutcome) -> Option<Template<'a>> {
+    let (Call::Api { subject, .. }, CallOutcome::Replies(_)) = (call, outcome) else {
         return None;
     };
     if outcome.error().is_some() {
@@ -164,12 +156,7 @@ fn looked_up<'a>(call: &'a Call, outcome: &Outcome) -> Option<Template<'a>> {
     }
     let endpoint = subject.strip_prefix("$JS.API.")?;
     if let Some(stream) = endpoint.strip_prefix("STREAM.MSG.GET.") {
-        return tell!(
-            Topic::Info,
-            "{} reads a stored message from {}",
-            Word::Me,
-            Word::Code(stream)
-        );
+        return tell!(Topic::Info, "{me} reads a stored message from {}", Word::Code(stream));
     }
     // Creating a stream that exists with the same configuration has no other effect.
     if let Some(stream) = endpoint.strip_prefix("STREAM.CREATE.") {
@@ -177,7 +164,7 @@ fn looked_up<'a>(call: &'a Call, outcome: &Outcome) -> Option<Template<'a>> {
     }
     let (_, rest) = endpoint.split_once(".INFO.")?;
     let name = Word::Code(rest.rsplit('.').next()?);
-    tell!(Topic::Info, "{} looks up the state of {}", Word::Me, name)
+    tell!(Topic::Info, "{me} looks up the state of {}", name)
 }
 
 /// Returns whether a server has had such a note since a time.
@@ -186,16 +173,12 @@ fn has_server_noted(
     since: Time,
     matches_note: impl Fn(&server::Note) -> bool,
 ) -> bool {
-    let found = cx.earlier(|event| {
-        event.at < since
-            || matches!(&event.kind, EventKind::Note(Note::Server(note)) if matches_note(note))
-    });
-    found.is_some_and(|event| event.at >= since)
+    cx.before().take_while(|event| event.at >= since).filter_map(server_note).any(matches_note)
 }
 
 /// Returns the stream that has sent an ack, if it is in another region and has a mirror in the publisher's.
 fn origin_of_local_mirror<'a>(cx: &Context<'a>, ack: &PubAck) -> Option<Word<'a>> {
-    let world = cx.names().world();
+    let world = cx.world();
     let mirror = world.sourcings().into_iter().find(|it| {
         it.is_mirror() && it.cluster == cx.cluster() && it.sourcing.source().name == ack.stream
     })?;
@@ -227,20 +210,18 @@ fn acked<'a>(
     acks: &'a [Message],
 ) -> Option<Template<'a>> {
     let op = app_call.op;
-    let me = Word::Me;
     let last = acks.last()?;
     let what = Word::The(subject);
     // If any of several publishes was rejected, the story is about that one.
     if let Some(refused) = acks.iter().find(|ack| is_error(ack)) {
         // The rejection has its own story with the reason.
-        return tell!(Topic::RejectionReceived, "{} gets an error: {}", me, Word::Refusal(refused));
+        return tell!(Topic::RejectionReceived, "{me} gets an error: {}", Word::Refusal(refused));
     }
     let ack = PubAck::in_answer(last)?;
     if ack.duplicate {
         return tell!(
             Topic::KnownIdAcked,
-            "{} gets an ack marked as a duplicate: {} is not stored again",
-            me,
+            "{me} gets an ack marked as a duplicate: {} is not stored again",
             what
         );
     }
@@ -252,8 +233,7 @@ fn acked<'a>(
     {
         return tell!(
             Topic::AckFromOrigin,
-            "A mirror is read-only. The message from {} is stored by the origin, {}",
-            me,
+            "A mirror is read-only. The message from {me} is stored by the origin, {}",
             origin
         );
     }
@@ -275,14 +255,14 @@ fn acked<'a>(
         return None;
     }
     if has_server_noted(cx, op.started, is_unwanted) {
-        return tell!(Topic::UnwantedAcked, "{} still gets an ack", me);
+        return tell!(Topic::UnwantedAcked, "{me} still gets an ack");
     }
     match acks.len() as u64 {
         1 if app_call.follows_failure() => {
-            tell!(Topic::WorksAgain, "{} gets an ack: publishing works again", me)
+            tell!(Topic::WorksAgain, "{me} gets an ack: publishing works again")
         }
-        1 => tell!(Topic::Ack, "{} gets the ack. {} is stored", me, what),
-        n => tell!(Topic::Acks, "{} gets {} acks: {}s are stored", me, Word::Spelled(n), what),
+        1 => tell!(Topic::Ack, "{me} gets the ack. {} is stored", what),
+        n => tell!(Topic::Acks, "{me} gets {} acks: {}s are stored", Word::Spelled(n), what),
     }
 }
 
@@ -302,11 +282,10 @@ fn bucket_result<'a>(
     op: &'a kv::Op,
     result: &'a Result<kv::KvResult, kv::KvError>,
 ) -> Option<Template<'a>> {
-    let me = Word::Me;
     let key = Word::Code(&op.key);
     match result {
         Ok(_) if op.act == kv::OpKind::Delete && keeps_old_values(cx, op) => {
-            tell!(Topic::Ack, "{} gets the ack: {} is deleted, but its history is kept", me, key)
+            tell!(Topic::Ack, "{me} gets the ack: {} is deleted, but its history is kept", key)
         }
         Ok(kv::KvResult::Revision(_) | kv::KvResult::Done) if !op.key.is_empty() => {
             changed(cx, since, KeyChange::from_op(op))
@@ -319,23 +298,21 @@ fn bucket_result<'a>(
                 Some(SubjectKind::Key { bucket, key }) => bucket == op.bucket && key == op.key,
                 _ => false,
             };
-            let is_old = cx.names().world().streams().iter().any(|view| {
+            let is_old = cx.world().streams().iter().any(|view| {
                 let mut newer = view.best().into_iter().flat_map(|best| newest(best.stream));
                 newer.any(|message| message.seq > entry.revision && is_same_key(&message.subject))
             });
             if is_old && op.revision.is_none() {
                 tell!(
                     Topic::OldValue,
-                    "{} reads {}: the value is {}, which is out of date",
-                    me,
+                    "{me} reads {}: the value is {}, which is out of date",
                     key,
                     Word::Value(&entry.value)
                 )
             } else {
                 tell!(
                     Topic::Value,
-                    "{} reads {}: the value is {}, at revision {}",
-                    me,
+                    "{me} reads {}: the value is {}, at revision {}",
                     key,
                     Word::Value(&entry.value),
                     Word::Number(entry.revision)
@@ -343,18 +320,15 @@ fn bucket_result<'a>(
             }
         }
         Ok(kv::KvResult::Entries(entries)) => match entries.len() {
-            1 => tell!(Topic::History, "{} gets the history of {}: one revision", me, key),
+            1 => tell!(Topic::History, "{me} gets the history of {}: one revision", key),
             _ => tell!(
                 Topic::History,
-                "{} gets the history of {}: {} revisions",
-                me,
+                "{me} gets the history of {}: {} revisions",
                 key,
                 Word::Spelled(entries.len() as u64)
             ),
         },
-        Err(kv::KvError::KeyNotFound) => {
-            tell!(Topic::NoValue, "{} finds no value for {}", me, key)
-        }
+        Err(kv::KvError::KeyNotFound) => tell!(Topic::NoValue, "{me} finds no value for {}", key),
         _ => None,
     }
 }
@@ -363,30 +337,23 @@ fn store_result<'a>(
     op: &'a object::Op,
     result: &'a Result<object::ObjectResult, object::ObjectError>,
 ) -> Option<Template<'a>> {
-    let me = Word::Me;
     let name = Word::Code(&op.name);
     match result {
         Ok(object::ObjectResult::Stored(_)) => {
-            tell!(Topic::Ack, "{} gets the ack. {} is stored", me, name)
+            tell!(Topic::Ack, "{me} gets the ack. {} is stored", name)
         }
-        Ok(object::ObjectResult::Downloaded(_)) => {
-            tell!(
-                Topic::ObjectComplete,
-                "{} has received all of {}, and the digest matches",
-                me,
-                name
-            )
-        }
-        Err(object::ObjectError::DigestMismatch { .. }) => {
-            tell!(
-                Topic::WrongDigest,
-                "{} rejects the download: the digest of {} does not match, so a chunk is missing or corrupt",
-                me,
-                name
-            )
-        }
+        Ok(object::ObjectResult::Downloaded(_)) => tell!(
+            Topic::ObjectComplete,
+            "{me} has received all of {}, and the digest matches",
+            name
+        ),
+        Err(object::ObjectError::DigestMismatch { .. }) => tell!(
+            Topic::WrongDigest,
+            "{me} rejects the download: the digest of {} does not match, so a chunk is missing or corrupt",
+            name
+        ),
         Err(object::ObjectError::NoObjects) => {
-            tell!(Topic::NoValue, "{} finds no objects in the store", me)
+            tell!(Topic::NoValue, "{me} finds no objects in the store")
         }
         _ => None,
     }

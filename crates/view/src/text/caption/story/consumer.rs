@@ -2,19 +2,21 @@
 
 use std::sync::Arc;
 
-use windtunnel_engine::client::{Call, Outcome};
+use windtunnel_engine::client::{Call, CallOutcome};
 use windtunnel_engine::jetstream::consumer::Hold;
 use windtunnel_engine::jetstream::sourcing::Kind;
 use windtunnel_engine::kernel::{EventKind, Span};
 use windtunnel_engine::nats::api::{AckPolicy, ApiError, StreamSource};
 use windtunnel_engine::server::{ConsumerNote, Note, SourcingNote};
 use windtunnel_engine::world;
+use windtunnel_engine::world::ConsumerView;
 
 use super::call::{AppCall, Prospect, is_routine};
 use super::nouns::is_chunk;
 use super::template::{Template, tell};
 use super::words::Word;
 use super::{Context, Topic, by_hand, remote_copy, removed};
+use crate::base::notes::server_note;
 
 /// The most earlier copies of a message that a caption has room for.
 const MAX_EARLIER_COPIES: usize = 3;
@@ -25,8 +27,9 @@ pub(super) fn consumer<'a>(
     consumer: &'a str,
     what: &'a ConsumerNote,
 ) -> Option<Template<'a>> {
-    let names = cx.names();
+    let names = cx.names;
     let view = names.world().consumer(cx.cluster(), stream, consumer);
+    let config = view.as_ref().and_then(ConsumerView::config);
     let is_leader = view.as_ref().and_then(|view| view.leader()) == Some(cx.event.place);
     let name = Word::Code(consumer);
     let of = cx.stream(stream);
@@ -62,39 +65,12 @@ pub(super) fn consumer<'a>(
             task(*seq)
         ),
         ConsumerNote::Stalled { .. } => {
-            let hold = Hold::MaxAckPending(view?.config()?.max_ack_pending.unsigned_abs());
+            let hold = Hold::MaxAckPending(config?.max_ack_pending.unsigned_abs());
             tell!(Topic::MaxAckPending, "The consumer {} {}", name, Word::WhyHeld(hold))
         }
-        ConsumerNote::Created => {
-            // A consumer without a durable name belongs to a reader, and is no story.
-            let view = view?;
-            if view.replicas.len() > 1 || view.config()?.durable_name.is_empty() {
-                return None;
-            }
-            let store = cx.view(stream)?.best()?.stream.store();
-            let state = view.best()?.consumer;
-            // A push consumer may have delivered its first messages in this step.
-            if store.is_empty() || !is_leader || state.delivered().dseq > 0 {
-                return tell!(Topic::NewConsumer, "{} has a new consumer: {}", of, name);
-            }
-            match state.next_delivery(store) {
-                Some(seq) => tell!(
-                    Topic::NewConsumer,
-                    "{} has a new consumer: {}. It starts at {}",
-                    of,
-                    name,
-                    task(seq)
-                ),
-                None => tell!(
-                    Topic::NewConsumer,
-                    "{} has a new consumer: {}. It skips all stored messages and waits for new ones",
-                    of,
-                    name
-                ),
-            }
-        }
+        ConsumerNote::Created => created(cx, stream, &view?),
         ConsumerNote::Updated if is_leader => {
-            let ack_wait = view?.config()?.ack_wait;
+            let ack_wait = config?.ack_wait;
             if previous_ack_wait(cx).is_some_and(|previous| previous != ack_wait) {
                 let wait = Word::Duration(Span(ack_wait.unsigned_abs()));
                 return tell!(
@@ -108,10 +84,7 @@ pub(super) fn consumer<'a>(
         }
         // A reader without acks, such as a watch, leaves its consumer to the server on purpose.
         ConsumerNote::Inactive { threshold }
-            if view
-                .as_ref()
-                .and_then(|view| view.config())
-                .is_none_or(|it| it.ack_policy != AckPolicy::None) =>
+            if config.is_none_or(|it| it.ack_policy != AckPolicy::None) =>
         {
             tell!(
                 Topic::ConsumerInactive,
@@ -133,25 +106,60 @@ pub(super) fn consumer<'a>(
     }
 }
 
+fn created<'a>(
+    cx: &Context<'a>,
+    stream: &'a Arc<str>,
+    view: &ConsumerView<'a>,
+) -> Option<Template<'a>> {
+    let (of, name) = (cx.stream(stream), Word::Code(view.name));
+    // A consumer without a durable name belongs to a reader, and is no story.
+    if view.replicas.len() > 1 || view.config()?.durable_name.is_empty() {
+        return None;
+    }
+    let store = cx.view(stream)?.best()?.stream.store();
+    let state = view.best()?.consumer;
+    // A push consumer may have delivered its first messages in this step.
+    if store.is_empty() || view.leader() != Some(cx.event.place) || state.delivered().dseq > 0 {
+        return tell!(Topic::NewConsumer, "{} has a new consumer: {}", of, name);
+    }
+    match state.next_delivery(store) {
+        Some(seq) => tell!(
+            Topic::NewConsumer,
+            "{} has a new consumer: {}. It starts at {}",
+            of,
+            name,
+            Word::Item(cx.subject(stream, seq), seq)
+        ),
+        None => tell!(
+            Topic::NewConsumer,
+            "{} has a new consumer: {}. It skips all stored messages and waits for new ones",
+            of,
+            name
+        ),
+    }
+}
+
 /// Returns whether the ack wait of a message has passed since its last delivery.
 fn is_overdue(cx: &Context<'_>, consumer: &str, seq: u64) -> bool {
-    let note_of = |event: &'_ world::Event| match &event.kind {
-        EventKind::Note(world::Note::Server(Note::Consumer { consumer: of, what, .. }))
-            if **of == *consumer && what.seq() == Some(seq) && event.place == cx.event.place =>
+    let own_notes =
+        cx.before().filter(|event| event.place == cx.event.place).filter_map(server_note);
+    for note in own_notes {
+        if let Note::Consumer { consumer: of, what, .. } = note
+            && **of == *consumer
+            && what.seq() == Some(seq)
         {
-            Some(matches!(what, ConsumerNote::AckWaitOver { .. }))
+            return matches!(what, ConsumerNote::AckWaitOver { .. });
         }
-        _ => None,
-    };
-    cx.earlier(|event| note_of(event).is_some()).and_then(note_of) == Some(true)
+    }
+    false
 }
 
 /// Returns the ack wait that the editor of a consumer has just looked up, in nanoseconds. The server does not
 /// keep the old configuration.
 fn previous_ack_wait(cx: &Context<'_>) -> Option<i64> {
-    let client = cx.names().world().client(AppCall::from_cause(cx)?.by)?;
+    let client = cx.world().client(AppCall::from_cause(cx)?.by)?;
     let mut calls = client.ops().rev().filter(|(_, op)| !op.own);
-    let Outcome::Replies(replies) = calls.find_map(|(_, op)| op.outcome.as_deref())? else {
+    let CallOutcome::Replies(replies) = calls.find_map(|(_, op)| op.outcome.as_deref())? else {
         return None;
     };
     let info: serde_json::Value = serde_json::from_slice(&replies.last()?.payload).ok()?;
@@ -175,8 +183,7 @@ pub(super) fn sourcing<'a>(
 ) -> Option<Template<'a>> {
     let name = cx.stream(stream);
     let from = Word::Code(origin);
-    let missed =
-        || cx.view(stream).map_or(0, |it| cx.names().world().missed_from(&it.key(), source));
+    let missed = || cx.view(stream).map_or(0, |it| cx.world().missed_from(&it.key(), source));
     match what {
         SourcingNote::Following { .. } if missed() > 0 => {
             let messages = Word::Some("", missed());
@@ -191,15 +198,13 @@ pub(super) fn sourcing<'a>(
         SourcingNote::Following { after: 0, .. } => {
             tell!(Topic::CopyingBegins, "{} connects to {}", name, from)
         }
-        SourcingNote::Following { after, .. } => {
-            tell!(
-                Topic::CopyingContinues,
-                "{} connects to {} and continues after message {}",
-                name,
-                from,
-                Word::Number(*after)
-            )
-        }
+        SourcingNote::Following { after, .. } => tell!(
+            Topic::CopyingContinues,
+            "{} connects to {} and continues after message {}",
+            name,
+            from,
+            Word::Number(*after)
+        ),
         SourcingNote::Accepted { seq } => {
             let (before, now) = subjects(cx)?;
             let what = Word::Item(now, *seq);
@@ -231,15 +236,13 @@ pub(super) fn sourcing<'a>(
             }
             tell!(Topic::Copied, "{} copies {} from {}{}", name, what, from, delay)
         }
-        SourcingNote::Duplicate { seq } => {
-            tell!(
-                Topic::CopiedBefore,
-                "{} skips message {} from {} because it has already seen that message ID",
-                name,
-                Word::Number(*seq),
-                from
-            )
-        }
+        SourcingNote::Duplicate { seq } => tell!(
+            Topic::CopiedBefore,
+            "{} skips message {} from {} because it has already seen that message ID",
+            name,
+            Word::Number(*seq),
+            from
+        ),
         SourcingNote::Refused { err_code, description } => {
             // The origin is still starting: the server asks again a moment later.
             let topic = if *err_code == ApiError::CLUSTER_NOT_AVAILABLE.err_code {
@@ -249,21 +252,17 @@ pub(super) fn sourcing<'a>(
             };
             tell!(topic, "{} cannot copy from {}: {}", name, from, Word::Code(description))
         }
-        SourcingNote::NotAccepted { seq, error } => {
-            tell!(
-                Topic::NotCopied,
-                "{} rejects message {} from {}: {}",
-                name,
-                Word::Number(*seq),
-                from,
-                Word::WhyRejected(error)
-            )
-        }
+        SourcingNote::NotAccepted { seq, error } => tell!(
+            Topic::NotCopied,
+            "{} rejects message {} from {}: {}",
+            name,
+            Word::Number(*seq),
+            from,
+            Word::WhyRejected(error)
+        ),
         SourcingNote::NoAnswer | SourcingNote::Stalled => {
-            let before = cx.earlier(|event| match &event.kind {
-                EventKind::Note(world::Note::Server(Note::Sourcing {
-                    stream: of, what, ..
-                })) => {
+            let before = cx.earlier(|event| match server_note(event) {
+                Some(Note::Sourcing { stream: of, what, .. }) => {
                     of == stream && matches!(what, SourcingNote::NoAnswer | SourcingNote::Stalled)
                 }
                 _ => false,
@@ -279,15 +278,11 @@ pub(super) fn sourcing<'a>(
 
 /// Returns the subject of the message that arrived in this step, and the one it is stored under.
 fn subjects<'a>(cx: &Context<'a>) -> Option<(&'a str, &'a str)> {
-    let arrived = cx.step.events().find_map(|event| match &event.kind {
-        EventKind::Arrived { sent, .. } => cx.names().sent(*sent)?.frame.message(),
-        _ => None,
-    });
     let stored = cx.step.events().find_map(|event| match &event.kind {
         EventKind::Note(world::Note::Server(Note::Stored { subject, .. })) => Some(&**subject),
         EventKind::Sent { frame, .. } => frame.copied_subject(),
         _ => None,
     });
-    let arrived = &arrived?.subject;
+    let arrived = &cx.arrived()?.subject;
     Some((arrived, stored.unwrap_or(arrived)))
 }

@@ -15,7 +15,7 @@ use crate::query::promotion::Promoted;
 /// Returns the story of a publisher that moves to the region of a promoted mirror. That completes a failover,
 /// so the story says what it has cost.
 pub(super) fn publisher_follows<'a>(cx: &Context<'a>, home: ClusterId) -> Option<Template<'a>> {
-    let world = cx.names().world();
+    let world = cx.world();
     if world.client_spec(cx.event.place)?.shown_role() != Role::Publisher {
         return None;
     }
@@ -34,8 +34,7 @@ pub(super) fn publisher_follows<'a>(cx: &Context<'a>, home: ClusterId) -> Option
     };
     tell!(
         Topic::AppMoves,
-        "{} moves to {}, where {} has been promoted. That leaves {} behind in {}",
-        Word::Me,
+        "{me} moves to {}, where {} has been promoted. That leaves {} behind in {}",
         Word::Cluster(home),
         Word::Plain(home, failover.promoted.name),
         left_behind,
@@ -50,7 +49,7 @@ pub(super) fn stored<'a>(
     subject: &'a str,
     seq: u64,
 ) -> Option<Template<'a>> {
-    let divergences = cx.names().world().divergences();
+    let divergences = cx.world().divergences();
     let mut differing = divergences.iter().filter(|divergence| divergence.differs(seq));
     let other = differing.find_map(|divergence| divergence.other(cx.cluster(), stream))?;
     let seq = Word::Number(seq);
@@ -68,7 +67,7 @@ pub(super) fn stored<'a>(
 /// Returns the story of a former origin that works again, if it is not fenced or some of its sequences
 /// differ.
 pub(super) fn origin_returns<'a>(cx: &Context<'a>, stream: &str) -> Option<Template<'a>> {
-    let world = cx.names().world();
+    let world = cx.world();
     world.divergences().iter().find_map(|divergence| {
         let origin = &divergence.origin;
         let promoted = &divergence.promoted;

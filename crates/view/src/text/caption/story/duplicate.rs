@@ -31,8 +31,7 @@ pub(super) fn acked<'a>(cx: &Context<'a>, subject: &'a str, ack: &PubAck) -> Opt
     let first = Word::Number(original(cx, &ack.stream, ack.seq)?);
     tell!(
         Topic::DuplicateAcked,
-        "{} gets the ack, but {} has been stored twice: as messages {} and {}",
-        Word::Me,
+        "{me} gets the ack, but {} has been stored twice: as messages {} and {}",
         Word::The(subject),
         first,
         Word::Number(ack.seq)
@@ -41,7 +40,7 @@ pub(super) fn acked<'a>(cx: &Context<'a>, subject: &'a str, ack: &PubAck) -> Opt
 
 /// Returns the sequence of the message that this one repeats.
 fn original(cx: &Context<'_>, stream: &str, seq: u64) -> Option<u64> {
-    cx.names().world().duplicates().iter().find_map(|duplicate| {
+    cx.world().duplicates().iter().find_map(|duplicate| {
         let (first, later) = duplicate.seqs.split_first()?;
         let is_here = duplicate.jetstream == cx.jetstream() && *duplicate.stream == *stream;
         (is_here && later.contains(&seq)).then_some(*first)

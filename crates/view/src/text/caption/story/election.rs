@@ -14,28 +14,26 @@ pub(super) fn election_story<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Tem
         return gateway::meta_election(cx, note);
     }
     let name = stream_of(cx, note.group()?)?;
-    let me = Word::Me;
     let stream = Word::Plain(cx.cluster(), name);
     match note {
         Note::Campaigned { term: 1, .. } => None,
         Note::Campaigned { .. } => {
-            tell!(Topic::Campaign, "{} asks for votes to become the leader of {}", me, stream)
+            tell!(Topic::Campaign, "{me} asks for votes to become the leader of {}", stream)
         }
         Note::Elected { term: 1, .. } => {
-            tell!(Topic::FirstLeader, "{} is ready. Its leader is {}", stream, me)
+            tell!(Topic::FirstLeader, "{} is ready. Its leader is {me}", stream)
         }
         Note::Elected { group, .. } => {
             lost::messages(cx, group, name, stream).or_else(|| takes_over(cx, stream))
         }
         // A server may notice the outage only after its repair.
-        Note::QuorumLost { .. } if cx.names().world().faults().is_empty() => None,
+        Note::QuorumLost { .. } if cx.world().faults().is_empty() => None,
         Note::LostLeadership { .. } => {
-            tell!(Topic::LeaderStepsDown, "{} no longer leads {}", me, stream)
+            tell!(Topic::LeaderStepsDown, "{me} no longer leads {}", stream)
         }
         _ => tell!(
             Topic::NoMajority,
-            "{} cannot reach a majority of the servers that hold {}",
-            me,
+            "{me} cannot reach a majority of the servers that hold {}",
             stream
         ),
     }
@@ -49,12 +47,11 @@ fn takes_over<'a>(cx: &Context<'a>, stream: Word<'a>) -> Option<Template<'a>> {
     let Some(unanswered::StoredWithoutAck { message, by, .. }) =
         found.filter(|found| unanswered::is_latest(cx, found.by, found.message))
     else {
-        return tell!(Topic::NewLeader, "{} now leads {}", Word::Me, stream);
+        return tell!(Topic::NewLeader, "{me} now leads {}", stream);
     };
     tell!(
         Topic::NewLeader,
-        "{} now leads {}. {} is stored, although {} has not received an ack",
-        Word::Me,
+        "{me} now leads {}. {} is stored, although {} has not received an ack",
         stream,
         Word::The(&message.subject),
         Word::Who(by)
@@ -64,7 +61,7 @@ fn takes_over<'a>(cx: &Context<'a>, stream: Word<'a>) -> Option<Template<'a>> {
 /// Returns the stream of a Raft group.
 pub(super) fn stream_of<'a>(cx: &Context<'a>, group: &str) -> Option<&'a Arc<str>> {
     let jetstream = cx.jetstream();
-    let streams = cx.names().world().streams();
+    let streams = cx.world().streams();
     let found = streams
         .iter()
         .find(|view| view.jetstream == jetstream && view.group.is_some_and(|of| **of == *group));

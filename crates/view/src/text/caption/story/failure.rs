@@ -1,7 +1,7 @@
 //! Stories about calls that fail. They say what has failed, and name a dead region that was in the way. Other
 //! causes are left to the diagnosis below the caption.
 
-use windtunnel_engine::client::{Call, Outcome, kv, object};
+use windtunnel_engine::client::{Call, CallOutcome, kv, object};
 use windtunnel_engine::nats::api::ApiError;
 use windtunnel_engine::world::results::{CallId, Reason};
 use windtunnel_engine::world::{ClusterId, Group, Obstacle, Outage};
@@ -16,43 +16,44 @@ use crate::query::partition::is_region_down;
 pub(super) fn of_call<'a>(
     cx: &Context<'a>,
     call: AppCall<'a>,
-    outcome: &'a Outcome,
+    outcome: &'a CallOutcome,
 ) -> Option<Template<'a>> {
-    let me = Word::Me;
     let (verb, object) = attempt(&call.op.call);
     let verb = Word::Said(verb);
     let topic = Topic::CallFails;
     match outcome {
-        Outcome::NoResponders | Outcome::TimedOut { .. }
+        CallOutcome::NoResponders | CallOutcome::TimedOut { .. }
             if let Some(region) = dead_region(cx, call) =>
         {
             tell!(
-                if matches!(outcome, Outcome::NoResponders) { Topic::NoResponders } else { topic },
-                "{} tries to {} {}, but the request must reach {}, which is down",
-                me,
+                if matches!(outcome, CallOutcome::NoResponders) {
+                    Topic::NoResponders
+                } else {
+                    topic
+                },
+                "{me} tries to {} {}, but the request must reach {}, which is down",
                 verb,
                 object,
                 Word::Cluster(region)
             )
         }
-        Outcome::NoResponders => {
-            tell!(Topic::NoResponders, "{} cannot {} {}: there are no responders", me, verb, object)
+        CallOutcome::NoResponders => {
+            tell!(Topic::NoResponders, "{me} cannot {} {}: there are no responders", verb, object)
         }
-        Outcome::TimedOut { after, .. } => tell!(
+        CallOutcome::TimedOut { after, .. } => tell!(
             topic,
-            "{} tries to {} {} but gets no reply within {}",
-            me,
+            "{me} tries to {} {} but gets no reply within {}",
             verb,
             object,
             Word::Wait(*after)
         ),
-        Outcome::ConnectionLost => {
-            tell!(topic, "{} loses its connection while trying to {} {}", me, verb, object)
+        CallOutcome::ConnectionLost => {
+            tell!(topic, "{me} loses its connection while trying to {} {}", verb, object)
         }
-        Outcome::Invalid(why) => {
-            tell!(topic, "{} cannot {} {}: {}", me, verb, object, Word::Error(why))
+        CallOutcome::Invalid(why) => {
+            tell!(topic, "{me} cannot {} {}: {}", verb, object, Word::Error(why))
         }
-        Outcome::Replies(replies) => {
+        CallOutcome::Replies(replies) => {
             let error = outcome.error()?;
             if error.err_code == ApiError::source_transform("").err_code {
                 return tell!(
@@ -67,20 +68,20 @@ pub(super) fn of_call<'a>(
             // Which app sent the request is beside the point.
             tell!(topic, "The server rejects the request: {}", Word::Refusal(replies.last()?))
         }
-        Outcome::Object(Err(object::ObjectError::NotFound)) => {
-            tell!(topic, "{} finds no object named {}", me, object)
+        CallOutcome::Object(Err(object::ObjectError::NotFound)) => {
+            tell!(topic, "{me} finds no object named {}", object)
         }
-        Outcome::Kv(Err(kv::KvError::Api(error)))
-        | Outcome::Object(Err(
+        CallOutcome::Kv(Err(kv::KvError::Api(error)))
+        | CallOutcome::Object(Err(
             object::ObjectError::Refused(error) | object::ObjectError::Api(error),
-        )) => tell!(topic, "{} cannot {} {}: {}", me, verb, object, Word::Code(&error.description)),
-        _ => tell!(topic, "{} cannot {} {}", me, verb, object),
+        )) => tell!(topic, "{me} cannot {} {}: {}", verb, object, Word::Code(&error.description)),
+        _ => tell!(topic, "{me} cannot {} {}", verb, object),
     }
 }
 
 /// Returns the remote region whose outage has stopped the last request of a call, if it is still down.
 fn dead_region(cx: &Context<'_>, call: AppCall<'_>) -> Option<ClusterId> {
-    let world = cx.names().world();
+    let world = cx.world();
     let requests = &world.traffic_of(call.by)?.requests;
     let request = requests.iter().rfind(|it| it.call == Some(CallId::Op(call.id)))?;
     let Some(Reason::Obstacle(Obstacle::Outage(outage))) = &request.reason else { return None };

@@ -9,7 +9,7 @@ use super::{Context, Topic};
 
 /// Returns the meta group, if the event is in a super-cluster. That of a single cluster is not told.
 fn meta_group(cx: &Context<'_>) -> Option<MetaView> {
-    let world = cx.names().world();
+    let world = cx.world();
     if !world.is_in_super_cluster(cx.cluster()) {
         return None;
     }
@@ -21,24 +21,18 @@ pub(super) fn meta_election<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Temp
     let meta = meta_group(cx)?;
     let [quorum, all] = [meta.quorum(), meta.servers].map(Word::Spelled);
     match note {
-        Note::Elected { .. } => {
-            tell!(
-                Topic::NewMetaLeader,
-                "{} is elected meta leader, which takes votes from {} of the {} servers",
-                Word::Me,
-                quorum,
-                all
-            )
-        }
-        Note::QuorumLost { .. } if !cx.names().world().faults().is_empty() => {
-            tell!(
-                Topic::NoMetaMajority,
-                "{} cannot get the {} votes (of {}) needed to elect a meta leader",
-                Word::Me,
-                quorum,
-                all
-            )
-        }
+        Note::Elected { .. } => tell!(
+            Topic::NewMetaLeader,
+            "{me} is elected meta leader, which takes votes from {} of the {} servers",
+            quorum,
+            all
+        ),
+        Note::QuorumLost { .. } if !cx.world().faults().is_empty() => tell!(
+            Topic::NoMetaMajority,
+            "{me} cannot get the {} votes (of {}) needed to elect a meta leader",
+            quorum,
+            all
+        ),
         _ => None,
     }
 }

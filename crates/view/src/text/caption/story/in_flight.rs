@@ -1,8 +1,9 @@
 //! Stories about messages in flight: forwarded between servers, late, or lost.
 
-use windtunnel_engine::client::{self, Outcome};
+use windtunnel_engine::client::{self, CallOutcome};
 use windtunnel_engine::kernel::{EventId, EventKind, ProcState};
 use windtunnel_engine::nats::Message;
+use windtunnel_engine::nats::subject::matches;
 use windtunnel_engine::server::{Frame, GatewayOp, LeafOp};
 use windtunnel_engine::world::{Event, Note};
 
@@ -11,14 +12,14 @@ use super::nouns::is_chunk;
 use super::template::{Template, tell};
 use super::words::Word;
 use super::{Context, Topic, unanswered};
-use crate::base::entity::Entity;
 use crate::base::names::SentFrame;
 use crate::base::traffic_class::Class;
+use crate::query::fence::subjects;
 use crate::text::caption::reply::{Reply, kind_of_reply};
 
 /// Returns the story of an arrival if the message is forwarded to its stream, or if it has no subscriber.
 pub(super) fn arrives<'a>(cx: &Context<'a>, sent: EventId) -> Option<Template<'a>> {
-    let frame = cx.names().sent(sent)?.frame;
+    let frame = cx.names.sent(sent)?.frame;
     let message = frame.message()?;
     if let Frame::Server(_) = frame {
         return comes_late(cx, message);
@@ -47,15 +48,14 @@ pub(super) fn arrives<'a>(cx: &Context<'a>, sent: EventId) -> Option<Template<'a
         if Class::from_frame(frame) != Class::Publish {
             return None;
         }
-        let names = cx.names();
-        let (Entity::Stream { cluster, name }, Some(_)) =
-            names.stream_for(*to, &message.subject)?
-        else {
-            return None;
-        };
-        let stream = Word::Plain(cluster, names.world().stream(cluster, &name)?.name);
+        let jetstream = cx.world().jetstream_of(*to);
+        let mut streams = cx.world().streams().into_iter().filter(|it| it.jetstream == jetstream);
+        let view =
+            streams.find(|it| subjects(it).iter().any(|own| matches(own, &message.subject)))?;
+        let cluster = view.cluster;
+        let stream = Word::Plain(cluster, view.name);
         let what = Word::The(&message.subject);
-        if cluster == cx.cluster() {
+        if cluster == cx.cluster() || view.leader().is_none() {
             return None;
         }
         tell!(
@@ -70,7 +70,7 @@ pub(super) fn arrives<'a>(cx: &Context<'a>, sent: EventId) -> Option<Template<'a
 
 /// Returns the story of an ack that arrives after its publisher has given up.
 fn comes_late<'a>(cx: &Context<'a>, message: &Message) -> Option<Template<'a>> {
-    let client = cx.names().world().client(cx.event.place)?;
+    let client = cx.world().client(cx.event.place)?;
     let Reply::Stored(ack) = kind_of_reply(message) else { return None };
     // An ack that ends a call is not late: it answers the same message, published again.
     let ends_call = |event: &Event| {
@@ -80,22 +80,22 @@ fn comes_late<'a>(cx: &Context<'a>, message: &Message) -> Option<Template<'a>> {
         return None;
     }
     let is_late = client.ops().rev().any(|(_, op)| {
-        matches!(op.outcome.as_deref(), Some(Outcome::TimedOut { .. }))
+        matches!(op.outcome.as_deref(), Some(CallOutcome::TimedOut { .. }))
             && unanswered::stored(cx, cx.event.place, op)
                 .is_some_and(|stored| stored.seq == ack.seq)
     });
     if !is_late {
         return None;
     }
-    tell!(Topic::LateAck, "The ack arrives too late: {} has already given up", Word::Me)
+    tell!(Topic::LateAck, "The ack arrives too late: {me} has already given up")
 }
 
 /// Returns the story of a lost message, if a client waits for it.
 pub(super) fn lost<'a>(cx: &Context<'a>, sent: EventId) -> Option<Template<'a>> {
-    let SentFrame { event, to, frame } = cx.names().sent(sent)?;
+    let SentFrame { event, to, frame } = cx.names.sent(sent)?;
     let from = event.place;
     let message = frame.message()?;
-    let is_from_app = cx.names().world().client(from).is_some();
+    let is_from_app = cx.world().client(from).is_some();
     match Class::from_frame(frame) {
         Class::Ack if is_from_app && message.subject.starts_with("$JS.ACK.") => {
             tell!(Topic::AckLost, "The ack from {} is lost in transit", Word::Who(from))
@@ -104,7 +104,7 @@ pub(super) fn lost<'a>(cx: &Context<'a>, sent: EventId) -> Option<Template<'a>> 
             tell!(Topic::PublishLost, "{} is lost in transit", Word::The(&message.subject))
         }
         Class::Ack if matches!(kind_of_reply(message), Reply::Stored(_)) => {
-            let mut clients = cx.names().world().clients();
+            let mut clients = cx.world().clients();
             let waits = clients.any(|(id, state, client)| {
                 id == to && state != ProcState::Down && client.open_ops() > 0
             });
@@ -119,7 +119,7 @@ pub(super) fn lost<'a>(cx: &Context<'a>, sent: EventId) -> Option<Template<'a>> 
 
 /// Returns the story of a lost packet that TCP sends again.
 pub(super) fn late<'a>(cx: &Context<'a>, sent: EventId) -> Option<Template<'a>> {
-    let frame = cx.names().sent(sent)?.frame;
+    let frame = cx.names.sent(sent)?.frame;
     let what = match Class::from_frame(frame) {
         Class::Publish | Class::Deliver => Word::The(&frame.message()?.subject),
         Class::Ack => Word::Said("the ack"),

@@ -67,24 +67,20 @@ impl<'a> KeyChange<'a> {
     /// Returns the story of the start of the read or write.
     pub(super) fn begins(self) -> Option<Template<'a>> {
         let Self { key, value, expected_revision, .. } = self;
-        let me = Word::Me;
         match self.act {
-            OpKind::Put => tell!(Topic::KeyPut, "{} sets {} to {}", me, key, value),
-            OpKind::Create => tell!(Topic::KeyCreate, "{} tries to create {}", me, key),
-            OpKind::Update => {
-                tell!(
-                    Topic::KeyUpdate,
-                    "{} tries to update {} to {}, expecting revision {}",
-                    me,
-                    key,
-                    value,
-                    Word::Number(expected_revision)
-                )
-            }
-            OpKind::Delete => tell!(Topic::KeyDelete, "{} deletes {}", me, key),
-            OpKind::Purge => tell!(Topic::KeyPurge, "{} purges {}", me, key),
-            OpKind::Get => tell!(Topic::KeyRead, "{} reads {}", me, key),
-            OpKind::History => tell!(Topic::KeyRead, "{} reads the history of {}", me, key),
+            OpKind::Put => tell!(Topic::KeyPut, "{me} sets {} to {}", key, value),
+            OpKind::Create => tell!(Topic::KeyCreate, "{me} tries to create {}", key),
+            OpKind::Update => tell!(
+                Topic::KeyUpdate,
+                "{me} tries to update {} to {}, expecting revision {}",
+                key,
+                value,
+                Word::Number(expected_revision)
+            ),
+            OpKind::Delete => tell!(Topic::KeyDelete, "{me} deletes {}", key),
+            OpKind::Purge => tell!(Topic::KeyPurge, "{me} purges {}", key),
+            OpKind::Get => tell!(Topic::KeyRead, "{me} reads {}", key),
+            OpKind::History => tell!(Topic::KeyRead, "{me} reads the history of {}", key),
             _ => None,
         }
     }
@@ -93,21 +89,18 @@ impl<'a> KeyChange<'a> {
     /// happens.
     pub(super) fn repeated(self) -> Option<Template<'a>> {
         match self.act {
-            OpKind::Put | OpKind::Update => {
-                tell!(Topic::KeyRenewal, "{} renews {}", Word::Me, self.key)
-            }
+            OpKind::Put | OpKind::Update => tell!(Topic::KeyRenewal, "{me} renews {}", self.key),
             _ => None,
         }
     }
 
     /// Returns the story of a successful write.
     pub(super) fn succeeded(self) -> Option<Template<'a>> {
-        let me = Word::Me;
         let key = self.key;
         match self.act {
-            OpKind::Delete => tell!(Topic::Ack, "{} gets the ack: {} is deleted", me, key),
-            OpKind::Purge => tell!(Topic::Ack, "{} gets the ack: {} is purged", me, key),
-            _ => tell!(Topic::Ack, "{} gets the ack: {} is now {}", me, key, self.value),
+            OpKind::Delete => tell!(Topic::Ack, "{me} gets the ack: {} is deleted", key),
+            OpKind::Purge => tell!(Topic::Ack, "{me} gets the ack: {} is purged", key),
+            _ => tell!(Topic::Ack, "{me} gets the ack: {} is now {}", key, self.value),
         }
     }
 }

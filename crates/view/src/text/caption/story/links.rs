@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use std::mem::discriminant;
 
 use windtunnel_engine::kernel::{EventKind, ProcId};
-use windtunnel_engine::world::{ClusterId, LinkKind, World};
+use windtunnel_engine::world::{ClusterId, Event, LinkKind, World};
 
 use super::template::{Template, tell};
 use super::words::Word;
@@ -18,34 +18,7 @@ pub(super) fn of_event<'a>(cx: &Context<'a>, peer: ProcId) -> Option<Template<'a
         return None;
     }
     match &cx.event.kind {
-        EventKind::LinkCut { .. } if let Some(hub) = whole_hub(cx, peer) => {
-            tell!(Topic::LinkCut, "All links to {} are cut", Word::Cluster(hub))
-        }
-        EventKind::LinkHealed { .. } if let Some(hub) = whole_hub(cx, peer) => {
-            tell!(Topic::LinkHealed, "All links to {} are restored", Word::Cluster(hub))
-        }
-        EventKind::LinkCut { .. } => match links(cx, peer) {
-            Links::Gateway(a, b) => {
-                tell!(Topic::GatewayCut, "The gateway between {} and {} is cut", a, b)
-            }
-            Links::One(a, b) | Links::Clusters(a, b) => {
-                tell!(Topic::LinkCut, "The link between {} and {} is cut", a, b)
-            }
-            Links::Of(count, end) => tell!(Topic::LinksCut, "{} links to {} are cut", count, end),
-            Links::Several(count) => tell!(Topic::LinksCut, "{} links are cut", count),
-        },
-        EventKind::LinkHealed { .. } => match links(cx, peer) {
-            Links::Gateway(a, b) => {
-                tell!(Topic::GatewayHealed, "The gateway between {} and {} is restored", a, b)
-            }
-            Links::One(a, b) | Links::Clusters(a, b) => {
-                tell!(Topic::LinkHealed, "The link between {} and {} is restored", a, b)
-            }
-            Links::Of(count, end) => {
-                tell!(Topic::LinksHealed, "{} links to {} are restored", count, end)
-            }
-            Links::Several(count) => tell!(Topic::LinksHealed, "{} links are restored", count),
-        },
+        EventKind::LinkCut { .. } | EventKind::LinkHealed { .. } => cut_or_healed(cx, peer),
         EventKind::LinkBlocked { .. } => blocked(cx, peer),
         EventKind::LinkChanged { spec, .. } => {
             let [a, b] = ends(cx, peer);
@@ -56,16 +29,37 @@ pub(super) fn of_event<'a>(cx: &Context<'a>, peer: ProcId) -> Option<Template<'a
     }
 }
 
-/// The links affected by the same event in this step.
-enum Links<'a> {
-    One(Word<'a>, Word<'a>),
-    /// All links between two clusters.
-    Clusters(Word<'a>, Word<'a>),
-    /// All links between two clusters of a super-cluster.
-    Gateway(Word<'a>, Word<'a>),
-    /// A number of links, and the process at which they all end.
-    Of(Word<'a>, Word<'a>),
-    Several(Word<'a>),
+/// Describes all links that this step cuts or heals, by what they have in common.
+fn cut_or_healed<'a>(cx: &Context<'a>, peer: ProcId) -> Option<Template<'a>> {
+    let (state, [one, several, gateway]) = if let EventKind::LinkCut { .. } = cx.event.kind {
+        (Word::Said("cut"), [Topic::LinkCut, Topic::LinksCut, Topic::GatewayCut])
+    } else {
+        (Word::Said("restored"), [Topic::LinkHealed, Topic::LinksHealed, Topic::GatewayHealed])
+    };
+    if let Some(hub) = whole_hub(cx, peer) {
+        return tell!(one, "All links to {} are {}", Word::Cluster(hub), state);
+    }
+    let world = cx.world();
+    let here = cx.cluster();
+    let there = world.cluster_of(peer).unwrap_or(ClusterId::FIRST);
+    let [a, b] = [here, there].map(Word::Cluster);
+    let pairs = world.processes_of(here).count() * world.processes_of(there).count();
+    if world.gateway_between(cx.event.place, peer).is_some() && cx.alike().len() == pairs {
+        return tell!(gateway, "The gateway between {} and {} is {}", a, b, state);
+    }
+    let count = affected_links(cx);
+    let number = Word::Spelled(count as u64);
+    match common_end(cx, peer) {
+        _ if count == 1 => tell!(one, "The link between {me} and {} is {}", Word::Who(peer), state),
+        // The only server of a cluster stands for that cluster.
+        Some(end) if here == there || count != pairs || world.server(end).is_none() => {
+            tell!(several, "{} links to {} are {}", number, Word::Who(end), state)
+        }
+        _ if affects_all_links(cx, here, there) => {
+            tell!(one, "The link between {} and {} is {}", a, b, state)
+        }
+        _ => tell!(several, "{} links are {}", number, state),
+    }
 }
 
 /// Returns the clusters that are linked to a hub; none unless there are several, and all are its leaves.
@@ -84,11 +78,11 @@ pub(super) fn spokes(world: &World, hub: ClusterId) -> Option<Vec<ClusterId>> {
 /// Returns the hub at an end of the link to a peer, if the same has just happened to all its links. That may
 /// have taken several commands.
 fn whole_hub(cx: &Context<'_>, peer: ProcId) -> Option<ClusterId> {
-    let world = cx.names().world();
+    let world = cx.world();
     let mut ends = [cx.event.place, peer].into_iter().filter_map(|end| world.cluster_of(end));
     let (hub, spokes) = ends.find_map(|end| Some((end, spokes(world, end)?)))?;
     let mut changed = BTreeSet::new();
-    for event in cx.names().trace().iter().rev().take_while(|it| it.at == cx.event.at) {
+    for event in cx.names.trace().iter().rev().take_while(|it| it.at == cx.event.at) {
         if let EventKind::LinkCut { peer } | EventKind::LinkHealed { peer } = event.kind {
             if discriminant(&event.kind) != discriminant(&cx.event.kind) {
                 break;
@@ -102,63 +96,37 @@ fn whole_hub(cx: &Context<'_>, peer: ProcId) -> Option<ClusterId> {
 }
 
 fn has_server(cx: &Context<'_>, one: ProcId, other: ProcId) -> bool {
-    [one, other].into_iter().any(|end| cx.names().world().server(end).is_some())
+    [one, other].into_iter().any(|end| cx.world().server(end).is_some())
+}
+
+/// Returns the ends of the link that an event cuts, blocks or heals.
+const fn changed_link(event: &Event) -> Option<[ProcId; 2]> {
+    match event.kind {
+        EventKind::LinkCut { peer }
+        | EventKind::LinkHealed { peer }
+        | EventKind::LinkBlocked { peer } => Some([event.place, peer]),
+        _ => None,
+    }
 }
 
 /// Returns the number of links of servers to which the same happens in this step.
 fn affected_links(cx: &Context<'_>) -> usize {
     let alike =
         cx.step.events().filter(|it| discriminant(&it.kind) == discriminant(&cx.event.kind));
-    let links = alike.filter(|event| match event.kind {
-        EventKind::LinkCut { peer }
-        | EventKind::LinkHealed { peer }
-        | EventKind::LinkBlocked { peer } => has_server(cx, event.place, peer),
-        _ => false,
-    });
-    links.count()
+    alike.filter_map(changed_link).filter(|[a, b]| has_server(cx, *a, *b)).count()
 }
 
 /// Returns the process at which all links end that change in this step, if there is one.
 fn common_end(cx: &Context<'_>, peer: ProcId) -> Option<ProcId> {
-    let is_end_of_all = |end: &ProcId| {
-        cx.step.events().all(|event| match event.kind {
-            EventKind::LinkCut { peer }
-            | EventKind::LinkHealed { peer }
-            | EventKind::LinkBlocked { peer } => [event.place, peer].contains(end),
-            _ => true,
-        })
-    };
+    let is_end_of_all =
+        |end: &ProcId| cx.step.events().filter_map(changed_link).all(|it| it.contains(end));
     [cx.event.place, peer].into_iter().find(is_end_of_all)
-}
-
-fn links<'a>(cx: &Context<'a>, peer: ProcId) -> Links<'a> {
-    let here = cx.cluster();
-    let there = cx.names().world().cluster_of(peer).unwrap_or(ClusterId::FIRST);
-    let world = cx.names().world();
-    let pairs = world.processes_of(here).count() * world.processes_of(there).count();
-    if world.gateway_between(cx.event.place, peer).is_some() && cx.alike().len() == pairs {
-        return Links::Gateway(Word::Cluster(here), Word::Cluster(there));
-    }
-    let count = affected_links(cx);
-    if count == 1 {
-        return Links::One(Word::Me, Word::Who(peer));
-    }
-    match common_end(cx, peer) {
-        // The only server of a cluster stands for that cluster.
-        Some(end) if here == there || count != pairs || world.server(end).is_none() => {
-            Links::Of(Word::Spelled(count as u64), Word::Who(end))
-        }
-        _ if affects_all_links(cx, here, there) => {
-            Links::Clusters(Word::Cluster(here), Word::Cluster(there))
-        }
-        _ => Links::Several(Word::Spelled(count as u64)),
-    }
 }
 
 /// Returns the story of a link that is blocked in one direction, or in both.
 fn blocked<'a>(cx: &Context<'a>, peer: ProcId) -> Option<Template<'a>> {
     let [from, to] = ends(cx, peer);
-    let link = cx.names().world().sim().link(cx.event.place, peer);
+    let link = cx.world().sim().link(cx.event.place, peer);
     let is_both_ways = link.is_some_and(|link| link.blocked == [true; 2]);
     // A link that is blocked both ways has two events.
     let count = affected_links(cx) / if is_both_ways { 2 } else { 1 };
@@ -188,7 +156,7 @@ fn blocked<'a>(cx: &Context<'a>, peer: ProcId) -> Option<Template<'a>> {
 /// Returns the ends of the link to a peer: their clusters, if the same happens to all links between these.
 fn ends<'a>(cx: &Context<'a>, peer: ProcId) -> [Word<'a>; 2] {
     let here = cx.cluster();
-    let there = cx.names().world().cluster_of(peer).unwrap_or(here);
+    let there = cx.world().cluster_of(peer).unwrap_or(here);
     if affects_all_links(cx, here, there) {
         return [Word::Cluster(here), Word::Cluster(there)];
     }
@@ -197,7 +165,7 @@ fn ends<'a>(cx: &Context<'a>, peer: ProcId) -> [Word<'a>; 2] {
 
 /// Returns whether this step changes every link between the servers of two different clusters.
 fn affects_all_links(cx: &Context<'_>, one: ClusterId, other: ClusterId) -> bool {
-    let world = cx.names().world();
+    let world = cx.world();
     let is_affected = |a: ProcId, b: ProcId| {
         cx.step.events().any(|event| match event.kind {
             EventKind::LinkCut { peer }

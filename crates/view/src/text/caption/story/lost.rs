@@ -1,16 +1,15 @@
 //! Stories about what is lost although it was acknowledged: messages after a crash, and overwritten updates.
 
 use windtunnel_engine::client::kv::{KvError, KvResult, OpKind};
-use windtunnel_engine::client::{Call, Client, OpRecord, Outcome};
-use windtunnel_engine::kernel::EventKind;
+use windtunnel_engine::client::{Call, CallOutcome, Client, OpRecord};
 use windtunnel_engine::server::Note;
-use windtunnel_engine::world;
 use windtunnel_engine::world::results::Count;
 
 use super::call::AppCall;
 use super::template::{Template, tell};
 use super::words::Word;
 use super::{Context, Topic};
+use crate::base::notes::server_note;
 
 /// The number of a client's latest calls that are searched.
 const MAX_CALLS_SEARCHED: usize = 20;
@@ -22,11 +21,11 @@ pub(super) fn messages<'a>(
     stream: &str,
     name: Word<'a>,
 ) -> Option<Template<'a>> {
-    let previous_election = cx.earlier(|event| match &event.kind {
-        EventKind::Note(world::Note::Server(Note::Elected { group: of, .. })) => **of == *group,
+    let previous_election = cx.earlier(|event| match server_note(event) {
+        Some(Note::Elected { group: of, .. }) => **of == *group,
         _ => false,
     });
-    let results = cx.names().world().results();
+    let results = cx.world().results();
     let lost = results.entries(Count::Lost).filter(|entry| {
         let mut streams = entry.message.originals().map(|placement| &placement.stream);
         previous_election.is_none_or(|previous_election| entry.moment.at >= previous_election.at)
@@ -39,8 +38,7 @@ pub(super) fn messages<'a>(
     let messages_are = Word::Said(if count == 1 { "message is" } else { "messages are" });
     tell!(
         Topic::AckedButLost,
-        "{} now leads {}. {} acknowledged {} lost",
-        Word::Me,
+        "{me} now leads {}. {} acknowledged {} lost",
         name,
         Word::Spelled(count),
         messages_are
@@ -50,7 +48,7 @@ pub(super) fn messages<'a>(
 /// Returns the story of a counter's put, if another client has written the key since the counter read it.
 pub(super) fn update<'a>(cx: &Context<'a>, app_call: AppCall<'a>) -> Option<Template<'a>> {
     let Call::Kv(put) = &*app_call.op.call else { return None };
-    let world = cx.names().world();
+    let world = cx.world();
     let counter = world.client(app_call.by).filter(|client| is_counter(client))?;
     if !app_call.op.own || put.act != OpKind::Put {
         return None;
@@ -58,8 +56,8 @@ pub(super) fn update<'a>(cx: &Context<'a>, app_call: AppCall<'a>) -> Option<Temp
     let written = revision(app_call.op)?;
     let read = counter.ops().rev().take(MAX_CALLS_SEARCHED).find_map(|(_, op)| {
         match op.outcome.as_deref()? {
-            Outcome::Kv(Ok(KvResult::Entry(entry))) => Some(entry.revision),
-            Outcome::Kv(Err(KvError::KeyNotFound)) => Some(0),
+            CallOutcome::Kv(Ok(KvResult::Entry(entry))) => Some(entry.revision),
+            CallOutcome::Kv(Err(KvError::KeyNotFound)) => Some(0),
             _ => None,
         }
     })?;
@@ -75,8 +73,7 @@ pub(super) fn update<'a>(cx: &Context<'a>, app_call: AppCall<'a>) -> Option<Temp
     let value = Word::Value(put.value.as_bytes());
     tell!(
         Topic::UpdateLost,
-        "{} writes {} to {}, overwriting what {} has just written. That update is lost",
-        Word::Me,
+        "{me} writes {} to {}, overwriting what {} has just written. That update is lost",
         value,
         key,
         Word::Who(other)
@@ -90,7 +87,7 @@ fn is_counter(client: &Client) -> bool {
 /// Returns the revision that a call has written.
 fn revision(op: &OpRecord) -> Option<u64> {
     match op.outcome.as_deref()? {
-        Outcome::Kv(Ok(KvResult::Revision(revision))) => Some(*revision),
+        CallOutcome::Kv(Ok(KvResult::Revision(revision))) => Some(*revision),
         _ => None,
     }
 }

@@ -43,10 +43,13 @@ use std::sync::Arc;
 
 use windtunnel_engine::client::{self, Behaviour};
 use windtunnel_engine::kernel::{EventKind, ProcId};
+use windtunnel_engine::nats::Message;
+use windtunnel_engine::server::Note::Stored;
 use windtunnel_engine::world::{ClusterId, Event, Input, JetStreamId, Note, StreamView, World};
 
 use super::HopEvents;
 use crate::base::names::Names;
+use crate::base::notes::{client_note, server_note};
 use crate::events::step_index::Hop;
 use crate::model::Caption;
 use crate::model::caption_builder::CaptionBuilder;
@@ -90,11 +93,8 @@ impl Story {
 
     /// Returns a story for a setting or a restart that has changed nothing; none for any other input.
     pub fn of_redundant_input(world: &World, step: Hop, input: &Input) -> Option<Self> {
-        let keeps_settings = |event: &Event| match &event.kind {
-            EventKind::Note(Note::Client(client::Note::BehaviourChanged {
-                behaviour,
-                changes,
-            })) => {
+        let keeps_settings = |event: &Event| match client_note(event) {
+            Some(client::Note::BehaviourChanged { behaviour, changes }) => {
                 // The story of a publisher describes its state, which is true either way.
                 changes.is_empty() && !matches!(**behaviour, Behaviour::Publisher(_))
             }
@@ -171,8 +171,7 @@ fn write(cx: &Context<'_>, template: Template<'_>, hop: &Hop) -> Story {
     let (label, process) = match label {
         Label::Fixed(label) => (label.to_owned(), None),
         Label::OfProcess(does) => {
-            let named = words.iter().find_map(|word| word.process(cx));
-            let process = named.unwrap_or(cx.event.place);
+            let process = cx.event.place;
             (format!("{} {does}", cx.names.world().short_name(process)), Some(process))
         }
     };
@@ -195,23 +194,23 @@ struct Context<'a> {
 }
 
 impl<'a> Context<'a> {
-    fn names(&self) -> Names<'a> {
-        self.names
+    fn world(&self) -> &'a World {
+        self.names.world()
     }
 
     /// Returns the event's cluster.
     fn cluster(&self) -> ClusterId {
-        self.names().world().cluster_of(self.event.place).unwrap_or(ClusterId(0))
+        self.world().cluster_of(self.event.place).unwrap_or(ClusterId(0))
     }
 
     /// Returns the JetStream that the event's cluster belongs to.
     fn jetstream(&self) -> JetStreamId {
-        self.names().world().jetstream_of(self.event.place)
+        self.world().jetstream_of(self.event.place)
     }
 
     /// Looks up a stream in the event's cluster.
     fn view(&self, stream: &str) -> Option<StreamView<'a>> {
-        self.names().world().stream(self.cluster(), stream)
+        self.world().stream(self.cluster(), stream)
     }
 
     /// Returns the word for a stream in the event's cluster.
@@ -229,28 +228,32 @@ impl<'a> Context<'a> {
         if let Some(message) = self.message(stream, seq) {
             return &message.subject;
         }
-        let stored = self.earlier(|event| match &event.kind {
-            EventKind::Note(Note::Server(windtunnel_engine::server::Note::Stored {
-                stream: of,
-                seq: n,
-                ..
-            })) => **of == *stream && *n == seq,
-            _ => false,
+        let stored = self.before().find_map(|event| match server_note(event)? {
+            Stored { stream: of, seq: n, subject, .. } if **of == *stream && *n == seq => {
+                Some(subject)
+            }
+            _ => None,
         });
-        match stored.map(|event| &event.kind) {
-            Some(EventKind::Note(Note::Server(windtunnel_engine::server::Note::Stored {
-                subject,
-                ..
-            }))) => subject,
-            _ => "",
-        }
+        stored.map_or("", |subject| subject)
     }
 
     /// Returns the last matching event before this step.
     fn earlier(&self, is_wanted: impl Fn(&'a Event) -> bool) -> Option<&'a Event> {
-        let before =
-            self.names.trace().iter().rev().skip_while(|event| event.id >= self.step.first);
-        before.take(MAX_EVENTS_SEARCHED).find(|event| is_wanted(event))
+        self.before().find(|event| is_wanted(event))
+    }
+
+    /// Returns the recent events before this step, newest first.
+    fn before(&self) -> impl Iterator<Item = &'a Event> {
+        let newest_first = self.names.trace().iter().rev();
+        newest_first.skip_while(|event| event.id >= self.step.first).take(MAX_EVENTS_SEARCHED)
+    }
+
+    /// Returns the message that has arrived in this step.
+    fn arrived(&self) -> Option<&'a Message> {
+        self.step.events().find_map(|event| match &event.kind {
+            EventKind::Arrived { sent, .. } => self.names.sent(*sent)?.frame.message(),
+            _ => None,
+        })
     }
 
     /// Returns the processes where the same kind of event happened in this step.

@@ -24,43 +24,42 @@ const MAX_CAUSES_SEARCHED: usize = 60;
 
 /// Returns the story of an event at a program; none if it has none, or the same as at any application.
 pub(super) fn of_event<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
-    let program = cx.names().world().program(cx.event.place)?;
-    let me = Word::Me;
+    let program = cx.world().program(cx.event.place)?;
     match &cx.event.kind {
         EventKind::Input(NodeInput::Program(input)) => match input {
             ProgramInput::Run { language, .. } => {
-                tell!(Topic::ProgramRuns, "{} runs your {} code", me, Word::Said(language.label()))
+                tell!(Topic::ProgramRuns, "{me} runs your {} code", Word::Said(language.label()))
             }
             ProgramInput::Interrupt => {
-                tell!(Topic::Interrupted, "{} is interrupted, as if by Ctrl+C", me)
+                tell!(Topic::Interrupted, "{me} is interrupted, as if by Ctrl+C")
             }
-            ProgramInput::End { .. } => tell!(Topic::ProgramEnds, "{} ends", me),
+            ProgramInput::End { .. } => tell!(Topic::ProgramEnds, "{me} ends"),
             ProgramInput::Reply(_) => None,
         },
         EventKind::Note(Note::Client(client::Note::Program(note))) => match note {
             ProgramNote::Sends { .. } => None,
             ProgramNote::Prints(text) => {
                 let line = text.lines().map(str::trim).find(|line| !line.is_empty())?;
-                tell!(Topic::Prints, "{} prints {}", me, Word::Value(line.as_bytes()))
+                tell!(Topic::Prints, "{me} prints {}", Word::Value(line.as_bytes()))
             }
             ProgramNote::Done { failed: true, .. } if !program.is_interrupted() => {
-                tell!(Topic::ProgramFails, "{} stops with an error", me)
+                tell!(Topic::ProgramFails, "{me} stops with an error")
             }
             ProgramNote::Done { .. } => {
-                tell!(Topic::ProgramDone, "{} has reached the end of its code", me)
+                tell!(Topic::ProgramDone, "{me} has reached the end of its code")
             }
         },
         EventKind::Note(Note::Client(client::Note::Connected { server })) => {
-            tell!(Topic::Connected, "{} connects to {}", me, Word::Who(*server))
+            tell!(Topic::Connected, "{me} connects to {}", Word::Who(*server))
         }
         EventKind::Sent { frame: Frame::Client(ClientOp::Pub(message)), .. } => publishes(message),
         EventKind::Sent { frame: Frame::Client(ClientOp::Sub { subject, .. }), .. } => {
             if inbox_owner(subject).is_some() {
                 return None;
             }
-            tell!(Topic::Subscribe, "{} subscribes to {}", me, Word::Code(subject))
+            tell!(Topic::Subscribe, "{me} subscribes to {}", Word::Code(subject))
         }
-        EventKind::Arrived { sent, .. } => match cx.names().sent(*sent)?.frame {
+        EventKind::Arrived { sent, .. } => match cx.names.sent(*sent)?.frame {
             Frame::Server(ServerOp::Msg { message, .. }) => receives(cx, *sent, message),
             _ => None,
         },
@@ -69,7 +68,6 @@ pub(super) fn of_event<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
 }
 
 fn publishes(message: &Message) -> Option<Template<'_>> {
-    let me = Word::Me;
     let subject = &*message.subject;
     if let Some(change) = KeyChange::from_message(message) {
         return change.begins();
@@ -78,38 +76,32 @@ fn publishes(message: &Message) -> Option<Template<'_>> {
         let seq = Word::Number(delivery.stream_seq);
         return match message.payload.get(..4) {
             None | Some(b"+ACK") => {
-                tell!(Topic::WorkDone, "{} sends the ack for message {}", me, seq)
+                tell!(Topic::WorkDone, "{me} sends the ack for message {}", seq)
             }
-            Some(b"-NAK") => tell!(Topic::Nak, "{} sends a nak for message {}", me, seq),
-            Some(b"+TER") => tell!(Topic::Term, "{} sends a term for message {}", me, seq),
-            _ => tell!(Topic::KeepsWorking, "{} is still working on message {}", me, seq),
+            Some(b"-NAK") => tell!(Topic::Nak, "{me} sends a nak for message {}", seq),
+            Some(b"+TER") => tell!(Topic::Term, "{me} sends a term for message {}", seq),
+            _ => tell!(Topic::KeepsWorking, "{me} is still working on message {}", seq),
         };
     }
     match SubjectKind::parse(subject) {
         Some(SubjectKind::Meta { .. }) => {
-            tell!(Topic::Upload, "{} stores the metadata for {}", me, Word::Name(subject))
+            tell!(Topic::Upload, "{me} stores the metadata for {}", Word::Name(subject))
         }
-        Some(_) => tell!(Topic::ChunkUpload, "{} uploads a chunk", me),
+        Some(_) => tell!(Topic::ChunkUpload, "{me} uploads a chunk"),
         None if is_api(subject) => asks(subject),
         // Any other JetStream subject is flow control, which has no story.
         None if subject.starts_with("$JS.") => None,
         None if inbox_owner(subject).is_some() => {
-            tell!(Topic::Reply, "{} replies to the request", me)
+            tell!(Topic::Reply, "{me} replies to the request")
         }
-        None => tell!(Topic::Publish, "{} publishes to {}", me, Word::Code(subject)),
+        None => tell!(Topic::Publish, "{me} publishes to {}", Word::Code(subject)),
     }
 }
 
 /// Returns the story of a request to the JetStream API.
 fn asks(subject: &str) -> Option<Template<'_>> {
-    let me = Word::Me;
     if let Some(at) = subject.find(".$KV.") {
-        return tell!(
-            Topic::ProgramReadsKey,
-            "{} reads {}",
-            me,
-            Word::Name(subject.get(at + 1..)?)
-        );
+        return tell!(Topic::ProgramReadsKey, "{me} reads {}", Word::Name(subject.get(at + 1..)?));
     }
     let topic = if subject.contains(".INFO") || subject.contains(".NAMES") {
         Topic::ApiLookup
@@ -119,16 +111,13 @@ fn asks(subject: &str) -> Option<Template<'_>> {
     match subject.split_once(".CONSUMER.MSG.NEXT.") {
         Some((_, names)) => {
             let consumer = Word::Code(names.rsplit('.').next()?);
-            tell!(Topic::Fetch, "{} asks the consumer {} for messages", me, consumer)
+            tell!(Topic::Fetch, "{me} asks the consumer {} for messages", consumer)
         }
-        None => {
-            tell!(topic, "{} calls the JetStream API: {}", me, Word::Api(subject))
-        }
+        None => tell!(topic, "{me} calls the JetStream API: {}", Word::Api(subject)),
     }
 }
 
 fn receives<'a>(cx: &Context<'a>, sent: EventId, message: &'a Message) -> Option<Template<'a>> {
-    let me = Word::Me;
     let subject = &*message.subject;
     match (SubjectKind::parse(subject), Delivery::from_message(message)) {
         (Some(SubjectKind::Key { .. }), _) => {
@@ -136,74 +125,64 @@ fn receives<'a>(cx: &Context<'a>, sent: EventId, message: &'a Message) -> Option
             return match kv::Operation::from_message(message) {
                 // A list of keys asks for headers only.
                 kv::Operation::Put if message.header("Nats-Msg-Size").is_some() => {
-                    tell!(Topic::ProgramSeesKey, "{} sees the key {}", me, key)
+                    tell!(Topic::ProgramSeesKey, "{me} sees the key {}", key)
                 }
                 kv::Operation::Put => tell!(
                     Topic::ProgramSeesKey,
-                    "{} sees that {} is {}",
-                    me,
+                    "{me} sees that {} is {}",
                     key,
                     Word::Value(&message.payload)
                 ),
-                _ => tell!(Topic::ProgramSeesKey, "{} sees that {} is gone", me, key),
+                _ => tell!(Topic::ProgramSeesKey, "{me} sees that {} is gone", key),
             };
         }
         (Some(_), _) => return None,
         (None, Some(from)) => {
             let what = Word::Item(subject, from.stream_seq);
             return match from.deliveries {
-                0 | 1 => tell!(Topic::DeliveryReceived, "{} gets {}", me, what),
-                _ => {
-                    tell!(
-                        Topic::ReceivedAgain,
-                        "{} gets {} on delivery attempt {}",
-                        me,
-                        what,
-                        Word::Number(from.deliveries)
-                    )
-                }
+                0 | 1 => tell!(Topic::DeliveryReceived, "{me} gets {}", what),
+                _ => tell!(
+                    Topic::ReceivedAgain,
+                    "{me} gets {} on delivery attempt {}",
+                    what,
+                    Word::Number(from.deliveries)
+                ),
             };
         }
         (None, None) if inbox_owner(subject).is_none() => {
-            return tell!(Topic::Received, "{} gets a message on {}", me, Word::Code(subject));
+            return tell!(Topic::Received, "{me} gets a message on {}", Word::Code(subject));
         }
         (None, None) => {}
     }
     let request = request(cx, sent, subject);
     match kind_of_reply(message) {
-        Reply::Stored(ack) if ack.duplicate => {
-            tell!(
-                Topic::ProgramKnownId,
-                "{} gets an ack marked as a duplicate: the message is not stored again",
-                me
-            )
-        }
+        Reply::Stored(ack) if ack.duplicate => tell!(
+            Topic::ProgramKnownId,
+            "{me} gets an ack marked as a duplicate: the message is not stored again"
+        ),
         Reply::Stored(ack) => match request.and_then(KeyChange::from_message) {
             Some(change) => change.succeeded(),
-            None => {
-                tell!(
-                    Topic::Ack,
-                    "{} gets the ack: it is stored as message {}",
-                    me,
-                    Word::Number(ack.seq)
-                )
-            }
+            None => tell!(
+                Topic::Ack,
+                "{me} gets the ack: it is stored as message {}",
+                Word::Number(ack.seq)
+            ),
         },
         Reply::Refused => {
-            tell!(Topic::ProgramRejected, "{} gets an error: {}", me, Word::Refusal(message))
+            tell!(Topic::ProgramRejected, "{me} gets an error: {}", Word::Refusal(message))
         }
         // A library looks things up before it creates them, so this may be no news at all.
         Reply::ApiError => {
-            tell!(Topic::ProgramApiError, "{} gets the reply: {}", me, Word::Refusal(message))
+            tell!(Topic::ProgramApiError, "{me} gets the reply: {}", Word::Refusal(message))
         }
         Reply::NoResponders => {
-            tell!(Topic::ProgramNoResponders, "{} gets an error: no responders", me)
+            tell!(Topic::ProgramNoResponders, "{me} gets an error: no responders")
         }
         _ if request.is_some_and(|request| !is_api(&request.subject)) => {
             if message.payload.is_empty() {
-                return tell!(Topic::AnswerReceived, "{} gets an empty reply", me);
+                return tell!(Topic::AnswerReceived, "{me} gets an empty reply");
             }
-            tell!(Topic::AnswerReceived, "{} gets the reply: {}", me, Word::Value(&message.payload))
+            tell!(Topic::AnswerReceived, "{me} gets the reply: {}", Word::Value(&message.payload))
         }
         _ => None,
     }
@@ -211,9 +190,9 @@ fn receives<'a>(cx: &Context<'a>, sent: EventId, message: &'a Message) -> Option
 
 /// Returns the program's request that a frame to this inbox answers.
 fn request<'a>(cx: &Context<'a>, sent: EventId, inbox: &str) -> Option<&'a Message> {
-    let at_program = causes(cx.names(), sent)
+    let at_program = causes(cx.names, sent)
         .take(MAX_CAUSES_SEARCHED)
         .filter(|event| event.place == cx.event.place);
-    let mut messages = at_program.filter_map(|event| cx.names().sent(event.id)?.frame.message());
+    let mut messages = at_program.filter_map(|event| cx.names.sent(event.id)?.frame.message());
     messages.find(|message| message.reply.as_deref() == Some(inbox))
 }

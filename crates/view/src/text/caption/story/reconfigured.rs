@@ -18,7 +18,7 @@ pub(super) fn stream<'a>(cx: &Context<'a>, stream: &'a Arc<str>) -> Option<Templ
 }
 
 fn change<'a>(cx: &Context<'a>, stream: &'a str, name: Word<'a>) -> Option<Template<'a>> {
-    let hosted = cx.names().world().server(cx.event.place)?.stream(stream)?;
+    let hosted = cx.world().server(cx.event.place)?.stream(stream)?;
     let old = hosted.previous_config.as_ref()?;
     let new = hosted.stream.config();
     if old.mirror.is_some() && new.mirror.is_none() {
@@ -60,7 +60,7 @@ fn change<'a>(cx: &Context<'a>, stream: &'a str, name: Word<'a>) -> Option<Templ
 
 /// Returns the word for the stream that a source names, which need not exist.
 fn origin<'a>(cx: &Context<'a>, source: &'a StreamSource) -> Word<'a> {
-    let world = cx.names().world();
+    let world = cx.world();
     let streams = world.streams();
     match origin_of(world, &streams, cx.cluster(), source) {
         Some(origin) => Word::Stream(origin.cluster, origin.name),

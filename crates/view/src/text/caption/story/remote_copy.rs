@@ -20,8 +20,8 @@ pub(super) struct RemoteCopy {
 /// Returns the message that arrives at `stream` in this step; none if its origin is in the same cluster, or
 /// if it is too old to be tracked.
 pub(super) fn arriving(cx: &Context<'_>, stream: &str) -> Option<RemoteCopy> {
-    let world = cx.names().world();
-    let mut hops = causes(cx.names(), cx.event.id).filter_map(|cause| match &cause.kind {
+    let world = cx.world();
+    let mut hops = causes(cx.names, cx.event.id).filter_map(|cause| match &cause.kind {
         EventKind::Sent { frame, .. } => Some((cause.place, frame.message())),
         _ => None,
     });

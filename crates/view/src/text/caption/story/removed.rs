@@ -30,7 +30,7 @@ pub(super) fn removed<'a>(
     let first = messages.first()?;
     let seq = first.id.seq;
     let view = cx.view(stream)?;
-    let tracked = cx.names().world().tracked_as(&view.key(), first.id);
+    let tracked = cx.world().tracked_as(&view.key(), first.id);
     let placement = tracked.and_then(|it| it.placement(&view.key(), first.id));
     let subject = placement.map_or_else(|| cx.subject(stream, seq), |it| &it.subject);
     let name = cx.stream(stream);
@@ -134,7 +134,7 @@ fn expired_key<'a>(
             why
         );
     }
-    if view.config()?.delete_marker_ttl().is_none() && is_watched(cx.names().world(), &view) {
+    if view.config()?.delete_marker_ttl().is_none() && is_watched(cx.world(), &view) {
         return tell!(
             Topic::KeyExpires,
             "The key {} expires {}. Without a marker, watchers are not notified",
@@ -179,7 +179,7 @@ pub(super) fn kept_for_other<'a>(
         return None;
     }
     let subject = &cx.message(stream, seq)?.subject;
-    let consumers = cx.names().world().consumers_of(cx.cluster(), stream);
+    let consumers = cx.world().consumers_of(cx.cluster(), stream);
     let other = consumers.iter().filter(|it| it.serves().is_none()).find(|it| {
         it.best()
             .is_some_and(|best| best.consumer.matches(subject) && !best.consumer.has_passed(seq))
@@ -201,7 +201,7 @@ fn foreign_acker(
     placement: Option<&Placement>,
 ) -> Option<ProcId> {
     let id = placement?.id;
-    let logs = cx.names().world().consumer_logs(&view.key());
+    let logs = cx.world().consumer_logs(&view.key());
     let mut acks = logs.into_iter().filter_map(|log| log.deliveries(id)?.end);
     acks.find(|ack| ack.meant_for.is_some())?.by
 }

@@ -23,7 +23,6 @@ use crate::query::bucket::Loss;
 use crate::query::stream_content::{is_tombstone, newest};
 
 pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'a>> {
-    let me = Word::Me;
     match note {
         Note::Consumer { stream, consumer, what } => consumer::consumer(cx, stream, consumer, what),
         Note::Sourcing { stream, origin, source, kind, what } => {
@@ -43,7 +42,7 @@ pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'
         }
         Note::Orphaned { .. } => exact(Topic::StreamLost),
         Note::MembersChanged { group, members } if **group == *META => {
-            if !cx.names().world().server(cx.event.place)?.meta()?.is_leader() {
+            if !cx.world().server(cx.event.place)?.meta()?.is_leader() {
                 return None;
             }
             let [total, majority] =
@@ -69,16 +68,13 @@ pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'
                 Word::All(members)
             )
         }
-        Note::SnapshotInstalled { group, .. } => {
-            tell!(
-                Topic::CatchesUp,
-                "{} catches up from a snapshot of {}",
-                me,
-                cx.stream(stream_of(cx, group)?)
-            )
-        }
+        Note::SnapshotInstalled { group, .. } => tell!(
+            Topic::CatchesUp,
+            "{me} catches up from a snapshot of {}",
+            cx.stream(stream_of(cx, group)?)
+        ),
         Note::JetStreamStopped { .. } => {
-            tell!(Topic::JetstreamStops, "{} stops JetStream and warns any connected clients", me)
+            tell!(Topic::JetstreamStops, "{me} stops JetStream and warns any connected clients")
         }
         Note::Traced { .. } => exact(Topic::Traced),
         // Told only for the last server that had the stream.
@@ -89,7 +85,7 @@ pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'
         Note::Proposed { .. } | Note::Appended { .. } if is_routine(cx, Prospect::Unknown) => None,
         Note::Committed { .. } | Note::Stored { .. } if is_routine(cx, Prospect::Succeeds) => None,
         Note::Rejected { .. } if is_routine(cx, Prospect::Fails) => None,
-        Note::Proposed { group, .. } if cx.names().world().topology().clusters.len() > 1 => {
+        Note::Proposed { group, .. } if cx.world().topology().clusters.len() > 1 => {
             let what = Word::The(copied_subject_in_step(cx)?);
             tell!(
                 Topic::Taken,
@@ -99,7 +95,7 @@ pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'
             )
         }
         Note::Appended { .. } if appends_committed_message(cx)? => {
-            tell!(Topic::CatchesUp, "{} catches up with the others", me)
+            tell!(Topic::CatchesUp, "{me} catches up with the others")
         }
         Note::Committed { .. } => {
             let (stream, seq) = cx.step.server_note(|note| match note {
@@ -111,32 +107,26 @@ pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'
         Note::Stored { stream, seq, .. } if is_only_copy(cx, stream) => {
             stored_story(cx, stream, *seq)
         }
-        Note::Duplicate { stream, seq } => {
-            tell!(
-                Topic::KnownId,
-                "{} recognises the ID from message {} and discards the duplicate",
-                cx.stream(stream),
-                Word::Number(*seq)
-            )
-        }
-        Note::Unwanted { stream, .. } => {
-            tell!(
-                Topic::NotKept,
-                "{} drops the message {}",
-                cx.stream(stream),
-                Word::WhyRemoved(RemovalCause::Unwanted, 1)
-            )
-        }
+        Note::Duplicate { stream, seq } => tell!(
+            Topic::KnownId,
+            "{} recognises the ID from message {} and discards the duplicate",
+            cx.stream(stream),
+            Word::Number(*seq)
+        ),
+        Note::Unwanted { stream, .. } => tell!(
+            Topic::NotKept,
+            "{} drops the message {}",
+            cx.stream(stream),
+            Word::WhyRemoved(RemovalCause::Unwanted, 1)
+        ),
         Note::Rejected { stream, error } => match Loss::from_event(cx.step.past, cx.event) {
             Some(loss) => rejected_update(cx, stream, &loss),
-            None => {
-                tell!(
-                    Topic::Rejected,
-                    "{} rejects the message: {}",
-                    cx.stream(stream),
-                    Word::WhyRejected(error)
-                )
-            }
+            None => tell!(
+                Topic::Rejected,
+                "{} rejects the message: {}",
+                cx.stream(stream),
+                Word::WhyRejected(error)
+            ),
         },
         Note::Removed { stream, count, reason, messages, .. } if is_at_leader(cx, stream) => {
             removed(cx, stream, *count, *reason, messages)
@@ -157,7 +147,7 @@ fn stored_story<'a>(cx: &Context<'a>, stream: &'a Arc<str>, seq: u64) -> Option<
     let revision = Word::Number(seq);
     let majority = Word::MajorityOf(copies);
     // With several clusters, the story that the stream takes the message is enough, so this one weighs less.
-    let is_single_cluster = cx.names().world().topology().clusters.len() == 1;
+    let is_single_cluster = cx.world().topology().clusters.len() == 1;
     let by_majority =
         if is_single_cluster { Topic::StoredByMajority } else { Topic::StoredAfterTaken };
     match SubjectKind::parse(&message.subject) {
@@ -172,36 +162,13 @@ fn stored_story<'a>(cx: &Context<'a>, stream: &'a Arc<str>, seq: u64) -> Option<
         Some(SubjectKind::Key { .. }) if copies == 1 => {
             tell!(Topic::Stored, "{} stores the change as revision {}", stream_word, revision)
         }
-        Some(SubjectKind::Key { .. }) => {
-            tell!(
-                by_majority,
-                "{} have the change, so it is stored as revision {}",
-                majority,
-                revision
-            )
-        }
-        Some(SubjectKind::Chunk { .. }) => {
-            let view = cx.view(stream)?;
-            let stored_chunks =
-                newest(view.best()?.stream).filter(|other| other.subject == message.subject);
-            let app_call = AppCall::from_cause(cx)?;
-            let stored_chunks = stored_chunks.count() as u64;
-            let (Call::Upload(upload), Call::Object(object_op)) =
-                (&*app_call.op.call, &*app_call.outermost().op.call)
-            else {
-                return None;
-            };
-            let total = app_call.op.upload_progress()?.1 - u64::from(upload.then.is_some());
-            let topic =
-                if stored_chunks == total { Topic::LastChunkStored } else { Topic::ChunkStored };
-            tell!(
-                topic,
-                "{}: chunk {} of {} is stored",
-                Word::Code(&object_op.name),
-                Word::Number(stored_chunks),
-                Word::Number(total)
-            )
-        }
+        Some(SubjectKind::Key { .. }) => tell!(
+            by_majority,
+            "{} have the change, so it is stored as revision {}",
+            majority,
+            revision
+        ),
+        Some(SubjectKind::Chunk { .. }) => stored_chunk(cx, stream, &message.subject),
         Some(SubjectKind::Meta { .. }) => {
             let object = Word::Name(&message.subject);
             if ObjectInfo::read(&message.payload, Dialect::Python).is_ok_and(|it| it.deleted) {
@@ -246,9 +213,25 @@ fn stored_story<'a>(cx: &Context<'a>, stream: &'a Arc<str>, seq: u64) -> Option<
     }
 }
 
+fn stored_chunk<'a>(cx: &Context<'a>, stream: &str, subject: &str) -> Option<Template<'a>> {
+    let view = cx.view(stream)?;
+    let stored_chunks = newest(view.best()?.stream).filter(|other| *other.subject == *subject);
+    let app_call = AppCall::from_cause(cx)?;
+    let stored_chunks = stored_chunks.count() as u64;
+    let (Call::Upload(upload), Call::Object(object_op)) =
+        (&*app_call.op.call, &*app_call.outermost().op.call)
+    else {
+        return None;
+    };
+    let total = app_call.op.upload_progress()?.1 - u64::from(upload.then.is_some());
+    let topic = if stored_chunks == total { Topic::LastChunkStored } else { Topic::ChunkStored };
+    let [number, total] = [stored_chunks, total].map(Word::Number);
+    tell!(topic, "{}: chunk {} of {} is stored", Word::Code(&object_op.name), number, total)
+}
+
 /// Returns the publisher of a message in a stream.
 fn writer(cx: &Context<'_>, stream: &str, seq: u64) -> Option<ProcId> {
-    let world = cx.names().world();
+    let world = cx.world();
     let (_, tracked) = world.tracked_at(&cx.view(stream)?.key(), seq, Time::MAX)?;
     world.process(tracked.client.as_deref()?)
 }
@@ -293,7 +276,7 @@ fn rejected_update<'a>(cx: &Context<'a>, stream: &str, loss: &Loss) -> Option<Te
 
 /// Returns the subject of the rejected message.
 fn rejected_subject<'a>(cx: &Context<'a>) -> Option<&'a str> {
-    crate::query::causes::causes(cx.names(), cx.event.id).find_map(|cause| match &cause.kind {
+    crate::query::causes::causes(cx.names, cx.event.id).find_map(|cause| match &cause.kind {
         EventKind::Sent { frame, .. } => Some(&*frame.message()?.subject),
         _ => None,
     })
@@ -313,7 +296,7 @@ fn copied_subject_in_step<'a>(cx: &Context<'a>) -> Option<&'a str> {
 fn appends_committed_message(cx: &Context<'_>) -> Option<bool> {
     cx.step.events().find_map(|event| {
         let EventKind::Arrived { sent, .. } = &event.kind else { return None };
-        let frame = cx.names().sent(*sent)?.frame;
+        let frame = cx.names.sent(*sent)?.frame;
         frame.copied_subject().filter(|subject| !is_chunk(subject))?;
         let raft = frame.raft()?;
         let raft::Message::Append { entries, commit, .. } = &raft.message else { return None };

@@ -2,14 +2,14 @@
 
 use std::sync::Arc;
 
-use windtunnel_engine::kernel::EventKind;
 use windtunnel_engine::server;
-use windtunnel_engine::world::{Event, Note};
+use windtunnel_engine::world::Event;
 
 use super::call::AppCall;
 use super::template::{Template, tell};
 use super::words::Word;
 use super::{Context, Topic};
+use crate::base::notes::server_note;
 use crate::query::overlap::overlaps_of;
 
 /// Returns the story of a stored message, if it came from another region and a stream elsewhere has stored
@@ -19,7 +19,7 @@ pub(super) fn stored<'a>(
     stream: &'a Arc<str>,
     subject: &'a str,
 ) -> Option<Template<'a>> {
-    let world = cx.names().world();
+    let world = cx.world();
     if world.topology().links.is_empty() {
         return None;
     }
@@ -31,23 +31,17 @@ pub(super) fn stored<'a>(
     if world.cluster_of(call.by)? == cx.cluster() {
         return None;
     }
-    let stored_by_overlap = |event: &Event| match &event.kind {
-        EventKind::Note(Note::Server(server::Note::Stored {
-            stream,
-            subject: stored_subject,
-            ..
-        })) if **stored_subject == *subject => {
+    let stored_by_overlap = |event: &Event| match server_note(event) {
+        Some(server::Note::Stored { stream, subject: stored_subject, .. })
+            if **stored_subject == *subject =>
+        {
             let place = (world.cluster_of(event.place)?, stream);
             overlaps.iter().find(|it| (it.other.cluster, it.other.name) == place)
         }
         _ => None,
     };
-    let found =
-        cx.earlier(|event| event.at < call.op.started || stored_by_overlap(event).is_some())?;
-    if found.at < call.op.started {
-        return None;
-    }
-    let first = stored_by_overlap(found)?;
+    let first =
+        cx.before().take_while(|it| it.at >= call.op.started).find_map(stored_by_overlap)?;
     let other = Word::Stream(first.other.cluster, first.other.name);
     tell!(
         Topic::StoredInTwoRegions,

@@ -6,7 +6,8 @@ use super::words::Word;
 /// A topic with its sentence.
 pub(super) struct Template<'a> {
     pub(super) topic: Topic,
-    /// One or two sentences, with `{}` for each word; none for the exact sentence of the event.
+    /// One or two sentences, with `{}` for each word and `{me}` for the process at which the event
+    /// happens; none for the exact sentence of the event.
     pub(super) text: Option<&'static str>,
     pub(super) words: Vec<Word<'a>>,
 }
@@ -15,7 +16,7 @@ pub(super) struct Template<'a> {
 macro_rules! tell {
     ($topic:expr, $text:literal $(, $word:expr)* $(,)?) => {{
         // This makes the compiler reject a word too many or too few.
-        let _ = format_args!($text $(, stringify!($word))*);
+        let _ = format_args!(concat!($text, "{me}") $(, stringify!($word))*, me = "");
         Some(Template { topic: $topic, text: Some($text), words: vec![$($word),*] })
     }};
 }

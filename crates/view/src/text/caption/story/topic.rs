@@ -69,7 +69,7 @@ impl Row {
 pub(super) enum Label {
     /// A fixed label.
     Fixed(&'static str),
-    /// A label that follows the name of the first process in the sentence: "n2 crashes".
+    /// A label that follows the name of the process at which the event happens: "n2 crashes".
     OfProcess(&'static str),
 }
 

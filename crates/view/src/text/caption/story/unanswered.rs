@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use windtunnel_engine::client::{Call, OpRecord, Outcome};
+use windtunnel_engine::client::{Call, CallOutcome, OpRecord};
 use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::server::Note;
 use windtunnel_engine::world::results::Placement;
@@ -18,7 +18,7 @@ pub(super) fn stored<'a>(
     by: ProcId,
     op: &OpRecord,
 ) -> Option<&'a Arc<StoredMessage>> {
-    let world = cx.names().world();
+    let world = cx.world();
     let Call::JsPublish { message, .. } = &*op.call else { return None };
     let mut published = world.latest_messages_of(by);
     let tracked =
@@ -40,12 +40,12 @@ pub(super) struct StoredWithoutAck<'a> {
 
 /// Returns the last publish without an answer that is stored all the same.
 pub(super) fn unanswered<'a>(cx: &Context<'a>) -> Option<StoredWithoutAck<'a>> {
-    let mut clients = cx.names().world().clients();
+    let mut clients = cx.world().clients();
     clients.find_map(|(by, _, client)| {
         client.ops().rev().find_map(|(_, op)| {
             let has_given_up = match op.outcome.as_deref() {
                 None => false,
-                Some(Outcome::TimedOut { .. } | Outcome::ConnectionLost) => true,
+                Some(CallOutcome::TimedOut { .. } | CallOutcome::ConnectionLost) => true,
                 Some(_) => return None,
             };
             Some(StoredWithoutAck { message: stored(cx, by, op)?, by, has_given_up })
@@ -55,7 +55,7 @@ pub(super) fn unanswered<'a>(cx: &Context<'a>) -> Option<StoredWithoutAck<'a>> {
 
 /// Returns whether a stored message is the last one that a client has published.
 pub(super) fn is_latest(cx: &Context<'_>, by: ProcId, message: &StoredMessage) -> bool {
-    let mut ops = cx.names().world().client(by).into_iter().flat_map(|client| client.ops().rev());
+    let mut ops = cx.world().client(by).into_iter().flat_map(|client| client.ops().rev());
     let latest = ops.find(|(_, op)| matches!(*op.call, Call::JsPublish { .. }));
     latest.and_then(|(_, op)| stored(cx, by, op)).is_some_and(|it| it.id() == message.id())
 }
@@ -79,8 +79,7 @@ pub(super) fn stored_after_all<'a>(
     if cx.step.server_note(|note| matches!(note, Note::Elected { .. }).then_some(())).is_some() {
         return tell!(
             Topic::StoredAfterAll,
-            "{} now leads {}. {} is stored, although {} gave up without an ack",
-            Word::Me,
+            "{me} now leads {}. {} is stored, although {} gave up without an ack",
             stream,
             what,
             Word::Who(by)

@@ -9,18 +9,19 @@ use windtunnel_diagnosis::Tense;
 use windtunnel_diagnosis::cause::{hold, refusal, removal};
 use windtunnel_engine::client::{self, Task};
 use windtunnel_engine::jetstream::consumer::Hold;
-use windtunnel_engine::kernel::{EventKind, LinkSpec, ProcId, Span};
+use windtunnel_engine::kernel::{LinkSpec, ProcId, Span};
 use windtunnel_engine::nats::Message;
 use windtunnel_engine::nats::api::ApiError;
+use windtunnel_engine::world::ClusterId;
 use windtunnel_engine::world::bucket::{BucketKind, SubjectKind};
 use windtunnel_engine::world::results::RemovalCause;
-use windtunnel_engine::world::{ClusterId, Note};
 
 use super::nouns::{Noun, noun, numbered};
 use super::{Context, remote_copy};
 use crate::base::entity::Entity;
 use crate::base::format::{brief, escaped, link_properties, short, spelled};
 use crate::base::names::stream_name;
+use crate::base::notes::client_note;
 use crate::model::caption_builder::CaptionBuilder;
 use crate::text::caption::api_name::api_name;
 
@@ -95,33 +96,27 @@ pub(super) enum Word<'a> {
     Task(&'a Task),
 }
 
-/// Builds a caption by replacing each `{}` in `text` with the next of `words`.
+/// Replaces each `{}` in `text` with the next of `words`, and `{me}` with [`Word::Me`].
 pub(super) fn write(cx: &Context<'_>, text: &str, words: &[Word<'_>]) -> CaptionBuilder {
     let mut out = CaptionBuilder::about(cx.event.id);
     let mut words = words.iter();
-    for (n, part) in text.split("{}").enumerate() {
-        if n > 0
-            && let Some(word) = words.next()
-        {
+    for part in text.split('}') {
+        let (before, word) = match part.split_once('{') {
+            Some((before, "me")) => (before, Some(&Word::Me)),
+            Some((before, _)) => (before, words.next()),
+            None => (part, None),
+        };
+        out = out.text(before);
+        if let Some(word) = word {
             out = word.append_to(cx, out);
         }
-        out = out.text(part);
     }
     out
 }
 
 impl Word<'_> {
-    /// Returns the process that it names, if any.
-    pub(super) fn process(&self, cx: &Context<'_>) -> Option<ProcId> {
-        match self {
-            Self::Me | Self::Alike => Some(cx.event.place),
-            Self::Who(process) => Some(*process),
-            _ => None,
-        }
-    }
-
     fn append_to(&self, cx: &Context<'_>, out: CaptionBuilder) -> CaptionBuilder {
-        let names = cx.names();
+        let names = cx.names;
         let text = match self {
             Self::Me => return out.process(names, cx.event.place),
             Self::Who(process) => return out.process(names, *process),
@@ -215,17 +210,13 @@ fn wait(span: Span) -> String {
 
 /// Returns the apps that have got the same new settings at this instant, as with one press of a control.
 pub(super) fn changed_together(cx: &Context<'_>) -> Vec<ProcId> {
-    let EventKind::Note(Note::Client(client::Note::BehaviourChanged { behaviour, changes })) =
-        &cx.event.kind
-    else {
+    let Some(client::Note::BehaviourChanged { behaviour, changes }) = client_note(cx.event) else {
         return Vec::new();
     };
     let mut apps = Vec::new();
-    for event in cx.names().trace().iter().rev().take_while(|it| it.at == cx.event.at) {
-        if let EventKind::Note(Note::Client(client::Note::BehaviourChanged {
-            behaviour: other,
-            changes: others,
-        })) = &event.kind
+    for event in cx.names.trace().iter().rev().take_while(|it| it.at == cx.event.at) {
+        if let Some(client::Note::BehaviourChanged { behaviour: other, changes: others }) =
+            client_note(event)
             && other.is_running() == behaviour.is_running()
             && (others == changes || others.is_empty() || changes.is_empty())
             && !apps.contains(&event.place)
