@@ -50,17 +50,9 @@ impl Diagnosis {
     /// Returns the diagnosis of a recorded fact; `None` if its cause is resolved by now.
     pub(crate) fn of_fact(fact: &Fact, now: &World) -> Option<Self> {
         let Advice { update, remedies } = advice::advise(fact, now)?;
-        let Explanation { text, clue } = fact.explanation().clone();
-        let cause = fact.cause.clone();
-        Some(Self {
-            cause,
-            about: About::Request,
-            moment: fact.moment,
-            statement: text,
-            update,
-            remedies,
-            clue,
-        })
+        let Explanation { text: statement, clue } = fact.explanation.clone();
+        let (cause, moment) = (fact.cause.clone(), fact.moment);
+        Some(Self { cause, about: About::Request, moment, statement, update, remedies, clue })
     }
 
     /// Returns the word in front of its text.

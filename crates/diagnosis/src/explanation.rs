@@ -1,5 +1,7 @@
 //! The parts of every diagnosis: a cause with its event, its text and its remedies.
 
+use std::borrow::Borrow;
+
 use serde::Serialize;
 use windtunnel_engine::kernel::{EventId, Span};
 
@@ -86,27 +88,30 @@ impl Explanation {
     }
 }
 
-/// Returns a number with its noun: "1 message", "1,200 messages".
-pub(super) fn count(number: u64, noun: &str) -> String {
-    format!(
-        "{} {noun}{}",
-        windtunnel_console::comma(number.into()),
-        if number == 1 { "" } else { "s" }
-    )
-}
-
 /// Returns subjects or settings as part of a sentence: "`a`, `b`".
 pub(super) fn code_list(words: &[String]) -> String {
     words.iter().map(|word| format!("`{word}`")).collect::<Vec<_>>().join(", ")
 }
 
 /// Returns names as part of a sentence: "a, b and c".
-pub(super) fn list(names: &[&str]) -> String {
-    match names.split_last() {
-        Some((last, [])) => (*last).to_owned(),
-        Some((last, others)) => format!("{} and {last}", others.join(", ")),
-        None => String::new(),
+pub fn list(names: &[impl Borrow<str>]) -> String {
+    match names {
+        [] => String::new(),
+        [only] => only.borrow().to_owned(),
+        [others @ .., last] => format!("{} and {}", others.join(", "), last.borrow()),
     }
+}
+
+/// Returns a count and its noun: `1 message`, `3 messages`, `2 retries`.
+pub fn count(number: u64, noun: &str) -> String {
+    let (stem, suffix) = if number == 1 {
+        (noun, "")
+    } else if let Some(stem) = noun.strip_suffix("ry") {
+        (stem, "ries")
+    } else {
+        (noun, "s")
+    };
+    format!("{} {stem}{suffix}", windtunnel_console::comma(number.into()))
 }
 
 /// Returns "once", "twice" or "3 times".

@@ -25,7 +25,7 @@ pub(crate) struct Fact {
     pub(crate) request: Option<SentRequest>,
     /// True if a call can well succeed after it: a client looks for a thing before it creates it.
     pub(crate) is_lookup: bool,
-    explanation: Explanation,
+    pub(crate) explanation: Explanation,
 }
 
 /// Identifies a request.
@@ -52,10 +52,6 @@ impl Fact {
                 .map(|it| SentRequest { event: it.event, subject: it.message.subject.clone() }),
             is_lookup: false,
         }
-    }
-
-    pub(crate) const fn explanation(&self) -> &Explanation {
-        &self.explanation
     }
 }
 

@@ -237,20 +237,12 @@ impl Setup<'_> {
             if similar.is_some_and(|it| !is_in_config(&it.name)) {
                 return None;
             }
-            return self.create(
-                &StreamRef::new(world, cluster, &source.name),
-                Some(jetstream),
-                source,
-            );
+            let origin = StreamRef::new(world, cluster, &source.name);
+            return self.create(&origin, Some(jetstream), source);
         };
         let filters = filters(source);
-        if !origin
-            .best()?
-            .stream
-            .store()
-            .iter_from(0)
-            .any(|it| passes_filters(&filters, &it.subject))
-        {
+        let store = origin.best()?.stream.store();
+        if !store.iter_from(0).any(|it| passes_filters(&filters, &it.subject)) {
             for step in sample_steps(world, &origin, &filters, self.is_shared(source)) {
                 self.add(step);
             }

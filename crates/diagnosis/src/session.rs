@@ -53,7 +53,7 @@ pub fn silent_failure(entry: &ConsoleEntry, world: &World, facts: &Facts) -> Opt
             fact.cause,
             Cause::Publish(PublishCause::Unnoticed { .. } | PublishCause::NoInterest { .. })
         );
-        is_silent.then(|| fact.explanation().text.clone())
+        is_silent.then(|| fact.explanation.text.clone())
     })
 }
 

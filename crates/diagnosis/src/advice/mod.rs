@@ -64,12 +64,8 @@ fn after_outage(fact: &Fact, recorded: &Outage, now: &World) -> Advice {
     let has_frozen_server = now.servers().any(|(_, state, _)| state == ProcState::Paused);
     match obstacle {
         Some(Obstacle::Outage(current)) => {
-            let words = describe_outage(
-                now.past(),
-                &current,
-                outage::dark_region(now, &current),
-                Tense::Present,
-            );
+            let dark_region = outage::dark_region(now, &current);
+            let words = describe_outage(now.past(), &current, dark_region, Tense::Present);
             let update = (current != *recorded).then(|| format!("Now {words}"));
             Advice { update, remedies: remedies(&outage::cause_of(now, current).cause, now) }
         }

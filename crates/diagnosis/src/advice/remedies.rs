@@ -171,13 +171,8 @@ fn for_stream(cause: &StreamCause, world: &World) -> Option<Remedy> {
             free.retain(|subject| !is_subject_taken(world, jetstream, subject));
             if free.len() < 2 {
                 let is_shared = false;
-                free = Vec::from_iter(free_subject(
-                    world,
-                    Some(jetstream),
-                    &stream.name,
-                    subjects,
-                    is_shared,
-                ));
+                let one = free_subject(world, Some(jetstream), &stream.name, subjects, is_shared);
+                free = Vec::from_iter(one);
             }
             Some(stream.renewed(world)?.create(&free))
         }

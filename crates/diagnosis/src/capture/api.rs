@@ -11,7 +11,7 @@ use super::adjusted::adjusted;
 use super::asked::{Asked, Finding};
 use super::publish::similar_stream;
 use crate::cause::Cause;
-use crate::cause::consumer::{ConsumerCause, ConsumerReason};
+use crate::cause::consumer::ConsumerReason;
 use crate::cause::publish::{Expected, PublishCause};
 use crate::cause::stream::StreamCause;
 use crate::cause::surprise::Surprise;
@@ -68,7 +68,7 @@ impl Asked<'_> {
             Endpoint::Consumer { call: ConsumerCall::Info(_), .. } => None,
             Endpoint::Consumer { .. } => {
                 let requested: Configured<ConsumerConfig> = body_of(request)?;
-                let info: ConsumerInfo = body_of(answered.answer)?;
+                let info: ConsumerInfo = serde_json::from_slice(&answered.answer.payload).ok()?;
                 let changed = adjusted(&requested.config, &info.config)
                     .or_else(|| self.moved_start(&info))
                     .or_else(|| self.kept_position(&info));
@@ -87,11 +87,8 @@ impl Asked<'_> {
         let first = consumer.start();
         let is_new = consumer.created() >= self.request.sent.at;
         let stream = StreamRef::new(world, view.cluster, view.stream);
-        (is_new && (1..first).contains(&requested)).then_some(Surprise::StartMoved {
-            stream,
-            requested,
-            first,
-        })
+        let is_moved = is_new && (1..first).contains(&requested);
+        is_moved.then_some(Surprise::StartMoved { stream, requested, first })
     }
 
     fn kept_position(self, info: &ConsumerInfo) -> Option<Surprise> {
@@ -167,13 +164,7 @@ impl Asked<'_> {
                 Some(Finding::not_found(found.map(Cause::Consumer)))
             }
             Endpoint::Consumer { call, .. } => {
-                let reason = broken_rule(error)?;
-                let stream = StreamRef::new(world, cluster, name);
-                failure(Cause::Consumer(ConsumerCause {
-                    stream,
-                    name: call.consumer()?.to_owned(),
-                    reason,
-                }))
+                failure(self.consumer_cause(name, call.consumer()?, broken_rule(error)?))
             }
             _ => None,
         }
@@ -182,10 +173,8 @@ impl Asked<'_> {
     fn refusal(self, name: &str, refusal: &Refusal) -> Option<Cause> {
         let world = self.world();
         let cluster = self.cluster;
-        let of_consumer = |consumer: &str, reason| {
-            let stream = StreamRef::new(world, cluster, name);
-            Some(Cause::Consumer(ConsumerCause { stream, name: consumer.to_owned(), reason }))
-        };
+        let of_consumer =
+            |consumer: &str, reason| Some(self.consumer_cause(name, consumer, reason));
         Some(Cause::Stream(match refusal.clone() {
             Refusal::SubjectOverlap { subject, other, other_subject } => {
                 let other = StreamRef::from_view(world, &world.stream(cluster, &other)?);

@@ -34,9 +34,13 @@ impl Asked<'_> {
             _ if *code == 409 => ConsumerReason::EndedPull { text: text.to_string() },
             _ => return Some(Finding::not_found(consumer::empty_wait(world, &view?)?)),
         };
-        let stream = StreamRef::new(world, self.cluster, stream);
-        let cause = Cause::Consumer(ConsumerCause { stream, name: name.to_owned(), reason });
+        let cause = self.consumer_cause(stream, name, reason);
         Some(Finding::failure(Found { cause, moment: answered.shown_by }))
+    }
+
+    pub(super) fn consumer_cause(self, stream: &str, name: &str, reason: ConsumerReason) -> Cause {
+        let stream = StreamRef::new(self.world(), self.cluster, stream);
+        Cause::Consumer(ConsumerCause { stream, name: name.to_owned(), reason })
     }
 
     fn lacks_group(self, groups: &[String]) -> bool {
@@ -106,22 +110,17 @@ impl Asked<'_> {
         };
         let view = world.stream(world.cluster_of(server)?, &local.config().name)?;
         let stream = StreamRef::from_view(world, &view);
+        let wanted = wanted.cloned();
         let surprise = if let Some(newer) = newer_in(&view) {
             let is_direct = matches!(self.addressee(), Addressee::DirectGet { .. });
-            Surprise::StaleReplica {
-                stream,
-                server,
-                wanted: wanted.cloned(),
-                newer: newer.seq,
-                is_direct,
-            }
+            Surprise::StaleReplica { stream, server, wanted, newer: newer.seq, is_direct }
         } else {
             let mirror = local.config().mirror.as_ref()?;
             let origin = world.stream(world.origin_cluster(view.cluster, mirror)?, &mirror.name)?;
             let newer = newer_in(&origin)
                 .filter(|it| mirror.matches(&it.subject) && !mirror.starts_after(it.seq, it.at))?;
             let origin = StreamRef::from_view(world, &origin);
-            Surprise::StaleMirror { stream, origin, wanted: wanted.cloned(), newer: newer.seq }
+            Surprise::StaleMirror { stream, origin, wanted, newer: newer.seq }
         };
         Some(Finding::short_read(Found::in_state(Cause::Surprise(surprise))))
     }

@@ -28,7 +28,7 @@ pub struct Status {
 }
 
 /// The counts of a stream's messages for a consumer, mirror or source.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Tally {
     /// The number of messages in the stream.
     pub total: u64,

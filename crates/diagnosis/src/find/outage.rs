@@ -20,9 +20,9 @@ pub(crate) fn dark_region(world: &World, outage: &Outage) -> Option<ClusterId> {
         return None;
     };
     let region = world.home_of(absent.first()?.server)?;
-    let is_whole = world.processes_of(region).count() == absent.len()
+    let is_complete = world.processes_of(region).count() == absent.len()
         && absent.iter().all(|it| world.home_of(it.server) == Some(region));
-    (is_whole && absent.len() > 1 && absent.iter().all(|it| !it.is_paused)).then_some(region)
+    (is_complete && absent.len() > 1 && absent.iter().all(|it| !it.is_paused)).then_some(region)
 }
 
 /// Returns the event with which an outage has begun, if there is a single one.

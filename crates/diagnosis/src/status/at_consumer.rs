@@ -102,10 +102,7 @@ impl AtConsumer<'_> {
             text.push_str(" The filter was changed later, but that does not rewind the consumer.");
         }
         if is_done_late(world, &stream.key(), view, message) {
-            text.push_str(
-                " An app finished processing it \
-    anyway.",
-            );
+            text.push_str(" An app finished processing it anyway.");
         }
         Some(text)
     }
@@ -197,11 +194,8 @@ impl AtConsumer<'_> {
     fn describe_wait(&self, wait: PendingView, has_nak: bool) -> String {
         let now = self.world.now();
         if wait.queued {
-            return match self
-                .view
-                .best()
-                .and_then(|it| it.consumer.hold(now, DeliveryKind::Redelivery))
-            {
+            let best = self.view.best();
+            return match best.and_then(|it| it.consumer.hold(now, DeliveryKind::Redelivery)) {
                 Some(hold) => {
                     format!("It is due for redelivery, but {}.", self.describe_hold(hold))
                 }

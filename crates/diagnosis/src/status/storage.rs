@@ -6,6 +6,7 @@ use windtunnel_engine::client::Dialect;
 use windtunnel_engine::client::kv::Operation;
 use windtunnel_engine::client::object::ObjectInfo;
 use windtunnel_engine::jetstream::store::StoredMessage;
+use windtunnel_engine::jetstream::stream::Stream;
 use windtunnel_engine::nats::api::{Discard, Limit, Retention};
 use windtunnel_engine::world::bucket::{BucketKind, Revision, SubjectKind};
 use windtunnel_engine::world::results::DETAILED_MESSAGES;
@@ -47,10 +48,7 @@ pub fn describe_storage(
                 )
             }
             Limit::Messages(_) | Limit::Bytes(_) | Limit::MessagesPerSubject(_) => {
-                format!(
-                    "Newer \
-                messages can push it out under the {name}."
-                )
+                format!("Newer messages can push it out under the {name}.")
             }
         });
     }
@@ -144,51 +142,7 @@ fn describe_retention(
 pub fn describe_stream(world: &World, view: &StreamView<'_>) -> String {
     let Some(best) = view.best() else { return String::new() };
     let config = best.stream.config();
-    let store = best.stream.store();
-    let mut sentences = Vec::new();
-    match (BucketKind::from_config(config), config.retention) {
-        (Some(BucketKind::Bucket(_)), _) => {
-            let latest = store.iter_back_from(u64::MAX).take(DETAILED_MESSAGES);
-            let markers = latest
-                .filter(|it| Revision::from_message(it).operation != Operation::Put)
-                .count() as u64;
-            if markers > 0 {
-                let at_least =
-                    if store.len() > DETAILED_MESSAGES as u64 { "at least " } else { "" };
-                sentences.push(format!(
-                    "It contains {}, including {at_least}{}. Deleting or purging a key leaves a \
-                     marker, which counts as a value.",
-                    count(store.len(), "message"),
-                    count(markers, "marker")
-                ));
-            }
-        }
-        (Some(BucketKind::Store(_)), _) => {
-            if store
-                .iter_back_from(u64::MAX)
-                .take(DETAILED_MESSAGES)
-                .any(|it| is_deleted_object(it))
-            {
-                sentences.push(
-                    "A deleted object leaves one message so that watchers see the deletion."
-                        .to_owned(),
-                );
-            }
-        }
-        (None, Retention::Limits) => {
-            sentences.push("With `retention: limits`, an ack removes nothing.".to_owned());
-        }
-        (None, Retention::Interest) => {
-            sentences.push(
-                "A message stays until every matching consumer has received an ack for it or has been \
-                 deleted."
-                    .to_owned(),
-            );
-        }
-        (None, Retention::WorkQueue) => {
-            sentences.push("A message stays until its consumer has received an ack.".to_owned());
-        }
-    }
+    let mut sentences = Vec::from_iter(describe_contents(best.stream));
     if config.discard == Discard::New && (config.max_msgs > 0 || config.max_bytes > 0) {
         sentences.push("When the stream is full, it rejects new messages.".to_owned());
     }
@@ -209,4 +163,35 @@ pub fn describe_stream(world: &World, view: &StreamView<'_>) -> String {
         sentences.push(format!("{} {verb} removed {why}.", count(*number, "message")));
     }
     sentences.join(" ")
+}
+
+/// Describes what a stream keeps that a user may expect to be gone.
+fn describe_contents(stream: &Stream) -> Option<String> {
+    let store = stream.store();
+    let mut latest = store.iter_back_from(u64::MAX).take(DETAILED_MESSAGES);
+    let text = match (BucketKind::from_config(stream.config()), stream.config().retention) {
+        (Some(BucketKind::Bucket(_)), _) => {
+            let markers =
+                latest.filter(|it| Revision::from_message(it).operation != Operation::Put);
+            let markers @ 1.. = markers.count() as u64 else { return None };
+            let at_least = if store.len() > DETAILED_MESSAGES as u64 { "at least " } else { "" };
+            &format!(
+                "It contains {}, including {at_least}{}. Deleting or purging a key leaves a marker, \
+                 which counts as a value.",
+                count(store.len(), "message"),
+                count(markers, "marker")
+            )
+        }
+        (Some(BucketKind::Store(_)), _) if latest.any(|it| is_deleted_object(it)) => {
+            "A deleted object leaves one message so that watchers see the deletion."
+        }
+        (Some(BucketKind::Store(_)), _) => return None,
+        (None, Retention::Limits) => "With `retention: limits`, an ack removes nothing.",
+        (None, Retention::Interest) => {
+            "A message stays until every matching consumer has received an ack for it or has been \
+             deleted."
+        }
+        (None, Retention::WorkQueue) => "A message stays until its consumer has received an ack.",
+    };
+    Some(text.to_owned())
 }

@@ -2,6 +2,7 @@
 //! useful without knowing which one the user is looking for.
 
 use windtunnel_engine::jetstream::consumer::Hold;
+use windtunnel_engine::kernel::OrderBy;
 use windtunnel_engine::nats::api::Limit;
 use windtunnel_engine::world::results::{DETAILED_MESSAGES, RemovalCause};
 use windtunnel_engine::world::{MessageRef, MessageStatus, StreamReader, StreamView, World};
@@ -64,16 +65,9 @@ pub fn tally(world: &World, stream: &StreamView<'_>, reader: StreamReader<'_>) -
     let total = store.map_or(0, |store| store.len());
     let older = total - messages.len() as u64;
     messages.extend(removed.map(MessageRef::from));
-    messages.sort_by_key(|message| message.id);
+    messages.order_by_key(|message| message.id);
 
-    let mut tally = Tally {
-        total,
-        counts: Vec::new(),
-        older,
-        missed_and_gone: 0,
-        notable: None,
-        is_ordinary: true,
-    };
+    let mut tally = Tally { total, older, ..Tally::default() };
     let log = match reader {
         StreamReader::Consumer(view) => world.consumer_log(key.clone(), view.name),
         StreamReader::Copy { .. } => None,
