@@ -26,27 +26,56 @@ use crate::browser::url_options::{UrlOptions, is_framed};
 /// The delay between an action and the save, in milliseconds. Actions in that time share one save.
 const DELAY_MS: u32 = 1_000;
 
+/// How the work on the stage relates to its entry in the browser.
+#[derive(Clone, Copy, PartialEq)]
+enum SaveState {
+    /// Restoring has failed or was stopped. Nothing is written until the user acts, because the slot has more
+    /// than the stage. `had_changes` is true if the slot also has more than the entry.
+    Unrestored { had_changes: bool },
+    /// The entry has all that the user has done, which may be nothing.
+    Saved,
+    /// The entry has the code of a program, but its run was too long.
+    OnlyCode,
+    /// The user has done something that the entry lacks.
+    Changed,
+}
+
+impl SaveState {
+    /// See [`SavedWork::has_changes`].
+    const fn has_changes(self) -> bool {
+        matches!(self, Self::Changed | Self::Unrestored { had_changes: true })
+    }
+}
+
 /// The work on the stage, and where it is saved.
 #[derive(Clone)]
 pub(super) struct Session {
     pub(super) slot: Slot,
     pub(super) label: Label,
     /// See [`SavedWork::stamp`].
-    pub(super) stamp: Option<Stamp>,
-    /// See [`SavedWork::has_changes`].
-    pub(super) has_changes: bool,
-    /// False if restoring has failed or was stopped. The slot then stays as it is until the user acts.
-    pub(super) is_whole: bool,
+    stamp: Option<Stamp>,
+    state: SaveState,
+    /// True if the user has not acted since they downloaded the work.
+    is_downloaded: bool,
 }
 
 impl Session {
     /// Creates the session of content with this label, which may continue some work.
-    pub(super) fn new(slot: Slot, label: Label, work: Option<&SavedWork>, is_whole: bool) -> Self {
-        let mut session = Self { slot, label, stamp: None, has_changes: false, is_whole };
+    pub(super) fn new(
+        slot: Slot,
+        label: Label,
+        work: Option<&SavedWork>,
+        is_complete: bool,
+    ) -> Self {
+        let state = match (is_complete, work.is_some_and(|work| work.has_changes)) {
+            (false, had_changes) => SaveState::Unrestored { had_changes },
+            (true, true) => SaveState::Changed,
+            (true, false) => SaveState::Saved,
+        };
+        let mut session = Self { slot, label, stamp: None, state, is_downloaded: false };
         let Some(work) = work else { return session };
-        session.has_changes = work.has_changes;
         // Neither a part of the work nor another text of its playground may take the place of its entry.
-        if is_whole && work.label.markdown == session.label.markdown {
+        if is_complete && work.label.markdown == session.label.markdown {
             session.stamp.clone_from(&work.stamp);
             // Files and the work of version 1.2 have no label.
             if !work.label.key.is_empty() {
@@ -55,6 +84,16 @@ impl Session {
         }
         session.label.is_from_link |= work.label.is_from_link;
         session
+    }
+
+    /// Returns whether the user has done nothing in it, now or on an earlier visit.
+    const fn is_new(&self) -> bool {
+        self.stamp.is_none() && !self.state.has_changes()
+    }
+
+    /// Returns whether some of the work is neither in the entry nor in a file.
+    fn is_at_risk(&self) -> bool {
+        (self.state.has_changes() || self.state == SaveState::OnlyCode) && !self.is_downloaded
     }
 }
 
@@ -85,10 +124,6 @@ pub(crate) struct Autosave {
     session: StoredValue<Option<Session>>,
     /// The version at the last attempt to save.
     saved: StoredValue<Option<Version>>,
-    /// The version that the user has downloaded last.
-    downloaded: StoredValue<Option<Version>>,
-    /// True if the latest save has left out the run of a program.
-    lacks_run: StoredValue<bool>,
     /// True once the user has touched the page. Until then, all that a lesson does is its own doing.
     is_touched: StoredValue<bool>,
     player: PlayerHandle,
@@ -111,8 +146,6 @@ impl Autosave {
             dismissed: StoredValue::new(None),
             session: StoredValue::new(None),
             saved: StoredValue::new(None),
-            downloaded: StoredValue::new(None),
-            lacks_run: StoredValue::new(false),
             is_touched: StoredValue::new(false),
             player,
             panels,
@@ -169,8 +202,7 @@ impl Autosave {
 
     /// Begins to save what is on the stage now. If that is new, offers earlier work in the same content.
     pub(super) fn begin(self, session: Session) {
-        let is_new = session.stamp.is_none() && !session.has_changes;
-        let earlier = if is_new && !is_framed() { work_store::all() } else { Vec::new() };
+        let earlier = if session.is_new() && !is_framed() { work_store::all() } else { Vec::new() };
         self.offer.set(earlier.into_iter().find(|work| work.label.key == session.label.key));
         self.session.set_value(Some(session));
         self.saved.set_value(Some(self.version()));
@@ -193,8 +225,8 @@ impl Autosave {
         let Some(mut session) = self.session() else { return };
         let version = self.version();
         if self.has_acted() {
-            session.has_changes = true;
-            session.is_whole = true;
+            session.state = SaveState::Changed;
+            session.is_downloaded = false;
         }
         self.saved.set_value(Some(version));
         if is_kept_by_host() {
@@ -203,11 +235,14 @@ impl Autosave {
             {
                 self.report(Err(error));
             }
-        } else if session.is_whole {
-            let is_users_work = session.has_changes || session.stamp.is_some();
+        } else if !matches!(session.state, SaveState::Unrestored { .. }) {
             let result = self.write(&mut session);
-            self.lacks_run.set_value(is_users_work && result == Err(SaveError::OnlyCode));
-            self.report(if is_users_work { result } else { Ok(()) });
+            // Content that the user has only looked at is no loss.
+            let result = if session.is_new() { Ok(()) } else { result };
+            if session.state == SaveState::Saved && result == Err(SaveError::OnlyCode) {
+                session.state = SaveState::OnlyCode;
+            }
+            self.report(result);
         }
         self.session.set_value(Some(session));
     }
@@ -217,7 +252,7 @@ impl Autosave {
         work.check_code_size()?;
         let in_browser = if self.outlives_tab() { work_store::write(&mut work) } else { Ok(()) };
         session.stamp.clone_from(&work.stamp);
-        session.has_changes = work.has_changes;
+        session.state = if work.has_changes { SaveState::Changed } else { SaveState::Saved };
         let in_tab = session.slot.write(&work);
         in_browser?;
         if work.has_changes {
@@ -251,7 +286,7 @@ impl Autosave {
             selection: player.selection().map(|entity| entity.id()),
             comparison: player.pair_link().and_then(|link| link.encode_within(Limits::SAVED).ok()),
             stamp: session.stamp.clone(),
-            has_changes: session.has_changes,
+            has_changes: session.state.has_changes(),
         })
     }
 
@@ -275,12 +310,14 @@ impl Autosave {
 
     /// Makes the browser save the work on the stage as a file.
     pub(crate) fn download(self) {
+        // Otherwise the next save would take an earlier action for one that the file lacks.
+        self.save();
         let Some(session) = self.session() else { return };
         let notice = match self.capture(&session, Limits::FILE) {
             Err(why) => format!("This run is too large for a file as well: {why}."),
             Ok(work) => {
                 work_store::download(&work);
-                self.downloaded.set_value(Some(self.version()));
+                self.session.set_value(Some(Session { is_downloaded: true, ..session }));
                 if work.check_complete() == Err(SaveError::OnlyCode) {
                     "The program's run is too long for a file too, so the file has only its code."
                 } else {
@@ -299,15 +336,12 @@ impl Autosave {
         !self.would_lose_work() || confirm("Your current work is not saved. Leave anyway?")
     }
 
-    /// Returns whether the work is neither in the browser nor in a file.
+    /// Returns whether the last save has left work that is neither in the browser nor in a file.
     fn would_lose_work(self) -> bool {
         if self.player.what_if.read_untracked().is_unsaved && !is_framed() {
             return true;
         }
-        let is_downloaded =
-            self.downloaded.get_value().is_some_and(|it| !self.version().has_action_since(it));
-        let has_changes = self.session().is_some_and(|session| session.has_changes);
-        self.outlives_tab() && (has_changes || self.lacks_run.get_value()) && !is_downloaded
+        self.outlives_tab() && self.session().is_some_and(|session| session.is_at_risk())
     }
 
     /// Returns whether the work gets an entry in the browser.

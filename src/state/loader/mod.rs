@@ -90,7 +90,7 @@ impl Loader {
             error: RwSignal::new(None),
             failure: RwSignal::new(None),
             loading,
-            reviewer: Reviewer::new(),
+            reviewer: Reviewer::default(),
             base: RwSignal::new(None),
             third_party: RwSignal::new(None),
             file: StoredValue::new(None),
@@ -193,12 +193,7 @@ impl Loader {
             player.replace_player(opened);
             player.dispatch(PlayerCommand::Resume);
             if let Some(session) = autosave.session() {
-                autosave.begin(Session {
-                    stamp: None,
-                    has_changes: false,
-                    is_whole: true,
-                    ..session
-                });
+                autosave.begin(Session::new(session.slot, session.label, None, true));
                 autosave.offer.set(None);
             }
         });
