@@ -2,8 +2,10 @@
 
 use leptos::prelude::*;
 
+use windtunnel_engine::world::Input;
 use windtunnel_view::Entity;
 use windtunnel_view::actions::table::MenuAction;
+use windtunnel_view::model::Action;
 
 use super::names::named_phrase;
 use crate::state::handle::PlayerHandle;
@@ -14,9 +16,8 @@ use crate::widgets::icon::{Icon, IconView};
 pub(crate) fn action_buttons(player: PlayerHandle, entity: &Entity) -> impl IntoView + use<> {
     let actions = player.menu_actions(entity);
     let usual_count = actions.first().map_or(0, |(_, action)| action.usual_count());
-    let buttons = actions.into_iter();
-    let mut usual: Vec<_> =
-        buttons.map(|(label, action)| button(player, label, action, entity)).collect();
+    let button = |action| command_button(player, action, entity.clone(), false);
+    let mut usual: Vec<_> = actions.into_iter().map(button).collect();
     let more = usual.split_off(usual.len().min(usual_count));
     let more = (!more.is_empty()).then(|| {
         view! {
@@ -28,7 +29,7 @@ pub(crate) fn action_buttons(player: PlayerHandle, entity: &Entity) -> impl Into
     });
     (!usual.is_empty()).then(|| {
         view! {
-            <div class="offers" role="group" aria-label="Commands" data-testid="offers">
+            <div class="offers" role="group" aria-label="Commands">
                 {usual}
                 {more}
             </div>
@@ -36,19 +37,52 @@ pub(crate) fn action_buttons(player: PlayerHandle, entity: &Entity) -> impl Into
     })
 }
 
-/// Returns the button of an action.
-pub(crate) fn button(
+/// Draws the button of a command that an entity offers. With `in_menu`, it is an item of the context menu.
+pub(super) fn command_button(
     player: PlayerHandle,
-    label: String,
-    action: MenuAction,
-    entity: &Entity,
-) -> impl IntoView + use<> {
+    (label, action): (String, MenuAction),
+    entity: Entity,
+    in_menu: bool,
+) -> AnyView {
     let overlays = expect_context::<Overlays>();
-    let entity = entity.clone();
     view! {
-        <button type="button" class="btn" on:click=move |_| overlays.start_action(player, action, &entity)>
+        <button
+            type="button"
+            class=if in_menu { "menu__item" } else { "btn" }
+            role=in_menu.then_some("menuitem")
+            tabindex=in_menu.then_some("-1")
+            on:click=move |_| overlays.start_action(player, action, &entity)
+        >
             {Icon::for_offer(action.line).view()}
             {named_phrase(player, label)}
         </button>
     }
+    .into_any()
+}
+
+/// Draws a button for each action that is an input, such as a fault. With `in_menu`, they are items of the
+/// context menu.
+pub(crate) fn input_buttons(
+    player: PlayerHandle,
+    actions: Vec<Action>,
+    in_menu: bool,
+    apply: Callback<Input>,
+) -> AnyView {
+    let button = |Action { label, fault, kind, input }| {
+        view! {
+            <button
+                type="button"
+                class=if in_menu { "menu__item" } else { "btn" }
+                class:danger=fault
+                role=in_menu.then_some("menuitem")
+                tabindex=in_menu.then_some("-1")
+                data-acts=""
+                on:click=move |_| apply.run(input.clone())
+            >
+                {Icon::for_action(kind).view()}
+                {named_phrase(player, label)}
+            </button>
+        }
+    };
+    actions.into_iter().map(button).collect_view().into_any()
 }

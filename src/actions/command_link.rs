@@ -1,7 +1,6 @@
 //! Commands in texts: a click runs them.
 
 use leptos::prelude::*;
-use wasm_bindgen::JsCast;
 
 use windtunnel_console::{Part, split_commands};
 
@@ -37,10 +36,7 @@ pub(crate) fn command(player: PlayerHandle, line: String) -> impl IntoView {
                 if matches!(event.key().as_str(), "Enter" | " ") {
                     event.prevent_default();
                     event.stop_propagation();
-                    let button = event.target().and_then(|target| target.dyn_into::<web_sys::HtmlElement>().ok());
-                    if let Some(button) = button {
-                        button.click();
-                    }
+                    event_target::<web_sys::HtmlElement>(&event).click();
                 }
             }
         >

@@ -45,12 +45,8 @@ pub(crate) fn diagnosis_with_offers(
     // lessons.
     let options = UrlOptions::read();
     let lesson = Memo::new(move |_| {
-        diagnosis
-            .read()
-            .as_ref()?
-            .cause
-            .lesson()
-            .filter(|name| !options.embed && options.lesson.as_deref() != Some(name))
+        let name = diagnosis.read().as_ref()?.cause.lesson()?;
+        (!options.embed && options.lesson.as_deref() != Some(name)).then_some(name)
     });
     let lesson_link = |name| {
         view! { <a href=page::for_lesson(name) target="_blank">"Open the related lesson"</a> }

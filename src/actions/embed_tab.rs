@@ -12,8 +12,8 @@ use crate::state::catalog;
 use crate::state::handle::PlayerHandle;
 use crate::state::loader::Loader;
 use crate::widgets::copy_field::CopyField;
-use crate::widgets::dialog::checkbox;
 use crate::widgets::embed_preview::{AS_FIGURE, EmbedPreview};
+use crate::widgets::toggles::checkbox;
 use crate::widgets::translation::replaced;
 
 /// The description of a link that has only the code of its programs.

@@ -7,15 +7,16 @@ use windtunnel_engine::world::Input;
 use windtunnel_engine::world::faults::partition;
 use windtunnel_view::Entity;
 use windtunnel_view::actions::quick_faults::quick_faults;
-use windtunnel_view::model::{Action, ActiveFault};
+use windtunnel_view::model::ActiveFault;
 
+use super::buttons::input_buttons;
 use super::fault_levels::fault_levels;
 use super::names::named_phrase;
 use crate::state::handle::PlayerHandle;
 use crate::state::overlays::Overlays;
-use crate::widgets::dialog::checkbox;
 use crate::widgets::icon::{Icon, IconView};
 use crate::widgets::popover::Popover;
+use crate::widgets::toggles::{Checkbox, checkbox};
 
 /// The button with the number of active faults, and its menu. It closes after use, so that the effect is
 /// visible.
@@ -25,6 +26,10 @@ pub(crate) fn FaultsMenu() -> impl IntoView {
     let count = Memo::new(move |_| player.model.read().faults.active.len());
     let open = RwSignal::new(false);
     let done = Trigger::new();
+    let apply = Callback::new(move |input| {
+        player.apply_input(input);
+        done.notify();
+    });
     let button = view! {
         <span>"Faults"</span>
         {move || {
@@ -41,8 +46,8 @@ pub(crate) fn FaultsMenu() -> impl IntoView {
             <Show when=move || open.get()>
                 <div class="fault-list__column">
                     <ActiveFaults done/>
-                    <UsualFaults done/>
-                    <SelectionFaults done/>
+                    <UsualFaults apply/>
+                    <SelectionFaults apply/>
                 </div>
                 <PartitionControls done/>
             </Show>
@@ -71,13 +76,13 @@ fn ActiveFaults(done: Trigger) -> impl IntoView {
 
 /// The faults that need no selection.
 #[component]
-fn UsualFaults(done: Trigger) -> impl IntoView {
+fn UsualFaults(apply: Callback<Input>) -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let actions = Memo::new(move |_| quick_faults(&player.model.read().stage));
     view! {
         <section class="fault-list__part" hidden=move || actions.with(Vec::is_empty)>
             <h2 class="kick">"Break something"</h2>
-            {buttons(player, actions, done)}
+            <div class="fault-list__row">{move || input_buttons(player, actions.get(), false, apply)}</div>
         </section>
     }
 }
@@ -85,7 +90,7 @@ fn UsualFaults(done: Trigger) -> impl IntoView {
 /// The faults of the selected thing, and what ends them. The menu covers the stage, so it has a list to
 /// select from.
 #[component]
-fn SelectionFaults(done: Trigger) -> impl IntoView {
+fn SelectionFaults(apply: Callback<Input>) -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let selected = Memo::new(move |_| player.model.read().selection.as_ref().map(Entity::id));
     let targets = Memo::new(move |_| {
@@ -109,10 +114,6 @@ fn SelectionFaults(done: Trigger) -> impl IntoView {
         let faults_and_heals = offered.filter(|it| it.fault || it.kind.heals());
         faults_and_heals.chain(&model.faults.more).cloned().collect::<Vec<_>>()
     });
-    let set_level = Callback::new(move |input| {
-        player.apply_input(input);
-        done.notify();
-    });
     let option = move |(id, name): (String, String)| {
         let value = id.clone();
         view! {
@@ -128,27 +129,10 @@ fn SelectionFaults(done: Trigger) -> impl IntoView {
                 <option value="">"Choose a region, server or app…"</option>
                 {move || targets.get().into_iter().map(option).collect_view()}
             </select>
-            {fault_levels(player, false, set_level)}
-            {buttons(player, actions, done)}
+            {fault_levels(player, false, apply)}
+            <div class="fault-list__row">{move || input_buttons(player, actions.get(), false, apply)}</div>
         </section>
     }
-}
-
-/// Returns a button for each action.
-fn buttons(player: PlayerHandle, actions: Memo<Vec<Action>>, done: Trigger) -> impl IntoView {
-    let button = move |Action { label, fault, kind, input }: Action| {
-        let apply = move |_| {
-            player.apply_input(input.clone());
-            done.notify();
-        };
-        view! {
-            <button type="button" class="btn" class:danger=fault on:click=apply>
-                {Icon::for_action(kind).view()}
-                {named_phrase(player, label)}
-            </button>
-        }
-    };
-    view! { <div class="fault-list__row">{move || actions.get().into_iter().map(button).collect_view()}</div> }
 }
 
 /// The two ways to make a partition: ticking the processes to isolate, or drawing a line over the stage.
@@ -209,26 +193,24 @@ fn active_fault_list(player: PlayerHandle, active: Vec<ActiveFault>, done: Trigg
             player.select(Some(entity.clone()));
             done.notify();
         };
+        let can_heal = !heal_inputs.is_empty();
+        let heal = move |_| {
+            for input in &heal_inputs {
+                player.apply_input(input.clone());
+            }
+            if is_last {
+                done.notify();
+            }
+        };
         view! {
             <li>
                 <button type="button" class="entity" on:click=show>{named_phrase(player, text)}</button>
-                {(!heal_inputs.is_empty())
-                    .then(|| {
-                        let heal = move |_| {
-                            for input in &heal_inputs {
-                                player.apply_input(input.clone());
-                            }
-                            if is_last {
-                                done.notify();
-                            }
-                        };
-                        view! {
-                            <button type="button" class="btn ghost" aria-label=label on:click=heal>
-                                {Icon::Plus.view()}
-                                <span>"Heal"</span>
-                            </button>
-                        }
-                    })}
+                {can_heal.then(|| view! {
+                    <button type="button" class="btn ghost" aria-label=label on:click=heal>
+                        {Icon::Plus.view()}
+                        <span>"Heal"</span>
+                    </button>
+                })}
             </li>
         }
     });
@@ -239,24 +221,13 @@ fn active_fault_list(player: PlayerHandle, active: Vec<ActiveFault>, done: Trigg
 fn side_checkbox(ticked: RwSignal<Vec<String>>, name: String) -> impl IntoView {
     let own_name = name.clone();
     let shown = name.clone();
-    view! {
-        <label class="check" translate="no">
-            <input
-                type="checkbox"
-                prop:checked=move || ticked.with(|names| names.contains(&own_name))
-                on:change=move |event| {
-                    let is_checked = event_target_checked(&event);
-                    ticked.update(|names| {
-                        names.retain(|other| *other != name);
-                        if is_checked {
-                            names.push(name.clone());
-                        }
-                    });
-                }
-            />
-            {shown}
-        </label>
-    }
+    let checked = Signal::derive(move || ticked.read().contains(&own_name));
+    let on_change = move |is_checked: bool| {
+        let mut names = ticked.write();
+        names.retain(|other| *other != name);
+        names.extend(is_checked.then(|| name.clone()));
+    };
+    view! { <Checkbox checked on_change attr:translate="no">{shown}</Checkbox> }
 }
 
 /// The note over the stage while a cut is drawn, with a button that cancels it.

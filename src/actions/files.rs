@@ -12,10 +12,10 @@ use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::world::Input;
 use windtunnel_player::PlayerCommand;
 use windtunnel_view::Entity;
-use windtunnel_view::query::files::{FileClient, FilePanel, ListedObject, get, put};
+use windtunnel_view::query::files::{FileClient, FilePanel, ListedObject, download, get, put};
 
 use crate::browser::download::save;
-use crate::browser::read_file::read_file;
+use crate::browser::read_file::{read_file, take_chosen_file, take_dropped_files};
 use crate::state::handle::PlayerHandle;
 use crate::state::panels::Panels;
 use crate::widgets::translation::{phrase, replaced};
@@ -72,38 +72,38 @@ pub(crate) fn Files() -> impl IntoView {
     let files = expect_context::<FileState>();
     let panel = Memo::new(move |_| {
         player.model.track();
-        player.files()
+        player.query(|player| player.file_panel(None))
     });
     let store = Memo::new(move |_| {
-        panel.with(|panel| {
-            panel.as_ref().map(|panel| Store {
-                bucket: panel.bucket.clone(),
-                sealed: panel.sealed,
-                client: panel.client.clone(),
-            })
-        })
+        let panel = panel.read();
+        let FilePanel { bucket, sealed, client, .. } = panel.as_ref()?;
+        Some(Store { bucket: bucket.clone(), sealed: *sealed, client: client.clone() })
     });
-    let objects =
-        Memo::new(move |_| panel.with(|panel| panel.as_ref().map(|panel| panel.objects.clone())));
-    view! {
-        {replaced(move || {
-            store
-                .get()
-                .map(|Store { bucket, sealed, client }| {
-                    let (Some(client), false) = (client, sealed) else {
-                        let why = if sealed { "This store is sealed: you cannot add files." } else { "No app here can upload files." };
-                        return view! { <p class="drop__note">{phrase(why)}</p> }.into_any();
-                    };
-                    drop_zone(files, bucket, client).into_any()
-                })
-        })}
-        {progress(files, panel)}
-        {move || {
-            let Store { bucket, client, .. } = store.get()?;
-            let objects = objects.get().filter(|objects| !objects.is_empty())?;
-            Some(downloads(files, client?, bucket, objects))
-        }}
-    }
+    let objects = Memo::new(move |_| Some(panel.read().as_ref()?.objects.clone()));
+    let uploads = move |Store { bucket, sealed, client }| {
+        let why = match client {
+            _ if sealed => "This store is sealed: you cannot add files.",
+            None => "No app here can upload files.",
+            Some(client) => return drop_zone(files, bucket, client).into_any(),
+        };
+        view! { <p class="drop__note">{phrase(why)}</p> }.into_any()
+    };
+    let download_list = move || {
+        let Store { bucket, client, .. } = store.get()?;
+        let client = client?;
+        let objects = objects.get().filter(|objects| !objects.is_empty())?;
+        let items = objects.into_iter().map(|ListedObject { name, size, .. }| {
+            let client = client.clone();
+            let bucket = bucket.clone();
+            let text = format!("Download {name} ({size})");
+            let fetch = move |_| files.start_download(&client, &bucket, &name);
+            view! { <li><button type="button" class="btn" on:click=fetch>{text}</button></li> }
+        });
+        Some(
+            view! { <ul class="drop__note" translate="no" aria-label="Download">{items.collect_view()}</ul> },
+        )
+    };
+    (replaced(move || store.get().map(uploads)), progress(files, panel), download_list)
 }
 
 /// Returns the place to drop files on, which is also a button.
@@ -113,7 +113,7 @@ fn drop_zone(files: FileState, bucket: String, client: FileClient) -> impl IntoV
     let upload = {
         let bucket = bucket.clone();
         let client = client.clone();
-        move |list: Option<web_sys::FileList>| files.upload(list, &bucket, &client)
+        move |list: &[web_sys::File]| files.upload(list, &bucket, &client)
     };
     let upload_dropped = upload.clone();
     view! {
@@ -129,19 +129,14 @@ fn drop_zone(files: FileState, bucket: String, client: FileClient) -> impl IntoV
             on:drop=move |event: web_sys::DragEvent| {
                 event.prevent_default();
                 is_dragged_over.set(false);
-                upload_dropped(event.data_transfer().and_then(|data| data.files()));
+                upload_dropped(&take_dropped_files(&event));
             }
         >
             <input
                 type="file"
                 class="unseen"
                 aria-label=label
-                on:change=move |event| {
-                    let input: web_sys::HtmlInputElement = event_target(&event);
-                    upload(input.files());
-                    // Without this, choosing the same file again would fire no event.
-                    input.set_value("");
-                }
+                on:change=move |event| upload(take_chosen_file(&event).as_slice())
             />
             <span>{format!("Drop a file on {bucket}, or choose one")}</span>
             <span class="quiet">{format!("{} uploads it. The file never leaves your browser.", client.name)}</span>
@@ -158,40 +153,28 @@ fn progress(files: FileState, panel: Memo<Option<FilePanel>>) -> impl IntoView {
         panel.with(|panel| {
             let panel = panel.as_ref()?;
             let client = panel.client.clone()?.name;
-            let transfers = panel.transfers.iter().map(|it| (it.op, it.what.clone()));
-            Some((client, transfers.collect::<Vec<_>>()))
+            let transfers =
+                panel.transfers.iter().map(|it| (client.clone(), it.op, it.what.clone()));
+            Some(transfers.collect::<Vec<_>>())
         })
     });
+    let work_bar = move |what| {
+        let percent = Signal::derive(move || {
+            files.work.read().as_ref().map_or(0, |work| percent_of(work.done, work.total))
+        });
+        progress_bar(what, percent, move |_| files.work.set(None))
+    };
+    let transfer_bar = move |(client, op, what): (String, OpId, String)| {
+        let percent = Signal::derive(move || {
+            let panel = panel.read();
+            let transfer = panel.iter().flat_map(|panel| &panel.transfers).find(|it| it.op == op);
+            transfer.map_or(100, |it| percent_of(it.done, it.all))
+        });
+        progress_bar(what, percent, move |_| files.cancel(&client, op))
+    };
     view! {
-        {move || {
-            work.get()
-                .map(|what| {
-                    let percent = Signal::derive(move || {
-                        files.work.read().as_ref().map_or(0, |work| percent_of(work.done, work.total))
-                    });
-                    progress_bar(what, percent, move |_| files.work.set(None))
-                })
-        }}
-        {move || {
-            transfers
-                .get()
-                .map(|(client, transfers)| {
-                    transfers
-                        .into_iter()
-                        .map(|(op, what)| {
-                            let client = client.clone();
-                            let percent = Signal::derive(move || {
-                                panel.with(|panel| {
-                                    let mut transfers = panel.iter().flat_map(|panel| &panel.transfers);
-                                    let transfer = transfers.find(|it| it.op == op);
-                                    transfer.map_or(100, |it| percent_of(it.done, it.all))
-                                })
-                            });
-                            progress_bar(what, percent, move |_| files.cancel(&client, op))
-                        })
-                        .collect_view()
-                })
-        }}
+        {move || work.get().map(work_bar)}
+        {move || transfers.get().into_iter().flatten().map(transfer_bar).collect_view()}
         {move || files.note.get().map(|note| view! { <p class="drop__note" role="alert">{phrase(note)}</p> })}
     }
 }
@@ -222,35 +205,6 @@ fn progress_bar(
     }
 }
 
-/// Returns the buttons that download objects.
-fn downloads(
-    files: FileState,
-    client: FileClient,
-    bucket: String,
-    objects: Vec<ListedObject>,
-) -> impl IntoView {
-    view! {
-        <ul class="drop__note" translate="no" aria-label="Download">
-            {objects
-                .into_iter()
-                .map(|ListedObject { name, size, .. }| {
-                    let client = client.clone();
-                    let bucket = bucket.clone();
-                    let text = format!("Download {name} ({size})");
-                    let fetch = move |_| files.start_download(&client, &bucket, &name);
-                    view! {
-                        <li>
-                            <button type="button" class="btn" on:click=fetch>
-                                {text}
-                            </button>
-                        </li>
-                    }
-                })
-                .collect_view()}
-        </ul>
-    }
-}
-
 impl FileState {
     /// Creates the state, and from now on saves each download when it has ended.
     pub(crate) fn new(player: PlayerHandle, panels: Panels) -> Self {
@@ -270,10 +224,11 @@ impl FileState {
     }
 
     /// Uploads the first of some files that were dropped on a store on the stage, and selects the store.
-    pub(crate) fn drop_on(self, store: &Entity, list: web_sys::FileList) {
+    pub(crate) fn drop_on(self, store: &Entity, list: &[web_sys::File]) {
         self.player.select(Some(store.clone()));
-        if let Some(FilePanel { bucket, client: Some(client), .. }) = self.player.files_of(store) {
-            self.upload(Some(list), &bucket, &client);
+        let panel = self.player.query(|player| player.file_panel(Some(store)));
+        if let Some(FilePanel { bucket, client: Some(client), .. }) = panel {
+            self.upload(list, &bucket, &client);
         }
     }
 
@@ -287,12 +242,11 @@ impl FileState {
     }
 
     /// Reads the first of some files and uploads it to a store.
-    fn upload(self, list: Option<web_sys::FileList>, bucket: &str, client: &FileClient) {
-        let Some(list) = list else { return };
+    fn upload(self, list: &[web_sys::File], bucket: &str, client: &FileClient) {
         // A dragged folder or text is no file.
-        let Some(file) = list.get(0) else { return };
+        let Some(file) = list.first().cloned() else { return };
         let name = file.name();
-        let has_several = list.length() > 1;
+        let has_several = list.len() > 1;
         self.note.set(has_several.then(|| format!("One file at a time: only {name} is uploaded.")));
         let bucket = bucket.to_owned();
         let client = client.clone();
@@ -322,15 +276,10 @@ impl FileState {
 
     /// Sets the number of finished bytes. Returns false if the user has cancelled the work.
     fn report_progress(self, id: u64, done: u64) -> bool {
-        let is_same = |work: &FileProgress| work.id == id;
-        if !self.work.with_untracked(|work| work.as_ref().is_some_and(is_same)) {
+        let Some(work) = self.work.get_untracked().filter(|work| work.id == id) else {
             return false;
-        }
-        self.work.update(|work| {
-            if let Some(work) = work {
-                work.done = done;
-            }
-        });
+        };
+        self.work.set(Some(FileProgress { done, ..work }));
         true
     }
 
@@ -364,7 +313,8 @@ impl FileState {
     /// Saves the requested object, once it is there.
     fn save_finished_download(self) {
         let Some(Download { client, op }) = self.download.get_untracked() else { return };
-        let Some(download) = self.player.download_result(client, op) else { return };
+        let result = self.player.query(|player| download(player.world(), client, op));
+        let Some(download) = result else { return };
         self.download.set(None);
         match download {
             Ok((name, chunks)) => {

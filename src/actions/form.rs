@@ -57,11 +57,9 @@ impl FormState {
 
     /// Sets the value of a field.
     fn set(self, n: usize, value: String) {
-        self.form.update(|form| {
-            if let Some(form) = form {
-                form.set(n, value);
-            }
-        });
+        if let Some(form) = self.form.write().as_mut() {
+            form.set(n, value);
+        }
     }
 }
 
@@ -94,13 +92,8 @@ pub(crate) fn ActionForm() -> impl IntoView {
         }
     };
     // The elements stay while the form is filled in.
-    let title =
-        Memo::new(move |_| overlays.form.with(|form| form.as_ref().map(|form| form.title.clone())));
-    let note_id = move || {
-        overlays
-            .form
-            .with(|form| form.as_ref().filter(|form| !form.note.is_empty()).map(|_| "form-note"))
-    };
+    let title = Memo::new(move |_| Some(overlays.form.read().as_ref()?.title.clone()));
+    let note_id = move || (!overlays.form.read().as_ref()?.note.is_empty()).then_some("form-note");
     // It is not modal, so that the stage, the caption and the playback bar stay in reach.
     let on_key = move |event: web_sys::KeyboardEvent| {
         if event.key() == "Escape" {
@@ -195,15 +188,12 @@ fn contents(player: PlayerHandle, overlays: Overlays, title: String) -> impl Int
             <div class="form__fields">
                 {(!note.is_empty()).then(|| view! { <p id="form-note" class="form__note">{note}</p> })}
                 {main_rows}
-                {(!more_rows.is_empty())
-                    .then(|| {
-                        view! {
-                            <details on:toggle=scroll_to_opened_details>
-                                <summary>"More settings"</summary>
-                                {more_rows}
-                            </details>
-                        }
-                    })}
+                {(!more_rows.is_empty()).then(|| view! {
+                    <details on:toggle=scroll_to_opened_details>
+                        <summary>"More settings"</summary>
+                        {more_rows}
+                    </details>
+                })}
             </div>
             {consequences(player, form_state)}
             {replaced(move || form_state.server_error(player, None))}
@@ -235,7 +225,7 @@ fn consequences(player: PlayerHandle, form_state: FormState) -> impl IntoView {
         }
     };
     view! {
-        <div id="form-consequences" class="form__consequences" role="status" data-testid="form-consequences">
+        <div id="form-consequences" class="form__consequences" role="status">
             {replaced(move || effects.get().into_iter().map(paragraph).collect_view())}
         </div>
     }
@@ -312,7 +302,7 @@ fn row(player: PlayerHandle, form_state: FormState, n: usize, initial: Field) ->
             let _ = field.set_attribute("aria-invalid", if is_wrong { "true" } else { "false" });
         }
     });
-    let control = control(form_state, n, initial, id.clone(), &label);
+    let control = control(form_state, n, initial, id.clone());
     view! {
         <div class="form__row">
             <label for=id>{label}</label>
@@ -327,12 +317,11 @@ fn row(player: PlayerHandle, form_state: FormState, n: usize, initial: Field) ->
 }
 
 /// Returns the element for a field's value.
-fn control(form_state: FormState, n: usize, field: Field, id: String, label: &str) -> AnyView {
+fn control(form_state: FormState, n: usize, field: Field, id: String) -> AnyView {
     let about_id = format!("{id}-about");
     // It changes only with the value of this field.
     let value =
         Memo::new(move |_| form_state.read(n, |field| field.value.clone()).unwrap_or_default());
-    let text = move || value.get();
     let control = field.control();
     let on_edit = move |event: web_sys::Event| {
         let to = match control {
@@ -341,7 +330,6 @@ fn control(form_state: FormState, n: usize, field: Field, id: String, label: &st
         };
         form_state.set(n, to);
     };
-    let kind = field.flag.kind;
     match control {
         Control::Switch => view! {
             <input
@@ -372,66 +360,77 @@ fn control(form_state: FormState, n: usize, field: Field, id: String, label: &st
             }.into_any()
         }
         Control::Lines => view! {
-            <textarea id=id aria-describedby=about_id rows="2" spellcheck="false" placeholder="One per line" prop:value=text on:input=on_edit></textarea>
+            <textarea id=id aria-describedby=about_id rows="2" spellcheck="false" placeholder="One per line" prop:value=value on:input=on_edit></textarea>
         }.into_any(),
-        Control::Text | Control::Steps => {
-            let default = field.flag.default;
-            let placeholder = field.placeholder();
-            let apply_steps = move |from: &str, steps: i32| {
-                let to = step(kind, if from.is_empty() { default } else { from }, steps);
-                to.map(|to| form_state.set(n, to)).is_some()
-            };
-            let list = format!("{id}-list");
-            let option = |option: String| view! { <option value=option></option> };
-            // The suggestions can change, as they depend on the chosen region.
-            let suggestions = Memo::new(move |_| form_state.read(n, |field| field.options.clone()));
-            let options = move || suggestions.get().into_iter().flatten().map(option).collect_view();
-            let input = view! {
-                <input
-                    type="text"
-                    id=id
-                    aria-describedby=about_id
-                    list=(control == Control::Text).then(|| list.clone())
-                    autocomplete="off"
-                    autocapitalize="off"
-                    spellcheck="false"
-                    placeholder=placeholder
-                    prop:value=text
-                    on:input=on_edit
-                    on:keydown=move |event| {
-                        let steps = match event.key().as_str() {
-                            "ArrowUp" => 1,
-                            "ArrowDown" => -1,
-                            _ => return,
-                        };
-                        if apply_steps(&value.get_untracked(), steps) {
-                            event.prevent_default();
-                        }
-                    }
-                />
-            };
-            if control == Control::Text {
-                return view! { {input} <datalist id=list>{options}</datalist> }.into_any();
-            }
-            let button = |name: &str, sign: &'static str, steps: i32| {
-                let name = format!("{name}: {label}");
-                let step = move |_| {
-                    apply_steps(&value.get_untracked(), steps);
-                };
-                view! { <button type="button" class="btn" aria-label=name on:click=step>{sign}</button> }
-            };
-            // The value when a drag begins.
-            let drag_start = RefCell::new(None::<String>);
-            let drag = move |steps: i32, ended: bool| {
-                let from = drag_start.take().unwrap_or_else(|| value.get_untracked());
-                apply_steps(&from, steps);
-                drag_start.replace((!ended).then_some(from));
-            };
-            view! {
-                <div class="form__steps">
-                    {button("Less", "−", -1)} {drag_number(input, drag)} {button("More", "+", 1)}
-                </div>
-            }.into_any()
-        }
+        Control::Text | Control::Steps => text_field(form_state, n, &field, id, value),
     }
+}
+
+/// Draws a field of one line: with suggestions, or with buttons that change its number in steps.
+fn text_field(
+    form_state: FormState,
+    n: usize,
+    field: &Field,
+    id: String,
+    value: Memo<String>,
+) -> AnyView {
+    let about_id = format!("{id}-about");
+    let control = field.control();
+    let kind = field.flag.kind;
+    let default = field.flag.default;
+    let placeholder = field.placeholder();
+    let apply_steps = move |from: &str, steps: i32| {
+        let to = step(kind, if from.is_empty() { default } else { from }, steps);
+        to.map(|to| form_state.set(n, to)).is_some()
+    };
+    let list = format!("{id}-list");
+    let option = |option: String| view! { <option value=option></option> };
+    // The suggestions can change, as they depend on the chosen region.
+    let suggestions = Memo::new(move |_| form_state.read(n, |field| field.options.clone()));
+    let options = move || suggestions.get().into_iter().flatten().map(option).collect_view();
+    let input = view! {
+        <input
+            type="text"
+            id=id
+            aria-describedby=about_id
+            list=(control == Control::Text).then(|| list.clone())
+            autocomplete="off"
+            autocapitalize="off"
+            spellcheck="false"
+            placeholder=placeholder
+            prop:value=value
+            on:input=move |event| form_state.set(n, event_target_value(&event))
+            on:keydown=move |event| {
+                let steps = match event.key().as_str() {
+                    "ArrowUp" => 1,
+                    "ArrowDown" => -1,
+                    _ => return,
+                };
+                if apply_steps(&value.get_untracked(), steps) {
+                    event.prevent_default();
+                }
+            }
+        />
+    };
+    if control == Control::Text {
+        return view! { {input} <datalist id=list>{options}</datalist> }.into_any();
+    }
+    let button = |name: &str, sign: &'static str, steps: i32| {
+        let name = format!("{name}: {}", field.label());
+        let step = move |_| _ = apply_steps(&value.get_untracked(), steps);
+        view! { <button type="button" class="btn" aria-label=name on:click=step>{sign}</button> }
+    };
+    // The value when a drag begins.
+    let drag_start = RefCell::new(None::<String>);
+    let drag = move |steps: i32, ended: bool| {
+        let from = drag_start.take().unwrap_or_else(|| value.get_untracked());
+        apply_steps(&from, steps);
+        drag_start.replace((!ended).then_some(from));
+    };
+    view! {
+        <div class="form__steps">
+            {button("Less", "−", -1)} {drag_number(input, drag)} {button("More", "+", 1)}
+        </div>
+    }
+    .into_any()
 }

@@ -49,14 +49,7 @@ pub(super) fn LessonTab() -> impl IntoView {
     };
     let choose =
         move |event: web_sys::Event| chosen_start.set(event_target_value(&event).parse().ok());
-    let finished = move || {
-        let latest = result.get()?;
-        if is_busy.get() {
-            return None;
-        }
-        Some(latest)
-    };
-    let outcome = move || match finished() {
+    let outcome = move || match result.get().filter(|_| !is_busy.get()) {
         None => view! { <label>"Writing and checking the lesson " <progress></progress></label> }
             .into_any(),
         Some(Err(why)) => phrase(format!("The run cannot be repeated: {why}.")),

@@ -8,8 +8,9 @@ use wasm_bindgen_futures::JsFuture;
 use windtunnel_lesson::limits::Limits;
 use windtunnel_player::saved::{SaveError, SavedWork};
 
-use crate::browser::dom::{confirm, query};
+use crate::browser::dom::{confirm, focus_first};
 use crate::browser::focus;
+use crate::browser::read_file::take_chosen_file;
 use crate::browser::url_options::is_framed;
 use crate::state::autosave::Autosave;
 use crate::state::content::resume_address;
@@ -116,9 +117,7 @@ fn WorkList(open: RwSignal<bool>) -> impl IntoView {
         )) {
             work_store::delete(work);
             all.set(list());
-            if let Some(close) = query::<web_sys::HtmlElement>(".saved .help__head button") {
-                let _ = close.focus();
-            }
+            focus_first(".saved .help__head button");
         }
     };
     let row = move |work: SavedWork| {
@@ -145,10 +144,7 @@ fn WorkList(open: RwSignal<bool>) -> impl IntoView {
     };
     let error = RwSignal::new(String::new());
     let choose_file = move |event: web_sys::Event| {
-        let input = event_target::<web_sys::HtmlInputElement>(&event);
-        let Some(file) = input.files().and_then(|files| files.get(0)) else { return };
-        // Without this, choosing the same file again would fire no event.
-        input.set_value("");
+        let Some(file) = take_chosen_file(&event) else { return };
         spawn_local(async move {
             match read_file(&file).await {
                 Ok(work) => resume(work),

@@ -11,8 +11,9 @@ use crate::browser::url_options::{base_url, site_url};
 use crate::state::handle::PlayerHandle;
 use crate::state::loader::Loader;
 use crate::widgets::copy_field::CopyField;
-use crate::widgets::dialog::{Dialog, checkbox};
+use crate::widgets::dialog::Dialog;
 use crate::widgets::tabs::{Tabs, tab_id};
+use crate::widgets::toggles::checkbox;
 use crate::widgets::translation::{phrase, replaced};
 
 const LINK: &str = "Link";

@@ -85,16 +85,6 @@ pub(crate) enum WorkerEvent {
     Error(String),
 }
 
-/// Loads the editor's module. Fails with a text that says what to do.
-pub(crate) async fn load_editor() -> Result<EditorModule, &'static str> {
-    load("editor.js").await
-}
-
-/// Loads the sandbox's module. Fails with a text that says what to do.
-pub(crate) async fn load_sandbox() -> Result<SandboxModule, &'static str> {
-    load("sandbox.js").await
-}
-
 impl SandboxModule {
     /// Starts a worker for a language. `listen` is not called before this returns, nor after the worker has
     /// ended.
@@ -122,7 +112,8 @@ impl SandboxModule {
     }
 }
 
-async fn load<Module: JsCast>(file: &str) -> Result<Module, &'static str> {
+/// Loads the module in a file. Fails with a text that says what to do.
+pub(crate) async fn load<Module: JsCast>(file: &str) -> Result<Module, &'static str> {
     check_version()?;
     let url = format!("{}programs/{file}", site_url());
     if let Ok(module) = JsFuture::from(import_module(&url)).await {

@@ -1,6 +1,8 @@
-//! Reads a file of the user. It is read and hashed in slices, so that the page stays responsive.
+//! The files that the user chooses or drops. They are read and hashed in slices, so that the page stays
+//! responsive.
 
 use bytes::Bytes;
+use leptos::prelude::event_target;
 use wasm_bindgen_futures::JsFuture;
 
 use windtunnel_engine::client::object::{File, Hasher};
@@ -9,7 +11,35 @@ use windtunnel_view::query::files::size_error;
 /// The number of bytes that are read and hashed at a time.
 const SLICE_BYTES: u32 = 1 << 20;
 
-/// Reads a whole file. `on_progress` gets the number of bytes read so far; if it returns false, reading stops
+/// Takes the file out of the `<input>` in which it was chosen.
+pub(crate) fn take_chosen_file(event: &web_sys::Event) -> Option<web_sys::File> {
+    let input = event_target::<web_sys::HtmlInputElement>(event);
+    let file = input.files()?.get(0);
+    // Without this, choosing the same file again would fire no event.
+    input.set_value("");
+    file
+}
+
+/// Returns whether files are being dragged. Until the drop, a browser does not say which.
+pub(crate) fn has_files(event: &web_sys::DragEvent) -> bool {
+    event.data_transfer().is_some_and(|data| data.types().includes(&"Files".into(), 0))
+}
+
+/// Keeps the browser from leaving the page to show a file that is dropped.
+pub(crate) fn allow_drop(event: web_sys::DragEvent) {
+    if has_files(&event) {
+        event.prevent_default();
+    }
+}
+
+/// Takes the files of a drop, so that neither the browser nor the stage handles them.
+pub(crate) fn take_dropped_files(event: &web_sys::DragEvent) -> Vec<web_sys::File> {
+    allow_drop(event.clone());
+    let Some(list) = event.data_transfer().and_then(|data| data.files()) else { return Vec::new() };
+    (0..list.length()).filter_map(|index| list.get(index)).collect()
+}
+
+/// Reads a file. `on_progress` gets the number of bytes read so far; if it returns false, reading stops
 /// and the result is `None`. The error is a sentence: the file is too large, or cannot be read.
 pub(crate) async fn read_file(
     file: &web_sys::File,

@@ -1,8 +1,5 @@
 //! The theme, light or dark: the system's choice, the host page's, or the user's.
 
-use std::fmt::{self, Display};
-use std::str::FromStr;
-
 use codee::string::FromToStringCodec;
 use leptos::prelude::*;
 use leptos_use_storage::use_local_storage;
@@ -10,7 +7,8 @@ use leptos_use_storage::use_local_storage;
 /// The storage key of the theme. Its value is a plain word, which `src/js/boot.js` reads too.
 const KEY: &str = "windtunnel.theme";
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, strum::Display, strum::EnumString)]
+#[strum(serialize_all = "lowercase")]
 pub(crate) enum Theme {
     /// The system's theme.
     #[default]
@@ -36,27 +34,6 @@ impl Theme {
             Self::Auto => root.remove_attribute("data-theme"),
             Self::Dark | Self::Light => root.set_attribute("data-theme", &self.to_string()),
         };
-    }
-}
-
-impl Display for Theme {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(match self {
-            Self::Auto => "auto",
-            Self::Dark => "dark",
-            Self::Light => "light",
-        })
-    }
-}
-
-impl FromStr for Theme {
-    type Err = ();
-
-    fn from_str(name: &str) -> Result<Self, ()> {
-        [Self::Auto, Self::Dark, Self::Light]
-            .into_iter()
-            .find(|theme| theme.to_string() == name)
-            .ok_or(())
     }
 }
 

@@ -99,7 +99,7 @@ impl UrlOptions {
 }
 
 /// Returns the name of the scene or the lesson for which this page was written.
-fn page_opens(kind: &str) -> Option<String> {
+pub(crate) fn page_opens(kind: &str) -> Option<String> {
     let opens = root_attribute("data-opens")?;
     Some(opens.strip_prefix(kind)?.strip_prefix('=')?.to_owned())
 }

@@ -7,7 +7,7 @@ use leptos::task::spawn_local;
 use windtunnel_lesson::controls::{Control, ControlState, Switch};
 
 use super::{Block, OwnError, setting};
-use crate::browser::read_file::read_file;
+use crate::browser::read_file::{read_file, take_chosen_file};
 use crate::widgets::translation::phrase;
 
 pub(super) fn button(block: Block, index: usize, control: &Control) -> AnyView {
@@ -64,10 +64,7 @@ pub(super) fn file(block: Block, index: usize, control: &Control) -> AnyView {
     // The share of the file that is read, in percent.
     let progress = RwSignal::new(None::<u64>);
     let choose = move |event: web_sys::Event| {
-        let input = event_target::<web_sys::HtmlInputElement>(&event);
-        let Some(chosen) = input.files().and_then(|files| files.get(0)) else { return };
-        // Without this, choosing the same file again would fire no event.
-        input.set_value("");
+        let Some(chosen) = take_chosen_file(&event) else { return };
         let size = (chosen.size() as u64).max(1);
         spawn_local(async move {
             // `try_set` gives the value back if the control has been removed. Reading then stops.

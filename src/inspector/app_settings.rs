@@ -12,42 +12,30 @@ use windtunnel_view::model::{SettingRow, SettingsPanel};
 use crate::state::handle::PlayerHandle;
 use crate::widgets::drag_number::drag_number;
 
+/// Changes a setting, and returns the old value if the new one is refused.
+type SetValue = Callback<String, Option<String>>;
+
 /// The settings of the selected application; nothing if it has none.
 #[component]
 pub(crate) fn AppSettings() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
-    let panel = Memo::new(move |_| {
-        let model = player.model.read();
-        model.inspection.as_ref().and_then(|inspection| inspection.settings.clone())
-    });
+    let panel = Memo::new(move |_| player.model.read().inspection.as_ref()?.settings.clone());
     let layout_key = Memo::new(move |_| panel.with(|panel| panel.as_ref().map(layout_key)));
-    view! {
-        {move || {
-            layout_key
-                .get()
-                .map(|(client, kind, names)| {
-                    let rows = names
-                        .into_iter()
-                        .map(|name| {
-                            let row = Memo::new(move |_| {
-                                panel.with(|panel| {
-                                    let rows = panel.as_ref().map(|panel| panel.settings.as_slice());
-                                    let mut rows = rows.unwrap_or_default().iter();
-                                    rows.find(|row| row.setting.name == name).cloned()
-                                })
-                            });
-                            view! { <Row client=client.clone() row=row/> }
-                        })
-                        .collect_view();
-                    view! {
-                        <section class="settings" translate="no" data-testid="settings"
-                            aria-label=format!("Settings for {kind} {client}")>
-                            <h3 class="kick">"Settings"</h3>
-                            {rows}
-                        </section>
-                    }
-                })
-        }}
+    move || {
+        let (client, kind, names) = layout_key.get()?;
+        let label = format!("Settings for {kind} {client}");
+        let rows = names.into_iter().map(|name| {
+            let row = Memo::new(move |_| {
+                panel.read().as_ref()?.settings.iter().find(|row| row.setting.name == name).cloned()
+            });
+            view! { <Row client=client.clone() row/> }
+        });
+        Some(view! {
+            <section class="settings" translate="no" data-testid="settings" aria-label=label>
+                <h3 class="kick">"Settings"</h3>
+                {rows.collect_view()}
+            </section>
+        })
     }
 }
 
@@ -66,89 +54,37 @@ fn Row(client: String, row: Memo<Option<SettingRow>>) -> impl IntoView {
     let value = move || row.get().map(|row| row.value).unwrap_or_default();
     let error = RwSignal::new(None::<String>);
     let set_value = move |new_value: String| set_value(player, &client, row, error, &new_value);
+    let set_value: SetValue = Callback::new(set_value);
     let help = format!("{id}-help");
     let control = match setting.kind {
-        SettingKind::Switch => {
-            let on = move || value() == "on";
-            view! {
-                <input
-                    type="checkbox"
-                    role="switch"
-                    id=id.clone()
-                    aria-describedby=help.clone()
-                    prop:checked=on
-                    on:change=move |event| {
-                        let new_value = if event_target_checked(&event) { "on" } else { "off" };
-                        set_value(new_value.to_owned());
-                    }
-                />
-            }.into_any()
-        }
-        SettingKind::Choice(words) => view! {
-            <select
+        SettingKind::Switch => view! {
+            <input
+                type="checkbox"
+                role="switch"
                 id=id.clone()
                 aria-describedby=help.clone()
-                prop:value=value
+                prop:checked=move || value() == "on"
                 on:change=move |event| {
-                    set_value(event_target_value(&event));
+                    set_value.run(if event_target_checked(&event) { "on" } else { "off" }.to_owned());
                 }
-            >
-                {words
-                    .iter()
-                    .map(|word| view! { <option value=*word selected=*word == initial.value>{*word}</option> })
-                    .collect_view()}
-            </select>
+            />
         }.into_any(),
+        SettingKind::Choice(words) => {
+            let options = words.iter().map(|&word| {
+                view! { <option value=word selected=word == initial.value>{word}</option> }
+            });
+            let choose = move |event| _ = set_value.run(event_target_value(&event));
+            view! {
+                <select id=id.clone() aria-describedby=help.clone() prop:value=value on:change=choose>
+                    {options.collect_view()}
+                </select>
+            }.into_any()
+        }
         SettingKind::Text | SettingKind::List => {
-            field(id.clone(), None, help.clone(), value, set_value).into_any()
+            field(id.clone(), None, Some(help.clone()), value, set_value).into_any()
         }
         SettingKind::Duration(steps) | SettingKind::Chance(steps) | SettingKind::Number(steps) => {
-            let step_index = move || row.get().map(|row| row.step().to_string()).unwrap_or_default();
-            let slide = {
-                let set_value = set_value.clone();
-                move |event: web_sys::Event| {
-                    let step = event_target_value(&event).parse::<usize>().ok();
-                    if let Some(new_value) = step.and_then(|step| steps.get(step)) {
-                        set_value((*new_value).to_owned());
-                    }
-                }
-            };
-            // The value while the number is dragged.
-            let dragged_value = RwSignal::new(None::<String>);
-            let shown = move || dragged_value.get().unwrap_or_else(value);
-            let drag = {
-                let set_value = set_value.clone();
-                move |by: i32, ended: bool| {
-                    let step_index = row.with_untracked(|row| row.as_ref().map_or(0, SettingRow::step));
-                    let step_index =
-                        step_index.saturating_add_signed(by as isize).min(steps.len().saturating_sub(1));
-                    let new_value = steps.get(step_index).map(|step| (*step).to_owned());
-                    dragged_value.set(if ended { None } else { new_value.clone() });
-                    if ended
-                        && by != 0
-                        && let Some(new_value) = new_value
-                    {
-                        set_value(new_value);
-                    }
-                }
-            };
-            view! {
-                <input
-                    type="range"
-                    id=id.clone()
-                    min="0"
-                    max=steps.len().saturating_sub(1).to_string()
-                    step="1"
-                    aria-valuetext=value
-                    aria-describedby=help.clone()
-                    prop:value=step_index
-                    on:change=slide
-                />
-                {drag_number(
-                    field(format!("{id}-value"), Some(format!("{}, exact value", setting.label)), String::new(), shown, set_value),
-                    drag,
-                )}
-            }.into_any()
+            slider(&id, setting.label, steps, row, set_value)
         }
     };
     // Only a switch shows its help text, because its name does not say what happens when it is off.
@@ -164,13 +100,59 @@ fn Row(client: String, row: Memo<Option<SettingRow>>) -> impl IntoView {
     })
 }
 
+/// Draws a slider over the usual values, and a field for any other, which can be dragged too.
+fn slider(
+    id: &str,
+    label: &str,
+    steps: &'static [&str],
+    row: Memo<Option<SettingRow>>,
+    set_value: SetValue,
+) -> AnyView {
+    let value = move || row.get().map(|row| row.value).unwrap_or_default();
+    let step = move || row.read().as_ref().map_or(0, SettingRow::step);
+    let last_step = steps.len().saturating_sub(1);
+    let value_at = move |step: usize| steps.get(step.min(last_step)).map(|&it| it.to_owned());
+    let slide = move |event: web_sys::Event| {
+        if let Some(new_value) = event_target_value(&event).parse().ok().and_then(value_at) {
+            set_value.run(new_value);
+        }
+    };
+    let dragged_value = RwSignal::new(None::<String>);
+    let drag = move |by: i32, ended: bool| {
+        let Some(new_value) = value_at(untrack(step).saturating_add_signed(by as isize)) else {
+            return;
+        };
+        dragged_value.set((!ended).then(|| new_value.clone()));
+        if ended && by != 0 {
+            set_value.run(new_value);
+        }
+    };
+    let shown = move || dragged_value.get().unwrap_or_else(value);
+    let label = format!("{label}, exact value");
+    view! {
+        <input
+            type="range"
+            id=id.to_owned()
+            min="0"
+            max=last_step.to_string()
+            step="1"
+            aria-valuetext=value
+            aria-describedby=format!("{id}-help")
+            prop:value=move || step().to_string()
+            on:change=slide
+        />
+        {drag_number(field(format!("{id}-value"), Some(label), None, shown, set_value), drag)}
+    }
+    .into_any()
+}
+
 /// Returns a text field for a value.
 fn field(
     id: String,
     label: Option<String>,
-    help_id: String,
+    help_id: Option<String>,
     value: impl Fn() -> String + Send + Sync + 'static,
-    set_value: impl Fn(String) -> Option<String> + Send + Sync + 'static,
+    set_value: SetValue,
 ) -> impl IntoView {
     view! {
         <input
@@ -178,13 +160,13 @@ fn field(
             class="setting__value"
             id=id
             aria-label=label
-            aria-describedby=(!help_id.is_empty()).then_some(help_id)
+            aria-describedby=help_id
             autocomplete="off"
             spellcheck="false"
             prop:value=value
             on:change=move |event| {
                 // A refused value does not stay in the field.
-                if let Some(old) = set_value(event_target_value(&event)) {
+                if let Some(old) = set_value.run(event_target_value(&event)) {
                     let target: web_sys::HtmlInputElement = event_target(&event);
                     target.set_value(&old);
                 }

@@ -12,28 +12,22 @@ use crate::state::handle::PlayerHandle;
 
 /// Returns the switch between a bucket or store and its plain stream.
 pub(crate) fn view_switch(player: PlayerHandle, stream: Entity, shown: ShownAs) -> impl IntoView {
-    let words = shown.words.into_iter().enumerate();
-    view! {
-        <div class="shown-as" role="group" aria-label="Shown as">
-            {words
-                .map(|(n, word)| {
-                    // The second word names the plain stream.
-                    let is_active = (n == 1) == shown.plain;
-                    let stream = stream.clone();
-                    let press = move |_| {
-                        if !is_active {
-                            player.dispatch(PlayerCommand::SwitchView(stream.clone()));
-                        }
-                    };
-                    view! {
-                        <button type="button" class:on=is_active aria-pressed=is_active.to_string() on:click=press>
-                            {word}
-                        </button>
-                    }
-                })
-                .collect_view()}
-        </div>
-    }
+    let buttons = shown.words.into_iter().enumerate().map(|(n, word)| {
+        // The second word names the plain stream.
+        let is_active = (n == 1) == shown.plain;
+        let stream = stream.clone();
+        let press = move |_| {
+            if !is_active {
+                player.dispatch(PlayerCommand::SwitchView(stream.clone()));
+            }
+        };
+        view! {
+            <button type="button" class:on=is_active aria-pressed=is_active.to_string() on:click=press>
+                {word}
+            </button>
+        }
+    });
+    view! { <div class="shown-as" role="group" aria-label="Shown as">{buttons.collect_view()}</div> }
 }
 
 /// Returns the list of keys, or of objects if `is_object_store`. `hidden_count` further rows can be
@@ -50,14 +44,7 @@ pub(crate) fn entries(
         <section class="holdings" class:objects=is_object_store data-testid="holdings">
             {is_empty.then(|| view! { <p class="quiet">{empty_text}</p> })}
             <ul hidden=is_empty>{rows.into_iter().map(|row| entry(player, row)).collect_view()}</ul>
-            {(hidden_count > 0)
-                .then(|| {
-                    view! {
-                        <button type="button" class="btn log__more" on:click=move |_| player.dispatch(PlayerCommand::MoreRows)>
-                            {format!("Show more ({hidden_count} left)")}
-                        </button>
-                    }
-                })}
+            {more_button(player, hidden_count as u64, "left")}
         </section>
     }
 }
@@ -67,9 +54,9 @@ fn entry(player: PlayerHandle, row: StoredEntry) -> impl IntoView {
     // A key or object is known by its newest message.
     let newest = row.cells.last().filter(|cell| cell.kind != CellKind::Orphan);
     let newest = newest.map(|cell| cell.entity.clone());
-    let state = row.state.map(|state| {
-        view! { <span class="badge" style:color=state.tone.var()>{state.text}</span> }
-    });
+    let state = row.state.map(super::badge);
+    let facts =
+        row.facts.into_iter().map(|it| view! { <div><dt>{it.name}</dt><dd>{it.value}</dd></div> });
     let time_left = row.left.map(|TimeLeft { share, words }| {
         view! {
             <p class="holding__left">
@@ -92,13 +79,7 @@ fn entry(player: PlayerHandle, row: StoredEntry) -> impl IntoView {
             {time_left}
             {newest.map(|entity| action_buttons(player, &entity))}
             {row.copies.into_iter().map(|copy| replica_row(copy.server, copy.has)).collect_view()}
-            <dl>
-                {row
-                    .facts
-                    .into_iter()
-                    .map(|fact| view! { <div><dt>{fact.name}</dt><dd>{fact.value}</dd></div> })
-                    .collect_view()}
-            </dl>
+            <dl>{facts.collect_view()}</dl>
         </li>
     }
 }
@@ -117,18 +98,31 @@ fn cell(player: PlayerHandle, cell: EntryCell) -> impl IntoView {
         | CellKind::Missing
         | CellKind::Lost => "strip__cell other",
     };
-    let EntryCell { entity, text, a11y, .. } = cell;
+    cell_button(player, cell.entity, class, cell.a11y, cell.text)
+}
+
+/// Draws a message as a small button that selects it.
+pub(super) fn cell_button(
+    player: PlayerHandle,
+    message: Entity,
+    class: &'static str,
+    name: String,
+    text: String,
+) -> impl IntoView {
+    let select = move |_| player.select(Some(message.clone()));
     view! {
-        <button
-            type="button"
-            class=class
-            title=a11y.clone()
-            aria-label=a11y
-            on:click=move |_| player.select(Some(entity.clone()))
-        >
-            {text}
-        </button>
+        <button type="button" class=class title=name.clone() aria-label=name on:click=select>{text}</button>
     }
+}
+
+/// Draws the button that asks for more rows, if any are hidden.
+pub(super) fn more_button(player: PlayerHandle, hidden_count: u64, word: &str) -> Option<AnyView> {
+    let label = (hidden_count > 0).then(|| format!("Show more ({hidden_count} {word})"))?;
+    let show = move |_| player.dispatch(PlayerCommand::MoreRows);
+    Some(
+        view! { <button type="button" class="btn log__more" on:click=show>{label}</button> }
+            .into_any(),
+    )
 }
 
 /// Returns a row that shows which of an entry's messages a server has.

@@ -12,10 +12,13 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 
+use windtunnel_engine::kernel::Time;
+use windtunnel_engine::world::Input;
 use windtunnel_view::Entity;
-use windtunnel_view::model::{Action, Badge, Inspection, Stat};
+use windtunnel_view::model::{Badge, Inspection, Stat};
+use windtunnel_view::query::last_call::last_call;
 
-use super::actions::buttons::action_buttons;
+use super::actions::buttons::{action_buttons, input_buttons};
 use super::actions::diagnosis::diagnosis_view;
 use super::actions::fault_levels::fault_levels;
 use super::actions::files::Files;
@@ -24,8 +27,6 @@ use super::controls::answer_line;
 use super::panels::code::CodeSection;
 use super::state::handle::PlayerHandle;
 use super::state::overlays::Overlays;
-use super::widgets::icon::{Icon, IconView};
-use crate::actions::names::named_phrase;
 use crate::widgets::translation::phrase;
 use app_settings::AppSettings;
 use entries::view_switch;
@@ -33,24 +34,21 @@ use journey::Journey;
 use sections::draw;
 use status::{Status, StatusPlace};
 
+type CurrentInspection = Memo<Option<Arc<Inspection>>>;
+
+/// Returns a part of the inspection. Each is drawn anew only when it changes: a button must not vanish under
+/// the finger, nor a field under the cursor, because a number somewhere else went up.
+fn memo_of<T: PartialEq + Send + Sync + 'static>(
+    inspection: CurrentInspection,
+    select: fn(&Inspection) -> T,
+) -> Memo<Option<T>> {
+    Memo::new(move |_| inspection.read().as_deref().map(select))
+}
+
 #[component]
 pub(crate) fn Inspector() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let inspection = Memo::new(move |_| player.model.read().inspection.clone());
-    // The name of the tab, so that it stays when another thing of the same kind is selected.
-    let tab = RwSignal::new(String::new());
-    let tab_index = move |inspection: &Inspection| {
-        let wanted = tab.get();
-        inspection.tabs.iter().position(|tab| tab.name == wanted).unwrap_or(0)
-    };
-    // Each part is drawn anew only when it changes: a button must not vanish under the finger, nor a field
-    // under the cursor, because a number somewhere else went up.
-    fn memo_of<T: Clone + PartialEq + Send + Sync + 'static>(
-        inspection: Memo<Option<Arc<Inspection>>>,
-        select: impl Fn(&Inspection) -> T + Send + Sync + 'static,
-    ) -> Memo<Option<T>> {
-        Memo::new(move |_| inspection.with(|inspection| inspection.as_deref().map(&select)))
-    }
     // Scrolls to the top when another entity is selected.
     let entity = memo_of(inspection, |it| it.entity.clone());
     Effect::new(move |_| {
@@ -80,14 +78,7 @@ pub(crate) fn Inspector() -> impl IntoView {
         move |place| view! { <Show when=move || status_place.get() == place><Status/></Show> };
     let stats = memo_of(inspection, |it| it.stats.clone());
     let actions = memo_of(inspection, |it| it.actions.clone());
-    let less_usual_faults = Memo::new(move |_| player.model.read().faults.more.clone());
-    let has_more_faults = Memo::new(move |_| !less_usual_faults.with(Vec::is_empty));
-    let tab_names =
-        memo_of(inspection, |it| it.tabs.iter().map(|tab| tab.name).collect::<Vec<&'static str>>());
-    let chosen = Memo::new(move |_| inspection.with(|it| it.as_deref().map_or(0, tab_index)));
-    let sections = Memo::new(move |_| {
-        inspection.with(|it| Some(it.as_ref()?.tabs.get(chosen.get())?.sections.clone()))
-    });
+    let apply = Callback::new(move |input| player.apply_input(input));
     let entity_and_title = memo_of(inspection, |it| (it.entity.clone(), it.title.clone()));
     // The action buttons are drawn anew when one of their labels changes, not when a number does.
     let labelled_actions = Memo::new(move |_| {
@@ -104,7 +95,7 @@ pub(crate) fn Inspector() -> impl IntoView {
             return None;
         }
         player.model.track();
-        player.last_answer()
+        player.query(|player| Some(last_call(player.world(), Time::ZERO)?.answer))
     });
     view! {
         <div class="insp__top" translate="no">
@@ -115,36 +106,22 @@ pub(crate) fn Inspector() -> impl IntoView {
         {diagnosis_view(player, Memo::new(move |_| player.model.read().diagnosis.clone()))}
         {status_at(StatusPlace::First)}
         <Journey/>
-        {move || actions.get().map(|actions| action_group(player, actions))}
+        {move || actions.get().map(|actions| view! {
+            <div class="insp__actions" role="group" aria-label="Actions">
+                {input_buttons(player, actions, false, apply)}
+            </div>
+        })}
         {move || labelled_actions.get().map(|(entity, _)| action_buttons(player, &entity))}
         {move || answer.get().map(answer_line)}
         <AppSettings/>
         <LinkSliders/>
         <Show when=move || !is_message.get()><Files/></Show>
         {status_at(StatusPlace::AboveTabs)}
-        {move || {
-            tab_names
-                .get()
-                .map(|tab_names| {
-                    let chosen = chosen.get();
-                    tab_list(tab, tab_names, chosen)
-                })
-        }}
-        {move || {
-            sections
-                .get()
-                .map(|sections| {
-                    view! {
-                        <div class="insp__body" translate="no" role="tabpanel" tabindex="0">
-                            {sections.into_iter().map(|section| draw(player, section)).collect_view()}
-                        </div>
-                    }
-                })
-        }}
+        {tabs(player, inspection)}
         {status_at(StatusPlace::BelowTabs)}
         // For a message, the files come last, so that an object's metadata is read first.
         <Show when=move || is_message.get()><Files/></Show>
-        {move || has_more_faults.get().then(|| more_faults(player, less_usual_faults))}
+        {more_faults(player, apply)}
         <CodeSection/>
     }.into_any()
 }
@@ -166,113 +143,89 @@ fn header(head: Head) -> impl IntoView {
                 <span class="insp__place">{format!(" {}", head.place)}</span>
             </h2>
             <p class="unseen">{head.kind}</p>
-            <div class="badges">
-                {head
-                    .badges
-                    .into_iter()
-                    .map(|badge| view! { <span class="badge" style:color=badge.tone.var()>{badge.text}</span> })
-                    .collect_view()}
-            </div>
+            <div class="badges">{head.badges.into_iter().map(badge).collect_view()}</div>
         </div>
     }
+}
+
+fn badge(badge: Badge) -> impl IntoView {
+    view! { <span class="badge" style:color=badge.tone.var()>{badge.text}</span> }
 }
 
 fn stat_list(stats: Vec<Stat>) -> impl IntoView {
-    view! {
-        <dl class="stats" translate="no">
-            {stats
-                .into_iter()
-                .map(|stat| {
-                    let changed = stat.was.is_some();
-                    view! {
-                        <div class:changed=changed>
-                            <dt>{stat.name}</dt>
-                            <dd>{stat.value}</dd>
-                            <dd class="stats__was">{stat.was.map(|was| format!("was {was}"))}</dd>
-                        </div>
-                    }
-                })
-                .collect_view()}
-        </dl>
-    }
-}
-
-fn action_group(player: PlayerHandle, actions: Vec<Action>) -> impl IntoView {
-    view! {
-        <div class="insp__actions" role="group" aria-label="Actions">
-            {buttons(player, actions)}
-        </div>
-    }
-}
-
-/// Returns the less usual actions.
-fn more_faults(player: PlayerHandle, actions: Memo<Vec<Action>>) -> impl IntoView {
-    view! {
-        <details class="insp__more">
-            <summary>"More faults"</summary>
-            <div class="insp__faults" role="group" aria-label="More faults">
-                {move || buttons(player, actions.get())}
+    let items = stats.into_iter().map(|stat| {
+        let changed = stat.was.is_some();
+        view! {
+            <div class:changed=changed>
+                <dt>{stat.name}</dt>
+                <dd>{stat.value}</dd>
+                <dd class="stats__was">{stat.was.map(|was| format!("was {was}"))}</dd>
             </div>
-            {fault_levels(player, false, Callback::new(move |input| player.apply_input(input)))}
-        </details>
+        }
+    });
+    view! { <dl class="stats" translate="no">{items.collect_view()}</dl> }
+}
+
+/// Draws the less usual faults, if there are any.
+fn more_faults(player: PlayerHandle, apply: Callback<Input>) -> impl IntoView {
+    let actions = Memo::new(move |_| player.model.read().faults.more.clone());
+    view! {
+        <Show when=move || !actions.read().is_empty()>
+            <details class="insp__more">
+                <summary>"More faults"</summary>
+                <div class="insp__faults" role="group" aria-label="More faults">
+                    {move || input_buttons(player, actions.get(), false, apply)}
+                </div>
+                {fault_levels(player, false, apply)}
+            </details>
+        </Show>
     }
 }
 
-fn buttons(player: PlayerHandle, actions: Vec<Action>) -> impl IntoView {
-    actions
-        .into_iter()
-        .map(|action| {
-            let icon = Icon::for_action(action.kind);
-            let input = action.input;
-            view! {
-                <button
-                    type="button"
-                    class="btn"
-                    class:danger=action.fault
-                    data-acts=""
-                    on:click=move |_| player.apply_input(input.clone())
-                >
-                    {icon.view()}
-                    {named_phrase(player, action.label)}
-                </button>
-            }
-        })
-        .collect_view()
-}
-
-fn tab_list(tab: RwSignal<String>, names: Vec<&'static str>, chosen: usize) -> impl IntoView {
+/// Draws the row of tabs, and the sections of the chosen one.
+fn tabs(player: PlayerHandle, inspection: CurrentInspection) -> impl IntoView {
+    // A name, so that the tab stays when another thing of the same kind is selected.
+    let wanted = RwSignal::new("");
+    let names = memo_of(inspection, |it| it.tabs.iter().map(|tab| tab.name).collect::<Vec<_>>());
+    let chosen = Memo::new(move |_| {
+        names.get().into_iter().flatten().position(|name| name == wanted.get()).unwrap_or(0)
+    });
+    let sections = Memo::new(move |_| {
+        let chosen = chosen.get();
+        Some(inspection.read().as_ref()?.tabs.get(chosen)?.sections.clone())
+    });
+    let tab = move |(index, name): (usize, &'static str)| {
+        let is_selected = index == chosen.get();
+        view! {
+            <button
+                type="button"
+                role="tab"
+                class:on=is_selected
+                aria-selected=is_selected.to_string()
+                tabindex=if is_selected { "0" } else { "-1" }
+                on:click=move |_| wanted.set(name)
+                on:keydown=move |event| move_tab(&event)
+            >
+                {phrase(name)}
+            </button>
+        }
+    };
     view! {
         <div class="tabs" role="tablist" aria-label="Inspector">
-            {names
-                .into_iter()
-                .enumerate()
-                .map(|(n, name)| {
-                    let is_selected = n == chosen;
-                    view! {
-                        <button
-                            type="button"
-                            role="tab"
-                            class:on=is_selected
-                            aria-selected=is_selected.to_string()
-                            tabindex=if is_selected { "0" } else { "-1" }
-                            on:click=move |_| tab.set(name.to_owned())
-                            on:keydown=move |event| move_tab(&event)
-                        >
-                            {phrase(name)}
-                        </button>
-                    }
-                })
-                .collect_view()}
+            {move || names.get().into_iter().flatten().enumerate().map(tab).collect_view()}
         </div>
+        {move || sections.get().map(|sections| view! {
+            <div class="insp__body" translate="no" role="tabpanel" tabindex="0">
+                {sections.into_iter().map(|section| draw(player, section)).collect_view()}
+            </div>
+        })}
     }
 }
 
 /// Moves between tabs with the arrow keys.
 fn move_tab(event: &web_sys::KeyboardEvent) {
     use wasm_bindgen::JsCast;
-    let Some(tab) = event.target().and_then(|t| t.dyn_into::<web_sys::HtmlElement>().ok()) else {
-        return;
-    };
+    let tab = event_target::<web_sys::Element>(event);
     let next = match event.key().as_str() {
         "ArrowRight" => tab.next_element_sibling(),
         "ArrowLeft" => tab.previous_element_sibling(),

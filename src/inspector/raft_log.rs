@@ -1,9 +1,9 @@
 //! The logs of a Raft group side by side: a row for each entry, a column for each member.
 
 use leptos::prelude::*;
-use windtunnel_player::PlayerCommand;
 use windtunnel_view::model::{LogMark, LogRow};
 
+use super::entries::more_button;
 use crate::state::handle::PlayerHandle;
 
 /// The marks in the legend, in the order in which an entry gets them.
@@ -39,14 +39,7 @@ pub(crate) fn raft_log(
                 </thead>
                 <tbody>{rows}</tbody>
             </table>
-            {(older_count > 0)
-                .then(|| {
-                    view! {
-                        <button type="button" class="btn log__more" on:click=move |_| player.dispatch(PlayerCommand::MoreRows)>
-                            {format!("Show more ({older_count} older)")}
-                        </button>
-                    }
-                })}
+            {more_button(player, older_count, "older")}
             {(snapshot_index > 0 && older_count == 0)
                 .then(|| view! { <p class="quiet">{format!("Everything up to index {snapshot_index} is in the snapshot.")}</p> })}
         </section>

@@ -6,7 +6,7 @@ use leptos::task::spawn_local;
 use windtunnel_view::model::{Fact, Reason, Row, Section, StripCell, StripState};
 use windtunnel_view::{Entity, Token};
 
-use super::entries::entries;
+use super::entries::{cell_button, entries};
 use super::raft_log::raft_log;
 use crate::actions::command_link::with_command_links;
 use crate::browser::clipboard;
@@ -39,28 +39,17 @@ pub(crate) fn draw(player: PlayerHandle, section: Section) -> AnyView {
 }
 
 fn draw_facts(player: PlayerHandle, heading: Option<String>, facts: Vec<Fact>) -> impl IntoView {
-    view! {
-        <section class="facts">
-            {title(heading)}
-            <dl>
-                {facts
-                    .into_iter()
-                    .map(|Fact { name, value: text, was, entity }| {
-                        let changed = was.is_some();
-                        view! {
-                            <div class:changed=changed>
-                                <dt>{name}</dt>
-                                <dd>
-                                    {was.map(|was| view! { <s class="was">{was}</s> " → " })}
-                                    {value(player, text, entity)}
-                                </dd>
-                            </div>
-                        }
-                    })
-                    .collect_view()}
-            </dl>
-        </section>
-    }
+    let items = facts.into_iter().map(|Fact { name, value: text, was, entity }| {
+        let changed = was.is_some();
+        let was = was.map(|was| view! { <s class="was">{was}</s> " → " });
+        view! {
+            <div class:changed=changed>
+                <dt>{name}</dt>
+                <dd>{was}{value(player, text, entity)}</dd>
+            </div>
+        }
+    });
+    view! { <section class="facts">{title(heading)}<dl>{items.collect_view()}</dl></section> }
 }
 
 fn draw_table(
@@ -79,69 +68,44 @@ fn draw_table(
                 <thead>
                     <tr>{columns.into_iter().map(|name| view! { <th scope="col">{name}</th> }).collect_view()}</tr>
                 </thead>
-                <tbody>
-                    {rows
-                        .into_iter()
-                        .map(|row| {
-                            let tone = row.tone.unwrap_or(Token::Text).var();
-                            let entity = row.entity.clone();
-                            view! {
-                                <tr class:changed=row.changed>
-                                    {row
-                                        .cells
-                                        .into_iter()
-                                        .enumerate()
-                                        .map(|(n, cell)| {
-                                            let tooltip = cell.clone();
-                                            let may_wrap = cell.len() > MIN_WRAPPED_CHARS;
-                                            if n == 0 {
-                                                view! { <td class:long=may_wrap style:color=tone.clone() title=tooltip>{value(player, cell, entity.clone())}</td> }.into_any()
-                                            } else {
-                                                view! { <td class:long=may_wrap title=tooltip><span class="cell-text">{cell}</span></td> }.into_any()
-                                            }
-                                        })
-                                        .collect_view()}
-                                </tr>
-                            }
-                        })
-                        .collect_view()}
-                </tbody>
+                <tbody>{rows.into_iter().map(|row| draw_row(player, row)).collect_view()}</tbody>
             </table>
         </section>
     }
 }
 
+/// Draws a row of a table. Its first cell has the row's colour, and leads to its entity.
+fn draw_row(player: PlayerHandle, row: Row) -> impl IntoView {
+    let cells = row.cells.into_iter().enumerate().map(|(column, text)| {
+        let tooltip = text.clone();
+        let may_wrap = text.len() > MIN_WRAPPED_CHARS;
+        if column > 0 {
+            let text = view! { <span class="cell-text">{text}</span> };
+            return view! { <td class:long=may_wrap title=tooltip>{text}</td> }.into_any();
+        }
+        let tone = row.tone.unwrap_or(Token::Text).var();
+        let link = value(player, text, row.entity.clone());
+        view! { <td class:long=may_wrap style:color=tone title=tooltip>{link}</td> }.into_any()
+    });
+    view! { <tr class:changed=row.changed>{cells.collect_view()}</tr> }
+}
+
 fn draw_strip(player: PlayerHandle, cells: Vec<StripCell>, note: String) -> impl IntoView {
+    let cells = cells.into_iter().map(|cell| {
+        let (class, state) = match cell.state {
+            StripState::Done => ("strip__cell done", "done"),
+            StripState::Out => ("strip__cell out", "ack pending"),
+            StripState::Again => ("strip__cell again", "due for redelivery"),
+            StripState::Next => ("strip__cell", "not delivered yet"),
+            StripState::Other => ("strip__cell other", "not for this consumer"),
+            StripState::Never => ("strip__cell again other", "reached max deliver, or missed"),
+        };
+        let name = format!("sequence {}, {state}", cell.seq);
+        cell_button(player, cell.entity, class, name, cell.seq.to_string())
+    });
     view! {
         <section class="strip">
-            <div class="strip__cells">
-                {cells
-                    .into_iter()
-                    .map(|cell| {
-                        let (class, state) = match cell.state {
-                            StripState::Done => ("strip__cell done", "done"),
-                            StripState::Out => ("strip__cell out", "ack pending"),
-                            StripState::Again => ("strip__cell again", "due for redelivery"),
-                            StripState::Next => ("strip__cell", "not delivered yet"),
-                            StripState::Other => ("strip__cell other", "not for this consumer"),
-                            StripState::Never => ("strip__cell again other", "reached max deliver, or \
-                                missed"),
-                        };
-                        let name = format!("sequence {}, {state}", cell.seq);
-                        view! {
-                            <button
-                                type="button"
-                                class=class
-                                title=name.clone()
-                                aria-label=name
-                                on:click=move |_| player.select(Some(cell.entity.clone()))
-                            >
-                                {cell.seq}
-                            </button>
-                        }
-                    })
-                    .collect_view()}
-            </div>
+            <div class="strip__cells">{cells.collect_view()}</div>
             <p class="strip__note">{note}</p>
         </section>
     }
@@ -163,27 +127,23 @@ fn draw_code(heading: Option<String>, text: String) -> impl IntoView {
 
 /// Draws the causes of an event, back to the first one.
 fn draw_why(player: PlayerHandle, reasons: Vec<Reason>) -> impl IntoView {
+    let items = reasons.into_iter().map(|reason| {
+        let tone = reason.class.map_or(Token::Muted, |class| class.token()).var();
+        let select = move |_| player.select(Some(reason.entity.clone()));
+        view! {
+            <li>
+                <span class="why__at">{reason.at}</span>
+                <button type="button" class="why__what" on:click=select>
+                    <i class="why__dot" style:background=tone></i>
+                    {reason.text}
+                </button>
+            </li>
+        }
+    });
     view! {
         <section class="why" data-testid="why">
             <h3 class="kick">"Why?"</h3>
-            <ol>
-                {reasons
-                    .into_iter()
-                    .map(|reason| {
-                        let tone = reason.class.map_or(Token::Muted, |class| class.token()).var();
-                        let entity = reason.entity.clone();
-                        view! {
-                            <li>
-                                <span class="why__at">{reason.at}</span>
-                                <button type="button" class="why__what" on:click=move |_| player.select(Some(entity.clone()))>
-                                    <i class="why__dot" style:background=tone></i>
-                                    {reason.text}
-                                </button>
-                            </li>
-                        }
-                    })
-                    .collect_view()}
-            </ol>
+            <ol>{items.collect_view()}</ol>
         </section>
     }
 }

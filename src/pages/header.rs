@@ -22,6 +22,7 @@ use crate::state::panels::Panels;
 use crate::what_if::{RunSwitch, WhatIfMenu};
 use crate::widgets::icon::{Icon, IconView};
 use crate::widgets::popover::Popover;
+use crate::widgets::toggles::Checkbox;
 use crate::widgets::translation::{phrase, replaced};
 
 /// The header of sandbox, lesson, talk and embed.
@@ -56,6 +57,7 @@ pub(crate) fn Header(
         let is_talk = player.presenting.get() && playground.read().is_none();
         !embed && !in_lesson.get() && !is_talk && !is_comparing.get()
     });
+    let share = move |_| panels.share.set(true);
     let page_buttons = if is_package() {
         // A package opens no links.
         ().into_any()
@@ -63,7 +65,7 @@ pub(crate) fn Header(
         sandbox_link(player).into_any()
     } else {
         view! {
-            {dialog_button("Share", "btn ghost header__share", panels.share)}
+            <button type="button" class="btn ghost header__share" aria-haspopup="dialog" on:click=share>"Share"</button>
             <MoreMenu theme/>
         }
         .into_any()
@@ -157,22 +159,9 @@ fn MoreMenu(theme: RwSignal<Theme>) -> impl IntoView {
             <button type="button" class="btn ghost" on:click=save>"Save the stage as SVG"</button>
             {dialog_item("Keys", panels.help)}
             <ThemeButton theme/>
-            <label class="check">
-                <input
-                    type="checkbox"
-                    prop:checked=move || reduced.get()
-                    on:change=move |event| player.set_reduced_motion(event_target_checked(&event))
-                />
-                "Reduce motion"
-            </label>
+            <Checkbox checked=reduced on_change=move |on| player.set_reduced_motion(on)>"Reduce motion"</Checkbox>
         </Popover>
     }
-}
-
-/// Returns a button that opens a dialog.
-fn dialog_button(name: &'static str, class: &'static str, open: RwSignal<bool>) -> impl IntoView {
-    let show = move |_| open.set(true);
-    view! { <button type="button" class=class aria-haspopup="dialog" on:click=show>{name}</button> }
 }
 
 /// Returns the link from a frame to the current moment on a page of its own. Its address is computed when it

@@ -6,7 +6,8 @@ use leptos::prelude::*;
 use windtunnel_lesson::page;
 
 use crate::state::keys::{BINDINGS, STAGE_KEYS};
-use crate::widgets::dialog::{Dialog, checkbox};
+use crate::widgets::dialog::Dialog;
+use crate::widgets::toggles::checkbox;
 
 #[component]
 pub(crate) fn HelpDialog(

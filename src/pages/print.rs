@@ -7,15 +7,13 @@ use leptos_use_event_listener::use_event_listener;
 use web_sys::Element;
 
 use crate::browser::dom::query;
+use crate::browser::url_options::page_opens;
 use crate::state::loader::Loader;
 
 /// Keeps the static page of a lesson, and shows it while the browser prints.
 pub(super) fn show_whole_lesson(loader: Loader) {
     let Some(still) = query::<Element>("main#still") else { return };
-    let opens = query::<Element>("[data-opens]").and_then(|it| it.get_attribute("data-opens"));
-    let Some(name) = opens.as_deref().and_then(|opens| opens.strip_prefix("lesson=")) else {
-        return;
-    };
+    let Some(name) = page_opens("lesson") else { return };
     let file = format!("{name}.md");
     let shown = still.clone();
     let _ = use_event_listener(window(), ev::beforeprint, move |_| {

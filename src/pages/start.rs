@@ -6,7 +6,6 @@ use leptos::mount::mount_to;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 use leptos_use_event_listener::use_event_listener;
-use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement};
 use windtunnel_lesson::page;
 use windtunnel_player::saved::{LessonProgress, SavedWork};
@@ -20,7 +19,7 @@ use super::lesson_editor::drafts::DraftStore;
 use super::lesson_editor::package::PackageForm;
 use crate::actions::saved_work::SavedWorkDialog;
 use crate::actions::zip::SiteForm;
-use crate::browser::dom::query;
+use crate::browser::dom::{query, query_all};
 use crate::browser::theme::Theme;
 use crate::state::handle::PlayerHandle;
 use crate::state::opener::Opener;
@@ -103,9 +102,7 @@ fn fill<V: IntoView + 'static>(selector: &str, view: impl FnOnce() -> V + 'stati
 /// Shows the learner's progress beside the lessons, and lets the course continue where they stopped.
 fn show_progress() {
     let progress = expect_context::<ProgressStore>().progress;
-    let Ok(found) = document().query_selector_all(".topic__lesson") else { return };
-    let cards: Vec<Element> =
-        (0..found.length()).filter_map(|n| found.get(n)?.dyn_into().ok()).collect();
+    let cards = query_all(".topic__lesson");
     let files: Vec<String> =
         cards.iter().filter_map(|card| card.get_attribute("data-file")).collect();
     let find_in = |card: &Element, selector: &str| card.query_selector(selector).ok().flatten();

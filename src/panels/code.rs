@@ -5,6 +5,7 @@ use std::sync::Arc;
 use leptos::prelude::*;
 use leptos::tachys::dom::event_target_value;
 use leptos::task::spawn_local;
+use windtunnel_player::Player;
 use windtunnel_player::drawer::DrawerTab;
 use windtunnel_samples::{Code, Language, Note};
 use windtunnel_view::Entity;
@@ -22,12 +23,8 @@ use crate::widgets::translation::{phrase, replaced};
 /// Returns the list of languages. The choice applies to all code of the page.
 pub(crate) fn languages() -> impl IntoView {
     let language = expect_context::<CodeLanguage>();
-    choice(
-        "Language",
-        Language::ALL.map(|it| (it, it.to_string())).into(),
-        language.current,
-        language.choose,
-    )
+    let names = Language::ALL.map(|it| (it, it.to_string()));
+    choice("Language", names.into(), language.current, language.choose)
 }
 
 /// Returns a list of values with their names, to choose from.
@@ -138,7 +135,7 @@ pub(crate) fn calls(player: PlayerHandle) -> Memo<Calls> {
         (model.status.digest.clone(), model.selection.clone())
     });
     // `moment` is read, not only tracked: a memo that nothing reads is never updated.
-    Memo::new(move |_| moment.with(|_| player.calls()))
+    Memo::new(move |_| moment.with(|_| player.query(Player::calls)))
 }
 
 /// The two sources of the calls in the section. It switches to whichever changed last.

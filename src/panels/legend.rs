@@ -7,6 +7,7 @@ use windtunnel_view::model::{Legend as LegendModel, Sign};
 use windtunnel_view::shapes::{sign_path, symbol_path};
 
 use crate::state::handle::PlayerHandle;
+use crate::widgets::toggles::Checkbox;
 use crate::widgets::translation::replaced;
 
 /// The legend and the traffic filter.
@@ -20,16 +21,14 @@ pub(crate) fn Legend() -> impl IntoView {
     let model: Memo<LegendModel> = Memo::new(move |_| player.model.read().stage.legend.clone());
     let shows_inner_traffic = Memo::new(move |_| player.model.read().inner);
     let class_row = move |class: Class| {
-        let show = move |event: web_sys::Event| {
-            player.dispatch(PlayerCommand::ShowClass(class, event_target_checked(&event)));
-        };
+        let checked = Signal::derive(move || shown.read().contains(&(class, true)));
+        let on_change = move |on| player.dispatch(PlayerCommand::ShowClass(class, on));
         view! {
-            <label class="check">
-                <input type="checkbox" prop:checked=move || shown.read().contains(&(class, true)) on:change=show/>
-                {sample(class)}
+            <Checkbox checked on_change>
+                {class_sample(class)}
                 {class.label()}
                 <small>{class.meaning()}</small>
-            </label>
+            </Checkbox>
         }
     };
     view! {
@@ -40,7 +39,6 @@ pub(crate) fn Legend() -> impl IntoView {
                     <input
                         type="checkbox"
                         role="switch"
-                        data-testid="inner"
                         prop:checked=move || shows_inner_traffic.get()
                         on:change=move |_| player.dispatch(PlayerCommand::ToggleInner)
                     />
@@ -63,17 +61,15 @@ pub(crate) fn Legend() -> impl IntoView {
 /// Returns a sign with its name and its meaning.
 fn sign_row(kind: Sign) -> impl IntoView {
     let (name, means) = kind.words();
-    view! { <p class="check">{sign(kind)}{name}<small>{means}</small></p> }
+    let (d, class) = sign_path(kind);
+    let sign = sample(view! { <path class=class d=d></path> });
+    view! { <p class="check">{sign}{name}<small>{means}</small></p> }
 }
 
 /// Returns the colours of messages in streams.
 fn subjects(model: &LegendModel) -> impl IntoView + use<> {
     let rows = model.subjects.iter().map(|(tone, subjects)| {
-        let square = view! {
-            <svg class="sample" viewBox="-7 -7 14 14" width="12" height="12" aria-hidden="true">
-                <path d="M-5-5h10V5H-5z" fill=tone.var()></path>
-            </svg>
-        };
+        let square = sample(view! { <path d="M-5-5h10V5H-5z" fill=tone.var()></path> });
         view! { <p class="check mono" translate="no">{square}{subjects.clone()}</p> }
     });
     view! {
@@ -83,22 +79,13 @@ fn subjects(model: &LegendModel) -> impl IntoView + use<> {
 }
 
 /// Returns a small picture of a class's shape.
-fn sample(class: Class) -> impl IntoView {
+fn class_sample(class: Class) -> impl IntoView {
     let tone = class.token().var();
     let (d, is_filled) = symbol_path(class.shape(), 4.5);
     let fill = if is_filled { tone.clone() } else { "none".to_owned() };
-    view! {
-        <svg class="sample" viewBox="-7 -7 14 14" width="12" height="12" aria-hidden="true">
-            <path d=d fill=fill stroke=tone></path>
-        </svg>
-    }
+    sample(view! { <path d=d fill=fill stroke=tone></path> })
 }
 
-fn sign(kind: Sign) -> impl IntoView {
-    let (d, class) = sign_path(kind);
-    view! {
-        <svg class="sample" viewBox="-7 -7 14 14" width="12" height="12" aria-hidden="true">
-            <path class=class d=d></path>
-        </svg>
-    }
+fn sample(path: impl IntoView + 'static) -> impl IntoView {
+    view! { <svg class="sample" viewBox="-7 -7 14 14" width="12" height="12" aria-hidden="true">{path}</svg> }
 }

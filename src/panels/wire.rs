@@ -54,11 +54,9 @@ pub(crate) fn Wire() -> impl IntoView {
                         key=|line| (line.event, line.at, line.rest.clone(), line.body.clone())
                         children=move |line| wire_line(player, lines, line)
                     />
-                    {move || {
-                        let is_empty = lines.with(|lines| lines.is_empty());
-                        is_empty.then(|| view! { <p class="quiet">"Nothing has been sent yet. Publish \
-                            something."</p> })
-                    }}
+                    <Show when=move || lines.read().is_empty()>
+                        <p class="quiet">"Nothing has been sent yet. Publish something."</p>
+                    </Show>
                 </div>
             </div>
         </div>
@@ -80,12 +78,9 @@ fn wire_line(
 ) -> impl IntoView {
     let event = line.event;
     let marks = Memo::new(move |_| {
-        let now = lines
-            .read()
-            .iter()
-            .find(|now| now.event == event)
-            .map(|it| Marks { highlighted: it.highlighted, now: it.now });
-        now.unwrap_or_default()
+        let lines = lines.read();
+        let line = lines.iter().find(|line| line.event == event);
+        line.map(|it| Marks { highlighted: it.highlighted, now: it.now }).unwrap_or_default()
     });
     let link = line.link.map(|link| format!(" · {link}")).unwrap_or_default();
     let hover = move |entity| player.dispatch(PlayerCommand::Hover(entity));

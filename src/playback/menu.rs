@@ -1,7 +1,7 @@
 //! The menu of the playback bar: hops, *Run until*, undo, the other runs, details and the seed.
 
 use leptos::prelude::*;
-use windtunnel_player::PlayerCommand;
+use windtunnel_player::{Player, PlayerCommand};
 use windtunnel_view::base::format::{grouped, seconds};
 use windtunnel_view::model::BranchInfo;
 
@@ -9,6 +9,7 @@ use crate::actions::names::named_phrase;
 use crate::state::handle::PlayerHandle;
 use crate::widgets::icon::{Icon, IconView};
 use crate::widgets::popover::Popover;
+use crate::widgets::toggles::Checkbox;
 use crate::widgets::translation::phrase;
 
 /// The button, and the menu that it opens.
@@ -52,19 +53,20 @@ fn run_until_items(player: PlayerHandle, done: Trigger) -> impl IntoView {
         };
         view! { <button type="button" class="menu__item" on:click=press>{name}</button> }
     };
-    let conditions = player.run_until_suggestions().into_iter().map(move |suggestion| {
-        let line = format!("until {}", suggestion.condition);
-        let hint = line.clone();
-        let press = move |_| {
-            done.notify();
-            player.enter_line(&line);
-        };
-        view! {
-            <button type="button" class="menu__item" title=hint on:click=press>
-                {named_phrase(player, suggestion.label)}
-            </button>
-        }
-    });
+    let conditions =
+        player.query(Player::suggested_conditions).into_iter().map(move |suggestion| {
+            let line = format!("until {}", suggestion.condition);
+            let hint = line.clone();
+            let press = move |_| {
+                done.notify();
+                player.enter_line(&line);
+            };
+            view! {
+                <button type="button" class="menu__item" title=hint on:click=press>
+                    {named_phrase(player, suggestion.label)}
+                </button>
+            }
+        });
     view! {
         <div class="playback__list" role="group" aria-label="Run until" data-testid="until">
             <p class="kick">"Run until"</p>
@@ -95,7 +97,7 @@ fn runs(player: PlayerHandle, done: Trigger) -> impl IntoView {
         }
     };
     view! {
-        <div class="playback__list" role="group" aria-label="Runs" data-testid="branches">
+        <div class="playback__list" role="group" aria-label="Runs">
             <p class="kick">"Try something else"</p>
             <button
                 type="button"
@@ -126,13 +128,9 @@ fn details(player: PlayerHandle) -> impl IntoView {
             status.digest
         )
     });
-    let toggle =
-        move |event| player.dispatch(PlayerCommand::ShowDetails(event_target_checked(&event)));
+    let on_change = move |on| player.dispatch(PlayerCommand::ShowDetails(on));
     view! {
-        <label class="check">
-            <input type="checkbox" prop:checked=shown on:change=toggle/>
-            "Details: describe each hop"
-        </label>
+        <Checkbox checked=shown on_change>"Details: describe each hop"</Checkbox>
         <p class="quiet" data-testid="status">{move || phrase(status.get())}</p>
     }
 }

@@ -54,7 +54,7 @@ pub(super) fn Timeline(node_ref: NodeRef<Div>) -> impl IntoView {
                 on:keydown=step
             />
             // The slider's keys lead to the same moments, so the marks are only for the eye and the pointer.
-            <div class="timeline__events" translate="no" data-testid="film" aria-hidden="true">
+            <div class="timeline__events" translate="no" aria-hidden="true">
                 {move || events.get().iter().map(|event| mark(player, event.clone())).collect_view()}
             </div>
         </div>

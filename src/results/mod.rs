@@ -12,9 +12,10 @@ use windtunnel_player::PlayerCommand;
 use windtunnel_view::base::format::clock;
 use windtunnel_view::panels::results::{Figure, Listing, Runs, SAME_MESSAGE, Target, column_head};
 
-use crate::browser::dom::query;
+use crate::browser::dom::focus_first;
 use crate::state::handle::PlayerHandle;
 use crate::state::panels::Panels;
+use crate::widgets::toggles::Disclosure;
 use crate::widgets::translation::{phrase, replaced};
 use chart::Charts;
 use listing::ListingPanel;
@@ -58,7 +59,7 @@ impl Tab {
             return;
         };
         // The charts, and their buttons, are back in the document only in the next frame.
-        request_animation_frame(move || focus(&format!("#{opener}")));
+        request_animation_frame(move || focus_first(&format!("#{opener}")));
     }
 
     /// Goes to a moment of a run, and remembers the way back.
@@ -75,7 +76,7 @@ impl Tab {
     fn go_back(self) {
         if let Some(RunMoment { run, moment }) = self.origin.try_update(Option::take).flatten() {
             self.go(run, Target::Position(moment.position));
-            focus(".drawer__panel");
+            focus_first(".drawer__panel");
         }
     }
 
@@ -85,12 +86,6 @@ impl Tab {
             Target::Position(position) => PlayerCommand::SeekPosition(position),
             Target::Time(at) => PlayerCommand::SeekTime(at),
         });
-    }
-}
-
-fn focus(selector: &str) {
-    if let Some(element) = query::<web_sys::HtmlElement>(selector) {
-        let _ = element.focus();
     }
 }
 
@@ -170,23 +165,12 @@ pub(crate) fn ResultsTab() -> impl IntoView {
             <div class="results__counts">
                 {tables}
                 <p class="results__foot">
-                    <button
-                        type="button"
-                        class="btn"
-                        aria-expanded=move || shows_all.get().to_string()
-                        on:click=move |_| shows_all.update(|all| *all = !*all)
-                    >
+                    <Disclosure open=shows_all>
                         {move || phrase(if shows_all.get() { "Hide zeros" } else { "All counts" })}
-                    </button>
-                    <button
-                        type="button"
-                        class="btn"
-                        hidden=move || runs.read().is_worth_charts()
-                        aria-expanded=move || wants_charts.get().to_string()
-                        on:click=move |_| wants_charts.update(|wanted| *wanted = !*wanted)
-                    >
+                    </Disclosure>
+                    <Disclosure open=wants_charts attr:hidden=move || runs.read().is_worth_charts()>
                         "Charts"
-                    </button>
+                    </Disclosure>
                     {move || shows_all.get().then(|| phrase(SAME_MESSAGE))}
                 </p>
             </div>

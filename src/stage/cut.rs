@@ -1,7 +1,6 @@
 //! Drawing a cut over the stage, from pressing the pointer to releasing it.
 
 use leptos::prelude::*;
-use wasm_bindgen::JsCast;
 
 use windtunnel_engine::world::Input;
 use windtunnel_engine::world::faults::partition;
@@ -9,6 +8,7 @@ use windtunnel_view::actions::cut;
 use windtunnel_view::model::{Point, Stage as Picture};
 
 use super::zoom::Zoom;
+use crate::browser::dom::capture_pointer;
 use crate::state::handle::PlayerHandle;
 use crate::state::overlays::Overlays;
 
@@ -23,14 +23,8 @@ pub(super) struct Segment {
 pub(super) fn begin(event: &web_sys::PointerEvent, zoom: Zoom) -> Option<Segment> {
     let at = zoom.place(event)?;
     event.prevent_default();
-    capture(event);
+    capture_pointer(event);
     Some(Segment { from: at, to: at })
-}
-
-/// Captures the pointer for the stage. Without that, a line would end at the edge of the stage.
-pub(super) fn capture(event: &web_sys::PointerEvent) {
-    let stage = event.current_target().and_then(|t| t.dyn_into::<web_sys::Element>().ok());
-    let _ = stage.map(|stage| stage.set_pointer_capture(event.pointer_id()));
 }
 
 /// Cuts the links that the line crosses when the pointer is released. If it crosses none, another can be

@@ -66,7 +66,7 @@ pub(super) fn end(
     let under = document().element_from_point(x, y);
     let under = under.and_then(|under| under.closest("[data-entity]").ok().flatten());
     let to = under.as_ref().and_then(entity_of);
-    if let Some(form) = to.and_then(|to| player.copy_form(from, &stream_of(to))) {
+    if let Some(form) = player.query(|player| player.playback().copy_form(from, &stream_of(to?))) {
         overlays.form.set(Some(form));
     }
 }

@@ -6,6 +6,7 @@ use leptos_use_event_listener::use_event_listener;
 
 use crate::actions::files::FileState;
 use crate::browser::dom::closest;
+use crate::browser::read_file::{has_files, take_dropped_files};
 use windtunnel_view::Entity;
 
 /// The state of a drag.
@@ -22,7 +23,7 @@ impl Dropping {
     pub(super) fn watch() -> Self {
         let files = expect_context::<FileState>();
         let dropping = Self { files: RwSignal::new(false), over: RwSignal::new(String::new()) };
-        let on_over = move |event: web_sys::DragEvent| dropping.on_drag_over(&event);
+
         let on_leave = move |event: web_sys::DragEvent| {
             // `dragleave` also fires between elements of the page. Only leaving the page has no related
             // target.
@@ -30,10 +31,10 @@ impl Dropping {
                 dropping.on_drag_end();
             }
         };
-        let dropped = move |event: web_sys::DragEvent| dropping.on_drop(files, &event);
-        let _ = use_event_listener(window(), ev::dragover, on_over);
+
+        let _ = use_event_listener(window(), ev::dragover, move |it| dropping.on_drag_over(&it));
         let _ = use_event_listener(window(), ev::dragleave, on_leave);
-        let _ = use_event_listener(window(), ev::drop, dropped);
+        let _ = use_event_listener(window(), ev::drop, move |it| dropping.on_drop(files, &it));
         dropping
     }
 
@@ -45,7 +46,7 @@ impl Dropping {
     }
 
     fn on_drag_over(self, event: &web_sys::DragEvent) {
-        let Some(data) = event.data_transfer().filter(has_files) else { return };
+        let Some(data) = event.data_transfer().filter(|_| has_files(event)) else { return };
         if !self.files.get_untracked() {
             self.files.set(true);
         }
@@ -66,17 +67,13 @@ impl Dropping {
         if event.default_prevented() {
             return;
         }
-        let Some(data) = event.data_transfer().filter(has_files) else { return };
-        event.prevent_default();
-        let store = store_under(event).and_then(|id| Entity::from_id(&id));
-        if let (Some(store), Some(list)) = (store, data.files()) {
-            files.drop_on(&store, list);
+        let dropped = take_dropped_files(event);
+        if let Some(store) = store_under(event).and_then(|id| Entity::from_id(&id))
+            && !dropped.is_empty()
+        {
+            files.drop_on(&store, &dropped);
         }
     }
-}
-
-fn has_files(data: &web_sys::DataTransfer) -> bool {
-    data.types().includes(&"Files".into(), 0)
 }
 
 /// Returns the id of the store under the pointer, if it accepts files.

@@ -1,11 +1,8 @@
 //! Moving the focus over the stage with the arrow keys: to the nearest part in that direction.
 
-use leptos::prelude::document;
-use wasm_bindgen::JsCast;
-
 use windtunnel_view::model::Point;
 
-use crate::browser::dom::query;
+use crate::browser::dom::{focus_first, query_all};
 
 /// A part lies in a direction only if its centre is at least this many pixels further that way.
 const MIN_ADVANCE: f64 = 4.0;
@@ -17,17 +14,8 @@ fn centre(element: &web_sys::Element) -> Point {
 
 /// Returns the `data-entity` of the nearest part in the direction of an arrow key.
 pub(crate) fn neighbour(from: &web_sys::Element, key: &str) -> Option<String> {
-    let parts = document().query_selector_all(".stage__svg [data-stop]").ok()?;
     let start = centre(from);
-    let mut best: Option<(f64, String)> = None;
-    for index in 0..parts.length() {
-        let Some(part) = parts.item(index).and_then(|n| n.dyn_into::<web_sys::Element>().ok())
-        else {
-            continue;
-        };
-        if part == *from {
-            continue;
-        }
+    let candidates = query_all(".stage__svg [data-stop]").into_iter().filter_map(|part| {
         let Point { x, y } = centre(&part);
         let (along, across) = match key {
             "ArrowRight" => (x - start.x, y - start.y),
@@ -35,23 +23,15 @@ pub(crate) fn neighbour(from: &web_sys::Element, key: &str) -> Option<String> {
             "ArrowDown" => (y - start.y, x - start.x),
             _ => (start.y - y, x - start.x),
         };
-        if along < MIN_ADVANCE {
-            continue;
-        }
         // The distance across the direction counts double.
         let distance = along + 2.0 * across.abs();
-        let Some(id) = part.get_attribute("data-entity") else { continue };
-        if best.as_ref().is_none_or(|(least, _)| distance < *least) {
-            best = Some((distance, id));
-        }
-    }
-    best.map(|(_, id)| id)
+        (along >= MIN_ADVANCE).then_some((distance, part.get_attribute("data-entity")?))
+    });
+    candidates.min_by(|(a, _), (b, _)| a.total_cmp(b)).map(|(_, id)| id)
 }
 
 /// Puts the focus on a part.
 pub(crate) fn focus(id: &str) {
     let selector = format!(".stage__svg [data-stop][data-entity=\"{id}\"]");
-    if let Some(element) = query::<web_sys::SvgElement>(&selector) {
-        let _ = element.focus();
-    }
+    focus_first(&selector);
 }

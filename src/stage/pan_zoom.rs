@@ -6,7 +6,7 @@ use windtunnel_view::model::Point;
 use windtunnel_view::stage::camera::Camera;
 
 use super::zoom::{Motion, Zoom};
-use crate::browser::dom::closest;
+use crate::browser::dom::{capture_pointer, closest};
 
 /// The distance from which a press is a drag and no click.
 const DRAG_THRESHOLD: f64 = 6.0;
@@ -81,8 +81,7 @@ impl PanZoom {
         {
             pointer.at = to;
         }
-        // Without the capture, the drag would end at the edge of the stage.
-        let _ = self.zoom.svg.get_untracked().map(|svg| svg.set_pointer_capture(id));
+        capture_pointer(event);
         true
     }
 

@@ -34,7 +34,7 @@ pub(crate) fn PlayArea(
     let stop_comparing = move || _ = player.command_what_if(|what_if, _| what_if.stop());
     let dismiss = move || player.dispatch(PlayerCommand::DismissNotice);
     view! {
-        <div class="stage" id="stage" tabindex="-1" node_ref=stage>
+        <div class="stage" id="stage" role="group" aria-label="Stage" tabindex="-1" node_ref=stage>
             <Show when=move || player.shows_outcomes() fallback=|| view! { <Stage/> }>
                 <Outcomes/>
             </Show>
@@ -45,20 +45,19 @@ pub(crate) fn PlayArea(
                 {move || error.get().map(|text| note(text, None, move || error.set(None)))}
                 {move || notice.get().map(|text| note(text, offer(player), dismiss))}
             </div>
-            {move || {
-                passing
-                    .get()
-                    .map(|time| view! { <p class="passing" translate="no">{Icon::Skip.view()}{time}</p> })
-            }}
+            {move || passing.get().map(|time| view! {
+                <p class="passing" translate="no">{Icon::Skip.view()}{time}</p>
+            })}
         </div>
         {progress_view(busy.into(), "busy", move || player.dispatch(PlayerCommand::Cancel))}
         {progress_view(comparing.into(), "busy", stop_comparing)}
-    }.into_any()
+    }
+    .into_any()
 }
 
 /// Returns the button for the what-if that the notice offers.
 fn offer(player: PlayerHandle) -> Option<AnyView> {
-    let change = player.offered_what_if()?;
+    let change = player.query(|player| player.offered_what_if().cloned())?;
     let label = format!("What if it ran {}?", change.label());
     let choose =
         move |_| _ = player.command_what_if(|what_if, stage| what_if.choose(stage, change.clone()));

@@ -75,16 +75,12 @@ pub(crate) async fn page_after(file: &str, progress: &Progress) -> Option<NextPa
     Some(NextPage { label: entry.label(), file: entry.file })
 }
 
-/// Returns the options in the address of this page.
-fn options() -> Option<web_sys::UrlSearchParams> {
-    web_sys::UrlSearchParams::new_with_str(&window().location().search().ok()?).ok()
-}
-
 /// Returns the address of a lesson, with the other options of this page: in a frame, the next lesson should
 /// look the same.
 pub(crate) fn address(file: &str) -> String {
     let page = page::for_lesson(file);
-    let Some(params) = options() else { return page };
+    let query = window().location().search().unwrap_or_default();
+    let Ok(params) = web_sys::UrlSearchParams::new_with_str(&query) else { return page };
     params.delete("s");
     params.delete("resume");
     match String::from(params.to_string()).as_str() {

@@ -15,6 +15,8 @@ pub(crate) enum KeyAction {
     Console,
     /// Puts the focus on the actions for the selected thing.
     Actions,
+    /// Puts the focus on the next term or name in the text.
+    NextWord,
     /// Opens or closes the menu of the header that has this class.
     Menu(&'static str),
     /// Enters or leaves the mode for talks.
@@ -34,10 +36,8 @@ pub(crate) enum KeyAction {
 /// A key with its action.
 #[derive(Debug, Clone)]
 pub(crate) struct Binding {
-    /// The browser's name of the key.
-    pub(crate) key: &'static str,
-    /// True if shift is held.
-    pub(crate) shift: bool,
+    /// The browser's name of the key, after `Shift+` if that is held, as in `aria-keyshortcuts`.
+    key: &'static str,
     /// The name of the key in the help.
     pub(crate) label: &'static str,
     /// The action in words.
@@ -45,24 +45,13 @@ pub(crate) struct Binding {
     pub(crate) action: KeyAction,
 }
 
-/// Binds a key that is pressed without Shift.
 const fn key(
     key: &'static str,
     label: &'static str,
     description: &'static str,
     action: KeyAction,
 ) -> Binding {
-    Binding { key, shift: false, label, description, action }
-}
-
-/// Binds a key that is pressed with Shift.
-const fn shift_key(
-    key: &'static str,
-    label: &'static str,
-    description: &'static str,
-    action: KeyAction,
-) -> Binding {
-    Binding { key, shift: true, label, description, action }
+    Binding { key, label, description, action }
 }
 
 /// All keys.
@@ -82,8 +71,8 @@ pub(crate) static BINDINGS: &[Binding] = &[
         "Back by one action; in a lesson, by one step",
         Command(PlayerCommand::PreviousPart),
     ),
-    shift_key("ArrowRight", "Shift →", "One hop forward", Command(PlayerCommand::HopForward)),
-    shift_key("ArrowLeft", "Shift ←", "One hop back", Command(PlayerCommand::HopBack)),
+    key("Shift+ArrowRight", "Shift →", "One hop forward", Command(PlayerCommand::HopForward)),
+    key("Shift+ArrowLeft", "Shift ←", "One hop back", Command(PlayerCommand::HopBack)),
     key("o", "O", "Run until the next request is answered", Command(PlayerCommand::StepOver)),
     key("i", "I", "Run until every request is answered", Command(PlayerCommand::RunToIdle)),
     key("Home", "Home", "To the beginning", Command(PlayerCommand::First)),
@@ -92,6 +81,7 @@ pub(crate) static BINDINGS: &[Binding] = &[
     key("z", "Z", "Undo the last action", Command(PlayerCommand::Undo)),
     key("h", "H", "Show or hide Raft and heartbeats", Command(PlayerCommand::ToggleInner)),
     key("m", "M", "Actions for the selection", KeyAction::Actions),
+    key("n", "N", "To the next term or name in the text", KeyAction::NextWord),
     key("a", "A", "Add something", Menu("add")),
     key("f", "F", "Faults", Menu("fault-list")),
     key(
@@ -109,7 +99,7 @@ pub(crate) static BINDINGS: &[Binding] = &[
     key("6", "6", "… the program", Tab(DrawerTab::Program)),
     key("r", "R", "… the results", Tab(DrawerTab::Results)),
     key("/", "/", "Type a command", KeyAction::Console),
-    shift_key("?", "?", "Show or hide this help", KeyAction::Help),
+    key("?", "?", "Show or hide this help", KeyAction::Help),
     key("Escape", "Esc", "Close, or clear the selection", KeyAction::Escape),
 ];
 
@@ -128,9 +118,6 @@ pub(crate) fn action_of(key: &str, shift: bool, allows_characters: bool) -> Opti
         return None;
     }
     // "?" needs Shift only on some keyboard layouts, so it matches either way.
-    let lower = if key.len() == 1 { key.to_ascii_lowercase() } else { key.to_owned() };
-    BINDINGS
-        .iter()
-        .find(|binding| binding.key == lower && (binding.shift == shift || lower == "?"))
-        .map(|binding| binding.action.clone())
+    let name = if shift && key != "?" { format!("Shift+{key}") } else { key.to_owned() };
+    BINDINGS.iter().find(|it| it.key.eq_ignore_ascii_case(&name)).map(|it| it.action.clone())
 }

@@ -14,7 +14,7 @@ use crate::widgets::translation::phrase;
 const PROGRESS_DELAY_MS: f64 = 300.0;
 
 /// Opens one thing after the other.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, Default)]
 pub(crate) struct Opener {
     /// The opening in progress.
     current: StoredValue<Option<Opening>, LocalStorage>,
@@ -23,11 +23,6 @@ pub(crate) struct Opener {
 }
 
 impl Opener {
-    /// Creates an idle opener.
-    pub(crate) fn new() -> Self {
-        Self { current: StoredValue::new_local(None), progress: RwSignal::new(None) }
-    }
-
     /// Opens something. If the user stops that, the result has the run so far, if there is any.
     pub(crate) async fn open(self, source: Source) -> Result<Opened, OpenError> {
         while self.current.with_value(Option::is_some) {
@@ -54,11 +49,9 @@ impl Opener {
 
     /// Makes the opening in progress end soon.
     pub(crate) fn stop(self) {
-        self.current.with_value(|current| {
-            if let Some(opening) = current {
-                opening.stop();
-            }
-        });
+        if let Some(opening) = self.current.read_value().as_ref() {
+            opening.stop();
+        }
     }
 
     /// Draws the progress. It lies above the still, which covers the page until that has a world.

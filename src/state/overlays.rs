@@ -9,10 +9,10 @@ use windtunnel_view::actions::table::MenuAction;
 use windtunnel_view::model::Point;
 
 use super::handle::PlayerHandle;
-use crate::browser::dom::query;
+use crate::browser::dom::focus_first;
 
 /// The open menu and form, and the cut that is being drawn.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, Default)]
 pub(crate) struct Overlays {
     /// True while a cut is being drawn over the stage.
     pub(crate) cutting: RwSignal<bool>,
@@ -27,19 +27,6 @@ pub(crate) struct Overlays {
 }
 
 impl Overlays {
-    /// Creates the state without a menu, a form or a cut.
-    pub(crate) fn new() -> Self {
-        let cutting = RwSignal::new(false);
-        let silent = RwSignal::new(false);
-        Self {
-            cutting,
-            silent,
-            menu: RwSignal::new(None),
-            form: RwSignal::new(None),
-            read_key: RwSignal::new(None),
-        }
-    }
-
     /// Closes the menu if it is open, and returns the focus to the stage.
     pub(crate) fn close_menu(self) {
         if self.menu.get_untracked().is_some() {
@@ -58,7 +45,7 @@ impl Overlays {
     pub(crate) fn start_action(self, player: PlayerHandle, action: MenuAction, entity: &Entity) {
         self.close_menu();
         self.read_key.set(action.reads_key().then(|| entity.clone()));
-        match player.form(action, entity) {
+        match player.query(|player| player.playback().form(action, entity)) {
             Some(form) if action.reads_key() => player.enter_line(&form.line()),
             Some(form) if form.is_shown() || !player.consequences(&form.line()).is_empty() => {
                 self.form.set(Some(form));
@@ -71,7 +58,5 @@ impl Overlays {
 
 /// Returns the focus to the stage.
 pub(crate) fn focus_stage() {
-    if let Some(stop) = query::<web_sys::SvgElement>(".stage__svg [data-stop][tabindex=\"0\"]") {
-        let _ = stop.focus();
-    }
+    focus_first(".stage__svg [data-stop][tabindex=\"0\"]");
 }

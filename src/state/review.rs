@@ -16,7 +16,7 @@ pub(crate) enum Interrupted {
 }
 
 /// Runs one review at a time.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, Default)]
 pub(crate) struct Reviewer {
     /// The progress in percent, while a review runs.
     pub(crate) percent: RwSignal<Option<usize>>,
@@ -25,11 +25,6 @@ pub(crate) struct Reviewer {
 }
 
 impl Reviewer {
-    /// Creates an idle reviewer.
-    pub(crate) fn new() -> Self {
-        Self { percent: RwSignal::new(None), started: StoredValue::new(0) }
-    }
-
     /// Reviews a text in place of the running review.
     pub(crate) async fn review(
         self,
@@ -59,24 +54,16 @@ impl Reviewer {
         }
     }
 
-    /// Stops the running review.
-    pub(crate) fn stop(self) {
-        self.percent.set(None);
-    }
-
     /// Draws the progress and the button that stops it, while a review runs.
     pub(crate) fn view(self) -> impl IntoView {
-        let is_running = Memo::new(move |_| self.percent.get().is_some());
         let percent = move || self.percent.get().unwrap_or(0).to_string();
-        move || {
-            is_running.get().then(|| {
-                view! {
-                    <p class="reviewing">
-                        <label>"Checking the lesson " <progress max="100" value=percent></progress></label>
-                        <button type="button" class="btn" on:click=move |_| self.stop()>"Stop"</button>
-                    </p>
-                }
-            })
+        view! {
+            <Show when=move || self.percent.get().is_some()>
+                <p class="reviewing">
+                    <label>"Checking the lesson " <progress max="100" value=percent></progress></label>
+                    <button type="button" class="btn" on:click=move |_| self.percent.set(None)>"Stop"</button>
+                </p>
+            </Show>
         }
     }
 }

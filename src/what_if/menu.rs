@@ -6,6 +6,7 @@ use windtunnel_player::what_if::{MenuChoice, MenuRow, MenuTarget};
 use crate::actions::names::named_phrase;
 use crate::state::handle::PlayerHandle;
 use crate::widgets::popover::Popover;
+use crate::widgets::toggles::Disclosure;
 use crate::widgets::translation::{phrase, replaced};
 
 /// The menu. Its rows are computed when it opens.
@@ -14,18 +15,14 @@ pub(crate) fn WhatIfMenu() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let open = RwSignal::new(false);
     let done = Trigger::new();
+    let quiet = |text: String| view! { <p class="quiet" tabindex="0">{text}</p> }.into_any();
     let contents = move || {
-        if !open.get() {
-            return None;
-        }
         if player.is_preparing_talk.get() {
-            return Some(
-                view! { <p class="quiet" tabindex="0">"Preparing the talk…"</p> }.into_any(),
-            );
+            return quiet("Preparing the talk…".to_owned());
         }
         let menu = player.what_if_menu();
         if let Some(text) = menu.refusal {
-            return Some(view! { <p class="quiet" tabindex="0">{text}</p> }.into_any());
+            return quiet(text);
         }
         let rows = move |rows: Vec<MenuRow>| {
             rows.into_iter().map(|row| view! { <Row row done/> }).collect_view()
@@ -36,22 +33,16 @@ pub(crate) fn WhatIfMenu() -> impl IntoView {
         let menu = view! {
             <p class="quiet">"Repeat the original run with one thing changed. To see what a new action does, just do it."</p>
             {rows(menu.leading)}
-            <button
-                type="button"
-                class="btn ghost what-if__more"
-                hidden=!has_both
-                aria-expanded=move || shows_others.get().to_string()
-                on:click=move |_| shows_others.update(|shown| *shown = !*shown)
-            >
+            <Disclosure open=shows_others class="btn ghost what-if__more" attr:hidden=!has_both>
                 "Other settings"
-            </button>
+            </Disclosure>
             {move || shows_others.get().then(|| rows(others.clone()))}
         };
-        Some(menu.into_any())
+        menu.into_any()
     };
     view! {
         <Popover class="menu-button what-if" button="What if…".into_any() done open>
-            {replaced(contents)}
+            {replaced(move || open.get().then(contents))}
         </Popover>
     }
     .into_any()

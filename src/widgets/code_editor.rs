@@ -9,7 +9,7 @@ use windtunnel_engine::client::user_program::Language;
 use windtunnel_view::base::format::short;
 use windtunnel_view::panels::editing::LineMarks;
 
-use crate::browser::programs::{Editor, load_editor};
+use crate::browser::programs::{Editor, EditorModule, load};
 
 /// The most characters of code that are shown outside the editor. The editor lays out only what is in view,
 /// but the browser all of a plain text, and a link can hold megabytes.
@@ -21,10 +21,9 @@ pub(crate) fn CodeEditor(
     /// Its name for screen readers.
     label: &'static str,
     /// The text that it shows while it is empty.
-    #[prop(optional)]
     placeholder: &'static str,
     /// The name of what is edited. Undo does not reach back over a change of it.
-    #[prop(into, default = Signal::stored(String::new()))]
+    #[prop(into)]
     file: Signal<String>,
     #[prop(into)] code: Signal<String>,
     /// The language, for colours and indentation.
@@ -34,7 +33,6 @@ pub(crate) fn CodeEditor(
     #[prop(into)]
     marks: Signal<LineMarks>,
     /// When this becomes true, the editor takes the focus and sets it back to false.
-    #[prop(default = RwSignal::new(false))]
     wants_focus: RwSignal<bool>,
     /// Gets the code after each change by the user, and whether that was a paste.
     on_change: impl Fn(String, bool) + Copy + 'static,
@@ -45,22 +43,16 @@ pub(crate) fn CodeEditor(
     let editor = RwSignal::new_local(None::<Editor>);
     let failure = RwSignal::new(None);
     spawn_local(async move {
-        let module = load_editor().await;
+        let module = load::<EditorModule>("editor.js").await;
         // The component may be gone by now.
         let Some(host) = host.try_get_untracked().flatten() else { return };
         let on_change = Closure::<dyn Fn(String, bool)>::new(on_change).into_js_value();
         let on_run = Closure::<dyn Fn()>::new(on_run).into_js_value();
         match module {
             Ok(module) => {
-                let on_change = on_change.unchecked_ref();
-                let on_run = on_run.unchecked_ref();
-                editor.set(Some(module.create_editor(
-                    &host,
-                    label,
-                    placeholder,
-                    on_change,
-                    on_run,
-                )));
+                let (on_change, on_run) = (on_change.unchecked_ref(), on_run.unchecked_ref());
+                let created = module.create_editor(&host, label, placeholder, on_change, on_run);
+                editor.set(Some(created));
             }
             Err(why) => failure.set(Some(why)),
         }
@@ -79,13 +71,7 @@ pub(crate) fn CodeEditor(
             editor.focus();
         }
     });
-    on_cleanup(move || {
-        editor.try_with_untracked(|editor| {
-            if let Some(editor) = editor {
-                editor.destroy();
-            }
-        });
-    });
+    on_cleanup(move || _ = editor.try_with_untracked(|it| it.as_ref().map(Editor::destroy)));
     let stand_in = move || {
         editor.read().is_none().then(|| {
             view! {

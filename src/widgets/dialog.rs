@@ -37,17 +37,3 @@ pub(crate) fn Dialog(
         </dialog>
     }.into_any()
 }
-
-/// Returns a checkbox with its label.
-pub(crate) fn checkbox(value: RwSignal<bool>, label: &'static str) -> impl IntoView {
-    view! {
-        <label class="check">
-            <input
-                type="checkbox"
-                prop:checked=move || value.get()
-                on:change=move |event| value.set(event_target_checked(&event))
-            />
-            {label}
-        </label>
-    }
-}

@@ -4,8 +4,9 @@ use std::cell::Cell;
 use std::rc::Rc;
 
 use leptos::prelude::*;
-use wasm_bindgen::JsCast;
 use web_sys::PointerEvent;
+
+use crate::browser::dom::capture_pointer;
 
 /// The distance of one step, in pixels.
 const STEP_PX: i32 = 12;
@@ -34,10 +35,7 @@ pub(crate) fn drag_number(
             let steps = (event.client_x() - from) / STEP_PX;
             if steps != before.unwrap_or(0) {
                 press.set(Some(Press { from, steps: Some(steps) }));
-                // The capture keeps the drag going when the pointer leaves the number.
-                let wrapper = event.current_target().and_then(|it| it.dyn_into().ok());
-                let _ =
-                    wrapper.map(|it: web_sys::Element| it.set_pointer_capture(event.pointer_id()));
+                capture_pointer(&event);
                 event.prevent_default();
                 on_drag(steps, false);
             }

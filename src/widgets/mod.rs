@@ -10,4 +10,5 @@ pub(crate) mod icon;
 pub(crate) mod popover;
 pub(crate) mod svg;
 pub(crate) mod tabs;
+pub(crate) mod toggles;
 pub(crate) mod translation;

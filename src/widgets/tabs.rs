@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 
-use crate::browser::dom::query;
+use crate::browser::dom::focus_first;
 
 /// Returns the id of a tab, with which its panel is labelled.
 pub(crate) fn tab_id(name: &str) -> String {
@@ -29,9 +29,7 @@ pub(crate) fn Tabs(
             event.prevent_default();
             let next = names[(index + offset) % names.len()];
             selected.set(next);
-            if let Some(button) = query::<web_sys::HtmlElement>(&format!("#{}", tab_id(next))) {
-                let _ = button.focus();
-            }
+            focus_first(&format!("#{}", tab_id(next)));
         };
         view! {
             <button

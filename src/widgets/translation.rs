@@ -26,12 +26,17 @@ pub(crate) fn phrase_with(
 /// Draws a view with new elements each time a signal that it reads changes. The view must have no text
 /// outside its elements.
 pub(crate) fn replaced<V: IntoView + 'static>(draw: impl Fn() -> V + Send + 'static) -> AnyView {
+    alternate(Box::new(move || draw().into_any()))
+}
+
+/// The closure is boxed, so that Leptos' effect is compiled once, and not for each caller.
+fn alternate(draw: Box<dyn Fn() -> AnyView + Send>) -> AnyView {
     // Leptos updates a view in place unless its variant changes.
     let mut is_left = false;
-    let alternate = move || {
+    let either = move || {
         is_left = !is_left;
-        let view = draw().into_any();
+        let view = draw();
         if is_left { Either::Left(view) } else { Either::Right(view) }
     };
-    alternate.into_any()
+    either.into_any()
 }

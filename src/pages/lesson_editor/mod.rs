@@ -18,6 +18,7 @@ use windtunnel_lesson::third_party::{Audience, Verdict, link};
 use windtunnel_player::lesson_editor;
 
 use super::header::{Brand, ThemeButton};
+use crate::browser::read_file::allow_drop;
 use crate::browser::theme::Theme;
 use crate::browser::url_options::site_url;
 use crate::state::review::{Interrupted, Reviewer};
@@ -43,7 +44,7 @@ pub(super) fn WritePage(theme: RwSignal<Theme>) -> impl IntoView {
     store.guard_unsaved();
     let text = store.text;
     let field = NodeRef::<Textarea>::new();
-    let reviewer = Reviewer::new();
+    let reviewer = Reviewer::default();
     // None before the first review, and if the last one was stopped.
     let verdict = RwSignal::new(None::<Verdict>);
     // The fragment with the last text that could be played.
@@ -79,11 +80,7 @@ pub(super) fn WritePage(theme: RwSignal<Theme>) -> impl IntoView {
     let tab = RwSignal::new(PREVIEW);
     let is_hidden = move |name: &'static str| move || tab.get() != name;
     view! {
-        <div
-            class="write"
-            on:dragover=move |event| drafts::allow_drop(&event)
-            on:drop=move |event| store.take_dropped(&event)
-        >
+        <div class="write" on:dragover=allow_drop on:drop=move |event| store.take_dropped(&event)>
             <header class="header">
                 <Brand/>
                 <h1>

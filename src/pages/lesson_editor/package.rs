@@ -13,6 +13,7 @@ use crate::actions::zip::{Zip, download_button};
 use crate::browser::fetch::fetch_text;
 use crate::state::catalog;
 use crate::state::slices::{work_briefly, yield_to_browser};
+use crate::widgets::toggles::Checkbox;
 use crate::widgets::translation::phrase;
 
 /// A lesson that can be packed.
@@ -38,11 +39,8 @@ pub(in crate::pages) fn PackageForm(
         let drafts = store.all().into_iter().enumerate();
         let row = |(n, text): (usize, String)| {
             let whose = if n == 0 { "your draft" } else { "an earlier draft" };
-            choice_checkbox(
-                chosen,
-                Choice::Draft(n),
-                format!("{} ({whose})", lesson_editor::title(&text)),
-            )
+            let title = format!("{} ({whose})", lesson_editor::title(&text));
+            choice_checkbox(chosen, Choice::Draft(n), title)
         };
         drafts.filter(|(_, text)| is_for_draft || text != TEMPLATE).map(row).collect_view()
     };
@@ -57,11 +55,8 @@ pub(in crate::pages) fn PackageForm(
             .into_any(),
     };
     let playgrounds = playground::ALL.map(|it| {
-        choice_checkbox(
-            chosen,
-            Choice::BuiltIn(it.file.to_owned()),
-            format!("{} (playground)", it.title()),
-        )
+        let title = format!("{} (playground)", it.title());
+        choice_checkbox(chosen, Choice::BuiltIn(it.file.to_owned()), title)
     });
     let contents = move || plan_package(title.get(), chosen.get(), store.all());
     view! {
@@ -90,17 +85,12 @@ const UNTITLED: &str = "NATS JetStream";
 
 fn choice_checkbox(chosen: RwSignal<Vec<Choice>>, this_choice: Choice, title: String) -> AnyView {
     let is_chosen = chosen.read_untracked().contains(&this_choice);
-    let change = move |event: web_sys::Event| {
+    let on_change = move |is_checked: bool| {
         let mut choices = chosen.write();
         choices.retain(|other| *other != this_choice);
-        choices.extend(event_target_checked(&event).then(|| this_choice.clone()));
+        choices.extend(is_checked.then(|| this_choice.clone()));
     };
-    view! {
-        <label class="check">
-            <input type="checkbox" prop:checked=is_chosen on:change=change/>{phrase(title)}
-        </label>
-    }
-    .into_any()
+    view! { <Checkbox checked=is_chosen on_change>{phrase(title)}</Checkbox> }.into_any()
 }
 
 /// Returns the contents of a package, or a sentence that says what is wrong.

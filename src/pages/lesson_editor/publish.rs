@@ -12,8 +12,8 @@ use super::package::PackageForm;
 use crate::browser::download;
 use crate::browser::url_options::site_url;
 use crate::widgets::copy_field::CopyField;
-use crate::widgets::dialog::checkbox;
 use crate::widgets::embed_preview::{AS_FIGURE, EmbedPreview};
+use crate::widgets::toggles::checkbox;
 
 /// The contents of the tab *Publish*.
 #[component]

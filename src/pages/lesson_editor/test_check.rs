@@ -63,7 +63,7 @@ fn check_view(lesson: Arc<Lesson>) -> impl IntoView {
             </button>
             <progress max="100" value=move || percent.get() hidden=move || percent.get().is_none()
                 aria-label="Test check"></progress>
-            <div role="status" data-testid="test-check">
+            <div role="status">
                 <ul>{replaced(move || outcomes.get().into_iter().map(row).collect_view())}</ul>
             </div>
         </div>

@@ -11,7 +11,7 @@ use windtunnel_view::Entity;
 use windtunnel_view::model::ProgramState;
 use windtunnel_view::panels::editing::{LineMarks, guess_language, is_source_file};
 
-use crate::browser::read_file::read_file;
+use crate::browser::read_file::{has_files, read_file, take_dropped_files};
 use crate::state::autosave::is_kept_by_host;
 use crate::state::drafts::{Drafts, NEW_DRAFT};
 use crate::state::handle::PlayerHandle;
@@ -36,26 +36,22 @@ pub(crate) fn ProgramTab() -> impl IntoView {
     });
     let marks = Memo::new(move |_| {
         let program = drafts.program.read();
-        program
-            .as_ref()
-            .map(|it| LineMarks::new(it, sender.get(), &code.read()))
-            .unwrap_or_default()
+        let marks = program.as_ref().map(|it| LineMarks::new(it, sender.get(), &code.read()));
+        marks.unwrap_or_default()
     });
     let is_embedded = is_kept_by_host();
     let is_dragged_over = RwSignal::new(false);
     let about_files = RwSignal::new(None);
     let on_drag_over = move |event: web_sys::DragEvent| {
-        if event.data_transfer().is_some_and(|data| data.types().includes(&"Files".into(), 0)) {
+        if has_files(&event) {
             event.prevent_default();
             is_dragged_over.set(true);
         }
     };
     let on_drop = move |event: web_sys::DragEvent| {
         is_dragged_over.set(false);
-        let Some(list) = event.data_transfer().and_then(|data| data.files()) else { return };
-        let files: Vec<_> = (0..list.length()).filter_map(|index| list.get(index)).collect();
+        let files = take_dropped_files(&event);
         if !files.is_empty() {
-            event.prevent_default();
             spawn_local(async move {
                 let mut sentences = Vec::new();
                 for file in files {

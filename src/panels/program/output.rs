@@ -54,12 +54,8 @@ pub(super) fn StateLine(
     });
     let has_succeeded = Memo::new(move |_| {
         let draft = drafts.draft.read();
-        !drafts.is_for_exercise()
-            && drafts
-                .program
-                .read()
-                .as_ref()
-                .is_some_and(|it| draft.suits(it) && it.has_succeeded(&draft.code))
+        let succeeded = |it: &ProgramView| draft.suits(it) && it.has_succeeded(&draft.code);
+        !drafts.is_for_exercise() && drafts.program.read().as_ref().is_some_and(succeeded)
     });
     view! {
         <p class="program__state" class:succeeded=has_succeeded hidden=move || sentence.read().is_empty()>
@@ -132,11 +128,10 @@ pub(super) fn ProgramOutput(
     });
     // The last fragment is hidden once its correction is in the editor, because its error no longer applies.
     let last_fragment = Memo::new(move |_| {
-        let correction = |last_fragment: &Fragment| last_fragment.hint.as_ref()?.correction.clone();
-        let is_corrected = |last_fragment: &Fragment| {
-            correction(last_fragment).is_some_and(|code| *code == *drafts.draft.read().code)
-        };
-        fragments.get().pop().filter(|last_fragment| !is_corrected(last_fragment))
+        let last = fragments.get().pop()?;
+        let correction = last.hint.as_ref().and_then(|hint| hint.correction.as_deref());
+        let is_corrected = correction.is_some_and(|code| *code == *drafts.draft.read().code);
+        (!is_corrected).then_some(last)
     });
     let numbers = Memo::new(move |_| {
         FragmentNumbers::new(&player.model.read().programs, &drafts.name.read())
@@ -170,13 +165,6 @@ pub(super) fn ProgramOutput(
     let error_view = move |text| {
         view! { <pre class="error" class:past=is_resolved data-testid="program-error">{text}</pre> }
     };
-    let earlier = Memo::new(move |_| {
-        let shown = drafts.draft.read();
-        let mut earlier = fragments.get();
-        earlier.pop_if(|last_fragment| *last_fragment.code == *shown.code);
-        earlier
-    });
-    let earlier_view = move |fragment| earlier_fragment(fragment, &numbers.read());
     let is_new = Memo::new(move |_| *drafts.name.read() == NEW_DRAFT);
 
     let element = NodeRef::<Div>::new();
@@ -212,10 +200,7 @@ pub(super) fn ProgramOutput(
         >
             {move || about_files.get().map(|text| view! { <p class="note">{text}</p> })}
             {move || is_new.get().then(|| introduction(drafts))}
-            <details hidden=move || earlier.read().is_empty()>
-                <summary>"Earlier code"</summary>
-                {move || earlier.get().into_iter().map(earlier_view).collect_view()}
-            </details>
+            {earlier_code(drafts, fragments, numbers)}
             <p class="note" hidden=move || !output.read().is_cut()>"Older output is not kept."</p>
             <pre data-testid="program-output">
                 <For
@@ -242,11 +227,29 @@ fn shown_pieces(output: &Output) -> Vec<Piece> {
     runs.filter_map(|run| run.last().copied().cloned()).collect()
 }
 
-fn earlier_fragment(fragment: Fragment, numbers: &FragmentNumbers) -> impl IntoView + use<> {
-    let error = fragment
-        .error
-        .map(|error| view! { <pre class="error">{numbers.renumber(&error.text)}</pre> });
-    view! { <pre>{short(&fragment.code, MAX_PLAIN_CODE_CHARS)}</pre>{error} }
+/// Draws the fragments that have run before the one in the editor, with their errors.
+fn earlier_code(
+    drafts: Drafts,
+    fragments: Memo<Vec<Fragment>>,
+    numbers: Memo<FragmentNumbers>,
+) -> impl IntoView {
+    let earlier = Memo::new(move |_| {
+        let shown = drafts.draft.read();
+        let mut earlier = fragments.get();
+        earlier.pop_if(|last| *last.code == *shown.code);
+        earlier
+    });
+    let draw = move |fragment: Fragment| {
+        let error = fragment.error.map(|error| numbers.read().renumber(&error.text));
+        let error = error.map(|text| view! { <pre class="error">{text}</pre> });
+        view! { <pre>{short(&fragment.code, MAX_PLAIN_CODE_CHARS)}</pre>{error} }
+    };
+    view! {
+        <details hidden=move || earlier.read().is_empty()>
+            <summary>"Earlier code"</summary>
+            {move || earlier.get().into_iter().map(draw).collect_view()}
+        </details>
+    }
 }
 
 fn piece_view(piece: Piece, numbers: Memo<FragmentNumbers>) -> AnyView {

@@ -10,7 +10,6 @@ use windtunnel_engine::client::object::File;
 use windtunnel_engine::world::Consequence;
 use windtunnel_player::PlayerCommand;
 use windtunnel_player::drawer::DrawerTab;
-use windtunnel_view::Entity;
 use windtunnel_view::actions::table::is_query;
 
 use super::PlayerHandle;
@@ -71,9 +70,7 @@ impl PlayerHandle {
 
     /// Returns the console line before or after the one shown.
     pub(crate) fn recall(self, current: &str, older: bool) -> Option<String> {
-        let mut line = None;
-        self.state.update_value(|state| line = state.player.recall(current, older));
-        line
+        self.state.write_value().player.recall(current, older)
     }
 
     /// Returns the console's lines with their output at this moment.
@@ -110,10 +107,5 @@ impl PlayerHandle {
     /// Returns the client whose connection the console uses by default.
     pub(crate) fn console_client(self) -> String {
         self.state.with_value(|state| state.player.playback().console_client().to_owned())
-    }
-
-    /// Returns whether the entity is the client that the console uses.
-    pub(crate) fn is_console_client(self, entity: &Entity) -> bool {
-        self.state.with_value(|state| state.player.playback().is_console_client(entity))
     }
 }

@@ -9,10 +9,9 @@ mod workers;
 use std::sync::Arc;
 
 use leptos::prelude::*;
-use windtunnel_console::Form;
 use windtunnel_engine::client::OpId;
 use windtunnel_engine::client::object::File;
-use windtunnel_engine::kernel::{ProcId, Time};
+use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::world::scenes::{self, Scene};
 use windtunnel_engine::world::{Input, World};
 use windtunnel_lesson::limits::Limits;
@@ -20,14 +19,11 @@ use windtunnel_lesson::link::{Link, SceneRef};
 use windtunnel_player::drawer::DrawerTab;
 use windtunnel_player::what_if::{Still, WhatIf, WhatIfModel};
 use windtunnel_player::{Direction, Opened, Player, PlayerCommand};
-use windtunnel_view::actions::run_until;
 use windtunnel_view::actions::table::MenuAction;
 use windtunnel_view::model::Motion;
-use windtunnel_view::query::calls::Calls;
-use windtunnel_view::query::files::{self, FilePanel};
-use windtunnel_view::query::last_call::{Answer, last_call};
 use windtunnel_view::{Entity, ViewModel};
 
+use super::announcer::{Announcer, Topic};
 use super::opener::Opener;
 use crate::browser::url_options::{UrlOptions, is_framed, was_presenting};
 use workers::Workers;
@@ -82,6 +78,7 @@ pub(crate) struct PlayerHandle {
     pub(crate) opened: Trigger,
     /// Opens other worlds, beside the one on the stage.
     pub(crate) opener: Opener,
+    pub(crate) announcer: Announcer,
     state: StoredValue<PlayerState, LocalStorage>,
 }
 
@@ -117,6 +114,7 @@ impl PlayerHandle {
             prompt: RwSignal::new(None),
             drawer_tab: RwSignal::new(None),
             runtime_progress: RwSignal::new(None),
+            announcer: Announcer::default(),
             opened: Trigger::new(),
             state: StoredValue::new_local(state),
         }
@@ -143,7 +141,12 @@ impl PlayerHandle {
         });
         self.refresh();
         self.opened.notify();
-        Opened { is_whole: true, ..opened }
+        Opened { is_complete: true, ..opened }
+    }
+
+    /// Asks the player on the stage for something that the view model lacks, without subscribing to changes.
+    pub(crate) fn query<T>(self, read: impl FnOnce(&Player) -> T) -> T {
+        read(&self.state.read_value().player)
     }
 
     /// Reads the user's own player and its scene, even while a what-if is on the stage.
@@ -166,11 +169,6 @@ impl PlayerHandle {
         })
     }
 
-    /// Returns the conditions to run to that make sense for the selected thing.
-    pub(crate) fn run_until_suggestions(self) -> Vec<run_until::Suggestion> {
-        self.state.with_value(|state| state.player.suggested_conditions())
-    }
-
     /// Returns a link to the current moment.
     pub(crate) fn share_link(self) -> Link {
         let link_to_this_run =
@@ -187,9 +185,10 @@ impl PlayerHandle {
 
     /// Dispatches a command to the player.
     pub(crate) fn dispatch(self, command: PlayerCommand) {
-        self.state.update_value(|state| {
-            state.player.dispatch(command);
-        });
+        if let Some(text) = self.model.with_untracked(|model| confirmation(&command, model)) {
+            self.announcer.say(Topic::Playback, text);
+        }
+        self.state.update_value(|state| state.player.dispatch(command));
         self.refresh();
     }
 
@@ -239,26 +238,6 @@ impl PlayerHandle {
         self.select(self.state.with_value(|state| newest_stream(state.player.world(), name)));
     }
 
-    /// Returns the calls to show as code.
-    pub(crate) fn calls(self) -> Calls {
-        self.state.with_value(|state| state.player.calls())
-    }
-
-    /// Returns the answer to the user's last call.
-    pub(crate) fn last_answer(self) -> Option<Answer> {
-        self.state.with_value(|state| Some(last_call(state.player.world(), Time::ZERO)?.answer))
-    }
-
-    /// Returns the file panel of the selected thing.
-    pub(crate) fn files(self) -> Option<FilePanel> {
-        self.state.with_value(|state| state.player.file_panel(None))
-    }
-
-    /// Returns the file panel of a store that need not be selected.
-    pub(crate) fn files_of(self, store: &Entity) -> Option<FilePanel> {
-        self.state.with_value(|state| state.player.file_panel(Some(store)))
-    }
-
     /// Makes a file available to console commands and programs.
     pub(crate) fn add_file(self, file: Arc<File>) {
         self.dispatch(PlayerCommand::AddFile(file));
@@ -272,24 +251,19 @@ impl PlayerHandle {
         next
     }
 
-    /// Returns the result of a client's download, once it has ended.
-    pub(crate) fn download_result(self, client: ProcId, op: OpId) -> Option<files::Download> {
-        self.state.with_value(|state| files::download(state.player.world(), client, op))
-    }
-
     /// Returns the actions that a thing offers, with their labels.
     pub(crate) fn menu_actions(self, entity: &Entity) -> Vec<(String, MenuAction)> {
         self.state.with_value(|state| state.player.playback().menu_actions(entity))
     }
+}
 
-    /// Returns the form of an action.
-    pub(crate) fn form(self, action: MenuAction, entity: &Entity) -> Option<Form> {
-        self.state.with_value(|state| state.player.playback().form(action, entity))
-    }
-
-    /// Returns the form that copies a stream to another place.
-    pub(crate) fn copy_form(self, from: &Entity, to: &Entity) -> Option<Form> {
-        self.state.with_value(|state| state.player.playback().copy_form(from, to))
+/// Returns what a screen reader says about a command whose effect has no caption, given the model before it.
+fn confirmation(command: &PlayerCommand, model: &ViewModel) -> Option<&'static str> {
+    match command {
+        PlayerCommand::Toggle if model.playback.playing => Some("Paused."),
+        PlayerCommand::Toggle if model.playback.can_play() => Some("Playing."),
+        PlayerCommand::Undo if model.playback.can_undo => Some("Undone."),
+        _ => None,
     }
 }
 

@@ -4,7 +4,6 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 use leptos::task::spawn_local;
-use windtunnel_engine::world::what_if::Change;
 use windtunnel_lesson::link::Link;
 use windtunnel_player::what_if::{OnStage, WhatIf, WhatIfMenu};
 
@@ -66,11 +65,6 @@ impl PlayerHandle {
     pub(crate) fn shows_outcomes(self) -> bool {
         self.outcomes.read().is_some()
             && self.what_if.read().pair.as_ref().is_some_and(|pair| pair.shows_both)
-    }
-
-    /// Returns the what-if that the player's notice offers.
-    pub(crate) fn offered_what_if(self) -> Option<Change> {
-        self.state.with_value(|state| state.player.offered_what_if().cloned())
     }
 
     async fn work(self) {

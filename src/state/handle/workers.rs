@@ -10,7 +10,7 @@ use windtunnel_engine::world::{WorkerCommand, WorkerId};
 use windtunnel_player::Player;
 
 use super::PlayerHandle;
-use crate::browser::programs::{SandboxModule, Worker, WorkerEvent, load_sandbox};
+use crate::browser::programs::{SandboxModule, Worker, WorkerEvent, load};
 
 /// The workers of the player on the stage.
 #[derive(Default)]
@@ -112,7 +112,7 @@ impl PlayerHandle {
     }
 
     async fn load_sandbox(self) {
-        let loaded = load_sandbox().await;
+        let loaded = load::<SandboxModule>("sandbox.js").await;
         self.state.update_value(|state| {
             let waiting = std::mem::take(&mut state.workers.waiting);
             match loaded {
