@@ -11,6 +11,8 @@ use super::dom::query;
 const KEEPS_FOCUS: &str = "dialog, [role=menu], details.popover[open], .start";
 /// The selector of the controls that give the focus back after a click.
 const CONTROLS: &str = "button, summary, a, select, [type=range], [type=checkbox]";
+/// The selector of the heading of a lesson's step.
+pub(crate) const STEP_HEADING: &str = ".read > h2";
 
 /// Watches clicks on the whole page.
 pub(crate) fn watch() {
@@ -25,9 +27,10 @@ pub(crate) fn watch() {
         if by_mouse.get_value() && event.detail() > 0 && !is_focused("select") {
             return_focus();
         }
-        request_animation_frame(|| {
+        let recover = if event.detail() == 0 { move_to_content } else { move_to_stage };
+        request_animation_frame(move || {
             if is_focused("body") {
-                move_to_stage();
+                recover();
             }
         });
     });
@@ -53,9 +56,22 @@ fn return_focus() {
     });
 }
 
-/// Puts the focus on the stage as a whole. The page does not scroll there.
+/// Puts the focus on the heading of the lesson's step if that is shown, or else on the stage.
+pub(crate) fn move_to_content() {
+    move_to(STEP_HEADING);
+    if !is_focused(STEP_HEADING) {
+        move_to_stage();
+    }
+}
+
+/// Puts the focus on the stage as a whole.
 pub(crate) fn move_to_stage() {
-    if let Some(element) = query::<web_sys::HtmlElement>("#stage") {
+    move_to("#stage");
+}
+
+/// Puts the focus on the first element that matches a selector. The page does not scroll there.
+fn move_to(selector: &str) {
+    if let Some(element) = query::<web_sys::HtmlElement>(selector) {
         let options = web_sys::FocusOptions::new();
         options.set_prevent_scroll(true);
         let _ = element.focus_with_options(&options);

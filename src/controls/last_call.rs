@@ -3,7 +3,9 @@
 use leptos::prelude::*;
 use windtunnel_view::query::last_call::{Answer, LastCall};
 
+use crate::browser::focus::is_focused;
 use crate::panels::code::languages;
+use crate::state::announcer::Topic;
 use crate::state::handle::PlayerHandle;
 use crate::state::language::CodeLanguage;
 use crate::widgets::translation::phrase;
@@ -57,8 +59,17 @@ pub(super) fn AnswerLine() -> impl IntoView {
     move || answer.get().map(answer_line)
 }
 
-/// Draws an answer.
+/// Draws an answer, and announces it.
 pub(crate) fn answer_line(answer: Answer) -> impl IntoView {
+    let spoken = match &answer {
+        Answer::Waiting => String::new(),
+        Answer::Value(value) => format!("Reply: {value}"),
+        Answer::Error(error) => format!("Error: {error}"),
+    };
+    // The console announces its own output.
+    if !is_focused(".console *") {
+        expect_context::<PlayerHandle>().announcer.say(Topic::Answer, &spoken);
+    }
     let (class, text) = match answer {
         Answer::Waiting => ("answer quiet", "… waiting".to_owned()),
         Answer::Value(value) => ("answer", format!("→ {}", value.replace('\n', "\n  "))),

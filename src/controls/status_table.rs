@@ -5,6 +5,7 @@ use std::sync::Arc;
 use leptos::prelude::*;
 use windtunnel_view::query::availability::{Availability, StatusTableView};
 
+use crate::state::announcer::Topic;
 use crate::state::handle::PlayerHandle;
 use crate::widgets::translation::replaced;
 
@@ -19,6 +20,13 @@ pub(crate) fn StatusTable() -> impl IntoView {
     let current: Current = Memo::new(move |_| player.model.read().status_table.clone());
     let table = Memo::new(move |_| current.get().map(|it| Arc::clone(&it.table)));
     let notes = Memo::new(move |_| current.get().map(|it| it.notes()).unwrap_or_default());
+    Effect::new(move |before: Option<Option<Arc<StatusTableView>>>| {
+        let now = current.get()?;
+        if let Some(before) = before.flatten().filter(|before| before.table == now.table) {
+            player.announcer.append(Topic::StatusTable, &describe_changes(&before, &now));
+        }
+        Some(now)
+    });
     let lang = player.lesson_lang();
     replaced(move || {
         let table = table.get()?;
@@ -42,6 +50,22 @@ pub(crate) fn StatusTable() -> impl IntoView {
             </div>
         })
     })
+}
+
+/// Returns a line for each row that has changed, with the new answers in it.
+fn describe_changes(before: &StatusTableView, now: &StatusTableView) -> String {
+    let mut lines = Vec::new();
+    for ((row, old), new) in now.table.rows.iter().zip(&before.rows).zip(&now.rows) {
+        let cells = now.table.columns.iter().zip(old).zip(new);
+        let changed: Vec<String> = cells
+            .filter(|((_, old), new)| old != new)
+            .map(|((column, _), new)| format!("{column} {}", new.name()))
+            .collect();
+        if !changed.is_empty() {
+            lines.push(format!("{}: {}", row.label, changed.join(", ")));
+        }
+    }
+    lines.join("\n")
 }
 
 fn cell(current: Current, row: usize, column: usize) -> AnyView {

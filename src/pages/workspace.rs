@@ -10,7 +10,7 @@ use crate::actions::files::FileState;
 use crate::browser::screen::Screen;
 use crate::inspector::side_panel::SidePanel;
 use crate::playback::{Caption, PlaybackBar};
-use crate::stage::live_region::LiveRegion;
+use crate::stage::live_region::{LiveRegion, SceneSummary};
 use crate::stage::play_area::PlayArea;
 use crate::state::handle::PlayerHandle;
 use crate::state::loader::Loader;
@@ -69,12 +69,12 @@ pub(super) fn Workspace(
             class:reading=panels.text
             style=("--drawer-width", move || format!("{}vw", panels.width.get()))
         >
-            <LiveRegion/>
+            <SceneSummary/>
             {move || column.get().map(|_| view! { <LessonColumn lesson author/> })}
             <Show when=move || is_playground.get()><PlaygroundColumn has_tabs=column_has_tabs/></Show>
+            <Show when=move || !is_playground.get()><StepControls/></Show>
             <PlayArea stage error=loader.error/>
             <SidePanel><TaskReminder lesson/></SidePanel>
-            <Show when=move || !is_playground.get()><StepControls/></Show>
             <div class="work__caption">
                 <Show when=move || player.presenting.get()><TalkSlide lesson/></Show>
                 <Caption/>
@@ -83,6 +83,7 @@ pub(super) fn Workspace(
             <div class="work__bar"><PlaybackBar timeline=timeline/></div>
             <Drawer diagram column_has_tabs/>
             <DefinitionPopup/>
+            <LiveRegion/>
         </main>
     }
     .into_any()

@@ -3,9 +3,10 @@
 use leptos::html::{Div, Textarea};
 use leptos::prelude::*;
 
-use super::console_entry::{Entry, PrintedEntry};
+use super::console_entry::{Entry, PrintedEntry, announce_output};
 use super::console_question::{give_files, question, waiting};
 use crate::browser::focus;
+use crate::state::announcer::Topic;
 use crate::state::handle::PlayerHandle;
 
 /// The most lines of a pasted block that the input shows at once.
@@ -30,6 +31,12 @@ pub(crate) fn Console() -> impl IntoView {
     let diagnosed_line =
         Memo::new(move |_| diagnosed.read().as_ref().map(|(position, _)| *position));
     let diagnosis = Memo::new(move |_| diagnosed.get().map(|(_, diagnosis)| diagnosis));
+    announce_output(player, printed);
+    player.announcer.watch(Topic::Diagnosis, move || {
+        // The numbers in a diagnosis may keep changing, so it is announced once for its line.
+        diagnosed_line.track();
+        Some(diagnosis.get_untracked()?.statement.replace('`', ""))
+    });
     let asked = Memo::new(move |_| {
         player.console_version.track();
         player.console_question()
@@ -92,6 +99,7 @@ pub(crate) fn Console() -> impl IntoView {
         {
             line.set(format!("{before}{common}"));
         }
+        player.announcer.say(Topic::ConsoleQuestion, &completion.options.join(", "));
         options.set(if completion.options.len() > 1 { completion.options } else { Vec::new() });
     };
     // In an input of several lines, the arrow keys move the caret. They recall history only from the first or
@@ -155,6 +163,7 @@ pub(crate) fn Console() -> impl IntoView {
                 node_ref=output
                 data-testid="console-output"
                 role="log"
+                aria-live="off"
                 tabindex="0"
                 aria-label="Console output"
             >

@@ -13,10 +13,14 @@ use crate::actions::command_link::with_command_links;
 use crate::actions::diagnosis::diagnosis_view;
 use crate::actions::names::named_phrase;
 use crate::browser::download::save;
+use crate::state::announcer::Topic;
 use crate::state::drafts::Drafts;
 use crate::state::handle::PlayerHandle;
 use crate::state::panels::Panels;
 use crate::widgets::translation::phrase;
+
+/// The most lines of a command that are announced at once.
+const MAX_SPOKEN_LINES: usize = 50;
 
 /// A typed line with its output, as it is drawn.
 #[derive(Clone, PartialEq)]
@@ -62,6 +66,33 @@ impl PrintedEntry {
     pub(super) fn line_count(&self) -> usize {
         self.lines.len()
     }
+
+    /// Returns the output from this line on, as it is announced. A folded report gives only its first line.
+    fn spoken_from(&self, first: usize) -> String {
+        let new = self.lines.get(first..).unwrap_or_default();
+        let parts = new.chunk_by(|a, b| a.is_report && b.is_report).take(MAX_SPOKEN_LINES);
+        let mut spoken: Vec<&str> = parts.map(|part| part[0].text.as_str()).collect();
+        if spoken.len() < new.len() {
+            spoken.push("The console output has more lines.");
+        }
+        spoken.join("\n")
+    }
+}
+
+/// Announces the lines that are printed while the console is open.
+pub(super) fn announce_output(player: PlayerHandle, printed: Memo<Vec<PrintedEntry>>) {
+    Effect::new(move |counts: Option<Vec<usize>>| {
+        let printed = printed.read();
+        if let Some(counts) = counts {
+            for (index, entry) in printed.iter().enumerate() {
+                let announced = counts.get(index).copied().unwrap_or(0);
+                if announced < entry.line_count() {
+                    player.announcer.append(Topic::Console, &entry.spoken_from(announced));
+                }
+            }
+        }
+        printed.iter().map(PrintedEntry::line_count).collect()
+    });
 }
 
 #[component]

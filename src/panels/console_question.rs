@@ -8,10 +8,16 @@ use windtunnel_console::Question;
 use windtunnel_player::PlayerCommand;
 
 use crate::browser::read_file::read_file;
+use crate::state::announcer::Topic;
 use crate::state::handle::PlayerHandle;
 
 /// Draws the open question, if there is one. A click answers it as typing does.
 pub(super) fn question(player: PlayerHandle, asked: Memo<Option<Question>>) -> impl IntoView {
+    player.announcer.watch(Topic::ConsoleQuestion, move || {
+        let Question { text, choices, default, .. } = asked.get()?;
+        let default = default.filter(|it| !it.is_empty()).map(|it| format!("Default: {it}"));
+        Some([text, choices.join(", "), default.unwrap_or_default()].join("\n"))
+    });
     // The button goes away with its question, so the cursor returns to the prompt.
     let focus_prompt = move || player.prompt.set(Some(String::new()));
     let cancel = move || {
@@ -66,7 +72,7 @@ pub(super) fn question(player: PlayerHandle, asked: Memo<Option<Question>>) -> i
         }
     };
     view! {
-        <div class="console__asked" translate="no" id="console-question" aria-live="polite">
+        <div class="console__asked" translate="no" id="console-question">
             {move || asked.get().map(draw)}
         </div>
     }

@@ -73,7 +73,7 @@ pub(crate) fn SkipButton() -> impl IntoView {
     let can_skip = Memo::new(move |_| player.model.read().playback.can_skip);
     Effect::new(move |_| {
         if !can_skip.get() && focus::is_focused(".caption__skip") {
-            focus::move_to_stage();
+            focus::move_to_content();
         }
     });
     view! {

@@ -1,16 +1,26 @@
 //! The texts for screen readers: a description of the scene, and polite announcements of what happens.
 
+use leptos::ev;
 use leptos::prelude::*;
+use leptos_use_event_listener::{UseEventListenerOptions, use_event_listener_with_options};
+use wasm_bindgen::JsCast;
+use windtunnel_view::ViewModel;
+use windtunnel_view::model::Caption;
 
+use crate::state::announcer::Topic;
 use crate::state::handle::PlayerHandle;
+use crate::state::slices::now_ms;
 use crate::widgets::translation::phrase;
 
-/// The summary and the live region; both invisible.
+/// The time after a press for which captions are announced during playback, in milliseconds. An app that
+/// runs by itself never stops causing new ones.
+const ATTENTION_MS: f64 = 15_000.0;
+
+/// The invisible description of the stage.
 #[component]
-pub(crate) fn LiveRegion() -> impl IntoView {
+pub(crate) fn SceneSummary() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let summary = Memo::new(move |_| player.model.read().stage.summary.clone());
-    let announcement = Memo::new(move |_| player.model.read().announcement.clone());
     view! {
         <section class="unseen" aria-label="Scene summary">
             <p>{move || phrase(summary.get())}</p>
@@ -20,8 +30,66 @@ pub(crate) fn LiveRegion() -> impl IntoView {
                 "Space plays and pauses, the left and right arrows step, and the question mark lists all keys."
             </p>
         </section>
-        <div class="unseen" role="status" aria-live="polite" data-testid="live">
-            {move || phrase(announcement.get().text)}
+    }
+}
+
+/// The invisible element through which the announcer speaks.
+#[component]
+pub(crate) fn LiveRegion() -> impl IntoView {
+    let player = expect_context::<PlayerHandle>();
+    announce_captions(player);
+    let latest = player.announcer.latest;
+    let lesson_lang = player.lesson_lang();
+    let lang = move || if latest.read().quotes_lesson { lesson_lang.get() } else { None };
+    view! {
+        <div class="unseen" aria-live="polite" lang=lang data-testid="live">
+            {move || phrase(latest.get().text)}
         </div>
     }
+}
+
+/// Announces the caption and the line below it, once the user has pressed something.
+fn announce_captions(player: PlayerHandle) {
+    let pressed_ms = StoredValue::new(None);
+    let note_press = move |event: web_sys::Event| {
+        let key = event.dyn_ref().map(web_sys::KeyboardEvent::key);
+        if !matches!(key.as_deref(), Some("Tab" | "Shift" | "Control")) {
+            pressed_ms.set_value(Some(now_ms()));
+        }
+    };
+    for name in ["click", "change", "submit", "keydown"] {
+        // A press must be noted before it changes the caption.
+        let capture = UseEventListenerOptions::default().capture(true);
+        let _ =
+            use_event_listener_with_options(window(), ev::Custom::new(name), note_press, capture);
+    }
+    let is_unattended = move |model: &ViewModel| {
+        model.playback.playing
+            && model.lesson.is_none()
+            && pressed_ms.get_value().is_none_or(|ms| now_ms() - ms > ATTENTION_MS)
+    };
+    // The caption includes its event, so the same words about another event are announced again.
+    let caption = Memo::new(move |before: Option<&Caption>| {
+        let model = player.model.read();
+        match (before, &model.details) {
+            (Some(before), _) if is_unattended(&model) => before.clone(),
+            (_, Some(details)) if !details.spans.is_empty() => details.clone(),
+            _ => model.caption.clone(),
+        }
+    });
+    Effect::new(move || {
+        let text = caption.read().text();
+        if pressed_ms.get_value().is_some() {
+            player.announcer.say(Topic::Caption, &text);
+        }
+    });
+    let outlook = Memo::new(move |_| player.model.read().playback.outlook.clone());
+    // A countdown is announced once, not every second.
+    let wording = Memo::new(move |_| outlook.get().map(|text| text.replace(char::is_numeric, "")));
+    Effect::new(move || {
+        wording.track();
+        if !is_unattended(&player.model.read_untracked()) {
+            player.announcer.say(Topic::Outlook, &outlook.get_untracked().unwrap_or_default());
+        }
+    });
 }

@@ -1,5 +1,6 @@
 //! The state that components share: the handle of the player, open panels, and what the browser stores.
 
+pub(crate) mod announcer;
 pub(crate) mod autosave;
 pub(crate) mod catalog;
 pub(crate) mod content;

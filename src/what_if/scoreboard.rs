@@ -6,6 +6,7 @@ use windtunnel_view::base::format::count;
 
 use super::RUN_TITLES;
 use crate::actions::names::named_phrase;
+use crate::state::announcer::Topic;
 use crate::state::handle::PlayerHandle;
 use crate::widgets::translation::{phrase, replaced};
 
@@ -17,12 +18,34 @@ const MAX_UNFOLDED_REMARKS: usize = 2;
 pub(crate) fn Scoreboard() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let pair = Memo::new(move |_| player.finished_comparison());
+    player.announcer.watch(Topic::Scoreboard, move || pair.read().as_ref().map(spoken_summary));
     view! {
-        <div class="scoreboard-place" role="status">
+        <div class="scoreboard-place">
             {replaced(move || pair.get().map(|pair| board(player, pair)))}
         </div>
     }
     .into_any()
+}
+
+/// Returns the rows that differ or show damage as sentences. The table has the rest.
+fn spoken_summary(pair: &PairModel) -> String {
+    let [original_title, changed_title] = RUN_TITLES;
+    let mut lines = vec!["Scoreboard".to_owned()];
+    lines.extend(pair.refusal.clone());
+    for ScoreRow { label, subject, cells: [original, changed], differs, .. } in
+        &pair.scoreboard.rows
+    {
+        if *differs || original.is_damage || changed.is_damage {
+            lines.push(format!("{label} {}", subject.as_deref().unwrap_or_default()));
+            lines.push(format!("{original_title}: {}", original.text));
+            lines.push(format!("{changed_title}: {}", changed.text));
+        }
+    }
+    if pair.is_same {
+        lines.push(PairModel::NO_DIFFERENCE.to_owned());
+    }
+    lines.push(pair.note.to_string());
+    lines.join("\n")
 }
 
 fn board(player: PlayerHandle, pair: PairModel) -> AnyView {

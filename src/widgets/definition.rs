@@ -36,7 +36,24 @@ const GAP: f64 = 6.0;
 
 /// Draws words that are a term of the glossary.
 pub(crate) fn term(id: &'static str, words: AnyView) -> AnyView {
-    view! { <span class="term" data-terms=id tabindex="0">{words}</span> }.into_any()
+    view! { <span class="term" data-terms=id tabindex="-1">{words}</span> }.into_any()
+}
+
+/// Moves the focus to the next visible term, or name in a lesson's text. As tab stops, they would stand
+/// between a question and its choices.
+pub(crate) fn focus_next_word() {
+    let Ok(found) = document().query_selector_all(".term, .word[tabindex='-1'], :focus") else {
+        return;
+    };
+    let mut words: Vec<Element> =
+        (0..found.length()).filter_map(|n| found.item(n)?.dyn_into().ok()).collect();
+    let focused = document().active_element();
+    let next = words.iter().position(|word| Some(word) == focused.as_ref()).map_or(0, |n| n + 1);
+    words.rotate_left(next);
+    let mut words = words.iter().filter_map(|word| word.dyn_ref::<HtmlElement>());
+    if let Some(word) = words.find(|word| word.offset_parent().is_some()) {
+        let _ = word.focus();
+    }
 }
 
 /// Draws a text in which each term that `terms` has not seen yet explains itself.
@@ -195,7 +212,8 @@ impl Popup {
     fn on_focus(self, event: &FocusEvent) {
         let target = |element| Target { element, cause: Cause::Focus };
         if let Some(term) = closest(event, ".term:focus-visible") {
-            self.show(Some(target(term)));
+            // Orca would speak a description twice if it came together with the focus.
+            self.show_after_delay(Some(target(term)));
         } else if let Some(part) = closest(event, "[data-stop]:focus-visible") {
             self.show_after_delay(part.parent_element().map(target));
         }

@@ -3,7 +3,7 @@
 import { accessibilityFindings } from "./support/accessibility.mjs";
 import { coursePage, frameOf, HOMEWORK, learn, start } from "./support/course.mjs";
 import { expect, test } from "./support/fixtures.mjs";
-import { button, open, rest, visit } from "./support/page.mjs";
+import { announced, button, open, rest, visit } from "./support/page.mjs";
 
 const result = (place) => place.getByTestId("test-result");
 
@@ -26,8 +26,9 @@ test("a challenge fails, shows its harm, and is solved with its controls", { tag
   await open(page, "challenge-bill-every-order.html");
   await button(page, "Run the tests").click();
   await expect(result(page)).toHaveText("2 of 5 tests pass");
-  await expect(page.getByText("was billed more than once")).toBeInViewport({ ratio: 1 });
+  await expect(page.getByTestId("beat").getByText("was billed more than once")).toBeInViewport({ ratio: 1 });
   await expect(page.getByTestId("goal")).toContainText("Order 1 was billed more than once");
+  await expect(announced(page)).toContainText(/2 of 5 tests pass\. Failed: .*billed more than once/);
 
   await button(page, "Watch: A payment takes 8 s").click();
   await expect(page.locator(".harm-badge")).toContainText("1 processed twice");

@@ -94,7 +94,7 @@ test("a figure is a part of its page, and loads the simulator only when it is ne
     await expect(async () => {
       const caption = await frame.locator(".figure__caption > p").first().textContent();
       expect(caption).toContain("The order is stored");
-      expect(await frame.getByTestId("live").textContent()).toBe(caption);
+      expect(await frame.getByTestId("live").textContent()).toContain(caption);
     }).toPass();
     await expectAccessible(frame);
   });

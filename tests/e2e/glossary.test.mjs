@@ -32,8 +32,9 @@ test("a term of a lesson explains itself by pointer and keyboard", async ({ page
   await expect(popup(page)).toHaveCount(0);
 
   await page.getByTestId("beat").focus();
+  await expect(page.locator(".read :is(.term, .word.code):not([tabindex='-1'])"), "tab stops").toHaveCount(0);
   while (!(await term(page).evaluate((it) => it === document.activeElement))) {
-    await page.keyboard.press("Tab");
+    await page.keyboard.press("n");
   }
   await explains(page, id);
   await expect(term(page)).toHaveAccessibleDescription(/\w\./);

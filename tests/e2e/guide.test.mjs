@@ -122,7 +122,7 @@ const CHECKS = {
     const frame = await frameOf(page);
     await start(frame);
     await learn(frame);
-    await expect(frame.getByText("NATS dropped the order")).toBeVisible();
+    await expect(frame.getByTestId("beat").getByText("NATS dropped the order")).toBeVisible();
     await expect(page.getByText("Done: 1 of 1 right")).toBeVisible();
   },
 

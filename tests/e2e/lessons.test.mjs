@@ -5,6 +5,7 @@ import { readFileSync } from "node:fs";
 import { accessibilityFindings } from "./support/accessibility.mjs";
 import { AS_SHOWN, expect, fullUnless, test } from "./support/fixtures.mjs";
 import {
+  announced,
   button,
   caption,
   closeMenu,
@@ -129,9 +130,11 @@ test("a lesson is taken from beginning to end with the keyboard alone", { tag: "
     if (what === "end") break;
     const before = await read(page);
     if (what === "answer") {
+      await expect(announced(page)).toContainText(await page.locator(".ask.open h3").textContent());
       await tabTo(page, () => document.activeElement.matches(".ask.open .choice"), "a choice");
       answered += 1;
     } else if (what === "deed") {
+      await expect(announced(page)).toContainText("Your turn: Publish the order");
       await tabTo(page, () => document.activeElement.textContent.trim() === "Do it for me", "a task");
     } else {
       await tabTo(page, () => document.activeElement.matches('[data-testid="lesson-next"]'), "the way on");
@@ -141,6 +144,9 @@ test("a lesson is taken from beginning to end with the keyboard alone", { tag: "
     if (what === "answer") {
       await rest(page);
       await expect(page.locator(".column:focus-within"), "the focus stays in the text").toBeAttached();
+      await expect(announced(page)).toContainText("The answer is: ");
+    } else if (!headings.has(await heading(page))) {
+      await expect(page.getByTestId("beat").locator("h2"), "a new step takes the focus").toBeFocused();
     }
   }
   const count = await page.locator(".step").count();

@@ -1,7 +1,7 @@
 // The playgrounds: each kind of control by keyboard and pointer, their place in the page, and an author's
 // own. What the controls do to the world is tested natively.
 
-import { listen, accessibilityFindings } from "./support/accessibility.mjs";
+import { accessibilityFindings, listen } from "./support/accessibility.mjs";
 import { expect, fullUnless, test } from "./support/fixtures.mjs";
 import {
   button,
@@ -69,12 +69,12 @@ test("playgrounds answer their controls: a put, a wrong key, and a crashed worke
 }) => {
   await page.setViewportSize(LAPTOP);
   await open(page, "playground-key-value.html");
-const hears = await listen(page);
+  const hears = await listen(page);
 
   await test.step("key-value: a put, a lost update and a wrong key", async () => {
     await write(page, "Value", "<b>db9");
     await expect(answer(page)).toHaveText("→ revision 4");
-await hears("Reply: revision 4.");
+    await hears("Reply: revision 4.");
     await expect(caption(page)).toContainText("api gets the change: db.host is <b>db9");
     await expect(page.locator(".last-call pre")).toContainText('kv.put( "db.host", b"<b>db9", )');
     await press(page, "Update");
@@ -95,14 +95,14 @@ await hears("Reply: revision 4.");
     await expect(page.locator(".stage__window")).toContainText(/Working,\s1\d\ss\sleft/);
     await press(page, "Crash a busy worker");
     await expect(page.getByTestId("outlook")).toContainText("the ack wait for message");
-await hears("the ack wait for message");
+    await hears("the ack wait for message");
     await button(page, "Skip ahead").press("Enter");
     await expect(page.locator(".timeline")).toContainText("ack wait expired");
-await expect(page.locator("body")).not.toBeFocused();
-await button(page, "Pause").press("Enter");
-await hears("Paused.");
-await button(page, "Undo").press("Enter");
-await hears("Undone.");
+    await expect(page.locator("body")).not.toBeFocused();
+    await button(page, "Pause").press("Enter");
+    await hears("Paused.");
+    await button(page, "Undo").press("Enter");
+    await hears("Undone.");
   });
 });
 
@@ -198,7 +198,7 @@ test("each tab keeps its world through other tabs and a reload, until Reset", as
   await open(page, "playground-key-value.html");
   await button(controls(page), "Put").click();
   await expect(answer(page)).toHaveText("→ revision 4");
-await hears("Reply: revision 4.");
+  await hears("Reply: revision 4.");
   await tab(page, "Mirror").click();
   await expect(page).toHaveURL(/playground-mirror\.html$/);
   await button(controls(page), "Cut the link").click();
@@ -210,7 +210,7 @@ await hears("Reply: revision 4.");
   await tab(page, "Key-value").click();
   await expect(tab(page, "Key-value")).toHaveAttribute("aria-current", "page");
   await expect(answer(page)).toHaveText("→ revision 4");
-await hears("Reply: revision 4.");
+  await hears("Reply: revision 4.");
   await expect(button(page, "Undo")).toBeEnabled();
 
   await button(page, "Reset").click();
@@ -281,12 +281,12 @@ test("Empty cluster opens on a console of 80 columns, which folds the report of 
     await page.setViewportSize({ width: 1366, height: 570 });
     await type(page, "nats pub log entry-{{Count}} --count 20");
     await rests(page);
-const hears = await listen(page);
+    const hears = await listen(page);
     await type(page, "nats stream info LOG");
     await expect(output(page).getByText("Information for Stream LOG").last()).toBeInViewport();
-await hears(/Information for Stream LOG.* Subjects: log\. .* Messages: 20\./);
-await type(page, "nats stream ls");
-await hears("Streams. Name, ");
+    await hears(/Information for Stream LOG.* Subjects: log\. .* Messages: 20\./);
+    await type(page, "nats stream ls");
+    await hears("Streams. Name, ");
     await rests(page);
     await type(page, "nats sub --stream LOG --all");
     await expect(output(page).getByText("entry-20")).toBeInViewport();

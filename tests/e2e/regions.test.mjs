@@ -1,6 +1,6 @@
 // Many regions: a newcomer grows a world, loses a region and reads the cost; four regions on a phone.
 
-import { accessibilityFindings } from "./support/accessibility.mjs";
+import { accessibilityFindings, listen } from "./support/accessibility.mjs";
 import { AS_SHOWN, expect, test } from "./support/fixtures.mjs";
 import {
   add,
@@ -125,7 +125,9 @@ test("four regions keep their folds and their names on a phone", { tag: "@full" 
     await expect(page.locator(".server")).toHaveCount(10);
     await expect(fold("eu-west")).toHaveAccessibleName(/3\/3 up, 6 streams, 7 apps, .* leads/);
     await choose("Region", "ap");
+    const hears = await listen(page);
     await button(page, "Kill ap-south").click();
+    await hears("Take an order: ap fails.");
     await expect(page.locator(".health.dark")).toBeAttached();
     await expect(fold("ap-south")).toHaveAccessibleName(/0\/3 up/);
     await pause(page);

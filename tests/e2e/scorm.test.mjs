@@ -160,7 +160,7 @@ test.describe("a package with two lessons", () => {
     expect(done.core.score.raw).toBe("100");
 
     frame = await begin(page, lesson, kept(done));
-    await expect(frame.getByText("No order was lost")).toBeVisible();
+    await expect(frame.getByTestId("beat").getByText("No order was lost")).toBeVisible();
     expect((await leave(page)).core.lesson_status).toBe("completed");
 
     frame = await begin(page, lesson, { core: { lesson_mode: "browse" } });

@@ -2,7 +2,7 @@
 
 import { accessibilityFindings } from "./support/accessibility.mjs";
 import { expect, test } from "./support/fixtures.mjs";
-import { fault, open, rest, showTools, visit } from "./support/page.mjs";
+import { announced, fault, open, rest, showTools, visit } from "./support/page.mjs";
 import { started } from "./support/wait.mjs";
 
 const button = (page, name) => page.getByRole("button", { name, exact: true });
@@ -26,6 +26,7 @@ test("a what-if compares a demonstration with R1; a key switches, and a reload k
   await button(page, "R1").click();
   await shown(page, "both");
   await expect(values(page, "Stream stopped at the end")).toHaveText(["no", "yes"]);
+  await expect(announced(page)).toContainText(/Stream stopped at the end.*As it ran: no\. What if: yes/);
   await expect(page.getByTestId("outcomes").getByRole("img", { name: /ORDERS/ })).toHaveCount(2);
   await expect(page.getByTestId("results")).toHaveCount(0);
   expect(await accessibilityFindings(page), "both outcomes").toEqual([]);

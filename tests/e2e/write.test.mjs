@@ -80,7 +80,7 @@ test("the file and the HTML from Publish give a page with a tick", { tag: "@main
   await expect(heading(lesson, "Now publish an order yourself.")).toBeVisible();
   await expect(lesson.getByText("Third-party lesson"), "the page itself supplies it").toHaveCount(0);
   await button(lesson.locator(".stage__svg"), /^shop: publish /).click();
-  await expect(lesson.getByText("Well done")).toBeVisible();
+  await expect(lesson.getByTestId("beat").getByText("Well done")).toBeVisible();
   await button(lesson, "Next").click();
   await expect(button(lesson, /two replicas remain/)).toBeVisible();
   await drawn(page);

@@ -16,6 +16,17 @@ pub(crate) struct Guide {
     text: &'static str,
 }
 
+/// Defines a guide by the name of its file in `docs/`, and its subject.
+macro_rules! guide {
+    ($name:literal, $about:literal) => {
+        Guide {
+            name: $name,
+            about: $about,
+            text: include_str!(concat!("../../../docs/", $name, ".md")),
+        }
+    };
+}
+
 /// All guides, in the order in which they are listed, below their headings. The first group needs none.
 pub(crate) const GROUPS: &[(Option<&str>, &[Guide])] = &[
     (None, FIRST),
@@ -25,135 +36,48 @@ pub(crate) const GROUPS: &[(Option<&str>, &[Guide])] = &[
 ];
 
 /// The article for newcomers. It stands alone, without the list of guides.
-pub(crate) const TOUR: Guide = Guide {
-    name: "tour",
-    about: "NATS JetStream in ten minutes, with figures to try",
-    text: include_str!("../../../docs/tour.md"),
-};
+pub(crate) const TOUR: Guide = guide!("tour", "NATS JetStream in ten minutes, with figures to try");
 
 /// What a new user reads.
 pub(crate) const FIRST: &[Guide] = &[
-    Guide {
-        name: "explore",
-        about: "store a value, follow its message, and crash a server",
-        text: include_str!("../../../docs/explore.md"),
-    },
-    Guide {
-        name: "course",
-        about: "add a figure, a playground or a lesson to your own page",
-        text: include_str!("../../../docs/course.md"),
-    },
-    Guide {
-        name: "class",
-        about: "play through a server crash and answer questions about it",
-        text: include_str!("../../../docs/class.md"),
-    },
-    Guide {
-        name: "glossary",
-        about: "JetStream terms and the symbols on the stage",
-        text: include_str!("../../../docs/glossary.md"),
-    },
+    guide!("explore", "store a value, follow its message, and crash a server"),
+    guide!("course", "add a figure, a playground or a lesson to your own page"),
+    guide!("class", "play through a server crash and answer questions about it"),
+    guide!("glossary", "JetStream terms and the symbols on the stage"),
 ];
 
 /// One guide for each thing that an author can write.
 pub(crate) const AUTHORS: &[Guide] = &[
-    Guide {
-        name: "write-a-lesson",
-        about: "record a run, then add questions and tasks",
-        text: include_str!("../../../docs/write-a-lesson.md"),
-    },
-    Guide {
-        name: "write-a-playground",
-        about: "a simulation with your own buttons and sliders",
-        text: include_str!("../../../docs/write-a-playground.md"),
-    },
-    Guide {
-        name: "write-homework",
-        about: "a design task with your own tests",
-        text: include_str!("../../../docs/write-homework.md"),
-    },
+    guide!("write-a-lesson", "record a run, then add questions and tasks"),
+    guide!("write-a-playground", "a simulation with your own buttons and sliders"),
+    guide!("write-homework", "a design task with your own tests"),
 ];
 
 const REFERENCE: &[Guide] = &[
-    Guide {
-        name: "features",
-        about: "everything the page can do",
-        text: include_str!("../../../docs/features.md"),
-    },
-    Guide {
-        name: "embedding",
-        about: "embeds, their events, SCORM and self-hosting",
-        text: include_str!("../../../docs/embedding.md"),
-    },
-    Guide {
-        name: "lessons",
-        about: "all blocks, controls, faults and conditions",
-        text: include_str!("../../../docs/lessons.md"),
-    },
-    Guide {
-        name: "presenting",
-        about: "how to prepare and give a talk",
-        text: include_str!("../../../docs/presenting.md"),
-    },
-    Guide {
-        name: "programs",
-        about: "Python and JavaScript in the page",
-        text: include_str!("../../../docs/programs.md"),
-    },
-    Guide {
-        name: "regions",
-        about: "mirrors, failover and gateways",
-        text: include_str!("../../../docs/regions.md"),
-    },
-    Guide {
-        name: "results",
-        about: "what was lost or processed twice",
-        text: include_str!("../../../docs/results.md"),
-    },
-    Guide {
-        name: "what-if",
-        about: "the same run with one thing changed",
-        text: include_str!("../../../docs/what-if.md"),
-    },
-    Guide {
-        name: "diagnoses",
-        about: "what became of a message, and why",
-        text: include_str!("../../../docs/diagnoses.md"),
-    },
-    Guide {
-        name: "simplified",
-        about: "the known differences from nats-server",
-        text: include_str!("../../../docs/simplified.md"),
-    },
-    Guide {
-        name: "limits",
-        about: "how large a run, a link or a lesson can be",
-        text: include_str!("../../../docs/limits.md"),
-    },
-    Guide {
-        name: "bridge",
-        about: "a port for real clients",
-        text: include_str!("../../../docs/bridge.md"),
-    },
+    guide!("features", "everything the page can do"),
+    guide!("embedding", "embeds, their events, SCORM and self-hosting"),
+    guide!("lessons", "all blocks, controls, faults and conditions"),
+    guide!("presenting", "how to prepare and give a talk"),
+    guide!("programs", "Python and JavaScript in the page"),
+    guide!("regions", "mirrors, failover and gateways"),
+    guide!("results", "what was lost or processed twice"),
+    guide!("what-if", "the same run with one thing changed"),
+    guide!("diagnoses", "what became of a message, and why"),
+    guide!("simplified", "the known differences from nats-server"),
+    guide!("limits", "how large a run, a link or a lesson can be"),
+    guide!("accessibility", "what was tested, and what falls short"),
+    guide!("bridge", "a port for real clients"),
 ];
 
 /// What is about the project, and not about using it.
 const ABOUT: &[Guide] = &[
-    Guide {
-        name: "testing",
-        about: "why you can trust it",
-        text: include_str!("../../../docs/testing.md"),
-    },
+    guide!("testing", "why you can trust it"),
     Guide {
         name: "security",
         about: "what is trusted, what is stored, and what a score proves",
         text: include_str!("../../../SECURITY.md"),
     },
-    Guide {
-        name: "speed",
-        about: "how fast and how large it is",
-        text: include_str!("../../../docs/speed.md"),
-    },
+    guide!("speed", "how fast and how large it is"),
     Guide {
         name: "changelog",
         about: "what is new and what stays compatible",

@@ -3,9 +3,7 @@
 
 mod picture;
 
-use leptos::ev;
 use leptos::prelude::*;
-use leptos_use_event_listener::use_event_listener;
 use windtunnel_player::PlayerCommand;
 use windtunnel_view::model::{Caption, CaptionSpan};
 
@@ -16,6 +14,7 @@ use crate::browser::focus;
 use crate::browser::url_options::{UrlOptions, is_framed};
 use crate::controls::ControlList;
 use crate::playback::SkipButton;
+use crate::stage::live_region::LiveRegion;
 use crate::state::handle::PlayerHandle;
 use crate::state::host;
 use crate::state::loader::Loader;
@@ -24,9 +23,6 @@ use crate::widgets::icon::{Icon, IconView};
 use crate::widgets::translation::{phrase, replaced};
 use picture::Picture;
 
-/// The most captions that a screen reader announces after a press while an app runs by itself, because that
-/// never stops causing new ones.
-const ANNOUNCEMENTS_PER_PRESS: u8 = 4;
 const NO_PLAYGROUND: &str =
     "Only a playground can be a figure. Remove the option \"figure\" to show this content.";
 
@@ -73,8 +69,6 @@ pub(super) fn Figure(
     let notice = Memo::new(move |_| player.model.read().notice.clone());
     let busy = Memo::new(move |_| player.model.read().playback.busy.clone());
     let skipped = Memo::new(move |_| player.model.read().playback.skipped.clone());
-    let announcements_left = StoredValue::new(0);
-    let note_press = move || announcements_left.set_value(ANNOUNCEMENTS_PER_PRESS);
     // Encoding a run takes time, so it waits until the link is about to be used.
     let href = RwSignal::new("./".to_owned());
     view! {
@@ -87,12 +81,7 @@ pub(super) fn Figure(
                 })}
                 {progress_view(busy.into(), "busy", move || player.dispatch(PlayerCommand::Cancel))}
             </div>
-            <div
-                class="figure__bar"
-                on:click:capture=move |_| note_press()
-                on:change:capture=move |_| note_press()
-                on:submit:capture=move |_| note_press()
-            >
+            <div class="figure__bar">
                 <ControlList is_figure=true/>
                 <div class="figure__tools">
                     <div class="figure__skip">
@@ -118,7 +107,7 @@ pub(super) fn Figure(
                     </a>
                 </div>
             </div>
-            {live_region(player, caption, announcements_left)}
+            <LiveRegion/>
         </div>
     }
     .into_any()
@@ -132,32 +121,6 @@ fn sentence(caption: &Caption) -> AnyView {
         CaptionSpan::Entity { text, .. } => view! { <b translate="no">{text}</b> }.into_any(),
     };
     view! { <p>{caption.spans.iter().cloned().map(draw).collect_view()}</p> }.into_any()
-}
-
-/// Announces the next captions while any are `left`, and none after the reader has moved on from the frame.
-fn live_region(
-    player: PlayerHandle,
-    caption: Memo<Caption>,
-    left: StoredValue<u8>,
-) -> impl IntoView {
-    let announced = RwSignal::new(String::new());
-    Effect::new(move || {
-        let text = caption.read().text();
-        if left.get_value() > 0 && !text.is_empty() {
-            if player.model.read_untracked().playback.can_pause {
-                left.update_value(|left| *left -= 1);
-            }
-            announced.set(text);
-        } else {
-            announced.set(String::new());
-        }
-    });
-    let _ = use_event_listener(window(), ev::blur, move |_| left.set_value(0));
-    view! {
-        <div class="unseen" role="status" data-testid="live">
-            {replaced(move || view! { <p>{announced.get()}</p> })}
-        </div>
-    }
 }
 
 /// Draws *Pause* or *Play*, while something runs by itself.

@@ -44,7 +44,7 @@ pub(super) fn Picture() -> impl IntoView {
     // Changing the layout inside the observer could make it loop.
     use_resize_observer(stage, move |_, _| request_animation_frame(measure));
     view! {
-        <div class="figure__stage" id="stage" tabindex="-1" translate="no" node_ref=stage>
+        <div class="figure__stage" id="stage" role="group" aria-label="Stage" tabindex="-1" translate="no" node_ref=stage>
             <svg
                 class="figure__picture"
                 node_ref=svg

@@ -4,9 +4,12 @@ use leptos::prelude::*;
 use windtunnel_player::{LessonCommand, PlayerCommand};
 use windtunnel_view::model::lesson::{ActionText, DesignView, GoalView, TestState, TestView};
 
+use super::hint::Hint;
 use super::inline::words;
+use super::speech::text_of;
 use crate::actions::command_link::whole_words;
 use crate::controls::ControlList;
+use crate::state::announcer::Topic;
 use crate::state::handle::PlayerHandle;
 use crate::widgets::translation::{phrase, replaced};
 
@@ -24,10 +27,20 @@ pub(super) fn design(player: PlayerHandle, goal: GoalView) -> AnyView {
         lesson.miss.clone()
     });
     let send = move |command: LessonCommand| player.dispatch(PlayerCommand::Lesson(command));
+    let spoken = move || match miss.get() {
+        _ if reached => None,
+        Some(miss) => Some(text_of(&miss.reason)),
+        None => design.read().as_ref().and_then(spoken_verdict),
+    };
+    player.announcer.watch(Topic::Task, spoken);
+    let run_tests = move |_| {
+        send(LessonCommand::RunTests);
+        // An unchanged design gets the same verdict, which would not be announced again.
+        player.announcer.say(Topic::Task, &untrack(spoken).unwrap_or_default());
+    };
     let count = Memo::new(move |_| design.read().as_ref().map_or(0, |it| it.tests.len()));
     let rows = move || (0..count.get()).map(|index| test_row(player, design, index)).collect_view();
-    let shows_hint = RwSignal::new(false);
-    let has_hint = hint.is_some();
+    let hint = Hint::new(player, hint);
     let solution = match design.get_untracked() {
         Some(design) if was_helped => Some(solution_lines(design.solution)),
         _ => None,
@@ -37,30 +50,22 @@ pub(super) fn design(player: PlayerHandle, goal: GoalView) -> AnyView {
             <h3>{words(player, task)}</h3>
             <Show when=move || !reached && !player.presenting.get()><ControlList/></Show>
             {replaced(move || miss.get().map(|miss| view! {
-                <p class="goal__missed" role="status">{words(player, miss.reason)}</p>
+                <p class="goal__missed">{words(player, miss.reason)}</p>
                 <button type="button" class="btn" hidden=!miss.is_dead_end on:click=move |_| send(LessonCommand::Again)>
                     "Start again"
                 </button>
             }))}
-            <button type="button" class="btn pri" lang="en" hidden=reached on:click=move |_| send(LessonCommand::RunTests)>
+            <button type="button" class="btn pri" lang="en" hidden=reached on:click=run_tests>
                 "Run the tests"
             </button>
-            <p class="design__summary" lang="en" role="status" data-testid="test-result">
+            <p class="design__summary" lang="en" data-testid="test-result">
                 {move || design.read().as_ref().map(|design| phrase(summary(design, reached, was_skipped)))}
             </p>
             <ul class="design__tests" hidden=move || reached && design.read().as_ref().is_none_or(is_untested) class:outdated=move || design.read().as_ref().is_some_and(|it| it.is_outdated)>
                 {rows}
             </ul>
             <div class="goal__help goal__help--wraps" lang="en" hidden=reached>
-                <button
-                    type="button"
-                    class="btn"
-                    hidden=!has_hint
-                    aria-expanded=move || shows_hint.get().to_string()
-                    on:click=move |_| shows_hint.update(|shown| *shown = !*shown)
-                >
-                    "Hint"
-                </button>
+                {hint.button}
                 <button type="button" class="btn ghost" on:click=move |_| send(LessonCommand::ShowSolution)>
                     "Show a solution"
                 </button>
@@ -68,10 +73,7 @@ pub(super) fn design(player: PlayerHandle, goal: GoalView) -> AnyView {
                     "If you skip or view the solution, the task is marked “with help”."
                 </small>
             </div>
-            {move || {
-                let text = hint.clone()?;
-                shows_hint.get().then(|| view! { <p class="hint">{words(player, text)}</p> })
-            }}
+            {hint.text}
             {solution}
         </div>
     }
@@ -100,6 +102,20 @@ fn summary(design: &DesignView, is_reached: bool, was_skipped: bool) -> String {
         let next = if passed == total && !is_reached { ". Press Next to continue." } else { "" };
         format!("{passed} of {total} {tests} {verb}{next}")
     }
+}
+
+/// Returns the summary and each failure, if the present design has been tested.
+fn spoken_verdict(design: &DesignView) -> Option<String> {
+    if design.is_outdated || is_untested(design) {
+        return None;
+    }
+    let mut lines = vec![summary(design, false, false)];
+    for test in &design.tests {
+        if let TestState::Failed(why) = &test.state {
+            lines.extend([format!("Failed: {}", test.name), text_of(why)]);
+        }
+    }
+    Some(lines.join("\n"))
 }
 
 /// Draws a test with its verdict. Its button stays in place, so that it keeps the focus.

@@ -7,8 +7,11 @@ use windtunnel_player::drawer::DrawerTab;
 use windtunnel_player::{LessonCommand, PlayerCommand};
 use windtunnel_view::model::lesson::{GoalView, TestState};
 
+use super::hint::Hint;
 use super::inline::words;
+use super::speech::text_of;
 use super::text::show_open_part;
+use crate::state::announcer::Topic;
 use crate::state::drafts::Drafts;
 use crate::state::handle::PlayerHandle;
 use crate::state::panels::Panels;
@@ -41,6 +44,12 @@ pub(super) fn exercise(player: PlayerHandle, goal: GoalView) -> AnyView {
             }
         })
     };
+    player.announcer.watch(Topic::Task, move || match &*state.read() {
+        TestState::None => None,
+        TestState::Running(_) => Some("The test is running.".to_owned()),
+        TestState::Failed(why) => Some(format!("Not yet. {}", text_of(why))),
+        TestState::Passed(why) => Some(format!("Passed. {}", text_of(why))),
+    });
     Effect::new(move |_| {
         if kind.get() != discriminant(&TestState::None) {
             request_animation_frame(|| _ = show_open_part());
@@ -61,12 +70,7 @@ pub(super) fn exercise(player: PlayerHandle, goal: GoalView) -> AnyView {
         let exercise = drafts.exercise.get();
         open(exercise.map(|it| if shows_solution() { it.start } else { it.solution }));
     };
-    let shows_hint = RwSignal::new(false);
-    let has_hint = hint.is_some();
-    let toggle_hint = move |_| {
-        shows_hint.update(|shown| *shown = !*shown);
-        request_animation_frame(|| _ = show_open_part());
-    };
+    let hint = Hint::new(player, hint);
     let skip = move |_| player.dispatch(PlayerCommand::Lesson(LessonCommand::DoIt));
     view! {
         <div class="sheet goal" class:open=!reached role="group" aria-label="Your turn" data-testid="goal">
@@ -74,7 +78,7 @@ pub(super) fn exercise(player: PlayerHandle, goal: GoalView) -> AnyView {
                 {move || phrase(if reached || has_passed() { "Done" } else { "Your turn" })}
             </p>
             <h3>{words(player, task)}</h3>
-            <p class="goal__missed" role="status" data-testid="test-result">
+            <p class="goal__missed" data-testid="test-result">
                 {replaced(move || verdict().map(|verdict| view! { <span>{verdict}</span> }))}
             </p>
             <progress max="100" value=percent hidden=move || percent().is_none() aria-label="The test"></progress>
@@ -82,15 +86,7 @@ pub(super) fn exercise(player: PlayerHandle, goal: GoalView) -> AnyView {
                 <button type="button" class="btn pri" hidden=is_in_view on:click=move |_| open(None)>
                     "Open the code"
                 </button>
-                <button
-                    type="button"
-                    class="btn"
-                    hidden=!has_hint
-                    aria-expanded=move || shows_hint.get().to_string()
-                    on:click=toggle_hint
-                >
-                    "Hint"
-                </button>
+                {hint.button}
                 <button type="button" class="btn" on:click=toggle_solution>
                     {move || phrase(if shows_solution() { "Show the starter code" } else { "Show a solution" })}
                 </button>
@@ -98,10 +94,7 @@ pub(super) fn exercise(player: PlayerHandle, goal: GoalView) -> AnyView {
                     "Skip"
                 </button>
             </div>
-            {move || {
-                let text = hint.clone()?;
-                shows_hint.get().then(|| view! { <p class="hint">{words(player, text)}</p> })
-            }}
+            {hint.text}
         </div>
     }
     .into_any()

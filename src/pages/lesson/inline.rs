@@ -59,7 +59,9 @@ fn styled_span(player: PlayerHandle, words: WordsView) -> AnyView {
     }
     match (entity, url) {
         (Some(message), _) if follows => follow_link(player, message, text),
-        (Some(entity), _) => entity_link(player, entity, text, format!("word {class}")),
+        (Some(entity), _) => entity_link(player, entity, text, format!("word {class}"))
+            .attr("tabindex", "-1")
+            .into_any(),
         (None, Some(url)) => page_link(url, text, class),
         (None, None) if class == "code" && is_command(&text) => command(player, text).into_any(),
         (None, None) => styled(class, text),

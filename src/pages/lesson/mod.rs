@@ -1,18 +1,20 @@
 //! A lesson's parts of the page: a column of text with the buttons that lead through it, and its steps in
 //! the header.
 //!
-//! Reading order: `text` (with `parts`, `design`, `exercise`, `inline`, `code` and `reminder`),
-//! `navigation`, `steps`, `third_party`, `slide`.
+//! Reading order: `text` (with `parts`, `design`, `exercise`, `hint`, `inline`, `code` and `reminder`),
+//! `navigation`, `steps`, `third_party`, `slide`, `speech`.
 
 mod code;
 mod design;
 mod exercise;
+mod hint;
 mod inline;
 mod navigation;
 mod parts;
 pub(super) mod prose;
 mod reminder;
 mod slide;
+mod speech;
 mod steps;
 mod text;
 mod third_party;
@@ -81,6 +83,7 @@ pub(super) fn LessonColumn(
         // The task of a program has a button of its own.
         (needed != DrawerTab::Program && panels.tab.get() != Some(needed)).then_some(needed)
     });
+    speech::announce_lesson(player, lesson);
     let rests = Memo::new(move |_| is_at_rest(&player.model.read()));
     view! {
         <div class="column" class:rests=rests>

@@ -228,7 +228,7 @@ pub(super) fn Ending(lesson: CurrentLesson) -> impl IntoView {
             let heading =
                 if takeaway.is_empty() { "Lesson completed" } else { "What you have learnt" };
             view! {
-                <div class="sheet ending" role="status">
+                <div class="sheet ending">
                     <p class="your-turn">{phrase(heading)}</p>
                     <p lang=player.lesson_lang()>{phrase(takeaway)}</p>
                     {optional_lessons(lesson)}

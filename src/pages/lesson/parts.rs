@@ -2,25 +2,24 @@
 
 use leptos::prelude::*;
 use windtunnel_player::{LessonCommand, PlayerCommand};
-use windtunnel_view::model::lesson::{
-    ActionText, AskView, ChoiceView, GoalView, LessonItem, Verdict,
-};
+use windtunnel_view::model::lesson::{ActionText, AskView, ChoiceView, GoalView, LessonItem};
 
 use super::design::design;
 use super::exercise::exercise;
+use super::hint::Hint;
 use super::inline::{plain, words};
 use super::prose::block;
-use super::text::show_open_part;
+use super::speech::{MAX_UNFOLDED_ACTIONS, text_of, verdict_text};
 use crate::actions::command_link::whole_words;
 use crate::actions::names::named_phrase;
+use crate::state::announcer::Topic;
 use crate::state::handle::PlayerHandle;
 use crate::widgets::icon::{Icon, IconView};
 use crate::widgets::translation::{phrase, replaced};
 
 /// The length of the longest command that is not folded.
 const MAX_UNFOLDED_COMMAND_CHARS: usize = 110;
-/// The length of the longest list of actions that is not folded.
-const MAX_UNFOLDED_ACTIONS: usize = 2;
+const NOT_DONE: &str = "The task is not done yet.";
 
 /// Draws a part of a step. `is_old` is true if another question or task has come since.
 pub(super) fn draw(player: PlayerHandle, item: LessonItem, is_old: bool) -> AnyView {
@@ -115,15 +114,7 @@ fn ask(player: PlayerHandle, asked: AskView, is_old: bool) -> AnyView {
                 .then(|| view! {
                     <button type="button" class="btn ghost" lang="en" on:click=decline>"Just show me"</button>
                 })}
-            {verdict
-                .map(|verdict| {
-                    let sentence = match verdict {
-                        Verdict::Right => "That's right.",
-                        Verdict::Wrong => "Not quite.",
-                        Verdict::Seen => "Here is the answer.",
-                    };
-                    view! { <p class="verdict" lang="en" role="status">{sentence}</p> }
-                })}
+            {verdict.map(|verdict| view! { <p class="verdict" lang="en">{verdict_text(verdict)}</p> })}
         </div>
     }.into_any()
 }
@@ -149,7 +140,8 @@ fn choice_button(
             class:chosen=chosen
             class:right=is_right
             class:wrong=chosen && right == Some(false)
-            aria-pressed=chosen.to_string()
+            tabindex=(!awaits_answer).then_some("-1")
+            aria-pressed=(!awaits_answer).then(|| chosen.to_string())
             aria-disabled=(!awaits_answer).to_string()
             on:click=move |event| if awaits_answer { choose(event) }
         >
@@ -165,7 +157,7 @@ fn goal(player: PlayerHandle, goal_view: GoalView) -> AnyView {
     let GoalView { task, hint, reached, is_being_done, was_helped, .. } = goal_view;
     if reached {
         return view! {
-            <p class="settled" data-testid="goal" role="status">
+            <p class="settled" data-testid="goal">
                 <span class="tick" aria-hidden="true">"✓"</span>
                 <span>
                     <span class:unseen=!was_helped lang="en">{if was_helped { "Done for you: " } else { "Done: " }}</span>
@@ -175,8 +167,7 @@ fn goal(player: PlayerHandle, goal_view: GoalView) -> AnyView {
         }
         .into_any();
     }
-    let shows_hint = RwSignal::new(false);
-    let has_hint = hint.is_some();
+    let hint = Hint::new(player, hint);
     // `Some` once the learner's attempt has been played and the task is still open, with the reason if it is
     // known.
     let missed = Memo::new(move |_| {
@@ -187,6 +178,9 @@ fn goal(player: PlayerHandle, goal_view: GoalView) -> AnyView {
         let view = model.lesson.as_ref()?;
         (view.has_tried || view.miss.is_some()).then(|| view.miss.clone())
     });
+    player.announcer.watch(Topic::Task, move || {
+        Some(missed.get()?.map_or(NOT_DONE.to_owned(), |miss| text_of(&miss.reason)))
+    });
     let is_dead_end = move || missed.get().flatten().is_some_and(|miss| miss.is_dead_end);
     let again = move |_| player.dispatch(PlayerCommand::Lesson(LessonCommand::Again));
     let do_it = move |_| player.dispatch(PlayerCommand::Lesson(LessonCommand::DoIt));
@@ -194,11 +188,11 @@ fn goal(player: PlayerHandle, goal_view: GoalView) -> AnyView {
         <div class="sheet goal" class:open=!is_being_done role="group" aria-label="Your turn" data-testid="goal">
             <p class="your-turn" lang="en">"Your turn"</p>
             <h3>{words(player, task)}</h3>
-            <p class="goal__missed" role="status">
+            <p class="goal__missed">
                 {replaced(move || {
                     missed.get().map(|miss| match miss {
                         Some(miss) => view! { <span>{words(player, miss.reason)}</span> }.into_any(),
-                        None => phrase("The task is not done yet."),
+                        None => phrase(NOT_DONE),
                     })
                 })}
             </p>
@@ -206,29 +200,10 @@ fn goal(player: PlayerHandle, goal_view: GoalView) -> AnyView {
                 <Show when=is_dead_end>
                     <button type="button" class="btn pri" on:click=again>"Restart this step"</button>
                 </Show>
-                {has_hint
-                    .then(|| {
-                        view! {
-                            <button
-                                type="button"
-                                class="btn"
-                                aria-expanded=move || shows_hint.get().to_string()
-                                on:click=move |_| {
-                                    shows_hint.update(|shows_hint| *shows_hint = !*shows_hint);
-                                    // The hint should be in view.
-                                    request_animation_frame(|| _ = show_open_part());
-                                }
-                            >
-                                "Hint"
-                            </button>
-                        }
-                    })}
+                {hint.button}
                 <button type="button" class="btn ghost" on:click=do_it>"Do it for me"</button>
             </div>
-            {move || {
-                let text = hint.clone()?;
-                shows_hint.get().then(|| view! { <p class="hint">{words(player, text)}</p> })
-            }}
+            {hint.text}
         </div>
     }.into_any()
 }

@@ -7,7 +7,9 @@ use windtunnel_view::model::lesson::{AskView, ChoiceView, LessonItem, LessonView
 use super::CurrentLesson;
 use super::inline::{plain, words};
 use super::prose::block;
+use super::speech::item_text;
 use super::third_party::ThirdPartyNotes;
+use crate::state::announcer::Topic;
 use crate::state::handle::PlayerHandle;
 use crate::widgets::translation::{phrase, replaced};
 
@@ -43,12 +45,15 @@ pub(in crate::pages) fn TalkSlide(lesson: CurrentLesson) -> impl IntoView {
         player.model.read().slide.filter(|_| !has_scoreboard)
     });
     let content = Memo::new(move |_| Content::new(&*lesson.get()?, slide.get()?));
+    player.announcer.watch(Topic::Lesson, move || match content.get()? {
+        Content::Item(item) => Some(item_text(&item)),
+        Content::Heading(text) | Content::Takeaway(text) => Some(text),
+    });
     view! {
         <section
             class="slide"
             hidden=move || content.read().is_none()
             aria-label="Slide"
-            aria-live="polite"
             tabindex="0"
         >
             <div class="slide__notes"><ThirdPartyNotes/></div>

@@ -50,10 +50,11 @@ pub(super) fn Text(
             scroll_page_down(&column);
         }
     };
+    let lang = player.lesson_lang();
     let heading = Memo::new(move |_| {
         let view = lesson.get()?;
         let title = view.steps.get(view.step)?.title.clone();
-        Some((view.step, view.steps.len(), title))
+        Some((view.step, title))
     });
     let count = Memo::new(move |_| lesson.get().map_or(0, |view| view.items.len()));
     let parts = move || {
@@ -91,12 +92,10 @@ pub(super) fn Text(
                 <ThirdPartyNotes/>
                 {move || {
                     let waiting = heading.with(Option::is_none);
-                    waiting.then(|| view! { <p class="quiet" role="status">"Loading the lesson…"</p> })
+                    waiting.then(|| view! { <p class="quiet">"Loading the lesson…"</p> })
                 }}
-                <h2 lang=player.lesson_lang()>{move || heading.get().map(|(_, _, title)| phrase(title))}</h2>
-                <p class="unseen" role="status" aria-live="polite">
-                    {move || heading.get().map(|(n, step_count, title)| phrase(format!("Step {} of {step_count}: {title}", n + 1)))}
-                </p>
+                // A screen reader speaks the heading only if the focus moves to a new element.
+                {replaced(move || heading.get().map(|(_, title)| view! { <h2 lang=lang tabindex="-1">{title}</h2> }))}
                 // Keyed, so that a new part does not replace the others and take the focus with them.
                 <For each=parts key=|part| *part children=move |(step, n)| part(player, lesson, current_part, step, n)/>
                 {replaced(move || {

@@ -14,6 +14,8 @@ export async function open(page, address) {
   await page.locator(".server").first().waitFor();
 }
 
+/** The live region. It repeats texts of the page, so look for those inside their own element. */
+export const announced = (page) => page.getByTestId("live");
 export const caption = (page) => page.getByTestId("caption").locator(".caption__text");
 export const clock = (page) => page.getByTestId("clock");
 export const button = (page, name) => page.getByRole("button", { name, exact: true }).first();

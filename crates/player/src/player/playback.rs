@@ -151,7 +151,9 @@ impl Playback {
         let first = EventId(self.timeline.world().sim().trace().len());
         let before = self.timeline.cursor();
         let is_new = self.timeline.at_head();
-        self.timeline.advance()?;
+        if !self.timeline.advance() {
+            return None;
+        }
         let hop = self.timeline.exact_hop();
         if is_new || self.recorder.purpose == Purpose::Lookahead {
             // Events that are not shown may have a story too: a message has reached a majority, or a

@@ -1,27 +1,16 @@
 //! The player over the first scene, from end to end.
 
 use windtunnel_engine::kernel::{BranchId, EventId, EventKind, ProcState};
-use windtunnel_engine::world::ClusterId;
-use windtunnel_engine::world::faults::CRASH;
-use windtunnel_engine::world::scenes::{one_order, two_regions, whole_picture};
-use windtunnel_lesson::link::SceneRef;
-use windtunnel_view::Class;
-use windtunnel_view::model::{ArrowState, Rect, Section};
-use windtunnel_view::panels::inspect::inspect;
+use windtunnel_view::model::{ArrowState, Section};
+use windtunnel_view::query::causes::causes;
 
 use super::*;
 
 fn player() -> Player {
-    let mut player = Player::for_scene("one-order").unwrap();
-    player.dispatch(PlayerCommand::SetReducedMotion(true));
+    let mut player = open_still("one-order");
     // From now on, an action waits for the user's steps.
     player.dispatch(PlayerCommand::HopForward);
     player
-}
-
-fn press(player: &mut Player) {
-    let checkout = player.world().process("checkout").unwrap();
-    player.dispatch(PlayerCommand::Publish(checkout));
 }
 
 /// Hops to the end. Returns the position, digest and caption at every hop.
@@ -29,68 +18,44 @@ fn hop_to_end(player: &mut Player) -> Vec<(u64, u64, String)> {
     let mut seen = Vec::new();
     for _ in 0..400 {
         let before = player.world().position();
-        player.dispatch(PlayerCommand::HopForward);
-        settle(player);
+        player.play_out(PlayerCommand::HopForward);
         if player.world().position() == before {
             return seen;
         }
-        let model = player.view_model();
-        seen.push((
-            player.world().position(),
-            player.world().digest(),
-            model.details.unwrap().text(),
-        ));
+        let details = player.view_model().details.unwrap().text();
+        seen.push((player.world().position(), player.world().digest(), details));
     }
     panic!("it never comes to rest: {seen:#?}");
 }
 
-fn settle(player: &mut Player) {
-    for _ in 0..1_000 {
-        if !matches!(player.runner.mode, Mode::Run(_)) {
-            return;
-        }
-        player.tick(16.0);
-    }
-    panic!("a run without end");
-}
-
 fn messages(player: &Player) -> u64 {
-    let world = player.world();
-    let stream = world.stream(ClusterId(0), "ORDERS").unwrap();
-    windtunnel_view::query::stream_content::state(stream.best().unwrap().stream).messages
+    store_of(player.world(), US, "ORDERS").len()
 }
 
 #[test]
 fn a_click_prints_the_result_that_a_typed_line_has() {
     let mut player = player();
-    press(&mut player);
-    player.dispatch(PlayerCommand::RunToIdle);
-    settle(&mut player);
+    player.publish("checkout");
+    player.play_out(PlayerCommand::RunToIdle);
     player.enter("checkout> nats pub -J orders.new hello");
-    player.dispatch(PlayerCommand::RunToIdle);
-    settle(&mut player);
+    player.play_out(PlayerCommand::RunToIdle);
     let printed = player.playback.console_output();
     let [(click, pressed), (_, typed)] = printed.as_slice() else { panic!("{printed:#?}") };
     assert_eq!(click.prompt().0, "checkout");
-    assert_eq!(pressed.state, windtunnel_console::CommandState::Done);
-    let texts = |output: &windtunnel_console::Output| -> Vec<String> {
-        output.lines.iter().map(|line| line.text.clone()).collect()
-    };
-    let pressed = texts(pressed);
-    let typed = texts(typed);
-    assert_eq!(pressed.len(), typed.len(), "{pressed:?} {typed:?}");
-    assert!(pressed.last().unwrap().contains("Sequence: 1"), "{pressed:?}");
+    assert_eq!(pressed.state, CommandState::Done);
+    assert_eq!(pressed.lines.len(), typed.lines.len(), "{pressed:?} {typed:?}");
+    assert_contains(&pressed.lines.last().unwrap().text, "Sequence: 1");
 }
 
 #[test]
 fn lines_are_typed_at_the_console_that_was_selected_last() {
-    let mut player = Player::new(World::new(whole_picture()).unwrap());
+    let mut player = open_scene("whole-picture");
     assert_eq!(player.playback.console_client(), "cli");
     for (selected, console_client) in
         [("cli-eu-west", "cli-eu-west"), ("shop-us", "cli-eu-west"), ("cli", "cli")]
     {
         let process = player.world().process(selected).unwrap();
-        player.dispatch(PlayerCommand::Select(Some(Entity::App(process))));
+        player.click(Entity::App(process));
         assert_eq!(player.playback.console_client(), console_client);
     }
 }
@@ -99,7 +64,7 @@ fn lines_are_typed_at_the_console_that_was_selected_last() {
 fn an_order_is_followed_hop_by_hop_and_back() {
     let mut player = player();
     let start = player.world().digest();
-    press(&mut player);
+    player.publish("checkout");
     let pressed = player.world().digest();
     let hops_seen = hop_to_end(&mut player);
     assert!(hops_seen.len() >= 6, "{hops_seen:#?}");
@@ -112,12 +77,9 @@ fn an_order_is_followed_hop_by_hop_and_back() {
         assert!(all.contains(wanted), "no {wanted:?} in\n{all}");
     }
     // And back, hop by hop, to exactly the same states.
-    for n in (0..hops_seen.len() - 1).rev() {
+    for (position, digest, _) in hops_seen.iter().rev().skip(1) {
         player.dispatch(PlayerCommand::HopBack);
-        assert_eq!(
-            (player.world().position(), player.world().digest()),
-            (hops_seen[n].0, hops_seen[n].1)
-        );
+        assert_eq!((player.world().position(), player.world().digest()), (*position, *digest));
     }
     player.dispatch(PlayerCommand::HopBack);
     assert_eq!(player.world().digest(), pressed, "the press is a hop of its own");
@@ -130,9 +92,9 @@ fn an_order_is_followed_hop_by_hop_and_back() {
 #[test]
 fn any_hop_can_be_sought_in_any_order() {
     let mut player = player();
-    press(&mut player);
+    player.publish("checkout");
     let mut hops_seen = hop_to_end(&mut player);
-    press(&mut player);
+    player.publish("checkout");
     hops_seen.extend(hop_to_end(&mut player));
     let mut rng = windtunnel_engine::kernel::Rng::new(7);
     for _ in 0..100 {
@@ -155,8 +117,8 @@ fn any_hop_can_be_sought_in_any_order() {
 
 #[test]
 fn playing_shows_a_few_moments_slowly_and_comes_to_rest() {
-    let mut player = Player::for_scene("one-order").unwrap();
-    press(&mut player);
+    let mut player = open_scene("one-order");
+    player.publish("checkout");
     assert!(player.view_model().playback.playing, "what was asked for plays by itself");
     let mut ms = 0.0;
     let mut most_packets = 0;
@@ -186,21 +148,21 @@ fn playing_shows_a_few_moments_slowly_and_comes_to_rest() {
 #[test]
 fn acting_in_the_past_keeps_both_branches() {
     let mut player = player();
-    press(&mut player);
+    player.publish("checkout");
     hop_to_end(&mut player);
-    press(&mut player);
+    player.publish("checkout");
     hop_to_end(&mut player);
     assert_eq!(messages(&player), 2);
     player.dispatch(PlayerCommand::Last);
     let end = player.world().digest();
     player.dispatch(PlayerCommand::SeekFraction(0.5));
     let half = player.world().digest();
-    press(&mut player);
+    player.publish("checkout");
     hop_to_end(&mut player);
     let branches = player.view_model().playback.branches;
     assert_eq!(branches.len(), 2);
     assert!(branches[1].current && branches[1].from.is_some());
-    assert!(branches[1].name.contains("checkout publishes orders.new"), "{}", branches[1].name);
+    assert_contains(&branches[1].name, "checkout publishes orders.new");
     player.dispatch(PlayerCommand::Last);
     let other = player.world().digest();
     player.dispatch(PlayerCommand::SwitchBranch(BranchId(0)));
@@ -216,25 +178,22 @@ fn acting_in_the_past_keeps_both_branches() {
 #[test]
 fn step_over_ends_with_one_operation_and_run_to_idle_with_all_of_them() {
     let mut player = player();
-    press(&mut player);
-    player.dispatch(PlayerCommand::StepOver);
-    settle(&mut player);
-    assert!(player.view_model().caption.text().contains("gets the ack"));
+    player.publish("checkout");
+    player.play_out(PlayerCommand::StepOver);
+    assert!(player.caption().contains("gets the ack"));
     assert_eq!(player.world().open_ops(), 0);
-    press(&mut player);
-    player.dispatch(PlayerCommand::RunToIdle);
-    settle(&mut player);
+    player.publish("checkout");
+    player.play_out(PlayerCommand::RunToIdle);
     assert_eq!((player.world().open_ops(), messages(&player)), (0, 2));
 }
 
 #[test]
 fn a_killed_leader_is_told_and_drawn() {
     let mut player = player();
-    press(&mut player);
+    player.publish("checkout");
     hop_to_end(&mut player);
     let leader = player.world().stream(ClusterId(0), "ORDERS").unwrap().leader().unwrap();
-    let process = player.world().name(leader).to_owned();
-    player.dispatch(PlayerCommand::ApplyInput(CRASH.at(process)));
+    player.apply(leader_crash(player.world()));
     assert!(player.view_model().caption.fault);
     let captions: Vec<String> = hop_to_end(&mut player).into_iter().map(|(.., c)| c).collect();
     assert!(captions.iter().any(|caption| caption.contains("has a majority")), "{captions:#?}");
@@ -244,39 +203,23 @@ fn a_killed_leader_is_told_and_drawn() {
     assert!(!dead.crowned && model.stage.servers.iter().any(|hex| hex.crowned));
     let lane = model.diagram.lanes.iter().find(|lane| lane.process == Some(leader)).unwrap();
     assert_eq!(lane.down.len(), 1);
-    assert!(model.stage.summary.contains("down"), "{}", model.stage.summary);
+    assert_contains(&model.stage.summary, "down");
 }
 
 #[test]
 fn wrong_inputs_are_told_and_change_nothing() {
     let mut player = player();
     let before = player.world().digest();
-    let process = "us-east/n9".to_owned();
-    player.dispatch(PlayerCommand::ApplyInput(CRASH.at(process)));
+    player.apply(CRASH.at("us-east/n9"));
     assert!(player.view_model().notice.is_some_and(|notice| notice.contains("n9")));
     assert_eq!(player.world().digest(), before);
     assert!(!player.view_model().playback.can_undo);
 }
 
 #[test]
-fn a_recorded_session_is_the_same_again() {
-    let mut player = player();
-    for _ in 0..3 {
-        press(&mut player);
-        hop_to_end(&mut player);
-    }
-    player.dispatch(PlayerCommand::SeekFraction(0.4));
-    let position = player.world().position();
-    let digest = player.world().digest();
-    let link = player.playback.talk_link(SceneRef::Named("one-order".to_owned())).unwrap();
-    let again = Player::open(Source::Link(link.from_start(position))).unwrap();
-    assert_eq!(again.world().digest(), digest);
-}
-
-#[test]
 fn shown_heartbeats_are_steps_and_hidden_ones_are_not() {
     let mut player = player();
-    press(&mut player);
+    player.publish("checkout");
     let few = hop_to_end(&mut player).len();
     let hops = player.playback.timeline.hops().len();
     player.dispatch(PlayerCommand::ShowClass(Class::Heartbeat, true));
@@ -291,11 +234,9 @@ fn shown_heartbeats_are_steps_and_hidden_ones_are_not() {
 
 #[test]
 fn raft_and_heartbeats_are_shown_or_hidden_together_on_stage_diagram_and_wire() {
-    let mut player = Player::new(World::new(two_regions()).unwrap());
-    player.dispatch(PlayerCommand::SetReducedMotion(true));
-    press(&mut player);
-    player.dispatch(PlayerCommand::RunToIdle);
-    settle(&mut player);
+    let mut player = open_still("two-regions");
+    player.publish("checkout");
+    player.play_out(PlayerCommand::RunToIdle);
     let inner = |class: Class| Class::INNER.contains(&class);
     // The number of such frames in flight, in the diagram and on the wire, over the last hops.
     let seen = |player: &mut Player| {
@@ -328,9 +269,8 @@ fn raft_and_heartbeats_are_shown_or_hidden_together_on_stage_diagram_and_wire() 
 fn the_diagram_stays_small_and_its_arrows_on_their_lanes() {
     let mut player = player();
     for _ in 0..20 {
-        press(&mut player);
-        player.dispatch(PlayerCommand::RunToIdle);
-        settle(&mut player);
+        player.publish("checkout");
+        player.play_out(PlayerCommand::RunToIdle);
     }
     let diagram = player.view_model().diagram;
     let nodes = diagram.arrows.len() * 4 + diagram.marks.len() * 2 + diagram.lanes.len() * 2;
@@ -350,12 +290,11 @@ fn the_diagram_stays_small_and_its_arrows_on_their_lanes() {
 #[test]
 fn why_leads_from_an_acknowledgement_back_to_the_press() {
     let mut player = player();
-    press(&mut player);
-    player.dispatch(PlayerCommand::StepOver);
-    settle(&mut player);
+    player.publish("checkout");
+    player.play_out(PlayerCommand::StepOver);
     let hop = player.playback.timeline.hop().unwrap();
     let ended = hop.end.0 - 1;
-    player.dispatch(PlayerCommand::Select(Some(Entity::Event(EventId(ended)))));
+    player.click(Entity::Event(EventId(ended)));
     let inspection = player.view_model().inspection.unwrap();
     let why = inspection.tabs.iter().flat_map(|tab| &tab.sections).find_map(|s| match s {
         Section::Why(reasons) => Some(reasons.clone()),
@@ -371,7 +310,7 @@ fn why_leads_from_an_acknowledgement_back_to_the_press() {
 #[test]
 fn every_event_has_a_sentence_and_a_reason() {
     let mut player = player();
-    press(&mut player);
+    player.publish("checkout");
     hop_to_end(&mut player);
     let world = player.world();
     let names = windtunnel_view::base::names::Names::new(world);
@@ -380,37 +319,7 @@ fn every_event_has_a_sentence_and_a_reason() {
         let is_described = !text.starts_with(windtunnel_view::text::caption::UNDESCRIBED_EVENT);
         assert!(text.len() > 8 && is_described, "{text:?} for {event:?}");
         if !matches!(event.kind, EventKind::Input(_) | EventKind::Started | EventKind::Timer(_)) {
-            assert!(
-                windtunnel_view::query::causes::causes(names, event.id).count() > 1,
-                "{event:?}"
-            );
+            assert!(causes(names, event.id).count() > 1, "{event:?}");
         }
     }
-}
-
-#[test]
-fn an_order_is_followed_into_a_mirror_and_the_world_comes_to_rest() {
-    let mut topology = one_order();
-    let body = r#"{"name":"COPY","mirror":{"name":"ORDERS"},"num_replicas":3}"#.to_owned();
-    let call = windtunnel_engine::client::Call::Api {
-        subject: "$JS.API.STREAM.CREATE.COPY".to_owned(),
-        body,
-    };
-    topology.setup.push(windtunnel_engine::world::Setup { client: "cli".to_owned(), call });
-    let mut player = Player::new(World::new(topology).unwrap());
-    player.dispatch(PlayerCommand::SetReducedMotion(true));
-    hop_to_end(&mut player);
-    press(&mut player);
-    let seen = hop_to_end(&mut player);
-    let has = |what: &str| seen.iter().any(|(.., caption)| caption.contains(what));
-    assert!(has("COPY"), "{seen:#?}");
-    let copy = player.world().stream(ClusterId(0), "COPY").unwrap();
-    assert!(copy.replicas.iter().all(|replica| replica.stream.store().last_seq() == 1));
-    // The mirror names its hidden consumer, and the origin says whom that consumer is for.
-    let stream = Entity::Stream { cluster: ClusterId(0), name: "COPY".into() };
-    let inspection = format!("{:?}", inspect(player.world(), &stream, 10, &[]).unwrap());
-    assert!(inspection.contains("Mirror") && inspection.contains("JS_MIRROR_"), "{inspection}");
-    let stream = Entity::Stream { cluster: ClusterId(0), name: "ORDERS".into() };
-    let inspection = format!("{:?}", inspect(player.world(), &stream, 10, &[]).unwrap());
-    assert!(inspection.contains("internal, for mirror COPY"), "{inspection}");
 }

@@ -235,7 +235,6 @@ impl ViewState {
             faults: findings.faults,
             programs: self.programs(timeline),
             selection: self.focus.selection.clone(),
-            hover: self.focus.hover.clone(),
             status: Status {
                 seed: world.topology().seed,
                 events: world.sim().trace().len(),

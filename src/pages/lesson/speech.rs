@@ -1,0 +1,125 @@
+//! Reads a lesson to a screen reader's user as its text appears, and takes the focus to each new step.
+
+use leptos::prelude::*;
+use windtunnel_lesson::prose::Block;
+use windtunnel_view::model::lesson::{
+    ActionText, AskView, LessonItem, LessonView, NextStep, Verdict, WordsView,
+};
+
+use super::CurrentLesson;
+use crate::browser::dom::query;
+use crate::browser::focus;
+use crate::state::announcer::Topic;
+use crate::state::handle::PlayerHandle;
+
+/// The length of the longest list of actions that is not folded.
+pub(super) const MAX_UNFOLDED_ACTIONS: usize = 2;
+/// The selector of the elements from which the focus moves to a new step. It stays in the console, the editor
+/// and the playback bar, which are still in use.
+const YIELDS_FOCUS: &str = "body, #stage, :is(.column, .steps-bar, .step-controls) *";
+
+/// The visible text of a step.
+#[derive(Clone, PartialEq)]
+struct StepText {
+    step: usize,
+    /// The step's number, a text for each item, and what follows them.
+    texts: Vec<String>,
+}
+
+impl StepText {
+    fn new(view: &LessonView) -> Self {
+        let mut texts = vec![format!("Step {} of {}", view.step + 1, view.steps.len())];
+        texts.extend(view.items.iter().map(item_text));
+        match view.next {
+            // The verdict of a design says this itself.
+            NextStep::Next if view.design.is_none() => {
+                texts.push("Press Next or Page Down to continue".to_owned());
+            }
+            NextStep::End => texts.push(format!("Lesson completed. {}", view.takeaway)),
+            _ => {}
+        }
+        Self { step: view.step, texts }
+    }
+}
+
+/// Announces each text of the lesson when it appears or changes. A talk announces its slides instead.
+pub(super) fn announce_lesson(player: PlayerHandle, lesson: CurrentLesson) {
+    let shown = Memo::new(move |_| lesson.get().map(|view| StepText::new(&view)));
+    Effect::new(move |before: Option<Option<StepText>>| {
+        let shown = shown.get()?;
+        match before.flatten() {
+            _ if player.presenting.get_untracked() => {}
+            Some(before) if before.step == shown.step => {
+                for (n, text) in shown.texts.iter().enumerate() {
+                    if before.texts.get(n) != Some(text) {
+                        player.announcer.append(Topic::Lesson, text);
+                    }
+                }
+            }
+            before => {
+                player.announcer.say(Topic::Lesson, "");
+                player.announcer.say(Topic::NewStep, &shown.texts.join("\n"));
+                if before.is_some() {
+                    request_animation_frame(focus_new_step);
+                }
+            }
+        }
+        Some(shown)
+    });
+}
+
+fn focus_new_step() {
+    // A host may change the step while its reader is outside the frame.
+    if document().has_focus() == Ok(true)
+        && focus::is_focused(YIELDS_FOCUS)
+        && let Some(heading) = query::<web_sys::HtmlElement>(focus::STEP_HEADING)
+    {
+        let _ = heading.focus();
+    }
+}
+
+/// Returns what is spoken for an item in its present state.
+pub(super) fn item_text(item: &LessonItem) -> String {
+    match item {
+        LessonItem::Prose(Block::Code { text, .. }) => text.clone(),
+        LessonItem::Prose(block) => lines(block.texts().into_iter().map(text_of)),
+        LessonItem::Actions(actions) if actions.len() > MAX_UNFOLDED_ACTIONS => String::new(),
+        LessonItem::Actions(actions) => lines(actions.iter().map(|action| match action {
+            ActionText::Typed(line) => format!("Command: {line}"),
+            ActionText::Described(text) | ActionText::Fault(text) => text.clone(),
+        })),
+        LessonItem::Ask(ask) => question_text(ask),
+        LessonItem::Goal(goal) if goal.reached => format!("Done: {}", text_of(&goal.task)),
+        LessonItem::Goal(goal) => format!("Your turn: {}", text_of(&goal.task)),
+    }
+}
+
+/// Returns a question with its choices, or its verdict with the right answer.
+fn question_text(ask: &AskView) -> String {
+    if let Some(verdict) = ask.verdict {
+        let right = ask.choices.iter().filter(|choice| choice.right == Some(true));
+        let answer = lines(right.map(|choice| text_of(&choice.label)));
+        let lead = if verdict == Verdict::Seen { "" } else { "The answer is: " };
+        return format!("{} {lead}{answer}", verdict_text(verdict));
+    }
+    let choices = ask.choices.iter().zip(1..);
+    let choices = choices.map(|(choice, n)| format!("Choice {n}: {}", text_of(&choice.label)));
+    format!("Question: {}\n{}", text_of(&ask.question), lines(choices))
+}
+
+pub(super) const fn verdict_text(verdict: Verdict) -> &'static str {
+    match verdict {
+        Verdict::Right => "That's right.",
+        Verdict::Wrong => "Not quite.",
+        Verdict::Seen => "Here is the answer.",
+    }
+}
+
+/// Returns words without their styles and links.
+pub(super) fn text_of(words: &[WordsView]) -> String {
+    words.iter().map(|words| words.text.as_str()).collect()
+}
+
+fn lines(texts: impl Iterator<Item = String>) -> String {
+    texts.collect::<Vec<_>>().join("\n")
+}
