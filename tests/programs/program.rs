@@ -19,7 +19,7 @@ use windtunnel_engine::client::user_program::{Language, Stream};
 use windtunnel_engine::kernel::{Span, Time};
 use windtunnel_engine::world::{Input, Topology, WorkerId, World, scenes};
 use windtunnel_lesson::link::Link;
-use windtunnel_lesson::{Lesson, Step};
+use windtunnel_lesson::{Lesson, LessonStep};
 use windtunnel_player::{LessonStart, Player, PlayerCommand, ProgramCommand, Source};
 use windtunnel_view::model::ProgramView;
 use windtunnel_view::model::lesson::{TestState, WordsView};
@@ -112,7 +112,8 @@ fn open(name: &str) -> Result<Player, Box<dyn Error>> {
         return Ok(Player::new(World::new(topology)?));
     }
     let lesson = Lesson::parse(name, &std::fs::read_to_string(name)?)?;
-    let has_exercise = |step: &Step| step.items.iter().any(|item| item.part.exercise().is_some());
+    let has_exercise =
+        |step: &LessonStep| step.items.iter().any(|item| item.part.exercise().is_some());
     let step = lesson.steps.iter().position(has_exercise).ok_or("the lesson has no exercise")?;
     Ok(Player::open(Source::Lesson(Arc::new(lesson), LessonStart::Step(step)))?)
 }

@@ -75,10 +75,8 @@ fn check_file(file: &str, wrong_answers: bool) -> Result<()> {
     played.report.outcomes.sort();
     let report = &played.report;
     println!("{} ({} min)", lesson.title, lesson.minutes);
-    for (n, (step, check::StepTime { title, time })) in
-        lesson.steps.iter().zip(&report.steps).enumerate()
-    {
-        println!("  {file}:{}: step {}, {title}: {time}", step.line, n + 1);
+    for (n, (step, time)) in (1..).zip(lesson.steps.iter().zip(&report.step_times)) {
+        println!("  {file}:{}: step {n}, {}: {time}", step.line, step.title);
     }
     for outcome in &report.outcomes {
         let mark = if outcome.is_ok { "ok    " } else { "WRONG " };

@@ -11,7 +11,7 @@ use base64::engine::general_purpose::STANDARD;
 use serde_json::{Value, json};
 use windtunnel_engine::nats::Headers;
 use windtunnel_engine::world::World;
-use windtunnel_lesson::{Lesson, LessonEvent, Part, check};
+use windtunnel_lesson::{Lesson, LogEntry, Part, check};
 use windtunnel_samples::{self as samples, Code, Language, NOTES};
 
 /// The address to which a shown program connects.
@@ -43,55 +43,34 @@ pub(crate) fn write(folder: &Path, files: &[String]) -> Result<()> {
 impl Programs {
     /// Adds the calls that a lesson shows. With `adds_made_calls`, also adds the new ones that it only makes.
     fn add(&mut self, file: &str, lesson: &Arc<Lesson>, adds_made_calls: bool) -> Result<()> {
-        let mut step = 0;
-        let mut world_at_step_start = None;
-        let mut world_before_command = None;
-        let played = check::play_with(lesson, |world, mark| {
-            // True if the item is a command. It has only begun, so its effect belongs to the next item.
-            let mut is_command = false;
-            match mark.event {
-                LessonEvent::Entered(entered) => {
-                    step = entered;
-                    world_at_step_start = Some(world.clone());
-                }
-                LessonEvent::Passed(item) => {
-                    let item = lesson.steps.get(step).and_then(|step| step.items.get(item));
-                    let line = item.map_or(0, |item| item.line);
-                    let location = format!("{file}:{line}");
-                    if let Some(Part::Code(samples_shown)) = item.map(|item| &item.part) {
-                        for sample in samples_shown {
-                            let code = samples::code(sample, world, world_at_step_start.as_ref());
-                            self.push(
-                                &location,
-                                format!("{sample:?}"),
-                                code,
-                                world,
-                                world_at_step_start.as_ref(),
-                            );
-                        }
-                    }
-                    is_command = matches!(item.map(|item| &item.part), Some(Part::Do(_)));
-                    if adds_made_calls
-                        && !is_command
-                        && let Some(code) = samples::latest(world)
-                        && !self.codes.contains(&code)
-                    {
-                        self.push(
-                            &location,
-                            "Call".to_owned(),
-                            Some(code),
-                            world,
-                            world_before_command.as_ref(),
-                        );
+        let play = check::play(lesson).map_err(|error| anyhow!("{file}: {error}"))?.play;
+        let mut before_command = None;
+        for (id, item, LogEntry { world, .. }) in play.passed_items() {
+            let location = format!("{file}:{}", item.line);
+            let at_step_start = play.world_at_start_of(id.step);
+            if id.item == 0 {
+                before_command = at_step_start;
+            }
+            match &item.part {
+                // A command has only begun, so its effect belongs to the next item.
+                Part::Do(_) => continue,
+                Part::Code(shown) => {
+                    for sample in shown {
+                        let code = samples::code(sample, world, at_step_start);
+                        self.push(&location, format!("{sample:?}"), code, world, at_step_start);
                     }
                 }
                 _ => {}
             }
-            if !is_command {
-                world_before_command = Some(world.clone());
+            if adds_made_calls
+                && let Some(code) = samples::latest(world)
+                && !self.codes.contains(&code)
+            {
+                self.push(&location, "Call".to_owned(), Some(code), world, before_command);
             }
-        });
-        played.map(drop).map_err(|error| anyhow!("{file}: {error}"))
+            before_command = Some(world);
+        }
+        Ok(())
     }
 
     fn push(

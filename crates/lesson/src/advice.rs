@@ -22,19 +22,18 @@ pub fn for_text(lesson: &Lesson) -> Vec<Diagnostic> {
         let why = "write takeaway: in the front matter, with what the reader has learnt in one or two lines";
         warnings.push(Diagnostic::new(1, why));
     }
-    let mut seen = SeenText::from_lesson(lesson);
+    let mut seen =
+        SeenText::new(&[format!("{:?}", lesson.topology), actions_as_text(&lesson.setup)]);
     let mut had_task = false;
     for step in &lesson.steps {
         let mut had_task_in_step = false;
         seen.read(&step.title);
         for item in &step.items {
+            let at_item = |what: String| Diagnostic::new(item.line, what);
             for words in texts(&item.part) {
-                warnings.extend(
-                    long_words(words)
-                        .map(|word| Diagnostic::new(item.line, too_wide_warning(word))),
-                );
+                warnings.extend(long_words(words).map(too_wide_warning).map(at_item));
             }
-            warnings.extend(relative_link(&item.part).map(|what| Diagnostic::new(item.line, what)));
+            warnings.extend(relative_link(&item.part).map(at_item));
             seen.read_part(&item.part);
             if let Part::Goal(goal) = &item.part {
                 warnings.extend(goal.when.iter().filter_map(fixed_count_in_goal));
@@ -42,12 +41,9 @@ pub fn for_text(lesson: &Lesson) -> Vec<Diagnostic> {
                 had_task = true;
                 had_task_in_step = true;
             } else if had_task {
-                let conditions = item.part.conditions().iter();
-                warnings.extend(
-                    conditions.filter_map(|condition| {
-                        fixed_count_after_task(condition, had_task_in_step)
-                    }),
-                );
+                for condition in item.part.conditions() {
+                    warnings.extend(fixed_count_after_task(condition, had_task_in_step));
+                }
             }
         }
     }
@@ -56,8 +52,7 @@ pub fn for_text(lesson: &Lesson) -> Vec<Diagnostic> {
 
 /// Returns the warnings about tasks that explain no miss.
 pub fn for_misses(lesson: &Lesson) -> Vec<Diagnostic> {
-    let items = lesson.steps.iter().flat_map(|step| &step.items);
-    let tasks = items.filter(|item| item.part.tests().is_empty());
+    let tasks = lesson.items().map(|(_, item)| item).filter(|item| item.part.tests().is_empty());
     let without_misses =
         tasks.filter(|item| matches!(&item.part, Part::Goal(goal) if goal.misses.is_empty()));
     let what =
@@ -199,23 +194,14 @@ fn identifying_names(thing: &Selector) -> Vec<&str> {
 }
 
 /// Everything that the reader has seen so far.
-#[derive(Debug, Default)]
+#[derive(Debug)]
 struct SeenText {
     text: String,
 }
 
 impl SeenText {
     fn new(texts: &[String]) -> Self {
-        let mut known = Self::default();
-        for text in texts {
-            known.read(text);
-        }
-        known
-    }
-
-    /// Starts with the names in the topology and the setup of a lesson.
-    fn from_lesson(lesson: &Lesson) -> Self {
-        Self::new(&[format!("{:?}", lesson.topology), actions_as_text(&lesson.setup)])
+        Self { text: texts.join("\n").to_lowercase() }
     }
 
     fn read(&mut self, text: &str) {
@@ -357,9 +343,7 @@ mod tests {
         let subject = format!("orders.{word}");
         let text = LESSON.replace("nats pub -J orders.new b", &format!("nats pub -J {subject} b"));
         let text = text.replace("publish orders.new", "publish orders.*");
-        let lesson = Lesson::parse("a.md", &text).unwrap_or_else(|why| panic!("{why}"));
-        let played = crate::check::play(&std::sync::Arc::new(lesson));
-        let said = for_samples(&played.unwrap_or_else(|why| panic!("{why}")).play);
+        let said = for_samples(&crate::sample::play(&text).play);
         assert!(said.len() == 1 && said[0].what.contains(&subject), "{said:?}");
     }
 

@@ -127,13 +127,12 @@ impl OpenTask<'_> {
         }
         let inputs = run.lesson.run().inputs;
         let failure = block_on(async |meter| {
-            let design =
-                design::Design::new(&self.play, &inputs, run.lesson.history().cursor(), meter)
-                    .await;
+            let world = run.lesson.history().cursor();
+            let design = design::Design::new(&self.play, &inputs, world, meter).await;
             design::first_failure(&self.play, &design, meter).await
         });
         match failure {
-            Some(Judgement { text, .. }) => {
+            Some((_, Judgement { text, .. })) => {
                 Attempt::Missed(Some(MissReason { text, is_dead_end: false, line: None }))
             }
             None => Attempt::Done,
@@ -212,18 +211,15 @@ impl OpenTask<'_> {
 
 #[cfg(test)]
 mod tests {
-    use std::sync::Arc;
-
     use super::*;
     use crate::parse::action;
     use crate::sample::LESSON;
-    use crate::{Lesson, check};
 
     /// Plays the sample with more lines at the end of its goal, and a check after it.
     fn play_sample_with(misses: &str) -> Playthrough {
         let check = "```\n\n```check\nmessage ORDERS last subject == orders.new\n```\n\nDone.";
         let text = LESSON.replace("```\n\nDone.", &format!("{misses}{check}"));
-        check::play(&Arc::new(Lesson::parse("a.md", &text).unwrap())).unwrap().play
+        crate::sample::play(&text).play
     }
 
     #[test]

@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 
 use windtunnel_console::{Output, Session};
 use windtunnel_engine::client::Call;
-use windtunnel_engine::kernel::{EventId, EventKind, Meter, Work};
+use windtunnel_engine::kernel::{EventId, EventKind, Machine, Meter, Time, Work};
 use windtunnel_engine::world::{Input, Topology, TopologyError, World};
 
 use super::autoplay::Autoplay;
@@ -138,6 +138,15 @@ impl Budget {
         let has_stepped = world.step();
         self.spend(world, before)?;
         Ok(has_stepped)
+    }
+
+    /// Takes the next step if it is due by `wake`, and otherwise lets time pass until then.
+    pub(super) fn step_until(&mut self, world: &mut World, wake: Time) -> Result<(), String> {
+        match world.next_at() {
+            Some(next) if next <= wake => _ = self.step(world)?,
+            _ => world.idle_until(wake),
+        }
+        Ok(())
     }
 
     /// Gives an input to a world, and counts the work. An input that is rejected does nothing.

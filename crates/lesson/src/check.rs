@@ -3,13 +3,13 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use windtunnel_engine::kernel::{Machine, Span, Time};
+use windtunnel_engine::kernel::{OrderBy, Span, Time};
 use windtunnel_engine::world::{History, Input, TopologyError, World};
 
 use super::autoplay::Autoplay;
 use super::budget::Budget;
 use super::error::Diagnostic;
-use super::model::{ItemId, Lesson, Part};
+use super::model::{Item, ItemId, Lesson, Part};
 use super::play::{LessonEvent, LogEntry, Playthrough, PollResult, TestRun, WaitReason};
 use super::prose::{self, StyledText, Target};
 
@@ -19,23 +19,14 @@ const IDLE_TIME: Span = Span::secs(10);
 /// The result of playing a lesson.
 #[derive(Debug, Clone)]
 pub struct Report {
-    /// The steps that were entered, in order.
-    pub steps: Vec<StepTime>,
+    /// The virtual time of each step that was entered, until the next one began or the lesson ended.
+    pub step_times: Vec<Span>,
     /// The result of every check, answer, goal and wait that was reached, and all other errors, by line.
     pub outcomes: Vec<CheckedLine>,
     /// The number of steps the engine took.
     pub engine_steps: u64,
     /// The digest of the world at the end.
     pub digest: u64,
-}
-
-/// How long a step took.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct StepTime {
-    /// The step's heading.
-    pub title: String,
-    /// The virtual time until the next step began, or the lesson ended.
-    pub time: Span,
 }
 
 /// The result of one statement of a lesson.
@@ -71,8 +62,6 @@ pub struct CheckedLesson {
     pub play: Playthrough,
     /// The run of its world, with the cursor at the end.
     pub history: History,
-    /// The digest of the world at each entry of the log.
-    pub digests: Vec<u64>,
 }
 
 /// Plays a lesson to its end.
@@ -80,21 +69,10 @@ pub struct CheckedLesson {
 /// # Errors
 /// Why its world is invalid.
 pub fn play(lesson: &Arc<Lesson>) -> Result<CheckedLesson, TopologyError> {
-    play_with(lesson, |_, _| {})
-}
-
-/// Plays a lesson to its end and calls `on_entry` for each new entry of its log.
-///
-/// # Errors
-/// Why its world is invalid.
-pub fn play_with(
-    lesson: &Arc<Lesson>,
-    mut on_entry: impl FnMut(&World, &LogEntry),
-) -> Result<CheckedLesson, TopologyError> {
     let world = lesson.initial_world()?;
     let mut checker = Checker::new(lesson, world, Budget::generous());
     loop {
-        match checker.advance(&mut on_entry) {
+        match checker.advance() {
             Ok(true) => {}
             Ok(false) => break,
             Err(why) => {
@@ -113,7 +91,6 @@ pub(super) struct Checker {
     budget: Budget,
     /// The position of the world when the check began.
     start_position: u64,
-    digests: Vec<u64>,
     failures: Vec<Diagnostic>,
     /// The goals that the lesson has waited for, by step and item.
     awaited_goals: BTreeSet<ItemId>,
@@ -130,7 +107,6 @@ impl Checker {
             start_position: world.position(),
             autoplay: Autoplay::from(Playthrough::new(Arc::clone(lesson), &world), world),
             budget,
-            digests: Vec::new(),
             failures: Vec::new(),
             awaited_goals: BTreeSet::new(),
             idle: None,
@@ -151,12 +127,8 @@ impl Checker {
         line(self.play())
     }
 
-    /// Advances by one input or engine step, and calls `on_entry` for each new entry of the log. Returns
-    /// false at the end, and fails if the budget is exceeded.
-    pub(super) fn advance(
-        &mut self,
-        mut on_entry: impl FnMut(&World, &LogEntry),
-    ) -> Result<bool, String> {
+    /// Advances by one input or engine step. Returns false at the end, and fails if the budget is exceeded.
+    pub(super) fn advance(&mut self) -> Result<bool, String> {
         if let Some(idle) = &mut self.idle {
             if let Some(is_reached) = idle.advance(&mut self.budget)? {
                 let what = "this goal is reached by doing nothing".to_owned();
@@ -179,10 +151,6 @@ impl Checker {
         let next = self.autoplay.poll();
         let play = self.autoplay.play();
         let world = self.autoplay.history().cursor();
-        for entry in &play.log()[self.digests.len()..] {
-            on_entry(world, entry);
-        }
-        self.digests.resize(play.log().len(), world.digest());
         if let PollResult::Wait(WaitReason::Goal(item)) = next {
             self.awaited_goals.insert(ItemId { step: play.step(), item });
             match IdleProgram::new(play, world) {
@@ -215,8 +183,8 @@ impl Checker {
                 "; another possible cause is that the command on line {line} failed: {what}"
             );
         }
-        failures.extend(ambiguous_names(&play));
-        failures.extend(unknown_apps(&play));
+        failures
+            .extend(play.passed_items().filter_map(|(_, it, entry)| wrong_name(it, &entry.world)));
         failures.extend(missing_streams(&play));
         failures.extend(goals_reached_early(&play, &self.awaited_goals));
         if play.waiting() != Some(WaitReason::End) && failures.is_empty() {
@@ -227,20 +195,17 @@ impl Checker {
             .map(|Diagnostic { line, what }| CheckedLine { line, is_ok: false, what })
             .collect();
         let failed_lines: Vec<u32> = outcomes.iter().map(|outcome| outcome.line).collect();
-        outcomes.extend(
-            statements(&play)
-                .into_iter()
-                .filter(|statement| !failed_lines.contains(&statement.line)),
-        );
-        outcomes.sort();
+        outcomes
+            .extend(statements(&play).into_iter().filter(|it| !failed_lines.contains(&it.line)));
+        outcomes.order_by(Ord::cmp);
         outcomes.dedup();
         let report = Report {
-            steps: step_times(&play, &history),
+            step_times: step_times(&play, &history),
             outcomes,
             engine_steps: history.cursor().position() - self.start_position,
             digest: history.cursor().digest(),
         };
-        CheckedLesson { report, play, history, digests: self.digests.clone() }
+        CheckedLesson { report, play, history }
     }
 }
 
@@ -315,10 +280,7 @@ impl IdleProgram {
             budget.apply(&mut self.world, input)?;
         }
         if inputs.is_empty() {
-            match self.world.next_at() {
-                Some(next) if next <= wake => _ = budget.step(&mut self.world)?,
-                _ => self.world.idle_until(wake),
-            }
+            budget.step_until(&mut self.world, wake)?;
         }
         Ok(true)
     }
@@ -350,22 +312,11 @@ fn unexpected_answers(play: &Playthrough) -> Vec<Diagnostic> {
         let Some((line, Part::Ask(ask))) = item.map(|item| (item.line, &item.part)) else {
             continue;
         };
-        let expected = ask.choices.get(ask.expected).map(|choice| &choice.value);
-        if let Some(expected) = expected.filter(|expected| *expected != value) {
-            let Some(query) = &ask.answer else { continue };
+        let Some(query) = &ask.answer else { continue };
+        let expected = &ask.expected_choice().value;
+        if expected != value {
             let what = format!("{query} is {value}, not {expected} as the lesson says");
             failures.push(Diagnostic::new(line, what));
-        }
-    }
-    failures
-}
-
-/// Returns the apps that a status table names, but that are missing at the moment it is shown.
-fn unknown_apps(play: &Playthrough) -> Vec<Diagnostic> {
-    let mut failures = Vec::new();
-    for (_, item, LogEntry { world, .. }) in play.passed_items() {
-        if let Part::Status(table) = &item.part {
-            failures.extend(table.unknown_app(world));
         }
     }
     failures
@@ -385,41 +336,26 @@ fn missing_streams(play: &Playthrough) -> Vec<Diagnostic> {
     failures
 }
 
-/// Returns the short names in links and code that fit several things at the moment they are shown.
-fn ambiguous_names(play: &Playthrough) -> Vec<Diagnostic> {
-    let mut failures = Vec::new();
-    for (_, item, LogEntry { world, .. }) in play.passed_items() {
-        let link_error = |words: &StyledText| match &words.target {
-            Some(Target::Entity(kind, name)) => kind.full_name(name, world).err(),
-            _ => None,
-        };
-        let error = match &item.part {
-            Part::Prose(block) => block.texts().into_iter().flatten().find_map(link_error),
-            Part::Code(snippets) => {
-                snippets.iter().find_map(|snippet| snippet.located(world).err())
-            }
-            _ => None,
-        };
-        failures.extend(error.map(|why| Diagnostic::new(item.line, why.to_string())));
-    }
-    failures
+/// Returns an error for a name that is wrong at the moment its item is shown: a short name that fits several
+/// things, or an app of a status table that is missing.
+fn wrong_name(item: &Item, world: &World) -> Option<Diagnostic> {
+    let link_error = |words: &StyledText| match &words.target {
+        Some(Target::Entity(kind, name)) => kind.full_name(name, world).err(),
+        _ => None,
+    };
+    let ambiguous = match &item.part {
+        Part::Prose(block) => block.texts().into_iter().flatten().find_map(link_error),
+        Part::Code(snippets) => snippets.iter().find_map(|snippet| snippet.located(world).err()),
+        Part::Status(table) => return table.unknown_app(world),
+        _ => None,
+    };
+    Some(Diagnostic::new(item.line, ambiguous?.to_string()))
 }
 
-fn step_times(play: &Playthrough, history: &History) -> Vec<StepTime> {
-    let entered: Vec<(usize, Time)> = play
-        .log()
-        .iter()
-        .filter_map(|entry| match entry.event {
-            LessonEvent::Entered(step) => Some((step, entry.at)),
-            _ => None,
-        })
-        .collect();
-    let ends = entered.iter().skip(1).map(|(_, at)| *at).chain([history.cursor().now()]);
-    let titled = entered.iter().zip(ends).map(|((step, at), end)| {
-        let title = play.lesson().steps.get(*step).map_or("", |step| &step.title);
-        StepTime { title: title.to_owned(), time: end.since(*at) }
-    });
-    titled.collect()
+fn step_times(play: &Playthrough, history: &History) -> Vec<Span> {
+    let entered = play.log().iter().filter(|entry| matches!(entry.event, LessonEvent::Entered(_)));
+    let times: Vec<Time> = entered.map(|entry| entry.at).chain([history.cursor().now()]).collect();
+    times.windows(2).map(|pair| pair[1].since(pair[0])).collect()
 }
 
 /// Returns the lesson's statements that were reached.
@@ -440,9 +376,8 @@ fn statements(play: &Playthrough) -> Vec<CheckedLine> {
             }
             Part::Goal(goal) => record(item.line, prose::plain(&goal.task)),
             Part::Ask(ask) => {
-                let expected = ask.choices.get(ask.expected).map(|choice| choice.value.to_string());
                 let Some(query) = &ask.answer else { continue };
-                record(item.line, format!("{query} is {}", expected.unwrap_or_default()));
+                record(item.line, format!("{query} is {}", ask.expected_choice().value));
             }
             _ => {}
         }

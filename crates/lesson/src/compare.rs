@@ -1,29 +1,17 @@
 //! Checks whether a lesson is as true in a learner's world as in its author's. It compares the lesson's
 //! conditions and answers, and the numbers and values that its text names.
 
-use std::collections::BTreeMap;
-
 use windtunnel_engine::world::World;
 
+use super::advice;
 use super::condition::facts;
-use super::model::{Goal, Item, ItemId, Part};
+use super::model::{Item, ItemId, Part};
 use super::play::{LessonEvent, LogEntry, Playthrough};
 use super::prose::StyledText;
 
-/// Numbers that lessons write as words. "One" is left out: it is more often a pronoun than a number.
-const NUMBER_WORDS: [(&str, &str); 11] = [
-    ("two", "2"),
-    ("three", "3"),
-    ("four", "4"),
-    ("five", "5"),
-    ("six", "6"),
-    ("seven", "7"),
-    ("eight", "8"),
-    ("nine", "9"),
-    ("ten", "10"),
-    ("eleven", "11"),
-    ("twelve", "12"),
-];
+/// The numbers from 2 on, as words. "One" is left out: it is more often a pronoun than a number.
+const NUMBER_WORDS: [&str; 11] =
+    ["two", "three", "four", "five", "six", "seven", "eight", "nine", "ten", "eleven", "twelve"];
 
 /// Returns the first step, starting from this number of entries in the learner's log, whose result is not the
 /// author's; none if all results so far are the same.
@@ -70,41 +58,17 @@ fn is_same_event(one: &LessonEvent, other: &LessonEvent) -> bool {
 
 /// Returns whether the values that a text names in the author's world are the same in another world.
 fn reads_the_same(item: &Item, author: &World, other: &World) -> bool {
-    let mut words: Vec<String> = Vec::new();
-    let mut read =
-        |text: &[StyledText]| words.extend(text.iter().flat_map(|part| value_words(&part.text)));
-    match &item.part {
-        Part::Prose(block) => {
-            for text in block.texts() {
-                read(text);
-            }
-        }
-        Part::Goal(Goal { task, hint, .. }) => {
-            read(task);
-            if let Some(hint) = hint {
-                read(hint);
-            }
-        }
-        Part::Ask(ask) => {
-            read(&ask.question);
-            // A wrong choice need not be true in any world.
-            if let Some(choice) = ask.choices.get(ask.expected) {
-                read(&choice.label);
-            }
-        }
-        Part::Do(_)
-        | Part::Until(_)
-        | Part::Check(_)
-        | Part::Code(_)
-        | Part::Controls(_)
-        | Part::Status(_) => {
-            return true;
-        }
-    }
+    let texts: Vec<&[StyledText]> = match &item.part {
+        Part::Goal(goal) => vec![&goal.task, goal.hint.as_deref().unwrap_or_default()],
+        // A wrong choice need not be true in any world.
+        Part::Ask(ask) => vec![&ask.question, &ask.expected_choice().label],
+        part => advice::texts(part),
+    };
+    let words: Vec<_> = texts.into_iter().flatten().flat_map(|it| value_words(&it.text)).collect();
     if words.is_empty() {
         return true;
     }
-    let author_facts: BTreeMap<String, String> = facts(author);
+    let author_facts = facts(author);
     let other_facts = facts(other);
     let mut mentioned = author_facts.iter().filter(|(_, value)| words.contains(value));
     mentioned.all(|(fact, value)| other_facts.get(fact) == Some(value))
@@ -114,12 +78,9 @@ fn reads_the_same(item: &Item, author: &World, other: &World) -> bool {
 fn value_words(text: &str) -> impl Iterator<Item = String> {
     let words = text.split(|c: char| !c.is_alphanumeric() && !matches!(c, '-' | '_' | '.'));
     let plain = words.map(|word| word.trim_matches('.').to_lowercase());
-    plain.filter_map(|word| {
-        let number = NUMBER_WORDS.iter().find(|(name, _)| *name == word);
-        match number {
-            Some((_, digits)) => Some((*digits).to_owned()),
-            None => word.chars().any(|c| c.is_ascii_digit()).then_some(word),
-        }
+    plain.filter_map(|word| match (2..).zip(NUMBER_WORDS).find(|(_, name)| *name == word) {
+        Some((number, _)) => Some(format!("{number}")),
+        None => word.chars().any(|c| c.is_ascii_digit()).then_some(word),
     })
 }
 

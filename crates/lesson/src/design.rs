@@ -2,7 +2,7 @@
 //! design, and judged once that has settled. Trial messages, faults and time make no difference.
 
 use windtunnel_console::Session;
-use windtunnel_engine::kernel::{LoggedInput, Machine, Meter, Span};
+use windtunnel_engine::kernel::{LoggedInput, Meter, Span};
 use windtunnel_engine::world::results::HistoryPoint;
 use windtunnel_engine::world::{Input, World};
 
@@ -151,11 +151,8 @@ impl Design {
         world: &World,
         meter: &Meter,
     ) -> Self {
-        let context = play.context(world);
-        Rule::new(play, &context.before, meter)
-            .await
-            .design(&context.before, inputs, world, meter)
-            .await
+        let start = &play.context(world).before;
+        Rule::new(play, start, meter).await.design(start, inputs, world, meter).await
     }
 
     /// Returns the world in which its tests begin.
@@ -204,16 +201,16 @@ pub async fn run_test(
     TestResult { judgement, inputs, end: HistoryPoint::now(&world), digest: world.digest() }
 }
 
-/// Returns the first failure among the tests of the open design task; none if the design passes them all.
-pub async fn first_failure(
+/// Returns the index and the judgement of the first test of the open task that a design fails.
+pub(crate) async fn first_failure(
     play: &Playthrough,
     design: &Design,
     meter: &Meter,
-) -> Option<Judgement> {
-    for test in &play.goal()?.tests {
+) -> Option<(usize, Judgement)> {
+    for (index, test) in play.goal()?.tests.iter().enumerate() {
         let judgement = run_test(play, test, design, meter).await.judgement;
         if !judgement.has_passed {
-            return Some(judgement);
+            return Some((index, judgement));
         }
     }
     None
@@ -244,10 +241,7 @@ async fn run_script(
         let due = run.poll(world);
         let Some(wake) = run.wakes_at() else { return Ok(run) };
         if due.is_empty() {
-            match world.next_at() {
-                Some(next) if next <= wake => _ = budget.step(world)?,
-                _ => world.idle_until(wake),
-            }
+            budget.step_until(world, wake)?;
         }
         due.into_iter().try_for_each(|input| tested.apply(input, &mut budget))?;
     }

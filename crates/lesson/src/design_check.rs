@@ -10,7 +10,7 @@ use crate::attempt::{self, OpenTask};
 use crate::check::CheckedLine;
 use crate::condition::Context;
 use crate::controls::{Control, ControlKind, ControlState, Controls, Values};
-use crate::design::{Design, LoggedWorld, Rule, run_test};
+use crate::design::{LoggedWorld, Rule, first_failure, run_test};
 use crate::play::Playthrough;
 use crate::press::Press;
 use crate::prose::plain;
@@ -135,8 +135,8 @@ async fn count_combinations(
         match set_controls(controls, &settings, combination, &mut world, meter).await {
             Ok(labels) => {
                 let design = rule.design(task.world, &world.inputs, &world.world, meter).await;
-                match first_failed_test(task, &design, meter).await {
-                    Some(test) => stopped_by[test] += 1,
+                match first_failure(&task.play, &design, meter).await {
+                    Some((test, _)) => stopped_by[test] += 1,
                     None => passing.push(labels),
                 }
             }
@@ -159,16 +159,6 @@ async fn count_combinations(
         what += &format!(". In {}, a control got an error, such as: {first}", errors.len());
     }
     Some(what)
-}
-
-/// Returns the index of the first test that a design fails.
-async fn first_failed_test(task: &OpenTask<'_>, design: &Design, meter: &Meter) -> Option<usize> {
-    for (index, test) in task.goal.tests.iter().enumerate() {
-        if !run_test(&task.play, test, design, meter).await.judgement.has_passed {
-            return Some(index);
-        }
-    }
-    None
 }
 
 fn settings(controls: &Controls) -> Vec<Setting<'_>> {
@@ -205,12 +195,9 @@ async fn set_controls(
                 steps.position(&value) == Some(position)
             }
             (_, state) => {
-                labels.push(format!(
-                    "{} {}",
-                    control.label,
-                    if position == 1 { "on" } else { "off" }
-                ));
-                state == ControlState::Switch(position == 1)
+                let is_on = position == 1;
+                labels.push(format!("{} {}", control.label, if is_on { "on" } else { "off" }));
+                state == ControlState::Switch(is_on)
             }
         };
         if !is_set {

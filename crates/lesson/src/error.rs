@@ -36,8 +36,39 @@ impl Diagnostic {
     }
 }
 
+/// Returns early with a [`Diagnostic`] for a line. The other arguments are those of `format!`.
+macro_rules! bail {
+    ($line:expr, $($message:tt)+) => {
+        return Err($crate::Diagnostic::new($line, format!($($message)+)))
+    };
+}
+pub(crate) use bail;
+
+/// Turns an error into a [`Diagnostic`] for a line.
+pub(crate) trait AtLine<T> {
+    fn at_line(self, line: u32) -> ParseResult<T>;
+}
+
+impl<T, E: ToString> AtLine<T> for Result<T, E> {
+    fn at_line(self, line: u32) -> ParseResult<T> {
+        self.map_err(|why| Diagnostic::new(line, why.to_string()))
+    }
+}
+
 /// The result of parsing a part of a lesson.
 pub(super) type ParseResult<T> = Result<T, Diagnostic>;
+
+/// Returns the value that has this name in a table, or else the error of [`unknown`].
+pub(super) fn find_named<'a, T>(
+    what: &str,
+    name: &str,
+    table: impl IntoIterator<Item = (&'a str, T)> + Clone,
+) -> Result<T, String> {
+    match table.clone().into_iter().find(|(known, _)| *known == name) {
+        Some((_, value)) => Ok(value),
+        None => Err(unknown(what, name, table.into_iter().map(|(known, _)| known))),
+    }
+}
 
 /// Returns the error for an unknown word, with the known ones.
 pub(super) fn unknown<'a>(

@@ -1,14 +1,13 @@
 //! The events a step is about, and the panels it needs: mostly they follow from its conditions and tasks, the
 //! rest is in its `show` block.
 
-use windtunnel_console::Verb;
-use windtunnel_console::{self as console, Parsed};
+use windtunnel_console::{self as console, Parsed, Verb};
 use windtunnel_engine::world::{ClientSpec, Input};
 
 use super::condition::{Condition, Query};
-use super::model::{ActionKind, Goal, Lesson, LessonAction, Miss, Panel, Part, Step};
+use super::model::{ActionKind, Goal, Lesson, LessonAction, LessonStep, Miss, Panel, Part};
 
-impl Step {
+impl LessonStep {
     /// Returns the events the step is about: those of its `show` block, then those that its conditions
     /// and questions ask for, in order. [`Query::matches`] finds them in the trace.
     pub fn focus_queries(&self) -> Vec<&Query> {
@@ -172,9 +171,7 @@ mod tests {
     #[test]
     fn the_events_of_a_step_are_found_in_the_trace() {
         let text = LESSON.replace("After.", "```show\nevent stored us-east/ORDERS\n```\n\nAfter.");
-        let lesson = Lesson::parse("a.md", &text).unwrap_or_else(|why| panic!("{why}"));
-        let played = crate::check::play(&std::sync::Arc::new(lesson));
-        let played = played.unwrap_or_else(|why| panic!("{why}"));
+        let played = crate::sample::play(&text);
         let world = played.history.cursor();
         let lesson = played.play.lesson();
         let about = lesson.steps[0].focus_queries();
@@ -205,8 +202,7 @@ mod tests {
     fn the_check_finds_a_shown_stream_that_does_not_exist() {
         for (name, is_ok) in [("us-east/ORDERS", true), ("SALES", false)] {
             let text = LESSON.replace("After.", &format!("```show\nstreams {name}\n```\n\nAfter."));
-            let lesson = std::sync::Arc::new(Lesson::parse("a.md", &text).unwrap());
-            assert_eq!(crate::check::play(&lesson).unwrap().report.is_ok(), is_ok, "{name}");
+            assert_eq!(crate::sample::play(&text).report.is_ok(), is_ok, "{name}");
         }
     }
 

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use windtunnel_engine::nats::api::{Retention, StreamConfig};
-use windtunnel_engine::world::{StreamView, TopologyError, World};
+use windtunnel_engine::world::{StreamView, TopologyError};
 
 use super::{Lesson, check};
 
@@ -85,19 +85,16 @@ pub fn read(text: &str) -> Result<Vec<LessonSummary>, String> {
 pub fn stream_rows(lesson: &Arc<Lesson>) -> Result<Vec<String>, TopologyError> {
     let mut most_held = 0;
     let mut stream_rows = Vec::new();
-    check::play_with(lesson, |world, _| {
-        let current = current_stream_rows(world);
+    for entry in check::play(lesson)?.play.log() {
+        let streams = entry.world.streams();
+        let current: Vec<_> = streams.iter().take(MAX_STREAM_ROWS).filter_map(stream_row).collect();
         let held = current.iter().map(|stream_row| stream_row.matches('#').count()).sum();
         if held >= most_held {
             most_held = held;
             stream_rows = current;
         }
-    })?;
+    }
     Ok(stream_rows)
-}
-
-fn current_stream_rows(world: &World) -> Vec<String> {
-    world.streams().iter().take(MAX_STREAM_ROWS).filter_map(stream_row).collect()
 }
 
 fn stream_row(stream: &StreamView<'_>) -> Option<String> {

@@ -64,7 +64,7 @@ pub mod wrong_answers;
 pub use autoplay::Autoplay;
 pub use compare::first_difference;
 pub use error::{Diagnostic, LessonError};
-pub use model::{Item, ItemId, Lesson, Part, Step};
+pub use model::{Item, ItemId, Lesson, LessonStep, Part};
 pub use parse::unquoted;
 pub use play::{
     EngineAnswer, ItemState, Judgement, LessonEvent, LogEntry, MissReason, Playthrough, PollResult,

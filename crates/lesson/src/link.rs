@@ -21,7 +21,7 @@ use super::limits::{Limits, MAX_ADDED_CLIENTS, MAX_WIRE_BYTES, PackError, pack};
 pub const VERSION: u32 = 5;
 
 /// The content of a link.
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Link {
     /// The scene it begins with.
@@ -230,17 +230,7 @@ impl Link {
         };
         let earlier = inputs.iter().take_while(|logged| logged.position < position);
         let inputs = earlier.map(delta).collect();
-        Self {
-            scene,
-            inputs,
-            position,
-            digest: String::new(),
-            lesson: None,
-            what_if: None,
-            has_only_code: false,
-            followed: None,
-            choices: Values::new(),
-        }
+        Self { scene, inputs, position, ..Self::default() }
     }
 
     /// Returns the link to the beginning of the same session, with everything that follows.

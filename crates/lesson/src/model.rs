@@ -53,12 +53,12 @@ pub struct Lesson {
     /// Console lines that run before the lesson is shown.
     pub setup: Vec<LessonAction>,
     /// Its steps, in order; at least one.
-    pub steps: Vec<Step>,
+    pub steps: Vec<LessonStep>,
 }
 
 /// A step of a lesson, from one heading to the next.
 #[derive(Debug, Clone, PartialEq)]
-pub struct Step {
+pub struct LessonStep {
     /// The text after its `##`.
     pub title: String,
     /// The line of its heading.
@@ -149,12 +149,19 @@ pub struct Prediction {
     pub answer: Option<Query>,
 }
 
+impl Prediction {
+    /// Returns the choice that the author has marked. The parser accepts no question without one.
+    pub fn expected_choice(&self) -> &Choice {
+        &self.choices[self.expected]
+    }
+}
+
 /// The place of an item in its lesson. IDs sort in the order of the text.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct ItemId {
     /// An index into [`Lesson::steps`].
     pub step: usize,
-    /// An index into [`Step::items`].
+    /// An index into [`LessonStep::items`].
     pub item: usize,
 }
 
@@ -165,13 +172,18 @@ impl Lesson {
         *self.file == *file || (self.is_third_party && outline == Some(self.outline))
     }
 
+    /// Returns the items of all steps in order, each with its place.
+    pub fn items(&self) -> impl Iterator<Item = (ItemId, &Item)> {
+        self.steps.iter().enumerate().flat_map(|(step, content)| {
+            content.items.iter().enumerate().map(move |(item, it)| (ItemId { step, item }, it))
+        })
+    }
+
     /// Returns its status tables in order, each with its place.
     pub fn status_tables(&self) -> impl Iterator<Item = (ItemId, &Arc<StatusTable>)> {
-        self.steps.iter().enumerate().flat_map(|(n, step)| {
-            step.items.iter().enumerate().filter_map(move |(place, item)| match &item.part {
-                Part::Status(table) => Some((ItemId { step: n, item: place }, table)),
-                _ => None,
-            })
+        self.items().filter_map(|(id, item)| match &item.part {
+            Part::Status(table) => Some((id, table)),
+            _ => None,
         })
     }
 
@@ -182,21 +194,17 @@ impl Lesson {
 
     /// Returns the lesson's tasks in order, each with its place.
     pub fn goals(&self) -> impl Iterator<Item = (ItemId, &Goal)> {
-        self.steps.iter().enumerate().flat_map(|(n, step)| {
-            step.items.iter().enumerate().filter_map(move |(place, item)| match &item.part {
-                Part::Goal(goal) => Some((ItemId { step: n, item: place }, goal)),
-                _ => None,
-            })
+        self.items().filter_map(|(id, item)| match &item.part {
+            Part::Goal(goal) => Some((id, goal)),
+            _ => None,
         })
     }
 
     /// Returns the lesson's predictions in order, each with its place.
     pub fn predictions(&self) -> impl Iterator<Item = (ItemId, &Prediction)> {
-        self.steps.iter().enumerate().flat_map(|(n, step)| {
-            step.items.iter().enumerate().filter_map(move |(place, item)| match &item.part {
-                Part::Ask(ask) => Some((ItemId { step: n, item: place }, ask)),
-                _ => None,
-            })
+        self.items().filter_map(|(id, item)| match &item.part {
+            Part::Ask(ask) => Some((id, ask)),
+            _ => None,
         })
     }
 }

@@ -9,7 +9,7 @@ use windtunnel_engine::world::World;
 use crate::condition::{Condition, Context, Query};
 use crate::controls::{ControlAction, ControlKind, Controls, Values};
 use crate::error::Diagnostic;
-use crate::model::{Lesson, Part, Step};
+use crate::model::{Lesson, LessonStep, Part};
 use crate::press::{Press, PressError};
 use crate::prose::Block;
 
@@ -116,7 +116,7 @@ impl Published {
     }
 }
 
-impl Step {
+impl LessonStep {
     /// Returns its last block of controls up to the item with this index.
     pub fn controls_until(&self, last_item: usize) -> Option<&Arc<Controls>> {
         self.items.iter().take(last_item.saturating_add(1)).rev().find_map(|item| {

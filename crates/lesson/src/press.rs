@@ -97,9 +97,7 @@ impl Controls {
         trial.map_err(|refusal| PressError { is_answer: false, ..refusal })?;
         Ok(press)
     }
-}
 
-impl Controls {
     /// Returns the first inputs of every command that the controls can run in a world.
     pub(crate) fn offered_inputs(&self, world: &World) -> Vec<Input> {
         // A slider that only holds a value may choose the app or the link that a command changes.

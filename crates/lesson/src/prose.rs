@@ -7,7 +7,7 @@ use pulldown_cmark::{Event, LinkType, Parser, Tag, TagEnd};
 
 use windtunnel_engine::world::{AmbiguousName, World};
 
-use super::error::{Diagnostic, ParseResult, unknown};
+use super::error::{AtLine, Diagnostic, ParseResult, unknown};
 
 /// A block of prose, made of words of some type.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -182,7 +182,7 @@ pub(super) fn read_inline<'a>(
                 });
             }
             Event::Start(Tag::Link { dest_url, .. }) => {
-                let target = read_target(&dest_url).map_err(|why| Diagnostic::new(line, why))?;
+                let target = read_target(&dest_url).at_line(line)?;
                 open_styles.push(StyledText { target: Some(target), ..style });
             }
             Event::End(TagEnd::Strong | TagEnd::Emphasis | TagEnd::Link) => drop(open_styles.pop()),

@@ -4,8 +4,14 @@
 use std::sync::Arc;
 
 use super::Lesson;
+use super::check::{self, CheckedLesson};
 
 pub(crate) const LESSON: &str = include_str!("sample.md");
+
+/// Parses a lesson, and plays it to its end.
+pub(crate) fn play(text: &str) -> CheckedLesson {
+    check::play(&Arc::new(Lesson::parse("test.md", text).unwrap())).unwrap()
+}
 
 /// Returns the parsed lesson.
 pub(crate) fn small_lesson() -> Arc<Lesson> {

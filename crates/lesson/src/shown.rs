@@ -6,7 +6,7 @@ use std::sync::Arc;
 use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::world::{StreamName, StreamView, World};
 
-use crate::error::{Diagnostic, ParseResult};
+use crate::error::{Diagnostic, ParseResult, bail};
 
 /// The most names in a line. They are looked up for every picture.
 const MAX_NAMES: usize = 20;
@@ -24,8 +24,7 @@ impl ShownNames {
     pub(crate) fn parse(text: &str, line: u32) -> ParseResult<Self> {
         let names: Arc<[String]> = text.split_whitespace().map(str::to_owned).collect();
         if !(1..=MAX_NAMES).contains(&names.len()) {
-            let what = format!("name 1 to {MAX_NAMES} streams or apps, such as us-east/ORDERS");
-            return Err(Diagnostic::new(line, what));
+            bail!(line, "name 1 to {MAX_NAMES} streams or apps, such as us-east/ORDERS");
         }
         Ok(Self { line, names })
     }

@@ -16,15 +16,12 @@ use super::{Value, lookup};
 
 /// Returns an attribute of a key in a cluster's bucket.
 pub(super) fn key(world: &World, cluster: &str, bucket: &str, key: &str, attribute: &str) -> Value {
-    let view = lookup::find(world, cluster, &format!("KV_{bucket}"));
-    let store = view.as_ref().and_then(|view| view.best()).map(|best| best.stream.store());
+    let store = lookup::store(world, cluster, &format!("KV_{bucket}"));
     let subject = format!("$KV.{bucket}.{key}");
     let last = store.and_then(|store| store.last_of(&subject));
     match (attribute, last) {
         ("exists", last) => Value::Flag(last.is_some_and(|last| operation(last) == "put")),
-        ("history", _) => {
-            Value::Number(store.map_or(0, |store: &MessageStore| store.count_of(&subject)))
-        }
+        ("history", _) => Value::Number(store.map_or(0, |store| store.count_of(&subject))),
         ("puts", _) => {
             let changes = store.into_iter().flat_map(|store| store.iter_from(0));
             let puts = changes.filter(|change| *change.subject == *subject && !is_update(change));
@@ -64,9 +61,7 @@ pub(super) fn object(
     object: &str,
     attribute: &str,
 ) -> Value {
-    let view = lookup::find(world, cluster, &name::stream(bucket));
-    let store = view.as_ref().and_then(|view| view.best()).map(|best| best.stream.store());
-    let meta = store.and_then(|store| {
+    let meta = lookup::store(world, cluster, &name::stream(bucket)).and_then(|store| {
         let message = store.last_of(&name::meta(bucket, object))?;
         Some((store, ObjectInfo::read(&message.payload, Dialect::Python).ok()?))
     });
@@ -146,9 +141,7 @@ fn metas(store: &MessageStore, bucket: &str) -> Vec<ObjectInfo> {
 
 /// Returns an attribute of a cluster's store.
 pub(super) fn store(world: &World, cluster: &str, bucket: &str, attribute: &str) -> Value {
-    let view = lookup::find(world, cluster, &name::stream(bucket));
-    let Some(store) = view.as_ref().and_then(|view| view.best()).map(|best| best.stream.store())
-    else {
+    let Some(store) = lookup::store(world, cluster, &name::stream(bucket)) else {
         return Value::None;
     };
     let mut live = metas(store, bucket);

@@ -1,13 +1,11 @@
 //! The names of the events in the trace that a lesson can wait for.
 
-use std::sync::Arc;
-
 use windtunnel_engine::client::app_config::Task;
-use windtunnel_engine::client::{self, Answer, Outcome};
+use windtunnel_engine::client::{self, Answer, CallOutcome};
 use windtunnel_engine::kernel::{EventId, ProcId};
 use windtunnel_engine::nats::subject;
 use windtunnel_engine::server::{self, ConsumerNote, Redelivery, Removal, SourcingNote};
-use windtunnel_engine::world::{Event, EventKind, JetStreamId, Note, World};
+use windtunnel_engine::world::{Event, EventKind, Note, World};
 
 /// An event a lesson can name.
 #[derive(Debug, Clone, Copy)]
@@ -160,9 +158,9 @@ fn name(event: &Event) -> Option<&'static str> {
                 "switched-off"
             }
             client::Note::OpEnded { outcome, .. } => match &**outcome {
-                Outcome::Acked { .. } => "published",
-                Outcome::Replies(_) => "answered",
-                Outcome::TimedOut { .. } => "timed-out",
+                CallOutcome::Acked { .. } => "published",
+                CallOutcome::Replies(_) => "answered",
+                CallOutcome::TimedOut { .. } => "timed-out",
                 _ => return None,
             },
             _ => return None,
@@ -198,12 +196,12 @@ fn consumer_event_name(note: &ConsumerNote) -> Option<&'static str> {
 
 /// Returns whether all words match the event. A word may have alternatives, separated by `|`.
 fn has_words(world: &World, event: &Event, words: &[String]) -> bool {
-    let fits = |word: &str| {
-        world.name(event.place) == word
-            || world.short_name(event.place) == word
-            || is_about(world, event, word)
-    };
+    let fits = |word: &str| is_named(world, event.place, word) || is_about(world, event, word);
     words.iter().all(|word| word.split('|').any(fits))
+}
+
+fn is_named(world: &World, process: ProcId, name: &str) -> bool {
+    world.name(process) == name || world.short_name(process) == name
 }
 
 /// Returns whether a word names something in an event, such as its stream, subject, sequence or reason.
@@ -239,13 +237,17 @@ fn is_about(world: &World, event: &Event, word: &str) -> bool {
                 server::Note::Consumer { stream, consumer, what } => {
                     stream_is(stream) || &**consumer == word || is_about_delivery(what, word)
                 }
-                _ => {
-                    note.group().is_some_and(|group| match group_owner(world, event.place, group) {
-                        Some(GroupOwner::Stream(name)) => stream_is(&name),
-                        Some(GroupOwner::Consumer(name)) => *name == *word,
-                        None => **group == *word,
-                    })
-                }
+                _ => note.group().is_some_and(|group| {
+                    let here = (world.jetstream_of(event.place), Some(group));
+                    if let Some(stream) =
+                        world.streams().iter().find(|it| (it.jetstream, it.group) == here)
+                    {
+                        return stream_is(stream.name);
+                    }
+                    let consumers = world.consumers();
+                    let consumer = consumers.iter().find(|it| (it.jetstream, it.group) == here);
+                    **consumer.map_or(group, |it| it.name) == *word
+                }),
             }
         }
         EventKind::Note(Note::Client(note)) => match note {
@@ -258,15 +260,13 @@ fn is_about(world: &World, event: &Event, word: &str) -> bool {
                 is_about_task(task, word) || answer_name(answer) == word
             }
             client::Note::Connected { server } | client::Note::Disconnected { server, .. } => {
-                world.name(*server) == word || world.short_name(*server) == word
+                is_named(world, *server, word)
             }
             _ => false,
         },
         EventKind::LinkCut { peer }
         | EventKind::LinkBlocked { peer }
-        | EventKind::LinkHealed { peer } => {
-            world.name(*peer) == word || world.short_name(*peer) == word
-        }
+        | EventKind::LinkHealed { peer } => is_named(world, *peer, word),
         _ => false,
     }
 }
@@ -285,28 +285,6 @@ fn answer_name(answer: &Answer) -> &'static str {
         Answer::Term { .. } => "term",
         _ => "",
     }
-}
-
-/// The asset that a Raft group replicates, by its name.
-enum GroupOwner {
-    Stream(Arc<str>),
-    Consumer(Arc<str>),
-}
-
-/// Returns the stream or consumer to which a Raft group of this server belongs.
-fn group_owner(world: &World, server: ProcId, group: &str) -> Option<GroupOwner> {
-    let jetstream = world.jetstream_of(server);
-    let is_group = |asset_jetstream: JetStreamId, name: Option<&Arc<str>>| {
-        asset_jetstream == jetstream && name.is_some_and(|n| **n == *group)
-    };
-    let stream =
-        world.streams().into_iter().find(|stream| is_group(stream.jetstream, stream.group));
-    if let Some(stream) = stream {
-        return Some(GroupOwner::Stream(Arc::clone(stream.name)));
-    }
-    let mut consumers = world.consumers().into_iter();
-    let consumer = consumers.find(|consumer| is_group(consumer.jetstream, consumer.group))?;
-    Some(GroupOwner::Consumer(Arc::clone(consumer.name)))
 }
 
 fn is_about_delivery(note: &ConsumerNote, word: &str) -> bool {

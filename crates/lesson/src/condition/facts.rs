@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 
 use windtunnel_engine::world::World;
 
-use super::attributes::ATTRIBUTES;
 use super::selector::{Property, Selector};
 use super::value::{Kind, Value};
 
@@ -20,10 +19,8 @@ pub fn facts(world: &World) -> BTreeMap<String, String> {
     ];
     let mut by_name = BTreeMap::new();
     for thing in wildcards.iter().flat_map(|wildcard| wildcard.found(world)) {
-        let attributes = ATTRIBUTES.iter().filter(|attribute| {
-            attribute.noun == thing.noun()
-                && attribute.argument.is_empty()
-                && matches!(attribute.kind, Kind::Number | Kind::Text)
+        let attributes = thing.noun().attributes().iter().filter(|attribute| {
+            attribute.argument.is_empty() && matches!(attribute.kind, Kind::Number | Kind::Text)
         });
         for attribute in attributes {
             let property = Property { attribute, argument: String::new() };

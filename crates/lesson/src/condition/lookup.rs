@@ -2,7 +2,8 @@
 
 use windtunnel_console::describe_failed_call;
 use windtunnel_engine::client::app_config::Activity;
-use windtunnel_engine::client::{Call, Client, Outcome, kv};
+use windtunnel_engine::client::{Call, CallOutcome, Client, kv};
+use windtunnel_engine::jetstream::store::MessageStore;
 use windtunnel_engine::kernel::{ProcId, ProcState};
 use windtunnel_engine::world::{ClusterId, SourcingView, StreamView, World};
 
@@ -26,8 +27,13 @@ pub(super) fn streams<'a>(
 }
 
 /// Returns a stream by its cluster's name and its own.
-pub(super) fn find<'a>(world: &'a World, cluster: &str, name: &str) -> Option<StreamView<'a>> {
+fn find<'a>(world: &'a World, cluster: &str, name: &str) -> Option<StreamView<'a>> {
     world.stream(world.cluster_id(cluster)?, name)
+}
+
+/// Returns the messages of a stream, as its best replica has them.
+pub(super) fn store<'a>(world: &'a World, cluster: &str, name: &str) -> Option<&'a MessageStore> {
+    Some(find(world, cluster, name)?.best()?.stream.store())
 }
 
 pub(super) fn stream(world: &World, cluster: &str, name: &str, property: &Property) -> Value {
@@ -93,9 +99,7 @@ pub(super) fn message(
     place: MessagePosition,
     attribute: &str,
 ) -> Value {
-    let view = find(world, cluster, stream);
-    let store = view.as_ref().and_then(|view| view.best()).map(|best| best.stream.store());
-    let found = store.and_then(|store| match place {
+    let found = store(world, cluster, stream).and_then(|store| match place {
         MessagePosition::First => store.get(store.first_seq()),
         MessagePosition::Last => store.get(store.last_seq()),
         MessagePosition::Sequence(sequence) => store.get(sequence),
@@ -137,11 +141,7 @@ pub(super) fn consumer(
         "delivered" => info.delivered.stream_seq,
         "deliveries" => info.delivered.consumer_seq,
         "floor" => info.ack_floor.stream_seq,
-        _ => {
-            return view
-                .config()
-                .map_or(Value::None, |config| settings::consumer(config, property));
-        }
+        _ => return view.config().map_or(Value::None, |it| settings::consumer(it, property)),
     })
 }
 
@@ -211,14 +211,19 @@ fn client_attribute(client: &Client, attribute: &str) -> Value {
             _ => Value::None,
         },
         "got" => match last_ended_call(client, is_get) {
-            Some((_, Outcome::Kv(Ok(kv::KvResult::Entry(entry))))) => {
+            Some((_, CallOutcome::Kv(Ok(kv::KvResult::Entry(entry))))) => {
                 Value::Text(String::from_utf8_lossy(&entry.value).into_owned())
             }
             _ => Value::None,
         },
-        "error" => last_ended_call(client, is_on_bucket_or_store)
-            .and_then(|(call, outcome)| error(call, outcome))
-            .map_or(Value::None, Value::Text),
+        "error" => match last_ended_call(client, is_on_bucket_or_store) {
+            None
+            | Some((
+                _,
+                CallOutcome::Kv(Ok(_)) | CallOutcome::Object(Ok(_)) | CallOutcome::Ended { .. },
+            )) => Value::None,
+            Some((call, outcome)) => Value::Text(describe_failed_call(call, outcome)),
+        },
         "in-hand" => {
             Value::Number(client.app().map_or(0, |program| program.held_tasks().len()) as u64)
         }
@@ -238,7 +243,7 @@ fn client_attribute(client: &Client, attribute: &str) -> Value {
 }
 
 /// Returns the app's last finished call of the wanted kind, with its outcome.
-fn last_ended_call(client: &Client, is_wanted: fn(&Call) -> bool) -> Option<(&Call, &Outcome)> {
+fn last_ended_call(client: &Client, is_wanted: fn(&Call) -> bool) -> Option<(&Call, &CallOutcome)> {
     let mut ended =
         client.ops().rev().filter_map(|(_, op)| Some((&*op.call, op.outcome.as_deref()?)));
     ended.find(|(call, _)| is_wanted(call))
@@ -250,14 +255,6 @@ fn is_get(call: &Call) -> bool {
 
 fn is_on_bucket_or_store(call: &Call) -> bool {
     matches!(call, Call::Kv(_) | Call::Object(_))
-}
-
-/// Returns the error of a call on a bucket or store, if it failed.
-fn error(call: &Call, outcome: &Outcome) -> Option<String> {
-    match outcome {
-        Outcome::Kv(Ok(_)) | Outcome::Object(Ok(_)) | Outcome::Ended { .. } => None,
-        _ => Some(describe_failed_call(call, outcome)),
-    }
 }
 
 fn state(world: &World, process: ProcId) -> Value {

@@ -22,7 +22,7 @@ mod viewed;
 use windtunnel_engine::kernel::Time;
 use windtunnel_engine::world::{AmbiguousName, World};
 
-pub use attributes::{ATTRIBUTES, Attribute, SelectorKind};
+pub use attributes::{Attribute, SelectorKind};
 pub use context::{Context, ViewedItem};
 pub(super) use cost::Extent;
 pub use events::EVENTS;
@@ -71,14 +71,6 @@ pub struct Test {
 }
 
 impl Condition {
-    /// Reads a condition.
-    ///
-    /// # Errors
-    /// What is wrong with it, and what would be right.
-    pub fn parse(text: &str, line: u32) -> Result<Self, String> {
-        parse::condition(text, line)
-    }
-
     /// Checks that each name without a cluster fits at most one thing of this world.
     ///
     /// # Errors
@@ -95,14 +87,25 @@ impl Condition {
         if self.check_names(world).is_err() {
             return false;
         }
-        let found = self.tests.first().and_then(|test| test.left.found(world));
-        let holds = match found {
+        let holds = match self.candidates(world) {
             None => self.tests.iter().all(|test| test.holds(world, context)),
-            Some(things) => things.iter().any(|thing| {
-                self.tests.iter().all(|test| test.for_thing(thing).holds(world, context))
-            }),
+            Some(things) => things.iter().any(|thing| self.holds_for(thing, world, context)),
         };
         holds != self.negated
+    }
+
+    /// Returns the things that its wildcard matches; `None` if it has no wildcard.
+    fn candidates(&self, world: &World) -> Option<Vec<Selector>> {
+        match &self.tests.first()?.left {
+            Query::Of(thing, _) if thing.has_wildcard() => {
+                Some(thing.located(world).ok()?.found(world))
+            }
+            _ => None,
+        }
+    }
+
+    fn holds_for(&self, thing: &Selector, world: &World, context: &Context) -> bool {
+        self.tests.iter().all(|test| test.for_thing(thing).holds(world, context))
     }
 
     /// Returns whether the condition has a wildcard.
@@ -112,11 +115,8 @@ impl Condition {
 
     /// Returns the names of the things for which the condition holds; none if it has no wildcard.
     pub(crate) fn matches(&self, world: &World, context: &Context) -> Vec<String> {
-        let things = self.tests.first().and_then(|test| test.left.found(world)).unwrap_or_default();
-        let fits = |thing: &&Selector| {
-            self.tests.iter().all(|it| it.for_thing(thing).holds(world, context))
-        };
-        things.iter().filter(fits).map(Selector::name).collect()
+        let things = self.candidates(world).unwrap_or_default();
+        things.iter().filter(|it| self.holds_for(it, world, context)).map(Selector::name).collect()
     }
 
     /// Returns the current values, for a message that explains why it does not hold: `messages is 2`.
@@ -124,15 +124,12 @@ impl Condition {
         if let Err(why) = self.check_names(world) {
             return why.to_string();
         }
-        let found = self.tests.first().and_then(|test| test.left.found(world));
-        let tests: Vec<Test> = match found {
+        let tests: Vec<Test> = match self.candidates(world) {
             None => self.tests.clone(),
-            Some(things) => {
-                let all = things
-                    .iter()
-                    .flat_map(|thing| self.tests.iter().map(|test| test.for_thing(thing)));
-                all.collect()
-            }
+            Some(things) => things
+                .iter()
+                .flat_map(|thing| self.tests.iter().map(|test| test.for_thing(thing)))
+                .collect(),
         };
         if tests.is_empty() {
             return "there is none".to_owned();
@@ -178,7 +175,8 @@ impl Condition {
 impl Test {
     /// Returns the test with this thing in place of its selector.
     fn for_thing(&self, thing: &Selector) -> Self {
-        Self { left: self.left.for_thing(thing), ..self.clone() }
+        let Query::Of(_, property) = &self.left else { return self.clone() };
+        Self { left: Query::Of(thing.clone(), property.clone()), ..self.clone() }
     }
 
     fn holds(&self, world: &World, context: &Context) -> bool {

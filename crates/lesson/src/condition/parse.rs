@@ -10,31 +10,34 @@ const NOUNS: &[&str] = &[
     "results", "elapsed",
 ];
 
-/// Parses one condition.
-pub(super) fn condition(text: &str, line: u32) -> Result<Condition, String> {
-    let text = text.trim();
-    let Some(words) = shell::split(text) else {
-        return Err("a quote is not closed".to_owned());
-    };
-    let words: Vec<&str> = words.iter().map(String::as_str).collect();
-    let (negated, words) = strip_not(&words);
-    let mut parts = words.split(|word| *word == "and");
-    let (left, right) = parse_test(parts.next().unwrap_or_default(), Query::parse)?;
-    let mut tests = vec![Test { negated: false, left, right }];
-    for part in parts {
-        let Some(Query::Of(thing, _)) = tests.first().map(|test| &test.left) else {
-            return Err(
-                "the word 'and' joins properties of one thing; for two things, write two lines"
-                    .to_owned(),
-            );
-        };
-        let (negated, words) = strip_not(part);
-        let property = |words: &[&str]| Property::parse(thing.noun(), words);
-        let (left, right) =
-            parse_test(words, |words| Ok(Query::Of(thing.clone(), property(words)?)))?;
-        tests.push(Test { negated, left, right });
+impl Condition {
+    /// Parses one condition.
+    ///
+    /// # Errors
+    /// What is wrong with it, and what would be right.
+    pub fn parse(text: &str, line: u32) -> Result<Self, String> {
+        let text = text.trim();
+        let words = shell::split(text).ok_or("a quote is not closed")?;
+        let words: Vec<&str> = words.iter().map(String::as_str).collect();
+        let (negated, words) = strip_not(&words);
+        let mut parts = words.split(|word| *word == "and");
+        let (left, right) = parse_test(parts.next().unwrap_or_default(), Query::parse)?;
+        let mut tests = vec![Test { negated: false, left, right }];
+        for part in parts {
+            let Some(Query::Of(thing, _)) = tests.first().map(|test| &test.left) else {
+                return Err(
+                    "the word 'and' joins properties of one thing; for two things, write two lines"
+                        .to_owned(),
+                );
+            };
+            let (negated, words) = strip_not(part);
+            let property = |words: &[&str]| Property::parse(thing.noun(), words);
+            let (left, right) =
+                parse_test(words, |words| Ok(Query::Of(thing.clone(), property(words)?)))?;
+            tests.push(Test { negated, left, right });
+        }
+        Ok(Self { line, text: text.to_owned(), negated, tests })
     }
-    Ok(Condition { line, text: text.to_owned(), negated, tests })
 }
 
 /// Returns whether the words begin with `not`, and the words after it.

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use crate::error::unknown;
+use crate::error::{find_named, unknown};
 use windtunnel_engine::world::results::Count;
 use windtunnel_engine::world::{Event, World};
 
@@ -50,12 +50,9 @@ impl Query {
                     .ok_or_else(|| unknown("result", &wanted, Count::ALL.map(Count::name)))
             }
             ("event", [kind, words @ ..]) => {
-                let known = EVENTS.iter().find(|event| event.name == *kind);
-                let Some(known) = known else {
-                    return Err(unknown("event", kind, EVENTS.iter().map(|event| event.name)));
-                };
+                let kind = find_named("event", kind, EVENTS.iter().map(|it| (it.name, it.name)))?;
                 let words = words.iter().map(|&word| word.to_owned()).collect();
-                Ok(Self::Event { kind: known.name, words })
+                Ok(Self::Event { kind, words })
             }
             ("event", []) => Err("an event needs its name: event stored ORDERS".to_owned()),
             ("looked", [name, names @ ..]) => {
@@ -125,24 +122,6 @@ impl Query {
         match self {
             Self::Event { kind, words } => events::matcher(world, kind, words)(event),
             _ => false,
-        }
-    }
-
-    /// Returns the query with this thing in place of its selector.
-    pub(super) fn for_thing(&self, thing: &Selector) -> Self {
-        match self {
-            Self::Of(_, property) => Self::Of(thing.clone(), property.clone()),
-            other => other.clone(),
-        }
-    }
-
-    /// Returns the matching things in this world, if the selector has a wildcard.
-    pub(super) fn found(&self, world: &World) -> Option<Vec<Selector>> {
-        match self {
-            Self::Of(thing, _) if thing.has_wildcard() => {
-                Some(thing.located(world).ok()?.found(world))
-            }
-            _ => None,
         }
     }
 

@@ -1,6 +1,5 @@
 //! The things a condition is about, by their names. The name `*` matches any.
 
-use std::borrow::Cow;
 use std::fmt;
 
 use crate::error::unknown;
@@ -74,9 +73,7 @@ impl Selector {
     /// Parses the names of a thing of this kind.
     pub(super) fn parse(noun: SelectorKind, words: &[&str]) -> Result<Self, String> {
         let usage = noun.usage();
-        let (path, rest) = words
-            .split_first()
-            .map_or(("", ""), |(path, rest)| (*path, rest.first().copied().unwrap_or_default()));
+        let [path, rest] = [0, 1].map(|n| words.get(n).copied().unwrap_or_default());
         let wanted = usage.split(' ').next().unwrap_or_default();
         let mut parts: Vec<&str> = path.split('/').collect();
         let has_gap = parts.contains(&"");
@@ -118,42 +115,29 @@ impl Selector {
     }
 
     /// Returns the selector with its cluster, if that was left out and one cluster has such a thing.
-    pub(super) fn located(&self, world: &World) -> Result<Cow<'_, Self>, AmbiguousName> {
-        // `prefix` turns the name into that of a stream; it is `None` for a server.
-        let (prefix, name) = match self {
-            Self::Stream(given_cluster, name)
-            | Self::Message(given_cluster, name, _)
-            | Self::Consumer(given_cluster, name, _)
-                if given_cluster.is_empty() =>
-            {
-                (Some(""), name)
-            }
-            Self::Key(given_cluster, name, _) if given_cluster.is_empty() => (Some("KV_"), name),
-            Self::Store(given_cluster, name) | Self::Object(given_cluster, name, _)
-                if given_cluster.is_empty() =>
-            {
-                (Some("OBJ_"), name)
-            }
-            Self::Server(given_cluster, name) if given_cluster.is_empty() => (None, name),
-            _ => return Ok(Cow::Borrowed(self)),
-        };
-        let only_cluster = match prefix {
-            _ if name == ANY => Some(ANY),
-            Some(prefix) => world.cluster_with_stream(prefix, name)?,
-            None => world.topology().cluster_with_server(name)?,
-        };
+    pub(super) fn located(&self, world: &World) -> Result<Self, AmbiguousName> {
         let mut located = self.clone();
-        if let Self::Stream(cluster, _)
-        | Self::Message(cluster, ..)
-        | Self::Consumer(cluster, ..)
-        | Self::Server(cluster, _)
-        | Self::Key(cluster, ..)
-        | Self::Store(cluster, _)
-        | Self::Object(cluster, ..) = &mut located
-        {
+        // `prefix` turns the name into that of a stream; it is `None` for a server.
+        let (cluster, prefix, name) = match &mut located {
+            Self::Stream(cluster, name)
+            | Self::Message(cluster, name, _)
+            | Self::Consumer(cluster, name, _) => (cluster, Some(""), name),
+            Self::Key(cluster, name, _) => (cluster, Some("KV_"), name),
+            Self::Store(cluster, name) | Self::Object(cluster, name, _) => {
+                (cluster, Some("OBJ_"), name)
+            }
+            Self::Server(cluster, name) => (cluster, None, name),
+            Self::App(_) | Self::Link(..) => return Ok(located),
+        };
+        if cluster.is_empty() {
+            let only_cluster = match prefix {
+                _ if name == ANY => Some(ANY),
+                Some(prefix) => world.cluster_with_stream(prefix, name)?,
+                None => world.topology().cluster_with_server(name)?,
+            };
             cluster.push_str(only_cluster.unwrap_or_default());
         }
-        Ok(Cow::Owned(located))
+        Ok(located)
     }
 
     /// Returns the name by which a command refers to it.
@@ -201,42 +185,29 @@ impl Selector {
                 }
                 candidates
             }
-            Self::Message(cluster, name, place) => {
-                let candidates = lookup::streams(world, cluster, name);
-                candidates
-                    .map(|(in_cluster, view)| {
-                        Self::Message(in_cluster, view.name.to_string(), *place)
-                    })
-                    .collect()
-            }
-            Self::Consumer(cluster, stream, name) => {
-                let candidates = world.consumers().into_iter().filter(|view| !view.is_hidden());
-                let matching = candidates.filter(|view| {
-                    name_matches(stream, view.stream) && name_matches(name, view.name)
-                });
-                let named = matching.map(|view| {
-                    let cluster = lookup::cluster(world, view.cluster);
-                    Self::Consumer(cluster, view.stream.to_string(), view.name.to_string())
-                });
-                named
-                    .filter(|it| matches!(it, Self::Consumer(at, ..) if name_matches(cluster, at)))
-                    .collect()
-            }
-            Self::Server(cluster, name) => {
-                let candidates =
-                    world.servers().map(|(id, ..)| (world.cluster_name(id), world.short_name(id)));
-                let matching = candidates.filter(|(in_cluster, n)| {
-                    name_matches(cluster, in_cluster) && name_matches(name, n)
-                });
-                matching.map(|(in_cluster, n)| Self::Server(in_cluster, n.to_owned())).collect()
-            }
-            Self::App(name) => {
-                let candidates = world.apps().map(|app| world.name(app));
-                candidates
-                    .filter(|n| name_matches(name, n))
-                    .map(|n| Self::App(n.to_owned()))
-                    .collect()
-            }
+            Self::Message(cluster, name, place) => lookup::streams(world, cluster, name)
+                .map(|(in_cluster, view)| Self::Message(in_cluster, view.name.to_string(), *place))
+                .collect(),
+            Self::Consumer(cluster, stream, name) => world
+                .consumers()
+                .iter()
+                .filter(|it| !it.is_hidden())
+                .filter(|it| name_matches(stream, it.stream) && name_matches(name, it.name))
+                .map(|it| (lookup::cluster(world, it.cluster), it))
+                .filter(|(home, _)| name_matches(cluster, home))
+                .map(|(home, it)| Self::Consumer(home, it.stream.to_string(), it.name.to_string()))
+                .collect(),
+            Self::Server(cluster, name) => world
+                .servers()
+                .map(|(id, ..)| (world.cluster_name(id), world.short_name(id)))
+                .filter(|(home, server)| name_matches(cluster, home) && name_matches(name, server))
+                .map(|(home, server)| Self::Server(home, server.to_owned()))
+                .collect(),
+            Self::App(name) => world
+                .apps()
+                .filter(|app| name_matches(name, world.name(*app)))
+                .map(|app| Self::App(world.name(app).to_owned()))
+                .collect(),
             Self::Link(..) => vec![self.clone()],
             Self::Key(cluster, name, key) => bucket::keys(world, cluster, name, key),
             Self::Store(cluster, name) => bucket::stores(world, cluster, name),

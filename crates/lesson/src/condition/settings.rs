@@ -67,10 +67,9 @@ fn copies_subject(origin: &StreamSource, wanted: &str) -> bool {
 pub(super) fn consumer(config: &ConsumerConfig, property: &Property) -> Value {
     match property.attribute.name {
         "takes" => {
-            let configured = config.filter_subjects.iter().chain([&config.filter_subject]);
-            let mut filters = configured.filter(|filter| !filter.is_empty()).peekable();
+            let mut filters = config.filters().filter(|filter| !filter.is_empty()).peekable();
             let is_unfiltered = filters.peek().is_none();
-            let fits = |filter: &String| subject::is_subset(&property.argument, filter);
+            let fits = |filter: &str| subject::is_subset(&property.argument, filter);
             Value::Flag(is_unfiltered || filters.any(fits))
         }
         "durable" => Value::Flag(!config.durable_name.is_empty()),

@@ -15,12 +15,14 @@ fn world() -> World {
         ..Draft::default()
     };
     let call = Call::JsPublish { message, count: 2, retries: 2, timeout: None };
-    let input = Input::Call { client: "checkout".to_owned(), call };
-    world.try_apply_input(&input).unwrap_or_else(|why| panic!("{why}"));
-    assert!(world.run_idle(Span::secs(5)));
-    let end = world.now() + Span::secs(2);
-    world.run_until(end);
+    make_call(&mut world, call);
+    world.run_until(world.now() + Span::secs(2));
     world
+}
+
+fn make_call(world: &mut World, call: Call) {
+    world.try_apply_input(&Input::Call { client: "checkout".to_owned(), call }).unwrap();
+    assert!(world.run_idle(Span::secs(20)));
 }
 
 fn context(world: &World) -> Context {
@@ -90,15 +92,19 @@ fn conditions_read_the_world() {
 }
 
 #[test]
-fn every_attribute_and_event_can_be_asked_for() {
+fn every_attribute_and_event_can_be_asked_for_and_is_in_the_guide() {
+    let guide = include_str!("../../../../docs/lessons.md");
     let world = world();
-    for attribute in ATTRIBUTES {
+    let nouns = SelectorKind::ALL.iter().map(|(_, noun, _)| noun);
+    for (noun, attribute) in nouns.flat_map(|noun| std::iter::repeat(noun).zip(noun.attributes())) {
+        let row = format!("| `{}` | `{}` |", noun.name(), attribute.name);
+        assert!(guide.contains(&row), "no row {row}");
         let name = match attribute.argument {
             "" => attribute.name.to_owned(),
             "SUBJECT" => format!("{} orders.new", attribute.name),
             _ => format!("{} us-east/TASKS", attribute.name),
         };
-        let text = match attribute.noun {
+        let text = match noun {
             SelectorKind::Stream => format!("stream us-east/ORDERS {name}"),
             SelectorKind::Message => format!("message us-east/ORDERS 1 {name}"),
             SelectorKind::Consumer => format!("consumer us-east/ORDERS/all {name}"),
@@ -119,17 +125,15 @@ fn every_attribute_and_event_can_be_asked_for() {
     }
     for event in EVENTS {
         assert!(Condition::parse(&format!("event {}", event.name), 1).is_ok());
+        let row = format!("| `{}` | {}", event.name, event.help);
+        assert!(guide.contains(&row), "no row {row}");
     }
 }
 
 #[test]
 fn the_attributes_of_a_key_come_from_its_last_message() {
     let mut world = world();
-    let mut make_call = |call| {
-        let input = Input::Call { client: "checkout".to_owned(), call };
-        world.try_apply_input(&input).unwrap_or_else(|why| panic!("{why}"));
-        assert!(world.run_idle(Span::secs(5)));
-    };
+    let mut make_call = |call| make_call(&mut world, call);
     let subjects = r#""subjects":["$KV.config.>"],"max_msgs_per_subject":3"#;
     make_call(Call::Api {
         subject: "$JS.API.STREAM.CREATE.KV_config".to_owned(),
@@ -175,9 +179,7 @@ fn the_error_attribute_has_the_last_error_of_any_kind() {
     use windtunnel_engine::client::kv::{Op, OpKind};
     let mut world = world();
     let mut assert_error = |call: Call, wanted: &str| {
-        let input = Input::Call { client: "checkout".to_owned(), call };
-        world.try_apply_input(&input).unwrap_or_else(|why| panic!("{why}"));
-        assert!(world.run_idle(Span::secs(20)));
+        make_call(&mut world, call);
         let text = format!("app checkout error == {wanted}");
         assert!(holds(&world, &text), "{text}");
     };
@@ -226,6 +228,14 @@ fn wrong_conditions_say_what_would_be_right() {
         ("elapsed == 5", "is a duration, not a number"),
         ("stream us-east/X messages == 'a", "a quote is not closed"),
         ("", "a condition begins with"),
+        ("stream us-east/X messages == stream us-east/* messages", "only before the comparison"),
+        ("event stored == before", "counts from the beginning"),
+        ("stream us-east/X messages == before + x", "write before, before + 1"),
+        ("stream us-east/X leader == before + 1", "write before alone"),
+        ("event stored and crashed", "write two lines"),
+        ("consumer us-east/X/y takes", "takes SUBJECT"),
+        ("looked stream", "looked stream CLUSTER/STREAM"),
+        ("looked", "what was looked at"),
     ] {
         let wrong = Condition::parse(text, 1).err().unwrap_or_default();
         assert!(wrong.contains(says), "{text}: {wrong}");

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use serde_json::Value;
 
 use windtunnel_engine::client::object::{ObjectResult, name};
-use windtunnel_engine::client::{Call, Delivery, OpRecord, Outcome, kv};
+use windtunnel_engine::client::{Call, CallOutcome, Delivery, Draft, OpRecord, kv};
 use windtunnel_engine::nats::Message;
 use windtunnel_engine::world::{ClusterId, World};
 
@@ -139,22 +139,20 @@ impl ReadCollector<'_> {
         }
         let cluster = self.cluster(op.call.domain());
         match (&*op.call, op.outcome.as_deref()) {
-            (Call::Api { subject, .. }, Some(Outcome::Replies(items))) => {
+            (
+                Call::Api { subject, .. } | Call::Request { message: Draft { subject, .. }, .. },
+                Some(CallOutcome::Replies(items)),
+            ) => {
                 for reply in items {
                     self.add_api_reply(subject, reply);
                 }
             }
-            (Call::Request { message, .. }, Some(Outcome::Replies(items))) => {
-                for reply in items {
-                    self.add_api_reply(&message.subject, reply);
-                }
-            }
-            (_, Some(Outcome::Fetched { messages, .. })) => {
+            (_, Some(CallOutcome::Fetched { messages, .. })) => {
                 for message in messages {
                     self.add_delivery(message);
                 }
             }
-            (Call::Kv(op), Some(Outcome::Kv(Ok(got)))) => {
+            (Call::Kv(op), Some(CallOutcome::Kv(Ok(got)))) => {
                 let bucket: Arc<str> = op.bucket.as_str().into();
                 let key = |entry: &kv::KvEntry| ViewedItem::Key {
                     cluster,
@@ -168,7 +166,7 @@ impl ReadCollector<'_> {
                     _ => {}
                 }
             }
-            (Call::Object(op), Some(Outcome::Object(Ok(done)))) => {
+            (Call::Object(op), Some(CallOutcome::Object(Ok(done)))) => {
                 let store: Arc<str> = op.bucket.as_str().into();
                 let object = |name: &str| ViewedItem::Object {
                     cluster,
@@ -197,8 +195,7 @@ impl ReadCollector<'_> {
     fn add_delivery(&mut self, message: &Message) {
         if let Some(delivery) = Delivery::from_message(message) {
             let cluster = self.cluster(delivery.domain.as_deref());
-            let stream = delivery.stream;
-            let seq = delivery.stream_seq;
+            let Delivery { stream, stream_seq: seq, .. } = delivery;
             self.found.push(ViewedItem::Message { cluster, stream, seq });
         }
     }

@@ -1,7 +1,7 @@
 //! Parses actions: lines typed at the console, new apps, faults.
 
 use crate::condition::Condition;
-use crate::error::{Diagnostic, ParseResult, unknown};
+use crate::error::{AtLine, Diagnostic, ParseResult, bail, unknown};
 use crate::model::{ActionKind, LessonAction};
 use windtunnel_console::commands::NATS;
 use windtunnel_console::form::Template;
@@ -44,28 +44,19 @@ pub(super) fn parse_in_block(
     line: &str,
     console_client: Option<&str>,
 ) -> ParseResult<LessonAction> {
-    let input_action = |input| LessonAction { line: line_number, kind: ActionKind::Input(input) };
-    match kind {
-        "run" => typed(line_number, line, console_client),
-        "app" => Ok(input_action(Input::AddClient(app::app(line_number, line)?))),
-        "set" => {
-            let (app, settings) = app::setting_changes(line_number, line)?;
-            Ok(LessonAction {
-                line: line_number,
-                kind: ActionKind::ChangeSettings { app, settings },
-            })
-        }
-        "fault" => Ok(LessonAction { line: line_number, kind: fault(line_number, line)? }),
-        "until" => {
-            let condition = Condition::parse(line, line_number)
-                .map_err(|why| Diagnostic::new(line_number, why))?;
-            Ok(LessonAction { line: line_number, kind: ActionKind::Await(condition) })
-        }
-        other => Err(Diagnostic::new(
-            line_number,
-            unknown("what is done", other, ["run", "app", "set", "fault", "until", "nats", "link"]),
+    let kind = match kind {
+        "run" => return typed(line_number, line, console_client),
+        "app" => app::app(line).map(Input::AddClient).map(ActionKind::Input),
+        "set" => app::setting_changes(line),
+        "fault" => fault(line),
+        "until" => Condition::parse(line, line_number).map(ActionKind::Await),
+        other => Err(unknown(
+            "what is done",
+            other,
+            ["run", "app", "set", "fault", "until", "nats", "link"],
         )),
-    }
+    };
+    Ok(LessonAction { line: line_number, kind: kind.at_line(line_number)? })
 }
 
 /// Parses a console line. The client is the one that the block names, unless the line names one.
@@ -79,7 +70,7 @@ pub(super) fn typed(
     let names_client = match console::parse(command) {
         Err(why) => return Err(Diagnostic::new(line_number, usage_error(&why))),
         Ok(console::Parsed::Run(invocation)) => invocation.client.is_some(),
-        Ok(_) => return Err(Diagnostic::new(line_number, format!("{line:?} does nothing"))),
+        Ok(_) => bail!(line_number, "{line:?} does nothing"),
     };
     let line = match console_client {
         Some(console_client) if !names_client => format!("{console_client}> {command}"),
@@ -103,23 +94,16 @@ pub(super) fn usage_error(why: &console::UsageError) -> String {
 
 /// Parses `crash us-east/n1`, `crash leader us-east/ORDERS`, `cut A B`, `heal all`, `link A B latency=84ms`.
 /// These are the console's commands, and its parser reads them; flags may be written without dashes.
-fn fault(line_number: u32, line: &str) -> ParseResult<ActionKind> {
+fn fault(line: &str) -> Result<ActionKind, String> {
     let mut words = line.split_whitespace();
     let group = NATS.sub("fault");
-    let verb = words.next();
-    let command = group.zip(verb).and_then(|(group, verb)| group.sub(verb));
-    let mut typed = match verb {
-        None => return Err(Diagnostic::new(line_number, "a fault is missing")),
-        Some("link") => "link".to_owned(),
-        Some(verb) if command.is_some() => format!("fault {verb}"),
-        Some(verb) => {
-            let known = group.into_iter().flat_map(|group| group.subs).map(|sub| sub.name);
-            return Err(Diagnostic::new(
-                line_number,
-                unknown("fault", verb, known.chain(["link"])),
-            ));
-        }
-    };
+    let verb = words.next().ok_or("a fault is missing")?;
+    let command = group.and_then(|group| group.sub(verb));
+    if command.is_none() && verb != "link" {
+        let known = group.into_iter().flat_map(|group| group.subs).map(|sub| sub.name);
+        return Err(unknown("fault", verb, known.chain(["link"])));
+    }
+    let mut typed = if verb == "link" { verb.to_owned() } else { format!("fault {verb}") };
     for word in words {
         let needs_dashes = command
             .is_some_and(|command| command.flags().any(|flag| flag.name == word))
@@ -130,13 +114,13 @@ fn fault(line_number: u32, line: &str) -> ParseResult<ActionKind> {
     let change = match console::parse(&typed) {
         Ok(console::Parsed::Run(line)) => Change::read(&line),
         Ok(_) => None,
-        Err(why) => return Err(Diagnostic::new(line_number, format!("{line:?}: {why}"))),
+        Err(why) => return Err(format!("{line:?}: {why}")),
     };
     match change {
         Some(Ok(Change::Input(input))) => Ok(ActionKind::Input(input)),
         Some(Ok(change)) => Ok(ActionKind::Change(change)),
-        Some(Err(why)) => Err(Diagnostic::new(line_number, format!("{line:?}: {why}"))),
-        None => Err(Diagnostic::new(line_number, format!("{line:?} does nothing"))),
+        Some(Err(why)) => Err(format!("{line:?}: {why}")),
+        None => Err(format!("{line:?} does nothing")),
     }
 }
 

@@ -2,23 +2,22 @@
 //!
 //! The settings are those of the console and the page: [`Behaviour::set`] reads them all.
 
-use crate::error::{Diagnostic, ParseResult, unknown};
+use crate::error::unknown;
+use crate::model::ActionKind;
 use crate::script::change_settings;
 use windtunnel_engine::client::Behaviour;
 use windtunnel_engine::world::{ClientSpec, Role};
 use windtunnel_samples::shell;
 
-const KINDS: &[&str] = &Behaviour::KINDS;
 /// The kind of an app that does nothing by itself.
 const CLIENT: &str = "client";
 
 /// Parses the line of a new app.
-pub(super) fn app(line_number: u32, line: &str) -> ParseResult<ClientSpec> {
-    let error = |what: String| Diagnostic::new(line_number, what);
-    let words = shell::split(line).ok_or_else(|| error("a quote is not closed".to_owned()))?;
+pub(super) fn app(line: &str) -> Result<ClientSpec, String> {
+    let words = shell::split(line).ok_or("a quote is not closed")?;
     let [name, place, kind, settings @ ..] = words.as_slice() else {
         let form = "NAME CLUSTER[/SERVER] KIND SETTING=VALUE…";
-        return Err(error(format!("an app is written {form}, not {line:?}")));
+        return Err(format!("an app is written {form}, not {line:?}"));
     };
     let (cluster, server) = match place.split_once('/') {
         Some((cluster, server)) => (cluster, Some(server.to_owned())),
@@ -30,34 +29,30 @@ pub(super) fn app(line_number: u32, line: &str) -> ParseResult<ClientSpec> {
         "subscriber" | "config" => Role::Subscriber,
         "service" | "elector" | "counter" | CLIENT => Role::Publisher,
         other => {
-            let kinds = KINDS.iter().copied().chain([CLIENT]);
-            return Err(error(unknown("kind of app", other, kinds)));
+            let kinds = Behaviour::KINDS.into_iter().chain([CLIENT]);
+            return Err(unknown("kind of app", other, kinds));
         }
     };
-    let mut settings = parse_settings(settings).map_err(error)?;
+    let mut settings = parse_settings(settings)?;
     let mut spec = ClientSpec { server, ..ClientSpec::new(name, cluster, role) };
     if kind == CLIENT {
         return match settings.first() {
             None => Ok(spec),
-            Some((name, _)) => {
-                Err(error(format!("a client has no settings, so {name:?} cannot be set")))
-            }
+            Some((name, _)) => Err(format!("a client has no settings, so {name:?} cannot be set")),
         };
     }
     // A publisher without a rate publishes when its button is pressed.
     if kind == "publisher" && !settings.iter().any(|(name, _)| name == "every") {
-        spec.publishes = Some(take_button_settings(&mut settings).map_err(error)?);
+        spec.publishes = Some(take_button_settings(&mut settings)?);
         return match settings.first() {
             None => Ok(spec),
             Some((name, _)) => {
                 let known = ["subject", "text", "every"];
-                Err(error(unknown("setting of a publisher with a button", name, known)))
+                Err(unknown("setting of a publisher with a button", name, known))
             }
         };
     }
-    let behaviour =
-        Behaviour::from_kind(kind).and_then(|defaults| change_settings(&defaults, &settings));
-    spec.behaviour = Some(behaviour.map_err(error)?);
+    spec.behaviour = Some(change_settings(&Behaviour::from_kind(kind)?, &settings)?);
     Ok(spec)
 }
 
@@ -72,20 +67,12 @@ fn take_button_settings(settings: &mut Vec<(String, String)>) -> Result<(String,
 }
 
 /// Parses `APP SETTING=VALUE…`, the line that changes settings of an app.
-pub(super) fn setting_changes(
-    line_number: u32,
-    line: &str,
-) -> ParseResult<(String, Vec<(String, String)>)> {
-    let words = shell::split(line).ok_or(Diagnostic::new(line_number, "a quote is not closed"))?;
-    match words.as_slice() {
-        [app, settings @ ..] if !settings.is_empty() => Ok((
-            app.clone(),
-            parse_settings(settings).map_err(|why| Diagnostic::new(line_number, why))?,
-        )),
-        _ => Err(Diagnostic::new(
-            line_number,
-            format!("settings are changed with APP SETTING=VALUE…, not {line:?}"),
-        )),
+pub(super) fn setting_changes(line: &str) -> Result<ActionKind, String> {
+    match shell::split(line).ok_or("a quote is not closed")?.as_slice() {
+        [app, settings @ ..] if !settings.is_empty() => {
+            Ok(ActionKind::ChangeSettings { app: app.clone(), settings: parse_settings(settings)? })
+        }
+        _ => Err(format!("settings are changed with APP SETTING=VALUE…, not {line:?}")),
     }
 }
 
@@ -104,8 +91,7 @@ mod tests {
     use windtunnel_engine::kernel::{Ratio, Span};
 
     fn behaviour(line: &str) -> Result<Behaviour, String> {
-        let spec = app(1, line).map_err(|error| error.what)?;
-        spec.behaviour.ok_or_else(|| "nothing by itself".to_owned())
+        app(line)?.behaviour.ok_or_else(|| "nothing by itself".to_owned())
     }
 
     #[test]
@@ -145,21 +131,19 @@ mod tests {
 
     #[test]
     fn a_wrong_setting_says_what_would_be_right() {
-        let wrong = |line: &str| behaviour(line).err().unwrap_or_default();
-        assert!(wrong("w us-east worker colour=red").contains("it has running, stream"));
-        assert!(wrong("w us-east worker batch=0").contains("batch must be 1 to"));
-        assert!(
-            wrong("w us-east worker processing=soon")
-                .contains("processing: \"soon\" is not a duration")
-        );
-        assert!(wrong("c us-east config think=1s").contains("no setting \"think\""));
-        assert!(wrong("c us-east config key=.a").contains("invalid key"));
-        assert!(wrong("w us-east waiter").contains("available: publisher, worker"));
-        assert!(wrong("w us-east worker quick").contains("NAME=VALUE"));
-        assert!(
-            wrong("s us-east publisher subject=a rate=3")
-                .contains("available: subject, text, every")
-        );
-        assert!(wrong("s us-east publisher every=1s subject=a..b").contains("not a subject"));
+        for (line, expected) in [
+            ("worker colour=red", "it has running, stream"),
+            ("worker batch=0", "batch must be 1 to"),
+            ("worker processing=soon", "processing: \"soon\" is not a duration"),
+            ("config think=1s", "no setting \"think\""),
+            ("config key=.a", "invalid key"),
+            ("waiter", "available: publisher, worker"),
+            ("worker quick", "NAME=VALUE"),
+            ("publisher subject=a rate=3", "available: subject, text, every"),
+            ("publisher every=1s subject=a..b", "not a subject"),
+        ] {
+            let error = behaviour(&format!("a us-east {line}")).unwrap_err();
+            assert!(error.contains(expected), "{line}: {error}");
+        }
     }
 }

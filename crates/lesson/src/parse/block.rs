@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use crate::condition::{Condition, Query, Value};
-use crate::error::{Diagnostic, ParseResult, unknown};
+use crate::error::{AtLine, Diagnostic, ParseResult, bail, find_named};
 use crate::model::{Choice, DEFAULT_TIMEOUT, Goal, Miss, Part, Prediction, Test, Until};
 use crate::model::{Panel, Show};
 use crate::prose;
@@ -11,7 +11,7 @@ use crate::shown::ShownNames;
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::nats::time::parse_duration;
 
-use super::{Line, action, controls, exercise, snippet, status_table, test};
+use super::{Line, action, controls, exercise, significant_lines, snippet, status_table, test};
 
 /// The names of the blocks that do something. Any other is code to show.
 pub(super) const BLOCKS: &[&str] = &[
@@ -19,17 +19,11 @@ pub(super) const BLOCKS: &[&str] = &[
     "controls", "status",
 ];
 
-/// Returns the lines without blank ones, comments and outer spaces.
-fn significant_lines<'a>(lines: &[Line<'a>]) -> Vec<Line<'a>> {
-    let trimmed = lines.iter().map(|(line_number, line)| (*line_number, line.trim()));
-    trimmed.filter(|(_, line)| !line.is_empty() && !line.starts_with("# ")).collect()
-}
-
 /// Parses what a step shows besides what its items imply: `event NAME WORDS…` and `panel NAME`.
 pub(super) fn show(line_number: u32, lines: &[Line<'_>], show: &mut Show) -> ParseResult<()> {
     let lines = significant_lines(lines);
     if lines.is_empty() {
-        return Err(Diagnostic::new(line_number, "this show block is empty"));
+        bail!(line_number, "this show block is empty");
     }
     for (line, text) in lines {
         if text == "servers" {
@@ -38,35 +32,28 @@ pub(super) fn show(line_number: u32, lines: &[Line<'_>], show: &mut Show) -> Par
         }
         if let Some(names) = text.strip_prefix("streams ") {
             if show.streams.is_some() {
-                return Err(Diagnostic::new(line, "name all streams of a step in one line"));
+                bail!(line, "name all streams of a step in one line");
             }
             show.streams = Some(ShownNames::parse(names, line)?);
             continue;
         }
         if let Some(words) = text.strip_prefix("panel ") {
             let (name, printed) = words.trim().split_once(' ').unwrap_or((words.trim(), ""));
-            let panel = Panel::ALL.iter().find(|(known, _)| *known == name);
-            let known = Panel::ALL.iter().map(|(known, _)| *known);
-            let panel =
-                panel.ok_or_else(|| Diagnostic::new(line, unknown("panel", name, known)))?.1;
+            let panel = find_named("panel", name, Panel::ALL).at_line(line)?;
             if !printed.is_empty() && panel != Panel::Console {
-                return Err(Diagnostic::new(line, "only the console can show a line"));
+                bail!(line, "only the console can show a line");
             }
             show.panels.push(panel);
             show.line =
                 Some(printed.to_owned()).filter(|text| !text.is_empty()).or(show.line.take());
             continue;
         }
-        match Condition::parse(text, line).map_err(|why| Diagnostic::new(line, why))?.into_query() {
+        match Condition::parse(text, line).at_line(line)?.into_query() {
             Some(query @ Query::Event { .. }) => show.events.push(query),
-            _ => {
-                return Err(Diagnostic::new(
-                    line,
-                    format!(
-                        "write event NAME WORDS, panel NAME, streams NAMES or servers, not {text:?}"
-                    ),
-                ));
-            }
+            _ => bail!(
+                line,
+                "write event NAME WORDS, panel NAME, streams NAMES or servers, not {text:?}"
+            ),
         }
     }
     Ok(())
@@ -80,26 +67,20 @@ pub(super) fn read(info: &str, line_number: u32, lines: &[Line<'_>]) -> ParseRes
     }
     let lines = significant_lines(lines);
     if lines.is_empty() {
-        return Err(Diagnostic::new(line_number, format!("this {kind} block is empty")));
+        bail!(line_number, "this {kind} block is empty");
     }
     match kind {
         "run" => {
             let console_client = match rest.trim().split_once('=') {
                 None if rest.trim().is_empty() => None,
                 Some(("as", app)) => Some(app),
-                _ => {
-                    return Err(Diagnostic::new(
-                        line_number,
-                        format!("write run, or run as=APP, not {info:?}"),
-                    ));
-                }
+                _ => bail!(line_number, "write run, or run as=APP, not {info:?}"),
             };
             parse_actions(kind, &lines, console_client)
         }
-        _ if !rest.trim().is_empty() => Err(Diagnostic::new(
-            line_number,
-            format!("a {kind} block takes nothing after its name, not {rest:?}"),
-        )),
+        _ if !rest.trim().is_empty() => {
+            bail!(line_number, "a {kind} block takes nothing after its name, not {rest:?}")
+        }
         "app" | "set" | "fault" => parse_actions(kind, &lines, None),
         "until" => parse_until(line_number, &lines),
         "check" => Ok(Part::Check(parse_conditions(&lines)?)),
@@ -108,7 +89,10 @@ pub(super) fn read(info: &str, line_number: u32, lines: &[Line<'_>]) -> ParseRes
         "controls" => Ok(Part::Controls(Arc::new(controls::read(&lines)?))),
         "status" => Ok(Part::Status(Arc::new(status_table::read(line_number, &lines)?))),
         _ => Ok(Part::Code(
-            lines.iter().map(|line| snippet::read(*line)).collect::<ParseResult<_>>()?,
+            lines
+                .iter()
+                .map(|(line, text)| snippet::read(text).at_line(*line))
+                .collect::<ParseResult<_>>()?,
         )),
     }
 }
@@ -118,18 +102,12 @@ fn parse_actions(
     lines: &[Line<'_>],
     console_client: Option<&str>,
 ) -> ParseResult<Part> {
-    let mut actions = Vec::new();
-    for (line_number, line) in lines {
-        actions.push(action::parse_in_block(kind, *line_number, line, console_client)?);
-    }
-    Ok(Part::Do(actions))
+    let parse = |&(line, text): &Line<'_>| action::parse_in_block(kind, line, text, console_client);
+    lines.iter().map(parse).collect::<ParseResult<_>>().map(Part::Do)
 }
 
 fn parse_conditions(lines: &[Line<'_>]) -> ParseResult<Vec<Condition>> {
-    let read = |(line_number, line): &Line<'_>| {
-        Condition::parse(line, *line_number).map_err(|why| Diagnostic::new(*line_number, why))
-    };
-    lines.iter().map(read).collect()
+    lines.iter().map(|&(line, text)| Condition::parse(text, line).at_line(line)).collect()
 }
 
 /// Removes `within: 30s` from the lines and returns its value, or the default.
@@ -149,7 +127,7 @@ fn parse_until(line_number: u32, lines: &[Line<'_>]) -> ParseResult<Part> {
     let mut lines = lines.to_vec();
     let within = take_within(&mut lines)?;
     if lines.is_empty() {
-        return Err(Diagnostic::new(line_number, "until needs a condition"));
+        bail!(line_number, "until needs a condition");
     }
     Ok(Part::Until(Until { conditions: parse_conditions(&lines)?, within }))
 }
@@ -160,7 +138,7 @@ fn value_of_key<'a>(line: &'a str, key: &str) -> Option<&'a str> {
 }
 
 fn parse_ask(line_number: u32, lines: &[Line<'_>]) -> ParseResult<Part> {
-    let mut question = String::new();
+    let mut question = Vec::new();
     let mut choices = Vec::new();
     let mut expected = None;
     let mut answer = None;
@@ -168,18 +146,13 @@ fn parse_ask(line_number: u32, lines: &[Line<'_>]) -> ParseResult<Part> {
         lines.iter().any(|(_, text)| value_of_key(text, "answer") == Some("author"));
     for &(line, text) in lines {
         if let Some(choice) = text.strip_prefix("- ") {
-            let (is_expected, text) =
-                match (choice.strip_prefix("[x] "), choice.strip_prefix("[ ] ")) {
-                    (Some(text), _) => (true, text.trim()),
-                    (_, Some(text)) => (false, text.trim()),
-                    _ => {
-                        let usage =
-                            "- [x] VALUE: WORDS if it is the engine's answer, otherwise - [ ]";
-                        return Err(Diagnostic::new(line, format!("a choice is written {usage}")));
-                    }
-                };
-            if is_expected && expected.replace(choices.len()).is_some() {
-                return Err(Diagnostic::new(line, "only one choice can be the engine's answer"));
+            let Some((mark @ ("[x] " | "[ ] "), text)) = choice.split_at_checked(4) else {
+                let usage = "- [x] VALUE: WORDS if it is the engine's answer, otherwise - [ ]";
+                bail!(line, "a choice is written {usage}");
+            };
+            let text = text.trim();
+            if mark == "[x] " && expected.replace(choices.len()).is_some() {
+                bail!(line, "only one choice can be the engine's answer");
             }
             let (value, label) = match text.strip_prefix('\'').and_then(|t| t.split_once("': ")) {
                 _ if is_judged_by_author => split_author_choice(text),
@@ -192,19 +165,13 @@ fn parse_ask(line_number: u32, lines: &[Line<'_>]) -> ParseResult<Part> {
             if is_judged_by_author {
                 continue;
             }
-            let condition =
-                Condition::parse(query, line).map_err(|why| Diagnostic::new(line, why))?;
-            let asked = condition.into_query();
+            let asked = Condition::parse(query, line).at_line(line)?.into_query();
             let wrong = "answer must name one value of one thing, without 'not', a comparison or *";
             answer = Some(asked.ok_or_else(|| Diagnostic::new(line, wrong))?);
         } else if choices.is_empty() && answer.is_none() {
-            question.push_str(if question.is_empty() { "" } else { " " });
-            question.push_str(text);
+            question.push(text);
         } else {
-            return Err(Diagnostic::new(
-                line,
-                format!("{text:?} is neither a choice (- [ ] …) nor answer: …"),
-            ));
+            bail!(line, "{text:?} is neither a choice (- [ ] …) nor answer: …");
         }
     }
     let missing = |what: &str| Diagnostic::new(line_number, format!("this ask has no {what}"));
@@ -232,14 +199,10 @@ fn parse_ask(line_number: u32, lines: &[Line<'_>]) -> ParseResult<Part> {
     let is_duplicate =
         |(n, choice): (usize, &Choice)| choices[..n].iter().any(|c| c.value == choice.value);
     if choices.iter().enumerate().any(is_duplicate) {
-        return Err(Diagnostic::new(line_number, "two choices have the same value"));
+        bail!(line_number, "two choices have the same value");
     }
-    Ok(Part::Ask(Prediction {
-        question: prose::parse_inline(&question, line_number)?,
-        expected,
-        answer,
-        choices,
-    }))
+    let question = prose::parse_inline(&question.join(" "), line_number)?;
+    Ok(Part::Ask(Prediction { question, expected, answer, choices }))
 }
 
 /// Returns the value and the label of a choice that the author judges. Its text may contain a colon, so only
@@ -259,25 +222,21 @@ fn parse_goal(line_number: u32, lines: &[Line<'_>]) -> ParseResult<Part> {
     let misses = lines.split_off(first_miss.unwrap_or(lines.len()));
     let misses = misses.chunk_by(|_, (_, next)| miss_reason(next).is_none()).map(parse_miss);
     let misses: Vec<Miss> = misses.collect::<ParseResult<_>>()?;
-    let mut task = String::new();
+    let mut task = Vec::new();
     let mut when = Vec::new();
     let mut hint = None;
     let mut actions = Vec::new();
     for (line, text) in lines {
         if let Some(condition) = value_of_key(text, "when") {
-            when.push(Condition::parse(condition, line).map_err(|why| Diagnostic::new(line, why))?);
+            when.push(Condition::parse(condition, line).at_line(line)?);
         } else if let Some(words) = value_of_key(text, "hint") {
             hint = Some(prose::parse_inline(words, line)?);
         } else if let Some(text) = value_of_key(text, "do") {
             actions.push(action::any(line, text)?);
         } else if when.is_empty() && hint.is_none() && actions.is_empty() {
-            task.push_str(if task.is_empty() { "" } else { " " });
-            task.push_str(text);
+            task.push(text);
         } else {
-            return Err(Diagnostic::new(
-                line,
-                format!("{text:?} is none of when: hint: do: within: miss: dead-end: test:"),
-            ));
+            bail!(line, "{text:?} is none of when: hint: do: within: miss: dead-end: test:");
         }
     }
     let missing = |what: &str| Diagnostic::new(line_number, format!("this goal has no {what}"));
@@ -300,7 +259,7 @@ fn parse_goal(line_number: u32, lines: &[Line<'_>]) -> ParseResult<Part> {
              it, and so can a learner who is stuck",
         ));
     }
-    let task = prose::parse_inline(&task, line_number)?;
+    let task = prose::parse_inline(&task.join(" "), line_number)?;
     Ok(Part::Goal(Goal { task, when, hint, actions, within, misses, exercise: None, tests }))
 }
 
@@ -311,9 +270,7 @@ fn take_tests(lines: &mut Vec<Line<'_>>) -> ParseResult<Vec<Test>> {
     let read = |lines: &[Line<'_>]| {
         let (line, head) = lines[0];
         match value_of_key(head, "test").unwrap_or_default() {
-            "" => {
-                Err(Diagnostic::new(line, "a test needs a name, such as \"test: A server dies\""))
-            }
+            "" => bail!(line, "a test needs a name, such as \"test: A server dies\""),
             name => test::read(name, line, &lines[1..]),
         }
     };
@@ -334,14 +291,11 @@ fn parse_miss(lines: &[Line<'_>]) -> ParseResult<Miss> {
     let mut example = Vec::new();
     for &(line, text) in lines.iter().skip(1) {
         if let Some(condition) = value_of_key(text, "if") {
-            when.push(Condition::parse(condition, line).map_err(|why| Diagnostic::new(line, why))?);
+            when.push(Condition::parse(condition, line).at_line(line)?);
         } else if let Some(text) = value_of_key(text, "try") {
             example.push(action::any(line, text)?);
         } else {
-            return Err(Diagnostic::new(
-                line,
-                format!("{text:?} is neither an if: nor a try: line; misses come last in a goal"),
-            ));
+            bail!(line, "{text:?} is neither an if: nor a try: line; misses come last in a goal");
         }
     }
     if reason.is_empty() || when.is_empty() || example.is_empty() {

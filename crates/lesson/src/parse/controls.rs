@@ -7,7 +7,7 @@ use super::Line;
 use super::choices::{self, Variant};
 use crate::condition::{Condition, Query};
 use crate::controls::{Control, ControlAction, ControlKind, Controls, Requirement, Steps, Switch};
-use crate::error::{Diagnostic, ParseResult, unknown};
+use crate::error::{AtLine, Diagnostic, ParseResult, bail, unknown};
 use crate::shown::ShownNames;
 
 /// The words that begin a control.
@@ -53,13 +53,13 @@ impl Keyword {
     fn parse(head: Entry<'_>) -> ParseResult<Self> {
         let key = head.key;
         if DETAILS.contains(&key) {
-            return Err(
-                head.error(format!("{key} belongs below a control, such as button: Publish"))
-            );
+            bail!(head.line, "{key} belongs below a control, such as button: Publish");
         }
         let known = KEYWORDS.into_iter().map(|(word, _)| word).chain(DETAILS);
         let found = KEYWORDS.into_iter().find(|(word, _)| *word == key);
-        found.map(|(_, keyword)| keyword).ok_or_else(|| head.error(unknown("control", key, known)))
+        found
+            .map(|(_, keyword)| keyword)
+            .ok_or_else(|| Diagnostic::new(head.line, unknown("control", key, known)))
     }
 
     /// Returns the keys of the lines that may follow the first line of such a control.
@@ -117,10 +117,6 @@ impl<'a> Entry<'a> {
         let (key, name) = head.split_once(' ').unwrap_or((head, ""));
         Self { line, key, name: name.trim(), text: text.trim() }
     }
-
-    fn error(self, what: impl Into<String>) -> Diagnostic {
-        Diagnostic::new(self.line, what)
-    }
 }
 
 /// Parses the lines of a block, which has no blank lines or comments any more.
@@ -131,10 +127,7 @@ pub(super) fn read(lines: &[Line<'_>]) -> ParseResult<Controls> {
         let copies = parse_copies(group, &controls)?;
         controls.all.extend(copies);
         if let Some(extra) = controls.all.get(MAX_CONTROLS) {
-            return Err(Diagnostic::new(
-                extra.line,
-                format!("the limit is {MAX_CONTROLS} controls"),
-            ));
+            bail!(extra.line, "the limit is {MAX_CONTROLS} controls");
         }
     }
     if controls.all.iter().all(|control| !control.is_main) {
@@ -159,8 +152,8 @@ fn parse_copies(entries: &[Entry<'_>], above: &Controls) -> ParseResult<Vec<Cont
         return Ok(vec![parse_control(entries)?]);
     };
     let mut copies = Vec::new();
-    for variant in Variant::all(slider.text, above).map_err(|why| slider.error(why))? {
-        let texts = entries.iter().map(|it| variant.fill(it.text).map_err(|why| it.error(why)));
+    for variant in Variant::all(slider.text, above).at_line(slider.line)? {
+        let texts = entries.iter().map(|it| variant.fill(it.text).at_line(it.line));
         let texts: Vec<String> = texts.collect::<ParseResult<_>>()?;
         let filled: Vec<Entry<'_>> =
             entries.iter().zip(&texts).map(|(entry, text)| Entry { text, ..*entry }).collect();
@@ -178,15 +171,7 @@ fn parse_copies(entries: &[Entry<'_>], above: &Controls) -> ParseResult<Vec<Cont
 fn parse_control(entries: &[Entry<'_>]) -> ParseResult<Control> {
     let (head, details) = (entries[0], &entries[1..]);
     let keyword = Keyword::parse(head)?;
-    let allowed = keyword.allowed_details();
-    if let Some(wrong) = details.iter().find(|it| !allowed.contains(&it.key)) {
-        let has = if allowed.is_empty() { "none".to_owned() } else { allowed.join(", ") };
-        return Err(wrong.error(format!("a {} has no {} line; it has {has}", head.key, wrong.key)));
-    }
-    let mut conditions = details.iter().filter(|entry| matches!(entry.key, "when" | "value"));
-    if let Some(extra) = conditions.nth(MAX_CONDITIONS) {
-        return Err(extra.error(format!("the limit is {MAX_CONDITIONS} conditions per control")));
-    }
+    check_details(keyword, head, details)?;
     let find = |key: &str| details.iter().find(|entry| entry.key == key).copied();
     let (text, start) = match head.text.split_once(" = ") {
         Some((text, start)) if keyword.shows_value() => (text, start.trim()),
@@ -200,24 +185,21 @@ fn parse_control(entries: &[Entry<'_>]) -> ParseResult<Control> {
         Keyword::Button => (ControlKind::Button, text),
         Keyword::File => (ControlKind::File, text),
         Keyword::Field => (ControlKind::Field, text),
-        Keyword::Slider => parse_slider(text.trim()).map_err(|why| head.error(why))?,
+        Keyword::Slider => parse_slider(text.trim()).at_line(head.line)?,
         Keyword::Switch => parse_switch(head, details, &actions)?,
     };
     let initial_value = match &kind {
         ControlKind::Slider(steps) if start.is_empty() => steps.all()[0].value.clone(),
         _ => start.to_owned(),
     };
+    let query = if keyword.shows_value() { find("value") } else { None };
     let control = Control {
         line: head.line,
         kind,
         name,
         label: label.trim().to_owned(),
         start: initial_value,
-        query: if keyword.shows_value() {
-            find("value").map(parse_query).transpose()?
-        } else {
-            None
-        },
+        query: query.map(parse_query).transpose()?,
         actions,
         otherwise: find("else").map(|entry| entry.text.to_owned()),
         is_main: find("main").is_some(),
@@ -226,13 +208,28 @@ fn parse_control(entries: &[Entry<'_>]) -> ParseResult<Control> {
         shown_when: parse_each(details, "when", parse_requirement)?,
     };
     if control.query.is_some() && !start.is_empty() {
-        return Err(head.error(format!(
+        bail!(
+            head.line,
             "this control reads its value from the simulation; remove = {start}, and set that value in \
              the setup"
-        )));
+        );
     }
-    check_complete(&control).map_err(|why| head.error(why))?;
+    check_complete(&control).at_line(head.line)?;
     Ok(control)
+}
+
+/// Checks the kinds and the number of the lines below a control.
+fn check_details(keyword: Keyword, head: Entry<'_>, details: &[Entry<'_>]) -> ParseResult<()> {
+    let allowed = keyword.allowed_details();
+    if let Some(wrong) = details.iter().find(|it| !allowed.contains(&it.key)) {
+        let has = if allowed.is_empty() { "none".to_owned() } else { allowed.join(", ") };
+        bail!(wrong.line, "a {} has no {} line; it has {has}", head.key, wrong.key);
+    }
+    let mut conditions = details.iter().filter(|entry| matches!(entry.key, "when" | "value"));
+    if let Some(extra) = conditions.nth(MAX_CONDITIONS) {
+        bail!(extra.line, "the limit is {MAX_CONDITIONS} conditions per control");
+    }
+    Ok(())
 }
 
 /// Returns the name of a control that has a value, and checks that the others have none.
@@ -241,13 +238,14 @@ fn parse_name(keyword: Keyword, head: Entry<'_>) -> ParseResult<String> {
     let is_valid = name.starts_with(|first: char| first.is_ascii_alphabetic())
         && name.chars().all(|it| it.is_ascii_alphanumeric() || it == '-' || it == '_');
     if keyword.has_name() && !is_valid {
-        return Err(head.error(format!(
+        bail!(
+            head.line,
             "write {key} NAME: LABEL, where NAME begins with A–Z or a–z, and \
             contains only those, 0–9, _ and -"
-        )));
+        );
     }
     if !keyword.has_name() && !name.is_empty() {
-        return Err(head.error(format!("a {key} has no name; write {key}: LABEL")));
+        bail!(head.line, "a {key} has no name; write {key}: LABEL");
     }
     Ok(name.to_owned())
 }
@@ -262,7 +260,7 @@ fn parse_each<T>(
 }
 
 fn parse_action(entry: Entry<'_>) -> ParseResult<ControlAction> {
-    ControlAction::parse(entry.text, entry.line).map_err(|why| entry.error(why))
+    ControlAction::parse(entry.text, entry.line).at_line(entry.line)
 }
 
 /// Parses `Latency, 0ms to 2s`. Returns the slider and its label.
@@ -280,7 +278,7 @@ fn parse_switch<'a>(
     let on_when = parse_each(details, "value", parse_condition)?;
     let off = parse_each(details, "off", parse_action)?;
     if on_when.is_empty() || off.is_empty() || on.is_empty() {
-        return Err(head.error("a switch needs value: CONDITION, on: COMMAND and off: COMMAND"));
+        bail!(head.line, "a switch needs value: CONDITION, on: COMMAND and off: COMMAND");
     }
     let (label, label_when_on) = match head.text.split_once(" / ") {
         Some((when_off, when_on)) => (when_off, Some(when_on.trim().to_owned())),
@@ -291,12 +289,13 @@ fn parse_switch<'a>(
 
 /// Parses a line `value:` or `when:` as a condition.
 fn parse_condition(value: Entry<'_>) -> ParseResult<Condition> {
-    let condition = Condition::parse(value.text, value.line).map_err(|why| value.error(why))?;
+    let condition = Condition::parse(value.text, value.line).at_line(value.line)?;
     if !condition.queries().all(Query::is_quick_state) {
-        return Err(value.error(
+        bail!(
+            value.line,
             "a control shows the state of a thing; it cannot show events, results, or a wildcard over all \
-             messages, keys or objects",
-        ));
+             messages, keys or objects"
+        );
     }
     Ok(condition)
 }
@@ -304,13 +303,13 @@ fn parse_condition(value: Entry<'_>) -> ParseResult<Condition> {
 /// Parses the line `value:` of a field or a slider.
 fn parse_query(value: Entry<'_>) -> ParseResult<Query> {
     let wrong = "value asks for one value, such as stream ORDERS max-messages: no comparison, no *";
-    parse_condition(value)?.into_query().ok_or_else(|| value.error(wrong))
+    parse_condition(value)?.into_query().ok_or_else(|| Diagnostic::new(value.line, wrong))
 }
 
 /// Parses the line `setting: max_msgs`.
 fn parse_setting(entry: Entry<'_>) -> ParseResult<String> {
     if entry.text.is_empty() || entry.text.contains(char::is_whitespace) {
-        return Err(entry.error("write the NATS field name, such as setting: max_msgs"));
+        bail!(entry.line, "write the NATS field name, such as setting: max_msgs");
     }
     Ok(entry.text.to_owned())
 }
@@ -326,7 +325,7 @@ fn parse_requirement(entry: Entry<'_>) -> ParseResult<Requirement> {
 /// Checks that the choices which a control requires can be made with these controls.
 fn check_choices(control: &Control, controls: &Controls) -> ParseResult<()> {
     for choice in control.required_choices() {
-        choices::check(choice, controls).map_err(|why| Diagnostic::new(control.line, why))?;
+        choices::check(choice, controls).at_line(control.line)?;
     }
     Ok(())
 }
@@ -365,8 +364,7 @@ fn check_names(controls: &Controls) -> ParseResult<()> {
     for (index, control) in controls.all.iter().enumerate() {
         let may_share = control.name.is_empty() || control.kind == ControlKind::File;
         if !may_share && controls.named(&control.name) != Some(index) {
-            let what = format!("another control is already named {}", control.name);
-            return Err(Diagnostic::new(control.line, what));
+            bail!(control.line, "another control is already named {}", control.name);
         }
     }
     Ok(())
@@ -391,9 +389,9 @@ fn check_commands(controls: &Controls) -> ParseResult<()> {
         let Ok(example) = template.fill(&examples) else { continue };
         match console::parse(&example) {
             Ok(console::Parsed::Run(_)) => {}
-            Ok(_) => return Err(Diagnostic::new(*line, "this line does nothing")),
+            Ok(_) => bail!(*line, "this line does nothing"),
             Err(_) if console::parse(&format!("fault {example}")).is_ok() => {
-                return Err(Diagnostic::new(*line, format!("write fault {example}")));
+                bail!(*line, "write fault {example}")
             }
             Err(why) => return Err(Diagnostic::new(*line, super::action::usage_error(&why))),
         }

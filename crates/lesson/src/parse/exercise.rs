@@ -1,24 +1,19 @@
 //! The `program` block: a task, its test, the code to repair and a solution.
 
-use crate::error::{Diagnostic, ParseResult, unknown};
+use crate::error::{AtLine, Diagnostic, ParseResult, bail, find_named};
 use crate::model::{DEFAULT_TIMEOUT, Exercise, Goal, Part};
 use crate::prose;
 use windtunnel_engine::client::user_program::Language;
 
-use super::{Line, test};
+use super::{Line, significant_lines, test};
 
 const START_MARKER: &str = "--- start";
 const SOLUTION_MARKER: &str = "--- solution";
 
 /// Parses the block from the word after `program`, the number of that line, and the lines inside.
 pub(super) fn read(language: &str, line_number: u32, lines: &[Line<'_>]) -> ParseResult<Part> {
-    let known = [Language::Python, Language::JavaScript];
-    let Some(language) = known.into_iter().find(|known| known.name() == language) else {
-        return Err(Diagnostic::new(
-            line_number,
-            unknown("language", language, known.map(Language::name)),
-        ));
-    };
+    let known = [Language::Python, Language::JavaScript].map(|it| (it.name(), it));
+    let language = find_named("language", language, known).at_line(line_number)?;
     let missing =
         |what: &str| Diagnostic::new(line_number, format!("this program block has no {what}"));
     let (head, code) =
@@ -29,8 +24,7 @@ pub(super) fn read(language: &str, line_number: u32, lines: &[Line<'_>]) -> Pars
     let mut hint = None;
     let mut app = None;
     let mut test_lines = Vec::new();
-    let head = head.iter().map(|(line, text)| (*line, text.trim()));
-    for (line, text) in head.filter(|(_, text)| !text.is_empty() && !text.starts_with("# ")) {
+    for (line, text) in significant_lines(head) {
         let (key, value) = text.split_once(':').unwrap_or_default();
         let has_keys = app.is_some() || hint.is_some() || !test_lines.is_empty();
         match key {
@@ -83,9 +77,6 @@ fn parse_app(line: u32, text: &str) -> ParseResult<(String, Option<String>)> {
     match text.split_whitespace().collect::<Vec<_>>()[..] {
         [name] => Ok((name.to_owned(), None)),
         [name, cluster] => Ok((name.to_owned(), Some(cluster.to_owned()))),
-        _ => Err(Diagnostic::new(
-            line,
-            format!("write app: NAME, or app: NAME CLUSTER, not {text:?}"),
-        )),
+        _ => bail!(line, "write app: NAME, or app: NAME CLUSTER, not {text:?}"),
     }
 }

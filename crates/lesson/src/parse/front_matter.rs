@@ -1,6 +1,6 @@
 //! Parses the front matter: a lesson's title, and the world it begins in.
 
-use crate::error::{Diagnostic, ParseResult, unknown};
+use crate::error::{AtLine, Diagnostic, ParseResult, bail, find_named, unknown};
 use crate::model::Lesson;
 use crate::playground;
 use windtunnel_console::parse_bytes;
@@ -46,35 +46,45 @@ const KEYS: &[&str] = &[
 pub(super) fn read(file: &str, lines: &[Line<'_>], is_playground: bool) -> ParseResult<Lesson> {
     let entries = parse_settings(lines)?;
     let find = |key: &str| entries.iter().find(|entry| entry.key == key);
-    let require = |key: &str| {
-        find(key).ok_or_else(|| {
-            Diagnostic::new(1, format!("the front matter has no {key}; write {key}: …"))
-        })
-    };
-    let text = |key: &str| {
-        let entry = require(key)?;
-        if entry.value.is_empty() {
-            return Err(Diagnostic::new(entry.line, format!("{key} needs a value on its line")));
-        }
-        Ok(unquoted(entry.value).to_owned())
-    };
-    let number = |key: &str| {
-        let text = text(key)?;
-        let line = require(key)?.line;
-        text.parse::<u32>().ok().filter(|number| (1..1000).contains(number)).ok_or_else(|| {
-            Diagnostic::new(line, format!("{key} must be a number from 1 to 999, not {text:?}"))
-        })
-    };
+    let text = |key: &str| require(&entries, key)?.text();
     let flag = |key: &str| match find(key) {
         None | Some(Setting { value: "no", .. }) => Ok(false),
         Some(Setting { value: "yes", .. }) => Ok(true),
-        Some(Setting { line, value, .. }) => {
-            Err(Diagnostic::new(*line, format!("{key} must be yes or no, not {value:?}")))
-        }
+        Some(Setting { line, value, .. }) => bail!(*line, "{key} must be yes or no, not {value:?}"),
     };
+    let topology = parse_topology(&entries, is_playground)?;
+    let mut setup = Vec::new();
+    for (line_number, line) in find("setup").map_or(&[][..], |entry| &entry.below) {
+        setup.push(action::typed(*line_number, line.trim(), None)?);
+    }
+    Ok(Lesson {
+        file: file.into(),
+        outline: 0,
+        is_third_party: false,
+        is_playground,
+        lessons: find("lessons").map_or(Vec::new(), |entry| {
+            entry.value.split_whitespace().map(str::to_owned).collect()
+        }),
+        title: text("title")?,
+        summary: text("summary")?,
+        lang: find("lang").map(|entry| language_tag(entry.line, text("lang")?)).transpose()?,
+        takeaway: find("takeaway").map_or(Ok(String::new()), Setting::text)?,
+        docs: find("docs").map(web_address).transpose()?,
+        minutes: find("minutes").map_or(Ok(1), Setting::number)?,
+        is_demonstration: flag("demonstration")?,
+        shows_servers: flag("servers")?,
+        topology,
+        setup,
+        steps: Vec::new(),
+    })
+}
+
+/// Parses the keys that describe the world in which a lesson begins.
+fn parse_topology(entries: &[Setting<'_>], is_playground: bool) -> ParseResult<Topology> {
+    let find = |key: &str| entries.iter().find(|entry| entry.key == key);
     let mut topology = match find("scene") {
         Some(entry) => parse_scene(entry, find("topology"))?,
-        None => parse_clusters(require("topology")?)?,
+        None => parse_clusters(require(entries, "topology")?)?,
     };
     if let Some(entry) = find("seed") {
         topology.seed = entry.value.parse().map_err(|_| {
@@ -96,41 +106,35 @@ pub(super) fn read(file: &str, lines: &[Line<'_>], is_playground: bool) -> Parse
         add_apps(entry, &mut topology)?;
     }
     add_consoles(&mut topology);
-    topology.validate().map_err(|why| {
-        Diagnostic::new(require("topology").map_or(1, |e| e.line), why.to_string())
-    })?;
-    let mut setup = Vec::new();
-    for (line_number, line) in find("setup").map_or(&[][..], |entry| &entry.below) {
-        setup.push(action::typed(*line_number, line.trim(), None)?);
+    topology.validate().at_line(find("topology").map_or(1, |entry| entry.line))?;
+    Ok(topology)
+}
+
+fn require<'a>(entries: &'a [Setting<'a>], key: &str) -> ParseResult<&'a Setting<'a>> {
+    let found = entries.iter().find(|entry| entry.key == key);
+    found.ok_or_else(|| format!("the front matter has no {key}; write {key}: …")).at_line(1)
+}
+
+impl Setting<'_> {
+    fn text(&self) -> ParseResult<String> {
+        if self.value.is_empty() {
+            bail!(self.line, "{} needs a value on its line", self.key);
+        }
+        Ok(unquoted(self.value).to_owned())
     }
-    Ok(Lesson {
-        file: file.into(),
-        outline: 0,
-        is_third_party: false,
-        is_playground,
-        lessons: find("lessons").map_or(Vec::new(), |entry| {
-            entry.value.split_whitespace().map(str::to_owned).collect()
-        }),
-        title: text("title")?,
-        summary: text("summary")?,
-        lang: find("lang").map(|entry| language_tag(entry.line, text("lang")?)).transpose()?,
-        takeaway: find("takeaway").map_or(Ok(String::new()), |_| text("takeaway"))?,
-        docs: find("docs").map(web_address).transpose()?,
-        minutes: find("minutes").map_or(Ok(1), |_| number("minutes"))?,
-        is_demonstration: flag("demonstration")?,
-        shows_servers: flag("servers")?,
-        topology,
-        setup,
-        steps: Vec::new(),
-    })
+
+    fn number(&self) -> ParseResult<u32> {
+        let text = self.text()?;
+        match text.parse() {
+            Ok(number @ 1..1000) => Ok(number),
+            _ => bail!(self.line, "{} must be a number from 1 to 999, not {text:?}", self.key),
+        }
+    }
 }
 
 fn web_address(Setting { line, key, value, .. }: &Setting<'_>) -> ParseResult<String> {
     if !value.starts_with("https://") {
-        return Err(Diagnostic::new(
-            *line,
-            format!("{key} must begin with https://, not {value:?}"),
-        ));
+        bail!(*line, "{key} must begin with https://, not {value:?}");
     }
     Ok((*value).to_owned())
 }
@@ -144,8 +148,7 @@ fn language_tag(line: u32, tag: String) -> ParseResult<String> {
     };
     let mut parts = tag.split('-');
     if !parts.next().is_some_and(is_language) || !parts.all(is_subtag) {
-        let what = format!("lang must be a language tag such as de or pt-BR, not {tag:?}");
-        return Err(Diagnostic::new(line, what));
+        bail!(line, "lang must be a language tag such as de or pt-BR, not {tag:?}");
     }
     Ok(tag)
 }
@@ -159,12 +162,7 @@ fn parse_settings<'a>(lines: &[Line<'a>]) -> ParseResult<Vec<Setting<'a>>> {
         if line.starts_with(' ') {
             match entries.last_mut() {
                 Some(entry) => entry.below.push((line_number, line)),
-                None => {
-                    return Err(Diagnostic::new(
-                        line_number,
-                        "an indented line belongs below a key",
-                    ));
-                }
+                None => bail!(line_number, "an indented line belongs below a key"),
             }
             continue;
         }
@@ -173,7 +171,7 @@ fn parse_settings<'a>(lines: &[Line<'a>]) -> ParseResult<Vec<Setting<'a>>> {
             return Err(Diagnostic::new(line_number, unknown("key", key, KEYS.iter().copied())));
         }
         if entries.iter().any(|entry| entry.key == key) {
-            return Err(Diagnostic::new(line_number, format!("{key} appears twice")));
+            bail!(line_number, "{key} appears twice");
         }
         entries.push(Setting { line: line_number, key, value, below: Vec::new() });
     }
@@ -184,19 +182,14 @@ fn parse_settings<'a>(lines: &[Line<'a>]) -> ParseResult<Vec<Setting<'a>>> {
 fn parse_key_value(line_number: u32, line: &str) -> ParseResult<(&str, &str)> {
     match line.trim().split_once(':') {
         Some((key, value)) => Ok((key.trim(), value.trim())),
-        None => {
-            Err(Diagnostic::new(line_number, format!("write key: value, not {:?}", line.trim())))
-        }
+        None => bail!(line_number, "write key: value, not {:?}", line.trim()),
     }
 }
 
 /// Parses `whole-picture`: the world of a scene, with everything in it.
 fn parse_scene(entry: &Setting<'_>, topology: Option<&Setting<'_>>) -> ParseResult<Topology> {
     if let Some(topology) = topology {
-        return Err(Diagnostic::new(
-            topology.line,
-            "a scene already has a topology; remove either scene or topology",
-        ));
+        bail!(topology.line, "a scene already has a topology; remove either scene or topology");
     }
     scenes::named(entry.value).ok_or_else(|| {
         let known = scenes::ALL.iter().map(|scene| scene.name);
@@ -211,18 +204,15 @@ fn parse_clusters(entry: &Setting<'_>) -> ParseResult<Topology> {
         let (name, servers) = parse_key_value(line_number, line)?;
         let servers: Vec<&str> = servers.split_whitespace().collect();
         let single = Topology::single(name, &servers);
-        single.validate().map_err(|why| Diagnostic::new(line_number, why.to_string()))?;
+        single.validate().at_line(line_number)?;
         match &mut topology {
             None => topology = Some(single),
             Some(topology) => topology.clusters.extend(single.clusters),
         }
     }
-    topology.ok_or_else(|| {
-        Diagnostic::new(
-            entry.line,
-            "below topology, write a line for each cluster: us-east: n1 n2 n3",
-        )
-    })
+    topology
+        .ok_or("below topology, write a line for each cluster: us-east: n1 n2 n3")
+        .at_line(entry.line)
 }
 
 /// Parses a line for each link between clusters. Each JetStream with a leaf link gets a domain, which has the
@@ -241,7 +231,7 @@ fn add_links(entry: &Setting<'_>, topology: &mut Topology) -> ParseResult<()> {
         }
     }
     // Gateways must form a full mesh, so they are checked only after all have been added.
-    topology.validate().map_err(|why| Diagnostic::new(entry.line, why.to_string()))?;
+    topology.validate().at_line(entry.line)?;
     for (line_number, link) in leafs {
         let ends = topology.clusters_with_ids();
         let ends = ends.filter(|(_, cluster)| link.other_end(&cluster.name).is_some());
@@ -254,7 +244,7 @@ fn add_links(entry: &Setting<'_>, topology: &mut Topology) -> ParseResult<()> {
             }
         }
         topology.links.push(link);
-        topology.validate().map_err(|why| Diagnostic::new(line_number, why.to_string()))?;
+        topology.validate().at_line(line_number)?;
     }
     Ok(())
 }
@@ -263,12 +253,8 @@ fn add_links(entry: &Setting<'_>, topology: &mut Topology) -> ParseResult<()> {
 /// subjects. With the word `gateway`, it is a gateway between the two.
 fn parse_link(line_number: u32, line: &str) -> ParseResult<ClusterLink> {
     let (ends, rest) = parse_key_value(line_number, line)?;
-    let usage_error = || {
-        Diagnostic::new(
-            line_number,
-            format!("write LEAF HUB: 45ms, or A B: 45ms gateway, not {:?}", line.trim()),
-        )
-    };
+    let usage = format!("write LEAF HUB: 45ms, or A B: 45ms gateway, not {:?}", line.trim());
+    let usage_error = || Diagnostic::new(line_number, &usage);
     let (from, to) = ends.split_once(' ').ok_or_else(usage_error)?;
     let mut link = ClusterLink::leaf(from, to.trim());
     for word in rest.split_whitespace() {
@@ -293,30 +279,19 @@ fn set_latencies(entry: &Setting<'_>, topology: &mut Topology) -> ParseResult<()
         let (target, value) = parse_key_value(line_number, line)?;
         let (value, bandwidth) = value.split_once(" bandwidth=").unwrap_or((value, "0"));
         let bytes = parse_bytes(bandwidth).and_then(|bytes| u64::try_from(bytes).ok());
-        let bandwidth = bytes.ok_or_else(|| {
-            Diagnostic::new(
-                line_number,
-                format!("a bandwidth is written 512KiB, not {bandwidth:?}"),
-            )
-        })?;
-        let span = parse_duration(value).map(Span).ok_or_else(|| {
-            Diagnostic::new(
-                line_number,
-                format!("a latency is written 500us or 84ms, not {value:?}"),
-            )
-        })?;
+        let Some(bandwidth) = bytes else {
+            bail!(line_number, "a bandwidth is written 512KiB, not {bandwidth:?}");
+        };
+        let Some(span) = parse_duration(value).map(Span) else {
+            bail!(line_number, "a latency is written 500us or 84ms, not {value:?}");
+        };
         let (name, is_for_apps) = match target.strip_suffix(" apps") {
             Some(name) => (name, true),
             None => (target, false),
         };
-        let names: Vec<String> = topology.clusters.iter().map(|c| c.name.clone()).collect();
-        let found = topology.clusters.iter_mut().find(|cluster| cluster.name == name);
-        let Some(cluster) = found else {
-            return Err(Diagnostic::new(
-                line_number,
-                unknown("cluster", name, names.iter().map(String::as_str)),
-            ));
-        };
+        let ids = topology.clusters.iter().zip(0_usize..).map(|(it, id)| (it.name.as_str(), id));
+        let id = find_named("cluster", name, ids).at_line(line_number)?;
+        let cluster = &mut topology.clusters[id];
         let link = if is_for_apps { &mut cluster.access } else { &mut cluster.route };
         *link = LinkSpec { bandwidth, ..LinkSpec::latency(span) };
     }
@@ -327,8 +302,8 @@ fn set_latencies(entry: &Setting<'_>, topology: &mut Topology) -> ParseResult<()
 fn add_apps(entry: &Setting<'_>, topology: &mut Topology) -> ParseResult<()> {
     for &(line_number, line) in &entry.below {
         let (name, rest) = parse_key_value(line_number, line)?;
-        let spec = topology.with_cluster(app::app(line_number, &format!("{name} {rest}"))?);
-        topology.clients.push(spec.map_err(|why| Diagnostic::new(line_number, why.to_string()))?);
+        let spec = app::app(&format!("{name} {rest}")).at_line(line_number)?;
+        topology.clients.push(topology.with_cluster(spec).at_line(line_number)?);
     }
     Ok(())
 }

@@ -6,7 +6,7 @@ use std::vec::IntoIter;
 use pulldown_cmark::{CodeBlockKind, Event, Tag, TagEnd};
 
 use super::block::BLOCKS;
-use crate::error::{Diagnostic, ParseResult};
+use crate::error::{Diagnostic, ParseResult, bail};
 use crate::prose::{Block, NO_HTML, StyledText, read_inline};
 
 /// The most lists and quotations inside each other. It limits all recursion over blocks.
@@ -23,8 +23,7 @@ struct Reader<'a>(Peekable<IntoIter<(Event<'a>, u32)>>);
 pub(super) fn read(events: Vec<(Event<'_>, u32)>) -> ParseResult<Option<Block>> {
     let mut elements = events.iter().filter(|(event, _)| matches!(event, Event::Start(_)));
     if let Some((_, line)) = elements.nth(MAX_ELEMENTS + 1) {
-        let what = format!("the limit is {MAX_ELEMENTS} list items, cells and styles in a block");
-        return Err(Diagnostic::new(*line, what));
+        bail!(*line, "the limit is {MAX_ELEMENTS} list items, cells and styles in a block");
     }
     Reader(events.into_iter().peekable()).block(0)
 }
@@ -43,8 +42,7 @@ impl Reader<'_> {
             Event::Start(Tag::Paragraph) => Block::Paragraph(self.words_to_end()?),
             Event::Start(Tag::Heading { .. }) => Block::Heading(self.words_to_end()?),
             Event::Start(Tag::List(_) | Tag::BlockQuote(_)) if depth == MAX_DEPTH => {
-                let what = format!("the limit is {MAX_DEPTH} nested lists and quotations");
-                return Err(Diagnostic::new(line, what));
+                bail!(line, "the limit is {MAX_DEPTH} nested lists and quotations")
             }
             Event::Start(Tag::List(start)) => {
                 Block::List { start, points: self.children(|point| point.blocks(depth + 1))? }
@@ -82,19 +80,17 @@ impl Reader<'_> {
     fn code(&mut self, kind: &CodeBlockKind<'_>, line: u32) -> ParseResult<Block> {
         let language = language(kind).to_owned();
         if BLOCKS.contains(&language.as_str()) {
-            let what =
-                format!("a {language} block cannot be in a list or a quotation; do not indent it");
-            return Err(Diagnostic::new(line, what));
+            bail!(line, "a {language} block cannot be in a list or a quotation; do not indent it");
         }
         let is_near = |name: &&&str| strsim::osa_distance(name, &language.to_lowercase()) <= 1;
         if let Some(meant) = BLOCKS.iter().find(is_near)
             && !LOOKALIKES.contains(&language.as_str())
         {
-            let what = format!(
+            bail!(
+                line,
                 "did you mean {meant}? To show {language:?} as code, set the block's \
                     language to text"
             );
-            return Err(Diagnostic::new(line, what));
         }
         let mut text = String::new();
         while let Some((Event::Text(piece), _)) = self.0.next() {

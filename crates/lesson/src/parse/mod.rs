@@ -65,5 +65,11 @@ fn read(file: &str, text: &str) -> Result<Lesson, Vec<Diagnostic>> {
     }
 }
 
+/// Returns the lines without blank ones, comments and outer spaces.
+fn significant_lines<'a>(lines: &[Line<'a>]) -> Vec<Line<'a>> {
+    let trimmed = lines.iter().map(|(line_number, line)| (*line_number, line.trim()));
+    trimmed.filter(|(_, line)| !line.is_empty() && !line.starts_with("# ")).collect()
+}
+
 #[cfg(test)]
 mod tests;

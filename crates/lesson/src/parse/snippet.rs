@@ -1,10 +1,8 @@
 //! Parses the calls that a `code` block shows.
 
-use crate::error::{Diagnostic, ParseResult, unknown};
+use crate::error::{find_named, unknown};
 use windtunnel_engine::nats::subject::is_valid_pattern;
 use windtunnel_samples::{KeyCall, ObjectCall, Snippet, WorkAnswer};
-
-use super::Line;
 
 const SNIPPETS: &[&str] = &[
     "stream",
@@ -21,31 +19,25 @@ const SNIPPETS: &[&str] = &[
 ];
 
 /// Parses one call.
-pub(super) fn read((line_number, line): Line<'_>) -> ParseResult<Snippet> {
+pub(super) fn read(line: &str) -> Result<Snippet, String> {
     let words: Vec<&str> = line.split_whitespace().collect();
     // A cluster that is left out is empty.
     let path = |path: &str| match path.split('/').collect::<Vec<_>>()[..] {
         [cluster, name] => Ok((cluster.to_owned(), name.to_owned())),
         [name] => Ok((String::new(), name.to_owned())),
-        _ => Err(Diagnostic::new(
-            line_number,
-            format!("{path:?} does not have the form CLUSTER/STREAM"),
-        )),
+        _ => Err(format!("{path:?} does not have the form CLUSTER/STREAM")),
     };
     let consumer_path = |at: &str| match at.rsplit_once('/') {
         Some((stream, name)) => {
             path(stream).map(|(cluster, stream)| (cluster, stream, name.to_owned()))
         }
-        None => Err(Diagnostic::new(
-            line_number,
-            format!("{at:?} does not have the form CLUSTER/STREAM/CONSUMER"),
-        )),
+        None => Err(format!("{at:?} does not have the form CLUSTER/STREAM/CONSUMER")),
     };
     let subject = |subject: &str| {
         if is_valid_pattern(subject) {
             return Ok(subject.to_owned());
         }
-        Err(Diagnostic::new(line_number, format!("{subject:?} is not a subject")))
+        Err(format!("{subject:?} is not a subject"))
     };
     match words.as_slice() {
         ["stream", at] => path(at).map(|(cluster, name)| Snippet::Stream { cluster, name }),
@@ -56,52 +48,40 @@ pub(super) fn read((line_number, line): Line<'_>) -> ParseResult<Snippet> {
         ["work", at, answer @ ..] => {
             let (_, stream, consumer) = consumer_path(at)?;
             let answer = answer.first().copied().unwrap_or("ack");
-            let answer = find_named(line_number, "answer", answer, &WorkAnswer::ALL)?;
+            let answer = find_named("answer", answer, WorkAnswer::ALL)?;
             Ok(Snippet::Work { stream, consumer, answer })
         }
         ["publish", pattern] => Ok(Snippet::Publish { subject: subject(pattern)? }),
         ["subscribe", pattern] => Ok(Snippet::Subscribe { subject: subject(pattern)? }),
         ["get", at, sequence] => {
             let (cluster, stream) = path(at)?;
-            let sequence = sequence.parse().map_err(|_| {
-                Diagnostic::new(line_number, format!("{sequence:?} is not a sequence number"))
-            })?;
+            let sequence =
+                sequence.parse().map_err(|_| format!("{sequence:?} is not a sequence number"))?;
             Ok(Snippet::Get { cluster, stream, sequence })
         }
         ["info", at] => path(at).map(|(cluster, stream)| Snippet::Info { cluster, stream }),
         ["bucket", at] => path(at).map(|(cluster, bucket)| Snippet::Bucket { cluster, bucket }),
         ["key", at, key, "get", revision] => {
             let (cluster, bucket) = path(at)?;
-            let wrong = |_| Diagnostic::new(line_number, format!("{revision:?} is not a revision"));
+            let wrong = |_| format!("{revision:?} is not a revision");
             let call = KeyCall::GetRevision(revision.parse().map_err(wrong)?);
             Ok(Snippet::Key { cluster, bucket, key: (*key).to_owned(), call })
         }
         ["key", at, key, call] => {
             let (cluster, bucket) = path(at)?;
-            let call = find_named(line_number, "call of a bucket", call, &KeyCall::ALL)?;
+            let call = find_named("call of a bucket", call, KeyCall::ALL)?;
             Ok(Snippet::Key { cluster, bucket, key: (*key).to_owned(), call })
         }
         ["store", at] => path(at).map(|(cluster, store)| Snippet::Store { cluster, store }),
         ["object", at, name, call] => {
             let (cluster, store) = path(at)?;
-            let call = find_named(line_number, "call of a store", call, &ObjectCall::ALL)?;
+            let call = find_named("call of a store", call, ObjectCall::ALL)?;
             Ok(Snippet::Object { cluster, store, name: (*name).to_owned(), call })
         }
-        [word, ..] if SNIPPETS.contains(word) => Err(Diagnostic::new(
-            line_number,
-            format!("{line:?} is not complete; see the guide under Format"),
-        )),
-        [word, ..] => {
-            Err(Diagnostic::new(line_number, unknown("call", word, SNIPPETS.iter().copied())))
+        [word, ..] if SNIPPETS.contains(word) => {
+            Err(format!("{line:?} is not complete; see the guide under Format"))
         }
-        [] => Err(Diagnostic::new(line_number, "a call is missing")),
+        [word, ..] => Err(unknown("call", word, SNIPPETS.iter().copied())),
+        [] => Err("a call is missing".to_owned()),
     }
-}
-
-/// Returns the item with this name.
-fn find_named<T: Copy>(line: u32, what: &str, name: &str, options: &[(&str, T)]) -> ParseResult<T> {
-    let known = options.iter().find(|(known, _)| *known == name).map(|(_, option)| *option);
-    known.ok_or_else(|| {
-        Diagnostic::new(line, unknown(what, name, options.iter().map(|(name, _)| *name)))
-    })
 }

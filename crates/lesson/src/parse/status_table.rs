@@ -1,7 +1,7 @@
 //! Parses a `status` block: a title, and then a line for each row, with its cells below it.
 
 use super::Line;
-use crate::error::{Diagnostic, ParseResult};
+use crate::error::{AtLine, Diagnostic, ParseResult, bail};
 use crate::status_table::{RequestKind, StatusCell, StatusRow, StatusTable};
 
 /// The most rows of a table.
@@ -26,16 +26,12 @@ impl<'a> Entry<'a> {
         let (key, text) = text.split_once(':').unwrap_or_default();
         let entry = Self { line, key: key.trim(), text: text.trim() };
         if entry.key.is_empty() || entry.text.is_empty() {
-            return Err(entry.error("write title: TEXT, row: LABEL or COLUMN: APP SUBJECT"));
+            bail!(entry.line, "write title: TEXT, row: LABEL or COLUMN: APP SUBJECT");
         }
         if key.chars().count() + text.chars().count() >= MAX_CHARS {
-            return Err(entry.error(format!("the limit is {MAX_CHARS} characters per line")));
+            bail!(entry.line, "the limit is {MAX_CHARS} characters per line");
         }
         Ok(entry)
-    }
-
-    fn error(self, what: impl Into<String>) -> Diagnostic {
-        Diagnostic::new(self.line, what)
     }
 }
 
@@ -52,16 +48,17 @@ pub(super) fn read(line_number: u32, lines: &[Line<'_>]) -> ParseResult<StatusTa
     for row in entries[1..].chunk_by(|_, next| next.key != "row") {
         let (head, cells) = (row[0], &row[1..]);
         if rows.len() == MAX_ROWS {
-            return Err(head.error(format!("the limit is {MAX_ROWS} rows")));
+            bail!(head.line, "the limit is {MAX_ROWS} rows");
         }
         if rows.is_empty() {
             columns = parse_columns(head, cells)?;
         }
         if !cells.iter().map(|cell| cell.key).eq(columns.iter().map(String::as_str)) {
-            return Err(head.error(format!(
+            bail!(
+                head.line,
                 "each row needs the same cells as the first, in the same order: {}",
                 columns.join(", ")
-            )));
+            );
         }
         let cells = cells.iter().copied().map(parse_cell).collect::<ParseResult<_>>()?;
         rows.push(StatusRow { label: head.text.to_owned(), cells });
@@ -72,16 +69,15 @@ pub(super) fn read(line_number: u32, lines: &[Line<'_>]) -> ParseResult<StatusTa
 /// Returns the headings of the columns, given the first row and its cells.
 fn parse_columns(head: Entry<'_>, cells: &[Entry<'_>]) -> ParseResult<Vec<String>> {
     if cells.is_empty() {
-        return Err(head.error("this row has no cells; add a line such as us: shop orders.new"));
+        bail!(head.line, "this row has no cells; add a line such as us: shop orders.new");
     }
     let mut columns: Vec<String> = Vec::new();
     for cell in cells {
         if columns.iter().any(|column| column == cell.key) {
-            let what = format!("this row already has {}; begin another with row: LABEL", cell.key);
-            return Err(cell.error(what));
+            bail!(cell.line, "this row already has {}; begin another with row: LABEL", cell.key);
         }
         if columns.len() == MAX_COLUMNS {
-            return Err(cell.error(format!("the limit is {MAX_COLUMNS} columns")));
+            bail!(cell.line, "the limit is {MAX_COLUMNS} columns");
         }
         columns.push(cell.key.to_owned());
     }
@@ -92,9 +88,9 @@ fn parse_columns(head: Entry<'_>, cells: &[Entry<'_>]) -> ParseResult<Vec<String
 fn parse_cell(entry: Entry<'_>) -> ParseResult<StatusCell> {
     let words: Vec<&str> = entry.text.split_whitespace().collect();
     let [app, subject] = words[..] else {
-        return Err(entry.error("a cell names an app and a subject, such as us: shop orders.new"));
+        bail!(entry.line, "a cell names an app and a subject, such as us: shop orders.new");
     };
-    let kind = RequestKind::parse(subject).map_err(|why| entry.error(why))?;
+    let kind = RequestKind::parse(subject).at_line(entry.line)?;
     Ok(StatusCell { line: entry.line, app: app.to_owned(), subject: subject.to_owned(), kind })
 }
 

@@ -6,8 +6,8 @@ use std::ops::Range;
 use pulldown_cmark::{CodeBlockKind, Event, HeadingLevel, Options, Parser, Tag};
 
 use super::{Line, block, markdown};
-use crate::error::{Diagnostic, ParseResult};
-use crate::model::{Item, Part, Show, Step};
+use crate::error::{Diagnostic, ParseResult, bail};
+use crate::model::{Item, LessonStep, Part, Show};
 
 /// The lines of a lesson's body as one text, for the Markdown parser.
 struct Body<'a> {
@@ -36,7 +36,7 @@ impl<'a> Body<'a> {
 type Located<'a> = (Event<'a>, Range<usize>);
 
 /// Returns the errors of the items of a playground.
-fn playground_errors(step: &Step) -> Vec<Diagnostic> {
+fn playground_errors(step: &LessonStep) -> Vec<Diagnostic> {
     let mut errors = Vec::new();
     let mut has_controls = false;
     let mut has_status = false;
@@ -59,13 +59,21 @@ fn playground_errors(step: &Step) -> Vec<Diagnostic> {
 }
 
 /// Parses the steps of a lesson, or returns the first error of each paragraph and block.
-pub(super) fn read(lines: &[Line<'_>], is_playground: bool) -> Result<Vec<Step>, Vec<Diagnostic>> {
+pub(super) fn read(
+    lines: &[Line<'_>],
+    is_playground: bool,
+) -> Result<Vec<LessonStep>, Vec<Diagnostic>> {
     let body = Body::new(lines);
     let mut events = Parser::new_ext(&body.text, Options::ENABLE_TABLES).into_offset_iter();
-    let mut steps = Vec::<Step>::new();
+    let mut steps = Vec::<LessonStep>::new();
     let mut errors = Vec::new();
     if is_playground && let Some(&(line, _)) = lines.first() {
-        steps.push(Step { title: String::new(), line, items: Vec::new(), show: Show::default() });
+        steps.push(LessonStep {
+            title: String::new(),
+            line,
+            items: Vec::new(),
+            show: Show::default(),
+        });
     }
     while let Some((event, range)) = events.next() {
         let inside = take_inside(&event, &mut events);
@@ -81,7 +89,7 @@ pub(super) fn read(lines: &[Line<'_>], is_playground: bool) -> Result<Vec<Step>,
                 errors.push(Diagnostic::new(line, what));
             }
             let title = title.unwrap_or_default().trim().to_owned();
-            steps.push(Step { title, line, items: Vec::new(), show: Show::default() });
+            steps.push(LessonStep { title, line, items: Vec::new(), show: Show::default() });
         } else if let Some(step) = steps.last_mut() {
             match read_part(&body, event, inside, source, &mut step.show) {
                 Ok(Some(_))
@@ -153,7 +161,7 @@ fn read_part(
         && block::BLOCKS.contains(&markdown::language(kind))
     {
         let [_, lines @ .., (_, "```")] = source else {
-            return Err(Diagnostic::new(line, "the block is not closed with ```"));
+            bail!(line, "the block is not closed with ```");
         };
         return match &**info {
             "show" => block::show(line, lines, show).map(|()| None),

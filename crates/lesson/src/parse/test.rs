@@ -7,7 +7,7 @@ use windtunnel_engine::world::results::Count;
 use super::{Line, action};
 use crate::condition::Condition;
 use crate::controls::ControlAction;
-use crate::error::{Diagnostic, ParseResult, unknown};
+use crate::error::{AtLine, Diagnostic, ParseResult, bail, unknown};
 use crate::model::{ActionKind, Criterion, DEFAULT_TIMEOUT, LessonAction, Phrase, Test};
 use crate::prose::{self, StyledText};
 
@@ -25,8 +25,7 @@ pub(super) fn read(name: &str, first_line: u32, lines: &[Line<'_>]) -> ParseResu
             "for" => test.lasts = parse_span(line, key, value)?,
             "do" => test.script.push(parse_step(line, value)?),
             "when" => {
-                let when =
-                    Condition::parse(value, line).map_err(|why| Diagnostic::new(line, why))?;
+                let when = Condition::parse(value, line).at_line(line)?;
                 test.criteria.push(Criterion { when, at: None, otherwise: Vec::new() });
             }
             "at" => {
@@ -40,10 +39,7 @@ pub(super) fn read(name: &str, first_line: u32, lines: &[Line<'_>]) -> ParseResu
             "pass" => test.pass = parse_sentence(line, value)?,
             _ => {
                 let keys = KEYS.join(": ");
-                return Err(Diagnostic::new(
-                    line,
-                    format!("in a test, {text:?} is none of {keys}:"),
-                ));
+                bail!(line, "in a test, {text:?} is none of {keys}:");
             }
         }
     }
@@ -55,8 +51,7 @@ pub(super) fn read(name: &str, first_line: u32, lines: &[Line<'_>]) -> ParseResu
         return Err(missing("for line, such as \"for: 10s\""));
     }
     if let Some(late) = test.criteria.iter().find(|it| it.at.is_some_and(|at| at > test.lasts)) {
-        let what = format!("the test lasts only {}, so its at: cannot be later", test.lasts);
-        return Err(Diagnostic::new(late.when.line, what));
+        bail!(late.when.line, "the test lasts only {}, so its at: cannot be later", test.lasts);
     }
     Ok(test)
 }
@@ -97,8 +92,7 @@ fn parse_sentence(line: u32, text: &str) -> ParseResult<Vec<Phrase>> {
                 || Diagnostic::new(line, unknown("result", name, Count::ALL.map(Count::name)));
             return Count::from_name(name).map(Phrase::Messages).ok_or_else(wrong);
         }
-        let query =
-            Condition::parse(query, line).map_err(|why| Diagnostic::new(line, why))?.into_query();
+        let query = Condition::parse(query, line).at_line(line)?.into_query();
         let wrong = "braces must name one value of one thing, without 'not', a comparison or *";
         query.map(Phrase::Value).ok_or_else(|| Diagnostic::new(line, wrong))
     };

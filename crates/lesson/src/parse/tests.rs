@@ -123,19 +123,9 @@ fn a_whole_lesson_is_read() {
     assert_eq!((ask.choices.len(), ask.expected), (2, 1));
     assert_eq!(prose::plain(&ask.choices[1].label), "two, surely");
     let Part::Do(actions) = &first.items[3].part else { panic!("actions") };
-    assert_eq!(
-        actions.iter().map(|action| action.kind.clone()).collect::<Vec<_>>(),
-        [
-            ActionKind::Type {
-                line: "shop> nats pub orders.new hello".to_owned(),
-                is_background: false
-            },
-            ActionKind::Type {
-                line: "cli> nats pub orders.new hello".to_owned(),
-                is_background: false
-            },
-        ]
-    );
+    let typed = ["shop> nats pub orders.new hello", "cli> nats pub orders.new hello"]
+        .map(|line| ActionKind::Type { line: line.to_owned(), is_background: false });
+    assert_eq!(actions.iter().map(|action| action.kind.clone()).collect::<Vec<_>>(), typed);
     let Part::Until(until) = &first.items[4].part else { panic!("until") };
     assert_eq!((until.conditions.len(), until.within.as_millis()), (1, 5_000));
     assert_eq!(until.conditions[0].line, 42);

@@ -105,7 +105,7 @@ impl Playthrough {
     pub fn solve_goal(&mut self) -> bool {
         let at = self.place();
         let Some(goal) = self.goal() else { return false };
-        if self.work.as_ref().is_some_and(|work| work.at == at) || self.seen < self.log.len() {
+        if self.is_solving_goal() || self.seen < self.log.len() {
             return false;
         }
         self.work = Some(ActionQueue::new(at, goal.actions.clone()));

@@ -23,7 +23,7 @@ use windtunnel_engine::world::{Input, StreamView, World};
 
 use super::condition::{Condition, Context, Value, ViewedItem};
 use super::error::Diagnostic;
-use super::model::{ItemId, Lesson, Part, Prediction};
+use super::model::{ItemId, Lesson, Part, Prediction, Until};
 
 use actions::ActionQueue;
 pub use judgement::Judgement;
@@ -165,7 +165,12 @@ impl Playthrough {
 
     /// Returns the world as the current step found it.
     pub fn world_at_step_start(&self) -> Option<&World> {
-        let entered = LessonEvent::Entered(self.step());
+        self.world_at_start_of(self.step())
+    }
+
+    /// Returns the world as a step found it, if that was entered.
+    pub fn world_at_start_of(&self, step: usize) -> Option<&World> {
+        let entered = LessonEvent::Entered(step);
         self.log.iter().rfind(|entry| entry.event == entered).map(|entry| &entry.world)
     }
 
@@ -219,9 +224,8 @@ impl Playthrough {
                 let is_last_step = step + 1 == lesson.steps.len();
                 break if is_last_step { WaitReason::End } else { WaitReason::Next };
             };
-            match self.play_item(world, ItemId { step, item }, &current.part) {
-                None => {}
-                Some(waiting) => break waiting,
+            if let Some(waiting) = self.play_item(world, ItemId { step, item }, &current.part) {
+                break waiting;
             }
         };
         self.last_poll = Some((world.sim().trace().len(), waiting));
@@ -251,19 +255,11 @@ impl Playthrough {
                     self.work = Some(ActionQueue::new(at, actions.clone()));
                 }
             }
-            Part::Until(until) => {
-                return self.wait_for(
-                    world,
-                    at,
-                    &until.conditions,
-                    until.within,
-                    WaitReason::Engine,
-                );
+            Part::Until(Until { conditions, within }) => {
+                return self.wait_for(world, at, conditions, *within, WaitReason::Engine);
             }
             Part::Check(conditions) => {
-                for Diagnostic { line, what } in self.unmet_conditions(world, conditions) {
-                    self.record(world, LessonEvent::Failed { item: at.item, line, what });
-                }
+                self.record_unmet(world, at, conditions, "");
                 self.pass(world, at);
             }
             Part::Ask(_) => {
@@ -274,14 +270,13 @@ impl Playthrough {
             }
             Part::Goal(goal) => {
                 let waiting = WaitReason::Goal(at.item);
-                if !self.are_actions_done(at) {
-                    if goal.is_tested() || !self.all_hold(world, &goal.when) {
-                        return Some(waiting);
-                    }
-                    self.pass(world, at);
-                } else {
+                if self.are_actions_done(at) {
                     return self.wait_for(world, at, &goal.when, goal.within, waiting);
                 }
+                if goal.is_tested() || !self.all_hold(world, &goal.when) {
+                    return Some(waiting);
+                }
+                self.pass(world, at);
             }
         }
         None
@@ -308,10 +303,8 @@ impl Playthrough {
         if world.now().since(since) <= within {
             return Some(waiting);
         }
-        for Diagnostic { line, what } in self.unmet_conditions(world, conditions) {
-            let what = format!("{what}, after {within} of waiting (set this with a within: line)");
-            self.record(world, LessonEvent::Failed { item: at.item, line, what });
-        }
+        let remark = format!(", after {within} of waiting (set this with a within: line)");
+        self.record_unmet(world, at, conditions, &remark);
         Some(WaitReason::Stuck)
     }
 
@@ -392,19 +385,14 @@ impl Playthrough {
         conditions.iter().all(|condition| condition.holds(world, &context))
     }
 
-    /// Returns the conditions that do not hold, with the current values.
-    fn unmet_conditions(&self, world: &World, conditions: &[Condition]) -> Vec<Diagnostic> {
+    /// Records a failure for each condition that does not hold, with the current values and a remark.
+    fn record_unmet(&mut self, world: &World, at: ItemId, conditions: &[Condition], remark: &str) {
         let context = self.context(world);
-        let unmet = conditions.iter().filter(|condition| !condition.holds(world, &context));
-        unmet
-            .map(|condition| {
-                let values = condition.describe_values(world, &context);
-                Diagnostic::new(
-                    condition.line,
-                    format!("{:?} does not hold: {values}", condition.text),
-                )
-            })
-            .collect()
+        for condition in conditions.iter().filter(|condition| !condition.holds(world, &context)) {
+            let values = condition.describe_values(world, &context);
+            let what = format!("{:?} does not hold: {values}{remark}", condition.text);
+            self.record(world, LessonEvent::Failed { item: at.item, line: condition.line, what });
+        }
     }
 
     /// Marks an item as over, and answers the predictions that this settles.
@@ -437,9 +425,7 @@ impl Playthrough {
                 let mut choices = ask.choices.iter().map(|choice| &choice.value);
                 choices.find(is_short_name).unwrap_or(&found).clone()
             }
-            None => {
-                ask.choices.get(ask.expected).map_or(Value::None, |choice| choice.value.clone())
-            }
+            None => ask.expected_choice().value.clone(),
         };
         let item = at.item;
         if ask.choices.iter().all(|choice| choice.value != value) {

@@ -44,11 +44,7 @@ impl Playthrough {
 
     /// Returns the reader's step.
     pub fn step(&self) -> usize {
-        let entered = self.passed_entries().iter().rev().find_map(|entry| match entry.event {
-            LessonEvent::Entered(step) => Some(step),
-            _ => None,
-        });
-        entered.unwrap_or(0)
+        place_after(self.passed_entries()).step
     }
 
     /// Returns the reader's step, or the one that they have just entered if nothing of it was shown yet.
@@ -60,12 +56,7 @@ impl Playthrough {
 
     /// Returns the last step that was entered.
     pub fn furthest_step(&self) -> usize {
-        self.log
-            .iter()
-            .filter(|entry| matches!(entry.event, LessonEvent::Entered(_)))
-            .count()
-            .max(1)
-            - 1
+        self.place().step
     }
 
     /// Returns the number of entries that the reader has passed.
@@ -116,7 +107,26 @@ impl Playthrough {
 
     /// Returns the items of the step that the reader has seen, with their states.
     pub fn items(&self) -> Vec<(usize, ItemState)> {
-        self.items_of(self.shown_entries_of_step())
+        let with_state = |item: usize, usual, failure: Option<(usize, &String)>| match failure {
+            Some((failed, why)) if failed == item => (item, ItemState::Failed(why.clone())),
+            _ => (item, usual),
+        };
+        let mut items = Vec::new();
+        let mut failure = None;
+        for entry in self.shown_entries_of_step() {
+            match &entry.event {
+                LessonEvent::Failed { item, what, .. } => failure = Some((*item, what)),
+                LessonEvent::Passed(item) => {
+                    items.push(with_state(*item, ItemState::Over, failure))
+                }
+                LessonEvent::Entered(_) | LessonEvent::Answered(..) => {}
+            }
+        }
+        let next = items.last().map_or(0, |(item, _)| item + 1);
+        if self.lesson.item(ItemId { step: self.step(), item: next }).is_some() {
+            items.push(with_state(next, ItemState::Current, failure));
+        }
+        items
     }
 
     /// Returns whether an open task is already done, but the reader has not seen it yet.
@@ -129,40 +139,7 @@ impl Playthrough {
 
     /// Returns the item that was passed last at the reader's place.
     pub fn last_passed_item(&self) -> Option<usize> {
-        let passed = self.passed_entries().iter().rev().map_while(|entry| match entry.event {
-            LessonEvent::Entered(_) => None,
-            LessonEvent::Passed(item) => Some(Some(item)),
-            _ => Some(None),
-        });
-        passed.flatten().next()
-    }
-
-    fn items_of(&self, entries: &[LogEntry]) -> Vec<(usize, ItemState)> {
-        let mut items: Vec<(usize, ItemState)> = Vec::new();
-        let mut failed: Option<(usize, String)> = None;
-        for entry in entries {
-            match &entry.event {
-                LessonEvent::Failed { item, what, .. } => failed = Some((*item, what.clone())),
-                LessonEvent::Passed(item) => {
-                    let failure = failed.take_if(|(failed_item, _)| failed_item == item);
-                    items.push((
-                        *item,
-                        failure.map_or(ItemState::Over, |(_, why)| ItemState::Failed(why)),
-                    ));
-                }
-                LessonEvent::Entered(_) | LessonEvent::Answered(..) => {}
-            }
-        }
-        let next = items.last().map_or(0, |(item, _)| item + 1);
-        let count = self.lesson.steps.get(self.step()).map_or(0, |step| step.items.len());
-        if next < count {
-            let failure = failed.filter(|(failed_item, _)| *failed_item == next);
-            items.push((
-                next,
-                failure.map_or(ItemState::Current, |(_, why)| ItemState::Failed(why)),
-            ));
-        }
-        items
+        place_after(self.passed_entries()).item.checked_sub(1)
     }
 
     /// Returns the state of a prediction in the reader's step.
@@ -197,7 +174,7 @@ impl Playthrough {
     }
 
     /// Returns the items that were passed, each with its place and its entry.
-    pub(crate) fn passed_items(&self) -> impl Iterator<Item = (ItemId, &Item, &LogEntry)> {
+    pub fn passed_items(&self) -> impl Iterator<Item = (ItemId, &Item, &LogEntry)> {
         self.log_by_step().filter_map(|(step, entry)| match entry.event {
             LessonEvent::Passed(item) => {
                 Some((ItemId { step, item }, self.lesson.item(ItemId { step, item })?, entry))
@@ -210,8 +187,7 @@ impl Playthrough {
     pub fn samples(&self) -> Vec<(u32, Vec<Code>)> {
         let blocks = self.passed_items().filter_map(|(ItemId { step, .. }, item, entry)| {
             let Part::Code(snippets) = &item.part else { return None };
-            let began = self.log().iter().find(|entry| entry.event == LessonEvent::Entered(step));
-            let before = began.map(|began| &began.world);
+            let before = self.world_at_start_of(step);
             let codes =
                 snippets.iter().filter_map(|snippet| samples::code(snippet, &entry.world, before));
             Some((item.line, codes.collect()))

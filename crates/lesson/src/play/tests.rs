@@ -3,6 +3,7 @@
 
 use super::*;
 use crate::sample::{LESSON, small_lesson};
+use windtunnel_engine::client::{Call, Draft};
 use windtunnel_engine::world::{ClusterId, History, KEYFRAME_INTERVAL};
 
 struct Fixture {
@@ -50,13 +51,9 @@ impl Fixture {
 }
 
 fn publish(text: &str) -> Input {
-    let message = windtunnel_engine::client::Draft {
-        subject: "orders.new".to_owned(),
-        text: text.to_owned(),
-        ..Default::default()
-    };
-    let call =
-        windtunnel_engine::client::Call::JsPublish { message, count: 1, retries: 0, timeout: None };
+    let message =
+        Draft { subject: "orders.new".to_owned(), text: text.to_owned(), ..Default::default() };
+    let call = Call::JsPublish { message, count: 1, retries: 0, timeout: None };
     Input::Call { client: "shop".to_owned(), call }
 }
 
@@ -144,8 +141,7 @@ fn a_goal_can_be_reached_in_another_way() {
 #[test]
 fn a_condition_that_never_holds_fails_after_a_timeout() {
     let text = LESSON.replacen("After.", "```until\napp shop received > 0\nwithin: 5s\n```", 1);
-    let lesson = Arc::new(Lesson::parse("test.md", &text).unwrap());
-    let played = crate::check::play(&lesson).unwrap();
+    let played = crate::sample::play(&text);
     let failures: Vec<_> = played.report.failures().collect();
     assert_eq!(failures.len(), 1);
     assert!(failures[0].1.contains("app shop received is 0, after 5 s"), "{failures:?}");

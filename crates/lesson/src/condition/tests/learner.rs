@@ -2,7 +2,7 @@
 //! looking.
 
 use super::*;
-use windtunnel_console::{CommandState, Session};
+use windtunnel_console::Session;
 use windtunnel_engine::world::ClusterId;
 
 /// A world to type in, and the moment from which its conditions count.
@@ -18,27 +18,15 @@ impl Fixture {
         Self { world, context }
     }
 
-    /// Types a line as this client and waits for its end; one that listens gets only a few seconds.
+    /// Types a line as this client and waits for its end, and then a second for a command that listens.
     fn run(&mut self, client: &str, line: &str) {
-        let deadline = self.world.now() + Span::secs(10);
         let mut session = Session::new(client);
         let typed = session.submit(line, &self.world).unwrap_or_else(|why| panic!("{line}: {why}"));
-        let mut inputs = typed.inputs;
-        for _ in 0..100_000 {
-            for input in inputs {
-                self.world.try_apply_input(&input).unwrap_or_else(|why| panic!("{line}: {why}"));
-            }
-            inputs = session.poll(&self.world);
-            let entry = typed.entry.and_then(|entry| session.entries().get(entry));
-            let state = entry.map(|entry| session.render(entry, &self.world).state);
-            let is_running = state
-                .is_some_and(|state| !matches!(state, CommandState::Done | CommandState::Failed));
-            if !is_running || self.world.now() > deadline {
-                return;
-            }
-            assert!(self.world.step(), "{line}: nothing happens");
+        for input in typed.inputs {
+            self.world.try_apply_input(&input).unwrap_or_else(|why| panic!("{line}: {why}"));
         }
-        panic!("{line}: no end");
+        session.run(&mut self.world, Span::secs(10));
+        self.world.run_until(self.world.now() + Span::secs(1));
     }
 
     #[track_caller]
@@ -191,21 +179,4 @@ fn whatever_was_selected_on_the_page_was_looked_at() {
         vec![ViewedItem::Stream { cluster: ClusterId(0), name: "ORDERS".into() }];
     fixture.assert_holds("looked stream us-east/ORDERS");
     fixture.assert_fails("looked stream us-east/TASKS");
-}
-
-#[test]
-fn a_query_without_a_single_answer_is_refused() {
-    for (text, says) in [
-        ("stream us-east/X messages == stream us-east/* messages", "only before the comparison"),
-        ("event stored == before", "counts from the beginning"),
-        ("stream us-east/X messages == before + x", "write before, before + 1"),
-        ("stream us-east/X leader == before + 1", "write before alone"),
-        ("event stored and crashed", "write two lines"),
-        ("consumer us-east/X/y takes", "takes SUBJECT"),
-        ("looked stream", "looked stream CLUSTER/STREAM"),
-        ("looked", "what was looked at"),
-    ] {
-        let wrong = Condition::parse(text, 1).err().unwrap_or_default();
-        assert!(wrong.contains(says), "{text}: {wrong}");
-    }
 }
