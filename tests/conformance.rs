@@ -8,38 +8,18 @@
     reason = "what goes wrong here is to stop the test"
 )]
 
-use std::fs;
-use std::path::PathBuf;
-
 use windtunnel_testing::conformance::{Case, replay};
-
-/// Returns the files in a folder and below it, or the path itself if it is a file.
-fn files_at(path: PathBuf) -> Vec<PathBuf> {
-    if !path.is_dir() {
-        return vec![path];
-    }
-    fs::read_dir(path).unwrap().flat_map(|entry| files_at(entry.unwrap().path())).collect()
-}
-
-fn cases() -> Vec<(String, String)> {
-    let folder = PathBuf::from(env!("CARGO_WORKSPACE_DIR")).join("tests/conformance/cases");
-    let mut cases: Vec<(String, String)> = fs::read_dir(folder)
-        .unwrap()
-        .flat_map(|entry| files_at(entry.unwrap().path()))
-        .filter(|path| path.extension().is_some_and(|ext| ext == "json"))
-        .map(|path| {
-            let name = path.file_stem().unwrap().to_string_lossy().into_owned();
-            (name, fs::read_to_string(path).unwrap())
-        })
-        .collect();
-    cases.sort();
-    cases
-}
+use windtunnel_testing::{files_in, read_text};
 
 /// Returns the cases whose names contain the pattern, of which there must be at least one.
 fn cases_matching(pattern: &str) -> Vec<(String, String)> {
-    let mut cases = cases();
-    cases.retain(|(name, _)| name.contains(pattern));
+    let mut cases = Vec::new();
+    for path in files_in("tests/conformance/cases", ".json") {
+        let name = path.file_stem().unwrap().to_string_lossy().into_owned();
+        if name.contains(pattern) {
+            cases.push((name, read_text(path)));
+        }
+    }
     assert!(!cases.is_empty(), "no case in tests/conformance/cases has {pattern:?} in its name");
     cases
 }
@@ -66,7 +46,7 @@ fn the_engine_answers_as_the_real_server_did() {
 #[test]
 #[ignore = "a sweep: run it with --ignored"]
 fn altered_expectations_are_noticed() {
-    for (name, text) in cases() {
+    for (name, text) in cases_matching("") {
         for (n, altered) in Case::parse(&text).unwrap().altered(5).iter().enumerate() {
             assert!(replay(altered).is_err(), "{name}: alteration {n} was not noticed");
         }
@@ -77,18 +57,16 @@ fn altered_expectations_are_noticed() {
 /// meet.
 #[test]
 fn the_documents_and_the_page_tell_which_bugs_are_not_copied() {
-    let read =
-        |path: &str| fs::read_to_string(PathBuf::from(env!("CARGO_WORKSPACE_DIR")).join(path));
-    let text = read("tests/conformance/known.json").unwrap();
+    let text = read_text("tests/conformance/known.json");
     let known: Vec<serde_json::Value> = serde_json::from_str(&text).unwrap();
     let about = |bug: &serde_json::Value| bug["about"].as_str().unwrap().to_owned();
     let doc_list: String = known.iter().map(|bug| format!("- {}\n", about(bug))).collect();
     assert!(
-        read("docs/simplified.md").unwrap().ends_with(&format!("\n\n{doc_list}")),
+        read_text("docs/simplified.md").ends_with(&format!("\n\n{doc_list}")),
         "in docs/simplified.md:\n{doc_list}"
     );
     let page = known.iter().filter(|bug| bug["page"] == true);
     let page: String = page.map(|bug| format!("          <li>{}</li>\n", about(bug))).collect();
     let list = format!("        <ul>\n{page}        </ul>\n");
-    assert!(read("index.html").unwrap().contains(&list), "in index.html:\n{list}");
+    assert!(read_text("index.html").contains(&list), "in index.html:\n{list}");
 }

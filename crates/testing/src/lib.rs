@@ -16,6 +16,34 @@ pub mod check;
 pub mod conformance;
 pub mod fuzzer;
 
+use std::fs;
+use std::path::{Path, PathBuf};
+
+/// Returns the absolute path of a file or folder of the repository.
+pub fn in_repository(path: impl AsRef<Path>) -> PathBuf {
+    Path::new(env!("CARGO_WORKSPACE_DIR")).join(path)
+}
+
+/// Returns the text of a file of the repository.
+pub fn read_text(path: impl AsRef<Path>) -> String {
+    fs::read_to_string(in_repository(path)).unwrap()
+}
+
+/// Returns the files in and below a folder of the repository whose names end in `suffix`, sorted.
+pub fn files_in(folder: impl AsRef<Path>, suffix: &str) -> Vec<PathBuf> {
+    let mut files = Vec::new();
+    for entry in fs::read_dir(in_repository(folder)).unwrap() {
+        let path = entry.unwrap().path();
+        if path.is_dir() {
+            files.extend(files_in(path, suffix));
+        } else if path.to_string_lossy().ends_with(suffix) {
+            files.push(path);
+        }
+    }
+    files.sort();
+    files
+}
+
 /// Returns the number of seeds for a sweep: all of `seeds` in `cargo xtask test --full`, and otherwise a
 /// quarter of them, rounded up.
 pub fn sweep_size(seeds: u64) -> u64 {

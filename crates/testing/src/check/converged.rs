@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::Violation;
+use windtunnel_engine::jetstream::store::MessageStore;
 use windtunnel_engine::kernel::{ProcId, ProcState};
 use windtunnel_engine::world::{JetStreamId, World};
 
@@ -47,14 +48,9 @@ pub fn has_converged(world: &World) -> Result<(), Violation> {
             .map_err(|what| Violation::NotConverged { group: Arc::from(group), what })?;
     }
     for view in world.streams() {
-        let ranges: Vec<_> = view
-            .replicas
-            .iter()
-            .map(|replica| {
-                let store = replica.stream.store();
-                (replica.server, (store.first_seq(), store.last_seq()))
-            })
-            .collect();
+        let range = |store: &MessageStore| (store.first_seq(), store.last_seq());
+        let ranges: Vec<_> =
+            view.replicas.iter().map(|it| (it.server, range(it.stream.store()))).collect();
         check_same_ranges(&ranges)
             .map_err(|what| Violation::NotConverged { group: Arc::clone(view.name), what })?;
     }
@@ -83,22 +79,14 @@ fn check_members_agree(members: &[MemberState]) -> Result<(), String> {
             let leader = format!("{:?}", Some(leader.server.0));
             return mismatch("the leader", format!("{:?}", member.leader), leader);
         }
-        if member.term != leader.term {
-            return mismatch("the term", member.term.to_string(), leader.term.to_string());
-        }
-        if member.commit != leader.commit {
-            return mismatch(
-                "the commit index",
-                member.commit.to_string(),
-                leader.commit.to_string(),
-            );
-        }
-        if member.applied != leader.commit {
-            return mismatch(
-                "the applied index",
-                member.applied.to_string(),
-                leader.commit.to_string(),
-            );
+        for (what, actual, expected) in [
+            ("the term", member.term, leader.term),
+            ("the commit index", member.commit, leader.commit),
+            ("the applied index", member.applied, leader.commit),
+        ] {
+            if actual != expected {
+                return mismatch(what, actual.to_string(), expected.to_string());
+            }
         }
     }
     Ok(())

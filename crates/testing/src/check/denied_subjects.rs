@@ -83,15 +83,9 @@ impl DeniedSubjects {
 /// Returns whether a cluster has links, and all of them deny a subject in both directions.
 fn is_denied(topology: &Topology, cluster: ClusterId, subject: &str) -> bool {
     let Some(cluster) = topology.cluster(cluster) else { return false };
-    let is_own_end = |end: &str| *end == *cluster.name;
     let denies = |list: &[String]| list.iter().any(|pattern| matches(pattern, subject));
-    let mut links =
-        topology.links.iter().filter(|link| is_own_end(&link.from) || is_own_end(&link.to));
-    let mut has_links = false;
-    links.all(|link| {
-        has_links = true;
-        denies(&link.deny_imports) && denies(&link.deny_exports)
-    }) && has_links
+    let links = || topology.links.iter().filter(|link| link.other_end(&cluster.name).is_some());
+    links().count() > 0 && links().all(|it| denies(&it.deny_imports) && denies(&it.deny_exports))
 }
 
 #[cfg(test)]
@@ -110,14 +104,11 @@ mod tests {
         let deny_exports = home;
         topology.links =
             vec![ClusterLink { deny_imports, deny_exports, ..ClusterLink::leaf("b", "a") }];
-        assert!(
-            is_denied(&topology, ClusterId(0), "home.x")
-                && is_denied(&topology, ClusterId(1), "home.x")
+        assert_eq!(
+            [0, 1, 2].map(|n| is_denied(&topology, ClusterId(n), "home.x")),
+            [true, true, false]
         );
-        assert!(
-            !is_denied(&topology, ClusterId(0), "away.x")
-                && !is_denied(&topology, ClusterId(2), "home.x")
-        );
+        assert!(!is_denied(&topology, ClusterId(0), "away.x"));
         topology.links.push(ClusterLink::leaf("c", "a"));
         assert!(!is_denied(&topology, ClusterId(0), "home.x"), "the other link carries it");
     }

@@ -25,14 +25,12 @@ pub fn logs_match(world: &World) -> Result<(), Violation> {
         }
     }
     for ((_, group), members) in groups {
-        for (i, (first, left)) in members.iter().enumerate() {
-            for (second, right) in &members[i + 1..] {
+        for (i, &(first, left)) in members.iter().enumerate() {
+            for &(second, right) in &members[i + 1..] {
                 let differ =
                     first_difference(&common_entries(left, right), &common_entries(right, left));
                 if let Some(index) = differ {
                     let group = Arc::from(group);
-                    let first = *first;
-                    let second = *second;
                     return Err(Violation::LogsDiffer { group, first, second, index });
                 }
             }

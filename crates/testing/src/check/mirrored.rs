@@ -6,8 +6,9 @@ use std::sync::Arc;
 use bytes::Bytes;
 
 use super::Violation;
+use super::replicas::{first_difference, range};
 use windtunnel_engine::jetstream::store::{MessageStore, StoredMessage};
-use windtunnel_engine::kernel::{ProcId, Time};
+use windtunnel_engine::kernel::Time;
 use windtunnel_engine::nats::api::{StreamConfig, StreamSource};
 use windtunnel_engine::nats::subject::matches;
 use windtunnel_engine::world::{ClusterId, Replica, StreamView, World};
@@ -20,9 +21,9 @@ type Content<'a> = (Time, &'a Bytes);
 /// # Errors
 /// [`Violation::MirrorDiffers`].
 pub fn mirrors_agree(world: &World) -> Result<(), Violation> {
-    check_each(world, |origin, replica, _| {
+    check_each(world, mirror, |origin, replica, _| {
         let both = |seq| Some((content(origin.get(seq)?), content(replica.get(seq)?)));
-        first_difference(replica.first_seq()..=replica.last_seq(), both)
+        first_difference(range(origin), range(replica), both)
     })
 }
 
@@ -33,61 +34,42 @@ pub fn mirrors_agree(world: &World) -> Result<(), Violation> {
 /// # Errors
 /// [`Violation::MirrorDiffers`].
 pub fn mirrors_are_complete(world: &World) -> Result<(), Violation> {
-    check_each(world, |origin, replica, mirror| {
+    check_each(world, mirror, |origin, replica, mirror| {
         let first = if starts_at_first_message(mirror) { 0 } else { replica.first_seq() };
         let wanted = origin.iter_from(first).filter(|m| wants(mirror, &m.subject));
-        first_missing(wanted.map(|message| message.seq), |seq| replica.get(seq).is_some())
+        wanted.map(|message| message.seq).find(|seq| replica.get(*seq).is_none())
     })
 }
 
-/// Calls `find_wrong_seq` with the origin's store, the replica's store and the mirror's configuration, for
-/// every replica of every mirror.
-fn check_each(
-    world: &World,
-    find_wrong_seq: impl Fn(&MessageStore, &MessageStore, &StreamSource) -> Option<u64>,
-) -> Result<(), Violation> {
-    let mismatch = find_mismatch(world, |config| config.mirror.as_slice(), find_wrong_seq);
-    mismatch.map_or(Ok(()), |Mismatch { stream, server, seq, .. }| {
-        Err(Violation::MirrorDiffers { stream, server, seq })
-    })
-}
-
-/// A message that a replica of a mirror or of a stream with sources has wrong, or lacks.
-pub(super) struct Mismatch {
-    pub(super) stream: Arc<str>,
-    pub(super) origin: Arc<str>,
-    /// The server with that replica.
-    pub(super) server: ProcId,
-    /// The sequence in the origin.
-    pub(super) seq: u64,
-}
-
-/// Calls `find_wrong_seq` for every origin of every stream, and every replica of that stream. Returns the
-/// first message that is wrong.
-pub(super) fn find_mismatch(
+/// Calls `find_wrong_seq` with the origin's store, the replica's store and the origin's configuration, for
+/// every origin of every stream, and every replica of that stream.
+pub(super) fn check_each(
     world: &World,
     origins: fn(&StreamConfig) -> &[StreamSource],
     find_wrong_seq: impl Fn(&MessageStore, &MessageStore, &StreamSource) -> Option<u64>,
-) -> Option<Mismatch> {
+) -> Result<(), Violation> {
     let streams = world.streams();
     for view in &streams {
         for source in view.config().map_or(&[][..], |config| origins(config)) {
             let Some(origin) = origin_of(world, &streams, view.cluster, source) else { continue };
-            for replica in &view.replicas {
-                if let Some(seq) =
-                    find_wrong_seq(origin.stream.store(), replica.stream.store(), source)
-                {
-                    return Some(Mismatch {
-                        stream: Arc::clone(view.name),
-                        origin: source.name.as_str().into(),
-                        server: replica.server,
-                        seq,
-                    });
+            for &Replica { stream, server, .. } in &view.replicas {
+                if let Some(seq) = find_wrong_seq(origin.stream.store(), stream.store(), source) {
+                    let is_mirror = stream.config().mirror.is_some();
+                    let stream = Arc::clone(view.name);
+                    if is_mirror {
+                        return Err(Violation::MirrorDiffers { stream, server, seq });
+                    }
+                    let origin = source.name.as_str().into();
+                    return Err(Violation::SourceDiffers { stream, origin, server, seq });
                 }
             }
         }
     }
-    None
+    Ok(())
+}
+
+fn mirror(config: &StreamConfig) -> &[StreamSource] {
+    config.mirror.as_slice()
 }
 
 /// Returns the replica of the origin that has the most messages.
@@ -121,42 +103,9 @@ fn content(message: &StoredMessage) -> Content<'_> {
     (message.at, &message.payload)
 }
 
-/// Returns the first sequence at which both have a message, but not the same.
-fn first_difference<M: PartialEq>(
-    mut seqs: impl Iterator<Item = u64>,
-    both: impl Fn(u64) -> Option<(M, M)>,
-) -> Option<u64> {
-    seqs.find(|seq| both(*seq).is_some_and(|(a, b)| a != b))
-}
-
-/// Returns the first of these sequences that does not exist.
-pub(super) fn first_missing(
-    mut seqs: impl Iterator<Item = u64>,
-    exists: impl Fn(u64) -> bool,
-) -> Option<u64> {
-    seqs.find(|seq| !exists(*seq))
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn detects_different_and_missing_messages_in_a_mirror() {
-        let origin = [None, Some("a"), None, Some("c")];
-        let compare = |mirror: [Option<&'static str>; 4]| {
-            first_difference(1..=3, |seq| Some((origin[seq as usize]?, mirror[seq as usize]?)))
-        };
-        assert_eq!(compare(origin), None);
-        // The origin has removed it, or the mirror does not have it yet.
-        assert_eq!(compare([None, Some("a"), Some("b"), None]), None);
-        assert_eq!(compare([None, Some("a"), None, Some("x")]), Some(3));
-        assert_eq!(first_missing([1, 3].into_iter(), |seq| origin[seq as usize].is_some()), None);
-        assert_eq!(
-            first_missing([1, 2, 3].into_iter(), |seq| origin[seq as usize].is_some()),
-            Some(2)
-        );
-    }
 
     #[test]
     fn a_mirror_wants_what_its_filters_match() {

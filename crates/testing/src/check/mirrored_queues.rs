@@ -18,9 +18,8 @@ pub fn mirrored_before_removal(world: &World) -> Result<(), Violation> {
     check_each(world, |acked, origin, mirror| {
         let store = origin.stream.store();
         let is_removed = store.last_seq() >= acked.seq && store.get(acked.seq).is_none();
-        let copies: Vec<bool> =
-            mirror.replicas.iter().map(|copy| acked.is_in(copy.stream)).collect();
-        is_lost(is_removed, &copies).then(|| Violation::TaskLost {
+        let is_mirrored = mirror.replicas.iter().any(|copy| acked.is_in(copy.stream));
+        (is_removed && !is_mirrored).then(|| Violation::TaskLost {
             stream: Arc::clone(&acked.stream),
             seq: acked.seq,
             server: origin.server,
@@ -47,11 +46,6 @@ pub fn all_is_mirrored(world: &World) -> Result<(), Violation> {
         let server = origin.server;
         is_left.then_some(Violation::TaskLeft { stream, seq, server })
     })
-}
-
-/// Returns whether a message is lost: removed from its origin, and in no replica of the mirror.
-fn is_lost(is_removed: bool, copies: &[bool]) -> bool {
-    is_removed && !copies.contains(&true)
 }
 
 /// Returns the mirror of a stream that removes acknowledged messages.
@@ -103,17 +97,4 @@ fn check_each(
         }
     }
     Ok(())
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn detects_a_message_in_neither_origin_nor_mirror() {
-        assert!(is_lost(true, &[false, false]));
-        assert!(is_lost(true, &[]));
-        assert!(!is_lost(true, &[false, true]));
-        assert!(!is_lost(false, &[false, false]));
-    }
 }

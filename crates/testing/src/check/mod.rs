@@ -22,8 +22,8 @@
 //! | one leader, the same state everywhere | some time after the last fault | [`has_converged`] |
 //!
 //! All but the last hold as long as no majority of a group loses its disk. The checks only look at traces,
-//! logs and stores, and know nothing of the protocol. Each has a core that works on plain data, so that a
-//! test can pass it a state that violates the property.
+//! logs and stores, and know nothing of the protocol. They are themselves tested with plain data, or with
+//! a spoiled world in `tests/swarm/main.rs`.
 
 mod acknowledged;
 mod caught_up;
@@ -67,48 +67,18 @@ pub use tasks::Tasks;
 pub enum Violation {
     /// Two members of a group led it in the same term.
     #[error("group {group}: processes {first:?} and {second:?} both led term {term}")]
-    TwoLeaders {
-        group: Arc<str>,
-        term: u64,
-        /// The member that led it first.
-        first: ProcId,
-        /// The other member that led it.
-        second: ProcId,
-    },
+    TwoLeaders { group: Arc<str>, term: u64, first: ProcId, second: ProcId },
     /// Two logs agree on the term of an index, but differ before it.
     #[error(
         "group {group}: the logs of {first:?} and {second:?} differ at {index}, before they agree"
     )]
-    LogsDiffer {
-        group: Arc<str>,
-        /// One member.
-        first: ProcId,
-        /// The other.
-        second: ProcId,
-        /// The first index at which they differ.
-        index: u64,
-    },
+    LogsDiffer { group: Arc<str>, first: ProcId, second: ProcId, index: u64 },
     /// Two replicas of a stream have different messages at the same sequence.
     #[error("stream {stream}: the copies on {first:?} and {second:?} differ at sequence {seq}")]
-    CopiesDiffer {
-        stream: Arc<str>,
-        /// One server.
-        first: ProcId,
-        /// The other.
-        second: ProcId,
-        seq: u64,
-    },
+    CopiesDiffer { stream: Arc<str>, first: ProcId, second: ProcId, seq: u64 },
     /// A message was acknowledged, but a replica of the stream does not have it.
     #[error("stream {stream}: {text:?} was acknowledged as {seq}, but is not there on {server:?}")]
-    Lost {
-        stream: Arc<str>,
-        /// The sequence that was acknowledged.
-        seq: u64,
-        /// The payload.
-        text: String,
-        /// The server whose replica lacks it.
-        server: ProcId,
-    },
+    Lost { stream: Arc<str>, seq: u64, text: String, server: ProcId },
     /// A message was redelivered after its acknowledgement had been confirmed.
     #[error(
         "stream {stream}: {consumer} delivers sequence {seq}, whose acknowledgement it has confirmed"
@@ -116,71 +86,30 @@ pub enum Violation {
     RedeliveredAfterAck { stream: Arc<str>, consumer: Arc<str>, seq: u64 },
     /// A work queue lost a message before a client acknowledged it.
     #[error("work queue {stream}: {server:?} has lost sequence {seq} before its acknowledgement")]
-    TaskLost {
-        stream: Arc<str>,
-        seq: u64,
-        /// The server whose replica lacks it.
-        server: ProcId,
-    },
+    TaskLost { stream: Arc<str>, seq: u64, server: ProcId },
     /// A work queue still has a message, or nobody acknowledged it.
     #[error("work queue {stream}: sequence {seq} is still on {server:?}, or was never done")]
-    TaskLeft {
-        stream: Arc<str>,
-        seq: u64,
-        /// The server with that replica.
-        server: ProcId,
-    },
+    TaskLeft { stream: Arc<str>, seq: u64, server: ProcId },
     /// A mirror has a different message than its origin, or lacks one.
     #[error("mirror {stream} on {server:?} does not have its origin's sequence {seq}")]
-    MirrorDiffers {
-        /// The mirror.
-        stream: Arc<str>,
-        /// The server with that replica.
-        server: ProcId,
-        seq: u64,
-    },
+    MirrorDiffers { stream: Arc<str>, server: ProcId, seq: u64 },
     /// A message of a source came twice, out of order, changed or not at all.
     #[error(
         "stream {stream} on {server:?}: sequence {seq} of {origin} is not there once, in order"
     )]
-    SourceDiffers {
-        stream: Arc<str>,
-        /// The source.
-        origin: Arc<str>,
-        /// The server with that replica.
-        server: ProcId,
-        /// The sequence in the source.
-        seq: u64,
-    },
+    SourceDiffers { stream: Arc<str>, origin: Arc<str>, server: ProcId, seq: u64 },
     /// A stream has a message from another cluster, on a subject that all links deny.
     #[error(
         "stream {stream} on {server:?}: sequence {seq} comes from afar, where the links deny it"
     )]
-    DeniedSubjectCrossed {
-        stream: Arc<str>,
-        /// The server with that replica.
-        server: ProcId,
-        seq: u64,
-    },
+    DeniedSubjectCrossed { stream: Arc<str>, server: ProcId, seq: u64 },
     /// A scheduled message was not published, or an expired one not removed.
     #[error("stream {stream} on {server:?}: {what} is overdue by {by}")]
-    Overdue {
-        stream: Arc<str>,
-        /// The server with that replica.
-        server: ProcId,
-        /// The kind of deadline.
-        what: &'static str,
-        by: Span,
-    },
+    Overdue { stream: Arc<str>, server: ProcId, what: &'static str, by: Span },
     /// A world ran further than it was asked to.
     #[error("the world was to run until {asked:?}, and ran until {reached:?}")]
     Overshot { asked: Time, reached: Time },
     /// A group has not converged.
     #[error("{group} has not converged: {what}")]
-    NotConverged {
-        /// The group, or the stream.
-        group: Arc<str>,
-        /// The reason.
-        what: String,
-    },
+    NotConverged { group: Arc<str>, what: String },
 }

@@ -7,8 +7,9 @@ use std::sync::Arc;
 use bytes::Bytes;
 
 use super::Violation;
+use windtunnel_engine::jetstream::store::MessageStore;
 use windtunnel_engine::nats::{Headers, Subject};
-use windtunnel_engine::world::{Replica, World};
+use windtunnel_engine::world::World;
 
 /// Compares the replicas of every stream.
 ///
@@ -18,10 +19,9 @@ pub fn replicas_agree(world: &World) -> Result<(), Violation> {
     for stream in world.streams() {
         for (i, first) in stream.replicas.iter().enumerate() {
             for second in &stream.replicas[i + 1..] {
-                let differ = first_difference(range(first), range(second), |seq| {
-                    Some((message(first, seq)?, message(second, seq)?))
-                });
-                if let Some(seq) = differ {
+                let [a, b] = [first, second].map(|replica| replica.stream.store());
+                let both = |seq| Some((message(a, seq)?, message(b, seq)?));
+                if let Some(seq) = first_difference(range(a), range(b), both) {
                     return Err(Violation::CopiesDiffer {
                         stream: Arc::clone(stream.name),
                         first: first.server,
@@ -38,17 +38,17 @@ pub fn replicas_agree(world: &World) -> Result<(), Violation> {
 /// The parts of a message that are compared.
 type Content<'a> = (&'a Subject, Option<&'a Headers>, &'a Bytes);
 
-fn range(replica: &Replica<'_>) -> RangeInclusive<u64> {
-    replica.stream.store().first_seq()..=replica.stream.store().last_seq()
+pub(super) fn range(store: &MessageStore) -> RangeInclusive<u64> {
+    store.first_seq()..=store.last_seq()
 }
 
-fn message<'a>(replica: &Replica<'a>, seq: u64) -> Option<Content<'a>> {
-    let stored = replica.stream.store().get(seq)?;
+fn message(store: &MessageStore, seq: u64) -> Option<Content<'_>> {
+    let stored = store.get(seq)?;
     Some((&stored.subject, stored.headers.as_ref(), &stored.payload))
 }
 
 /// Returns the first sequence in both ranges at which both have a message, but not the same.
-fn first_difference<M: PartialEq>(
+pub(super) fn first_difference<M: PartialEq>(
     a: RangeInclusive<u64>,
     b: RangeInclusive<u64>,
     both: impl Fn(u64) -> Option<(M, M)>,

@@ -5,10 +5,10 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use super::Violation;
-use super::mirrored::{Mismatch, find_mismatch, first_missing, starts_at_first_message, wants};
+use super::mirrored::{check_each, starts_at_first_message, wants};
 use windtunnel_engine::jetstream::sourcing::{parse_source_header, source_id};
 use windtunnel_engine::jetstream::store::MessageStore;
-use windtunnel_engine::nats::api::StreamSource;
+use windtunnel_engine::nats::api::{StreamConfig, StreamSource};
 use windtunnel_engine::world::World;
 
 /// Checks every replica of every stream with sources: the messages of each source must be there once, in
@@ -17,7 +17,7 @@ use windtunnel_engine::world::World;
 /// # Errors
 /// [`Violation::SourceDiffers`].
 pub fn sources_agree(world: &World) -> Result<(), Violation> {
-    check_each(world, |origin, store, source| {
+    check_each(world, sources, |origin, store, source| {
         let copied = copied_sequences(store, &source_id(source));
         let has_same_payload = |(seq, copy_seq): &(u64, u64)| {
             let original = origin.get(*seq)?;
@@ -37,7 +37,7 @@ pub fn sources_agree(world: &World) -> Result<(), Violation> {
 /// # Errors
 /// [`Violation::SourceDiffers`].
 pub fn sources_are_complete(world: &World) -> Result<(), Violation> {
-    check_each(world, |origin, store, source| {
+    check_each(world, sources, |origin, store, source| {
         let copied = copied_sequences(store, &source_id(source));
         let first = if starts_at_first_message(source) {
             0
@@ -46,18 +46,12 @@ pub fn sources_are_complete(world: &World) -> Result<(), Violation> {
         };
         let copied: BTreeSet<u64> = copied.into_iter().map(|(seq, _)| seq).collect();
         let wanted = origin.iter_from(first).filter(|m| wants(source, &m.subject));
-        first_missing(wanted.map(|message| message.seq), |seq| copied.contains(&seq))
+        wanted.map(|message| message.seq).find(|seq| !copied.contains(seq))
     })
 }
 
-fn check_each(
-    world: &World,
-    find_wrong_seq: impl Fn(&MessageStore, &MessageStore, &StreamSource) -> Option<u64>,
-) -> Result<(), Violation> {
-    let mismatch = find_mismatch(world, |config| &config.sources, find_wrong_seq);
-    mismatch.map_or(Ok(()), |Mismatch { stream, origin, server, seq }| {
-        Err(Violation::SourceDiffers { stream, origin, server, seq })
-    })
+fn sources(config: &StreamConfig) -> &[StreamSource] {
+    &config.sources
 }
 
 /// Returns the messages from a source, each as its sequence in the origin and its sequence in `store`.

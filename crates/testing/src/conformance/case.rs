@@ -9,12 +9,12 @@ use super::values::{HeaderPairs, is_matcher};
 #[derive(Debug, Clone)]
 pub struct Case {
     pub(super) topology: CaseTopology,
-    pub(super) steps: Vec<Step>,
+    pub(super) steps: Vec<CaseStep>,
 }
 
 /// A step, with its headers in the order of the file.
 #[derive(Debug, Clone)]
-pub(super) struct Step {
+pub(super) struct CaseStep {
     pub(super) value: Value,
     pub(super) headers: Vec<(String, Value)>,
 }
@@ -36,7 +36,7 @@ impl Case {
         let raw_case: RawCase<'_> = serde_json::from_str(text)?;
         let step = |raw: &serde_json::value::RawValue| {
             let OrderedHeaders { headers: HeaderPairs(headers) } = serde_json::from_str(raw.get())?;
-            Ok(Step { value: serde_json::from_str(raw.get())?, headers })
+            Ok(CaseStep { value: serde_json::from_str(raw.get())?, headers })
         };
         let steps = raw_case.steps.into_iter().map(step).collect::<Result<_, _>>()?;
         Ok(Self { topology: raw_case.topology, steps })

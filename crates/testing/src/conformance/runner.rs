@@ -3,18 +3,16 @@
 
 use serde_json::{Value, json};
 use windtunnel_engine::kernel::{LinkSpec, ProcState, Span};
-use windtunnel_engine::nats::protocol::{ClientOp, ConnectOptions};
+use windtunnel_engine::nats::protocol::ClientOp;
 use windtunnel_engine::nats::{Headers, Message};
 use windtunnel_engine::world::faults::{CORRUPT_MESSAGE, CRASH, CUT, LAME_DUCK, PAUSE, STOP};
 use windtunnel_engine::world::{ClientSpec, Cluster, ClusterLink, Input, Topology, World};
 
 use super::case::{Case, CaseCluster, CaseLink, CaseTopology};
 use super::clients::{Clients, Conn};
-use super::matching::{Comparison, compare, compare_in_any_order, compare_message};
+use super::matching::Comparison;
 use super::values::{Env, payload_bytes, substitute, substitute_text};
 
-/// The time that a step waits unless it has `within_ms`, in milliseconds.
-const DEFAULT_WITHIN_MS: u64 = 5_000;
 /// The time limit for a fault, or its heal, to take effect.
 const FAULT_TIMEOUT: Span = Span::secs(20);
 /// The time that passes after a fault, for the servers to notice it.
@@ -23,34 +21,29 @@ const TIME_AFTER_FAULT: Span = Span::millis(500);
 /// The state of a case that is being replayed.
 struct Run {
     clients: Clients,
-    env: Env,
-    /// The case's clusters; a step without a cluster uses the first one.
-    clusters: Vec<CaseCluster>,
+    comparison: Comparison,
     /// The headers of the current step, in the order of the file.
     headers: Vec<(String, Value)>,
 }
-
-/// The comparison of a step, or the reason why the step could not be run.
-type Outcome = Result<Comparison, String>;
 
 /// Replays a case. The error contains the step and the differences.
 pub fn replay(case: &Case) -> Result<(), String> {
     let world = World::new(topology(&case.topology)?).map_err(|error| error.to_string())?;
     let mut run = Run {
         clients: Clients::new(world),
-        env: Env::new(),
-        clusters: case.topology.clusters.clone(),
+        comparison: Comparison::default(),
         headers: Vec::new(),
     };
     for (n, step) in case.steps.iter().enumerate() {
         let with_context =
-            |why: &str| format!("step {}: {}\n    {why}", n + 1, describe(&step.value));
+            |why: &str| format!("step {}: {:.220}\n    {why}", n + 1, step.value.to_string());
         run.headers.clone_from(&step.headers);
-        let result = run.step(&step.value).map_err(|why| with_context(&why))?;
-        if !result.diffs.is_empty() {
-            return Err(with_context(&result.diffs.join("\n    ")));
+        run.step(&step.value).map_err(|why| with_context(&why))?;
+        let Comparison { env, diffs, captures } = &mut run.comparison;
+        if !diffs.is_empty() {
+            return Err(with_context(&diffs.join("\n    ")));
         }
-        run.env.extend(result.captures);
+        env.append(captures);
     }
     run.clients.read_output();
     match run.clients.conns.values().find_map(|conn| conn.errors.front()) {
@@ -60,17 +53,8 @@ pub fn replay(case: &Case) -> Result<(), String> {
 }
 
 fn topology(case: &CaseTopology) -> Result<Topology, String> {
-    let mut topology = Topology::single("none", &["none"]);
-    topology.clusters = case
-        .clusters
-        .iter()
-        .map(|cluster| Cluster {
-            name: cluster.name.clone(),
-            domain: cluster.domain.clone(),
-            servers: (0..cluster.servers).map(|n| format!("{}-{n}", cluster.name)).collect(),
-            ..topology.clusters[0].clone()
-        })
-        .collect();
+    let clusters = case.clusters.iter().map(|recorded| cluster(recorded, &case.links)).collect();
+    let mut topology = Topology { clusters, ..Topology::single("none", &[]) };
     for CaseLink { kind, from, to, deny_imports, deny_exports } in &case.links {
         let joined = match kind.as_str() {
             "leafnode" => ClusterLink::leaf(from, to),
@@ -85,33 +69,28 @@ fn topology(case: &CaseTopology) -> Result<Topology, String> {
             ..joined
         });
     }
-    for (cluster, recorded) in topology.clusters.iter_mut().zip(&case.clusters) {
-        let Some(bytes) = recorded.max_store else { continue };
-        for server in &cluster.servers {
+    Ok(topology)
+}
+
+fn cluster(recorded: &CaseCluster, links: &[CaseLink]) -> Cluster {
+    let name = &recorded.name;
+    let mut cluster = Topology::single(name, &[]).clusters.remove(0);
+    cluster.domain.clone_from(&recorded.domain);
+    cluster.servers = (0..recorded.servers).map(|n| format!("{name}-{n}")).collect();
+    for server in &cluster.servers {
+        if let Some(bytes) = recorded.max_store {
             let settings = cluster.settings.entry(server.clone()).or_default();
             let jetstream = settings.jetstream.get_or_insert_default();
             jetstream.max_memory = bytes;
             jetstream.max_storage = bytes;
         }
-    }
-    // As in the recordings, only the servers of a super-cluster have tags.
-    let has_gateways = |name: &str| {
-        case.links
-            .iter()
-            .any(|link| link.kind == "gateway" && (link.from == name || link.to == name))
-    };
-    for cluster in topology.clusters.iter_mut().filter(|cluster| has_gateways(&cluster.name)) {
-        for server in &cluster.servers {
-            let tags = vec![format!("region:{}", cluster.name), format!("server:{server}")];
+        // As in the recordings, only the servers of a super-cluster have tags.
+        if links.iter().any(|it| it.kind == "gateway" && (it.from == *name || it.to == *name)) {
+            let tags = vec![format!("region:{name}"), format!("server:{server}")];
             cluster.settings.entry(server.clone()).or_default().tags = tags;
         }
     }
-    Ok(topology)
-}
-
-fn describe(step: &Value) -> String {
-    let text = step.to_string();
-    text.chars().take(220).collect()
+    cluster
 }
 
 fn text<'a>(step: &'a Value, name: &str) -> Option<&'a str> {
@@ -122,16 +101,27 @@ fn millis(step: &Value, name: &str, default: u64) -> Span {
     Span::millis(step.get(name).and_then(Value::as_u64).unwrap_or(default))
 }
 
+/// Returns the time that a step waits.
+fn timeout(step: &Value) -> Span {
+    millis(step, "within_ms", 5_000)
+}
+
+/// Returns the name of the connection that a step uses.
+fn conn_name(step: &Value) -> &str {
+    text(step, "conn").unwrap_or("c")
+}
+
 impl Run {
-    fn step(&mut self, step: &Value) -> Outcome {
+    /// Runs a step, and notes its differences. Fails if it cannot be run.
+    fn step(&mut self, step: &Value) -> Result<(), String> {
         match text(step, "op").unwrap_or_default() {
             "connect" => self.connect(step),
             "close" => {
                 let conn =
-                    self.clients.conns.remove(self.conn_name(step)).ok_or("no such connection")?;
+                    self.clients.conns.remove(conn_name(step)).ok_or("no such connection")?;
                 self.clients.apply_input(CRASH.at(conn.client))?;
                 self.clients.run_for(Span::millis(50));
-                Ok(Comparison::default())
+                Ok(())
             }
             "subscribe" => self.subscribe(step),
             "unsubscribe" => {
@@ -140,64 +130,44 @@ impl Run {
                 let op = ClientOp::Unsub { sid: sub.sid.as_str().into(), max };
                 let conn = sub.conn.clone();
                 self.clients.send_op(&conn, &op)?;
-                self.clients.flush(&conn)?;
-                Ok(Comparison::default())
+                self.clients.flush(&conn)
             }
             "publish" => self.publish(step),
-            "request" => {
-                let within = millis(step, "within_ms", DEFAULT_WITHIN_MS);
-                let (reply, inbox) = self.request(step, within)?;
-                Ok(self.check_reply(step, reply.as_ref(), &inbox))
-            }
+            "request" => self.request(step, timeout(step)),
             "poll" => self.poll(step),
             "expect" => self.expect(step),
             "expect_none" => self.expect_none(step),
             "expect_err" => {
-                let conn = self.conn_name(step).to_owned();
-                self.clients.wait(millis(step, "within_ms", DEFAULT_WITHIN_MS), |clients| {
-                    !clients.conns[&conn].errors.is_empty()
-                });
+                let conn = conn_name(step).to_owned();
+                self.clients.wait(timeout(step), |clients| !clients.conns[&conn].errors.is_empty());
                 let error =
                     self.clients.conns.get_mut(&conn).and_then(|conn| conn.errors.pop_front());
-                let mut result = Comparison::default();
-                compare(&step["err"], &json!(error), "-ERR", &self.env, &mut result);
-                Ok(result)
+                self.comparison.compare(&step["err"], &json!(error), "-ERR");
+                Ok(())
             }
             "expect_closed" => {
-                let client = self.clients.conns[self.conn_name(step)].client.clone();
-                let closed =
-                    self.clients.wait(millis(step, "within_ms", DEFAULT_WITHIN_MS), |clients| {
-                        clients.is_closed(&client)
-                    });
-                if closed {
-                    Ok(Comparison::default())
-                } else {
-                    Err("the connection is still open".into())
-                }
+                let client = self.clients.conns[conn_name(step)].client.clone();
+                let closed = self.clients.wait(timeout(step), |clients| clients.is_closed(&client));
+                if closed { Ok(()) } else { Err("the connection is still open".into()) }
             }
             "raw" => self.raw(step),
             "sleep" => {
                 self.clients.run_for(millis(step, "ms", 0));
-                Ok(Comparison::default())
+                Ok(())
             }
             "fault" => self.fault(step),
             other => Err(format!("unknown step {other}")),
         }
     }
 
-    /// Returns the name of the connection that a step uses.
-    fn conn_name<'a>(&self, step: &'a Value) -> &'a str {
-        text(step, "conn").unwrap_or("c")
-    }
-
-    fn connect(&mut self, step: &Value) -> Outcome {
-        let name = self.conn_name(step).to_owned();
+    fn connect(&mut self, step: &Value) -> Result<(), String> {
+        let name = conn_name(step).to_owned();
         if let Some(old) = self.clients.conns.remove(&name) {
             self.clients.apply_input(CRASH.at(old.client))?;
         }
-        let first = self.clusters.first().map(|cluster| cluster.name.clone());
-        let cluster = text(step, "cluster").map(str::to_owned).or(first).ok_or("no cluster")?;
-        let server = match substitute(&step["server"], &self.env) {
+        let first = &self.clients.world.topology().clusters[0].name;
+        let cluster = text(step, "cluster").unwrap_or(first).to_owned();
+        let server = match substitute(&step["server"], &self.comparison.env) {
             Value::String(name) => name,
             Value::Number(n) => format!("{cluster}-{n}"),
             _ => format!("{cluster}-0"),
@@ -211,36 +181,30 @@ impl Run {
         if !self.clients.wait(Span::secs(5), |clients| clients.conns[&name].info.is_object()) {
             return Err("no INFO".into());
         }
-        let mut result = Comparison::default();
         if let Some(expected) = step.get("expect_info") {
             let info = self.clients.conns[&name].info.clone();
-            compare(&json!({"$partial": expected}), &info, "info", &self.env, &mut result);
+            self.comparison.compare(&json!({"$partial": expected}), &info, "info");
         }
         if !raw {
-            let options: ConnectOptions = {
-                let mut options = json!({"verbose": false, "pedantic": false, "headers": true,
-                    "no_responders": true, "echo": true, "protocol": 1});
-                for (key, value) in
-                    step.get("options").and_then(Value::as_object).into_iter().flatten()
-                {
-                    options[key] = value.clone();
-                }
-                serde_json::from_value::<ConnectOptions>(options)
-                    .map_err(|error| error.to_string())?
-            };
+            let mut options = json!({"verbose": false, "pedantic": false, "headers": true,
+                "no_responders": true, "echo": true, "protocol": 1});
+            for (key, value) in step["options"].as_object().into_iter().flatten() {
+                options[key] = value.clone();
+            }
+            let options = serde_json::from_value(options).map_err(|error| error.to_string())?;
             self.clients.send_op(&name, &ClientOp::Connect(Box::new(options)))?;
             self.clients.flush(&name)?;
         }
-        Ok(result)
+        Ok(())
     }
 
-    fn subscribe(&mut self, step: &Value) -> Outcome {
-        let conn = self.conn_name(step).to_owned();
-        let subject = substitute_text(text(step, "subject").ok_or("no subject")?, &self.env);
+    fn subscribe(&mut self, step: &Value) -> Result<(), String> {
+        let conn = conn_name(step).to_owned();
+        let subject =
+            substitute_text(text(step, "subject").ok_or("no subject")?, &self.comparison.env);
         let sub = text(step, "sub").ok_or("no sub")?.to_owned();
         self.clients.add_sub(&conn, &sub, &subject, text(step, "queue"))?;
-        self.clients.flush(&conn)?;
-        Ok(Comparison::default())
+        self.clients.flush(&conn)
     }
 
     fn message(&self, step: &Value, env: &Env) -> Result<Message, String> {
@@ -250,17 +214,10 @@ impl Run {
         if step.get("headers").is_some() {
             let mut lines = Vec::new();
             for (name, value) in &self.headers {
-                match substitute(value, env) {
-                    Value::Array(values) => {
-                        for value in values {
-                            lines.push((
-                                name.clone(),
-                                value.as_str().unwrap_or_default().to_owned(),
-                            ));
-                        }
-                    }
-                    Value::String(value) => lines.push((name.clone(), value)),
-                    other => lines.push((name.clone(), other.to_string())),
+                let value = substitute(value, env);
+                for value in value.as_array().map_or(std::slice::from_ref(&value), Vec::as_slice) {
+                    let text = value.as_str().map_or_else(|| value.to_string(), str::to_owned);
+                    lines.push((name.clone(), text));
                 }
             }
             message.headers = Some(Headers::new(lines));
@@ -268,27 +225,25 @@ impl Run {
         Ok(message)
     }
 
-    fn publish(&mut self, step: &Value) -> Outcome {
-        let conn = self.conn_name(step).to_owned();
+    fn publish(&mut self, step: &Value) -> Result<(), String> {
+        let conn = conn_name(step).to_owned();
         for i in 1..=step.get("times").and_then(Value::as_u64).unwrap_or(1) {
-            let mut env = self.env.clone();
+            let mut env = self.comparison.env.clone();
             env.insert("i".to_owned(), json!(i));
             let message = self.message(step, &env)?;
             self.clients.send_op(&conn, &ClientOp::Pub(message))?;
         }
-        self.clients.flush(&conn)?;
-        Ok(Comparison::default())
+        self.clients.flush(&conn)
     }
 
-    /// Sends a request. Returns its reply, if one comes `within` the time, and its inbox.
-    fn request(&mut self, step: &Value, within: Span) -> Result<(Option<Message>, String), String> {
-        let conn = self.conn_name(step).to_owned();
+    /// Sends a request. Compares its reply, if one comes `within` the time.
+    fn request(&mut self, step: &Value, within: Span) -> Result<(), String> {
+        let conn = conn_name(step).to_owned();
         let client = self.clients.conns.get(&conn).ok_or("no such connection")?.client.clone();
         self.clients.counter += 1;
         let inbox = format!("_INBOX.case.{}", self.clients.counter);
         self.clients.add_sub(&conn, "request", &inbox, None)?;
-        let env = self.env.clone();
-        let mut message = self.message(step, &env)?;
+        let mut message = self.message(step, &self.comparison.env)?;
         message.reply = Some(inbox.as_str().into());
         self.clients.send_op(&conn, &ClientOp::Pub(message))?;
         self.clients.wait(within, |clients| {
@@ -300,35 +255,35 @@ impl Run {
         }
         self.clients
             .send_op(&conn, &ClientOp::Unsub { sid: sub.sid.as_str().into(), max: None })?;
-        Ok((sub.queue.front().map(|(_, message)| message.clone()), inbox))
-    }
-
-    fn check_reply(&self, step: &Value, reply: Option<&Message>, inbox: &str) -> Comparison {
-        let mut result = Comparison::default();
-        let expected = &step["expect"];
-        match reply {
-            Some(reply) if expected.get("no_reply").is_some() => {
-                result.diffs.push(format!("reply: expected none, got {}", reply.text()));
+        let mut expected = step["expect"].clone();
+        let diffs = &mut self.comparison.diffs;
+        match (sub.queue.front(), expected.get("no_reply")) {
+            (None, Some(_)) => {}
+            (None, None) => diffs.push(format!("reply: none came, expected {expected}")),
+            (Some((_, reply)), Some(_)) => {
+                diffs.push(format!("unexpected reply: {}", reply.text()))
             }
-            None if expected.get("no_reply").is_some() => {}
-            None => result.diffs.push(format!("reply: none came, expected {expected}")),
-            Some(reply) => {
-                compare_message(expected, reply, Some(inbox), "reply", &self.env, &mut result);
+            (Some((_, reply)), None) => {
+                if expected["subject"].is_null() {
+                    expected["subject"] = inbox.into();
+                }
+                self.comparison.compare_message(&expected, reply, "reply");
             }
         }
-        result
+        Ok(())
     }
 
-    fn poll(&mut self, step: &Value) -> Outcome {
+    fn poll(&mut self, step: &Value) -> Result<(), String> {
         let end = self.clients.world.now() + millis(step, "within_ms", 15_000);
         loop {
             let remaining = end.since(self.clients.world.now());
             let within = remaining.min(Span::secs(2)).max(Span::millis(200));
-            let (reply, inbox) = self.request(step, within)?;
-            let result = self.check_reply(step, reply.as_ref(), &inbox);
-            if result.diffs.is_empty() || self.clients.world.now() >= end {
-                return Ok(result);
+            self.request(step, within)?;
+            if self.comparison.diffs.is_empty() || self.clients.world.now() >= end {
+                return Ok(());
             }
+            self.comparison.diffs.clear();
+            self.comparison.captures.clear();
             self.clients.run_for(millis(step, "every_ms", 100));
         }
     }
@@ -340,139 +295,110 @@ impl Run {
         }
     }
 
-    fn expect(&mut self, step: &Value) -> Outcome {
+    fn expect(&mut self, step: &Value) -> Result<(), String> {
         let subs = Self::sub_names(step);
         let skip_heartbeats = text(step, "skip") == Some("heartbeats");
         let wanted = step["messages"].as_array().cloned().unwrap_or_default();
         let mut got = Vec::new();
-        self.clients.wait(millis(step, "within_ms", DEFAULT_WITHIN_MS), |clients| {
-            while got.len() < wanted.len() {
-                match clients.next_message(&subs, skip_heartbeats) {
-                    Some(message) => got.push(message),
-                    None => break,
-                }
-            }
+        self.clients.wait(timeout(step), |clients| {
+            let arrived = std::iter::from_fn(|| clients.next_message(&subs, skip_heartbeats));
+            got.extend(arrived.take(wanted.len() - got.len()));
             got.len() == wanted.len()
         });
-        let mut result = Comparison::default();
         if got.len() < wanted.len() {
             let texts: Vec<String> =
                 got.iter().map(|m| format!("{} {}", m.subject, m.text())).collect();
-            result.diffs.push(format!(
+            return Err(format!(
                 "expected {} messages, got {}: {texts:?}",
                 wanted.len(),
                 got.len()
             ));
-        } else if text(step, "order") == Some("any") {
-            compare_in_any_order(
-                wanted.len(),
-                "messages",
-                &mut result,
-                |expected_index, actual_index, result| {
-                    compare_message(
-                        &wanted[expected_index],
-                        &got[actual_index],
-                        None,
-                        "message",
-                        &self.env,
-                        result,
-                    );
-                },
-            );
+        }
+        if text(step, "order") == Some("any") {
+            let compare = Comparison::compare_message;
+            self.comparison.compare_in_any_order(&wanted, &got, "messages", compare);
         } else {
             for (n, (expected, message)) in wanted.iter().zip(&got).enumerate() {
-                let path = format!("message[{n}]");
-                compare_message(expected, message, None, &path, &self.env, &mut result);
+                self.comparison.compare_message(expected, message, &format!("message[{n}]"));
             }
         }
-        Ok(result)
+        Ok(())
     }
 
-    fn expect_none(&mut self, step: &Value) -> Outcome {
+    fn expect_none(&mut self, step: &Value) -> Result<(), String> {
         let subs = Self::sub_names(step);
         let skip_heartbeats = text(step, "skip") == Some("heartbeats");
         self.clients.run_for(millis(step, "for_ms", 0));
-        let mut result = Comparison::default();
         while let Some(message) = self.clients.next_message(&subs, skip_heartbeats) {
             let text = message.text();
-            result.diffs.push(format!("expected no message, got {} {text}", message.subject));
+            self.comparison
+                .diffs
+                .push(format!("expected no message, got {} {text}", message.subject));
         }
-        Ok(result)
+        Ok(())
     }
 
-    fn raw(&mut self, step: &Value) -> Outcome {
-        let conn = self.conn_name(step).to_owned();
+    fn raw(&mut self, step: &Value) -> Result<(), String> {
+        let conn = conn_name(step).to_owned();
         if let Some(send) = text(step, "send") {
-            let bytes = substitute_text(send, &self.env).into_bytes();
+            let bytes = substitute_text(send, &self.comparison.env).into_bytes();
             self.clients.send_bytes(&conn, bytes)?;
         }
         let wanted = step["expect"].as_array().map_or(0, Vec::len);
-        self.clients.wait(millis(step, "within_ms", DEFAULT_WITHIN_MS), |clients| {
-            clients.conns[&conn].lines.len() >= wanted
-        });
+        self.clients.wait(timeout(step), |clients| clients.conns[&conn].lines.len() >= wanted);
         let lines = &mut self.clients.conns.get_mut(&conn).ok_or("no such connection")?.lines;
         let got: Vec<String> = lines.drain(..wanted.min(lines.len())).collect();
-        let mut result = Comparison::default();
-        compare(&step["expect"], &json!(got), "lines", &self.env, &mut result);
-        Ok(result)
+        self.comparison.compare(&step["expect"], &json!(got), "lines");
+        Ok(())
     }
 
-    fn fault(&mut self, step: &Value) -> Outcome {
+    fn fault(&mut self, step: &Value) -> Result<(), String> {
         let kind = text(step, "kind").unwrap_or_default();
         if matches!(kind, "cut_link" | "restore_link") {
             return self.link_fault(step, kind == "cut_link");
         }
-        let server = substitute_text(text(step, "server").unwrap_or_default(), &self.env);
+        let server =
+            substitute_text(text(step, "server").unwrap_or_default(), &self.comparison.env);
         let cluster = server.rsplit_once('-').map_or("", |(cluster, _)| cluster);
         let process = format!("{cluster}/{server}");
         let id = self.clients.world.process(&process).ok_or("no such server")?;
-        if kind == "corrupt_message" {
-            let stream = text(step, "stream").map(str::to_owned);
-            self.clients.apply_input(CORRUPT_MESSAGE.for_stream(process, stream))?;
-            return Ok(Comparison::default());
-        }
-        let signal = match kind {
-            "lame_duck_server" => Some(LAME_DUCK.at(&process)),
-            "pause_server" => Some(PAUSE.at(&process)),
-            "resume_server" => Some(Input::Resume { process: process.clone() }),
-            _ => None,
-        };
-        if let Some(signal) = signal {
-            self.clients.apply_input(signal)?;
-            self.clients.run_for(TIME_AFTER_FAULT);
-            return Ok(Comparison::default());
-        }
-        match kind {
-            "stop_server" => self.clients.apply_input(STOP.at(process))?,
-            "kill_server" => self.clients.apply_input(CRASH.at(process))?,
-            "start_server" => self.clients.apply_input(Input::Restart { process })?,
+        self.clients.apply_input(match kind {
+            "corrupt_message" => {
+                let stream = text(step, "stream").map(str::to_owned);
+                return self.clients.apply_input(CORRUPT_MESSAGE.for_stream(process, stream));
+            }
+            "lame_duck_server" => LAME_DUCK.at(process),
+            "pause_server" => PAUSE.at(process),
+            "resume_server" => Input::Resume { process },
+            "stop_server" => STOP.at(process),
+            "kill_server" => CRASH.at(process),
+            "start_server" => Input::Restart { process },
             other => return Err(format!("the fault {other} is not simulated yet")),
-        }
-        let starts = kind == "start_server";
-        let done = self.clients.wait(FAULT_TIMEOUT, |clients| {
-            let is_up = clients.world.sim().state(id) != Some(ProcState::Down);
-            is_up == starts && (!starts || clients.world.is_ready())
-        });
-        if !done {
-            return Err("the fault does not come to an end".into());
-        }
-        self.clients.run_for(TIME_AFTER_FAULT);
-        Ok(Comparison::default())
+        })?;
+        let is_down = |world: &World| world.sim().state(id) == Some(ProcState::Down);
+        self.await_effect(|world| match kind {
+            "stop_server" | "kill_server" => is_down(world),
+            "start_server" => !is_down(world) && world.is_ready(),
+            _ => true,
+        })
     }
 
     /// Cuts the leaf connection between two clusters, so that it cannot come back, or heals it.
-    fn link_fault(&mut self, step: &Value, cut: bool) -> Outcome {
+    fn link_fault(&mut self, step: &Value, cut: bool) -> Result<(), String> {
         let end = |name: &str| Ok::<_, String>(text(step, name).ok_or("no end")?.to_owned());
         let a = end("from")?;
         let b = end("to")?;
         self.clients.apply_input(if cut { CUT.between(a, b) } else { Input::Heal { a, b } })?;
-        let has_leaf_connection = |clients: &mut Clients| {
-            clients.world.servers().any(|(_, _, s)| s.router().leafs().next().is_some())
-        };
-        if !self.clients.wait(FAULT_TIMEOUT, |clients| has_leaf_connection(clients) != cut) {
+        self.await_effect(|world| {
+            world.servers().any(|(.., server)| server.router().leafs().next().is_some()) != cut
+        })
+    }
+
+    fn await_effect(&mut self, has_effect: impl Fn(&World) -> bool) -> Result<(), String> {
+        if !self.clients.wait(FAULT_TIMEOUT, |clients| has_effect(&clients.world)) {
             return Err("the fault does not come to an end".into());
         }
         self.clients.run_for(TIME_AFTER_FAULT);
-        Ok(Comparison::default())
+        Ok(())
     }
 }

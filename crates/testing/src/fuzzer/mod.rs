@@ -12,13 +12,17 @@ mod inflate;
 use std::cell::Cell;
 use std::fs;
 use std::panic::{AssertUnwindSafe, catch_unwind};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use proptest::prelude::*;
 use proptest::test_runner::{Config, RngAlgorithm, TestError, TestRng, TestRunner};
 
+use crate::{files_in, in_repository};
+
+/// The folder of inputs that once failed.
+const FAILURES: &str = "tests/scenarios/fuzz/found";
 /// The time limit for one input, even on a busy machine. An input that takes longer counts as a hang.
 const INPUT_TIMEOUT: Duration = Duration::from_secs(60);
 /// The number of attempts to shorten a failing input.
@@ -48,7 +52,11 @@ impl Target<'_> {
         // If two samples fail in the same way, the shorter one should be found.
         self.samples.sort_by(|a, b| (a.len(), a).cmp(&(b.len(), b)));
         let name = self.name;
-        for (file, input) in saved_failures(name) {
+        for file in files_in(FAILURES, "") {
+            if !file.file_name().unwrap().to_string_lossy().starts_with(name) {
+                continue;
+            }
+            let input = fs::read(&file).unwrap();
             let understood = self.try_input(&self.start_watchdog(), &input);
             assert!(understood.is_some(), "{name}: {} fails again", file.display());
         }
@@ -124,15 +132,15 @@ impl Target<'_> {
 
     /// Runs the target on an input. Returns whether the input is valid, or `None` if the target panics.
     fn try_input(&self, current_input: &CurrentInput, input: &[u8]) -> Option<bool> {
-        let set_current = |current_input: &CurrentInput, value| {
-            *current_input.lock().unwrap_or_else(PoisonError::into_inner) = value
-        };
-        set_current(current_input, Some((Instant::now(), input.to_vec())));
+        let set_current =
+            |value| *current_input.lock().unwrap_or_else(PoisonError::into_inner) = value;
+        set_current(Some((Instant::now(), input.to_vec())));
         if std::env::var_os("FUZZ_MINUTES").is_some() {
-            save_current_input(self.name, input);
+            // If the input ends the whole process, for example by endless recursion, it is found there.
+            save(&in_repository("target/fuzz"), self.name, input);
         }
         let understood = catch_unwind(AssertUnwindSafe(|| (self.run)(input)));
-        set_current(current_input, None);
+        set_current(None);
         understood.ok()
     }
 
@@ -180,42 +188,18 @@ impl Target<'_> {
     }
 }
 
-/// Returns the kept inputs of a target, in order.
-fn saved_failures(name: &str) -> Vec<(PathBuf, Vec<u8>)> {
-    let files =
-        fs::read_dir(failures_folder()).into_iter().flatten().flatten().map(|entry| entry.path());
-    let is_of_target = |path: &PathBuf| {
-        path.file_name().is_some_and(|file| file.to_string_lossy().starts_with(name))
-    };
-    let mut files: Vec<PathBuf> = files.filter(is_of_target).collect();
-    files.sort();
-    let read = |path: PathBuf| fs::read(&path).ok().map(|input| (path, input));
-    files.into_iter().filter_map(read).collect()
-}
-
-/// Returns the folder of inputs that once failed.
-fn failures_folder() -> PathBuf {
-    PathBuf::from(env!("CARGO_WORKSPACE_DIR")).join("tests/scenarios/fuzz/found")
-}
-
-/// Writes an input to `target/fuzz` while it is tried: if it ends the whole process, for example by endless
-/// recursion, it is found there.
-fn save_current_input(name: &str, input: &[u8]) {
-    let folder = PathBuf::from(env!("CARGO_WORKSPACE_DIR")).join("target/fuzz");
-    let written = fs::create_dir_all(&folder).and_then(|()| fs::write(folder.join(name), input));
-    if let Err(why) = written {
-        eprintln!("{} cannot be written: {why}", folder.display());
-    }
-}
-
 /// Keeps an input as a file named by the target and a hash.
 fn save_failure(name: &str, input: &[u8]) -> PathBuf {
     // FNV-1a.
     let hash = input.iter().fold(0xcbf2_9ce4_8422_2325_u64, |hash, byte| {
         (hash ^ u64::from(*byte)).wrapping_mul(0x100_0000_01b3)
     });
-    let file = failures_folder().join(format!("{name}-{:08x}", hash as u32));
-    let written = fs::create_dir_all(failures_folder()).and_then(|()| fs::write(&file, input));
+    save(&in_repository(FAILURES), &format!("{name}-{:08x}", hash as u32), input)
+}
+
+fn save(folder: &Path, name: &str, input: &[u8]) -> PathBuf {
+    let file = folder.join(name);
+    let written = fs::create_dir_all(folder).and_then(|()| fs::write(&file, input));
     if let Err(why) = written {
         eprintln!("{} cannot be written: {why}", file.display());
     }
