@@ -69,13 +69,10 @@ fn without_faults_every_task_is_done_once_and_by_all_workers_together() {
     cluster.run_for(Span::secs(40));
     let tasks_seen = TaskHistory::from_cluster(&cluster);
     assert_eq!(tasks_seen.stored, (1..=30).collect());
-    let once: BTreeSet<u64> = tasks_seen
-        .finished
-        .iter()
-        .filter(|(seq, by)| by.len() == 1 && tasks_seen.started[seq] == **by)
-        .map(|(seq, _)| *seq)
-        .collect();
-    assert_eq!(once, tasks_seen.stored, "each is begun once and acknowledged by who began it");
+    for seq in &tasks_seen.stored {
+        assert_eq!(tasks_seen.started[seq].len(), 1, "task {seq}");
+    }
+    assert_eq!(tasks_seen.finished, tasks_seen.started, "each is acknowledged by who began it");
     let workers: BTreeSet<ProcId> = tasks_seen.finished.values().flatten().copied().collect();
     assert_eq!(workers.len(), 3, "all have something to do");
     assert_eq!(cluster.messages("TASKS"), 0, "what is done leaves the stream");
@@ -89,14 +86,8 @@ fn a_worker_that_crashes_before_its_ack_leaves_the_task_to_another() {
     cluster.run_for(Span::secs(30));
     let crashing_worker = cluster.world.process("worker-1").unwrap();
     let tasks_seen = TaskHistory::from_cluster(&cluster);
-    let dropped: Vec<u64> = tasks_seen
-        .started
-        .iter()
-        .filter(|(_, by)| by.contains(&crashing_worker))
-        .map(|(seq, _)| *seq)
-        .collect();
-    let [dropped] = dropped.as_slice() else { panic!("it crashed with {dropped:?}") };
-    let by = &tasks_seen.started[dropped];
+    let dropped = tasks_seen.started.values().filter(|by| by.contains(&crashing_worker));
+    let [by] = dropped.collect::<Vec<_>>()[..] else { panic!("{tasks_seen:?}") };
     assert!(by.len() == 2 && by[0] == crashing_worker && by[1] != crashing_worker, "{by:?}");
     assert_eq!(tasks_seen.finished.keys().copied().collect::<BTreeSet<u64>>(), tasks_seen.stored);
     assert_eq!(cluster.messages("TASKS"), 0);
@@ -157,10 +148,7 @@ fn settings_changed_while_it_runs_give_the_same_world_every_time() {
             ("worker-1", "restart", "500ms"),
         ];
         for (client, setting, value) in changes {
-            let client = client.to_owned();
-            let setting = setting.to_owned();
-            let value = value.to_owned();
-            history.apply_input(Input::ChangeSetting { client, setting, value });
+            history.apply_input(set(client, setting, value));
             history.run_until(history.cursor().now() + Span::secs(2));
         }
         history
@@ -200,17 +188,7 @@ fn three_streams_remove_messages_by_their_retention_policies() {
     assert_eq!(["LIMITS", "INTEREST", "WORK"].map(|stream| cluster.messages(stream)), [10, 0, 0]);
 }
 
-/// An action on a world.
-#[derive(Debug, Clone)]
-enum Action {
-    Crash(&'static str),
-    Pause(&'static str),
-    Cut(&'static str, &'static str),
-    Set(&'static str, &'static str, String),
-    HealAll,
-}
-
-fn action() -> impl Strategy<Value = Action> {
+fn action() -> impl Strategy<Value = Input> {
     let worker = prop::sample::select(vec!["worker-1", "worker-2", "worker-3"]);
     let server = prop::sample::select(vec!["us-east/n1", "us-east/n2", "us-east/n3"]);
     let process = prop_oneof![3 => worker.clone(), 1 => server.clone(), 1 => Just("shop")];
@@ -225,28 +203,16 @@ fn action() -> impl Strategy<Value = Action> {
         (Just("restart"), prop::sample::select(vec!["none".to_owned(), "1s".to_owned()])),
     ];
     prop_oneof![
-        2 => process.clone().prop_map(Action::Crash),
-        1 => process.prop_map(Action::Pause),
-        2 => (worker.clone(), server).prop_map(|(a, b)| Action::Cut(a, b)),
-        4 => (worker, setting).prop_map(|(client, (setting, value))| Action::Set(client, setting, value)),
-        2 => Just(Action::HealAll),
+        2 => process.clone().prop_map(|name| CRASH.at(name)),
+        1 => process.prop_map(|name| PAUSE.at(name)),
+        2 => (worker.clone(), server).prop_map(|(a, b)| CUT.between(a, b)),
+        4 => (worker, setting).prop_map(|(client, (setting, value))| set(client, setting, &value)),
+        2 => Just(Input::HealAll),
     ]
 }
 
-impl Action {
-    fn input(&self) -> Input {
-        match self {
-            Self::Crash(process) => CRASH.at(*process),
-            Self::Pause(process) => PAUSE.at(*process),
-            Self::Cut(a, b) => CUT.between(*a, *b),
-            Self::Set(client, setting, value) => Input::ChangeSetting {
-                client: (*client).to_owned(),
-                setting: (*setting).to_owned(),
-                value: value.clone(),
-            },
-            Self::HealAll => Input::HealAll,
-        }
-    }
+fn set(client: &str, setting: &str, value: &str) -> Input {
+    Input::ChangeSetting { client: client.into(), setting: setting.into(), value: value.into() }
 }
 
 proptest! {
@@ -263,7 +229,7 @@ proptest! {
         cluster.client("shop").set("every", "300ms");
         for (action, wait) in &actions {
             // An action may be impossible by now; then nothing happens.
-            let _ = cluster.world.try_apply_input(&action.input());
+            let _ = cluster.world.try_apply_input(action);
             cluster.run_for(Span::millis(*wait));
         }
         cluster.heal();
@@ -282,7 +248,7 @@ proptest! {
         prop_assert!(stored >= tally.acked, "no acknowledged task is lost: {tally:?}, {stored} stored");
         // Without message ids, a task is not sent again after a timeout; and a crash forgets the one task
         // whose acknowledgement the shop waits for. Only those may lack an acknowledgement.
-        let is_crash = |(action, _): &&(Action, u64)| matches!(action, Action::Crash("shop"));
+        let is_crash = |(action, _): &&(Input, u64)| *action == CRASH.at("shop");
         let forgotten = actions.iter().filter(is_crash).count() as u64;
         let shop = cluster.world.process("shop").unwrap();
         let unanswered = cluster.world.count_of(shop, windtunnel_engine::world::results::Count::Unanswered);

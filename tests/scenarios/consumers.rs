@@ -9,16 +9,8 @@ use crate::cluster::{Cluster, R3, Received, consumer_note};
 /// Starts a cluster with a stream and its consumer `c`.
 fn with_consumer(seed: u64, ack_wait: Span) -> Cluster {
     let mut cluster = Cluster::seeded(3, seed).stream("S", R3);
-    let config = format!(
-        r#"{{"durable_name":"c","name":"c","ack_policy":"explicit","ack_wait":{}}}"#,
-        ack_wait.as_nanos()
-    );
-    let body = format!(r#"{{"stream_name":"S","config":{config}}}"#);
-    cluster.client("app").api("CONSUMER.CREATE.S.c", &body);
-    assert!(
-        cluster.world.consumer(ClusterId(0), "S", "c").is_some(),
-        "the consumer is not created"
-    );
+    let settings = format!(r#","name":"c","ack_wait":{}"#, ack_wait.as_nanos());
+    cluster.client("app").create_consumer_with("S", "c", &settings);
     cluster
 }
 

@@ -6,7 +6,7 @@ use windtunnel_engine::world::results::Count;
 use windtunnel_engine::world::{ClusterId, ClusterLink, Growth, Input};
 use windtunnel_testing::check::{has_converged, has_recovered, nothing_is_lost};
 
-use crate::cluster::{APP, Cluster, R3};
+use crate::cluster::{APP, Cluster, R3, store};
 
 /// Enough time for rolling restarts, elections and moves.
 const SETTLE: Span = Span::secs(20);
@@ -60,11 +60,6 @@ impl Cluster {
         metas.map(|meta| meta.peers().len()).collect()
     }
 
-    /// Returns the number of messages in a stream of a cluster.
-    fn messages_in(&self, cluster: ClusterId, stream: &str) -> u64 {
-        self.world.stream(cluster, stream).unwrap().best().unwrap().stream.store().len()
-    }
-
     fn assert_healthy(&self) {
         has_recovered(&self.world).unwrap();
         has_converged(&self.world).unwrap();
@@ -93,7 +88,7 @@ fn the_first_leaf_restarts_its_hub_and_the_second_does_not() {
         let mirror = r#"{"name":"M","mirror":{"name":"S","external":{"api":"$JS.c.API"}}}"#;
         cluster.client(console).create_stream(mirror);
         cluster.run_for(Span::secs(2));
-        assert_eq!(cluster.messages_in(at, "M"), 4);
+        assert_eq!(store(&cluster.world, at, "M").len(), 4);
     }
     cluster.assert_healthy();
 }
@@ -159,15 +154,12 @@ fn a_denied_subject_stays_in_its_region_once_the_leaf_has_restarted() {
         let subjects = subjects.iter().map(ToString::to_string).collect();
         Growth::Deny { a: "c".to_owned(), b: "eu".to_owned(), subjects }
     };
-    for (subjects, stored) in [(&["s.>"][..], (1, 1)), (&[], (3, 3))] {
+    for (subjects, stored) in [(&["s.>"][..], [1, 1]), (&[], [3, 3])] {
         assert!(cluster.grow(deny(subjects)).starts_with("The servers in eu restart"));
         cluster.client(APP).publish(1);
         cluster.client("cli-eu").publish(1);
         cluster.run_for(Span::secs(1));
-        assert_eq!(
-            (cluster.messages_in(ClusterId(0), "S"), cluster.messages_in(ClusterId(1), "S")),
-            stored
-        );
+        assert_eq!([0, 1].map(|n| store(&cluster.world, ClusterId(n), "S").len()), stored);
     }
 }
 

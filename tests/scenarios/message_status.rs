@@ -6,28 +6,18 @@ use windtunnel_engine::kernel::Span;
 use windtunnel_engine::world::faults::CRASH;
 use windtunnel_engine::world::{ClusterId, Holder, MessageStatus, StreamReader, World, scenes};
 
-use crate::cluster::{Cluster, R3};
+use crate::cluster::{Cluster, R3, store};
 
 /// Returns the status of each message of a stream for a reader.
 fn statuses(world: &World, stream: &str, reader: StreamReader<'_>) -> Vec<MessageStatus> {
-    let view = world.stream(ClusterId(0), stream).unwrap();
-    let stream = view.best().unwrap().stream;
     let query = world.statuses();
-    stream.store().iter_from(0).map(|message| query.status(message.into(), reader)).collect()
+    let messages = store(world, ClusterId(0), stream).iter_from(0);
+    messages.map(|message| query.status(message.into(), reader)).collect()
 }
 
 fn for_consumer(world: &World, stream: &str, name: &str) -> Vec<MessageStatus> {
-    statuses(
-        world,
-        stream,
-        StreamReader::Consumer(&world.consumer(ClusterId(0), stream, name).unwrap()),
-    )
-}
-
-fn add_consumer(cluster: &mut Cluster, name: &str, more: &str) {
-    let config = format!(r#"{{"durable_name":"{name}","ack_policy":"explicit",{more}}}"#);
-    let body = format!(r#"{{"stream_name":"S","config":{config}}}"#);
-    cluster.client("app").api(&format!("CONSUMER.CREATE.S.{name}"), &body);
+    let consumer = world.consumer(ClusterId(0), stream, name).unwrap();
+    statuses(world, stream, StreamReader::Consumer(&consumer))
 }
 
 #[test]
@@ -35,8 +25,8 @@ fn a_consumer_leaves_out_waits_for_finishes_and_gives_up_messages() {
     use MessageStatus::{AckPending, Acknowledged, BeforeStart, FilteredOut, GivenUp, Waiting};
     let mut cluster = Cluster::with_servers(3).stream("S", R3);
     cluster.client("app").publish_to("s.mine", 1, &[]);
-    let settings = r#""deliver_policy":"new","filter_subject":"s.mine","max_deliver":1"#;
-    add_consumer(&mut cluster, "c", settings);
+    let settings = r#","deliver_policy":"new","filter_subject":"s.mine","max_deliver":1"#;
+    cluster.client("app").create_consumer_with("S", "c", settings);
     cluster.client("app").publish_to("s.other", 1, &[]);
     cluster.client("app").publish_to("s.mine", 3, &[]);
     let wire = cluster.connect("n1");
@@ -70,11 +60,11 @@ fn a_consumer_of_last_messages_starts_after_the_earlier_ones() {
     let mut cluster = Cluster::with_servers(3).stream("S", R3);
     cluster.client("app").publish_to("s.a", 2, &[]);
     cluster.client("app").publish_to("s.b", 1, &[]);
-    add_consumer(&mut cluster, "last", r#""deliver_policy":"last""#);
-    add_consumer(
-        &mut cluster,
+    cluster.client("app").create_consumer_with("S", "last", r#","deliver_policy":"last""#);
+    cluster.client("app").create_consumer_with(
+        "S",
         "each",
-        r#""deliver_policy":"last_per_subject","filter_subject":"s.*""#,
+        r#","deliver_policy":"last_per_subject","filter_subject":"s.*""#,
     );
     assert_eq!(for_consumer(&cluster.world, "S", "last"), [BeforeStart, BeforeStart, waiting]);
     assert_eq!(for_consumer(&cluster.world, "S", "each"), [BeforeStart, waiting, waiting]);

@@ -1,7 +1,7 @@
 //! The documented facts about mirrors and sources, one in each test.
 
 use serde_json::Value;
-use windtunnel_engine::client::{Call, Draft, Outcome};
+use windtunnel_engine::client::{Call, CallOutcome, Draft};
 use windtunnel_engine::kernel::{EventKind, Span, Time};
 use windtunnel_engine::server::{self, SourcingNote};
 use windtunnel_engine::world::Note;
@@ -211,7 +211,9 @@ fn a_mirror_answers_direct_gets_for_its_origin() {
     let mut mirrors = 0;
     for _ in 0..40 {
         let get = api("DIRECT.GET.O", r#"{"seq":2}"#);
-        let Outcome::Replies(replies) = cluster.client("app").call(get) else { panic!("no reply") };
+        let CallOutcome::Replies(replies) = cluster.client("app").call(get) else {
+            panic!("no reply")
+        };
         match replies[0].header("Nats-Stream") {
             Some("O") => own += 1,
             Some("M") => mirrors += 1,
@@ -369,12 +371,7 @@ fn the_info_of_an_origin_lists_its_mirrors_as_alternates() {
     assert!(cluster.client("app").stream_info("O").get("alternates").is_none());
     cluster.client("app").create_stream(MIRROR);
     let alternates = cluster.client("app").stream_info("O")["alternates"].clone();
-    let names: Vec<&str> = alternates
-        .as_array()
-        .unwrap()
-        .iter()
-        .map(|other| other["name"].as_str().unwrap())
-        .collect();
+    let names: Vec<_> = alternates.as_array().unwrap().iter().map(|it| &it["name"]).collect();
     assert_eq!(names, ["O", "M"]);
     assert!(cluster.client("app").stream_info("M").get("alternates").is_none());
 }

@@ -86,6 +86,12 @@ impl Cluster {
         names
     }
 
+    /// Asserts that the stream and its info have this many replicas, each with this many messages.
+    fn assert_replicas(&mut self, replicas: usize, messages: u64) {
+        assert_eq!(self.servers_of("STREAM.INFO.S").len(), replicas);
+        assert_eq!(self.checked_replica_count(messages), replicas);
+    }
+
     /// Returns the number of the stream's replicas, which must all have this many messages.
     fn checked_replica_count(&self, messages: u64) -> usize {
         has_converged(&self.world).unwrap();
@@ -160,18 +166,12 @@ fn a_new_replica_count_replaces_one_that_is_still_being_applied() {
     cluster.place_stream("UPDATE", 5, "");
     cluster.place_stream("UPDATE", 1, "");
     cluster.run_for(Span::secs(5));
-    assert_eq!(
-        (cluster.servers_of("STREAM.INFO.S").len(), cluster.checked_replica_count(10)),
-        (1, 1)
-    );
+    cluster.assert_replicas(1, 10);
     cluster.place_stream("UPDATE", 5, "");
     cluster.run_for(Span::millis(200));
     cluster.place_stream("UPDATE", 3, "");
     cluster.run_for(Span::secs(5));
-    assert_eq!(
-        (cluster.servers_of("STREAM.INFO.S").len(), cluster.checked_replica_count(10)),
-        (3, 3)
-    );
+    cluster.assert_replicas(3, 10);
 }
 
 #[test]
@@ -238,10 +238,7 @@ fn more_replicas_than_servers_are_refused_and_a_server_that_is_down_may_be_one()
     assert_eq!(names(&info["cluster"]["replicas"]).len(), 4);
     cluster.server(down).restart();
     cluster.run_for(Span::secs(20));
-    assert_eq!(
-        (cluster.servers_of("STREAM.INFO.S").len(), cluster.checked_replica_count(7)),
-        (5, 5)
-    );
+    cluster.assert_replicas(5, 7);
 }
 
 #[test]

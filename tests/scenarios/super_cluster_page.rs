@@ -55,11 +55,8 @@ fn every_gateway_of_a_mesh_has_a_text_and_crosses_no_panel() {
     let scene = Player::new(World::new(super_cluster()).unwrap());
     for (mut player, count) in [(scene, 3), (player(&["us", "eu", "ap", "sa"]), 6)] {
         for (width, height) in SIZES {
-            player.dispatch(PlayerCommand::SetHints(LayoutHints {
-                width,
-                height,
-                ..player.view().hints()
-            }));
+            let hints = LayoutHints { width, height, ..player.view().hints() };
+            player.dispatch(PlayerCommand::SetHints(hints));
             let stage = player.view_model().stage;
             assert_eq!(gateways(&stage).len(), count);
             assert!(stage.links.iter().all(|link| link.kind != LinkKind::Leaf));

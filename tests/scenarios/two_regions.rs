@@ -12,7 +12,7 @@ use windtunnel_view::panels::inspect;
 use windtunnel_view::text::caption;
 use windtunnel_view::{Entity, LayoutHints};
 
-use crate::cluster::Cluster;
+use crate::cluster::{Cluster, store};
 
 /// Returns the scene after an order from each side, a cut and its healing.
 fn played() -> World {
@@ -34,8 +34,7 @@ fn played() -> World {
 fn an_order_crosses_the_ocean_into_the_mirror() {
     let world = played();
     for (cluster, name) in [(ClusterId(0), "ORDERS"), (ClusterId(1), "ORDERS_MIRROR")] {
-        let stream = world.stream(cluster, name).unwrap();
-        assert_eq!(stream.best().unwrap().stream.store().last_seq(), 3, "{name}");
+        assert_eq!(store(&world, cluster, name).last_seq(), 3, "{name}");
     }
 }
 
@@ -84,11 +83,8 @@ fn every_event_between_two_clusters_has_a_caption() {
 fn two_clusters_stand_apart_and_are_joined_by_the_links_in_use() {
     for (width, height) in [(1440.0, 700.0), (820.0, 420.0), (390.0, 500.0)] {
         let mut player = Player::new(World::new(scenes::two_regions()).unwrap());
-        player.dispatch(PlayerCommand::SetHints(LayoutHints {
-            width,
-            height,
-            ..player.view().hints()
-        }));
+        let hints = LayoutHints { width, height, ..player.view().hints() };
+        player.dispatch(PlayerCommand::SetHints(hints));
         assert_eq!(player.view_model().stage.links.len(), 1, "one line while they are folded");
         for cluster in [0, 1].map(ClusterId) {
             player.dispatch(PlayerCommand::Fold(cluster));
@@ -119,16 +115,7 @@ fn two_clusters_stand_apart_and_are_joined_by_the_links_in_use() {
 /// nats-server 2.15.1 when only one of three servers has one.
 #[test]
 fn a_mirror_needs_the_leaf_connection_of_its_leader() {
-    let last_of_mirror = |world: &World| {
-        world
-            .stream(ClusterId(1), "ORDERS_MIRROR")
-            .unwrap()
-            .best()
-            .unwrap()
-            .stream
-            .store()
-            .last_seq()
-    };
+    let last_of_mirror = |world: &World| store(world, ClusterId(1), "ORDERS_MIRROR").last_seq();
     let mut cluster = Cluster::start(scenes::two_regions());
     cluster.apply_input(&CUT.between("eu-west", "us-east"));
     cluster.run_for(Span::secs(5));

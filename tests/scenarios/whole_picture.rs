@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use windtunnel_engine::client::Outcome;
+use windtunnel_engine::client::CallOutcome;
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::world::faults::CRASH;
 use windtunnel_engine::world::{ClusterId, World, scenes};
@@ -11,7 +11,7 @@ use windtunnel_player::{Player, PlayerCommand};
 use windtunnel_view::LayoutHints;
 use windtunnel_view::model::LinkKind;
 
-use crate::cluster::Cluster;
+use crate::cluster::{Cluster, store};
 
 const REGIONS: [(&str, &str); 3] = [("us-east", "us"), ("eu-west", "eu"), ("ap-south", "ap")];
 const HUB: ClusterId = ClusterId(3);
@@ -22,9 +22,7 @@ fn begin() -> Cluster {
 
 /// Returns sequence, subject and text of all messages in a stream.
 fn messages(world: &World, cluster: ClusterId, name: &str) -> Vec<(u64, String, Vec<u8>)> {
-    let stream = world.stream(cluster, name).unwrap();
-    let best = stream.best().unwrap();
-    let all = best.stream.store().iter_from(0);
+    let all = store(world, cluster, name).iter_from(0);
     all.map(|m| (m.seq, m.subject.to_string(), m.payload.to_vec())).collect()
 }
 
@@ -86,18 +84,18 @@ fn assert_copied_exactly_once(world: &World) {
 }
 
 /// Returns whether a call failed.
-fn has_failed(outcome: &Outcome) -> bool {
+fn has_failed(outcome: &CallOutcome) -> bool {
     let is_error = |message: &windtunnel_engine::nats::Message| {
         let text = String::from_utf8_lossy(&message.payload);
         // A put of an object first looks for one with that name.
         text.contains("\"error\"") && !text.contains("no message found")
     };
     match outcome {
-        Outcome::Sent { .. } | Outcome::Fetched { .. } => false,
-        Outcome::Acked { acks, .. } => acks.iter().any(is_error),
-        Outcome::Replies(replies) => replies.iter().any(is_error),
-        Outcome::Kv(got) => got.is_err(),
-        Outcome::Object(got) => got.is_err(),
+        CallOutcome::Sent { .. } | CallOutcome::Fetched { .. } => false,
+        CallOutcome::Acked { acks, .. } => acks.iter().any(is_error),
+        CallOutcome::Replies(replies) => replies.iter().any(is_error),
+        CallOutcome::Kv(got) => got.is_err(),
+        CallOutcome::Object(got) => got.is_err(),
         _ => true,
     }
 }
@@ -186,11 +184,7 @@ fn an_ack_in_one_region_does_not_remove_the_task_of_another() {
 fn what_is_put_in_another_region_is_stored_in_us_east_and_mirrored_back() {
     let mut clusters = begin();
     clusters.run_for(Span::secs(5));
-    let mut session = windtunnel_console::Session::new("cli");
-    for input in session.enter("cli-eu-west> nats kv put config db.host mine", &clusters.world) {
-        clusters.apply_input(&input);
-    }
-    session.run(&mut clusters.world, Span::secs(10));
+    clusters.enter("cli-eu-west> nats kv put config db.host mine");
     clusters.run_for(Span::secs(10));
     let last = |cluster: ClusterId| messages(&clusters.world, cluster, "KV_config").pop().unwrap();
     assert_eq!(last(ClusterId(0)).2, b"mine");
@@ -208,11 +202,8 @@ fn what_is_put_in_another_region_is_stored_in_us_east_and_mirrored_back() {
 fn folded_clusters_show_how_they_are_and_packets_run_between_them() {
     let mut player = Player::new(begin().world);
     for (width, height) in [(796.0, 452.0), (820.0, 414.0), (390.0, 471.0)] {
-        player.dispatch(PlayerCommand::SetHints(LayoutHints {
-            width,
-            height,
-            ..player.view().hints()
-        }));
+        let hints = LayoutHints { width, height, ..player.view().hints() };
+        player.dispatch(PlayerCommand::SetHints(hints));
         let stage = player.view_model().stage;
         assert!(stage.clusters.iter().all(|c| c.fold.folded));
         assert_eq!(stage.stream_rows.len(), 20, "a line for every stream");
@@ -245,26 +236,20 @@ fn a_folded_region_tells_what_is_wrong() {
     let mut clusters = begin();
     clusters.run_for(Span::secs(10));
     let mut player = Player::new(clusters.world);
-    let description =
-        |player: &mut Player, n: usize| player.view_model().stage.clusters[n].a11y.clone();
-    assert!(
-        description(&mut player, 2).contains("3/3 up, 6 streams, 6 apps"),
-        "{}",
-        description(&mut player, 2)
-    );
+    let assert_says = |player: &mut Player, cluster: usize, expected: &str| {
+        let description = player.view_model().stage.clusters[cluster].a11y.clone();
+        assert!(description.contains(expected), "{description}");
+    };
+    assert_says(&mut player, 2, "3/3 up, 6 streams, 6 apps");
     let pace = windtunnel_view::Pace::Clock { factor: 10.0 };
     player.dispatch(PlayerCommand::SetPace(pace));
     player.dispatch(PlayerCommand::ApplyInput(CRASH.at("ap-south")));
-    assert!(description(&mut player, 2).contains("0/3 up"), "{}", description(&mut player, 2));
+    assert_says(&mut player, 2, "0/3 up");
     player.dispatch(PlayerCommand::Play);
     for _ in 0..30 {
         player.tick(90.0);
     }
-    assert!(
-        description(&mut player, 0).contains("nothing from ap-south"),
-        "{}",
-        description(&mut player, 0)
-    );
+    assert_says(&mut player, 0, "nothing from ap-south");
     let stage = player.view_model().stage;
     let mirror = stage.stream_rows.iter().find(|t| t.name.text == "ORDERS-AP").unwrap();
     assert!(mirror.a11y.contains("no contact"), "{}", mirror.a11y);

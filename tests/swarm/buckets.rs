@@ -11,13 +11,13 @@
 use std::collections::BTreeMap;
 
 use windtunnel_engine::client::kv::{Bucket, KvError, KvResult, Op, OpKind};
-use windtunnel_engine::client::{Behaviour, Call, OpId, Outcome};
+use windtunnel_engine::client::{Behaviour, Call, CallOutcome, OpId};
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::world::faults::{CRASH, CUT, PAUSE};
 use windtunnel_engine::world::{ClusterId, Input};
 use windtunnel_testing::check::Violation;
 
-use crate::cluster::one_cluster;
+use crate::cluster::{one_cluster, store};
 use crate::faults::LOSSY;
 use crate::linearizable::{Answer, Kind, Op as CheckedOp, is_linearizable};
 use crate::plan::Plan;
@@ -86,14 +86,6 @@ fn the_checker_accepts_only_linearizable_histories() {
     }
 }
 
-/// The number of operations by outcome.
-#[derive(Debug, Default)]
-struct Tally {
-    done: usize,
-    refused: usize,
-    unknown: usize,
-}
-
 /// An operation of a writer.
 struct WriterOp {
     writer: &'static str,
@@ -103,7 +95,7 @@ struct WriterOp {
     key: &'static str,
     kind: Kind,
     value: String,
-    outcome: Option<Outcome>,
+    outcome: Option<CallOutcome>,
 }
 
 /// A storm, and all operations of the writers on a bucket.
@@ -147,29 +139,25 @@ impl Writers {
         }
         let value = format!("{writer}-{}", self.started.len());
         let last = self.seen.get(&(writer, key)).copied().unwrap_or(0);
-        let (kind, act) = match self.storm.rng.below(20) {
-            0..=9 if last > 0 => (Kind::Update(last), OpKind::Update),
-            10..=11 if last > 0 => (Kind::Delete(last), OpKind::Delete),
-            12..=13 => (Kind::Put, OpKind::Put),
-            14..=15 => (Kind::Create, OpKind::Create),
-            _ => (Kind::Read, OpKind::Get),
+        let kind = match self.storm.rng.below(20) {
+            0..=9 if last > 0 => Kind::Update(last),
+            10..=11 if last > 0 => Kind::Delete(last),
+            12..=13 => Kind::Put,
+            14..=15 => Kind::Create,
+            _ => Kind::Read,
         };
-        let op = Op::key(act, BUCKET, key).value(&value);
-        let op = match kind {
-            Kind::Update(last) | Kind::Delete(last) => op.revision(last),
-            _ => op,
-        };
-        self.start_op(writer, key, kind, value, op);
+        self.start_op(writer, key, kind, value);
     }
 
-    fn start_op(
-        &mut self,
-        writer: &'static str,
-        key: &'static str,
-        kind: Kind,
-        value: String,
-        op: Op,
-    ) {
+    fn start_op(&mut self, writer: &'static str, key: &'static str, kind: Kind, value: String) {
+        let op = |act| Op::key(act, BUCKET, key).value(&value);
+        let op = match kind {
+            Kind::Update(last) => op(OpKind::Update).revision(last),
+            Kind::Delete(last) => op(OpKind::Delete).revision(last),
+            Kind::Put => op(OpKind::Put),
+            Kind::Create => op(OpKind::Create),
+            Kind::Read => op(OpKind::Get),
+        };
         let id = self.storm.cluster.state_of(writer).next_op();
         let begin = self.storm.cluster.world.now().nanos();
         let started = WriterOp { writer, id, begin, end: 0, key, kind, value, outcome: None };
@@ -193,10 +181,10 @@ impl Writers {
                 started.end = now.nanos();
                 started.outcome = Some(outcome.clone());
                 let (revision, value) = match outcome {
-                    Outcome::Kv(Ok(KvResult::Revision(revision))) => {
+                    CallOutcome::Kv(Ok(KvResult::Revision(revision))) => {
                         (*revision, started.value.clone())
                     }
-                    Outcome::Kv(Ok(KvResult::Entry(entry))) => (entry.revision, entry.text()),
+                    CallOutcome::Kv(Ok(KvResult::Entry(entry))) => (entry.revision, entry.text()),
                     _ => continue,
                 };
                 let live = !matches!(started.kind, Kind::Delete(_));
@@ -238,15 +226,17 @@ impl Writers {
     fn to_checked_op(&self, started: &WriterOp) -> Option<CheckedOp> {
         let answer = match started.outcome.as_ref() {
             // Only the final reads, which have the value "end", must be up to date.
-            Some(Outcome::Kv(Ok(KvResult::Entry(entry)))) if started.value == "end" => {
+            Some(CallOutcome::Kv(Ok(KvResult::Entry(entry)))) if started.value == "end" => {
                 Answer::Done(entry.revision)
             }
-            Some(Outcome::Kv(Err(KvError::KeyNotFound))) if started.value == "end" => {
+            Some(CallOutcome::Kv(Err(KvError::KeyNotFound))) if started.value == "end" => {
                 Answer::Done(0)
             }
             _ if started.kind == Kind::Read => return None,
-            Some(Outcome::Kv(Ok(KvResult::Revision(revision)))) => Answer::Done(*revision),
-            Some(Outcome::Kv(Err(KvError::WrongLast(_) | KvError::Exists(_)))) => Answer::Refused,
+            Some(CallOutcome::Kv(Ok(KvResult::Revision(revision)))) => Answer::Done(*revision),
+            Some(CallOutcome::Kv(Err(KvError::WrongLast(_) | KvError::Exists(_)))) => {
+                Answer::Refused
+            }
             _ => Answer::Unknown(self.revisions.get(&started.value).copied()),
         };
         Some(CheckedOp { begin: started.begin, end: started.end, kind: started.kind, answer })
@@ -258,8 +248,7 @@ impl Writers {
         let configuration =
             self.storm.cluster.state_of(WATCHER).app().unwrap().kv_data().unwrap().values;
         let has = |key: &str| configuration.get(key).cloned();
-        let view = self.storm.cluster.world.stream(ClusterId(0), "KV_b").unwrap();
-        let store = view.best().unwrap().stream.store();
+        let store = store(&self.storm.cluster.world, ClusterId(0), "KV_b");
         for key in KEYS {
             let last = store.last_of(&format!("$KV.{BUCKET}.{key}"));
             let live = last.filter(|message| message.header("KV-Operation").is_none());
@@ -270,8 +259,7 @@ impl Writers {
 
     /// Looks in the history of the bucket for the results of operations that were refused or not answered.
     fn resolve_unknown_results(&mut self) -> Vec<String> {
-        let view = self.storm.cluster.world.stream(ClusterId(0), "KV_b").unwrap();
-        let store = view.best().unwrap().stream.store();
+        let store = store(&self.storm.cluster.world, ClusterId(0), "KV_b");
         let mut values = Vec::new();
         for message in store.iter_from(1) {
             let value = String::from_utf8_lossy(&message.payload).into_owned();
@@ -281,7 +269,7 @@ impl Writers {
         values
     }
 
-    fn run(&mut self) -> Result<Tally, Violation> {
+    fn run(&mut self) -> Result<Vec<CheckedOp>, Violation> {
         for _ in 0..ACTIONS {
             if self.storm.rng.below(8) == 0 {
                 self.fault();
@@ -295,13 +283,7 @@ impl Writers {
         self.storm.restore_links();
         self.run_for(Span::secs(30))?;
         for key in KEYS {
-            self.start_op(
-                "w2",
-                key,
-                Kind::Read,
-                "end".to_owned(),
-                Op::key(OpKind::Get, BUCKET, key),
-            );
+            self.start_op("w2", key, Kind::Read, "end".to_owned());
             self.run_for(Span::secs(6))?;
         }
         let values = self.resolve_unknown_results();
@@ -316,33 +298,23 @@ impl Writers {
             );
         }
         self.assert_watcher_is_current();
-        for key in KEYS {
-            let history = self.history(key);
-            assert!(is_linearizable(&history), "{key}: {history:#?}");
+        let histories = KEYS.map(|key| self.history(key));
+        for (key, history) in KEYS.iter().zip(&histories) {
+            assert!(is_linearizable(history), "{key}: {history:#?}");
         }
-        let mut tally = Tally::default();
-        for done in self.started.iter().filter_map(|started| self.to_checked_op(started)) {
-            match done.answer {
-                Answer::Done(_) => tally.done += 1,
-                Answer::Refused => tally.refused += 1,
-                Answer::Unknown(_) => tally.unknown += 1,
-            }
-        }
-        Ok(tally)
+        Ok(histories.concat())
     }
 }
 
 #[test]
 fn compare_and_set_is_linearizable_whatever_breaks() {
     let seeds = seeds(0..60, &[]);
-    let mut total = Tally::default();
-    for tally in run_all(&seeds, Writers::new, Writers::run) {
-        total.done += tally.done;
-        total.refused += tally.refused;
-        total.unknown += tally.unknown;
-    }
+    let ops = run_all(&seeds, Writers::new, Writers::run).concat();
+    let done = ops.iter().filter(|op| matches!(op.answer, Answer::Done(_))).count();
+    let refused = ops.iter().filter(|op| op.answer == Answer::Refused).count();
+    let unknown = ops.len() - done - refused;
     // Writers that get nothing through, or never conflict, would prove nothing.
     let count = seeds.len();
-    let enough = total.done > 12 * count && total.refused > 4 * count && total.unknown > count;
-    assert!(count == 1 || enough, "in {count} worlds {total:?}");
+    let enough = done > 12 * count && refused > 4 * count && unknown > count;
+    assert!(count == 1 || enough, "{done} done, {refused} refused, {unknown} unknown");
 }

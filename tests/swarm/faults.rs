@@ -23,8 +23,7 @@ impl Storm {
     }
 
     pub(crate) fn server(&mut self) -> String {
-        let at = self.rng.below(self.servers.len() as u64) as usize;
-        self.servers[at].clone()
+        self.one_of(&self.servers.clone())
     }
 
     /// Returns a random span of up to one of these numbers of milliseconds.
@@ -212,8 +211,7 @@ impl Storm {
     /// Returns the time that a slow disk takes for a write: mostly short, sometimes longer than others wait.
     /// A good disk takes no time.
     fn write_latency(&mut self) -> Span {
-        let longest = self.one_of(&[0, 5, 50, 50, 500, 6_000]);
-        self.rng.span(Span::ZERO, Span::millis(longest))
+        self.span_up_to_one_of_millis(&[0, 5, 50, 50, 500, 6_000])
     }
 
     /// Sets a clock wrong by a little or by much, but not by more than the time to settle in the end: a

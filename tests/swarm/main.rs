@@ -89,7 +89,7 @@ fn every_world_recovers_from_anything() {
         &reasons,
         &["Waiting", "AckPending", "Acknowledged", "Copied", "Missed"],
     );
-    recount::assert_occurred(recounts.iter(), &[Count::Lost]);
+    recount::assert_occurred(&recounts, &[Count::Lost]);
 }
 
 #[test]
@@ -97,15 +97,13 @@ fn every_world_of_the_swarm_survives_its_faults() {
     let seeds = seeds(0..SEEDS, REGRESSION_SEEDS);
     let sums = run_all(&seeds, begin, |storm| {
         storm.run()?;
-        let counts = (storm.acknowledged(), storm.tasks.count());
-        Ok((
-            (counts, std::mem::take(&mut storm.faults.times)),
-            recount::check(&storm.cluster.world, recount::Loss::Forbidden),
-        ))
+        let recount = recount::check(&storm.cluster.world, recount::Loss::Forbidden);
+        Ok((storm.acknowledged(), storm.tasks.count(), storm.faults.times.clone(), recount))
     });
-    let (sums, recounts): (Vec<_>, Vec<_>) = sums.into_iter().unzip();
+    let (acknowledged, answered, times, recounts): (Vec<_>, Vec<_>, Vec<_>, Vec<_>) =
+        sums.into_iter().collect();
     recount::assert_occurred(
-        recounts.iter(),
+        &recounts,
         &[
             Count::Rejected,
             Count::StoredAnyway,
@@ -115,10 +113,10 @@ fn every_world_of_the_swarm_survives_its_faults() {
         ],
     );
     let count = seeds.len();
-    let acknowledged: usize = sums.iter().map(|((acknowledged, _), _)| acknowledged).sum();
-    let answered: usize = sums.iter().map(|((_, answered), _)| answered).sum();
+    let acknowledged: usize = acknowledged.iter().sum();
+    let answered: usize = answered.iter().sum();
     let mut faults: BTreeMap<&str, usize> = KINDS.map(|kind| (kind, 0)).into();
-    for (kind, times) in sums.iter().flat_map(|(_, faults)| faults) {
+    for (kind, times) in times.iter().flatten() {
         *faults.entry(kind).or_default() += times;
     }
     eprintln!(
@@ -203,15 +201,17 @@ fn a_message_of_a_source_that_is_missing_is_found() {
     assert!(matches!(found, Some(Violation::SourceDiffers { .. })), "{found:?}");
 }
 
+fn publish_task_without_workers(storm: &mut Storm) {
+    for n in 1..=3 {
+        storm.apply_input(CRASH.at(format!("c1-w{n}")));
+    }
+    storm.publish_on("c1-a".to_owned(), "c1.t".to_owned(), 1);
+}
+
 #[test]
 fn a_task_that_is_deleted_before_its_ack_is_found() {
     let found = violation_after(|storm| {
-        let workers = storm.plan.topology.clients.iter().filter(|spec| spec.behaviour.is_some());
-        let workers: Vec<String> = workers.map(|spec| spec.name.clone()).collect();
-        for process in workers {
-            storm.apply_input(CRASH.at(process));
-        }
-        storm.publish_on("c1-a".to_owned(), "c1.t".to_owned(), 1);
+        publish_task_without_workers(storm);
         storm.run_for(Span::secs(1)).unwrap();
         let seq = storm.cluster.last_seqs("TASKS-c1")[0];
         storm.ask("c1-a", "STREAM.MSG.DELETE.TASKS-c1", &format!(r#"{{"seq":{seq}}}"#));
@@ -240,15 +240,7 @@ fn max_msgs_excuses_a_missing_task_only_if_the_queue_was_full() {
 
 #[test]
 fn a_task_that_nobody_does_is_found() {
-    let found = violation_after(|storm| {
-        for n in 1..=3 {
-            let process = format!("c1-w{n}");
-            if storm.cluster.world.process(&process).is_some() {
-                storm.apply_input(CRASH.at(process));
-            }
-        }
-        storm.publish_on("c1-a".to_owned(), "c1.t".to_owned(), 1);
-    });
+    let found = violation_after(publish_task_without_workers);
     assert!(matches!(found, Some(Violation::TaskLeft { .. })), "{found:?}");
 }
 

@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use windtunnel_console::Session;
-use windtunnel_engine::client::{self, Call, Outcome};
+use windtunnel_engine::client::{self, Call, CallOutcome};
 use windtunnel_engine::kernel::{Rng, Span};
 use windtunnel_engine::world::results::Count;
 use windtunnel_engine::world::{ClusterId, EventKind, Note, Topology, World, scenes};
@@ -83,7 +83,7 @@ fn calls(world: &World) -> BTreeMap<String, bool> {
             }
             EventKind::Note(Note::Client(client::Note::OpEnded { op, outcome })) => {
                 let is_acked =
-                    matches!(**outcome, Outcome::Acked { .. }) && outcome.error().is_none();
+                    matches!(**outcome, CallOutcome::Acked { .. }) && outcome.error().is_none();
                 is_acked_by_payload
                     .extend(open_calls.remove(op).map(|payload| (payload, is_acked)));
             }
@@ -139,12 +139,8 @@ fn inspector_stage_and_results_agree_with_a_recount() {
         for (n, count) in counts.into_iter().enumerate() {
             assert_count(count, number(&stats[n].value), "the inspector");
         }
-        let stream_row = model
-            .stage
-            .stream_rows
-            .iter()
-            .find(|stream_row| stream_row.name.text == "ORDERS")
-            .unwrap();
+        let stream_row =
+            model.stage.stream_rows.iter().find(|it| it.name.text == "ORDERS").unwrap();
         let badges = model.stage.clusters.iter().flat_map(|cluster| &cluster.harm);
         let lost = badges.filter(|badge| badge.count == Count::Lost);
         assert_count(

@@ -6,7 +6,6 @@ use windtunnel_engine::client::app_config::{Worker, WorkerMode};
 use windtunnel_engine::client::kv::{Bucket, Op, OpKind};
 use windtunnel_engine::client::{Behaviour, Call, ConsumerDraft};
 use windtunnel_engine::kernel::{LinkSpec, Ratio, Rng, Span};
-use windtunnel_engine::server::{JetStreamSettings, ServerSettings};
 use windtunnel_engine::world::{
     ClientSpec, Cluster, ClusterId, ClusterLink, LinkKind, Role, Setup, Topology,
 };
@@ -49,11 +48,8 @@ pub(crate) struct Plan {
 impl Plan {
     /// Plans faults of all kinds for a world without streams.
     pub(crate) fn new(topology: Topology, about: String) -> Self {
-        let clusters = topology.clusters.iter();
-        let disks =
-            clusters.flat_map(|c| c.servers.iter().map(|name| format!("{}/{name}", c.name)));
         Self {
-            disks: disks.collect(),
+            disks: server_names(&topology),
             topology,
             publishes: Vec::new(),
             buckets: Vec::new(),
@@ -83,15 +79,15 @@ impl Plan {
         let seed = topology.seed;
         let about = format!("{shape} of {sizes:?} servers");
         let mut plan = Self::new(topology, about);
-        for cluster_index in plan.topology.cluster_ids() {
-            plan.add_own_streams(&mut rng, cluster_index);
+        for home in plan.topology.cluster_ids() {
+            plan.add_own_streams(&mut rng, home);
         }
-        for cluster_index in plan.topology.cluster_ids() {
-            plan.add_mirror_and_sources(&mut rng, cluster_index);
+        for home in plan.topology.cluster_ids() {
+            plan.add_mirror_and_sources(&mut rng, home);
         }
         let mut rng = Rng::new(seed).fork("more");
-        for cluster_index in plan.topology.cluster_ids() {
-            plan.add_mirrored_queues(&mut rng, cluster_index);
+        for home in plan.topology.cluster_ids() {
+            plan.add_mirrored_queues(&mut rng, home);
         }
         let has_gateways = plan.topology.links.iter().any(|link| link.kind == LinkKind::Gateway);
         if rng.below(2) == 0 && !has_gateways {
@@ -103,17 +99,17 @@ impl Plan {
 
     /// Gives a cluster its streams, a work queue and a bucket, and the applications that use them. Every
     /// cluster has its own subjects, so that no other one stores its messages.
-    fn add_own_streams(&mut self, rng: &mut Rng, cluster_index: ClusterId) {
-        let c = self.topology.clusters[cluster_index].name.clone();
+    fn add_own_streams(&mut self, rng: &mut Rng, home: ClusterId) {
+        let c = self.topology.clusters[home].name.clone();
         let a = format!("{c}-a");
         let b = format!("{c}-b");
         for name in [&a, &b] {
             self.client(&c, name, Role::Publisher, None);
         }
-        let replicas = self.replicas(rng, cluster_index);
+        let replicas = self.replicas(rng, home);
         self.stream(&a, format!(r#""name":"ORDERS-{c}","subjects":["{c}.o.>"]"#), replicas);
         self.stream(&a, format!(r#""name":"PLAIN-{c}","subjects":["{c}.p.>"]"#), 1);
-        let replicas = self.replicas(rng, cluster_index);
+        let replicas = self.replicas(rng, home);
         let tasks = format!(r#""name":"TASKS-{c}","subjects":["{c}.t"],"retention":"workqueue""#);
         self.stream(&a, tasks, replicas);
         for (client, subject) in
@@ -141,7 +137,7 @@ impl Plan {
             let behaviour = Some(Behaviour::Worker(Box::new(worker)));
             self.client(&c, &format!("{c}-w{n}"), Role::Worker, behaviour);
         }
-        let replicas = self.replicas(rng, cluster_index) as u32;
+        let replicas = self.replicas(rng, home) as u32;
         let bucket = format!("config-{c}");
         let config = Some(Box::new(Bucket { history: 64, replicas, ..Bucket::default() }));
         let call = Call::Kv(Box::new(Op { config, ..Op::new(OpKind::Add, &bucket) }));
@@ -151,13 +147,13 @@ impl Plan {
     }
 
     /// Gives a cluster a mirror and a stream with sources, with origins in any cluster.
-    fn add_mirror_and_sources(&mut self, rng: &mut Rng, cluster_index: ClusterId) {
-        let c = self.topology.clusters[cluster_index].name.clone();
+    fn add_mirror_and_sources(&mut self, rng: &mut Rng, home: ClusterId) {
+        let c = self.topology.clusters[home].name.clone();
         let client = format!("{c}-a");
         let origin = self.any_cluster(rng);
         let filter = ["", r#","filter_subject":"*.o.a""#][rng.below(2) as usize];
-        let origin = self.origin("ORDERS", origin, cluster_index, filter);
-        let replicas = self.replicas(rng, cluster_index);
+        let origin = self.origin("ORDERS", origin, home, filter);
+        let replicas = self.replicas(rng, home);
         self.stream(&client, format!(r#""name":"MIRROR-{c}","mirror":{origin}"#), replicas);
         if rng.below(3) == 0 {
             let origin = format!(r#"{{"name":"MIRROR-{c}"}}"#);
@@ -165,17 +161,17 @@ impl Plan {
         }
         let mut sources = Vec::new();
         for origin in self.topology.cluster_ids() {
-            if origin == cluster_index || rng.below(2) == 0 {
-                sources.push(self.origin("ORDERS", origin, cluster_index, ""));
+            if origin == home || rng.below(2) == 0 {
+                sources.push(self.origin("ORDERS", origin, home, ""));
             }
             if rng.below(3) == 0 {
                 let change =
                     r#","subject_transforms":[{"src":"*.p.>","dest":"plain.{{wildcard(1)}}.>"}]"#;
-                sources.push(self.origin("PLAIN", origin, cluster_index, change));
+                sources.push(self.origin("PLAIN", origin, home, change));
             }
         }
         let sources = sources.join(",");
-        let replicas = self.replicas(rng, cluster_index);
+        let replicas = self.replicas(rng, home);
         let all = format!(r#""name":"ALL-{c}","subjects":["{c}.all"],"sources":[{sources}]"#);
         self.stream(&client, all, replicas);
         self.publishes.push((client, format!("{c}.all")));
@@ -183,8 +179,8 @@ impl Plan {
 
     /// Sometimes gives a cluster a work queue and an interest stream that are mirrored, here or in another
     /// cluster.
-    fn add_mirrored_queues(&mut self, rng: &mut Rng, cluster_index: ClusterId) {
-        let c = self.topology.clusters[cluster_index].name.clone();
+    fn add_mirrored_queues(&mut self, rng: &mut Rng, home: ClusterId) {
+        let c = self.topology.clusters[home].name.clone();
         for (kind, retention) in [("QUEUE", "workqueue"), ("NEWS", "interest")] {
             if rng.below(3) > 0 {
                 continue;
@@ -194,10 +190,10 @@ impl Plan {
             let config = format!(
                 r#""name":"{kind}-{c}","subjects":["{subject}"],"retention":"{retention}""#
             );
-            let replicas = self.replicas(rng, cluster_index);
+            let replicas = self.replicas(rng, home);
             self.stream(&client, config, replicas);
             let to = self.any_cluster(rng);
-            let origin = self.origin(kind, cluster_index, to, "");
+            let origin = self.origin(kind, home, to, "");
             let replicas = self.replicas(rng, to);
             let maker = format!("{}-a", self.topology.clusters[to].name);
             self.stream(&maker, format!(r#""name":"{kind}-OF-{c}","mirror":{origin}"#), replicas);
@@ -212,10 +208,10 @@ impl Plan {
                 denied.push("home.>".to_owned());
             }
         }
-        for cluster_index in self.topology.cluster_ids() {
-            let c = self.topology.clusters[cluster_index].name.clone();
+        for home in self.topology.cluster_ids() {
+            let c = self.topology.clusters[home].name.clone();
             let client = format!("{c}-a");
-            let replicas = self.replicas(rng, cluster_index);
+            let replicas = self.replicas(rng, home);
             self.stream(&client, format!(r#""name":"HOME-{c}","subjects":["home.>"]"#), replicas);
             self.publishes.push((client, "home.x".to_owned()));
         }
@@ -227,10 +223,8 @@ impl Plan {
         for cluster in &mut self.topology.clusters {
             let sync_interval = [Span::ZERO, Span::secs(3), Span::secs(120)][rng.below(3) as usize];
             for server in &cluster.servers {
-                let jetstream = JetStreamSettings { sync_interval, ..JetStreamSettings::default() };
-                let settings =
-                    ServerSettings { jetstream: Some(jetstream), ..ServerSettings::default() };
-                cluster.settings.insert(server.clone(), settings);
+                let settings = cluster.settings.entry(server.clone()).or_default();
+                settings.jetstream.get_or_insert_default().sync_interval = sync_interval;
             }
         }
     }
@@ -240,18 +234,12 @@ impl Plan {
         ClusterId(rng.below(self.topology.clusters.len() as u64) as usize)
     }
 
-    /// Returns the source configuration for a stream of cluster `origin_index`, as cluster `cluster_index`
+    /// Returns the source configuration for a stream of cluster `origin_index`, as cluster `home`
     /// must name it.
-    fn origin(
-        &self,
-        kind: &str,
-        origin_index: ClusterId,
-        cluster_index: ClusterId,
-        more: &str,
-    ) -> String {
+    fn origin(&self, kind: &str, origin_index: ClusterId, home: ClusterId, more: &str) -> String {
         let Cluster { name: origin_name, domain, .. } = &self.topology.clusters[origin_index];
         let external = match domain {
-            Some(other) if *domain != self.topology.clusters[cluster_index].domain => {
+            Some(other) if *domain != self.topology.clusters[home].domain => {
                 format!(r#","external":{{"api":"$JS.{other}.API"}}"#)
             }
             _ => String::new(),
@@ -260,8 +248,8 @@ impl Plan {
     }
 
     /// Returns the number of replicas: mostly three if there are servers for them.
-    fn replicas(&self, rng: &mut Rng, cluster_index: ClusterId) -> usize {
-        let servers = self.topology.clusters[cluster_index].servers.len();
+    fn replicas(&self, rng: &mut Rng, home: ClusterId) -> usize {
+        let servers = self.topology.clusters[home].servers.len();
         if servers >= 3 && rng.below(5) > 0 { 3 } else { 1 }
     }
 
@@ -279,11 +267,15 @@ impl Plan {
     }
 
     fn client(&mut self, cluster: &str, name: &str, role: Role, behaviour: Option<Behaviour>) {
-        let name = name.to_owned();
-        let cluster = cluster.to_owned();
-        let spec = ClientSpec { name, cluster, role, behaviour, ..ClientSpec::default() };
+        let spec = ClientSpec { behaviour, ..ClientSpec::new(name, cluster, role) };
         self.topology.clients.push(spec);
     }
+}
+
+/// Returns all servers, as `cluster/server`.
+pub(crate) fn server_names(topology: &Topology) -> Vec<String> {
+    let clusters = topology.clusters.iter();
+    clusters.flat_map(|c| c.servers.iter().map(|name| format!("{}/{name}", c.name))).collect()
 }
 
 /// Returns one to four clusters, each with its own domain.

@@ -10,9 +10,6 @@ use windtunnel_testing::check::Violation;
 
 use crate::storm::Storm;
 
-/// The seeds at which the engine is known to be wrong, each with the defect.
-const KNOWN_FAILURES: &[(u64, &str)] = &[];
-
 fn env_number(variable: &str) -> Option<u64> {
     let text = std::env::var(variable).ok()?;
     Some(text.parse().unwrap_or_else(|_| panic!("{variable} is a number, not {text:?}")))
@@ -37,27 +34,15 @@ pub(crate) fn run_all<S: AsRef<Storm>, T: Send>(
 ) -> Vec<T> {
     let next = AtomicUsize::new(0);
     let work = || {
-        let mut results = Vec::new();
-        let mut failed = Vec::new();
-        while let Some(&seed) = seeds.get(next.fetch_add(1, Ordering::Relaxed)) {
-            match run_one(seed, seeds.len() == 1, &begin, &run) {
-                Ok(result) => results.extend(result),
-                Err(why) => failed.push(why),
-            }
-        }
-        (results, failed)
+        let own_seeds = std::iter::from_fn(|| seeds.get(next.fetch_add(1, Ordering::Relaxed)));
+        own_seeds.map(|seed| run_one(*seed, seeds.len() == 1, &begin, &run)).collect::<Vec<_>>()
     };
     let threads = std::thread::available_parallelism().map_or(1, usize::from);
-    let mut results = Vec::new();
-    let mut failed = Vec::new();
-    std::thread::scope(|scope| {
+    let results: Vec<_> = std::thread::scope(|scope| {
         let handles: Vec<_> = (0..threads).map(|_| scope.spawn(work)).collect();
-        for handle in handles {
-            let (more, wrong) = handle.join().unwrap();
-            results.extend(more);
-            failed.extend(wrong);
-        }
+        handles.into_iter().flat_map(|handle| handle.join().unwrap()).collect()
     });
+    let failed: Vec<String> = results.iter().filter_map(|it| it.as_ref().err().cloned()).collect();
     let test = std::thread::current().name().unwrap_or_default().to_owned();
     assert!(
         failed.is_empty(),
@@ -67,7 +52,7 @@ pub(crate) fn run_all<S: AsRef<Storm>, T: Send>(
         seeds.len(),
         failed.join("\n")
     );
-    results
+    results.into_iter().flatten().collect()
 }
 
 /// Runs the storm of one seed, and prints its log if it is the only one.
@@ -76,7 +61,7 @@ fn run_one<S: AsRef<Storm>, T>(
     is_only_seed: bool,
     begin: impl Fn(u64) -> S,
     run: impl Fn(&mut S) -> Result<T, Violation>,
-) -> Result<Option<T>, String> {
+) -> Result<T, String> {
     let mut storm = None;
     let result = catch_unwind(AssertUnwindSafe(|| run(storm.insert(begin(seed)))));
     let result = match result {
@@ -92,15 +77,8 @@ fn run_one<S: AsRef<Storm>, T>(
         let why: &dyn Display = result.as_ref().err().map_or(&"it is well", |why| why);
         eprintln!("{}seed {seed}, a {about}: {why}", storm.as_ref().log);
     }
-    match (result, KNOWN_FAILURES.iter().find(|(known, _)| *known == seed)) {
-        (Ok(result), _) => Ok(Some(result)),
-        (Err(_), Some((_, known))) => {
-            eprintln!("seed {seed} fails as it is known to: {known}");
-            Ok(None)
-        }
-        (Err(why), None) => {
-            eprintln!("seed {seed}, a {about}: {why}");
-            Err(format!("seed {seed}, a {about}: {why}"))
-        }
-    }
+    // A failure is printed at once, because a long search may be interrupted.
+    result
+        .map_err(|why| format!("seed {seed}, a {about}: {why}"))
+        .inspect_err(|it| eprintln!("{it}"))
 }

@@ -16,7 +16,7 @@ use windtunnel_testing::check::{
 
 use crate::cluster::{Cluster, api};
 use crate::fault_counts::FaultCounts;
-use crate::plan::Plan;
+use crate::plan::{Plan, server_names};
 use crate::power;
 use crate::reasons::Reasons;
 
@@ -45,13 +45,10 @@ pub(crate) struct Storm {
 impl Storm {
     /// Builds the world of a plan. Everything that happens follows from the topology's seed.
     pub(crate) fn new(plan: Plan) -> Self {
-        let clusters = plan.topology.clusters.iter();
-        let servers =
-            clusters.flat_map(|c| c.servers.iter().map(|server| format!("{}/{server}", c.name)));
         let storm = Self {
             cluster: Cluster::start(plan.topology.clone()),
             rng: Rng::new(plan.topology.seed).fork("storm"),
-            servers: servers.collect(),
+            servers: server_names(&plan.topology),
             plan,
             links: BTreeMap::new(),
             denied: DeniedSubjects::default(),
@@ -168,11 +165,8 @@ impl Storm {
         let mut clusters_done: Vec<Option<ClusterId>> = Vec::new();
         for process in self.plan.disks.clone() {
             let Some(id) = self.cluster.world.process(&process) else { continue };
-            let (cluster, Some(server)) =
-                (self.cluster.world.cluster_of(id), self.cluster.world.server(id))
-            else {
-                continue;
-            };
+            let Some(server) = self.cluster.world.server(id) else { continue };
+            let cluster = self.cluster.world.cluster_of(id);
             let has_only_copy = server.streams().any(|(_, hosted)| hosted.group.is_none());
             if server.config().members.len() < 3
                 || clusters_done.contains(&cluster)

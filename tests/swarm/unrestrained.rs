@@ -51,12 +51,8 @@ impl Storm {
     fn break_anything(&mut self, may_lose_data: bool) {
         let clusters = self.plan.topology.clusters.iter().map(|cluster| cluster.name.clone());
         let cluster_names: Vec<String> = clusters.collect();
-        let servers = self.servers.clone();
-        let process = if self.rng.below(4) == 0 {
-            self.one_of(&cluster_names)
-        } else {
-            self.one_of(&servers)
-        };
+        let process =
+            if self.rng.below(4) == 0 { self.one_of(&cluster_names) } else { self.server() };
         let input = match self.rng.below(6) {
             0 if may_lose_data => CRASH.set(process, LOSE_DISK),
             1..=2 if may_lose_data => POWER_CUT.at(process),

@@ -5,8 +5,8 @@ mod apps;
 mod requests;
 mod ttl;
 
-use windtunnel_engine::client::Dialect;
-use windtunnel_engine::client::kv::{Bucket, KvResult, Op, OpKind};
+use windtunnel_engine::client::kv::{Bucket, KvEntry, KvResult, Op, OpKind};
+use windtunnel_engine::client::{Dialect, OpId};
 
 use crate::cluster::{App, Cluster};
 
@@ -30,6 +30,12 @@ fn go(op: Op) -> Op {
 }
 
 impl App<'_> {
+    /// Returns the entries that a watch of the bucket `b` has received.
+    fn watched(&self, watch: OpId) -> Vec<KvEntry> {
+        let received = self.record(watch).received.iter();
+        received.filter_map(|(_, message)| KvEntry::from_delivery("b", message)).collect()
+    }
+
     /// Puts a value into the bucket `b`, like nats-py. Returns its revision.
     fn put_value(&mut self, key: &str, value: &str) -> u64 {
         match self.expect_success(Op::key(OpKind::Put, "b", key).value(value)) {

@@ -2,8 +2,8 @@
 //! and from Go's client where the console follows that.
 
 use serde_json::{Value, json};
-use windtunnel_engine::client::kv::{Bucket, KvEntry, KvError, KvResult, Op, OpKind, Operation};
-use windtunnel_engine::client::{Call, Dialect, Outcome};
+use windtunnel_engine::client::kv::{Bucket, KvError, KvResult, Op, OpKind, Operation};
+use windtunnel_engine::client::{Call, CallOutcome, Dialect};
 use windtunnel_engine::kernel::Span;
 
 use super::{add, go, with_bucket};
@@ -162,8 +162,7 @@ fn a_watch_is_an_ordered_consumer_and_reports_when_it_has_caught_up() {
         record.received.iter().map(|(_, message)| message.text().into_owned()).collect();
     assert_eq!(texts, ["b", "d", ""]);
     app.take_sent();
-    let call = Call::Cancel { op: watch };
-    app.start(call);
+    app.start(Call::Cancel { op: watch });
     app.wait(Span::secs(1));
     assert_eq!(app.take_sent(), ["UNSUB"]);
 }
@@ -207,12 +206,7 @@ fn a_watch_brings_what_was_asked_for() {
         if op.keys.is_empty() {
             revisions.push(6);
         }
-        let entries: Vec<KvEntry> = app
-            .record(id)
-            .received
-            .iter()
-            .filter_map(|(_, message)| KvEntry::from_delivery("b", message))
-            .collect();
+        let entries = app.watched(id);
         let found: Vec<u64> = entries.iter().map(|entry| entry.revision).collect();
         assert_eq!(found, revisions, "{op:?}");
         // Without its data, an entry still has the length of its value.
@@ -235,8 +229,7 @@ fn history_and_keys_read_to_the_end() {
     };
     let history: Vec<(u64, String, Operation)> =
         entries.iter().map(|entry| (entry.revision, entry.text(), entry.operation)).collect();
-    let one = "one".to_owned();
-    let two = "two".to_owned();
+    let [one, two] = ["one", "two"].map(str::to_owned);
     let put = Operation::Put;
     assert_eq!(history, [(1, one, put), (3, two, put), (4, String::new(), Operation::Delete)]);
     let sent = app.take_sent();
@@ -312,7 +305,7 @@ fn missing_buckets_and_invalid_names_are_refused() {
         app.take_sent();
         let outcome = app.call(Call::Kv(Box::new(wrong)));
         assert!(
-            matches!(&outcome, Outcome::Invalid(why) if why.to_string().starts_with(text)),
+            matches!(&outcome, CallOutcome::Invalid(why) if why.to_string().starts_with(text)),
             "{outcome:?}"
         );
         assert!(app.take_sent().is_empty());

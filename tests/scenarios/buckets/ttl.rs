@@ -2,7 +2,7 @@
 //! markers differently.
 
 use windtunnel_engine::client::Dialect;
-use windtunnel_engine::client::kv::{Bucket, KvEntry, KvError, KvResult, Op, OpKind, Operation};
+use windtunnel_engine::client::kv::{Bucket, KvError, KvResult, Op, OpKind, Operation};
 use windtunnel_engine::kernel::Span;
 
 use super::{add, go, with_bucket};
@@ -36,16 +36,9 @@ fn an_expired_value_leaves_a_marker() {
         panic!("no entry")
     };
     assert_eq!(&*entry.text(), "w");
-    let record = app.record(watch);
-    let seen: Vec<(u64, Operation)> = record
-        .received
-        .iter()
-        .filter_map(|(_, message)| KvEntry::from_delivery("b", message))
-        .map(|entry| (entry.revision, entry.operation))
-        .collect();
+    let seen: Vec<_> = app.watched(watch).iter().map(|it| (it.revision, it.operation)).collect();
     let put = Operation::Put;
-    let purge = Operation::Purge;
-    assert_eq!(seen, [(1, put), (2, purge), (3, put), (4, put)]);
+    assert_eq!(seen, [(1, put), (2, Operation::Purge), (3, put), (4, put)]);
 }
 
 #[test]

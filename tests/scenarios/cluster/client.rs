@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use serde_json::Value;
-use windtunnel_engine::client::{Call, Draft, OpId, OpRecord, Outcome, kv, object};
+use windtunnel_engine::client::{Call, CallOutcome, Draft, OpId, OpRecord, kv, object};
 use windtunnel_engine::kernel::{EventId, EventKind, ProcId, Span};
 use windtunnel_engine::nats::Message;
 use windtunnel_engine::nats::protocol::ClientOp;
@@ -27,7 +27,7 @@ pub(crate) trait Operation {
 
     fn call(self) -> Call;
     /// Reads the result from an outcome; `None` if the outcome is of another kind of call.
-    fn result(outcome: &Outcome) -> Option<&Result<Self::Done, Self::Refused>>;
+    fn result(outcome: &CallOutcome) -> Option<&Result<Self::Done, Self::Refused>>;
 }
 
 impl Operation for kv::Op {
@@ -38,8 +38,8 @@ impl Operation for kv::Op {
         Call::Kv(Box::new(self))
     }
 
-    fn result(outcome: &Outcome) -> Option<&Result<Self::Done, Self::Refused>> {
-        if let Outcome::Kv(result) = outcome { Some(result) } else { None }
+    fn result(outcome: &CallOutcome) -> Option<&Result<Self::Done, Self::Refused>> {
+        if let CallOutcome::Kv(result) = outcome { Some(result) } else { None }
     }
 }
 
@@ -51,8 +51,8 @@ impl Operation for object::Op {
         Call::Object(Box::new(self))
     }
 
-    fn result(outcome: &Outcome) -> Option<&Result<Self::Done, Self::Refused>> {
-        if let Outcome::Object(result) = outcome { Some(result) } else { None }
+    fn result(outcome: &CallOutcome) -> Option<&Result<Self::Done, Self::Refused>> {
+        if let CallOutcome::Object(result) = outcome { Some(result) } else { None }
     }
 }
 
@@ -88,12 +88,12 @@ impl<'a> App<'a> {
     }
 
     /// Returns the outcome of an operation, if it has ended.
-    pub(crate) fn outcome(&self, id: OpId) -> Option<Arc<Outcome>> {
+    pub(crate) fn outcome(&self, id: OpId) -> Option<Arc<CallOutcome>> {
         self.record(id).outcome.clone()
     }
 
     /// Makes a call, waits until it ends and returns the outcome.
-    pub(crate) fn call(&mut self, call: Call) -> Outcome {
+    pub(crate) fn call(&mut self, call: Call) -> CallOutcome {
         let id = self.start(call);
         let end = self.world().now() + Span::secs(30);
         loop {
@@ -131,7 +131,7 @@ impl<'a> App<'a> {
     pub(crate) fn time_to(&mut self, call: Call) -> Span {
         let before = self.world().now();
         let outcome = self.call(call);
-        let answered = matches!(outcome, Outcome::Replies(_) | Outcome::Fetched { .. });
+        let answered = matches!(outcome, CallOutcome::Replies(_) | CallOutcome::Fetched { .. });
         assert!(answered, "{outcome:?}");
         self.world().now().since(before)
     }
@@ -139,7 +139,7 @@ impl<'a> App<'a> {
     /// Sends a request to the JetStream API and returns the answer, which may be an error.
     pub(crate) fn api(&mut self, what: &str, body: &str) -> Value {
         match self.call(api(what, body)) {
-            Outcome::Replies(replies) => serde_json::from_slice(&replies[0].payload).unwrap(),
+            CallOutcome::Replies(replies) => serde_json::from_slice(&replies[0].payload).unwrap(),
             other => panic!("{what}: {other:?}"),
         }
     }
@@ -163,7 +163,12 @@ impl<'a> App<'a> {
 
     /// Creates a consumer that acknowledges explicitly.
     pub(crate) fn create_consumer(&mut self, stream: &str, name: &str) {
-        let config = format!(r#"{{"durable_name":"{name}","ack_policy":"explicit"}}"#);
+        self.create_consumer_with(stream, name, "");
+    }
+
+    /// Creates such a consumer with more fields in its configuration, each after a comma.
+    pub(crate) fn create_consumer_with(&mut self, stream: &str, name: &str, more: &str) {
+        let config = format!(r#"{{"durable_name":"{name}","ack_policy":"explicit"{more}}}"#);
         let body = format!(r#"{{"stream_name":"{stream}","config":{config}}}"#);
         let answer = self.api(&format!("CONSUMER.CREATE.{stream}.{name}"), &body);
         assert!(answer.get("error").is_none(), "{answer}");
@@ -173,36 +178,26 @@ impl<'a> App<'a> {
     pub(crate) fn publish(&mut self, count: u32) {
         for _ in 0..count {
             let outcome = self.publish_with(&[]);
-            assert!(matches!(outcome, Outcome::Acked { .. }), "{outcome:?}");
+            assert!(matches!(outcome, CallOutcome::Acked { .. }), "{outcome:?}");
         }
     }
 
     /// Publishes a message with headers to `s.x`, once.
-    pub(crate) fn publish_with(&mut self, headers: &[(&str, &str)]) -> Outcome {
-        self.call(Call::JsPublish {
-            message: draft("s.x", headers),
-            count: 1,
-            retries: 0,
-            timeout: None,
-        })
+    pub(crate) fn publish_with(&mut self, headers: &[(&str, &str)]) -> CallOutcome {
+        self.call(single_publish(headers))
     }
 
     /// Publishes messages to a subject; each must be acknowledged at the third attempt at the latest.
     pub(crate) fn publish_to(&mut self, subject: &str, count: u32, headers: &[(&str, &str)]) {
         let message = draft(subject, headers);
         let outcome = self.call(Call::JsPublish { message, count, retries: 2, timeout: None });
-        assert!(matches!(outcome, Outcome::Acked { .. }), "{outcome:?}");
+        assert!(matches!(outcome, CallOutcome::Acked { .. }), "{outcome:?}");
     }
 
     /// Publishes this many messages to `s.x` at the same moment, and waits for the outcomes.
     pub(crate) fn publish_at_once(&mut self, count: u32) {
         for _ in 0..count {
-            self.start(Call::JsPublish {
-                message: draft("s.x", &[]),
-                count: 1,
-                retries: 0,
-                timeout: None,
-            });
+            self.start(single_publish(&[]));
         }
         self.cluster.world.run_idle(Span::secs(5));
     }
@@ -259,11 +254,14 @@ impl<'a> App<'a> {
     }
 }
 
+/// Returns a call that publishes one message to `s.x`, without retries.
+fn single_publish(headers: &[(&str, &str)]) -> Call {
+    Call::JsPublish { message: draft("s.x", headers), count: 1, retries: 0, timeout: None }
+}
+
 fn draft(subject: &str, headers: &[(&str, &str)]) -> Draft {
     let headers = headers.iter().map(|(n, v)| ((*n).to_owned(), (*v).to_owned())).collect();
-    let subject = subject.to_owned();
-    let text = "{{Count}}".to_owned();
-    Draft { subject, text, headers, ..Draft::default() }
+    Draft { subject: subject.into(), text: "{{Count}}".into(), headers, ..Draft::default() }
 }
 
 /// Describes an operation on one line: random names by placeholders, binary payloads by their length.
@@ -279,11 +277,8 @@ fn line_of(op: &ClientOp) -> Option<String> {
                 Ok(text) if text.len() < 2000 => mask_random_parts(text),
                 _ => format!("<{} bytes>", payload.len()),
             };
-            Some(
-                format!("PUB {}{} {body}", mask_random_parts(subject), headers.concat())
-                    .trim()
-                    .to_owned(),
-            )
+            let line = format!("PUB {}{} {body}", mask_random_parts(subject), headers.concat());
+            Some(line.trim().to_owned())
         }
         // The client's one subscription for all replies is left out.
         ClientOp::Sub { subject, .. } if subject.ends_with(".*") => None,

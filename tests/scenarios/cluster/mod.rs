@@ -5,7 +5,7 @@
 //! let mut cluster = Cluster::with_servers(3).stream("S", R3);
 //! cluster.client("app").publish(4);
 //! cluster.server("n1").crash();
-//! cluster.pass(Span::secs(10));
+//! cluster.run_for(Span::secs(10));
 //! assert_eq!(cluster.last_seqs("S"), [4, 4, 4]);
 //! ```
 
@@ -15,7 +15,9 @@ mod server;
 
 use std::collections::BTreeMap;
 
+use windtunnel_console::Session;
 use windtunnel_engine::client::{Call, Client};
+use windtunnel_engine::jetstream::store::MessageStore;
 use windtunnel_engine::kernel::{EventId, EventKind, Span};
 use windtunnel_engine::server::{ConsumerNote, Note as ServerNote};
 use windtunnel_engine::world::{
@@ -106,6 +108,17 @@ impl Cluster {
         self.world.try_apply_input(input).unwrap();
     }
 
+    /// Types a line at the console `cli`, waits for its end, and returns its output.
+    pub(crate) fn enter(&mut self, line: &str) -> String {
+        let mut session = Session::new("cli");
+        for input in session.enter(line, &self.world) {
+            self.apply_input(&input);
+        }
+        session.run(&mut self.world, Span::secs(20));
+        let output = session.render(session.entries().last().unwrap(), &self.world);
+        output.lines.iter().map(|line| format!("{}\n", line.text)).collect()
+    }
+
     /// Ends all faults.
     pub(crate) fn heal(&mut self) {
         self.apply_input(&Input::HealAll);
@@ -154,7 +167,7 @@ impl Cluster {
 
     /// Returns the number of messages in a stream.
     pub(crate) fn messages(&self, stream: &str) -> u64 {
-        self.world.stream(ClusterId(0), stream).unwrap().best().unwrap().stream.store().len()
+        store(&self.world, ClusterId(0), stream).len()
     }
 
     /// Returns the number of messages, the first and the last sequence from the stream's info.
@@ -188,6 +201,11 @@ pub(crate) fn one_cluster(seed: u64, servers: usize, apps: &[&str]) -> Topology 
     let names: Vec<&str> = names.iter().map(String::as_str).collect();
     let app = |name: &&str| ClientSpec::new(name, "c", Role::Publisher);
     Topology { seed, clients: apps.iter().map(app).collect(), ..Topology::single("c", &names) }
+}
+
+/// Returns the messages of a stream, as its best replica has them.
+pub(crate) fn store<'a>(world: &'a World, cluster: ClusterId, stream: &str) -> &'a MessageStore {
+    world.stream(cluster, stream).unwrap().best().unwrap().stream.store()
 }
 
 /// Returns an event's note about a consumer.

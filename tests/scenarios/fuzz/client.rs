@@ -2,6 +2,7 @@
 //! servers restart with the resulting data on their disks.
 
 use windtunnel_engine::kernel::{ProcState, Span};
+use windtunnel_engine::nats::Message;
 use windtunnel_engine::nats::protocol::ServerOp;
 use windtunnel_engine::world::faults::CRASH;
 use windtunnel_engine::world::{ClientSpec, Input, Topology, World};
@@ -61,14 +62,10 @@ impl RawClient {
     /// Lets some time pass, and restarts the servers. Returns whether JetStream has fulfilled any request.
     pub(super) fn finish(mut self) -> bool {
         look(&self.world);
-        let success = self.find_last(|op| match op {
-            ServerOp::Msg { message, .. } => {
-                let answer = std::str::from_utf8(&message.payload).ok()?;
-                let is_success = answer.starts_with("{\"type\":") && !answer.contains("\"error\":");
-                is_success.then(String::new)
-            }
-            _ => None,
-        });
+        let has_succeeded = self
+            .received()
+            .map(Message::text)
+            .any(|answer| answer.starts_with("{\"type\":") && !answer.contains("\"error\":"));
         run_for(&mut self.world, Span::secs(5));
         let servers = self.world.servers().map(|(id, ..)| self.world.name(id).to_owned());
         for process in servers.collect::<Vec<_>>() {
@@ -77,36 +74,29 @@ impl RawClient {
         }
         run_for(&mut self.world, Span::secs(5));
         assert!(self.world.servers().all(|(_, state, _)| state == ProcState::Up));
-        success.is_some()
+        has_succeeded
     }
 
-    /// Returns the last text that `find` finds in the server's output.
-    fn find_last(&self, find: impl Fn(&ServerOp) -> Option<String>) -> Option<String> {
-        let wire = self.world.wire(self.world.process("c")?)?;
-        wire.received_since(0).iter().rev().find_map(find)
+    /// Returns the messages from the server, the last one first.
+    fn received(&self) -> impl Iterator<Item = &Message> {
+        let wire = self.world.wire(self.world.process("c").unwrap()).unwrap();
+        wire.received_since(0).iter().rev().filter_map(|op| match op {
+            ServerOp::Msg { message, .. } => Some(message),
+            _ => None,
+        })
     }
 
     /// Returns the ack subject of the last message received.
     pub(super) fn last_ack(&self) -> String {
-        let ack = self.find_last(|op| match op {
-            ServerOp::Msg { message, .. } => message
-                .reply
-                .as_deref()
-                .filter(|reply| reply.starts_with("$JS.ACK."))
-                .map(str::to_owned),
-            _ => None,
-        });
-        ack.unwrap_or_else(|| "$JS.ACK.S.C.1.1.1.1.0".to_owned())
+        let mut replies = self.received().filter_map(|message| message.reply.as_deref());
+        replies.find(|it| it.starts_with("$JS.ACK.")).unwrap_or("$JS.ACK.S.C.1.1.1.1.0").to_owned()
     }
 
     /// Returns the subject for the chunks of a restored stream.
     pub(super) fn deliver_subject(&self) -> Option<String> {
-        self.find_last(|op| match op {
-            ServerOp::Msg { message, .. } => {
-                let answer: serde_json::Value = serde_json::from_slice(&message.payload).ok()?;
-                answer.get("deliver_subject")?.as_str().map(str::to_owned)
-            }
-            _ => None,
+        self.received().find_map(|message| {
+            let answer: serde_json::Value = serde_json::from_slice(&message.payload).ok()?;
+            answer.get("deliver_subject")?.as_str().map(str::to_owned)
         })
     }
 }

@@ -11,21 +11,22 @@ use super::client::run_for;
 use super::look::open;
 use super::work::bounded;
 
-/// Opens a link with these groups of inputs. Those of one group are applied at the same instant.
-fn open_link(groups: &[Vec<Value>]) {
+/// Returns a link with these groups of inputs. Those of one group are applied at the same instant, by
+/// `apply`, which returns whether the link keeps the input.
+pub(super) fn link(groups: &[Vec<Value>], apply: fn(&mut World, &Input) -> bool) -> Link {
     let mut world = World::new(scenes::one_order()).unwrap();
     let mut inputs = Vec::new();
     for group in groups {
         for input in group {
             let input: Input = serde_json::from_value(input.clone()).unwrap();
             let logged = LoggedInput { position: world.position(), at: world.now(), input };
-            if bounded("an input", || world.try_apply_input(&logged.input)).is_ok() {
+            if bounded("an input", || apply(&mut world, &logged.input)) {
                 inputs.push(logged);
             }
         }
         run_for(&mut world, Span::millis(700));
     }
-    assert!(open(Link::new(SceneRef::Named("one-order".to_owned()), &inputs, &world)).is_some());
+    Link::new(SceneRef::Named("one-order".to_owned()), &inputs, &world)
 }
 
 pub(super) fn many<T>(count: usize, make: impl Fn(usize) -> T) -> Vec<T> {
@@ -74,7 +75,8 @@ macro_rules! links {
         #[test]
         #[ignore = "a sweep: run it with --ignored"]
         fn $name() {
-            open_link(&$groups);
+            let link = link(&$groups, |world, input| world.try_apply_input(input).is_ok());
+            assert!(open(link).is_some());
         }
     )*};
 }

@@ -1,31 +1,22 @@
 //! Short links and long sessions whose what-if or menu could freeze the page.
 
 use serde_json::{Value, json};
-use windtunnel_engine::kernel::{LoggedInput, Machine, Span};
+use windtunnel_engine::kernel::{Machine, Span};
+use windtunnel_engine::world::Input;
 use windtunnel_engine::world::faults::{CRASH, PAUSE, partition};
 use windtunnel_engine::world::what_if::{Change, ChangeKind, kinds};
-use windtunnel_engine::world::{Input, World, scenes};
-use windtunnel_lesson::link::{Link, LinkedWhatIf, SceneRef};
+use windtunnel_lesson::link::LinkedWhatIf;
 
-use super::client::run_for;
-use super::hostile_links::{call, consumer, many, stream};
+use super::hostile_links::{call, consumer, link, many, stream};
 use super::what_if::{Page, rows};
 
 /// Opens a link with these groups of inputs, and with a what-if. The inputs of one group are applied at the
 /// same instant. Unlike the page, it also keeps those that the world rejects.
 fn open(groups: &[Vec<Value>], change: Change) -> Page {
-    let mut world = World::new(scenes::one_order()).unwrap();
-    let mut inputs = Vec::new();
-    for group in groups {
-        for input in group {
-            let input: Input = serde_json::from_value(input.clone()).unwrap();
-            let logged = LoggedInput { position: world.position(), at: world.now(), input };
-            world.apply_input(&logged.input);
-            inputs.push(logged);
-        }
-        run_for(&mut world, Span::millis(700));
-    }
-    let mut link = Link::new(SceneRef::Named("one-order".to_owned()), &inputs, &world);
+    let mut link = link(groups, |world, input| {
+        world.apply_input(input);
+        true
+    });
     link.what_if = Some(LinkedWhatIf { change, shows_changed: true, position: None });
     Page::open(&link).unwrap()
 }

@@ -134,12 +134,8 @@ fn lesson() {
         let world = autoplay.history().cursor();
         look(world);
         let _ = advice::for_samples(autoplay.play());
-        assert!(
-            !autoplay.play().log().is_empty()
-                && autoplay.play().log()[0].event == LessonEvent::Entered(0)
-        );
-        let items = autoplay.play().lesson().steps.iter().flat_map(|step| &step.items);
-        for item in items {
+        assert_eq!(autoplay.play().log()[0].event, LessonEvent::Entered(0));
+        for (_, item) in autoplay.play().lesson().items() {
             if let Part::Code(samples_shown) = &item.part {
                 for sample in samples_shown {
                     let code = windtunnel_samples::code(sample, world, Some(&initial));

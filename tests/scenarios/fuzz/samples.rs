@@ -1,7 +1,6 @@
 //! The recorded samples: cases of the real server, lessons, links, console lines, a backup.
 
 use std::fs;
-use std::path::{Path, PathBuf};
 
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
@@ -10,6 +9,7 @@ use serde_json::Value;
 use windtunnel_engine::client::{Call, Draft};
 use windtunnel_engine::jetstream::backup::{Backup, s2};
 use windtunnel_engine::kernel::{LinkSpec, LoggedInput, Span};
+use windtunnel_engine::nats::go_json::to_json_text;
 use windtunnel_engine::world::faults::{
     CLOCK, CORRUPT_LOG, CORRUPT_MESSAGE, CRASH, DUPLICATE, LOSE_ACK, LOSE_DISK, SLOW_DISK, STOP,
     WIN, partition,
@@ -17,30 +17,18 @@ use windtunnel_engine::world::faults::{
 use windtunnel_engine::world::what_if::CHANGES;
 use windtunnel_engine::world::{Input, World, scenes};
 use windtunnel_lesson::link::{Link, LinkedWhatIf, SceneRef};
+use windtunnel_testing::files_in;
+
+use super::client::run_for;
 
 /// The number of steps of a case in a sample.
 const STEPS_PER_SAMPLE: usize = 20;
-
-fn files(folder: &str, suffix: &str) -> Vec<PathBuf> {
-    let folder = Path::new(env!("CARGO_WORKSPACE_DIR")).join(folder);
-    let mut files = Vec::new();
-    for entry in fs::read_dir(folder).unwrap().flatten() {
-        let path = entry.path();
-        if path.is_dir() {
-            files.extend(self::files(&path.to_string_lossy(), suffix));
-        } else if path.to_string_lossy().ends_with(suffix) {
-            files.push(path);
-        }
-    }
-    files.sort();
-    files
-}
 
 /// Returns the steps of recorded cases, formatted by `line`, several in a sample. Each sample begins with the
 /// first steps of its case, which create what the others need.
 fn cases(line: fn(&Value) -> Option<String>) -> Vec<Vec<u8>> {
     let mut samples = Vec::new();
-    for file in files("tests/conformance/cases", ".json") {
+    for file in files_in("tests/conformance/cases", ".json") {
         let case: Value = serde_json::from_slice(&fs::read(file).unwrap()).unwrap();
         let steps = case["steps"].as_array().unwrap().iter();
         let lines: Vec<String> = steps.filter_map(line).collect();
@@ -105,7 +93,7 @@ pub(super) fn lines() -> Vec<Vec<u8>> {
 }
 
 pub(super) fn lessons() -> Vec<Vec<u8>> {
-    files("lessons", ".md").into_iter().map(|file| fs::read(file).unwrap()).collect()
+    files_in("lessons", ".md").into_iter().map(|file| fs::read(file).unwrap()).collect()
 }
 
 /// Returns the contents of links: JSON.
@@ -122,13 +110,10 @@ pub(super) fn links() -> Vec<Vec<u8>> {
         let mut world = World::new(topology).unwrap();
         let mut inputs = Vec::new();
         for input in inputs_for(&world) {
-            inputs.push(LoggedInput {
-                position: world.position(),
-                at: world.now(),
-                input: input.clone(),
-            });
-            let _ = world.try_apply_input(&input);
-            world.run_until(world.now() + Span::millis(50));
+            let logged = LoggedInput { position: world.position(), at: world.now(), input };
+            let _ = world.try_apply_input(&logged.input);
+            inputs.push(logged);
+            run_for(&mut world, Span::millis(50));
         }
         samples.push(unpacked(&Link::new(scene, &inputs, &world).encode()));
     }
@@ -142,7 +127,7 @@ pub(super) fn what_ifs() -> Vec<Vec<u8>> {
     for line in include_str!("what_if_inputs.txt").lines() {
         // The inputs of a paragraph follow each other at once, so that many copies take few steps.
         if line.is_empty() {
-            world.run_until(world.now() + Span::millis(600));
+            run_for(&mut world, Span::millis(600));
             continue;
         }
         let input: Input = serde_json::from_str(line).unwrap();
@@ -194,16 +179,9 @@ fn inputs_for(world: &World) -> Vec<Input> {
 /// Returns a backup of the real server, an entry a line: name, time, sequence, headers and the rest.
 pub(super) fn backups() -> Vec<Vec<u8>> {
     let backup = Backup::unpack(include_bytes!("../../backup/orders.s2")).unwrap();
-    let mut lines = vec![format!(
-        "state.json|1|0||{}",
-        windtunnel_engine::nats::go_json::to_json_text(&backup.state)
-    )];
+    let mut lines = vec![format!("state.json|1|0||{}", to_json_text(&backup.state))];
     for consumer in &backup.consumers {
-        lines.push(format!(
-            "consumers/{}|1|0||{}",
-            consumer.config.name,
-            windtunnel_engine::nats::go_json::to_json_text(consumer)
-        ));
+        lines.push(format!("consumers/{}|1|0||{}", consumer.config.name, to_json_text(consumer)));
     }
     for message in &backup.messages {
         let headers = message.headers.as_ref().map_or(&b""[..], |headers| headers.block());
@@ -229,12 +207,8 @@ pub(super) fn archive(lines: &[u8]) -> Vec<u8> {
     };
     for line in String::from_utf8_lossy(lines).lines() {
         let mut parts = line.splitn(5, '|');
-        let mut part = || parts.next().unwrap_or_default().replace("\\r\\n", "\r\n");
-        let name = part();
-        let at = part();
-        let seq = part();
-        let headers = part();
-        let payload = part();
+        let [name, at, seq, headers, payload] =
+            std::array::from_fn(|_| parts.next().unwrap_or_default().replace("\\r\\n", "\r\n"));
         let at: i64 = at.parse().unwrap_or_default();
         let zigzag_time = (at << 1 ^ at >> 63) as u64;
         let seq = seq.parse().unwrap_or_default();

@@ -1,7 +1,6 @@
 //! Clients that use the JetStream domain of another cluster, in calls and in the console.
 
-use windtunnel_console::Session;
-use windtunnel_engine::client::{self, Call, Deliver, Outcome};
+use windtunnel_engine::client::{self, Call, CallOutcome, Deliver};
 use windtunnel_engine::kernel::{EventKind, Span};
 use windtunnel_engine::world::{self, ClientSpec, ClusterLink, Note, Role, Topology};
 
@@ -15,56 +14,33 @@ fn hub() -> Topology {
     topology
 }
 
-/// Types a line and returns the output.
-fn enter_line(cluster: &mut Cluster, session: &mut Session, line: &str) -> String {
-    let world = &mut cluster.world;
-    for input in session.enter(line, world) {
-        world.try_apply_input(&input).unwrap();
-    }
-    session.run(world, Span::secs(20));
-    let output = session.render(session.entries().last().unwrap(), world);
-    output.lines.iter().map(|line| format!("{}\n", line.text)).collect()
+/// Types a line, gives mirrors time to copy, and returns the output.
+fn enter(cluster: &mut Cluster, line: &str) -> String {
+    let text = cluster.enter(line);
+    cluster.run_for(Span::secs(3));
+    text
 }
 
 #[test]
 fn calls_and_the_console_find_a_stream_by_the_domain_of_its_cluster() {
     let mut cluster = Cluster::start(hub());
-    let mut session = Session::new("cli");
-    let text = enter_line(
-        &mut cluster,
-        &mut session,
-        "nats stream add S --subjects s.> --defaults --js-domain hub",
-    );
+    let text = cluster.enter("nats stream add S --subjects s.> --defaults --js-domain hub");
     assert!(text.contains("Stream S was created"), "{text}");
-    let text = enter_line(
-        &mut cluster,
-        &mut session,
-        "nats consumer add S c --pull --defaults --js-domain hub",
-    );
+    let text = cluster.enter("nats consumer add S c --pull --defaults --js-domain hub");
     assert!(text.contains("Information for Consumer S > c"), "{text}");
     cluster.client("app").publish_to("s.x", 3, &[]);
     let next = |domain: &str| {
-        let call = Call::Next {
-            stream: "S".to_owned(),
-            consumer: "c".to_owned(),
-            batch: 1,
-            expires: Some(Span::secs(2)),
-            no_wait: false,
-            heartbeat: None,
-            max_bytes: None,
-            domain: None,
-            more: serde_json::Map::new(),
-            answer: Some(client::Answer::Ack),
-        };
-        call.in_domain(Some(domain))
+        let call = r#"{"call":"next","stream":"S","consumer":"c","batch":1,"expires":2000000000,
+            "answer":{"answer":"ack"}}"#;
+        serde_json::from_str::<Call>(call).unwrap().in_domain(Some(domain))
     };
     let fetched = cluster.client("app").call(next("hub"));
-    assert!(matches!(&fetched, Outcome::Fetched { messages, .. } if messages[0].text() == "1"));
+    assert!(matches!(&fetched, CallOutcome::Fetched { messages, .. } if messages[0].text() == "1"));
     // There are no responders for a domain that does not exist.
-    assert_eq!(cluster.client("app").call(next("edge")), Outcome::NoResponders);
-    let text = enter_line(&mut cluster, &mut session, "nats consumer next S c --js-domain hub");
+    assert_eq!(cluster.client("app").call(next("edge")), CallOutcome::NoResponders);
+    let text = cluster.enter("nats consumer next S c --js-domain hub");
     assert!(text.contains("\n2\n"), "{text}");
-    let text = enter_line(&mut cluster, &mut session, "nats consumer next S c --js-domain edge");
+    let text = cluster.enter("nats consumer next S c --js-domain edge");
     assert!(text.contains("no responders"), "{text}");
 }
 
@@ -85,12 +61,7 @@ fn hub_and_edge() -> Cluster {
 #[test]
 fn both_clients_write_to_a_bucket_of_another_domain_but_only_go_through_a_mirror() {
     let mut cluster = hub_and_edge();
-    let mut session = Session::new("cli");
-    let mut enter_line = |line: &str| {
-        let text = enter_line(&mut cluster, &mut session, line);
-        cluster.run_for(Span::secs(3));
-        text
-    };
+    let mut enter_line = |line: &str| enter(&mut cluster, line);
     let text = enter_line("nats kv add B --history 3 --js-domain edge");
     assert!(text.contains("Bucket Name: B"), "{text}");
     assert_eq!(enter_line("nats kv put B k v1 --js-domain edge"), "v1\n");
@@ -112,12 +83,7 @@ fn both_clients_write_to_a_bucket_of_another_domain_but_only_go_through_a_mirror
 #[test]
 fn an_app_reads_the_mirror_of_an_object_store() {
     let mut cluster = hub_and_edge();
-    let mut session = Session::new("cli");
-    let mut enter_line = |line: &str| {
-        let text = enter_line(&mut cluster, &mut session, line);
-        cluster.run_for(Span::secs(3));
-        text
-    };
+    let mut enter_line = |line: &str| enter(&mut cluster, line);
     enter_line("nats object add B --js-domain edge");
     enter_line("nats object put B logo.png --size 500 --js-domain edge");
     let origin = r#"{"name":"OBJ_B","external":{"api":"$JS.edge.API"}}"#;
@@ -131,8 +97,7 @@ fn an_app_reads_the_mirror_of_an_object_store() {
 #[test]
 fn the_console_reaches_the_domain_of_another_cluster_over_a_leaf_link() {
     let mut cluster = hub_and_edge();
-    let mut session = Session::new("cli");
-    let mut enter_line = |line: &str| enter_line(&mut cluster, &mut session, line);
+    let mut enter_line = |line: &str| cluster.enter(line);
     let text = enter_line("nats stream add S --subjects s.> --defaults --js-domain edge");
     assert!(text.contains("Stream S was created"), "{text}");
     let text = enter_line("nats pub s.1 hello -J");
@@ -165,7 +130,7 @@ fn an_ordered_pull_consumer_goes_on_where_it_was_when_its_server_dies() {
     cluster.client("app").publish_to("s.x", 150, &[]);
     cluster.run_for(Span::secs(90));
     let outcome = cluster.client("cli").outcome(read);
-    assert_eq!(outcome.as_deref(), Some(&Outcome::Ended { messages: 300 }));
+    assert_eq!(outcome.as_deref(), Some(&CallOutcome::Ended { messages: 300 }));
     let lost = cluster.count_events(|kind| {
         matches!(kind, EventKind::Note(Note::Client(client::Note::OrderLost { .. })))
     });

@@ -2,7 +2,10 @@
 //! message once, and one member of every queue group does, in the publisher's cluster if there is one. A leaf
 //! of two hubs forwards nothing from one to the other, like a real one.
 
+use std::collections::BTreeMap;
+
 use proptest::prelude::*;
+use proptest::sample::select;
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::nats::subject::matches;
 use windtunnel_engine::world::{ClusterLink, Topology};
@@ -40,28 +43,27 @@ fn place() -> impl Strategy<Value = Place> + Clone {
     (0..4_usize, 0..3_usize)
 }
 
-fn plan() -> impl Strategy<Value = Plan> {
-    let subject = prop::sample::select(vec!["x.1", "x.2", "x.*", "x.>", ">", "y.1", "*.1"]);
-    let queue = prop::option::of(prop::sample::select(vec!["q", "r"]));
-    let sub = (place(), subject, queue, prop::bool::weighted(0.2))
-        .prop_map(|(at, subject, queue, ends)| Sub { at, subject, queue, ends });
-    let publish = (place(), prop::sample::select(vec!["x.1", "x.2", "y.1"]));
-    (1..=4_usize).prop_flat_map(move |clusters| {
-        (
-            prop::collection::vec(1..=3_usize, clusters),
-            prop::collection::vec((0..4_usize, any::<bool>()), clusters - 1),
-            prop::collection::vec(sub.clone(), 0..8),
-            prop::collection::vec(publish.clone(), 1..6),
-            prop::option::weighted(0.3, place()),
-        )
-            .prop_map(|(servers, joins, subs, publishes, restarts)| Plan {
-                servers,
-                joins,
-                subs,
-                publishes,
-                restarts,
-            })
-    })
+prop_compose! {
+    fn sub()(
+        at in place(),
+        subject in select(vec!["x.1", "x.2", "x.*", "x.>", ">", "y.1", "*.1"]),
+        queue in prop::option::of(select(vec!["q", "r"])),
+        ends in prop::bool::weighted(0.2),
+    ) -> Sub {
+        Sub { at, subject, queue, ends }
+    }
+}
+
+prop_compose! {
+    fn plan()(clusters in 1..=4_usize)(
+        servers in prop::collection::vec(1..=3_usize, clusters),
+        joins in prop::collection::vec((0..4_usize, any::<bool>()), clusters - 1),
+        subs in prop::collection::vec(sub(), 0..8),
+        publishes in prop::collection::vec((place(), select(vec!["x.1", "x.2", "y.1"])), 1..6),
+        restarts in prop::option::weighted(0.3, place()),
+    ) -> Plan {
+        Plan { servers, joins, subs, publishes, restarts }
+    }
 }
 
 impl Plan {
@@ -138,41 +140,24 @@ fn check(plan: &Plan) -> Result<(), TestCaseError> {
         clusters.run_for(Span::millis(300));
         let home = plan.resolve(*at).0;
         let reached = plan.reached_from(home);
-        // For each queue group: its name, its deliveries, those in the publisher's cluster, and whether it
-        // has a member there.
-        let mut groups: Vec<(&str, usize, usize, bool)> = Vec::new();
+        // For each queue group: the cluster and the deliveries of each member that wants the message.
+        let mut groups: BTreeMap<&str, Vec<(usize, usize)>> = BTreeMap::new();
         for (wire, sid, sub) in &subs {
             let heard =
                 clusters.wire(*wire).take_received().iter().filter(|got| got.sid == *sid).count();
-            let wanted = !sub.ends
-                && matches(sub.subject, subject)
-                && reached.contains(&plan.resolve(sub.at).0);
+            let (cluster, _) = plan.resolve(sub.at);
+            let wanted = !sub.ends && matches(sub.subject, subject) && reached.contains(&cluster);
             match sub.queue {
-                None => prop_assert_eq!(heard, usize::from(wanted), "{:?} of {}", sub, subject),
-                Some(_) if !wanted => prop_assert_eq!(heard, 0, "{:?} of {}", sub, subject),
-                Some(queue) => {
-                    let at_home = plan.resolve(sub.at).0 == home;
-                    match groups.iter_mut().find(|group| group.0 == queue) {
-                        Some((_, deliveries, deliveries_at_home, is_at_home)) => {
-                            *deliveries += heard;
-                            *deliveries_at_home += if at_home { heard } else { 0 };
-                            *is_at_home |= at_home;
-                        }
-                        None => {
-                            groups.push((queue, heard, if at_home { heard } else { 0 }, at_home));
-                        }
-                    }
-                }
+                Some(queue) if wanted => groups.entry(queue).or_default().push((cluster, heard)),
+                _ => prop_assert_eq!(heard, usize::from(wanted), "{:?} of {}", sub, subject),
             }
         }
-        for (queue, deliveries, deliveries_at_home, is_at_home) in groups {
+        for (queue, members) in groups {
+            let deliveries: usize = members.iter().map(|(_, heard)| heard).sum();
             prop_assert_eq!(deliveries, 1, "of group {} on {}", queue, subject);
-            prop_assert!(
-                !is_at_home || deliveries_at_home == 1,
-                "group {} has a member at home for {}",
-                queue,
-                subject
-            );
+            if members.iter().any(|(cluster, _)| *cluster == home) {
+                prop_assert!(members.contains(&(home, 1)), "{} leaves home for {}", subject, queue);
+            }
         }
     }
     Ok(())

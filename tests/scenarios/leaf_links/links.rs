@@ -6,18 +6,23 @@ use windtunnel_engine::world::faults::{BLOCK, CUT};
 use windtunnel_engine::world::{ClusterLink, Input, LinkKind, Topology, TopologyError};
 
 use super::{domain, joined, server};
-use crate::cluster::Cluster;
+use crate::cluster::{Cluster, Wire};
 
 /// Returns a hub and a leaf with these numbers of servers.
 fn hub_and_edge(hub: usize, edge: usize) -> Topology {
     joined(vec![domain("hub", hub), domain("edge", edge)], vec![ClusterLink::leaf("edge", "hub")])
 }
 
+/// Starts a hub and a leaf, with a connection to the first server of each.
+fn connected(topology: Topology) -> (Cluster, Wire, Wire) {
+    let mut clusters = Cluster::start(topology);
+    let [hub, edge] = ["hub/hub-0", "edge/edge-0"].map(|server| clusters.connect(server));
+    (clusters, hub, edge)
+}
+
 #[test]
 fn a_publish_is_stored_in_every_domain_that_captures_its_subject() {
-    let mut clusters = Cluster::start(hub_and_edge(1, 1));
-    let hub = clusters.connect("hub/hub-0");
-    let edge = clusters.connect("edge/edge-0");
+    let (mut clusters, hub, edge) = connected(hub_and_edge(1, 1));
     for wire in [hub, edge] {
         let config = r#"{"name":"S","subjects":["s.>"]}"#;
         let created = clusters.wire(wire).request("$JS.API.STREAM.CREATE.S", config);
@@ -34,9 +39,7 @@ fn a_publish_is_stored_in_every_domain_that_captures_its_subject() {
 
 #[test]
 fn an_acknowledgement_counts_in_both_domains_that_have_the_consumer() {
-    let mut clusters = Cluster::start(hub_and_edge(1, 1));
-    let hub = clusters.connect("hub/hub-0");
-    let edge = clusters.connect("edge/edge-0");
+    let (mut clusters, hub, edge) = connected(hub_and_edge(1, 1));
     for (wire, name) in [(hub, "hub"), (edge, "edge")] {
         let config = format!(r#"{{"name":"S","subjects":["{name}.>"]}}"#);
         clusters.wire(wire).request("$JS.API.STREAM.CREATE.S", &config);
@@ -48,13 +51,7 @@ fn an_acknowledgement_counts_in_both_domains_that_have_the_consumer() {
     let replies = |clusters: &mut Cluster, wire| {
         clusters.wire(wire).publish("$JS.API.CONSUMER.MSG.NEXT.S.c", Some("_INBOX.next"), "1");
         clusters.run_for(Span::millis(200));
-        clusters
-            .wire(wire)
-            .take_received()
-            .into_iter()
-            .filter_map(|message| message.reply)
-            .next_back()
-            .unwrap()
+        clusters.wire(wire).take_received().into_iter().rev().find_map(|it| it.reply).unwrap()
     };
     for wire in [hub, edge] {
         clusters.wire(wire).subscribe("_INBOX.next", None);
@@ -150,9 +147,7 @@ fn a_leaf_finds_another_server_of_its_hub_when_the_one_it_has_dies() {
 
 #[test]
 fn links_between_clusters_can_be_cut_slowed_and_blocked_by_the_names_of_the_clusters() {
-    let mut clusters = Cluster::start(hub_and_edge(2, 2));
-    let hub = clusters.connect("hub/hub-0");
-    let edge = clusters.connect("edge/edge-0");
+    let (mut clusters, hub, edge) = connected(hub_and_edge(2, 2));
     clusters.wire(hub).subscribe("a", None);
     clusters.run_for(Span::millis(200));
     let heard = |clusters: &mut Cluster, within: u64| {
@@ -185,9 +180,7 @@ fn what_a_link_denies_stays_at_home_and_the_trace_says_so() {
     let mut topology = hub_and_edge(1, 1);
     topology.links[0].deny_exports = vec!["home.>".to_owned()];
     topology.links[0].deny_imports = vec!["far.>".to_owned()];
-    let mut clusters = Cluster::start(topology);
-    let hub = clusters.connect("hub/hub-0");
-    let edge = clusters.connect("edge/edge-0");
+    let (mut clusters, hub, edge) = connected(topology);
     for wire in [hub, edge] {
         clusters.wire(wire).subscribe(">", None);
     }

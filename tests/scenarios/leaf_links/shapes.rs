@@ -8,7 +8,7 @@ use windtunnel_engine::world::{self, ClusterId, ClusterLink, Topology};
 use windtunnel_testing::check::{has_converged, mirrors_agree, mirrors_are_complete};
 
 use super::{domain, joined, server};
-use crate::cluster::{Cluster, Wire};
+use crate::cluster::{Cluster, Wire, store};
 
 /// The way in which the clusters are linked.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -46,12 +46,8 @@ fn check(sizes: &[usize], layout: Layout, latency_ms: u64) -> Result<(), TestCas
         clusters.wire(*from).publish(&format!("x.{n}"), None, "hello");
         clusters.run_for(Span::secs(2));
         for (m, (wire, sid)) in wires.iter().zip(&sids).enumerate() {
-            let heard = clusters
-                .wire(*wire)
-                .take_received()
-                .into_iter()
-                .filter(|got| got.sid == *sid)
-                .count();
+            let received = clusters.wire(*wire).take_received();
+            let heard = received.iter().filter(|got| got.sid == *sid).count();
             prop_assert_eq!(heard, 1, "what c{} publishes comes to c{}", n, m);
         }
     }
@@ -76,11 +72,7 @@ fn check(sizes: &[usize], layout: Layout, latency_ms: u64) -> Result<(), TestCas
         clusters.wire(wires[n % wires.len()]).publish("o.1", None, &n.to_string());
     }
     clusters.run_for(Span::secs(40));
-    let mirror = clusters
-        .world
-        .stream(ClusterId(last), "M")
-        .map(|view| view.best().unwrap().stream.store().len());
-    prop_assert_eq!(mirror, Some(3));
+    prop_assert_eq!(store(&clusters.world, ClusterId(last), "M").len(), 3);
     prop_assert_eq!(mirrors_agree(&clusters.world), Ok(()));
     prop_assert_eq!(mirrors_are_complete(&clusters.world), Ok(()));
     Ok(())

@@ -1,8 +1,6 @@
 //! The challenges: each fails at first and can be solved, a watched run is the one that was judged, and the
 //! host page learns who has solved it.
 
-use std::fs;
-use std::path::Path;
 use std::sync::Arc;
 
 use windtunnel_engine::kernel::block_on;
@@ -10,11 +8,11 @@ use windtunnel_lesson::attempt::{self, Attempt};
 use windtunnel_lesson::controls::{ControlKind, ControlState, Values};
 use windtunnel_lesson::course;
 use windtunnel_lesson::design::Design;
-use windtunnel_lesson::limits::Limits;
 use windtunnel_lesson::link::SceneRef;
 use windtunnel_lesson::{Lesson, Part, design, design_check, wrong_answers};
 use windtunnel_player::host::{Report, Reporter, Solved};
-use windtunnel_player::{LessonCommand, LessonStart, Player, PlayerCommand, Source, pacing};
+use windtunnel_player::{LessonCommand, PlayerCommand, pacing};
+use windtunnel_testing::read_text;
 use windtunnel_view::model::lesson::{DesignView, NextStep, TestState};
 
 use super::learner::Learner;
@@ -32,7 +30,7 @@ pub(super) fn challenges() -> Vec<Arc<Lesson>> {
 }
 
 pub(super) fn billing() -> Arc<Lesson> {
-    challenges().into_iter().find(|it| it.file.ends_with("bill-every-order.md")).unwrap()
+    super::open("challenges/bill-every-order.md")
 }
 
 pub(super) fn design_of(learner: &mut Learner) -> DesignView {
@@ -46,13 +44,15 @@ pub(super) fn run_tests(learner: &mut Learner) -> Vec<bool> {
     tests.iter().map(|test| matches!(test.state, TestState::Passed(_))).collect()
 }
 
-pub(super) fn reloaded(learner: &Learner, lesson: &Arc<Lesson>) -> Learner {
-    let stored =
-        serde_json::to_string(&learner.player.save(&SceneRef::default(), Limits::SAVED).unwrap())
-            .unwrap();
-    let start = LessonStart::Saved(serde_json::from_str(&stored).unwrap(), 0);
-    let player = Player::open(Source::Lesson(Arc::clone(lesson), start)).unwrap();
-    Learner { player, did: Vec::new() }
+/// Asserts that a lesson passes its checks, and returns what the check of its designs says.
+pub(super) fn check_designs(lesson: &Arc<Lesson>, combinations: usize) -> Vec<String> {
+    let played = play(lesson);
+    let progress = design_check::Progress::default();
+    let outcomes = block_on(async |meter| {
+        design_check::check(&played.play, combinations, &progress, meter).await
+    });
+    assert!(played.report.is_ok() && outcomes.iter().all(|it| it.is_ok), "{outcomes:#?}");
+    outcomes.into_iter().map(|outcome| outcome.what).collect()
 }
 
 #[test]
@@ -139,17 +139,16 @@ fn every_control_can_be_set_to_each_value_and_back() {
 
 #[test]
 fn a_design_from_the_console_counts_and_survives_a_reload() {
-    let lesson = billing();
-    let mut learner = Learner::new(&lesson);
+    let mut learner = Learner::new(&billing());
     learner.type_line(BILLING);
-    let mut learner = reloaded(&learner, &lesson);
+    let mut learner = learner.reloaded();
     assert_eq!(run_tests(&mut learner), [true; 5]);
     learner.player.dispatch(PlayerCommand::Lesson(LessonCommand::Watch(0)));
     while learner.player.tick(200.0) {}
-    let mut learner = reloaded(&learner, &lesson);
+    let mut learner = learner.reloaded();
     assert_eq!(run_tests(&mut learner), [true; 5], "a watched run is no part of the design");
     learner.lesson(LessonCommand::Next);
-    assert_eq!(reloaded(&learner, &lesson).panel().step, 1);
+    assert_eq!(learner.reloaded().panel().step, 1);
 }
 
 #[test]
@@ -186,14 +185,9 @@ fn a_test_names_what_the_learner_has_deleted() {
 
 #[test]
 fn the_homework_of_the_guide_passes_its_check() {
-    let path = Path::new(env!("CARGO_WORKSPACE_DIR")).join("docs/write-homework.md");
-    let guide = fs::read_to_string(path).unwrap();
+    let guide = read_text("docs/write-homework.md");
     let text = guide.split("````").nth(1).unwrap().trim_start_matches("markdown\n");
-    let played = play(&read("homework.md", text));
-    let progress = design_check::Progress::default();
-    let outcomes =
-        block_on(async |meter| design_check::check(&played.play, 0, &progress, meter).await);
-    assert!(played.report.is_ok() && outcomes.iter().all(|it| it.is_ok), "{outcomes:#?}");
+    check_designs(&read("homework.md", text), 0);
 }
 
 #[test]
@@ -235,13 +229,7 @@ fn the_host_learns_whether_the_learner_has_looked_at_the_solution() {
 #[ignore = "a sweep: run it with --ignored"]
 fn exactly_one_combination_of_the_controls_passes_each_challenge() {
     for lesson in challenges() {
-        let author = play(&lesson).play;
-        let progress = design_check::Progress::default();
-        let outcomes = block_on(async |meter| {
-            design_check::check(&author, design_check::MAX_COMBINATIONS, &progress, meter).await
-        });
-        assert!(outcomes.iter().all(|outcome| outcome.is_ok), "{outcomes:#?}");
-        let count = &outcomes.last().unwrap().what;
+        let count = check_designs(&lesson, design_check::MAX_COMBINATIONS).pop().unwrap();
         assert!(count.starts_with("of all") && count.contains(", 1 pass"), "{count}");
         assert!(!count.contains("error"), "{count}");
     }

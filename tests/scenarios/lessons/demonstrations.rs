@@ -1,8 +1,6 @@
 //! The demonstrations: each needs only one key of a remote control, asks for a prediction, and ends with
 //! its takeaway.
 
-use std::fs;
-use std::path::Path;
 use std::sync::Arc;
 
 use windtunnel_engine::kernel::{ProcState, Span};
@@ -10,11 +8,9 @@ use windtunnel_engine::world::StreamView;
 use windtunnel_engine::world::faults::CRASH;
 use windtunnel_engine::world::results::{Count, Downtime, Measure};
 use windtunnel_lesson::index::DEMO_FOLDER;
-use windtunnel_lesson::limits::Limits;
-use windtunnel_lesson::link::SceneRef;
 use windtunnel_lesson::prose::Block;
 use windtunnel_lesson::{Autoplay, Lesson, Part};
-use windtunnel_player::{Direction, LessonCommand, LessonStart, Player, PlayerCommand, Source};
+use windtunnel_player::{Direction, LessonCommand, PlayerCommand};
 use windtunnel_view::model::lesson::{LessonItem, NextStep, Slide};
 use windtunnel_view::model::{Cell, CellKind, LayoutHints};
 
@@ -59,9 +55,7 @@ const NAMES: [&str; 16] = [
 ];
 
 fn read(name: &str) -> Arc<Lesson> {
-    let file = format!("{DEMO_FOLDER}{name}.md");
-    let text = fs::read_to_string(Path::new(env!("CARGO_WORKSPACE_DIR")).join(&file)).unwrap();
-    Arc::new(Lesson::parse(&file, &text).unwrap_or_else(|why| panic!("{why}")))
+    super::open(&format!("{DEMO_FOLDER}{name}.md"))
 }
 
 /// Returns the text that is shown last, and the part of it in bold.
@@ -262,9 +256,7 @@ fn a_step_begins_again_after_a_reload() {
     let before = last_paragraph(&mut learner);
     learner.player.dispatch(PlayerCommand::NextPart);
     assert!(learner.player.runner().is_showing());
-    let state = learner.player.save(&SceneRef::default(), Limits::SAVED).unwrap();
-    learner.player =
-        Player::open(Source::Lesson(Arc::clone(&lesson), LessonStart::Saved(state, 0))).unwrap();
+    let mut learner = learner.reloaded();
     assert_eq!(last_paragraph(&mut learner), before);
     learner.dispatch(PlayerCommand::NextPart);
     assert_eq!(learner.panel().next, NextStep::End);

@@ -3,14 +3,14 @@
 use windtunnel_engine::kernel::{Rng, block_on};
 use windtunnel_lesson::controls::{ControlKind, Values};
 use windtunnel_lesson::design::Design;
-use windtunnel_lesson::design_check::{self, WHOLE_WORLD_NOTE};
+use windtunnel_lesson::design_check::WHOLE_WORLD_NOTE;
 use windtunnel_lesson::link::SceneRef;
 use windtunnel_player::host::{Report, Reporter, Solved};
 use windtunnel_player::{LessonCommand, PlayerCommand};
 
-use super::challenges::{BILLING, billing, challenges, design_of, reloaded, run_tests};
+use super::challenges::{BILLING, billing, challenges, check_designs, design_of, run_tests};
 use super::learner::Learner;
-use super::{play, read};
+use super::read;
 
 /// Lines that are no part of a design. Those for another challenge fail.
 const TRIALS: [&str; 9] = [
@@ -105,19 +105,14 @@ fn a_task_whose_solution_publishes_tests_the_whole_world_and_its_check_says_so()
         ## Task\n```goal\nPut it.\ndo: nats kv put config a 1\ntest: It lasts\n\
         do: fault stop {which server east/* state == up}\ndo: fault restart n1\nfor: 5s\n\
         when: key config a exists\nwhen: event started\n```\n";
-    let author = play(&read("a.md", text)).play;
-    let progress = design_check::Progress::default();
-    let outcomes = block_on(async |meter| design_check::check(&author, 0, &progress, meter).await);
-    assert_eq!(outcomes[0].what, WHOLE_WORLD_NOTE);
-    assert!(outcomes.iter().all(|outcome| outcome.is_ok), "{outcomes:#?}");
+    assert_eq!(check_designs(&read("a.md", text), 0)[0], WHOLE_WORLD_NOTE);
 }
 
 #[test]
 fn skipping_a_task_prints_no_solution_and_stays_help_after_a_reload_and_a_restart() {
-    let lesson = billing();
-    let mut learner = Learner::new(&lesson);
+    let mut learner = Learner::new(&billing());
     learner.lesson(LessonCommand::GoTo(1));
-    for mut learner in [reloaded(&learner, &lesson), learner] {
+    for mut learner in [learner.reloaded(), learner] {
         assert_eq!(learner.panel().step, 1);
         assert!(learner.player.playback().console_output().is_empty());
         let mut reporter = Reporter::default();

@@ -2,8 +2,12 @@
 
 use std::sync::Arc;
 
+use windtunnel_lesson::limits::Limits;
+use windtunnel_lesson::link::SceneRef;
 use windtunnel_lesson::{Lesson, Part};
-use windtunnel_player::{LessonCommand, MAX_READER_WAIT_MS, Player, PlayerCommand};
+use windtunnel_player::{
+    LessonCommand, LessonStart, MAX_READER_WAIT_MS, Player, PlayerCommand, Source,
+};
 use windtunnel_view::model::lesson::{LessonItem, LessonView, NextStep, Verdict};
 
 /// The time between two pictures, in milliseconds.
@@ -33,6 +37,15 @@ impl Learner {
 
     pub(crate) fn lesson(&mut self, command: LessonCommand) {
         self.dispatch(PlayerCommand::Lesson(command));
+    }
+
+    /// Returns the learner after a reload of the page.
+    pub(crate) fn reloaded(&self) -> Self {
+        let saved = self.player.save(&SceneRef::default(), Limits::SAVED).unwrap();
+        let stored = serde_json::to_string(&saved).unwrap();
+        let start = LessonStart::Saved(serde_json::from_str(&stored).unwrap(), 0);
+        let lesson = Arc::clone(self.player.playback().playthrough().unwrap().lesson());
+        Self { player: Player::open(Source::Lesson(lesson, start)).unwrap(), did: Vec::new() }
     }
 
     /// Types a line at the console.

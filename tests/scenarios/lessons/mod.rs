@@ -13,33 +13,27 @@ mod typed;
 mod what_if;
 
 use std::fs;
-use std::path::Path;
 use std::sync::Arc;
 
 use windtunnel_engine::kernel::Rng;
 use windtunnel_lesson::check::{self, CheckedLesson};
-use windtunnel_lesson::condition::{ATTRIBUTES, Condition, EVENTS};
+use windtunnel_lesson::condition::{Condition, SelectorKind};
 use windtunnel_lesson::course;
 use windtunnel_lesson::index::LessonSummary;
-use windtunnel_lesson::{Lesson, LessonEvent, Part};
+use windtunnel_lesson::{Lesson, Part};
 use windtunnel_player::{MAX_READER_WAIT_MS, pacing};
 use windtunnel_samples::{self as samples, Language};
-use windtunnel_testing::sweep_size;
+use windtunnel_testing::{in_repository, read_text, sweep_size};
 
 use learner::Learner;
 
 /// Returns the name and the text of every lesson in a folder, sorted by name.
 fn files_in(folder: &str) -> Vec<(String, String)> {
     let mut files = Vec::new();
-    for entry in fs::read_dir(Path::new(env!("CARGO_WORKSPACE_DIR")).join(folder)).unwrap() {
-        let path = entry.unwrap().path();
-        if path.extension().is_some_and(|extension| extension == "md") {
-            let name = format!("{folder}/{}", path.file_name().unwrap().to_string_lossy());
-            files.push((name, fs::read_to_string(path).unwrap()));
-        }
+    for path in windtunnel_testing::files_in(folder, ".md") {
+        files.push((format!("{folder}/{}", path.file_name().unwrap().display()), read_text(path)));
     }
     assert!(!files.is_empty(), "there are no lessons in {folder}");
-    files.sort();
     files
 }
 
@@ -52,8 +46,11 @@ fn lessons() -> Vec<(String, String)> {
 
 /// Returns a lesson by its name.
 fn named(name: &str) -> Arc<Lesson> {
-    let file = format!("lessons/{name}.md");
-    read(&file, &fs::read_to_string(Path::new(env!("CARGO_WORKSPACE_DIR")).join(&file)).unwrap())
+    open(&format!("lessons/{name}.md"))
+}
+
+fn open(file: &str) -> Arc<Lesson> {
+    read(file, &read_text(file))
 }
 
 /// Returns all lessons and demonstrations.
@@ -70,15 +67,16 @@ fn play(lesson: &Arc<Lesson>) -> CheckedLesson {
 }
 
 fn parts(lesson: &Lesson) -> impl Iterator<Item = &Part> {
-    lesson.steps.iter().flat_map(|step| &step.items).map(|item| &item.part)
+    lesson.items().map(|(_, item)| &item.part)
 }
 
 #[test]
-fn every_lesson_passes_its_own_checks() {
+fn every_lesson_passes_its_own_checks_and_has_the_same_digest_each_time() {
     for (name, text) in lessons() {
         let played = play(&read(&name, &text));
         let failures: Vec<_> = played.report.failures().collect();
         assert!(failures.is_empty(), "{name}: {failures:#?}");
+        assert_eq!(play(played.play.lesson()).report.digest, played.report.digest, "{name}");
     }
 }
 
@@ -133,18 +131,10 @@ fn a_lesson_comes_to_its_end_whatever_its_learner_does() {
     }
 }
 
-/// Returns the ways to do each task; `LESSON_SOLUTIONS` may name another list.
-fn tasks() -> Vec<solutions::Task> {
-    let default_file =
-        Path::new(env!("CARGO_WORKSPACE_DIR")).join("tests/scenarios/lessons/solutions.md");
-    let file = std::env::var("LESSON_SOLUTIONS").map_or(default_file, Into::into);
-    solutions::read(&fs::read_to_string(file).unwrap())
-}
-
 #[test]
 #[ignore = "a sweep: run it with --ignored"]
 fn every_task_can_be_done_in_three_ways_and_the_lesson_goes_on() {
-    let tasks = tasks();
+    let tasks = solutions::read(&read_text("tests/scenarios/lessons/solutions.md"));
     let mut wrong = Vec::new();
     for (name, text) in lessons() {
         let lesson = read(&name, &text);
@@ -156,13 +146,9 @@ fn every_task_can_be_done_in_three_ways_and_the_lesson_goes_on() {
             let task = tasks.iter().find(|task| task.file == file && task.number == number);
             let task = task.unwrap_or_else(|| panic!("{name}: no ways to do task {number}"));
             assert!(task.right.len() >= 3, "{name}: three ways to do task {number}");
-            for (is_right, solution) in task
-                .right
-                .iter()
-                .take(sweep_size(task.right.len() as u64) as usize)
-                .map(|solution| (true, solution))
-                .chain(task.wrong.iter().map(|solution| (false, solution)))
-            {
+            let right = task.right.iter().take(sweep_size(task.right.len() as u64) as usize);
+            let wrong_ways = task.wrong.iter().map(|solution| (false, solution));
+            for (is_right, solution) in right.map(|solution| (true, solution)).chain(wrong_ways) {
                 let mut learner = Learner::new(&lesson);
                 assert!(solutions::go_to(&mut learner, number), "{name}: it has no task {number}");
                 let before = learner.panel();
@@ -175,16 +161,9 @@ fn every_task_can_be_done_in_three_ways_and_the_lesson_goes_on() {
                 }
                 let done = solutions::is_done(&mut learner, item, step);
                 if done != is_right {
-                    let printed = learner
-                        .player
-                        .playback()
-                        .console_output()
-                        .last()
-                        .map(|(_, output)| output.clone());
-                    wrong.push(format!(
-                        "done: {done} after {:?}; the console: {printed:?}",
-                        learner.did
-                    ));
+                    let printed = learner.player.playback().console_output().pop().map(|it| it.1);
+                    wrong
+                        .push(format!("done: {done} after {:?}; output: {printed:?}", learner.did));
                     continue;
                 }
                 learner.finish();
@@ -213,26 +192,18 @@ fn no_wait_is_too_long_and_the_stated_minutes_are_right() {
 #[test]
 fn going_back_to_any_moment_of_a_lesson_finds_the_same_world() {
     for (name, text) in lessons() {
-        let CheckedLesson { play, mut history, digests, .. } = play(&read(&name, &text));
-        let marks: Vec<_> = play.log().iter().zip(&digests).collect();
+        let CheckedLesson { play, mut history, .. } = play(&read(&name, &text));
+        let marks = play.log();
         // Backwards, then in jumps.
         let leaps = (0..marks.len()).map(|n| n * 7 % marks.len());
         for n in (0..marks.len()).rev().chain(leaps) {
-            let (mark, digest) = marks[n];
+            let mark = &marks[n];
             // As the player does: unlike `seek`, this takes back the time that has passed at a position.
             assert!(history.switch_at(history.current(), mark.position));
             history.idle_until(mark.at);
-            assert_eq!(history.cursor().digest(), *digest, "{name}, mark {n}");
+            assert_eq!(history.cursor().digest(), mark.world.digest(), "{name}, mark {n}");
             assert_eq!(history.cursor().now(), mark.at, "{name}, mark {n}");
         }
-    }
-}
-
-#[test]
-fn playing_a_lesson_twice_gives_the_same_digest() {
-    for (name, text) in lessons() {
-        let lesson = read(&name, &text);
-        assert_eq!(play(&lesson).report.digest, play(&lesson).report.digest, "{name}");
     }
 }
 
@@ -272,13 +243,15 @@ fn assert_fails(name: &str, what: &str, text: &str) {
 
 #[test]
 #[ignore = "a sweep: run it with --ignored"]
-fn a_lesson_with_an_altered_check_fails() {
+fn a_lesson_with_a_negated_check_or_goal_fails() {
     for (name, text) in lessons() {
         for (n, block, line) in blocks(&text) {
-            if block == "check" {
-                let opposite = opposite(line);
-                assert_fails(&name, &opposite, &with_line(&text, n, &opposite));
-            }
+            let negated = match (block, line.strip_prefix("when: ")) {
+                ("check", _) => opposite(line),
+                ("goal", Some(condition)) => format!("when: {}", opposite(condition)),
+                _ => continue,
+            };
+            assert_fails(&name, &negated, &with_line(&text, n, &negated));
         }
     }
 }
@@ -304,68 +277,26 @@ fn a_lesson_with_an_altered_answer_fails() {
 
 #[test]
 #[ignore = "a sweep: run it with --ignored"]
-fn a_lesson_with_an_altered_goal_fails() {
+fn a_lesson_whose_solution_does_something_else_fails() {
     for (name, text) in lessons() {
-        for (n, block, line) in blocks(&text) {
-            if block != "goal" {
-                continue;
+        for (_, goal) in read(&name, &text).goals().filter(|(_, goal)| goal.exercise.is_none()) {
+            let mut undone = text.clone();
+            for action in &goal.actions {
+                undone = with_line(&undone, action.line as usize - 1, "do: run nats kv ls");
             }
-            if let Some(condition) = line.strip_prefix("when: ") {
-                let opposite = format!("when: {}", opposite(condition));
-                assert_fails(&name, &opposite, &with_line(&text, n, &opposite));
-            }
+            assert_fails(&name, "a goal is not done", &undone);
         }
-        // Another action must not count: each goal in turn is left undone.
-        let goals: Vec<usize> =
-            text.lines().enumerate().filter(|(_, l)| *l == "```goal").map(|(n, _)| n).collect();
-        for goal in goals {
-            let mut inside = true;
-            let undone: Vec<String> = text
-                .lines()
-                .enumerate()
-                .map(|(n, line)| {
-                    inside = if n <= goal { n == goal } else { inside && line != "```" };
-                    let is_action = inside && line.starts_with("do: ");
-                    if is_action { "do: run nats kv ls".to_owned() } else { line.to_owned() }
-                })
-                .collect();
-            assert_fails(&name, "a goal is not done", &undone.join("\n"));
-        }
-    }
-}
-
-/// Returns the guides for authors, with the reference.
-fn guide() -> String {
-    let docs = Path::new(env!("CARGO_WORKSPACE_DIR")).join("docs");
-    ["lessons.md", "write-a-lesson.md", "write-a-playground.md", "write-homework.md"]
-        .map(|file| fs::read_to_string(docs.join(file)).unwrap())
-        .concat()
-}
-
-#[test]
-fn the_guide_explains_every_attribute_and_event() {
-    let guide = guide();
-    for attribute in ATTRIBUTES {
-        let name = attribute.name;
-        let help = attribute.help;
-        let line = format!("| `{}` | `{name}` |", attribute.noun.name());
-        let row = guide.lines().find(|row| row.starts_with(&line));
-        assert!(row.is_some_and(|row| row.contains(help)), "no row for {line} {help}");
-    }
-    for event in EVENTS {
-        // The guide may go on with details, for which the editor's list has no room.
-        let line = format!("| `{}` | {}", event.name, event.help);
-        assert!(guide.contains(&line), "no row {line}");
     }
 }
 
 #[test]
 fn the_conditions_in_the_guide_are_understood() {
-    let guide = guide();
+    let guides = ["lessons", "write-a-lesson", "write-a-playground", "write-homework"];
+    let guide = guides.map(|name| read_text(format!("docs/{name}.md"))).concat();
     let code = guide.lines().flat_map(|line| line.split('`').skip(1).step_by(2));
     let looks_like_condition = |text: &str| {
         let word = text.strip_prefix("not ").unwrap_or(text).split(' ').next().unwrap_or_default();
-        ATTRIBUTES.iter().any(|attribute| attribute.noun.name() == word)
+        SelectorKind::ALL.iter().any(|(noun, ..)| *noun == word)
             || ["event", "looked"].contains(&word)
     };
     // Capitals are placeholders for names.
@@ -385,7 +316,7 @@ fn the_conditions_in_the_guide_are_understood() {
 
 /// Checks that the `index.json` of a folder lists these lessons. `SNAPSHOTS=overwrite` renews it.
 fn check_index(folder: &str, lessons: impl IntoIterator<Item = Arc<Lesson>>) {
-    let path = Path::new(env!("CARGO_WORKSPACE_DIR")).join(folder).join("index.json");
+    let path = in_repository(folder).join("index.json");
     let files: Vec<_> = lessons.into_iter().map(|it| LessonSummary::new(&it).unwrap()).collect();
     let listed = windtunnel_lesson::index::read(&fs::read_to_string(&path).unwrap());
     if listed.as_ref() != Ok(&files) && std::env::var("SNAPSHOTS").is_ok_and(|it| it == "overwrite")
@@ -411,28 +342,21 @@ fn the_course_has_every_lesson_and_challenge_once() {
 
 #[test]
 fn the_console_parses_every_command_that_a_lesson_shows() {
-    let others = Path::new(env!("CARGO_WORKSPACE_DIR")).join("tests/clients/samples.md");
-    let others = ("samples.md".to_owned(), fs::read_to_string(others).unwrap());
+    let others = ("samples.md".to_owned(), read_text("tests/clients/samples.md"));
     let mut titles: Vec<&str> = Vec::new();
     for (name, text) in lessons().into_iter().chain([others]) {
-        let lesson = read(&name, &text);
-        let mut step = 0;
+        let play = play(&read(&name, &text)).play;
         let mut shown = 0;
-        let mut before = None;
-        let played = check::play_with(&lesson, |world, mark| {
-            if let LessonEvent::Entered(entered) = mark.event {
-                (step, before) = (entered, Some(world.clone()));
-            }
-            let LessonEvent::Passed(item) = mark.event else { return };
-            let shows = match &lesson.steps[step].items[item].part {
+        for (id, item, entry) in play.passed_items() {
+            let shows = match &item.part {
                 Part::Code(samples_shown) => samples_shown.as_slice(),
                 _ => &[],
             };
             let codes = shows.iter().map(|sample| {
-                let code = samples::code(sample, world, before.as_ref());
+                let code = samples::code(sample, &entry.world, play.world_at_start_of(id.step));
                 code.unwrap_or_else(|| panic!("{name}: {sample:?}"))
             });
-            for code in codes.chain(samples::latest(world)) {
+            for code in codes.chain(samples::latest(&entry.world)) {
                 titles.push(code.title());
                 let is_comment = |line: &&str| line.starts_with('#');
                 let command = code.text(Language::Cli);
@@ -447,8 +371,8 @@ fn the_console_parses_every_command_that_a_lesson_shows() {
                 }
                 shown += 1;
             }
-        });
-        assert!(played.is_ok() && shown > 0, "{name}");
+        }
+        assert!(shown > 0, "{name}");
     }
     let missing: Vec<&str> = samples::titles().filter(|title| !titles.contains(title)).collect();
     assert!(missing.is_empty(), "no lesson shows {missing:?}");

@@ -31,70 +31,39 @@ const LINES: &[&str] = &[
 /// Performs a random action.
 pub(crate) fn act_randomly(learner: &mut Learner, rng: &mut Rng) {
     let world = learner.player.world();
-    let pick = |rng: &mut Rng, names: Vec<String>| {
-        let count = names.len() as u64;
-        (count > 0).then(|| names[rng.below(count) as usize].clone())
-    };
-    let apps: Vec<_> = world.clients().map(|(id, ..)| id).collect();
-    let app = (!apps.is_empty()).then(|| apps[rng.below(apps.len() as u64) as usize]);
-    let servers = world.servers().map(|(id, ..)| world.name(id).to_owned()).collect();
-    let server = pick(rng, servers).unwrap_or_default();
-    let streams: Vec<_> = world.streams().iter().map(|s| (s.cluster, s.name.clone())).collect();
-    let stream =
-        (!streams.is_empty()).then(|| streams[rng.below(streams.len() as u64) as usize].clone());
-    let process = match (rng.below(2), app) {
-        (0, Some(app)) => world.name(app).to_owned(),
-        _ => server,
-    };
+    let Some(app) = pick(rng, world.clients().map(|(id, ..)| id)) else { return };
+    let server = pick(rng, world.servers().map(|(id, ..)| id)).unwrap();
+    let streams = world.streams().into_iter().map(|it| (it.cluster, it.name.clone()));
+    let (cluster, stream) = pick(rng, streams).unwrap_or((ClusterId(0), "NONE".into()));
+    let process = world.name(if rng.below(2) == 0 { app } else { server }).to_owned();
     let command = match rng.below(18) {
-        0..=3 => match app {
-            Some(app) => PlayerCommand::Publish(app),
-            None => PlayerCommand::HopBack,
-        },
+        0..=3 => PlayerCommand::Publish(app),
         4 => PlayerCommand::ApplyInput(CRASH.set(process, i64::from(rng.below(4) == 0))),
         5 => PlayerCommand::ApplyInput(STOP.at(process)),
         6 | 7 => PlayerCommand::ApplyInput(Input::Restart { process }),
         8 => PlayerCommand::ApplyInput(PAUSE.at(process)),
-        9 => match app {
-            Some(app) => PlayerCommand::ApplyInput(Input::RemoveClient {
-                client: world.name(app).to_owned(),
-            }),
-            None => PlayerCommand::Toggle,
-        },
+        9 => PlayerCommand::ApplyInput(Input::RemoveClient { client: world.name(app).to_owned() }),
         10 => PlayerCommand::HopBack,
         11 => PlayerCommand::HopForward,
         12 => PlayerCommand::Toggle,
         13 => PlayerCommand::RunToIdle,
         14 => PlayerCommand::Undo,
-        15 => {
-            let (cluster, name) = stream.unwrap_or_else(|| (ClusterId(0), "NONE".into()));
-            PlayerCommand::Select(Some(Entity::Message { cluster, stream: name, seq: 1 }))
-        }
+        15 => PlayerCommand::Select(Some(Entity::Message { cluster, stream, seq: 1 })),
         16 => {
-            let commands = [
-                LessonCommand::Back,
-                LessonCommand::GoTo(0),
-                LessonCommand::Again,
-                LessonCommand::Return,
-            ];
-            PlayerCommand::Lesson(commands[rng.below(commands.len() as u64) as usize])
+            use LessonCommand::{Again, Back, GoTo, Return};
+            PlayerCommand::Lesson(pick(rng, [Back, GoTo(0), Again, Return]).unwrap())
         }
         _ => {
-            let line = LINES[rng.below(LINES.len() as u64) as usize];
-            let name = stream.map_or_else(|| "NONE".to_owned(), |(_, name)| name.to_string());
-            let app = app.map_or_else(|| "cli".to_owned(), |app| world.name(app).to_owned());
-            let subject = subject_of(&name);
-            let line = line.replace("{stream}", &name).replace("{app}", &app);
-            return learner.type_line(&line.replace("{subject}", &subject));
+            let subject = if &*stream == "TASKS" { "tasks.extra" } else { "orders.extra" };
+            let line = pick(rng, LINES).unwrap().replace("{subject}", subject);
+            let line = line.replace("{stream}", &stream).replace("{app}", world.name(app));
+            return learner.type_line(&line);
         }
     };
     learner.dispatch(command);
 }
 
-/// Returns a subject of a lesson's stream with this name.
-fn subject_of(stream: &str) -> String {
-    match stream {
-        "TASKS" => "tasks.extra".to_owned(),
-        _ => "orders.extra".to_owned(),
-    }
+fn pick<T>(rng: &mut Rng, choices: impl IntoIterator<Item = T>) -> Option<T> {
+    let mut choices = Vec::from_iter(choices);
+    (!choices.is_empty()).then(|| choices.swap_remove(rng.below(choices.len() as u64) as usize))
 }

@@ -1,9 +1,8 @@
 //! The code of the last call is that of the command that was typed last, or none at all.
 
-use windtunnel_lesson::{LessonEvent, check};
 use windtunnel_samples::{self as samples, Language};
 
-use super::read;
+use super::{play, read};
 
 const LESSON_HEAD: &str = "---
 title: Calls
@@ -92,16 +91,11 @@ fn the_last_command_is_shown() {
     });
     let lesson = read("calls.md", &(LESSON_HEAD.to_owned() + &runs.collect::<String>()));
     let mut shown = Vec::new();
-    let played = check::play_with(&lesson, |world, mark| {
-        // Each command has two items, `run` and `until`. The code is read after the second.
-        if let LessonEvent::Passed(item) = mark.event
-            && item % 2 == 1
-        {
-            let code = samples::latest(world).map(|code| code.text_within(Language::Cli, 200));
-            shown.push(code.unwrap_or_default());
-        }
-    });
-    assert!(played.is_ok(), "{:?}", played.err());
+    // Each command has two items, `run` and `until`. The code is read after the second.
+    for (.., entry) in play(&lesson).play.passed_items().skip(1).step_by(2) {
+        let code = samples::latest(&entry.world).map(|code| code.text_within(Language::Cli, 200));
+        shown.push(code.unwrap_or_default());
+    }
     assert_eq!(shown.len(), COMMANDS.len());
     for ((typed, expected), shown) in COMMANDS.iter().zip(shown) {
         let expected = if *expected == "=" { typed } else { expected };
@@ -130,11 +124,6 @@ elapsed >= 1ms
 ```
 ";
     let lesson = read("calls.md", &(LESSON_HEAD.to_owned() + runs));
-    let mut shown = String::new();
-    let played = check::play_with(&lesson, |world, _| {
-        let code = samples::latest(world).map(|code| code.text(Language::Cli));
-        shown = code.unwrap_or_default();
-    });
-    assert!(played.is_ok(), "{:?}", played.err());
-    assert_eq!(shown, "nats pub a b\n");
+    let shown = samples::latest(play(&lesson).history.cursor()).unwrap();
+    assert_eq!(shown.text(Language::Cli), "nats pub a b\n");
 }

@@ -12,7 +12,7 @@ use windtunnel_engine::client::object::{
 use windtunnel_engine::jetstream::store::StoredMessage;
 use windtunnel_engine::world::ClusterId;
 
-use crate::cluster::{App, Cluster};
+use crate::cluster::{App, Cluster, store};
 
 /// Starts a server with the object store `b`, created by this client library.
 fn with_store(dialect: Dialect) -> Cluster {
@@ -46,10 +46,7 @@ impl App<'_> {
 
     /// Returns the messages in the stream of the store `b`.
     fn stored(&self) -> Vec<Arc<StoredMessage>> {
-        let view = self.world().stream(ClusterId(0), "OBJ_b").unwrap();
-        let store = view.best().unwrap().stream.store();
-        let all = (store.first_seq()..=store.last_seq()).filter_map(|seq| store.get(seq));
-        all.map(Arc::clone).collect()
+        store(self.world(), ClusterId(0), "OBJ_b").iter_from(0).cloned().collect()
     }
 
     /// Returns the sequences of all stored chunks, orphans included.

@@ -10,32 +10,22 @@ mod what_if;
 mod writer;
 
 use std::collections::BTreeSet;
-use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use snapbox::{Data, assert_data_eq};
 use windtunnel_lesson::Lesson;
 use windtunnel_lesson::playground::{self, Published};
-
-fn in_repository(path: &str) -> PathBuf {
-    Path::new(env!("CARGO_WORKSPACE_DIR")).join(path)
-}
+use windtunnel_testing::{files_in, in_repository, read_text};
 
 /// Returns the names of the files with this extension in a folder of the repository, without it.
 fn names_in(folder: &str, extension: &str) -> BTreeSet<String> {
-    let mut names = BTreeSet::new();
-    for entry in fs::read_dir(in_repository(folder)).unwrap() {
-        let path = entry.unwrap().path();
-        if path.extension().is_some_and(|it| it == extension) {
-            names.insert(path.file_stem().unwrap().to_string_lossy().into_owned());
-        }
-    }
-    assert!(!names.is_empty(), "{folder} is empty");
-    names
+    let files = files_in(folder, &format!(".{extension}"));
+    assert!(!files.is_empty(), "{folder} is empty");
+    files.iter().map(|path| path.file_stem().unwrap().to_string_lossy().into_owned()).collect()
 }
 
 fn transcript_path(name: &str) -> PathBuf {
-    in_repository(&format!("tests/transcripts/{name}.txt"))
+    in_repository(format!("tests/transcripts/{name}.txt"))
 }
 
 fn assert_transcript(name: &str, text: String) {
@@ -46,7 +36,7 @@ fn check_lessons(folder: &str, transcribe: fn(Lesson) -> String) {
     let names = names_in(folder, "md");
     for name in &names {
         let file = format!("{folder}/{name}.md");
-        let lesson = Lesson::parse(&file, &fs::read_to_string(in_repository(&file)).unwrap());
+        let lesson = Lesson::parse(&file, &read_text(&file));
         assert_transcript(&format!("{folder}/{name}"), transcribe(lesson.unwrap()));
     }
     let transcripts = names_in(&format!("tests/transcripts/{folder}"), "txt");
@@ -55,7 +45,7 @@ fn check_lessons(folder: &str, transcribe: fn(Lesson) -> String) {
 
 /// Repeats the actions of a transcript, and compares it. Returns the labels of the controls that it uses.
 fn check_script(name: &str) -> BTreeSet<String> {
-    let played = script::play(&fs::read_to_string(transcript_path(name)).unwrap());
+    let played = script::play(&read_text(transcript_path(name)));
     assert_transcript(name, played.text);
     played.used_controls
 }
@@ -63,7 +53,7 @@ fn check_script(name: &str) -> BTreeSet<String> {
 /// Compares the transcript of the what-ifs of a folder, which must open each of these files.
 fn check_what_ifs(folder: &str, files: impl IntoIterator<Item = String>) {
     let transcript = format!("what-ifs/{folder}");
-    let text = fs::read_to_string(transcript_path(&transcript)).unwrap();
+    let text = read_text(transcript_path(&transcript));
     for file in files {
         assert!(text.contains(&format!("> open {file}")), "{file} has no what-ifs");
     }

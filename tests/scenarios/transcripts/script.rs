@@ -2,7 +2,6 @@
 //! what the page says then.
 
 use std::collections::BTreeSet;
-use std::fs;
 use std::sync::Arc;
 
 use windtunnel_console::LineKind;
@@ -11,8 +10,8 @@ use windtunnel_engine::kernel::Span;
 use windtunnel_engine::world::World;
 use windtunnel_lesson::Lesson;
 use windtunnel_lesson::controls::{ControlKind, ControlState, Values};
-use windtunnel_lesson::playground::Published;
 use windtunnel_player::{Player, PlayerCommand};
+use windtunnel_testing::read_text;
 use windtunnel_view::{Entity, LayoutHints};
 
 use super::writer::Writer;
@@ -64,15 +63,9 @@ pub(super) fn play(transcript: &str) -> Played {
                 writer.player.dispatch(command);
             }
         }
-        let model = writer.watch(
-            if ["look", "figure", "controls", "choose", "results", "select", "inspect", "what"]
-                .contains(&verb)
-            {
-                0
-            } else {
-                seconds
-            },
-        );
+        let immediate =
+            ["look", "figure", "controls", "choose", "results", "select", "inspect", "what"];
+        let model = writer.watch(if immediate.contains(&verb) { 0 } else { seconds });
         match verb {
             "look" | "use" | "choose" => writer.write_stage(&model),
             "type" | "remedy" => write_console_errors(writer),
@@ -96,16 +89,10 @@ fn split_seconds(line: &str) -> (&str, u32) {
 
 /// Opens a playground, a demonstration or a lesson by its file, or a scene by its name.
 fn open(name: &str) -> Player {
-    if name.starts_with("demos/") || name.starts_with("lessons/") {
-        let text = fs::read_to_string(super::in_repository(name)).unwrap();
-        return Player::for_lesson(Arc::new(Lesson::parse(name, &text).unwrap())).unwrap();
+    if !name.ends_with(".md") {
+        return Player::for_scene(name).unwrap();
     }
-    match Published::find(name) {
-        Some(Published { file, text }) => {
-            Player::for_lesson(Arc::new(Lesson::parse(file, text).unwrap())).unwrap()
-        }
-        None => Player::for_scene(name).unwrap(),
-    }
+    Player::for_lesson(Arc::new(Lesson::parse(name, &read_text(name)).unwrap())).unwrap()
 }
 
 /// Begins a talk, and waits until its whole story is known.

@@ -8,7 +8,7 @@ mod work;
 use std::collections::{BTreeMap, BTreeSet};
 
 use windtunnel_engine::client::kv::KvResult;
-use windtunnel_engine::client::{self, Call, Outcome};
+use windtunnel_engine::client::{self, Call, CallOutcome};
 use windtunnel_engine::nats::api::{Retention, StreamConfig};
 use windtunnel_engine::nats::protocol::ClientOp;
 use windtunnel_engine::nats::subject::matches;
@@ -92,20 +92,20 @@ fn reports(world: &World) -> ClientReports {
 }
 
 /// Returns the payloads of a call, each with the answer that it got.
-fn answers(call: &Call, outcome: &Outcome) -> Vec<(String, Count)> {
+fn answers(call: &Call, outcome: &CallOutcome) -> Vec<(String, Count)> {
     match (call, outcome) {
-        (Call::Kv(op), Outcome::Kv(Ok(KvResult::Revision(_)))) => {
+        (Call::Kv(op), CallOutcome::Kv(Ok(KvResult::Revision(_)))) => {
             vec![(op.value.clone(), Count::Acknowledged)]
         }
-        (Call::Kv(op), Outcome::TimedOut { .. }) => {
+        (Call::Kv(op), CallOutcome::TimedOut { .. }) => {
             vec![(op.value.clone(), Count::Unanswered)]
         }
         (Call::JsPublish { message, count, .. }, _) => {
             let (acks, last) = match outcome {
-                Outcome::Acked { acks, .. } => (&acks[..], None),
-                Outcome::TimedOut { replies, .. } => (&replies[..], Some(Count::Unanswered)),
+                CallOutcome::Acked { acks, .. } => (&acks[..], None),
+                CallOutcome::TimedOut { replies, .. } => (&replies[..], Some(Count::Unanswered)),
                 // The outcome does not say how many acks came before.
-                Outcome::NoResponders if *count == 1 => (&[][..], Some(Count::Rejected)),
+                CallOutcome::NoResponders if *count == 1 => (&[][..], Some(Count::Rejected)),
                 _ => return Vec::new(),
             };
             let answer = |payload: &[u8]| {
@@ -129,42 +129,48 @@ fn keeps_everything(config: &StreamConfig) -> bool {
         && limits.iter().all(|limit| *limit <= 0)
 }
 
+/// The payloads in the streams of a world.
+#[derive(Default)]
+struct Stored {
+    /// Those that any stream has more than once.
+    repeated: BTreeSet<String>,
+    /// For each one, whether it is in a stream that it was published to.
+    has_original: BTreeMap<String, bool>,
+}
+
+fn stored(world: &World) -> Stored {
+    let mut stored = Stored::default();
+    for view in world.streams() {
+        let leader = view.best().unwrap().stream;
+        // After power cuts, a follower can be the only one to have a message.
+        for replica in &view.replicas {
+            let mut seen = BTreeSet::new();
+            for message in replica.stream.store().iter_from(0) {
+                if leader.store().get(message.seq).is_some_and(|it| it.payload != message.payload) {
+                    continue;
+                }
+                if !seen.insert(&message.payload) {
+                    stored.repeated.insert(text(&message.payload));
+                }
+                let is_original = leader.config().mirror.is_none()
+                    && message.header("Nats-Stream-Source").is_none();
+                *stored.has_original.entry(text(&message.payload)).or_default() |= is_original;
+            }
+        }
+    }
+    stored
+}
+
+fn listens(config: &StreamConfig, subject: &str) -> bool {
+    config.subjects.iter().any(|own| matches(own, subject))
+}
+
 impl Recount {
     /// Counts a world that has recovered.
     pub(crate) fn new(world: &World, loss: Loss) -> Self {
         let may_have_lost = loss == Loss::Allowed;
         let reports = reports(world);
-        // The payloads that any stream has more than once.
-        let mut repeated = BTreeSet::new();
-        // For each payload in any stream, the most copies in one that it was published to.
-        let mut copies: BTreeMap<String, usize> = BTreeMap::new();
-        for view in world.streams() {
-            let leader = view.best().unwrap().stream;
-            // After power cuts, a follower can be the only one to have a message.
-            for replica in &view.replicas {
-                let mut here: BTreeMap<String, usize> = BTreeMap::new();
-                let mut seen = BTreeSet::new();
-                for message in replica.stream.store().iter_from(0) {
-                    if leader
-                        .store()
-                        .get(message.seq)
-                        .is_some_and(|other| other.payload != message.payload)
-                    {
-                        continue;
-                    }
-                    if !seen.insert(&message.payload) {
-                        repeated.insert(text(&message.payload));
-                    }
-                    let is_original = leader.config().mirror.is_none()
-                        && message.header("Nats-Stream-Source").is_none();
-                    *here.entry(text(&message.payload)).or_default() += usize::from(is_original);
-                }
-                for (payload, count) in here {
-                    let most = copies.entry(payload).or_default();
-                    *most = count.max(*most);
-                }
-            }
-        }
+        let Stored { repeated, has_original } = stored(world);
         let initial_world = World::new(world.topology().clone()).unwrap();
         let views = initial_world.streams();
         let configs: Vec<_> = views.iter().filter_map(|view| view.config()).collect();
@@ -174,8 +180,7 @@ impl Recount {
         let stream_of = |client, subject: &str, deleted_so_far: &BTreeSet<String>| {
             let all = views.iter().filter_map(|view| Some((view.cluster, view.config()?)));
             let all = all.filter(|(_, config)| !deleted_so_far.contains(&config.name));
-            let own =
-                all.filter(|(_, config)| config.subjects.iter().any(|own| matches(own, subject)));
+            let own = all.filter(|(_, config)| listens(config, subject));
             let (_, config) =
                 own.min_by_key(|(cluster, _)| Some(*cluster) != world.cluster_of(client))?;
             Some(config.name.clone()).filter(|name| !reports.deleted_streams.contains(name))
@@ -193,11 +198,7 @@ impl Recount {
             .any(|view| world.stream(view.cluster, view.name).is_none_or(|now| !is_mirror(&now)));
         let work = Work::new(world);
         for (payload, subject) in &reports.sent {
-            let own = || {
-                configs
-                    .iter()
-                    .filter(|config| config.subjects.iter().any(|own| matches(own, subject)))
-            };
+            let own = || configs.iter().filter(|config| listens(config, subject));
             if own().any(|config| reports.deleted_streams.contains(&config.name)) {
                 continue;
             }
@@ -232,9 +233,9 @@ impl Recount {
                 }
                 continue;
             }
-            let stored = copies.get(payload).copied();
+            let stored = has_original.get(payload).copied();
             record_verdict(Count::Lost, answer == Count::Acknowledged && stored.is_none());
-            let anyway = answer == Count::Unanswered && stored > Some(0);
+            let anyway = answer == Count::Unanswered && stored == Some(true);
             for (count, is_counted) in
                 [(Count::StoredAnyway, anyway), (Count::StoredTwice, repeated.contains(payload))]
             {
@@ -296,33 +297,25 @@ pub(crate) fn check(world: &World, loss: Loss) -> Recount {
     let results = world.results();
     for count in [Count::Published, Count::Acknowledged, Count::Rejected, Count::Unanswered] {
         for app in world.apps() {
-            let own = results
-                .entries(count)
-                .filter(|it| it.message.client.as_deref() == Some(world.name(app)));
-            assert_eq!(
-                world.count_of(app, count),
-                own.count() as u64,
-                "{count:?} of {}",
-                world.name(app)
-            );
+            let name = world.name(app);
+            let own =
+                results.entries(count).filter(|it| it.message.client.as_deref() == Some(name));
+            assert_eq!(world.count_of(app, count), own.count() as u64, "{count:?} of {name}");
         }
     }
     recount
 }
 
 /// Checks that each of these counts occurred in the recounts of many worlds: agreeing on zero proves little.
-pub(crate) fn assert_occurred<'a>(
-    recounts: impl ExactSizeIterator<Item = &'a Recount> + Clone,
-    counts: &[Count],
-) {
-    let sum = |count| recounts.clone().map(|recount| recount.count(count)).sum::<usize>();
+pub(crate) fn assert_occurred(recounts: &[Recount], counts: &[Count]) {
+    let sum = |count| recounts.iter().map(|recount| recount.count(count)).sum::<usize>();
     eprintln!(
         "{} worlds recounted: {:?}",
         recounts.len(),
         Count::ALL.map(|count| (count, sum(count)))
     );
     let never: Vec<_> = counts.iter().filter(|count| sum(**count) == 0).collect();
-    let has_outage = recounts.clone().any(|recount| !recount.outages.is_empty());
+    let has_outage = recounts.iter().any(|recount| !recount.outages.is_empty());
     assert!(recounts.len() < 50 || has_outage, "no publish failed");
     assert!(recounts.len() < 50 || never.is_empty(), "no message was {never:?}");
 }

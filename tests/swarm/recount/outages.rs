@@ -27,6 +27,12 @@ struct Attempt {
     is_answered: bool,
 }
 
+impl Attempt {
+    fn new(stream: String, sent: Time, ended: Time) -> Self {
+        Self { stream, sent, ended, end: None, is_answered: false }
+    }
+}
+
 /// Returns the outages of a world, for the subjects of which `stream_of` knows the stream. It gets the
 /// streams that were deleted before the publish.
 pub(super) fn outages(
@@ -42,13 +48,9 @@ pub(super) fn outages(
                 if let Some((reply, stream)) =
                     message.reply.clone().zip(stream_of(event.place, &message.subject, &deleted))
                 {
-                    let sent = event.at;
-                    let ended = event.at + TIMEOUT;
+                    let attempt = Attempt::new(stream, event.at, event.at + TIMEOUT);
                     // A fault can send a frame twice, and each gets an answer.
-                    tries.insert(
-                        (event.place, reply, event.id),
-                        Attempt { stream, sent, ended, end: None, is_answered: false },
-                    );
+                    tries.insert((event.place, reply, event.id), attempt);
                 }
             }
             EventKind::Sent { frame: Frame::Server(ServerOp::Msg { message, .. }), .. } => {
@@ -69,10 +71,8 @@ pub(super) fn outages(
                 deleted.insert(stream.to_string());
             }
             EventKind::Crashed { .. } => {
-                for (_, attempt) in
-                    tries.iter_mut().filter(|((client, ..), _)| *client == event.place)
-                {
-                    if event.at < attempt.ended {
+                for ((client, ..), attempt) in &mut tries {
+                    if *client == event.place && event.at < attempt.ended {
                         attempt.ended = event.at;
                         attempt.end = Some(event.id);
                     }
@@ -145,13 +145,7 @@ fn waits(
                 if let Some(stream) =
                     subject.and_then(|subject| stream_of(client, subject, &deleted))
                 {
-                    let sent = event.at;
-                    let ended = world.now();
-                    open.push((
-                        client,
-                        *op,
-                        Attempt { stream, sent, ended, end: None, is_answered: false },
-                    ));
+                    open.push((client, *op, Attempt::new(stream, event.at, world.now())));
                 }
             }
             (_, EventKind::Note(Note::Server(server::Note::StreamDeleted { stream, .. }))) => {
@@ -179,23 +173,14 @@ fn outage_periods(tries: &[&Attempt]) -> Vec<(Time, Time)> {
         };
         !tries.iter().any(|other| other.is_answered && meanwhile(other))
     };
-    let relevant: Vec<&Attempt> = tries
-        .iter()
-        .copied()
-        .filter(|attempt| attempt.is_answered || shows_outage(attempt))
-        .collect();
+    let mut relevant = tries.to_vec();
+    relevant.retain(|attempt| attempt.is_answered || shows_outage(attempt));
     relevant
         .chunk_by(|attempt, next| !attempt.is_answered && next.sent <= attempt.ended + MAX_PAUSE)
         .filter(|run| !run[0].is_answered)
         .map(|run| {
-            (
-                run.iter()
-                    .filter(|attempt| !attempt.is_answered)
-                    .map(|attempt| attempt.sent)
-                    .min()
-                    .unwrap(),
-                run[run.len() - 1].ended,
-            )
+            let failed = run.iter().filter(|attempt| !attempt.is_answered);
+            (failed.map(|attempt| attempt.sent).min().unwrap(), run[run.len() - 1].ended)
         })
         .collect()
 }

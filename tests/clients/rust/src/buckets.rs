@@ -8,14 +8,14 @@ use futures_util::TryStreamExt;
 use tokio::io::AsyncReadExt;
 
 use crate::Nats;
-use crate::say::{Outcome, next, print_result, say, text};
+use crate::say::{Fallible, next, print_result, say, text};
 
 fn describe_entry(entry: &Entry) -> String {
     let Entry { key, value, revision, delta, operation, .. } = entry;
     format!("{key}={} revision {revision} delta {delta} {operation:?}", text(value))
 }
 
-pub(crate) async fn key_value(nats: &Nats) -> Outcome {
+pub(crate) async fn key_value(nats: &Nats) -> Fallible {
     let config = kv::Config { bucket: "CONFIG".to_owned(), history: 3, ..kv::Config::default() };
     let bucket = nats.js.create_key_value(config).await?;
     say!("{} {}", bucket.put("a", "1".into()).await?, bucket.put("a", "2".into()).await?);
@@ -50,7 +50,7 @@ pub(crate) async fn key_value(nats: &Nats) -> Outcome {
     Ok(())
 }
 
-pub(crate) async fn key_value_watch(nats: &Nats) -> Outcome {
+pub(crate) async fn key_value_watch(nats: &Nats) -> Fallible {
     let config = kv::Config { bucket: "WATCH".to_owned(), history: 5, ..kv::Config::default() };
     let bucket = nats.js.create_key_value(config).await?;
     bucket.put("db.host", "one".into()).await?;
@@ -84,7 +84,7 @@ pub(crate) async fn key_value_watch(nats: &Nats) -> Outcome {
     Ok(())
 }
 
-pub(crate) async fn object_store(nats: &Nats) -> Outcome {
+pub(crate) async fn object_store(nats: &Nats) -> Fallible {
     let config =
         object_store::Config { bucket: "FILES".to_owned(), ..object_store::Config::default() };
     let mut store = nats.js.create_object_store(config).await?;

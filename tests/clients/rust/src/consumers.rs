@@ -10,10 +10,10 @@ use async_nats::jetstream::{AckKind, Message};
 use futures_util::{StreamExt, TryStreamExt};
 
 use crate::Nats;
-use crate::say::{Outcome, next, numbers, print_result, say, state, stays_silent, text, until};
+use crate::say::{Fallible, next, numbers, print_result, say, state, stays_silent, text, until};
 
 /// Creates a stream with this many messages, on alternating subjects.
-async fn create_filled_stream(nats: &Nats, name: &str, messages: usize) -> Outcome<Stream> {
+async fn create_filled_stream(nats: &Nats, name: &str, messages: usize) -> Fallible<Stream> {
     let subject = name.to_lowercase();
     let config = Config {
         name: name.to_owned(),
@@ -29,7 +29,7 @@ async fn create_filled_stream(nats: &Nats, name: &str, messages: usize) -> Outco
 }
 
 /// Describes a message with its positions in the stream and the consumer.
-fn describe_delivery(message: &Message) -> Outcome<String> {
+fn describe_delivery(message: &Message) -> Fallible<String> {
     let info = message.info()?;
     Ok(format!(
         "{} {} stream {} consumer {} delivered {} pending {}",
@@ -46,7 +46,7 @@ fn durable(name: &str) -> pull::Config {
     pull::Config { durable_name: Some(name.to_owned()), ..pull::Config::default() }
 }
 
-pub(crate) async fn pull(nats: &Nats) -> Outcome {
+pub(crate) async fn pull(nats: &Nats) -> Fallible {
     let stream = create_filled_stream(nats, "PULL", 10).await?;
     let mut consumer = stream.create_consumer(durable("worker")).await?;
     let config = &consumer.cached_info().config;
@@ -102,7 +102,7 @@ pub(crate) async fn pull(nats: &Nats) -> Outcome {
     Ok(())
 }
 
-pub(crate) async fn pull_continuously(nats: &Nats) -> Outcome {
+pub(crate) async fn pull_continuously(nats: &Nats) -> Fallible {
     let stream = create_filled_stream(nats, "FLOW", 300).await?;
     let consumer = stream.create_consumer(durable("flow")).await?;
     let mut messages = consumer
@@ -130,7 +130,7 @@ pub(crate) async fn pull_continuously(nats: &Nats) -> Outcome {
     Ok(())
 }
 
-pub(crate) async fn push(nats: &Nats) -> Outcome {
+pub(crate) async fn push(nats: &Nats) -> Fallible {
     let stream = create_filled_stream(nats, "PUSH", 6).await?;
     let config = push::Config {
         durable_name: Some("pusher".to_owned()),
@@ -170,7 +170,7 @@ pub(crate) async fn push(nats: &Nats) -> Outcome {
     Ok(())
 }
 
-pub(crate) async fn push_group(nats: &Nats) -> Outcome {
+pub(crate) async fn push_group(nats: &Nats) -> Fallible {
     let stream = create_filled_stream(nats, "CREW", 60).await?;
     let config = push::Config {
         durable_name: Some("crew".to_owned()),
@@ -215,7 +215,7 @@ pub(crate) async fn push_group(nats: &Nats) -> Outcome {
     Ok(())
 }
 
-pub(crate) async fn ordered_pull(nats: &Nats) -> Outcome {
+pub(crate) async fn ordered_pull(nats: &Nats) -> Fallible {
     let stream = create_filled_stream(nats, "ROWA", 300).await?;
     let consumer = stream.create_consumer(pull::OrderedConfig::default()).await?;
     let mut messages = consumer.messages().await?;
@@ -230,7 +230,7 @@ pub(crate) async fn ordered_pull(nats: &Nats) -> Outcome {
     Ok(())
 }
 
-pub(crate) async fn ordered_push(nats: &Nats) -> Outcome {
+pub(crate) async fn ordered_push(nats: &Nats) -> Fallible {
     let stream = create_filled_stream(nats, "ROWB", 300).await?;
     let config = push::OrderedConfig {
         deliver_subject: nats.client.new_inbox(),
@@ -249,7 +249,7 @@ pub(crate) async fn ordered_push(nats: &Nats) -> Outcome {
     Ok(())
 }
 
-pub(crate) async fn redelivery(nats: &Nats) -> Outcome {
+pub(crate) async fn redelivery(nats: &Nats) -> Fallible {
     let stream = create_filled_stream(nats, "AGAIN", 2).await?;
     let config =
         pull::Config { ack_wait: Duration::from_millis(300), max_deliver: 3, ..durable("slow") };
@@ -290,7 +290,7 @@ pub(crate) async fn redelivery(nats: &Nats) -> Outcome {
     Ok(())
 }
 
-pub(crate) async fn work_queue(nats: &Nats) -> Outcome {
+pub(crate) async fn work_queue(nats: &Nats) -> Fallible {
     let config = Config {
         name: "TASKS".to_owned(),
         subjects: vec!["tasks.>".to_owned()],
@@ -331,7 +331,7 @@ pub(crate) async fn work_queue(nats: &Nats) -> Outcome {
     Ok(())
 }
 
-pub(crate) async fn administration(nats: &Nats) -> Outcome {
+pub(crate) async fn administration(nats: &Nats) -> Fallible {
     let stream = create_filled_stream(nats, "ADMIN", 4).await?;
     let from_third = pull::Config {
         deliver_policy: DeliverPolicy::ByStartSequence { start_sequence: 3 },

@@ -7,9 +7,9 @@ use async_nats::HeaderMap;
 use futures_util::StreamExt;
 
 use crate::Nats;
-use crate::say::{Outcome, next, print_result, say, stays_silent, text, until};
+use crate::say::{Fallible, next, print_result, say, stays_silent, text, until};
 
-pub(crate) async fn connection(nats: &Nats) -> Outcome {
+pub(crate) async fn connection(nats: &Nats) -> Fallible {
     let info = nats.client.server_info();
     say!(
         "version {} headers {} max payload {} port {} jetstream {} lame duck {}",
@@ -28,7 +28,7 @@ pub(crate) async fn connection(nats: &Nats) -> Outcome {
     Ok(())
 }
 
-pub(crate) async fn subjects(nats: &Nats) -> Outcome {
+pub(crate) async fn subjects(nats: &Nats) -> Fallible {
     let mut narrow = nats.client.subscribe("sub.*.x").await?;
     let mut wide = nats.client.subscribe("sub.>").await?;
     let mut headers = HeaderMap::new();
@@ -62,7 +62,7 @@ pub(crate) async fn subjects(nats: &Nats) -> Outcome {
     Ok(())
 }
 
-pub(crate) async fn requests(nats: &Nats) -> Outcome {
+pub(crate) async fn requests(nats: &Nats) -> Fallible {
     let mut service = nats.client.subscribe("service").await?;
     let client = nats.client.clone();
     let serving = tokio::spawn(async move {
@@ -87,7 +87,7 @@ pub(crate) async fn requests(nats: &Nats) -> Outcome {
     Ok(())
 }
 
-pub(crate) async fn queue_group(nats: &Nats) -> Outcome {
+pub(crate) async fn queue_group(nats: &Nats) -> Fallible {
     let mut members = Vec::new();
     for _ in 0..3 {
         members.push(nats.client.queue_subscribe("jobs", "workers".to_owned()).await?);

@@ -15,7 +15,7 @@ use std::time::Duration;
 
 use async_nats::jetstream;
 use futures_util::TryStreamExt;
-use say::Outcome;
+use say::Fallible;
 
 /// The connection that all sections use.
 struct Nats {
@@ -45,7 +45,7 @@ macro_rules! sections {
 const FOLDER_REMOVAL_TIME: Duration = Duration::from_millis(250);
 
 /// Deletes all streams, for the next section.
-async fn clean(nats: &Nats) -> Outcome {
+async fn clean(nats: &Nats) -> Fallible {
     let names: Vec<String> = nats.js.stream_names().try_collect().await?;
     let had_streams = !names.is_empty();
     for name in names {
@@ -58,7 +58,7 @@ async fn clean(nats: &Nats) -> Outcome {
 }
 
 #[tokio::main(flavor = "current_thread")]
-async fn main() -> Outcome {
+async fn main() -> Fallible {
     let mut words = std::env::args().skip(1);
     let url = words.next().ok_or("api-tour URL [SECTION...]")?;
     let only: Vec<String> = words.collect();

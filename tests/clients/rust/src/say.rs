@@ -8,7 +8,7 @@ use std::time::Duration;
 use async_nats::jetstream::{consumer, stream};
 use futures_util::{Stream, StreamExt};
 
-pub(crate) type Outcome<T = ()> = Result<T, Box<dyn Error + Send + Sync>>;
+pub(crate) type Fallible<T = ()> = Result<T, Box<dyn Error + Send + Sync>>;
 
 macro_rules! say {
     ($($part:tt)*) => { println!("  {}", format!($($part)*)) };
@@ -27,7 +27,7 @@ pub(crate) async fn print_result<T: Debug, E: Display>(
 }
 
 /// Returns the next item within two seconds.
-pub(crate) async fn next<S: Stream + Unpin>(stream: &mut S) -> Outcome<S::Item> {
+pub(crate) async fn next<S: Stream + Unpin>(stream: &mut S) -> Fallible<S::Item> {
     let next = tokio::time::timeout(Duration::from_secs(2), stream.next()).await;
     Ok(next.map_err(|_| "nothing came")?.ok_or("the end came")?)
 }
@@ -74,10 +74,10 @@ pub(crate) fn numbers(info: &consumer::Info) -> String {
 }
 
 /// Waits for something that the server does asynchronously.
-pub(crate) async fn until<F: Future<Output = Outcome<bool>>>(
+pub(crate) async fn until<F: Future<Output = Fallible<bool>>>(
     what: &str,
     mut ready: impl FnMut() -> F,
-) -> Outcome {
+) -> Fallible {
     for _ in 0..100 {
         if ready().await? {
             return Ok(());

@@ -9,14 +9,14 @@ use async_nats::jetstream::stream::StorageType;
 use futures_util::TryStreamExt;
 
 use crate::Nats;
-use crate::say::{Outcome, next, print_result, say, state, text};
+use crate::say::{Fallible, next, print_result, say, state, text};
 
 fn describe_entry(entry: &Entry) -> String {
     let Entry { key, value, revision, delta, operation, .. } = entry;
     format!("{key}={} revision {revision} delta {delta} {operation:?}", text(value))
 }
 
-async fn lines(watch: &mut Watch, count: usize) -> Outcome<Vec<String>> {
+async fn lines(watch: &mut Watch, count: usize) -> Fallible<Vec<String>> {
     let mut seen = Vec::new();
     for _ in 0..count {
         seen.push(describe_entry(&next(watch).await??));
@@ -25,19 +25,19 @@ async fn lines(watch: &mut Watch, count: usize) -> Outcome<Vec<String>> {
 }
 
 /// Returns the state of a bucket's stream.
-async fn stream_state(nats: &Nats, name: &str) -> Outcome<String> {
+async fn stream_state(nats: &Nats, name: &str) -> Fallible<String> {
     Ok(state(nats.js.get_stream(name).await?.cached_info()))
 }
 
 /// Returns the state of a store's stream without its size in bytes: the meta message of an object contains a
 /// time, whose length varies.
-async fn message_counts(nats: &Nats, name: &str) -> Outcome<String> {
+async fn message_counts(nats: &Nats, name: &str) -> Fallible<String> {
     let stream = nats.js.get_stream(name).await?;
     let state = &stream.cached_info().state;
     Ok(format!("{} messages, last {}", state.messages, state.last_sequence))
 }
 
-pub(crate) async fn key_value_in_full(nats: &Nats) -> Outcome {
+pub(crate) async fn key_value_in_full(nats: &Nats) -> Fallible {
     let config = kv::Config {
         bucket: "FULL".to_owned(),
         description: "all of it".to_owned(),
@@ -84,7 +84,7 @@ pub(crate) async fn key_value_in_full(nats: &Nats) -> Outcome {
     Ok(())
 }
 
-pub(crate) async fn key_value_time_to_live(nats: &Nats) -> Outcome {
+pub(crate) async fn key_value_time_to_live(nats: &Nats) -> Fallible {
     let config = kv::Config {
         bucket: "MARK".to_owned(),
         limit_markers: Some(Duration::from_secs(2)),
@@ -116,7 +116,7 @@ fn describe_object(info: &ObjectInfo) -> String {
     )
 }
 
-pub(crate) async fn object_store_in_full(nats: &Nats) -> Outcome {
+pub(crate) async fn object_store_in_full(nats: &Nats) -> Fallible {
     let config = object_store::Config {
         bucket: "FULL".to_owned(),
         description: Some("all of it".to_owned()),

@@ -7,7 +7,7 @@ use async_nats::jetstream::stream::{Config, DiscardPolicy, RetentionPolicy, Stor
 use futures_util::TryStreamExt;
 
 use crate::Nats;
-use crate::say::{Outcome, print_result, say, state, text};
+use crate::say::{Fallible, print_result, say, state, text};
 
 fn config(name: &str, subjects: &[&str]) -> Config {
     Config {
@@ -17,7 +17,7 @@ fn config(name: &str, subjects: &[&str]) -> Config {
     }
 }
 
-pub(crate) async fn configuration(nats: &Nats) -> Outcome {
+pub(crate) async fn configuration(nats: &Nats) -> Fallible {
     let asked = Config {
         max_messages: 10,
         discard: DiscardPolicy::New,
@@ -74,7 +74,7 @@ pub(crate) async fn configuration(nats: &Nats) -> Outcome {
     Ok(())
 }
 
-pub(crate) async fn publishing(nats: &Nats) -> Outcome {
+pub(crate) async fn publishing(nats: &Nats) -> Fallible {
     let limits = Config { max_messages_per_subject: 2, ..config("PUB", &["pub.>"]) };
     let mut stream = nats.js.create_stream(limits).await?;
     for n in 0..3 {
@@ -116,7 +116,7 @@ pub(crate) async fn publishing(nats: &Nats) -> Outcome {
     Ok(())
 }
 
-pub(crate) async fn reading(nats: &Nats) -> Outcome {
+pub(crate) async fn reading(nats: &Nats) -> Fallible {
     let direct = Config { allow_direct: true, ..config("READ", &["read.>"]) };
     let stream = nats.js.create_stream(direct).await?;
     for n in 1..=6 {
@@ -145,7 +145,7 @@ pub(crate) async fn reading(nats: &Nats) -> Outcome {
     Ok(())
 }
 
-pub(crate) async fn listing(nats: &Nats) -> Outcome {
+pub(crate) async fn listing(nats: &Nats) -> Fallible {
     for n in 0..5 {
         let subject = format!("list.{n}");
         nats.js.create_stream(config(&format!("LIST{n}"), &[&subject])).await?;

@@ -14,7 +14,7 @@ use async_nats::jetstream::{self, Context, kv, object_store};
 use futures_util::StreamExt;
 use tokio::io::AsyncReadExt;
 
-type Outcome<T = ()> = Result<T, Box<dyn Error + Send + Sync>>;
+type Fallible<T = ()> = Result<T, Box<dyn Error + Send + Sync>>;
 
 /// The number of messages published, and consumed, in a round.
 const MESSAGES: usize = 30_000;
@@ -40,7 +40,7 @@ const POLL_TIMEOUT: Duration = Duration::from_millis(100);
 const ROUND_TIMEOUT: Duration = Duration::from_secs(60);
 
 #[tokio::main(flavor = "current_thread")]
-async fn main() -> Outcome {
+async fn main() -> Fallible {
     let words: Vec<String> = std::env::args().skip(1).collect();
     let [url, kinds @ ..] = words.as_slice() else { return Err("bench URL [KIND]...".into()) };
     let client = async_nats::connect(url).await?;
@@ -71,7 +71,7 @@ async fn main() -> Outcome {
     Ok(())
 }
 
-async fn create_stream(js: &Context, retention: RetentionPolicy) -> Outcome<Stream> {
+async fn create_stream(js: &Context, retention: RetentionPolicy) -> Fallible<Stream> {
     let config = Config {
         name: "BENCH".to_owned(),
         subjects: vec!["bench".to_owned()],
@@ -81,7 +81,7 @@ async fn create_stream(js: &Context, retention: RetentionPolicy) -> Outcome<Stre
     Ok(js.create_stream(config).await?)
 }
 
-async fn fill(js: &Context, messages: usize) -> Outcome {
+async fn fill(js: &Context, messages: usize) -> Fallible {
     let payload = bytes(PAYLOAD_BYTES);
     let mut left = messages;
     while left > 0 {
@@ -103,14 +103,14 @@ fn bytes(len: usize) -> Vec<u8> {
 }
 
 /// Publishes with acknowledgements, a window at a time.
-async fn publish(js: &Context) -> Outcome<Duration> {
+async fn publish(js: &Context) -> Fallible<Duration> {
     create_stream(js, RetentionPolicy::Limits).await?;
     let begun = Instant::now();
     fill(js, MESSAGES).await?;
     Ok(begun.elapsed())
 }
 
-async fn create_worker_consumer(stream: &Stream) -> Outcome<PullConsumer> {
+async fn create_worker_consumer(stream: &Stream) -> Fallible<PullConsumer> {
     let config = pull::Config {
         durable_name: Some("worker".to_owned()),
         max_ack_pending: 10_000,
@@ -120,7 +120,7 @@ async fn create_worker_consumer(stream: &Stream) -> Outcome<PullConsumer> {
 }
 
 /// Pulls and acknowledges every message.
-async fn consume(js: &Context) -> Outcome<Duration> {
+async fn consume(js: &Context) -> Fallible<Duration> {
     let stream = create_stream(js, RetentionPolicy::Limits).await?;
     fill(js, MESSAGES).await?;
     let consumer = create_worker_consumer(&stream).await?;
@@ -138,7 +138,7 @@ async fn consume(js: &Context) -> Outcome<Duration> {
 }
 
 /// Delivers messages through a push consumer whose deliver subject has many subscribers.
-async fn fan_out(url: &str, js: &Context) -> Outcome<Duration> {
+async fn fan_out(url: &str, js: &Context) -> Fallible<Duration> {
     let stream = create_stream(js, RetentionPolicy::Limits).await?;
     fill(js, FAN_OUT).await?;
     let mut listeners = Vec::new();
@@ -170,7 +170,7 @@ async fn fan_out(url: &str, js: &Context) -> Outcome<Duration> {
 }
 
 /// Consumes a work queue with several workers, each with its own connection.
-async fn work_queue(url: &str, js: &Context) -> Outcome<Duration> {
+async fn work_queue(url: &str, js: &Context) -> Fallible<Duration> {
     let stream = create_stream(js, RetentionPolicy::WorkQueue).await?;
     fill(js, MESSAGES).await?;
     create_worker_consumer(&stream).await?;
@@ -207,13 +207,13 @@ async fn work_queue(url: &str, js: &Context) -> Outcome<Duration> {
     Ok(last - begun)
 }
 
-async fn create_bucket(js: &Context) -> Outcome<kv::Store> {
+async fn create_bucket(js: &Context) -> Fallible<kv::Store> {
     let config = kv::Config { bucket: "bench".to_owned(), ..kv::Config::default() };
     Ok(js.create_key_value(config).await?)
 }
 
 /// Puts a value and gets it, key after key.
-async fn key_value(js: &Context) -> Outcome<Duration> {
+async fn key_value(js: &Context) -> Fallible<Duration> {
     let bucket = create_bucket(js).await?;
     let value = bytes(PAYLOAD_BYTES);
     let begun = Instant::now();
@@ -226,7 +226,7 @@ async fn key_value(js: &Context) -> Outcome<Duration> {
 }
 
 /// Puts values until all watchers have them.
-async fn watch(js: &Context) -> Outcome<Duration> {
+async fn watch(js: &Context) -> Fallible<Duration> {
     let bucket = create_bucket(js).await?;
     let mut watches = Vec::new();
     for _ in 0..WATCHES {
@@ -246,14 +246,14 @@ async fn watch(js: &Context) -> Outcome<Duration> {
     Ok(begun.elapsed())
 }
 
-async fn create_store(js: &Context) -> Outcome<ObjectStore> {
+async fn create_store(js: &Context) -> Fallible<ObjectStore> {
     let config =
         object_store::Config { bucket: "bench".to_owned(), ..object_store::Config::default() };
     Ok(js.create_object_store(config).await?)
 }
 
 /// Puts an object, chunk after chunk.
-async fn object_put(js: &Context) -> Outcome<Duration> {
+async fn object_put(js: &Context) -> Fallible<Duration> {
     let store = create_store(js).await?;
     let content = bytes(CHUNKS * CHUNK_BYTES);
     let begun = Instant::now();
@@ -262,7 +262,7 @@ async fn object_put(js: &Context) -> Outcome<Duration> {
 }
 
 /// Gets an object and checks its digest.
-async fn object_get(js: &Context) -> Outcome<Duration> {
+async fn object_get(js: &Context) -> Fallible<Duration> {
     let store = create_store(js).await?;
     let content = bytes(CHUNKS * CHUNK_BYTES);
     store.put("blob.bin", &mut content.as_slice()).await?;
