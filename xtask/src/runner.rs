@@ -13,12 +13,12 @@ use anyhow::{Error, Result, ensure};
 use xshell::Shell;
 
 use crate::requirements::{self, Requirement};
-use crate::steps::{BUILD_PAGE, Lane, Step};
+use crate::steps::{BUILD_PAGE, Lane, TestStep};
 use crate::util::root;
 
 /// The result of a step.
 #[derive(Debug, PartialEq)]
-enum Outcome {
+enum StepResult {
     Passed(Duration),
     Failed(String),
     NotRun(String),
@@ -26,7 +26,7 @@ enum Outcome {
     NotAvailable(&'static str),
 }
 
-impl Outcome {
+impl StepResult {
     fn is_failure(&self) -> bool {
         matches!(self, Self::Failed(_) | Self::NotRun(_))
     }
@@ -44,13 +44,13 @@ impl Outcome {
 }
 
 /// Installs what the steps need, runs them, and prints a summary and then the output of those that failed.
-pub(crate) fn run(sh: &Shell, steps: &[&'static Step], is_full: bool) -> Result<()> {
+pub(crate) fn run(sh: &Shell, steps: &[&'static TestStep], is_full: bool) -> Result<()> {
     let unmet = requirements::install(sh, &required(steps, OS));
     let xtask = env::current_exe()?;
     // The output of parallel steps would be mixed up, so it goes to files first.
     let to_files = steps.len() > 1;
-    let execute = |step: &Step| run_step(&xtask, step, to_files, is_full);
-    let outcomes: Vec<(&Step, Outcome)> = thread::scope(|scope| {
+    let execute = |step: &TestStep| run_step(&xtask, step, to_files, is_full);
+    let outcomes: Vec<(&TestStep, StepResult)> = thread::scope(|scope| {
         let lanes = [Lane::Engine, Lane::Servers, Lane::Page].map(|lane| {
             let steps = steps.iter().copied().filter(move |step| step.lane == lane);
             scope.spawn(|| run_lane(steps, OS, &unmet, execute))
@@ -67,7 +67,7 @@ pub(crate) fn run(sh: &Shell, steps: &[&'static Step], is_full: bool) -> Result<
     }
     // The output of failed steps comes last, where people look first.
     for (step, outcome) in &outcomes {
-        if to_files && matches!(outcome, Outcome::Failed(_)) {
+        if to_files && matches!(outcome, StepResult::Failed(_)) {
             print_log(step);
         }
     }
@@ -75,13 +75,13 @@ pub(crate) fn run(sh: &Shell, steps: &[&'static Step], is_full: bool) -> Result<
 }
 
 /// Returns the requirements of the steps that are available on this operating system.
-fn required(steps: &[&Step], os: &str) -> Vec<Requirement> {
+fn required(steps: &[&TestStep], os: &str) -> Vec<Requirement> {
     let available = steps.iter().filter(|step| step.why_unavailable(os).is_none());
     available.flat_map(|step| step.requires).copied().collect()
 }
 
 /// Fails if a step has failed or has not run.
-fn check_outcomes(outcomes: &[(&Step, Outcome)]) -> Result<()> {
+fn check_outcomes(outcomes: &[(&TestStep, StepResult)]) -> Result<()> {
     let failures = outcomes.iter().filter(|(_, outcome)| outcome.is_failure()).count();
     ensure!(failures == 0, "{failures} of {} steps failed or did not run", outcomes.len());
     Ok(())
@@ -89,12 +89,12 @@ fn check_outcomes(outcomes: &[(&Step, Outcome)]) -> Result<()> {
 
 /// Runs steps one after the other, except those whose requirements are not met or whose page did not build.
 fn run_lane<'a>(
-    steps: impl Iterator<Item = &'a Step>,
+    steps: impl Iterator<Item = &'a TestStep>,
     os: &str,
     unmet: &BTreeMap<Requirement, Error>,
-    execute: impl Fn(&Step) -> Result<()>,
-) -> Vec<(&'a Step, Outcome)> {
-    let mut outcomes: Vec<(&Step, Outcome)> = Vec::new();
+    execute: impl Fn(&TestStep) -> Result<()>,
+) -> Vec<(&'a TestStep, StepResult)> {
+    let mut outcomes: Vec<(&TestStep, StepResult)> = Vec::new();
     for step in steps {
         let start = Instant::now();
         let lacks_page = step.lane == Lane::Page
@@ -102,17 +102,17 @@ fn run_lane<'a>(
                 .iter()
                 .any(|(step, outcome)| step.name == BUILD_PAGE && outcome.is_failure());
         let outcome = if let Some(why) = step.why_unavailable(os) {
-            Outcome::NotAvailable(why)
+            StepResult::NotAvailable(why)
         } else if let Some(error) =
             step.requires.iter().find_map(|requirement| unmet.get(requirement))
         {
-            Outcome::NotRun(format!("{error:#}"))
+            StepResult::NotRun(format!("{error:#}"))
         } else if lacks_page {
-            Outcome::NotRun(format!("it needs the step {BUILD_PAGE}"))
+            StepResult::NotRun(format!("it needs the step {BUILD_PAGE}"))
         } else {
             match execute(step) {
-                Ok(()) => Outcome::Passed(start.elapsed()),
-                Err(error) => Outcome::Failed(format!("{error:#}")),
+                Ok(()) => StepResult::Passed(start.elapsed()),
+                Err(error) => StepResult::Failed(format!("{error:#}")),
             }
         };
         outcomes.push((step, outcome));
@@ -121,7 +121,7 @@ fn run_lane<'a>(
 }
 
 /// Runs a step in a child process, so that the output of all its programs can go to one file.
-fn run_step(xtask: &Path, step: &Step, to_file: bool, is_full: bool) -> Result<()> {
+fn run_step(xtask: &Path, step: &TestStep, to_file: bool, is_full: bool) -> Result<()> {
     println!("... {}: {}", step.name, step.about);
     let mut command = Command::new(xtask);
     // Steps that start servers (all of which need Python) have timeouts, so the others get a lower priority.
@@ -150,12 +150,12 @@ fn run_step(xtask: &Path, step: &Step, to_file: bool, is_full: bool) -> Result<(
     Ok(())
 }
 
-fn print_log(step: &Step) {
+fn print_log(step: &TestStep) {
     let log = fs::read(log_path(step)).unwrap_or_default();
     println!("\n=== {}: {}\n{}", step.name, step.about, String::from_utf8_lossy(&log));
 }
 
-fn log_path(step: &Step) -> PathBuf {
+fn log_path(step: &TestStep) -> PathBuf {
     root().join(format!("target/steps/{}.log", step.name))
 }
 
@@ -172,16 +172,16 @@ mod tests {
         lacking: Requirement,
         names: &[&str],
         failing: &str,
-    ) -> Vec<(&'static Step, Outcome)> {
+    ) -> Vec<(&'static TestStep, StepResult)> {
         let names: Vec<String> = names.iter().map(|name| name.to_string()).collect();
         let unmet = BTreeMap::from([(lacking, anyhow!("not installed"))]);
         let execute =
-            |step: &Step| if step.name == failing { Err(anyhow!("broken")) } else { Ok(()) };
+            |step: &TestStep| if step.name == failing { Err(anyhow!("broken")) } else { Ok(()) };
         run_lane(named(&names).into_iter(), os, &unmet, execute)
     }
 
     /// Runs the named steps, of which one fails, on Linux without linters.
-    fn outcomes(names: &[&str], failing: &str) -> Vec<Outcome> {
+    fn outcomes(names: &[&str], failing: &str) -> Vec<StepResult> {
         let outcomes = run_on("linux", Requirement::Linters, names, failing);
         outcomes.into_iter().map(|(_, outcome)| outcome).collect()
     }
@@ -191,21 +191,21 @@ mod tests {
         let outcomes = outcomes(&["format", "native", "doc"], "native");
         assert!(matches!(
             outcomes[..],
-            [Outcome::NotRun(_), Outcome::Failed(_), Outcome::Passed(_)]
+            [StepResult::NotRun(_), StepResult::Failed(_), StepResult::Passed(_)]
         ));
     }
 
     #[test]
     fn an_old_page_is_not_tested_when_the_new_one_does_not_build() {
         let outcomes = outcomes(&["page", "end-to-end", "webkit"], "page");
-        let not_run = || Outcome::NotRun("it needs the step page".to_owned());
+        let not_run = || StepResult::NotRun("it needs the step page".to_owned());
         assert_eq!(outcomes[1..], [not_run(), not_run()]);
     }
 
     #[test]
     fn a_failure_in_one_browser_does_not_stop_the_next() {
         let outcomes = outcomes(&["page", "end-to-end", "webkit"], "end-to-end");
-        assert!(matches!(outcomes[1..], [Outcome::Failed(_), Outcome::Passed(_)]));
+        assert!(matches!(outcomes[1..], [StepResult::Failed(_), StepResult::Passed(_)]));
     }
 
     #[test]

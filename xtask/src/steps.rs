@@ -54,7 +54,7 @@ pub(crate) enum Suite {
 }
 
 /// A step of the tests.
-pub(crate) struct Step {
+pub(crate) struct TestStep {
     /// The name for `--only`. The part before a `-` names its group.
     pub(crate) name: &'static str,
     /// The statement that the step checks.
@@ -66,7 +66,7 @@ pub(crate) struct Step {
     pub(crate) run: fn(&Shell) -> Result<()>,
 }
 
-impl Step {
+impl TestStep {
     /// Returns why it cannot run on an operating system, whatever is installed there.
     pub(crate) fn why_unavailable(&self, os: &str) -> Option<&'static str> {
         self.requires.iter().find_map(|requirement| requirement.why_unavailable(os))
@@ -77,8 +77,8 @@ impl Step {
     }
 }
 
-const STEPS: &[Step] = &[
-    Step {
+const STEPS: &[TestStep] = &[
+    TestStep {
         name: "format",
         about: "all Rust code is formatted",
         suite: Suite::Extended,
@@ -89,7 +89,7 @@ const STEPS: &[Step] = &[
             Ok(cmd!(sh, "cargo fmt --check --manifest-path tests/clients/rust/Cargo.toml").run()?)
         },
     },
-    Step {
+    TestStep {
         name: "lint-scripts",
         about: "Biome, TypeScript, Ruff and mdformat accept scripts, CSS and Markdown",
         suite: Suite::Extended,
@@ -97,7 +97,7 @@ const STEPS: &[Step] = &[
         requires: &[Node, Python],
         run: lint_scripts,
     },
-    Step {
+    TestStep {
         name: "native",
         about: "plain `cargo test` passes",
         suite: Suite::Main,
@@ -105,7 +105,7 @@ const STEPS: &[Step] = &[
         requires: &[],
         run: |sh| Ok(cargo(sh, "test").arg("--quiet").run()?),
     },
-    Step {
+    TestStep {
         name: "sweeps",
         about: "the native tests pass that try many worlds, lessons or inputs",
         suite: Suite::Extended,
@@ -119,7 +119,7 @@ const STEPS: &[Step] = &[
                 .run()?)
         },
     },
-    Step {
+    TestStep {
         name: "lint-rust",
         about: "Clippy accepts all Rust code",
         suite: Suite::Extended,
@@ -127,7 +127,7 @@ const STEPS: &[Step] = &[
         requires: &[Linters],
         run: |sh| Ok(cargo(sh, "clippy").args(["--all-targets", "--", "-D", "warnings"]).run()?),
     },
-    Step {
+    TestStep {
         name: "doc",
         about: "`cargo doc` has no warnings",
         suite: Suite::Full,
@@ -135,7 +135,7 @@ const STEPS: &[Step] = &[
         requires: &[],
         run: |sh| Ok(cargo(sh, "doc").arg("--no-deps").env("RUSTDOCFLAGS", "-D warnings").run()?),
     },
-    Step {
+    TestStep {
         name: "bridge-conformance",
         about: "the recorded cases hold for the bridge",
         suite: Suite::Extended,
@@ -143,7 +143,7 @@ const STEPS: &[Step] = &[
         requires: &[Python],
         run: conformance::bridge,
     },
-    Step {
+    TestStep {
         name: "versus",
         about: "in twenty random histories the engine answers as the real nats-server does",
         suite: Suite::Extended,
@@ -155,7 +155,7 @@ const STEPS: &[Step] = &[
             conformance::versus(sh, conformance::FIXED_HISTORIES)
         },
     },
-    Step {
+    TestStep {
         name: "clients-python",
         about: "nats-py does the same on the bridge and on the real nats-server",
         suite: Suite::Main,
@@ -163,7 +163,7 @@ const STEPS: &[Step] = &[
         requires: &[Python],
         run: clients::python,
     },
-    Step {
+    TestStep {
         name: "clients-node",
         about: "nats.js does the same on the bridge and on the real nats-server",
         suite: Suite::Extended,
@@ -171,7 +171,7 @@ const STEPS: &[Step] = &[
         requires: &[Python, Node],
         run: clients::node,
     },
-    Step {
+    TestStep {
         name: "programs",
         about: "Python and JavaScript programs run against the engine, in virtual time",
         suite: Suite::Extended,
@@ -179,7 +179,7 @@ const STEPS: &[Step] = &[
         requires: &[Python, Node],
         run: programs,
     },
-    Step {
+    TestStep {
         name: "lessons",
         about: "the code that lessons show does what they say on the real nats-server",
         suite: Suite::Extended,
@@ -187,7 +187,7 @@ const STEPS: &[Step] = &[
         requires: &[Python, Node, Browser],
         run: samples::check,
     },
-    Step {
+    TestStep {
         name: "clients-rust",
         about: "async-nats does the same on the bridge and on the real nats-server",
         suite: Suite::Extended,
@@ -195,7 +195,7 @@ const STEPS: &[Step] = &[
         requires: &[Python],
         run: clients::rust,
     },
-    Step {
+    TestStep {
         name: BUILD_PAGE,
         about: "Trunk builds the page; with --full, for publishing",
         suite: Suite::Main,
@@ -203,7 +203,7 @@ const STEPS: &[Step] = &[
         requires: &[WasmTarget, Node],
         run: |sh| if is_full(sh) { page::build(sh) } else { page::build_for_tests(sh) },
     },
-    Step {
+    TestStep {
         name: "main-tasks",
         about: "a learner, an author and an instructor can do their main tasks in Chromium",
         suite: Suite::Main,
@@ -211,7 +211,7 @@ const STEPS: &[Step] = &[
         requires: &[Node, Python, Browser],
         run: |sh| Ok(site_tests(sh, "main-tasks")?.run()?),
     },
-    Step {
+    TestStep {
         name: "end-to-end",
         about: "the rest of the page works in Chromium and Firefox: alone, in course pages and as SCORM",
         suite: Suite::Extended,
@@ -219,7 +219,7 @@ const STEPS: &[Step] = &[
         requires: &[Node, Browser, Firefox, MkDocs],
         run: end_to_end,
     },
-    Step {
+    TestStep {
         name: "webkit",
         about: "lessons, links, embeds, SCORM and programs work in WebKitGTK",
         suite: Suite::Extended,
@@ -227,7 +227,7 @@ const STEPS: &[Step] = &[
         requires: &[Node, Python, Browser, WebKit],
         run: webkit,
     },
-    Step {
+    TestStep {
         name: "conformance",
         about: "the recorded cases still hold for the real nats-server",
         suite: Suite::Full,
@@ -245,15 +245,15 @@ pub(crate) fn names() -> PossibleValuesParser {
 }
 
 /// Returns the steps with these names or in these groups.
-pub(crate) fn named(names: &[String]) -> Vec<&'static Step> {
+pub(crate) fn named(names: &[String]) -> Vec<&'static TestStep> {
     let is_named =
-        |step: &&Step| names.iter().any(|name| name == step.name || name == step.group());
+        |step: &&TestStep| names.iter().any(|name| name == step.name || name == step.group());
     STEPS.iter().filter(is_named).collect()
 }
 
 impl Suite {
     /// Returns its steps.
-    pub(crate) fn steps(self) -> Vec<&'static Step> {
+    pub(crate) fn steps(self) -> Vec<&'static TestStep> {
         STEPS.iter().filter(|step| self == Self::Full || step.suite == self).collect()
     }
 }
