@@ -39,8 +39,7 @@ impl Unit {
 
     /// Returns the languages of its `program` blocks.
     pub(crate) fn languages(&self) -> Vec<Language> {
-        let items = self.lesson.steps.iter().flat_map(|step| &step.items);
-        items.filter_map(|item| Some(item.part.exercise()?.language)).collect()
+        self.lesson.items().filter_map(|(_, item)| Some(item.part.exercise()?.language)).collect()
     }
 
     /// Returns the files of the site that its page needs, and other lessons may not.

@@ -28,8 +28,7 @@ impl Catalog {
         let challenges = list(&format!("{CHALLENGE_FOLDER}index.json"))?;
         let demonstrations = list(&format!("{DEMO_FOLDER}index.json"))?;
         let parse = |it: Published| Lesson::parse(it.file, it.text).map(Arc::new);
-        let playgrounds = playground::published().map(parse).collect::<Result<_, _>>();
-        let playgrounds = playgrounds.map_err(|why| anyhow!("{why}"))?;
+        let playgrounds = playground::published().map(parse).collect::<Result<_, _>>()?;
         Ok(Self { folder: folder.to_owned(), lessons, challenges, demonstrations, playgrounds })
     }
 
@@ -44,8 +43,7 @@ impl Catalog {
 
     /// Reads a lesson or a demonstration.
     pub(crate) fn lesson(&self, entry: &LessonSummary) -> Result<Arc<Lesson>> {
-        let lesson = Lesson::parse(&entry.file, &text(&self.folder, &entry.file)?);
-        Ok(Arc::new(lesson.map_err(|why| anyhow!("{why}"))?))
+        Ok(Arc::new(Lesson::parse(&entry.file, &text(&self.folder, &entry.file)?)?))
     }
 }
 

@@ -223,12 +223,12 @@ fn go_to_fullest_step(player: &mut Player, lesson: &Lesson) {
 }
 
 /// Returns whether a picture has messages, keys or objects.
-fn shows_messages(model: &ViewModel) -> bool {
+pub(crate) fn shows_messages(model: &ViewModel) -> bool {
     model
         .stage
         .stream_rows
         .iter()
-        .any(|stream_row| stream_row.message_cells().next().is_some() || stream_row.card.is_some())
+        .any(|it| it.message_cells().next().is_some() || it.card.is_some())
 }
 
 /// Goes to a step, and plays it until it waits for the learner.

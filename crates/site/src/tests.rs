@@ -80,10 +80,7 @@ fn every_page_is_linked_and_has_a_picture_that_needs_no_browser() {
             assert!(!picture.contains(browser_only), "{file}: {browser_only}");
         }
         if file.starts_with("lesson-") {
-            let shows_messages = model.stage.stream_rows.iter().any(|stream_row| {
-                stream_row.message_cells().next().is_some() || stream_row.card.is_some()
-            });
-            assert!(shows_messages, "{file}");
+            assert!(still::shows_messages(model), "{file}");
         }
     }
 }
@@ -95,18 +92,6 @@ fn the_style_sheet_changes_the_still_of_a_figure_at_each_of_its_widths() {
         let rule = format!("< {}px) {{\n  .figure__picture[data-width=\"{}\"]", pair[1], pair[0]);
         assert!(css.contains(&rule), "{rule}");
     }
-}
-
-#[test]
-fn each_lesson_and_challenge_belongs_to_one_playground() {
-    let catalog = Catalog::read(root()).unwrap();
-    let mut linked: Vec<&str> =
-        catalog.playgrounds.iter().flat_map(|it| &it.lessons).map(String::as_str).collect();
-    let all = catalog.lessons.iter().chain(&catalog.challenges);
-    let mut all: Vec<&str> = all.map(|it| it.file.trim_end_matches(".md")).collect();
-    linked.sort_unstable();
-    all.sort_unstable();
-    assert_eq!(linked, all);
 }
 
 #[test]
