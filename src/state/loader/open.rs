@@ -104,7 +104,7 @@ impl Loader {
         let mut opened =
             opened.map_err(|why| format!("The {} cannot be opened: {why}.", target.noun()))?;
         if let Some(notice) = notice {
-            opened.is_whole = false;
+            opened.is_complete = false;
             opened.player.dispatch(PlayerCommand::ShowNotice(notice));
         }
         Ok(Loaded { opened, third_party, slot, label, work: None })
@@ -151,7 +151,7 @@ impl Loader {
         let Loaded { opened, third_party, slot, label, work } = loaded;
         let player = self.player;
         let is_sandbox = opened.player.playback().playthrough().is_none();
-        let session = Session::new(slot, label, work.as_ref(), opened.is_whole);
+        let session = Session::new(slot, label, work.as_ref(), opened.is_complete);
         self.replace_player(opened);
         self.failure.set(None);
         self.third_party.set(third_party);

@@ -1,16 +1,11 @@
 //! Runs that were improvised or random become lessons that the checker accepts.
 
-use std::sync::Arc;
-
 use windtunnel_engine::client::{Call, Draft};
 use windtunnel_engine::kernel::{Rng, block_on};
-use windtunnel_engine::world::{ClusterId, Setup, scenes};
-use windtunnel_lesson::Lesson;
-use windtunnel_lesson::link::SceneRef;
-use windtunnel_lesson::playground::Published;
+use windtunnel_engine::world::Setup;
 
 use super::*;
-use crate::{LessonCommand, Player, PlayerCommand, Source};
+use crate::player::tests::support::*;
 
 const FAILOVER: [&str; 11] = [
     "region add eu-west --link leaf --to us-east",
@@ -26,27 +21,22 @@ const FAILOVER: [&str; 11] = [
     "checkout> nats pub -J orders.new coffee",
 ];
 
-fn scene(name: &str) -> SceneRef {
-    SceneRef::Named(name.to_owned())
-}
-
 /// Lets the effects of an action play, and stops applications that would go on for ever.
-fn watch(player: &mut Player) {
+fn skip_effects(player: &mut Player) {
     for _ in 0..40 {
         if !player.tick(1_000.0) {
             break;
         }
         player.dispatch(PlayerCommand::Skip);
     }
-    player.dispatch(PlayerCommand::Pause);
-    while player.tick(1_000.0) {}
+    player.play_out(PlayerCommand::Pause);
 }
 
 fn played(name: &str, lines: &[&str]) -> Player {
-    let mut player = Player::open(Source::Scene(scene(name))).unwrap();
+    let mut player = open_scene(name);
     for line in lines {
         player.type_text(line);
-        watch(&mut player);
+        skip_effects(&mut player);
     }
     player
 }
@@ -61,12 +51,19 @@ fn exported(player: &Player, first: Option<usize>) -> Export {
     export
 }
 
+/// Returns the text of an export that must leave nothing out, and end as its run does.
+fn complete_export(player: &Player, first: Option<usize>) -> String {
+    let Export { markdown, left_out, differences, .. } = exported(player, first);
+    assert_eq!([left_out, differences].concat(), [""; 0], "{markdown}");
+    markdown
+}
+
 #[test]
 fn a_failover_reads_as_it_was_typed_even_from_a_link() {
     let player = played("one-order", &FAILOVER);
-    let linked = Player::open(Source::Link(player.playback().link(scene("one-order")))).unwrap();
+    let linked = open_link(player.playback().link(SceneRef::Named("one-order".into())));
     for player in [player, linked] {
-        let Export { markdown, left_out, differences, .. } = exported(&player, None);
+        let markdown = complete_export(&player, None);
 
         let lesson = Lesson::parse("a.md", &markdown).unwrap();
         assert_eq!(lesson.steps.len(), 5, "{markdown}");
@@ -76,8 +73,6 @@ fn a_failover_reads_as_it_was_typed_even_from_a_link() {
             markdown.contains("## COPY is promoted\n") && markdown.contains("- [x] 2\n"),
             "{markdown}"
         );
-        assert_eq!(left_out, [""; 0]);
-        assert_eq!(differences, [""; 0], "{markdown}");
         assert_eq!(exported(&player, Some(0)).differences, [""; 0]);
     }
 }
@@ -104,7 +99,7 @@ fn the_leader_that_was_killed_leads_in_the_lesson_too() {
 fn answers_to_questions_become_flags_and_what_has_no_command_is_named() {
     let mut player = played("one-order", &["nats stream purge ORDERS", "y", "nats sub a"]);
     player.dispatch(PlayerCommand::Interrupt);
-    watch(&mut player);
+    skip_effects(&mut player);
     let Export { markdown, left_out, .. } = exported(&player, Some(0));
     assert!(markdown.contains("```run\nnats stream purge ORDERS --force\n"), "{markdown}");
     assert!(
@@ -120,9 +115,7 @@ fn a_publish_in_the_setup_finds_the_stream_that_was_made_just_before() {
         "audit> nats pub b x",
         "fault crash n2",
     ];
-    let Export { markdown, left_out, differences, .. } =
-        exported(&played("one-order", &lines), None);
-    assert_eq!([left_out, differences].concat(), [""; 0], "{markdown}");
+    complete_export(&played("one-order", &lines), None);
 }
 
 #[test]
@@ -132,9 +125,7 @@ fn a_step_ends_with_the_leader_that_its_text_names() {
         lines.push("fault crash leader ORDERS");
         let player = played("one-order", &lines);
         let markdown = exported(&player, None).markdown;
-        let lesson =
-            windtunnel_lesson::check::play(&Arc::new(Lesson::parse("a.md", &markdown).unwrap()))
-                .unwrap();
+        let lesson = windtunnel_lesson::check::play(&parse_lesson(&markdown)).unwrap();
         let leader =
             |world: &World| world.stream(ClusterId(0), "ORDERS").unwrap().leader().unwrap();
         assert_eq!(leader(lesson.history.cursor()), leader(player.world()), "{markdown}");
@@ -144,15 +135,14 @@ fn a_step_ends_with_the_leader_that_its_text_names() {
 #[test]
 fn an_order_after_an_election_is_stored_in_the_lesson_too() {
     let mut player = played("one-order", &[]);
-    player.dispatch(PlayerCommand::Publish(player.world().process("checkout").unwrap()));
-    watch(&mut player);
+    player.publish("checkout");
+    skip_effects(&mut player);
     for line in ["fault crash n2", "nats pub -J orders.new tea"] {
         player.type_text(line);
-        watch(&mut player);
+        skip_effects(&mut player);
     }
     for first in [0, 1] {
-        let Export { markdown, left_out, differences, .. } = exported(&player, Some(first));
-        assert_eq!([left_out, differences].concat(), [""; 0], "{markdown}");
+        complete_export(&player, Some(first));
     }
 }
 
@@ -169,13 +159,10 @@ fn counts_that_differ_are_named() {
 
 #[test]
 fn a_run_in_a_lesson_brings_its_world() {
-    let lesson =
-        Lesson::parse("a.md", include_str!("../../../../lessons/a-mirror-across-the-ocean.md"));
-    let mut player = Player::for_lesson(Arc::new(lesson.unwrap())).unwrap();
+    let mut player = open_lesson(&read_lesson("lessons/a-mirror-across-the-ocean.md"));
     player.dispatch(PlayerCommand::Lesson(LessonCommand::GoTo(3)));
-    watch(&mut player);
-    let Export { markdown, left_out, differences, .. } = exported(&player, Some(0));
-    assert_eq!([left_out, differences].concat(), [""; 0], "{markdown}");
+    skip_effects(&mut player);
+    let markdown = complete_export(&player, Some(0));
     assert!(markdown.contains("eu-west us-east: 45ms") && markdown.contains("rmm ORDERS 1"));
 }
 
@@ -215,7 +202,7 @@ fn random_actions_give_a_lesson_that_passes_the_checker() {
 fn a_stream_may_have_the_name_of_a_request() {
     let lines = ["nats stream add INFO --subjects info --defaults", "nats pub -J info a"];
     let player = played("one-order", &lines);
-    let linked = Player::open(Source::Link(player.playback().link(scene("one-order")))).unwrap();
+    let linked = open_link(player.playback().link(SceneRef::Named("one-order".into())));
     for player in [player, linked] {
         let markdown = exported(&player, Some(1)).markdown;
         assert!(markdown.contains("nats stream add INFO"), "{markdown}");
@@ -255,9 +242,8 @@ fn line_breaks_in_the_data_of_a_world_add_nothing_to_its_lesson() {
 #[test]
 fn a_lesson_made_in_a_playground_has_its_latencies() {
     for file in ["playgrounds/replicas.md", "playgrounds/objects.md"] {
-        let playground = Lesson::parse(file, Published::find(file).unwrap().text).unwrap();
-        let clusters = playground.topology.clusters.clone();
-        let export = exported(&Player::for_lesson(Arc::new(playground)).unwrap(), None);
-        assert_eq!(Lesson::parse("a.md", &export.markdown).unwrap().topology.clusters, clusters);
+        let playground = read_lesson(file);
+        let export = exported(&open_lesson(&playground), None);
+        assert_eq!(parse_lesson(&export.markdown).topology.clusters, playground.topology.clusters);
     }
 }

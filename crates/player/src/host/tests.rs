@@ -1,15 +1,11 @@
 //! What a host hears of a learner, and what its own messages do.
 
-use std::sync::Arc;
-
 use proptest::prelude::*;
 use serde_json::json;
-use windtunnel_lesson::Lesson;
-use windtunnel_lesson::limits::Limits;
-use windtunnel_lesson::link::SceneRef;
 use windtunnel_lesson::third_party::{Audience, Review};
 
 use super::*;
+use crate::player::tests::support::*;
 use crate::sample_lesson::{LESSON, small_lesson};
 use LessonCommand::{Again, Back, Choose, DoIt, GoTo, Next};
 
@@ -28,11 +24,11 @@ impl Embed {
     }
 
     fn for_lesson(lesson: &Arc<Lesson>) -> Self {
-        Self::new(SceneRef::default(), Player::for_lesson(Arc::clone(lesson)).unwrap())
+        Self::new(SceneRef::default(), open_lesson(lesson))
     }
 
     fn of_scene(name: &str) -> Self {
-        Self::new(SceneRef::Named(name.to_owned()), Player::for_scene(name).unwrap())
+        Self::new(SceneRef::Named(name.to_owned()), open_scene(name))
     }
 
     /// Returns the new reports, apart from states.
@@ -86,12 +82,7 @@ fn answered(correct: bool) -> Report {
     Report::Answered { lesson: "test".to_owned(), step: 1, correct }
 }
 
-/// Returns the report of a learner who had the task done for them.
-fn completed(correct: usize) -> Report {
-    completed_with(correct, 0)
-}
-
-fn completed_with(correct: usize, solved: usize) -> Report {
+fn completed(correct: usize, solved: usize) -> Report {
     Report::Completed {
         lesson: "test".to_owned(),
         score: Score { correct, of: 1 },
@@ -106,7 +97,7 @@ fn the_host_hears_each_step_each_answer_and_the_end_once() {
     assert_eq!(embed.play_to_rest(), [step(1)]);
     assert_eq!(embed.act(Choose(1, Some(0))), [answered(true)]);
     assert_eq!(embed.act(Next), [step(2)]);
-    assert_eq!(embed.act(DoIt), [completed(1)]);
+    assert_eq!(embed.act(DoIt), [completed(1, 0)]);
     assert_eq!(embed.act(Back), [step(1)]);
     assert_eq!(embed.act(Next), [step(2)]);
     assert_eq!(embed.reporter.poll(&embed.scene, &embed.player), []);
@@ -123,7 +114,7 @@ fn only_the_first_answer_counts_even_across_a_state() {
         for mut embed in [embed, later] {
             assert_eq!(embed.act(Choose(1, Some(0))), []);
             embed.act(Next);
-            assert_eq!(embed.act(DoIt), [completed(0)]);
+            assert_eq!(embed.act(DoIt), [completed(0, 0)]);
         }
     }
 }
@@ -132,11 +123,11 @@ fn only_the_first_answer_counts_even_across_a_state() {
 fn a_skipped_question_earns_nothing_until_it_is_answered() {
     let mut embed = Embed::for_lesson(&small_lesson());
     assert_eq!(embed.act(GoTo(1)), [step(1), step(2)]);
-    assert_eq!(embed.act(DoIt), [completed(0)]);
+    assert_eq!(embed.act(DoIt), [completed(0, 0)]);
     for command in [Back, Again, Choose(1, Some(0)), Next] {
         embed.act(command);
     }
-    assert_eq!(embed.act(DoIt), [completed(1)]);
+    assert_eq!(embed.act(DoIt), [completed(1, 0)]);
 }
 
 #[test]
@@ -147,8 +138,8 @@ fn a_state_restores_step_world_and_score() {
     let mut later = Embed::for_lesson(&small_lesson());
     assert_eq!(later.set_state(&embed.state).unwrap(), [step(2)]);
     embed.player.enter("nats pub -J orders.new mine");
-    assert_eq!(embed.play_to_rest(), [completed_with(1, 1)]);
-    assert_eq!(later.set_state(&embed.state).unwrap(), [step(2), completed_with(1, 1)]);
+    assert_eq!(embed.play_to_rest(), [completed(1, 1)]);
+    assert_eq!(later.set_state(&embed.state).unwrap(), [step(2), completed(1, 1)]);
     assert_eq!(later.player.world().digest(), embed.player.world().digest());
     assert_eq!(later.set_state("").unwrap(), [step(1)]);
     assert_eq!(later.act(Choose(1, Some(1))), [answered(false)]);
@@ -156,8 +147,7 @@ fn a_state_restores_step_world_and_score() {
 
 #[test]
 fn the_state_that_comes_with_a_step_leads_to_that_step() {
-    let text = include_str!("../../../../lessons/a-worker-dies.md");
-    let lesson = Arc::new(Lesson::parse("a-worker-dies.md", text).unwrap());
+    let lesson = read_lesson("lessons/a-worker-dies.md");
     let mut embed = Embed::for_lesson(&lesson);
     embed.act(GoTo(1));
     let reports = embed.act(Choose(0, Some(0)));
@@ -219,7 +209,7 @@ fn the_learner_hears_if_work_does_not_fit_a_changed_lesson() {
     let mut built_in = Embed::for_lesson(&small_lesson());
     built_in.act(Choose(1, Some(0)));
     built_in.act(Next);
-    let mut later = Embed::for_lesson(&Arc::new(Lesson::parse("test.md", &changed).unwrap()));
+    let mut later = Embed::for_lesson(&parse_lesson(&changed));
     assert_eq!(later.set_state(&built_in.state).unwrap(), [step(2)]);
     assert!(later.player.view_model().notice.is_some());
 }
@@ -244,7 +234,7 @@ fn a_state_that_would_be_too_long_keeps_step_and_score() {
     assert!(state.len() <= Limits::HOST_STATE.chars);
     let mut later = Embed::for_lesson(&small_lesson());
     assert_eq!(later.set_state(&state).unwrap(), [step(2)]);
-    assert_eq!(later.act(DoIt), [completed(1)]);
+    assert_eq!(later.act(DoIt), [completed(1, 0)]);
 }
 
 #[test]
@@ -272,12 +262,8 @@ fn a_state_of_something_else_is_refused() {
     assert!(lesson.set_state(&of_lesson[..40]).unwrap_err().contains("damaged"));
     let mut shorter = Lesson::clone(&small_lesson());
     shorter.steps.remove(0);
-    assert!(
-        Embed::for_lesson(&Arc::new(shorter))
-            .set_state(&of_lesson)
-            .unwrap_err()
-            .contains("changed")
-    );
+    let why = Embed::for_lesson(&Arc::new(shorter)).set_state(&of_lesson).unwrap_err();
+    assert_contains(&why, "changed");
 }
 
 #[test]
@@ -322,7 +308,7 @@ fn reports_have_the_published_form() {
     let form = |report| serde_json::to_value(report).unwrap();
     let score = json!({ "correct": 1, "of": 1 });
     assert_eq!(
-        [form(step(2)), form(answered(true)), form(completed(1))],
+        [form(step(2)), form(answered(true)), form(completed(1, 0))],
         [
             json!({ "type": "step", "lesson": "test", "step": 2, "of": 2, "title": "Second" }),
             json!({ "type": "answered", "lesson": "test", "step": 1, "correct": true }),

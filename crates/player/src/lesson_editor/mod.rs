@@ -37,7 +37,7 @@ pub fn file_stem(title: &str) -> String {
     }
 }
 
-/// Returns whether a text that is pasted is a whole lesson, and not a part of one.
+/// Returns whether a text that is pasted is a complete lesson, and not a part of one.
 pub fn is_complete_lesson(text: &str) -> bool {
     let has_line = |beginning| text.lines().any(|line| line.starts_with(beginning));
     text.trim_start_matches('\u{feff}').trim_start().starts_with("---")
@@ -114,11 +114,10 @@ mod tests {
     }
 
     #[test]
-    fn only_a_whole_lesson_replaces_the_draft() {
+    fn only_a_complete_lesson_replaces_the_draft() {
         assert!(is_complete_lesson(TEMPLATE));
-        assert!(
-            !is_complete_lesson("## A step\n\nText.") && !is_complete_lesson("---\ntitle: A\n---")
-        );
+        assert!(!is_complete_lesson("## A step\n\nText."));
+        assert!(!is_complete_lesson("---\ntitle: A\n---"));
     }
 
     #[test]

@@ -50,7 +50,7 @@ impl Playback {
         self.action_state_with(|| self.pending())
     }
 
-    /// Returns the same for a caller that may know already what is pending, which is slow to find.
+    /// Returns [`Self::action_state`] for a caller that may know what is pending, which is slow to find.
     pub(super) fn action_state_with(
         &self,
         pending: impl FnOnce() -> Poll<Vec<Pending>>,

@@ -108,7 +108,7 @@ impl Player {
         self.continue_lesson_after(|_| {});
     }
 
-    /// Does the same after an action, whose outcome stays hidden until it has been played.
+    /// Continues the lesson after an action, whose outcome stays hidden until it has been played.
     pub(super) fn continue_lesson_after(&mut self, action: impl FnOnce(&mut Playback)) {
         self.look_ahead(Until::LessonWaits, Showing::default(), |player| {
             action(&mut player.playback);

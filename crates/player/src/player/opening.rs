@@ -143,7 +143,7 @@ pub(crate) async fn open(
     let mut opened = match source {
         Source::Scene(scene) => {
             let world = World::build(scene.topology()?, meter, World::MAX_SETUP).await?;
-            Opened { player: opener.player(world, &scene), scene, is_whole: true }
+            Opened { player: opener.player(world, &scene), scene, is_complete: true }
         }
         Source::Link(link) => Box::pin(opener.open_link(link)).await?,
         Source::Saved { link, shown, is_talk } => {
@@ -157,7 +157,7 @@ pub(crate) async fn open(
     if is_users_own {
         opened.player.show_last_slide();
     }
-    opened.is_whole = !status.is_stopped.get();
+    opened.is_complete = !status.is_stopped.get();
     if status.is_too_large.get() {
         let why = OpenError::TooLarge;
         opened.player.notice = Some(format!("This is only the first part of your run: {why}."));
@@ -233,7 +233,7 @@ impl Opener<'_> {
     async fn new_playground(self, playground: &Lesson) -> Result<Opened, OpenError> {
         let world = playground.build_world(self.meter).await?;
         let scene = SceneRef::Own(Box::new(world.topology().clone()));
-        Ok(Opened { player: self.player(world, &scene), scene, is_whole: true })
+        Ok(Opened { player: self.player(world, &scene), scene, is_complete: true })
     }
 
     fn player(self, world: World, scene: &SceneRef) -> Player {
@@ -273,7 +273,7 @@ impl Opener<'_> {
         if self.status.is_stopped.get() {
             player.playback.timeline.set_talk(false);
         }
-        Ok(Opened { player, scene: link.scene, is_whole: true })
+        Ok(Opened { player, scene: link.scene, is_complete: true })
     }
 
     async fn open_lesson(
@@ -331,7 +331,7 @@ impl Opener<'_> {
                 self.meter.pause().await;
             }
         }
-        Ok(Opened { player, scene, is_whole: true })
+        Ok(Opened { player, scene, is_complete: true })
     }
 
     async fn open_at_step(self, player: Player, step: usize) -> Player {

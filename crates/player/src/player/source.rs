@@ -88,5 +88,5 @@ pub struct Opened {
     /// The scene in which its session began.
     pub scene: SceneRef,
     /// False if only a part was restored. The saved work should then not be overwritten without need.
-    pub is_whole: bool,
+    pub is_complete: bool,
 }

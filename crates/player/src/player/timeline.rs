@@ -224,14 +224,14 @@ impl Timeline {
         if self.is_turn_due() { Some(self.world().now()) } else { self.history.next_at() }
     }
 
-    /// Advances by one position. Returns the hop there, if it is a new one; the outer option is none if
-    /// nothing is left to do, or a worker has to reply first.
-    pub(super) fn advance(&mut self) -> Option<Option<Hop>> {
+    /// Advances by one position. Returns false if nothing is left to do, or a worker has to reply first.
+    pub(super) fn advance(&mut self) -> bool {
         match self.gate() {
-            Gate::Open => self.history.forward().then(|| self.record()),
-            Gate::Answered(input) => Some(self.apply_input(input)),
-            Gate::Closed => None,
-        }
+            Gate::Open if self.history.forward() => self.record(),
+            Gate::Answered(input) => self.apply_input(input),
+            Gate::Open | Gate::Closed => return false,
+        };
+        true
     }
 
     /// Lets time pass up to `at`, but not beyond the next event or turn.
@@ -369,7 +369,7 @@ mod tests {
         let mut timeline = Timeline::new(world);
         timeline.apply_input(publish);
         while timeline.world().open_ops() > 0 {
-            timeline.advance().unwrap();
+            assert!(timeline.advance());
         }
         timeline
     }

@@ -241,13 +241,12 @@ impl SavedWork {
 
 #[cfg(test)]
 mod tests {
-    use std::sync::Arc;
 
     use windtunnel_lesson::playground::TEMPLATE;
 
     use super::*;
+    use crate::player::tests::support::*;
     use crate::sample_lesson::small_lesson;
-    use crate::{LessonCommand, Player, PlayerCommand, Source};
 
     fn stamp(id: &str, changed_at: u64) -> Stamp {
         Stamp { id: id.to_owned(), changed_at: Some(changed_at) }
@@ -276,8 +275,7 @@ mod tests {
         let scene = SceneRef::Named("empty".to_owned());
         let mut player = Player::for_scene("empty").unwrap();
         let enter = |player: &mut Player, line| {
-            player.enter(line);
-            while player.tick(100.0) {}
+            player.play_line(line);
             let run = player.save(&scene, Limits::SAVED).unwrap();
             SavedWork { run, stamp: Some(stamp("a", 1)), has_changes: true, ..SavedWork::default() }
         };
@@ -310,8 +308,7 @@ mod tests {
         let playground = |text: &str| Arc::new(Lesson::parse("playgrounds/a.md", text).unwrap());
         let mut player = Player::for_lesson(playground(TEMPLATE)).unwrap();
         let scene = SceneRef::Own(Box::new(player.world().topology().clone()));
-        player.enter("nats kv add mine");
-        while player.tick(100.0) {}
+        player.play_line("nats kv add mine");
         let run = player.save(&scene, Limits::SAVED).unwrap();
         let work = SavedWork { run, stamp: Some(stamp("a", 1)), ..SavedWork::default() };
         let read = SavedWork::from_file(&serde_json::to_string(&work).unwrap()).unwrap();

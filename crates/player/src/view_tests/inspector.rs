@@ -1,20 +1,14 @@
 //! Every kind of thing has an inspection, which marks changes.
 
-use windtunnel_engine::client::{Answer, Call, Draft};
 use windtunnel_engine::kernel::{EventId, ProcId};
-use windtunnel_engine::world::{ClusterId, Input, World};
-use windtunnel_view::base::entity::Entity;
-use windtunnel_view::model::{LogMark, Section, StripState, Tab};
-use windtunnel_view::model::{MarkState, TimerKind};
+use windtunnel_view::model::{LogMark, MarkState, Section, StripState, Tab, TimerKind};
 use windtunnel_view::panels::inspect::{DEFAULT_ROWS, inspect};
 
-use crate::{Player, PlayerCommand};
+use super::*;
 
 fn player() -> Player {
-    let mut player = Player::for_scene("one-order").unwrap();
-    player.dispatch(PlayerCommand::SetReducedMotion(true));
-    let checkout = player.world().process("checkout").unwrap();
-    player.dispatch(PlayerCommand::Publish(checkout));
+    let mut player = open_still("one-order");
+    player.publish("checkout");
     player.dispatch(PlayerCommand::StepOver);
     player
 }
@@ -25,10 +19,10 @@ fn one_of_each(world: &World) -> Vec<Entity> {
         Entity::Cluster(ClusterId(0)),
         Entity::Server(process("us-east/n1")),
         Entity::App(process("audit")),
-        Entity::Stream { cluster: ClusterId(0), name: "ORDERS".into() },
-        Entity::Message { cluster: ClusterId(0), stream: "ORDERS".into(), seq: 1 },
-        Entity::Consumer { cluster: ClusterId(0), stream: "ORDERS".into(), name: "work".into() },
-        Entity::Flow { cluster: ClusterId(0), stream: "COPY".into(), source: 0 },
+        stream_in(US, "ORDERS"),
+        Entity::Message { cluster: US, stream: "ORDERS".into(), seq: 1 },
+        Entity::Consumer { cluster: US, stream: "ORDERS".into(), name: "work".into() },
+        Entity::Flow { cluster: US, stream: "COPY".into(), source: 0 },
         Entity::link(process("us-east/n1"), process("us-east/n2")),
         Entity::Event(EventId(0)),
     ];
@@ -52,15 +46,10 @@ fn one_of_each(world: &World) -> Vec<Entity> {
 #[test]
 fn every_kind_of_thing_can_be_inspected() {
     let mut player = with_consumer();
-    let subject = "$JS.API.STREAM.CREATE.COPY".to_owned();
-    let body = r#"{"name":"COPY","mirror":{"name":"ORDERS"}}"#.to_owned();
-    let call = Call::Api { subject, body };
-    player.dispatch(PlayerCommand::ApplyInput(Input::Call { client: "cli".to_owned(), call }));
-    player.dispatch(PlayerCommand::RunToIdle);
-    while player.is_active() {
-        player.tick(50.0);
-    }
+    player.play_line("nats stream add COPY --mirror ORDERS --defaults");
     let world = player.world();
+    let origin = inspect(world, &stream_in(US, "ORDERS"), DEFAULT_ROWS, &[]);
+    assert_contains(&format!("{origin:?}"), "internal, for mirror COPY");
     for entity in one_of_each(world) {
         let inspection = inspect(world, &entity, DEFAULT_ROWS, &[])
             .unwrap_or_else(|| panic!("{entity:?} has none"));
@@ -95,8 +84,8 @@ fn what_is_not_there_has_no_inspection() {
         Entity::Cluster(ClusterId(5)),
         Entity::Server(ProcId(99)),
         Entity::App(ProcId(0)),
-        Entity::Stream { cluster: ClusterId(0), name: "NOPE".into() },
-        Entity::Consumer { cluster: ClusterId(0), stream: "ORDERS".into(), name: "NOPE".into() },
+        stream_in(US, "NOPE"),
+        Entity::Consumer { cluster: US, stream: "ORDERS".into(), name: "NOPE".into() },
         Entity::Event(EventId(u64::MAX)),
     ] {
         assert!(inspect(world, &entity, DEFAULT_ROWS, &[]).is_none(), "{entity:?}");
@@ -106,18 +95,16 @@ fn what_is_not_there_has_no_inspection() {
 #[test]
 fn a_stream_tells_what_it_was_one_hop_before() {
     let mut player = player();
-    let name: std::sync::Arc<str> = "ORDERS".into();
-    player.dispatch(PlayerCommand::Select(Some(Entity::Stream { cluster: ClusterId(0), name })));
+    player.click(stream_in(US, "ORDERS"));
     let messages = |player: &mut Player| {
         let inspection = player.view_model().inspection.unwrap();
         inspection.stats.iter().find(|stat| stat.name.starts_with("message")).cloned().unwrap()
     };
     let first = messages(&mut player);
     assert_eq!((first.value.as_str(), first.name), ("1", "message"));
-    let checkout = player.world().process("checkout").unwrap();
     // After a step by one hop, an action waits for more steps.
     player.dispatch(PlayerCommand::HopForward);
-    player.dispatch(PlayerCommand::Publish(checkout));
+    player.publish("checkout");
     let mut changes = 0;
     for _ in 0..30 {
         player.dispatch(PlayerCommand::HopForward);
@@ -133,54 +120,32 @@ fn a_stream_tells_what_it_was_one_hop_before() {
 /// Returns a world with a consumer whose worker took two of three messages and acknowledged one.
 fn with_consumer() -> Player {
     let mut player = player();
-    player.dispatch(PlayerCommand::Select(None));
-    let mut give = |client: &str, call: Call| {
-        player.dispatch(PlayerCommand::ApplyInput(Input::Call { client: client.to_owned(), call }));
-        player.dispatch(PlayerCommand::RunToIdle);
-        while player.is_active() {
-            player.tick(50.0);
-        }
-    };
-    for n in 0..2 {
-        let message =
-            Draft { subject: "orders.new".into(), text: n.to_string(), ..Draft::default() };
-        give("checkout", Call::JsPublish { message, count: 1, retries: 0, timeout: None });
-    }
-    let body = r#"{"stream_name":"ORDERS","config":{"durable_name":"work","ack_policy":"explicit",
-        "ack_wait":30000000000}}"#;
-    let subject = "$JS.API.CONSUMER.DURABLE.CREATE.ORDERS.work".to_owned();
-    give("cli", Call::Api { subject, body: body.to_owned() });
-    for answer in [Some(Answer::Ack), None] {
-        let pull = r#"{"call":"next","stream":"ORDERS","consumer":"work"}"#;
-        let mut pull: Call = serde_json::from_str(pull).unwrap();
-        if let Call::Next { answer: answers, .. } = &mut pull {
-            *answers = answer;
-        }
-        give("cli", pull);
-    }
+    player.run(&[
+        "checkout> nats pub -J orders.new x --count 2",
+        "nats consumer add ORDERS work --pull --wait 30s --defaults",
+        "nats consumer next ORDERS work",
+        "nats consumer next ORDERS work --no-ack",
+    ]);
     player
 }
 
 #[test]
 fn a_consumer_is_seen_on_its_stream_row_and_in_its_inspection() {
     let mut player = with_consumer();
-    let entity =
-        Entity::Consumer { cluster: ClusterId(0), stream: "ORDERS".into(), name: "work".into() };
-    player.dispatch(PlayerCommand::Select(Some(entity)));
+    let entity = Entity::Consumer { cluster: US, stream: "ORDERS".into(), name: "work".into() };
+    player.click(entity);
     let model = player.view_model();
-    let stream_row = &model.stage.stream_rows[0];
-    let mark = &stream_row.consumers[0];
+    let row = &model.stage.stream_rows[0];
+    let mark = &row.consumers[0];
     assert!(mark.selected && mark.has_leader && !mark.paused);
-    assert!(mark.a11y.contains("1 ack pending"), "{}", mark.a11y);
-    let states: Vec<MarkState> = mark.lane.as_ref().unwrap().marks.iter().map(|it| it.state).collect();
+    assert_contains(&mark.a11y, "1 ack pending");
+    let states: Vec<MarkState> =
+        mark.lane.as_ref().unwrap().marks.iter().map(|it| it.state).collect();
     assert_eq!(states, [MarkState::Done, MarkState::AckPending, MarkState::Undelivered]);
     let spoken = "message 1: done; message 2: awaiting an ack; message 3: not yet delivered; message 3 is next";
     assert!(mark.a11y.ends_with(spoken), "{}", mark.a11y);
     let [wait] = model.motion.countdowns.as_slice() else { panic!("{:?}", model.motion) };
-    assert_eq!(
-        (&wait.owner, wait.kind),
-        (&stream_row.replicas[0].cells[1].entity, TimerKind::AckWait)
-    );
+    assert_eq!((&wait.owner, wait.kind), (&row.replicas[0].cells[1].entity, TimerKind::AckWait));
     assert!(wait.filled > 0.9, "{wait:?}");
     let inspection = model.inspection.unwrap();
     let stats: Vec<&str> = inspection.stats.iter().map(|stat| stat.value.as_str()).collect();
@@ -194,12 +159,9 @@ fn a_consumer_is_seen_on_its_stream_row_and_in_its_inspection() {
 fn a_hop_forward_reaches_the_end_of_a_running_ack_wait() {
     let mut player = with_consumer();
     let before = player.view_model().playback.hops;
-    player.dispatch(PlayerCommand::HopForward);
-    while player.is_active() {
-        player.tick(50.0);
-    }
+    player.play_out(PlayerCommand::HopForward);
     assert!(player.view_model().playback.hops > before, "the ack wait ends by itself");
-    let stage = player.view_model().stage;
+    let stage = player.stage();
     let lane = stage.stream_rows[0].consumers[0].lane.as_ref().unwrap();
     assert_eq!((lane.marks[1].state, lane.next), (MarkState::Redelivery, Some(2)));
 }
@@ -208,7 +170,7 @@ fn a_hop_forward_reaches_the_end_of_a_running_ack_wait() {
 fn the_raft_log_is_listed_entry_by_entry_as_far_as_each_member_is() {
     let mut player = player();
     let world = player.world().clone();
-    let stream = Entity::Stream { cluster: ClusterId(0), name: "ORDERS".into() };
+    let stream = stream_in(US, "ORDERS");
     let log = |world: &World, rows: usize| {
         let inspection = inspect(world, &stream, rows, &[]).unwrap();
         let raft = inspection.tabs.into_iter().find(|tab| tab.name == "Raft").unwrap();
@@ -230,9 +192,8 @@ fn the_raft_log_is_listed_entry_by_entry_as_far_as_each_member_is() {
     assert_eq!((rows.len(), more), (1, 1));
 
     // While the followers write the next entry, only the leader's log has it.
-    let checkout = world.process("checkout").unwrap();
     player.dispatch(PlayerCommand::HopForward);
-    player.dispatch(PlayerCommand::Publish(checkout));
+    player.publish("checkout");
     let mut seen = Vec::new();
     for _ in 0..20 {
         player.dispatch(PlayerCommand::HopForward);
@@ -249,38 +210,14 @@ fn the_raft_log_is_listed_entry_by_entry_as_far_as_each_member_is() {
 #[test]
 fn the_largest_sequences_are_drawn_and_inspected() {
     let mut player = player();
-    let stream = Entity::Stream { cluster: ClusterId(0), name: "END".into() };
-    let api = |subject: &str, body: &str| {
-        let call = Call::Api { subject: subject.to_owned(), body: body.to_owned() };
-        Input::Call { client: "cli".to_owned(), call }
-    };
+    let stream = stream_in(US, "END");
     let create = r#"{"name":"END","subjects":["end"],"first_seq":18446744073709551613}"#;
-    let consumer =
-        r#"{"stream_name":"END","config":{"name":"C","durable_name":"C","ack_policy":"explicit"}}"#;
-    let all = [
-        api("$JS.API.STREAM.CREATE.END", create),
-        api("$JS.API.CONSUMER.CREATE.END.C", consumer),
-        api("end", "1"),
-        api("end", "2"),
-        api("end", "3"),
-        api("end", "4"),
-    ];
-    for input in all {
-        player.dispatch(PlayerCommand::ApplyInput(input));
-        player.dispatch(PlayerCommand::RunToIdle);
-        while player.is_active() {
-            player.tick(50.0);
-        }
-        assert!(
-            player
-                .view_model()
-                .stage
-                .stream_rows
-                .iter()
-                .any(|stream_row| stream_row.name.text == "END")
-        );
-        let consumer =
-            Entity::Consumer { cluster: ClusterId(0), stream: "END".into(), name: "C".into() };
+    let create = format!("nats request '$JS.API.STREAM.CREATE.END' '{create}'");
+    let setup = [create.as_str(), "nats consumer add END C --pull --defaults"];
+    for line in setup.into_iter().chain(["nats request end x"; 4]) {
+        player.run_ok(line);
+        assert_eq!(player.stream_row("END").name.text, "END");
+        let consumer = Entity::Consumer { cluster: US, stream: "END".into(), name: "C".into() };
         assert!(inspect(player.world(), &stream, DEFAULT_ROWS, &[]).is_some());
         let _ = inspect(player.world(), &consumer, DEFAULT_ROWS, &[]);
     }

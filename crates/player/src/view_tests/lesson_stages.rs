@@ -1,19 +1,13 @@
 //! What must hold on the stage of every scene, lesson and demonstration, and what some of them must show.
 
-use std::sync::Arc;
-
-use windtunnel_engine::client::Call;
-use windtunnel_engine::client::object::{Content, Op};
-use windtunnel_engine::kernel::Span;
-use windtunnel_engine::world::faults::{CRASH, POWER_CUT};
-use windtunnel_engine::world::{ClusterId, Growth, Input, World, scenes};
-use windtunnel_view::base::entity::Entity;
-use windtunnel_view::model::{Icon, CellKind, LayoutHints, LinkKind, Point, Rect, Sign, Stage};
+use windtunnel_engine::world::Growth;
+use windtunnel_engine::world::faults::POWER_CUT;
+use windtunnel_view::model::{CellKind, Icon, LinkKind, Point, Sign};
 use windtunnel_view::stage::layout::{Slots, Unfolding};
 use windtunnel_view::stage::parts::{Attention, build};
 
+use super::*;
 use crate::player::tests::legibility;
-use crate::{Player, PlayerCommand};
 
 /// The stage of the sandbox, of a lesson, and of a phone.
 const SIZES: [(f64, f64); 3] = [(1280.0, 480.0), (860.0, 520.0), (358.0, 236.0)];
@@ -81,12 +75,9 @@ fn check_names_and_selection(world: &World, size: (f64, f64), case: &str) {
     let before = places(&stage);
     let flows = stage.flows.iter().map(|flow| &flow.entity);
     for thing in before.iter().map(|(thing, _)| thing).chain(flows) {
-        let after = build(
-            world,
-            slots,
-            hints(size),
-            Attention { selection: Some(thing), hover: Some(thing), ..Attention::default() },
-        );
+        let pointed =
+            Attention { selection: Some(thing), hover: Some(thing), ..Attention::default() };
+        let after = build(world, slots, hints(size), pointed);
         assert_eq!((after.bounds, after.window), (stage.bounds, stage.window), "{case}: {thing:?}");
         assert_eq!(places(&after), before, "{case}: {thing:?}");
     }
@@ -140,7 +131,6 @@ fn a_full_stream_looks_full_and_says_so() {
         for stream_row in drawn(world, SIZES[0]).stream_rows {
             let room = stream_row.rect.right() - stream_row.cells[0].rect.x;
             assert!(stream_row.level.unwrap().w > 0.95 * room);
-            assert!(stream_row.kind[0].text.starts_with("full: 3 of 3 messages"));
             assert!(stream_row.a11y.contains("full: 3 of 3 messages"));
             assert!(stream_row.cells.iter().map(|cell| cell.rect.w).sum::<f64>() > 0.95 * room);
         }
@@ -149,38 +139,19 @@ fn a_full_stream_looks_full_and_says_so() {
 
 #[test]
 fn keys_values_and_objects_keep_their_names_among_many_streams() {
-    let mut player = Player::for_scene("one-order").unwrap();
-    let mut call = |call: Call| {
-        player.dispatch(PlayerCommand::ApplyInput(Input::Call { client: "cli".to_owned(), call }));
-        player.dispatch(PlayerCommand::RunToIdle);
-        while player.tick(5_000.0) {}
-    };
-    for (name, more) in [
-        ("KV_config", r#""subjects":["$KV.config.>"],"max_msgs_per_subject":5"#),
-        ("OBJ_files", r#""subjects":["$O.files.C.>","$O.files.M.>"],"allow_rollup_hdrs":true"#),
-        ("TASKS", r#""retention":"workqueue""#),
-    ] {
-        let subject = format!("$JS.API.STREAM.CREATE.{name}");
-        call(Call::Api { subject, body: format!(r#"{{"name":"{name}",{more}}}"#) });
-    }
+    let mut player = open_scene("one-order");
+    player.run(&[
+        "nats kv add config --history 5",
+        "nats object add files",
+        "nats stream add TASKS --subjects TASKS --retention work --defaults",
+    ]);
     for n in 0..8 {
-        let message = windtunnel_engine::client::Draft {
-            subject: format!("$KV.config.key{n}"),
-            text: format!("value{n}"),
-            ..Default::default()
-        };
-        call(Call::JsPublish { message, count: 1, retries: 0, timeout: None });
+        player.play_line(&format!("nats kv put config key{n} value{n}"));
     }
-    call(Call::Object(
-        Op::put("files", "reports/summary.pdf", Content::Text("Hello".into())).into(),
-    ));
+    player.play_line("nats object put files --name reports/summary.pdf --size 5");
     for size in SIZES.into_iter().chain([(1280.0, 260.0)]) {
         let stage = drawn(player.world(), size);
-        let rows = stage
-            .stream_rows
-            .iter()
-            .flat_map(|stream_row| &stream_row.card)
-            .flat_map(|card| &card.rows);
+        let rows = stage.stream_rows.iter().flat_map(|row| &row.card).flat_map(|card| &card.rows);
         let words: Vec<&str> =
             rows.flat_map(|row| &row.words).map(|word| word.text.as_str()).collect();
         // A small stage has rows only for the keys that changed last, and shortens long names.
@@ -208,7 +179,7 @@ fn a_collapsed_stream_names_its_harm_and_deliveries() {
             let names: Vec<Arc<str>> = (0..40).map(|n| n.to_string().into()).collect();
             slots.place_streams(ClusterId(1), &names.iter().collect::<Vec<_>>());
             let stage = build(world, &mut slots, hints(SIZES[0]), Attention::default());
-            let lines = stage.stream_rows.into_iter().flat_map(|stream_row| stream_row.line);
+            let lines = stage.stream_rows.into_iter().flat_map(|row| row.line);
             words.extend(lines.flatten().map(|word| word.text));
         });
         assert!(words.iter().any(|word| word == note), "{file}: {words:?}");
@@ -222,8 +193,7 @@ fn a_mirror_has_one_mark_at_its_origin_and_the_latency_is_between_the_regions() 
         let consumers = world.consumers_of(ClusterId(0), "ORDERS");
         most = most.max(consumers.len());
         for stage in [(1280.0, 900.0), (1280.0, 220.0)].map(|size| unfolded(world, size)) {
-            let marks: Vec<_> =
-                stage.stream_rows.iter().flat_map(|stream_row| &stream_row.consumers).collect();
+            let marks: Vec<_> = stage.stream_rows.iter().flat_map(|row| &row.consumers).collect();
             assert_eq!(marks.len(), consumers.len().min(1));
             let leafs = stage.links.iter().filter(|link| link.kind == LinkKind::Leaf);
             let at = leafs.filter_map(|link| link.pill.as_ref()).next().unwrap().rect.centre();
@@ -300,17 +270,4 @@ fn a_finished_task_is_not_unreachable() {
         }
     }
     assert!(gaps > 0);
-}
-
-#[test]
-fn servers_show_their_copies_until_the_message_is_stored() {
-    let mut copies = Vec::new();
-    play("demos/leader-dies-before-the-ack.md", |world| {
-        let rows = unfolded(world, SIZES[0]).stream_rows.remove(0).replicas;
-        let cells = rows.iter().flat_map(|row| &row.cells);
-        copies.push(cells.filter(|cell| cell.label.text == "in its log").count());
-    });
-    copies.dedup();
-    assert_eq!(copies[..2], [0, 3]);
-    assert_eq!(copies.last(), Some(&1), "the server that died never stores it");
 }

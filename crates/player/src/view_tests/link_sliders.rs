@@ -1,22 +1,19 @@
 //! The sliders of a selected link, and the inputs that they make.
 
-use windtunnel_engine::world::World;
-use windtunnel_engine::world::scenes::two_regions;
-use windtunnel_view::Entity;
-use windtunnel_view::model::{LinkKind, LinkProperty, LinkSliders, Rect, SLIDERS_SIZE};
+use windtunnel_view::model::{LinkKind, LinkProperty, LinkSliders, SLIDERS_SIZE};
 
-use crate::{Player, PlayerCommand};
+use super::*;
 
 fn sliders(player: &mut Player, a: &str, b: &str) -> LinkSliders {
     let [a, b] = [a, b].map(|name| player.world().process(name).unwrap());
-    player.dispatch(PlayerCommand::Select(Some(Entity::link(a, b))));
+    player.click(Entity::link(a, b));
     let model = player.view_model();
     model.sliders.as_deref().unwrap().clone()
 }
 
 #[test]
 fn every_slider_has_sorted_steps_that_include_the_current_value() {
-    let mut player = Player::new(World::new(two_regions()).unwrap());
+    let mut player = open_scene("two-regions");
     let before = sliders(&mut player, "eu-west/n1", "us-east/n1");
     assert_eq!(before.title, "Leaf link eu-west–us-east");
     assert_eq!(before.reset(), None);
@@ -39,15 +36,12 @@ fn every_slider_has_sorted_steps_that_include_the_current_value() {
 
 #[test]
 fn one_input_changes_all_links_between_two_clusters_and_reset_takes_it_back() {
-    let mut player = Player::new(World::new(two_regions()).unwrap());
-    player.dispatch(PlayerCommand::SetReducedMotion(true));
+    let mut player = open_still("two-regions");
     let before = sliders(&mut player, "eu-west/n1", "us-east/n1");
     let step = before.at(LinkProperty::Latency) + 2;
-    player.dispatch(PlayerCommand::ApplyInput(
-        before.input_for(LinkProperty::Latency, step).unwrap(),
-    ));
+    player.apply(before.input_for(LinkProperty::Latency, step).unwrap());
     let loss = sliders(&mut player, "eu-west/n1", "us-east/n1").input_for(LinkProperty::Loss, 3);
-    player.dispatch(PlayerCommand::ApplyInput(loss.unwrap()));
+    player.apply(loss.unwrap());
     let inputs = player.playback().inputs();
     assert_eq!(inputs.len(), 2, "each turn is one input in the log");
     let after = sliders(&mut player, "eu-west/n3", "us-east/n2");
@@ -60,20 +54,19 @@ fn one_input_changes_all_links_between_two_clusters_and_reset_takes_it_back() {
     let plates: Vec<_> = plates.filter_map(|line| line.pill.as_ref()).collect();
     assert!(plates.iter().any(|plate| plate.label.text.contains("5 % lost")));
     assert!(plates.len() <= 2, "that of the first and that of the selected: {plates:?}");
-    player.dispatch(PlayerCommand::ApplyInput(after.reset().unwrap()));
+    player.apply(after.reset().unwrap());
     let again = sliders(&mut player, "eu-west/n1", "us-east/n1");
     assert_eq!(again.reset(), None);
 }
 
 #[test]
 fn a_link_within_a_cluster_and_one_to_an_app_are_tuned_alone() {
-    let mut player = Player::for_scene("one-order").unwrap();
-    player.dispatch(PlayerCommand::SetReducedMotion(true));
+    let mut player = open_still("one-order");
     for (a, b) in [("us-east/n1", "us-east/n2"), ("us-east/n1", "checkout")] {
         let tuned = sliders(&mut player, a, b);
         assert_eq!(tuned.reset(), None, "{a} {b}");
         let turn = tuned.input_for(LinkProperty::Latency, 9).unwrap();
-        player.dispatch(PlayerCommand::ApplyInput(turn));
+        player.apply(turn);
         assert!(sliders(&mut player, a, b).reset().is_some());
     }
     let other = sliders(&mut player, "us-east/n1", "us-east/n3");
@@ -81,7 +74,7 @@ fn a_link_within_a_cluster_and_one_to_an_app_are_tuned_alone() {
     let place = other.place.expect("it is drawn");
     // It covers no server.
     let rect = Rect::new(place.x, place.y, SLIDERS_SIZE.0, SLIDERS_SIZE.1);
-    let stage = player.view_model().stage;
+    let stage = player.stage();
     assert!(stage.bounds.contains(&rect));
     let hexes = stage.servers.iter();
     let hexes = hexes.map(|hex| Rect::new(hex.centre.x, hex.centre.y, 0.0, 0.0).grow(hex.radius));

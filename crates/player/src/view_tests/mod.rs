@@ -10,3 +10,5 @@ mod lesson_stages;
 mod link_sliders;
 mod shapes;
 mod stage;
+
+use crate::player::tests::support::*;

@@ -2,23 +2,13 @@
 
 use std::collections::BTreeSet;
 
-use windtunnel_engine::world::faults::CRASH;
-use windtunnel_engine::world::scenes;
 use windtunnel_view::shapes::{Shape, background, diagram, motion, topology};
-use windtunnel_view::{Entity, LayoutHints};
 
-use crate::{Player, PlayerCommand};
+use super::*;
 
 fn player(scene: &str) -> Player {
-    let mut player = Player::for_scene(scene).unwrap();
-    let hints = LayoutHints {
-        width: 1100.0,
-        height: 700.0,
-        diagram_width: 900.0,
-        diagram_height: 240.0,
-        ..LayoutHints::default()
-    };
-    player.dispatch(PlayerCommand::SetHints(hints));
+    let mut player = open_scene(scene);
+    player.resize(1100.0, 700.0);
     player
 }
 
@@ -49,7 +39,7 @@ fn tab_stops(shapes: &[Shape]) -> Vec<&str> {
 #[test]
 fn every_scene_is_drawn_with_named_parts_and_valid_attributes() {
     for scene in scenes::ALL {
-        let stage = player(scene.name).view_model().stage;
+        let stage = player(scene.name).stage();
         let shapes = [background(), topology(&stage, "", "")].concat();
         assert_eq!(with_class(&shapes, "cluster").len(), (scene.topology)().clusters.len());
         assert_eq!(tab_stops(&shapes).len(), 1, "{}", scene.name);
@@ -75,13 +65,12 @@ fn every_scene_is_drawn_with_named_parts_and_valid_attributes() {
 #[test]
 fn a_crashed_server_is_drawn_as_down_and_keeps_the_focus() {
     let mut player = player("one-order");
-    let server = player.view_model().stage.servers[1].clone();
+    let server = player.stage().servers[1].clone();
     let id = server.entity.id();
-    assert_eq!(with_class(&topology(&player.view_model().stage, &id, ""), "down"), []);
-    player.dispatch(PlayerCommand::ApplyInput(CRASH.at(server.full_name.to_string())));
-    player.dispatch(PlayerCommand::RunToIdle);
-    while player.tick(100.0) {}
-    let shapes = topology(&player.view_model().stage, &id, "");
+    assert_eq!(with_class(&topology(&player.stage(), &id, ""), "down"), []);
+    player.apply(CRASH.at(server.full_name.to_string()));
+    player.play_out(PlayerCommand::RunToIdle);
+    let shapes = topology(&player.stage(), &id, "");
     assert_eq!(with_class(&shapes, "server").len(), 3);
     assert_eq!(with_class(&shapes, "down"), [server.entity]);
     assert_eq!(tab_stops(&shapes), [id]);
@@ -90,7 +79,7 @@ fn a_crashed_server_is_drawn_as_down_and_keeps_the_focus() {
 #[test]
 fn a_published_message_flies_over_the_stage_and_becomes_a_cell_and_an_arrow() {
     let mut player = player("one-order");
-    let stage = player.view_model().stage;
+    let stage = player.stage();
     let publisher = stage.apps.iter().find(|app| app.button.is_some()).unwrap().process;
     let cells = with_class(&topology(&stage, "", ""), "cell").len();
     player.dispatch(PlayerCommand::Publish(publisher));
@@ -99,11 +88,8 @@ fn a_published_message_flies_over_the_stage_and_becomes_a_cell_and_an_arrow() {
         packets.extend(with_class(&motion(&player.view_model().motion), "packet"));
     }
     let model = player.view_model();
-    assert_eq!(
-        with_class(&topology(&model.stage, "", ""), "cell").len(),
-        cells + 3,
-        "one on each server"
-    );
+    let new_cells = with_class(&topology(&model.stage, "", ""), "cell").len() - cells;
+    assert_eq!(new_cells, 3, "one on each server");
     assert!(with_class(&diagram(&model.diagram), "diagram__arrow").contains(&packets[0]));
 }
 
@@ -111,7 +97,7 @@ fn a_published_message_flies_over_the_stage_and_becomes_a_cell_and_an_arrow() {
 fn no_line_lies_above_the_name_of_a_cluster_or_the_text_on_a_link() {
     let mut labels = 0;
     for scene in scenes::ALL {
-        let shapes = topology(&player(scene.name).view_model().stage, "", "");
+        let shapes = topology(&player(scene.name).stage(), "", "");
         let kinds = shapes.iter().filter_map(|shape| attr(shape, "class")?.split(' ').next());
         let above: Vec<_> =
             kinds.skip_while(|kind| !["cluster", "link__pill"].contains(kind)).collect();

@@ -35,7 +35,7 @@ struct Lead {
 pub(super) struct Leads(Vec<Lead>);
 
 impl Leads {
-    /// Finds them in the world at the end of a run.
+    /// Finds the leading settings in the world at the end of a run.
     pub(super) fn new(world: &World) -> Self {
         let results = world.results();
         let mut leads = Self::default();

@@ -151,7 +151,7 @@ impl WhatIf {
         stage.player.dispatch(PlayerCommand::SeekPosition(pair.model.end));
     }
 
-    /// Ends everything, and puts the user's own session on the stage.
+    /// Ends the comparison, and puts the user's own session on the stage.
     pub fn end(&mut self, stage: &mut OnStage<'_>) {
         self.end_pair(stage);
         if let Some(mut own_session) = self.own_session.take() {

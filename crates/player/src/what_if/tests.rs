@@ -1,62 +1,36 @@
 //! The pair, as the page uses it.
 
-use std::sync::Arc;
-
 use windtunnel_engine::client::Behaviour;
-use windtunnel_engine::kernel::Span;
-use windtunnel_engine::world::faults::CRASH;
-use windtunnel_engine::world::results::{Count, Downtime};
+use windtunnel_engine::world::results::Downtime;
 use windtunnel_engine::world::what_if::Change;
-use windtunnel_engine::world::{ClusterId, Input};
-use windtunnel_lesson::Lesson;
-use windtunnel_lesson::link::{Link, SceneRef};
-use windtunnel_view::LayoutHints;
 
 use super::{OnStage, WhatIf, WhatIfMenu};
-use crate::{Player, PlayerCommand};
-
-struct Page {
-    scene: SceneRef,
-    player: Player,
-    what_if: WhatIf,
-}
+use crate::player::tests::overload::Page;
+use crate::player::tests::support::*;
 
 impl Page {
-    fn new() -> Self {
-        let player = Player::for_scene("one-order").unwrap();
-        Self { scene: SceneRef::Named("one-order".to_owned()), player, what_if: WhatIf::default() }
+    fn for_lesson(file: &str) -> Self {
+        Self::open(Source::Lesson(read_lesson(file), LessonStart::Step(0)))
     }
 
-    fn for_lesson(file: &str, text: &str) -> Self {
-        let player = Player::for_lesson(Arc::new(Lesson::parse(file, text).unwrap())).unwrap();
-        let scene = SceneRef::Own(Box::new(player.world().topology().clone()));
-        Self { scene, player, what_if: WhatIf::default() }
+    fn play(&mut self, command: PlayerCommand) {
+        self.command(|_, stage| stage.player.dispatch(command));
     }
 
     /// Returns a page on which an order was published, and the leader was killed.
     fn after_a_kill() -> Self {
-        let mut page = Self::new();
-        page.dispatch(PlayerCommand::Publish(page.player.world().process("checkout").unwrap()));
-        let world = page.player.world();
-        let leader =
-            world.name(world.stream(ClusterId(0), "ORDERS").unwrap().leader().unwrap()).to_owned();
-        page.dispatch(PlayerCommand::ApplyInput(CRASH.at(leader)));
+        let mut page = Self::sandbox();
+        page.play(PlayerCommand::Publish(page.player.world().process("checkout").unwrap()));
+        page.play(PlayerCommand::ApplyInput(leader_crash(page.player.world())));
         page
-    }
-
-    fn dispatch(&mut self, command: PlayerCommand) {
-        self.player.dispatch(command);
-        self.command(WhatIf::end_if_user_acted);
     }
 
     /// Gives a command, and waits until everything has come to rest.
     fn command(&mut self, command: impl FnOnce(&mut WhatIf, &mut OnStage<'_>)) {
-        let Self { scene, player, what_if } = self;
-        let mut stage = OnStage { scene, player, reduced_motion: false };
-        command(what_if, &mut stage);
-        while what_if.work(&mut stage) {}
+        self.call("a command", command);
+        while self.call("a what-if", WhatIf::work) {}
         // Tick until the player rests, at most 5,000 times.
-        (0..5_000).all(|_| player.tick(100.0));
+        (0..5_000).all(|_| self.player.tick(100.0));
     }
 
     fn choose(&mut self, label: &str) {
@@ -74,7 +48,7 @@ impl Page {
 
 #[test]
 fn there_is_nothing_to_repeat_before_something_has_happened() {
-    let page = Page::new();
+    let page = Page::sandbox();
     let WhatIfMenu { leading, others, refusal } = page.what_if.menu(&page.scene, &page.player);
     assert!(leading.is_empty() && others.is_empty() && refusal.is_some());
 }
@@ -101,9 +75,9 @@ fn the_stage_switches_between_the_runs_and_ends_with_the_own_one() {
 fn acting_ends_the_comparison_and_keeps_the_own_run() {
     let mut page = Page::after_a_kill();
     page.choose("R1");
-    page.dispatch(PlayerCommand::StepBack);
+    page.play(PlayerCommand::StepBack);
     assert!(page.what_if.model().pair.is_some(), "looking is not acting");
-    page.dispatch(PlayerCommand::ApplyInput(CRASH.at("audit")));
+    page.play(PlayerCommand::ApplyInput(CRASH.at("audit")));
     let model = page.what_if.model();
     assert_eq!((model.pair, model.is_away, page.replicas()), (None, true, 1));
     page.command(WhatIf::end);
@@ -115,7 +89,7 @@ fn a_share_link_restores_both_compared_runs() {
     let mut page = Page::after_a_kill();
     page.choose("R1");
     let link = Link::decode(&page.what_if.link(&page.player).unwrap().encode()).unwrap();
-    let mut other = Page::new();
+    let mut other = Page::sandbox();
     other.command(|what_if, stage| what_if.open_link(stage, &link));
     assert_eq!(other.what_if.model(), page.what_if.model());
     assert_eq!(other.player.world().digest(), page.player.world().digest());
@@ -127,7 +101,7 @@ fn the_link_of_an_earlier_version_to_another_seed_still_opens() {
     page.choose("R1");
     let mut link = page.what_if.link(&page.player).unwrap();
     link.what_if.as_mut().unwrap().change = Change::seed(43);
-    let mut other = Page::new();
+    let mut other = Page::sandbox();
     other.command(|what_if, stage| what_if.open_link(stage, &link));
     assert_eq!(other.what_if.model().pair.unwrap().settings, ["seed 42", "seed 43"]);
     assert_eq!(other.player.world().topology().seed, 43);
@@ -135,21 +109,19 @@ fn the_link_of_an_earlier_version_to_another_seed_still_opens() {
 
 #[test]
 fn the_user_hears_that_actions_in_the_what_if_of_a_lesson_are_not_saved() {
-    let mut page =
-        Page::for_lesson("demos/power-cut.md", include_str!("../../../../demos/power-cut.md"));
+    let mut page = Page::for_lesson("demos/power-cut.md");
     page.choose("R1");
     assert!(!page.what_if.model().is_unsaved);
-    page.dispatch(PlayerCommand::ApplyInput(CRASH.at("us-east/n1")));
+    page.play(PlayerCommand::ApplyInput(CRASH.at("us-east/n1")));
     assert!(page.what_if.model().is_unsaved);
     assert_eq!(page.player.view_model().notice.as_deref(), Some(super::NOT_SAVED));
 }
 
 #[test]
 fn a_presented_lesson_compares_its_whole_story_from_its_first_slide() {
-    let text = include_str!("../../../../lessons/a-rolling-upgrade.md");
-    let mut page = Page::for_lesson("lessons/a-rolling-upgrade.md", text);
+    let mut page = Page::for_lesson("lessons/a-rolling-upgrade.md");
     assert!(page.player.complete_story().is_none(), "a learner compares the steps so far");
-    page.dispatch(PlayerCommand::SetHints(LayoutHints { is_talk: true, ..LayoutHints::default() }));
+    page.play(PlayerCommand::SetHints(LayoutHints { is_talk: true, ..LayoutHints::default() }));
     assert!(!page.player.is_preparing_talk());
     page.choose("R1");
     let [(_, original), _] = page.what_if.results().unwrap();
@@ -161,16 +133,12 @@ fn both_outcomes_are_shown_where_they_fit_until_the_user_moves_in_one() {
     let mut page = Page::after_a_kill();
     page.choose("R1");
     for (width, fits) in [(700.0, false), (1400.0, true)] {
-        page.dispatch(PlayerCommand::SetHints(LayoutHints {
-            width,
-            height: 700.0,
-            ..LayoutHints::default()
-        }));
+        page.player.resize(width, 700.0);
         assert_eq!(page.what_if.outcomes(&page.player).is_some(), fits, "{width}");
     }
     let shows_both = |page: &Page| page.what_if.model().pair.unwrap().shows_both;
     assert!(shows_both(&page));
-    page.dispatch(PlayerCommand::StepBack);
+    page.play(PlayerCommand::StepBack);
     page.command(WhatIf::end_if_user_acted);
     assert!(!shows_both(&page));
     page.command(WhatIf::show_both);
@@ -180,16 +148,14 @@ fn both_outcomes_are_shown_where_they_fit_until_the_user_moves_in_one() {
 
 #[test]
 fn a_publisher_that_was_stopped_to_settle_a_run_goes_on_after_the_comparison() {
-    let mut page = Page::new();
-    page.dispatch(PlayerCommand::SetReducedMotion(true));
+    let mut page = Page::sandbox();
+    page.play(PlayerCommand::SetReducedMotion(true));
     let behaviour = Behaviour::Publisher(Box::default());
-    page.dispatch(PlayerCommand::ApplyInput(Input::SetBehaviour {
-        client: "checkout".to_owned(),
-        behaviour,
-    }));
+    let input = Input::SetBehaviour { client: "checkout".to_owned(), behaviour };
+    page.play(PlayerCommand::ApplyInput(input));
     page.choose("R1");
-    page.dispatch(PlayerCommand::SetReducedMotion(true));
-    page.dispatch(PlayerCommand::ApplyInput(CRASH.at("audit")));
+    page.play(PlayerCommand::SetReducedMotion(true));
+    page.play(PlayerCommand::ApplyInput(CRASH.at("audit")));
     let mut later = page.player.world().clone();
     later.run_until(later.now() + Span::secs(10));
     let [before, after] =

@@ -23,7 +23,7 @@ impl Seek {
         Self { branch, destination, recompute, is_replaceable: false }
     }
 
-    /// Marks the seek as a whole command, which a later command may replace.
+    /// Marks the seek as a complete command, which a later command may replace.
     pub(crate) fn into_replaceable(self) -> Self {
         Self { is_replaceable: true, ..self }
     }

@@ -1,20 +1,11 @@
 //! The lanes of consumers: their marks, the way of a delivery and its ack, and lanes that do not all fit.
 
-use windtunnel_view::Class;
-use windtunnel_view::model::{
-    ConsumerLane, ConsumerMark, LayoutHints, MarkCount, MarkState, Point, Rect, Stage,
-};
+use windtunnel_view::model::{ConsumerLane, ConsumerMark, MarkCount, MarkState, Point};
 
-use super::actions::{run, watch_seconds};
-use super::legibility::illegible;
-use super::playgrounds::{open, press};
+use super::legibility::{illegible, resized};
+use super::playgrounds::press;
 use super::true_picture::check_stage;
 use super::*;
-
-fn resize(player: &mut Player, width: f64, height: f64) -> ViewModel {
-    player.dispatch(PlayerCommand::SetHints(LayoutHints { width, height, ..player.view.hints() }));
-    player.view_model()
-}
 
 fn consumer<'a>(stage: &'a Stage, wanted: &str) -> Option<&'a ConsumerMark> {
     let mut all = stage.stream_rows.iter().flat_map(|row| &row.consumers);
@@ -22,7 +13,7 @@ fn consumer<'a>(stage: &'a Stage, wanted: &str) -> Option<&'a ConsumerMark> {
 }
 
 fn lane(player: &mut Player, name: &str) -> ConsumerLane {
-    consumer(&player.view_model().stage, name).unwrap().lane.as_ref().unwrap().clone()
+    consumer(&player.stage(), name).unwrap().lane.as_ref().unwrap().clone()
 }
 
 /// Uses a control, and returns the places of the packets of a class in the next second.
@@ -39,13 +30,13 @@ fn track(player: &mut Player, label: &str, class: Class) -> Vec<Point> {
 
 #[test]
 fn the_pointer_is_at_the_message_that_the_next_fetch_gets() {
-    let mut player = open("streams");
+    let mut player = open_playground("streams");
     let app = player.world().process("your-app").unwrap();
     let mut pointers = Vec::new();
     for label in ["Fetch next", "Fetch next", "Nak", "Nak", "Fetch next", "Fetch next"] {
         let next = lane(&mut player, "billing").next;
         press(&mut player, label, &[]);
-        watch_seconds(&mut player, 1);
+        player.watch_seconds(1);
         if label != "Nak" {
             let fetched = player.world().client(app).unwrap().unanswered().pop().unwrap();
             assert_eq!(next, Some(fetched.delivery.stream_seq));
@@ -57,8 +48,8 @@ fn the_pointer_is_at_the_message_that_the_next_fetch_gets() {
 
 #[test]
 fn a_delivery_goes_from_its_message_through_the_lane_and_its_ack_returns_to_the_mark() {
-    let mut player = open("streams");
-    let stage = resize(&mut player, 1066.0, 580.0).stage;
+    let mut player = open_playground("streams");
+    let stage = resized(&mut player, (1066.0, 580.0)).stage;
     let cell = stage.stream_rows[0].cells[1].rect;
     let mark = lane(&mut player, "billing").mark(2).unwrap().rect;
     let card = stage.apps.iter().find(|app| app.name.text == "your-app").unwrap().rect.grow(30.0);
@@ -73,7 +64,7 @@ fn a_delivery_goes_from_its_message_through_the_lane_and_its_ack_returns_to_the_
 
 #[test]
 fn compared_streams_stand_in_the_order_of_their_creation_and_share_their_columns() {
-    let stage = resize(&mut open("retention"), 1066.0, 580.0).stage;
+    let stage = resized(&mut open_playground("retention"), (1066.0, 580.0)).stage;
     let rows = ["LIMITS", "INTEREST", "WORK"]
         .map(|name| stage.stream_rows.iter().find(|row| row.stream_name() == name).unwrap());
     for [upper, lower] in rows.array_windows() {
@@ -87,19 +78,16 @@ fn compared_streams_stand_in_the_order_of_their_creation_and_share_their_columns
 
 #[test]
 fn twelve_consumers_on_ten_thousand_messages_are_true_and_the_selected_one_keeps_its_lane() {
-    let mut player = open("empty");
+    let mut player = open_playground("empty");
     player.dispatch(PlayerCommand::SetReducedMotion(true));
-    run(&mut player, &["nats stream add S --subjects s --defaults"]);
-    run(&mut player, &["nats pub s x --count 10000"]);
+    player.run(&["nats stream add S --subjects s --defaults"]);
+    player.run(&["nats pub s x --count 10000"]);
     for n in 0..12 {
         let start = 1 + 900 * n;
-        run(
-            &mut player,
-            &[&format!("nats consumer add S c{n} --pull --deliver {start} --defaults")],
-        );
+        player.run(&[&format!("nats consumer add S c{n} --pull --deliver {start} --defaults")]);
     }
-    resize(&mut player, 1066.0, 580.0);
-    let last = consumer(&player.view_model().stage, "c11").unwrap().entity.clone();
+    resized(&mut player, (1066.0, 580.0));
+    let last = consumer(&player.stage(), "c11").unwrap().entity.clone();
     let far_behind = lane(&mut player, "c1");
     let range = far_behind.mark(far_behind.next.unwrap()).unwrap();
     assert_eq!(
@@ -107,9 +95,9 @@ fn twelve_consumers_on_ten_thousand_messages_are_true_and_the_selected_one_keeps
         (MarkState::Undelivered, Some(MarkCount::Exact(range.seqs.end() - 900)))
     );
 
-    player.dispatch(PlayerCommand::Select(Some(last)));
+    player.click(last);
     for (width, height, lanes) in [(1066.0, 580.0, 12), (700.0, 370.0, 8), (390.0, 380.0, 4)] {
-        let model = resize(&mut player, width, height);
+        let model = resized(&mut player, (width, height));
         assert_eq!(model.stage.stream_rows[0].messages, 10_000);
         assert_eq!(model.stage.stream_rows[0].consumers.len(), lanes);
         assert!(consumer(&model.stage, "c11").is_some());

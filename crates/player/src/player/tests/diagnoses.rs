@@ -1,10 +1,6 @@
 //! Captions and the stage name the same causes as the console.
 
-use windtunnel_engine::world::{World, scenes};
-
-use super::actions::{outlook, player, run};
-use super::failover::{pass, type_lines};
-use crate::Player;
+use super::*;
 
 #[test]
 fn the_line_below_the_caption_has_the_diagnosis_of_the_console() {
@@ -24,11 +20,11 @@ fn the_line_below_the_caption_has_the_diagnosis_of_the_console() {
         ],
     ];
     for lines in sessions {
-        let mut player = player();
-        let captions = run(&mut player, lines);
+        let mut player = open_scene("one-order");
+        let captions = player.run(lines);
         let (_, found) = player.playback.console_diagnosis().expect(lines[0]);
         let why = format!("Why: {}", found.plain_text());
-        assert_eq!(outlook(&mut player), why, "{captions:#?}");
+        assert_eq!(player.outlook(), why, "{captions:#?}");
     }
 }
 
@@ -38,7 +34,7 @@ fn only_the_region_that_is_cut_off_says_so() {
     pass(&mut world, 5);
     type_lines(&mut world, &["fault cut eu-west analytics"]);
     pass(&mut world, 4);
-    for region in &Player::new(world).view_model().stage.clusters {
+    for region in &Player::new(world).stage().clusters {
         let said = if region.name.text == "eu-west" { "cut off" } else { "nothing from eu-west" };
         assert!(region.a11y.contains(said), "{}", region.a11y);
     }
@@ -46,7 +42,7 @@ fn only_the_region_that_is_cut_off_says_so() {
 
 #[test]
 fn the_reason_for_a_silent_failure_outlasts_the_rest_of_its_block() {
-    let mut player = player();
+    let mut player = open_scene("one-order");
     player.type_text(
         "nats s add LOG --subjects log --max-msgs 1 --discard new --defaults
          nats pub log a; nats pub log b
@@ -63,7 +59,7 @@ fn the_reason_for_a_silent_failure_outlasts_the_rest_of_its_block() {
 #[test]
 fn no_sample_message_is_offered_for_a_misspelt_filter() {
     for (filter, offers) in [("orders.paied", 0), ("orders.packed", 1)] {
-        let mut player = player();
+        let mut player = open_scene("one-order");
         player.type_text(&format!(
             "pub -J orders.paid a; c add ORDERS w --pull --filter {filter} --defaults"
         ));

@@ -1,33 +1,11 @@
 //! Applications move between regions, and the page tells what a failover has cost.
 
 use windtunnel_engine::client::{Call, Draft};
-use windtunnel_engine::world::ClusterId;
-use windtunnel_engine::world::results::Count;
 use windtunnel_engine::world::scenes::two_regions;
-use windtunnel_view::Entity;
 use windtunnel_view::model::{Section, Sign};
 use windtunnel_view::panels::inspect;
 
-use super::actions::{assert_captions_end_with, run};
 use super::*;
-
-/// Types lines, and lets a second pass after each.
-pub(super) fn type_lines(world: &mut World, lines: &[&str]) {
-    for line in lines {
-        let mut session = windtunnel_console::Session::new("cli");
-        for input in session.enter(line, world) {
-            world.try_apply_input(&input).expect(line);
-        }
-        session.run(world, Span::secs(20));
-        let output = session.render(session.entries().last().unwrap(), world);
-        assert_ne!(output.state, windtunnel_console::CommandState::Failed, "{line}: {output:?}");
-        pass(world, 1);
-    }
-}
-
-pub(super) fn pass(world: &mut World, seconds: u64) {
-    world.run_until(world.now() + Span::secs(seconds));
-}
 
 /// Returns the scene of two regions with a single server in each, which is quick.
 fn small_two_regions() -> World {
@@ -57,12 +35,12 @@ fn failover_counts(world: &World) -> [u64; 4] {
 
 /// Returns the marked sequences of each stream on the stage.
 fn marked_sequences(world: &World) -> Vec<Vec<u64>> {
-    let stage = Player::new(world.clone()).view_model().stage;
-    let seqs = |stream_row: &windtunnel_view::model::StreamRow| {
+    let stage = Player::new(world.clone()).stage();
+    let seqs = |row: &StreamRow| {
         let mut seqs: Vec<u64> =
-            stream_row.cells.iter().filter(|cell| cell.differs).map(|cell| cell.seq).collect();
+            row.cells.iter().filter(|cell| cell.differs).map(|cell| cell.seq).collect();
         seqs.sort_unstable();
-        assert_eq!(stream_row.a11y.contains(" differ"), !seqs.is_empty(), "{}", stream_row.a11y);
+        assert_eq!(row.a11y.contains(" differ"), !seqs.is_empty(), "{}", row.a11y);
         assert!(seqs.is_empty() || stage.legend.signs.contains(&Sign::Differs));
         seqs
     };
@@ -99,18 +77,15 @@ fn promoted(finished: u64) -> World {
 #[test]
 fn an_app_of_a_dark_region_is_moved_by_pointing() {
     let mut player = Player::new(small_two_regions());
-    let captions = run(&mut player, &["fault dark us-east"]);
+    let captions = player.run(&["fault dark us-east"]);
     assert!(captions[0].0.contains("crash"), "{captions:?}");
     let checkout = player.world().process("checkout").unwrap();
-    let app = Entity::App(checkout);
-    let actions = player.playback.menu_actions(&app);
-    let (_, action) = actions.iter().find(|(label, _)| label.starts_with("Move")).unwrap();
-    let line = player.playback.form(*action, &app).unwrap().line();
+    let line = player.open_form(&Entity::App(checkout), "Move to another region", &[]).line();
     assert_eq!(line, "app move checkout eu-west");
-    let captions = run(&mut player, &[&line]);
+    let captions = player.run(&[&line]);
     assert_eq!(captions[0].0, "checkout moves to eu-west.");
     assert_eq!(server(player.world(), "checkout"), Some("eu-west/n1"));
-    let stage = player.view_model().stage;
+    let stage = player.stage();
     let pill = stage.apps.iter().find(|pill| pill.process == checkout).unwrap();
     let [old, new] = [0, 1].map(|n| stage.clusters[n].rect.centre().distance(pill.rect.centre()));
     assert!(new < old, "it is drawn with its new cluster");
@@ -166,7 +141,7 @@ fn a_fallback_behind_a_cut_is_out_of_reach_until_the_app_moves_there() {
 #[test]
 fn orders_are_marked_as_left_behind_until_they_are_recovered() {
     let left_behind = |world: &World| -> Vec<u64> {
-        let stage = Player::new(world.clone()).view_model().stage;
+        let stage = Player::new(world.clone()).stage();
         true_picture::check_cells_and_badges(world, &stage).unwrap();
         let cells = stage.stream_rows.iter().flat_map(|row| &row.cells);
         cells.filter(|cell| cell.harm == Some(Count::LeftBehind)).map(|cell| cell.seq).collect()
@@ -217,7 +192,7 @@ fn marks_and_counts_follow_fencing_recovering_and_failing_back() {
     let mut world = promoted(5);
     type_lines(&mut world, &["web> nats pub -J orders.new eu-{{Count}} --count 2"]);
     let mut player = Player::new(world.clone());
-    let captions = run(&mut player, &["fault restart us-east"]);
+    let captions = player.run(&["fault restart us-east"]);
     assert_captions_end_with(&captions[..1].to_vec(), &["It diverges from"]);
 
     type_lines(&mut world, &["fault heal all"]);
@@ -225,7 +200,7 @@ fn marks_and_counts_follow_fencing_recovering_and_failing_back() {
     type_lines(&mut world, &["checkout> nats pub -J orders.new both"]);
     assert_eq!(marked_sequences(&world), [[4, 5], [4, 5]], "both have stored the same message 6");
     assert_eq!(failover_counts(&world), [2, 2, 0, 0]);
-    let fourth = Entity::Message { cluster: ClusterId(1), stream: "ORDERS".into(), seq: 4 };
+    let fourth = Entity::Message { cluster: EU, stream: "ORDERS".into(), seq: 4 };
     let sections = &inspect::inspect(&world, &fourth, 50, &[]).unwrap().tabs[0].sections;
     assert!(matches!(sections[0], Section::Note(_)));
     let sides = format!("{:?}", sections[1]);
@@ -240,10 +215,8 @@ fn marks_and_counts_follow_fencing_recovering_and_failing_back() {
     let source = r#"'{"name":"ORDERS","domain":"us-east","opt_start_seq":4}'"#;
     type_lines(&mut world, &[&format!("web> nats stream edit ORDERS --source {source} -f")]);
     pass(&mut world, 2);
-    assert_eq!(
-        (failover_counts(&world), marked_sequences(&world)),
-        ([0, 2, 0, 0], vec![vec![4, 5]; 2])
-    );
+    assert_eq!(failover_counts(&world), [0, 2, 0, 0]);
+    assert_eq!(marked_sequences(&world), [[4, 5]; 2]);
     assert_eq!(world.duplicates()[0].seqs, [6, 9]);
 
     type_lines(
@@ -258,10 +231,7 @@ fn marks_and_counts_follow_fencing_recovering_and_failing_back() {
             "web> nats stream rm ORDERS -f",
         ],
     );
-    assert_eq!(
-        world.stream(ClusterId(0), "ORDERS").unwrap().best().unwrap().stream.store().last_seq(),
-        10
-    );
+    assert_eq!(store_of(&world, US, "ORDERS").last_seq(), 10);
     assert_eq!((failover_counts(&world), marked_sequences(&world)), ([0; 4], vec![vec![]]));
     let results = world.results();
     assert_eq!([Count::Lost, Count::StoredTwice].map(|count| results.count(count)), [0, 1]);
@@ -286,10 +256,8 @@ fn the_revisions_of_a_promoted_bucket_are_marked() {
             "web> nats kv put config host c",
         ],
     );
-    assert_eq!(
-        (failover_counts(&world), marked_sequences(&world)),
-        ([1, 1, 0, 0], vec![vec![2]; 2])
-    );
+    assert_eq!(failover_counts(&world), [1, 1, 0, 0]);
+    assert_eq!(marked_sequences(&world), [[2]; 2]);
 }
 
 #[test]

@@ -1,14 +1,10 @@
 //! Playgrounds as figures: the picture stays in its box, and only the controls that apply are offered.
 
-use std::sync::Arc;
-
-use windtunnel_lesson::{Lesson, playground};
-use windtunnel_view::LayoutHints;
+use windtunnel_lesson::playground;
 use windtunnel_view::shapes::topology;
 
-use super::actions::watch_seconds;
-use super::legibility::{assert_no_findings, crossings, illegible};
-use super::playgrounds::{choose, lesson, open, press};
+use super::legibility::{assert_no_findings, crossings, illegible, resized};
+use super::playgrounds::{choose, press};
 use super::random_controls::Visitor;
 use super::true_picture::check_stage;
 use super::*;
@@ -19,19 +15,12 @@ const PRESSES: usize = 8;
 const PHONE_WIDTH: f64 = 358.0;
 
 fn draw(player: &mut Player, width: f64, height: f64) -> ViewModel {
-    let hints = LayoutHints {
-        width,
-        height,
-        diagram_width: 0.0,
-        is_figure: true,
-        ..LayoutHints::default()
-    };
-    player.dispatch(PlayerCommand::SetHints(hints));
-    player.view_model()
+    player.view.hints.is_figure = true;
+    resized(player, (width, height))
 }
 
 fn figure(name: &str) -> Player {
-    let mut player = open(name);
+    let mut player = open_playground(name);
     let height = player.figure_height(640.0);
     draw(&mut player, 640.0, height);
     player
@@ -101,7 +90,7 @@ fn every_figure_stays_legible_and_true_at_all_widths() {
 
 #[test]
 fn every_flow_of_the_whole_picture_fits_a_phone() {
-    let mut player = open("whole-picture");
+    let mut player = open_playground("whole-picture");
     let height = player.figure_height(PHONE_WIDTH);
     assert!(height < 750.0, "{height}");
     for flow in ["Orders", "Config", "Assets", "Tasks", "All"] {
@@ -112,8 +101,8 @@ fn every_flow_of_the_whole_picture_fits_a_phone() {
 
 #[test]
 fn a_box_that_is_too_low_has_the_whole_picture() {
-    assert_no_findings(findings(&mut open("mirror"), 600.0, 190.0));
-    let stage = draw(&mut open("sources"), 600.0, 150.0).stage;
+    assert_no_findings(findings(&mut open_playground("mirror"), 600.0, 190.0));
+    let stage = draw(&mut open_playground("sources"), 600.0, 150.0).stage;
     assert!(stage.clusters.iter().all(|cluster| stage.window.contains(&cluster.rect)));
     assert_eq!((stage.window.w / stage.window.h).round(), 4.0);
 }
@@ -127,14 +116,13 @@ fn a_stream_with_a_writer_and_a_reader_is_low_and_has_no_frame() {
              nats consumer add ORDERS billing --pull --defaults\n---\nText.\n```controls\nbutton: Go\n\
              do: shop> nats pub -J orders tea\ndo: biller> nats consumer next ORDERS billing\n```\n"
         );
-        let mut player =
-            Player::for_lesson(Arc::new(Lesson::parse("a.md", &text).unwrap())).unwrap();
+        let mut player = open_lesson(&parse_lesson(&text));
         let height = player.figure_height(640.0);
         assert!(height <= 258.0);
         press(&mut player, "Go", &[]);
-        watch_seconds(&mut player, 3);
+        player.watch_seconds(3);
         assert_no_findings(findings(&mut player, 640.0, height));
-        let stage = player.view_model().stage;
+        let stage = player.stage();
         assert!(stage.apps.iter().all(|app| app.rect.h >= 44.0), "cards keep their second line");
         let svg: String = topology(&stage, "", "").iter().map(ToString::to_string).collect();
         for absent in ["cluster__panel", "server__hex", "data-fold", "tabindex"] {
@@ -146,7 +134,9 @@ fn a_stream_with_a_writer_and_a_reader_is_low_and_has_no_frame() {
 #[test]
 fn main_controls_bring_their_fields_and_choices_and_alternatives_share_a_place() {
     let places = |name: &str| -> Vec<String> {
-        let controls = Arc::clone(lesson(name).playground_controls().unwrap());
+        let controls = Arc::clone(
+            read_lesson(&format!("playgrounds/{name}.md")).playground_controls().unwrap(),
+        );
         controls.figure_places().iter().map(|place| controls.all[place[0]].label.clone()).collect()
     };
     assert_eq!(places("objects"), ["Name", "Size", "Chunk size", "Put", "Get"]);
@@ -173,6 +163,6 @@ fn pause_is_offered_only_while_an_app_runs_by_itself() {
     player.dispatch(PlayerCommand::Toggle);
     assert!(player.view_model().playback.can_pause, "it has become Play");
     press(&mut player, "Tasks per second", &[("rate", "0")]);
-    watch_seconds(&mut player, 2);
+    player.watch_seconds(2);
     assert!(!player.view_model().playback.can_pause);
 }

@@ -1,13 +1,11 @@
 //! A super-cluster from its first moment: its lines on the wire, its diagram, and a stream that moves.
 
 use windtunnel_engine::kernel::LinkSpec;
-use windtunnel_engine::world::{ClientSpec, ClusterId, Role, Topology, scenes};
-use windtunnel_view::LayoutHints;
+use windtunnel_engine::world::{ClientSpec, Role, Topology};
 use windtunnel_view::base::names::Names;
 use windtunnel_view::events::wire;
 use windtunnel_view::query::flow::{Flow, FlowState};
 
-use super::growth::run;
 use super::*;
 
 /// Returns the clusters us and eu with a server and a console each, and the stream S in eu.
@@ -18,14 +16,14 @@ fn two_clusters() -> Player {
     topology.clients.push(ClientSpec::new("cli", "us", Role::Console));
     topology.clients.push(ClientSpec::new("cli-eu", "eu", Role::Console));
     let mut player = Player::new(World::new(topology).unwrap());
-    run(&mut player, "cli-eu> nats stream add S --subjects s --defaults");
+    player.run_ok("cli-eu> nats stream add S --subjects s --defaults");
     player
 }
 
 /// Runs a line, and returns the lines of the global account that cross a gateway meanwhile.
 fn on_gateways(player: &mut Player, line: &str) -> Vec<String> {
     let first = windtunnel_engine::kernel::EventId(player.world().sim().trace().len());
-    run(player, line);
+    player.run_ok(line);
     let names = Names::new(player.world());
     let lines = names.trace().since(first).filter_map(|event| wire::line(names, event, false));
     let lines = lines.filter(|line| line.link == Some("gateway") && line.rest.starts_with("$G"));
@@ -52,8 +50,7 @@ fn a_reply_subject_has_the_gateway_prefix_while_its_subscription_is_new() {
     assert!(lines.iter().any(|line| line.starts_with("RS+ $G _INBOX.")), "{lines:#?}");
     assert!(lines.iter().any(|line| line.starts_with(&format!("RMSG $G {reply} "))), "{lines:#?}");
 
-    player.dispatch(PlayerCommand::SeekTime(player.world().now() + Span::secs(3)));
-    finish_work(&mut player);
+    player.wait(3);
     let lines = on_gateways(&mut player, "nats pub -J s b");
     assert!(lines.iter().any(|line| line.starts_with("RMSG $G s _INBOX.")), "{lines:#?}");
     assert!(lines.iter().all(|line| !line.contains("_GR_")), "{lines:#?}");
@@ -64,7 +61,7 @@ fn the_diagram_names_a_hop_over_a_gateway() {
     let mut player = two_clusters();
     let hints = LayoutHints { diagram_width: 1200.0, diagram_height: 400.0, ..player.view.hints() };
     player.dispatch(PlayerCommand::SetHints(hints));
-    run(&mut player, "nats pub -J s a");
+    player.run_ok("nats pub -J s a");
     let diagram = player.view_model().diagram;
     let labels: Vec<_> = diagram.arrows.iter().filter_map(|arrow| arrow.label.as_ref()).collect();
     assert!(labels.iter().any(|label| label.text.starts_with("gateway: ")), "{labels:#?}");
@@ -74,20 +71,11 @@ fn the_diagram_names_a_hop_over_a_gateway() {
 fn a_stream_has_a_badge_while_it_moves_to_another_cluster() {
     let mut player = two_clusters();
     player.enter("nats stream edit S --cluster us -f");
-    let mut badges: Vec<Option<String>> = Vec::new();
+    let mut badges = Vec::new();
     while player.tick(250.0) {
-        let stage = player.view_model().stage;
-        badges.extend(
-            stage
-                .stream_rows
-                .iter()
-                .map(|stream_row| Some(stream_row.badge.as_ref()?.label.text.clone())),
-        );
+        badges.extend(player.stream_row("S").badge.map(|badge| badge.label.text));
     }
-    badges.dedup();
-    assert!(badges.contains(&Some("moving to us".to_owned())), "{badges:?}");
-    assert!(
-        player.view_model().stage.stream_rows.iter().all(|stream_row| stream_row.badge.is_none())
-    );
+    assert!(badges.contains(&"moving to us".to_owned()), "{badges:?}");
+    assert_eq!(player.stream_row("S").badge, None);
     assert_eq!(player.world().stream(ClusterId(0), "S").unwrap().cluster, ClusterId(0));
 }

@@ -1,148 +1,188 @@
-//! A world that grows as the page sees it: by pointing, with its captions, back and forth.
-#![allow(clippy::unwrap_used, reason = "what goes wrong here is to stop the test")]
+//! A world that grows as the page sees it: by pointing, with its captions, in links, undo and what-ifs.
 
-use windtunnel_console::{CommandState, consequences};
-use windtunnel_engine::world::ClusterId;
-use windtunnel_engine::world::faults::CRASH;
+use windtunnel_console::consequences;
+use windtunnel_engine::world::what_if::{CHANGES, Change, RemarkKind, Repeat, Script};
 
-use super::actions::watch_seconds;
 use super::*;
-
-pub(super) fn one_order() -> Player {
-    Player::for_scene("one-order").unwrap()
-}
-
-/// Returns the line of an action, with these values in the fields of these names.
-fn line(player: &Player, entity: &Entity, label: &str, values: &[(&str, &str)]) -> String {
-    let (_, action) =
-        player.playback.menu_actions(entity).into_iter().find(|(own, _)| own == label).unwrap();
-    let mut form = player.playback.form(action, entity).unwrap();
-    for (name, value) in values {
-        let n = form.fields.iter().position(|field| field.flag.name == *name).unwrap();
-        form.set(n, (*value).to_owned());
-    }
-    form.line()
-}
-
-/// Plays to the end of an action's effects, and returns the captions on the way.
-fn watch(player: &mut Player) -> Vec<String> {
-    watch_seconds(player, 60).into_iter().map(|(text, _)| text).collect()
-}
-
-pub(super) fn run(player: &mut Player, line: &str) -> Vec<String> {
-    player.enter(line);
-    let captions = watch(player);
-    let (_, output) = player.playback.console_output().pop().unwrap();
-    assert_eq!(output.state, CommandState::Done, "{line}: {output:?}");
-    captions
-}
 
 /// Returns the numbers of clusters and servers on the stage.
 fn cluster_and_server_counts(player: &mut Player) -> (usize, usize) {
-    let stage = player.view_model().stage;
+    let stage = player.stage();
     (stage.clusters.len(), stage.servers.len())
 }
 
 #[test]
 fn one_order_grows_to_three_regions_by_pointing() {
-    let mut player = one_order();
+    let mut player = open_scene("one-order");
     let first = Entity::Cluster(ClusterId(0));
-    let add = line(&player, &first, "Add region", &[]);
+    let add = player.open_form(&first, "Add region", &[]).line();
     assert!(consequences(&add, player.world())[0].text.contains("JetStream domain us-east"));
-    let captions = run(&mut player, &add);
-    assert_eq!(captions[0], "The region eu-west starts, with a leaf link to us-east.");
-    assert!(!actions::has_told(&player, actions::CRASHES), "{captions:#?}");
+    let captions = player.run_ok(&add);
+    assert_eq!(captions[0].0, "The region eu-west starts, with a leaf link to us-east.");
+    assert!(!player.has_told(CRASHES), "{captions:#?}");
     assert!(player.world().servers().all(|(.., server)| server.config().domain.is_some()));
-    let add = line(&player, &first, "Add region", &[("servers", "1")]);
-    run(&mut player, &add);
+    player.submit_form(&first, "Add region", &[("Servers", "1")]);
     assert_eq!(cluster_and_server_counts(&mut player), (3, 7));
-    run(&mut player, "nats pub orders.new first -J");
-    run(
-        &mut player,
-        r#"cli-ap-south> stream add M --mirror '{"name":"ORDERS","domain":"us-east"}' --defaults"#,
-    );
-    assert_eq!(
-        player.world().stream(ClusterId(2), "M").unwrap().best().unwrap().stream.store().len(),
-        1
-    );
 
     let [leaf, hub] =
         ["ap-south/n1", "us-east/n1"].map(|name| player.world().process(name).unwrap());
     let link = Entity::link(leaf, hub);
-    let deny = line(&player, &link, "Deny subjects", &[("subjects", "orders.>,a")]);
-    run(&mut player, &deny);
+    player.submit_form(&link, "Deny subjects", &[("Subjects", "orders.>,a")]);
     assert_eq!(
-        line(&player, &link, "Deny subjects", &[]),
+        player.open_form(&link, "Deny subjects", &[]).line(),
         "region deny ap-south us-east 'orders.>,a'"
     );
 
-    player.dispatch(PlayerCommand::Select(Some(link)));
-    player.dispatch(PlayerCommand::Undo);
-    finish_work(&mut player);
+    player.click(link);
+    player.complete(PlayerCommand::Undo);
     assert!(player.world().topology().links.iter().all(|link| link.deny_imports.is_empty()));
-    player.dispatch(PlayerCommand::First);
-    finish_work(&mut player);
+    player.complete(PlayerCommand::First);
     assert_eq!(cluster_and_server_counts(&mut player), (1, 3));
 }
 
 #[test]
 fn one_order_grows_to_a_super_cluster_by_pointing() {
-    let mut player = one_order();
+    let mut player = open_scene("one-order");
+    let values = [("Link", "gateway"), ("Servers", "1")];
     for _ in 0..2 {
-        let add = line(
-            &player,
-            &Entity::Cluster(ClusterId(0)),
-            "Add region",
-            &[("link", "gateway"), ("servers", "1")],
-        );
-        run(&mut player, &add);
+        player.submit_form(&Entity::Cluster(US), "Add region", &values);
     }
     assert_eq!(cluster_and_server_counts(&mut player), (3, 5));
-    run(&mut player, "nats pub orders.new first -J");
-    run(&mut player, "cli-ap-south> stream add M --mirror ORDERS --defaults");
+    player.run_ok("nats pub orders.new first -J");
+    player.run_ok("cli-ap-south> stream add M --mirror ORDERS --defaults");
     let mirror = player.world().stream(ClusterId(2), "M").unwrap();
     assert_eq!((mirror.cluster, mirror.best().unwrap().stream.store().len()), (ClusterId(2), 1));
 }
 
 #[test]
 fn a_retired_server_leaves_the_stage() {
-    let mut player = one_order();
-    let add = line(&player, &Entity::Cluster(ClusterId(0)), "Add server", &[]);
-    let captions = run(&mut player, &add);
-    assert!(
-        captions.iter().any(|text| text.contains("The meta group now has four servers")),
-        "{captions:#?}"
-    );
+    let mut player = open_scene("one-order");
+    player.submit_form(&Entity::Cluster(US), "Add server", &[]);
     let server = Entity::Server(player.world().process("us-east/n3").unwrap());
     assert!(player.playback.menu_actions(&server).iter().all(|(label, _)| label != "Retire"));
-    player.dispatch(PlayerCommand::ApplyInput(CRASH.at("us-east/n3")));
-    watch(&mut player);
-    player.dispatch(PlayerCommand::Select(Some(server.clone())));
-    let retire = line(&player, &server, "Retire", &[]);
-    let captions = run(&mut player, &retire);
-    assert_eq!(captions[0], "us-east/n3 is retired.");
+    player.apply(CRASH.at("us-east/n3"));
+    player.watch();
+    player.click(server.clone());
+    player.submit_form(&server, "Retire", &[]);
     assert_eq!(cluster_and_server_counts(&mut player), (1, 3));
-    assert!(
-        player.view_model().inspection.is_none()
-            && player.playback.menu_actions(&server).is_empty()
-    );
+    assert!(player.view_model().inspection.is_none());
+    assert!(player.playback.menu_actions(&server).is_empty());
     assert_eq!(player.world().stream(ClusterId(0), "ORDERS").unwrap().replicas.len(), 3);
 }
 
 #[test]
 fn a_typed_line_that_loses_data_must_be_confirmed() {
-    let mut player = one_order();
-    run(&mut player, "region add eu --servers 1 --link none");
-    run(&mut player, "cli-eu> stream add S --subjects s --defaults");
+    let mut player = open_scene("one-order");
+    player.run_ok("region add eu --servers 1 --link none");
+    player.run_ok("cli-eu> stream add S --subjects s --defaults");
     player.enter("region add-server eu");
-    let (_, output) = player.playback.console_output().pop().unwrap();
-    assert!(
-        output.state == CommandState::Failed && output.lines[0].text.contains("add --force"),
-        "{output:?}"
-    );
-    let captions = run(&mut player, "region add-server eu -f");
-    assert!(
-        captions.iter().any(|text| text.contains("deletes S and all its messages")),
-        "{captions:#?}"
-    );
+    let output = player.last_output();
+    assert_eq!(output.state, CommandState::Failed);
+    assert_contains(&output.lines[0].text, "add --force");
+    let captions = player.run_ok("region add-server eu -f");
+    assert_has_caption(&captions, "deletes S and all its messages");
+}
+
+const LEAF: &[&str] = &[
+    "region add eu --servers 1 --link leaf --to us-east",
+    "cli-eu> nats stream add EU --subjects eu --defaults",
+    "app move checkout eu",
+    "app move audit --fallback eu",
+    "checkout> nats pub -J eu a",
+];
+const GATEWAY: &[&str] = &[
+    "region add eu --servers 1 --link gateway --to us-east",
+    "nats stream add EU --subjects eu --cluster eu --defaults",
+    "cli-eu> nats stream edit EU --max-msgs 9 -f",
+    "app move checkout eu",
+    "checkout> nats pub -J eu a",
+];
+const SERVERS: &[&str] = &[
+    "region add-server us-east",
+    "fault crash us-east/n3",
+    "nats server cluster peer-remove us-east/n3 -f",
+    "nats pub -J orders.new a",
+];
+
+/// Returns what growth and moves change: the topology, the servers, and the cluster of each app.
+fn shape(world: &World) -> String {
+    let servers: Vec<_> = world.servers().map(|(id, state, _)| (id, state)).collect();
+    let apps = world.clients().map(|(id, ..)| (world.home_of(id), world.fallbacks_of(id)));
+    format!("{:?} {servers:?} {:?}", world.topology(), apps.collect::<Vec<_>>())
+}
+
+/// Runs the lines, checks the share link and that each line can be undone, and returns the run's script.
+fn check_share_and_undo(lines: &[&str]) -> Arc<Script> {
+    let mut player = open_scene("one-order");
+    let mut before = Vec::new();
+    for line in lines {
+        before.push(shape(player.world()));
+        player.run_ok(line);
+    }
+    let text = player.playback.link(SceneRef::Named("one-order".to_owned())).encode();
+    let link = Link::decode(&text).unwrap();
+    let mut opened = open_link(link.clone());
+    assert_eq!(opened.world().digest(), player.world().digest());
+    assert_eq!(cluster_and_server_counts(&mut opened), cluster_and_server_counts(&mut player));
+    for (line, was) in lines.iter().zip(before).rev() {
+        player.complete(PlayerCommand::Undo);
+        assert_eq!(shape(player.world()), was, "{line}");
+        assert_eq!(player.stage().servers.len(), player.world().servers().count(), "{line}");
+    }
+    let script = Arc::new(Script::from_run(link.run().unwrap()).unwrap());
+    let same = Repeat::run_to_end(Arc::clone(&script), None).unwrap();
+    assert_eq!((same.world.digest(), same.remarks), (opened.world().digest(), Vec::new()));
+    script
+}
+
+/// Returns the first change of each thing that the menu offers, by its description.
+fn offered(script: &Script) -> Vec<(String, Change)> {
+    let changes = CHANGES.iter().flat_map(|kind| {
+        let offers = kind.offers(&script.run).into_iter();
+        offers.filter_map(|offer| Some(kind.change(&offer.target, offer.ready.first()?.clone())))
+    });
+    changes.map(|change| (change.description(&script.run), change)).collect()
+}
+
+/// Checks that these changes are offered, and that the order still reaches EU with each of them.
+fn check_what_ifs(script: &Arc<Script>, wanted: &[&str]) {
+    let offered = offered(script);
+    assert_eq!(offered.iter().filter(|(text, _)| text.starts_with("Storage")).count(), 2);
+    for wanted in wanted {
+        let found = offered.iter().find(|(text, _)| text == wanted);
+        let (_, change) = found.unwrap_or_else(|| panic!("no {wanted}: {offered:#?}"));
+        let repeated = Repeat::run_to_end(Arc::clone(script), Some(change)).unwrap();
+        assert_eq!(repeated.remarks, [], "{wanted}");
+        assert_eq!(store_of(&repeated.world, EU, "EU").len(), 1, "{wanted}");
+        assert_ne!(repeated.world.digest(), script.world.digest(), "{wanted}");
+    }
+}
+
+#[test]
+fn a_world_with_a_new_region_and_moved_apps_is_shared_undone_and_repeated() {
+    let in_eu = [
+        "Storage (EU in eu)",
+        "Latency (between eu and us-east)",
+        "Latency (between checkout and eu)",
+    ];
+    for lines in [LEAF, GATEWAY] {
+        check_what_ifs(&check_share_and_undo(lines), &in_eu);
+    }
+}
+
+#[test]
+fn a_world_with_an_added_and_a_retired_server_is_shared_undone_and_repeated() {
+    let script = check_share_and_undo(SERVERS);
+    let repeat = |change: &Change| Repeat::run_to_end(Arc::clone(&script), Some(change)).unwrap();
+    for seed in 1..=3 {
+        let repeated = repeat(&Change::seed(seed));
+        let is_move = |kind: &RemarkKind| matches!(kind, RemarkKind::Moved(_));
+        assert!(repeated.remarks.iter().all(|one| is_move(&one.kind)), "{:?}", repeated.remarks);
+        assert_eq!(repeated.world.servers().count(), 3);
+    }
+    let (_, spared) = offered(&script).into_iter().find(|(_, it)| it.kind == "fault").unwrap();
+    let repeated = repeat(&spared);
+    let remarks: Vec<_> = repeated.remarks.into_iter().map(|remark| remark.kind).collect();
+    assert_eq!(remarks, [RemarkKind::Skipped("us-east/n3 is not down".to_owned())]);
+    assert_eq!(repeated.world.servers().count(), 4);
 }

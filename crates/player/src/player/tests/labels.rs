@@ -1,42 +1,26 @@
 //! No label covers another, and nothing covers a label: in a scene and in lessons, on large and small stages.
 
-use std::sync::Arc;
-
-use windtunnel_engine::world::ClusterId;
-use windtunnel_lesson::Lesson;
-use windtunnel_view::LayoutHints;
-use windtunnel_view::model::lesson::{LessonItem, NextStep};
-use windtunnel_view::model::{AppPill, Pill, Stage};
-
 use super::*;
-use crate::LessonCommand;
 
 #[test]
 fn no_label_runs_over_another_at_any_hop_and_size() {
     for (width, height) in [(792.0, 500.0), (820.0, 360.0), (360.0, 420.0), (1280.0, 640.0)] {
-        let mut player = Player::for_scene("one-order").unwrap();
-        player.dispatch(PlayerCommand::SetReducedMotion(true));
-        let hints = LayoutHints { width, height, ..LayoutHints::default() };
-        player.dispatch(PlayerCommand::SetHints(hints));
-        let checkout = player.world().process("checkout").unwrap();
-        player.dispatch(PlayerCommand::Publish(checkout));
+        let mut player = open_still("one-order");
+        player.resize(width, height);
+        player.publish("checkout");
         for hop in 0..40 {
             let model = player.view_model();
             let case = format!("{width} x {height}, hop {hop}");
             assert_eq!(model.stage.bounds, model.stage.window, "{case}");
             assert_legible(&model, &case);
-            player.dispatch(PlayerCommand::HopForward);
-            while matches!(player.runner.mode, Mode::Run(_)) {
-                player.tick(16.0);
-            }
+            player.play_out(PlayerCommand::HopForward);
         }
     }
 }
 
 #[test]
 fn the_rows_show_the_stream_of_the_last_action_or_the_selected_one() {
-    let mut player = Player::for_scene("one-order").unwrap();
-    player.dispatch(PlayerCommand::SetReducedMotion(true));
+    let mut player = open_still("one-order");
     let in_rows = |player: &mut Player| {
         let model = player.view_model();
         assert_legible(&model, "with rows");
@@ -46,15 +30,12 @@ fn the_rows_show_the_stream_of_the_last_action_or_the_selected_one() {
         stream.stream_name().to_owned()
     };
     assert_eq!(in_rows(&mut player), "ORDERS");
-    player.enter("nats stream add PARCELS");
-    while player.tick(250.0) {}
+    player.play_line("nats stream add PARCELS");
     for (width, height) in [(792.0, 500.0), (820.0, 360.0), (360.0, 420.0), (1280.0, 640.0)] {
-        let hints = LayoutHints { width, height, ..LayoutHints::default() };
-        player.dispatch(PlayerCommand::SetHints(hints));
+        player.resize(width, height);
         assert_eq!(in_rows(&mut player), "PARCELS", "{width} x {height}");
     }
-    let stream = Entity::Stream { cluster: ClusterId(0), name: "ORDERS".into() };
-    player.dispatch(PlayerCommand::Select(Some(stream)));
+    player.click(stream_in(US, "ORDERS"));
     assert_eq!(in_rows(&mut player), "ORDERS");
 }
 
@@ -67,15 +48,9 @@ const PHONE: (f64, f64) = (358.0, 236.0);
 
 #[test]
 fn no_label_is_covered_in_lessons_on_a_phone() {
-    for text in [
-        include_str!("../../../../../lessons/a-worker-dies.md"),
-        include_str!("../../../../../lessons/ttl-and-service-discovery.md"),
-    ] {
-        let lesson = Arc::new(Lesson::parse("test.md", text).unwrap());
-        let mut player = Player::for_lesson(lesson).unwrap();
-        let (width, height) = PHONE;
-        let hints = LayoutHints { width, height, ..LayoutHints::default() };
-        player.dispatch(PlayerCommand::SetHints(hints));
+    for file in ["lessons/a-worker-dies.md", "lessons/ttl-and-service-discovery.md"] {
+        let mut player = open_lesson(&read_lesson(file));
+        player.resize(PHONE.0, PHONE.1);
         let mut marks = 0;
         loop {
             while player.tick(250.0) {
@@ -84,18 +59,7 @@ fn no_label_is_covered_in_lessons_on_a_phone() {
                 assert_legible(&model, &case);
                 marks += check_marks_uncovered(&model.stage, &case);
             }
-            let panel = player.view_model().lesson.unwrap();
-            let question = panel.items.iter().rev().find_map(|item| match item {
-                LessonItem::Ask(ask) => Some(ask.item),
-                _ => None,
-            });
-            let command = match panel.next {
-                NextStep::Choose => LessonCommand::Choose(question.unwrap(), Some(0)),
-                NextStep::Do => LessonCommand::DoIt,
-                NextStep::Next => LessonCommand::Next,
-                NextStep::End => break,
-                NextStep::Engine => panic!("it rests without a reason"),
-            };
+            let Some(command) = legibility::next_command(&player) else { break };
             player.dispatch(PlayerCommand::Lesson(command));
         }
         assert!(marks > 0, "an app was down");
@@ -104,17 +68,11 @@ fn no_label_is_covered_in_lessons_on_a_phone() {
 
 /// Checks that no app covers the plate of another one. Returns the number of plates.
 fn check_marks_uncovered(stage: &Stage, case: &str) -> usize {
-    let marked = stage.apps.iter().filter_map(|app| Some((app, app.mark.as_ref()?)));
-    let check = |(app, mark): (&AppPill, &Pill)| {
-        for other in stage.apps.iter().filter(|other| other.process != app.process) {
-            assert!(
-                !mark.rect.overlaps(&other.rect),
-                "{case}: {} over {}",
-                other.name.text,
-                mark.label.text
-            );
-        }
+    for app in &stage.apps {
+        let Some(mark) = &app.mark else { continue };
+        let mut others = stage.apps.iter().filter(|other| other.process != app.process);
+        assert_eq!(others.find(|other| mark.rect.overlaps(&other.rect)), None, "{case}");
         assert!(stage.bounds.contains(&mark.rect), "{case}: {:?}", mark.rect);
-    };
-    marked.map(check).count()
+    }
+    stage.apps.iter().flat_map(|app| &app.mark).count()
 }

@@ -1,11 +1,8 @@
 //! The link between two regions: its latency can be seen, and it is cut, healed and named as one.
 
 use windtunnel_engine::kernel::LinkSpec;
-use windtunnel_engine::world::scenes;
-use windtunnel_view::Entity;
 use windtunnel_view::model::{LinkKind, LinkState};
 
-use super::actions::watch;
 use super::*;
 
 const TICK_MS: f64 = 10.0;
@@ -13,13 +10,13 @@ const TICK_MS: f64 = 10.0;
 /// Publishes an order in `two-regions` with this latency. Returns the screen time for which its copy is on
 /// the link, in milliseconds.
 fn crossing_ms(latency: Span) -> f64 {
-    let mut player = Player::new(World::new(scenes::two_regions()).unwrap());
+    let mut player = open_scene("two-regions");
     let spec = LinkSpec::latency(latency);
     let input = Input::Link { a: "eu-west".to_owned(), b: "us-east".to_owned(), spec };
-    player.dispatch(PlayerCommand::ApplyInput(input));
-    watch(&mut player);
-    player.dispatch(PlayerCommand::Publish(player.world().process("checkout").unwrap()));
-    finish_work(&mut player);
+    player.apply(input);
+    player.watch();
+    player.publish("checkout");
+    player.finish_work();
     let mut times = Vec::new();
     while player.runner.is_showing() {
         player.tick(TICK_MS);
@@ -47,17 +44,17 @@ fn a_longer_latency_looks_longer_but_never_takes_much_over_two_seconds() {
 /// Selects the line between the regions, presses its only button, and returns the first caption.
 fn press_on_link(player: &mut Player, label: &str) -> String {
     let entity = drawn_link(player).0;
-    player.dispatch(PlayerCommand::Select(Some(entity)));
+    player.click(entity);
     let inspection = player.view_model().inspection.unwrap();
     assert_eq!(inspection.title, "eu-west – us-east");
     let labels: Vec<&str> = inspection.actions.iter().map(|action| action.label.as_str()).collect();
     assert_eq!(labels, [label]);
-    player.dispatch(PlayerCommand::ApplyInput(inspection.actions[0].input.clone()));
-    watch(player).remove(0).0
+    player.apply(inspection.actions[0].input.clone());
+    player.watch().remove(0).0
 }
 
 fn drawn_link(player: &mut Player) -> (Entity, LinkState) {
-    let stage = player.view_model().stage;
+    let stage = player.stage();
     let lines: Vec<_> = stage.links.iter().filter(|line| line.kind == LinkKind::Leaf).collect();
     assert_eq!(lines.len(), 1);
     (lines[0].entity.clone(), lines[0].state)
@@ -65,7 +62,7 @@ fn drawn_link(player: &mut Player) -> (Entity, LinkState) {
 
 #[test]
 fn the_one_line_between_two_regions_is_cut_healed_and_counted_as_one() {
-    let mut player = Player::new(World::new(scenes::two_regions()).unwrap());
+    let mut player = open_scene("two-regions");
     let caption = press_on_link(&mut player, "Cut");
     assert_eq!(caption, "The link between eu-west and us-east is cut.");
     assert_eq!(drawn_link(&mut player).1, LinkState::Cut);

@@ -1,19 +1,12 @@
 //! Every step of all lessons and demonstrations, all scenes and grown worlds, on the stages of the usual
 //! windows: the subject is in view, labels are apart and in their boxes, and arrows pass around things.
 
-use std::sync::Arc;
-
 use windtunnel_engine::kernel::Rng;
-use windtunnel_engine::world::{ClusterId, scenes};
-use windtunnel_lesson::Lesson;
-use windtunnel_view::LayoutHints;
-use windtunnel_view::model::lesson::{LessonItem, NextStep};
-use windtunnel_view::model::{Label, LinkKind, Path, Pill, Rect, Stage};
+use windtunnel_lesson::WaitReason;
+use windtunnel_view::model::{Label, LinkKind, Path, Pill};
 use windtunnel_view::stage::camera::Camera;
 
-use super::growth::{one_order, run};
 use super::*;
-use crate::LessonCommand;
 
 /// The stage beside a lesson: at 1280x720 alone, with the drawer, presented with a question, and that with
 /// *Results*; at 700x520 and at 358x640, each without and with the drawer; on a phone of 390x844.
@@ -42,43 +35,30 @@ const SCENE_STAGE_SIZES: [(f64, f64); 6] = [
 /// Returns every label of a picture, each with the box that it must stay in.
 pub(crate) fn labels(model: &ViewModel) -> Vec<(&Label, Rect)> {
     let stage = &*model.stage;
-    let mut boxed_labels: Vec<(&Label, Rect)> = Vec::new();
+    let mut labels: Vec<(&Label, Rect)> = Vec::new();
     let mut pills: Vec<&Pill> = Vec::new();
     for cluster in &stage.clusters {
-        boxed_labels.extend(
-            cluster
-                .note
-                .iter()
-                .chain(&cluster.more_streams)
-                .chain([&cluster.name])
-                .map(|it| (it, cluster.rect)),
-        );
+        let words = cluster.note.iter().chain(&cluster.more_streams).chain([&cluster.name]);
+        labels.extend(words.map(|it| (it, cluster.rect)));
         pills.extend(cluster.warning.iter().chain(cluster.more_apps.iter().map(|it| &it.pill)));
     }
     for server in &stage.servers {
-        boxed_labels.push((&server.name, server.rect()));
-        boxed_labels.extend(server.words.iter().map(|it| (it, stage.bounds)));
+        labels.push((&server.name, server.rect()));
+        labels.extend(server.words.iter().map(|it| (it, stage.bounds)));
         pills.extend(&server.mark);
     }
     for app in &stage.apps {
         let words = app.activity.iter().chain(&app.words).chain(countdown_labels(model, app.rect));
-        boxed_labels.extend(words.chain([&app.name]).map(|it| (it, app.rect)));
-        boxed_labels
-            .extend(app.chips.iter().filter_map(|chip| Some((chip.label.as_ref()?, chip.rect))));
+        labels.extend(words.chain([&app.name]).map(|it| (it, app.rect)));
+        labels.extend(app.chips.iter().filter_map(|chip| Some((chip.label.as_ref()?, chip.rect))));
         pills.extend(&app.mark);
     }
     for stream_row in &stage.stream_rows {
         let panel = stage.clusters[cluster_of(&stream_row.entity)].rect;
         let consumers = stream_row.consumers.iter().flat_map(|mark| &mark.labels);
         let switch = stream_row.switch.iter().flat_map(|it| &it.words);
-        boxed_labels.extend(
-            consumers
-                .chain(switch)
-                .chain(&stream_row.kind)
-                .chain(&stream_row.lane_notes)
-                .chain([&stream_row.name])
-                .map(|it| (it, panel)),
-        );
+        let notes = stream_row.kind.iter().chain(&stream_row.lane_notes).chain([&stream_row.name]);
+        labels.extend(consumers.chain(switch).chain(notes).map(|it| (it, panel)));
         let card = stream_row.card.iter().flat_map(|card| {
             card.rows.iter().flat_map(|row| &row.words).chain(&card.more).chain(&card.headings)
         });
@@ -88,19 +68,17 @@ pub(crate) fn labels(model: &ViewModel) -> Vec<(&Label, Rect)> {
             .chain(&stream_row.range_labels)
             .chain(&stream_row.remark)
             .chain(stream_row.line.iter().flatten());
-        boxed_labels.extend(inside.map(|it| (it, stream_row.rect)));
-        let marks = stream_row.consumers.iter().filter_map(|it| it.lane.as_ref()).flat_map(|it| &it.marks);
-        boxed_labels.extend(marks.filter_map(|mark| Some((mark.label.as_ref()?, mark.rect))));
+        labels.extend(inside.map(|it| (it, stream_row.rect)));
+        let marks =
+            stream_row.consumers.iter().filter_map(|it| it.lane.as_ref()).flat_map(|it| &it.marks);
+        labels.extend(marks.filter_map(|mark| Some((mark.label.as_ref()?, mark.rect))));
         for row in &stream_row.replicas {
-            boxed_labels
-                .extend(row.range_labels.iter().chain(&row.remark).map(|it| (it, row.rect)));
+            labels.extend(row.range_labels.iter().chain(&row.remark).map(|it| (it, row.rect)));
         }
         for cell in stream_row.all_cells() {
-            let room = Rect {
-                w: cell.rect.right().min(stream_row.rect.right()) - cell.rect.x,
-                ..cell.rect
-            };
-            boxed_labels.extend(
+            let w = cell.rect.right().min(stream_row.rect.right()) - cell.rect.x;
+            let room = Rect { w, ..cell.rect };
+            labels.extend(
                 cell.content.iter().chain(&cell.note).chain([&cell.label]).map(|it| (it, room)),
             );
         }
@@ -108,12 +86,11 @@ pub(crate) fn labels(model: &ViewModel) -> Vec<(&Label, Rect)> {
     }
     pills.extend(stage.links.iter().flat_map(|link| &link.pill));
     pills.extend(stage.flows.iter().flat_map(|flow| &flow.plate));
-    boxed_labels
-        .extend(stage.flows.iter().flat_map(|flow| &flow.count).map(|it| (it, stage.bounds)));
+    labels.extend(stage.flows.iter().flat_map(|flow| &flow.count).map(|it| (it, stage.bounds)));
     pills.extend(model.motion.packets.iter().flat_map(|packet| &packet.tag));
-    boxed_labels.extend(pills.into_iter().map(|pill| (&pill.label, stage.bounds)));
-    boxed_labels.retain(|(label, _)| !label.text.is_empty());
-    boxed_labels
+    labels.extend(pills.into_iter().map(|pill| (&pill.label, stage.bounds)));
+    labels.retain(|(label, _)| !label.text.is_empty());
+    labels
 }
 
 /// Returns the words of the countdowns in a box.
@@ -131,14 +108,14 @@ fn cluster_of(entity: &Entity) -> ClusterId {
 
 /// Returns the labels that overlap or leave their box.
 pub(super) fn illegible(model: &ViewModel) -> Vec<String> {
-    let boxed_labels = labels(model);
+    let labels = labels(model);
     let mut found = Vec::new();
-    for (n, (label, room)) in boxed_labels.iter().enumerate() {
+    for (n, (label, room)) in labels.iter().enumerate() {
         if !room.grow(0.5).contains(&label.rect()) {
             found.push(format!("{:?} leaves its box", label.text));
         }
         let covered =
-            boxed_labels[n + 1..].iter().filter(|(other, _)| other.rect().overlaps(&label.rect()));
+            labels[n + 1..].iter().filter(|(other, _)| other.rect().overlaps(&label.rect()));
         found.extend(
             covered.map(|(other, _)| format!("{:?} overlaps {:?}", label.text, other.text)),
         );
@@ -154,11 +131,8 @@ pub(super) fn crossings(stage: &Stage) -> Vec<String> {
         .max_by(|(_, a), (_, b)| a.rect.y.total_cmp(&b.rect.y));
     let hub = if stage.has_hub { lowest.map(|(id, _)| id) } else { None };
     for flow in &stage.flows {
-        lines.push((
-            &flow.path,
-            flow.origin.iter().chain([&flow.entity]).map(cluster_of).chain(hub).collect(),
-            &flow.a11y,
-        ));
+        let own = flow.origin.iter().chain([&flow.entity]).map(cluster_of).chain(hub).collect();
+        lines.push((&flow.path, own, &flow.a11y));
     }
     lines.extend(
         stage.arrows.iter().map(|it| (&it.path, vec![cluster_of(&it.stream)], "an app's arrow")),
@@ -199,13 +173,9 @@ fn out_of_view(model: &ViewModel) -> Option<String> {
 }
 
 pub(super) fn resized(player: &mut Player, (width, height): (f64, f64)) -> ViewModel {
-    player.dispatch(PlayerCommand::SetHints(LayoutHints {
-        width,
-        height,
-        diagram_width: 0.0,
-        diagram_height: 0.0,
-        ..LayoutHints::default()
-    }));
+    // The diagram is slow to draw.
+    (player.view.hints.diagram_width, player.view.hints.diagram_height) = (0.0, 0.0);
+    player.resize(width, height);
     player.view_model()
 }
 
@@ -226,25 +196,25 @@ pub(super) fn assert_no_findings(mut found: Vec<String>) {
     assert!(found.is_empty(), "{}", found.join("\n"));
 }
 
+/// Returns the command with which a learner goes on in a lesson that rests; none at its end.
+pub(super) fn next_command(player: &Player) -> Option<LessonCommand> {
+    match player.playback.playthrough().unwrap().waiting() {
+        Some(WaitReason::Choice(item)) => Some(LessonCommand::Choose(item, Some(0))),
+        Some(WaitReason::Goal(_)) => Some(LessonCommand::DoIt),
+        Some(WaitReason::Next) => Some(LessonCommand::Next),
+        Some(WaitReason::End) => None,
+        other => panic!("the lesson rests with {other:?}"),
+    }
+}
+
 /// Plays a lesson, and calls `check` wherever it rests.
 pub(crate) fn play(file: &str, mut check: impl FnMut(&mut Player)) {
-    let text = std::fs::read_to_string(format!("{}/{file}", env!("CARGO_WORKSPACE_DIR"))).unwrap();
-    let mut player = Player::for_lesson(Arc::new(Lesson::parse(file, &text).unwrap())).unwrap();
+    let mut player = open_lesson(&read_lesson(file));
     loop {
-        while player.tick(5_000.0) {}
+        while player.tick(100.0) {}
         check(&mut player);
-        let panel = player.view_model().lesson.unwrap();
-        let question = panel.items.iter().rev().find_map(|item| match item {
-            LessonItem::Ask(ask) => Some(ask.item),
-            _ => None,
-        });
-        player.dispatch(PlayerCommand::Lesson(match panel.next {
-            NextStep::Choose => LessonCommand::Choose(question.unwrap(), Some(0)),
-            NextStep::Do => LessonCommand::DoIt,
-            NextStep::Next => LessonCommand::Next,
-            NextStep::End => return,
-            NextStep::Engine => panic!("{file} rests without a reason"),
-        }));
+        let Some(command) = next_command(&player) else { return };
+        player.dispatch(PlayerCommand::Lesson(command));
     }
 }
 
@@ -292,7 +262,7 @@ fn grown_worlds_are_legible() {
     let mut found = Vec::new();
     for seed in 1..=6 {
         let mut rng = Rng::new(seed);
-        let mut player = one_order();
+        let mut player = open_scene("one-order");
         let mut consoles = vec!["cli".to_owned()];
         for n in 0..14 {
             let cli = consoles[rng.below(consoles.len() as u64) as usize].clone();
@@ -303,10 +273,10 @@ fn grown_worlds_are_legible() {
             let lines = match rng.below(7) {
                 0 | 1 if consoles.len() < 5 => {
                     consoles.push(format!("cli-region-{n}"));
+                    let servers = 1 + 2 * rng.below(2);
                     vec![
                         format!(
-                            "region add region-{n} --servers {} --link leaf --to us-east",
-                            1 + 2 * rng.below(2)
+                            "region add region-{n} --servers {servers} --link leaf --to us-east"
                         ),
                         "until elapsed >= 15s".to_owned(),
                     ]
@@ -328,7 +298,7 @@ fn grown_worlds_are_legible() {
                 )],
             };
             for line in lines {
-                run(&mut player, &line);
+                player.run_ok(&line);
                 found.extend(findings(&mut player, &SCENE_STAGE_SIZES, &format!("seed {seed}")));
             }
         }

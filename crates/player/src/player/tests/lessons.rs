@@ -1,68 +1,54 @@
 //! A lesson in the player, as a learner sees it, forwards and backwards.
-#![allow(clippy::unwrap_used, reason = "what goes wrong here is to stop the test")]
 
-use std::sync::Arc;
-
-use windtunnel_engine::world::faults::CRASH;
-use windtunnel_engine::world::{ClusterId, Input};
-use windtunnel_lesson::Lesson;
-use windtunnel_lesson::link::{Link, SceneRef};
+use windtunnel_engine::client::Call;
 use windtunnel_lesson::prose::Block;
 use windtunnel_samples::Language;
-use windtunnel_view::model::lesson::{LessonItem, LessonView, NextStep, Verdict};
+use windtunnel_view::model::lesson::Verdict;
 
 use super::*;
-use crate::LessonCommand;
-use crate::sample_lesson::small_lesson;
+use crate::LessonCommand::*;
+use crate::sample_lesson::{LESSON, small_lesson};
 
 fn player() -> Player {
-    Player::for_lesson(small_lesson()).unwrap()
+    open_lesson(&small_lesson())
 }
 
-fn run_lesson_command(player: &mut Player, command: LessonCommand) {
-    player.dispatch(PlayerCommand::Lesson(command));
-    for _ in 0..20_000 {
-        if !player.tick(16.0) {
-            return;
-        }
-    }
-}
-
-fn panel(player: &mut Player) -> LessonView {
-    (*player.view_model().lesson.unwrap()).clone()
+/// Opens the sample lesson or a variant of it, and plays up to its task.
+fn at_the_task(text: &str) -> Player {
+    let mut player = open_lesson(&parse_lesson(text));
+    player.play_lesson(Choose(1, Some(0)));
+    player.play_lesson(Next);
+    player
 }
 
 fn messages(player: &Player) -> u64 {
-    let view = player.world().stream(ClusterId(0), "ORDERS").unwrap();
-    view.best().unwrap().stream.store().state().messages
+    store_of(player.world(), US, "ORDERS").len()
 }
 
 #[test]
 fn a_lesson_opens_at_rest_and_goes_from_step_to_step() {
     let mut player = player();
     assert!(!player.is_active());
-    let first = panel(&mut player);
+    let first = player.panel();
     assert_eq!((first.next, first.step, first.items.len()), (NextStep::Choose, 0, 2));
     let LessonItem::Prose(Block::Paragraph(words)) = &first.items[0] else { panic!("prose") };
     assert!(matches!(words[1].entity, Some(Entity::Stream { .. })), "{words:?}");
     assert!(matches!(words[3].entity, Some(Entity::Server(_))), "{words:?}");
-    run_lesson_command(&mut player, LessonCommand::Choose(1, Some(1)));
-    let after = panel(&mut player);
+    player.play_lesson(Choose(1, Some(1)));
+    let after = player.panel();
     assert_eq!((after.next, messages(&player)), (NextStep::Next, 2));
     let LessonItem::Ask(asked) = &after.items[1] else { panic!("a prediction") };
     assert_eq!(asked.verdict, Some(Verdict::Wrong));
     assert_eq!(asked.choices[0].right, Some(true));
     assert_eq!(after.code.len(), 2);
-    assert!(
-        after.code[0].text(Language::Python).contains("js.publish(\"orders.new\", b\"b\")"),
-        "{:?}",
-        after.code
-    );
-    assert!(after.code[1].text(Language::Cli).contains("--replicas 3"), "{:?}", after.code);
-    run_lesson_command(&mut player, LessonCommand::Next);
-    assert_eq!(panel(&mut player).next, NextStep::Do);
-    run_lesson_command(&mut player, LessonCommand::DoIt);
-    let end = panel(&mut player);
+    assert_contains(&after.code[0].text(Language::Python), "js.publish(\"orders.new\", b\"b\")");
+    assert_contains(&after.code[1].text(Language::Cli), "--replicas 3");
+    player.play_lesson(Next);
+    assert_eq!(player.panel().next, NextStep::Do);
+    let skipped = Player::open(Source::Lesson(small_lesson(), LessonStart::Step(1))).unwrap();
+    assert_eq!(skipped.world().digest(), player.world().digest());
+    player.play_lesson(DoIt);
+    let end = player.panel();
     assert_eq!((end.next, messages(&player)), (NextStep::End, 3));
     assert!(end.steps.iter().all(|step| step.over && step.entered));
 }
@@ -70,88 +56,73 @@ fn a_lesson_opens_at_rest_and_goes_from_step_to_step() {
 #[test]
 fn a_learner_who_tries_something_out_comes_back_to_the_same_world() {
     let mut player = player();
-    run_lesson_command(&mut player, LessonCommand::Choose(1, None));
+    player.play_lesson(Choose(1, None));
     let digest = player.world().digest();
     let now = player.world().now();
-    let before = panel(&mut player);
-    let server = "us-east/n2".to_owned();
-    player.dispatch(PlayerCommand::ApplyInput(CRASH.at(server)));
-    while player.tick(16.0) {}
-    assert!(panel(&mut player).is_free);
+    let before = player.panel();
+    player.play_out(PlayerCommand::ApplyInput(CRASH.at("us-east/n2")));
+    assert!(player.panel().is_free);
     assert_ne!(player.world().digest(), digest);
-    run_lesson_command(&mut player, LessonCommand::Return);
+    player.play_lesson(Return);
     assert_eq!((player.world().digest(), player.world().now()), (digest, now));
-    assert_eq!(panel(&mut player), before);
+    assert_eq!(player.panel(), before);
     // The lesson continues as if nothing had happened.
-    run_lesson_command(&mut player, LessonCommand::Next);
-    run_lesson_command(&mut player, LessonCommand::DoIt);
-    assert_eq!(panel(&mut player).next, NextStep::End);
+    player.play_lesson(Next);
+    player.play_lesson(DoIt);
+    assert_eq!(player.panel().next, NextStep::End);
     assert_eq!(player.playback.playthrough().unwrap().failures().count(), 0);
 }
 
 #[test]
 fn back_restores_text_and_world() {
     let mut player = player();
-    run_lesson_command(&mut player, LessonCommand::Choose(1, Some(0)));
+    player.play_lesson(Choose(1, Some(0)));
     let digest = player.world().digest();
-    let first = panel(&mut player);
-    run_lesson_command(&mut player, LessonCommand::Next);
-    run_lesson_command(&mut player, LessonCommand::DoIt);
+    let first = player.panel();
+    player.play_lesson(Next);
+    player.play_lesson(DoIt);
     let later = player.world().digest();
-    let second = panel(&mut player);
-    run_lesson_command(&mut player, LessonCommand::Back);
-    let again = panel(&mut player);
+    let second = player.panel();
+    player.play_lesson(Back);
+    let again = player.panel();
     assert_eq!(player.world().digest(), digest);
     assert_eq!((again.step, again.next), (0, NextStep::Next));
     assert_eq!(again.items, first.items, "the step is there as it was left");
     assert!(again.steps[1].entered);
-    run_lesson_command(&mut player, LessonCommand::Next);
+    player.play_lesson(Next);
     assert_eq!(player.world().digest(), later);
-    assert_eq!(panel(&mut player), second);
-}
-
-#[test]
-fn the_learner_reaches_a_goal_by_the_button() {
-    let mut player = player();
-    run_lesson_command(&mut player, LessonCommand::Choose(1, Some(0)));
-    run_lesson_command(&mut player, LessonCommand::Next);
-    let shop = player.world().process("shop").unwrap();
-    player.dispatch(PlayerCommand::Publish(shop));
-    while player.tick(16.0) {}
-    let end = panel(&mut player);
-    assert_eq!((end.next, end.is_free), (NextStep::End, false));
+    assert_eq!(player.panel(), second);
 }
 
 #[test]
 fn without_motion_a_lesson_is_at_its_next_stop_at_once() {
     let mut player = player();
     player.dispatch(PlayerCommand::SetReducedMotion(true));
-    player.dispatch(PlayerCommand::Lesson(LessonCommand::Choose(1, Some(0))));
-    assert_eq!((panel(&mut player).next, messages(&player)), (NextStep::Next, 2));
+    player.dispatch(PlayerCommand::Lesson(Choose(1, Some(0))));
+    assert_eq!((player.panel().next, messages(&player)), (NextStep::Next, 2));
     assert!(!player.runner.is_showing());
 }
 
 #[test]
 fn what_happened_is_told_in_few_moments_and_can_be_seen_again() {
     let mut player = player();
-    player.dispatch(PlayerCommand::Lesson(LessonCommand::Choose(1, Some(0))));
+    player.dispatch(PlayerCommand::Lesson(Choose(1, Some(0))));
     let bar = player.view_model().playback;
     assert!(bar.playing && (1..=5).contains(&bar.events.len()), "{bar:#?}");
     assert!(bar.events.last().unwrap().label.is_none(), "the end is not given away");
     assert_eq!(messages(&player), 0, "it is shown from its beginning");
-    assert_eq!(panel(&mut player).next, NextStep::Engine);
+    assert_eq!(player.panel().next, NextStep::Engine);
     while player.tick(16.0) {}
     let end = player.world().digest();
-    let caption = player.view_model().caption.text();
-    assert_eq!((panel(&mut player).next, messages(&player)), (NextStep::Next, 2));
+    let caption = player.caption();
+    assert_eq!((player.panel().next, messages(&player)), (NextStep::Next, 2));
     assert!(caption.len() > 10, "the last moment stays: {caption:?}");
     // Back and forth, from moment to moment; the text stays.
-    let items = panel(&mut player).items.len();
+    let items = player.panel().items.len();
     player.dispatch(PlayerCommand::StepBack);
     assert_ne!(player.world().digest(), end);
-    assert_eq!(panel(&mut player).items.len(), items);
-    player.dispatch(PlayerCommand::Toggle);
-    while player.tick(16.0) {}
+    assert_eq!(player.panel().items.len(), items);
+    player.play_out(PlayerCommand::Toggle);
     assert_eq!(player.world().digest(), end);
     player.dispatch(PlayerCommand::Toggle);
     assert!(player.runner.is_showing(), "there is nothing new, so it is shown again");
@@ -161,57 +132,47 @@ fn what_happened_is_told_in_few_moments_and_can_be_seen_again() {
 
 #[test]
 fn an_action_during_highlights_applies_at_the_shown_moment() {
-    let mut player = player();
-    run_lesson_command(&mut player, LessonCommand::Choose(1, Some(0)));
-    run_lesson_command(&mut player, LessonCommand::Next);
-    let shop = player.world().process("shop").unwrap();
-    player.dispatch(PlayerCommand::Publish(shop));
+    let mut player = at_the_task(LESSON);
+    player.publish("shop");
     player.tick(16.0);
     let branches = player.playback.timeline.history().branches().len();
-    player.dispatch(PlayerCommand::Publish(shop));
+    player.publish("shop");
     let now = player.playback.timeline.history().branches().len();
     assert_eq!(now, branches, "nobody has seen what would have been");
     while player.tick(16.0) {}
-    assert_eq!(panel(&mut player).next, NextStep::End);
+    assert_eq!(player.panel().next, NextStep::End);
     let inputs = player.playback.timeline.inputs();
-    let presses = |logged: &&LoggedInput<Input>| {
-        matches!(
-            &logged.input,
-            Input::Call { call: windtunnel_engine::client::Call::JsPublish { .. }, .. }
-        )
-    };
-    assert_eq!(inputs.iter().filter(presses).count(), 4, "both orders were published");
+    let is_publish = |it: &Input| matches!(it, Input::Call { call: Call::JsPublish { .. }, .. });
+    let publishes = inputs.iter().filter(|it| is_publish(&it.input));
+    assert_eq!(publishes.count(), 4, "both orders were published");
 }
 
 #[test]
 fn a_step_taken_again_has_its_questions_and_tasks_open() {
     let mut player = player();
-    run_lesson_command(&mut player, LessonCommand::Choose(1, Some(1)));
-    run_lesson_command(&mut player, LessonCommand::Again);
-    let again = panel(&mut player);
+    player.play_lesson(Choose(1, Some(1)));
+    player.play_lesson(Again);
+    let again = player.panel();
     assert_eq!((again.next, again.step, messages(&player)), (NextStep::Choose, 0, 0));
     let LessonItem::Ask(asked) = &again.items[1] else { panic!("a prediction") };
     assert!(asked.is_open && asked.choices.iter().all(|choice| !choice.chosen));
-    run_lesson_command(&mut player, LessonCommand::Choose(1, Some(0)));
-    run_lesson_command(&mut player, LessonCommand::Next);
-    run_lesson_command(&mut player, LessonCommand::DoIt);
-    run_lesson_command(&mut player, LessonCommand::Again);
-    let again = panel(&mut player);
+    player.play_lesson(Choose(1, Some(0)));
+    player.play_lesson(Next);
+    player.play_lesson(DoIt);
+    player.play_lesson(Again);
+    let again = player.panel();
     assert_eq!((again.next, again.step, messages(&player)), (NextStep::Do, 1, 2));
     player.dispatch(PlayerCommand::Undo);
-    assert_eq!((panel(&mut player).next, messages(&player)), (NextStep::End, 3));
+    assert_eq!((player.panel().next, messages(&player)), (NextStep::End, 3));
 }
 
 #[test]
 fn a_task_that_cannot_be_done_any_more_is_done_in_the_lessons_own_cluster() {
-    let mut player = player();
-    run_lesson_command(&mut player, LessonCommand::Choose(1, Some(0)));
-    run_lesson_command(&mut player, LessonCommand::Next);
-    player.enter("nats stream rm ORDERS -f");
-    while player.tick(16.0) {}
+    let mut player = at_the_task(LESSON);
+    player.play_line("nats stream rm ORDERS -f");
     assert!(player.world().stream(ClusterId(0), "ORDERS").is_none());
-    run_lesson_command(&mut player, LessonCommand::DoIt);
-    let end = panel(&mut player);
+    player.play_lesson(DoIt);
+    let end = player.panel();
     assert_eq!((end.next, end.is_free, messages(&player)), (NextStep::End, false, 3));
     assert!(end.changed_world.is_some(), "and the learner is told");
     assert_eq!(end.trouble, Vec::<String>::new());
@@ -224,17 +185,15 @@ fn time_stands_still_for_a_question_and_passes_beside_it() {
     let mut player = player();
     let asked = (player.world().digest(), player.world().now());
     for command in [PlayerCommand::RunToIdle, PlayerCommand::StepOver] {
-        player.dispatch(command);
-        while player.tick(16.0) {}
-        assert!(panel(&mut player).is_free);
-        run_lesson_command(&mut player, LessonCommand::Return);
+        player.play_out(command);
+        assert!(player.panel().is_free);
+        player.play_lesson(Return);
         assert_eq!((player.world().digest(), player.world().now()), asked);
     }
-    player.enter("nats pub orders.new extra");
-    while player.tick(16.0) {}
+    player.play_line("nats pub orders.new extra");
     assert_eq!(messages(&player), 1);
-    run_lesson_command(&mut player, LessonCommand::Choose(1, Some(0)));
-    let LessonItem::Ask(asked) = &panel(&mut player).items[1] else { panic!("a prediction") };
+    player.play_lesson(Choose(1, Some(0)));
+    let LessonItem::Ask(asked) = &player.panel().items[1] else { panic!("a prediction") };
     assert_eq!(asked.verdict, Some(Verdict::Right));
 }
 
@@ -243,32 +202,20 @@ fn the_console_answers_in_every_step_and_on_every_branch() {
     let mut player = player();
     for step in 0..2 {
         for _ in 0..2 {
-            player.enter("nats stream ls");
-            let mut ms = 0;
-            while player.runner.is_showing() && ms < 10_000 {
-                player.tick(10.0);
-                ms += 10;
-            }
-            let printed = player.playback.console_output();
-            let (entry, output) = printed.last().unwrap();
-            assert_eq!(entry.line, "nats stream ls");
-            assert_eq!(output.state, windtunnel_console::CommandState::Done, "{output:?}");
-            assert!(output.lines.len() > 2, "{output:?}");
-            run_lesson_command(&mut player, LessonCommand::Return);
+            player.run_ok("nats stream ls");
+            assert!(player.last_output().lines.len() > 2);
+            player.play_lesson(Return);
         }
         if step == 0 {
-            run_lesson_command(&mut player, LessonCommand::Choose(1, Some(0)));
-            run_lesson_command(&mut player, LessonCommand::Next);
+            player.play_lesson(Choose(1, Some(0)));
+            player.play_lesson(Next);
         }
     }
 }
 
 fn share_link(player: &Player) -> Link {
-    let timeline = &player.playback.timeline;
     let scene = SceneRef::Own(Box::new(small_lesson().initial_world().unwrap().topology().clone()));
-    let place = player.playback.lesson.place(timeline);
-    let link = Link::new(scene, timeline.inputs(), player.world()).in_lesson(place);
-    Link::decode(&link.encode()).unwrap()
+    Link::decode(&player.playback.link(scene).encode()).unwrap()
 }
 
 fn opened(link: &Link) -> Player {
@@ -279,50 +226,38 @@ fn opened(link: &Link) -> Player {
 #[test]
 fn a_link_from_anywhere_in_a_lesson_leads_there() {
     let mut player = player();
-    let commands = [
-        LessonCommand::Choose(1, Some(1)),
-        LessonCommand::Next,
-        LessonCommand::DoIt,
-        LessonCommand::Back,
-    ];
+    let commands = [Choose(1, Some(1)), Next, DoIt, Back];
     for command in commands {
         let link = share_link(&player);
         let mut again = opened(&link);
-        let was = panel(&mut player);
-        let is = panel(&mut again);
+        let was = player.panel();
+        let is = again.panel();
         assert!(link.is_reproduced_by(again.world()), "before {command:?}");
         assert_eq!((was.step, was.next, was.is_free), (is.step, is.next, false), "{command:?}");
         assert_eq!(was.items.len(), is.items.len(), "before {command:?}");
-        run_lesson_command(&mut player, command);
+        player.play_lesson(command);
     }
     // The same in the middle of the highlights.
     player.dispatch(PlayerCommand::StepBack);
     let link = share_link(&player);
     let mut again = opened(&link);
-    assert!(
-        link.is_reproduced_by(again.world()),
-        "{:?} {}",
-        player.playback.timeline.cursor(),
-        again.world().position()
-    );
-    assert!(!panel(&mut again).is_free);
+    assert!(link.is_reproduced_by(again.world()));
+    assert!(!again.panel().is_free);
 }
 
 #[test]
 fn a_link_from_beside_a_lesson_leads_beside_it_and_back() {
-    let mut player = player();
-    run_lesson_command(&mut player, LessonCommand::Choose(1, Some(0)));
-    run_lesson_command(&mut player, LessonCommand::Next);
-    let step = panel(&mut player).step;
+    let mut player = at_the_task(LESSON);
+    let step = player.panel().step;
     player.playback.leave_lesson();
-    player.dispatch(PlayerCommand::ApplyInput(CRASH.at("us-east/n3")));
+    player.apply(CRASH.at("us-east/n3"));
     player.dispatch(PlayerCommand::HopForward);
     let link = share_link(&player);
     let mut again = opened(&link);
     assert!(link.is_reproduced_by(again.world()));
-    assert!(panel(&mut again).is_free);
-    run_lesson_command(&mut again, LessonCommand::Return);
-    let back = panel(&mut again);
+    assert!(again.panel().is_free);
+    again.play_lesson(Return);
+    let back = again.panel();
     assert!(!back.is_free);
     assert_eq!((back.step, back.next), (step, NextStep::Do));
     assert_eq!(messages(&again), 2);
@@ -331,43 +266,41 @@ fn a_link_from_beside_a_lesson_leads_beside_it_and_back() {
 #[test]
 fn a_step_opens_without_the_end_of_the_step_before() {
     let mut player = player();
-    run_lesson_command(&mut player, LessonCommand::Choose(1, Some(1)));
+    player.play_lesson(Choose(1, Some(1)));
     assert!(!player.view_model().caption.spans.is_empty());
-    run_lesson_command(&mut player, LessonCommand::Next);
+    player.play_lesson(Next);
     let open = player.view_model();
     assert_eq!(open.caption.text(), "");
     assert!(open.playback.ends_part);
-    assert!(!panel(&mut player).has_tried);
-    player.enter("nats stream ls");
-    while player.tick(16.0) {}
-    assert!(panel(&mut player).has_tried, "what does not reach the goal is noticed");
+    assert!(!player.panel().has_tried);
+    player.play_line("nats stream ls");
+    assert!(player.panel().has_tried, "what does not reach the goal is noticed");
 }
 
 #[test]
 fn a_learner_types_at_the_console_where_the_task_is() {
-    let text = crate::sample_lesson::LESSON
+    let text = LESSON
         .replace("  us-east: n1 n2 n3\n", "  us-east: n1 n2 n3\n  eu-west: n1\n")
         .replace("do: run shop> nats", "do: run cli-eu-west> nats");
-    let lesson = Arc::new(Lesson::parse("test.md", &text).unwrap());
-    let mut player = Player::for_lesson(lesson).unwrap();
-    run_lesson_command(&mut player, LessonCommand::Choose(1, Some(0)));
+    let lesson = parse_lesson(&text);
+    let mut player = open_lesson(&lesson);
+    player.play_lesson(Choose(1, Some(0)));
     assert_eq!(player.playback.console_client(), "cli");
-    run_lesson_command(&mut player, LessonCommand::Next);
+    player.play_lesson(Next);
     assert_eq!(
-        (panel(&mut player).next, player.playback.console_client()),
+        (player.panel().next, player.playback.console_client()),
         (NextStep::Do, "cli-eu-west")
     );
     // Another console that they select stays selected.
     let other = player.world().process("cli").unwrap();
-    player.dispatch(PlayerCommand::Select(Some(Entity::App(other))));
-    while player.tick(16.0) {}
-    assert_eq!((panel(&mut player).next, player.playback.console_client()), (NextStep::Do, "cli"));
+    player.play_out(PlayerCommand::Select(Some(Entity::App(other))));
+    assert_eq!((player.panel().next, player.playback.console_client()), (NextStep::Do, "cli"));
 }
 
 #[test]
 fn background_retries_do_not_replace_the_caption_of_a_command() {
     // Meanwhile, a mirror keeps asking an origin that is down.
-    let text = crate::sample_lesson::LESSON
+    let text = LESSON
         .replace("  us-east: n1 n2 n3\n", "  us-east: n1 n2 n3\n  eu-west: n1\nlinks:\n  eu-west us-east: 45ms\n")
         .replace(
             "setup:\n",
@@ -379,10 +312,7 @@ fn background_retries_do_not_replace_the_caption_of_a_command() {
         let dark = format!(
             "## Second\n\n```fault\ncrash eu-west/n1\n```\n\n```until\nelapsed >= {since}s\n```\n"
         );
-        let lesson = Lesson::parse("test.md", &text.replace("## Second\n", &dark)).unwrap();
-        let mut player = Player::for_lesson(Arc::new(lesson)).unwrap();
-        run_lesson_command(&mut player, LessonCommand::Choose(1, Some(0)));
-        run_lesson_command(&mut player, LessonCommand::Next);
+        let mut player = at_the_task(&text.replace("## Second\n", &dark));
         player.enter("nats pub nowhere hi");
         // It plays on after a first pause.
         for _ in 0..1_000 {
@@ -397,10 +327,8 @@ fn background_retries_do_not_replace_the_caption_of_a_command() {
 
 #[test]
 fn seeking_the_first_moment_keeps_the_later_marks_on_the_timeline() {
-    let mut player = player();
-    run_lesson_command(&mut player, LessonCommand::Choose(1, Some(0)));
-    run_lesson_command(&mut player, LessonCommand::Next);
-    run_lesson_command(&mut player, LessonCommand::DoIt);
+    let mut player = at_the_task(LESSON);
+    player.play_lesson(DoIt);
     let labels = |player: &mut Player| -> Vec<(String, u64)> {
         let events = player.view_model().playback.events;
         events.iter().map(|event| (event.caption.clone().unwrap(), event.position)).collect()

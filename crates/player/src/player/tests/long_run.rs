@@ -1,24 +1,23 @@
 //! A run that is too long to be remembered: old moments are computed again, and look as they did.
 
-use std::sync::Arc;
-
 use windtunnel_engine::kernel::{BranchId, EventId};
 use windtunnel_engine::world::KEYFRAME_INTERVAL;
-use windtunnel_engine::world::faults::{BLACK_HOLE, CRASH};
-use windtunnel_engine::world::scenes::{whole_picture, work_queue};
-use windtunnel_view::{LayoutHints, Pace, ViewModel};
+use windtunnel_engine::world::faults::BLACK_HOLE;
 
 use super::*;
-use crate::player::timeline::Timeline;
 
 /// A keyframe interval so short that history forgets the beginning of even a short run.
 const SHORT_KEYFRAME_INTERVAL: u64 = 350;
 const STEPS: u64 = 30_000;
 
+pub(super) fn with_keyframes(scene: &str, interval: u64) -> Player {
+    let timeline = Timeline::with_interval(open_scene(scene).world().clone(), interval);
+    Player::with_playback(Playback::new(timeline, LessonRunner::default()))
+}
+
 /// Returns a player after a run with a crash early in it.
 fn player(interval: u64) -> Player {
-    let timeline = Timeline::with_interval(World::new(work_queue()).unwrap(), interval);
-    let mut player = Player::with_playback(Playback::new(timeline, LessonRunner::default()));
+    let mut player = with_keyframes("work-queue", interval);
     let hints = LayoutHints { diagram_width: 900.0, diagram_height: 300.0, ..player.view.hints() };
     player.dispatch(PlayerCommand::SetHints(hints));
     advance(&mut player, 5_000);
@@ -113,27 +112,26 @@ fn undo_leads_back_to_a_forgotten_moment_of_another_branch() {
 
 #[test]
 fn a_fast_clock_draws_the_stage_a_few_times_a_second_and_exactly_when_it_stops() {
-    for (scene, drawings) in [(work_queue(), 10..=11), (whole_picture(), 5..=6)] {
-        let mut player = Player::new(World::new(scene).unwrap());
+    for (scene, drawings) in [("work-queue", 10..=11), ("whole-picture", 5..=6)] {
+        let mut player = open_scene(scene);
         // The first picture tells the player whether its stage is an overview.
         player.view_model();
         player.dispatch(PlayerCommand::SetPace(Pace::Clock { factor: 1.0 }));
         player.dispatch(PlayerCommand::Play);
         let mut stages = Vec::from_iter((0..100).map(|_| {
             player.tick(10.0);
-            player.view_model().stage
+            player.stage()
         }));
         stages.dedup_by(|a, b| Arc::ptr_eq(a, b));
         assert!(drawings.contains(&stages.len()), "{}", stages.len());
         player.dispatch(PlayerCommand::Pause);
-        assert!(!Arc::ptr_eq(&player.view_model().stage, stages.last().unwrap()));
+        assert!(!Arc::ptr_eq(&player.stage(), stages.last().unwrap()));
     }
 }
 
 #[test]
 fn a_frame_that_is_held_up_is_not_forgotten() {
-    let timeline = Timeline::with_interval(World::new(work_queue()).unwrap(), 2);
-    let mut player = Player::with_playback(Playback::new(timeline, LessonRunner::default()));
+    let mut player = with_keyframes("work-queue", 2);
     player.playback.apply_input(BLACK_HOLE.between("us-east/n1", "us-east/n2"));
     advance(&mut player, 1_000);
     let sim = player.world().sim();

@@ -10,7 +10,6 @@ mod failover;
 mod figures;
 mod follow;
 mod gateways;
-mod grown;
 mod growth;
 mod improvising;
 mod labels;
@@ -21,8 +20,7 @@ mod long_run;
 mod numbers;
 mod one_flow;
 mod outages;
-mod outcomes;
-mod overload;
+pub(crate) mod overload;
 mod past;
 mod picture;
 mod playgrounds;
@@ -35,8 +33,8 @@ mod rest;
 mod restore;
 mod retries;
 mod sandbox;
-mod statuses;
 mod steps;
+pub(crate) mod support;
 mod terminal;
 mod tracing;
 mod true_counts;
@@ -46,17 +44,10 @@ mod true_status_table;
 
 use std::ops::Range;
 
-use windtunnel_engine::kernel::{LoggedInput, Span};
-use windtunnel_engine::world::Input;
+use windtunnel_engine::kernel::LoggedInput;
 
 use super::*;
-
-/// Lets a player finish the work for its commands, without any screen time.
-fn finish_work(player: &mut Player) {
-    while player.runner.is_working() {
-        player.tick(0.0);
-    }
-}
+use support::*;
 
 /// Returns the seeds of a sweep: those that an environment variable names as `FIRST..END`, or else `default`.
 fn seed_range(variable: &str, default: Range<u64>) -> Range<u64> {

@@ -1,16 +1,13 @@
 //! A number that the page shows in two places is the same in both, because both read the world's record.
 
-use windtunnel_engine::kernel::Span;
-use windtunnel_engine::world::results::{Count, Downtime};
-use windtunnel_engine::world::{ClusterId, World, scenes};
+use windtunnel_engine::world::results::{DETAILED_MESSAGES, Downtime, Measure};
 use windtunnel_view::actions::advice::advice;
-use windtunnel_view::base::entity::Entity;
 use windtunnel_view::panels::results::Runs;
+use windtunnel_view::panels::status::status_lines;
 
-use super::actions::{player, run};
-use super::failover::{pass, type_lines};
-use crate::{Player, PlayerCommand};
+use super::*;
 
+const PROMOTE: &str = "cli-eu-west> nats stream edit COPY --no-mirror --subjects orders.> -f";
 const PUBLISHES: [Count; 4] =
     [Count::Published, Count::Acknowledged, Count::Rejected, Count::Unanswered];
 
@@ -22,6 +19,22 @@ fn inspected(world: &World, app: &str) -> Vec<u64> {
     stats.iter().map(|stat| stat.value.parse().unwrap()).collect()
 }
 
+fn world_after(lines: &[&str]) -> World {
+    let mut world = World::new(scenes::one_order()).unwrap();
+    type_lines(&mut world, lines);
+    world
+}
+
+/// Returns a world in which COPY in eu-west mirrors ORDERS.
+fn with_mirror() -> World {
+    let mut world = world_after(&["region add eu-west --servers 1 --link leaf --to us-east -f"]);
+    pass(&mut world, 20);
+    let mirror = r#"--mirror '{"name":"ORDERS","domain":"us-east"}' --defaults"#;
+    type_lines(&mut world, &[&format!("cli-eu-west> nats stream add COPY {mirror}")]);
+    pass(&mut world, 5);
+    world
+}
+
 fn counts(world: &World) -> [u64; 4] {
     let results = world.results();
     PUBLISHES.map(|count| results.count(count))
@@ -29,8 +42,7 @@ fn counts(world: &World) -> [u64; 4] {
 
 #[test]
 fn publishes_count_while_no_stream_has_their_subject() {
-    let mut world = World::new(scenes::one_order()).unwrap();
-    type_lines(&mut world, &["app add publisher shop --set subject=orders.new"]);
+    let mut world = world_after(&["app add publisher shop --set subject=orders.new"]);
     pass(&mut world, 3);
     type_lines(&mut world, &["stream edit ORDERS --subjects x.> -f"]);
     pass(&mut world, 20);
@@ -52,16 +64,12 @@ fn publishes_count_while_no_stream_has_their_subject() {
 
 #[test]
 fn a_publish_counts_from_its_call_and_only_once() {
-    let mut world = World::new(scenes::one_order()).unwrap();
-    type_lines(
-        &mut world,
-        &[
-            "fault cut checkout us-east",
-            "app add publisher shop --set subject=orders.new --set limit=1 --set running=off",
-            "fault cut shop us-east",
-            "app set shop running on",
-        ],
-    );
+    let mut world = world_after(&[
+        "fault cut checkout us-east",
+        "app add publisher shop --set subject=orders.new --set limit=1 --set running=off",
+        "fault cut shop us-east",
+        "app set shop running on",
+    ]);
     pass(&mut world, 3);
     assert_eq!(counts(&world), [1, 0, 0, 0]);
     type_lines(&mut world, &["fault heal all"]);
@@ -73,20 +81,13 @@ fn a_publish_counts_from_its_call_and_only_once() {
 #[test]
 fn the_lost_updates_are_the_writes_that_a_counter_lacks() {
     for safe in ["off", "on"] {
-        let mut player = player();
-        run(&mut player, &["nats kv add stock"]);
-        let mut world = player.world().clone();
+        let mut world = world_after(&["kv add stock"]);
         for (name, think) in [("a", "700ms"), ("b", "2500ms"), ("c", "100ms")] {
-            type_lines(
-                &mut world,
-                &[&format!(
-                    "app add counter {name} --set bucket=stock --set safe={safe} --set think={think}"
-                )],
-            );
+            let settings = format!("--set bucket=stock --set safe={safe} --set think={think}");
+            type_lines(&mut world, &[&format!("app add counter {name} {settings}")]);
         }
         pass(&mut world, 20);
-        let stream = world.stream(ClusterId(0), "KV_stock").unwrap().best().unwrap().stream;
-        let last = stream.store().last_of("$KV.stock.count").unwrap();
+        let last = store_of(&world, US, "KV_stock").last_of("$KV.stock.count").unwrap();
         let value: u64 = String::from_utf8_lossy(&last.payload).parse().unwrap();
         let lost = world.results().count(Count::LostUpdates);
         assert_eq!((lost, lost > 0), (last.seq - value, safe == "off"));
@@ -97,58 +98,51 @@ fn the_lost_updates_are_the_writes_that_a_counter_lacks() {
 
 #[test]
 fn what_both_regions_have_stored_is_not_offered_for_recovery() {
-    let mut world = World::new(scenes::one_order()).unwrap();
-    let mirror = r#"--mirror '{"name":"ORDERS","domain":"us-east"}' --defaults"#;
-    type_lines(&mut world, &["region add eu-west --servers 1 --link leaf --to us-east -f"]);
-    pass(&mut world, 20);
-    type_lines(&mut world, &[&format!("cli-eu-west> nats stream add COPY {mirror}")]);
-    pass(&mut world, 5);
-    type_lines(
-        &mut world,
-        &[
-            "cli-eu-west> nats stream edit COPY --no-mirror --subjects orders.> -f",
-            "pub -J orders.new both",
-        ],
-    );
-    let notes = |world: &World| {
-        advice(world, &Entity::Stream { cluster: ClusterId(1), name: "COPY".into() }).notes.concat()
-    };
+    let mut world = with_mirror();
+    type_lines(&mut world, &[PROMOTE, "pub -J orders.new both"]);
+    let notes = |world: &World| advice(world, &stream_in(EU, "COPY")).notes.concat();
     let mut alone = world.clone();
-    type_lines(&mut world, &["stream edit ORDERS --subjects fenced.> -f"]);
+    let fence = "stream edit ORDERS --subjects fenced.> -f";
+    type_lines(&mut world, &[fence]);
     assert_eq!(world.results().count(Count::LeftBehind), 0);
-    assert!(notes(&world).contains("nothing more to recover"), "{}", notes(&world));
+    assert_contains(&notes(&world), "nothing more to recover");
 
-    type_lines(
-        &mut alone,
-        &[
-            "fault cut us-east eu-west",
-            "pub -J orders.new one",
-            "stream edit ORDERS --subjects fenced.> -f",
-        ],
-    );
+    type_lines(&mut alone, &["fault cut us-east eu-west", "pub -J orders.new one", fence]);
     assert_eq!(alone.results().count(Count::LeftBehind), 1);
-    assert!(
-        notes(&alone).contains("with 1 message that never reached the mirror."),
-        "{}",
-        notes(&alone)
-    );
+    assert_contains(&notes(&alone), "with 1 message that never reached the mirror.");
 }
 
 #[test]
 fn an_aggregate_that_copies_a_message_twice_has_a_duplicate() {
-    let mut world = World::new(scenes::one_order()).unwrap();
-    type_lines(
-        &mut world,
-        &[
-            "stream add COPY --mirror ORDERS --defaults",
-            "stream add ALL --source ORDERS --source COPY --defaults",
-            "pub -J orders.new one --count 3",
-        ],
-    );
+    let mut world = world_after(&[
+        "stream add COPY --mirror ORDERS --defaults",
+        "stream add ALL --source ORDERS --source COPY --defaults",
+        "pub -J orders.new one --count 3",
+    ]);
     pass(&mut world, 5);
-    assert_eq!(
-        world.stream(ClusterId(0), "ALL").unwrap().best().unwrap().stream.store().last_seq(),
-        6
-    );
+    assert_eq!(store_of(&world, US, "ALL").last_seq(), 6);
     assert_eq!(world.results().count(Count::StoredTwice), 3);
+}
+
+#[test]
+fn older_messages_are_only_counted() {
+    let total = DETAILED_MESSAGES + 5;
+    let world = world_after(&[
+        "stream add S --subjects s --defaults",
+        "consumer add S c --pull --defaults",
+        &format!("pub s x --count {total}"),
+    ]);
+    let stream = stream_in(US, "S");
+    let status = format!("{:?}", status_lines(&world, &stream, None));
+    assert!(status.contains("1,005 messages (5 too old to check, 1,000 waiting)."), "{status}");
+}
+
+#[test]
+fn the_highest_lag_is_what_a_promotion_leaves_behind() {
+    let mut world = with_mirror();
+    type_lines(&mut world, &["fault cut us-east eu-west", "pub -J orders.a x --count 3"]);
+    type_lines(&mut world, &["fault dark us-east", PROMOTE]);
+    pass(&mut world, 3);
+    let results = world.results();
+    assert_eq!((results.count(Count::LeftBehind), results.peak(Measure::TrueLag)), (3, Some(3.0)));
 }

@@ -1,12 +1,9 @@
 //! The picture of one flow, and of a hub with its spokes: at rest, in use and broken, on the usual stages.
 
-use windtunnel_engine::world::ClusterId;
-use windtunnel_view::Class;
-use windtunnel_view::model::{LinkKind, Rect};
+use windtunnel_view::model::LinkKind;
 
-use super::actions::watch_seconds;
 use super::legibility::{assert_no_findings, findings, labels, resized};
-use super::playgrounds::{choose, open, press};
+use super::playgrounds::{choose, press};
 use super::*;
 
 /// The stage of a playground at 1280x720, at 1440x900, embedded at 700x520, and on a phone.
@@ -56,7 +53,7 @@ fn flaws(player: &mut Player, case: &str) -> Vec<String> {
 
 #[test]
 fn every_flow_is_legible_and_in_view_at_rest_in_use_and_broken() {
-    let mut player = open("whole-picture");
+    let mut player = open_playground("whole-picture");
     let mut found = Vec::new();
     for (flow, button) in FLOWS {
         choose(&mut player, "flow", flow);
@@ -74,7 +71,7 @@ fn every_flow_is_legible_and_in_view_at_rest_in_use_and_broken() {
         "fault heal all",
     ] {
         player.enter(fault);
-        watch_seconds(&mut player, 5);
+        player.watch_seconds(5);
         for (flow, _) in FLOWS {
             choose(&mut player, "flow", flow);
             for from in SPOKES {
@@ -88,7 +85,7 @@ fn every_flow_is_legible_and_in_view_at_rest_in_use_and_broken() {
 
 #[test]
 fn regions_keep_their_places_and_count_their_other_streams() {
-    let mut player = open("whole-picture");
+    let mut player = open_playground("whole-picture");
     for size in SIZES {
         let mut columns: Vec<Vec<_>> = Vec::new();
         for (flow, _) in FLOWS {
@@ -111,7 +108,7 @@ fn regions_keep_their_places_and_count_their_other_streams() {
 
 #[test]
 fn an_arrow_takes_the_links_of_its_messages() {
-    let mut player = open("whole-picture");
+    let mut player = open_playground("whole-picture");
     for (from, size) in SPOKES.into_iter().flat_map(|from| SIZES.map(|size| (from, size))) {
         choose(&mut player, "from", from);
         let stage = resized(&mut player, size).stage;
@@ -125,12 +122,8 @@ fn an_arrow_takes_the_links_of_its_messages() {
             for link in stage.links.iter().filter(|link| link.kind == LinkKind::Leaf) {
                 let spoke = player.world().cluster_of(link.ends[0]).unwrap();
                 let is_taken = flow.path.crosses(&Rect::around(link.path.point(0.5), 1.0));
-                assert_eq!(
-                    is_taken,
-                    [*origin, *cluster].contains(&spoke),
-                    "{size:?}: {}",
-                    flow.a11y
-                );
+                let is_needed = [*origin, *cluster].contains(&spoke);
+                assert_eq!(is_taken, is_needed, "{size:?}: {}", flow.a11y);
             }
         }
     }
@@ -138,7 +131,7 @@ fn an_arrow_takes_the_links_of_its_messages() {
 
 #[test]
 fn only_the_messages_of_the_shown_streams_travel() {
-    let mut player = open("whole-picture");
+    let mut player = open_playground("whole-picture");
     for (shop, is_shown) in [("shop-eu", false), ("shop-us", true)] {
         player.enter(&format!("{shop}> nats pub -J orders.standard.new tea"));
         let mut packets = Vec::new();
@@ -153,7 +146,7 @@ fn only_the_messages_of_the_shown_streams_travel() {
 
 #[test]
 fn the_badge_for_harm_in_a_hidden_stream_leads_to_that_stream() {
-    let mut player = open("whole-picture");
+    let mut player = open_playground("whole-picture");
     for line in [
         "fault crash worker-us-1",
         "fault crash worker-us-2",
@@ -161,14 +154,14 @@ fn the_badge_for_harm_in_a_hidden_stream_leads_to_that_stream() {
         "nats pub -J tasks.mail invoice --count 3",
     ] {
         player.enter(line);
-        watch_seconds(&mut player, 2);
+        player.watch_seconds(2);
     }
-    let tasks = Entity::Stream { cluster: ClusterId(0), name: "TASKS".into() };
-    let stage = player.view_model().stage;
+    let tasks = stream_in(US, "TASKS");
+    let stage = player.stage();
     assert_eq!(stage.place_of(&tasks), None);
     assert_eq!(stage.clusters[0].harm[0].hidden_stream.as_ref(), Some(&tasks));
-    player.dispatch(PlayerCommand::Select(Some(tasks.clone())));
-    let stage = player.view_model().stage;
+    player.click(tasks.clone());
+    let stage = player.stage();
     assert!(stage.place_of(&tasks).is_some());
     assert_eq!(stage.clusters[0].harm[0].hidden_stream, None);
     assert_no_findings(findings(&mut player, &SIZES, "with TASKS"));
@@ -176,7 +169,7 @@ fn the_badge_for_harm_in_a_hidden_stream_leads_to_that_stream() {
 
 #[test]
 fn in_the_overview_a_publish_moves_no_row_and_covers_no_label() {
-    let mut player = open("whole-picture");
+    let mut player = open_playground("whole-picture");
     choose(&mut player, "flow", "All");
     let rows = |model: &ViewModel| Vec::from_iter(model.stage.stream_rows.iter().map(|it| it.rect));
     let before = resized(&mut player, SIZES[1]);
@@ -192,7 +185,7 @@ fn in_the_overview_a_publish_moves_no_row_and_covers_no_label() {
 
 #[test]
 fn sources_on_a_phone_has_the_labels_of_its_transforms_and_its_filter() {
-    let mut player = open("sources");
+    let mut player = open_playground("sources");
     for size in [(390.0, 541.0), (358.0, 400.0)] {
         assert_no_findings(findings(&mut player, &[size], "sources"));
         let model = player.view_model();

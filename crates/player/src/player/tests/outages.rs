@@ -1,35 +1,29 @@
 //! An app without a connection: the page says why, Play keeps its promise, and the results tell how long it
 //! was.
 
-use windtunnel_engine::world::results::{Count, Downtime};
+use windtunnel_engine::world::results::Downtime;
 use windtunnel_view::panels::results::Runs;
 
 use windtunnel_view::text::pending::PRESS_PLAY;
 
-use super::actions::{player, run, watch};
 use super::*;
 
 const PROMOTE: &str = "cli-eu-west> nats stream edit COPY --no-mirror --subjects 'orders.>' -f";
 
 /// Returns the scene `one-order` with two more regions and a mirror in eu-west.
 fn with_mirror() -> Player {
-    let mut player = player();
+    let mut player = open_scene("one-order");
     let mirror = r#"--mirror '{"name":"ORDERS","domain":"us-east"}' --defaults"#;
     for region in ["eu-west", "ap-south"] {
-        run(&mut player, &[&format!("region add {region} --servers 1 --link leaf --to us-east")]);
+        player.run(&[&format!("region add {region} --servers 1 --link leaf --to us-east")]);
     }
-    run(&mut player, &[&format!("cli-eu-west> nats stream add COPY {mirror}")]);
+    player.run(&[&format!("cli-eu-west> nats stream add COPY {mirror}")]);
     player
 }
 
 fn publish(player: &mut Player) {
-    player.dispatch(PlayerCommand::Publish(player.world().process("checkout").unwrap()));
-    watch(player);
-}
-
-fn wait(player: &mut Player, seconds: u64) {
-    player.dispatch(PlayerCommand::SeekTime(player.world().now() + Span::secs(seconds)));
-    finish_work(player);
+    player.publish("checkout");
+    player.watch();
 }
 
 /// Presses Play as long as the page asks for it, and returns what it says then.
@@ -44,69 +38,65 @@ fn play_to_rest(player: &mut Player) -> String {
             return outlook;
         }
         player.dispatch(PlayerCommand::Play);
-        watch(player);
+        player.watch();
         assert!(player.world().now() > before, "Play does nothing: {outlook}");
     }
     panic!("it never rests: {:?}", player.view_model().playback.outlook);
 }
 
-fn runs(player: &Player) -> Runs {
-    Runs { all: vec![(String::new(), player.world().results())], ..Runs::default() }
-}
-
 #[test]
 fn an_app_behind_a_cut_says_so_and_its_outage_lasts_from_the_call_to_the_ack() {
     let mut player = with_mirror();
-    run(&mut player, &["fault cut us-east eu-west"]);
+    player.run(&["fault cut us-east eu-west"]);
     publish(&mut player);
-    run(&mut player, &["fault dark us-east", "app move checkout --fallback eu-west"]);
+    player.run(&["fault dark us-east", "app move checkout --fallback eu-west"]);
     let called = player.world().now();
     publish(&mut player);
     let outlook = play_to_rest(&mut player);
     assert!(outlook.starts_with("checkout in us-east is cut off from eu-west"), "{outlook}");
 
     // The publisher is still trying, however long it waits.
-    wait(&mut player, 15);
-    run(&mut player, &[PROMOTE]);
+    player.wait(15);
+    player.run(&[PROMOTE]);
     let outages =
         |player: &Player| player.world().results().periods(Downtime::FailedPublishes).to_vec();
     assert!(matches!(&outages(&player)[..], [one] if !one.is_over), "{:?}", outages(&player));
     let moved = player.world().now();
-    run(&mut player, &["app move checkout eu-west"]);
+    player.run(&["app move checkout eu-west"]);
     let outages = outages(&player);
     let [one] = &outages[..] else { panic!("{outages:?}") };
     assert!(one.is_over && one.from.at == called && one.to > moved, "{one:?}");
     assert!(one.length() > Span::secs(15), "{one:?}");
 
-    let headline = runs(&player).headline().unwrap();
-    assert_eq!(headline, "1 left behind and unreachable");
+    let runs = Runs { all: vec![(String::new(), player.world().results())], ..Runs::default() };
+    assert_eq!(runs.headline().unwrap(), "1 left behind and unreachable");
 }
 
 #[test]
 fn a_copy_behind_a_dark_hub_is_not_waited_for() {
     let mut player = with_mirror();
     let mirror = r#"--mirror '{"name":"COPY","domain":"eu-west"}' --defaults"#;
-    run(&mut player, &[&format!("cli-ap-south> nats stream add FAR {mirror}")]);
-    run(&mut player, &["fault dark us-east"]);
+    player.run(&[&format!("cli-ap-south> nats stream add FAR {mirror}")]);
+    player.run(&["fault dark us-east"]);
     play_to_rest(&mut player);
 }
 
 #[test]
 fn play_lets_the_time_pass_even_if_there_is_nothing_to_tell() {
-    let mut player = player();
-    run(&mut player, &["consumer add ORDERS c --pull --defaults", "consumer pause ORDERS c 2m -f"]);
+    let mut player = open_scene("one-order");
+    player.run(&["consumer add ORDERS c --pull --defaults", "consumer pause ORDERS c 2m -f"]);
     let playback = player.view_model().playback;
     let before = player.world().now();
     assert!(!playback.at_rest, "{:?}", playback.outlook);
     player.dispatch(PlayerCommand::Play);
-    watch(&mut player);
+    player.watch();
     assert!(player.world().now() > before + Span::secs(1), "{:?}", playback.outlook);
 }
 
 #[test]
 fn playback_rests_while_a_worker_is_blocked_and_names_the_cause() {
-    let mut player = player();
-    run(&mut player, &["app add worker --set stream=MISSING"]);
+    let mut player = open_scene("one-order");
+    player.run(&["app add worker --set stream=MISSING"]);
     let playback = player.view_model().playback;
     assert!(playback.at_rest);
     assert!(playback.outlook.is_some_and(|text| text.contains("MISSING")));
@@ -114,8 +104,8 @@ fn playback_rests_while_a_worker_is_blocked_and_names_the_cause() {
 
 #[test]
 fn the_first_connection_of_an_app_is_no_outage() {
-    let mut player = player();
-    run(&mut player, &["app add publisher --set limit=1"]);
+    let mut player = open_scene("one-order");
+    player.run(&["app add publisher --set limit=1"]);
     let results = player.world().results();
     assert_eq!(
         (results.count(Count::Acknowledged), results.periods(Downtime::FailedPublishes)),

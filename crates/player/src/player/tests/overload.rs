@@ -3,16 +3,12 @@
 
 use windtunnel_engine::client::{Call, Draft};
 use windtunnel_engine::kernel::{BranchId, Rng, Work};
-use windtunnel_engine::world::faults::{CRASH, PAUSE};
+use windtunnel_engine::world::faults::PAUSE;
 use windtunnel_engine::world::what_if::Change;
-use windtunnel_engine::world::{ClusterId, KEYFRAME_INTERVAL, Setup, scenes};
-use windtunnel_lesson::limits::Limits;
-use windtunnel_lesson::link::{Link, SceneRef};
+use windtunnel_engine::world::{KEYFRAME_INTERVAL, Setup};
 use windtunnel_lesson::third_party::{Audience, Review, TEMPLATE};
-use windtunnel_view::Pace;
 
 use super::*;
-use crate::LessonCommand;
 use crate::host::{Report, Reporter};
 use crate::sample_lesson::small_lesson;
 use crate::what_if::{OnStage, WhatIf};
@@ -59,23 +55,27 @@ fn open_within_budget(source: Source, stop_after_slices: usize) -> Result<Opened
 }
 
 /// A page, which measures each call that it makes.
-struct Page {
-    scene: SceneRef,
-    player: Player,
-    what_if: WhatIf,
+pub(crate) struct Page {
+    pub(crate) scene: SceneRef,
+    pub(crate) player: Player,
+    pub(crate) what_if: WhatIf,
 }
 
 impl Page {
-    fn open(source: Source) -> Self {
+    pub(crate) fn open(source: Source) -> Self {
         let Opened { scene, player, .. } = open_within_budget(source, usize::MAX).unwrap();
         Self { scene, player, what_if: WhatIf::default() }
     }
 
-    fn sandbox() -> Self {
+    pub(crate) fn sandbox() -> Self {
         Self::open(Source::Scene(SceneRef::Named("one-order".to_owned())))
     }
 
-    fn call<T>(&mut self, what: &str, call: impl FnOnce(&mut WhatIf, &mut OnStage<'_>) -> T) -> T {
+    pub(crate) fn call<T>(
+        &mut self,
+        what: &str,
+        call: impl FnOnce(&mut WhatIf, &mut OnStage<'_>) -> T,
+    ) -> T {
         let meter = self.player.world().meter().clone();
         let before = meter.total();
         let Self { scene, player, what_if } = self;
@@ -105,15 +105,7 @@ impl Page {
     }
 
     fn stored(&self) -> u64 {
-        self.player
-            .world()
-            .stream(ClusterId(0), "ORDERS")
-            .unwrap()
-            .best()
-            .unwrap()
-            .stream
-            .store()
-            .len()
+        store_of(self.player.world(), US, "ORDERS").len()
     }
 
     /// Does one random thing, and plays for a while.
@@ -205,10 +197,7 @@ fn a_burst_is_one_moment_whose_messages_appear_as_they_are_stored() {
     assert!(stages.len() > 10 && progress.len() > 10 && progress.is_sorted(), "{progress:?}");
     page.rest();
     assert_eq!(page.stored(), 10_000);
-    let moments = page.player.playback.timeline.moments().all().iter();
-    let captions: Vec<String> =
-        moments.flat_map(|it| &it.story).map(|it| it.caption.text()).collect();
-    assert!(captions.len() == 1 && captions[0].contains("publishes 10,000 orders"), "{captions:?}");
+    assert_eq!(page.player.all_captions(), page.player.caption() + "\n");
 }
 
 #[test]
@@ -234,10 +223,7 @@ fn a_burst_that_is_refused_is_not_told() {
     page.type_text("nats pub orders.new hi --count 50000");
     page.rest();
     let topic = page.player.playback.story().map(|story| story.topic);
-    assert!(
-        matches!(topic, None | Some(windtunnel_view::text::caption::Topic::CallFails)),
-        "{topic:?}"
-    );
+    assert!(matches!(topic, None | Some(Topic::CallFails)), "{topic:?}");
 }
 
 #[test]
@@ -361,4 +347,21 @@ fn checking_a_lesson_stays_within_budget() {
         assert_within_budget(review.work() - std::mem::replace(&mut before, review.work()), "it");
     }
     assert!(review.work().exceeds(BUDGET), "it had more to do than one call may");
+}
+
+#[test]
+fn a_fault_that_takes_long_is_shown_at_once_with_progress_and_can_be_stopped() {
+    let mut world = World::new(scenes::whole_picture()).unwrap();
+    type_lines(&mut world, &["app add publisher busy", "app set busy every 50ms"]);
+    let mut player = Player::new(world);
+    player.enter("fault dark ap-south");
+    assert!(player.caption().contains("ap-south"));
+    // Progress appears after 200 ms of waiting, which takes two ticks of the greatest length.
+    player.tick(MAX_TICK_MS);
+    player.tick(MAX_TICK_MS);
+    assert!(player.view_model().playback.busy.is_some());
+    player.dispatch(PlayerCommand::Cancel);
+    let model = player.view_model();
+    assert!(model.playback.at_head && model.playback.busy.is_none() && !player.runner.is_showing());
+    assert!(!model.faults.active.is_empty());
 }

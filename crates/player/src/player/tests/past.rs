@@ -7,10 +7,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use windtunnel_diagnosis::About;
 use windtunnel_engine::kernel::{EventId, Rng, Time};
 use windtunnel_engine::world::results::{Placement, StreamKey};
-use windtunnel_engine::world::{
-    ClusterId, MessageStatus, StreamReader, StreamView, Topology, scenes,
-};
-use windtunnel_view::model::{CellKind, MarkState, StreamRow};
+use windtunnel_engine::world::{MessageStatus, StreamReader, StreamView, Topology};
+use windtunnel_view::model::{CellKind, MarkState};
 use windtunnel_view::panels::journey::MessageKey;
 use windtunnel_view::panels::status::status_lines;
 use windtunnel_view::text::caption;
@@ -215,11 +213,8 @@ impl Statements {
     }
 
     fn read_messages(&mut self, player: &mut Player, rng: &mut Rng) {
-        let stage = player.view_model().stage;
-        let row = stage
-            .stream_rows
-            .iter()
-            .find(|row| matches!(&row.entity, Entity::Stream { name, .. } if &**name == "S"));
+        let stage = player.stage();
+        let row = stage.stream_rows.iter().find(|row| row.stream_name() == "S");
         let world = player.world();
         let Some(view) = world.stream(ClusterId::FIRST, "S") else { return };
         let key: StreamKey = view.key();
@@ -278,7 +273,7 @@ fn play_random(seed: u64) -> (Statements, Vec<String>) {
 /// Plays a line for each pattern. Returns what was said, and the lines up to the first change.
 fn play(seed: u64, patterns: &[&str], mut rng: Rng) -> (Statements, Vec<String>) {
     let mut player = Player::new(World::new(Topology { seed, ..scenes::one_order() }).unwrap());
-    player.dispatch(PlayerCommand::SetPace(windtunnel_view::Pace::Clock { factor: 1.0 }));
+    player.dispatch(PlayerCommand::SetPace(Pace::Clock { factor: 1.0 }));
     let mut said = Statements::default();
     let mut log = Vec::new();
     for pattern in patterns {
@@ -290,10 +285,8 @@ fn play(seed: u64, patterns: &[&str], mut rng: Rng) -> (Statements, Vec<String>)
             "{line}"
         );
         player.enter(&line);
-        player.dispatch(PlayerCommand::Skip);
-        finish_work(&mut player);
-        player.dispatch(PlayerCommand::SeekTime(player.world().now() + pause));
-        finish_work(&mut player);
+        player.complete(PlayerCommand::Skip);
+        player.complete(PlayerCommand::SeekTime(player.world().now() + pause));
         if said.changes.is_empty() {
             log.push(format!("{line} ({pause})"));
         }

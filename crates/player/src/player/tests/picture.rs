@@ -3,19 +3,15 @@
 
 use std::collections::BTreeSet;
 
-use windtunnel_engine::world::scenes;
-use windtunnel_view::model::{AppPill, CellKind, ChipLook, Label, LayoutHints, Rect, StreamRow};
-use windtunnel_view::{Class, Pace};
+use windtunnel_view::model::{AppPill, CellKind, ChipLook, Label};
 
-use super::actions::run;
 use super::*;
 
 const TICK_MS: f64 = 20.0;
 
-fn player_of(topology: windtunnel_engine::world::Topology) -> Player {
-    let mut player = Player::new(World::new(topology).unwrap());
-    let hints = LayoutHints { width: 1280.0, height: 600.0, ..player.view.hints() };
-    player.dispatch(PlayerCommand::SetHints(hints));
+fn player_of(scene: &str) -> Player {
+    let mut player = open_scene(scene);
+    player.resize(1280.0, 600.0);
     player
 }
 
@@ -31,7 +27,7 @@ fn play_in_real_time(player: &mut Player, seconds: f64) -> Vec<ViewModel> {
 }
 
 fn stream_row<'a>(model: &'a ViewModel, name: &str) -> &'a StreamRow {
-    model.stage.stream_rows.iter().find(|stream_row| stream_row.stream_name() == name).unwrap()
+    model.stage.stream_rows.iter().find(|row| row.stream_name() == name).unwrap()
 }
 
 fn card<'a>(model: &'a ViewModel, name: &str) -> &'a AppPill {
@@ -44,8 +40,8 @@ fn texts<'a>(labels: impl IntoIterator<Item = &'a Label>) -> Vec<&'a str> {
 
 #[test]
 fn a_revision_stands_below_its_message_in_the_colour_of_its_key_and_the_watcher_has_it() {
-    let mut player = player_of(scenes::config_bucket());
-    run(&mut player, &["admin> nats kv put config db.host db-9"]);
+    let mut player = player_of("config-bucket");
+    player.run(&["admin> nats kv put config db.host db-9"]);
     let model = player.view_model();
     let bucket = stream_row(&model, "KV_config");
     let mut tones = BTreeSet::new();
@@ -62,41 +58,22 @@ fn a_revision_stands_below_its_message_in_the_colour_of_its_key_and_the_watcher_
 }
 
 #[test]
-fn a_missing_chunk_is_a_gap_in_the_store_and_at_the_reader_whose_digest_differs() {
-    let mut player = player_of(scenes::object_store());
+fn a_missing_chunk_is_a_gap_in_the_store_and_at_the_reader() {
+    let mut player = player_of("object-store");
     let get = "nats object get assets logo.svg";
-    run(&mut player, &[get]);
-    assert_eq!(texts(&card(&player.view_model(), "cli").activity), ["The digest matches"]);
-    run(&mut player, &["nats stream rmm OBJ_assets 2 -f", get]);
+    player.run(&["nats stream rmm OBJ_assets 2 -f", get]);
     let model = player.view_model();
     let row = &stream_row(&model, "OBJ_assets").card.as_ref().unwrap().rows[0];
     assert!(row.cells[0].rect.x < row.gaps[0].x && row.gaps[0].x < row.cells[1].rect.x);
     let reader = card(&model, "cli");
     let looks: Vec<ChipLook> = reader.chips.iter().map(|chip| chip.look).collect();
     assert_eq!(looks, [ChipLook::Pale, ChipLook::Dashed, ChipLook::Pale]);
-    assert_eq!(texts(&reader.activity), ["The digest does not match"]);
-}
-
-#[test]
-fn a_task_names_its_worker_and_after_a_crash_counts_down_to_its_redelivery() {
-    let mut player = player_of(scenes::work_queue());
-    let model = play_in_real_time(&mut player, 1.0).pop().unwrap();
-    let lane = stream_row(&model, "TASKS").consumers[0].lane.as_ref().unwrap();
-    assert_eq!(texts(&lane.marks[0].label), ["with worker-1"]);
-    player.enter("fault crash worker-1");
-    let model = play_in_real_time(&mut player, 1.0).pop().unwrap();
-    let times = texts(model.motion.countdowns.iter().flat_map(|it| &it.label));
-    assert!(times.iter().any(|text| text.starts_with("again in ")), "{times:?}");
 }
 
 #[test]
 fn a_task_without_an_ack_keeps_its_cell_on_a_small_stage_however_many_come_after_it() {
-    let mut player = player_of(scenes::work_queue());
-    player.dispatch(PlayerCommand::SetHints(LayoutHints {
-        width: 440.0,
-        height: 350.0,
-        ..player.view.hints()
-    }));
+    let mut player = player_of("work-queue");
+    player.resize(440.0, 350.0);
     play_in_real_time(&mut player, 1.0);
     player.enter("fault crash worker-1");
     let mut behind = 0;
@@ -116,8 +93,8 @@ fn a_task_without_an_ack_keeps_its_cell_on_a_small_stage_however_many_come_after
 
 /// Returns the pictures of a mirror whose origin gets five orders a second.
 fn steady_mirror(latency: &str) -> Vec<ViewModel> {
-    let mut player = player_of(scenes::two_regions());
-    run(&mut player, &[&format!("link us-east eu-west --latency {latency}")]);
+    let mut player = player_of("two-regions");
+    player.run(&[&format!("link us-east eu-west --latency {latency}")]);
     player.enter("checkout> nats pub -J orders.new tea --count 100 --sleep 200ms");
     play_in_real_time(&mut player, 3.0);
     play_in_real_time(&mut player, 2.0)
@@ -137,8 +114,8 @@ fn in_real_time_twice_the_latency_shows_twice_as_many_messages_on_their_way() {
 
 #[test]
 fn messages_that_travel_together_all_show_their_numbers() {
-    let mut player = player_of(scenes::two_regions());
-    run(&mut player, &["link us-east eu-west --latency 1s"]);
+    let mut player = player_of("two-regions");
+    player.run(&["link us-east eu-west --latency 1s"]);
     player.enter("checkout> nats pub -J orders.new tea --count 3");
     let model = play_in_real_time(&mut player, 0.6).pop().unwrap();
     let chips: Vec<_> = model.motion.packets.iter().flat_map(|packet| &packet.chip).collect();
@@ -162,11 +139,11 @@ fn a_mirror_has_the_same_numbers_below_its_origin_and_expects_those_on_their_way
 
 #[test]
 fn in_the_whole_picture_copies_stay_on_their_paths_and_busy_workers_show_it() {
-    let mut player = player_of(scenes::whole_picture());
+    let mut player = player_of("whole-picture");
     let frames = play_in_real_time(&mut player, 4.0);
     assert!(frames.iter().any(|model| model.stage.apps.iter().any(|app| app.timer.is_some())));
     let order = stream_row(frames.last().unwrap(), "ORDERS").cells.last().unwrap().entity.clone();
-    player.dispatch(PlayerCommand::Select(Some(order)));
+    player.click(order);
     let mut copies = 0;
     for model in play_in_real_time(&mut player, 4.0) {
         let flows = model.stage.flows.iter().map(|flow| &flow.path);

@@ -1,32 +1,13 @@
 //! The playgrounds as a visitor uses them, and the controls in the tasks of the first lessons.
 
-use std::sync::Arc;
-
 use windtunnel_lesson::controls::{ControlKind, ControlState, Values};
-use windtunnel_lesson::limits::Limits;
-use windtunnel_lesson::link::SceneRef;
 use windtunnel_lesson::playground::{self, Published};
-use windtunnel_lesson::{Lesson, WaitReason};
-use windtunnel_view::model::LayoutHints;
 use windtunnel_view::model::controls::ControlsView;
 use windtunnel_view::query::last_call::Answer;
 
-use super::actions::{watch, watch_seconds};
 use super::legibility::illegible;
 use super::*;
-use crate::LessonCommand;
 use crate::host::{Report, Reporter};
-
-pub(super) fn lesson(name: &str) -> Arc<Lesson> {
-    let Published { file, text } = Published::find(&format!("playgrounds/{name}.md")).unwrap();
-    Arc::new(Lesson::parse(file, text).unwrap())
-}
-
-pub(super) fn open(name: &str) -> Player {
-    let mut player = Player::for_lesson(lesson(name)).unwrap();
-    player.dispatch(PlayerCommand::Resume);
-    player
-}
 
 fn controls(player: &mut Player) -> Arc<ControlsView> {
     player.view_model().controls.unwrap()
@@ -54,7 +35,7 @@ pub(super) fn press(player: &mut Player, label: &str, values: &[(&str, &str)]) {
 /// Uses a control, and returns the caption once the playground rests.
 fn outcome(player: &mut Player, label: &str, values: &[(&str, &str)]) -> String {
     press(player, label, values);
-    watch(player).pop().unwrap().0
+    player.watch().pop().unwrap().0
 }
 
 pub(super) fn answer(player: &mut Player) -> Answer {
@@ -72,43 +53,41 @@ fn value(text: &str) -> ControlState {
 
 #[test]
 fn a_put_is_told_at_once_and_its_steps_can_be_seen_again() {
-    let mut player = open("key-value");
+    let mut player = open_playground("key-value");
     assert_eq!(controls(&mut player).last_call, None, "the setup is not the user's");
     press(&mut player, "Put", &[]);
     assert!(player.playback.story().is_some());
     assert_eq!(answer(&mut player), Answer::Waiting);
-    watch_seconds(&mut player, 2);
+    player.watch_seconds(2);
     assert!(!player.runner.is_showing());
-    let summary = player.view_model().caption.text();
+    let summary = player.caption();
 
     let mut steps = Vec::new();
     for _ in 0..4 {
-        player.dispatch(PlayerCommand::StepBack);
-        finish_work(&mut player);
-        steps.push(player.view_model().caption.text());
+        player.complete(PlayerCommand::StepBack);
+        steps.push(player.caption());
     }
     assert!(steps.iter().any(|step| step.contains("Two of three servers")), "{steps:#?}");
     for _ in 0..4 {
-        player.dispatch(PlayerCommand::StepForward);
-        finish_work(&mut player);
+        player.complete(PlayerCommand::StepForward);
     }
-    assert_eq!(player.view_model().caption.text(), summary);
+    assert_eq!(player.caption(), summary);
 }
 
 #[test]
 fn play_lets_the_time_pass_even_if_nothing_is_under_way() {
-    let mut player = open("key-value");
+    let mut player = open_playground("key-value");
     player.dispatch(PlayerCommand::Play);
-    watch_seconds(&mut player, 3);
+    player.watch_seconds(3);
     assert!(player.runner.is_showing());
     outcome(&mut player, "Put", &[]);
 }
 
 #[test]
 fn the_arrow_of_a_writer_does_not_point_at_a_message_from_another_region() {
-    let mut player = open("mirror");
+    let mut player = open_playground("mirror");
     outcome(&mut player, "Try to write to the mirror", &[]);
-    let stage = player.view_model().stage;
+    let stage = player.stage();
     let targets = stage.stream_rows.iter().map(|row| {
         let cell = row.cells.iter().find(|it| (it.rect.x..it.rect.right()).contains(&row.inlet_x));
         cell.unwrap().seq
@@ -118,32 +97,32 @@ fn the_arrow_of_a_writer_does_not_point_at_a_message_from_another_region() {
 
 #[test]
 fn presses_do_not_wait_for_each_other() {
-    let mut player = open("mirror");
+    let mut player = open_playground("mirror");
     for _ in 0..5 {
         press(&mut player, "Publish an order", &[]);
         player.tick(30.0);
     }
-    watch_seconds(&mut player, 2);
+    player.watch_seconds(2);
     assert!(!player.runner.is_showing());
     assert_eq!(answer(&mut player), Answer::Value("sequence 8 in ORDERS of us-east".to_owned()));
 }
 
 #[test]
 fn a_countdown_runs_evenly_and_can_be_skipped() {
-    let mut player = open("key-value");
+    let mut player = open_playground("key-value");
     press(&mut player, "TTL", &[("ttl", "1m")]);
     let began = player.world().now();
-    watch_seconds(&mut player, 5);
+    player.watch_seconds(5);
     assert_eq!(player.world().now().since(began), Span::secs(5));
     assert!(player.view_model().playback.can_skip);
     player.dispatch(PlayerCommand::Skip);
-    watch_seconds(&mut player, 2);
+    player.watch_seconds(2);
     assert!(player.world().now().since(began) > Span::secs(45));
 }
 
 #[test]
 fn the_time_for_a_task_applies_to_all_workers_and_to_a_new_one() {
-    let mut player = open("work-queue");
+    let mut player = open_playground("work-queue");
     press(&mut player, "Processing time", &[("work", "1s")]);
     press(&mut player, "Add a worker", &[]);
     let apps = player.world().clients().filter_map(|(.., client)| client.app());
@@ -154,7 +133,7 @@ fn the_time_for_a_task_applies_to_all_workers_and_to_a_new_one() {
 
 #[test]
 fn with_reduced_motion_the_queue_waits_for_the_user() {
-    let mut player = Player::for_lesson(lesson("work-queue")).unwrap();
+    let mut player = open_lesson(&read_lesson("playgrounds/work-queue.md"));
     player.dispatch(PlayerCommand::SetReducedMotion(true));
     player.dispatch(PlayerCommand::Resume);
     assert!(!player.runner.is_showing());
@@ -162,7 +141,7 @@ fn with_reduced_motion_the_queue_waits_for_the_user() {
 
 #[test]
 fn an_error_is_shown_at_its_control_which_keeps_its_value() {
-    let mut player = open("sources");
+    let mut player = open_playground("sources");
     let label = "Subject transform (US)";
     outcome(&mut player, label, &[("transform", "america.*")]);
     let refusal = controls(&mut player).refusal.clone().unwrap();
@@ -172,18 +151,16 @@ fn an_error_is_shown_at_its_control_which_keeps_its_value() {
 
 #[test]
 fn controls_follow_undo_the_console_and_a_reload() {
-    let mut player = open("mirror");
+    let mut player = open_playground("mirror");
     outcome(&mut player, "Latency", &[("latency", "1s")]);
     outcome(&mut player, "Cut the link", &[]);
     player.enter("link us-east eu-west --latency 45ms");
-    watch(&mut player);
-    let start = LessonStart::Saved(player.save(&SceneRef::default(), Limits::SAVED).unwrap(), 0);
-    let reloaded = Player::open(Source::Lesson(lesson("mirror"), start)).unwrap();
+    player.watch();
+    let reloaded = player.reloaded();
     for mut player in [player, reloaded] {
         assert_eq!(state(&mut player, "Latency"), value("45ms"));
         for (latency, is_cut) in [("1s", true), ("1s", false), ("500ms", false)] {
-            player.dispatch(PlayerCommand::Undo);
-            finish_work(&mut player);
+            player.complete(PlayerCommand::Undo);
             assert_eq!(state(&mut player, "Latency"), value(latency));
             assert_eq!(state(&mut player, "Cut the link"), ControlState::Switch(is_cut));
         }
@@ -193,17 +170,18 @@ fn controls_follow_undo_the_console_and_a_reload() {
 
 #[test]
 fn a_host_hears_that_the_first_action_completes_a_playground_and_can_restore_it() {
-    let mut player = open("key-value");
+    let mut player = open_playground("key-value");
     let mut reporter = Reporter::default();
     let is_completed = |report: &Report| matches!(report, Report::Completed { .. });
     assert!(!reporter.poll(&SceneRef::default(), &player).iter().any(is_completed));
     press(&mut player, "Put", &[]);
     let mut reports = reporter.poll(&SceneRef::default(), &player);
-    watch(&mut player);
+    player.watch();
     reports.extend(reporter.poll(&SceneRef::default(), &player));
     assert_eq!(reports.iter().filter(|report| is_completed(report)).count(), 1);
     let Some(Report::State { state }) = reports.last() else { panic!("{reports:?}") };
-    let (source, _) = Reporter::restore(&SceneRef::default(), &open("key-value"), state).unwrap();
+    let (source, _) =
+        Reporter::restore(&SceneRef::default(), &open_playground("key-value"), state).unwrap();
     assert_eq!(Player::open(source).unwrap().world().digest(), player.world().digest());
 }
 
@@ -212,12 +190,8 @@ fn each_playground_is_legible_beside_its_controls() {
     for Published { file, text } in playground::ALL {
         let playground = Arc::new(Lesson::parse(file, text).unwrap());
         for (width, height) in [(998.0, 522.0), (1123.0, 700.0), (700.0, 370.0), (390.0, 500.0)] {
-            let mut player = Player::for_lesson(Arc::clone(&playground)).unwrap();
-            player.dispatch(PlayerCommand::SetHints(LayoutHints {
-                width,
-                height,
-                ..player.view.hints()
-            }));
+            let mut player = open_lesson(&playground);
+            player.resize(width, height);
             assert_eq!(illegible(&player.view_model()), [""; 0], "{file} in {width}");
         }
     }
@@ -227,57 +201,45 @@ fn each_playground_is_legible_beside_its_controls() {
 fn every_task_of_a_first_lesson_or_the_finale_is_done_by_its_first_button_without_the_console() {
     let first_lessons = playground::tabs().iter().filter_map(|topic| topic.lessons().next());
     for name in first_lessons.chain(["putting-it-all-together"]) {
-        let file = format!("{name}.md");
-        let path = format!("{}/../../lessons/{file}", env!("CARGO_MANIFEST_DIR"));
-        let lesson = Lesson::parse(&file, &std::fs::read_to_string(path).unwrap()).unwrap();
-        let mut player = Player::for_lesson(Arc::new(lesson)).unwrap();
+        let file = format!("lessons/{name}.md");
+        let mut player = open_lesson(&read_lesson(&file));
         player.dispatch(PlayerCommand::SetReducedMotion(true));
         loop {
-            watch(&mut player);
-            let view = player.view_model().lesson.unwrap();
+            player.watch();
+            let view = player.panel();
             assert!(!view.panels.console && view.changed_world.is_none(), "{file}");
-            let place = player.playback.playthrough().unwrap().place();
-            match player.playback.playthrough().unwrap().waiting().unwrap() {
-                WaitReason::End => break,
-                WaitReason::Goal(_) => {
-                    let all = &controls(&mut player).controls.all.clone();
-                    let index = all.iter().position(|it| it.kind != ControlKind::Field).unwrap();
-                    player.dispatch(PlayerCommand::UseControl { index, values: Values::new() });
-                    watch(&mut player);
-                    assert_ne!(player.playback.playthrough().unwrap().place(), place, "{file}");
-                }
-                WaitReason::Choice(item) => {
-                    player.dispatch(PlayerCommand::Lesson(LessonCommand::Choose(item, None)));
-                }
-                _ => player.dispatch(PlayerCommand::Lesson(LessonCommand::Next)),
+            let Some(command) = legibility::next_command(&player) else { break };
+            if command != LessonCommand::DoIt {
+                player.play_lesson(command);
+                continue;
             }
+            let place = player.playback.playthrough().unwrap().place();
+            let all = &controls(&mut player).controls.all.clone();
+            let index = all.iter().position(|it| it.kind != ControlKind::Field).unwrap();
+            player.play_out(PlayerCommand::UseControl { index, values: Values::new() });
+            assert_ne!(player.playback.playthrough().unwrap().place(), place, "{file}");
         }
     }
 }
 
 #[test]
 fn a_reload_still_tells_the_election_that_followed_a_crash() {
-    let Published { file, text } = Published::find("playgrounds/replicas.md").unwrap();
-    let playground = Arc::new(Lesson::parse(file, text).unwrap());
-    let mut player = Player::for_lesson(Arc::clone(&playground)).unwrap();
-    player.enter("fault crash leader ORDERS");
-    while player.tick(100.0) {}
-    let start = LessonStart::Saved(player.save(&SceneRef::default(), Limits::SAVED).unwrap(), 0);
-    let mut again = Player::open(Source::Lesson(playground, start)).unwrap();
-    assert_eq!(again.view_model().caption.text(), player.view_model().caption.text());
+    let mut player = open_playground("replicas");
+    player.play_line("fault crash leader ORDERS");
+    assert_eq!(player.reloaded().caption(), player.caption());
 }
 
 /// The setup of *The whole picture* asks the farthest region a question, so that its mirrors have the time to
 /// connect.
 #[test]
 fn the_whole_picture_opens_healthy() {
-    let stage = open("whole-picture").view_model().stage;
+    let stage = open_playground("whole-picture").stage();
     assert!(stage.clusters.iter().all(|it| it.health == windtunnel_view::model::Health::Well));
 }
 
 #[test]
 fn between_its_pictures_a_running_overview_needs_only_its_motion() {
-    let mut player = open("whole-picture");
+    let mut player = open_playground("whole-picture");
     press(&mut player, "Open all shops", &[("flow", "All")]);
     let mut pictures = 0;
     let mut moving_frames = 0;

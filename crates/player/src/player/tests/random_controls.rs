@@ -1,16 +1,12 @@
 //! The controls of each playground in random order, with extreme and hostile values.
 
-use std::sync::Arc;
-
 use windtunnel_engine::kernel::{EventId, EventKind, Rng};
 use windtunnel_engine::{client, world};
-use windtunnel_lesson::Lesson;
 use windtunnel_lesson::condition::Context;
 use windtunnel_lesson::controls::{Control, ControlKind, ControlState, Controls, Values};
-use windtunnel_lesson::link::{Link, SceneRef};
 use windtunnel_lesson::playground::{self, Published};
 use windtunnel_view::query::last_call::Answer;
-use windtunnel_view::text::caption::{Role, Topic};
+use windtunnel_view::text::caption::Role;
 
 use super::*;
 
@@ -59,7 +55,7 @@ impl Visitor {
     pub(super) fn new(published: Published, seed: u64) -> Self {
         let playground = Arc::new(Lesson::parse(published.file, published.text).unwrap());
         Self {
-            player: Player::for_lesson(Arc::clone(&playground)).unwrap(),
+            player: open_lesson(&playground),
             controls: Arc::clone(playground.playground_controls().unwrap()),
             playground,
             rng: Rng::new(seed),
@@ -93,7 +89,7 @@ impl Visitor {
         for _ in 0..ms / 100 {
             self.player.tick(100.0);
         }
-        finish_work(&mut self.player);
+        self.player.finish_work();
     }
 
     /// Lets the commands of all presses end.
@@ -109,8 +105,18 @@ impl Visitor {
 
     pub(super) fn use_control(&mut self, index: usize, values: Values) {
         self.log.push(format!("{} {values:?}", self.controls.all[index].label));
-        self.player.dispatch(PlayerCommand::UseControl { index, values });
-        finish_work(&mut self.player);
+        self.player.complete(PlayerCommand::UseControl { index, values });
+    }
+
+    /// Enters a line or, without one, uses a random control.
+    pub(super) fn enter_or_press(&mut self, line: Option<String>) {
+        if let Some(line) = line {
+            self.player.enter(&line);
+            self.player.finish_work();
+            self.log.push(line);
+        } else if let Some((index, values)) = self.choose_control() {
+            self.use_control(index, values);
+        }
     }
 
     /// Returns a random control that runs a command, by its index, with random values.
@@ -192,8 +198,7 @@ impl Visitor {
             }
         };
         self.log.push(format!("{command:?}"));
-        self.player.dispatch(command);
-        finish_work(&mut self.player);
+        self.player.complete(command);
         self.player.dispatch(PlayerCommand::Play);
     }
 
@@ -253,8 +258,7 @@ impl Visitor {
 
     /// Checks that the controls alone lead back to a world in which the first button works.
     fn check_recoverable(&mut self) {
-        self.player.dispatch(PlayerCommand::Last);
-        finish_work(&mut self.player);
+        self.player.complete(PlayerCommand::Last);
         for index in 0..self.controls.all.len() {
             self.reveal(index, &mut Values::new());
             if self.states()[index] == ControlState::Switch(true) {

@@ -7,14 +7,11 @@ use std::task::Poll;
 use windtunnel_engine::client;
 use windtunnel_engine::kernel::{EventId, ProcId, Time, block_on};
 use windtunnel_engine::server::{self, ConsumerNote, Removal};
-use windtunnel_engine::world::results::Count;
 use windtunnel_engine::world::{Event, EventKind, NodeTimer, Note};
 use windtunnel_lesson::WaitReason;
 use windtunnel_lesson::playground::{self, Published};
-use windtunnel_view::Pace;
 use windtunnel_view::query::busy::is_busy;
 use windtunnel_view::query::pending::{Awaited, Due, Pending};
-use windtunnel_view::text::caption::Topic;
 
 use super::random_controls::Visitor;
 use super::*;
@@ -70,7 +67,7 @@ fn next_move(world: &World) -> Option<String> {
 }
 
 /// Returns what is pending, and the line below the caption.
-fn outlook(player: &mut Player) -> (Vec<Pending>, Option<String>) {
+fn forecast(player: &mut Player) -> (Vec<Pending>, Option<String>) {
     loop {
         player.playback.begin_slice();
         if let Poll::Ready(pending) = player.playback.pending() {
@@ -107,7 +104,7 @@ fn check_work_ends(world: &World, pending: &[Pending]) -> Result<(), String> {
 
 /// Checks what a player says about the future at the end of its branch.
 fn check_outlook(player: &mut Player) -> Result<(), String> {
-    let (pending, line) = outlook(player);
+    let (pending, line) = forecast(player);
     let world = player.world();
     check_work_ends(world, &pending)?;
     if player.runner.is_showing() || is_busy(world) {
@@ -195,14 +192,8 @@ fn visit(published: Published, seed: u64) -> Result<(), String> {
         visitor.player.enter("app set shop per-second 0");
     }
     let result = (0..ACTIONS).try_for_each(|_| {
-        if visitor.below(2) == 0 {
-            let line = random_fault(&mut visitor);
-            visitor.player.enter(&line);
-            visitor.log.push(line);
-        } else if let Some((index, values)) = visitor.choose_control() {
-            visitor.use_control(index, values);
-        }
-        finish_work(&mut visitor.player);
+        let line = if visitor.below(2) == 0 { Some(random_fault(&mut visitor)) } else { None };
+        visitor.enter_or_press(line);
         let watch_ms = [500, 3_000, MAX_WATCH_MS, MAX_WATCH_MS][visitor.below(4)];
         visitor.log.push(format!("watch {watch_ms} ms"));
         visitor.player.end_highlights();

@@ -1,27 +1,17 @@
 //! Sessions and talks that are restored from links.
 
-use windtunnel_engine::world::faults::CRASH;
-use windtunnel_engine::world::scenes;
-use windtunnel_lesson::link::{Link, SceneRef};
-
 use super::*;
 
 /// Returns a player in whose session a message was published and stored.
 fn session() -> Player {
-    let mut player = Player::new(World::new(scenes::work_queue()).unwrap());
+    let mut player = open_scene("work-queue");
     player.enter("nats pub -J tasks.new mine");
-    player.dispatch(PlayerCommand::SeekTime(player.world().now() + Span::secs(120)));
-    while player.tick(16.0) {}
+    player.play_out(PlayerCommand::SeekTime(player.world().now() + Span::secs(120)));
     player
 }
 
 fn link_of(player: &Player) -> Link {
-    let timeline = &player.playback.timeline;
-    Link::new(
-        SceneRef::Named("work-queue".to_owned()),
-        timeline.inputs(),
-        timeline.history().head(),
-    )
+    player.playback.link_to_end(SceneRef::Named("work-queue".to_owned())).0
 }
 
 #[test]
@@ -41,8 +31,7 @@ fn a_restored_session_keeps_what_follows_the_shown_moment() {
     };
     assert!(progress.len() > 1 && progress.is_sorted(), "{progress:?}");
     assert_eq!(again.world().digest(), player.world().digest());
-    again.dispatch(PlayerCommand::Last);
-    finish_work(&mut again);
+    again.complete(PlayerCommand::Last);
     assert_eq!(again.world().digest(), end);
     assert_eq!(again.view_model().notice, None);
 }
@@ -52,13 +41,12 @@ fn page_down_leads_back_to_a_talk() {
     let mut player = session();
     player.enter("nats pub -J tasks.new last");
     let link = link_of(&player).from_start(0);
-    let mut player = Player::open(Source::Link(link.clone())).unwrap();
+    let mut player = open_link(link.clone());
     player.dispatch(PlayerCommand::StepForward);
     let position = player.world().position();
-    let text = player.view_model().caption.text();
+    let text = player.caption();
     assert_eq!(text, "cli publishes a task.");
-    player.dispatch(PlayerCommand::ApplyInput(CRASH.at("worker-1")));
-    while player.tick(16.0) {}
+    player.play_out(PlayerCommand::ApplyInput(CRASH.at("worker-1")));
     assert!(player.view_model().notice.is_some_and(|notice| notice.contains("Page down")));
     let (kept, left) = player.playback.interrupted_talk().unwrap();
     assert_eq!((kept, left), (&*link.inputs(), position));
@@ -68,12 +56,10 @@ fn page_down_leads_back_to_a_talk() {
     // So it does after the last thing that was prepared, and there the talk ends.
     for _ in 0..2 {
         player.dispatch(PlayerCommand::Last);
-        player.dispatch(PlayerCommand::NextPart);
-        while player.tick(16.0) {}
+        player.play_out(PlayerCommand::NextPart);
     }
     let end = player.world().position();
-    player.dispatch(PlayerCommand::ApplyInput(CRASH.at("worker-2")));
-    while player.tick(16.0) {}
+    player.play_out(PlayerCommand::ApplyInput(CRASH.at("worker-2")));
     assert!(player.view_model().notice.is_some() && player.world().position() > end);
     player.dispatch(PlayerCommand::NextPart);
     assert_eq!(player.world().position(), end);
@@ -104,7 +90,7 @@ fn a_session_that_is_shown_before_its_last_input_is_a_talk() {
     let link = link_of(&session());
     let last = link.inputs().last().unwrap().position;
     for (shown, is_talk) in [(last, true), (last + 9, false)] {
-        let player = Player::open(Source::Link(link.clone().from_start(shown))).unwrap();
+        let player = open_link(link.clone().from_start(shown));
         let timeline = &player.playback.timeline;
         assert_eq!((timeline.world().position(), timeline.talk().is_some()), (shown, is_talk));
         assert_eq!(timeline.inputs(), link.inputs());

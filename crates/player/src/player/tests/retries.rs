@@ -2,15 +2,13 @@
 
 use windtunnel_engine::kernel::{EventId, EventKind, Rng};
 use windtunnel_engine::server::{self, SourcingNote};
-use windtunnel_engine::world::faults::{BLACK_HOLE, BLOCK, CRASH, CUT, PAUSE};
-use windtunnel_engine::world::{ClusterId, Event, Note, SourcingView, Topology, scenes};
-use windtunnel_view::LayoutHints;
+use windtunnel_engine::world::faults::{BLACK_HOLE, BLOCK, CUT, PAUSE};
+use windtunnel_engine::world::{Event, Note, SourcingView, Topology};
 use windtunnel_view::Token;
 use windtunnel_view::query::flow::{Flow, FlowState};
 use windtunnel_view::query::retry::Retry;
 use windtunnel_view::stage::layout::Slots;
 use windtunnel_view::stage::parts::{Attention, build};
-use windtunnel_view::text::caption::Topic;
 
 use super::*;
 use crate::start_page;
@@ -131,21 +129,21 @@ fn a_countdown_begins_after_the_fault_and_ends_with_the_attempt() {
     assert!(checked.copies > 0 && checked.links > 0, "{checked:?}");
 }
 
-fn watch(player: &mut Player, seconds: u32) {
+fn tick_seconds(player: &mut Player, seconds: u32) {
     for _ in 0..10 * seconds {
         player.tick(100.0);
-        finish_work(player);
+        player.finish_work();
     }
 }
 
 /// Returns the start page just after a cut in which the mirror has lost a request.
 fn healed_start_page() -> Player {
-    let mut player = Player::for_lesson(start_page::playground().unwrap()).unwrap();
+    let mut player = open_lesson(&start_page::playground().unwrap());
     player.enter("fault cut us-east eu-west");
-    watch(&mut player, 24);
+    tick_seconds(&mut player, 24);
     assert!(!player.view_model().playback.can_skip);
     player.enter("fault heal us-east eu-west");
-    finish_work(&mut player);
+    player.finish_work();
     player
 }
 
@@ -157,13 +155,13 @@ fn has_contact(player: &Player) -> bool {
 fn one_press_skips_the_wait_while_playing_or_paused() {
     for is_paused in [false, true] {
         let mut player = healed_start_page();
-        watch(&mut player, 10);
+        tick_seconds(&mut player, 10);
         if is_paused {
             player.dispatch(PlayerCommand::Pause);
         }
         assert!(player.view_model().playback.can_skip && !has_contact(&player));
         player.dispatch(PlayerCommand::Skip);
-        watch(&mut player, 4);
+        tick_seconds(&mut player, 4);
         assert!(has_contact(&player));
         let moments = player.playback.timeline.moments().all().iter();
         assert_eq!(moments.filter(|it| it.topic() == Some(Topic::WaitsToRetry)).count(), 1);
@@ -174,12 +172,12 @@ fn one_press_skips_the_wait_while_playing_or_paused() {
 fn the_start_page_tells_of_the_wait_then_skips_it_and_says_so() {
     let mut player = healed_start_page();
     player.enable_auto_skip();
-    watch(&mut player, 4);
+    tick_seconds(&mut player, 4);
     assert_eq!(player.playback.story().map(|it| it.topic), Some(Topic::WaitsToRetry));
     assert_eq!(player.view_model().playback.skipped, None);
-    watch(&mut player, 6);
+    tick_seconds(&mut player, 6);
     assert!(has_contact(&player) && player.view_model().playback.skipped.is_some());
-    watch(&mut player, 6);
+    tick_seconds(&mut player, 6);
     assert_eq!(player.view_model().playback.skipped, None);
 }
 

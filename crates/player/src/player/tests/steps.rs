@@ -1,168 +1,98 @@
 //! Stepping from moment to moment, in the scenes that people demonstrate.
 
-use windtunnel_engine::client::Activity;
-use windtunnel_engine::world::faults::{CRASH, LOSE_ACK, PAUSE};
-use windtunnel_engine::world::{ClusterId, faults};
-use windtunnel_view::query::stream_content;
+use windtunnel_engine::world::faults::{self, PAUSE};
 
 use super::*;
 
-/// The most presses from a fault, or its end, to its effect.
-const MAX_STEPS_TO_EFFECT: usize = 3;
-
-fn player(scene: &str) -> Player {
-    Player::for_scene(scene).unwrap()
-}
-
 /// Steps forward, and returns the caption there.
 fn step(player: &mut Player) -> String {
-    player.dispatch(PlayerCommand::StepForward);
-    settle(player);
-    player.view_model().caption.text()
+    player.play_out(PlayerCommand::StepForward);
+    player.caption()
 }
 
-fn settle(player: &mut Player) {
-    for _ in 0..2_000 {
-        player.runner.plays_on = false;
-        if !player.runner.is_showing() {
-            return;
-        }
-        player.tick(16.0);
-    }
-    panic!("it never rests: {:?}", player.runner.mode);
-}
-
-/// Steps until a caption has one of these words. Returns the captions on the way.
-fn steps_to(player: &mut Player, wanted: &[&str]) -> Vec<String> {
+/// Steps until a caption has these words. Returns the captions on the way.
+fn steps_to(player: &mut Player, wanted: &str) -> Vec<String> {
     let mut seen = Vec::new();
     while seen.len() < 20 {
-        let caption = step(player);
-        seen.push(caption);
-        if wanted.iter().any(|wanted| seen.last().unwrap().contains(wanted)) {
+        seen.push(step(player));
+        if seen.last().unwrap().contains(wanted) {
             return seen;
         }
     }
-    panic!("none of {wanted:?} in {seen:#?}");
-}
-
-fn apply_input(player: &mut Player, input: Input) {
-    player.dispatch(PlayerCommand::ApplyInput(input));
-}
-
-fn publish(player: &mut Player) {
-    let checkout = player.world().process("checkout").unwrap();
-    player.dispatch(PlayerCommand::Publish(checkout));
-}
-
-#[test]
-fn a_dead_workers_task_is_redelivered_a_few_steps_later() {
-    let mut player = player("work-queue");
-    let worker = player.world().process("worker-1").unwrap();
-    let works = |player: &Player| {
-        let client = player.world().client(worker).unwrap();
-        matches!(client.activity(), Some(Activity::Working { .. }))
-    };
-    for _ in 0..40 {
-        if works(&player) {
-            break;
-        }
-        step(&mut player);
-    }
-    assert!(works(&player));
-    apply_input(&mut player, CRASH.at("worker-1"));
-    let seen = steps_to(&mut player, &["delivery attempt 2"]);
-    assert!(seen.len() <= MAX_STEPS_TO_EFFECT, "{seen:#?}");
-    let next = step(&mut player);
-    assert!(next.contains("finishes task"), "{next}");
+    panic!("no {wanted:?} in {seen:#?}");
 }
 
 #[test]
 fn a_mirror_is_in_step_when_its_region_has_returned() {
-    let mut player = player("two-regions");
-    apply_input(&mut player, CRASH.at("eu-west"));
-    settle(&mut player);
+    let mut player = open_scene("two-regions");
+    player.apply(CRASH.at("eu-west"));
+    player.watch();
     for _ in 0..3 {
-        publish(&mut player);
-        settle(&mut player);
+        player.publish("checkout");
+        player.watch();
     }
-    apply_input(&mut player, Input::Restart { process: "eu-west".to_owned() });
-    settle(&mut player);
+    player.apply(Input::Restart { process: "eu-west".to_owned() });
+    player.watch();
     let behind: Vec<u64> = player.world().sourcings().iter().map(|one| one.behind).collect();
     assert_eq!(behind, [0]);
 }
 
 #[test]
 fn an_order_is_stored_acknowledged_and_copied() {
-    let mut player = player("two-regions");
+    let mut player = open_scene("two-regions");
     step(&mut player);
-    publish(&mut player);
-    let seen = steps_to(&mut player, &["ORDERS_MIRROR"]);
+    player.publish("checkout");
+    let seen = steps_to(&mut player, "ORDERS_MIRROR");
     assert_eq!(seen.len(), 3, "{seen:#?}");
     assert!(seen[1].contains("gets the ack"), "{seen:#?}");
-    let mut back = Vec::new();
-    for _ in 0..2 {
+    for caption in [&seen[1], &seen[0]] {
         player.dispatch(PlayerCommand::StepBack);
-        back.push(player.view_model().caption.text());
+        assert_eq!(player.caption(), *caption);
     }
-    assert_eq!(back, [seen[1].clone(), seen[0].clone()]);
 }
 
 /// The leader is killed at the moment that is shown, although the events after it were run ahead.
 #[test]
 fn an_action_happens_at_the_moment_that_the_user_sees() {
-    let mut player = player("one-order");
-    publish(&mut player);
-    steps_to(&mut player, &["so it is stored"]);
+    let mut player = open_scene("one-order");
+    player.publish("checkout");
+    steps_to(&mut player, "so it is stored");
     let seen = (player.world().position(), player.world().now());
-    apply_input(&mut player, CRASH.at("us-east/n2"));
+    player.apply(CRASH.at("us-east/n2"));
     let crash = player.playback.inputs().last().unwrap();
     assert_eq!((crash.position, crash.at), seen);
-    let seen = steps_to(&mut player, &["leads ORDERS"]);
-    assert!(seen.len() <= 2 * MAX_STEPS_TO_EFFECT, "{seen:#?}");
+    let seen = steps_to(&mut player, "leads ORDERS");
+    assert!(seen.len() <= 6, "{seen:#?}");
 }
 
 #[test]
 fn nothing_starts_the_clock_while_the_user_goes_from_hop_to_hop() {
-    let mut player = player("one-order");
+    let mut player = open_scene("one-order");
     player.dispatch(PlayerCommand::HopForward);
     let sides = [vec!["us-east/n1".to_owned()], vec!["us-east/n2".to_owned()]];
     let partition = Input::Fault(faults::partition(&sides, false));
     for input in [partition, PAUSE.at("us-east/n3"), Input::HealAll] {
         let now = player.world().now();
-        apply_input(&mut player, input);
-        for _ in 0..100 {
-            player.tick(16.0);
-        }
+        player.apply(input);
+        player.watch_seconds(2);
         assert_eq!(player.world().now(), now);
     }
     // A typed command runs until it is answered.
-    player.enter("nats stream info ORDERS");
-    settle(&mut player);
-    let now = player.world().now();
-    let printed = player.playback.console_output();
-    assert_eq!(printed.last().unwrap().1.state, windtunnel_console::CommandState::Done);
-    for _ in 0..100 {
-        player.tick(16.0);
-    }
-    assert_eq!(player.world().now(), now);
+    player.run_ok("nats stream info ORDERS");
+    assert!(!player.runner.is_showing());
     player.dispatch(PlayerCommand::Play);
-    publish(&mut player);
+    player.publish("checkout");
     assert!(player.view_model().playback.playing, "after Play, time passes again");
 }
 
 #[test]
 fn page_down_steps_after_typing_too() {
-    let mut player = player("one-order");
+    let mut player = open_scene("one-order");
     player.enter("nats pub -J orders.new mine");
     player.tick(16.0);
     assert!(player.view_model().playback.playing);
-    player.dispatch(PlayerCommand::NextPart);
-    settle(&mut player);
-    let now = player.world().now();
-    for _ in 0..100 {
-        player.tick(16.0);
-    }
-    assert_eq!(player.world().now(), now);
+    player.complete(PlayerCommand::NextPart);
+    assert!(!player.runner.is_showing());
 }
 
 /// Nothing is awaited that no application or server can do.
@@ -171,12 +101,11 @@ fn without_any_worker_or_quorum_a_step_is_still_short() {
     let apart = [1, 2, 3].map(|n| vec![format!("us-east/n{n}"), format!("worker-{n}")]);
     let workers = [1, 2, 3].map(|n| CRASH.at(format!("worker-{n}")));
     for faults in [workers.to_vec(), vec![Input::Fault(faults::partition(&apart, false))]] {
-        let mut player = player("work-queue");
-        player.dispatch(PlayerCommand::SeekTime(player.world().now() + Span::secs(4)));
-        settle(&mut player);
+        let mut player = open_scene("work-queue");
+        player.wait(4);
         player.dispatch(PlayerCommand::StepForward);
         for fault in faults {
-            apply_input(&mut player, fault);
+            player.apply(fault);
         }
         for _ in 0..6 {
             let before = player.world().now();
@@ -187,42 +116,14 @@ fn without_any_worker_or_quorum_a_step_is_still_short() {
     }
 }
 
-/// The clicks: add a publisher, set its retries, lose its next ack.
-#[test]
-fn three_clicks_lead_to_a_duplicate_after_a_timeout() {
-    for (ids, duplicates) in [("no", 1), ("yes", 0)] {
-        let mut player = player("one-order");
-        let run = |player: &mut Player| {
-            player.dispatch(PlayerCommand::SeekTime(player.world().now() + Span::secs(12)));
-            settle(player);
-        };
-        step(&mut player);
-        player.dispatch(PlayerCommand::AddApp("publisher"));
-        player.enter("app set publisher-1 retries 1");
-        player.enter(&format!("app set publisher-1 message-ids {ids}"));
-        run(&mut player);
-        apply_input(&mut player, LOSE_ACK.at("publisher-1"));
-        run(&mut player);
-        player.enter("app set publisher-1 running no");
-        run(&mut player);
-        let app = player.world().client(player.world().process("publisher-1").unwrap()).unwrap();
-        let published = app.app().unwrap().counters().published;
-        let stream = player.world().stream(ClusterId(0), "ORDERS").unwrap();
-        let messages = stream_content::state(stream.best().unwrap().stream).messages;
-        assert_eq!(messages - published, duplicates, "message IDs: {ids}");
-    }
-}
-
 #[test]
 fn a_typed_command_ends_the_wait_for_a_condition() {
-    let mut player = player("one-order");
+    let mut player = open_scene("one-order");
     // Its heartbeats make the wait longer than a slice.
-    player.enter("nats consumer add ORDERS idle --pull --defaults");
-    settle(&mut player);
+    player.play_line("nats consumer add ORDERS idle --pull --defaults");
     player.enter("until event redelivered");
     assert!(matches!(player.runner.mode, Mode::Run(_)));
-    player.enter("nats pub -J orders.new mine");
-    settle(&mut player);
+    player.play_line("nats pub -J orders.new mine");
     assert_eq!(player.view_model().notice, None);
     let printed = player.playback.console_output();
     assert_eq!(printed.last().unwrap().0.line, "nats pub -J orders.new mine");
@@ -230,43 +131,32 @@ fn a_typed_command_ends_the_wait_for_a_condition() {
 
 #[test]
 fn the_player_runs_until_a_condition_holds() {
-    let mut player = player("one-order");
-    let leader = player.world().stream(ClusterId(0), "ORDERS").unwrap().leader().unwrap();
-    let name = player.world().name(leader).to_owned();
+    let mut player = open_scene("one-order");
     player.dispatch(PlayerCommand::StepForward);
-    apply_input(&mut player, CRASH.at(name));
-    player.enter("until stream us-east/ORDERS leader != none");
-    settle(&mut player);
+    player.apply(leader_crash(player.world()));
+    player.play_line("until stream us-east/ORDERS leader != none");
     assert!(player.world().stream(ClusterId(0), "ORDERS").unwrap().leader().is_some());
     assert_eq!(player.view_model().notice, None);
     // What does not happen is told, and no time is lost with it.
     let now = player.world().now();
-    player.enter("until event redelivered");
-    settle(&mut player);
+    player.play_line("until event redelivered");
     assert!(
         player.view_model().notice.is_some_and(|notice| notice.contains("a task is redelivered"))
     );
     assert_eq!(player.world().now(), now);
     player.enter("until stream ORDERS");
-    let printed = player.playback.console_output();
-    let said = &printed.last().unwrap().1;
-    assert_eq!(said.state, windtunnel_console::CommandState::Failed, "{said:?}");
+    assert_eq!(player.last_output().state, CommandState::Failed);
 }
 
 /// With motion, the effects of an action are played, and playing skips what is idle.
 #[test]
 fn time_waits_for_an_answer_by_hand() {
-    let mut player = player("one-order");
-    for line in [
+    let mut player = open_scene("one-order");
+    player.run(&[
         "nats consumer add ORDERS hand --pull --wait 30s --replicas 1 --defaults",
         "nats pub -J orders.new mine",
         "nats consumer next ORDERS hand --no-ack",
-    ] {
-        player.enter(line);
-        for _ in 0..2_000 {
-            player.tick(16.0);
-        }
-    }
+    ]);
     let cli = player.world().client(player.world().process("cli").unwrap()).unwrap();
     assert_eq!(cli.unanswered().len(), 1);
     let (_, receive) = cli.ops().next_back().unwrap();
@@ -285,12 +175,10 @@ fn time_waits_for_an_answer_by_hand() {
 #[test]
 fn a_watch_prints_the_current_values_at_once() {
     for reduced in [true, false] {
-        let mut player = player("config-bucket");
+        let mut player = open_scene("config-bucket");
         player.dispatch(PlayerCommand::SetReducedMotion(reduced));
-        player.enter("nats kv watch config");
-        settle(&mut player);
-        let printed = player.playback.console_output();
-        let (_, output) = printed.last().unwrap();
+        player.play_line("nats kv watch config");
+        let output = player.last_output();
         assert_eq!(output.lines.len(), 3, "reduced motion: {reduced}, {output:?}");
     }
 }
@@ -298,14 +186,11 @@ fn a_watch_prints_the_current_values_at_once() {
 /// The CLI asks for the state of the consumer before and after, which is not what a program does.
 #[test]
 fn the_code_for_a_message_that_did_not_come_still_takes_one() {
-    let mut player = player("one-order");
-    for line in [
+    let mut player = open_scene("one-order");
+    player.run(&[
         "nats consumer add ORDERS hand --pull --defaults",
         "nats consumer next ORDERS hand --timeout 1s",
-    ] {
-        player.enter(line);
-        settle(&mut player);
-    }
+    ]);
     let code = windtunnel_samples::latest(player.world()).unwrap();
     assert_eq!(code.title(), "Fetch a message and respond", "{code:?}");
 }

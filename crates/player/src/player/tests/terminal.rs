@@ -1,19 +1,12 @@
 //! Blocks and questions at the console, while the player plays.
 
 use windtunnel_engine::client::object::Content;
-use windtunnel_engine::world::ClusterId;
-use windtunnel_engine::world::scenes::work_queue;
-use windtunnel_view::Pace;
 
 use super::*;
 
-fn player() -> Player {
-    Player::for_scene("one-order").unwrap()
-}
-
 /// Ticks until the player rests. A running clock never rests, so then it ticks until the terminal asks a
 /// question or has started all commands.
-fn watch(player: &mut Player) {
+fn await_prompt(player: &mut Player) {
     for _ in 0..5_000 {
         let is_over = player.terminal().waiting() == 0 || player.terminal().question().is_some();
         if !player.tick(100.0) || (is_over && matches!(player.runner.mode, Mode::Clock(_))) {
@@ -33,17 +26,17 @@ fn a_block_waits_for_its_commands_and_for_answers_at_any_pace() {
     let by_clock = PlayerCommand::SetPace(Pace::Clock { factor: 1.0 });
     let [moving, still] = [false, true].map(PlayerCommand::SetReducedMotion);
     for setting in [moving, still, by_clock] {
-        let mut player = player();
+        let mut player = open_scene("one-order");
         player.dispatch(setting);
         let began = player.world().now();
         player.type_text("sub a &\nsleep 2\nstream add A\npub -J a hi && stream rm A\nstream ls");
         for (question, answer) in [("Subjects", "a"), ("Use the", ""), ("Really delete", "y")] {
-            watch(&mut player);
+            await_prompt(&mut player);
             let asked = player.terminal().question().map(|asked| asked.text.as_str());
             assert!(asked.is_some_and(|it| it.starts_with(question)), "{}", printed(&player));
             player.type_text(answer);
         }
-        watch(&mut player);
+        await_prompt(&mut player);
         let output = printed(&player);
         for part in ["Received on \"a\"", "Stored in Stream: A", "A was removed", "ORDERS"] {
             assert!(output.contains(part), "{part}: {output}");
@@ -55,10 +48,10 @@ fn a_block_waits_for_its_commands_and_for_answers_at_any_pace() {
 
 #[test]
 fn a_pause_holds_a_block_and_an_interrupt_drops_it() {
-    let mut player = player();
+    let mut player = open_scene("one-order");
     player.type_text("pub -J orders.new 1\npub -J orders.new 2");
     player.dispatch(PlayerCommand::Pause);
-    watch(&mut player);
+    await_prompt(&mut player);
     assert_eq!(player.terminal().waiting(), 1);
     player.dispatch(PlayerCommand::Interrupt);
     assert_eq!(player.terminal().waiting(), 0);
@@ -67,33 +60,26 @@ fn a_pause_holds_a_block_and_an_interrupt_drops_it() {
 
 #[test]
 fn a_command_in_the_background_starts_together_with_the_next() {
-    let mut player = player();
-    player.dispatch(PlayerCommand::SetReducedMotion(true));
+    let mut player = open_still("one-order");
     player.type_text("c add ORDERS w --pull; c next ORDERS w & pub orders.new late");
-    watch(&mut player);
-    assert!(printed(&player).contains("\nlate\n"), "{}", printed(&player));
+    await_prompt(&mut player);
+    assert_contains(&printed(&player), "\nlate\n");
 }
 
 #[test]
 fn a_line_that_was_not_typed_asks_nothing() {
-    let mut player = player();
+    let mut player = open_scene("one-order");
     player.enter("nats stream add A");
-    watch(&mut player);
+    await_prompt(&mut player);
     assert!(printed(&player).contains("Stream A was created"));
 }
 
 #[test]
 fn the_caption_tells_of_an_open_question_until_the_user_turns_away() {
-    let mut player = player();
-    player.dispatch(PlayerCommand::SetReducedMotion(true));
+    let mut player = open_still("one-order");
     let asks = |player: &mut Player| {
-        watch(player);
-        player
-            .view_model()
-            .caption
-            .text()
-            .strip_prefix("The console is waiting for")
-            .map(str::to_owned)
+        await_prompt(player);
+        player.caption().strip_prefix("The console is waiting for").map(str::to_owned)
     };
     player.type_text("nats stream add A");
     assert_eq!(asks(&mut player).unwrap(), " your answer: Subjects, such as orders.*");
@@ -111,16 +97,14 @@ fn the_caption_tells_of_an_open_question_until_the_user_turns_away() {
 
 #[test]
 fn the_stream_of_a_command_comes_into_view() {
-    let mut player =
-        Player::new(World::new(windtunnel_engine::world::scenes::empty_regions()).unwrap());
-    player.dispatch(PlayerCommand::SetReducedMotion(true));
+    let mut player = open_still("empty-regions");
     player.type_text("s add A --subjects a; s add A --subjects b -s eu-west");
-    watch(&mut player);
+    await_prompt(&mut player);
     for (line, cluster) in
         [("pub -J a 1", 0), ("pub -J b 1", 1), ("s purge A -f --js-domain eu-west", 1)]
     {
         player.type_text(line);
-        watch(&mut player);
+        await_prompt(&mut player);
         let stream = Entity::Stream { cluster: ClusterId(cluster), name: "A".into() };
         assert_eq!(player.view_model().entities_to_show()[0], stream, "{line}");
     }
@@ -128,16 +112,16 @@ fn the_stream_of_a_command_comes_into_view() {
 
 #[test]
 fn a_step_down_of_the_meta_leader_is_played_until_there_is_a_new_one() {
-    let mut player = player();
+    let mut player = open_scene("one-order");
     player.type_text("nats server cluster step-down && echo next");
-    watch(&mut player);
+    await_prompt(&mut player);
     let output = printed(&player);
     assert!(output.contains("New leader elected") && output.ends_with("next\n"), "{output}");
 }
 
 #[test]
 fn a_dropped_file_does_not_interrupt_a_run() {
-    let mut player = Player::new(World::new(work_queue()).unwrap());
+    let mut player = open_scene("work-queue");
     player.enter("until stream TASKS messages == 100000");
     let Content::File(file) = Content::file("a.txt", "a") else { unreachable!() };
     player.give_file(&file);
@@ -146,7 +130,7 @@ fn a_dropped_file_does_not_interrupt_a_run() {
 
 #[test]
 fn a_publisher_keeps_its_pace_when_a_timer_falls_on_the_end_of_its_sleep() {
-    let mut player = playgrounds::open("empty");
+    let mut player = open_playground("empty");
     for line in ["nats stream add S --subjects s --defaults", "nats pub s x --count 10 --sleep 1s"]
     {
         player.type_text(line);

@@ -1,16 +1,14 @@
 //! A message traced at the console is followed on the stage: its path is highlighted and described.
 
-use windtunnel_view::model::Stage;
-
 use super::*;
 
 /// Returns the highlighted links, streams and apps.
 fn lit(stage: &Stage) -> Vec<String> {
     let links = stage.links.iter().filter(|link| link.highlighted);
     let links = links.map(|link| link.names.join(" - "));
-    let stream_rows = stage.stream_rows.iter().filter(|stream_row| stream_row.highlighted);
+    let stream_rows = stage.stream_rows.iter().filter(|row| row.highlighted);
     let apps = stage.apps.iter().filter(|app| app.highlighted);
-    let named = stream_rows.map(|stream_row| &stream_row.name).chain(apps.map(|app| &app.name));
+    let named = stream_rows.map(|row| &row.name).chain(apps.map(|app| &app.name));
     let mut lit: Vec<String> = links.chain(named.map(|name| name.text.clone())).collect();
     lit.sort();
     lit
@@ -18,7 +16,7 @@ fn lit(stage: &Stage) -> Vec<String> {
 
 #[test]
 fn the_path_of_a_traced_message_is_highlighted_and_captioned() {
-    let mut player = Player::for_scene("one-order").unwrap();
+    let mut player = open_scene("one-order");
     player.enter("nats trace orders.new");
     let mut seen: Vec<(String, usize)> = Vec::new();
     let mut has_highlighted_packet = false;
@@ -39,9 +37,8 @@ fn the_path_of_a_traced_message_is_highlighted_and_captioned() {
     ] {
         assert!(seen.contains(&(caption.to_owned(), count)), "{caption} {count}: {seen:#?}");
     }
-    let model = player.view_model();
     assert_eq!(
-        model.caption.text(),
+        player.caption(),
         "The trace of orders.new leads from cli to n2, from n2 to n3 and to ORDERS, from n3 to audit."
     );
     let whole = [
@@ -52,15 +49,11 @@ fn the_path_of_a_traced_message_is_highlighted_and_captioned() {
         "cli - us-east/n2",
         "us-east/n2 - us-east/n3",
     ];
-    assert_eq!(lit(&model.stage), whole);
+    assert_eq!(lit(&player.stage()), whole);
     // The next trace replaces it.
-    player.enter("nats trace nobody");
-    while player.is_active() {
-        player.tick(16.0);
-    }
-    let model = player.view_model();
+    player.play_line("nats trace nobody");
     let nowhere = "The trace of nobody leads from cli to n2 and no further: no subscriber or stream \
                    wants it.";
-    assert_eq!(model.caption.text(), nowhere);
-    assert_eq!(lit(&model.stage), ["cli", "cli - us-east/n2"]);
+    assert_eq!(player.caption(), nowhere);
+    assert_eq!(lit(&player.stage()), ["cli", "cli - us-east/n2"]);
 }

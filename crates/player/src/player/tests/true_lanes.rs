@@ -4,10 +4,11 @@
 use windtunnel_engine::jetstream::consumer::Consumer;
 use windtunnel_engine::kernel::Time;
 use windtunnel_engine::nats::api::AckPolicy;
-use windtunnel_engine::world::results::{ConsumerLog, Count};
-use windtunnel_engine::world::{StreamView, World};
-use windtunnel_view::Entity;
-use windtunnel_view::model::{ConsumerLane, LaneMark, MarkCount, MarkState, StreamRow};
+use windtunnel_engine::world::StreamView;
+use windtunnel_engine::world::results::ConsumerLog;
+use windtunnel_view::model::{ConsumerLane, LaneMark, MarkCount, MarkState};
+
+use super::*;
 
 /// A consumer with its stream and its record.
 struct Truth<'a> {

@@ -1,11 +1,10 @@
 //! Compares the stage with what replicas and consumers hold, and its harm with the results, at a large and a
 //! small size.
 
-use windtunnel_engine::world::results::Count;
-use windtunnel_engine::world::{ClusterId, Replica, StreamView};
+use windtunnel_engine::world::{Replica, StreamView};
 use windtunnel_lesson::playground;
 use windtunnel_view::Token;
-use windtunnel_view::model::{Cell, CellKind, Label, LayoutHints, Rect, Stage, StreamRow};
+use windtunnel_view::model::{Cell, CellKind, Label};
 
 use super::random_controls::Visitor;
 use super::rest::random_fault;
@@ -35,13 +34,6 @@ fn parse_range(text: &str) -> Option<std::ops::RangeInclusive<u64>> {
     let text = text.trim_start_matches('#');
     let (first, last) = text.split_once('–').unwrap_or((text, text));
     Some(first.parse().ok()?..=last.parse().ok()?)
-}
-
-/// The parts that are drawn for the messages of one replica.
-struct Drawn<'a> {
-    cells: &'a [Cell],
-    range_labels: &'a [Label],
-    harm_ranges: &'a [Rect],
 }
 
 fn check_cells(
@@ -79,13 +71,15 @@ fn check_replica(
     world: &World,
     view: &StreamView<'_>,
     replica: &Replica<'_>,
-    drawn: &Drawn<'_>,
+    cells: &[Cell],
+    range_labels: &[Label],
+    harm_ranges: &[Rect],
 ) -> Result<(), String> {
-    check_cells(world, view, replica, drawn.cells)?;
+    check_cells(world, view, replica, cells)?;
     let name = view.name;
     let store = replica.stream.store();
     let harm = world.harm_in(&view.key());
-    for [numbers, word] in drawn.range_labels.array_windows() {
+    for [numbers, word] in range_labels.array_windows() {
         let Some(range) = parse_range(&numbers.text) else { continue };
         let held = store.iter_from(*range.start()).take_while(|it| range.contains(&it.seq)).count();
         let is_true = match word.text.as_str() {
@@ -110,11 +104,10 @@ fn check_replica(
         }
     }
     // A range with harm, or without room, need not give its numbers.
-    let has_open_range =
-        !drawn.harm_ranges.is_empty() || drawn.range_labels.iter().any(|it| it.text == "…");
-    let ranges: Vec<_> = drawn.range_labels.iter().filter_map(|it| parse_range(&it.text)).collect();
+    let has_open_range = !harm_ranges.is_empty() || range_labels.iter().any(|it| it.text == "…");
+    let ranges: Vec<_> = range_labels.iter().filter_map(|it| parse_range(&it.text)).collect();
     let is_shown = |seq: u64| {
-        drawn.cells.iter().any(|it| it.seq == seq) || ranges.iter().any(|it| it.contains(&seq))
+        cells.iter().any(|it| it.seq == seq) || ranges.iter().any(|it| it.contains(&seq))
     };
     match store.iter_from(0).find(|message| !has_open_range && !is_shown(message.seq)) {
         Some(message) => Err(format!("{name} leaves out #{}", message.seq)),
@@ -131,8 +124,7 @@ fn check_stream(world: &World, row: &StreamRow) -> Result<(), String> {
         if row.cells.is_empty() && (row.card.is_some() || row.line.is_some()) {
             return Ok(());
         }
-        let StreamRow { cells, range_labels, harm_ranges, .. } = row;
-        return check_replica(world, &view, best, &Drawn { cells, range_labels, harm_ranges });
+        return check_replica(world, &view, best, &row.cells, &row.range_labels, &row.harm_ranges);
     }
     for own in &row.replicas {
         let replica = view.replicas.iter().find(|it| it.server == own.server);
@@ -140,12 +132,7 @@ fn check_stream(world: &World, row: &StreamRow) -> Result<(), String> {
             return Err(format!("{name} has the row {own:?}"));
         }
         let Some(replica) = replica else { continue };
-        let drawn = Drawn {
-            cells: &own.cells,
-            range_labels: &own.range_labels,
-            harm_ranges: &own.harm_ranges,
-        };
-        check_replica(world, &view, replica, &drawn)?;
+        check_replica(world, &view, replica, &own.cells, &own.range_labels, &own.harm_ranges)?;
         for cell in &own.cells {
             if row.message_cells().any(|it| it.seq == cell.seq && it.rect.x != cell.rect.x) {
                 return Err(format!("#{} of {name} stands in two columns", cell.seq));
@@ -174,11 +161,9 @@ pub(super) fn check_cells_and_badges(world: &World, stage: &Stage) -> Result<Vec
         let texts = badges().filter(|it| it.count == count).map(|it| &it.pill.label.text);
         let shown: u64 =
             texts.map(|it| it.split(' ').next().unwrap().parse::<u64>().unwrap()).sum();
-        if shown != results.count(count) {
-            return Err(format!(
-                "{shown} {count:?} on the stage, {} in the results",
-                results.count(count)
-            ));
+        let counted = results.count(count);
+        if shown != counted {
+            return Err(format!("{shown} {count:?} on the stage, {counted} in the results"));
         }
     }
     Ok(badges().map(|badge| badge.count).collect())
@@ -193,25 +178,18 @@ fn visit(seed: u64) -> Result<Vec<Count>, String> {
             1 => Some(HARMS[visitor.below(HARMS.len())].to_owned()),
             _ => None,
         };
-        if let Some(line) = line {
-            visitor.player.enter(&line);
-            visitor.log.push(line);
-        } else if let Some((index, values)) = visitor.choose_control() {
-            visitor.use_control(index, values);
-        }
+        visitor.enter_or_press(line);
         if visitor.below(4) == 0 {
             let regions = visitor.player.world().topology().clusters.len();
             let region = ClusterId(visitor.below(regions));
             visitor.player.dispatch(PlayerCommand::Fold(region));
             visitor.log.push(format!("fold or unfold region {}", region.0));
         }
-        finish_work(&mut visitor.player);
         let watch_ms = [300, 700, 2_000, 8_000][visitor.below(4)];
         visitor.pass(watch_ms);
         for (width, height) in SIZES {
-            let size = LayoutHints { width, height, ..LayoutHints::default() };
-            visitor.player.dispatch(PlayerCommand::SetHints(size));
-            let stage = visitor.player.view_model().stage;
+            visitor.player.resize(width, height);
+            let stage = visitor.player.stage();
             let checked = check_stage(visitor.player.world(), &stage);
             shown.extend(checked.map_err(|why| format!("{why}\n  {}", visitor.log.join("; ")))?);
         }

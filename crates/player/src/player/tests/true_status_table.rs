@@ -4,18 +4,16 @@
 //! `STATUS_SEEDS=1000..2000 cargo test -p windtunnel-player each_cell_tells` tries other seeds.
 
 use std::collections::BTreeSet;
-use std::sync::Arc;
 
 use windtunnel_console::Session;
-use windtunnel_engine::client::{Call, Draft, Outcome};
-use windtunnel_engine::kernel::{Rng, Span};
+use windtunnel_engine::client::{Call, CallOutcome, Draft};
+use windtunnel_engine::kernel::Rng;
 use windtunnel_engine::nats::api::{ApiError, Discard, StreamConfig};
-use windtunnel_engine::world::{Addressee, Input, World};
-use windtunnel_lesson::Lesson;
+use windtunnel_engine::world::Addressee;
 use windtunnel_lesson::status_table::{RequestKind, StatusCell, StatusTable};
 use windtunnel_view::query::availability::{Availability, evaluate, state_digest};
 
-use super::seed_range;
+use super::*;
 
 const PLAYGROUND: &str = include_str!("../../../../../playgrounds/whole-picture.md");
 const LESSON: &str = include_str!("../../../../../lessons/putting-it-all-together.md");
@@ -182,7 +180,7 @@ fn succeeds(world: &World, cell: &StatusCell) -> bool {
     while world.now() <= deadline && world.step() {
         let record = world.client(app).unwrap().op(op);
         if let Some(outcome) = record.and_then(|it| it.outcome.as_deref()) {
-            return matches!(outcome, Outcome::Replies(_))
+            return matches!(outcome, CallOutcome::Replies(_))
                 && outcome
                     .error()
                     .is_none_or(|it| it.err_code == ApiError::NO_MESSAGE_FOUND.err_code);
@@ -307,7 +305,7 @@ fn the_check_of_a_playground_finds_an_unknown_app() {
     let text = "---\ntitle: T\nsummary: S\nscene: one-order\n---\n\
                 ```controls\nbutton: List\ndo: nats stream ls\n```\n\
                 ```status\ntitle: T\nrow: R\nus: chekout orders.new\n```";
-    let lesson = Arc::new(Lesson::parse("a.md", text).unwrap());
+    let lesson = parse_lesson(text);
     let report = windtunnel_lesson::check::play(&lesson).unwrap().report;
     let (line, what) = report.failures().next().unwrap();
     assert!(line == 13 && what.contains("did you mean checkout?"), "{line}: {what}");

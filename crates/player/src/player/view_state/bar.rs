@@ -278,7 +278,6 @@ fn build(
         position: world.position(),
         start: history.start_position(),
         end: history.end_position(),
-        hop: timeline.hop_number(),
         hops: timeline.hops().len(),
         fraction: Scale::new(timeline).fraction(world.position()),
         at_head: history.at_head(),

@@ -1,4 +1,4 @@
-//! A cache for the parts of the last picture. Each part has a type of key, and is computed from that key by a
+//! A cache for the parts of the last picture. Each part has a key, and is computed from that key by a
 //! function that captures nothing. So a part reads only its key and the source that is passed beside it.
 //!
 //! The key must name the state of that source. The stage's source also has the remembered places, which only

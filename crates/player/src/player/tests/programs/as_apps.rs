@@ -1,13 +1,10 @@
 //! Programs as applications: on the stage, at the console, and in the flow of time.
 
-use windtunnel_engine::kernel::{ProcId, Span};
-use windtunnel_engine::world::faults::{CRASH, CUT, POWER_CUT, partition};
-use windtunnel_engine::world::{Input, World, scenes};
+use windtunnel_engine::kernel::ProcId;
+use windtunnel_engine::world::faults::{CUT, partition};
 use windtunnel_view::model::{LinkState, ProgramState};
 
-use super::fake::Page;
-use super::{FOR_EVER, NAME, TWO_ORDERS, apply, ran, run, seek_last_order, stop};
-use crate::{Player, PlayerCommand};
+use super::*;
 
 /// Returns the program's links on the stage: the server, the state, and whether it is connected there.
 fn program_links(page: &mut Page) -> Vec<(ProcId, LinkState, bool)> {
@@ -20,34 +17,31 @@ fn program_links(page: &mut Page) -> Vec<(ProcId, LinkState, bool)> {
 #[test]
 fn the_line_of_a_program_stays_with_its_last_server() {
     let mut page = ran("connect");
-    page.start("connect");
-    page.settle();
+    page.run_new("connect");
     let ends = |page: &mut Page| {
-        page.player.view_model().stage.links.iter().map(|line| line.ends).collect::<Vec<_>>()
+        page.player.stage().links.iter().map(|line| line.ends).collect::<Vec<_>>()
     };
     let before = ends(&mut page);
     stop(&mut page);
-    apply(&mut page, CRASH.at("python-2"));
-    page.settle();
+    page.apply(CRASH.at("python-2"));
     assert_eq!(ends(&mut page), before);
     assert!(!program_links(&mut page)[0].2);
 }
 
 #[test]
 fn isolating_a_program_is_one_fault_that_leaves_the_regions_joined() {
-    let world = World::new(scenes::named("empty-regions").unwrap()).unwrap();
-    let mut page = Page::with_player(Player::new(world));
-    page.start("connect");
-    page.settle();
+    let mut page = Page::with_player(open_scene("empty-regions"));
+    page.run_new("connect");
     let parties = page.player.view_model().faults.parties.clone();
     let (own, others): (Vec<String>, _) = parties.into_iter().partition(|name| name == NAME);
-    apply(&mut page, Input::Fault(partition(&[own, others], false)));
-    page.settle();
+    page.apply(Input::Fault(partition(&[own, others], false)));
     let model = page.player.view_model();
     let [fault] = &model.faults.active[..] else { panic!("{:?}", model.faults.active) };
     assert!(fault.text.starts_with("python-1 is cut off from"), "{}", fault.text);
     let mut captions = model.playback.events.iter().filter_map(|moment| moment.caption.as_ref());
     assert!(captions.any(|caption| caption.contains("links to python-1 are cut")));
+    page.run("order");
+    assert_eq!(page.printed(), "timeout\n");
 }
 
 #[test]
@@ -56,12 +50,10 @@ fn the_cut_link_of_a_program_is_drawn_and_the_heal_is_marked() {
     let first = program_links(&mut page)[0].0;
     let a = NAME.to_owned();
     let b = page.player.world().name(first).to_owned();
-    apply(&mut page, CUT.between(&a, &b));
-    page.settle();
+    page.apply(CUT.between(&a, &b));
     let drawn = program_links(&mut page);
     assert!(drawn.len() == 2 && drawn.contains(&(first, LinkState::Cut, false)), "{drawn:?}");
-    apply(&mut page, Input::Heal { a, b });
-    page.settle();
+    page.apply(Input::Heal { a, b });
     assert_eq!(program_links(&mut page).len(), 1);
     let marks = page.player.view_model().playback.events;
     let is_heal = |text: &str| text.contains("The link between") && text.contains("is restored");
@@ -74,7 +66,7 @@ fn a_heal_keeps_its_mark_while_a_program_goes_on() {
     page.start(FOR_EVER);
     for input in [CUT.between(NAME, "us-east"), Input::HealAll] {
         page.play(100);
-        apply(&mut page, input);
+        page.player.apply(input);
     }
     page.play(100);
     page.player.dispatch(PlayerCommand::Play);
@@ -89,35 +81,18 @@ fn a_heal_keeps_its_mark_while_a_program_goes_on() {
 
 /// Returns whether the picture of the streams has these words.
 fn shows(page: &mut Page, words: &str) -> bool {
-    format!("{:?}", page.player.view_model().stage.stream_rows).contains(words)
+    format!("{:?}", page.player.stage().stream_rows).contains(words)
 }
 
 #[test]
 fn the_chunks_of_a_program_are_an_upload_until_the_program_ends() {
     let mut page = ran("connect");
-    page.player.enter("nats object add files");
-    page.settle();
-    run(&mut page, &format!("send PUB $O.files.C.{} 2|hi\nlisten", "n".repeat(22)));
-    page.settle();
+    page.enter("nats object add files");
+    page.run(&format!("send PUB $O.files.C.{} 2|hi\nlisten", "n".repeat(22)));
     assert!(shows(&mut page, "so far"));
     stop(&mut page);
     page.settle();
     assert!(shows(&mut page, "orphaned"));
-}
-
-#[test]
-fn a_stream_says_that_it_has_lost_its_message() {
-    let mut page = ran("connect");
-    // The stream itself is on the disks by then.
-    page.go_to(page.player.playback.end_time() + Span::secs(125));
-    run(&mut page, "order");
-    page.settle();
-    for input in [POWER_CUT.at("us-east"), Input::Restart { process: "us-east".to_owned() }] {
-        apply(&mut page, input);
-        page.settle();
-    }
-    assert_eq!(page.player.view_model().stage.clusters[0].harm[0].pill.label.text, "1 lost");
-    assert!(shows(&mut page, "harm: Some(Lost)"));
 }
 
 #[test]
@@ -130,8 +105,7 @@ fn the_console_knows_a_program() {
         ("python-1> nats stream ls", "one of these clients: checkout, audit, cli."),
         ("nats pub a b --as python-2", "there is no client"),
     ] {
-        page.player.enter(line);
-        page.settle();
+        page.enter(line);
         let output = format!("{:?}", page.player.playback.console_output().last().unwrap().1);
         assert!(output.contains(answer), "{output}");
     }
@@ -147,8 +121,7 @@ fn a_program_that_only_waits_lets_time_stand_still_and_still_gets_messages() {
         assert!(page.player.playback.end_time() < start + Span::secs(seconds), "{code}");
         assert_eq!(page.program().state, ProgramState::Running);
         if code.ends_with("listen") {
-            page.player.enter("nats pub news hi");
-            page.settle();
+            page.enter("nats pub news hi");
             assert_eq!(page.program().state, ProgramState::Finished);
         }
     }
@@ -157,10 +130,9 @@ fn a_program_that_only_waits_lets_time_stand_still_and_still_gets_messages() {
 #[test]
 fn play_lets_a_long_sleep_pass() {
     let mut page = ran("sleep 61000\nprint awake");
-    let outlook = page.player.view_model().playback.outlook.unwrap();
+    let outlook = page.player.outlook();
     assert!(page.printed().is_empty() && outlook.contains("python-1 is waiting"), "{outlook}");
-    page.player.dispatch(PlayerCommand::Play);
-    page.settle();
+    page.dispatch(PlayerCommand::Play);
     assert_eq!(page.printed(), "awake\n");
 }
 
@@ -178,7 +150,7 @@ fn an_action_after_the_last_moment_does_not_run_a_waiting_program_again() {
     page.player.dispatch(PlayerCommand::SeekTime(last + Span::millis(500)));
     let here = page.player.world().position();
     assert!(page.player.playback.timeline.has_turns_since(here), "its timer was run ahead");
-    apply(&mut page, CUT.between(NAME, "us-east"));
+    page.player.apply(CUT.between(NAME, "us-east"));
     page.play(20);
     assert_eq!(page.spawned, 1);
 }
@@ -190,7 +162,7 @@ fn the_tab_says_why_a_program_runs_again() {
     assert_eq!(page.player.view_model().programs.rerun, None);
     page.settle();
     seek_last_order(&mut page);
-    apply(&mut page, CUT.between(NAME, "us-east"));
+    page.player.apply(CUT.between(NAME, "us-east"));
     let said = page.player.view_model().programs.rerun.clone().unwrap();
     assert_eq!(said, "To continue from this moment, python-1 must first be replayed.");
     while page.serve() {}

@@ -1,15 +1,10 @@
 //! A lesson in which the learner repairs a program.
 
-use std::sync::Arc;
-
 use windtunnel_engine::client::user_program::Language;
-use windtunnel_lesson::limits::Limits;
-use windtunnel_lesson::link::SceneRef;
-use windtunnel_lesson::{Lesson, check};
-use windtunnel_view::model::lesson::{LessonView, NextStep, TestState, WordsView};
+use windtunnel_lesson::check;
+use windtunnel_view::model::lesson::{TestState, WordsView};
 
-use super::fake::Page;
-use crate::{LessonCommand, Player, PlayerCommand, ProgramCommand};
+use super::*;
 
 /// The crash makes the program begin again, so it must publish only one order by itself.
 const LESSON: &str = "---
@@ -51,23 +46,10 @@ stream ORDERS messages == 0
 The end.
 ";
 
-fn lesson(text: &str) -> Arc<Lesson> {
-    Arc::new(Lesson::parse("orders.md", text).unwrap())
-}
-
 fn open() -> Page {
-    let mut page = Page::with_player(Player::for_lesson(lesson(LESSON)).unwrap());
+    let mut page = Page::with_player(open_lesson(&parse_lesson(LESSON)));
     page.settle();
     page
-}
-
-fn panel(page: &mut Page) -> Arc<LessonView> {
-    page.player.view_model().lesson.unwrap()
-}
-
-fn press(page: &mut Page, command: LessonCommand) {
-    page.player.dispatch(PlayerCommand::Lesson(command));
-    page.settle();
 }
 
 fn start(page: &mut Page, code: &str) {
@@ -77,10 +59,10 @@ fn start(page: &mut Page, code: &str) {
 /// Runs code, and returns the result as the learner reads it.
 fn test(page: &mut Page, code: &str) -> String {
     start(page, code);
-    assert_eq!(panel(page).test, TestState::Running(0));
+    assert_eq!(page.player.panel().test, TestState::Running(0));
     page.settle();
     let text = |words: &[WordsView]| words.iter().map(|one| &*one.text).collect::<String>();
-    match &panel(page).test {
+    match &page.player.panel().test {
         TestState::Passed(why) => format!("Passed. {}", text(why)),
         TestState::Failed(why) => text(why),
         other => panic!("{other:?}"),
@@ -90,18 +72,18 @@ fn test(page: &mut Page, code: &str) -> String {
 #[test]
 fn each_run_begins_afresh_and_is_judged_under_faults() {
     let mut page = open();
-    let exercise = panel(&mut page).exercise.clone().unwrap();
+    let exercise = page.player.panel().exercise.clone().unwrap();
     assert_eq!(page.spawned, 0, "nothing runs without a press of Run");
     assert_eq!(test(&mut page, &exercise.start), "It holds 3, not 2.");
     assert_eq!(test(&mut page, "print lazy"), "It holds 0, not 2.");
-    assert_eq!((panel(&mut page).next, panel(&mut page).is_free), (NextStep::Do, false));
+    assert_eq!((page.player.panel().next, page.player.panel().is_free), (NextStep::Do, false));
     assert_eq!(test(&mut page, &exercise.solution), "Passed. Crashes: 1.");
     let moments = page.player.view_model().playback.events;
     let mut captions = moments.iter().filter_map(|moment| moment.caption.as_ref());
     assert!(captions.any(|caption| caption.contains("till")), "{moments:?}");
-    assert_eq!(panel(&mut page).next, NextStep::Next);
-    press(&mut page, LessonCommand::Next);
-    let after = panel(&mut page);
+    assert_eq!(page.player.panel().next, NextStep::Next);
+    page.dispatch(PlayerCommand::Lesson(LessonCommand::Next));
+    let after = page.player.panel();
     assert_eq!((after.step, after.next, &after.test), (1, NextStep::End, &TestState::None));
     assert!(after.trouble.is_empty() && after.exercise.is_none() && page.workers.is_empty());
 }
@@ -112,12 +94,12 @@ fn the_verdict_comes_before_the_run_is_shown_which_does_not_end_as_if_paused() {
     start(&mut page, "connect\nsleep 1000\norder\nsleep 9000");
     let began = page.player.world().now();
     let mut ticks = 0;
-    while let TestState::Running(_) = panel(&mut page).test {
+    while let TestState::Running(_) = page.player.panel().test {
         ticks += 1;
         assert!(ticks < 2_000, "it ends");
         page.play(1);
     }
-    assert!(page.player.world().now() < began + windtunnel_engine::kernel::Span::secs(1));
+    assert!(page.player.world().now() < began + Span::secs(1));
     page.settle();
     assert_eq!(page.player.view_model().playback.outlook.as_deref(), Some("The test is over."));
 }
@@ -126,12 +108,12 @@ fn the_verdict_comes_before_the_run_is_shown_which_does_not_end_as_if_paused() {
 fn an_exercise_that_was_skipped_can_be_done_later() {
     let mut page = open();
     for command in [LessonCommand::DoIt, LessonCommand::Next, LessonCommand::Back] {
-        press(&mut page, command);
+        page.dispatch(PlayerCommand::Lesson(command));
     }
     assert_eq!(page.spawned, 0);
     assert_eq!(test(&mut page, "connect\norder"), "Passed. Crashes: 1.");
-    press(&mut page, LessonCommand::Next);
-    assert_eq!((panel(&mut page).step, panel(&mut page).next), (1, NextStep::End));
+    page.dispatch(PlayerCommand::Lesson(LessonCommand::Next));
+    assert_eq!((page.player.panel().step, page.player.panel().next), (1, NextStep::End));
 }
 
 #[test]
@@ -147,7 +129,7 @@ fn a_test_has_no_result_after_an_interference() {
         assert!(!page.play(20));
         interfere(&mut page);
         page.play(20);
-        assert_eq!(panel(&mut page).test, TestState::None);
+        assert_eq!(page.player.panel().test, TestState::None);
         assert_eq!(test(&mut page, "connect\norder"), "Passed. Crashes: 1.");
     }
 }
@@ -160,14 +142,7 @@ fn a_program_that_never_rests_fails() {
 #[test]
 fn a_reload_keeps_the_place_and_runs_nothing() {
     let reload = |page: &Page| {
-        let saved = page.player.save(&SceneRef::default(), Limits::SAVED).unwrap();
-        let mut page = Page::with_player(
-            Player::open(crate::Source::Lesson(
-                lesson(LESSON),
-                crate::LessonStart::Saved(saved, 0),
-            ))
-            .unwrap(),
-        );
+        let mut page = Page::with_player(page.player.reloaded());
         page.settle();
         assert_eq!(page.spawned, 0);
         page
@@ -175,18 +150,18 @@ fn a_reload_keeps_the_place_and_runs_nothing() {
     let mut page = open();
     test(&mut page, "connect\norder\norder");
     let mut page = reload(&page);
-    assert_eq!(panel(&mut page).next, NextStep::Do);
+    assert_eq!(page.player.panel().next, NextStep::Do);
     assert_eq!(test(&mut page, "connect\norder"), "Passed. Crashes: 1.");
-    assert_eq!(panel(&mut reload(&page)).next, NextStep::Next, "the pass is kept at once");
-    press(&mut page, LessonCommand::Next);
-    let after = panel(&mut reload(&page));
+    assert_eq!(reload(&page).player.panel().next, NextStep::Next, "the pass is kept at once");
+    page.dispatch(PlayerCommand::Lesson(LessonCommand::Next));
+    let after = reload(&page).player.panel();
     assert_eq!((after.step, after.next), (1, NextStep::End));
 }
 
 #[test]
 fn the_check_finds_a_test_that_is_wrong() {
     let failures = |text: &str| {
-        let report = check::play(&lesson(text)).unwrap().report;
+        let report = check::play(&parse_lesson(text)).unwrap().report;
         report.failures().map(|(_, what)| what.to_owned()).collect::<String>()
     };
     assert_eq!(failures(LESSON), "");

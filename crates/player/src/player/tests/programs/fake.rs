@@ -10,7 +10,7 @@ use serde_json::json;
 use windtunnel_engine::client::user_program::protocol::{Effect, EffectKind, Event, Request};
 use windtunnel_engine::client::user_program::{Failure, Language, Reply, Source, Stream};
 use windtunnel_engine::kernel::{Span, Time};
-use windtunnel_engine::world::{WorkerCommand, WorkerId};
+use windtunnel_engine::world::{Input, WorkerCommand, WorkerId};
 use windtunnel_view::model::ProgramView;
 
 use crate::{Player, PlayerCommand, ProgramCommand};
@@ -252,9 +252,36 @@ impl Page {
         assert!(self.play(2_000), "it comes to rest");
     }
 
-    /// Runs to a time.
+    /// Executes a command, and plays until it has come to rest, as the following methods do too.
+    pub(crate) fn dispatch(&mut self, command: PlayerCommand) {
+        self.player.dispatch(command);
+        self.settle();
+    }
+
     pub(crate) fn go_to(&mut self, at: Time) {
-        self.player.dispatch(PlayerCommand::SeekTime(at));
+        self.dispatch(PlayerCommand::SeekTime(at));
+    }
+
+    pub(crate) fn apply(&mut self, input: Input) {
+        self.dispatch(PlayerCommand::ApplyInput(input));
+    }
+
+    pub(crate) fn enter(&mut self, line: &str) {
+        self.player.enter(line);
+        self.settle();
+    }
+
+    pub(crate) fn run_new(&mut self, code: &str) {
+        self.start(code);
+        self.settle();
+    }
+
+    /// Runs code as the next fragment of the first program.
+    pub(crate) fn run(&mut self, code: &str) {
+        self.command(ProgramCommand::Run {
+            program: super::NAME.to_owned(),
+            code: code.to_owned(),
+        });
         self.settle();
     }
 

@@ -8,19 +8,16 @@ mod other_library;
 mod results;
 
 use windtunnel_engine::client::object::Content;
-use windtunnel_engine::client::user_program::{Source, Stream};
-use windtunnel_engine::kernel::{Span, Time};
-use windtunnel_engine::world::faults::{CRASH, PAUSE, partition};
-use windtunnel_engine::world::results::Count;
+use windtunnel_engine::client::user_program::{self, Stream};
+use windtunnel_engine::kernel::Time;
+use windtunnel_engine::world::WorkerCommand;
+use windtunnel_engine::world::faults::PAUSE;
 use windtunnel_engine::world::what_if::{Change, Value, kinds};
-use windtunnel_engine::world::{ClusterId, Input, WorkerCommand};
-use windtunnel_lesson::limits::Limits;
-use windtunnel_lesson::link::{Link, SceneRef};
 use windtunnel_view::model::ProgramState;
-use windtunnel_view::{Entity, Pace};
 
+use super::support::*;
+use crate::ProgramCommand;
 use crate::what_if::{OnStage, WhatIf};
-use crate::{Player, PlayerCommand, ProgramCommand};
 use fake::Page;
 
 const NAME: &str = "python-1";
@@ -30,21 +27,12 @@ const FOR_EVER: &str = "connect\norder\nsleep 1000\nagain";
 /// Returns a page on which a new program has run this code and come to rest.
 fn ran(code: &str) -> Page {
     let mut page = Page::new();
-    page.start(code);
-    page.settle();
+    page.run_new(code);
     page
-}
-
-fn run(page: &mut Page, code: &str) {
-    page.command(ProgramCommand::Run { program: NAME.to_owned(), code: code.to_owned() });
 }
 
 fn stop(page: &mut Page) {
     page.command(ProgramCommand::Stop { program: NAME.to_owned() });
-}
-
-fn apply(page: &mut Page, input: Input) {
-    page.player.dispatch(PlayerCommand::ApplyInput(input));
 }
 
 fn scene() -> SceneRef {
@@ -68,13 +56,10 @@ fn a_run_is_told_like_any_action_and_comes_to_rest() {
         program.output.text(Stream::Note),
         "localhost:4222 leads to the simulated cluster us-east.\n"
     );
-    let moments = page.player.playback.timeline.moments().all().iter();
-    let captions: Vec<String> =
-        moments.filter_map(|one| Some(one.story.as_ref()?.caption.text())).collect();
     for sentence in
         ["runs your Python", "publishes to orders.new", "gets the ack", "end of its code"]
     {
-        assert!(captions.iter().any(|text| text.contains(sentence)), "{sentence}: {captions:#?}");
+        assert_contains(&page.player.all_captions(), sentence);
     }
     assert!(model.playback.at_rest, "a library that only pings is at rest");
     let pill = model.stage.apps.iter().find(|app| app.process == program.process).unwrap();
@@ -91,42 +76,16 @@ fn a_run_is_told_like_any_action_and_comes_to_rest() {
 #[test]
 fn calls_of_the_same_kind_are_all_told() {
     let page = ran("connect\norder\norder\norder");
-    let moments = page.player.playback.timeline.moments().all().iter();
-    let captions: Vec<String> =
-        moments.filter_map(|one| Some(one.story.as_ref()?.caption.text())).collect();
-    assert_eq!(
-        captions.iter().filter(|text| text.contains("gets the ack")).count(),
-        3,
-        "{captions:#?}"
-    );
+    assert_eq!(page.player.all_captions().matches("gets the ack").count(), 3);
 }
 
 #[test]
 fn the_caption_says_that_an_answer_is_empty() {
     let mut page = Page::new();
     // Without a body, the service answers with the payload of the request.
-    page.player.enter("audit> nats reply echo");
-    page.settle();
-    page.start("connect\nsend PUB echo _INBOX.a.1 0|\nsleep 500");
-    page.settle();
-    let moments = page.player.playback.timeline.moments().all().iter();
-    let captions: Vec<String> =
-        moments.filter_map(|one| Some(one.story.as_ref()?.caption.text())).collect();
-    let expected = "python-1 gets an empty reply.";
-    assert!(captions.iter().any(|text| text.contains(expected)), "{captions:#?}");
-}
-
-#[test]
-fn a_program_can_be_isolated() {
-    let mut page = ran("connect\norder");
-    let parties = page.player.view_model().faults.parties.clone();
-    let (own, others): (Vec<String>, _) = parties.into_iter().partition(|name| name == NAME);
-    assert_eq!(own, [NAME]);
-    apply(&mut page, Input::Fault(partition(&[own, others], true)));
-    page.settle();
-    page.command(ProgramCommand::Run { program: NAME.to_owned(), code: "order".to_owned() });
-    page.settle();
-    assert_eq!(page.printed(), "ack\ntimeout\n");
+    page.enter("audit> nats reply echo");
+    page.run_new("connect\nsend PUB echo _INBOX.a.1 0|\nsleep 500");
+    assert_contains(&page.player.all_captions(), "python-1 gets an empty reply.");
 }
 
 #[test]
@@ -182,11 +141,9 @@ fn stop_interrupts_an_endless_program_in_its_own_worker_and_then_ends_it() {
     assert!(page.printed().ends_with("ack\ninterrupted\n"), "{}", page.printed());
     assert_eq!((page.spawned, page.workers.len()), (1, 1));
     stop(&mut page);
-    apply(&mut page, Input::HealAll);
-    page.settle();
+    page.apply(Input::HealAll);
     assert_eq!((page.program().state, page.workers.len()), (ProgramState::Stopped, 0));
-    page.command(ProgramCommand::Run { program: NAME.to_owned(), code: "print new".to_owned() });
-    page.settle();
+    page.run("print new");
     assert_eq!(page.printed(), "new\n");
 }
 
@@ -196,8 +153,7 @@ fn a_worker_that_never_replies_can_be_stopped() {
     page.start("connect\nspin");
     assert!(!page.play(20));
     assert_eq!(page.player.view_model().playback.busy.unwrap().what, "python-1 is computing");
-    page.player.dispatch(PlayerCommand::Cancel);
-    page.settle();
+    page.dispatch(PlayerCommand::Cancel);
     assert_eq!((page.program().state, page.workers.len()), (ProgramState::Stopped, 0));
 }
 
@@ -207,10 +163,9 @@ fn the_next_fragment_and_a_file_go_to_the_same_worker() {
     let Content::File(file) = Content::file("model.pkl", "x") else { unreachable!() };
     page.player.dispatch(PlayerCommand::AddFile(file));
     // Its lookahead passes twenty seconds, and discards them.
-    apply(&mut page, CRASH.at("checkout"));
+    page.player.apply(CRASH.at("checkout"));
     for _ in 0..2 {
-        page.command(ProgramCommand::Run { program: NAME.to_owned(), code: "order".to_owned() });
-        page.settle();
+        page.run("order");
     }
     assert_eq!((&*page.printed(), page.spawned), ("model.pkl\nack\nack\n", 1));
 }
@@ -229,17 +184,12 @@ fn a_fault_in_the_past_lets_the_program_go_on_differently() {
     let mut page = ran(TWO_ORDERS);
     let first = page.player.world().digest();
     seek_last_order(&mut page);
-    let world = page.player.world();
-    let leader =
-        world.name(world.stream(ClusterId(0), "ORDERS").unwrap().leader().unwrap()).to_owned();
     let before = page.printed();
-    apply(&mut page, CRASH.at(leader));
-    page.settle();
+    page.apply(leader_crash(page.player.world()));
     assert!(page.printed().starts_with(&format!("{before}timeout\n")), "{}", page.printed());
     assert_eq!((page.spawned, page.workers.len()), (2, 1));
     page.player.dispatch(PlayerCommand::Undo);
-    page.player.dispatch(PlayerCommand::Last);
-    page.settle();
+    page.dispatch(PlayerCommand::Last);
     assert_eq!((page.player.world().digest(), page.spawned), (first, 2));
 }
 
@@ -247,8 +197,7 @@ fn a_fault_in_the_past_lets_the_program_go_on_differently() {
 fn an_action_in_the_past_that_the_program_does_not_notice_needs_no_new_worker() {
     let mut page = ran(TWO_ORDERS);
     seek_last_order(&mut page);
-    apply(&mut page, PAUSE.at("checkout"));
-    page.settle();
+    page.apply(PAUSE.at("checkout"));
     assert_eq!((&*page.printed(), page.spawned), ("ack\nack\nend\n", 1));
 }
 
@@ -256,8 +205,7 @@ fn an_action_in_the_past_that_the_program_does_not_notice_needs_no_new_worker() 
 fn a_program_that_does_not_repeat_itself_ends() {
     let mut page = ran("luck\nconnect\norder");
     seek_last_order(&mut page);
-    apply(&mut page, CRASH.at("us-east"));
-    page.settle();
+    page.apply(CRASH.at("us-east"));
     let program = page.program();
     assert_eq!(program.state, ProgramState::Stopped);
     assert!(program.output.text(Stream::Note).contains("behaved differently when it was replayed"));
@@ -266,13 +214,10 @@ fn a_program_that_does_not_repeat_itself_ends() {
 #[test]
 fn a_killed_program_starts_again_with_its_fragments_in_turn() {
     let mut page = ran("connect\norder");
-    page.command(ProgramCommand::Run { program: NAME.to_owned(), code: "print two".to_owned() });
-    page.settle();
-    page.player.enter("fault crash python-1");
-    page.settle();
+    page.run("print two");
+    page.enter("fault crash python-1");
     assert_eq!((page.program().state, page.workers.len()), (ProgramState::Killed, 0));
-    apply(&mut page, Input::Restart { process: NAME.to_owned() });
-    page.settle();
+    page.apply(Input::Restart { process: NAME.to_owned() });
     assert_eq!(page.printed(), "ack\ntwo\n".repeat(2));
 }
 
@@ -280,11 +225,9 @@ fn a_killed_program_starts_again_with_its_fragments_in_turn() {
 fn a_program_that_is_frozen_during_its_turn_goes_on_when_it_resumes() {
     let mut page = Page::new();
     page.start(TWO_ORDERS);
-    apply(&mut page, PAUSE.at(NAME));
-    page.settle();
+    page.apply(PAUSE.at(NAME));
     assert_eq!((page.program().state, &*page.printed()), (ProgramState::Paused, ""));
-    apply(&mut page, Input::Resume { process: NAME.to_owned() });
-    page.settle();
+    page.apply(Input::Resume { process: NAME.to_owned() });
     assert_eq!((&*page.printed(), page.spawned), ("ack\nack\nend\n", 1));
 }
 
@@ -304,21 +247,15 @@ fn several_programs_run_at_once() {
 #[test]
 fn a_message_leads_to_the_line_that_sent_it() {
     let mut page = ran(TWO_ORDERS);
-    let last = page
-        .player
-        .world()
-        .stream(ClusterId(0), "ORDERS")
-        .unwrap()
-        .best()
-        .unwrap()
-        .stream
-        .store()
-        .last_seq();
+    let last = store_of(page.player.world(), US, "ORDERS").last_seq();
     for (seq, line) in [(last - 1, 2), (last, 4)] {
-        let message = Entity::Message { cluster: ClusterId(0), stream: "ORDERS".into(), seq };
-        page.player.dispatch(PlayerCommand::Select(Some(message)));
+        let message = Entity::Message { cluster: US, stream: "ORDERS".into(), seq };
+        page.player.click(message);
         let sender = page.player.view_model().programs.sender;
-        assert_eq!(sender, Some((page.program().process, Source { fragment: 1, line })));
+        assert_eq!(
+            sender,
+            Some((page.program().process, user_program::Source { fragment: 1, line }))
+        );
     }
 }
 
@@ -328,13 +265,12 @@ fn code_from_a_link_waits_for_run_and_the_world_does_not_wait_for_it() {
     page.start(FOR_EVER);
     page.go_to(page.player.playback.end_time() + Span::millis(2_500));
     let link = Link::decode(&page.player.playback.link(scene()).encode()).unwrap();
-    let mut other = Page::with_player(Player::open(crate::Source::Link(link.clone())).unwrap());
+    let mut other = Page::with_player(open_link(link.clone()));
     assert!(link.is_reproduced_by(other.player.world()));
     assert_eq!(other.player.view_model().notice, None);
     let later = other.player.playback.end_time() + Span::secs(5);
     other.go_to(later);
-    apply(&mut other, Input::HealAll);
-    other.settle();
+    other.apply(Input::HealAll);
     assert!(
         other.player.playback.end_time() >= later && other.player.view_model().playback.at_rest
     );
@@ -354,14 +290,13 @@ fn a_link_has_only_the_code_if_the_replies_do_not_fit() {
     page.command(ProgramCommand::Run { program: NAME.to_owned(), code });
     page.go_to(page.player.playback.end_time() + Span::millis(1_800));
     let link = Link::decode(&page.player.playback.link(scene()).encode()).unwrap();
-    let mut other = Page::with_player(Player::open(crate::Source::Link(link.clone())).unwrap());
+    let mut other = Page::with_player(open_link(link.clone()));
     assert!(link.is_reproduced_by(other.player.world()));
     assert_eq!((other.program().fragments.len(), &*other.printed()), (2, ""));
     let saved = page.player.save(&scene(), Limits::SAVED).unwrap();
-    for player in [
-        &mut other.player,
-        &mut Player::open(crate::Source::from_saved(saved, None).unwrap()).unwrap(),
-    ] {
+    for player in
+        [&mut other.player, &mut Player::open(Source::from_saved(saved, None).unwrap()).unwrap()]
+    {
         assert!(player.view_model().notice.unwrap().contains("only its code"));
     }
     other.command(ProgramCommand::Continue { program: NAME.to_owned() });
@@ -377,8 +312,7 @@ fn what_if(page: &mut Page, change: impl FnOnce(&mut WhatIf, &mut OnStage<'_>)) 
     while what_if.work(&mut OnStage { scene, player: &mut page.player, reduced_motion: false }) {
         assert!(page.serve() || !what_if.waits_for_worker());
     }
-    page.player.dispatch(PlayerCommand::Last);
-    page.settle();
+    page.dispatch(PlayerCommand::Last);
     what_if
 }
 
@@ -386,8 +320,7 @@ fn what_if(page: &mut Page, change: impl FnOnce(&mut WhatIf, &mut OnStage<'_>)) 
 fn a_what_if_runs_the_program_again_in_the_changed_world() {
     let mut page = ran(TWO_ORDERS);
     seek_last_order(&mut page);
-    page.player.enter("fault crash leader ORDERS");
-    page.settle();
+    page.enter("fault crash leader ORDERS");
     assert!(page.printed().contains("timeout"));
     let spawned = page.spawned;
     what_if(&mut page, |what_if, stage| {
@@ -399,15 +332,14 @@ fn a_what_if_runs_the_program_again_in_the_changed_world() {
         ("ack\nack\nend\n", ProgramState::Finished)
     );
     assert_eq!((page.spawned, page.workers.len()), (spawned + 1, 1));
-    page.command(ProgramCommand::Run { program: NAME.to_owned(), code: "order".to_owned() });
-    page.settle();
+    page.run("order");
     assert_eq!(page.printed(), "ack\nack\nend\nack\n");
 }
 
 #[test]
 fn a_what_if_does_not_run_code_from_a_link() {
     let link = ran(TWO_ORDERS).player.playback.link(scene());
-    let mut page = Page::with_player(Player::open(crate::Source::Link(link)).unwrap());
+    let mut page = Page::with_player(open_link(link));
     what_if(&mut page, |what_if, stage| what_if.choose(stage, Change::seed(7)));
     assert_eq!(page.spawned, 0);
     assert!(page.player.view_model().notice.unwrap().contains("Press Run first"));
@@ -457,8 +389,7 @@ fn a_hostile_worker_harms_only_its_own_program() {
 #[test]
 fn the_output_shows_where_a_later_fragment_begins() {
     let mut page = ran("print one");
-    page.command(ProgramCommand::Run { program: NAME.to_owned(), code: "print two".to_owned() });
-    page.settle();
+    page.run("print two");
     let output = page.program().output;
     let pieces: Vec<_> = output.pieces().map(|piece| (piece.begins, &*piece.text)).collect();
     assert_eq!(pieces, [(None, "one\n"), (Some(2), ""), (None, "two\n")]);
@@ -472,7 +403,7 @@ fn a_running_program_and_its_stream_stay_in_view() {
     assert_eq!(page.player.view_model().entities_to_show()[0], app);
     page.settle();
     seek_last_order(&mut page);
-    let wanted = [Entity::Stream { cluster: ClusterId(0), name: "ORDERS".into() }, app];
+    let wanted = [stream_in(US, "ORDERS"), app];
     // Most of these moments are about servers.
     for _ in 0..4 {
         assert!(page.player.view_model().entities_to_show().starts_with(&wanted));

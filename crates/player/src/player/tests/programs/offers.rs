@@ -3,26 +3,18 @@
 use serde_json::{Value, json};
 use windtunnel_diagnosis::Offer;
 use windtunnel_engine::client::user_program::Failure;
-use windtunnel_engine::kernel::Span;
-use windtunnel_engine::world::{ClusterId, World, scenes};
-use windtunnel_lesson::limits::Limits;
-use windtunnel_lesson::link::SceneRef;
-use windtunnel_view::model::FragmentNumbers;
+use windtunnel_view::model::{FragmentNumbers, ProgramView};
 
-use super::fake::Page;
+use super::*;
 use crate::player::tests::playgrounds;
-use crate::{Player, PlayerCommand, ProgramCommand};
 
 /// Returns a page in an empty scene, on which a program has asked for a stream after these commands.
 fn page_with_stream(commands: &[&str], config: &Value) -> Page {
-    let mut page =
-        Page::with_player(Player::new(World::new(scenes::named("empty").unwrap()).unwrap()));
+    let mut page = Page::with_player(open_scene("empty"));
     for command in commands {
-        page.player.enter(command);
-        page.settle();
+        page.enter(command);
     }
-    page.start(&creation_code(config));
-    page.settle();
+    page.run_new(&creation_code(config));
     page.go_to(page.player.world().now() + Span::secs(2));
     page
 }
@@ -35,17 +27,18 @@ fn creation_code(config: &Value) -> String {
     format!("connect\nsend {request}\nsleep 1000")
 }
 
+fn click_offer(program: &ProgramView, page: &mut Page) {
+    let offer = program.offers[0].clone();
+    page.command(ProgramCommand::Accept { program: program.name.clone(), offer });
+}
+
 /// Accepts the only offer, and returns it when no program has a diagnosis left.
 fn accept(page: &mut Page) -> Offer {
     let program = page.program();
     let [offer] = program.offers.as_slice() else { panic!("{:?}", program.diagnosis) };
     // The second click does nothing.
-    for _ in 0..2 {
-        page.command(ProgramCommand::Accept {
-            program: program.name.clone(),
-            offer: offer.clone(),
-        });
-    }
+    click_offer(&program, page);
+    click_offer(&program, page);
     page.settle();
     page.go_to(page.player.world().now() + Span::secs(60));
     for program in &page.player.view_model().programs.all {
@@ -55,8 +48,7 @@ fn accept(page: &mut Page) -> Offer {
 }
 
 fn subjects(page: &Page, cluster: ClusterId, stream: &str) -> Vec<String> {
-    let view = page.player.world().stream(cluster, stream).expect(stream);
-    let messages = view.best().unwrap().stream.store().iter_from(0);
+    let messages = store_of(page.player.world(), cluster, stream).iter_from(0);
     let mut subjects: Vec<String> = messages.map(|it| it.subject.to_string()).collect();
     subjects.sort();
     subjects
@@ -81,8 +73,7 @@ fn all_origins_get_subjects_and_a_message_and_one_undo_takes_them_back() {
     let all = ["clicks.blog.sample", "clicks.shop.sample", "logs.error.sample", "logs.web.sample"];
     assert_eq!(subjects(&page, ClusterId(0), "ALL"), all);
 
-    page.player.dispatch(PlayerCommand::Undo);
-    page.settle();
+    page.dispatch(PlayerCommand::Undo);
     assert_eq!(page.player.world().streams().len(), 2);
     assert_eq!(page.program().offers, [offer]);
 }
@@ -95,8 +86,7 @@ fn a_mirror_of_the_own_domain_is_made_by_the_same_code_in_a_new_region() {
     assert!(offer.steps.iter().all(|step| !step.line.contains("--mirror")), "{offer:?}");
     assert_eq!(subjects(&page, ClusterId(1), "LOGS"), ["logs.sample"]);
 
-    page.player.dispatch(PlayerCommand::Undo);
-    page.settle();
+    page.dispatch(PlayerCommand::Undo);
     assert_eq!(page.player.view_model().programs.regions, ["us-east"]);
     assert_eq!(page.program().offers, [offer]);
 }
@@ -116,14 +106,9 @@ fn a_bucket_with_other_settings_is_updated_and_keeps_its_values_and_its_watcher(
         "max_age": 3_600_000_000_000_u64, "max_msgs_per_subject": 5, "deny_delete": true,
         "allow_rollup_hdrs": true, "allow_msg_ttl": true,
     });
-    let mut page = Page::with_player(playgrounds::open("key-value"));
-    page.start(&format!("{}\nraise", creation_code(&config)));
-    page.settle();
-    let program = page.program();
-    page.command(ProgramCommand::Accept {
-        program: program.name,
-        offer: program.offers[0].clone(),
-    });
+    let mut page = Page::with_player(open_playground("key-value"));
+    page.run_new(&format!("{}\nraise", creation_code(&config)));
+    click_offer(&page.program(), &mut page);
     // Playback does not rest, because it now counts down the TTL.
     page.play(100);
     let bucket = page.player.world().stream(ClusterId(0), "KV_config").unwrap();
@@ -138,7 +123,7 @@ fn a_bucket_with_other_settings_is_updated_and_keeps_its_values_and_its_watcher(
 
     playgrounds::press(&mut page.player, "Get", &[]);
     page.play(30);
-    let caption = page.player.view_model().caption.text();
+    let caption = page.player.caption();
     assert!(caption.contains("web reads db.host: the value is db2"), "{caption}");
 }
 
@@ -158,15 +143,11 @@ fn no_offer_makes_a_typing_error_work() {
 
 #[test]
 fn another_try_of_a_fragment_keeps_its_number() {
-    let mut page = Page::new();
-    page.start("print a");
-    page.settle();
+    let mut page = ran("print a");
     for code in ["print a", "print a long line\nprint b", "print a long line\nprint c", "print d"] {
-        page.command(ProgramCommand::Run { program: "python-1".into(), code: code.into() });
-        page.settle();
+        page.run(code);
     }
-    page.start("print d");
-    page.settle();
+    page.run_new("print d");
     let mut programs = (*page.player.view_model().programs).clone();
     programs.all[0].fragments[2].error =
         Some(Failure { text: "".into(), line: None, is_from_client: false });
@@ -193,13 +174,8 @@ fn half_an_hour_of_two_polling_watchers_is_saved() {
 fn the_error_of_an_offer_is_shown() {
     let mut page =
         page_with_stream(&[], &json!({ "name": "ALL", "sources": [{ "name": "LOGS" }] }));
-    page.player.enter("fault crash cli");
-    page.settle();
-    let program = page.program();
-    page.command(ProgramCommand::Accept {
-        program: program.name,
-        offer: program.offers[0].clone(),
-    });
+    page.enter("fault crash cli");
+    click_offer(&page.program(), &mut page);
     page.settle();
     let notice = page.player.view_model().notice.unwrap();
     assert!(notice.starts_with("The commands stopped at an error: "), "{notice}");

@@ -1,14 +1,7 @@
 //! Programs that were recorded with another version of their client library. `tests/programs` does the same
 //! with real links and the real library.
 
-use windtunnel_engine::client::user_program::Stream;
-use windtunnel_engine::world::what_if::Change;
-use windtunnel_lesson::limits::Limits;
-use windtunnel_view::model::ProgramState;
-
-use super::fake::Page;
-use super::{NAME, run, scene};
-use crate::{Player, ProgramCommand, Source};
+use super::*;
 
 const OTHER_LIBRARY: &str = "The program was recorded with nats-py 2.16.0. It runs again with nats-py \
      2.17.0, which may behave differently.";
@@ -29,8 +22,7 @@ fn restored(version: &'static str, code: &str) -> Page {
 fn a_program_goes_on_with_a_newer_library_and_the_page_says_so() {
     for (version, notice) in [("2.16.0", Some(OTHER_LIBRARY)), ("2.17.0", None)] {
         let mut page = restored(version, "connect\norder");
-        run(&mut page, "order");
-        page.settle();
+        page.run("order");
         assert_eq!(page.printed(), "ack\nack\n");
         assert_eq!(page.player.view_model().notice.as_deref(), notice);
     }
@@ -39,8 +31,7 @@ fn a_program_goes_on_with_a_newer_library_and_the_page_says_so() {
 #[test]
 fn a_program_that_a_newer_library_does_not_repeat_ends_with_both_versions() {
     let mut page = restored("2.16.0", "connect\norder\nversion");
-    run(&mut page, "order");
-    page.settle();
+    page.run("order");
     let program = page.program();
     assert_eq!(program.state, ProgramState::Stopped);
     let notes = program.output.text(Stream::Note);
@@ -54,13 +45,8 @@ fn a_what_if_remarks_that_its_two_runs_have_different_libraries() {
         let mut page = restored(version, "connect\norder");
         page.command(ProgramCommand::Continue { program: NAME.to_owned() });
         page.settle();
-        let what_if =
-            super::what_if(&mut page, |what_if, stage| what_if.choose(stage, Change::seed(7)));
+        let what_if = what_if(&mut page, |what_if, stage| what_if.choose(stage, Change::seed(7)));
         let remarks = what_if.model().pair.unwrap().remarks;
-        assert_eq!(
-            remarks.iter().any(|remark| remark == OTHER_LIBRARY),
-            is_remarked,
-            "{remarks:?}"
-        );
+        assert_eq!(remarks.contains(&OTHER_LIBRARY.to_owned()), is_remarked, "{remarks:?}");
     }
 }

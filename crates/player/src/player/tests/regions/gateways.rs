@@ -4,38 +4,33 @@ use windtunnel_view::text::pending::PRESS_PLAY;
 
 use super::*;
 
-fn outlook(user: &mut User) -> String {
-    user.0.view_model().playback.outlook.unwrap_or_default()
-}
-
 #[test]
 fn a_source_needs_only_a_name_crosses_the_gateway_and_takes_no_detour() {
-    let mut user = User::with_gateways();
-    let form = user.opens(&stream(US, "ORDERS"), "Use as source", &[(REGION, "eu-west")]);
+    let mut player = with_gateways();
+    let form = player.open_form(&stream_in(US, "ORDERS"), "Use as source", &[(REGION, "eu-west")]);
     assert_contains(&form.line(), "--source ORDERS --cluster");
-    let (_, captions) = user.enters(&form.line());
+    let captions = player.run_ok(&form.line());
     assert_contains(&format!("{captions:?}"), "copies message 1 from ORDERS");
     assert_contains(&format!("{captions:?}"), "from ORDERS, ");
     assert_contains(&format!("{captions:?}"), "s later");
 
-    user.enters("fault cut us-east eu-west");
-    user.waits(30);
+    player.run_ok("fault cut us-east eu-west");
+    player.wait(30);
     let why = "ALL cannot reach us-east until you heal the gateway: messages never detour";
-    assert_contains(&outlook(&mut user), why);
-    assert!(!outlook(&mut user).contains(PRESS_PLAY));
+    assert_contains(&player.outlook(), why);
+    assert!(!player.outlook().contains(PRESS_PLAY));
 
-    user.0.dispatch(PlayerCommand::Undo);
-    finish_work(&mut user.0);
-    let undone = outlook(&mut user);
+    player.complete(PlayerCommand::Undo);
+    let undone = player.outlook();
     assert!(undone.starts_with("Undone: ") && undone.contains("cut"), "{undone}");
 }
 
 #[test]
 fn a_missing_origin_is_named_and_its_arrow_begins_at_no_stream() {
-    let mut user = User::with_gateways();
-    user.enters("cli-eu-west> nats stream add ALL --source ORDERS --source AIR --defaults");
-    user.waits(2);
-    let stage = user.0.view_model().stage;
+    let mut player = with_gateways();
+    player.run_ok("cli-eu-west> nats stream add ALL --source ORDERS --source AIR --defaults");
+    player.wait(2);
+    let stage = player.stage();
     let [line, missing] = &stage.flows[..] else { panic!("{:?}", stage.flows) };
     assert!(line.origin.is_some() && !line.state.is_bad(), "{line:?}");
     let plate = missing.plate.as_ref().unwrap();
@@ -47,26 +42,29 @@ fn a_missing_origin_is_named_and_its_arrow_begins_at_no_stream() {
 
 #[test]
 fn forms_fit_a_super_cluster_and_a_leaf_beside_it() {
-    let mut user = User::with_gateways();
+    let mut player = with_gateways();
     let first = Entity::Cluster(US);
-    let orders = stream(US, "ORDERS");
-    assert_contains(&user.opens(&first, "Add region", &[]).line(), "--link gateway");
-    assert_contains(user.opens(&orders, "Move to region…", &[]).fields[0].flag.help, "moves");
+    let orders = stream_in(US, "ORDERS");
+    assert_contains(&player.open_form(&first, "Add region", &[]).line(), "--link gateway");
+    assert_contains(player.open_form(&orders, "Move to region…", &[]).fields[0].flag.help, "moves");
 
-    user.does(&first, "Add region", &[("Servers", "1"), ("Link", "leaf")]);
-    user.waits(10);
-    assert_contains(&format!("{:?}", user.0.view_model().stage.links), "leaf 40 ms");
+    player.submit_form(&first, "Add region", &[("Servers", "1"), ("Link", "leaf")]);
+    player.wait(10);
+    assert_contains(&format!("{:?}", player.stage().links), "leaf 40 ms");
 
     // The leaf has the same subjects, so the copies must be told apart.
-    user.enters("cli-us-west> nats stream add WEST --subjects 'events.>' --defaults");
-    user.does(&orders, "Use as source", &[(REGION, "eu-west")]);
-    user.does(&stream(ClusterId(3), "WEST"), "Edit", &[("Subjects", "orders.>")]);
+    player.run_ok("cli-us-west> nats stream add WEST --subjects 'events.>' --defaults");
+    player.submit_form(&orders, "Use as source", &[(REGION, "eu-west")]);
+    player.submit_form(&stream_in(ClusterId(3), "WEST"), "Edit", &[("Subjects", "orders.>")]);
     assert_contains(
-        &user.opens(&orders, "Use as source", &[(REGION, "ap-south")]).line(),
+        &player.open_form(&orders, "Use as source", &[(REGION, "ap-south")]).line(),
         "us-east.>",
     );
-    user.does(&stream(ClusterId(3), "WEST"), "Use as source", &[]);
-    user.does(&first, "Create stream", &[("Stream", "LOGS")]);
+    player.submit_form(&stream_in(ClusterId(3), "WEST"), "Use as source", &[]);
+    player.submit_form(&first, "Create stream", &[("Stream", "LOGS")]);
     // The line repeats the sources that the aggregate has.
-    assert_contains(&user.opens(&stream(US, "LOGS"), "Use as source", &[]).line(), "us-west.>");
+    assert_contains(
+        &player.open_form(&stream_in(US, "LOGS"), "Use as source", &[]).line(),
+        "us-west.>",
+    );
 }

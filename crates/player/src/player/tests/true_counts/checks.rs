@@ -71,11 +71,9 @@ impl<'a> Comparison<'a> {
     fn check_outcomes(&self) -> Result<(), String> {
         let count = |count| self.results.count(count);
         let sum: u64 = Count::OUTCOMES.into_iter().map(count).sum();
-        if sum != count(Count::Published) {
-            return Err(format!(
-                "{} are published, but {sum} have an outcome",
-                count(Count::Published)
-            ));
+        let published = count(Count::Published);
+        if sum != published {
+            return Err(format!("{published} are published, but {sum} have an outcome"));
         }
         let mut unsent = self.recount.publishes.unsent_calls();
         for (outcome, kinds) in [
@@ -88,13 +86,11 @@ impl<'a> Comparison<'a> {
             let sent = self.knowledge.values().filter(|it| kinds.contains(it)).count() as u64;
             let may_be_unsent = matches!(outcome, Count::Rejected | Count::StillOpen);
             let most = if may_be_unsent { sent + unsent } else { sent };
-            if !(sent..=most).contains(&count(outcome)) {
-                return Err(format!(
-                    "{outcome:?} is {}, but the frames show {sent}",
-                    count(outcome)
-                ));
+            let counted = count(outcome);
+            if !(sent..=most).contains(&counted) {
+                return Err(format!("{outcome:?} is {counted}, but the frames show {sent}"));
             }
-            unsent -= count(outcome) - sent;
+            unsent -= counted - sent;
         }
         Ok(())
     }

@@ -1,12 +1,7 @@
 //! Runs in which the counts were once wrong.
 
-use std::sync::Arc;
-
-use windtunnel_engine::world::ClusterId;
-use windtunnel_engine::world::what_if::{Repeat, Run, Script, kinds};
-use windtunnel_lesson::Lesson;
+use windtunnel_engine::world::what_if::{Repeat, Script, kinds};
 use windtunnel_lesson::controls::Values;
-use windtunnel_lesson::link::SceneRef;
 
 use super::*;
 
@@ -17,19 +12,13 @@ fn check(world: &World) {
     check_page(&mut Player::new(world.clone())).unwrap();
 }
 
-fn wait(player: &mut Player, seconds: u64) {
-    finish_work(player);
-    player.dispatch(PlayerCommand::SeekTime(player.world().now() + Span::secs(seconds)));
-    finish_work(player);
-}
-
 /// Returns the playground *Mirror* after some lines, each of which gets three seconds.
 fn after_lines(lines: &[&str]) -> Player {
-    let mut player = Visitor::new(Published::find("playgrounds/mirror.md").unwrap(), 0).player;
-    wait(&mut player, 5);
+    let mut player = open_playground("mirror");
+    player.wait(5);
     for line in lines {
         player.enter(line);
-        wait(&mut player, 3);
+        player.wait(3);
     }
     player
 }
@@ -37,12 +26,7 @@ fn after_lines(lines: &[&str]) -> Player {
 #[test]
 fn orders_that_expire_while_europe_is_dark_are_missed() {
     let mut run = None;
-    legibility::play("demos/region-goes-dark.md", |player| {
-        let history = player.playback.timeline.history();
-        let topology = history.start().topology().clone();
-        let inputs = player.playback.link(SceneRef::Own(Box::new(topology.clone()))).inputs();
-        run = Some(Run { topology, inputs, end: player.world().position() });
-    });
+    legibility::play("demos/region-goes-dark.md", |player| run = Some(player.playback.run()));
     let run = run.unwrap();
     let change = kinds::MAX_AGE.read(&run, "us-east/ORDERS", "5 s").unwrap();
     let script = Arc::new(Script::from_run(run).unwrap());
@@ -58,15 +42,14 @@ fn a_message_is_missed_before_its_dark_mirror_notices() {
     let mut player = after_lines(&["fault dark eu-west", "nats pub -J orders.new a"]);
     assert_eq!(player.world().results().count(Count::Missed), 0);
     player.enter("nats stream purge ORDERS -f");
-    wait(&mut player, 1);
+    player.wait(1);
     assert_eq!(player.world().results().count(Count::Missed), 1);
     check(player.world());
 
     player.enter("fault heal all");
-    wait(&mut player, 30);
+    player.wait(30);
     assert_eq!(player.world().results().count(Count::Missed), 1);
-    let mirror = Entity::Stream { cluster: ClusterId(1), name: "ORDERS".into() };
-    player.dispatch(PlayerCommand::Select(Some(mirror)));
+    player.click(stream_in(EU, "ORDERS"));
     let inspection = format!("{:?}", player.view_model().inspection);
     assert!(
         inspection.contains("missed some") && !inspection.contains("up to date"),
@@ -79,10 +62,10 @@ fn a_message_on_the_link_is_missed_only_when_the_link_is_cut() {
     let lines = ["fault black-hole us-east eu-west", "nats pub -J orders.new a"];
     let mut player = after_lines(&lines);
     player.enter("nats stream purge ORDERS -f");
-    wait(&mut player, 1);
+    player.wait(1);
     assert_eq!(player.world().results().count(Count::Missed), 0);
     player.enter("fault cut us-east eu-west");
-    wait(&mut player, 1);
+    player.wait(1);
     assert_eq!(player.world().results().count(Count::Missed), 1);
 }
 
@@ -110,26 +93,23 @@ fn of_the_revisions_of_a_key_only_the_last_can_be_missed() {
     ]);
     assert_eq!(player.world().results().count(Count::Missed), 0);
     player.enter("cli> nats stream purge KV_config -f");
-    wait(&mut player, 1);
+    player.wait(1);
     assert_eq!(player.world().results().count(Count::Missed), 1);
 }
 
 #[test]
 fn a_message_is_stored_twice_in_each_stream_that_holds_it_twice() {
-    let published = Published::find("playgrounds/sources.md").unwrap();
-    let mut visitor = Visitor::new(published, 0);
-    let controls = Lesson::parse(published.file, published.text).unwrap();
-    let controls = &controls.playground_controls().unwrap().all;
-    let publish = controls.iter().position(|it| it.label == "Publish in the US").unwrap();
-    visitor.use_control(publish, Values::new());
+    let mut player = open_playground("sources");
+    playgrounds::press(&mut player, "Publish in the US", &[]);
     for (name, value) in [("transform", "usa.>"), ("filter", ">")] {
-        wait(&mut visitor.player, 3);
-        let index = controls.iter().position(|it| it.name == name).unwrap();
-        visitor.use_control(index, Values::from([(name.to_owned(), value.to_owned())]));
+        player.wait(3);
+        let index = player.playback.controls().unwrap().all.iter().position(|it| it.name == name);
+        let values = Values::from([(name.to_owned(), value.to_owned())]);
+        player.dispatch(PlayerCommand::UseControl { index: index.unwrap(), values });
     }
-    wait(&mut visitor.player, 3);
+    player.wait(3);
 
-    let world = visitor.player.world();
+    let world = player.world();
     check(world);
     let marked = |name| {
         let stream = world.stream(ClusterId(3), name).unwrap();

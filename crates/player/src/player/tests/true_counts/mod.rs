@@ -14,9 +14,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use windtunnel_console::console_for;
 use windtunnel_diagnosis::diagnose_source;
 use windtunnel_engine::kernel::{Machine, Rng};
-use windtunnel_engine::world::results::Count;
 use windtunnel_lesson::playground::{self, Published};
-use windtunnel_view::Pace;
 use windtunnel_view::query::flow::{Flow, FlowState};
 
 use super::past::choose;
@@ -139,19 +137,12 @@ impl Visit {
     /// Enters a line or uses a random control, and lets some time pass.
     fn act(&mut self, line: Option<String>) {
         let visitor = &mut self.visitor;
-        if let Some(line) = line {
-            visitor.player.enter(&line);
-            visitor.log.push(line);
-        } else if self.has_controls
-            && let Some((index, values)) = visitor.choose_control()
-        {
-            visitor.use_control(index, values);
+        if line.is_some() || self.has_controls {
+            visitor.enter_or_press(line);
         }
-        finish_work(&mut visitor.player);
         let pause = Span::millis([20, 300, 300, 2_000, 6_000][visitor.below(5)]);
         visitor.log.push(format!("({pause})"));
-        visitor.player.dispatch(PlayerCommand::SeekTime(visitor.player.world().now() + pause));
-        finish_work(&mut visitor.player);
+        visitor.player.complete(PlayerCommand::SeekTime(visitor.player.world().now() + pause));
     }
 
     /// Checks a world, and returns its misses.
@@ -210,7 +201,7 @@ fn recover(world: &mut World) {
 /// Checks that the stage shows the counts of the results, and that a stream which has missed messages is
 /// nowhere called up to date.
 fn check_page(player: &mut Player) -> Result<(), String> {
-    let stage = player.view_model().stage;
+    let stage = player.stage();
     let world = player.world().clone();
     check_cells_and_badges(&world, &stage)?;
     let results = world.results();
@@ -223,10 +214,7 @@ fn check_page(player: &mut Player) -> Result<(), String> {
         let entity = Entity::Stream { cluster: copy.cluster, name: copy.name.clone() };
         let row = stage.stream_rows.iter().find(|row| row.entity == entity);
         if format!("{row:?}").contains("up to date") {
-            return Err(format!(
-                "{} has missed messages, but is up to date on the stage",
-                copy.name
-            ));
+            return Err(format!("{} has missed messages, but is drawn as up to date", copy.name));
         }
         let config = copy.config().unwrap();
         let sources: Vec<_> = config.mirror.iter().chain(&config.sources).collect();

@@ -1,0 +1,311 @@
+//! The set-up that the tests of this crate share: opening something, acting as a user, and reading the page.
+
+pub(crate) use std::sync::Arc;
+
+pub(crate) use windtunnel_console::CommandState;
+pub(crate) use windtunnel_engine::kernel::Span;
+pub(crate) use windtunnel_engine::world::faults::CRASH;
+pub(crate) use windtunnel_engine::world::results::Count;
+pub(crate) use windtunnel_engine::world::{ClusterId, Input, World, scenes};
+pub(crate) use windtunnel_lesson::Lesson;
+pub(crate) use windtunnel_lesson::limits::Limits;
+pub(crate) use windtunnel_lesson::link::{Link, SceneRef};
+pub(crate) use windtunnel_view::model::lesson::{LessonItem, LessonView, NextStep};
+pub(crate) use windtunnel_view::model::{Rect, Stage, StreamRow};
+pub(crate) use windtunnel_view::text::caption::Topic;
+pub(crate) use windtunnel_view::{Class, Entity, LayoutHints, Pace};
+
+pub(crate) use crate::{LessonCommand, LessonStart, Player, PlayerCommand, Source};
+
+use windtunnel_console::{Form, Output, Session};
+use windtunnel_engine::jetstream::store::MessageStore;
+
+/// The first three regions of the scenes.
+pub(crate) const US: ClusterId = ClusterId(0);
+pub(crate) const EU: ClusterId = ClusterId(1);
+pub(crate) const AP: ClusterId = ClusterId(2);
+
+/// The captions that were shown, each with its screen time in milliseconds.
+pub(crate) type ShownCaptions = Vec<(String, f64)>;
+
+/// The screen time between two looks at the caption, in milliseconds.
+const FRAME_MS: u32 = 50;
+
+/// The topics of a crash.
+pub(crate) const CRASHES: &[Topic] = &[Topic::Crashes, Topic::SeveralCrash, Topic::ClusterCrashes];
+
+pub(crate) fn open_scene(name: &str) -> Player {
+    Player::for_scene(name).unwrap()
+}
+
+/// Opens a scene with reduced motion, so that an action goes straight to its outcome.
+pub(crate) fn open_still(name: &str) -> Player {
+    let mut player = open_scene(name);
+    player.dispatch(PlayerCommand::SetReducedMotion(true));
+    player
+}
+
+pub(crate) fn open_playground(name: &str) -> Player {
+    let mut player = open_lesson(&read_lesson(&format!("playgrounds/{name}.md")));
+    player.dispatch(PlayerCommand::Resume);
+    player
+}
+
+pub(crate) fn open_lesson(lesson: &Arc<Lesson>) -> Player {
+    Player::for_lesson(Arc::clone(lesson)).unwrap()
+}
+
+pub(crate) fn open_link(link: Link) -> Player {
+    Player::open(Source::Link(link)).unwrap()
+}
+
+/// Parses a lesson, demonstration or playground of the repository.
+pub(crate) fn read_lesson(file: &str) -> Arc<Lesson> {
+    let text = std::fs::read_to_string(format!("{}/{file}", env!("CARGO_WORKSPACE_DIR"))).unwrap();
+    Arc::new(Lesson::parse(file, &text).unwrap())
+}
+
+pub(crate) fn parse_lesson(text: &str) -> Arc<Lesson> {
+    Arc::new(Lesson::parse("test.md", text).unwrap())
+}
+
+pub(crate) fn stream_in(cluster: ClusterId, name: &str) -> Entity {
+    Entity::Stream { cluster, name: name.into() }
+}
+
+/// Returns the messages of a stream's best replica.
+pub(crate) fn store_of<'a>(world: &'a World, cluster: ClusterId, name: &str) -> &'a MessageStore {
+    world.stream(cluster, name).expect(name).best().unwrap().stream.store()
+}
+
+/// Returns the fault that kills the leader of ORDERS.
+pub(crate) fn leader_crash(world: &World) -> Input {
+    CRASH.at(world.name(world.stream(US, "ORDERS").unwrap().leader().unwrap()))
+}
+
+/// Enters a value into the field with this label.
+pub(crate) fn fill_in(form: &mut Form, label: &str, value: &str) {
+    let index = form.fields.iter().position(|it| !it.is_fixed && it.label() == label);
+    form.set(index.expect(label), value.to_owned());
+}
+
+#[track_caller]
+pub(crate) fn assert_contains(text: &str, words: &str) {
+    assert!(text.contains(words), "no {words:?} in {text:?}");
+}
+
+#[track_caller]
+pub(crate) fn assert_has_caption(captions: &ShownCaptions, words: &str) {
+    assert!(captions.iter().any(|(text, _)| text.contains(words)), "no {words:?}: {captions:#?}");
+}
+
+/// Checks that captions with these words appear in this order, possibly with others between them, and that no
+/// caption follows the last.
+#[track_caller]
+pub(crate) fn assert_captions_end_with(captions: &ShownCaptions, words: &[&str]) {
+    let mut rest = captions.iter();
+    for words in words {
+        assert!(rest.any(|(text, _)| text.contains(words)), "no {words:?} in time: {captions:#?}");
+    }
+    assert_eq!(rest.next(), None, "{captions:#?}");
+}
+
+/// Types lines, and lets a second pass after each.
+pub(crate) fn type_lines(world: &mut World, lines: &[&str]) {
+    for line in lines {
+        let mut session = Session::new("cli");
+        for input in session.enter(line, world) {
+            world.try_apply_input(&input).expect(line);
+        }
+        session.run(world, Span::secs(20));
+        let output = session.render(session.entries().last().unwrap(), world);
+        assert_ne!(output.state, CommandState::Failed, "{line}: {output:?}");
+        pass(world, 1);
+    }
+}
+
+pub(crate) fn pass(world: &mut World, seconds: u64) {
+    world.run_until(world.now() + Span::secs(seconds));
+}
+
+/// Acting, without waiting for the effects.
+impl Player {
+    pub(crate) fn apply(&mut self, input: Input) {
+        self.dispatch(PlayerCommand::ApplyInput(input));
+    }
+
+    pub(crate) fn publish(&mut self, app: &str) {
+        self.dispatch(PlayerCommand::Publish(self.world().process(app).unwrap()));
+    }
+
+    pub(crate) fn click(&mut self, entity: Entity) {
+        self.dispatch(PlayerCommand::Select(Some(entity)));
+    }
+
+    pub(crate) fn resize(&mut self, width: f64, height: f64) {
+        self.dispatch(PlayerCommand::SetHints(LayoutHints { width, height, ..self.view.hints }));
+    }
+
+    /// Presses a button of a thing, and enters values into the fields with these labels.
+    pub(crate) fn open_form(&self, on: &Entity, button: &str, values: &[(&str, &str)]) -> Form {
+        let found = self.playback.menu_actions(on).into_iter().find(|(label, _)| label == button);
+        let mut form = self.playback.form(found.expect(button).1, on).unwrap();
+        for (label, value) in values {
+            fill_in(&mut form, label, value);
+        }
+        assert!(form.fields.iter().all(|field| field.error().is_none()), "{form:?}");
+        form
+    }
+}
+
+/// Waiting for effects.
+impl Player {
+    /// Lets a player finish the work for its commands, without any screen time.
+    pub(crate) fn finish_work(&mut self) {
+        while self.runner.is_working() {
+            self.tick(0.0);
+        }
+    }
+
+    /// Executes a command, without any screen time.
+    pub(crate) fn complete(&mut self, command: PlayerCommand) {
+        self.dispatch(command);
+        self.finish_work();
+    }
+
+    /// Executes a command, and ticks until the player needs no more frames.
+    pub(crate) fn play_out(&mut self, command: PlayerCommand) {
+        self.dispatch(command);
+        while self.tick(100.0) {}
+    }
+
+    /// Gives the lesson a command, and ticks until the player needs no more frames.
+    pub(crate) fn play_lesson(&mut self, command: LessonCommand) {
+        self.play_out(PlayerCommand::Lesson(command));
+    }
+
+    /// Enters a line, and ticks until the player needs no more frames.
+    pub(crate) fn play_line(&mut self, line: &str) {
+        self.enter(line);
+        while self.tick(100.0) {}
+    }
+
+    /// Lets virtual time pass at once.
+    pub(crate) fn wait(&mut self, seconds: u64) {
+        self.finish_work();
+        self.dispatch(PlayerCommand::SeekTime(self.world().now() + Span::secs(seconds)));
+        while self.runner.is_showing() {
+            self.tick(0.0);
+        }
+    }
+
+    /// Enters a line that must succeed, and returns its captions.
+    #[track_caller]
+    pub(crate) fn run_ok(&mut self, line: &str) -> ShownCaptions {
+        self.enter(line);
+        let captions = self.watch_seconds(60);
+        let output = self.last_output();
+        assert_eq!(output.state, CommandState::Done, "{line}: {output:?}");
+        captions
+    }
+
+    /// Fills in a form and runs it. Returns its command line.
+    #[track_caller]
+    pub(crate) fn submit_form(
+        &mut self,
+        on: &Entity,
+        button: &str,
+        values: &[(&str, &str)],
+    ) -> String {
+        let line = self.open_form(on, button, values).line();
+        self.run_ok(&line);
+        line
+    }
+
+    /// Plays until the player rests, but at most for this much screen time. Returns the captions shown.
+    pub(crate) fn watch_seconds(&mut self, seconds: u32) -> ShownCaptions {
+        let mut captions = ShownCaptions::new();
+        for _ in 0..seconds * 1_000 / FRAME_MS {
+            let story = self.playback.story();
+            let text = if self.runner.is_working() {
+                None
+            } else {
+                story.map(|story| story.caption.text())
+            };
+            match (captions.last_mut(), text) {
+                (Some((last, ms)), Some(text)) if *last == text => *ms += f64::from(FRAME_MS),
+                (_, text) => captions.extend(text.map(|text| (text, 0.0))),
+            }
+            if !self.runner.is_showing() {
+                break;
+            }
+            self.tick(f64::from(FRAME_MS));
+        }
+        captions
+    }
+
+    pub(crate) fn watch(&mut self) -> ShownCaptions {
+        let captions = self.watch_seconds(30);
+        assert!(!self.runner.is_showing(), "it never rests: {captions:#?}");
+        captions
+    }
+
+    /// Types lines, each when the one before is over. Returns the captions of the last line.
+    pub(crate) fn run(&mut self, lines: &[&str]) -> ShownCaptions {
+        let mut captions = ShownCaptions::new();
+        for line in lines {
+            self.enter(line);
+            captions = self.watch();
+        }
+        captions
+    }
+}
+
+/// Reading.
+impl Player {
+    /// Returns whether a branch has a moment with one of these topics. Unlike a search for words, this cannot
+    /// pass just because a sentence has changed.
+    pub(crate) fn has_told(&self, topics: &[Topic]) -> bool {
+        let moments = self.playback.timeline.moments().all().iter();
+        moments.filter_map(|it| it.story.as_ref()).any(|story| topics.contains(&story.topic))
+    }
+
+    /// Returns the line below the caption.
+    pub(crate) fn outlook(&mut self) -> String {
+        self.view_model().playback.outlook.unwrap_or_default()
+    }
+
+    pub(crate) fn caption(&mut self) -> String {
+        self.view_model().caption.text()
+    }
+
+    /// Returns the captions of all moments of the branch, one on each line.
+    pub(crate) fn all_captions(&self) -> String {
+        let stories = self.playback.timeline.moments().all().iter().flat_map(|it| &it.story);
+        stories.map(|story| story.caption.text() + "\n").collect()
+    }
+
+    pub(crate) fn stage(&mut self) -> Arc<Stage> {
+        self.view_model().stage
+    }
+
+    pub(crate) fn stream_row(&mut self, name: &str) -> StreamRow {
+        self.stage().stream_rows.iter().find(|row| row.stream_name() == name).expect(name).clone()
+    }
+
+    pub(crate) fn panel(&mut self) -> Arc<LessonView> {
+        self.view_model().lesson.unwrap()
+    }
+
+    pub(crate) fn last_output(&self) -> Output {
+        self.playback.console_output().pop().unwrap().1
+    }
+
+    /// Returns the player of a lesson or playground after a reload of the page.
+    pub(crate) fn reloaded(&self) -> Self {
+        let json = serde_json::to_string(&self.save(&SceneRef::default(), Limits::SAVED).unwrap());
+        let start = LessonStart::Saved(serde_json::from_str(&json.unwrap()).unwrap(), 0);
+        let lesson = Arc::clone(self.playback.lesson_or_playground().unwrap());
+        Self::open(Source::Lesson(lesson, start)).unwrap()
+    }
+}
