@@ -68,15 +68,6 @@ fn every_kind_of_thing_can_be_inspected() {
 }
 
 #[test]
-fn every_event_of_a_world_can_be_inspected() {
-    let player = player();
-    let world = player.world();
-    for event in world.sim().trace().iter() {
-        assert!(inspect(world, &Entity::Event(event.id), DEFAULT_ROWS, &[]).is_some());
-    }
-}
-
-#[test]
 fn what_is_not_there_has_no_inspection() {
     let player = player();
     let world = player.world();

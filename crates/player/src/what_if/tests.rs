@@ -88,20 +88,14 @@ fn acting_ends_the_comparison_and_keeps_the_own_run() {
 fn a_share_link_restores_both_compared_runs() {
     let mut page = Page::after_a_kill();
     page.choose("R1");
-    let link = Link::decode(&page.what_if.link(&page.player).unwrap().encode()).unwrap();
+    let mut link = Link::decode(&page.what_if.link(&page.player).unwrap().encode()).unwrap();
     let mut other = Page::sandbox();
     other.command(|what_if, stage| what_if.open_link(stage, &link));
     assert_eq!(other.what_if.model(), page.what_if.model());
     assert_eq!(other.player.world().digest(), page.player.world().digest());
-}
 
-#[test]
-fn the_link_of_an_earlier_version_to_another_seed_still_opens() {
-    let mut page = Page::after_a_kill();
-    page.choose("R1");
-    let mut link = page.what_if.link(&page.player).unwrap();
+    // The links of earlier versions may ask for another seed.
     link.what_if.as_mut().unwrap().change = Change::seed(43);
-    let mut other = Page::sandbox();
     other.command(|what_if, stage| what_if.open_link(stage, &link));
     assert_eq!(other.what_if.model().pair.unwrap().settings, ["seed 42", "seed 43"]);
     assert_eq!(other.player.world().topology().seed, 43);

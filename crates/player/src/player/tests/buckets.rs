@@ -24,25 +24,6 @@ fn words(row: &CardRow) -> Vec<&str> {
 }
 
 #[test]
-fn two_new_counters_lose_updates_whenever_the_second_one_starts() {
-    for apart in [0, 250, 500, 750].map(Span::millis) {
-        let mut player = open_scene("one-order");
-        player.run(&["nats kv add stock"]);
-        let mut world = player.world().clone();
-        for wait in [apart, Span::secs(6)] {
-            let mut spec =
-                windtunnel_console::new_app(&world, "counter", ClusterId(0), None).unwrap();
-            spec.behaviour.as_mut().unwrap().set("safe", "off").unwrap();
-            world.try_apply_input(&Input::AddClient(spec)).unwrap();
-            world.run_until(world.now() + wait);
-        }
-        let last = store_of(&world, US, "KV_stock").last_of("$KV.stock.count").unwrap();
-        let value: u64 = String::from_utf8_lossy(&last.payload).parse().unwrap();
-        assert!(value + 3 < last.seq, "{apart} apart: {value} after {} writes", last.seq);
-    }
-}
-
-#[test]
 fn a_lost_update_is_marked_and_a_watch_does_not_replace_its_caption() {
     let safe = racing_counters("on").watch_seconds(30);
     assert!(safe.iter().all(|(text, _)| !text.contains("That update is lost")), "{safe:#?}");

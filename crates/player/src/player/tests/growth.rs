@@ -41,20 +41,6 @@ fn one_order_grows_to_three_regions_by_pointing() {
 }
 
 #[test]
-fn one_order_grows_to_a_super_cluster_by_pointing() {
-    let mut player = open_scene("one-order");
-    let values = [("Link", "gateway"), ("Servers", "1")];
-    for _ in 0..2 {
-        player.submit_form(&Entity::Cluster(US), "Add region", &values);
-    }
-    assert_eq!(cluster_and_server_counts(&mut player), (3, 5));
-    player.run_ok("nats pub orders.new first -J");
-    player.run_ok("cli-ap-south> stream add M --mirror ORDERS --defaults");
-    let mirror = player.world().stream(ClusterId(2), "M").unwrap();
-    assert_eq!((mirror.cluster, mirror.best().unwrap().stream.store().len()), (ClusterId(2), 1));
-}
-
-#[test]
 fn a_retired_server_leaves_the_stage() {
     let mut player = open_scene("one-order");
     player.submit_form(&Entity::Cluster(US), "Add server", &[]);

@@ -41,18 +41,10 @@ fn a_dropped_edit_is_offered_as_a_what_if_of_the_whole_story() {
 }
 
 #[test]
-fn a_dropped_fault_gets_a_notice() {
-    let mut player = talk();
-    player.play_line("fault crash worker-1");
-    player.play_out(PAGE_DOWN);
-    assert!(player.view_model().notice.unwrap().contains("worker-1"));
-    assert_eq!(player.offered_what_if(), None);
-}
-
-#[test]
 fn a_demonstration_gives_the_notice_even_if_it_is_not_presented() {
     let mut player = open_lesson(&read_lesson("demos/slow-worker.md"));
     player.play_line("fault crash worker-1");
     player.play_lesson(LessonCommand::GoTo(2));
     assert!(player.view_model().notice.unwrap().contains("worker-1"));
+    assert_eq!(player.offered_what_if(), None);
 }

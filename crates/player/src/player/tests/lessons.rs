@@ -14,7 +14,7 @@ fn player() -> Player {
 }
 
 /// Opens the sample lesson or a variant of it, and plays up to its task.
-fn at_the_task(text: &str) -> Player {
+pub(super) fn at_the_task(text: &str) -> Player {
     let mut player = open_lesson(&parse_lesson(text));
     player.play_lesson(Choose(1, Some(0)));
     player.play_lesson(Next);

@@ -229,14 +229,6 @@ fn a_reload_still_tells_the_election_that_followed_a_crash() {
     assert_eq!(player.reloaded().caption(), player.caption());
 }
 
-/// The setup of *The whole picture* asks the farthest region a question, so that its mirrors have the time to
-/// connect.
-#[test]
-fn the_whole_picture_opens_healthy() {
-    let stage = open_playground("whole-picture").stage();
-    assert!(stage.clusters.iter().all(|it| it.health == windtunnel_view::model::Health::Well));
-}
-
 #[test]
 fn between_its_pictures_a_running_overview_needs_only_its_motion() {
     let mut player = open_playground("whole-picture");

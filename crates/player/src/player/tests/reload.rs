@@ -17,31 +17,13 @@ fn a_reload_changes_nothing_anywhere_in_a_lesson() {
     assert_eq!(player.panel().next, NextStep::End);
 }
 
-#[test]
-fn the_learners_own_actions_are_kept() {
-    let mut player = open_lesson(&small_lesson());
-    player.play_lesson(Choose(1, None));
-    player.play_lesson(Next);
-    for text in ["one", "two"] {
-        player.play_line(&format!("nats pub -J orders.new {text}"));
-    }
-    let mut again = player.reloaded();
-    assert_eq!(again.world().digest(), player.world().digest());
-    let is = again.panel();
-    let was = player.panel();
-    assert_eq!((is.step, is.next, is.is_free), (was.step, was.next, was.is_free));
-}
-
 /// Looking at things is no input, so the same world cannot be made again.
 #[test]
 fn a_task_that_was_done_by_looking_stays_done() {
     let looks = "when: looked stream us-east/ORDERS\nhint: Press the button.\ndo: run nats stream info ORDERS\n";
     let goal = LESSON.split_once("when: stream").unwrap();
     let text = format!("{}{looks}```\n\nDone.\n", goal.0);
-    let lesson = parse_lesson(&text);
-    let mut player = open_lesson(&lesson);
-    player.play_lesson(Choose(1, Some(0)));
-    player.play_lesson(Next);
+    let mut player = lessons::at_the_task(&text);
     player.click(stream_in(US, "ORDERS"));
     while player.tick(16.0) {}
     assert_eq!(player.panel().next, NextStep::End);

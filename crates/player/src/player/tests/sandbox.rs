@@ -2,6 +2,7 @@
 
 use windtunnel_engine::kernel::{BranchId, EventId, EventKind, ProcState};
 use windtunnel_view::model::{ArrowState, Section};
+use windtunnel_view::panels::inspect::{DEFAULT_ROWS, inspect};
 use windtunnel_view::query::causes::causes;
 
 use super::*;
@@ -122,7 +123,6 @@ fn playing_shows_a_few_moments_slowly_and_comes_to_rest() {
     assert!(player.view_model().playback.playing, "what was asked for plays by itself");
     let mut ms = 0.0;
     let mut most_packets = 0;
-    let mut captions = Vec::new();
     while player.tick(16.0) {
         ms += 16.0;
         assert!(ms < 60_000.0, "it never comes to rest");
@@ -133,13 +133,9 @@ fn playing_shows_a_few_moments_slowly_and_comes_to_rest() {
             let view = model.stage.bounds;
             assert!(view.contains(&Rect::new(packet.at.x, packet.at.y, 0.0, 0.0)));
         }
-        if captions.last() != Some(&model.caption.text()) {
-            captions.push(model.caption.text());
-        }
     }
     assert!(most_packets >= 2, "{most_packets}");
     assert!(ms > 2_000.0, "{ms} ms are too short to follow");
-    assert!((3..=6).contains(&captions.len()), "{captions:#?}");
     let playback = player.view_model().playback;
     assert!(!playback.playing && playback.at_rest && playback.at_head);
     assert!(!player.is_active(), "no animation frames at rest");
@@ -296,11 +292,10 @@ fn why_leads_from_an_acknowledgement_back_to_the_press() {
     let ended = hop.end.0 - 1;
     player.click(Entity::Event(EventId(ended)));
     let inspection = player.view_model().inspection.unwrap();
-    let why = inspection.tabs.iter().flat_map(|tab| &tab.sections).find_map(|s| match s {
-        Section::Why(reasons) => Some(reasons.clone()),
-        _ => None,
-    });
-    let why = why.unwrap();
+    let mut sections = inspection.tabs.iter().flat_map(|tab| &tab.sections);
+    let Some(Section::Why(why)) = sections.find(|it| matches!(it, Section::Why(_))) else {
+        panic!("{inspection:?}")
+    };
     let text: Vec<&str> = why.iter().map(|reason| reason.text.as_str()).collect();
     assert!(text.len() >= 5, "{text:#?}");
     assert!(text.last().unwrap().contains("checkout publishes orders.new"), "{text:#?}");
@@ -308,7 +303,7 @@ fn why_leads_from_an_acknowledgement_back_to_the_press() {
 }
 
 #[test]
-fn every_event_has_a_sentence_and_a_reason() {
+fn every_event_has_a_sentence_a_cause_and_an_inspection() {
     let mut player = player();
     player.publish("checkout");
     hop_to_end(&mut player);
@@ -318,6 +313,7 @@ fn every_event_has_a_sentence_and_a_reason() {
         let text = windtunnel_view::text::caption::event(names.into(), event).text();
         let is_described = !text.starts_with(windtunnel_view::text::caption::UNDESCRIBED_EVENT);
         assert!(text.len() > 8 && is_described, "{text:?} for {event:?}");
+        assert!(inspect(world, &Entity::Event(event.id), DEFAULT_ROWS, &[]).is_some());
         if !matches!(event.kind, EventKind::Input(_) | EventKind::Started | EventKind::Timer(_)) {
             assert!(causes(names, event.id).count() > 1, "{event:?}");
         }

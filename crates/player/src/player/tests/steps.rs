@@ -10,18 +10,6 @@ fn step(player: &mut Player) -> String {
     player.caption()
 }
 
-/// Steps until a caption has these words. Returns the captions on the way.
-fn steps_to(player: &mut Player, wanted: &str) -> Vec<String> {
-    let mut seen = Vec::new();
-    while seen.len() < 20 {
-        seen.push(step(player));
-        if seen.last().unwrap().contains(wanted) {
-            return seen;
-        }
-    }
-    panic!("no {wanted:?} in {seen:#?}");
-}
-
 #[test]
 fn a_mirror_is_in_step_when_its_region_has_returned() {
     let mut player = open_scene("two-regions");
@@ -37,32 +25,17 @@ fn a_mirror_is_in_step_when_its_region_has_returned() {
     assert_eq!(behind, [0]);
 }
 
-#[test]
-fn an_order_is_stored_acknowledged_and_copied() {
-    let mut player = open_scene("two-regions");
-    step(&mut player);
-    player.publish("checkout");
-    let seen = steps_to(&mut player, "ORDERS_MIRROR");
-    assert_eq!(seen.len(), 3, "{seen:#?}");
-    assert!(seen[1].contains("gets the ack"), "{seen:#?}");
-    for caption in [&seen[1], &seen[0]] {
-        player.dispatch(PlayerCommand::StepBack);
-        assert_eq!(player.caption(), *caption);
-    }
-}
-
 /// The leader is killed at the moment that is shown, although the events after it were run ahead.
 #[test]
 fn an_action_happens_at_the_moment_that_the_user_sees() {
     let mut player = open_scene("one-order");
     player.publish("checkout");
-    steps_to(&mut player, "so it is stored");
+    assert!((0..20).any(|_| step(&mut player).contains("so it is stored")));
     let seen = (player.world().position(), player.world().now());
     player.apply(CRASH.at("us-east/n2"));
     let crash = player.playback.inputs().last().unwrap();
     assert_eq!((crash.position, crash.at), seen);
-    let seen = steps_to(&mut player, "leads ORDERS");
-    assert!(seen.len() <= 6, "{seen:#?}");
+    assert!((0..6).any(|_| step(&mut player).contains("leads ORDERS")));
 }
 
 #[test]

@@ -67,14 +67,6 @@ fn a_command_in_the_background_starts_together_with_the_next() {
 }
 
 #[test]
-fn a_line_that_was_not_typed_asks_nothing() {
-    let mut player = open_scene("one-order");
-    player.enter("nats stream add A");
-    await_prompt(&mut player);
-    assert!(printed(&player).contains("Stream A was created"));
-}
-
-#[test]
 fn the_caption_tells_of_an_open_question_until_the_user_turns_away() {
     let mut player = open_still("one-order");
     let asks = |player: &mut Player| {

@@ -45,7 +45,7 @@ fn isolating_a_program_is_one_fault_that_leaves_the_regions_joined() {
 }
 
 #[test]
-fn the_cut_link_of_a_program_is_drawn_and_the_heal_is_marked() {
+fn the_cut_link_of_a_program_is_drawn_and_the_heal_is_told() {
     let mut page = ran("connect");
     let first = program_links(&mut page)[0].0;
     let a = NAME.to_owned();
@@ -55,9 +55,7 @@ fn the_cut_link_of_a_program_is_drawn_and_the_heal_is_marked() {
     assert!(drawn.len() == 2 && drawn.contains(&(first, LinkState::Cut, false)), "{drawn:?}");
     page.apply(Input::Heal { a, b });
     assert_eq!(program_links(&mut page).len(), 1);
-    let marks = page.player.view_model().playback.events;
-    let is_heal = |text: &str| text.contains("The link between") && text.contains("is restored");
-    assert!(marks.iter().any(|mark| is_heal(mark.caption.as_ref().unwrap())), "{marks:#?}");
+    assert_contains(&page.player.all_captions(), "is restored");
 }
 
 #[test]

@@ -1,29 +1,6 @@
 //! The texts of forms, captions and the stage in a super-cluster.
 
-use windtunnel_view::text::pending::PRESS_PLAY;
-
 use super::*;
-
-#[test]
-fn a_source_needs_only_a_name_crosses_the_gateway_and_takes_no_detour() {
-    let mut player = with_gateways();
-    let form = player.open_form(&stream_in(US, "ORDERS"), "Use as source", &[(REGION, "eu-west")]);
-    assert_contains(&form.line(), "--source ORDERS --cluster");
-    let captions = player.run_ok(&form.line());
-    assert_contains(&format!("{captions:?}"), "copies message 1 from ORDERS");
-    assert_contains(&format!("{captions:?}"), "from ORDERS, ");
-    assert_contains(&format!("{captions:?}"), "s later");
-
-    player.run_ok("fault cut us-east eu-west");
-    player.wait(30);
-    let why = "ALL cannot reach us-east until you heal the gateway: messages never detour";
-    assert_contains(&player.outlook(), why);
-    assert!(!player.outlook().contains(PRESS_PLAY));
-
-    player.complete(PlayerCommand::Undo);
-    let undone = player.outlook();
-    assert!(undone.starts_with("Undone: ") && undone.contains("cut"), "{undone}");
-}
 
 #[test]
 fn a_missing_origin_is_named_and_its_arrow_begins_at_no_stream() {
@@ -46,6 +23,8 @@ fn forms_fit_a_super_cluster_and_a_leaf_beside_it() {
     let first = Entity::Cluster(US);
     let orders = stream_in(US, "ORDERS");
     assert_contains(&player.open_form(&first, "Add region", &[]).line(), "--link gateway");
+    let source = player.open_form(&orders, "Use as source", &[(REGION, "eu-west")]);
+    assert_contains(&source.line(), "--source ORDERS --cluster");
     assert_contains(player.open_form(&orders, "Move to region…", &[]).fields[0].flag.help, "moves");
 
     player.submit_form(&first, "Add region", &[("Servers", "1"), ("Link", "leaf")]);

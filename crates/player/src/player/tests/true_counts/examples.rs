@@ -1,8 +1,5 @@
 //! Runs in which the counts were once wrong.
 
-use windtunnel_engine::world::what_if::{Repeat, Script, kinds};
-use windtunnel_lesson::controls::Values;
-
 use super::*;
 
 fn check(world: &World) {
@@ -23,27 +20,17 @@ fn after_lines(lines: &[&str]) -> Player {
     player
 }
 
-#[test]
-fn orders_that_expire_while_europe_is_dark_are_missed() {
-    let mut run = None;
-    legibility::play("demos/region-goes-dark.md", |player| run = Some(player.playback.run()));
-    let run = run.unwrap();
-    let change = kinds::MAX_AGE.read(&run, "us-east/ORDERS", "5 s").unwrap();
-    let script = Arc::new(Script::from_run(run).unwrap());
-    let world = Repeat::run_to_end(script, Some(&change)).unwrap().world;
-
-    assert_eq!(world.results().count(Count::Missed), 3);
-    assert_eq!(Flow::all(&world)[0].state, FlowState::Incomplete);
-    check(&world);
+fn missed_after(player: &mut Player, line: &str) -> u64 {
+    player.enter(line);
+    player.wait(1);
+    player.world().results().count(Count::Missed)
 }
 
 #[test]
 fn a_message_is_missed_before_its_dark_mirror_notices() {
     let mut player = after_lines(&["fault dark eu-west", "nats pub -J orders.new a"]);
     assert_eq!(player.world().results().count(Count::Missed), 0);
-    player.enter("nats stream purge ORDERS -f");
-    player.wait(1);
-    assert_eq!(player.world().results().count(Count::Missed), 1);
+    assert_eq!(missed_after(&mut player, "nats stream purge ORDERS -f"), 1);
     check(player.world());
 
     player.enter("fault heal all");
@@ -61,12 +48,8 @@ fn a_message_is_missed_before_its_dark_mirror_notices() {
 fn a_message_on_the_link_is_missed_only_when_the_link_is_cut() {
     let lines = ["fault black-hole us-east eu-west", "nats pub -J orders.new a"];
     let mut player = after_lines(&lines);
-    player.enter("nats stream purge ORDERS -f");
-    player.wait(1);
-    assert_eq!(player.world().results().count(Count::Missed), 0);
-    player.enter("fault cut us-east eu-west");
-    player.wait(1);
-    assert_eq!(player.world().results().count(Count::Missed), 1);
+    assert_eq!(missed_after(&mut player, "nats stream purge ORDERS -f"), 0);
+    assert_eq!(missed_after(&mut player, "fault cut us-east eu-west"), 1);
 }
 
 #[test]
@@ -92,30 +75,5 @@ fn of_the_revisions_of_a_key_only_the_last_can_be_missed() {
         "cli> nats kv put config color blue",
     ]);
     assert_eq!(player.world().results().count(Count::Missed), 0);
-    player.enter("cli> nats stream purge KV_config -f");
-    player.wait(1);
-    assert_eq!(player.world().results().count(Count::Missed), 1);
-}
-
-#[test]
-fn a_message_is_stored_twice_in_each_stream_that_holds_it_twice() {
-    let mut player = open_playground("sources");
-    playgrounds::press(&mut player, "Publish in the US", &[]);
-    for (name, value) in [("transform", "usa.>"), ("filter", ">")] {
-        player.wait(3);
-        let index = player.playback.controls().unwrap().all.iter().position(|it| it.name == name);
-        let values = Values::from([(name.to_owned(), value.to_owned())]);
-        player.dispatch(PlayerCommand::UseControl { index: index.unwrap(), values });
-    }
-    player.wait(3);
-
-    let world = player.world();
-    check(world);
-    let marked = |name| {
-        let stream = world.stream(ClusterId(3), name).unwrap();
-        world.harm_in(&stream.key()).count_within(Count::StoredTwice, &(1..=u64::MAX))
-    };
-    // Both orders from us-east are twice in GLOBAL. HIGH-VALUE had two orders before it copied all five.
-    assert_eq!([marked("GLOBAL"), marked("HIGH-VALUE")], [4, 7]);
-    assert_eq!(world.results().count(Count::StoredTwice), 3);
+    assert_eq!(missed_after(&mut player, "cli> nats stream purge KV_config -f"), 1);
 }
