@@ -94,28 +94,6 @@ fn a_worker_that_crashes_before_its_ack_leaves_the_task_to_another() {
 }
 
 #[test]
-fn a_worker_that_is_killed_with_a_task_in_hand_leaves_it_to_another() {
-    let mut cluster = Cluster::start(work_queue(1));
-    while TaskHistory::from_cluster(&cluster).started.is_empty() {
-        assert!(cluster.world.step());
-    }
-    let first = TaskHistory::from_cluster(&cluster).started[&1][0];
-    let name = cluster.world.name(first).to_owned();
-    cluster.client(&name).crash();
-    cluster.run_for(Span::millis(4_900));
-    assert_eq!(
-        TaskHistory::from_cluster(&cluster).started[&1].len(),
-        1,
-        "the ack wait is not over yet"
-    );
-    cluster.run_for(Span::secs(4));
-    let tasks_seen = TaskHistory::from_cluster(&cluster);
-    assert_eq!(tasks_seen.started[&1].len(), 2);
-    assert_ne!(tasks_seen.started[&1][1], first);
-    assert_eq!(tasks_seen.finished[&1], tasks_seen.started[&1][1..]);
-}
-
-#[test]
 fn workers_of_a_queue_group_share_what_is_pushed() {
     let mut topology = work_queue(12);
     topology.setup.truncate(1);

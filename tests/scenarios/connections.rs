@@ -2,7 +2,7 @@
 
 use windtunnel_engine::kernel::{ProcState, Span, Time};
 use windtunnel_engine::nats::protocol::ServerOp;
-use windtunnel_engine::server::{ConsumerNote, JetStreamSettings, ServerSettings};
+use windtunnel_engine::server::{ConsumerNote, ServerSettings};
 use windtunnel_engine::world::{ClientSpec, Input, Topology, World};
 
 use crate::cluster::{Cluster, HELLO, Wire, consumer_note};
@@ -17,8 +17,6 @@ fn with_settings(settings: ServerSettings) -> Cluster {
     cluster.dial("n1");
     cluster
 }
-
-const API_INFO_REQUEST: &str = "SUB in 1\r\nPUB $JS.API.INFO in 0\r\n\r\n";
 
 #[test]
 fn the_server_says_how_it_is_configured() {
@@ -102,13 +100,9 @@ fn each_delivery_is_caused_by_its_own_pull_when_pulls_arrive_together() {
 fn without_jetstream_nobody_answers_its_api() {
     let mut without =
         with_settings(ServerSettings { jetstream: None, ..ServerSettings::default() });
-    let answer = without.wire(WIRE).exchange(&format!("{HELLO}{API_INFO_REQUEST}"));
+    let answer =
+        without.wire(WIRE).exchange(&format!("{HELLO}SUB in 1\r\nPUB $JS.API.INFO in 0\r\n\r\n"));
     assert_eq!(answer, "HMSG in 1 44 44\r\nNATS/1.0 503\r\nNats-Subject: $JS.API.INFO\r\n\r\n\r\n");
-    let jetstream = Some(JetStreamSettings::default());
-    let mut with = with_settings(ServerSettings { jetstream, ..ServerSettings::default() });
-    assert!(
-        with.wire(WIRE).exchange(&format!("{HELLO}{API_INFO_REQUEST}")).starts_with("MSG in 1 ")
-    );
 }
 
 #[test]

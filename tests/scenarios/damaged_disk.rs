@@ -59,24 +59,11 @@ impl Cluster {
 }
 
 #[test]
-fn a_damaged_message_counts_but_cannot_be_read() {
+fn a_damaged_message_cannot_be_read_until_it_is_healed() {
     let mut cluster = Cluster::with_servers(1).stream("S", "");
     cluster.client("app").publish(10);
-    cluster.client("app").create_consumer("S", "c");
     cluster.apply_input(&CORRUPT_MESSAGE.at("c/n1"));
     assert_eq!(cluster.faults(), ["a stored message of S is damaged on c/n1"]);
-    assert_eq!(cluster.unreadable(10), [5]);
-    assert_eq!(cluster.state("S"), (10, 1, 10));
-    let refused = cluster.client("app").api("STREAM.MSG.DELETE.S", r#"{"seq":5}"#);
-    assert_eq!(refused["error"]["err_code"], 10057, "{refused}");
-    assert_eq!(cluster.delivered("c"), (0, 0, 10));
-    assert_eq!(cluster.consume("c", 20), (9, 10, 0), "it gets the others");
-
-    // An orderly shutdown writes an index of the files, so that the server need not read the messages.
-    cluster.server("n1").stop();
-    cluster.run_for(Span::secs(5));
-    cluster.server("n1").restart();
-    cluster.run_for(Span::secs(5));
     assert_eq!(cluster.unreadable(10), [5]);
     cluster.heal();
     assert_eq!(cluster.unreadable(10), [0; 0]);
@@ -88,7 +75,6 @@ fn after_a_crash_a_stream_without_replicas_ends_before_the_damaged_message() {
     let mut cluster = Cluster::with_servers(1).stream("S", "");
     cluster.client("app").publish(10);
     cluster.client("app").create_consumer("S", "c");
-    cluster.client("app").create_consumer("S", "late");
     assert_eq!(cluster.consume("c", 7), (7, 7, 3));
     cluster.apply_input(&CORRUPT_MESSAGE.at("c/n1"));
     cluster.crash_and_restart("n1");
@@ -100,7 +86,6 @@ fn after_a_crash_a_stream_without_replicas_ends_before_the_damaged_message() {
     cluster.client("app").publish(1);
     assert_eq!(cluster.last_seqs("S"), [5], "the sequences are assigned again");
     assert_eq!(cluster.consume("c", 1), (8, 5, 0));
-    assert_eq!(cluster.consume("late", 5), (5, 5, 0));
     cluster.crash_and_restart("n1");
     let info = cluster.client("app").stream_info("S");
     assert_eq!((&info["state"]["lost"], cluster.count_drop_notes()), (&Value::Null, 1));

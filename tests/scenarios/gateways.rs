@@ -90,10 +90,8 @@ fn a_reply_arrives_although_its_interest_is_slower_than_the_request() {
         Cluster::start(regions(&[2, 1])).stream("S", r#""placement":{"cluster":"eu"}"#);
     // The interest of this server reaches eu1 by way of the other one.
     let asker = if peer_of(&cluster, "eu/eu1").unwrap() == "us/us1" { "us/us2" } else { "us/us1" };
-    let a = "us/us1".to_owned();
-    let b = "us/us2".to_owned();
     let spec = LinkSpec::latency(GATEWAY_LATENCY);
-    cluster.apply_input(&Input::Link { a, b, spec });
+    cluster.apply_input(&Input::Link { a: "us/us1".into(), b: "us/us2".into(), spec });
     let wire = cluster.connect(asker);
     assert_eq!(cluster.wire(wire).request("s.x", "x"), [r#"{"stream":"S","seq":1}"#]);
 }

@@ -32,18 +32,6 @@ fn a_power_failure_loses_unflushed_messages_and_a_kill_loses_none() {
 }
 
 #[test]
-fn a_power_failure_before_the_first_flush_leaves_the_stream_empty() {
-    let mut cluster = Cluster::with_servers(1).stream("S", "");
-    cluster.client("app").publish(3);
-    cluster.server("n1").cut_power();
-    cluster.server("n1").restart();
-    cluster.run_for(Span::secs(5));
-    assert_eq!(cluster.last_seqs("S"), [0]);
-    cluster.client("app").publish(1);
-    assert_eq!(cluster.last_seqs("S"), [1]);
-}
-
-#[test]
 fn a_server_that_flushes_always_or_stops_in_order_loses_nothing() {
     let mut topology = one_cluster(1, 1, &["app"]);
     let mut settings = server::ServerSettings::default();

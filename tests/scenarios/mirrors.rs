@@ -1,4 +1,4 @@
-//! The documented facts about mirrors and sources, one in each test.
+//! Mirrors and sources: what the recorded cases in `tests/conformance/cases/mirrors` cannot see.
 
 use serde_json::Value;
 use windtunnel_engine::client::{Call, CallOutcome, Draft};
@@ -90,6 +90,7 @@ fn check_mirror_of_acknowledging_origin(retention: &str, servers: usize, replica
         .update_stream(&format!(r#"{{"name":"M","subjects":["m"],"num_replicas":{replicas}}}"#));
     cluster.run_for(Span::secs(1));
     assert_eq!(cluster.consumers_of_origin().len(), 0);
+    assert!(cluster.world.sourcings().is_empty());
     // It is also removed when the stream that sources is deleted.
     cluster.client("app").create_stream(r#"{"name":"ALL","sources":[{"name":"O"}]}"#);
     cluster.run_for(Span::secs(2));
@@ -259,25 +260,6 @@ fn a_full_mirror_stops_and_goes_on_when_there_is_room() {
 }
 
 #[test]
-fn a_promoted_mirror_goes_on_by_itself() {
-    let mut cluster = with_streams(&[ORIGIN, MIRROR]);
-    cluster.client("app").publish_to("o", 2, &[]);
-    cluster.run_for(Span::secs(1));
-    let overlap = cluster.client("app").update_stream(r#"{"name":"M","subjects":["o"]}"#);
-    assert_eq!(overlap["error"]["err_code"], 10065);
-    let updated = cluster.client("app").update_stream(r#"{"name":"M"}"#);
-    assert_eq!(updated["config"]["subjects"][0], "M");
-    assert!(updated.get("mirror").is_none());
-    cluster.client("app").publish_to("o", 1, &[]);
-    cluster.client("app").publish_to("M", 1, &[]);
-    cluster.run_for(Span::secs(1));
-    assert_eq!(cluster.state("M"), (3, 1, 3));
-    let back = cluster.client("app").update_stream(r#"{"name":"M","mirror":{"name":"O"}}"#);
-    assert_eq!(back["error"]["err_code"], 10055);
-    assert!(cluster.world.sourcings().is_empty());
-}
-
-#[test]
 fn a_source_that_was_made_anew_is_taken_from_its_beginning() {
     let mut cluster = with_streams(&[ORIGIN, r#"{"name":"ALL","sources":[{"name":"O"}]}"#]);
     cluster.client("app").publish_to("o", 5, &[]);
@@ -290,23 +272,6 @@ fn a_source_that_was_made_anew_is_taken_from_its_beginning() {
     assert_eq!(cluster.client("app").stream_info("ALL")["sources"][0]["seq"], 2);
     let is_refused = |what: &_| matches!(what, SourcingNote::Refused { err_code: 10225, .. });
     assert_eq!(cluster.note_times("ALL", is_refused).len(), 1);
-}
-
-#[test]
-fn ids_of_sources_count_only_within_a_window_that_was_asked_for() {
-    let sources = r#""sources":[{"name":"A"},{"name":"B"}]"#;
-    let mut cluster = with_streams(&[
-        r#"{"name":"A","subjects":["a"]}"#,
-        r#"{"name":"B","subjects":["b"]}"#,
-        &format!(r#"{{"name":"ALL",{sources}}}"#),
-        &format!(r#"{{"name":"ONCE",{sources},"duplicate_window":60000000000}}"#),
-    ]);
-    cluster.run_for(Span::secs(1));
-    cluster.client("app").publish_to("a", 1, &[("Nats-Msg-Id", "m1")]);
-    cluster.run_for(Span::secs(1));
-    cluster.client("app").publish_to("b", 1, &[("Nats-Msg-Id", "m1")]);
-    cluster.run_for(Span::secs(1));
-    assert_eq!((cluster.state("ALL").0, cluster.state("ONCE").0), (2, 1));
 }
 
 #[test]

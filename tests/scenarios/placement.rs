@@ -1,4 +1,5 @@
-//! Streams and consumers in whole worlds that get more or fewer replicas, or leave a server.
+//! Streams and consumers in whole worlds that get more or fewer replicas, or leave a server. The recorded
+//! cases in `tests/conformance/cases/cluster` cover the answers of the API.
 
 use serde_json::Value;
 use windtunnel_engine::kernel::Span;
@@ -49,12 +50,11 @@ impl Cluster {
     }
 
     /// Creates or updates a consumer of the stream.
-    fn place_consumer(&mut self, name: &str, more: &str) -> Value {
+    fn place_consumer(&mut self, name: &str, more: &str) {
         let config = format!(r#""name":"{name}","durable_name":"{name}","ack_policy":"explicit""#);
         let body = format!(r#"{{"stream_name":"S","config":{{{config}{more}}}}}"#);
-        let answer = self.answer_to(&format!("$JS.API.CONSUMER.CREATE.S.{name}"), &body);
+        self.answer_to(&format!("$JS.API.CONSUMER.CREATE.S.{name}"), &body);
         self.run_for(Span::millis(500));
-        answer
     }
 
     /// Publishes messages, which must be acknowledged soon.
@@ -66,10 +66,10 @@ impl Cluster {
     }
 
     /// Asks a stream or consumer to leave a server, and waits until it may have done so.
-    fn leave(&mut self, what: &str, peer: &str) -> Value {
+    fn leave(&mut self, what: &str, peer: &str) {
         let answer = self.answer_to(&format!("$JS.API.{what}"), &format!(r#"{{"peer":"{peer}"}}"#));
+        assert_eq!(answer["success"], true, "{answer}");
         self.run_for(Span::secs(10));
-        answer
     }
 
     /// Returns the servers of a stream or consumer from its info, in order. No move may be under way.
@@ -101,10 +101,6 @@ impl Cluster {
     }
 }
 
-fn names(list: &Value) -> Vec<&str> {
-    list.as_array().unwrap().iter().map(|peer| peer["name"].as_str().unwrap()).collect()
-}
-
 #[test]
 fn a_stream_grows_and_shrinks_with_all_it_has_and_its_consumers_follow() {
     let mut cluster = five_with_stream(1, 1);
@@ -130,39 +126,11 @@ fn a_stream_grows_and_shrinks_with_all_it_has_and_its_consumers_follow() {
 }
 
 #[test]
-fn the_answer_to_an_update_has_the_desired_placement() {
-    let mut cluster = five_with_stream(2, 1);
-    let leader = cluster.leader("S");
-    // The answer of a real cluster of five.
-    let answer = cluster.place_stream("UPDATE", 3, "");
-    let placed = &answer["cluster"];
-    assert!(placed["leader"].is_null());
-    assert!(placed["raft_group"].as_str().unwrap().starts_with("S-R3F-"));
-    assert_eq!(names(&placed["replicas"]), [&*leader]);
-    assert_eq!(placed["replicas"][0]["current"], true);
-    let desired = &placed["desired"];
-    assert_eq!((&desired["name"], &desired["origin"]["replicas"]), (&"c".into(), &1.into()));
-    assert_eq!(names(&desired["replicas"]).len(), 3);
-    assert_eq!(names(&desired["replicas"])[0], leader);
-    assert!(desired["status"].is_null() && desired["created"].is_string());
-
-    cluster.run_for(Span::secs(5));
-    let answer = cluster.place_stream("UPDATE", 1, "");
-    let placed = &answer["cluster"];
-    assert_eq!(placed["leader"], *leader);
-    assert_eq!(names(&placed["replicas"]).len(), 2);
-    assert_eq!(placed["desired"]["origin"]["replicas"], 3);
-    assert!(placed["desired"]["replicas"].is_null(), "its leader chooses");
-    cluster.run_for(Span::secs(5));
-    let info = cluster.answer_to("$JS.API.STREAM.INFO.S", "");
-    assert_eq!(info["cluster"], serde_json::json!({"name": "c", "leader": leader}));
-}
-
-#[test]
 fn a_new_replica_count_replaces_one_that_is_still_being_applied() {
     let mut cluster = five_with_stream(3, 1);
     cluster.publish(10);
-    cluster.place_stream("UPDATE", 3, "");
+    let answer = cluster.place_stream("UPDATE", 3, "");
+    assert!(answer["cluster"]["raft_group"].as_str().unwrap().starts_with("S-R3F-"), "{answer}");
     cluster.place_stream("UPDATE", 5, "");
     cluster.place_stream("UPDATE", 1, "");
     cluster.run_for(Span::secs(5));
@@ -197,15 +165,10 @@ fn a_consumer_has_its_own_number_of_replicas() {
     cluster.publish(5);
     cluster.place_consumer("c", r#","num_replicas":1"#);
     let alone = cluster.servers_of("CONSUMER.INFO.S.c");
-    let answer = cluster.place_consumer("c", r#","num_replicas":3"#);
-    assert_eq!(names(&answer["cluster"]["replicas"]), alone);
-    assert_eq!(names(&answer["cluster"]["desired"]["replicas"]).len(), 3);
-    assert!(answer["cluster"]["desired"]["origin"].is_null());
+    cluster.place_consumer("c", r#","num_replicas":3"#);
     cluster.run_for(Span::secs(3));
     let stream = cluster.servers_of("STREAM.INFO.S");
     assert_eq!(cluster.servers_of("CONSUMER.INFO.S.c"), stream);
-    let answer = cluster.place_consumer("c", r#","num_replicas":5"#);
-    assert_eq!(answer["error"]["err_code"], 10126);
     cluster.place_consumer("c", r#","num_replicas":1"#);
     cluster.run_for(Span::secs(3));
     assert_eq!(cluster.servers_of("CONSUMER.INFO.S.c"), alone);
@@ -235,7 +198,7 @@ fn more_replicas_than_servers_are_refused_and_a_server_that_is_down_may_be_one()
     cluster.run_for(Span::secs(10));
     let info = cluster.answer_to("$JS.API.STREAM.INFO.S", "");
     assert!(info["cluster"]["desired"].is_null(), "{info}");
-    assert_eq!(names(&info["cluster"]["replicas"]).len(), 4);
+    assert_eq!(info["cluster"]["replicas"].as_array().unwrap().len(), 4);
     cluster.server(down).restart();
     cluster.run_for(Span::secs(20));
     cluster.assert_replicas(5, 7);
@@ -249,37 +212,26 @@ fn a_stream_leaves_a_server() {
     let peers = cluster.servers_of("STREAM.INFO.S");
     let leader = cluster.leader("S");
     let remove = "STREAM.PEER.REMOVE.S";
-    let nothing = cluster.answer_to(&format!("$JS.API.{remove}"), "");
-    assert_eq!(nothing["error"]["err_code"], 10003);
-    let answer = cluster.leave(remove, "nobody");
-    assert_eq!(answer["type"], "io.nats.jetstream.api.v1.stream_remove_peer_response");
-    assert_eq!(answer["error"]["err_code"], 10040);
     // A follower, then the leader, then a server that is down.
     let follower = peers.iter().find(|name| **name != leader).unwrap();
-    assert_eq!(cluster.leave(remove, follower)["success"], true);
+    cluster.leave(remove, follower);
     let home = cluster.servers_of("STREAM.INFO.S");
     assert!(home.len() == 3 && !home.contains(follower) && home.contains(&leader), "{home:?}");
-    assert_eq!(cluster.leave(remove, &leader)["success"], true);
+    cluster.leave(remove, &leader);
     let home = cluster.servers_of("STREAM.INFO.S");
     assert!(home.len() == 3 && !home.contains(&leader), "{home:?}");
-    assert_eq!(
-        (cluster.checked_replica_count(12), cluster.servers_of("CONSUMER.INFO.S.c")),
-        (3, home.clone())
-    );
+    cluster.assert_replicas(3, 12);
+    assert_eq!(cluster.servers_of("CONSUMER.INFO.S.c"), home);
     let down = home.iter().find(|name| **name != cluster.leader("S") && **name != "n1").unwrap();
     cluster.server(down).crash();
     cluster.run_for(Span::secs(20));
-    assert_eq!(cluster.leave(remove, down)["success"], true);
+    cluster.leave(remove, down);
     let home = cluster.servers_of("STREAM.INFO.S");
     assert!(home.len() == 3 && !home.contains(down), "{home:?}");
     // The removed server drops its replica when it restarts.
     cluster.server(down).restart();
     cluster.run_for(Span::secs(20));
     assert_eq!(cluster.checked_replica_count(12), 3);
-    // If there is no other server, the stream stays.
-    cluster.place_stream("UPDATE", 5, "");
-    cluster.run_for(Span::secs(5));
-    assert_eq!(cluster.leave(remove, "n2")["error"]["err_code"], 10075);
 }
 
 #[test]
@@ -288,9 +240,7 @@ fn a_stream_removed_from_its_only_server_starts_again_empty() {
     cluster.publish(3);
     cluster.place_consumer("c", "");
     let leader = cluster.leader("S");
-    let body = format!(r#"{{"peer":"{leader}"}}"#);
-    assert_eq!(cluster.answer_to("$JS.API.STREAM.PEER.REMOVE.S", &body)["success"], true);
-    cluster.run_for(Span::secs(2));
+    cluster.leave("STREAM.PEER.REMOVE.S", &leader);
     let home = cluster.servers_of("STREAM.INFO.S");
     assert!(home.len() == 1 && home[0] != leader);
     assert_eq!(cluster.checked_replica_count(0), 1);
@@ -325,10 +275,7 @@ fn a_stream_in_memory_outlives_its_first_server_once_it_has_others() {
     cluster.wire(WIRE).send_raw(HELLO);
     cluster.place_stream("UPDATE", 1, memory);
     cluster.run_for(Span::secs(5));
-    assert_eq!(
-        (cluster.servers_of("STREAM.INFO.S"), cluster.checked_replica_count(20)),
-        (vec![cluster.leader("S")], 1)
-    );
+    cluster.assert_replicas(1, 20);
 }
 
 #[test]
@@ -362,9 +309,7 @@ fn a_stream_and_a_consumer_move_from_a_server_with_all_they_have() {
     let mut cluster = five_with_stream(11, 1);
     cluster.publish(6);
     let leader = cluster.leader("S");
-    let answer = cluster.leave("STREAM.PEER.EVACUATE.S", &leader);
-    assert_eq!(answer["type"], "io.nats.jetstream.api.v1.stream_evacuate_peer_response");
-    assert_eq!(answer["success"], true, "{answer}");
+    cluster.leave("STREAM.PEER.EVACUATE.S", &leader);
     let home = cluster.servers_of("STREAM.INFO.S");
     assert!(home.len() == 1 && home[0] != leader, "{home:?}");
     assert_eq!(cluster.checked_replica_count(6), 1);
@@ -379,32 +324,15 @@ fn a_stream_and_a_consumer_move_from_a_server_with_all_they_have() {
         let info = cluster.answer_to("$JS.API.CONSUMER.INFO.S.c", "");
         (info["delivered"]["stream_seq"].clone(), info["num_ack_pending"].clone())
     };
-    for (what, peer, code) in [
-        ("CONSUMER.PEER.EVACUATE.S.c", "", 10003),
-        ("CONSUMER.PEER.EVACUATE.S.c", "nobody", 10040),
-        ("CONSUMER.PEER.EVACUATE.S.none", "n1", 10014),
-        ("CONSUMER.PEER.REMOVE.none.c", "n1", 10059),
-    ] {
-        let answer = cluster.leave(what, peer);
-        assert_eq!(answer["error"]["err_code"], code, "{what}: {answer}");
-    }
-    let answer = cluster.leave("CONSUMER.PEER.EVACUATE.S.c", &before[0]);
-    assert_eq!(answer["type"], "io.nats.jetstream.api.v1.consumer_evacuate_peer_response");
-    assert_eq!(answer["success"], true, "{answer}");
+    cluster.leave("CONSUMER.PEER.EVACUATE.S.c", &before[0]);
     let after = cluster.servers_of("CONSUMER.INFO.S.c");
     assert!(after.len() == 1 && after != before, "{before:?} {after:?}");
     assert_eq!(progress(&mut cluster), (4.into(), 4.into()));
     // PEER.REMOVE takes effect at once, so the consumer starts anew.
-    let answer = cluster.leave("CONSUMER.PEER.REMOVE.S.c", &after[0]);
-    assert_eq!(answer["type"], "io.nats.jetstream.api.v1.consumer_remove_peer_response");
-    assert_eq!(answer["success"], true, "{answer}");
+    cluster.leave("CONSUMER.PEER.REMOVE.S.c", &after[0]);
     let again = cluster.servers_of("CONSUMER.INFO.S.c");
     assert!(again.len() == 1 && again != after, "{after:?} {again:?}");
     assert_eq!(progress(&mut cluster).0, 0);
-    // If its stream has no other server, a consumer stays.
-    cluster.place_consumer("all", "");
-    let answer = cluster.leave("CONSUMER.PEER.REMOVE.S.all", &again[0]);
-    assert_eq!(answer["error"]["err_code"], 10075, "{answer}");
     has_converged(&cluster.world).unwrap();
 }
 

@@ -73,14 +73,11 @@ fn expected_sequences_include_messages_that_are_not_stored_yet() {
         .map(|received| format!("{} {}", received.subject, received.text))
         .collect();
     answers.sort();
-    let codes: Vec<&str> = answers
-        .iter()
-        .map(|answer| {
-            let known = ["\"seq\":1}", "\"seq\":2}", "10164", "10158", "10071"];
-            *known.iter().find(|code| answer.contains(**code)).expect("a known answer")
-        })
-        .collect();
-    assert_eq!(codes, ["\"seq\":1}", "\"seq\":2}", "10164", "10158", "10071"], "{answers:?}");
+    let expected = ["\"seq\":1}", "\"seq\":2}", "10164", "10158", "10071"];
+    assert_eq!(answers.len(), expected.len());
+    for (answer, part) in answers.iter().zip(expected) {
+        assert!(answer.contains(part), "{answers:?}");
+    }
     assert_eq!(cluster.seqs(), [1, 2]);
     let again = cluster.ask("s.b", &[("Nats-Msg-Id", "x"), (expect, "9")], "");
     assert_eq!(again, r#"{"stream":"S","seq":1,"duplicate": true}"#);

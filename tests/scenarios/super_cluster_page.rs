@@ -41,11 +41,6 @@ fn enter(player: &mut Player, line: &str) -> String {
     watch(player)
 }
 
-fn printed(player: &Player) -> String {
-    let (_, output) = player.playback().console_output().pop().unwrap();
-    output.lines.iter().map(|line| format!("{}\n", line.text)).collect()
-}
-
 fn gateways(stage: &Stage) -> Vec<&LinkLine> {
     stage.links.iter().filter(|link| link.kind == LinkKind::Gateway).collect()
 }
@@ -99,7 +94,7 @@ fn on_a_phone_no_latency_stands_inside_a_region() {
 fn a_cut_gateway_and_the_lack_of_a_meta_leader_are_shown() {
     let mut player = player(&["us", "eu"]);
     enter(&mut player, "nats server report jetstream");
-    let report = printed(&player);
+    let report = player.playback().console_output().pop().unwrap().1.text();
     assert!(
         report.matches("RAFT Meta Group").count() == 1 && !report.contains("WARNING"),
         "{report}"
@@ -130,12 +125,6 @@ fn a_stream_that_moves_stays_selected() {
     player.dispatch(PlayerCommand::Select(Some(orders(ClusterId(0)))));
     enter(&mut player, "nats stream edit ORDERS --cluster eu -f");
     let stage = player.view_model().stage;
-    assert_eq!(
-        stage
-            .stream_rows
-            .iter()
-            .map(|stream_row| (&stream_row.entity, stream_row.selected))
-            .collect::<Vec<_>>(),
-        [(&orders(ClusterId(1)), true)]
-    );
+    let rows: Vec<_> = stage.stream_rows.iter().map(|row| (&row.entity, row.selected)).collect();
+    assert_eq!(rows, [(&orders(ClusterId(1)), true)]);
 }

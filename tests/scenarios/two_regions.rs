@@ -27,15 +27,8 @@ fn played() -> World {
     publish(&mut cluster, "checkout");
     cluster.heal();
     cluster.run_for(Span::secs(40));
+    assert_eq!(store(&cluster.world, ClusterId(1), "ORDERS_MIRROR").last_seq(), 3);
     cluster.world
-}
-
-#[test]
-fn an_order_crosses_the_ocean_into_the_mirror() {
-    let world = played();
-    for (cluster, name) in [(ClusterId(0), "ORDERS"), (ClusterId(1), "ORDERS_MIRROR")] {
-        assert_eq!(store(&world, cluster, name).last_seq(), 3, "{name}");
-    }
 }
 
 #[test]

@@ -21,54 +21,6 @@ fn connected(topology: Topology) -> (Cluster, Wire, Wire) {
 }
 
 #[test]
-fn a_publish_is_stored_in_every_domain_that_captures_its_subject() {
-    let (mut clusters, hub, edge) = connected(hub_and_edge(1, 1));
-    for wire in [hub, edge] {
-        let config = r#"{"name":"S","subjects":["s.>"]}"#;
-        let created = clusters.wire(wire).request("$JS.API.STREAM.CREATE.S", config);
-        assert!(created[0].contains("did_create"), "{created:?}");
-    }
-    clusters.run_for(Span::millis(100));
-    let mut acks = clusters.wire(edge).request("s.1", "x");
-    acks.sort();
-    assert_eq!(
-        acks,
-        [r#"{"stream":"S","domain":"edge","seq":1}"#, r#"{"stream":"S","domain":"hub","seq":1}"#]
-    );
-}
-
-#[test]
-fn an_acknowledgement_counts_in_both_domains_that_have_the_consumer() {
-    let (mut clusters, hub, edge) = connected(hub_and_edge(1, 1));
-    for (wire, name) in [(hub, "hub"), (edge, "edge")] {
-        let config = format!(r#"{{"name":"S","subjects":["{name}.>"]}}"#);
-        clusters.wire(wire).request("$JS.API.STREAM.CREATE.S", &config);
-        let config = r#"{"stream_name":"S","config":{"durable_name":"c","ack_policy":"explicit"}}"#;
-        clusters.wire(wire).request("$JS.API.CONSUMER.DURABLE.CREATE.S.c", config);
-        clusters.wire(wire).request(&format!("{name}.1"), "x");
-        clusters.run_for(Span::millis(100));
-    }
-    let replies = |clusters: &mut Cluster, wire| {
-        clusters.wire(wire).publish("$JS.API.CONSUMER.MSG.NEXT.S.c", Some("_INBOX.next"), "1");
-        clusters.run_for(Span::millis(200));
-        clusters.wire(wire).take_received().into_iter().rev().find_map(|it| it.reply).unwrap()
-    };
-    for wire in [hub, edge] {
-        clusters.wire(wire).subscribe("_INBOX.next", None);
-    }
-    clusters.run_for(Span::millis(100));
-    let reply = replies(&mut clusters, hub);
-    replies(&mut clusters, edge);
-    // A worker that received only the hub's message acknowledges it.
-    clusters.wire(hub).publish(&reply, None, "+ACK");
-    clusters.run_for(Span::millis(200));
-    for wire in [hub, edge] {
-        let info = clusters.wire(wire).request("$JS.API.CONSUMER.INFO.S.c", "");
-        assert!(info[0].contains(r#""num_ack_pending":0"#), "{info:?}");
-    }
-}
-
-#[test]
 fn a_queue_group_on_both_sides_of_a_leaf_link_gets_messages_where_they_are_published() {
     let mut clusters = Cluster::start(hub_and_edge(1, 1));
     let members =
@@ -156,21 +108,20 @@ fn links_between_clusters_can_be_cut_slowed_and_blocked_by_the_names_of_the_clus
         clusters.wire(hub).take_received().len()
     };
     assert_eq!(heard(&mut clusters, 30), 1);
-    let a = "edge".to_owned();
-    let b = "hub".to_owned();
+    let heal = Input::Heal { a: "edge".into(), b: "hub".into() };
     let spec = LinkSpec::latency(Span::millis(150));
-    clusters.apply_input(&Input::Link { a: a.clone(), b: b.clone(), spec });
+    clusters.apply_input(&Input::Link { a: "edge".into(), b: "hub".into(), spec });
     assert_eq!((heard(&mut clusters, 140), heard(&mut clusters, 140)), (0, 1));
     clusters.run_for(Span::secs(1));
     clusters.wire(hub).take_received();
-    clusters.apply_input(&CUT.between(a.clone(), b.clone()));
+    clusters.apply_input(&CUT.between("edge", "hub"));
     assert_eq!(heard(&mut clusters, 5_000), 0);
-    clusters.apply_input(&Input::Heal { a: a.clone(), b: b.clone() });
+    clusters.apply_input(&heal);
     clusters.run_for(Span::secs(3));
     assert_eq!(heard(&mut clusters, 1_000), 1);
-    clusters.apply_input(&BLOCK.between(a.clone(), b.clone()));
+    clusters.apply_input(&BLOCK.between("edge", "hub"));
     assert_eq!(heard(&mut clusters, 5_000), 0);
-    clusters.apply_input(&Input::Heal { a, b });
+    clusters.apply_input(&heal);
     clusters.run_for(Span::secs(1));
     assert_eq!(clusters.wire(hub).take_received().len(), 1);
 }

@@ -95,10 +95,8 @@ fn a_watched_run_ends_in_the_world_that_was_judged_and_one_press_returns() {
     for lesson in challenges() {
         let mut learner = Learner::new(&lesson);
         let start = learner.player.world().clone();
-        let untouched = block_on(async |meter| {
-            Design::new(learner.player.playback().playthrough().unwrap(), &[], &start, meter).await
-        });
         let play = learner.player.playback().playthrough().unwrap().clone();
+        let untouched = block_on(async |meter| Design::new(&play, &[], &start, meter).await);
         run_tests(&mut learner);
         for (index, test) in play.goal().unwrap().tests.iter().enumerate() {
             let judged =
@@ -172,6 +170,10 @@ fn a_command_that_is_typed_while_a_test_is_watched_changes_the_design() {
     learner.player.tick(200.0);
     learner.type_line(BILLING);
     assert_eq!(run_tests(&mut learner), [true; 5]);
+    // Another change needs the tests again.
+    learner.type_line("nats consumer edit ORDERS billing --wait 2s -f");
+    learner.lesson(LessonCommand::Next);
+    assert_eq!((learner.panel().step, learner.panel().next), (0, NextStep::Do));
 }
 
 #[test]
@@ -188,16 +190,6 @@ fn the_homework_of_the_guide_passes_its_check() {
     let guide = read_text("docs/write-homework.md");
     let text = guide.split("````").nth(1).unwrap().trim_start_matches("markdown\n");
     check_designs(&read("homework.md", text), 0);
-}
-
-#[test]
-fn a_change_after_the_tests_needs_them_again() {
-    let mut learner = Learner::new(&billing());
-    learner.type_line(BILLING);
-    assert_eq!(run_tests(&mut learner), [true; 5]);
-    learner.type_line("nats consumer edit ORDERS billing --wait 2s -f");
-    learner.lesson(LessonCommand::Next);
-    assert_eq!((learner.panel().step, learner.panel().next), (0, NextStep::Do));
 }
 
 #[test]

@@ -352,21 +352,17 @@ fn the_results_show_the_point_of_each_demonstration() {
         &[(Published, 4), (Acknowledged, 4)],
         &[(Published, 5), (Acknowledged, 4), (Rejected, 1)],
     ];
-    let mut wrong = Vec::new();
     for (name, expected) in NAMES.into_iter().zip(expected) {
         let mut play = Autoplay::new(&read(name)).unwrap();
         while play.advance(&mut |_| {}) {}
         let results = play.history().cursor().results();
         let all = Count::ALL.into_iter().map(|count| (count, results.count(count)));
         let found: Vec<_> = all.filter(|(_, value)| *value > 0).collect();
-        if found != expected {
-            wrong.push(format!("{name}: {found:?}"));
-        }
+        assert_eq!(found, expected, "{name}");
         match name {
             "quorum-lost" => assert!(results.longest(Downtime::FailedPublishes) > Span::secs(1)),
             "region-goes-dark" => assert_eq!(results.peak(Measure::TrueLag), Some(3.0)),
             _ => {}
         }
     }
-    assert!(wrong.is_empty(), "{wrong:#?}");
 }

@@ -14,12 +14,8 @@ fn without_a_change_every_lesson_and_demonstration_has_the_same_digest() {
         while autoplay.advance(&mut |_| {}) {}
         let script = Script::from_run(autoplay.run()).unwrap();
         let repeated = Repeat::run_to_end(Arc::new(script), None).unwrap();
-        assert_eq!(
-            repeated.world.digest(),
-            autoplay.history().cursor().digest(),
-            "{}",
-            lesson.file
-        );
+        let original = autoplay.history().cursor();
+        assert_eq!(repeated.world.digest(), original.digest(), "{}", lesson.file);
         assert_eq!(repeated.remarks, [], "{}", lesson.file);
     }
 }
