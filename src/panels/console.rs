@@ -6,6 +6,7 @@ use leptos::prelude::*;
 use super::console_entry::{Entry, PrintedEntry, announce_output};
 use super::console_question::{give_files, question, waiting};
 use crate::browser::focus;
+use crate::browser::read_file::{allow_drop, take_dropped_files};
 use crate::state::announcer::Topic;
 use crate::state::handle::PlayerHandle;
 
@@ -39,7 +40,7 @@ pub(crate) fn Console() -> impl IntoView {
     });
     let asked = Memo::new(move |_| {
         player.console_version.track();
-        player.console_question()
+        player.query(|player| player.terminal().question().cloned())
     });
     let is_asking = move || asked.with_untracked(Option::is_some);
     // The line that a lesson is about is marked and scrolled to.
@@ -79,7 +80,7 @@ pub(crate) fn Console() -> impl IntoView {
     let console_client = Memo::new(move |_| {
         player.console_version.track();
         player.model.track();
-        player.console_client()
+        player.query(|player| player.playback().console_client().to_owned())
     });
     let submit = move || {
         let text = line.get_untracked();
@@ -92,7 +93,7 @@ pub(crate) fn Console() -> impl IntoView {
     };
     let complete = move || {
         let text = line.get_untracked();
-        let completion = player.complete(&text);
+        let completion = player.query(|player| player.playback().complete(&text));
         let common = completion.common();
         if !common.is_empty()
             && let Some(before) = text.get(..completion.start)
@@ -140,24 +141,9 @@ pub(crate) fn Console() -> impl IntoView {
         Some(default) if default.is_empty() => "Type your answer".to_owned(),
         Some(default) => format!("Type your answer, or press Enter for {default}"),
     };
-    let has_files = |event: &web_sys::DragEvent| {
-        event.data_transfer().is_some_and(|data| data.types().includes(&"Files".into(), 0))
-    };
+    let on_drop = move |event| give_files(player, take_dropped_files(&event));
     view! {
-        <div
-            class="console"
-            on:dragover=move |event: web_sys::DragEvent| {
-                if has_files(&event) {
-                    event.prevent_default();
-                }
-            }
-            on:drop=move |event: web_sys::DragEvent| {
-                if has_files(&event) {
-                    event.prevent_default();
-                    give_files(player, event.data_transfer().and_then(|data| data.files()));
-                }
-            }
-        >
+        <div class="console" on:dragover=allow_drop on:drop=on_drop>
             <div
                 class="console__out"
                 node_ref=output

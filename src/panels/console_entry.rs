@@ -49,7 +49,7 @@ impl PrintedEntry {
             prompt: if entry.is_answer { "?".to_owned() } else { format!("{client}>") },
             typed: typed.to_owned(),
             lines: output.lines,
-            silent_failure: player.silent_failure(entry),
+            silent_failure: player.query(|player| player.playback().silent_failure(entry)),
             running,
             is_python: entry.is_python,
             download: download.map(|(name, _)| (entry.position, name)),

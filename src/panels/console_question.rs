@@ -5,9 +5,9 @@ use std::sync::Arc;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 use windtunnel_console::Question;
-use windtunnel_player::PlayerCommand;
+use windtunnel_player::{Player, PlayerCommand};
 
-use crate::browser::read_file::read_file;
+use crate::browser::read_file::{read_file, take_chosen_file};
 use crate::state::announcer::Topic;
 use crate::state::handle::PlayerHandle;
 
@@ -33,7 +33,7 @@ pub(super) fn question(player: PlayerHandle, asked: Memo<Option<Question>>) -> i
     };
     let chooser = move || {
         let on_file_chosen = move |event| {
-            give_files(player, event_target::<web_sys::HtmlInputElement>(&event).files());
+            give_files(player, Vec::from_iter(take_chosen_file(&event)));
             focus_prompt();
         };
         view! {
@@ -83,29 +83,26 @@ pub(super) fn question(player: PlayerHandle, asked: Memo<Option<Question>>) -> i
 pub(super) fn waiting(player: PlayerHandle, asked: Memo<Option<Question>>) -> impl IntoView {
     let count = Memo::new(move |_| {
         player.console_version.track();
-        player.waiting_commands()
+        player.query(Player::waiting_commands)
     });
     let text = move || match count.get() {
         1 => "One more command will run after this one.".to_owned(),
         count => format!("{count} more commands will run after this one."),
     };
-    let is_shown = Memo::new(move |_| count.get() > 0 && asked.with(Option::is_none));
-    move || {
-        is_shown.get().then(|| {
-            view! {
-                <div class="console__question" data-testid="console-waiting" translate="no">
-                    <span class="quiet">{text}</span>
-                    <button type="button" class="btn" on:click=move |_| player.interrupt()>"Cancel"</button>
-                </div>
-            }
-        })
+
+    let is_shown = move || count.get() > 0 && asked.with(Option::is_none);
+    view! {
+        <Show when=is_shown>
+            <div class="console__question" translate="no">
+                <span class="quiet">{text}</span>
+                <button type="button" class="btn" on:click=move |_| player.interrupt()>"Cancel"</button>
+            </div>
+        </Show>
     }
 }
 
 /// Reads files, and gives them to the console.
-pub(super) fn give_files(player: PlayerHandle, list: Option<web_sys::FileList>) {
-    let Some(list) = list else { return };
-    let files: Vec<web_sys::File> = (0..list.length()).filter_map(|at| list.get(at)).collect();
+pub(super) fn give_files(player: PlayerHandle, files: Vec<web_sys::File>) {
     spawn_local(async move {
         for file in files {
             match read_file(&file, |_| true).await {

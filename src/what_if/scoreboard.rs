@@ -8,6 +8,7 @@ use super::RUN_TITLES;
 use crate::actions::names::named_phrase;
 use crate::state::announcer::Topic;
 use crate::state::handle::PlayerHandle;
+use crate::widgets::toggles::Disclosure;
 use crate::widgets::translation::{phrase, replaced};
 
 /// The number of remarks that are shown without being asked for.
@@ -77,15 +78,9 @@ fn board(player: PlayerHandle, pair: PairModel) -> AnyView {
                 </thead>
                 <tbody>{scoreboard.rows.into_iter().map(row).collect_view()}</tbody>
             </table>
-            <button
-                type="button"
-                class="btn ghost"
-                hidden=move || folded == 0 || !player.presenting.get()
-                aria-expanded=move || is_unfolded.get().to_string()
-                on:click=move |_| is_unfolded.update(|is_unfolded| *is_unfolded = !*is_unfolded)
-            >
+            <Disclosure open=is_unfolded class="btn ghost" attr:hidden=move || folded == 0 || !player.presenting.get()>
                 {phrase(count(folded, "more difference"))}
-            </button>
+            </Disclosure>
             {is_same.then(|| view! { <p><strong>{PairModel::NO_DIFFERENCE}</strong></p> })}
             {(!note.is_empty()).then(|| view! { <p>{note}</p> })}
             {small_print(player, remarks)}

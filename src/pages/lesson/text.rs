@@ -13,7 +13,7 @@ use super::navigation::Ending;
 use super::reminder::task_words;
 use super::third_party::ThirdPartyNotes;
 use super::{CurrentLesson, parts};
-use crate::browser::dom::{closest, query};
+use crate::browser::dom::{closest, focus_first, query};
 use crate::browser::fonts;
 use crate::browser::screen::Screen;
 use crate::controls::StatusTable;
@@ -90,10 +90,9 @@ pub(super) fn Text(
             {move || world_change_note.get().map(|why| changed_world(player, why))}
             <div class="read" class:still=player.reduced_motion node_ref=column on:scroll=move |_| measure() data-testid="beat" tabindex="0" role="region" aria-label="This step">
                 <ThirdPartyNotes/>
-                {move || {
-                    let waiting = heading.with(Option::is_none);
-                    waiting.then(|| view! { <p class="quiet">"Loading the lesson…"</p> })
-                }}
+                <Show when=move || heading.read().is_none()>
+                    <p class="quiet" role="status">"Loading the lesson…"</p>
+                </Show>
                 // A screen reader speaks the heading only if the focus moves to a new element.
                 {replaced(move || heading.get().map(|(_, title)| view! { <h2 lang=lang tabindex="-1">{title}</h2> }))}
                 // Keyed, so that a new part does not replace the others and take the focus with them.
@@ -345,9 +344,6 @@ pub(super) fn show_open_part() -> Option<web_sys::Element> {
 
 /// Scrolls to the open question or task, and puts the focus on it.
 pub(super) fn go_to_open_part() {
-    let Some(open) = show_open_part() else { return };
-    let button = open.query_selector(".choice, .btn").ok().flatten();
-    if let Some(button) = button.and_then(|b| b.dyn_into::<web_sys::HtmlElement>().ok()) {
-        let _ = button.focus();
-    }
+    show_open_part();
+    focus_first(".read .sheet.open :is(.choice, .btn)");
 }

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use leptos::prelude::*;
-use windtunnel_console::{Completion, ConsoleEntry, Output, Question, consequences};
+use windtunnel_console::{ConsoleEntry, Output, consequences};
 use windtunnel_diagnosis::Diagnosis;
 use windtunnel_engine::client::object::File;
 use windtunnel_engine::world::Consequence;
@@ -27,16 +27,6 @@ impl PlayerHandle {
         if self.state.try_update_value(|state| state.player.give_file(file)).is_some() {
             self.refresh();
         }
-    }
-
-    /// Returns the question of a typed command that waits for an answer.
-    pub(crate) fn console_question(self) -> Option<Question> {
-        self.state.with_value(|state| state.player.terminal().question().cloned())
-    }
-
-    /// Returns the number of commands that have not started.
-    pub(crate) fn waiting_commands(self) -> usize {
-        self.state.with_value(|state| state.player.waiting_commands())
     }
 
     /// Runs a complete line of the console, which asks no questions.
@@ -63,11 +53,6 @@ impl PlayerHandle {
         self.dispatch(PlayerCommand::Interrupt);
     }
 
-    /// Returns the completions of a console line's last word.
-    pub(crate) fn complete(self, line: &str) -> Completion {
-        self.state.with_value(|state| state.player.playback().complete(line))
-    }
-
     /// Returns the console line before or after the one shown.
     pub(crate) fn recall(self, current: &str, older: bool) -> Option<String> {
         self.state.write_value().player.recall(current, older)
@@ -84,11 +69,6 @@ impl PlayerHandle {
         self.state.with_value(|state| state.player.playback().console_diagnosis())
     }
 
-    /// Returns why a line that printed no error has not stored its message, if that is so.
-    pub(crate) fn silent_failure(self, entry: &ConsoleEntry) -> Option<String> {
-        self.state.with_value(|state| state.player.playback().silent_failure(entry))
-    }
-
     /// Returns the output of every console line with this text at this moment, oldest first.
     pub(crate) fn outputs(self, line: &str) -> Vec<Output> {
         let lines = self.console_lines().into_iter();
@@ -102,10 +82,5 @@ impl PlayerHandle {
             let object = state.player.playback().console_download(position)?;
             Some((object.info.name.clone(), object.chunks.clone()))
         })
-    }
-
-    /// Returns the client whose connection the console uses by default.
-    pub(crate) fn console_client(self) -> String {
-        self.state.with_value(|state| state.player.playback().console_client().to_owned())
     }
 }
