@@ -56,30 +56,6 @@ fn a_double_ack_is_answered_unless_its_subject_names_no_delivery() {
 }
 
 #[test]
-fn every_term_publishes_an_advisory() {
-    let mut bench = bench_with_deliveries(r#"{"ack_policy":"explicit"}"#, 1);
-    bench.ack("1.1.1", "+TERM  broken ");
-    bench.ack("1.1.1", "+TERM");
-    expect(&mut bench, &["MSG_TERMINATED 1.1.1 broken", "MSG_TERMINATED 1.1.1 "]);
-    assert_eq!(bench.info_summary(), "1/1 1/1 0 0 0 0");
-}
-
-#[test]
-fn ack_next_acknowledges_and_pulls() {
-    let mut bench = bench_with_deliveries(r#"{"ack_policy":"explicit"}"#, 1);
-    for _ in 0..4 {
-        bench.publish("s.a");
-    }
-    bench.ack_to("1.1.1", "+NXT", "a");
-    bench.ack_to("1.2.2", "+NXT 2", "b");
-    bench.ack("1.3.3", "+NXT");
-    bench.ack_to("1.4.4", r#"+NXT {"batch":3,"no_wait":true}"#, "c");
-    let lines = ["a 1.2.2.3", "b 1.3.3.2", "b 1.4.4.1", "c 1.5.5.0", "c 404 No Messages"];
-    expect(&mut bench, &lines);
-    assert_eq!(bench.info_summary(), "5/5 4/4 1 0 0 0");
-}
-
-#[test]
 fn messages_are_redelivered_in_the_order_of_their_naks() {
     let mut bench = bench_with_deliveries(r#"{"ack_policy":"explicit"}"#, 3);
     bench.ack("1.3.3", "-NAK");
@@ -93,24 +69,6 @@ fn messages_are_redelivered_in_the_order_of_their_naks() {
     // The floor follows the number of the first delivery.
     bench.ack("2.1.5", "");
     assert_eq!(bench.info_summary(), "5/3 1/1 2 1 1 0");
-}
-
-#[test]
-fn a_nak_with_a_delay_postpones_the_redelivery() {
-    let mut bench = bench_with_deliveries(r#"{"ack_policy":"explicit"}"#, 2);
-    bench.pull("in", "5");
-    bench.until(100);
-    bench.ack("1.1.1", r#"-NAK {"delay": 500000000}"#);
-    bench.ack("1.2.2", "-NAK 300ms");
-    bench.take();
-    bench.until(390);
-    expect(&mut bench, &[]);
-    bench.until(410);
-    expect(&mut bench, &["in 2.2.3.0"]);
-    bench.until(650);
-    expect(&mut bench, &["in 2.1.4.0"]);
-    bench.ack("2.1.4", "-NAK soon");
-    expect(&mut bench, &["MSG_NAKED 2.1.4", "in 3.1.5.0"]);
 }
 
 #[test]

@@ -23,8 +23,7 @@ use super::{
 use crate::jetstream::store::{MessageStore, StoredMessage, Ttl};
 use crate::kernel::{Rng, Span, Time};
 use crate::nats::api::{
-    ApiError, ConsumerAdvisory, ConsumerCreateRequest, ConsumerInfo, PurgeRequest, Storage,
-    StreamConfig,
+    ApiError, ConsumerAdvisory, ConsumerCreateRequest, ConsumerInfo, Storage, StreamConfig,
 };
 use crate::nats::{Headers, Message, Subject};
 
@@ -174,11 +173,6 @@ impl Bench {
     pub(super) fn remove(&mut self, seq: u64) {
         let Some(message) = self.store.remove(seq) else { return };
         self.with(|consumer, cx| consumer.removed(cx, std::slice::from_ref(&message)));
-    }
-
-    pub(super) fn purge(&mut self, filter: &str) {
-        self.store.purge(&PurgeRequest { filter: filter.to_owned(), ..PurgeRequest::default() });
-        self.with(|consumer, cx| consumer.purged(cx, filter));
     }
 
     pub(super) fn pull(&mut self, reply: &str, body: &str) {

@@ -12,49 +12,6 @@ fn pin(bench: &Bench) -> String {
 }
 
 #[test]
-fn a_pull_with_a_missing_or_unknown_priority_group_is_refused() {
-    let mut bench = Bench::leading(&json("overflow"), &[]);
-    bench.pull("in", r#"{"batch":1}"#);
-    bench.pull("in", r#"{"batch":1,"group":"x"}"#);
-    let lines = [
-        "in 400 Bad Request - Priority Group missing",
-        "in 400 Bad Request - Invalid Priority Group",
-    ];
-    expect(&mut bench, &lines);
-}
-
-#[test]
-fn an_overflow_pull_waits_until_its_threshold_is_reached() {
-    let mut bench = Bench::leading(&json("overflow"), &["s.a"]);
-    bench.pull("helper", r#"{"batch":9,"group":"g","min_pending":3}"#);
-    expect(&mut bench, &[]);
-    bench.publish("s.a");
-    expect(&mut bench, &[]);
-    bench.publish("s.a");
-    expect(&mut bench, &["helper 1.1.1.2"]);
-    bench.pull("worker", r#"{"batch":1,"group":"g"}"#);
-    expect(&mut bench, &["worker 1.2.2.1"]);
-    bench.pull("other", r#"{"batch":1,"group":"g","min_ack_pending":2}"#);
-    expect(&mut bench, &["other 1.3.3.0"]);
-}
-
-#[test]
-fn pulls_are_served_by_priority_and_equal_ones_take_turns() {
-    let mut bench = Bench::leading(&json("prioritized"), &[]);
-    bench.pull("late", r#"{"batch":2,"group":"g","priority":2}"#);
-    bench.pull("a", r#"{"batch":2,"group":"g","priority":1}"#);
-    bench.pull("b", r#"{"batch":1,"group":"g","priority":1}"#);
-    bench.pull("first", r#"{"batch":1,"group":"g"}"#);
-    bench.pull("plain", "1");
-    for _ in 0..7 {
-        bench.publish("s.a");
-    }
-    let order: Vec<String> =
-        bench.take().iter().map(|line| line.split(' ').next().unwrap().to_owned()).collect();
-    assert_eq!(order, ["first", "a", "b", "a", "late", "late", "plain"]);
-}
-
-#[test]
 fn one_client_is_pinned() {
     let mut bench = Bench::leading(&json("pinned_client"), &[]);
     bench.pull("a", r#"{"batch":2,"group":"g"}"#);

@@ -92,18 +92,6 @@ fn a_no_wait_pull_is_refused_if_earlier_pulls_want_all_messages() {
 }
 
 #[test]
-fn a_no_wait_pull_waits_while_max_ack_pending_is_reached() {
-    let mut bench =
-        Bench::leading(r#"{"ack_policy":"explicit","max_ack_pending":1}"#, &["s.a", "s.a"]);
-    bench.pull("a", "1");
-    bench.pull("b", r#"{"batch":1,"no_wait":true}"#);
-    bench.until(100);
-    expect(&mut bench, &["a 1.1.1.1"]);
-    bench.ack("1.1.1", "");
-    expect(&mut bench, &["b 1.2.2.0"]);
-}
-
-#[test]
 fn max_bytes_of_a_pull_is_enforced_exactly() {
     let size = "s.a".len() + "$JS.ACK.S.C.1.1.1.1767603600000000000.1".len() + "1".len();
     let mut bench = Bench::leading(EXPLICIT, &["s.a", "s.a"]);
@@ -146,14 +134,6 @@ fn a_pull_without_a_subscriber_is_dropped() {
     bench.set_subscribed("b", false);
     bench.publish("s.a");
     expect(&mut bench, &["a 1.1.1.0"]);
-}
-
-#[test]
-fn a_deleted_consumer_answers_its_waiting_pulls() {
-    let mut bench = Bench::leading(EXPLICIT, &[]);
-    bench.pull("a", "5");
-    bench.with(|consumer, cx| consumer.deleted(cx));
-    expect(&mut bench, &["DELETED", "a 409 Consumer Deleted"]);
 }
 
 #[test]

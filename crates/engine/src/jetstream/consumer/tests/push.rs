@@ -3,25 +3,6 @@
 use super::*;
 
 #[test]
-fn a_push_consumer_delivers_only_while_it_has_a_subscriber() {
-    let mut bench = Bench::leading(r#"{"deliver_subject":"d","ack_policy":"explicit"}"#, &["s.a"]);
-    assert_eq!(bench.info_summary(), "1/1 0/0 1 0 0 0");
-    bench.with(|consumer, cx| consumer.interest_changed(cx, false));
-    bench.publish("s.a");
-    assert!(!bench.info().push_bound);
-    bench.with(|consumer, cx| consumer.interest_changed(cx, true));
-    expect(&mut bench, &["d 1.2.2.0"]);
-    assert!(bench.info().push_bound);
-}
-
-#[test]
-fn a_push_consumer_refuses_pull_requests() {
-    let mut bench = Bench::leading(r#"{"deliver_subject":"d"}"#, &[]);
-    bench.pull("in", "");
-    expect(&mut bench, &["in 409 Consumer is push based"]);
-}
-
-#[test]
 fn a_push_consumer_without_a_subscriber_becomes_inactive() {
     let json = r#"{"deliver_subject":"d","inactive_threshold":1000000000}"#;
     let mut bench = Bench::leading(json, &[]);

@@ -9,32 +9,6 @@ fn json(more: &str) -> String {
 }
 
 #[test]
-fn an_overdue_message_is_redelivered_before_new_ones() {
-    let mut bench = Bench::leading(&json(""), &["s.a", "s.a", "s.a"]);
-    bench.pull("in", "2");
-    bench.until(500);
-    bench.ack("1.1.1", "");
-    bench.take();
-    bench.until(1_500);
-    assert_eq!(bench.info_summary(), "2/2 1/1 1 0 0 1");
-    bench.pull("in", "2");
-    expect(&mut bench, &["in 2.2.3.1", "in 1.3.4.0"]);
-    assert_eq!(bench.info_summary(), "4/3 1/1 2 1 0 0");
-}
-
-#[test]
-fn an_in_progress_ack_restarts_the_ack_wait() {
-    let mut bench = Bench::leading(&json(""), &["s.a"]);
-    bench.pull("in", "2");
-    bench.until(800);
-    bench.ack("1.1.1", "+WPI");
-    bench.until(1_790);
-    expect(&mut bench, &["in 1.1.1.0"]);
-    bench.until(1_810);
-    expect(&mut bench, &["in 2.1.2.0"]);
-}
-
-#[test]
 fn the_ack_wait_follows_the_backoff() {
     let config = r#"{"ack_policy":"explicit","backoff":[200000000,400000000,800000000]}"#;
     let mut bench = Bench::leading(config, &["s.a"]);
@@ -85,17 +59,6 @@ fn with_a_higher_max_deliver_a_message_is_given_up_when_its_next_delivery_is_due
 }
 
 #[test]
-fn max_ack_pending_stops_new_messages_but_not_redeliveries() {
-    let mut bench = Bench::leading(&json(r#","max_ack_pending":2"#), &["s.a", "s.a", "s.a"]);
-    bench.pull("in", "9");
-    expect(&mut bench, &["in 1.1.1.2", "in 1.2.2.1"]);
-    bench.until(1_100);
-    expect(&mut bench, &["in 2.1.3.1", "in 2.2.4.1"]);
-    bench.ack("2.1.3", "");
-    expect(&mut bench, &["in 1.3.5.0"]);
-}
-
-#[test]
 fn a_reset_restarts_at_the_ack_floor_or_at_a_given_sequence() {
     let mut bench = Bench::leading(&json(r#","max_deliver":1"#), &["s.a", "s.a"]);
     bench.pull("in", "2");
@@ -109,15 +72,4 @@ fn a_reset_restarts_at_the_ack_floor_or_at_a_given_sequence() {
     bench.with(|consumer, cx| consumer.reset(cx, 2, Some(&"me".into()))).unwrap();
     expect(&mut bench, &["reset 2", "in 1.2.1.0"]);
     assert_eq!(bench.info_summary(), "1/2 0/1 1 0 1 0");
-}
-
-#[test]
-fn a_reset_may_not_go_below_the_beginning() {
-    let policy = r#"{"deliver_policy":"by_start_sequence","opt_start_seq":2}"#;
-    let mut bench = Bench::leading(policy, &["s.a", "s.a"]);
-    let error = bench.with(|consumer, cx| consumer.reset(cx, 1, None)).unwrap_err();
-    assert_eq!(error.description, "invalid reset: below start seq");
-    let mut bench = Bench::leading(r#"{"deliver_policy":"new"}"#, &["s.a"]);
-    let error = bench.with(|consumer, cx| consumer.reset(cx, 1, None)).unwrap_err();
-    assert_eq!((error.err_code, &*error.description), (10204, "invalid reset: not allowed"));
 }

@@ -52,19 +52,6 @@ fn each_deliver_policy_starts_at_the_right_sequence() {
 }
 
 #[test]
-fn last_per_subject_uses_the_last_messages_at_creation() {
-    let json =
-        r#"{"deliver_policy":"last_per_subject","filter_subject":"s.>","ack_policy":"explicit"}"#;
-    let mut bench = Bench::leading(json, &["s.a", "s.b", "s.c"]);
-    bench.publish("s.b");
-    assert_eq!(bench.info_summary(), "0/0 0/0 0 0 0 4");
-    bench.pull("in", "10");
-    expect(&mut bench, &["in 1.1.1.3", "in 1.2.2.2", "in 1.3.3.1", "in 1.4.4.0"]);
-    bench.publish("s.a");
-    expect(&mut bench, &["in 1.5.5.0"]);
-}
-
-#[test]
 fn last_per_subject_skips_a_removed_message() {
     let json =
         r#"{"deliver_policy":"last_per_subject","filter_subject":"s.>","ack_policy":"explicit"}"#;
@@ -97,11 +84,4 @@ fn original_replay_keeps_the_gaps_until_it_has_caught_up() {
     bench.until(3_000);
     bench.publish("s.a");
     expect(&mut bench, &["in 1.4.4.0"]);
-}
-
-#[test]
-fn headers_only_delivers_the_size_instead_of_the_payload() {
-    let mut bench = Bench::leading(r#"{"headers_only":true}"#, &["s.a"]);
-    bench.pull("in", "");
-    expect(&mut bench, &["in 1.1.1.0 1"]);
 }

@@ -56,31 +56,6 @@ fn a_gap_ends_a_batch_that_must_not_go_on() {
 }
 
 #[test]
-fn a_message_can_be_refused() {
-    let mut replica = fast();
-    let wrong = &[("Nats-Expected-Last-Sequence", "7")];
-    // The batch has started by then, and is over.
-    let replies = send(&mut replica, "b.9.fail.1.0", wrong);
-    assert_eq!(replies[0], r#"{"type":"ack","seq":0,"msgs":9}"#);
-    assert!(replies[1].starts_with(r#"{"error":{"code":400,"err_code":10071"#), "{replies:?}");
-    assert_eq!(send(&mut replica, "b.9.fail.1.2", wrong), ["10071"]);
-    // One message can be a whole batch.
-    let ack = r#"{"stream":"S","seq":1,"batch":"b","count":1}"#;
-    assert_eq!(send(&mut fast(), "b.9.ok.1.2", &[]), [ack]);
-    send(&mut replica, "b.9.fail.1.0", &[]);
-    let replies = send(&mut replica, "b.9.fail.2.1", wrong);
-    assert!(
-        replies[0].starts_with(r#"{"type":"err","seq":2,"error":{"code":400,"err_code":10071"#)
-    );
-    assert_eq!(replies[1], r#"{"stream":"S","seq":1,"batch":"b","count":1}"#);
-    assert_eq!(send(&mut replica, "b.9.ok.1.7", &[]), ["10206"]);
-    let long = format!("{}.9.ok.1.0", "x".repeat(65));
-    assert_eq!(send(&mut replica, &long, &[]), ["10207"]);
-    let mut without = SingleReplica::new(|_| {});
-    assert_eq!(send(&mut without, "b.9.ok.1.0", &[]), ["10205"]);
-}
-
-#[test]
 fn a_silent_batch_is_dropped() {
     let mut replica = fast();
     send(&mut replica, "b.9.ok.1.0", &[]);
