@@ -121,12 +121,12 @@ test("the page adapts to forced colours, larger text spacing and 400 % zoom", as
     for (const part of [".timeline__track", ".timeline input"]) {
       await expect(page.locator(part)).toHaveCSS("forced-color-adjust", "none");
     }
-    for (const tab of [".places__tab[aria-current]", "#tab-controls"]) {
-      await expect(page.locator(tab)).toHaveCSS("text-decoration-line", "underline");
-    }
+    await expect(page.locator("#tab-controls")).toHaveCSS("text-decoration-line", "underline");
+    await expect(page.locator(".places summary")).toHaveCSS("border-bottom-width", "3px");
   });
 
   await test.step("with the spacing of WCAG 1.4.12, no control covers another", async () => {
+    await page.setViewportSize({ width: 1200, height: 720 });
     await page.evaluate(() => {
       const sheet = new CSSStyleSheet();
       sheet.replaceSync("* { letter-spacing: 0.12em; word-spacing: 0.16em; line-height: 1.5 !important }");
