@@ -89,7 +89,7 @@ fn run_server(args: &[String]) -> Result<()> {
     }
     let mut options = match &flags.config {
         // The flags override the file, so they are parsed again, as in nats-server's `ConfigureOptions`.
-        Some(file) => parse(Options::read(file).map_err(|error| anyhow!("{error}"))?)?,
+        Some(file) => parse(Options::read(file)?)?,
         None => flags.clone(),
     };
     if options.trace {

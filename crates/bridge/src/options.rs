@@ -2,11 +2,12 @@
 
 use std::path::{Path, PathBuf};
 
+use anyhow::Result;
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::nats::time::go_duration;
 use windtunnel_engine::server::{JetStreamSettings, ServerSettings};
 
-use super::conf::{self, ConfEntry, ConfError, Value};
+use super::conf::{self, ConfEntry, Value};
 use super::listener::DEFAULT_HOST;
 use super::unsupported;
 
@@ -43,8 +44,6 @@ pub(crate) struct Options {
     pub(crate) help: bool,
     pub(crate) version: bool,
 }
-
-type Result<T> = std::result::Result<T, ConfError>;
 
 impl Options {
     /// Reads a configuration file.

@@ -1,8 +1,8 @@
 //! The signals to which nats-server reacts. Outside Unix there is only Ctrl-C.
 
-use anyhow::{Result};
+use anyhow::Result;
 
-use super::serve::{Bridge};
+use super::serve::Bridge;
 
 /// Handles signals until one asks for a shutdown, or until lame duck mode has ended.
 #[cfg(unix)]

@@ -83,7 +83,8 @@ pub(crate) async fn server(options: &Options) -> Result<()> {
 /// Serves every server of a topology until a signal ends the process.
 pub(crate) async fn topology(file: &Path, options: &Options) -> Result<()> {
     let log = open_log(options)?;
-    let (topology, ports) = topology::read(file, seed()).map_err(anyhow::Error::msg)?;
+    let (topology, ports) =
+        topology::read(file, seed()).with_context(|| file.display().to_string())?;
     for notice in &options.notices {
         log.warn(notice);
     }

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
+use anyhow::{Result, anyhow, bail};
 use serde::Deserialize;
 use windtunnel_engine::kernel::{LinkSpec, Span};
 use windtunnel_engine::server::{JetStreamSettings, ServerSettings};
@@ -80,12 +81,9 @@ pub(crate) fn cluster(
 /// Reads a topology file.
 ///
 /// # Errors
-/// Fails if the file cannot be read or is invalid. The message begins with the file's name.
-pub(crate) fn read(path: &Path, seed: u64) -> Result<(Topology, Vec<Port>), String> {
-    let with_path = |why: String| format!("{}: {why}", path.display());
-    let text = std::fs::read_to_string(path).map_err(|error| with_path(error.to_string()))?;
-    let document: Document =
-        serde_json::from_str(&text).map_err(|error| with_path(error.to_string()))?;
+/// Fails if the file cannot be read or is invalid.
+pub(crate) fn read(path: &Path, seed: u64) -> Result<(Topology, Vec<Port>)> {
+    let document: Document = serde_json::from_str(&std::fs::read_to_string(path)?)?;
     let mut topology = Topology { seed, clusters: Vec::new(), ..Topology::single("none", &[]) };
     let mut ports = Vec::new();
     for ClusterEntry { name, domain, max_store, servers } in document.clusters {
@@ -116,11 +114,7 @@ pub(crate) fn read(path: &Path, seed: u64) -> Result<(Topology, Vec<Port>), Stri
         let kind = match kind.as_str() {
             "leafnode" => LinkKind::Leaf,
             "gateway" => LinkKind::Gateway,
-            other => {
-                return Err(with_path(format!(
-                    "there is no kind of link {other:?}; there are leafnode and gateway"
-                )));
-            }
+            other => bail!("there is no kind of link {other:?}; there are leafnode and gateway"),
         };
         topology.links.push(ClusterLink {
             kind,
@@ -130,6 +124,6 @@ pub(crate) fn read(path: &Path, seed: u64) -> Result<(Topology, Vec<Port>), Stri
             ..ClusterLink::leaf(&from, &to)
         });
     }
-    topology.validate().map_err(|why| with_path(why.to_string()))?;
+    topology.validate().map_err(|why| anyhow!("{why}"))?;
     Ok((topology, ports))
 }

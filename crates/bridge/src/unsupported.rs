@@ -1,7 +1,9 @@
 //! The options of nats-server that the bridge does not simulate: it warns of those that only tune a server,
 //! and refuses the others. The names are those that nats-server 2.15 reads in `server/opts.go`.
 
-use super::conf::{ConfEntry, ConfError, Value};
+use anyhow::Result;
+
+use super::conf::{ConfEntry, Value};
 
 /// The treatment of an option.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -196,7 +198,7 @@ pub(crate) fn check_flag(name: &str) -> Result<String, String> {
 ///
 /// # Errors
 /// The entry or one within it is refused, or nats-server does not have it either.
-pub(crate) fn check_entry(block: &str, entry: &ConfEntry) -> Result<Option<String>, ConfError> {
+pub(crate) fn check_entry(block: &str, entry: &ConfEntry) -> Result<Option<String>> {
     let key = &entry.key;
     let kind = match treatment(block, key) {
         Some(kind) => kind,
@@ -220,7 +222,7 @@ pub(crate) fn check_entry(block: &str, entry: &ConfEntry) -> Result<Option<Strin
 }
 
 /// Fails if a value has a block in it, where a setting could hide from the checks.
-fn reject_blocks(entry: &ConfEntry) -> Result<(), ConfError> {
+fn reject_blocks(entry: &ConfEntry) -> Result<()> {
     fn has_block(value: &Value) -> bool {
         match value {
             Value::Block(_) => true,

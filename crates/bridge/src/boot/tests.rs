@@ -39,7 +39,7 @@ impl Store {
     /// Returns a store whose stream `S` has one message.
     fn filled(name: &str) -> Self {
         let store = Self::new(name);
-        let mut run = store.start(single_server(), TODAY).unwrap();
+        let mut run = store.start_single(TODAY);
         run.request("$JS.API.STREAM.CREATE.S", r#"{"name":"S"}"#);
         assert_eq!(run.request("S", "one")["seq"], 1);
         store
@@ -48,6 +48,10 @@ impl Store {
     fn start(&self, topology: Topology, today: Time) -> Result<Run> {
         let (world, log) = boot(topology, Some(StoredLog::open(&self.0)?), today)?;
         Ok(Run { world, log: log.unwrap() })
+    }
+
+    fn start_single(&self, today: Time) -> Run {
+        self.start(single_server(), today).unwrap()
     }
 
     fn read(&self) -> Vec<u8> {
@@ -103,14 +107,14 @@ impl Run {
 #[test]
 fn a_restart_keeps_file_streams_drops_memory_streams_and_connections_and_lets_time_pass() {
     let store = Store::filled("survive");
-    let mut run = store.start(single_server(), TODAY + Span::secs(60)).unwrap();
+    let mut run = store.start_single(TODAY + Span::secs(60));
     run.request("$JS.API.STREAM.CREATE.M", r#"{"name":"M","storage":"memory"}"#);
     run.request("$JS.API.STREAM.CREATE.OLD", r#"{"name":"OLD","max_age":3600000000000}"#);
     assert_eq!(run.request("OLD", "x")["seq"], 1);
     assert_eq!(run.request("S", "two")["seq"], 2);
     drop(run);
     let later = TODAY + Span::secs(365 * 86_400);
-    let mut run = store.start(single_server(), later).unwrap();
+    let mut run = store.start_single(later);
     assert_eq!(run.world.now(), later);
     assert!(
         run.world.servers().all(|(.., server)| server.router().clients().values().count() == 0)
@@ -138,7 +142,7 @@ fn a_restart_brings_back_all_servers_of_a_cluster() {
 fn time_neither_goes_back_with_the_wall_clock_nor_jumps() {
     let store = Store::filled("clock");
     for _ in 0..2 {
-        let mut run = store.start(single_server(), Time::ZERO).unwrap();
+        let mut run = store.start_single(Time::ZERO);
         run.world.run_until(run.world.now());
         assert!((TODAY..TODAY + Span::secs(10)).contains(&run.world.now()));
         assert_eq!(run.message_count("S"), Some(1));
@@ -151,18 +155,11 @@ fn a_log_that_is_truncated_anywhere_can_be_continued() {
     let whole = store.read();
     for length in (0..whole.len()).step_by(29).chain([whole.len() - 1]) {
         store.write(&whole[..length]);
-        let first = store.start(single_server(), TODAY).unwrap().message_count("S");
-        assert_eq!(
-            store.start(single_server(), TODAY).unwrap().message_count("S"),
-            first,
-            "{length}"
-        );
+        let first = store.start_single(TODAY).message_count("S");
+        assert_eq!(store.start_single(TODAY).message_count("S"), first, "{length}");
     }
     store.write(&whole[..whole.len() - 5]);
-    assert_eq!(
-        store.start(single_server(), TODAY + Span::secs(60)).unwrap().message_count("S"),
-        Some(1)
-    );
+    assert_eq!(store.start_single(TODAY + Span::secs(60)).message_count("S"), Some(1));
 }
 
 #[test]
@@ -224,7 +221,7 @@ fn tags_may_change_and_decide_the_placement_from_then_on() {
 #[test]
 fn a_second_bridge_on_the_same_store_is_refused() {
     let store = Store::filled("second");
-    let _first = store.start(single_server(), TODAY).unwrap();
+    let _first = store.start_single(TODAY);
     let error = store.start(single_server(), TODAY).err().expect("a refusal").to_string();
     assert!(error.contains("in use by another bridge"), "{error}");
 }

@@ -1,21 +1,22 @@
 //! Converts the value of a configuration entry to a text, number, size, duration or address. If it has
 //! another type, the error says where the entry is and what was expected.
 
+use anyhow::{Error, Result};
 use windtunnel_engine::kernel::Span;
 
-use super::{ConfEntry, ConfError, Result, Value, parse_size};
+use super::{ConfEntry, Value, parse_size};
 
 impl ConfEntry {
     /// Returns the error for an unknown key.
-    pub(crate) fn unknown(&self) -> ConfError {
+    pub(crate) fn unknown(&self) -> Error {
         self.error(format!("unknown field {:?}", self.key))
     }
 
-    pub(crate) fn error(&self, what: impl Into<String>) -> ConfError {
-        ConfError { location: Some(self.location.clone()), message: what.into() }
+    pub(crate) fn error(&self, what: impl Into<String>) -> Error {
+        self.location.error(&what.into())
     }
 
-    fn expected(&self, what: &str) -> ConfError {
+    fn expected(&self, what: &str) -> Error {
         self.error(format!("{:?} wants {what}", self.key))
     }
 

@@ -4,8 +4,9 @@
 mod convert;
 mod parser;
 
-use std::fmt;
 use std::path::{Path, PathBuf};
+
+use anyhow::{Error, Result, anyhow};
 
 /// A value of a configuration file.
 #[derive(Debug, Clone, PartialEq)]
@@ -35,25 +36,11 @@ struct Location {
     column: usize,
 }
 
-/// An error in a configuration file, with its location.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct ConfError {
-    location: Option<Location>,
-    message: String,
-}
-
-impl fmt::Display for ConfError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match &self.location {
-            Some(Location { file, line, column }) => {
-                write!(f, "{}:{line}:{column}: {}", file.display(), self.message)
-            }
-            None => write!(f, "{}", self.message),
-        }
+impl Location {
+    fn error(&self, message: &str) -> Error {
+        anyhow!("{}:{}:{}: {message}", self.file.display(), self.line, self.column)
     }
 }
-
-type Result<T> = std::result::Result<T, ConfError>;
 
 /// Reads a file.
 ///

@@ -4,7 +4,9 @@
 use std::fs;
 use std::path::Path;
 
-use super::{ConfEntry, ConfError, Location, Result, Value, parse_size};
+use anyhow::{Context, Error, Result};
+
+use super::{ConfEntry, Location, Value, parse_size};
 
 /// The maximum depth of files that include each other.
 const MAX_INCLUDES: usize = 16;
@@ -20,10 +22,8 @@ pub(super) fn read_file(
     scopes: &mut Vec<Vec<ConfEntry>>,
     include_depth: usize,
 ) -> Result<Vec<ConfEntry>> {
-    let text = fs::read_to_string(path).map_err(|error| ConfError {
-        location: None,
-        message: format!("{} cannot be read: {error}", path.display()),
-    })?;
+    let text =
+        fs::read_to_string(path).with_context(|| format!("{} cannot be read", path.display()))?;
     let mut parser = Parser {
         text: &text,
         at: 0,
@@ -101,8 +101,8 @@ impl Parser<'_> {
         Location { file: self.file.to_path_buf(), line: *line_breaks + 1, column: *column }
     }
 
-    fn error(&mut self, what: impl Into<String>) -> ConfError {
-        ConfError { location: Some(self.location()), message: what.into() }
+    fn error(&mut self, what: impl Into<String>) -> Error {
+        self.location().error(&what.into())
     }
 
     /// Skips white space, comments and the separators between entries.
@@ -251,10 +251,7 @@ impl Parser<'_> {
                 c => text.push(c),
             }
         }
-        Err(ConfError {
-            location: Some(start),
-            message: format!("a text is not closed: {quote} is missing"),
-        })
+        Err(start.error(&format!("a text is not closed: {quote} is missing")))
     }
 
     fn escaped(&mut self) -> Result<char> {
@@ -285,9 +282,7 @@ impl Parser<'_> {
             }
             len += line.len();
         }
-        let what =
-            "a block in parentheses is not closed: a line with ')' alone is missing".to_owned();
-        Err(ConfError { location: Some(start), message: what })
+        Err(start.error("a block in parentheses is not closed: a line with ')' alone is missing"))
     }
 
     /// Returns the value of a variable: a key of this block or of an enclosing one, or else an environment
