@@ -113,39 +113,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_block_is_laid_out_as_in_the_cli() {
-        let mut block = Columns::new("Information for Object Store Bucket FILES".to_owned());
-        block.title("Configuration");
-        block.row("Bucket Name", "FILES");
-        block.row("Storage", "File");
-        block.row("", "and more");
-        block.title("State");
-        block.row("Messages", 1);
-        block.blank();
-        block.title("End");
-        let expected = "\
-Information for Object Store Bucket FILES
-
-Configuration:
-
-  Bucket Name: FILES
-      Storage: File
-               and more
-
-State:
-
-     Messages: 1
-
-End:
-";
-        assert_eq!(block.lines().join("\n"), expected);
-    }
-
-    #[test]
-    fn wide_names_are_aligned() {
+    fn wide_names_and_continued_values_are_aligned() {
         let mut block = Columns::new(String::new());
         block.row("担当者", "a");
         block.row("team", "b");
-        assert_eq!(block.lines(), ["  担当者: a", "    team: b"]);
+        block.row("", "c");
+        assert_eq!(block.lines(), ["  担当者: a", "    team: b", "          c"]);
     }
 }

@@ -128,25 +128,6 @@ mod tests {
     use super::*;
 
     #[test]
-    fn numbers_stand_to_the_right_and_texts_to_the_left() {
-        let mut table = Table::new(
-            "Contents for bucket 'CONFIG'",
-            &["Key", "Created", "Delta", "Revision", "Value"],
-        );
-        let created = "2026-11-22 18:16:40";
-        table.row(vec!["db.host".into(), created.into(), 0.into(), 4.into(), "db2".into()]);
-        let expected = "\
-╭──────────────────────────────────────────────────────────╮
-│               Contents for bucket 'CONFIG'               │
-├─────────┬─────────────────────┬───────┬──────────┬───────┤
-│ Key     │ Created             │ Delta │ Revision │ Value │
-├─────────┼─────────────────────┼───────┼──────────┼───────┤
-│ db.host │ 2026-11-22 18:16:40 │     0 │        4 │ db2   │
-╰─────────┴─────────────────────┴───────┴──────────┴───────╯";
-        assert_eq!(table.lines().join("\n"), expected);
-    }
-
-    #[test]
     fn wide_characters_keep_the_borders_straight() {
         let mut table = Table::new("注文のストリーム", &["Name", "Text"]);
         table.row(vec!["A".into(), "注文の列".into()]);

@@ -272,17 +272,14 @@ mod tests {
     use proptest::prelude::*;
 
     use super::*;
-    use crate::{Invocation, Parsed};
+    use crate::Invocation;
 
     fn filled(line: &str, value: &str) -> Result<String, BadValue> {
         Template::parse(line).unwrap().fill(&[value.to_owned()])
     }
 
     fn invocation(line: &str, value: &str) -> Invocation {
-        match parse(&filled(line, value).unwrap()) {
-            Ok(Parsed::Run(invocation)) => invocation,
-            other => panic!("{value:?}: {other:?}"),
-        }
+        crate::tests::parsed(&filled(line, value).unwrap())
     }
 
     #[test]

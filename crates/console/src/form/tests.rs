@@ -4,22 +4,12 @@ use proptest::prelude::*;
 
 use super::*;
 use crate::commands::Kind;
-use crate::handlers::Invocation;
-use crate::parse::{Parsed, parse};
+use crate::tests::{parsed, runnable_commands};
 
-/// Returns the commands of the table that run something, with their paths.
-fn runnable_commands() -> Vec<(String, &'static Command)> {
-    fn add(command: &'static Command, path: &str, found: &mut Vec<(String, &'static Command)>) {
-        for sub in command.subs {
-            add(sub, &format!("{path} {}", sub.name), found);
-        }
-        if command.subs.is_empty() && command.name != "help" {
-            found.push((path.trim().to_owned(), command));
-        }
-    }
-    let mut found = Vec::new();
-    add(&NATS, "", &mut found);
-    found
+/// Returns the commands that a form can run, with their paths.
+fn commands() -> Vec<(String, &'static Command)> {
+    let all = runnable_commands(&NATS, "", &[]).into_iter().filter(|(_, it, _)| it.name != "help");
+    all.map(|(path, command, _)| (path.trim().to_owned(), command)).collect()
 }
 
 /// Returns valid values of a kind.
@@ -43,13 +33,6 @@ fn values(kind: Kind) -> BoxedStrategy<String> {
     }
 }
 
-fn read(line: &str) -> Invocation {
-    match parse(line) {
-        Ok(Parsed::Run(invocation)) => invocation,
-        other => panic!("{line}: {other:?}"),
-    }
-}
-
 fn form(line: &str, fill: impl Fn(&str) -> Option<String>) -> Form {
     Form::new(String::new(), line, &Facts::default(), fill).expect(line)
 }
@@ -57,7 +40,7 @@ fn form(line: &str, fill: impl Fn(&str) -> Option<String>) -> Form {
 proptest! {
     #[test]
     fn what_a_form_writes_is_read_as_the_same_values(
-        (path, args, flags) in proptest::sample::select(runnable_commands()).prop_flat_map(|(path, command)| {
+        (path, args, flags) in proptest::sample::select(commands()).prop_flat_map(|(path, command)| {
             let args: Vec<_> = command.args.iter().map(|arg| values(arg.kind)).collect();
             let known = command.flags().filter(|flag| !TYPED_ONLY_FLAGS.contains(&flag.name));
             let flag = |flag: &'static Flag| values(flag.kind).prop_map(move |value| (*flag, value));
@@ -75,7 +58,7 @@ proptest! {
         let all = || args.iter().chain(flags.iter().map(|(_, value)| value));
         let form = form(&line, |placeholder| all().nth(placeholder.parse().ok()?).cloned());
         prop_assert!(form.fields.iter().all(|field| field.error().is_none()));
-        let read = read(&form.line());
+        let read = parsed(&form.line());
         prop_assert_eq!(&read.args, &args);
         let has_lines = |flag: &Flag| {
             form.fields.iter().any(|it| it.flag.name == flag.name && it.control() == Control::Lines)
@@ -131,9 +114,9 @@ fn the_fields_of_parts_are_written_as_one_value() {
     form.fields[2].value = "hub".to_owned();
     form.fields[3].value = "orders.eu.>".to_owned();
     let text = r#"{"domain":"hub","filter_subject":"orders.eu.>","name":"ORDERS"}"#;
-    assert_eq!(read(&form.line()).text("mirror"), Some(text));
+    assert_eq!(parsed(&form.line()).text("mirror"), Some(text));
     form.fields[4].value = "eu.>".to_owned();
-    let text = read(&form.line()).text("mirror").map(str::to_owned).unwrap_or_default();
+    let text = parsed(&form.line()).text("mirror").map(str::to_owned).unwrap_or_default();
     assert!(
         text.contains(r#""subject_transforms":[{"dest":"eu.>","src":"orders.eu.>"}]"#),
         "{text}"
@@ -142,7 +125,7 @@ fn the_fields_of_parts_are_written_as_one_value() {
     let mut form = self::form("pub ?a ?b --header.Nats-Msg-Id=?7 --header=?", |_| None);
     assert_eq!(form.line(), "nats pub a b --header Nats-Msg-Id:7");
     form.fields[3].value = "A:1\nB:2\n".to_owned();
-    assert_eq!(read(&form.line()).values("header"), ["A:1", "B:2", "Nats-Msg-Id:7"]);
+    assert_eq!(parsed(&form.line()).values("header"), ["A:1", "B:2", "Nats-Msg-Id:7"]);
 }
 
 #[test]
@@ -203,7 +186,7 @@ fn a_choice_has_each_word_once_and_every_client() {
     assert_eq!(add.fields[2].options, ["limits", "interest", "workq"]);
     let client = add.fields.iter_mut().find(|field| field.flag.name == "as").expect("a field");
     client.value = "cli".to_owned();
-    assert_eq!(read(&add.line()).client.as_deref(), Some("cli"));
+    assert_eq!(parsed(&add.line()).client.as_deref(), Some("cli"));
 }
 
 #[test]

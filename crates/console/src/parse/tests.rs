@@ -3,14 +3,8 @@
 use proptest::prelude::*;
 
 use super::*;
+use crate::tests::parsed;
 use windtunnel_engine::kernel::Span;
-
-fn run(line: &str) -> Invocation {
-    match parse(line) {
-        Ok(Parsed::Run(invocation)) => invocation,
-        other => panic!("{line}: {other:?}"),
-    }
-}
 
 fn error(line: &str) -> String {
     parse(line).map(|p| format!("{p:?}")).expect_err(line).lines().join("\n")
@@ -23,7 +17,7 @@ fn flags_and_arguments_stand_anywhere() {
         r#"pub --count=3 orders.new -Ha:b '{"id":101}' --jetstream"#,
         r#"nats publish -J -H "a:b" --count 3 -- orders.new '{"id":101}'"#,
     ] {
-        let publish = run(line);
+        let publish = parsed(line);
         assert_eq!(publish.verb, Verb::Publish);
         assert_eq!(publish.arg(0), Some("orders.new"));
         assert_eq!(publish.arg(1), Some(r#"{"id":101}"#));
@@ -32,12 +26,12 @@ fn flags_and_arguments_stand_anywhere() {
         assert!(publish.is_on("jetstream"));
     }
     let edit =
-        run("s edit ORDERS --max-msgs -1 --no-ack --max-age=1h --subjects a,b --subjects c -f");
+        parsed("s edit ORDERS --max-msgs -1 --no-ack --max-age=1h --subjects a,b --subjects c -f");
     assert_eq!(edit.number("max-msgs"), Some(-1));
     assert_eq!(edit.toggle("ack"), Some(false));
     assert_eq!(edit.span("max-age"), Some(Span::secs(3_600)));
     assert_eq!(edit.values("subjects"), ["a,b", "c"]);
-    let sub = run("sub -rs n1 'orders.>'");
+    let sub = parsed("sub -rs n1 'orders.>'");
     assert!(sub.is_on("raw"));
     assert_eq!(sub.text("server"), Some("n1"));
 }
@@ -56,7 +50,7 @@ fn aliases_are_those_of_the_cli() {
         ("nats stream create A", "stream add"),
         ("nats stream del A -f", "stream rm"),
     ] {
-        run(line);
+        parsed(line);
         let help = parse(&format!("{line} --help"));
         assert!(matches!(help, Ok(Parsed::Help(words)) if words.join(" ") == path), "{line}");
     }
@@ -64,69 +58,51 @@ fn aliases_are_those_of_the_cli() {
 
 #[test]
 fn the_line_may_say_who_types_it() {
-    assert_eq!(run("checkout> nats pub a b").client.as_deref(), Some("checkout"));
-    assert_eq!(run("checkout> pub a b").client.as_deref(), Some("checkout"));
-    assert_eq!(run("nats --as checkout pub a b").client.as_deref(), Some("checkout"));
-    assert_eq!(run("nats pub a b").client, None);
+    assert_eq!(parsed("checkout> nats pub a b").client.as_deref(), Some("checkout"));
+    assert_eq!(parsed("checkout> pub a b").client.as_deref(), Some("checkout"));
+    assert_eq!(parsed("nats --as checkout pub a b").client.as_deref(), Some("checkout"));
+    assert_eq!(parsed("nats pub a b").client, None);
 }
 
 #[test]
 fn errors_have_the_text_of_the_cli_and_add_a_suggestion() {
     for (line, expected) in [
-        (
-            "nats steam ls",
-            "nats: error: expected command but got \"steam\"\nDid you mean 'nats stream'?",
-        ),
+        ("nats steam ls", "expected command but got \"steam\"\nDid you mean 'nats stream'?"),
         (
             "nats stream ifno A",
-            "nats: error: expected command but got \"ifno\"\nDid you mean 'nats stream info'?",
+            "expected command but got \"ifno\"\nDid you mean 'nats stream info'?",
         ),
-        (
-            "nats pub a b --cuont 3",
-            "nats: error: unknown long flag '--cuont'\nDid you mean '--count'?",
-        ),
-        ("nats pub a b -z", "nats: error: unknown short flag '-z'\nSee 'nats help pub'."),
-        ("nats pub", "nats: error: required argument 'subject' not provided\nSee 'nats help pub'."),
-        (
-            "nats stream",
-            "nats: error: must select a subcommand of 'stream'\nSee 'nats help stream'.",
-        ),
+        ("nats pub a b --cuont 3", "unknown long flag '--cuont'\nDid you mean '--count'?"),
+        ("nats pub a b -z", "unknown short flag '-z'\nSee 'nats help pub'."),
+        ("nats pub", "required argument 'subject' not provided\nSee 'nats help pub'."),
+        ("nats stream", "must select a subcommand of 'stream'\nSee 'nats help stream'."),
         (
             "nats pub a b c",
-            "nats: error: unexpected argument 'c'\nPut text with spaces in quotes. See 'nats help pub'.",
+            "unexpected argument 'c'\nPut text with spaces in quotes. See 'nats help pub'.",
         ),
         (
             "nats stream ls --js-domain a.b",
-            "nats: error: --js-domain takes a name without spaces, dots, * or >, not \"a.b\"",
+            "--js-domain takes a name without spaces, dots, * or >, not \"a.b\"",
         ),
-        ("nats pub a --count", "nats: error: expected argument for flag '--count'"),
-        ("nats pub a --count x", "nats: error: --count takes a whole number, not \"x\""),
-        ("nats pub a --count 1 --count 2", "nats: error: flag 'count' cannot be repeated"),
-        ("nats pub a 'b", "nats: error: a quote is missing"),
-        (
-            "nats s add A --storage disk",
-            "nats: error: enum value must be one of file,f,memory,m, got 'disk'",
-        ),
+        ("nats pub a --count", "expected argument for flag '--count'"),
+        ("nats pub a --count x", "--count takes a whole number, not \"x\""),
+        ("nats pub a --count 1 --count 2", "flag 'count' cannot be repeated"),
+        ("nats pub a 'b", "a quote is missing"),
+        ("nats s add A --storage disk", "enum value must be one of file,f,memory,m, got 'disk'"),
         (
             "nats s add A --discard ol",
-            "nats: error: enum value must be one of new,old, got 'ol'\nDid you mean 'old'?",
+            "enum value must be one of new,old, got 'ol'\nDid you mean 'old'?",
         ),
         (
             "nats counter ls",
-            "nats: error: 'counter' is not part of this simulation\nPublish with the header Nats-Incr to a stream with --allow-counter.",
+            "'counter' is not part of this simulation\nPublish with the header Nats-Incr to a stream with --allow-counter.",
         ),
-        ("nats s add A --validate", "nats: error: --validate is not part of this simulation"),
-        (
-            "nats pub a..b x",
-            "nats: error: <subject> takes a subject such as orders.new, not \"a..b\"",
-        ),
-        ("nats pub a b --quiet=yes", "nats: error: flag '--quiet' takes no value"),
-        (
-            "nats help stream ad",
-            "nats: error: expected command but got \"ad\"\nDid you mean 'nats stream add'?",
-        ),
+        ("nats s add A --validate", "--validate is not part of this simulation"),
+        ("nats pub a..b x", "<subject> takes a subject such as orders.new, not \"a..b\""),
+        ("nats pub a b --quiet=yes", "flag '--quiet' takes no value"),
+        ("nats help stream ad", "expected command but got \"ad\"\nDid you mean 'nats stream add'?"),
     ] {
-        assert_eq!(error(line), expected, "{line}");
+        assert_eq!(error(line), format!("nats: error: {expected}"), "{line}");
     }
 }
 

@@ -1,24 +1,9 @@
 //! Every command with random arguments and flags: each line prints something and ends, and nothing panics.
 
 use super::*;
-use crate::commands::{Command, Flag, Kind, NATS};
+use crate::commands::{Kind, NATS};
 use crate::{LineKind, parse};
 use windtunnel_engine::kernel::Rng;
-
-/// Returns all commands that do something, with their paths.
-fn runnable_commands(
-    command: &'static Command,
-    path: &str,
-    flags: &[&'static Flag],
-) -> Vec<(String, &'static Command, Vec<&'static Flag>)> {
-    let all: Vec<&Flag> = flags.iter().copied().chain(command.flags()).collect();
-    if command.subs.is_empty() {
-        return vec![(path.to_owned(), command, all)];
-    }
-    let below =
-        |sub: &'static Command| runnable_commands(sub, &format!("{path} {}", sub.name), &all);
-    command.subs.iter().flat_map(below).collect()
-}
 
 fn pick<'w>(rng: &mut Rng, words: &[&'w str]) -> &'w str {
     words[rng.below(words.len() as u64) as usize]

@@ -2,8 +2,8 @@
 
 use super::mirrors::two_regions;
 use super::*;
+use crate::Change;
 use crate::echo::echo;
-use crate::{Change, Parsed, parse};
 use windtunnel_engine::kernel::{ProcState, Ratio};
 use windtunnel_engine::world::faults::{CRASH, Example, FAULTS, LOSE_DISK};
 use windtunnel_engine::world::{ClusterId, Fault, Input, Topology};
@@ -99,11 +99,10 @@ fn every_fault_does_what_its_examples_say() {
     for kind in FAULTS {
         assert!(!kind.examples.is_empty(), "{kind:?} has no example");
         for Example { command, json, state } in kind.examples {
-            let mut console = TestConsole::new();
-            console.enter("nats pub orders.new 1");
+            let mut console = TestConsole::after(&["nats pub orders.new 1"]);
             console.wait(Span::secs(2));
             let line = format!("fault {command}");
-            let Ok(Parsed::Run(read)) = parse(&line) else { panic!("{line}") };
+            let read = parsed(&line);
             let Some(Ok(Change::Input(input))) = Change::read(&read) else { panic!("{line}") };
             assert_eq!(serde_json::to_string(&input).unwrap(), *json);
             assert_eq!(serde_json::from_str::<Input>(json).ok().as_ref(), Some(&input));

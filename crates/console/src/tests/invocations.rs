@@ -1,7 +1,6 @@
 //! Lines that people type in the real CLI: they are accepted, and print its headings.
 
 use super::*;
-use crate::parse;
 
 /// Lines in a sensible order, each with a part of its output.
 const LINES: &[(&str, &str)] = &[
@@ -85,9 +84,11 @@ const LINES: &[(&str, &str)] = &[
 
 #[test]
 fn common_invocations_print_the_headings_of_the_cli() {
-    let mut console = TestConsole::new();
-    for (line, heading) in LINES {
-        console.assert_output(line, &[heading]);
+    for lines in [LINES, CONSUMERS] {
+        let mut console = TestConsole::new();
+        for (line, heading) in lines {
+            console.assert_output(line, &[heading]);
+        }
     }
 }
 
@@ -145,62 +146,8 @@ const CONSUMERS: &[(&str, &str)] = &[
 ];
 
 #[test]
-fn consumers_are_used_as_with_the_cli() {
-    let mut console = TestConsole::new();
-    for (line, heading) in CONSUMERS {
-        console.assert_output(line, &[heading]);
-    }
-}
-
-#[test]
 fn a_new_consumer_is_completed() {
-    let mut console = TestConsole::new();
-    console.enter("nats consumer add ORDERS worker --pull --defaults");
+    let console = TestConsole::after(&["nats consumer add ORDERS worker --pull --defaults"]);
     let TestConsole { world, session, .. } = &console;
     assert_eq!(session.complete("nats consumer info ORDERS ", world).options, ["worker "]);
-}
-
-#[test]
-fn unsupported_commands_are_refused_with_an_alternative() {
-    for (line, expected) in [
-        (
-            "nats account backup /tmp/x",
-            "nats: error: 'account backup' is not part of this simulation\nUse 'nats stream backup' and 'nats stream restore', one stream at a time.",
-        ),
-        (
-            "nats bench js get x",
-            "nats: error: 'bench js get' is not part of this simulation\nUse 'nats stream get'.",
-        ),
-        (
-            "nats server request jetstream",
-            "nats: error: 'server request' is not part of this simulation\nThere is no system account here; see 'nats help server'.",
-        ),
-        (
-            "nats consumer nxt ORDERS w",
-            "nats: error: expected command but got \"nxt\"\nDid you mean 'nats consumer next'?",
-        ),
-        (
-            "nats consumer add ORDERS w --max-deliveries 5",
-            "nats: error: unknown long flag '--max-deliveries'\nDid you mean '--max-deliver'?",
-        ),
-        (
-            "nats consumer add ORDERS w --ack sometimes",
-            "nats: error: enum value must be one of none,all,explicit, got 'sometimes'",
-        ),
-        (
-            "nats consumer next ORDERS",
-            "nats: error: required argument 'consumer' not provided\nSee 'nats help consumer next'.",
-        ),
-    ] {
-        assert_eq!(parse(line).expect_err(line).lines().join("\n"), expected);
-    }
-}
-
-#[test]
-fn a_graph_is_not_simulated_and_points_to_the_results() {
-    let mut console = TestConsole::new();
-    for line in ["nats stream graph ORDERS", "nats consumer graph ORDERS worker"] {
-        let text = console.assert_fails(line, "is not part of this simulation");
-        assert!(text.contains("The Results tab has charts"), "{text}");
-    }
 }

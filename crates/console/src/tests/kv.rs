@@ -145,9 +145,7 @@ fn a_watch_shows_current_values_and_updates() {
 
 #[test]
 fn buckets_can_be_mirrored_and_sourced() {
-    let mut console = TestConsole::new();
-    console.enter("nats kv add A");
-    console.enter("nats kv put A db.host a1");
+    let mut console = TestConsole::after(&["nats kv add A", "nats kv put A db.host a1"]);
     console.assert_output("nats kv add ALL --source A", &["Source Bucket: A\n"]);
     console.assert_output("nats kv add COPY --mirror A", &["Origin Bucket: A\n"]);
     console.wait(Span::secs(3));
@@ -165,8 +163,7 @@ fn buckets_can_be_mirrored_and_sourced() {
 
 #[test]
 fn errors_have_the_text_of_the_go_client() {
-    let mut console = TestConsole::new();
-    console.enter("nats kv add CONFIG");
+    let mut console = TestConsole::after(&["nats kv add CONFIG"]);
     for (line, error, hint) in [
         ("nats kv add a.b", "nats: invalid bucket name", "Use only A–Z, a–z, 0–9, _ and -"),
         ("nats kv put CONFIG 'a b' x", "nats: invalid key", "Use only A–Z, a–z, 0–9, - _ = /"),
@@ -234,8 +231,7 @@ fn values_that_the_go_client_treats_as_unset_are_ignored() {
 
 #[test]
 fn an_app_has_only_the_options_of_nats_py_and_its_edits_keep_the_others() {
-    let mut console = TestConsole::new();
-    console.enter("nats kv add A --compress --metadata team=web");
+    let mut console = TestConsole::after(&["nats kv add A --compress --metadata team=web"]);
     let (refused, state) = console.enter("checkout> nats kv add B --mirror A");
     assert_eq!(state, CommandState::Failed);
     assert_eq!(
@@ -264,9 +260,7 @@ fn an_app_has_only_the_options_of_nats_py_and_its_edits_keep_the_others() {
 
 #[test]
 fn non_ascii_values_are_shown_in_base64_by_get_and_history_but_not_by_ls() {
-    let mut console = TestConsole::new();
-    console.enter("nats kv add CONFIG");
-    console.enter("nats kv put CONFIG name Zoë");
+    let mut console = TestConsole::after(&["nats kv add CONFIG", "nats kv put CONFIG name Zoë"]);
     console.assert_output("nats kv get CONFIG name", &["\n\nWm/Dqw==\nShown in base64"]);
     console.assert_outputs(&[("nats kv get CONFIG name --raw", "Zoë")]);
     console.assert_output("nats kv history CONFIG name", &["│ 4      │ Wm/Dqw== │"]);

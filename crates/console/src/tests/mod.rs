@@ -21,8 +21,9 @@ mod walkthroughs;
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::world::{World, scenes};
 
+use super::commands::{Command, Flag};
 use super::testing::TestConsole;
-use super::{CommandState, Session};
+use super::{CommandState, Invocation, Parsed, Session, parse};
 
 impl TestConsole {
     fn new() -> Self {
@@ -70,5 +71,29 @@ impl TestConsole {
         for input in self.session.interrupt(&self.world) {
             self.world.try_apply_input(&input).expect("an interruption");
         }
+    }
+}
+
+/// Returns all commands that do something, with their paths.
+pub(crate) fn runnable_commands(
+    command: &'static Command,
+    path: &str,
+    flags: &[&'static Flag],
+) -> Vec<(String, &'static Command, Vec<&'static Flag>)> {
+    let all: Vec<&Flag> = flags.iter().copied().chain(command.flags()).collect();
+    if command.subs.is_empty() {
+        return vec![(path.to_owned(), command, all)];
+    }
+    let below =
+        |sub: &'static Command| runnable_commands(sub, &format!("{path} {}", sub.name), &all);
+    command.subs.iter().flat_map(below).collect()
+}
+
+/// Parses a line that must be a command.
+#[track_caller]
+pub(crate) fn parsed(line: &str) -> Invocation {
+    match parse(line) {
+        Ok(Parsed::Run(invocation)) => invocation,
+        other => panic!("{line}: {other:?}"),
     }
 }

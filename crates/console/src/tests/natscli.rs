@@ -84,6 +84,12 @@ fn what_works_here_has_the_real_aliases_and_short_flags() {
 fn what_is_not_simulated_is_told_apart_from_what_does_not_exist() {
     for (line, expected) in [
         ("nats ctr ls", "'ctr' is not part of this simulation\nPublish with the header"),
+        ("nats account backup x", "simulation\nUse 'nats stream backup' and 'nats stream restore'"),
+        ("nats bench js get x", "'bench js get' is not part of this simulation\nUse 'nats stream"),
+        ("nats server request jetstream", "simulation\nThere is no system account here"),
+        ("nats stream graph A", "simulation\nThe Results tab has charts"),
+        ("nats consumer graph A b", "simulation\nThe Results tab has charts"),
+        ("nats c add A b --max-deliveries 5", "Did you mean '--max-deliver'?"),
         ("nats srv stream-check", "'server stream-check' is not part of this simulation"),
         ("nats s edit A -i", "--interactive is not part of this simulation\nGive the changes"),
         ("nats c add A b --ack flow_control", "--ack flow_control is not part of this simulation"),

@@ -134,8 +134,7 @@ fn errors_are_those_of_the_cli() {
 
 #[test]
 fn a_file_that_was_given_to_the_console_can_be_put_and_got() {
-    let mut console = TestConsole::new();
-    console.enter("nats object add FILES");
+    let mut console = TestConsole::after(&["nats object add FILES"]);
     let content = Content::file("photo.png", vec![7u8; 200_000]);
     let Content::File(file) = &content else { panic!("no file") };
     console.session.add_file(Arc::clone(file));

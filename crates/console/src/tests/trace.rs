@@ -87,8 +87,7 @@ fn a_message_is_followed_to_another_region() {
 /// A silent server is waited for no longer than --timeout.
 #[test]
 fn servers_that_send_no_trace_are_named() {
-    let mut console = TestConsole::new();
-    console.enter("fault pause us-east/n3");
+    let mut console = TestConsole::after(&["fault pause us-east/n3"]);
     let before = console.world.now();
     let output = traced(&mut console, "nats trace orders.new --timeout 2s");
     assert!(output.contains("\nn3 has not reported what it did with the message.\n"), "{output}");

@@ -1,49 +1,29 @@
 //! Leaders that are spread over the servers.
 
+use serde_json::{Value, json};
+
 use super::*;
 
 fn account(level: u32) -> CallOutcome {
-    answer(&format!(
-        r#"{{"memory":0,"storage":0,"streams":4,"api":{{"level":{level},"total":9}}}}"#
-    ))
+    answer(&json!({ "api": { "level": level } }).to_string())
 }
 
 /// Returns the server's info about a stream or consumer with this leader and these replicas.
-fn group(leader: &str, replicas: &[&str]) -> String {
-    let peers: Vec<String> = replicas
-        .iter()
-        .map(|name| format!(r#"{{"name":"{name}","current":true,"active":1,"peer":"x"}}"#))
-        .collect();
-    format!(r#"{{"name":"C1","leader":"{leader}","replicas":[{}]}}"#, peers.join(","))
+fn group(leader: &str, replicas: &[&str]) -> Value {
+    let peers: Vec<Value> = replicas.iter().map(|name| json!({ "name": name })).collect();
+    json!({ "name": "C1", "leader": leader, "replicas": peers })
 }
 
-fn streams(groups: &[(&str, String)]) -> CallOutcome {
-    let infos: Vec<String> = groups
-        .iter()
-        .map(|(name, group)| {
-            let config = CONFIG.replace("ORDERS", name);
-            format!(
-                r#"{{"config":{config},"created":"2026-01-05T09:00:00Z","state":{{"messages":0,
-                "bytes":0,"first_seq":0,"first_ts":"0001-01-01T00:00:00Z","last_seq":0,
-                "last_ts":"0001-01-01T00:00:00Z","consumer_count":0}},"cluster":{group},
-                "ts":"2026-01-05T09:00:04Z"}}"#
-            )
-        })
-        .collect();
-    answer(&format!(
-        r#"{{"total":{},"offset":0,"limit":256,"streams":[{}]}}"#,
-        infos.len(),
-        infos.join(",")
-    ))
-}
-
-fn done() -> CallOutcome {
-    answer(r#"{"success":true}"#)
+fn streams(groups: &[(&str, Value)]) -> CallOutcome {
+    let info =
+        |(name, group): &(&str, Value)| json!({ "config": { "name": name }, "cluster": group });
+    let infos: Vec<Value> = groups.iter().map(info).collect();
+    answer(&json!({ "total": infos.len(), "streams": infos }).to_string())
 }
 
 #[test]
 fn leaders_move_from_the_busiest_server_to_the_least_busy() {
-    let groups_by_stream = [
+    let groups = [
         ("D", group("n1", &["n2", "n3"])),
         ("A", group("n1", &[])),
         ("B", group("n1", &["n2", "n3"])),
@@ -55,7 +35,7 @@ fn leaders_move_from_the_busiest_server_to_the_least_busy() {
     let refused = error(10005, "no suitable peers for placement");
     let (calls, output) = drive(
         "nats stream cluster balance",
-        &[streams(&groups_by_stream), account(2), refused, done(), done(), done()],
+        &[streams(&groups), account(2), refused, done(), done(), done()],
     );
     assert_eq!(subject_and_body(&calls[1]), ("$JS.API.INFO", ""));
     let asked: Vec<(&str, &str)> = calls[2..].iter().map(subject_and_body).collect();
@@ -92,18 +72,16 @@ fn leaders_move_from_the_busiest_server_to_the_least_busy() {
 
 #[test]
 fn balanced_leaders_are_not_moved() {
-    let groups_by_stream =
+    let groups =
         [("A", group("n1", &["n2", "n3"])), ("B", group("n2", &["n1"])), ("C", group("n3", &[]))];
-    let (_, output) =
-        drive("nats stream cluster balance", &[streams(&groups_by_stream), account(2)]);
+    let (_, output) = drive("nats stream cluster balance", &[streams(&groups), account(2)]);
     assert!(output.ends_with("\nBalanced 0 streams."), "{output}");
-    let (_, output) =
-        drive("nats stream cluster balance", &[streams(&groups_by_stream), account(0)]);
+    let (_, output) = drive("nats stream cluster balance", &[streams(&groups), account(0)]);
     let why = "invalid server version. Balancer requires server version 2.11.0 or higher";
     assert_eq!(output, format!("nats: error: failed to balance streams: {why}"));
     // The real CLI prints nothing, either.
     let line = "nats stream cluster balance --leader n9 --cluster C1";
-    assert_eq!(drive(line, &[streams(&groups_by_stream)]).1, "");
+    assert_eq!(drive(line, &[streams(&groups)]).1, "");
     let none = answer(r#"{"total":0,"offset":0,"limit":256,"consumers":[]}"#);
     let (_, output) = drive("nats consumer cluster balance ORDERS", &[stream_info(), none]);
     assert_eq!(output, "No consumers on ORDERS");

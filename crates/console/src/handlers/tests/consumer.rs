@@ -104,19 +104,17 @@ fn an_unknown_consumer_gets_a_suggestion() {
         output,
         "nats: error: could not select Consumer: unknown consumer \"ORDERS\" > \"wroker\"\nDid you mean worker?"
     );
-    let (_, output) = drive("nats consumer info ORDERS", &[stream_info(), names("[]")]);
-    assert_eq!(
-        output,
-        "nats: error: could not select Consumer: cannot pick a Consumer without a terminal and no Consumer name supplied\nStream ORDERS has no consumers."
+    assert_error(
+        "nats consumer info ORDERS",
+        &[stream_info(), names("[]")],
+        "could not select Consumer: cannot pick a Consumer without a terminal and no Consumer name supplied\nStream ORDERS has no consumers.",
     );
     let streams = answer(r#"{"total":1,"streams":["ORDERS"]}"#);
-    let (_, output) = drive(
+    let why = "could not select Stream: unknown stream \"ORDRES\"\nDid you mean ORDERS?";
+    assert_error(
         "nats consumer info ORDRES worker",
         &[error(10059, "stream not found"), error(10059, "stream not found"), streams],
-    );
-    assert_eq!(
-        output,
-        "nats: error: could not select Stream: unknown stream \"ORDRES\"\nDid you mean ORDERS?"
+        why,
     );
 }
 
@@ -206,17 +204,13 @@ fn an_invalid_consumer_prints_an_error() {
         ),
     ] {
         let (_, output) = drive(line, &[]);
-        assert_eq!(
-            output.lines().next(),
-            Some(format!("nats: error: {expected}").as_str()),
-            "{line}"
-        );
+        assert_eq!(output.lines().next(), Some(&*format!("nats: error: {expected}")), "{line}");
     }
     let refused = error(10101, "consumer must be deliver all on workqueue stream");
-    let (_, output) = drive("nats c add ORDERS w --deliver new", &[stream_info(), refused]);
-    assert_eq!(
-        output,
-        "nats: error: Consumer creation failed: consumer must be deliver all on workqueue stream (10101)"
+    assert_error(
+        "nats c add ORDERS w --deliver new",
+        &[stream_info(), refused],
+        "Consumer creation failed: consumer must be deliver all on workqueue stream (10101)",
     );
 }
 
@@ -234,11 +228,11 @@ fn a_consumer_is_changed_copied_and_removed() {
     );
     let (_, output) = drive("nats c edit ORDERS worker --wait 30s", &[consumer("")]);
     assert_eq!(output, "No difference in configuration");
-    let (_, output) =
-        drive("nats c edit ORDERS worker --wait 5s", &[consumer(r#","backoff":[1000000000]"#)]);
-    assert_eq!(
-        output,
-        "nats: error: consumers with backoff policies do not support editing Ack Wait"
+    let why = "consumers with backoff policies do not support editing Ack Wait";
+    assert_error(
+        "nats c edit ORDERS worker --wait 5s",
+        &[consumer(r#","backoff":[1000000000]"#)],
+        why,
     );
     let (calls, _) = drive(
         "nats consumer copy ORDERS worker other --deliver last",
@@ -248,12 +242,10 @@ fn a_consumer_is_changed_copied_and_removed() {
     assert_eq!(subject, "$JS.API.CONSUMER.CREATE.ORDERS.other");
     assert!(body.contains(r#""durable_name":"other","name":"other","deliver_policy":"last""#));
     assert!(body.contains(r#""max_waiting":512"#), "{body}");
-    let done = answer(r#"{"success":true}"#);
-    let (calls, output) = drive("nats consumer rm ORDERS worker -f", &[done]);
+    let (calls, output) = drive("nats consumer rm ORDERS worker -f", &[done()]);
     assert_eq!(subject_and_body(&calls[0]).0, "$JS.API.CONSUMER.DELETE.ORDERS.worker");
     assert_eq!(output, "Consumer ORDERS > worker was removed. (The real CLI prints nothing.)");
-    let (_, output) = drive("nats consumer rm ORDERS -f", &[]);
-    assert_eq!(output, "nats: error: --force requires a stream and consumer name");
+    assert_error("nats consumer rm ORDERS -f", &[], "--force requires a stream and consumer name");
 }
 
 #[test]
@@ -275,8 +267,8 @@ fn a_consumer_is_paused_and_resumed() {
         &[consumer(""), paused()],
     );
     assert_eq!(subject_and_body(&calls[1]).1, r#"{"pause_until":"2026-01-05T09:30:00Z"}"#);
-    let (_, output) = drive("nats consumer resume ORDERS worker -f", &[consumer("")]);
-    assert_eq!(output, "nats: error: consumer is not paused");
+    let why = "consumer is not paused";
+    assert_error("nats consumer resume ORDERS worker -f", &[consumer("")], why);
     let paused_info = answer(
         r#"{"stream_name":"ORDERS","name":"worker","config":{"durable_name":"worker"},"paused":true,
         "pause_remaining":60000000000,"ts":"2026-01-05T09:00:04Z"}"#,
@@ -348,10 +340,9 @@ fn consumers_are_listed() {
 
 #[test]
 fn a_consumer_leader_steps_down() {
-    let done = answer(r#"{"success":true}"#);
     let led_by_n3 = answer(r#"{"stream_name":"ORDERS","name":"worker","cluster":{"leader":"n3"}}"#);
     let (calls, output) =
-        drive("nats consumer cluster step-down ORDERS worker", &[consumer(""), done, led_by_n3]);
+        drive("nats consumer cluster step-down ORDERS worker", &[consumer(""), done(), led_by_n3]);
     assert_eq!(subject_and_body(&calls[1]), ("$JS.API.CONSUMER.LEADER.STEPDOWN.ORDERS.worker", ""));
     let begin = "\
 09:00:00 Requesting leader step down of \"n2\" in a 3 peer RAFT group
@@ -411,34 +402,27 @@ Acknowledged message";
     let (_, output) =
         drive("nats c next ORDERS worker --no-ack", &[fetched(vec![delivered()], None)]);
     assert!(output.ends_with("\n\none"), "{output}");
-    let (_, output) = drive("nats c next ORDERS worker --term --nak", &[]);
-    assert_eq!(output, "nats: error: can not both Acknowledge and Terminate message");
+    let why = "can not both Acknowledge and Terminate message";
+    assert_error("nats c next ORDERS worker --term --nak", &[], why);
 }
 
 #[test]
 fn an_empty_pull_prints_its_reason() {
     let timeout = || fetched(Vec::new(), Some((408, "Request Timeout")));
-    let (_, output) = drive("nats c next ORDERS worker", &[timeout(), consumer("")]);
-    assert_eq!(output, "nats: error: no message received: nats: timeout");
     let full = fetched(Vec::new(), Some((409, "Exceeded MaxWaiting")));
-    let (_, output) = drive("nats c next ORDERS worker", &[full, consumer("")]);
-    assert_eq!(output, "nats: error: no message received: nats: Exceeded MaxWaiting");
-    let missing = || error(10014, "consumer not found");
     let gone = fetched(Vec::new(), Some((409, "Consumer Deleted")));
-    let (_, output) = drive("nats c next ORDERS worker", &[gone, missing()]);
-    assert_eq!(
-        output,
-        "nats: error: could not load consumer \"worker\": consumer not found (10014)"
-    );
-    let (_, output) = drive("nats c next ORDERS worker", &[CallOutcome::NoResponders, missing()]);
-    assert_eq!(
-        output,
-        "nats: error: could not load consumer \"worker\": consumer not found (10014)"
-    );
+    let missing = || error(10014, "consumer not found");
     let push = consumer(r#","deliver_subject":"out""#);
-    let (_, output) = drive("nats c next ORDERS worker", &[CallOutcome::NoResponders, push]);
-    assert_eq!(
-        output,
-        "nats: error: consumer \"worker\" is not a Pull consumer\nUse `nats consumer sub ORDERS worker` instead."
-    );
+    let not_found = "could not load consumer \"worker\": consumer not found (10014)";
+    let not_pull = "consumer \"worker\" is not a Pull consumer\n\
+        Use `nats consumer sub ORDERS worker` instead.";
+    for (outcomes, expected) in [
+        ([timeout(), consumer("")], "no message received: nats: timeout"),
+        ([full, consumer("")], "no message received: nats: Exceeded MaxWaiting"),
+        ([gone, missing()], not_found),
+        ([CallOutcome::NoResponders, missing()], not_found),
+        ([CallOutcome::NoResponders, push], not_pull),
+    ] {
+        assert_error("nats c next ORDERS worker", &outcomes, expected);
+    }
 }

@@ -88,3 +88,13 @@ fn stream_info() -> CallOutcome {
 fn error(err_code: u16, text: &str) -> CallOutcome {
     answer(&format!(r#"{{"error":{{"code":404,"err_code":{err_code},"description":"{text}"}}}}"#))
 }
+
+/// Checks that a line prints only this error, with its hints.
+#[track_caller]
+fn assert_error(line: &str, outcomes: &[CallOutcome], expected: &str) {
+    assert_eq!(drive(line, outcomes).1, format!("nats: error: {expected}"), "{line}");
+}
+
+fn done() -> CallOutcome {
+    answer(r#"{"success":true}"#)
+}

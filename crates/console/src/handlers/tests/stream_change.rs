@@ -25,13 +25,11 @@ fn a_stream_is_created_with_the_defaults() {
     assert!(
         output.ends_with("\nAll other settings have their defaults. The real CLI asks for them.")
     );
-    let (_, output) = drive(
+    let why = "could not create Stream: subjects overlap with an existing stream (10065)";
+    assert_error(
         "nats s add ORDERS --defaults",
         &[error(10065, "subjects overlap with an existing stream")],
-    );
-    assert_eq!(
-        output,
-        "nats: error: could not create Stream: subjects overlap with an existing stream (10065)"
+        why,
     );
     for (line, expected) in [
         ("nats s add", "invalid input: cannot prompt for user input without a terminal"),
@@ -91,7 +89,6 @@ fn purge_and_delete_say_what_they_did() {
         ("$JS.API.STREAM.PURGE.ORDERS", r#"{"filter":"orders.new","keep":1}"#)
     );
     assert!(output.starts_with("Purged 2 messages from ORDERS\n\nState for Stream ORDERS created"));
-    let done = || answer(r#"{"success":true}"#);
     let (calls, output) = drive("nats s rmm ORDERS 2 -f", &[stream_info(), done()]);
     assert_eq!(subject_and_body(&calls[1]), ("$JS.API.STREAM.MSG.DELETE.ORDERS", r#"{"seq":2}"#));
     assert_eq!(output, "Message 2 of ORDERS was removed. (The real CLI prints nothing.)");
@@ -113,10 +110,9 @@ fn a_leader_steps_down() {
             r#"{{"config":{CONFIG},"cluster":{{"name":"C","leader":"{leader}","replicas":[{{"name":"a"}},{{"name":"b"}}]}}}}"#
         ))
     };
-    let done = answer(r#"{"success":true}"#);
     let (calls, output) = drive(
         "nats s cluster step-down ORDERS --preferred n2",
-        &[led_by("n1"), done, led_by(""), led_by("n2")],
+        &[led_by("n1"), done(), led_by(""), led_by("n2")],
     );
     assert_eq!(
         subject_and_body(&calls[1]),
@@ -138,8 +134,7 @@ fn a_server_is_removed_from_a_streams_replicas() {
     let three = answer(
         r#"{"config":{"name":"S"},"cluster":{"leader":"n1","replicas":[{"name":"n2"},{"name":"n3"}]}}"#,
     );
-    let done = answer(r#"{"success":true}"#);
-    let (calls, output) = drive("nats s cluster peer-remove S n2", &[three, done]);
+    let (calls, output) = drive("nats s cluster peer-remove S n2", &[three, done()]);
     assert_eq!(subject_and_body(&calls[1]), ("$JS.API.STREAM.PEER.REMOVE.S", r#"{"peer":"n2"}"#));
     let said = "09:00:00 Removing peer \"n2\"\n09:00:00 Requested removal of peer \"n2\"";
     assert_eq!(output, said);

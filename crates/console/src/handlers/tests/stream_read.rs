@@ -83,22 +83,20 @@ fn an_unknown_stream_gets_a_suggestion() {
         output,
         "nats: error: could not pick a Stream to operate on: unknown stream \"ORDER\"\nDid you mean ORDERS?"
     );
-    let (_, output) = drive("nats stream info", &[names("null")]);
-    assert_eq!(
-        output,
-        "nats: error: could not pick a Stream to operate on: cannot pick a Stream without a terminal and no Stream name supplied\nThere are no streams."
+    assert_error(
+        "nats stream info",
+        &[names("null")],
+        "could not pick a Stream to operate on: cannot pick a Stream without a terminal and no Stream name supplied\nThere are no streams.",
     );
     let silent = || CallOutcome::TimedOut { after: Span::secs(5), replies: Vec::new() };
-    let (_, output) = drive("nats s info ORDERS", &[silent(), names(r#"["ORDERS"]"#), silent()]);
-    assert_eq!(output, "nats: error: could not request Stream info: context deadline exceeded");
-    let (_, output) =
-        drive("nats s info ORDERS", &[CallOutcome::NoResponders, CallOutcome::NoResponders]);
-    assert_eq!(
-        output,
-        "nats: error: could not pick a Stream to operate on: nats: no responders available for request"
+    let why = "could not request Stream info: context deadline exceeded";
+    assert_error("nats s info ORDERS", &[silent(), names(r#"["ORDERS"]"#), silent()], why);
+    assert_error(
+        "nats s info ORDERS",
+        &[CallOutcome::NoResponders, CallOutcome::NoResponders],
+        "could not pick a Stream to operate on: nats: no responders available for request",
     );
-    let (_, output) = drive("nats s rm ORDERS -f", &[missing()]);
-    assert_eq!(output, "nats: error: stream not found (10059)");
+    assert_error("nats s rm ORDERS -f", &[missing()], "stream not found (10059)");
 }
 
 fn stored(seq: u64) -> CallOutcome {
