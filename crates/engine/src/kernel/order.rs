@@ -27,7 +27,7 @@ impl<T> OrderBy<T> for [T] {
     }
 }
 
-/// Returns, for each index in turn, the index to swap it with. A sorted list needs no swaps, and no allocation.
+/// Returns, for each index in turn, the index to swap it with. A sorted list needs no swap or allocation.
 fn plan_swaps(len: usize, compare: &dyn Fn(usize, usize) -> Ordering) -> Vec<usize> {
     if (1..len).all(|index| compare(index - 1, index).is_le()) {
         return Vec::new();

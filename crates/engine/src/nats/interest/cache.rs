@@ -3,7 +3,6 @@
 use std::sync::Arc;
 
 use super::Subscribers;
-use crate::kernel::Digest;
 use crate::nats::Subject;
 
 /// The number of cached results at which the table stops growing.
@@ -45,11 +44,20 @@ impl<T> Clone for Cache<T> {
 }
 
 impl<T> Cache<T> {
-    /// Returns a hash that is the same in every run.
+    /// Returns the hash of a subject: FNV-1a, eight bytes at a time.
     pub(super) fn hash(subject: &str) -> usize {
-        let mut digest = Digest::new(0);
-        digest.bytes(subject.as_bytes());
-        digest.value() as usize
+        const PRIME: u64 = 0x0100_0000_01b3;
+        let mut hash = 0xcbf2_9ce4_8422_2325_u64;
+        let mut chunks = subject.as_bytes().chunks_exact(8);
+        for chunk in &mut chunks {
+            let word = chunk.iter().fold(0, |word, &byte| word << 8 | u64::from(byte));
+            hash = (hash ^ word).wrapping_mul(PRIME);
+            hash ^= hash >> 32;
+        }
+        for &byte in chunks.remainder() {
+            hash = (hash ^ u64::from(byte)).wrapping_mul(PRIME);
+        }
+        (hash ^ hash >> 32) as usize
     }
 
     /// Returns the cached result for a subject with this hash.
