@@ -89,7 +89,7 @@ fn a_share_link_restores_both_compared_runs() {
     let mut page = Page::after_a_kill();
     page.choose("R1");
     let mut link = Link::decode(&page.what_if.link(&page.player).unwrap().encode()).unwrap();
-    let mut other = Page::sandbox();
+    let mut other = Page::open(Source::Link(link.clone()));
     other.command(|what_if, stage| what_if.open_link(stage, &link));
     assert_eq!(other.what_if.model(), page.what_if.model());
     assert_eq!(other.player.world().digest(), page.player.world().digest());
