@@ -35,7 +35,7 @@ pub(crate) fn Console() -> impl IntoView {
     announce_output(player, printed);
     player.announcer.watch(Topic::Diagnosis, move || {
         // The numbers in a diagnosis may keep changing, so it is announced once for its line.
-        diagnosed_line.track();
+        diagnosed_line.get()?;
         Some(diagnosis.get_untracked()?.statement.replace('`', ""))
     });
     let asked = Memo::new(move |_| {
@@ -100,7 +100,7 @@ pub(crate) fn Console() -> impl IntoView {
         {
             line.set(format!("{before}{common}"));
         }
-        player.announcer.say(Topic::ConsoleQuestion, &completion.options.join(", "));
+        player.announcer.append(Topic::Console, &completion.options.join(", "));
         options.set(if completion.options.len() > 1 { completion.options } else { Vec::new() });
     };
     // In an input of several lines, the arrow keys move the caret. They recall history only from the first or

@@ -8,16 +8,10 @@ use windtunnel_console::Question;
 use windtunnel_player::{Player, PlayerCommand};
 
 use crate::browser::read_file::{read_file, take_chosen_file};
-use crate::state::announcer::Topic;
 use crate::state::handle::PlayerHandle;
 
 /// Draws the open question, if there is one. A click answers it as typing does.
 pub(super) fn question(player: PlayerHandle, asked: Memo<Option<Question>>) -> impl IntoView {
-    player.announcer.watch(Topic::ConsoleQuestion, move || {
-        let Question { text, choices, default, .. } = asked.get()?;
-        let default = default.filter(|it| !it.is_empty()).map(|it| format!("Default: {it}"));
-        Some([text, choices.join(", "), default.unwrap_or_default()].join("\n"))
-    });
     // The button goes away with its question, so the cursor returns to the prompt.
     let focus_prompt = move || player.prompt.set(Some(String::new()));
     let cancel = move || {

@@ -15,6 +15,8 @@ use crate::widgets::translation::phrase;
 /// The time after a press for which captions are announced during playback, in milliseconds. An app that
 /// runs by itself never stops causing new ones.
 const ATTENTION_MS: f64 = 15_000.0;
+/// The number of live regions, which take turns. When Orca is busy, it skips all but a region's last change.
+const REGIONS: usize = 8;
 
 /// The invisible description of the stage.
 #[component]
@@ -41,11 +43,14 @@ pub(crate) fn LiveRegion() -> impl IntoView {
     let latest = player.announcer.latest;
     let lesson_lang = player.lesson_lang();
     let lang = move || if latest.read().quotes_lesson { lesson_lang.get() } else { None };
-    view! {
-        <div class="unseen" aria-live="polite" lang=lang data-testid="live">
-            {move || phrase(latest.get().text)}
-        </div>
-    }
+    let region = move |index| {
+        let text = move || {
+            let latest = latest.get();
+            (latest.number % REGIONS == index).then(|| phrase(latest.text))
+        };
+        view! { <div aria-live="polite">{text}</div> }
+    };
+    view! { <div class="unseen" lang=lang data-testid="live">{(0..REGIONS).map(region).collect_view()}</div> }
 }
 
 /// Announces the caption and the line below it, once the user has pressed something.
@@ -87,9 +92,9 @@ fn announce_captions(player: PlayerHandle) {
     // A countdown is announced once, not every second.
     let wording = Memo::new(move |_| outlook.get().map(|text| text.replace(char::is_numeric, "")));
     Effect::new(move || {
-        wording.track();
+        let text = wording.with(|_| outlook.get_untracked()).unwrap_or_default();
         if !is_unattended(&player.model.read_untracked()) {
-            player.announcer.say(Topic::Outlook, &outlook.get_untracked().unwrap_or_default());
+            player.announcer.say(Topic::Outlook, &text);
         }
     });
 }

@@ -25,7 +25,6 @@ pub(crate) enum Topic {
     StatusTable,
     Console,
     Diagnosis,
-    ConsoleQuestion,
     Scoreboard,
     /// The text that follows what has happened on the stage.
     Lesson,
@@ -36,6 +35,8 @@ pub(crate) enum Topic {
 /// The content of the live region.
 #[derive(Clone, Default)]
 pub(crate) struct Announcement {
+    /// The number of announcements so far.
+    pub(crate) number: usize,
     pub(crate) text: String,
     /// True if it has words of a lesson, which may be in another language.
     pub(crate) quotes_lesson: bool,
@@ -72,6 +73,10 @@ impl Announcer {
         Effect::new(move || self.say(topic, &text.read()));
     }
 
+    pub(crate) fn is_pending(self, topic: Topic) -> bool {
+        self.pending.read_value().contains_key(&topic)
+    }
+
     fn flush(self) {
         let mut pending = self.pending.try_update_value(std::mem::take).unwrap_or_default();
         pending.retain(|_, text| !text.trim().is_empty());
@@ -87,7 +92,8 @@ impl Announcer {
         }
         let quotes_lesson =
             pending.keys().any(|it| matches!(it, Topic::NewStep | Topic::Lesson | Topic::Task));
-        self.latest.set(Announcement { text, quotes_lesson });
+        let number = self.latest.read_untracked().number + 1;
+        self.latest.set(Announcement { number, text, quotes_lesson });
     }
 }
 

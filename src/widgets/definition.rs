@@ -19,7 +19,7 @@ use windtunnel_view::model::lesson::WordsView;
 use windtunnel_view::panels::lesson_panel::TermMarker;
 
 use super::translation::replaced;
-use crate::browser::dom::{closest, query};
+use crate::browser::dom::{closest, query, query_all};
 use crate::browser::url_options::UrlOptions;
 
 /// The selector of the elements that have a definition.
@@ -42,11 +42,7 @@ pub(crate) fn term(id: &'static str, words: AnyView) -> AnyView {
 /// Moves the focus to the next visible term, or name in a lesson's text. As tab stops, they would stand
 /// between a question and its choices.
 pub(crate) fn focus_next_word() {
-    let Ok(found) = document().query_selector_all(".term, .word[tabindex='-1'], :focus") else {
-        return;
-    };
-    let mut words: Vec<Element> =
-        (0..found.length()).filter_map(|n| found.item(n)?.dyn_into().ok()).collect();
+    let mut words = query_all(".term, .word[tabindex='-1'], :focus");
     let focused = document().active_element();
     let next = words.iter().position(|word| Some(word) == focused.as_ref()).map_or(0, |n| n + 1);
     words.rotate_left(next);

@@ -7,7 +7,7 @@ use windtunnel_view::model::lesson::{
 };
 
 use super::CurrentLesson;
-use crate::browser::dom::query;
+use crate::browser::dom::focus_first;
 use crate::browser::focus;
 use crate::state::announcer::Topic;
 use crate::state::handle::PlayerHandle;
@@ -22,17 +22,20 @@ const YIELDS_FOCUS: &str = "body, #stage, :is(.column, .steps-bar, .step-control
 #[derive(Clone, PartialEq)]
 struct StepText {
     step: usize,
-    /// The step's number, a text for each item, and what follows them.
+    /// The step's heading, a text for each item, and what follows them.
     texts: Vec<String>,
 }
 
 impl StepText {
     fn new(view: &LessonView) -> Self {
-        let mut texts = vec![format!("Step {} of {}", view.step + 1, view.steps.len())];
+        // Orca does not always speak the heading when that takes the focus.
+        let title = view.steps.get(view.step).map_or("", |step| &step.title);
+        let mut texts = vec![format!("Step {} of {}: {title}", view.step + 1, view.steps.len())];
         texts.extend(view.items.iter().map(item_text));
+        // The verdict of a design says itself how to continue.
+        let awaits_design = matches!(view.items.last(), Some(LessonItem::Goal(goal)) if goal.is_design && !goal.reached);
         match view.next {
-            // The verdict of a design says this itself.
-            NextStep::Next if view.design.is_none() => {
+            NextStep::Next if !awaits_design => {
                 texts.push("Press Next or Page Down to continue".to_owned());
             }
             NextStep::End => texts.push(format!("Lesson completed. {}", view.takeaway)),
@@ -50,9 +53,11 @@ pub(super) fn announce_lesson(player: PlayerHandle, lesson: CurrentLesson) {
         match before.flatten() {
             _ if player.presenting.get_untracked() => {}
             Some(before) if before.step == shown.step => {
+                let is_new = player.announcer.is_pending(Topic::NewStep);
+                let topic = if is_new { Topic::NewStep } else { Topic::Lesson };
                 for (n, text) in shown.texts.iter().enumerate() {
                     if before.texts.get(n) != Some(text) {
-                        player.announcer.append(Topic::Lesson, text);
+                        player.announcer.append(topic, text);
                     }
                 }
             }
@@ -70,11 +75,8 @@ pub(super) fn announce_lesson(player: PlayerHandle, lesson: CurrentLesson) {
 
 fn focus_new_step() {
     // A host may change the step while its reader is outside the frame.
-    if document().has_focus() == Ok(true)
-        && focus::is_focused(YIELDS_FOCUS)
-        && let Some(heading) = query::<web_sys::HtmlElement>(focus::STEP_HEADING)
-    {
-        let _ = heading.focus();
+    if document().has_focus() == Ok(true) && focus::is_focused(YIELDS_FOCUS) {
+        focus_first(focus::STEP_HEADING);
     }
 }
 

@@ -50,7 +50,6 @@ pub(super) fn Text(
             scroll_page_down(&column);
         }
     };
-    let lang = player.lesson_lang();
     let heading = Memo::new(move |_| {
         let view = lesson.get()?;
         let title = view.steps.get(view.step)?.title.clone();
@@ -93,8 +92,7 @@ pub(super) fn Text(
                 <Show when=move || heading.read().is_none()>
                     <p class="quiet" role="status">"Loading the lesson…"</p>
                 </Show>
-                // A screen reader speaks the heading only if the focus moves to a new element.
-                {replaced(move || heading.get().map(|(_, title)| view! { <h2 lang=lang tabindex="-1">{title}</h2> }))}
+                <h2 lang=player.lesson_lang() tabindex="-1">{move || heading.get().map(|(_, title)| phrase(title))}</h2>
                 // Keyed, so that a new part does not replace the others and take the focus with them.
                 <For each=parts key=|part| *part children=move |(step, n)| part(player, lesson, current_part, step, n)/>
                 {replaced(move || {

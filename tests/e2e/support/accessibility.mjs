@@ -50,7 +50,10 @@ export async function obscuredTabStops(page) {
 export async function listen(page) {
   const spoken = await page.getByTestId("live").evaluateHandle((region) => {
     const texts = [];
-    new MutationObserver(() => texts.push(region.textContent)).observe(region, { childList: true });
+    new MutationObserver(() => texts.push(region.textContent)).observe(region, {
+      childList: true,
+      subtree: true,
+    });
     return texts;
   });
   return (text) => expect.poll(() => spoken.evaluate((texts) => texts.join("\n"))).toMatch(text);
