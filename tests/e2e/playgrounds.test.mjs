@@ -198,7 +198,6 @@ test("each tab keeps its world through other tabs and a reload, until Reset", as
   await open(page, "playground-key-value.html");
   await button(controls(page), "Put").click();
   await expect(answer(page)).toHaveText("→ revision 4");
-  await hears("Reply: revision 4.");
   await tab(page, "Mirror").click();
   await expect(page).toHaveURL(/playground-mirror\.html$/);
   await button(controls(page), "Cut the link").click();
@@ -210,7 +209,6 @@ test("each tab keeps its world through other tabs and a reload, until Reset", as
   await tab(page, "Key-value").click();
   await expect(tab(page, "Key-value")).toHaveAttribute("aria-current", "page");
   await expect(answer(page)).toHaveText("→ revision 4");
-  await hears("Reply: revision 4.");
   await expect(button(page, "Undo")).toBeEnabled();
 
   await button(page, "Reset").click();

@@ -33,7 +33,10 @@ impl StepText {
         let mut texts = vec![format!("Step {} of {}: {title}", view.step + 1, view.steps.len())];
         texts.extend(view.items.iter().map(item_text));
         // The verdict of a design says itself how to continue.
-        let awaits_design = matches!(view.items.last(), Some(LessonItem::Goal(goal)) if goal.is_design && !goal.reached);
+        let awaits_design = match view.items.last() {
+            Some(LessonItem::Goal(goal)) => goal.is_design && !goal.reached,
+            _ => false,
+        };
         match view.next {
             NextStep::Next if !awaits_design => {
                 texts.push("Press Next or Page Down to continue".to_owned());
