@@ -248,5 +248,5 @@ fn a_behaviour_survives_a_round_trip_through_json() {
     let text = serde_json::to_string(&input).unwrap();
     assert_eq!(serde_json::from_str::<Input>(&text).unwrap(), input);
     let publisher = Behaviour::Publisher(Box::default());
-    assert!(publisher.with_running(false).check().is_ok());
+    assert!(publisher.check().is_ok());
 }

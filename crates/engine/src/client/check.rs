@@ -2,7 +2,7 @@
 
 use crate::kernel::Span;
 use crate::nats::limits::{self, MAX_HEADERS, check_subject};
-use crate::nats::subject::{has_no_empty_token, is_valid_pattern};
+use crate::nats::subject::{has_empty_token, is_valid_pattern};
 
 use super::draft::MAX_COUNT;
 use super::object::MAX_SIZE;
@@ -155,7 +155,7 @@ fn check_message_size(bytes: u64) -> Result<(), InvalidCall> {
 fn check_publish_subject(subject: &str) -> Result<(), InvalidCall> {
     // The input was within the limits, but a template or the name of an object makes a longer subject.
     check_subject("a subject", subject).map_err(|limit| limit.to_string())?;
-    if has_no_empty_token(subject) && !subject.contains(char::is_whitespace) {
+    if !has_empty_token(subject) && !subject.contains(char::is_whitespace) {
         return Ok(());
     }
     Err(InvalidCall::with_rule(

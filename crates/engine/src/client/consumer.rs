@@ -2,7 +2,7 @@
 //! `$JS.API.CONSUMER.CREATE` that libraries make from it.
 
 use serde::{Deserialize, Serialize};
-use serde_json::{Map, Value, json};
+use serde_json::{Value, json};
 
 use crate::kernel::Span;
 use crate::nats::api::AckPolicy;
@@ -81,43 +81,32 @@ pub(crate) struct CreateRequest {
 
 impl ConsumerDraft {
     /// Returns the fields of its configuration.
-    pub(super) fn config(&self, usual_ack_policy: &str) -> Map<String, Value> {
-        let mut config = Map::new();
-        let mut set = |name: &str, value: Value| {
-            config.insert(name.to_owned(), value);
-        };
-        set(
-            "ack_policy",
-            self.ack_policy.map_or_else(|| json!(usual_ack_policy), |policy| json!(policy)),
-        );
-        set("deliver_policy", Value::from(self.deliver.policy()));
+    pub(super) fn config(&self, usual_ack_policy: &str) -> Value {
+        let mut config = json!({});
+        config["ack_policy"] = self.ack_policy.map_or(usual_ack_policy.into(), |it| json!(it));
+        config["deliver_policy"] = self.deliver.policy().into();
         if let Deliver::Sequence(seq) = self.deliver {
-            set("opt_start_seq", Value::from(seq));
+            config["opt_start_seq"] = seq.into();
         }
         match self.filters.as_slice() {
             [] => {}
-            [filter] => set("filter_subject", Value::from(filter.as_str())),
-            filters => set("filter_subjects", json!(filters)),
+            [filter] => config["filter_subject"] = filter.as_str().into(),
+            filters => config["filter_subjects"] = json!(filters),
         }
-        let spans = [
-            ("ack_wait", self.ack_wait),
-            ("inactive_threshold", self.inactive_threshold),
-            ("idle_heartbeat", self.idle_heartbeat),
+        let numbers = [
+            ("ack_wait", self.ack_wait.map(Span::as_nanos)),
+            ("inactive_threshold", self.inactive_threshold.map(Span::as_nanos)),
+            ("idle_heartbeat", self.idle_heartbeat.map(Span::as_nanos)),
+            ("max_deliver", self.max_deliver.map(u64::from)),
+            ("max_ack_pending", self.max_ack_pending.map(u64::from)),
         ];
-        for (name, span) in spans {
-            if let Some(span) = span {
-                set(name, Value::from(span.as_nanos()));
+        for (name, number) in numbers {
+            if let Some(number) = number {
+                config[name] = number.into();
             }
         }
         if !self.backoff.is_empty() {
-            set("backoff", json!(self.backoff));
-        }
-        for (name, number) in
-            [("max_deliver", self.max_deliver), ("max_ack_pending", self.max_ack_pending)]
-        {
-            if let Some(number) = number {
-                set(name, Value::from(number));
-            }
+            config["backoff"] = json!(self.backoff);
         }
         config
     }
@@ -136,9 +125,9 @@ impl ConsumerDraft {
         group: Option<&str>,
     ) -> CreateRequest {
         let mut config = self.config("explicit");
-        config.insert("deliver_subject".to_owned(), Value::from(deliver_subject));
+        config["deliver_subject"] = deliver_subject.into();
         if let Some(group) = group {
-            config.insert("deliver_group".to_owned(), Value::from(group));
+            config["deliver_group"] = group.into();
         }
         self.durable_request(stream, name, config)
     }
@@ -147,7 +136,7 @@ impl ConsumerDraft {
     /// subscriber.
     pub(crate) fn ephemeral(&self, stream: &str, deliver_subject: &str) -> CreateRequest {
         let mut config = self.config("explicit");
-        config.insert("deliver_subject".to_owned(), Value::from(deliver_subject));
+        config["deliver_subject"] = deliver_subject.into();
         Self::request(format!("$JS.API.CONSUMER.CREATE.{stream}"), stream, config)
     }
 
@@ -155,36 +144,30 @@ impl ConsumerDraft {
     /// no acknowledgements, lives in the memory of one server, and its client replaces it after a gap.
     pub(crate) fn ordered(&self, stream: &str, deliver_subject: &str) -> CreateRequest {
         let mut config = self.config("none");
-        config.insert("deliver_subject".to_owned(), Value::from(deliver_subject));
-        config.insert("max_deliver".to_owned(), Value::from(1));
-        config.insert("flow_control".to_owned(), Value::from(true));
-        config.insert("idle_heartbeat".to_owned(), Value::from(ORDERED_HEARTBEAT.as_nanos()));
-        config.insert("ack_wait".to_owned(), Value::from(ORDERED_ACK_WAIT.as_nanos()));
-        config.insert("num_replicas".to_owned(), Value::from(1));
-        config.insert("mem_storage".to_owned(), Value::from(true));
+        config["deliver_subject"] = deliver_subject.into();
+        config["max_deliver"] = 1.into();
+        config["flow_control"] = true.into();
+        config["idle_heartbeat"] = ORDERED_HEARTBEAT.as_nanos().into();
+        config["ack_wait"] = ORDERED_ACK_WAIT.as_nanos().into();
+        config["num_replicas"] = 1.into();
+        config["mem_storage"] = true.into();
         Self::request(format!("$JS.API.CONSUMER.CREATE.{stream}"), stream, config)
     }
 
     /// Returns the request that creates it as an ordered pull consumer, as nats.js and async-nats do.
     pub(crate) fn ordered_pull(&self, stream: &str, name: &str) -> CreateRequest {
         let mut config = self.config("none");
-        config.insert("name".to_owned(), Value::from(name));
-        config.insert("max_deliver".to_owned(), Value::from(1));
-        let threshold = Value::from(ORDERED_INACTIVE_THRESHOLD.as_nanos());
-        config.insert("inactive_threshold".to_owned(), threshold);
-        config.insert("num_replicas".to_owned(), Value::from(1));
-        config.insert("mem_storage".to_owned(), Value::from(true));
+        config["name"] = name.into();
+        config["max_deliver"] = 1.into();
+        config["inactive_threshold"] = ORDERED_INACTIVE_THRESHOLD.as_nanos().into();
+        config["num_replicas"] = 1.into();
+        config["mem_storage"] = true.into();
         Self::request(self.create_subject(stream, name), stream, config)
     }
 
-    fn durable_request(
-        &self,
-        stream: &str,
-        name: &str,
-        mut config: Map<String, Value>,
-    ) -> CreateRequest {
-        config.insert("name".to_owned(), Value::from(name));
-        config.insert("durable_name".to_owned(), Value::from(name));
+    fn durable_request(&self, stream: &str, name: &str, mut config: Value) -> CreateRequest {
+        config["name"] = name.into();
+        config["durable_name"] = name.into();
         Self::request(self.create_subject(stream, name), stream, config)
     }
 
@@ -197,7 +180,7 @@ impl ConsumerDraft {
         }
     }
 
-    fn request(subject: String, stream: &str, config: Map<String, Value>) -> CreateRequest {
+    fn request(subject: String, stream: &str, config: Value) -> CreateRequest {
         // Create, don't update: the second client with another configuration gets an error.
         let body = json!({ "stream_name": stream, "config": config, "action": "create" });
         CreateRequest { subject, body: body.to_string() }

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use serde_json::{Map, Value};
+use serde_json::Value;
 
 use crate::kernel::Span;
 use crate::nats::{Message, NO_RESPONDERS};
@@ -14,35 +14,9 @@ use super::{API_TIMEOUT, Call, CallOutcome};
 /// The time that a client waits for the end of a fetch after it expired on the server (nats.go: 1 s).
 const GRACE: Span = Span::secs(1);
 
-/// The body of `$JS.API.CONSUMER.MSG.NEXT`.
-pub(super) struct PullRequest<'a> {
-    pub(super) batch: u32,
-    pub(super) expires: Option<Span>,
-    pub(super) no_wait: bool,
-    pub(super) heartbeat: Option<Span>,
-    pub(super) max_bytes: Option<u64>,
-    pub(super) more: &'a Map<String, Value>,
-}
-
-impl PullRequest<'_> {
-    /// Returns the message with this request, without its reply subject.
-    pub(super) fn message(&self, stream: &str, consumer: &str) -> Message {
-        let mut body = self.more.clone();
-        body.insert("batch".to_owned(), Value::from(self.batch));
-        let mut set = |name: &str, number: Option<u64>| {
-            if let Some(number) = number {
-                body.insert(name.to_owned(), Value::from(number));
-            }
-        };
-        set("expires", self.expires.map(Span::as_nanos));
-        set("idle_heartbeat", self.heartbeat.map(Span::as_nanos));
-        set("max_bytes", self.max_bytes);
-        if self.no_wait {
-            body.insert("no_wait".to_owned(), Value::from(true));
-        }
-        let subject = format!("$JS.API.CONSUMER.MSG.NEXT.{stream}.{consumer}");
-        Message::new(subject, Value::from(body).to_string())
-    }
+/// Builds a pull request for a consumer.
+pub(super) fn pull_request(stream: &str, consumer: &str, body: &Value) -> Message {
+    Message::new(format!("$JS.API.CONSUMER.MSG.NEXT.{stream}.{consumer}"), body.to_string())
 }
 
 impl OpenOp<'_> {
@@ -64,15 +38,21 @@ impl OpenOp<'_> {
         };
         let inbox = new_inbox(self.cx);
         self.subscribe(&inbox, None);
-        let request = PullRequest {
-            batch: *batch,
-            expires: *expires,
-            no_wait: *no_wait,
-            heartbeat: *heartbeat,
-            max_bytes: *max_bytes,
-            more,
-        };
-        self.send_to_api(request.message(stream, consumer), inbox);
+        let mut body = Value::Object(more.clone());
+        for (name, number) in [
+            ("batch", Some(u64::from(*batch))),
+            ("expires", expires.map(Span::as_nanos)),
+            ("idle_heartbeat", heartbeat.map(Span::as_nanos)),
+            ("max_bytes", *max_bytes),
+        ] {
+            if let Some(number) = number {
+                body[name] = number.into();
+            }
+        }
+        if *no_wait {
+            body["no_wait"] = true.into();
+        }
+        self.send_to_api(pull_request(stream, consumer, &body), inbox);
         let limit = match expires {
             Some(expires) => Some(*expires + GRACE),
             None => no_wait.then_some(API_TIMEOUT),

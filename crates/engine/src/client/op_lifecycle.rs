@@ -10,7 +10,7 @@ use super::check::check;
 use super::consume::ConsumeState;
 use super::invalid_call::InvalidCall;
 use super::open_op::{Next, OpenOp};
-use super::operations::Composite;
+use super::operations::{Composite, Part};
 use super::transfer::{Backups, Transfer};
 use super::{API_TIMEOUT, AppEvent, Call, CallOutcome, Client, Context, Note, OpId, OpRecord};
 
@@ -133,12 +133,9 @@ impl Client {
             Call::Consume { .. } | Call::Ordered { .. } => {
                 return states.consuming.get_or_insert_default().begin(&mut op);
             }
-            Call::Answer { op: from, message, answer, wait } => {
-                let from = *from;
-                let number = *message;
+            &Call::Answer { op: from, message, ref answer, wait } => {
                 let payload = answer.payload();
-                let wait = *wait;
-                return self.begin_answer(cx, id, from, number, payload, wait);
+                return self.begin_answer(cx, id, from, message, payload, wait);
             }
             Call::Backup { .. } => return Transfer::begin_backup(&mut op),
             Call::Restore { .. } => {
@@ -150,8 +147,7 @@ impl Client {
                 op.wait_for(API_TIMEOUT);
                 return op.connection.send(op.cx, ClientOp::Ping);
             }
-            Call::Cancel { op: target } => {
-                let target = *target;
+            &Call::Cancel { op: target } => {
                 let outcome = match self.open(cx, target) {
                     Some(_) => self.cancel(cx, target),
                     None => {
@@ -325,7 +321,7 @@ impl Client {
         }
         let note = cx.note(Note::OpEnded { op, outcome: Arc::clone(&outcome) });
         if let Some(parent) = part_of {
-            self.on_step_ended(note, parent, Arc::clone(&outcome));
+            self.parts.push_back((note, Part { parent, outcome: Some(Arc::clone(&outcome)) }));
         }
         if own {
             self.events.push_back((note, AppEvent::Ended { op, outcome }));

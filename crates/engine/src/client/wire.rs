@@ -82,12 +82,6 @@ impl Wire {
         self.conn = Some(cx.dial(self.server, CLIENT_PORT));
     }
 
-    /// Closes the connection when the process ends.
-    pub fn crash(&mut self) {
-        self.closed = true;
-        self.open = false;
-    }
-
     /// Sends the bytes that waited for the connection.
     pub fn opened(&mut self, cx: &mut Context<'_>) {
         self.open = true;

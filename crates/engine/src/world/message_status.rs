@@ -7,12 +7,11 @@ use std::cell::OnceCell;
 use std::num::NonZeroU64;
 use std::sync::Arc;
 
-use crate::client::Activity;
+use crate::client::{Activity, Task};
 use crate::jetstream::consumer::{DeliveryKind, Hold, PendingView};
 use crate::jetstream::sourcing::source_id;
 use crate::jetstream::store::{StoredId, StoredMessage};
 use crate::kernel::{EventKind, ProcId};
-use crate::nats::Delivery;
 use crate::nats::api::{AckPolicy, StreamSource};
 
 use super::results::{
@@ -114,10 +113,7 @@ pub enum Holder {
 /// One delivery of a message, and who has it.
 #[derive(Debug, Clone)]
 struct HeldDelivery {
-    stream: Arc<str>,
-    consumer: Arc<str>,
-    seq: u64,
-    deliveries: u64,
+    task: Arc<Task>,
     holder: Holder,
 }
 
@@ -268,10 +264,10 @@ impl Statuses<'_> {
 
     fn holder(&self, view: &ConsumerView<'_>, wait: &PendingView) -> Option<Holder> {
         let is_same_delivery = |held: &&HeldDelivery| {
-            held.seq == wait.sseq
-                && held.deliveries == wait.deliveries
-                && held.stream == *view.stream
-                && held.consumer == *view.name
+            held.task.seq == wait.sseq
+                && held.task.deliveries == wait.deliveries
+                && held.task.stream == *view.stream
+                && held.task.consumer == *view.name
                 // Another JetStream may have a stream and a consumer with the same names.
                 && self.world.jetstream_of(held.holder.app()) == view.jetstream
         };
@@ -338,27 +334,15 @@ fn held_deliveries(world: &World) -> Vec<HeldDelivery> {
             (_, Some(running)) => (running.held_tasks(), Holder::Holding(app)),
             (_, None) => continue,
         };
-        deliveries.extend(tasks.iter().map(|task| HeldDelivery {
-            stream: Arc::clone(&task.stream),
-            consumer: Arc::clone(&task.consumer),
-            seq: task.seq,
-            deliveries: task.deliveries,
-            holder,
-        }));
+        deliveries.extend(tasks.into_iter().map(|task| HeldDelivery { task, holder }));
     }
     for (sent, _) in world.sim().in_flight().into_iter().take(MAX_SEARCHED_FRAMES) {
         if let Some(event) = world.sim().trace().get(sent)
             && let EventKind::Sent { to, frame, .. } = &event.kind
             && world.server(*to).is_none()
-            && let Some(delivery) = frame.message().and_then(Delivery::from_message)
+            && let Some(task) = frame.message().and_then(Task::from_message)
         {
-            deliveries.push(HeldDelivery {
-                stream: delivery.stream,
-                consumer: delivery.consumer,
-                seq: delivery.stream_seq,
-                deliveries: delivery.deliveries,
-                holder: Holder::Receiving(*to),
-            });
+            deliveries.push(HeldDelivery { task: Arc::new(task), holder: Holder::Receiving(*to) });
         }
     }
     deliveries

@@ -236,8 +236,12 @@ impl World {
     }
 
     /// Returns whether a process is running: neither down nor paused.
-    pub(crate) fn is_up(&self, process: ProcId) -> bool {
+    pub fn is_up(&self, process: ProcId) -> bool {
         self.sim.state(process) == Some(ProcState::Up)
+    }
+    /// Returns whether a process has crashed or stopped.
+    pub fn is_down(&self, process: ProcId) -> bool {
+        self.sim.state(process) == Some(ProcState::Down)
     }
     fn processes(&self) -> impl Iterator<Item = (ProcId, ProcState)> {
         self.sim.slots().iter().enumerate().map(|(n, slot)| (ProcId(n as u32), slot.state))

@@ -193,7 +193,7 @@ impl Process for Node {
         match self {
             Self::Server(server) => server.crash(now, loss),
             Self::Client(client) => client.crash(),
-            Self::Wire(wire) => wire.crash(),
+            Self::Wire(wire) => wire.connection_closed(),
             Self::Program(program) => program.crash(),
         }
     }

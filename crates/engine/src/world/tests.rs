@@ -14,19 +14,9 @@ fn one_order() -> World {
 }
 
 fn publish(text: &str) -> Input {
-    Input::Call {
-        client: "checkout".to_owned(),
-        call: Call::JsPublish {
-            timeout: None,
-            message: Draft {
-                subject: "orders.new".to_owned(),
-                text: text.to_owned(),
-                ..Draft::default()
-            },
-            count: 1,
-            retries: 2,
-        },
-    }
+    let message = Draft { subject: "orders.new".into(), text: text.into(), ..Draft::default() };
+    let call = Call::JsPublish { message, count: 1, retries: 2, timeout: None };
+    Input::Call { client: "checkout".to_owned(), call }
 }
 
 fn outcome(world: &World, client: &str, op: u64) -> Option<Arc<CallOutcome>> {

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use crate::jetstream::api::Endpoint;
 use crate::jetstream::stream::Stream;
 use crate::kernel::{OrderBy, ProcId, ProcState};
-use crate::nats::api::{StreamConfig, StreamInfoRequest};
+use crate::nats::api::{StreamConfig, StreamInfoRequest, StreamSource};
 use crate::server::{GroupRaft, HostedStream};
 
 use super::{ClusterId, JetStreamId, World};
@@ -87,6 +87,26 @@ impl<'a> StreamView<'a> {
     /// Returns its configuration, as the best replica has it.
     pub fn config(&self) -> Option<&'a Arc<StreamConfig>> {
         self.best().map(|replica| replica.stream.config())
+    }
+
+    /// Returns the subjects that it listens on.
+    pub fn subjects(&self) -> &'a [String] {
+        self.config().map_or(&[], |config| &config.subjects)
+    }
+
+    /// Returns its origin if it is a mirror.
+    pub fn mirror(&self) -> Option<&'a StreamSource> {
+        self.config()?.mirror.as_ref()
+    }
+
+    /// Returns its sources.
+    pub fn sources(&self) -> &'a [StreamSource] {
+        self.config().map_or(&[], |config| &config.sources)
+    }
+
+    /// Returns everything that it copies from, as a mirror or through sources.
+    pub fn origins(&self) -> impl Iterator<Item = &'a StreamSource> + use<'a> {
+        self.mirror().into_iter().chain(self.sources())
     }
 }
 

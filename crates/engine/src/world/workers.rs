@@ -25,7 +25,9 @@ const NOT_REPEATABLE: &str = "It behaved differently when it was replayed. It ma
 const MAX_ERROR_CHARS: usize = 500;
 
 /// The number of a worker, unique among those of one [`Workers`].
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(
+    Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize, Deserialize,
+)]
 pub struct WorkerId(pub u32);
 
 /// A command for the owner of the workers.
@@ -86,7 +88,7 @@ pub enum Awaited {
     Turn,
 }
 
-#[derive(Debug)]
+#[derive(Debug, Default)]
 struct Worker {
     id: WorkerId,
     language: Language,
@@ -291,17 +293,7 @@ impl Workers {
         self.terminate_where(|other| other == key);
         let id = WorkerId(self.spawned);
         self.spawned += 1;
-        let worker = Worker {
-            id,
-            language,
-            is_ready: false,
-            sent: Vec::new(),
-            replies: Vec::new(),
-            current_turn: None,
-            failure: None,
-            library_change: None,
-        };
-        self.workers.insert(key, worker);
+        self.workers.insert(key, Worker { id, language, ..Worker::default() });
         self.commands.push(WorkerCommand::Spawn { worker: id, language });
     }
 

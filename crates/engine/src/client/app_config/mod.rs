@@ -88,18 +88,6 @@ impl Behaviour {
         }
     }
 
-    /// Returns the same behaviour, switched on or off.
-    #[must_use]
-    pub fn with_running(mut self, running: bool) -> Self {
-        match &mut self {
-            Self::Publisher(publisher) => publisher.running = running,
-            Self::Worker(worker) => worker.running = running,
-            Self::Subscriber(subscriber) => subscriber.running = running,
-            Self::Kv(app) => app.running = running,
-        }
-        self
-    }
-
     /// Returns its name: one of [`Self::KINDS`].
     pub const fn kind(&self) -> &'static str {
         match self {

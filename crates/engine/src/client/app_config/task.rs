@@ -25,7 +25,7 @@ pub struct Task {
 
 impl Task {
     /// Returns the task of a message from a consumer; `None` if no consumer sent it.
-    pub(in crate::client) fn from_message(message: &Message) -> Option<Self> {
+    pub(crate) fn from_message(message: &Message) -> Option<Self> {
         let delivery = Delivery::from_message(message)?;
         Some(Self {
             stream: delivery.stream,

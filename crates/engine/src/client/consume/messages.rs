@@ -1,10 +1,10 @@
 //! The messages that a consumer delivers to an operation that receives continuously: messages in order,
 //! heartbeats, and the ends of pull requests, which are sent again.
 
-use serde_json::Map;
+use serde_json::json;
 
 use crate::client::consumer::ORDERED_HEARTBEAT;
-use crate::client::fetch::PullRequest;
+use crate::client::fetch::pull_request;
 use crate::client::open_op::{Next, OpenOp};
 use crate::client::{Call, CallOutcome, Delivery, Timer};
 use crate::kernel::Span;
@@ -133,16 +133,13 @@ impl ConsumeState {
         };
         let Some(inbox) = self.inbox.clone() else { return };
         if self.requested <= batch / 2 {
-            let request = PullRequest {
-                batch: batch - self.requested,
-                expires: Some(PULL_EXPIRES),
-                no_wait: false,
-                heartbeat: Some(PULL_HEARTBEAT),
-                max_bytes: None,
-                more: &Map::new(),
-            };
+            let body = json!({
+                "batch": batch - self.requested,
+                "expires": PULL_EXPIRES.as_nanos(),
+                "idle_heartbeat": PULL_HEARTBEAT.as_nanos(),
+            });
             self.requested = batch;
-            op.send_to_api(request.message(stream, &consumer), inbox);
+            op.send_to_api(pull_request(stream, &consumer, &body), inbox);
         }
         op.wait_for(PULL_HEARTBEAT * 2);
     }

@@ -1,7 +1,7 @@
 //! Reading a bucket or an object in order as the libraries do: with ADR-17's ordered consumer, in each
 //! library's variant.
 
-use serde_json::{Value, json};
+use serde_json::json;
 
 use crate::client::connection::{Connection, new_inbox};
 use crate::client::consumer::{CreateRequest, ORDERED_ACK_WAIT, ORDERED_HEARTBEAT};
@@ -25,27 +25,24 @@ impl ReadOptions {
         name: &str,
     ) -> CreateRequest {
         let mut config = draft.config("none");
-        let mut set = |name: &str, value: Value| {
-            config.insert(name.to_owned(), value);
-        };
-        set("ack_wait", Value::from(ORDERED_ACK_WAIT.as_nanos()));
-        set("max_deliver", Value::from(1));
-        set("replay_policy", Value::from("instant"));
-        set("flow_control", Value::from(true));
-        set("idle_heartbeat", Value::from(ORDERED_HEARTBEAT.as_nanos()));
+        config["ack_wait"] = ORDERED_ACK_WAIT.as_nanos().into();
+        config["max_deliver"] = 1.into();
+        config["replay_policy"] = "instant".into();
+        config["flow_control"] = true.into();
+        config["idle_heartbeat"] = ORDERED_HEARTBEAT.as_nanos().into();
         if self.headers_only || self.infos > 0 {
-            set("headers_only", Value::from(self.headers_only));
+            config["headers_only"] = self.headers_only.into();
         }
-        set("deliver_subject", Value::from(deliver_subject));
+        config["deliver_subject"] = deliver_subject.into();
         if let Some(threshold) = self.inactive_threshold {
-            set("inactive_threshold", Value::from(threshold.as_nanos()));
+            config["inactive_threshold"] = threshold.as_nanos().into();
         }
-        set("num_replicas", Value::from(1));
-        set("mem_storage", Value::from(true));
+        config["num_replicas"] = 1.into();
+        config["mem_storage"] = true.into();
         let subject = match self.dialect {
             Dialect::Python => format!("$JS.API.CONSUMER.CREATE.{stream}"),
             Dialect::Go => {
-                set("name", Value::from(name));
+                config["name"] = name.into();
                 draft.create_subject(stream, name)
             }
         };

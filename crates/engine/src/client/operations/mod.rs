@@ -147,9 +147,9 @@ pub(super) struct Composite {
 #[derive(Debug, Clone)]
 pub(super) struct Part {
     /// The call.
-    parent: OpId,
+    pub(super) parent: OpId,
     /// The outcome of the step; `None` to start the script.
-    outcome: Option<Arc<CallOutcome>>,
+    pub(super) outcome: Option<Arc<CallOutcome>>,
 }
 
 impl Client {
@@ -163,16 +163,6 @@ impl Client {
             record.states.composite = Some(Box::new(composite));
             self.parts.push_back((cx.cause(), Part { parent: op, outcome: None }));
         }
-    }
-
-    /// Records the end of a step.
-    pub(super) fn on_step_ended(
-        &mut self,
-        event: crate::kernel::EventId,
-        parent: OpId,
-        outcome: Arc<CallOutcome>,
-    ) {
-        self.parts.push_back((event, Part { parent, outcome: Some(outcome) }));
     }
 
     /// Runs the scripts and the app until they have handled all events.

@@ -75,6 +75,14 @@ pub(super) fn answer<T: DeserializeOwned>(reply: &Message) -> Result<T, ObjectEr
     }
 }
 
+/// Turns the error "not found" into `None`.
+pub(super) fn if_found<T>(result: Result<T, ObjectError>) -> Result<Option<T>, ObjectError> {
+    match result {
+        Err(ObjectError::NotFound) => Ok(None),
+        other => other.map(Some),
+    }
+}
+
 /// Returns the `STREAM.INFO` of a bucket.
 pub(super) fn info_of(script: &mut Script<'_>, bucket: &str) -> StepResult<Box<StreamInfo>> {
     let reply = script.api(&format!("STREAM.INFO.{}", name::stream(bucket)), String::new())?;
@@ -240,18 +248,13 @@ fn delete(op: &Op, script: &mut Script<'_>) -> StepResult<ObjectResult> {
 /// Changes the meta of an object. nats-py checks the old name instead of the new one, and so never renames.
 fn update(op: &Op, script: &mut Script<'_>) -> StepResult<ObjectResult> {
     let is_go = op.dialect == Dialect::Go;
-    let (mut info, _) = match meta(op, script, &op.name)? {
-        Ok(found) => found,
-        Err(ObjectError::NotFound) => return Err(ObjectError::UpdateDeleted.into()),
-        Err(why) => return Err(why.into()),
-    };
+    let (mut info, _) = if_found(meta(op, script, &op.name)?)?.ok_or(ObjectError::UpdateDeleted)?;
     let new_name = op.new_name();
     if new_name != op.name {
         let read_meta = if is_go { any_meta } else { meta };
-        match read_meta(op, script, if is_go { new_name } else { &op.name })? {
-            Ok((other, _)) if !other.deleted => return Err(ObjectError::AlreadyExists.into()),
-            Ok(_) | Err(ObjectError::NotFound) => {}
-            Err(why) => return Err(why.into()),
+        let other = read_meta(op, script, if is_go { new_name } else { &op.name })?;
+        if if_found(other)?.is_some_and(|(other, _)| !other.deleted) {
+            return Err(ObjectError::AlreadyExists.into());
         }
     }
     let meta = op.meta.clone().unwrap_or_default();
@@ -281,11 +284,9 @@ fn link(op: &Op, script: &mut Script<'_>) -> StepResult<ObjectResult> {
             Err(why) => return Err(why.into()),
         }
     }
-    match any_meta(op, script, &op.name)? {
-        // nats.go refuses even if the object is deleted.
-        Ok((info, _)) if info.link().is_none() => return Err(ObjectError::AlreadyExists.into()),
-        Ok(_) | Err(ObjectError::NotFound) => {}
-        Err(why) => return Err(why.into()),
+    // nats.go refuses even if the object is deleted.
+    if if_found(any_meta(op, script, &op.name)?)?.is_some_and(|(info, _)| info.link().is_none()) {
+        return Err(ObjectError::AlreadyExists.into());
     }
     let info = ObjectInfo {
         name: op.name.clone(),
@@ -302,11 +303,7 @@ fn link(op: &Op, script: &mut Script<'_>) -> StepResult<ObjectResult> {
 /// Starts a list or watch: returns whether there is any meta, and the stream that has them.
 fn find_metas(op: &Op, script: &mut Script<'_>) -> StepResult<(bool, String)> {
     let metas_pattern = name::metas(&op.bucket);
-    let has_metas = match last_message(op, script, &op.bucket, &metas_pattern)? {
-        Ok(_) => true,
-        Err(ObjectError::NotFound) => false,
-        Err(why) => return Err(why.into()),
-    };
+    let has_metas = if_found(last_message(op, script, &op.bucket, &metas_pattern)?)?.is_some();
     Ok((has_metas, stream_of(op, script, &metas_pattern)?))
 }
 

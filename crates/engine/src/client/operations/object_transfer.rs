@@ -11,7 +11,7 @@ use crate::kernel::Time;
 use crate::nats::api::PubAck;
 
 use super::object::{
-    any_meta, info_of, meta, meta_message, ordered, purge, purge_quietly, stream_of,
+    any_meta, if_found, info_of, meta, meta_message, ordered, purge, purge_quietly, stream_of,
 };
 use super::{Script, StepResult, Stop};
 
@@ -24,11 +24,7 @@ const MAX_LINKS: usize = 16;
 /// nats.go sends the meta right after the chunks. If a chunk is rejected but the meta is not, the meta stays,
 /// and the chunks of both the old and the new object are lost.
 pub(super) fn put(op: &Op, script: &mut Script<'_>) -> StepResult<ObjectResult> {
-    let old = match meta(op, script, &op.name)? {
-        Ok((info, _)) => Some(info),
-        Err(ObjectError::NotFound) => None,
-        Err(why) => return Err(why.into()),
-    };
+    let old = if_found(meta(op, script, &op.name)?)?;
     let is_go = op.dialect == Dialect::Go;
     let subject = name::chunks(&op.bucket, script.id);
     let now = script.now;
@@ -55,7 +51,7 @@ pub(super) fn put(op: &Op, script: &mut Script<'_>) -> StepResult<ObjectResult> 
         let outcome = script.ask_with(publish_meta)?;
         check_published(op, script, &subject, outcome)?;
     }
-    if let Some(old) = old {
+    if let Some((old, _)) = old {
         // The libraries ignore whether this succeeds.
         let _ = purge(op, script, &name::chunks(&op.bucket, &old.nuid))?;
     }

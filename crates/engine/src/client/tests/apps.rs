@@ -21,10 +21,15 @@ fn settings() -> Worker {
     Worker { stream: "S".to_owned(), consumer: "c".to_owned(), ..Worker::default() }
 }
 
+fn start(behaviour: Behaviour) -> Fixture {
+    let mut fixture = Fixture::new();
+    fixture.apply_behaviour(behaviour);
+    fixture
+}
+
 /// Starts a worker, and runs it until it has found its consumer and requested messages.
 fn start_worker(settings: Worker) -> Fixture {
-    let mut fixture = Fixture::new();
-    fixture.apply_behaviour(worker(settings));
+    let mut fixture = start(worker(settings));
     assert_eq!(fixture.answer_next(r#"{"config":{}}"#), "$JS.API.CONSUMER.INFO.S.c");
     assert!(fixture.sent_text()[1].starts_with("PUB $JS.API.CONSUMER.MSG.NEXT.S.c "));
     fixture
@@ -36,8 +41,7 @@ fn is_working_on(fixture: &Fixture, seq: u64) -> bool {
 
 #[test]
 fn a_publisher_waits_for_its_acknowledgement() {
-    let mut fixture = Fixture::new();
-    fixture.apply_behaviour(publisher(Publisher {
+    let mut fixture = start(publisher(Publisher {
         subject: "orders.{{Cycle us eu}}".to_owned(),
         message_ids: true,
         size: 12,
@@ -57,8 +61,7 @@ fn a_publisher_waits_for_its_acknowledgement() {
 #[test]
 fn a_publisher_retries_only_when_that_is_safe() {
     for (message_ids, text) in [(true, "{\"id\":1}"), (false, "{\"id\":2}")] {
-        let mut fixture = Fixture::new();
-        fixture.apply_behaviour(publisher(Publisher { message_ids, ..Publisher::default() }));
+        let mut fixture = start(publisher(Publisher { message_ids, ..Publisher::default() }));
         fixture.request();
         // No answer comes.
         fixture.run(Span::millis(5_100));
@@ -87,14 +90,13 @@ fn a_publisher_keeps_its_pace_and_its_limit() {
     fixture.run(Span::secs(1));
     assert_eq!(fixture.sent_text().len(), 2);
     assert_eq!(fixture.client().activity(), Some(Activity::Done));
-    fixture.apply_behaviour(publisher(settings).with_running(false));
+    fixture.apply_behaviour(publisher(Publisher { running: false, ..settings }));
     assert_eq!(fixture.client().activity(), Some(Activity::Off));
 }
 
 #[test]
 fn a_worker_creates_its_consumer_and_processes_its_messages() {
-    let mut fixture = Fixture::new();
-    fixture.apply_behaviour(worker(settings()));
+    let mut fixture = start(worker(settings()));
     fixture.answer_next(CONSUMER_NOT_FOUND);
     assert_eq!(fixture.answer_next(r#"{"config":{}}"#), "$JS.API.CONSUMER.CREATE.S.c");
     assert_eq!(
@@ -118,8 +120,7 @@ fn a_worker_creates_its_consumer_and_processes_its_messages() {
 
 #[test]
 fn a_worker_that_may_not_create_its_consumer_waits_for_it() {
-    let mut fixture = Fixture::new();
-    fixture.apply_behaviour(worker(Worker { create: None, ..settings() }));
+    let mut fixture = start(worker(Worker { create: None, ..settings() }));
     for _ in 0..3 {
         assert_eq!(fixture.answer_next(CONSUMER_NOT_FOUND), "$JS.API.CONSUMER.INFO.S.c");
         assert!(matches!(fixture.client().activity(), Some(Activity::Preparing { .. })));
@@ -239,8 +240,7 @@ fn a_worker_acknowledges_after_a_reconnect() {
 
 #[test]
 fn a_worker_of_a_queue_group_takes_what_is_pushed() {
-    let mut fixture = Fixture::new();
-    fixture.apply_behaviour(worker(Worker { mode: WorkerMode::Queue, ..settings() }));
+    let mut fixture = start(worker(Worker { mode: WorkerMode::Queue, ..settings() }));
     fixture.answer_next(r#"{"config":{"deliver_subject":"d","deliver_group":"c"}}"#);
     assert_eq!(fixture.sent_text(), ["SUB d c 1"]);
     fixture.deliver("1", 7, 1, 1);
@@ -263,7 +263,9 @@ fn a_subscriber_listens_and_changes_what_it_listens_to() {
     assert_eq!(fixture.client().app().expect("it has one").counters().received, 1);
     fixture.apply_behaviour(listen("b.>"));
     assert_eq!(fixture.sent_text(), ["UNSUB 1", "SUB b.> - 2"]);
-    fixture.apply_behaviour(listen("b.>").with_running(false));
+    let mut off = listen("b.>");
+    off.set("running", "off").unwrap();
+    fixture.apply_behaviour(off);
     assert_eq!(fixture.sent_text(), ["UNSUB 2"]);
 }
 

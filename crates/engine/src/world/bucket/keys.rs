@@ -19,8 +19,6 @@ const MARKER_REASON: &str = "Nats-Marker-Reason";
 pub struct Bucket {
     /// Its keys by name, without those that have no revision left.
     pub keys: Vec<Key>,
-    /// The number of messages in the stream whose subject is not that of a key.
-    pub other_messages: u64,
     /// The number of older messages that were not read.
     pub left_out: u64,
 }
@@ -98,11 +96,8 @@ impl Bucket {
         let mut seen = 0;
         for message in stream.store().iter_back_from(u64::MAX).take(MAX_READ_MESSAGES) {
             seen += 1;
-            match SubjectKind::parse(&message.subject) {
-                Some(SubjectKind::Key { key, .. }) => {
-                    keys.entry(key.to_owned()).or_default().push(Revision::from_message(message));
-                }
-                _ => bucket.other_messages += 1,
+            if let Some(SubjectKind::Key { key, .. }) = SubjectKind::parse(&message.subject) {
+                keys.entry(key.to_owned()).or_default().push(Revision::from_message(message));
             }
         }
         bucket.left_out = stream.store().len().saturating_sub(seen);

@@ -117,10 +117,7 @@ impl World {
 
     /// Returns the server of this name, or all servers of the cluster of this name.
     pub(super) fn find_servers(&self, name: &str) -> Result<Vec<ProcId>, InputError> {
-        let processes = match self.process(name) {
-            None => self.find_all(name)?,
-            Some(_) => vec![self.find("server", name)?],
-        };
+        let processes = self.find_all(name)?;
         let are_servers = processes.iter().all(|id| self.server(*id).is_some());
         of_kind(name, "server", are_servers.then_some(processes))
     }

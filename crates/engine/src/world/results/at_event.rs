@@ -1,6 +1,7 @@
 //! A world at the moment of an event. Code that captures a fact takes an [`AtEvent`], and a world hands those
 //! out only for its latest step. So no fact can be made of an old event and a later state.
 
+use super::traffic::message_in;
 use crate::kernel::{EventId, ProcId};
 use crate::nats::Message;
 use crate::world::{Event, EventKind, World};
@@ -55,23 +56,16 @@ impl<'a> AtEvent<'a> {
     /// Returns the answer to an open request, if the event sends one that its server does not just pass on.
     pub fn answered(self) -> Option<Answered<'a>> {
         let Self { world, event } = self;
-        let answer = message_of(event).filter(|it| it.reply.is_none())?;
+        let answer = message_in(world, event.id).filter(|it| it.reply.is_none())?;
         world.server(event.place)?;
         let trace = world.sim.trace();
         if let EventKind::Arrived { sent, .. } = trace.get(event.cause?)?.kind
-            && trace.get(sent).and_then(message_of).is_some_and(|it| it.subject == answer.subject)
+            && message_in(world, sent).is_some_and(|it| it.subject == answer.subject)
         {
             return None;
         }
         let (app, request) = world.record.as_ref()?.traffic.open_request(&answer.subject)?;
         let Decision { reason, shown_by } = request.decision(world, event.id, answer);
         Some(Answered { app, request, answer, reason, shown_by })
-    }
-}
-
-fn message_of(event: &Event) -> Option<&Message> {
-    match &event.kind {
-        EventKind::Sent { frame, .. } => frame.message(),
-        _ => None,
     }
 }

@@ -26,17 +26,6 @@ const MAX_EARLIER_FILTERS: usize = 32;
 /// The number of the latest deliveries among which an application is looked for.
 const MAX_SEARCHED_DELIVERIES: usize = 100;
 
-/// The kind of answer that ends the deliveries of a message.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum AckKind {
-    /// An ack for this message only.
-    Single,
-    /// An ack for this message and all earlier ones, with the ack policy `all`.
-    All,
-    /// A term.
-    Term,
-}
-
 /// The history of a consumer, which outlives it for a while.
 #[derive(Debug, Clone)]
 pub struct ConsumerLog {
@@ -225,12 +214,8 @@ impl ConsumerLogs {
         let (delivery, again) = match note {
             ConsumerNote::Delivered(delivery) => (delivery, None),
             ConsumerNote::Redelivered { delivery, why } => (delivery, Some(*why)),
-            ConsumerNote::Acked { seq, all } => {
-                let kind = if *all { AckKind::All } else { AckKind::Single };
-                return self.read_ack(world, event, key, *seq, kind);
-            }
-            ConsumerNote::Terminated { seq } => {
-                return self.read_ack(world, event, key, *seq, AckKind::Term);
+            ConsumerNote::Acked { seq, .. } | ConsumerNote::Terminated { seq } => {
+                return self.read_ack(world, event, key, *seq, note);
             }
             ConsumerNote::Created | ConsumerNote::Updated => {
                 return self.read_config(world, event.place, key);
@@ -331,14 +316,14 @@ impl ConsumerLogs {
         event: &Event,
         key: &ConsumerKey,
         seq: u64,
-        kind: AckKind,
+        note: &ConsumerNote,
     ) {
         let Some(log) = self.get(key) else { return };
         let sent = sent_ack(world, event.id);
         let by = sent.map(|(app, _)| app);
         // With the ack policy `all`, a server handles a term as an ack first.
-        let is_term =
-            kind == AckKind::Term || sent.is_some_and(|(_, payload)| payload.starts_with(b"+TERM"));
+        let is_term = matches!(note, ConsumerNote::Terminated { .. })
+            || sent.is_some_and(|(_, payload)| payload.starts_with(b"+TERM"));
         // The server itself terminates a message that was removed.
         if is_term && by.is_none() {
             return;
@@ -352,7 +337,7 @@ impl ConsumerLogs {
         let meant_for = if is_foreign { by.and_then(|app| world.cluster_of(app)) } else { None };
         let ack = Acknowledgement { by, is_term, for_later: None, meant_for };
         if let Some(log) = self.get_mut(key) {
-            log.add_ack(seq, kind == AckKind::All, ack, event.id);
+            log.add_ack(seq, matches!(note, ConsumerNote::Acked { all: true, .. }), ack, event.id);
         }
     }
 

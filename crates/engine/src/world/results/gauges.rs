@@ -76,18 +76,13 @@ fn lag(origin: &Replica<'_>, source: &StreamSource, after: u64) -> u64 {
 
 /// Returns the backlog of a consumer; `None` for one that serves a mirror or source, whose backlog is lag.
 fn backlog(world: &World, view: &ConsumerView<'_>) -> Option<u64> {
-    let consumer = view.best()?.consumer;
+    let best = view.best()?;
+    let consumer = best.consumer;
     if consumer.config().direct || consumer.config().sourcing {
         return None;
     }
-    Some(undelivered(world, view)? + consumer.pending().count() as u64)
-}
-
-/// Returns the number of stored messages that a consumer wants and has never delivered.
-pub(super) fn undelivered(world: &World, view: &ConsumerView<'_>) -> Option<u64> {
-    let best = view.best()?;
-    let config = best.consumer.config();
     let store = world.server(best.server)?.stream(view.stream)?.stream.store();
-    let filters: Vec<Subject> = config.filters().map(Subject::from).collect();
-    Some(store.pending_of_any(&filters, best.consumer.next_sequence()))
+    let filters: Vec<Subject> = consumer.config().filters().map(Subject::from).collect();
+    let undelivered = store.pending_of_any(&filters, consumer.next_sequence());
+    Some(undelivered + consumer.pending().count() as u64)
 }

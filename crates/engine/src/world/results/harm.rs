@@ -7,6 +7,7 @@ use std::sync::Arc;
 
 use rangemap::RangeInclusiveSet;
 
+use super::traffic::push_bounded;
 use crate::jetstream::store::StoredId;
 use crate::kernel::{ProcId, Time};
 use crate::nats::api::StreamSource;
@@ -195,10 +196,7 @@ impl HarmIndex {
 impl FinishedTasks {
     pub(super) fn add(&mut self, worker: ProcId, task: FinishedTask) {
         let tasks = Arc::make_mut(self.0.entry(worker).or_default());
-        if tasks.len() == MAX_FINISHED_TASKS {
-            tasks.pop_front();
-        }
-        tasks.push_back(task);
+        push_bounded(tasks, task, MAX_FINISHED_TASKS);
     }
 }
 

@@ -232,7 +232,7 @@ impl AllTraffic {
 }
 
 /// Returns the message that an event has sent, if it has sent one.
-fn message_in(world: &World, sent: EventId) -> Option<&Message> {
+pub(super) fn message_in(world: &World, sent: EventId) -> Option<&Message> {
     match &world.sim().trace().get(sent)?.kind {
         EventKind::Sent { frame, .. } => frame.message(),
         _ => None,
@@ -240,7 +240,7 @@ fn message_in(world: &World, sent: EventId) -> Option<&Message> {
 }
 
 /// Appends an item to a list that keeps only the latest.
-fn push_bounded<T>(list: &mut VecDeque<T>, item: T, max_len: usize) {
+pub(super) fn push_bounded<T>(list: &mut VecDeque<T>, item: T, max_len: usize) {
     if list.len() == max_len {
         list.pop_front();
     }

@@ -5,10 +5,7 @@ use crate::client::kv::{Bucket, Op, OpKind};
 use crate::client::{Behaviour, Call};
 use crate::kernel::Span;
 
-use super::{ClientSpec, Role, Scene, Topology, app, client, console_call};
-
-pub(super) const SCENE: Scene =
-    Scene { name: "config-bucket", title: "A configuration bucket", topology: config_bucket };
+use super::{ClientSpec, Role, Topology, app, client, console_call};
 
 /// Returns a bucket with three replicas, a service that watches it, and two applications that write.
 pub fn config_bucket() -> Topology {

@@ -1,13 +1,7 @@
 //! Servers without streams or applications, so that a tutorial can use any name and any subject.
 
 use super::two_regions::{HUB, hub_and_leaf};
-use super::{Role, Scene, Topology, client};
-
-pub(super) const ONE_REGION: Scene =
-    Scene { name: "empty", title: "An empty cluster", topology: empty };
-
-pub(super) const TWO_REGIONS: Scene =
-    Scene { name: "empty-regions", title: "Two empty regions", topology: empty_regions };
+use super::{Role, Topology, client};
 
 /// Returns a cluster of three servers, and a console.
 pub fn empty() -> Topology {

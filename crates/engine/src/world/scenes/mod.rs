@@ -41,16 +41,20 @@ pub struct Scene {
 
 /// All scenes; the first is the default.
 pub const ALL: &[Scene] = &[
-    one_order::SCENE,
-    work_queue::SCENE,
-    three_retentions::SCENE,
-    config_bucket::SCENE,
-    object_store::SCENE,
-    two_regions::SCENE,
-    super_cluster::SCENE,
-    whole_picture::SCENE,
-    empty::ONE_REGION,
-    empty::TWO_REGIONS,
+    Scene { name: "one-order", title: "One order, made visible", topology: one_order },
+    Scene { name: "work-queue", title: "A work queue", topology: work_queue },
+    Scene {
+        name: "three-retentions",
+        title: "Limits, interest, work queue",
+        topology: three_retentions,
+    },
+    Scene { name: "config-bucket", title: "A configuration bucket", topology: config_bucket },
+    Scene { name: "object-store", title: "An object store", topology: object_store },
+    Scene { name: "two-regions", title: "Two regions, one ocean", topology: two_regions },
+    Scene { name: "super-cluster", title: "A super-cluster", topology: super_cluster },
+    Scene { name: "whole-picture", title: "The whole picture", topology: whole_picture },
+    Scene { name: "empty", title: "An empty cluster", topology: empty },
+    Scene { name: "empty-regions", title: "Two empty regions", topology: empty_regions },
 ];
 
 /// Returns the scene of this name.

@@ -3,10 +3,7 @@
 use crate::client::object::{BucketConfig, Content, ObjectMeta, Op, OpKind};
 use crate::client::{Call, Draft};
 
-use super::{Role, Scene, Topology, client, console_call};
-
-pub(super) const SCENE: Scene =
-    Scene { name: "object-store", title: "An object store", topology: object_store };
+use super::{Role, Topology, client, console_call};
 
 /// The ID of the interrupted upload.
 const INTERRUPTED_UPLOAD: &str = "Q7xCmP0vTn2RkYw5uLd9Ze";

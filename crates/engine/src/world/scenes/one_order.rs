@@ -2,10 +2,7 @@
 
 use crate::client::Call;
 
-use super::{ClientSpec, Role, Scene, Setup, Topology, api, client};
-
-pub(super) const SCENE: Scene =
-    Scene { name: "one-order", title: "One order, made visible", topology: one_order };
+use super::{ClientSpec, Role, Setup, Topology, api, client};
 
 /// Returns a cluster of three servers, a stream with three replicas, an application that publishes and one
 /// that subscribes.

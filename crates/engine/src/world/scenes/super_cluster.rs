@@ -5,10 +5,7 @@ use serde_json::json;
 use crate::kernel::{LinkSpec, Span};
 use crate::world::{Cluster, ClusterLink};
 
-use super::{ClientSpec, Role, Scene, Topology, api, client};
-
-pub(super) const SCENE: Scene =
-    Scene { name: "super-cluster", title: "A super-cluster", topology: super_cluster };
+use super::{ClientSpec, Role, Topology, api, client};
 
 /// The regions, each with the short name of its servers, its shop and its stream.
 const REGIONS: [(&str, &str); 3] = [("us-east", "us"), ("eu-west", "eu"), ("ap-south", "ap")];

@@ -4,13 +4,7 @@ use crate::client::Behaviour;
 use crate::client::app_config::{Publisher, Worker};
 use crate::kernel::Span;
 
-use super::{Role, Scene, Topology, api, app, client, consumer_request};
-
-pub(super) const SCENE: Scene = Scene {
-    name: "three-retentions",
-    title: "Limits, interest, work queue",
-    topology: three_retentions,
-};
+use super::{Role, Topology, api, app, client, consumer_request};
 
 /// Returns one server with three streams of the three kinds of retention, a publisher for all of them, and
 /// their readers.

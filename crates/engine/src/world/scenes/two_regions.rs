@@ -5,10 +5,7 @@ use crate::client::{Behaviour, Call};
 use crate::kernel::{LinkSpec, Span};
 use crate::world::{Cluster, ClusterLink};
 
-use super::{ClientSpec, Role, Scene, Setup, Topology, api, app, client, console_call};
-
-pub(super) const SCENE: Scene =
-    Scene { name: "two-regions", title: "Two regions, one ocean", topology: two_regions };
+use super::{ClientSpec, Role, Setup, Topology, api, app, client, console_call};
 
 pub(super) const HUB: &str = "us-east";
 const LEAF: &str = "eu-west";

@@ -12,10 +12,7 @@ use crate::nats::api::{Discard, External, Retention, Storage, SubjectTransform};
 use crate::nats::go_json::is_default;
 use crate::world::{Cluster, ClusterLink};
 
-use super::{ClientSpec, Role, Scene, Setup, Topology, app, client};
-
-pub(super) const SCENE: Scene =
-    Scene { name: "whole-picture", title: "The whole picture", topology: whole_picture };
+use super::{ClientSpec, Role, Setup, Topology, app, client};
 
 /// A region: its name, its short name, and its latency to the hub.
 struct Region {

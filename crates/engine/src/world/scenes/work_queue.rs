@@ -4,10 +4,7 @@ use crate::client::Behaviour;
 use crate::client::app_config::{Publisher, Worker};
 use crate::kernel::Span;
 
-use super::{Role, Scene, Topology, api, app, client};
-
-pub(super) const SCENE: Scene =
-    Scene { name: "work-queue", title: "A work queue", topology: work_queue };
+use super::{Role, Topology, api, app, client, consumer_request};
 
 /// Returns a work queue with three replicas, a publisher, and three workers that share a pull consumer.
 pub fn work_queue() -> Topology {
@@ -33,10 +30,7 @@ pub fn work_queue() -> Topology {
             "STREAM.CREATE.TASKS",
             r#"{"name":"TASKS","subjects":["tasks.>"],"retention":"workqueue","num_replicas":3,"storage":"file"}"#,
         ),
-        api(
-            "CONSUMER.CREATE.TASKS.workers",
-            r#"{"stream_name":"TASKS","config":{"name":"workers","durable_name":"workers","ack_policy":"explicit","ack_wait":5000000000}}"#,
-        ),
+        api("CONSUMER.CREATE.TASKS.workers", &consumer_request("TASKS", "workers")),
     ];
     topology
 }

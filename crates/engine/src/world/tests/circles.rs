@@ -1,7 +1,7 @@
 //! Message loops, which the real server handles for ever. Here virtual time passes meanwhile, so that the
 //! page does not hang and the user can stop them.
 
-use super::numbers::{api, publish, run_for, send, single_server};
+use super::numbers::{api, create_consumer, publish, run_for, send, single_server};
 use super::*;
 
 /// Returns the number of messages that a stream has ever stored.
@@ -29,9 +29,7 @@ fn time_passes_while_a_message_redelivers_itself() {
     let mut world = single_server();
     api(&mut world, "STREAM.CREATE.S", r#""name":"S","subjects":["s.>"]"#);
     publish(&mut world, "s.a", "-NAK");
-    let config =
-        r#""stream_name":"S","config":{"name":"C","durable_name":"C","ack_policy":"explicit"}"#;
-    api(&mut world, "CONSUMER.CREATE.S.C", config);
+    create_consumer(&mut world, "");
     // The message is delivered to the subject on which it is acknowledged.
     let to = "$JS.ACK.S.C.1.1.1.1.0";
     let body = r#"{"batch":1000000000}"#;
@@ -58,9 +56,8 @@ fn a_pull_request_ends_if_a_leaf_link_denies_its_reply_subject() {
         deny_exports: vec!["in.>".to_owned()],
         ..ClusterLink::leaf("leaf", "hub")
     }];
-    let names: Vec<String> = topology.clusters.iter().map(|c| c.name.clone()).collect();
     let mut world = World::new(topology).unwrap();
-    for (client, cluster) in [("hub", &names[0]), ("c", &names[1])] {
+    for (client, cluster) in [("hub", "hub"), ("c", "leaf")] {
         world.try_apply_input(&Input::AddClient(ClientSpec::wire(client, cluster, None))).unwrap();
     }
     world.run_until(world.now() + Span::millis(100));
@@ -69,9 +66,7 @@ fn a_pull_request_ends_if_a_leaf_link_denies_its_reply_subject() {
     send(&mut world, "CONNECT {\"headers\":true}\r\n");
     api(&mut world, "STREAM.CREATE.S", r#""name":"S","subjects":["s.>"]"#);
     publish(&mut world, "s.a", "1");
-    let config =
-        r#""stream_name":"S","config":{"name":"C","durable_name":"C","ack_policy":"explicit"}"#;
-    api(&mut world, "CONSUMER.CREATE.S.C", config);
+    create_consumer(&mut world, "");
     run_for(&mut world, Span::secs(1));
     send(&mut world, "PUB $JS.API.CONSUMER.MSG.NEXT.S.C in.x 11\r\n{\"batch\":5}\r\n");
     run_for(&mut world, Span::secs(10));

@@ -116,46 +116,43 @@ fn exercise(world: &mut World) {
     api(world, "STREAM.PURGE.S", "");
 }
 
-/// Calls `action` with every extreme number, each in a copy of a world, and returns all failures.
-pub(super) fn try_extremes(
-    world: &World,
-    name: &str,
-    action: impl Fn(&mut World, &str),
-) -> Vec<String> {
-    let mut failures = Vec::new();
+/// Runs `action` with each extreme number on a clone of `world`, and then exercises that clone.
+pub(super) fn try_extremes(world: &World, name: &str, action: impl Fn(&mut World, &str)) {
     for number in EXTREMES {
         let done = catch_unwind(AssertUnwindSafe(|| {
             let mut world = world.clone();
             action(&mut world, number);
             exercise(&mut world);
         }));
-        if done.is_err() {
-            failures.push(format!("{name} {number}"));
-        }
+        assert!(done.is_ok(), "{name} {number}");
     }
-    failures
 }
 
+/// Creates the consumer `C` of the stream `S`. Each field in `more` follows a comma.
+pub(super) fn create_consumer(world: &mut World, more: &str) {
+    let request = format!(r#""stream_name":"S","config":{{{CONSUMER}{more}}}"#);
+    api(world, "CONSUMER.CREATE.S.C", &request);
+}
+
+/// Returns a world whose stream `S` holds five messages.
 fn world_with_stream() -> World {
     let mut world = single_server();
     api(&mut world, "STREAM.CREATE.S", STREAM);
+    for n in 0..5 {
+        publish(&mut world, "s.b", &n.to_string());
+    }
     world
 }
 
 pub(super) fn world_with_consumer() -> World {
     let mut world = world_with_stream();
-    for n in 0..5 {
-        publish(&mut world, "s.b", &n.to_string());
-    }
-    let create = format!(r#""stream_name":"S","config":{{{CONSUMER}}}"#);
-    api(&mut world, "CONSUMER.CREATE.S.C", &create);
+    create_consumer(&mut world, "");
     world
 }
 
 #[test]
 fn a_stream_can_be_configured_with_any_number() {
     let world = single_server();
-    let mut failures = Vec::new();
     for field in [
         "max_consumers",
         "max_msgs",
@@ -168,27 +165,22 @@ fn a_stream_can_be_configured_with_any_number() {
         "first_seq",
         "subject_delete_marker_ttl",
     ] {
-        failures.extend(try_extremes(&world, field, |world, number| {
+        try_extremes(&world, field, |world, number| {
             let more = r#""allow_msg_ttl":true,"allow_rollup_hdrs":true"#;
             api(world, "STREAM.CREATE.S", &format!(r#"{STREAM},{more},"{field}":{number}"#));
-        }));
+        });
     }
     for field in ["inactive_threshold", "max_ack_pending"] {
-        failures.extend(try_extremes(&world, field, |world, number| {
+        try_extremes(&world, field, |world, number| {
             let limits = format!(r#""consumer_limits":{{"{field}":{number}}}"#);
             api(world, "STREAM.CREATE.S", &format!("{STREAM},{limits}"));
-        }));
+        });
     }
-    assert_eq!(failures, [""; 0]);
 }
 
 #[test]
 fn a_consumer_can_be_configured_with_any_number() {
-    let mut world = world_with_stream();
-    for n in 0..5 {
-        publish(&mut world, "s.b", &n.to_string());
-    }
-    let mut failures = Vec::new();
+    let world = world_with_stream();
     for field in [
         "ack_wait",
         "max_deliver",
@@ -204,11 +196,9 @@ fn a_consumer_can_be_configured_with_any_number() {
         "priority_timeout",
     ] {
         for more in ["", r#","deliver_subject":"push""#] {
-            failures.extend(try_extremes(&world, field, |world, number| {
-                let config = format!(r#"{CONSUMER}{more},"{field}":{number}"#);
-                let create = format!(r#""stream_name":"S","config":{{{config}}}"#);
-                api(world, "CONSUMER.CREATE.S.C", &create);
-            }));
+            try_extremes(&world, field, |world, number| {
+                create_consumer(world, &format!(r#"{more},"{field}":{number}"#));
+            });
         }
     }
     for field in [
@@ -218,19 +208,15 @@ fn a_consumer_can_be_configured_with_any_number() {
         r#""priority_policy":"pinned_client","priority_groups":["a"],"priority_timeout":#"#,
         r#""flow_control":true,"deliver_subject":"push","idle_heartbeat":#"#,
     ] {
-        failures.extend(try_extremes(&world, field, |world, number| {
-            let config = format!("{CONSUMER},{}", field.replace('#', number));
-            let create = format!(r#""stream_name":"S","config":{{{config}}}"#);
-            api(world, "CONSUMER.CREATE.S.C", &create);
-        }));
+        try_extremes(&world, field, |world, number| {
+            create_consumer(world, &format!(",{}", field.replace('#', number)));
+        });
     }
-    assert_eq!(failures, [""; 0]);
 }
 
 #[test]
 fn an_api_request_can_have_any_number() {
     let world = world_with_consumer();
-    let mut failures = Vec::new();
     for (endpoint, body) in [
         ("CONSUMER.MSG.NEXT.S.C", r#""batch":#"#),
         ("CONSUMER.MSG.NEXT.S.C", r#""batch":9223372036854775807,"max_bytes":#"#),
@@ -262,11 +248,10 @@ fn an_api_request_can_have_any_number() {
             r#""config":{"name":"T"},"state":{"messages":#,"bytes":#,"first_seq":#,"last_seq":#}"#,
         ),
     ] {
-        failures.extend(try_extremes(&world, body, |world, number| {
+        try_extremes(&world, body, |world, number| {
             api(world, endpoint, &body.replace('#', number));
-        }));
+        });
     }
-    assert_eq!(failures, [""; 0]);
 }
 
 #[test]
@@ -275,20 +260,18 @@ fn an_acknowledgement_can_have_any_number() {
     for _ in 0..3 {
         publish(&mut world, "$JS.API.CONSUMER.MSG.NEXT.S.C", "1");
     }
-    let mut failures = Vec::new();
     for tokens in ["#.1.1.1.1", "1.#.1.1.1", "1.1.#.1.1", "1.1.1.#.#", "1.#.#.1.1"] {
         for body in ["+ACK", "-NAK", "+TERM", "+WPI", "+NXT"] {
-            failures.extend(try_extremes(&world, tokens, |world, number| {
+            try_extremes(&world, tokens, |world, number| {
                 publish(world, &format!("$JS.ACK.S.C.{}", tokens.replace('#', number)), body);
-            }));
+            });
         }
     }
     for body in ["-NAK {\"delay\":#}", "-NAK #ns", "+NXT #", "+NXT {\"batch\":#,\"expires\":#}"] {
-        failures.extend(try_extremes(&world, body, |world, number| {
+        try_extremes(&world, body, |world, number| {
             publish(world, "$JS.ACK.S.C.1.1.1.1.1", &body.replace('#', number));
-        }));
+        });
     }
-    assert_eq!(failures, [""; 0]);
 }
 
 #[test]
@@ -298,7 +281,6 @@ fn a_header_can_have_any_number() {
     api(&mut world, "STREAM.CREATE.S", &format!("{STREAM},{more}"));
     let counter = r#""name":"N","subjects":["n.>"],"allow_msg_counter":true"#;
     api(&mut world, "STREAM.CREATE.N", counter);
-    let mut failures = Vec::new();
     for header in [
         "Nats-Expected-Last-Sequence: #",
         "Nats-Expected-Last-Subject-Sequence: #",
@@ -316,38 +298,34 @@ fn a_header_can_have_any_number() {
         "Nats-Schedule: */# 1-# * * * *\r\nNats-Schedule-Target: s.t",
     ] {
         for subject in ["s.h", "n.h"] {
-            failures.extend(try_extremes(&world, header, |world, number| {
+            try_extremes(&world, header, |world, number| {
                 let header = header.replace('#', number);
                 publish_with_header(world, subject, &header, "1");
                 publish_with_header(world, subject, &header, "2");
-            }));
+            });
         }
     }
-    assert_eq!(failures, [""; 0]);
 }
 
 #[test]
 fn the_protocol_can_have_any_number() {
     let world = world_with_consumer();
-    let mut failures = Vec::new();
     for line in ["UNSUB 1 #\r\n", "PUB a #\r\n", "HPUB a # #\r\n", "HPUB a 12 #\r\n", "SUB a #\r\n"]
     {
-        failures.extend(try_extremes(&world, line, |world, number| {
+        try_extremes(&world, line, |world, number| {
             send(world, &line.replace('#', number));
-        }));
+        });
     }
-    assert_eq!(failures, [""; 0]);
 }
 
 #[test]
 fn a_cluster_agrees_on_any_number() {
     let mut world = with_servers(&["n1", "n2", "n3"]);
-    let mut failures = Vec::new();
     for field in ["num_replicas", r#"num_replicas":3,"first_seq"#, r#"num_replicas":3,"max_age"#] {
-        failures.extend(try_extremes(&world, field, |world, number| {
+        try_extremes(&world, field, |world, number| {
             api(world, "STREAM.CREATE.S", &format!(r#"{STREAM},"{field}":{number}"#));
             run_for(world, Span::secs(1));
-        }));
+        });
     }
     api(&mut world, "STREAM.CREATE.S", &format!(r#"{STREAM},"num_replicas":3"#));
     run_for(&mut world, Span::secs(2));
@@ -355,27 +333,20 @@ fn a_cluster_agrees_on_any_number() {
         publish(&mut world, "s.b", &n.to_string());
     }
     for field in ["num_replicas", r#"deliver_policy":"by_start_sequence","opt_start_seq"#] {
-        failures.extend(try_extremes(&world, field, |world, number| {
-            let config = format!(r#"{CONSUMER},"{field}":{number}"#);
-            api(
-                world,
-                "CONSUMER.CREATE.S.C",
-                &format!(r#""stream_name":"S","config":{{{config}}}"#),
-            );
+        try_extremes(&world, field, |world, number| {
+            create_consumer(world, &format!(r#","{field}":{number}"#));
             run_for(world, Span::secs(1));
-        }));
+        });
     }
     for (endpoint, body) in [
         ("STREAM.PURGE.S", r#""seq":#"#),
         ("CONSUMER.RESET.S.C", r#""seq":#"#),
         ("CONSUMER.MSG.NEXT.S.C", r#""batch":#,"max_bytes":#,"expires":#"#),
     ] {
-        failures.extend(try_extremes(&world, body, |world, number| {
-            let create = format!(r#""stream_name":"S","config":{{{CONSUMER}}}"#);
-            api(world, "CONSUMER.CREATE.S.C", &create);
+        try_extremes(&world, body, |world, number| {
+            create_consumer(world, "");
             run_for(world, Span::secs(1));
             api(world, endpoint, &body.replace('#', number));
-        }));
+        });
     }
-    assert_eq!(failures, [""; 0]);
 }

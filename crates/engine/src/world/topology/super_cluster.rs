@@ -1,7 +1,7 @@
 //! Super-clusters: clusters that are joined by gateways, and share one JetStream.
 //!
-//! Real servers learn all clusters of a super-cluster by gossip and connect to each. A topology lists all
-//! those gateways, because each has a latency of its own.
+//! nats-server learns all clusters by gossip and connects to each (`processImplicitGateway`). A topology
+//! lists all those gateways, because each has a latency of its own.
 
 use crate::kernel::{LinkSpec, OrderBy};
 

@@ -187,8 +187,7 @@ impl Runner {
         let mut leaders = Leaders::clone(&self.first_leaders);
         for stream in self.world.streams() {
             if let Some(leader) = stream.leader() {
-                let key = StreamKey { jetstream: stream.jetstream, name: Arc::clone(stream.name) };
-                leaders.entry(key).or_insert(leader);
+                leaders.entry(stream.key()).or_insert(leader);
             }
         }
         leaders

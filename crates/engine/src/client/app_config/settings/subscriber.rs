@@ -58,11 +58,8 @@ pub(super) static SUBSCRIBER: &[SettingAccess<Subscriber>] = &[
         "The stream that the app reads. It is not used with source=core.",
         |settings| settings.source.stream().unwrap_or_default().to_owned(),
         |settings, text| {
-            if text.is_empty() && matches!(settings.source, Source::Core { .. }) {
-                return Ok(());
-            }
             // Naming a stream switches to reading it.
-            if matches!(settings.source, Source::Core { .. }) {
+            if !text.is_empty() && matches!(settings.source, Source::Core { .. }) {
                 settings.source.change_kind("ordered")?;
             }
             match &mut settings.source {

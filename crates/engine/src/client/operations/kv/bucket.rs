@@ -3,7 +3,7 @@
 use serde::de::DeserializeOwned;
 use serde_json::json;
 
-use crate::client::kv::{Bucket, KvEntry, KvError, KvResult, Op, OpKind, Operation};
+use crate::client::kv::{KvEntry, KvError, KvResult, Op, OpKind, Operation};
 use crate::client::{Call, CallOutcome, Deliver, Dialect, ReadOptions};
 use crate::kernel::Span;
 use crate::nats::Message;
@@ -91,8 +91,7 @@ fn info(op: &Op, script: &mut Script<'_>) -> StepResult<StreamInfo> {
 /// Creates or changes a bucket. Before that, Go's client requests the account's info; nats-py does so only if
 /// there is a marker TTL.
 pub(super) fn create_or_edit(op: &Op, script: &mut Script<'_>) -> StepResult<KvResult> {
-    let default_config = Bucket::default();
-    let config = op.config.as_deref().unwrap_or(&default_config);
+    let config = op.config.clone().unwrap_or_default();
     if op.dialect == Dialect::Go || config.marker_ttl.is_some() {
         script.api("INFO", String::new())?;
     }

@@ -21,7 +21,7 @@ pub static CRASH: FaultKind = FaultKind {
     badge: "down",
     menu_entries: &[
         MenuEntry { on: MenuTarget::Server, label: "Kill and wipe the disk", value: LOSE_DISK },
-        MenuEntry { on: MenuTarget::Cluster, label: "Kill all servers", value: 0 },
+        MenuTarget::Cluster.entry("Kill all servers"),
     ],
     notes: &[LEADER_HELP_LINE_1, LEADER_HELP_LINE_2],
     active: active_crashes,

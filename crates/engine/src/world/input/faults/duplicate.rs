@@ -2,7 +2,7 @@
 
 use crate::kernel::OneShotFault;
 
-use super::{Example, FaultKind, LOSE_ACK, MenuEntry, MenuTarget, Target, one_shot};
+use super::{Example, FaultKind, LOSE_ACK, MenuTarget, Target, one_shot};
 
 /// An app sends its next message twice.
 pub static DUPLICATE: FaultKind = FaultKind {
@@ -10,11 +10,7 @@ pub static DUPLICATE: FaultKind = FaultKind {
     icon: LOSE_ACK.icon,
     sentence: "{} will send its next message twice",
     badge: "sends twice",
-    menu_entries: &[MenuEntry {
-        on: MenuTarget::App,
-        label: "Send its next message twice",
-        value: 0,
-    }],
+    menu_entries: &[MenuTarget::App.entry("Send its next message twice")],
     active: |kind, world| one_shot::active(kind, world, OneShotFault::Twice),
     examples: &[Example {
         command: "duplicate checkout",

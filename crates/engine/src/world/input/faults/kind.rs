@@ -140,6 +140,13 @@ pub enum MenuTarget {
     Direction,
 }
 
+impl MenuTarget {
+    /// Returns an entry of this menu that injects a fault without a value.
+    pub(super) const fn entry(self, label: &'static str) -> MenuEntry {
+        MenuEntry { on: self, label, value: Fault::NO_VALUE }
+    }
+}
+
 impl FaultKind {
     /// Returns a kind of fault without a value, which is never active.
     pub(super) const fn new(

@@ -4,7 +4,7 @@ use crate::world::input::apply::for_each_process;
 use crate::world::{Input, NodeInput};
 
 use super::target::{LEADER_HELP_LINE_1, LEADER_HELP_LINE_2};
-use super::{Example, Fault, FaultKind, MenuEntry, MenuTarget, Target};
+use super::{Example, Fault, FaultKind, MenuTarget, Target};
 
 /// A server enters lame duck mode.
 pub static LAME_DUCK: FaultKind = FaultKind {
@@ -18,7 +18,7 @@ pub static LAME_DUCK: FaultKind = FaultKind {
     sentence: "{} enters lame duck mode",
     state: "{} is in lame duck mode",
     badge: "lame duck",
-    menu_entries: &[MenuEntry { on: MenuTarget::Server, label: "Enter lame duck mode", value: 0 }],
+    menu_entries: &[MenuTarget::Server.entry("Enter lame duck mode")],
     active: |kind, world| {
         let lame = world.servers().filter(|(_, _, server)| server.is_lame_duck());
         lame.map(|(id, ..)| kind.fault(vec![world.name(id).to_owned()], Fault::NO_VALUE)).collect()

@@ -2,7 +2,7 @@
 
 use crate::kernel::OneShotFault;
 
-use super::{Example, FaultKind, MenuEntry, MenuTarget, Target, one_shot};
+use super::{Example, FaultKind, MenuTarget, Target, one_shot};
 
 /// The next acknowledgement to or from an app gets lost.
 pub static LOSE_ACK: FaultKind = FaultKind {
@@ -13,7 +13,7 @@ pub static LOSE_ACK: FaultKind = FaultKind {
     icon: "M2 4h12v8H2zM5.5 5.5l5 5M10.5 5.5l-5 5",
     sentence: "the next ack to or from {} will be dropped",
     badge: "loses an ack",
-    menu_entries: &[MenuEntry { on: MenuTarget::App, label: "Drop its next ack", value: 0 }],
+    menu_entries: &[MenuTarget::App.entry("Drop its next ack")],
     active: |kind, world| one_shot::active(kind, world, OneShotFault::Lose),
     examples: &[Example {
         command: "lose-ack checkout",

@@ -5,14 +5,14 @@ use crate::world::Input;
 use crate::world::input::apply::for_each_process;
 
 use super::target::{LEADER_HELP_LINE_1, LEADER_HELP_LINE_2};
-use super::{Example, Fault, FaultKind, MenuEntry, MenuTarget, Target};
+use super::{Example, Fault, FaultKind, MenuTarget, Target};
 
 /// A process freezes.
 pub static PAUSE: FaultKind = FaultKind {
     icon: "M5.5 3v10M10.5 3v10",
     sentence: "{} is paused",
     badge: "paused",
-    menu_entries: &[MenuEntry { on: MenuTarget::Cluster, label: "Pause all servers", value: 0 }],
+    menu_entries: &[MenuTarget::Cluster.entry("Pause all servers")],
     notes: &[LEADER_HELP_LINE_1, LEADER_HELP_LINE_2],
     active: |kind, world| {
         let paused = world.processes().filter(|(_, state)| *state == ProcState::Paused);

@@ -4,7 +4,7 @@ use crate::kernel::Loss;
 use crate::world::input::apply::for_each_process;
 
 use super::target::{LEADER_HELP_LINE_1, LEADER_HELP_LINE_2};
-use super::{Example, FaultKind, MenuEntry, MenuTarget, Target};
+use super::{Example, FaultKind, MenuTarget, Target};
 
 /// The power of a server fails.
 pub static POWER_CUT: FaultKind = FaultKind {
@@ -17,8 +17,8 @@ pub static POWER_CUT: FaultKind = FaultKind {
     icon: "M9 1.5L3.5 9H8l-1 5.5L12.5 7H8z",
     sentence: "{} loses power",
     menu_entries: &[
-        MenuEntry { on: MenuTarget::Server, label: "Cut the power", value: 0 },
-        MenuEntry { on: MenuTarget::Cluster, label: "Cut the power to all servers", value: 0 },
+        MenuTarget::Server.entry("Cut the power"),
+        MenuTarget::Cluster.entry("Cut the power to all servers"),
     ],
     examples: &[Example {
         command: "power-cut us-east/n1",

@@ -2,7 +2,7 @@
 
 use crate::jetstream::raft::ElectionBias;
 
-use super::{Example, FaultKind, MenuEntry, MenuTarget, Target, ValueKind, WIN, election};
+use super::{Example, FaultKind, MenuTarget, Target, ValueKind, WIN, election};
 
 /// The next vote is split.
 pub static SPLIT_VOTE: FaultKind = FaultKind {
@@ -13,8 +13,8 @@ pub static SPLIT_VOTE: FaultKind = FaultKind {
     icon: WIN.icon,
     sentence: "the next vote {of} will be split",
     menu_entries: &[
-        MenuEntry { on: MenuTarget::Stream, label: "Split its next vote", value: 0 },
-        MenuEntry { on: MenuTarget::Voters, label: "Split the next vote", value: 0 },
+        MenuTarget::Stream.entry("Split its next vote"),
+        MenuTarget::Voters.entry("Split the next vote"),
     ],
     active: |kind, world| {
         election::active(kind, world, ElectionBias::Together, |server| world.cluster_name(server))

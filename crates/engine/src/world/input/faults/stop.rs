@@ -4,14 +4,14 @@ use crate::world::NodeInput;
 use crate::world::input::apply::for_each_process;
 
 use super::target::{LEADER_HELP_LINE_1, LEADER_HELP_LINE_2};
-use super::{Example, FaultKind, MenuEntry, MenuTarget, Target};
+use super::{Example, FaultKind, MenuTarget, Target};
 
 /// A server is shut down in an orderly way.
 pub static STOP: FaultKind = FaultKind {
     notes: &[LEADER_HELP_LINE_1, LEADER_HELP_LINE_2],
     icon: "M4 4h8v8H4z",
     sentence: "{} is shut down",
-    menu_entries: &[MenuEntry { on: MenuTarget::Server, label: "Shut down gracefully", value: 0 }],
+    menu_entries: &[MenuTarget::Server.entry("Shut down gracefully")],
     examples: &[Example {
         command: "stop us-east/n1",
         json: r#"{"input":"stop","process":"us-east/n1"}"#,

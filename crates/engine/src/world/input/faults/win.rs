@@ -2,7 +2,7 @@
 
 use crate::jetstream::raft::ElectionBias;
 
-use super::{Example, FaultKind, MenuEntry, MenuTarget, Target, ValueKind, election};
+use super::{Example, FaultKind, MenuTarget, Target, ValueKind, election};
 
 /// A server wins the next election.
 pub static WIN: FaultKind = FaultKind {
@@ -14,11 +14,7 @@ pub static WIN: FaultKind = FaultKind {
     icon: "M3 13h10M3 10.5L2 4l3.5 3L8 3l2.5 4L14 4l-1 6.5z",
     sentence: "{} is favoured in the next election {of}",
     badge: "favoured",
-    menu_entries: &[MenuEntry {
-        on: MenuTarget::Member,
-        label: "Favour it in the next election",
-        value: 0,
-    }],
+    menu_entries: &[MenuTarget::Member.entry("Favour it in the next election")],
     limit: election::check_has_voters,
     active: |kind, world| {
         election::active(kind, world, ElectionBias::First, |server| world.name(server).to_owned())

@@ -6,6 +6,7 @@ mod plan;
 
 use std::sync::Arc;
 
+use super::apply::last_event;
 use crate::kernel::{EventId, ProcId, ProcState, Span};
 use crate::world::{ClusterId, Configure, Growth, NodeInput, World};
 
@@ -41,7 +42,7 @@ impl World {
             Arc::make_mut(&mut self.topology).clients.push(console.clone());
             self.add_client(&console);
         }
-        Ok(EventId(self.sim.trace().len().saturating_sub(1)))
+        Ok(last_event(self))
     }
 
     /// Gives a server its configuration file if that has changed. `index` is its position in its cluster.

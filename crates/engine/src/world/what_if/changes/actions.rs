@@ -4,7 +4,7 @@ use crate::client::{Answer, Call, kv, object};
 use crate::kernel::Span;
 use crate::world::Input;
 
-use super::kind::{ChangeKind, Scope, Visitor};
+use super::kind::{ChangeKind, Label, Scope, Visitor};
 use super::outline::Outline;
 use super::plan::Plan;
 use super::value::{Value, ValueType};
@@ -20,7 +20,7 @@ pub static ACTION_GAP: ChangeKind = ChangeKind {
     title: "Wait before a step",
     value_type: ValueType::Time { range: Span::millis(1)..=Span::secs(600), zero: Some(NO_WAIT) },
     ready: &[NO_WAIT, "30 s", "3 min"],
-    label: |value| format!("with {value} before that step"),
+    label: Label::Text("with {} before that step"),
     note: "",
     scope: Scope::Run { subject, visit: set_gap },
 };
@@ -31,7 +31,7 @@ pub static ACTION: ChangeKind = ChangeKind {
     title: "Step",
     value_type: ValueType::Choice(&["left out"]),
     ready: &["left out"],
-    label: |_| "without that step".to_owned(),
+    label: Label::Text("without that step"),
     note: "",
     scope: Scope::Run { subject, visit: leave_out },
 };

@@ -4,7 +4,7 @@ use crate::client::{API_TIMEOUT, Answer, Behaviour, Call};
 use crate::kernel::Span;
 use crate::world::Topology;
 
-use super::kind::{ChangeKind, Scope, Visitor};
+use super::kind::{ChangeKind, Label, Scope, Visitor};
 use super::plan::Plan;
 use super::value::{NONE, Value, ValueType};
 
@@ -14,11 +14,11 @@ pub static RETRIES: ChangeKind = ChangeKind {
     title: "Retries",
     value_type: ValueType::Count(0..=100),
     ready: &["none", "1", "5"],
-    label: |value| match value {
+    label: Label::Computed(|value| match value {
         NONE => "without retries".to_owned(),
         "1" => "with 1 retry".to_owned(),
         _ => format!("with {value} retries"),
-    },
+    }),
     note: "A retry can recover from a missing ack. Without a message ID, it can also store the message \
         twice.",
     scope: Scope::Run { subject: |_, app| app.to_owned(), visit: visit_retries },
@@ -30,7 +30,7 @@ pub static TIMEOUT: ChangeKind = ChangeKind {
     title: "Publish timeout",
     value_type: ValueType::Time { range: Span::millis(1)..=Span::secs(120), zero: None },
     ready: &["1 s", "30 s"],
-    label: |value| format!("with a timeout of {value}"),
+    label: Label::Text("with a timeout of {}"),
     note: "A long timeout tolerates longer delays but blocks the publisher for longer if no answer \
         comes. After a timeout, the message may or may not be stored.",
     scope: Scope::Run { subject: |_, _| "all publishers".to_owned(), visit: visit_timeout },
@@ -42,7 +42,7 @@ pub static PROCESSING: ChangeKind = ChangeKind {
     title: "Processing time",
     value_type: ValueType::Time { range: Span::millis(1)..=Span::secs(120), zero: None },
     ready: &["1 s", "10 s", "1 min"],
-    label: |value| format!("with {value} per task"),
+    label: Label::Text("with {} per task"),
     note: "A task that takes longer than the ack wait can be redelivered unless its worker reports \
         progress.",
     scope: Scope::Run { subject: |_, app| app.to_owned(), visit: visit_processing },
@@ -54,10 +54,7 @@ pub static IN_PROGRESS: ChangeKind = ChangeKind {
     title: "In-progress interval",
     value_type: ValueType::Time { range: Span::millis(100)..=Span::secs(120), zero: Some(NONE) },
     ready: &["2 s", "10 s", "none"],
-    label: |value| match value {
-        NONE => "without progress reports".to_owned(),
-        _ => format!("with a progress report every {value}"),
-    },
+    label: Label::OrNone("with a progress report every {}", "without progress reports"),
     note: "A progress report restarts the ack wait, so it helps only if it arrives before the wait \
         expires. A stuck worker that keeps reporting never gives its task back.",
     scope: Scope::Run { subject: |_, _| "all workers".to_owned(), visit: visit_in_progress },
@@ -69,10 +66,7 @@ pub static NAK_DELAY: ChangeKind = ChangeKind {
     title: "Nak delay",
     value_type: ValueType::Time { range: Span::millis(10)..=Span::secs(3_600), zero: Some(NONE) },
     ready: &["1 s", "10 s", "none"],
-    label: |value| match value {
-        NONE => "without a nak delay".to_owned(),
-        _ => format!("with naks delayed by {value}"),
-    },
+    label: Label::OrNone("with naks delayed by {}", "without a nak delay"),
     note: "A delay gives a failing service time to recover, but later messages can overtake the delayed \
         one.",
     scope: Scope::Run { subject: |_, _| "all naks".to_owned(), visit: visit_nak_delay },
@@ -84,7 +78,7 @@ pub static BATCH: ChangeKind = ChangeKind {
     title: "Batch size",
     value_type: ValueType::Count(1..=100),
     ready: &["1", "5"],
-    label: |value| format!("with batches of {value}"),
+    label: Label::Text("with batches of {}"),
     note: "A larger batch saves requests, but the ack wait keeps running while messages queue at the \
         worker.",
     scope: Scope::Run { subject: |_, _| "all workers".to_owned(), visit: visit_batch },
@@ -96,7 +90,7 @@ pub static FAILURE: ChangeKind = ChangeKind {
     title: "On task failure",
     value_type: ValueType::Choice(&["crash", "nak", "term"]),
     ready: &["crash", "nak", "term"],
-    label: |value| format!("with a {value} for a failed task"),
+    label: Label::Text("with a {} for a failed task"),
     note: "After a crash, the task is not redelivered until the ack wait expires. A nak requests \
         redelivery. A term drops the task for good, even if another attempt would have succeeded.",
     scope: Scope::Run { subject: |_, _| "all workers".to_owned(), visit: visit_failure },
@@ -108,7 +102,7 @@ pub static SERVER: ChangeKind = ChangeKind {
     title: "Connects to",
     value_type: ValueType::Choice(&FIRST_SERVERS),
     ready: &["n1", "n2", "n3"],
-    label: |value| format!("with the app on {value}"),
+    label: Label::Text("with the app on {}"),
     note: "Any server can fail or be cut off, so none is guaranteed to be safe.",
     scope: Scope::Run { subject: |_, app| app.to_owned(), visit: visit_server },
 };

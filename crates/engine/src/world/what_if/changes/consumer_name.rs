@@ -7,7 +7,7 @@ use crate::client::{Behaviour, Call, Draft};
 
 use super::configs::{Owner, for_each_config, recorded_configs};
 use super::field::{Target, subject};
-use super::kind::{ChangeKind, Scope, Visitor};
+use super::kind::{ChangeKind, Label, Scope, Visitor};
 use super::plan::Plan;
 use super::value::{Value, ValueType};
 
@@ -17,7 +17,7 @@ pub static CONSUMER_NAME: ChangeKind = ChangeKind {
     title: "Consumer name",
     value_type: ValueType::Choice(&["a name of its own"]),
     ready: &["a name of its own"],
-    label: |_| "with different consumer names".to_owned(),
+    label: Label::Text("with different consumer names"),
     note: "If a stream and its consumer have the same names in two domains, an ack for one consumer can \
         also reach the other.",
     scope: Scope::Run { subject, visit },

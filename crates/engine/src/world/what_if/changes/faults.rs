@@ -7,7 +7,7 @@ use crate::world::faults::{CRASH, FaultKind, LOSE_DISK, PAUSE, POWER_CUT, STOP, 
 use crate::world::what_if::roles::{Victim, is_heal};
 use crate::world::{Cluster, Fault, Input, Topology};
 
-use super::kind::{ChangeKind, Scope, Visitor};
+use super::kind::{ChangeKind, Label, Scope, Visitor};
 use super::outline::Outline;
 use super::plan::{Plan, TimedFault};
 use super::value::{Value, ValueType};
@@ -20,7 +20,7 @@ pub static FAULT: ChangeKind = ChangeKind {
     title: "Fault",
     value_type: ValueType::Choice(&["left out"]),
     ready: &["left out"],
-    label: |_| "without that fault".to_owned(),
+    label: Label::Text("without that fault"),
     note: "",
     scope: Scope::Run { subject, visit: leave_out },
 };
@@ -31,7 +31,7 @@ pub static FAULT_LENGTH: ChangeKind = ChangeKind {
     title: "Fault duration",
     value_type: LENGTH,
     ready: &["1 s", "10 s", "3 min"],
-    label: |value| format!("with the fault healed after {value}"),
+    label: Label::Text("with the fault healed after {}"),
     note: "The other actions keep their times, so the fault may now overlap different ones.",
     scope: Scope::Run { subject, visit: set_length },
 };
@@ -42,7 +42,7 @@ pub static FREEZE: ChangeKind = ChangeKind {
     title: "Freeze instead of crash",
     value_type: LENGTH,
     ready: &["1 s", "10 s", "1 min"],
-    label: |value| format!("with a freeze of {value} instead"),
+    label: Label::Text("with a freeze of {} instead"),
     note: "A frozen process keeps its memory. By the time it resumes, the others may have moved on.",
     scope: Scope::Run { subject, visit: freeze },
 };
@@ -53,7 +53,7 @@ pub static FAULT_KIND: ChangeKind = ChangeKind {
     title: "Kind of failure",
     value_type: ValueType::Choice(&["crash", "shutdown", "power cut", "disk loss"]),
     ready: &["crash", "shutdown", "power cut", "disk loss"],
-    label: |value| format!("with a {value} instead"),
+    label: Label::Text("with a {} instead"),
     note: "Data written to files survives a crash. A power cut loses unflushed data, and losing the \
         disk erases everything. Only a shutdown lets a leader hand over.",
     scope: Scope::Run { subject, visit: set_kind },
@@ -77,7 +77,7 @@ pub static FAULT_VICTIM: ChangeKind = ChangeKind {
         "two followers",
         "all servers",
     ],
-    label: |value| format!("with the fault on {value}"),
+    label: Label::Text("with the fault on {}"),
     note: "If one of three replicas loses data, the other two normally restore it. If two lose data, the \
         election decides whether acknowledged messages survive. Another run can end differently.",
     scope: Scope::Run { subject, visit: set_victim },
@@ -89,7 +89,7 @@ pub static SHARED_CRASH: ChangeKind = ChangeKind {
     title: "Also crash",
     value_type: ValueType::Choice(&["its server"]),
     ready: &["its server"],
-    label: |_| "with its server crashing too".to_owned(),
+    label: Label::Text("with its server crashing too"),
     note: "This change does not restart that server.",
     scope: Scope::Run { subject, visit: crash_server_too },
 };

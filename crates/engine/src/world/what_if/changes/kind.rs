@@ -15,12 +15,20 @@ pub struct ChangeKind {
     pub(super) value_type: ValueType,
     /// The values that the menu offers, as the user would type them.
     pub(super) ready: &'static [&'static str],
-    /// Returns the name of a run, given its value in words: "with R1".
-    pub(super) label: fn(&str) -> String,
+    pub(super) label: Label,
     /// The setting's trade-off, which one run may not show; empty if it has no cost. It must be true of every
     /// run and every value.
     pub note: &'static str,
     pub(super) scope: Scope,
+}
+
+/// The name of a changed run, such as "with R1". In a text, `{}` stands for the value.
+#[derive(Debug)]
+pub(super) enum Label {
+    Text(&'static str),
+    /// The second text is for the value `none`.
+    OrNone(&'static str, &'static str),
+    Computed(fn(&str) -> String),
 }
 
 /// The part of a run that a kind of change applies to.

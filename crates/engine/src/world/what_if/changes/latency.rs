@@ -6,7 +6,7 @@
 use crate::kernel::{LinkSpec, Span};
 use crate::world::{ClientSpec, Growth, Input, Role};
 
-use super::kind::{ChangeKind, Scope, Visitor};
+use super::kind::{ChangeKind, Label, Scope, Visitor};
 use super::outline::Outline;
 use super::plan::Plan;
 use super::regions::Regions;
@@ -18,7 +18,7 @@ pub static LATENCY: ChangeKind = ChangeKind {
     title: "Latency",
     value_type: ValueType::Time { range: Span::micros(10)..=Span::secs(10), zero: None },
     ready: &["5 ms", "50 ms", "500 ms"],
-    label: |value| format!("with a latency of {value}"),
+    label: Label::Text("with a latency of {}"),
     note: "",
     scope: Scope::Run { subject, visit },
 };

@@ -8,7 +8,7 @@ use crate::client::{Behaviour, Call};
 use crate::jetstream::stream::MSG_ID;
 use crate::world::results::APP_MSG_ID;
 
-use super::kind::{ChangeKind, Scope, Visitor};
+use super::kind::{ChangeKind, Label, Scope, Visitor};
 use super::plan::Plan;
 use super::value::ValueType;
 
@@ -18,9 +18,9 @@ pub static MESSAGE_IDS: ChangeKind = ChangeKind {
     title: "Message IDs",
     value_type: ValueType::Choice(&["off", "on"]),
     ready: &["on", "off"],
-    label: |value| {
+    label: Label::Computed(|value| {
         if value == "on" { "with message IDs" } else { "without message IDs" }.to_owned()
-    },
+    }),
     note: "With an ID, a stream recognises a retry within its duplicate window. An ID neither triggers \
         retries nor prevents redelivery.",
     scope: Scope::Run { subject: |_, _| "all publishers".to_owned(), visit },

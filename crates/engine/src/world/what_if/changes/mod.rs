@@ -29,7 +29,7 @@ use crate::world::World;
 use crate::world::results::StreamKey;
 
 use super::run::Run;
-use kind::{Scope, Visitor};
+use kind::{Label, Scope, Visitor};
 use outline::Outline;
 use value::ValueType;
 
@@ -226,7 +226,13 @@ impl Change {
 
     /// Returns the change in a few words: "with R1".
     pub fn label(&self) -> String {
-        self.row().map_or_else(String::new, |kind| (kind.label)(&kind.format(&self.value)))
+        let Some(kind) = self.row() else { return String::new() };
+        let value = kind.format(&self.value);
+        match kind.label {
+            Label::OrNone(_, text) if value == value::NONE => text.to_owned(),
+            Label::Text(text) | Label::OrNone(text, _) => text.replace("{}", &value),
+            Label::Computed(label) => label(&value),
+        }
     }
 
     /// Returns the thing that it changes, in words; empty if its label says it all.

@@ -5,8 +5,8 @@ use std::cell::OnceCell;
 use std::collections::BTreeMap;
 use std::ops::Range;
 
+use crate::world::Input;
 use crate::world::what_if::run::Run;
-use crate::world::{Input, Topology};
 
 use super::regions::Regions;
 use super::{actions, faults};
@@ -44,10 +44,6 @@ impl<'a> Outline<'a> {
             fault_labels: OnceCell::new(),
             action_labels: OnceCell::new(),
         }
-    }
-
-    pub(super) const fn topology(&self) -> &Topology {
-        &self.run.topology
     }
 
     /// Returns a fault in words, given the index of its first input as a target.

@@ -69,7 +69,7 @@ impl Plan {
     /// rejected, so no change reads them.
     pub(super) fn new(outline: &Outline<'_>) -> Self {
         Self {
-            topology: outline.topology().clone(),
+            topology: outline.run.topology.clone(),
             opening: Vec::new(),
             inputs: outline.inputs.iter().map(|it| it.cloned().into_iter().collect()).collect(),
             first_tries: BTreeMap::new(),
@@ -187,7 +187,7 @@ fn with_actions(inputs: &mut [Vec<Input>]) -> impl Iterator<Item = (usize, &mut 
 
 /// Returns [`Plan::behaviours`] as they are in the original run.
 fn resulting_behaviours(outline: &Outline<'_>) -> BTreeMap<usize, Behaviour> {
-    let apps = outline.topology().clients.iter();
+    let apps = outline.run.topology.clients.iter();
     let mut current =
         apps.filter_map(|app| Some((app.name.as_str(), app.behaviour.clone()?))).collect_map();
     let mut results = BTreeMap::new();
@@ -227,7 +227,7 @@ struct Home {
 impl Homes {
     fn new(outline: &Outline<'_>) -> Self {
         let mut homes = Self::default();
-        for spec in &outline.topology().clients {
+        for spec in &outline.run.topology.clients {
             homes.add_client(spec);
         }
         for (action, input) in outline.inputs.iter().enumerate() {

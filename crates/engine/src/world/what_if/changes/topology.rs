@@ -6,7 +6,7 @@ use crate::kernel::Span;
 
 use super::configs::{RecordedConfig, recorded_configs};
 use super::field::Target;
-use super::kind::{ChangeKind, Scope, Visitor};
+use super::kind::{ChangeKind, Label, Scope, Visitor};
 use super::plan::Plan;
 use super::value::ValueType;
 
@@ -19,7 +19,7 @@ pub static SYNC_INTERVAL: ChangeKind = ChangeKind {
         zero: Some("always"),
     },
     ready: &["always", "1 s", "2 min"],
-    label: |value| format!("with sync_interval {value}"),
+    label: Label::Text("with sync_interval {}"),
     note: "A power cut loses what a server has not flushed. Here a flush takes no time; on a real disk, \
         frequent flushes slow publishers down.",
     scope: Scope::Run { subject: |_, cluster| cluster.to_owned(), visit: visit_sync_interval },
@@ -31,7 +31,7 @@ pub static SEED: ChangeKind = ChangeKind {
     title: "Seed",
     value_type: ValueType::Count(0..=u64::MAX),
     ready: &[],
-    label: |value| format!("with seed {value}"),
+    label: Label::Text("with seed {}"),
     note: "Up to version 1.3, changing the seed also changed the timing of the faults, so the outcome \
         can differ.",
     scope: Scope::Run { subject: |_, _| String::new(), visit: visit_seed },

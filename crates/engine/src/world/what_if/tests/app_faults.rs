@@ -1,11 +1,10 @@
 //! Faults that hit an app in a repeated run.
 
-use crate::client::Behaviour;
 use crate::client::app_config::Worker;
 use crate::kernel::Span;
 use crate::world::faults::CRASH;
+use crate::world::scenes;
 use crate::world::what_if::RemarkKind;
-use crate::world::{ClientSpec, Input, Role, scenes};
 
 use super::{Recorder, change, repeat};
 
@@ -26,15 +25,9 @@ fn a_server_can_crash_with_its_app() {
 fn the_crash_of_a_busy_worker_hits_the_worker_that_is_busy_now() {
     let mut recorder = Recorder::new(scenes::one_order());
     for name in ["first", "second"] {
-        let worker = Worker {
-            stream: "ORDERS".to_owned(),
-            consumer: "shared".to_owned(),
-            processing: Span::secs(10),
-            ..Worker::default()
-        };
-        let behaviour = Some(Behaviour::Worker(Box::new(worker)));
-        let app = ClientSpec { behaviour, ..ClientSpec::new(name, "us-east", Role::Worker) };
-        recorder.apply(Input::AddClient(app)).wait(1);
+        let worker =
+            Worker { consumer: "shared".into(), processing: Span::secs(10), ..Worker::default() };
+        recorder.add_worker(name, worker);
     }
     let script = recorder.publish().publish().wait(1).apply(CRASH.at("second")).wait(1).script();
     // Without the first publish, the only task goes to the first worker.

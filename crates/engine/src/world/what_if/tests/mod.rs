@@ -55,6 +55,13 @@ impl Recorder {
         self.call("checkout", Call::JsPublish { message, count: 1, retries: 0, timeout: None })
     }
 
+    fn add_worker(&mut self, name: &str, settings: Worker) -> &mut Self {
+        let worker = Worker { stream: "ORDERS".to_owned(), ..settings };
+        let behaviour = Some(Behaviour::Worker(Box::new(worker)));
+        let app = ClientSpec { behaviour, ..ClientSpec::new(name, "us-east", Role::Worker) };
+        self.apply(Input::AddClient(app)).wait(1)
+    }
+
     fn wait(&mut self, seconds: u64) -> &mut Self {
         self.world.run_until(self.world.now() + Span::secs(seconds));
         self
@@ -184,17 +191,8 @@ fn a_call_waits_for_the_answer_to_the_one_before() {
     let script = recorder.api("STREAM.INFO.NEWS", "").publish().script();
     let slow = repeat(&script, &change("latency", "us-east us-east", Span::millis(200).0));
     assert_eq!(slow.remarks, []);
-    assert_eq!(
-        slow.world
-            .stream(ClusterId(0), "ORDERS")
-            .unwrap()
-            .best()
-            .unwrap()
-            .stream
-            .store()
-            .last_seq(),
-        1
-    );
+    let orders = slow.world.stream(ClusterId(0), "ORDERS").unwrap();
+    assert_eq!(orders.best().unwrap().stream.store().last_seq(), 1);
     assert!(
         slow.world.now() > script.world.now() + Span::secs(1)
             && script.duration < Span::millis(500)
@@ -216,10 +214,7 @@ fn under_steady_load_a_fault_keeps_its_time() {
 fn a_setting_changes_wherever_it_comes_from() {
     let mut recorder = Recorder::new(scenes::one_order());
     let bucket = Call::Kv(Box::new(kv::Op::new(kv::OpKind::Add, "locks")));
-    let worker = Worker { stream: "ORDERS".to_owned(), ..Worker::default() };
-    let behaviour = Some(Behaviour::Worker(Box::new(worker)));
-    let app = ClientSpec { behaviour, ..ClientSpec::new("worker", "us-east", Role::Worker) };
-    recorder.call("cli", bucket).apply(Input::AddClient(app)).wait(1);
+    recorder.call("cli", bucket).add_worker("worker", Worker::default());
     let scale = r#"{"name":"ORDERS","subjects":["orders.>"],"num_replicas":1,"storage":"file"}"#;
     let script = recorder.api("STREAM.UPDATE.ORDERS", scale).wait(5).script();
     let config = |repeated: &Repeated, name| {

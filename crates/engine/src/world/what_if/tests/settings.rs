@@ -14,18 +14,12 @@ fn run_with_everything(fields: serde_json::Value) -> Arc<Script> {
     config["durable_name"] = "reader".into();
     config["filter_subject"] = "news.eu".into();
     let request = serde_json::json!({ "stream_name": "NEWS", "config": config });
-    let worker = Worker { stream: "ORDERS".to_owned(), ..Worker::default() };
-    let behaviour = Some(Behaviour::Worker(Box::new(worker)));
     Recorder::new(scenes::one_order())
         .api("STREAM.CREATE.NEWS", NEWS)
         .api("CONSUMER.CREATE.NEWS.reader.news.eu", &request.to_string())
         .call("cli", Call::Kv(Box::new(kv::Op::new(kv::OpKind::Add, "locks"))))
         .call("cli", Call::Object(Box::new(object::Op::new(object::OpKind::Add, "files"))))
-        .apply(Input::AddClient(ClientSpec {
-            behaviour,
-            ..ClientSpec::new("worker", "us-east", Role::Worker)
-        }))
-        .wait(1)
+        .add_worker("worker", Worker::default())
         .script()
 }
 
