@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use windtunnel_engine::jetstream::consumer::{
-    Admission, AdmissionContext, Consumer, ConsumerContext, Output, admit,
+    AdmissionContext, Consumer, ConsumerContext, Output, admit,
 };
 use windtunnel_engine::jetstream::store::{MessageStore, StoredMessage, Ttl};
 use windtunnel_engine::kernel::{Rng, Time};
@@ -34,8 +34,7 @@ pub(crate) fn consuming(messages: u64) -> PullBench {
         is_bound: false,
         max_consumers: -1,
     };
-    let admitted = admit(request, context).expect("a consumer that can be");
-    let (Admission::Create(config) | Admission::Update(config)) = admitted;
+    let config = admit(request, context).expect("a consumer that can be");
     let consumer = Consumer::new("S".into(), "C".into(), Arc::new(config), Time::ZERO);
     let mut store = MessageStore::new(Storage::File, 0);
     let subject: Subject = "s.a".into();

@@ -14,6 +14,7 @@ const MAX_CHUNK_LEN: usize = 128;
 const MERGE_BELOW_LEN: usize = MAX_CHUNK_LEN / 8;
 
 /// An ordered map whose clones share unchanged chunks.
+#[derive(Clone)]
 pub(crate) struct CowMap<K, V> {
     chunks: Arc<Vec<Chunk<K, V>>>,
     len: usize,
@@ -21,22 +22,11 @@ pub(crate) struct CowMap<K, V> {
 
 /// A sorted run of entries, never empty. The first key and the length are outside the shared part so that
 /// searching and counting need not read it.
+#[derive(Clone)]
 struct Chunk<K, V> {
     first: K,
     len: usize,
     entries: Arc<Vec<(K, V)>>,
-}
-
-impl<K, V> Clone for CowMap<K, V> {
-    fn clone(&self) -> Self {
-        Self { chunks: Arc::clone(&self.chunks), len: self.len }
-    }
-}
-
-impl<K: Clone, V> Clone for Chunk<K, V> {
-    fn clone(&self) -> Self {
-        Self { first: self.first.clone(), len: self.len, entries: Arc::clone(&self.entries) }
-    }
 }
 
 impl<K, V> Default for CowMap<K, V> {
@@ -251,17 +241,14 @@ impl<K: Ord + Clone, V: Clone> CowMap<K, V> {
     }
 }
 
-impl<K: Clone, V> Chunk<K, V> {
+impl<K: Ord + Clone, V> Chunk<K, V> {
     fn new(entries: Vec<(K, V)>) -> Self {
         let first = entries[0].0.clone();
         Self { first, len: entries.len(), entries: Arc::new(entries) }
     }
 
     /// Updates `first` and `len` after a change of the entries.
-    fn refresh(&mut self)
-    where
-        K: Ord,
-    {
+    fn refresh(&mut self) {
         self.len = self.entries.len();
         if let Some((key, _)) = self.entries.first().filter(|(key, _)| *key != self.first) {
             self.first = key.clone();
@@ -271,17 +258,11 @@ impl<K: Clone, V> Chunk<K, V> {
 
 /// Appends the chunk at `index` to the previous one, unless that would be more than half full.
 fn merge_into_previous<K: Ord + Clone, V: Clone>(chunks: &mut Vec<Chunk<K, V>>, index: usize) {
-    let small_len = chunks.get(index).map_or(0, |chunk| chunk.len);
-    let Some(previous) = index.checked_sub(1).and_then(|previous| chunks.get_mut(previous)) else {
-        return;
-    };
-    if previous.len + small_len > MAX_CHUNK_LEN / 2 {
-        return;
-    }
-    let entries = Arc::clone(&chunks.remove(index).entries);
-    if let Some(previous) = chunks.get_mut(index - 1) {
-        Arc::make_mut(&mut previous.entries).extend(entries.iter().cloned());
+    let Some([.., previous, small]) = chunks.get_mut(..=index) else { return };
+    if previous.len + small.len <= MAX_CHUNK_LEN / 2 {
+        Arc::make_mut(&mut previous.entries).extend(small.entries.iter().cloned());
         previous.refresh();
+        chunks.remove(index);
     }
 }
 

@@ -79,17 +79,12 @@ impl Server {
                 let was_leader = self.streams.leads(stream, None);
                 self.remove_stream(cx, stream, ReplicaRemoval::Deleted);
                 if was_leader {
-                    self.execute(
-                        cx,
-                        vec![Effect::AdviseStream(Arc::clone(stream), StreamAdvisory::Deleted)],
-                    );
+                    let deleted = Effect::AdviseStream(Arc::clone(stream), StreamAdvisory::Deleted);
+                    self.execute(cx, vec![deleted]);
                 }
                 if answers_deletion {
-                    self.respond(
-                        cx,
-                        requester,
-                        answer(Endpoint::StreamDelete(stream), SuccessResponse::DONE),
-                    );
+                    let answer = answer(Endpoint::StreamDelete(stream), SuccessResponse::DONE);
+                    self.respond(cx, requester, answer);
                 }
             }
             command => self.update_consumers(cx, command, changed, answers_deletion),
@@ -146,11 +141,8 @@ impl Server {
                 }
             }
             MetaCommand::DeleteConsumer { stream, consumer, requester } => {
-                self.remove_consumer(
-                    cx,
-                    &ConsumerId::new(stream, consumer),
-                    ReplicaRemoval::Deleted,
-                );
+                let id = ConsumerId::new(stream, consumer);
+                self.remove_consumer(cx, &id, ReplicaRemoval::Deleted);
                 self.with_led_stream(cx, stream, |led, cx, cluster, effects| {
                     led.sweep_unwanted(cx, cluster, 0, effects);
                 });

@@ -27,8 +27,8 @@ pub struct ServerConfig {
     pub gateways: Vec<GatewayRemote>,
     /// The tags of those servers of the cluster and super-cluster that have any.
     pub tags: BTreeMap<ProcId, Vec<String>>,
-    /// The JetStream settings of those servers, if they have any. Real servers report their storage limits to
-    /// each other.
+    /// The JetStream settings of those servers, if they have any. Servers report their storage limits to each
+    /// other (nats-server's `remoteServerUpdate`).
     pub jetstreams: BTreeMap<ProcId, JetStreamSettings>,
     /// For each stream in the [`ServerSettings::leads_first`] of one of those servers, that server.
     pub first_leaders: BTreeMap<String, ProcId>,
@@ -60,7 +60,8 @@ pub struct GatewayRemote {
     pub cluster: Arc<str>,
     /// Its servers, with their names.
     pub servers: Vec<(ProcId, Arc<str>)>,
-    /// The other clusters as seen from there, nearest first. A real server sends them with each API request.
+    /// The other clusters as seen from there, nearest first. nats-server's `addServerAndClusterInfo` adds
+    /// them to each API request.
     pub nearest: Vec<Arc<str>>,
 }
 

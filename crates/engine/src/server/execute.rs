@@ -134,7 +134,9 @@ impl Server {
             Effect::Group(group, call) => self.with_group(cx, &group, call),
             Effect::ProposeStream(stream, command) => self.propose_stream(cx, &stream, command),
             Effect::NotifyConsumers(stream, event) => {
-                self.with_consumers_led(cx, &stream, |consumer, cx| event.notify(consumer, cx));
+                self.with_consumers_led(cx, &stream, |consumer, cx| {
+                    consumer.store_changed(cx, &event)
+                });
             }
             Effect::Outputs(consumer, outputs) => {
                 self.execute_consumer_outputs(cx, &consumer, outputs)

@@ -45,15 +45,6 @@ struct Request {
     by: Option<ConnId>,
 }
 
-/// An error answer that is yet to be sent. It is delayed if the request is about something offline.
-#[derive(Debug, Clone)]
-struct PendingRefusal {
-    requester: Requester,
-    /// The subject of the request.
-    subject: Subject,
-    error: ApiError,
-}
-
 /// The front end of a server's API.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Front {
@@ -69,7 +60,7 @@ pub(super) struct Front {
     /// The counter from which reply subjects and the ids of gathers are made.
     next_reply: u64,
     /// Error answers that are delayed so that a server that knows better can answer first.
-    refusals: VecDeque<PendingRefusal>,
+    refusals: VecDeque<(Requester, Answer)>,
 }
 
 impl Front {
@@ -81,8 +72,8 @@ impl Front {
             Timer::Transfer(key) => self.transfers.time_out(server, &key),
             // `Timer::RefuseOffline`: sends the oldest delayed error answer.
             _ => {
-                if let Some(oldest) = self.refusals.pop_front() {
-                    self.refuse_now(server, oldest);
+                if let Some((requester, answer)) = self.refusals.pop_front() {
+                    self.respond(server, &requester, answer);
                 }
             }
         }
@@ -292,8 +283,14 @@ impl Front {
         };
         let result = action
             .and_then(|action| self.handle_action(server, action, endpoint, body, &requester));
-        if let Err(error) = result {
-            self.refuse(server, &request.subject, requester, error);
+        let Err(error) = result else { return };
+        let offline_codes =
+            [ApiError::STREAM_OFFLINE.err_code, ApiError::CONSUMER_OFFLINE.err_code];
+        if offline_codes.contains(&error.err_code) {
+            self.refusals.push_back((requester, refusal(endpoint, error)));
+            server.cx.set_timer(REFUSE_AFTER, Timer::RefuseOffline);
+        } else {
+            self.respond(server, &requester, refusal(endpoint, error));
         }
     }
 
@@ -408,33 +405,6 @@ impl Front {
                 self.respond_raw(server, &requester, text);
             }
         }
-    }
-
-    /// Answers a request with an error, after a delay if something is offline.
-    fn refuse(
-        &mut self,
-        server: &mut ServerParts<'_>,
-        subject: &Subject,
-        requester: Requester,
-        error: ApiError,
-    ) {
-        let offline_codes =
-            [ApiError::STREAM_OFFLINE.err_code, ApiError::CONSUMER_OFFLINE.err_code];
-        let refusal = PendingRefusal { requester, subject: Arc::clone(subject), error };
-        if !offline_codes.contains(&refusal.error.err_code) {
-            return self.refuse_now(server, refusal);
-        }
-        self.refusals.push_back(refusal);
-        server.cx.set_timer(REFUSE_AFTER, Timer::RefuseOffline);
-    }
-
-    fn refuse_now(
-        &mut self,
-        server: &mut ServerParts<'_>,
-        PendingRefusal { requester, subject, error }: PendingRefusal,
-    ) {
-        let Some(endpoint) = Endpoint::parse(&subject) else { return };
-        self.respond(server, &requester, refusal(endpoint, error));
     }
 }
 

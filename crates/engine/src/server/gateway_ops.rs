@@ -22,12 +22,8 @@ impl Server {
                 let reply_to = reply_to.as_ref();
                 self.expect_reply(cx, &message, reply_to);
                 let to = to.as_ref().unwrap_or(&message.subject);
-                self.route(
-                    cx,
-                    to,
-                    &message,
-                    Origin::Gateway { conn, from, queues, plain, reply_to },
-                );
+                let origin = Origin::Gateway { conn, from, queues, plain, reply_to };
+                self.route(cx, to, &message, origin);
             }
             GatewayOp::Relayed(relayed) => {
                 let routes = &self.cluster.router.routes;

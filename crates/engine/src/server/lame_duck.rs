@@ -78,7 +78,7 @@ impl Server {
             cx.set_timer(Span::ZERO, Timer::Exit);
             return;
         }
-        self.cluster.router.clients.announce_lame_duck(cx);
+        self.cluster.router.clients.announce(cx, true);
         let settings = &self.cluster.config.settings;
         let grace = settings.lame_duck_grace_period;
         let closing = settings.lame_duck_duration.0.saturating_sub(grace.0);

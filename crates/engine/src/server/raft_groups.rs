@@ -231,11 +231,8 @@ impl Server {
             }
             GroupEntry::Consumer(command) => {
                 if let Some(Asset { stream, consumer: Some(consumer) }) = owner() {
-                    self.call_consumer(
-                        cx,
-                        &ConsumerId { stream, name: consumer },
-                        |consumer, cx| consumer.apply(cx, command),
-                    );
+                    let id = ConsumerId { stream, name: consumer };
+                    self.call_consumer(cx, &id, |consumer, cx| consumer.apply(cx, command));
                 }
             }
         }

@@ -183,17 +183,20 @@ impl Member {
         arm(cx, &mut self.timer, now, due, || Timer::Raft(Arc::clone(group)));
     }
 
-    /// Returns the first member of a new group, for a stream or consumer that had none.
-    pub(super) fn bootstrap(
+    /// Creates a member of a new group whose log begins after `state`: that of a backup, or of a replica
+    /// that had no group.
+    pub(super) fn with_state(
         cx: &mut Context<'_>,
         me: ProcId,
         group: &str,
+        peers: &[ProcId],
+        preferred: bool,
         state: GroupState,
     ) -> Self {
-        let timing = Timing::default();
-        let config = Config { id: me.0, peers: vec![me.0], preferred: true, timing };
-        let rng = cx.rng().fork(group);
-        Self::new(Raft::with_state(config, rng, cx.now(), state))
+        let joins = false;
+        let mut member = Self::for_group(cx, me, group, peers, joins, preferred);
+        member.raft.begin_after(state);
+        member
     }
 }
 
@@ -206,7 +209,7 @@ mod tests {
     fn a_founder_leads_its_group_once_its_first_entry_is_on_disk() {
         let (mut cx, group): (_, Arc<str>) = (TestHost::new(), "group".into());
         let state = GroupState::Meta(MetaState::default());
-        let mut member = Member::bootstrap(&mut cx, ProcId(0), &group, state);
+        let mut member = Member::with_state(&mut cx, ProcId(0), &group, &[ProcId(0)], true, state);
         member.arm(&mut cx, &group);
         member.arm(&mut cx, &group);
         assert_eq!(cx.timers.len(), 1);

@@ -89,7 +89,7 @@ impl Server {
             router.routes.dial(cx, *peer);
         }
         if config.members != before.members {
-            router.clients.announce_servers(cx);
+            router.clients.announce(cx, false);
         }
         for remote in before.leafs.len()..config.leafs.len() {
             router.dial_hub(cx, remote);
@@ -121,8 +121,8 @@ impl Server {
         self.pending.is_restarting = false;
         let Some(file) = self.pending.file.take() else { return };
         if file.is_clustered() && !self.cluster.config.is_clustered() {
-            // A lone server that joins a cluster loses its streams. A real server keeps their files for
-            // another 30 s, but serves them no more.
+            // A lone server that joins a cluster loses its streams. nats-server keeps their files for another
+            // 30 s (`checkForOrphans`), but serves them no more.
             for stream in self.streams.keys() {
                 cx.note(Note::Orphaned { stream: Arc::clone(stream) });
             }

@@ -15,7 +15,7 @@ use super::cluster::{Asset, ReconcileAction};
 use super::hosted::{ConsumerId, Effect, Effects, ReplicaRemoval};
 use super::meta::{Assignment, Requester};
 use super::raft_member::GroupCall;
-use super::{ConsumerNote, Context, HostedConsumer, Note, Server};
+use super::{ConsumerNote, Context, HostedConsumer, HostedStream, Note, Server};
 
 impl Server {
     /// Makes the replica of a stream or consumer agree with its assignment: creates, changes or removes it.
@@ -196,9 +196,7 @@ impl Server {
         }
         self.offer_direct(cx, name);
         // Messages that the new configuration lets expire are gone before anybody hears of the change.
-        self.with_stream(cx, name, |stream, cx, cluster, effects| {
-            stream.expire_at_once(cx, cluster, effects);
-        });
+        self.with_stream(cx, name, HostedStream::expire_at_once);
     }
 
     /// Applies a configuration to the replica of a consumer, if it differs from the current one.

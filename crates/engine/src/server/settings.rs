@@ -80,8 +80,8 @@ impl Default for ServerSettings {
 }
 
 impl Default for JetStreamSettings {
-    /// A real server uses three quarters of the memory and of the free disk it finds; a simulated one has 8
-    /// GiB and 1 TiB.
+    /// nats-server's `dynJetStreamConfig` uses three quarters of the memory and of the free disk it finds; a
+    /// simulated server has 8 GiB and 1 TiB.
     fn default() -> Self {
         Self {
             max_memory: 1 << 33,

@@ -88,6 +88,13 @@ pub(super) fn arm(
     *current = Some((due, cx.set_timer(due.since(now), timer())));
 }
 
+/// Cancels a timer, if it is set.
+pub(super) fn disarm(cx: &mut Context<'_>, timer: &mut DeadlineTimer) {
+    if let Some((_, id)) = timer.take() {
+        cx.cancel_timer(id);
+    }
+}
+
 impl Fold for Timer {
     fn fold(&self, digest: &mut Digest) {
         digest.variant(self);

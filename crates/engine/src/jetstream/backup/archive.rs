@@ -54,8 +54,7 @@ fn write_uvarint(out: &mut Vec<u8>, mut number: u64) {
 pub(super) fn uvarint(rest: &mut &[u8]) -> Option<u64> {
     let mut number = 0;
     for shift in (0..64).step_by(7) {
-        let (byte, after) = rest.split_first()?;
-        *rest = after;
+        let byte = rest.split_off_first()?;
         let digit = u64::from(byte & 0x7f);
         if digit << shift >> shift != digit {
             return None;
@@ -78,7 +77,8 @@ impl<'a> Reader<'a> {
     pub(super) fn new(archive: &'a [u8]) -> Result<Self> {
         match archive.split_at_checked(MAGIC.len()) {
             Some((magic, rest)) if magic == MAGIC => Ok(Self { rest }),
-            // The real server tries to read it as a tar file, the older format, and fails with this text.
+            // nats-server's `processStreamRestore` tries to read it as a tar file, the older format, and
+            // fails with this text.
             _ => Err(BackupError("EOF".to_owned())),
         }
     }
@@ -109,8 +109,6 @@ impl<'a> Reader<'a> {
     }
 
     fn take(&mut self, length: u64) -> Option<&'a [u8]> {
-        let (part, rest) = self.rest.split_at_checked(usize::try_from(length).ok()?)?;
-        self.rest = rest;
-        Some(part)
+        self.rest.split_off(..usize::try_from(length).ok()?)
     }
 }

@@ -1,10 +1,10 @@
 //! A stream as a file: what `STREAM.SNAPSHOT` sends and `STREAM.RESTORE` takes back.
 //!
-//! Since 2.15 the real server writes no copy of its files any more, but an archive of its own (NATS's ADR
-//! "JetStream Stream Backup and Restore V2"): first the state of the stream, then its consumers, then its
-//! messages in order, and an end marker. The archive is wrapped in the s2 format ([`s2`]). The archive has
-//! neither the configuration of the stream nor the time of its creation: the request that restores it brings
-//! the configuration. The older form, a tar of files, is not read here.
+//! Since 2.15 nats-server's `streamSnapshotV2` writes no copy of its files any more, but an archive of its
+//! own (NATS's ADR "JetStream Stream Backup and Restore V2"): first the state of the stream, then its
+//! consumers, then its messages in order, and an end marker. The archive is wrapped in the s2 format
+//! ([`s2`]). The archive has neither the configuration of the stream nor the time of its creation: the
+//! request that restores it brings the configuration. The older form, a tar of files, is not read here.
 
 mod archive;
 pub mod s2;

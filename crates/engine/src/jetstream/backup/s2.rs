@@ -102,8 +102,7 @@ fn unpack_block(block: &[u8], out: &mut Vec<u8>) -> Result<(), S2Error> {
     let begin = out.len();
     let end = begin + size;
     let mut distance = 0;
-    while let Some((tag, after)) = rest.split_first() {
-        rest = after;
+    while let Some(tag) = rest.split_off_first() {
         let tag_high_bits = usize::from(tag >> 2);
         // The two low bits of a tag say which kind of element follows.
         let length = match tag & 3 {
@@ -113,9 +112,7 @@ fn unpack_block(block: &[u8], out: &mut Vec<u8>) -> Result<(), S2Error> {
                     60..=63 => read_number(&mut rest, tag_high_bits - 59)?.saturating_add(1),
                     short => short + 1,
                 };
-                let (literal, after) = rest.split_at_checked(length).ok_or(S2Error::Corrupt)?;
-                out.extend_from_slice(literal);
-                rest = after;
+                out.extend_from_slice(rest.split_off(..length).ok_or(S2Error::Corrupt)?);
                 if out.len() > end {
                     return Err(S2Error::Corrupt);
                 }
@@ -161,8 +158,7 @@ fn unpack_block(block: &[u8], out: &mut Vec<u8>) -> Result<(), S2Error> {
 
 /// Reads a little-endian number of this many bytes.
 fn read_number(rest: &mut &[u8], bytes: usize) -> Result<usize, S2Error> {
-    let (digits, after) = rest.split_at_checked(bytes).ok_or(S2Error::Corrupt)?;
-    *rest = after;
+    let digits = rest.split_off(..bytes).ok_or(S2Error::Corrupt)?;
     Ok(digits.iter().rev().fold(0, |number, digit| number << 8 | usize::from(*digit)))
 }
 

@@ -75,11 +75,6 @@ mod tests {
         let ack = AckSubject { deliveries: 2, sseq: 7, dseq: 9 };
         assert_eq!(AckSubject::parse("$JS.ACK.S.C.2.7.9.1700000000000000000.3"), Some(ack));
         assert_eq!(AckSubject::parse("$JS.ACK._.szMpdrwD.S.C.2.7.9.17.3"), Some(ack));
-        for number in [0, 7, 10, u64::MAX] {
-            let mut text = "x".to_owned();
-            text.push_str(itoa::Buffer::new().format(number));
-            assert_eq!(text, format!("x{number}"));
-        }
         assert_eq!(AckSubject::parse("$JS.ACK.HUB.szMpdrwD.S.C.2.7.9.17.3.more.x"), Some(ack));
         for wrong in [
             "$JS.ACK.S.C.2.7.9.17",

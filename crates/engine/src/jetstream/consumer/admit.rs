@@ -3,7 +3,7 @@
 use crate::jetstream::api::ConsumerCall;
 use crate::nats::api::{
     AckPolicy, ApiError, ClientTime, ConsumerAction, ConsumerConfig, ConsumerCreateRequest,
-    DeliverPolicy, PriorityPolicy, Refusal, Retention, Storage, StreamConfig, add_version, limit,
+    DeliverPolicy, PriorityPolicy, Refusal, Retention, Storage, StreamConfig, limit,
     remove_version,
 };
 use crate::nats::subject::Patterns;
@@ -11,16 +11,6 @@ use crate::nats::subject::Patterns;
 use super::validate::{check, check_backoff, fill_in};
 
 const MAX_NAME_BYTES: usize = 255;
-
-/// The result of a request that passed all checks.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Admission {
-    /// A new consumer with this configuration. Without a name the server generates one, which is not written
-    /// to the configuration.
-    Create(ConsumerConfig),
-    /// An existing consumer gets this configuration, which may be unchanged.
-    Update(ConsumerConfig),
-}
 
 /// The stream and the consumers that a request is checked against.
 #[derive(Debug, Clone, Copy)]
@@ -92,14 +82,15 @@ pub(crate) fn check_create_request(
     Ok(if config.is_durable() { config.durable_name.clone() } else { config.name.clone() })
 }
 
-/// Checks a request that has passed `check_create_request`, and decides between creation and update.
+/// Checks a request that has passed `check_create_request`, and returns the configuration of the new or
+/// updated consumer. A name that the server generates is not written to it.
 ///
 /// # Errors
 /// The first error, in the order in which the real server checks.
 pub fn admit(
     request: ConsumerCreateRequest,
     cx: AdmissionContext<'_>,
-) -> Result<Admission, ApiError> {
+) -> Result<ConsumerConfig, ApiError> {
     let ConsumerCreateRequest { mut config, action, pedantic, .. } = request;
     let AdmissionContext { stream, existing, others, is_bound, max_consumers } = cx;
     if let Some(existing) = existing {
@@ -121,7 +112,7 @@ pub fn admit(
             check_filters_unique(&config, others)?;
         }
         check_update(existing, &config, is_bound)?;
-        return Ok(Admission::Update(config));
+        return Ok(config);
     }
     if action == ConsumerAction::Update {
         return Err(ApiError::CONSUMER_DOES_NOT_EXIST);
@@ -137,7 +128,7 @@ pub fn admit(
         check_work_queue(&config, others)?;
     }
     check_name_length(&config, stream)?;
-    Ok(Admission::Create(config))
+    Ok(config)
 }
 
 /// Checks that a work queue has only one consumer for every message.
@@ -258,13 +249,5 @@ pub(crate) fn with_pause(config: &ConsumerConfig, until: Option<&ClientTime>) ->
     let mut config = config.clone();
     config.pause_until = until.map(ClientTime::utc);
     set_required_level(&mut config);
-    config
-}
-
-/// Returns a configuration as in the responses to CREATE, INFO and RESET, with the server's version and API
-/// level.
-pub(crate) fn with_server_metadata(config: &ConsumerConfig) -> ConsumerConfig {
-    let mut config = config.clone();
-    add_version(&mut config.metadata);
     config
 }

@@ -24,8 +24,8 @@ pub enum ConsumerCommand {
         sseq: u64,
         /// The number of its deliveries, this one included.
         deliveries: u64,
-        /// The time at which the message was stored, in nanoseconds of virtual time. The real server records
-        /// it as the start of the ack wait, and a new leader uses it.
+        /// The time at which the message was stored, in nanoseconds of virtual time. nats-server's
+        /// `deliverMsg` records it as the start of the ack wait, and a new leader uses it.
         stored: i64,
         /// The time of the delivery.
         at: Time,

@@ -3,14 +3,11 @@
 //! Only the leader handles them, so each method checks that this server leads, and passes the event on to the
 //! [`Leader`].
 
-use std::sync::Arc;
-
-use crate::jetstream::store::StoredMessage;
 use crate::kernel::Time;
 use crate::nats::api::{ApiError, ConsumerAdvisory};
 use crate::nats::{Headers, Subject};
 
-use super::leader::Leader;
+use super::leader::{Leader, StoreEvent};
 use super::status::status;
 use super::validate::is_group_name;
 use super::{Consumer, ConsumerContext};
@@ -75,40 +72,9 @@ impl Consumer {
         self.with_leader(cx, |leader| leader.on_delivery_failed(to, sseq));
     }
 
-    /// Handles a new message; it is in `cx.store` already.
-    pub fn stored(&mut self, cx: &mut ConsumerContext<'_>, message: &StoredMessage) {
-        self.with_leader(cx, |leader| leader.stored(message));
-    }
-
-    /// Handles the removal of messages from the stream by anything but a purge; they are no longer in
-    /// `cx.store`.
-    pub fn removed(&mut self, cx: &mut ConsumerContext<'_>, messages: &[Arc<StoredMessage>]) {
-        self.with_leader(cx, |leader| leader.removed(messages));
-    }
-
-    /// Handles a purge of the stream. `filter` is the subject filter of the purge request, or empty if it has
-    /// none.
-    pub fn purged(&mut self, cx: &mut ConsumerContext<'_>, filter: &str) {
-        self.with_leader(cx, |leader| leader.purged(filter));
-    }
-
-    /// Handles a purge that removed exactly one message; call it before [`Self::purged`]. The real server
-    /// announces that message like a deleted one.
-    pub(crate) fn on_single_message_purged(
-        &mut self,
-        cx: &mut ConsumerContext<'_>,
-        message: &StoredMessage,
-    ) {
-        self.with_leader(cx, |leader| leader.on_single_message_purged(message));
-    }
-
-    /// Finishes a purge that removed exactly one message; call it after [`Self::purged`].
-    pub(crate) fn after_single_message_purged(
-        &mut self,
-        cx: &mut ConsumerContext<'_>,
-        message: &StoredMessage,
-    ) {
-        self.with_leader(cx, |leader| leader.after_single_message_purged(message));
+    /// Handles a change of the stream, which `cx.store` shows already.
+    pub(crate) fn store_changed(&mut self, cx: &mut ConsumerContext<'_>, event: &StoreEvent) {
+        self.with_leader(cx, |leader| leader.store_changed(event));
     }
 
     /// Returns the advisory about its pause, if it is paused.

@@ -9,7 +9,7 @@
 //! [`Output`]s to [`ConsumerContext::out`], to be executed in order, and may change the next deadline.
 //!
 //! Throughout, `sseq` is the sequence of a message in the stream, and `dseq` is the number of a delivery (the
-//! consumer sequence). The real server uses the same names.
+//! consumer sequence). nats-server's `consumer` uses the same names.
 //!
 //! # What is replicated
 //!
@@ -89,10 +89,11 @@ use leader::{Leader, LeaderState};
 use record::Record;
 use settings::Settings;
 
-pub use admit::{Admission, AdmissionContext, admit};
-pub(crate) use admit::{check_create_request, with_pause, with_server_metadata};
+pub use admit::{AdmissionContext, admit};
+pub(crate) use admit::{check_create_request, with_pause};
 pub use command::ConsumerCommand;
 pub use context::ConsumerContext;
+pub(crate) use leader::StoreEvent;
 pub use leader::{DeliveryKind, Hold};
 pub use note::{ConsumerNote, Delivery, Redelivery};
 pub use output::{ConsumerEvent, Output, PullRefusal};
@@ -120,6 +121,12 @@ impl Consumer {
     ) -> Self {
         let settings = Settings::new(stream, name, config, created);
         Self { settings, record: Record::default(), lead: None }
+    }
+
+    /// Forgets everything but its names, configuration and time of creation.
+    pub(crate) fn clear(&mut self) {
+        let Settings { stream, name, config, created, .. } = &self.settings;
+        *self = Self::new(Arc::clone(stream), Arc::clone(name), Arc::clone(config), *created);
     }
 
     /// Returns the name of its stream.

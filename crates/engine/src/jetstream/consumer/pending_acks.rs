@@ -37,16 +37,14 @@ impl PendingAcks {
 
     /// Returns the state that continues a record, in a stream whose first sequence is `first_seq`.
     pub(super) fn resume(record: &Record, first_seq: u64) -> Self {
-        let mut redelivered = record.redelivered().clone();
-        while let Some((&sseq, _)) = redelivered.first().filter(|(sseq, _)| **sseq < first_seq) {
-            redelivered.remove(&sseq);
-        }
-        Self {
+        let mut acks = Self {
             floor: record.floor(),
             pending: record.pending().clone(),
-            redelivered,
+            redelivered: record.redelivered().clone(),
             ..Self::default()
-        }
+        };
+        acks.forget_redeliveries_below(first_seq);
+        acks
     }
 
     /// Forgets all messages, and begins again at a sequence. The timer stays.

@@ -44,10 +44,8 @@ impl RedeliveryQueue {
 
     /// Removes and returns the first message.
     pub(super) fn pop(&mut self) -> Option<u64> {
-        let (position, sseq) =
-            self.by_position.first().map(|(position, sseq)| (*position, *sseq))?;
-        self.by_position.remove(&position);
-        self.positions.remove(&sseq);
+        let (_, &sseq) = self.by_position.first()?;
+        self.remove(sseq);
         Some(sseq)
     }
 

@@ -1,7 +1,6 @@
 //! A consumer in a backup of its stream: its configuration and its record, as JSON.
 
 use std::collections::BTreeMap;
-use std::sync::Arc;
 
 use serde::{Deserialize, Serialize, Serializer};
 
@@ -66,8 +65,8 @@ const SIMULATION_START_NS: i64 = Time::UNIX_NS as i64;
 
 impl SavedConsumer {
     /// Builds a saved consumer from its info alone, for a backup whose last message is `last_seq`. The info
-    /// does not list pending messages, so if there are any, the real server goes back to the ack floor and
-    /// redelivers them.
+    /// does not list pending messages, so if there are any, nats-server's `streamSnapshotV2` goes back to the
+    /// ack floor and redelivers them.
     pub fn from_info(info: &ConsumerInfo, last_seq: u64) -> Self {
         let to_pair = |info: &SequenceInfo| SequencePair {
             dseq: info.consumer_seq,
@@ -113,14 +112,8 @@ impl Consumer {
         SavedConsumer { config, state }
     }
 
-    /// Returns a consumer that continues where a backup ends.
-    pub fn restored(
-        stream: Arc<str>,
-        name: Arc<str>,
-        config: Arc<ConsumerConfig>,
-        created: Time,
-        state: &SavedState,
-    ) -> Self {
+    /// Replaces the record of a consumer that has no leader yet with a saved one.
+    pub(crate) fn restore(&mut self, state: &SavedState) {
         let mut pending = CowMap::default();
         let mut redelivered = CowMap::default();
         for (seq, saved) in &state.pending {
@@ -130,7 +123,6 @@ impl Consumer {
         for (seq, times) in &state.redelivered {
             redelivered.insert(*seq, *times);
         }
-        let record = Record::restored(state.delivered, state.ack_floor, pending, redelivered);
-        Self { record, ..Self::new(stream, name, config, created) }
+        self.record = Record::restored(state.delivered, state.ack_floor, pending, redelivered);
     }
 }

@@ -157,10 +157,7 @@ impl Settings {
     pub(super) fn ack_wait(&self, redeliveries: u64) -> i64 {
         let backoff = &self.config.backoff;
         let step = usize::try_from(redeliveries).unwrap_or(usize::MAX);
-        match backoff.get(step.min(backoff.len().saturating_sub(1))) {
-            Some(wait) => *wait,
-            None => self.config.ack_wait,
-        }
+        backoff.get(step).or(backoff.last()).copied().unwrap_or(self.config.ack_wait)
     }
 
     /// Returns the end of the ack wait of a message; none if it never ends.
@@ -189,14 +186,11 @@ impl Settings {
             ack_floor: record.floor().info(record.last_acked()),
             num_ack_pending: record.pending().len() as u64,
             num_redelivered: self.num_redelivered(record.redelivered()),
-            num_waiting: 0,
-            num_pending: 0,
-            cluster: None,
-            push_bound: false,
             paused: pause_left_ns > 0,
             pause_remaining: i64::try_from(pause_left_ns.max(0)).unwrap_or(i64::MAX),
             ts: now.into(),
             priority_groups: config.priority_groups.iter().take(1).map(group).collect(),
+            ..ConsumerInfo::default()
         }
     }
 

@@ -5,7 +5,7 @@ use std::ops::RangeInclusive;
 use crate::jetstream::cow::CowMap;
 use crate::jetstream::store::{MessageStore, StoredId};
 use crate::kernel::Time;
-use crate::nats::api::{AckPolicy, DeliverPolicy};
+use crate::nats::api::{AckPolicy, DeliverPolicy, limit};
 use crate::nats::{Subject, hash8};
 
 use super::pull_request::PullRequest;
@@ -49,9 +49,7 @@ impl Consumer {
     /// Returns the sequences that were delivered more than once and are not acknowledged, each with the
     /// number of its deliveries. Those given up after `max_deliver` are among them.
     pub fn redelivered(&self) -> impl Iterator<Item = (u64, u64)> {
-        let max_deliver = u64::try_from(self.settings.config.max_deliver)
-            .ok()
-            .filter(|max_deliver| *max_deliver > 0);
+        let max_deliver = limit(self.settings.config.max_deliver);
         self.redelivery_counts()
             .iter()
             .map(move |(sseq, times)| (*sseq, (times + 1).min(max_deliver.unwrap_or(u64::MAX))))

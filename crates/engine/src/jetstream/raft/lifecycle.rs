@@ -46,14 +46,6 @@ impl<E: Clone, S: Clone> Raft<E, S> {
         Self { id, timing, rng, disk, volatile }
     }
 
-    /// Returns the only member of a new group for existing state: `state` precedes its log. With
-    /// [`Raft::lead_alone`], it leads without waiting for an election timeout.
-    pub(crate) fn with_state(config: Config, rng: Rng, now: Time, state: S) -> Self {
-        let mut raft = Self::new(config, rng, now);
-        raft.begin_after(state);
-        raft
-    }
-
     /// Puts `state` before the beginning of the log of this brand-new member. All initial members of its
     /// group do this; later ones get the state from the others.
     pub(crate) fn begin_after(&mut self, state: S) {

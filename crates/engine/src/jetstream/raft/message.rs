@@ -1,8 +1,8 @@
 //! The messages between the members of a group, and the entries of their logs.
 //!
-//! A real server sends these as small binary payloads on `$NRG.…` subjects of the system account
-//! (`$NRG.V.<group>`, `$NRG.AE.<group>`, `$NRG.R.<inbox>`). There the payload contains the sender's ID; here
-//! the caller that delivers a message passes it.
+//! nats-server (see `createInternalSubs`) sends these as small binary payloads on `$NRG.…` subjects of the
+//! system account (`$NRG.V.<group>`, `$NRG.AE.<group>`, `$NRG.R.<inbox>`). There the payload contains the
+//! sender's ID; here the caller that delivers a message passes it.
 
 use std::sync::Arc;
 

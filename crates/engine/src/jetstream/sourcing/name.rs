@@ -57,23 +57,17 @@ pub(crate) fn stream_identity(created: Time) -> String {
 /// Returns the ID of a source within its stream: origin, filters and destinations. A source with another
 /// filter is another source.
 pub fn source_id(source: &StreamSource) -> String {
-    let mut filters = String::new();
-    let mut dests = String::new();
-    let push_part = |list: &mut String, part: &str, is_first: bool| {
-        if !is_first {
-            list.push('\u{c}');
-        }
-        list.push_str(if part.is_empty() { ">" } else { part });
-    };
-    for (n, transform) in source.subject_transforms.iter().enumerate() {
-        push_part(&mut filters, &transform.src, n == 0);
-        push_part(&mut dests, &transform.dest, n == 0);
+    fn or_all(subject: &str) -> &str {
+        if subject.is_empty() { ">" } else { subject }
     }
-    if filters.is_empty() {
-        push_part(&mut filters, &source.filter_subject, true);
-        push_part(&mut dests, "", true);
+    let origin = origin_id(source);
+    let transforms = &source.subject_transforms;
+    if transforms.is_empty() {
+        return format!("{origin} {} >", or_all(&source.filter_subject));
     }
-    format!("{} {filters} {dests}", origin_id(source))
+    let filters: Vec<&str> = transforms.iter().map(|it| or_all(&it.src)).collect();
+    let dests: Vec<&str> = transforms.iter().map(|it| or_all(&it.dest)).collect();
+    format!("{origin} {} {}", filters.join("\u{c}"), dests.join("\u{c}"))
 }
 
 /// Returns the ID of an origin: its name, its API prefix, and the configured consumer.

@@ -124,8 +124,8 @@ impl Sourcing {
     }
 
     /// Handles a message that could not be stored: it counts as not accepted, and is delivered again by
-    /// another consumer. The real server does so for sources. A real mirror with one replica that is full
-    /// loses the message and gives its sequence to the next one; that is not simulated.
+    /// another consumer. nats-server's `processInboundSourceMsg` does so for sources. A real mirror with one
+    /// replica that is full loses the message and gives its sequence to the next one; that is not simulated.
     pub fn reject(&mut self, seq: u64) {
         self.seq = self.seq.min(seq.saturating_sub(1));
     }

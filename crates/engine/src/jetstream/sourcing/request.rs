@@ -95,13 +95,7 @@ impl Sourcing {
         let body = Request { stream_name: origin.clone(), config, action: String::new() };
         let until = now + ANSWER_WAIT;
         self.phase = Phase::Asking { reply: Arc::clone(&reply), deliver, until };
-        Message {
-            subject: subject.into(),
-            reply: Some(reply),
-            headers: Some(headers),
-            payload: to_json(&body),
-            answered_by: None,
-        }
+        Message::new(subject, to_json(&body)).with_reply(reply).with_headers(headers)
     }
 
     /// Returns the API level that the request requires; and for a source, the identity of the origin, if it

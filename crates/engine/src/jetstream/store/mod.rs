@@ -195,14 +195,12 @@ impl MessageStore {
 
     /// Gives every message without a time to live the one that `ttl_of` returns.
     pub(crate) fn set_ttls(&mut self, ttl_of: impl Fn(&StoredMessage) -> Ttl) {
-        let mut changed = Vec::new();
-        for message in self.iter_from(0).filter(|message| message.ttl == Ttl::Unset) {
+        for (_, message) in self.messages.clone().iter().filter(|(_, it)| it.ttl == Ttl::Unset) {
             let ttl = ttl_of(message);
-            if ttl != Ttl::Unset {
-                changed.push(StoredMessage { ttl, ..StoredMessage::clone(message) });
+            if ttl == Ttl::Unset {
+                continue;
             }
-        }
-        for message in changed {
+            let message = StoredMessage { ttl, ..StoredMessage::clone(message) };
             if let Some(end) = message.expires() {
                 self.ttls.insert((end, message.seq), ());
             }

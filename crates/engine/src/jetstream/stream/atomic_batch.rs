@@ -1,7 +1,6 @@
 //! Atomic batches: messages that wait with the leader until the last one arrives, and are stored together or
 //! not at all. The limits are nats-server's defaults.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::jetstream::api::{REQUIRED_API_LEVEL, check_api_level};
@@ -22,14 +21,8 @@ const MAX_MESSAGES: usize = 1_000;
 const MAX_OPEN_BATCHES: usize = 50;
 const COMMIT_HEADER: &str = "Nats-Batch-Commit";
 
-/// The open batches.
-#[derive(Debug, Clone, Default)]
-pub(super) struct Batches {
-    open: BTreeMap<Arc<str>, AtomicBatch>,
-}
-
 #[derive(Debug, Clone)]
-struct AtomicBatch {
+pub(super) struct AtomicBatch {
     messages: Vec<Message>,
     last_message_at: Time,
 }
@@ -46,14 +39,14 @@ pub struct Abandoned {
 impl Leader {
     /// Returns the time at which the next batch will be abandoned.
     pub(crate) fn next_abandoned(&self) -> Option<Time> {
-        let atomic = self.batches.open.values().map(|open| open.last_message_at + TIMEOUT).min();
+        let atomic = self.batches.values().map(|open| open.last_message_at + TIMEOUT).min();
         atomic.into_iter().chain(self.next_fast_batch_timeout()).min()
     }
 
     /// Abandons the batches that have waited for too long, and returns them.
     pub(crate) fn abandon(&mut self, now: Time) -> Vec<Abandoned> {
         let mut timed_out = Vec::new();
-        self.batches.open.retain(|id, open| {
+        self.batches.retain(|id, open| {
             let has_timed_out = open.last_message_at + TIMEOUT <= now;
             if has_timed_out {
                 timed_out.push(Abandoned { id: Arc::clone(id), reason: "timeout" });
@@ -67,7 +60,7 @@ impl Leader {
     /// Returns the open batches, with the number of messages that wait in each.
     #[cfg(test)]
     pub(crate) fn open_batches(&self) -> impl Iterator<Item = (&Arc<str>, usize)> {
-        self.batches.open.iter().map(|(id, open)| (id, open.messages.len()))
+        self.batches.iter().map(|(id, open)| (id, open.messages.len()))
     }
 }
 
@@ -85,7 +78,7 @@ impl Stream {
             Ok(number) => number,
             Err(error) => return PublishDecision::refused(error),
         };
-        let batches = &mut leader.batches.open;
+        let batches = &mut leader.batches;
         let abandoned = |reason| Some(Abandoned { id: id.into(), reason });
         let staged_count = batches.get(id).map_or(0, |open| open.messages.len());
         if staged_count == 0 {
@@ -187,23 +180,15 @@ impl Stream {
         let mut earlier = Vec::new();
         let mut checked = Vec::with_capacity(messages.len());
         for message in messages {
-            let known = KnownHeaders::from_message(message);
+            let candidate =
+                Candidate { earlier: &earlier, ..self.candidate(&inflight, message, arrival) };
+            let known = candidate.known;
             if known.expected_last_msg_id.is_some() {
                 return Err(ApiError::batch_unsupported_header("Nats-Expected-Last-Msg-Id"));
             }
-            let Arrival { now, wanted, .. } = arrival;
-            let candidate = Candidate {
-                stream: self,
-                message,
-                known,
-                now,
-                inflight: &inflight,
-                earlier: &earlier,
-                wanted,
-            };
             match candidate.check_replicated() {
                 Ok(Verdict::Store { wanted, total }) => {
-                    let publication = self.publication(message, &known, now, wanted, total);
+                    let publication = self.publication(message, &known, arrival.now, wanted, total);
                     inflight.proposed(self, &publication.message);
                     checked.push(publication);
                 }

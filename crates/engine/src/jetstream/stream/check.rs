@@ -1,7 +1,8 @@
 //! The checks before a message is stored, and their order.
 //!
 //! The order differs between a stream with one replica and a replicated one, and with it the error for a
-//! message that breaks two rules (observed on the real server).
+//! message that breaks two rules (observed; see nats-server's `processJetStreamMsg` and
+//! `processClusteredInboundMsg`).
 
 use crate::kernel::Time;
 use crate::nats::api::{ApiError, Retention};

@@ -5,7 +5,6 @@
 //! `flow` is the number of messages between acknowledgements, and `ok` lets the batch continue after a gap.
 //! The limits are those of nats-server.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use bytes::Bytes;
@@ -35,14 +34,8 @@ const MAX_FLOW: u64 = 65_535;
 /// The replies to the publisher of a fast batch, with their subjects.
 pub type FastReplies = Vec<(Subject, Bytes)>;
 
-/// The fast batches of a stream.
 #[derive(Debug, Clone, Default)]
-pub(super) struct FastBatches {
-    open: BTreeMap<Arc<str>, FastBatch>,
-}
-
-#[derive(Debug, Clone, Default)]
-struct FastBatch {
+pub(super) struct FastBatch {
     /// The number of messages between two acknowledgements.
     flow: u64,
     /// True if the batch continues when messages are missing or refused.
@@ -148,7 +141,7 @@ impl Leader {
     /// the replies to send instead.
     pub(crate) fn ack_fast_message(&mut self, reply: &Subject, ack: &PubAck) -> FastReplies {
         let Some(parsed) = ReplySubject::parse(reply) else { return Vec::new() };
-        let Some(batch) = self.fast.open.get_mut(parsed.id) else { return Vec::new() };
+        let Some(batch) = self.fast.get_mut(parsed.id) else { return Vec::new() };
         batch.inflight = batch.inflight.saturating_sub(1);
         batch.stored = batch.stored.max(parsed.number);
         batch.seq = ack.seq;
@@ -165,7 +158,7 @@ impl Leader {
 
     /// Returns the acknowledgement of a batch that has ended and whose messages are all stored.
     fn finish_fast_batch(&mut self, id: &str, ack: &PubAck) -> Option<(Subject, Bytes)> {
-        let batch = self.fast.open.get(id)?;
+        let batch = self.fast.get(id)?;
         if batch.inflight > 0 {
             return None;
         }
@@ -178,19 +171,19 @@ impl Leader {
             count: Some(last_number),
             ..PubAck::default()
         };
-        self.fast.open.remove(id);
+        self.fast.remove(id);
         Some((reply, ack.to_json()))
     }
 
     /// Returns the time at which the next fast batch times out.
     pub(super) fn next_fast_batch_timeout(&self) -> Option<Time> {
-        self.fast.open.values().map(|batch| batch.last_message_at + TIMEOUT).min()
+        self.fast.values().map(|batch| batch.last_message_at + TIMEOUT).min()
     }
 
     /// Drops the fast batches that have had no message for too long, and returns them.
     pub(super) fn abandon_timed_out_fast_batches(&mut self, now: Time) -> Vec<Abandoned> {
         let mut timed_out = Vec::new();
-        self.fast.open.retain(|id, batch| {
+        self.fast.retain(|id, batch| {
             let has_timed_out = batch.last_message_at + TIMEOUT <= now;
             if has_timed_out {
                 timed_out.push(Abandoned { id: Arc::clone(id), reason: "timeout" });
@@ -209,38 +202,30 @@ impl Stream {
         message: &Message,
         known: KnownHeaders<'_>,
         arrival: Arrival<'_>,
-    ) -> PublishDecision {
-        let Some(reply) = &message.reply else {
-            return PublishDecision::refused(ApiError::FAST_PATTERN);
-        };
-        if let Err(error) = self.check_batchable(message) {
-            return PublishDecision::refused(error);
-        }
+    ) -> Result<PublishDecision, ApiError> {
+        let reply = message.reply.as_ref().ok_or(ApiError::FAST_PATTERN)?;
+        self.check_batchable(message)?;
         if !self.config.allow_batched {
-            return PublishDecision::refused(ApiError::FAST_DISABLED);
+            return Err(ApiError::FAST_DISABLED);
         }
-        let Some(parsed) = ReplySubject::parse(reply) else {
-            return PublishDecision::refused(ApiError::FAST_PATTERN);
-        };
+        let parsed = ReplySubject::parse(reply).ok_or(ApiError::FAST_PATTERN)?;
         let ReplySubject { id, number, operation, .. } = parsed;
         // Only its stream and domain are used.
         let ack_template = PubAck::stored(&self.config.name, arrival.domain, 0);
         if id.len() > MAX_ID_BYTES {
-            return PublishDecision::refused(ApiError::FAST_INVALID_ID);
+            return Err(ApiError::FAST_INVALID_ID);
         }
         let mut replies = Vec::new();
         // A message that is its whole batch starts and ends it.
         let is_only_message = operation == Operation::Commit && number == 1;
-        if operation == Operation::Start || (is_only_message && !leader.fast.open.contains_key(id))
-        {
-            match Self::start_fast_batch(leader, &parsed, arrival.now) {
-                Ok(_) if is_only_message => {}
-                Ok(flow) => replies.push(flow_reply(reply, &FlowReply::Ack { seq: 0, msgs: flow })),
-                Err(error) => return PublishDecision::refused(error),
+        if operation == Operation::Start || (is_only_message && !leader.fast.contains_key(id)) {
+            let flow = Self::start_fast_batch(leader, &parsed, arrival.now)?;
+            if !is_only_message {
+                replies.push(flow_reply(reply, &FlowReply::Ack { seq: 0, msgs: flow }));
             }
         }
-        let Some(batch) = leader.fast.open.get_mut(id) else {
-            return PublishDecision::refused(match (operation, number) {
+        let Some(batch) = leader.fast.get_mut(id) else {
+            return Err(match (operation, number) {
                 // Ending at number 1 would be an empty batch.
                 (Operation::End, 1) => ApiError::FAST_PATTERN,
                 _ => ApiError::FAST_UNKNOWN_ID,
@@ -250,11 +235,11 @@ impl Stream {
         if operation == Operation::Ping {
             replies
                 .push(flow_reply(reply, &FlowReply::Ack { seq: batch.stored, msgs: batch.flow }));
-            return PublishDecision::Fast { replies, command: None };
+            return Ok(PublishDecision::Fast { replies, command: None });
         }
         // A repeated message, or one after the end, is ignored.
         if batch.end.is_some() || number <= batch.last_number {
-            return PublishDecision::Fast { replies, command: None };
+            return Ok(PublishDecision::Fast { replies, command: None });
         }
         let expected = batch.last_number + 1;
         if number > expected {
@@ -263,7 +248,7 @@ impl Stream {
                 batch.end =
                     Some(BatchEnd { reply: Arc::clone(reply), last_number: batch.last_number });
                 replies.extend(leader.finish_fast_batch(id, &ack_template));
-                return PublishDecision::Fast { replies, command: None };
+                return Ok(PublishDecision::Fast { replies, command: None });
             }
         }
         batch.last_number = number;
@@ -271,7 +256,7 @@ impl Stream {
             batch.last_number = number - 1;
             batch.end = Some(BatchEnd { reply: Arc::clone(reply), last_number: batch.last_number });
             replies.extend(leader.finish_fast_batch(id, &ack_template));
-            return PublishDecision::Fast { replies, command: None };
+            return Ok(PublishDecision::Fast { replies, command: None });
         }
         let result = self.check_single(leader, message, known, arrival);
         continue_batch(leader, reply, &parsed, result, replies, &ack_template)
@@ -284,7 +269,7 @@ impl Stream {
         now: Time,
     ) -> Result<u64, ApiError> {
         let ReplySubject { id, flow, allows_gaps, number, .. } = *parsed;
-        let open_batches = &mut leader.fast.open;
+        let open_batches = &mut leader.fast;
         if number != 1 || open_batches.contains_key(id) {
             return Err(ApiError::FAST_PATTERN);
         }
@@ -307,33 +292,31 @@ fn continue_batch(
     result: Result<Checked, ApiError>,
     mut replies: FastReplies,
     ack_template: &PubAck,
-) -> PublishDecision {
+) -> Result<PublishDecision, ApiError> {
     let ReplySubject { id, number, operation, .. } = *parsed;
-    let Some(batch) = leader.fast.open.get_mut(id) else {
-        return PublishDecision::refused(ApiError::FAST_UNKNOWN_ID);
-    };
+    let batch = leader.fast.get_mut(id).ok_or(ApiError::FAST_UNKNOWN_ID)?;
     if operation == Operation::Commit {
         batch.end = Some(BatchEnd { reply: Arc::clone(reply), last_number: number });
     }
     match result {
         Ok(Checked::Store(command)) => {
             batch.inflight += 1;
-            return PublishDecision::Fast { replies, command: Some(command) };
+            return Ok(PublishDecision::Fast { replies, command: Some(command) });
         }
         // It was stored before, so nothing more needs to be done.
         Ok(Checked::Duplicate(_)) => batch.stored = batch.stored.max(number),
         Err(error) => {
             if number == 1 && !batch.allows_gaps {
-                leader.fast.open.remove(id);
+                leader.fast.remove(id);
                 // A batch of one message has no flow reply, and is refused like an ordinary publish.
                 // Otherwise the refusal must follow the flow reply for the start.
                 let has_flow_reply = !replies.is_empty();
                 if !has_flow_reply {
-                    return PublishDecision::refused(error);
+                    return Err(error);
                 }
                 let refused = PubAck::refused(&ack_template.stream, error).to_json();
                 replies.push((Arc::clone(reply), refused));
-                return PublishDecision::Fast { replies, command: None };
+                return Ok(PublishDecision::Fast { replies, command: None });
             }
             replies.push(flow_reply(reply, &FlowReply::Err { seq: number, error }));
             // The batch ends before this message.
@@ -343,7 +326,7 @@ fn continue_batch(
         }
     }
     replies.extend(leader.finish_fast_batch(id, ack_template));
-    PublishDecision::Fast { replies, command: None }
+    Ok(PublishDecision::Fast { replies, command: None })
 }
 
 #[cfg(test)]

@@ -6,9 +6,9 @@ use std::sync::Arc;
 
 use crate::nats::{Message, Subject};
 
-use super::atomic_batch::Batches;
+use super::atomic_batch::AtomicBatch;
 use super::counter::{SOURCES, Total};
-use super::fast_batch::FastBatches;
+use super::fast_batch::FastBatch;
 use super::headers::SCHEDULE;
 use super::{Stream, StreamCommand};
 
@@ -16,8 +16,8 @@ use super::{Stream, StreamCommand};
 #[derive(Debug, Clone, Default)]
 pub struct Leader {
     pub(super) inflight: Inflight,
-    pub(super) batches: Batches,
-    pub(super) fast: FastBatches,
+    pub(super) batches: BTreeMap<Arc<str>, AtomicBatch>,
+    pub(super) fast: BTreeMap<Arc<str>, FastBatch>,
 }
 
 /// Messages that are proposed and not applied yet; the checks of later ones take them into account.

@@ -292,11 +292,8 @@ impl Stream {
     /// Loses what is only in memory, because the process died.
     pub fn crash(&mut self) {
         if self.config.storage == Storage::Memory {
-            self.store = MessageStore::new(Storage::Memory, self.config.first_seq);
-            self.dedupe = Dedupe::default();
-            self.last_msg_id = None;
-            self.schedules = Schedules::default();
-            self.positions = Arc::default();
+            let promotion = self.promotion.take();
+            *self = Self { promotion, ..Self::new(Arc::clone(&self.config), self.created) };
         }
     }
 

@@ -15,12 +15,10 @@ impl Stream {
     /// or it is damaged.
     pub fn find(&self, request: &MsgGetRequest) -> Result<&Arc<StoredMessage>, ApiError> {
         request.check()?;
-        let has_last_by_subj = !request.last_by_subj.is_empty();
-        let has_next_by_subj = !request.next_by_subj.is_empty();
         let start = request.start_time.as_ref().map(ClientTime::at);
-        let found = if has_last_by_subj {
+        let found = if !request.last_by_subj.is_empty() {
             self.store.load_last(&request.last_by_subj)
-        } else if has_next_by_subj {
+        } else if !request.next_by_subj.is_empty() {
             let from = match start {
                 Some(start) => self.store.first_since(start).map(|message| message.seq),
                 None => Some(request.seq),

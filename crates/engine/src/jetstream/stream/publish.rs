@@ -92,7 +92,8 @@ impl Stream {
             return self.check_batch_message(leader, message, &known, arrival);
         }
         if message.reply.as_ref().is_some_and(|reply| is_fast(reply)) {
-            return self.check_fast_message(leader, message, known, arrival);
+            let decision = self.check_fast_message(leader, message, known, arrival);
+            return decision.unwrap_or_else(PublishDecision::refused);
         }
         match self.check_single(leader, message, known, arrival) {
             Ok(Checked::Store(command)) => PublishDecision::Command(command),

@@ -30,8 +30,7 @@ impl Stream {
         if self.config.sealed {
             return Err(ApiError::STREAM_SEALED);
         }
-        let headers = message.headers.as_ref().map_or(0, Headers::len);
-        Ok(self.check_size(headers + message.payload.len())?)
+        Ok(self.check_size(message.size())?)
     }
 }
 
@@ -227,7 +226,8 @@ impl Candidate<'_> {
 
     /// Checks, with discard new, that the stream is not full, messages in flight included. With one replica,
     /// messages that will be removed for this one are taken into account; the leader of a replicated stream
-    /// ignores that, and checks the limit of the subject last (observed on the real server).
+    /// ignores that, and checks the limit of the subject last (observed; see nats-server's `storeRawMsg` and
+    /// `checkMsgHeadersPreClusteredProposal`).
     pub(super) fn check_discard_new(&self, replicated: bool) -> Result<(), Refusal> {
         let config = &self.stream.config;
         if config.discard != Discard::New {

@@ -9,7 +9,7 @@ use crate::nats::{Headers, Message};
 
 use super::check::Candidate;
 use super::headers::KnownHeaders;
-use super::leader::Leader;
+use super::leader::{Inflight, Leader};
 use super::publish::Arrival;
 use super::{Applied, Publication, Stream, StreamCommand};
 
@@ -26,7 +26,7 @@ impl Stream {
         rng: &mut Rng,
     ) -> Result<StreamCommand, ApiError> {
         let message = self.transformed(incoming.message()?, rng)?.into_owned();
-        let candidate = self.candidate(leader, &message, arrival);
+        let candidate = self.candidate(&leader.inflight, &message, arrival);
         candidate.check_copied()?;
         let wanted = candidate.is_wanted();
         if wanted {
@@ -50,7 +50,7 @@ impl Stream {
         rng: &mut Rng,
     ) -> Result<Option<StreamCommand>, ApiError> {
         let message = &*self.transformed(incoming.message()?, rng)?;
-        let candidate = self.candidate(leader, message, arrival);
+        let candidate = self.candidate(&leader.inflight, message, arrival);
         candidate.check_copied()?;
         if candidate.duplicate_of().is_some() || candidate.check_no_duplicate_in_flight().is_err() {
             return Ok(None);
@@ -64,15 +64,14 @@ impl Stream {
         Ok(Some(StreamCommand::Publish(publication)))
     }
 
-    fn candidate<'a>(
+    pub(super) fn candidate<'a>(
         &'a self,
-        leader: &'a Leader,
+        inflight: &'a Inflight,
         message: &'a Message,
         arrival: Arrival<'a>,
     ) -> Candidate<'a> {
         let Arrival { now, wanted, .. } = arrival;
         let known = KnownHeaders::from_message(message);
-        let inflight = &leader.inflight;
         Candidate { stream: self, message, known, now, inflight, earlier: &[], wanted }
     }
 

@@ -15,8 +15,8 @@ pub fn check_update(
     is_clustered: bool,
 ) -> Result<StreamConfig, ApiError> {
     let refuse = |why: &str| Err(ApiError::invalid_config(why));
-    // Normalisation may have turned TTLs on for delete markers. The real server notices the conflict only in
-    // an update, which it checks twice.
+    // Normalisation may have turned TTLs on for delete markers. nats-server's `checkStreamCfgLocked` notices
+    // the conflict only in an update, which it checks twice.
     if new.allow_msg_counter && new.allow_msg_ttl {
         return refuse(COUNTER_WITH_TTL);
     }

@@ -289,10 +289,8 @@ fn check_transform(config: &StreamConfig) -> Result<(), ApiError> {
         let why = format!("invalid subject {src}");
         return Err(ApiError::stream_transform_source(why));
     }
-    match Transform::new(src, dest) {
-        Ok(_) => Ok(()),
-        Err(why) => Err(ApiError::stream_transform(why)),
-    }
+    Transform::new(src, dest).map_err(ApiError::stream_transform)?;
+    Ok(())
 }
 
 fn check_republish(config: &mut StreamConfig, pedantic: bool) -> Result<(), ApiError> {

@@ -147,7 +147,8 @@ pub(super) fn check_sources(config: &StreamConfig) -> Result<(), ApiError> {
     Ok(())
 }
 
-/// Checks the filters of a new stream's origins. The real server accepts any filter in an update.
+/// Checks the filters of a new stream's origins, as nats-server's `addStreamWithAssignmentAndMode` does. An
+/// update accepts any filter.
 ///
 /// # Errors
 /// 10049, with different words for a mirror and a source.

@@ -3,9 +3,7 @@
 use std::sync::Arc;
 
 use crate::jetstream::api::ConsumerCall;
-use crate::jetstream::consumer::{
-    Admission, AdmissionContext, admit, check_create_request, with_pause,
-};
+use crate::jetstream::consumer::{AdmissionContext, admit, check_create_request, with_pause};
 use crate::kernel::{ProcId, Rng};
 use crate::nats::api::response::NAMES_LIMIT;
 use crate::nats::api::{
@@ -55,15 +53,9 @@ impl Call<'_> {
             }),
             ConsumerCall::PeerRemove(name) | ConsumerCall::PeerEvacuate(name) => {
                 let keeps_state = matches!(call, ConsumerCall::PeerEvacuate(_));
-                let now = self.now;
-                let command = self.cluster.move_consumer_away(
-                    now,
-                    rng,
-                    stream,
-                    name,
-                    self.body,
-                    keeps_state,
-                )?;
+                let Self { cluster, now, body, .. } = *self;
+                let command =
+                    cluster.move_consumer_away(now, rng, stream, name, body, keeps_state)?;
                 Ok(vec![Effect::ProposeMeta(command), self.done()])
             }
         };
@@ -121,26 +113,20 @@ impl Call<'_> {
             max_consumers: self.cluster.config.jetstream().default_max_consumers,
         };
         let requester = self.requester.clone();
-        let command = match admit(request, context)? {
-            Admission::Create(config) => {
-                let name = if name.is_empty() { rng.base62(GENERATED_NAME_LEN) } else { name };
-                let stream = stream.into();
-                let consumer = name.into();
-                let (assignment, preferred) = self.place_consumer(rng, config, assignment)?;
-                MetaCommand::CreateConsumer { stream, consumer, assignment, preferred, requester }
-            }
-            Admission::Update(_) if self.cluster.is_consumer_offline(stream, &name, self.now) => {
-                return Err(ApiError::CONSUMER_OFFLINE);
-            }
-            Admission::Update(config) => {
-                let moved =
-                    self.cluster.move_of_consumer(self.now, rng, assignment, &name, &config);
-                let stream = stream.into();
-                let consumer = name.into();
-                let config = config.into();
-                let pause = false;
-                MetaCommand::UpdateConsumer { stream, consumer, config, moved, pause, requester }
-            }
+        let config = admit(request, context)?;
+        let stream: Arc<str> = stream.into();
+        let command = if existing.is_none() {
+            let name = if name.is_empty() { rng.base62(GENERATED_NAME_LEN) } else { name };
+            let consumer = name.into();
+            let (assignment, preferred) = self.place_consumer(rng, config, assignment)?;
+            MetaCommand::CreateConsumer { stream, consumer, assignment, preferred, requester }
+        } else if self.cluster.is_consumer_offline(&stream, &name, self.now) {
+            return Err(ApiError::CONSUMER_OFFLINE);
+        } else {
+            let moved = self.cluster.move_of_consumer(self.now, rng, assignment, &name, &config);
+            let consumer = name.into();
+            let config = config.into();
+            MetaCommand::UpdateConsumer { stream, consumer, config, moved, pause: false, requester }
         };
         Ok(vec![Effect::ProposeMeta(command)])
     }

@@ -163,10 +163,8 @@ pub(crate) fn check_body(endpoint: Endpoint<'_>, body: &[u8]) -> Result<(), ApiE
     let trimmed = body.trim_ascii();
     let is_empty = trimmed.is_empty() || trimmed == b"{}";
     match endpoint.body() {
-        Body::Optional => Ok(()),
-        Body::Empty if is_empty => Ok(()),
-        Body::Empty => Err(ApiError::NOT_EMPTY_REQUEST),
+        Body::Empty if !is_empty => Err(ApiError::NOT_EMPTY_REQUEST),
         Body::Required if is_empty => Err(ApiError::BAD_REQUEST),
-        Body::Required => Ok(()),
+        _ => Ok(()),
     }
 }

@@ -7,10 +7,10 @@
 
 use std::sync::Arc;
 
-use crate::jetstream::consumer::{Admission, AdmissionContext, Consumer, admit};
+use crate::jetstream::consumer::{AdmissionContext, Consumer, admit};
 use crate::kernel::Rng;
 use crate::nats::api::{AckPolicy, ConsumerConfig, ConsumerCreateRequest, Retention};
-use crate::server::hosted::{Effect, Effects, HostedConsumer};
+use crate::server::hosted::{Effect, HostedConsumer};
 use crate::server::meta::MetaCommand;
 
 use super::consumers::GENERATED_NAME_LEN;
@@ -33,11 +33,8 @@ impl Call<'_> {
             max_consumers: -1,
         };
         if context.stream.retention != Retention::Limits {
-            return self.create_acknowledging(
-                rng,
-                acknowledging_config(request.config, name),
-                context,
-            );
+            let config = acknowledging_config(request.config, name);
+            return self.create_acknowledging(rng, config, context);
         }
         let hidden = self.stream(stream)?.consumers.values().filter(|hosted| hosted.is_hidden());
         self.cluster.check_room_for_consumers(hidden.count() + 1)?;
@@ -47,7 +44,7 @@ impl Call<'_> {
             format!("{name}-{}", rng.base62(GENERATED_NAME_LEN)).into()
         };
         request.config.name = name.to_string();
-        let Admission::Create(config) = admit(request, context)? else { return Ok(Effects::new()) };
+        let config = admit(request, context)?;
         let consumer = Consumer::new(stream.into(), name, config.into(), self.now);
         let mut hosted = HostedConsumer::new(consumer, None);
         hosted.created_for = Some(self.requester.clone());
@@ -65,7 +62,7 @@ impl Call<'_> {
         let stream: Arc<str> = context.stream.name.as_str().into();
         let consumer: Arc<str> = config.name.as_str().into();
         let request = ConsumerCreateRequest { config, ..ConsumerCreateRequest::default() };
-        let Admission::Create(config) = admit(request, context)? else { return Ok(Effects::new()) };
+        let config = admit(request, context)?;
         let assignment = self.assignment(&stream)?;
         let requester = self.requester.clone();
         let command = if let Some(known) = assignment.consumers.get(&consumer) {

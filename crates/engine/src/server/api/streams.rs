@@ -124,7 +124,7 @@ impl Call<'_> {
             return Err(ApiError::STREAM_MISMATCH);
         }
         let cluster = self.cluster;
-        let existing = cluster.assignments.get(name).ok_or(ApiError::STREAM_NOT_FOUND)?;
+        let existing = self.assignment(name)?;
         if cluster.is_stream_offline(name, self.now) {
             return Err(ApiError::STREAM_OFFLINE);
         }
@@ -154,18 +154,13 @@ impl Call<'_> {
     pub(super) fn stream_info(&self, name: &str) -> Result {
         let request = StreamInfoRequest::decode(self.body)?;
         let stream = self.stream(name)?;
-        let answer = stream.answer_info(
-            self.now,
-            self.cluster,
-            self.endpoint,
-            &request,
-            self.requester.server,
-        );
+        let asker = self.requester.server;
+        let answer = stream.answer_info(self.now, self.cluster, self.endpoint, &request, asker);
         Ok(vec![Effect::Respond(self.requester.clone(), answer)])
     }
 
     pub(super) fn delete_stream(&self, name: &str) -> Result {
-        self.cluster.assignments.get(name).ok_or(ApiError::STREAM_NOT_FOUND)?;
+        self.assignment(name)?;
         let requester = self.requester.clone();
         Ok(vec![Effect::ProposeMeta(MetaCommand::Delete { stream: name.into(), requester })])
     }

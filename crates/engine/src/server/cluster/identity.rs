@@ -25,14 +25,11 @@ impl Cluster {
             return Ok(());
         };
         let expected = headers.and_then(|headers| headers.get(IDENTITY)).unwrap_or_default();
-        if expected.is_empty() {
-            return Ok(());
-        }
         let Some(known) = self.assignments.get(stream) else {
             return Ok(());
         };
         let actual = stream_identity(known.created);
-        if actual == expected {
+        if expected.is_empty() || actual == expected {
             return Ok(());
         }
         Err(ApiError::stream_identity(format!("expected {expected}, is {actual}")))

@@ -53,7 +53,8 @@ impl Cluster {
         }
     }
 
-    /// Returns all that is known of a consumer that is offline: the real server leaves out even its name.
+    /// Returns all that is known of a consumer that is offline: nats-server's
+    /// `jsClusteredConsumerListRequest` leaves out even its name.
     pub(crate) fn offline_consumer(&self, known: &ConsumerAssignment, now: Time) -> ConsumerInfo {
         ConsumerInfo {
             config: Arc::clone(&known.config),

@@ -1,5 +1,5 @@
-//! The limits on all streams and consumers of a JetStream together. They act like the limits of an account
-//! on a real server, and have its error codes.
+//! The limits on all streams and consumers of a JetStream together. They act like the limits of an account in
+//! nats-server's `jsClusteredStreamLimitsCheck` and `jsClusteredConsumerRequest`, with their error codes.
 
 use crate::jetstream::raft::EntryData;
 use crate::nats::api::{ApiError, StreamConfig};

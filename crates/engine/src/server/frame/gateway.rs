@@ -26,8 +26,8 @@ pub enum GatewayOp {
         /// The name of the sender's cluster.
         cluster: Arc<str>,
     },
-    /// The state of the servers in the sender's cluster. Real servers learn it from the heartbeats that each
-    /// one publishes in the system account.
+    /// The state of the servers in the sender's cluster. nats-server's `remoteServerUpdate` learns it from
+    /// the heartbeats that each one publishes in the system account.
     Servers {
         /// The sender, and the servers that it has routes to.
         connected: Vec<ProcId>,
@@ -59,7 +59,8 @@ pub enum GatewayOp {
         /// True if plain subscribers there get it as well.
         plain: bool,
         /// True if its reply subject has a subscriber in the sender's cluster. The reply then finds its way
-        /// even before that interest is known; a real server prefixes the subject with `_GR_` for that.
+        /// even before that interest is known; nats-server's `sendMsgToGateways` prefixes the subject with
+        /// `_GR_` for that.
         awaits_reply: bool,
     },
     /// `RMSG` in the system account, for servers of the other cluster.

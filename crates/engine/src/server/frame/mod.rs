@@ -205,18 +205,16 @@ impl Fold for Frame {
 
 pub(super) fn fold_message(message: &Message, digest: &mut Digest) {
     digest.bytes(message.subject.as_bytes());
-    if let Some(reply) = &message.reply {
-        digest.bytes(reply.as_bytes());
-    }
+    fold_if_present(message.reply.as_deref(), digest);
     if let Some(headers) = &message.headers {
         digest.bytes(headers.block());
     }
     digest.bytes(&message.payload);
 }
 
-fn fold_origin(origin: Option<&str>, digest: &mut Digest) {
-    if let Some(origin) = origin {
-        digest.bytes(origin.as_bytes());
+fn fold_if_present(text: Option<&str>, digest: &mut Digest) {
+    if let Some(text) = text {
+        digest.bytes(text.as_bytes());
     }
 }
 
@@ -227,18 +225,16 @@ fn fold_route(op: &RouteOp, digest: &mut Digest) {
         RouteOp::Sub { subject, weight, origin, .. } => {
             digest.bytes(subject.as_bytes());
             digest.word(u64::from(*weight));
-            fold_origin(origin.as_deref(), digest);
+            fold_if_present(origin.as_deref(), digest);
         }
         RouteOp::Unsub { subject, origin, .. } => {
             digest.bytes(subject.as_bytes());
-            fold_origin(origin.as_deref(), digest);
+            fold_if_present(origin.as_deref(), digest);
         }
         RouteOp::Message { message, to, plain, origin, .. } => {
-            fold_origin(origin.as_deref(), digest);
+            fold_if_present(origin.as_deref(), digest);
             digest.word(u64::from(*plain));
-            if let Some(to) = to {
-                digest.bytes(to.as_bytes());
-            }
+            fold_if_present(to.as_deref(), digest);
             fold_message(message, digest);
         }
         RouteOp::Raft(frame) => {
@@ -330,22 +326,13 @@ impl Frame {
             let subjects = message.subject.len() + message.reply.as_ref().map_or(0, |it| it.len());
             return (CONTROL_LINE_BYTES.max(subjects) + message.size()) as u64;
         }
-        let len = match self.raft() {
-            Some(frame) => match &frame.message {
-                raft::Message::Append { entries, .. } => {
-                    CONTROL_LINE_BYTES
-                        + entries
-                            .iter()
-                            .map(|entry| GroupEntry::wire_len(&entry.data))
-                            .sum::<usize>()
-                }
-                raft::Message::InstallSnapshot { snapshot, .. } => {
-                    CONTROL_LINE_BYTES + snapshot.wire_len()
-                }
-                _ => CONTROL_LINE_BYTES,
-            },
-            None => CONTROL_LINE_BYTES,
+        let body = match self.raft().map(|frame| &frame.message) {
+            Some(raft::Message::Append { entries, .. }) => {
+                entries.iter().map(|entry| GroupEntry::wire_len(&entry.data)).sum()
+            }
+            Some(raft::Message::InstallSnapshot { snapshot, .. }) => snapshot.wire_len(),
+            _ => 0,
         };
-        len as u64
+        (CONTROL_LINE_BYTES + body) as u64
     }
 }

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 
 use crate::jetstream::api::Endpoint;
+use crate::jetstream::consumer::StoreEvent;
 use crate::jetstream::store::Ttl;
 use crate::jetstream::stream::{
     Abandoned, Applied, Arrival, Evicted, FastReplies, Leader, Publication, PublishDecision,
@@ -21,7 +22,7 @@ use crate::server::meta::Requester;
 use crate::server::{Note, Removal, RemovedMessage};
 
 use super::retention::may_be_wanted;
-use super::{Effect, Effects, HostedStream, LedStream, StoreEvent};
+use super::{Effect, Effects, HostedStream, LedStream};
 
 impl LedStream<'_> {
     /// Decides on a message. A message that is only traced (`Nats-Trace-Only`) is checked against the stored
@@ -64,15 +65,11 @@ impl LedStream<'_> {
             }
             PublishDecision::Refused { error, abandoned } => {
                 self.reject(reply, error, effects);
-                if let Some(abandoned) = abandoned {
-                    effects.push(self.abandon(abandoned));
-                }
+                effects.extend(abandoned.map(|batch| self.abandon(batch)));
             }
             PublishDecision::Fast { replies, command } => {
                 reply_to_publisher(replies, effects);
-                if let Some(command) = command {
-                    effects.push(Effect::ProposeStream(stream, command));
-                }
+                effects.extend(command.map(|command| Effect::ProposeStream(stream, command)));
             }
             PublishDecision::Staged { batch, number } => {
                 effects.push(Effect::Note(Note::Staged { stream, batch, number }));
@@ -124,11 +121,8 @@ impl HostedStream {
         if let Some(reply) = reply
             && !self.stream.config().no_ack
         {
-            effects.push(Effect::Publish(Message::answer(
-                Answerer::Stream,
-                Arc::clone(reply),
-                answer,
-            )));
+            let answer = Message::answer(Answerer::Stream, Arc::clone(reply), answer);
+            effects.push(Effect::Publish(answer));
         }
     }
 
@@ -292,13 +286,8 @@ impl HostedStream {
             self.record_expired(replaced.clone(), Removal::Rollup, effects);
         } else {
             let limits = std::iter::repeat(None);
-            self.record_removal(
-                replaced.clone(),
-                Removal::Rollup,
-                limits,
-                Replacement::from_message(by),
-                effects,
-            );
+            let replacement = Replacement::from_message(by);
+            self.record_removal(replaced.clone(), Removal::Rollup, limits, replacement, effects);
         }
         self.notify_single_purged(replaced, effects);
         if by.header(ROLLUP).is_none() {
@@ -374,11 +363,8 @@ impl HostedStream {
         if let Some(reply) = reply {
             let id = Some(batch.id.to_string());
             let count = batch.messages.len() as u64;
-            self.confirm(
-                reply,
-                &PubAck { batch: id, count: Some(count), val: None, ..last_ack },
-                effects,
-            );
+            let ack = PubAck { batch: id, count: Some(count), val: None, ..last_ack };
+            self.confirm(reply, &ack, effects);
         }
         self.notify_stored(&stored, effects);
     }
@@ -408,13 +394,8 @@ impl HostedStream {
             }
             limit => Some(limit),
         });
-        self.record_removal(
-            messages,
-            Removal::Limit,
-            limits,
-            for_message.and_then(Replacement::from_message),
-            effects,
-        );
+        let replacement = for_message.and_then(Replacement::from_message);
+        self.record_removal(messages, Removal::Limit, limits, replacement, effects);
     }
 
     /// Records that messages were removed at the end of their lifetimes.

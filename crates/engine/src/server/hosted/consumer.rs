@@ -9,8 +9,7 @@ use crate::jetstream::stream::Stream;
 use crate::kernel::{EventId, Rng, Time};
 use crate::nats::api::response::{Response, SuccessResponse};
 use crate::nats::api::{
-    ConsumerAdvisory, ConsumerConfig, ConsumerInfo, ConsumerInfoResponse, ConsumerResetResponse,
-    ResetRequest, Storage,
+    ConsumerAdvisory, ConsumerConfig, ConsumerInfo, ConsumerResetResponse, ResetRequest, Storage,
 };
 use crate::nats::{Answerer, Message, Subject};
 use crate::server::answer::{Answer, answer, refusal};
@@ -19,7 +18,7 @@ use crate::server::meta::Requester;
 use crate::server::note::Redelivery;
 use crate::server::raft_member::Member;
 use crate::server::router::{Change, Target, resubscribe, subject_without_domain};
-use crate::server::timer::{DeadlineTimer, arm};
+use crate::server::timer::{DeadlineTimer, arm, disarm};
 use crate::server::{Account, ConsumerNote, Context, Note, Timer};
 
 use super::{ConsumerId, Effect, Effects, HostedStream};
@@ -105,9 +104,7 @@ impl HostedConsumer {
     pub(super) fn crash(&mut self, stream: Storage) {
         self.consumer.stop_leading();
         if !self.is_on_disk(stream) {
-            let old = &self.consumer;
-            let ConsumerId { stream, name } = self.id();
-            self.consumer = Consumer::new(stream, name, Arc::clone(old.config()), old.created());
+            self.consumer.clear();
         }
         let group = self.group.take().map(|(name, member)| (name, Member::new(member.raft)));
         *self = Self::new(self.consumer.clone(), group);
@@ -162,9 +159,7 @@ impl HostedConsumer {
         self.leading = false;
         self.consumer.stop_leading();
         self.last_events = CowMap::default();
-        if let Some((_, id)) = self.timer.take() {
-            cx.cancel_timer(id);
-        }
+        disarm(cx, &mut self.timer);
         self.resubscribe(Vec::new())
     }
 
@@ -198,8 +193,7 @@ impl HostedConsumer {
         let call = ConsumerCall::Create { name: Some(&name), filter: None };
         let endpoint = Endpoint::Consumer { stream: &stream, call };
         let headers = cluster.identity_of(&stream, &info.config);
-        let answer =
-            Answer { headers, ..answer(endpoint, ConsumerInfoResponse { info: Some(info) }) };
+        let answer = Answer { headers, ..answer(endpoint, info) };
         Effect::Respond(requester.clone(), answer)
     }
 }
@@ -227,24 +221,6 @@ impl HostedStream {
     }
 }
 
-/// Returns the context for a call to a consumer of this stream.
-fn consumer_context<'a>(
-    cx: &'a mut Context<'_>,
-    stream: &'a Stream,
-    interest: &'a dyn Fn(&str) -> bool,
-    out: &'a mut Vec<Output>,
-) -> ConsumerContext<'a> {
-    ConsumerContext {
-        now: cx.now(),
-        more: cx.has_more_events_now(),
-        store: stream.store(),
-        stream: stream.config(),
-        rng: cx.rng(),
-        interest,
-        out,
-    }
-}
-
 impl LocalConsumer<'_> {
     /// Calls the consumer. Returns the result of the call and the consumer's outputs.
     pub(crate) fn call<R>(
@@ -253,9 +229,16 @@ impl LocalConsumer<'_> {
         cluster: &Cluster,
         call: impl FnOnce(&mut Consumer, &mut ConsumerContext<'_>) -> R,
     ) -> (R, Vec<Output>) {
-        let interest = |subject: &str| cluster.interest().has_interest(subject);
         let mut outputs = Vec::new();
-        let mut context = consumer_context(cx, self.stream, &interest, &mut outputs);
+        let mut context = ConsumerContext {
+            now: cx.now(),
+            more: cx.has_more_events_now(),
+            store: self.stream.store(),
+            stream: self.stream.config(),
+            rng: cx.rng(),
+            interest: &|subject| cluster.interest().has_interest(subject),
+            out: &mut outputs,
+        };
         let result = call(&mut self.hosted.consumer, &mut context);
         (result, outputs)
     }
@@ -301,7 +284,7 @@ impl LocalConsumer<'_> {
             ConsumerCall::Info(&id.name)
         };
         let endpoint = Endpoint::Consumer { stream: &id.stream, call };
-        let answer = answer(endpoint, ConsumerInfoResponse { info: Some(info) });
+        let answer = answer(endpoint, info);
         effects.push(Effect::Outputs(id, outputs));
         effects.push(Effect::Respond(requester, answer));
     }
@@ -374,11 +357,8 @@ impl LocalConsumer<'_> {
         if let (Err(error), Some(reply)) = (result, reply) {
             let answer =
                 Response::<ConsumerResetResponse>::error("consumer_reset", error).to_json();
-            effects.push(Effect::Publish(Message::answer(
-                Answerer::Api,
-                Arc::clone(reply),
-                answer,
-            )));
+            let answer = Message::answer(Answerer::Api, Arc::clone(reply), answer);
+            effects.push(Effect::Publish(answer));
         }
     }
 }

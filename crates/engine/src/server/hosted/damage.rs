@@ -182,9 +182,7 @@ fn cut_consumer(consumer: &mut Consumer, last_seq: u64) {
         after.delivered.dseq = pending.max().unwrap_or(after.ack_floor.dseq);
     }
     if after != before {
-        let stream = Arc::clone(consumer.stream());
-        let name = Arc::clone(consumer.name());
-        let config = Arc::clone(consumer.config());
-        *consumer = Consumer::restored(stream, name, config, consumer.created(), &after);
+        consumer.clear();
+        consumer.restore(&after);
     }
 }

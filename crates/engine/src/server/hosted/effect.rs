@@ -6,8 +6,7 @@
 
 use std::sync::Arc;
 
-use crate::jetstream::consumer::{Consumer, ConsumerContext, Output};
-use crate::jetstream::store::StoredMessage;
+use crate::jetstream::consumer::{Output, StoreEvent};
 use crate::jetstream::stream::StreamCommand;
 use crate::kernel::{ConnId, EventId};
 use crate::nats::api::{ConsumerAdvisory, StreamAdvisory, TransferAdvisory};
@@ -115,40 +114,4 @@ pub(crate) enum Effect {
     TickSourcing(Arc<str>, Arc<str>),
     /// Sets the timer for the next deadline of a stream's mirror or sources.
     ArmSourcings(Arc<str>),
-}
-
-/// A change of a stream's messages, for its consumers.
-#[derive(Debug, Clone)]
-pub(crate) enum StoreEvent {
-    /// A message was stored.
-    Stored(Arc<StoredMessage>),
-    /// Messages were removed, for any reason but a purge.
-    Removed(Vec<Arc<StoredMessage>>),
-    /// The messages that match this filter were purged.
-    Purged(String),
-    /// A purge has removed only this message. [`Self::Purged`] follows.
-    PurgedAlone(Arc<StoredMessage>),
-    /// The purge that has removed only this message is over. It follows [`Self::Purged`].
-    AfterPurgedAlone(Arc<StoredMessage>),
-    /// The replica of the stream was replaced by another one.
-    Replaced,
-}
-
-impl StoreEvent {
-    /// Passes the event to a consumer.
-    pub(crate) fn notify(&self, consumer: &mut Consumer, cx: &mut ConsumerContext<'_>) {
-        match self {
-            Self::Stored(message) => consumer.stored(cx, message),
-            Self::Removed(messages) => consumer.removed(cx, messages),
-            Self::Purged(filter) => consumer.purged(cx, filter),
-            Self::PurgedAlone(message) => consumer.on_single_message_purged(cx, message),
-            Self::AfterPurgedAlone(message) => consumer.after_single_message_purged(cx, message),
-            Self::Replaced => {
-                consumer.purged(cx, "");
-                if let Some(last) = cx.store.last() {
-                    consumer.stored(cx, last);
-                }
-            }
-        }
-    }
 }

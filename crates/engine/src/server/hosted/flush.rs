@@ -89,17 +89,10 @@ impl HostedStream {
         roll_back(&mut self.group, synced.and_then(|synced| synced.raft.as_ref()));
         for (name, hosted) in &mut self.consumers {
             let flushed = synced.and_then(|synced| synced.consumers.get(name));
-            let old = &hosted.consumer;
-            let flushed_state = flushed.map(|(consumer, _)| consumer);
-            let config = Arc::clone(old.config());
-            hosted.consumer = flushed_state
-                .cloned()
-                .filter(|state| *state.config() == config)
-                .unwrap_or_else(|| {
-                    let stream = Arc::clone(old.stream());
-                    let name = Arc::clone(old.name());
-                    Consumer::new(stream, name, config, old.created())
-                });
+            match flushed.filter(|(state, _)| state.config() == hosted.consumer.config()) {
+                Some((state, _)) => hosted.consumer = state.clone(),
+                None => hosted.consumer.clear(),
+            }
             roll_back(&mut hosted.group, flushed.and_then(|(_, raft)| raft.as_ref()));
         }
     }

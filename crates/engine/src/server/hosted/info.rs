@@ -3,13 +3,11 @@
 use std::sync::Arc;
 
 use crate::jetstream::api::Endpoint;
-use crate::jetstream::consumer::with_server_metadata;
 use crate::kernel::{CollectMap, ProcId, Time};
 use crate::nats::api::response::{SUBJECTS_LIMIT, StreamInfoResponse};
 use crate::nats::api::{ConsumerInfo, StreamInfo, StreamInfoRequest, StreamState, add_version};
 use crate::server::answer::{Answer, answer, page};
 use crate::server::cluster::{Asset, Cluster};
-use crate::server::hosted::ConsumerId;
 
 use super::{HostedConsumer, HostedStream};
 
@@ -85,13 +83,12 @@ impl HostedConsumer {
         &self,
         now: Time,
         cluster: &Cluster,
-        info: ConsumerInfo,
+        mut info: ConsumerInfo,
     ) -> ConsumerInfo {
-        let config = Arc::new(with_server_metadata(&info.config));
-        let ConsumerId { stream, name } = self.id();
+        add_version(&mut Arc::make_mut(&mut info.config).metadata);
+        let asset = Asset::new(self.consumer.stream(), Some(self.consumer.name()));
         let clustered = cluster.config.is_clustered();
-        let servers =
-            || cluster.info(now, self.group.as_ref(), &Asset { stream, consumer: Some(name) });
-        ConsumerInfo { config, cluster: clustered.then(servers), ..info }
+        info.cluster = clustered.then(|| cluster.info(now, self.group.as_ref(), &asset));
+        info
     }
 }

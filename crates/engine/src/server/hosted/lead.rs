@@ -6,7 +6,6 @@ use crate::jetstream::api::Endpoint;
 use crate::jetstream::stream::Leader;
 use crate::kernel::Time;
 use crate::nats::Subject;
-use crate::nats::api::response::StreamUpdateResponse;
 use crate::nats::api::{StreamAdvisory, StreamConfig};
 use crate::server::answer::answer;
 use crate::server::cluster::{Cluster, without_status};
@@ -118,8 +117,7 @@ impl LedStream<'_> {
         let mut info = self.info(now, cluster);
         let clustered = cluster.config.is_clustered();
         info.cluster = if clustered { info.cluster.map(without_status) } else { None };
-        let answer =
-            answer(Endpoint::StreamUpdate(&self.name), StreamUpdateResponse { info: Some(info) });
+        let answer = answer(Endpoint::StreamUpdate(&self.name), info);
         effects.push(Effect::Respond(requester.clone(), answer));
     }
 }

@@ -36,7 +36,7 @@ use super::timer::DeadlineTimer;
 pub use consumer::HostedConsumer;
 pub(super) use consumer::{LocalConsumer, has_subscribers};
 pub use damage::{Damage, Record};
-pub(super) use effect::{ConsumerId, Effect, Effects, ReplicaRemoval, ServerParts, StoreEvent};
+pub(super) use effect::{ConsumerId, Effect, Effects, ReplicaRemoval, ServerParts};
 pub use sourcing::{HostedSourcing, Sourcings};
 pub(super) use streams::Streams;
 

@@ -33,18 +33,17 @@ impl Streams {
     ) {
         let Some(hosted) = self.get_mut(stream) else { return };
         hosted.forget_synced_log(consumer.as_deref());
-        let Some(consumer) = consumer else {
-            let state = GroupState::Stream(Box::new(hosted.stream.clone()));
-            let founder = Member::bootstrap(cx, me, &group, state);
-            hosted.group = Some((group, founder));
-            return;
+        let (membership, state) = if let Some(consumer) = consumer {
+            let Some(hosted) = hosted.consumers.get_mut(consumer) else { return };
+            let mut state = Box::new(hosted.consumer.clone());
+            state.stop_leading();
+            hosted.consumer.set_replicated(true);
+            (&mut hosted.group, GroupState::Consumer(state))
+        } else {
+            (&mut hosted.group, GroupState::Stream(Box::new(hosted.stream.clone())))
         };
-        let Some(hosted) = hosted.consumers.get_mut(consumer) else { return };
-        let mut state = Box::new(hosted.consumer.clone());
-        state.stop_leading();
-        let founder = Member::bootstrap(cx, me, &group, GroupState::Consumer(state));
-        hosted.consumer.set_replicated(true);
-        hosted.group = Some((group, founder));
+        let founder = Member::with_state(cx, me, &group, &[me], true, state);
+        *membership = Some((group, founder));
     }
 
     /// Creates the replica, if this server is to have one and has none. Returns whether it did.
@@ -118,7 +117,7 @@ impl Streams {
         let messages = stream.store().len();
         let member = group.as_ref().map(|group| {
             let state = GroupState::Stream(Box::new(stream.clone()));
-            restored_member(cx, me, group, peers, me == preferred, state)
+            (Arc::clone(group), Member::with_state(cx, me, group, peers, me == preferred, state))
         });
         let mut hosted = HostedStream::new(Arc::clone(&name), stream, member);
         hosted.created_for = Some(requester.clone());
@@ -134,12 +133,15 @@ impl Streams {
             let stream_name = Arc::clone(&name);
             let consumer_name = saved.config.name.as_str().into();
             let config = Arc::clone(&known.config);
-            let state =
-                Consumer::restored(stream_name, consumer_name, config, known.created, &saved.state);
+            let mut state = Consumer::new(stream_name, consumer_name, config, known.created);
+            state.restore(&saved.state);
             let member = known.group.as_ref().map(|group| {
                 let preferred = known.peers[0] == me;
                 let snapshot = GroupState::Consumer(Box::new(state.clone()));
-                restored_member(cx, me, group, &known.peers, preferred, snapshot)
+                (
+                    Arc::clone(group),
+                    Member::with_state(cx, me, group, &known.peers, preferred, snapshot),
+                )
             });
             self.add_consumer(cx, HostedConsumer::new(state, member));
         }
@@ -174,19 +176,4 @@ fn end_membership(cx: &mut Context<'_>, group: &mut Option<(Arc<str>, Member)>) 
     if let Some((_, id)) = group.take().and_then(|(_, member)| member.timer) {
         cx.cancel_timer(id);
     }
-}
-
-/// Returns the member of a group whose log begins after this state.
-fn restored_member(
-    cx: &mut Context<'_>,
-    me: ProcId,
-    group: &Arc<str>,
-    peers: &[ProcId],
-    preferred: bool,
-    state: GroupState,
-) -> (Arc<str>, Member) {
-    let joins = false;
-    let mut member = Member::for_group(cx, me, group, peers, joins, preferred);
-    member.raft.begin_after(state);
-    (Arc::clone(group), member)
 }

@@ -14,7 +14,7 @@ use crate::nats::api::{SourceInfo, StreamSource};
 use crate::nats::subject::matches;
 use crate::nats::{Message, Subject};
 use crate::server::router::{Target, resubscribe};
-use crate::server::timer::{DeadlineTimer, arm};
+use crate::server::timer::{DeadlineTimer, arm, disarm};
 use crate::server::{Account, Context, Note, SourcingNote, Timer};
 
 use super::{Effect, Effects};
@@ -40,7 +40,7 @@ pub struct HostedSourcing {
 pub struct Sourcings {
     /// The stream.
     pub(super) of: Arc<str>,
-    all: Vec<HostedSourcing>,
+    pub(super) all: Vec<HostedSourcing>,
     /// The timer for the next deadline.
     timer: DeadlineTimer,
 }
@@ -70,10 +70,6 @@ impl Deref for Sourcings {
 impl Sourcings {
     pub(super) fn new(of: Arc<str>) -> Self {
         Self { of, all: Vec::new(), timer: None }
-    }
-
-    pub(super) fn iter_mut(&mut self) -> impl Iterator<Item = &mut HostedSourcing> {
-        self.all.iter_mut()
     }
 
     pub(super) fn get_mut(&mut self, id: &str) -> Option<&mut HostedSourcing> {
@@ -111,9 +107,7 @@ impl Sourcings {
 
     /// Ends the mirror or all sources. `for_good`: no other server will continue them.
     pub(super) fn end(&mut self, cx: &mut Context<'_>, for_good: bool, effects: &mut Effects) {
-        if let Some((_, timer)) = self.timer.take() {
-            cx.cancel_timer(timer);
-        }
+        disarm(cx, &mut self.timer);
         for hosted in std::mem::take(&mut self.all) {
             effects.push(self.end_effect(&hosted, for_good));
         }
@@ -126,9 +120,7 @@ impl Sourcings {
         let interest = Effect::Interest(resubscribe(listens.as_slice(), &[], None, &target));
         let mut caused = vec![interest];
         // A consumer that the API shows is only deleted if no other server will continue with it.
-        if let Some(deletion) = sourcing.deletion(for_good) {
-            caused.push(Effect::Publish(deletion));
-        }
+        caused.extend(sourcing.deletion(for_good).map(Effect::Publish));
         Effect::Within(note_sourcing(&self.of, sourcing, SourcingNote::Ended), caused)
     }
 
@@ -151,9 +143,7 @@ impl Sourcings {
     /// longer works.
     fn restart(&mut self, stale: &Sourcing, effects: &mut Effects) {
         effects.push(self.listen(stale.id()));
-        if let Some(deletion) = stale.deletion(false) {
-            effects.push(Effect::Publish(deletion));
-        }
+        effects.extend(stale.deletion(false).map(Effect::Publish));
         effects.push(Effect::ArmSourcings(Arc::clone(&self.of)));
     }
 
@@ -272,10 +262,7 @@ impl Sourcings {
             Tick::NoAnswer => (SourcingNote::NoAnswer, None),
             Tick::Stalled => (SourcingNote::Stalled, stale.deletion(false)),
         };
-        let mut caused = Effects::new();
-        if let Some(deletion) = deletion {
-            caused.push(Effect::Publish(deletion));
-        }
+        let mut caused = Effects::from_iter(deletion.map(Effect::Publish));
         caused.push(self.listen(id));
         caused.push(Effect::TickSourcing(Arc::clone(&self.of), Arc::clone(id)));
         effects.push(Effect::Within(note_sourcing(&self.of, &stale, what), caused));

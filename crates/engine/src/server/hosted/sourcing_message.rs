@@ -141,11 +141,9 @@ impl Sourcings {
 
     /// Sends the replies to origins that have waited for an entry of the stream's log to be applied.
     pub(super) fn release_flow_replies(&mut self, index: u64, effects: &mut Effects) {
-        for hosted in self.iter_mut() {
-            while hosted.flow_replies.front().is_some_and(|(waits_for, _)| *waits_for <= index) {
-                if let Some((_, reply)) = hosted.flow_replies.pop_front() {
-                    effects.push(Effect::Publish(reply));
-                }
+        for hosted in &mut self.all {
+            while let Some((_, reply)) = hosted.flow_replies.pop_front_if(|(at, _)| *at <= index) {
+                effects.push(Effect::Publish(reply));
             }
         }
     }

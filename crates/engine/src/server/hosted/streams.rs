@@ -4,14 +4,13 @@ use std::collections::BTreeMap;
 use std::ops::{Deref, DerefMut};
 use std::sync::Arc;
 
+use crate::jetstream::consumer::StoreEvent;
 use crate::nats::api::Storage;
 use crate::server::Context;
 use crate::server::cluster::{Asset, Cluster};
 use crate::server::raft_member::{GroupRaft, GroupState, Member};
 
-use super::{
-    ConsumerId, Effect, Effects, HostedConsumer, HostedStream, LedStream, LocalConsumer, StoreEvent,
-};
+use super::{ConsumerId, Effect, Effects, HostedConsumer, HostedStream, LedStream, LocalConsumer};
 
 /// The streams that have a replica on a server.
 #[derive(Debug, Clone, Default)]

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use crate::jetstream::stream::Expired;
 use crate::kernel::Time;
 use crate::server::cluster::Cluster;
-use crate::server::timer::arm;
+use crate::server::timer::{arm, disarm};
 use crate::server::{Context, Removal, Timer};
 
 use super::retention::may_be_wanted;
@@ -38,10 +38,8 @@ impl HostedStream {
         }
         let Some(due) = self.next_due() else { return };
         // A timer that was set before the clock changed does not end at its deadline any more.
-        if std::mem::replace(&mut self.expiry_ahead, cluster.ahead) != cluster.ahead
-            && let Some((_, timer)) = self.expiry.take()
-        {
-            cx.cancel_timer(timer);
+        if std::mem::replace(&mut self.expiry_ahead, cluster.ahead) != cluster.ahead {
+            disarm(cx, &mut self.expiry);
         }
         let now = cluster.clock_time(cx.now());
         arm(cx, &mut self.expiry, now, due, || Timer::Expire(Arc::clone(&self.name)));
@@ -84,9 +82,7 @@ impl HostedStream {
         if self.expiring.is_some() || self.next_due().is_none_or(|due| due > now) {
             return self.arm_expiry(cx, cluster);
         }
-        if let Some((_, timer)) = self.expiry.take() {
-            cx.cancel_timer(timer);
-        }
+        disarm(cx, &mut self.expiry);
         self.expire(cx, cluster, effects);
     }
 

@@ -8,7 +8,7 @@ use crate::kernel::{ConnId, ProcId, Time};
 use crate::nats::api::{API_LEVEL, SERVER_VERSION};
 use crate::nats::limits::{MAX_DELIVERIES_PER_STEP, MAX_SUBSCRIPTIONS, MAX_TOKENS};
 use crate::nats::protocol::{ClientOp, ConnectOptions, ServerInfo, ServerOp, Sid};
-use crate::nats::subject::{has_no_empty_token, is_literal, is_valid_pattern, matches, tokens};
+use crate::nats::subject::{has_empty_token, is_literal, is_valid_pattern, matches, tokens};
 use crate::nats::{Headers, Message, NO_RESPONDERS, Subject};
 
 use super::domain::subject_without_domain;
@@ -176,10 +176,11 @@ impl Clients {
         self.closed(cx.now(), conn)
     }
 
-    /// Tells the clients that understand a later `INFO` that the server is in lame duck mode.
-    pub(crate) fn announce_lame_duck(&self, cx: &mut Context<'_>) {
+    /// Sends a new `INFO` to the clients that accept one: with the current servers, and with `ldm` if this
+    /// server enters lame duck mode.
+    pub(crate) fn announce(&self, cx: &mut Context<'_>, ldm: bool) {
         for (conn, client) in self.all.iter().filter(|(_, client)| client.options.protocol >= 1) {
-            let info = ServerInfo { ldm: true, ..self.info(client.id) };
+            let info = ServerInfo { ldm, ..self.info(client.id) };
             cx.send(*conn, Frame::Server(ServerOp::Info(Box::new(info))));
         }
     }
@@ -197,13 +198,6 @@ impl Clients {
     /// Returns the size of the headers and payloads that clients have published here, in bytes.
     pub fn in_bytes(&self) -> u64 {
         self.in_bytes
-    }
-
-    /// Tells the clients that understand a later `INFO` which servers the cluster has now.
-    pub(crate) fn announce_servers(&self, cx: &mut Context<'_>) {
-        for (conn, client) in self.all.iter().filter(|(_, client)| client.options.protocol >= 1) {
-            cx.send(*conn, Frame::Server(ServerOp::Info(Box::new(self.info(client.id)))));
-        }
     }
 
     /// Returns the server's `INFO` for a client.
@@ -334,7 +328,7 @@ impl Clients {
             let text = format!("Permissions Violation for Publish with Reply of \"{reply}\"");
             return Err(Violation { traced: Some(text.clone()), error: Some(text), closes: false });
         }
-        let is_valid = || is_literal(&message.subject) && has_no_empty_token(&message.subject);
+        let is_valid = || is_literal(&message.subject) && !has_empty_token(&message.subject);
         if options.pedantic && !is_valid() {
             send_error(cx, conn, "Invalid Publish Subject");
         }
@@ -382,7 +376,7 @@ impl Clients {
         let sub = client.subs.get_mut(sid)?;
         self.step_deliveries += 1;
         if self.step_deliveries > MAX_DELIVERIES_PER_STEP {
-            // A real server also closes a connection for which too much is waiting (`max_pending`).
+            // nats-server's `queueOutbound` also closes a connection whose backlog exceeds `max_pending`.
             send_error(cx, conn, "Slow Consumer");
             return Some(self.disconnect(cx, conn));
         }
@@ -400,8 +394,8 @@ impl Clients {
 }
 
 impl ClientConn {
-    /// Checks a new subscription. The errors are those of a real server that has `max_subscription_tokens` and
-    /// `max_subscriptions`.
+    /// Checks a new subscription. The errors are those of nats-server's `processSubEx` with
+    /// `max_subscription_tokens` and `max_subscriptions`.
     fn check_subscription(&self, subject: &str, queue: Option<&str>) -> Result<(), String> {
         if !is_valid_pattern(subject) || queue == Some("_sys_") {
             return Err("Invalid Subject".to_owned());

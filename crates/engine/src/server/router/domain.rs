@@ -65,7 +65,7 @@ impl Router {
     /// Returns the interest that this server itself has over leaf links: to detect loops, and to offer its
     /// domain's API.
     pub(super) fn offers(&self) -> Vec<InterestKey> {
-        let mut offers = vec![InterestKey { subject: self.loop_subject(), queue: None }];
+        let mut offers = vec![InterestKey::plain(self.loop_subject())];
         if let Some(domain) = &self.config.domain
             && self.config.has_jetstream()
         {

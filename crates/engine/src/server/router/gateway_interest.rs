@@ -95,16 +95,12 @@ impl Router {
         }
         self.routes.gateways.replies.push_back((Arc::clone(reply), Arc::clone(cluster)));
         cx.set_timer(REPLY_WINDOW, Timer::ReplyWindow);
-        Some(Change::Gateway(
-            InterestKey { subject: Arc::clone(reply), queue: None },
-            Arc::clone(cluster),
-            true,
-        ))
+        Some(Change::Gateway(InterestKey::plain(Arc::clone(reply)), Arc::clone(cluster), true))
     }
 
     /// Ends the oldest interest that [`Self::expect_reply`] began.
     pub(crate) fn end_reply_window(&mut self) -> Option<Change> {
         let (reply, cluster) = self.routes.gateways.replies.pop_front()?;
-        Some(Change::Gateway(InterestKey { subject: reply, queue: None }, cluster, false))
+        Some(Change::Gateway(InterestKey::plain(reply), cluster, false))
     }
 }

@@ -104,13 +104,8 @@ impl Router {
         .unwrap_or(0);
         let cluster = Arc::clone(&leaf.cluster);
         let is_spoke = leaf.leads_to_hub();
-        self.interest.change(
-            &key.subject,
-            key.queue.as_deref(),
-            &Target::Leaf(conn),
-            before,
-            weight,
-        );
+        let target = Target::Leaf(conn);
+        self.interest.change(&key.subject, key.queue.as_deref(), &target, before, weight);
         if !is_spoke {
             // The interest of another cluster's leaf nodes here concerns the other servers of this cluster.
             self.routes.broadcast(cx, &self.leaf_interest_op(&cluster, key));
@@ -126,12 +121,7 @@ impl Router {
         let of_cluster = leafs.filter(|leaf| !leaf.leads_to_hub() && leaf.cluster == *cluster);
         let sum: u32 = of_cluster.filter_map(|leaf| leaf.interest.get(key)).sum();
         let weight = if key.queue.is_none() { sum.min(1) } else { sum };
-        RouteOp::interest(
-            Arc::clone(&key.subject),
-            key.queue.clone(),
-            weight,
-            Some(Arc::clone(cluster)),
-        )
+        key.route_op(weight, Some(Arc::clone(cluster)))
     }
 
     /// Returns the interest of all leaf nodes connected here, as sent over a new route.

@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use crate::jetstream::cow::CowMap;
 use crate::kernel::{ConnId, ProcId, Span};
-use crate::nats::{Message, Subject};
+use crate::nats::Subject;
 use crate::server::{Frame, LEAF_PORT, LeafInfo, LeafOp, LeafRemote, Note};
 
 use super::{Change, Context, InterestKey, Router, Timer};
@@ -280,23 +280,9 @@ impl Router {
     /// Closes a leaf connection over which this server's own interest has come back: the links form a loop.
     fn on_loop_found(&self, cx: &mut Context<'_>, conn: ConnId) -> Vec<Change> {
         let Some(leaf) = self.leafs.get(&conn) else { return Vec::new() };
-        let note = cx.note(Note::LoopFound { peer: leaf.peer });
         // The note is also the cause of the changes that this returns.
-        cx.because(note);
+        cx.note_as_cause(Note::LoopFound { peer: leaf.peer });
         cx.send(conn, Frame::Leaf(LeafOp::Err("Loop detected for leafnode account")));
         self.close_leaf(cx, conn, LOOP_RETRY)
     }
-}
-
-/// Sends a message over a leaf connection to the subscribers of `to`, which may differ from its own subject.
-pub(super) fn send_leaf(
-    cx: &mut Context<'_>,
-    conn: ConnId,
-    to: &Subject,
-    message: Message,
-    plain: bool,
-    queues: Vec<Subject>,
-) {
-    let to = (*to != message.subject).then(|| Arc::clone(to));
-    cx.send(conn, Frame::Leaf(LeafOp::Message { message, to, queues, plain }));
 }

@@ -58,6 +58,19 @@ pub(crate) struct InterestKey {
     pub(crate) queue: Option<Subject>,
 }
 
+impl InterestKey {
+    /// Returns the key of a subscription outside any queue group.
+    pub(crate) const fn plain(subject: Subject) -> Self {
+        Self { subject, queue: None }
+    }
+
+    /// Returns the operation that tells a route how many subscriptions there are: on this server, or in the
+    /// leaf cluster `origin`.
+    fn route_op(&self, weight: u32, origin: Option<Arc<str>>) -> RouteOp {
+        RouteOp::interest(Arc::clone(&self.subject), self.queue.clone(), weight, origin)
+    }
+}
+
 /// A recipient of messages.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Target {
@@ -155,7 +168,8 @@ pub struct Router {
 impl Router {
     /// Returns a router without connections.
     pub(super) fn new(config: Arc<ServerConfig>) -> Self {
-        // A real server's id has 56 characters and begins with N. Here ids only have to be unique.
+        // An id from nats-server's `NewServer` has 56 characters and begins with N. Here ids only have to be
+        // unique.
         let id = format!("N{}{}", hash8(&config.name), hash8(&config.cluster)).to_ascii_uppercase();
         let id: Arc<str> = id.into();
         Self {
@@ -205,6 +219,17 @@ impl Router {
     /// Returns the servers it has a route to.
     pub fn peers(&self) -> impl Iterator<Item = ProcId> {
         self.routes.all.keys().copied()
+    }
+
+    /// Returns the server that handles a message for `target` next, unless a client does.
+    fn server_of(&self, target: &Target) -> Option<ProcId> {
+        match target {
+            Target::Client(..) => None,
+            Target::Route(peer) | Target::RouteLeaf(peer, _) => Some(*peer),
+            Target::Leaf(conn) => Some(self.leafs.get(conn)?.peer),
+            Target::Gateway(cluster) => Some(self.routes.gateways.outbound.get(cluster)?.peer),
+            _ => Some(self.config.me),
+        }
     }
 
     /// Returns the interest of the server's own clients and streams, as the other servers know it: subject,
@@ -337,13 +362,8 @@ impl Router {
             Change::Gateway(key, cluster, begins) => {
                 let before = u32::from(!begins);
                 let after = u32::from(begins);
-                self.interest.change(
-                    &key.subject,
-                    key.queue.as_deref(),
-                    &Target::Gateway(cluster),
-                    before,
-                    after,
-                );
+                let target = Target::Gateway(cluster);
+                self.interest.change(&key.subject, key.queue.as_deref(), &target, before, after);
                 self.broadcast_leaf_interest(cx, &key);
                 (key, false)
             }
@@ -409,10 +429,7 @@ impl Router {
 
     /// Sends the interest of this server's own clients and streams to the other servers.
     fn broadcast_interest(&mut self, cx: &mut Context<'_>, key: &InterestKey, weight: u32) {
-        self.routes.broadcast(
-            cx,
-            &RouteOp::interest(Arc::clone(&key.subject), key.queue.clone(), weight, None),
-        );
+        self.routes.broadcast(cx, &key.route_op(weight, None));
         self.broadcast_leaf_interest(cx, key);
         self.broadcast_gateway_interest(cx, key);
     }

@@ -7,8 +7,8 @@ use crate::kernel::{ProcId, Span, Time};
 
 use super::routes::Routes;
 
-/// The time after which a server that did not announce its stop counts as offline. A real server misses
-/// five heartbeats of 30 s, and checks every 90 s.
+/// The time after which a server that did not announce its stop counts as offline. nats-server's
+/// `checkRemoteServers` misses five heartbeats of 30 s, and checks every 90 s.
 const OFFLINE_AFTER: Span = Span::secs(195);
 
 /// The time since when a server is disconnected, and whether it announced that.

@@ -36,22 +36,6 @@ impl Route {
         self.interest.get(key).copied().unwrap_or(0) + of_leafs
     }
 
-    /// Returns the interest of a server itself, or of a cluster's leaf nodes connected to it, and the
-    /// target for that interest.
-    fn interest_and_target(
-        &mut self,
-        peer: ProcId,
-        origin: Option<Arc<str>>,
-    ) -> (&mut BTreeMap<InterestKey, u32>, Target) {
-        match origin {
-            None => (&mut self.interest, Target::Route(peer)),
-            Some(cluster) => {
-                let interest = self.leafs.entry(Arc::clone(&cluster)).or_default();
-                (interest, Target::RouteLeaf(peer, cluster))
-            }
-        }
-    }
-
     /// Returns all interest behind the route.
     pub(super) fn wanted(&self) -> impl Iterator<Item = &InterestKey> {
         self.interest.keys().chain(self.leafs.values().flat_map(BTreeMap::keys))
@@ -160,7 +144,13 @@ impl Routes {
             }
             _ => return Vec::new(),
         };
-        let (interest, target) = route.interest_and_target(peer, origin);
+        let (interest, target) = match origin {
+            None => (&mut route.interest, Target::Route(peer)),
+            Some(cluster) => {
+                let interest = route.leafs.entry(Arc::clone(&cluster)).or_default();
+                (interest, Target::RouteLeaf(peer, cluster))
+            }
+        };
         let before = match weight {
             0 => interest.remove(&key),
             _ => interest.insert(key.clone(), weight),
@@ -199,15 +189,7 @@ impl Router {
         cx.set_timer(ROUTE_PING, Timer::Ping(conn));
         cx.send(conn, Frame::Route(RouteOp::Info { name: Arc::clone(&self.config.name) }));
         for (key, weight) in &self.local {
-            cx.send(
-                conn,
-                Frame::Route(RouteOp::interest(
-                    Arc::clone(&key.subject),
-                    key.queue.clone(),
-                    *weight,
-                    None,
-                )),
-            );
+            cx.send(conn, Frame::Route(key.route_op(*weight, None)));
         }
         for op in self.interest_of_leafs() {
             cx.send(conn, Frame::Route(op));

@@ -10,10 +10,9 @@ use std::sync::Arc;
 use crate::kernel::{ConnId, ProcId, Rng, Time};
 use crate::nats::interest::Subscribers;
 use crate::nats::{Message, Subject};
-use crate::server::{Account, Frame, GatewayOp, Note, RouteOp};
+use crate::server::{Account, Frame, GatewayOp, LeafOp, Note, RouteOp};
 
 use super::domain::{DOMAIN_QUEUE, LeafRefusal};
-use super::leafs::send_leaf;
 use super::origin::Selection;
 use super::trace::Traced;
 use super::{Context, Origin, Router, Target, queue_group};
@@ -82,18 +81,8 @@ pub(crate) struct Routing<'a> {
 impl Routing<'_> {
     /// Returns the next recipient on this server.
     pub(crate) fn next(&mut self, router: &Router, rng: &mut Rng) -> Option<&Target> {
-        let Self {
-            origin,
-            had_domain_prefix,
-            preselected,
-            interested,
-            next_plain,
-            next_queue,
-            refusing_leafs,
-            forwards,
-        } = self;
-        let origin = *origin;
-        let had_domain_prefix = *had_domain_prefix;
+        let Self { origin, had_domain_prefix, preselected, .. } = *self;
+        let Self { interested, next_plain, next_queue, refusing_leafs, forwards, .. } = self;
         let may_route = |target: &Target| match target {
             Target::Leaf(conn) if refusing_leafs.contains(conn) => false,
             target => router.may_route(target, origin, had_domain_prefix),
@@ -176,15 +165,9 @@ impl Router {
         let mapped = self.without_domain(subject);
         let Subscribers { plain, queues } =
             self.interest.look_up(mapped.as_deref().unwrap_or(subject));
-        let server_of = |target: &Target| match target {
-            Target::Client(..) => None,
-            Target::Route(peer) | Target::RouteLeaf(peer, _) => Some(*peer),
-            Target::Leaf(conn) => Some(self.leafs.get(conn)?.peer),
-            Target::Gateway(cluster) => Some(self.routes.gateways.outbound.get(cluster)?.peer),
-            _ => Some(self.config.me),
-        };
         let members = queues.iter().flat_map(|(_, members)| members);
-        let mut servers: Vec<ProcId> = plain.iter().chain(members).filter_map(server_of).collect();
+        let targets = plain.iter().chain(members);
+        let mut servers: Vec<ProcId> = targets.filter_map(|it| self.server_of(it)).collect();
         servers.sort();
         servers.dedup();
         servers
@@ -241,10 +224,11 @@ impl Router {
     ) -> usize {
         let count = routes.len() + leafs.len() + gateways.len();
         let reply_to = origin.reply_to();
+        let to = (*to != message.subject).then_some(to);
         for (peer, Forward { plain, queues }) in routes {
             let account = Account::Global;
             let origin = origin.leaf_cluster().cloned();
-            let to = (*to != message.subject).then(|| Arc::clone(to));
+            let to = to.cloned();
             let message = self.with_hop(server_time, msg_trace, &Target::Route(peer), message);
             let reply_to = reply_to.cloned();
             let op = RouteOp::Message { account, message, to, queues, plain, origin, reply_to };
@@ -252,11 +236,11 @@ impl Router {
         }
         for (conn, Forward { plain, queues }) in leafs {
             let message = self.with_hop(server_time, msg_trace, &Target::Leaf(conn), message);
-            send_leaf(cx, conn, to, message, plain, queues);
+            cx.send(conn, Frame::Leaf(LeafOp::Message { message, to: to.cloned(), queues, plain }));
         }
         for (cluster, Forward { plain, queues }) in gateways {
             let Some(out) = self.routes.gateways.outbound.get(&cluster) else { continue };
-            let to = (*to != message.subject).then(|| Arc::clone(to));
+            let to = to.cloned();
             let awaits_reply = self.awaits_reply(message);
             let message = self.with_hop(server_time, msg_trace, &Target::Gateway(cluster), message);
             let op = GatewayOp::Message { message, to, queues, plain, awaits_reply };

@@ -13,7 +13,7 @@ use crate::nats::api::{
     FeatureFlags, SERVER_VERSION, TraceEvent, TraceStep, TracedMessage, TracingServer, to_json,
 };
 use crate::nats::limits::check_subject;
-use crate::nats::subject::{has_no_empty_token, is_literal};
+use crate::nats::subject::{has_empty_token, is_literal};
 use crate::nats::{
     Answerer, Headers, Message, Subject, TRACE_DEST, TRACE_DISABLED, TRACE_HOP, TRACE_ONLY,
 };
@@ -45,15 +45,6 @@ pub(crate) struct Trace {
     pub(crate) to: Vec<ProcId>,
     /// The stream that is to get it, and the message for that stream.
     pub(crate) stream: Option<(Arc<str>, Message)>,
-}
-
-/// The other end of a connection in a trace: its kind (one of the `KIND_` constants), the connection's
-/// number, and a name.
-#[derive(Default)]
-struct ConnectionEnd {
-    kind: Option<u32>,
-    cid: Option<u64>,
-    name: Option<Arc<str>>,
 }
 
 /// The trace of a message; `None` if the message is not traced.
@@ -114,83 +105,72 @@ impl Router {
         let Some(headers) = &message.headers else { return Ok(None) };
         let dest = headers.get(TRACE_DEST).map(str::trim_end);
         let Some(dest) = dest.filter(|dest| *dest != TRACE_DISABLED) else { return Ok(None) };
-        let ConnectionEnd { kind, cid, name } = match origin {
-            Origin::Client { conn, .. } => self.client_end(conn),
-            Origin::Route { from, .. } => self.link_end(&Target::Route(from)),
-            Origin::Leaf { conn, .. } => self.link_end(&Target::Leaf(conn)),
-            Origin::Gateway { conn, from, .. } => self.gateway_end(conn, from),
+        let step = TraceStep {
+            acc: Some("$G"),
+            subj: Some(message.subject.clone()),
+            error: error.map(Into::into),
+            ..TraceStep::new(TraceStep::INGRESS, now)
+        };
+        let ingress = match origin {
+            Origin::Client { conn, .. } => self.with_client(step, conn),
+            Origin::Route { from, .. } => self.with_link(step, &Target::Route(from)),
+            Origin::Leaf { conn, .. } => self.with_link(step, &Target::Leaf(conn)),
+            Origin::Gateway { conn, from, .. } => self.with_gateway(step, conn, from),
             Origin::Internal | Origin::Consumer => return Ok(None),
         };
         let only = headers.get(TRACE_ONLY).unwrap_or_default().trim_end();
         let only = ["1", "true", "on"].iter().any(|yes| only.eq_ignore_ascii_case(yes));
         if !is_literal(dest)
-            || !has_no_empty_token(dest)
+            || has_empty_token(dest)
             || dest.contains([' ', '\t'])
             || check_subject(TRACE_DEST, dest).is_err()
         {
             return if only { Err(TraceError) } else { Ok(None) };
         }
         let request = TracedMessage { header: header_lists(headers), msgsize: message.size() };
-        let mut trace = Trace {
+        let trace = Trace {
             dest: dest.into(),
             only,
             accept_encoding: headers.get("Accept-Encoding").map(Into::into),
             request,
-            steps: Vec::new(),
+            steps: vec![ingress],
             hop_prefix: headers.get(TRACE_HOP).map(|hop| format!("{hop}.")).unwrap_or_default(),
             hops: 0,
             to: Vec::new(),
             stream: None,
         };
-        trace.steps.push(TraceStep {
-            kind,
-            cid,
-            name,
-            acc: Some("$G"),
-            subj: Some(message.subject.clone()),
-            error: error.map(Into::into),
-            ..TraceStep::new(TraceStep::INGRESS, now)
-        });
         Ok(Some(Box::new(trace)))
     }
 
-    fn client_end(&self, conn: ConnId) -> ConnectionEnd {
+    /// Adds the client of a connection to a step.
+    fn with_client(&self, step: TraceStep, conn: ConnId) -> TraceStep {
         let client = self.clients.get(&conn);
         let name = client.and_then(|client| client.options.name.as_deref()).map(Into::into);
-        ConnectionEnd { kind: Some(KIND_CLIENT), cid: client.map(|client| client.id), name }
+        TraceStep { kind: Some(KIND_CLIENT), cid: client.map(|client| client.id), name, ..step }
     }
 
-    fn gateway_end(&self, conn: ConnId, peer: ProcId) -> ConnectionEnd {
-        ConnectionEnd {
-            kind: Some(KIND_GATEWAY),
-            cid: Some(conn.0),
-            name: Some(self.config.member_name(peer).into()),
-        }
+    fn with_gateway(&self, step: TraceStep, conn: ConnId, peer: ProcId) -> TraceStep {
+        let name = Some(self.config.member_name(peer).into());
+        TraceStep { kind: Some(KIND_GATEWAY), cid: Some(conn.0), name, ..step }
     }
 
-    fn link_end(&self, target: &Target) -> ConnectionEnd {
+    /// Adds the server at the other end of a route, leaf link or gateway to a step.
+    fn with_link(&self, step: TraceStep, target: &Target) -> TraceStep {
         match target {
             Target::Route(peer) => {
-                let conn = self.routes.all.get(peer).map(|route| route.conn.0);
-                ConnectionEnd {
-                    kind: Some(KIND_ROUTE),
-                    cid: conn,
-                    name: Some(self.config.member_name(*peer).into()),
-                }
+                let cid = self.routes.all.get(peer).map(|route| route.conn.0);
+                let name = Some(self.config.member_name(*peer).into());
+                TraceStep { kind: Some(KIND_ROUTE), cid, name, ..step }
             }
             Target::Leaf(conn) => {
-                let leaf = self.leafs.get(conn);
-                ConnectionEnd {
-                    kind: Some(KIND_LEAF),
-                    cid: Some(conn.0),
-                    name: leaf.map(|leaf| Arc::clone(&leaf.name)),
-                }
+                let name = self.leafs.get(conn).map(|leaf| Arc::clone(&leaf.name));
+                TraceStep { kind: Some(KIND_LEAF), cid: Some(conn.0), name, ..step }
             }
-            Target::Gateway(cluster) => {
-                let out = self.routes.gateways.outbound.get(cluster);
-                out.map_or(ConnectionEnd::default(), |out| self.gateway_end(out.conn, out.peer))
-            }
-            _ => ConnectionEnd::default(),
+            Target::Gateway(cluster) => match self.routes.gateways.outbound.get(cluster) {
+                Some(out) => self.with_gateway(step, out.conn, out.peer),
+                None => step,
+            },
+            _ => step,
         }
     }
 
@@ -206,24 +186,13 @@ impl Router {
         let trace = trace.as_mut()?;
         trace.hops += 1;
         let hop: Arc<str> = format!("{}{}", trace.hop_prefix, trace.hops).into();
-        let ConnectionEnd { kind, cid, name } = self.link_end(target);
         trace.steps.push(TraceStep {
-            kind,
-            cid,
-            name,
             hop: Some(Arc::clone(&hop)),
             error: error.map(Into::into),
-            ..TraceStep::new(TraceStep::EGRESS, now)
+            ..self.with_link(TraceStep::new(TraceStep::EGRESS, now), target)
         });
         if error.is_none() {
-            trace.to.extend(match target {
-                Target::Leaf(conn) => self.leafs.get(conn).map(|leaf| leaf.peer),
-                Target::Route(peer) => Some(*peer),
-                Target::Gateway(cluster) => {
-                    self.routes.gateways.outbound.get(cluster).map(|out| out.peer)
-                }
-                _ => None,
-            });
+            trace.to.extend(self.server_of(target));
         }
         Some(hop)
     }
@@ -260,16 +229,12 @@ impl Router {
                 if !is_own_echo && let Some(client) = client {
                     trace.to.push(client.peer);
                 }
-                let ConnectionEnd { kind, cid, name } = self.client_end(*conn);
                 let error = is_own_echo.then_some("Not delivered because of no echo");
                 trace.steps.push(TraceStep {
-                    kind,
-                    cid,
-                    name,
                     sub: sub.map(|sub| sub.subject.clone()),
                     queue: sub.and_then(|sub| sub.queue.clone()),
                     error: error.map(Into::into),
-                    ..TraceStep::new(TraceStep::EGRESS, now)
+                    ..self.with_client(TraceStep::new(TraceStep::EGRESS, now), *conn)
                 });
                 trace.only
             }

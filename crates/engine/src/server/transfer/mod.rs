@@ -2,8 +2,8 @@
 //! receives one. Both are acknowledged chunk by chunk.
 //!
 //! As in nats-server's `jsStreamSnapshotRequest`, the leader of a stream sends it. A restored stream is
-//! received by the meta leader here, and comes to all its servers with its assignment; in the real server the
-//! new stream's leader receives it, and the others catch up with that one.
+//! received by the meta leader here, and comes to all its servers with its assignment; in
+//! `processClusterCreateStream` the new stream's leader receives it, and the others catch up with that one.
 
 mod receive;
 mod send;

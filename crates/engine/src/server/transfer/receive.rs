@@ -8,7 +8,7 @@ use bytes::Bytes;
 
 use crate::jetstream::api::Endpoint;
 use crate::jetstream::backup::{Backup, BackupError};
-use crate::jetstream::consumer::{Admission, AdmissionContext, admit};
+use crate::jetstream::consumer::{AdmissionContext, admit};
 use crate::kernel::{ConnId, ProcId, Time, TimerId};
 use crate::nats::api::response::RestoreResponse;
 use crate::nats::api::{
@@ -58,12 +58,10 @@ impl Transfers {
         self.receivings.insert(Arc::clone(&key), receiving);
         let body = RestoreResponse { deliver_subject: key.to_string() };
         let answer = answer(Endpoint::StreamRestore(&name), body);
-        let target = Target::Transfer(Arc::clone(&key));
+        let subscribe =
+            Change::Subscribe(InterestKey::plain(Arc::clone(&key)), Target::Transfer(key));
         server.effects.push(Effect::AdviseTransfer(name, asker, TransferAdvisory::RestoreBegun));
-        server.effects.push(Effect::Interest(vec![Change::Subscribe(
-            InterestKey { subject: key, queue: None },
-            target,
-        )]));
+        server.effects.push(Effect::Interest(vec![subscribe]));
         server.effects.push(Effect::Respond(requester.clone(), answer));
     }
 
@@ -100,8 +98,7 @@ impl Transfers {
         let receiving = self.receivings.remove(key)?;
         server.cx.cancel_timer(receiving.timer);
         let target = Target::Transfer(Arc::clone(key));
-        let unsubscribe =
-            Change::Unsubscribe(InterestKey { subject: Arc::clone(key), queue: None }, target);
+        let unsubscribe = Change::Unsubscribe(InterestKey::plain(Arc::clone(key)), target);
         server.effects.push(Effect::Interest(vec![unsubscribe]));
         Some(receiving)
     }
@@ -170,9 +167,7 @@ fn admit_consumer_config(
         max_consumers: -1,
     };
     let request = ConsumerCreateRequest { config: config.clone(), ..Default::default() };
-    match admit(request, context)? {
-        Admission::Create(config) | Admission::Update(config) => Ok(config),
-    }
+    admit(request, context)
 }
 
 #[cfg(test)]

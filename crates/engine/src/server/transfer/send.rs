@@ -220,7 +220,7 @@ impl Transfers {
 
 /// Returns the subjects on which chunks are acknowledged.
 fn acknowledgements(key: &Subject) -> InterestKey {
-    InterestKey { subject: format!("{key}.>").into(), queue: None }
+    InterestKey::plain(format!("{key}.>").into())
 }
 
 fn target(key: &Subject) -> Target {

@@ -19,8 +19,41 @@ use super::ack::AckKind;
 /// The time until the next check of the ack waits after their configuration changed.
 const CHECK_DELAY_AFTER_UPDATE: Span = Span::millis(100);
 
+/// A change of a stream's messages, for its consumers.
+#[derive(Debug, Clone)]
+pub(crate) enum StoreEvent {
+    /// A message was stored.
+    Stored(Arc<StoredMessage>),
+    /// Messages were removed, for any reason but a purge.
+    Removed(Vec<Arc<StoredMessage>>),
+    /// The messages that match this filter were purged. It is empty if the request had none.
+    Purged(String),
+    /// A purge has removed only this message. [`Self::Purged`] follows.
+    PurgedAlone(Arc<StoredMessage>),
+    /// The purge that has removed only this message is over. It follows [`Self::Purged`].
+    AfterPurgedAlone(Arc<StoredMessage>),
+    /// The replica of the stream was replaced by another one.
+    Replaced,
+}
+
 impl Leader<'_, '_> {
-    pub(crate) fn stored(&mut self, message: &StoredMessage) {
+    pub(crate) fn store_changed(&mut self, event: &StoreEvent) {
+        match event {
+            StoreEvent::Stored(message) => self.stored(message),
+            StoreEvent::Removed(messages) => self.removed(messages),
+            StoreEvent::Purged(filter) => self.purged(filter),
+            StoreEvent::PurgedAlone(message) => self.on_single_message_purged(message),
+            StoreEvent::AfterPurgedAlone(message) => self.after_single_message_purged(message),
+            StoreEvent::Replaced => {
+                self.purged("");
+                if let Some(last) = self.cx.store.last() {
+                    self.stored(last);
+                }
+            }
+        }
+    }
+
+    fn stored(&mut self, message: &StoredMessage) {
         if !self.settings.matches(&message.subject) {
             return;
         }
@@ -37,7 +70,7 @@ impl Leader<'_, '_> {
     /// Handles the removal of messages. nats-server's `storeUpdates` tells only the consumers whose current
     /// filters match: a message delivered before an update of the filter stays pending until its ack wait is
     /// over.
-    pub(crate) fn removed(&mut self, messages: &[Arc<StoredMessage>]) {
+    fn removed(&mut self, messages: &[Arc<StoredMessage>]) {
         for message in messages.iter().filter(|message| self.settings.matches(&message.subject)) {
             let sseq = message.seq;
             self.state.cursor.uncount(sseq);
@@ -57,8 +90,8 @@ impl Leader<'_, '_> {
     }
 
     /// Handles a purge that removed only this message. A pending message gets its termination advisory but
-    /// stays pending: the real server terminates it only after the purge.
-    pub(crate) fn on_single_message_purged(&mut self, message: &StoredMessage) {
+    /// stays pending: nats-server's `decStreamPending` terminates it only after the purge.
+    fn on_single_message_purged(&mut self, message: &StoredMessage) {
         if !self.settings.matches(&message.subject) {
             return;
         }
@@ -72,7 +105,7 @@ impl Leader<'_, '_> {
 
     /// Terminates the only message of a purge if it is still pending. A purge drops no pending messages once
     /// the ack floor has reached the first message of the stream.
-    pub(crate) fn after_single_message_purged(&mut self, message: &StoredMessage) {
+    fn after_single_message_purged(&mut self, message: &StoredMessage) {
         let sseq = message.seq;
         if self.settings.matches(&message.subject)
             && let Some(pending) = self.state.acks.pending().get(&sseq)
@@ -85,7 +118,7 @@ impl Leader<'_, '_> {
         }
     }
 
-    pub(crate) fn purged(&mut self, filter: &str) {
+    fn purged(&mut self, filter: &str) {
         let store = self.cx.store;
         self.state.acks.forget_redeliveries_below(store.first_seq());
         let filters = &self.settings.filters;

@@ -20,7 +20,7 @@ use crate::jetstream::consumer::waiting_pulls::{Receiver, Unused};
 use crate::jetstream::store::StoredMessage;
 use crate::kernel::Time;
 use crate::nats::api::{AckPolicy, PriorityPolicy, limit};
-use crate::nats::{Headers, Message, Subject};
+use crate::nats::{Message, Subject};
 
 use super::{DeliveryKind, Hold, Leader, ReadState};
 
@@ -310,6 +310,5 @@ fn as_sent(stored: &StoredMessage, ack: Subject, headers_only: bool) -> Message 
 /// Returns the size of a message as it counts against byte limits.
 fn size(message: &Message) -> u64 {
     let reply = message.reply.as_ref().map_or(0, |reply| reply.len());
-    let headers = message.headers.as_ref().map_or(0, Headers::len);
-    (message.subject.len() + reply + headers + message.payload.len()) as u64
+    (message.subject.len() + reply + message.size()) as u64
 }

@@ -32,6 +32,8 @@ use super::status::status;
 use super::waiting_pulls::WaitingPulls;
 use super::wakeup::Wakeup;
 
+pub(crate) use changes::StoreEvent;
+
 /// The state that only the leader has.
 #[derive(Debug, Clone)]
 pub(super) struct LeaderState {

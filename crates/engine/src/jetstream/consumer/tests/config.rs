@@ -3,12 +3,12 @@
 use super::super::check_create_request;
 use super::*;
 use crate::jetstream::api::ConsumerCall;
-use crate::nats::api::{ConsumerConfig, Retention, to_json_text};
+use crate::nats::api::{Retention, to_json_text};
 
 /// Returns the normalised form of a configuration without metadata, or the error.
 fn config_or_error(stream: &StreamConfig, json: &str) -> String {
     match config(stream, json) {
-        Ok(Admission::Create(mut config) | Admission::Update(mut config)) => {
+        Ok(mut config) => {
             config.metadata.clear();
             to_json_text(&config)
         }
@@ -161,9 +161,9 @@ fn subject_and_body_have_to_agree() {
 }
 
 /// Returns the result of a request for a consumer that exists.
-fn update(old: &str, new: &str, action: &str) -> Result<Admission, ApiError> {
+fn update(old: &str, new: &str, action: &str) -> Result<ConsumerConfig, ApiError> {
     let stream = stream();
-    let Admission::Create(old) = config(&stream, old).unwrap() else { panic!("exists") };
+    let old = config(&stream, old).unwrap();
     let body = format!(r#"{{"stream_name":"S","config":{new},"action":"{action}"}}"#);
     let request = ConsumerCreateRequest::decode(body.as_bytes()).unwrap();
     let cx = AdmissionContext { existing: Some(&old), is_bound: true, ..first_consumer(&stream) };
@@ -187,9 +187,7 @@ fn a_create_request_may_repeat_a_configuration_but_not_change_it() {
 fn a_work_queue_has_one_consumer_for_each_message() {
     let mut stream = stream();
     stream.retention = Retention::WorkQueue;
-    let admitted = |json: &str| match config(&stream, json).unwrap() {
-        Admission::Create(config) | Admission::Update(config) => config,
-    };
+    let admitted = |json: &str| config(&stream, json).unwrap();
     let filtered = admitted(r#"{"ack_policy":"explicit","filter_subject":"s.a.*"}"#);
     let unfiltered = admitted(r#"{"ack_policy":"explicit"}"#);
     let err_code = |json: &str, others: &[&ConsumerConfig]| {

@@ -18,12 +18,13 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use super::{
-    Admission, AdmissionContext, Consumer, ConsumerCommand, ConsumerContext, Output, admit,
+    AdmissionContext, Consumer, ConsumerCommand, ConsumerContext, Output, StoreEvent, admit,
 };
 use crate::jetstream::store::{MessageStore, StoredMessage, Ttl};
 use crate::kernel::{Rng, Span, Time};
 use crate::nats::api::{
-    ApiError, ConsumerAdvisory, ConsumerCreateRequest, ConsumerInfo, Storage, StreamConfig,
+    ApiError, ConsumerAdvisory, ConsumerConfig, ConsumerCreateRequest, ConsumerInfo, Storage,
+    StreamConfig,
 };
 use crate::nats::{Headers, Message, Subject};
 
@@ -45,7 +46,7 @@ pub(super) struct Bench {
 }
 
 /// Admits a new consumer with a configuration in JSON; the result has the normalised configuration.
-pub(super) fn config(stream: &StreamConfig, json: &str) -> Result<Admission, ApiError> {
+pub(super) fn config(stream: &StreamConfig, json: &str) -> Result<ConsumerConfig, ApiError> {
     let body = format!(r#"{{"stream_name":"S","config":{json}}}"#);
     let request = ConsumerCreateRequest::decode(body.as_bytes())?;
     admit(request, first_consumer(stream))
@@ -83,7 +84,7 @@ impl Bench {
     }
 
     pub(super) fn on(stream: StreamConfig, json: &str) -> Self {
-        let Admission::Create(config) = config(&stream, json).unwrap() else { panic!("exists") };
+        let config = config(&stream, json).unwrap();
         Self {
             store: MessageStore::new(Storage::File, 0),
             consumer: Consumer::new("S".into(), "C".into(), Arc::new(config), Time::ZERO),
@@ -167,12 +168,12 @@ impl Bench {
 
     pub(super) fn publish(&mut self, subject: &str) {
         let message = self.store_only(subject);
-        self.with(|consumer, cx| consumer.stored(cx, &message));
+        self.with(|consumer, cx| consumer.store_changed(cx, &StoreEvent::Stored(message)));
     }
 
     pub(super) fn remove(&mut self, seq: u64) {
         let Some(message) = self.store.remove(seq) else { return };
-        self.with(|consumer, cx| consumer.removed(cx, std::slice::from_ref(&message)));
+        self.with(|consumer, cx| consumer.store_changed(cx, &StoreEvent::Removed(vec![message])));
     }
 
     pub(super) fn pull(&mut self, reply: &str, body: &str) {

@@ -137,7 +137,8 @@ fn a_snapshot_brings_the_members_along() {
 #[test]
 fn a_single_member_starts_from_existing_state_and_can_commit_its_entire_log() {
     let config = Config { id: 1, peers: vec![1], preferred: true, timing: Timing::default() };
-    let mut member: Member = Raft::with_state(config, Rng::new(7), Time::ZERO, "before");
+    let mut member: Member = Raft::new(config, Rng::new(7), Time::ZERO);
+    member.begin_after("before");
     let mut out = Vec::new();
     member.lead_alone(ms(0), &mut out);
     complete_writes(&mut member, out);

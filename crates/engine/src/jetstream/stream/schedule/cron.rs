@@ -114,10 +114,8 @@ impl Field {
         let mut field = Self { bits: 0, is_wildcard: false };
         for range in text.split(',').filter(|range| !range.is_empty()) {
             let part = Self::range(range, low, high, names)?;
-            field = Self {
-                bits: field.bits | part.bits,
-                is_wildcard: field.is_wildcard || part.is_wildcard,
-            };
+            field.bits |= part.bits;
+            field.is_wildcard |= part.is_wildcard;
         }
         Some(field)
     }

@@ -165,8 +165,8 @@ impl Stream {
         self.store.purge(&PurgeRequest { seq, filter: scheduler.to_owned(), keep: 0 })
     }
 
-    /// Stops the schedule of a message that is not stored. The real server takes the next time from the
-    /// stored message, so it does not publish another.
+    /// Stops the schedule of a message that is not stored. nats-server's `getScheduledMessages` takes the
+    /// next time from the stored message, so it does not publish another.
     pub(super) fn stop_schedule(&mut self, message: &Message) {
         if let Some(scheduler) = message.header("Nats-Scheduler") {
             self.schedules.set(&scheduler.into(), 0, None);

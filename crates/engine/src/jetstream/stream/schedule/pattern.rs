@@ -69,7 +69,8 @@ pub(super) fn time_zone(name: &str) -> Option<TimeZone> {
     if name == "Local" {
         return Some(TimeZone::UTC);
     }
-    // jiff ignores the case of letters; for the real server, the name is that of a file.
+    // jiff ignores the case of letters; for nats-server's `loadMessageScheduleLocation`, the name is that of
+    // a file.
     TimeZoneDatabase::bundled().get(name).ok().filter(|zone| zone.iana_name() == Some(name))
 }
 
