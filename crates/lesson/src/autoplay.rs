@@ -101,7 +101,7 @@ impl Autoplay {
 
     /// Returns the content of an item of the current step.
     pub fn part(&self, item: usize) -> Option<&Part> {
-        self.play.lesson().item(ItemId { step: self.play.step(), item }).map(|item| &item.part)
+        self.play.lesson().part(ItemId { step: self.play.step(), item })
     }
 
     /// Advances by one step, or to the time at which the lesson must be polled again.

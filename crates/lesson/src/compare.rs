@@ -19,9 +19,8 @@ pub fn first_difference(author: &Playthrough, learner: &Playthrough, from: usize
     let author_log: Vec<(usize, &LogEntry)> = author.log_by_step().collect();
     // Returns the author's entry for the same event, and the entry before that.
     let find_in_author_log = |step: usize, event: &LessonEvent| {
-        let same =
-            |entry: &&(usize, &LogEntry)| entry.0 == step && is_same_event(&entry.1.event, event);
-        let place = author_log.iter().position(|entry| same(&entry))?;
+        let place =
+            author_log.iter().position(|it| it.0 == step && is_same_event(&it.1.event, event))?;
         // A text is read in the world as it was before its item was passed.
         Some((author_log.get(place)?.1, author_log.get(place.saturating_sub(1))?.1))
     };

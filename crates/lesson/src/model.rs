@@ -192,6 +192,11 @@ impl Lesson {
         self.steps.get(id.step)?.items.get(id.item)
     }
 
+    /// Returns the content of an item.
+    pub(crate) fn part(&self, id: ItemId) -> Option<&Part> {
+        Some(&self.item(id)?.part)
+    }
+
     /// Returns the lesson's tasks in order, each with its place.
     pub fn goals(&self) -> impl Iterator<Item = (ItemId, &Goal)> {
         self.items().filter_map(|(id, item)| match &item.part {

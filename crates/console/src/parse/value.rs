@@ -43,9 +43,7 @@ pub(crate) fn check(kind: Kind, value: &str, name: impl Fn() -> String) -> Resul
             words,
             near: nearest(value, words.iter().copied()),
         }),
-        Kind::Subject
-            if !subject::has_no_empty_token(value) || value.contains(char::is_whitespace) =>
-        {
+        Kind::Subject if subject::has_empty_token(value) || value.contains(char::is_whitespace) => {
             wants("a subject such as orders.new")
         }
         Kind::Token

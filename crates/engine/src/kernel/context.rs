@@ -81,24 +81,14 @@ pub trait Host<Frame, Timer, Note> {
 
 /// A process's access to time, randomness, the network and the trace.
 pub struct Context<'a, P: ProcessTypes> {
-    core: &'a mut Core<P>,
-    me: ProcId,
-    rng: &'a mut Rng,
-    timers: &'a mut BTreeSet<TimerId>,
-    cause: EventId,
+    pub(super) core: &'a mut Core<P>,
+    pub(super) me: ProcId,
+    pub(super) rng: &'a mut Rng,
+    pub(super) timers: &'a mut BTreeSet<TimerId>,
+    pub(super) cause: EventId,
 }
 
-impl<'a, P: ProcessTypes> Context<'a, P> {
-    pub(super) fn new(
-        core: &'a mut Core<P>,
-        me: ProcId,
-        rng: &'a mut Rng,
-        timers: &'a mut BTreeSet<TimerId>,
-        cause: EventId,
-    ) -> Self {
-        Self { core, me, rng, timers, cause }
-    }
-
+impl<P: ProcessTypes> Context<'_, P> {
     fn is_open(&self, conn: ConnId) -> bool {
         self.core.net.conns.get(&conn).is_some_and(|state| state.open[state.side(self.me)])
     }

@@ -118,15 +118,15 @@ impl<P: ProcessTypes> Core<P> {
     }
 
     /// Sends the packet that `packet` builds from its arrival time and its number of retransmissions. While
-    /// the link is blocked, the packet is held back. Returns false if there is no such connection.
+    /// the link is blocked, the packet is held back.
     pub(super) fn post(
         &mut self,
         id: ConnId,
         from: ProcId,
         len: u64,
         packet: impl FnOnce(&mut Self, Time, u32) -> Packet<P>,
-    ) -> bool {
-        let Some(conn) = self.net.conns.get(&id) else { return false };
+    ) {
+        let Some(conn) = self.net.conns.get(&id) else { return };
         let side = conn.side(from);
         let to = conn.peer(from);
         self.sent_bytes += len;
@@ -136,14 +136,13 @@ impl<P: ProcessTypes> Core<P> {
             if let Some(conn) = self.net.conns.get_mut(&id) {
                 conn.held[side].push_back(packet);
             }
-            return true;
+            return;
         }
         let Some((at, retransmissions)) = self.net.schedule(self.now, id, from, len) else {
-            return false;
+            return;
         };
         let packet = packet(self, at, retransmissions);
         self.queue.push(at, QueueEntry::Packet { conn: id, from, packet });
-        true
     }
 
     /// Closes one end of a connection: its operating system tells the other end, after all frames that were

@@ -273,34 +273,24 @@ impl<P: Process> Sim<P> {
         match packet {
             Packet::Open if is_receiver_gone || !listens() => {
                 self.core.deliver_later(id, to, Packet::Refused);
-                true
             }
-            Packet::Open => {
-                conn.open[1] = true;
-                self.core.deliver_later(id, to, Packet::Accepted);
-                let kind = EventKind::Opened { conn: id, peer: from };
-                let event = self.core.record(to, Some(dialled), kind);
-                let opened = Stimulus::Opened { conn: id, peer: from, port, dialled: false };
-                self.dispatch(to, event, opened);
-                true
-            }
-            Packet::Accepted => {
-                if is_receiver_gone {
-                    return false;
+            Packet::Accepted if is_receiver_gone => return false,
+            Packet::Open | Packet::Accepted => {
+                let is_dialler = matches!(packet, Packet::Accepted);
+                conn.open[usize::from(!is_dialler)] = true;
+                if !is_dialler {
+                    self.core.deliver_later(id, to, Packet::Accepted);
                 }
-                conn.open[0] = true;
                 let kind = EventKind::Opened { conn: id, peer: from };
                 let event = self.core.record(to, Some(dialled), kind);
-                let opened = Stimulus::Opened { conn: id, peer: from, port, dialled: true };
+                let opened = Stimulus::Opened { conn: id, peer: from, port, dialled: is_dialler };
                 self.dispatch(to, event, opened);
-                true
             }
             Packet::Refused => {
                 self.core.net.conns.remove(&id);
                 if !is_receiver_gone {
                     self.notify_closed(id, to, from, CloseReason::Refused, dialled);
                 }
-                true
             }
             Packet::Closed => {
                 let was_open = conn.open[1 - side];
@@ -309,7 +299,7 @@ impl<P: Process> Sim<P> {
                 if was_open && !is_receiver_gone {
                     self.notify_closed(id, to, from, CloseReason::Peer, dialled);
                 }
-                was_open
+                return was_open;
             }
             Packet::Frame { sent, frame } => {
                 if !conn.open[1 - side] || is_receiver_gone {
@@ -325,9 +315,9 @@ impl<P: Process> Sim<P> {
                 let kind = EventKind::Arrived { sent, conn: id, from };
                 let event = self.core.record(to, Some(sent), kind);
                 self.dispatch(to, event, Stimulus::Frame { conn: id, frame });
-                true
             }
         }
+        true
     }
 
     /// Tells a process that a connection closed.
@@ -359,7 +349,8 @@ impl<P: Process> Sim<P> {
     /// Lets a running process handle an event.
     fn handle(&mut self, process: ProcId, cause: EventId, stimulus: StimulusOf<P>) {
         let Some(slot) = self.slots.get_mut(process.0 as usize) else { return };
-        let mut cx = Context::new(&mut self.core, process, &mut slot.rng, &mut slot.timers, cause);
+        let Slot { rng, timers, .. } = slot;
+        let mut cx = Context { core: &mut self.core, me: process, rng, timers, cause };
         Arc::make_mut(&mut slot.process).handle(&mut cx, stimulus);
         while let Some(Exit { process, cause, restart_after }) = self.core.exits.pop() {
             let cause = self.end(process, Loss::Memory, Some(cause));
@@ -384,7 +375,8 @@ impl<P: Process> Sim<P> {
         slot.started = self.core.now;
         slot.boot = None;
         let event = self.core.record(process, cause, EventKind::Started);
-        let mut cx = Context::new(&mut self.core, process, &mut slot.rng, &mut slot.timers, event);
+        let Slot { rng, timers, .. } = slot;
+        let mut cx = Context { core: &mut self.core, me: process, rng, timers, cause: event };
         Arc::make_mut(&mut slot.process).start(&mut cx);
         Some(event)
     }

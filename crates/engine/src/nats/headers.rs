@@ -167,17 +167,15 @@ impl Headers {
     pub fn without(&self, should_drop: impl Fn(&str) -> bool) -> Option<Self> {
         let mut block = Vec::with_capacity(self.0.len());
         let mut copied = 0;
-        let mut removed = false;
         for line in self.lines() {
             let name = line.text.split(|&b| b == b':').next().unwrap_or_default();
             let is_header = name.len() < line.text.len();
             if is_header && std::str::from_utf8(name).is_ok_and(&should_drop) {
                 block.extend_from_slice(&self.0[copied..line.start]);
                 copied = line.end;
-                removed = true;
             }
         }
-        if !removed {
+        if copied == 0 {
             return Some(self.clone());
         }
         block.extend_from_slice(&self.0[copied..]);
@@ -207,9 +205,15 @@ impl Headers {
     }
 
     /// Returns the lines after the first one, including the empty one at the end.
-    fn lines(&self) -> Lines<'_> {
-        let start = find_crlf(&self.0).map_or(self.0.len(), |end| end + 2);
-        Lines { block: &self.0, offset: start }
+    fn lines(&self) -> impl Iterator<Item = Line<'_>> {
+        let mut end = find_crlf(&self.0).map_or(self.len(), |at| at + 2);
+        std::iter::from_fn(move || {
+            let start = end;
+            let rest = self.0.get(start..).filter(|rest| !rest.is_empty())?;
+            let len = find_crlf(rest).unwrap_or(rest.len());
+            end = self.len().min(start + len + 2);
+            Some(Line { text: &rest[..len], start, end })
+        })
     }
 }
 
@@ -225,26 +229,6 @@ struct Line<'a> {
     start: usize,
     /// The offset after its CRLF.
     end: usize,
-}
-
-struct Lines<'a> {
-    block: &'a [u8],
-    offset: usize,
-}
-
-impl<'a> Iterator for Lines<'a> {
-    type Item = Line<'a>;
-
-    fn next(&mut self) -> Option<Line<'a>> {
-        let start = self.offset;
-        let rest = &self.block[start..];
-        if rest.is_empty() {
-            return None;
-        }
-        let len = find_crlf(rest).unwrap_or(rest.len());
-        self.offset = self.block.len().min(start + len + 2);
-        Some(Line { text: &rest[..len], start, end: self.offset })
-    }
 }
 
 /// Appends a header line. Line breaks in the value become spaces, so that it cannot add another header.

@@ -1,7 +1,7 @@
 //! The limits of names, subjects and their lists. `docs/limits.md` lists them for users.
 //!
-//! A real server limits little but the control line. Here, all servers share a browser's tab with the
-//! picture, and a stranger's link decides what they get.
+//! nats-server limits little but the control line (`overMaxControlLineLimit`). Here, all servers share a
+//! browser's tab with the picture, and a stranger's link decides what they get.
 
 use serde::Serialize;
 use serde_json::Value;

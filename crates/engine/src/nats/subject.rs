@@ -54,13 +54,8 @@ pub fn is_literal(subject: &str) -> bool {
 }
 
 /// Returns whether `subject` has an empty token. Such a subject matches nothing.
-pub(crate) fn has_empty_token(subject: &str) -> bool {
+pub fn has_empty_token(subject: &str) -> bool {
     has_empty_token_bytes(subject.as_bytes())
-}
-
-/// Returns whether `subject` has no empty token.
-pub fn has_no_empty_token(subject: &str) -> bool {
-    !has_empty_token(subject)
 }
 
 /// Returns whether subscribers to `pattern` get a message published on `subject`. Wildcard characters in

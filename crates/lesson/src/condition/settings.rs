@@ -25,7 +25,7 @@ pub(super) fn stream(world: &World, view: &StreamView<'_>, property: &Property) 
         }
         "copies" => {
             let mut origins = config.mirror.iter().chain(&config.sources);
-            Value::Flag(origins.any(|origin| copies_subject(origin, wanted)))
+            Value::Flag(origins.any(|origin| covers(origin.filters(), wanted)))
         }
         "mirrors" => Value::Flag(config.mirror.iter().any(is_wanted_origin)),
         "sources" => Value::Flag(config.sources.iter().any(is_wanted_origin)),
@@ -57,21 +57,10 @@ pub(super) fn stream(world: &World, view: &StreamView<'_>, property: &Property) 
     })
 }
 
-/// Returns whether a mirror or source copies messages with this subject in the origin.
-fn copies_subject(origin: &StreamSource, wanted: &str) -> bool {
-    origin.filters().next().is_none()
-        || origin.filters().any(|filter| subject::is_subset(wanted, filter))
-}
-
 /// Returns an attribute from a consumer's configuration.
 pub(super) fn consumer(config: &ConsumerConfig, property: &Property) -> Value {
     match property.attribute.name {
-        "takes" => {
-            let mut filters = config.filters().filter(|filter| !filter.is_empty()).peekable();
-            let is_unfiltered = filters.peek().is_none();
-            let fits = |filter: &str| subject::is_subset(&property.argument, filter);
-            Value::Flag(is_unfiltered || filters.any(fits))
-        }
+        "takes" => Value::Flag(covers(config.filters(), &property.argument)),
         "durable" => Value::Flag(!config.durable_name.is_empty()),
         "filter" => {
             config.filters().next().map_or(Value::None, |filter| Value::Text(filter.to_owned()))
@@ -94,4 +83,10 @@ fn limit(limit: i64) -> Value {
 
 fn span(nanos: i64) -> Value {
     api::limit(nanos).map_or(Value::None, |nanos| Value::Span(Span(nanos)))
+}
+
+/// Returns whether the filters let all subjects of `wanted` through. Without filters, all pass.
+fn covers<'a>(filters: impl Iterator<Item = &'a str>, wanted: &str) -> bool {
+    let mut filters = filters.filter(|filter| !filter.is_empty()).peekable();
+    filters.peek().is_none() || filters.any(|filter| subject::is_subset(wanted, filter))
 }

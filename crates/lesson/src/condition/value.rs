@@ -64,18 +64,12 @@ impl Value {
     /// Parses a value as a lesson writes it: `3`, `2s`, `yes`, `none`, a word, a `"quoted text"`.
     pub fn parse(word: &str) -> Self {
         match word {
-            "none" => return Self::None,
-            "yes" => return Self::Flag(true),
-            "no" => return Self::Flag(false),
-            _ => {}
-        }
-        if let Ok(number) = word.parse() {
-            return Self::Number(number);
-        }
-        match parse_duration(word) {
-            Some(nanos) if word.starts_with(|c: char| c.is_ascii_digit()) => {
-                Self::Span(Span(nanos))
-            }
+            "none" => Self::None,
+            "yes" => Self::Flag(true),
+            "no" => Self::Flag(false),
+            _ if let Ok(number) = word.parse() => Self::Number(number),
+            _ if !word.starts_with(|c: char| c.is_ascii_digit()) => Self::Text(word.to_owned()),
+            _ if let Some(nanos) = parse_duration(word) => Self::Span(Span(nanos)),
             _ => Self::Text(word.to_owned()),
         }
     }

@@ -67,13 +67,10 @@ pub(super) fn read(
     let mut events = Parser::new_ext(&body.text, Options::ENABLE_TABLES).into_offset_iter();
     let mut steps = Vec::<LessonStep>::new();
     let mut errors = Vec::new();
+    let empty_step =
+        |title, line| LessonStep { title, line, items: Vec::new(), show: Show::default() };
     if is_playground && let Some(&(line, _)) = lines.first() {
-        steps.push(LessonStep {
-            title: String::new(),
-            line,
-            items: Vec::new(),
-            show: Show::default(),
-        });
+        steps.push(empty_step(String::new(), line));
     }
     while let Some((event, range)) = events.next() {
         let inside = take_inside(&event, &mut events);
@@ -89,7 +86,7 @@ pub(super) fn read(
                 errors.push(Diagnostic::new(line, what));
             }
             let title = title.unwrap_or_default().trim().to_owned();
-            steps.push(LessonStep { title, line, items: Vec::new(), show: Show::default() });
+            steps.push(empty_step(title, line));
         } else if let Some(step) = steps.last_mut() {
             match read_part(&body, event, inside, source, &mut step.show) {
                 Ok(Some(_))

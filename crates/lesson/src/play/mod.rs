@@ -339,8 +339,7 @@ impl Playthrough {
         let console = self.session.wakes_at(world).into_iter().chain(deadline);
         let console = console.chain(self.replicates_until);
         let console = console.filter(|at| *at > world.now()).min();
-        let next = self.lesson.item(self.place());
-        let (conditions, within) = match next.map(|item| &item.part) {
+        let (conditions, within) = match self.lesson.part(self.place()) {
             Some(Part::Until(until)) => (until.conditions.as_slice(), until.within),
             Some(Part::Goal(goal)) => (goal.when.as_slice(), goal.within),
             _ => return console,
@@ -366,10 +365,8 @@ impl Playthrough {
     /// questions count from the moment they appeared: earlier actions of the learner neither answer a
     /// question nor reach a goal.
     fn context_of(&self, world: &World, at: ItemId) -> Context {
-        let is_task_or_question = self
-            .lesson
-            .item(at)
-            .is_some_and(|item| matches!(item.part, Part::Ask(_) | Part::Goal(_)));
+        let is_task_or_question =
+            matches!(self.lesson.part(at), Some(Part::Ask(_) | Part::Goal(_)));
         let starts_counting = |event: &LessonEvent| match event {
             LessonEvent::Entered(_) => true,
             LessonEvent::Passed(passed) => is_task_or_question && passed + 1 == at.item,

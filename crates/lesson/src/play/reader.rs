@@ -149,7 +149,7 @@ impl Playthrough {
             LessonEvent::Answered(answered, value) if *answered == item => Some(value.clone()),
             _ => None,
         });
-        let choices = match self.lesson.item(ItemId { step, item }).map(|item| &item.part) {
+        let choices = match self.lesson.part(ItemId { step, item }) {
             Some(Part::Ask(ask)) => ask.choices.as_slice(),
             _ => &[],
         };
@@ -225,8 +225,7 @@ impl Playthrough {
     /// answered.
     pub fn choose(&mut self, item: usize, choice: Option<usize>) -> bool {
         let step = self.step();
-        let asked = self.lesson.item(ItemId { step, item });
-        let Some(Part::Ask(ask)) = asked.map(|item| &item.part) else { return false };
+        let Some(Part::Ask(ask)) = self.lesson.part(ItemId { step, item }) else { return false };
         let is_valid = choice.is_none_or(|choice| choice < ask.choices.len());
         if !is_valid || self.prediction_state(item).answer.is_some() {
             return false;
@@ -353,9 +352,8 @@ impl Playthrough {
         let passed_count =
             self.log.partition_point(|entry| entry.position <= position).max(self.seen.min(1));
         let (passed, later) = self.log.split_at(passed_count.min(self.log.len()));
-        let next = self.lesson.item(place_after(passed));
-        let is_goal = next
-            .is_some_and(|item| matches!(&item.part, Part::Goal(goal) if goal.exercise.is_none()));
+        let next = self.lesson.part(place_after(passed));
+        let is_goal = matches!(next, Some(Part::Goal(goal)) if goal.exercise.is_none());
         is_goal
             && (has_unseen_steps
                 || !later.iter().any(|entry| matches!(entry.event, LessonEvent::Passed(_))))

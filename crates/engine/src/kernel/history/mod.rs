@@ -211,14 +211,9 @@ impl<M: Machine> History<M> {
             self.cursor = M::clone(frame);
         }
         let end = self.end_position();
-        while self.cursor.position() < end {
-            match self.next_at() {
-                Some(next) if next <= at => {
-                    if !self.forward() {
-                        break;
-                    }
-                }
-                _ => break,
+        while self.cursor.position() < end && self.next_at().is_some_and(|next| next <= at) {
+            if !self.forward() {
+                break;
             }
         }
         self.idle_until(at);

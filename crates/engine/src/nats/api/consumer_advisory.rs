@@ -3,13 +3,14 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
-use serde::Serialize;
+use serde::{Serialize, Serializer};
 
 use super::{ClientTime, to_json};
 use crate::kernel::Time;
 
 /// An advisory or metric, without the fields that all have in common.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[serde(untagged)]
 pub enum ConsumerAdvisory {
     /// The consumer was created.
     Created,
@@ -18,6 +19,7 @@ pub enum ConsumerAdvisory {
     /// A message reached its maximum number of deliveries.
     MaxDeliver {
         /// Its sequence in the stream.
+        #[serde(rename = "stream_seq")]
         sseq: u64,
         /// The number of its deliveries.
         deliveries: u64,
@@ -25,8 +27,10 @@ pub enum ConsumerAdvisory {
     /// A message was negatively acknowledged.
     Nak {
         /// The number of the delivery.
+        #[serde(rename = "consumer_seq")]
         dseq: u64,
         /// The message's sequence in the stream.
+        #[serde(rename = "stream_seq")]
         sseq: u64,
         /// The number of its deliveries.
         deliveries: u64,
@@ -34,12 +38,15 @@ pub enum ConsumerAdvisory {
     /// A message was terminated: it will not be delivered any more.
     Terminated {
         /// The number of the delivery.
+        #[serde(rename = "consumer_seq")]
         dseq: u64,
         /// The message's sequence in the stream.
+        #[serde(rename = "stream_seq")]
         sseq: u64,
         /// The number of its deliveries.
         deliveries: u64,
         /// The reason; empty if none was given.
+        #[serde(skip_serializing_if = "str::is_empty")]
         reason: Arc<str>,
     },
     /// The consumer was paused or resumed.
@@ -47,6 +54,7 @@ pub enum ConsumerAdvisory {
         /// True if it was paused.
         paused: bool,
         /// The time until which it is paused, if it ever was.
+        #[serde(rename = "pause_until", serialize_with = "zero_if_none")]
         until: Option<ClientTime>,
     },
     /// A client was pinned: it gets all messages from now on.
@@ -54,6 +62,7 @@ pub enum ConsumerAdvisory {
         /// Its priority group.
         group: Arc<str>,
         /// The id of its pin.
+        #[serde(rename = "pinned_id")]
         id: Arc<str>,
     },
     /// A client was unpinned.
@@ -78,10 +87,13 @@ pub enum ConsumerAdvisory {
     /// A message was acknowledged; published only for a sample of them.
     Acked {
         /// The number of the delivery.
+        #[serde(rename = "consumer_seq")]
         dseq: u64,
         /// The message's sequence in the stream.
+        #[serde(rename = "stream_seq")]
         sseq: u64,
         /// The nanoseconds since its delivery.
+        #[serde(rename = "ack_time")]
         delay: i64,
         /// The number of its deliveries.
         deliveries: u64,
@@ -89,7 +101,7 @@ pub enum ConsumerAdvisory {
 }
 
 /// The JSON of all advisories; absent fields are left out.
-#[derive(Default, Serialize)]
+#[derive(Serialize)]
 struct Event<'a> {
     r#type: String,
     id: &'a str,
@@ -100,28 +112,8 @@ struct Event<'a> {
     consumer: &'a str,
     #[serde(skip_serializing_if = "Option::is_none")]
     action: Option<&'a str>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    paused: Option<bool>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pause_until: Option<ClientTime>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    leader: Option<&'a str>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    replicas: Option<&'a [super::PeerInfo]>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    consumer_seq: Option<u64>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    stream_seq: Option<u64>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    ack_time: Option<i64>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    deliveries: Option<u64>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    group: Option<&'a str>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pinned_id: Option<&'a str>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    reason: Option<&'a str>,
+    #[serde(flatten)]
+    details: &'a ConsumerAdvisory,
     #[serde(skip_serializing_if = "Option::is_none")]
     domain: Option<&'a str>,
 }
@@ -176,61 +168,27 @@ impl ConsumerAdvisory {
 
     /// Returns its JSON, with `id` as its unique id.
     pub fn to_json(&self, id: &str, now: Time, source: AdvisorySource<'_>) -> Bytes {
-        let mut event = Event {
+        let is_about_pin = matches!(self, Self::Pinned { .. } | Self::Unpinned { .. });
+        to_json(&Event {
             r#type: format!("io.nats.jetstream.{}", self.kind()),
             id,
             timestamp: crate::nats::time::rfc3339(now),
+            account: is_about_pin.then_some(source.account),
             stream: source.stream,
             consumer: source.consumer,
+            action: match self {
+                Self::Created => Some("create"),
+                Self::Deleted => Some("delete"),
+                _ => None,
+            },
+            details: self,
             domain: source.domain,
-            ..Event::default()
-        };
-        match self {
-            Self::Created => event.action = Some("create"),
-            Self::Deleted => event.action = Some("delete"),
-            Self::MaxDeliver { sseq, deliveries } => {
-                event.stream_seq = Some(*sseq);
-                event.deliveries = Some(*deliveries);
-            }
-            Self::Nak { dseq, sseq, deliveries } => event.set_delivery(*dseq, *sseq, *deliveries),
-            Self::Terminated { dseq, sseq, deliveries, reason } => {
-                event.set_delivery(*dseq, *sseq, *deliveries);
-                event.reason = Some(&**reason).filter(|reason| !reason.is_empty());
-            }
-            Self::Acked { dseq, sseq, delay, deliveries } => {
-                event.set_delivery(*dseq, *sseq, *deliveries);
-                event.ack_time = Some(*delay);
-            }
-            Self::Pause { paused, until } => {
-                event.paused = Some(*paused);
-                event.pause_until = Some(until.clone().unwrap_or_else(ClientTime::zero));
-            }
-            Self::Pinned { group, id } => {
-                event.account = Some(source.account);
-                event.group = Some(group);
-                event.pinned_id = Some(id);
-            }
-            Self::Unpinned { group, reason } => {
-                event.account = Some(source.account);
-                event.group = Some(group);
-                event.reason = Some(reason);
-            }
-            Self::LeaderElected { leader, replicas } => {
-                event.leader = Some(leader);
-                event.replicas = Some(replicas);
-            }
-            Self::QuorumLost { replicas } => event.replicas = Some(replicas),
-        }
-        to_json(&event)
+        })
     }
 }
 
-impl Event<'_> {
-    fn set_delivery(&mut self, dseq: u64, sseq: u64, deliveries: u64) {
-        self.consumer_seq = Some(dseq);
-        self.stream_seq = Some(sseq);
-        self.deliveries = Some(deliveries);
-    }
+fn zero_if_none<S: Serializer>(time: &Option<ClientTime>, out: S) -> Result<S::Ok, S::Error> {
+    time.clone().unwrap_or_else(ClientTime::zero).serialize(out)
 }
 
 #[cfg(test)]

@@ -77,14 +77,6 @@ pub struct PriorityGroupState {
     pub pinned_ts: ServerTime,
 }
 
-/// The response to a request to create a consumer or to get its info.
-#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize)]
-pub(crate) struct ConsumerInfoResponse {
-    /// The consumer.
-    #[serde(flatten)]
-    pub(crate) info: Option<ConsumerInfo>,
-}
-
 /// The response to a request to reset a consumer.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize)]
 pub(crate) struct ConsumerResetResponse {
@@ -204,7 +196,7 @@ mod tests {
         );
         let reset = Response::<ConsumerResetResponse>::error("consumer_reset", error());
         assert_eq!(after_error(to_json_text(&reset)), r#","reset_seq":0}"#);
-        let info = Response::<ConsumerInfoResponse>::error("consumer_info", error());
+        let info = Response::<Option<ConsumerInfo>>::error("consumer_info", error());
         assert_eq!(after_error(to_json_text(&info)), "}");
     }
 }

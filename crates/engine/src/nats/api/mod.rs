@@ -31,11 +31,11 @@ pub(crate) use api_audit::{ApiAudit, AuditedClient};
 pub use config::{ConsumerLimits, Placement, Republish, StreamConfig, limit};
 pub use consumer_advisory::{AdvisorySource, ConsumerAdvisory};
 pub use consumer_config::ConsumerConfig;
+pub(crate) use consumer_info::ConsumerResetResponse;
 pub use consumer_info::{
     ConsumerInfo, ConsumerListResponse, ConsumerNamesResponse, ConsumerPauseResponse,
     PriorityGroupState, SequenceInfo,
 };
-pub(crate) use consumer_info::{ConsumerInfoResponse, ConsumerResetResponse};
 pub use consumer_policy::{AckPolicy, ConsumerAction, DeliverPolicy, PriorityPolicy, ReplayPolicy};
 pub use consumer_request::ConsumerCreateRequest;
 pub(crate) use consumer_request::{

@@ -1,6 +1,5 @@
 //! Responses of the JetStream API: an envelope with a type, perhaps an error, and a body.
 
-use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -27,7 +26,7 @@ pub(crate) const TYPE_PREFIX: &str = "io.nats.jetstream.api.v1.";
 pub struct Response<T> {
     /// The type, such as `io.nats.jetstream.api.v1.stream_info_response`.
     #[serde(rename = "type")]
-    pub kind: Cow<'static, str>,
+    pub kind: String,
     /// The error, if there is one.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub error: Option<ApiError>,
@@ -57,8 +56,8 @@ impl<T: Serialize> Response<T> {
     }
 }
 
-fn response_type(kind: &str) -> Cow<'static, str> {
-    Cow::Owned(format!("{TYPE_PREFIX}{kind}_response"))
+fn response_type(kind: &str) -> String {
+    format!("{TYPE_PREFIX}{kind}_response")
 }
 
 /// A body without fields.
@@ -99,14 +98,6 @@ pub(crate) struct StreamCreateResponse {
     /// True if the stream is new.
     #[serde(skip_serializing_if = "is_default")]
     pub(crate) did_create: bool,
-}
-
-/// The response to a request to update a stream.
-#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize)]
-pub(crate) struct StreamUpdateResponse {
-    /// The stream.
-    #[serde(flatten)]
-    pub(crate) info: Option<StreamInfo>,
 }
 
 /// The response to a request for a stream's info. `total`, `offset` and `limit` are for paging through the

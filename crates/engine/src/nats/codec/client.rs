@@ -140,17 +140,13 @@ fn parse_hpub(line: &[u8], max_payload: usize) -> Result<PendingMessage, Protoco
             return Err(ProtocolError::BadArguments(usage));
         }
     };
-    let bad_size = ProtocolError::BadArguments("HPUB with a bad size");
-    let (Some(header_len), Some(size)) = (parse_size(header_len), parse_size(size)) else {
-        return Err(bad_size);
+    let (header_len, size) = match (parse_size(header_len), parse_size(size)) {
+        (Some(header_len), Some(size)) if header_len <= size => (Some(header_len), size),
+        _ => return Err(ProtocolError::BadArguments("HPUB with a bad size")),
     };
-    if header_len > size {
-        return Err(bad_size);
-    }
     if size > max_payload {
         return Err(ProtocolError::MaxPayload);
     }
-    let header_len = Some(header_len);
     Ok(PendingMessage { subject: text(subject), reply: reply.map(text), header_len, size })
 }
 

@@ -51,17 +51,15 @@ impl ServerParser {
     }
 
     fn parse(&mut self) -> Result<Option<ServerOp>, ProtocolError> {
-        if self.pending.is_none() {
-            let Some(line) = self.input.line(&VERBS, MAX_LINE)? else {
-                return Ok(None);
-            };
-            match parse_line(&line)? {
-                ParsedLine::Op(op) => return Ok(Some(op)),
-                ParsedLine::Message(sid, pending) => self.pending = Some((sid, pending)),
+        let (sid, pending) = match self.pending.take() {
+            Some(waiting) => waiting,
+            None => {
+                let Some(line) = self.input.line(&VERBS, MAX_LINE)? else { return Ok(None) };
+                match parse_line(&line)? {
+                    ParsedLine::Op(op) => return Ok(Some(op)),
+                    ParsedLine::Message(sid, pending) => (sid, pending),
+                }
             }
-        }
-        let Some((sid, pending)) = self.pending.take() else {
-            return Ok(None);
         };
         let Some(body) = self.input.body(pending.size)? else {
             self.pending = Some((sid, pending));

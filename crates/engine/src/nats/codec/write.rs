@@ -35,7 +35,7 @@ pub fn write_server_op(op: &ServerOp, out: &mut Vec<u8>) {
     match op {
         ServerOp::Info(info) => {
             push_argument(out, &to_json_text(&**info));
-            // The real server writes a space here.
+            // nats-server's `generateInfoJSON` writes a space here.
             out.push(b' ');
         }
         ServerOp::Msg { sid, message } => return push_message(out, message, Some(sid)),

@@ -1,5 +1,7 @@
 //! The functions of a transform's destination: parsing and applying them.
 
+use std::str::FromStr;
+
 use super::error::{DestinationError as Fault, TransformError};
 use crate::kernel::Rng;
 
@@ -35,31 +37,27 @@ pub(super) enum Token {
     Function(Function, Vec<i64>),
 }
 
-#[derive(Clone, Copy, PartialEq, Eq)]
+#[derive(Clone, Copy)]
 pub(super) enum Name {
     Wildcard,
     Partition,
-    SplitFromLeft,
-    SplitFromRight,
-    SliceFromLeft,
-    SliceFromRight,
     Split,
-    Left,
-    Right,
     Random,
+    /// A function whose arguments are a wildcard and a size.
+    WithSize(fn(i32) -> Function),
 }
 
 /// The words of each function's name; the first letter of each may be upper or lower case.
 const NAMES: [(&[&str], Name); 10] = [
     (&["wildcard"], Name::Wildcard),
     (&["partition"], Name::Partition),
-    (&["split", "from", "left"], Name::SplitFromLeft),
-    (&["split", "from", "right"], Name::SplitFromRight),
-    (&["slice", "from", "left"], Name::SliceFromLeft),
-    (&["slice", "from", "right"], Name::SliceFromRight),
+    (&["split", "from", "left"], Name::WithSize(Function::SplitFromLeft)),
+    (&["split", "from", "right"], Name::WithSize(Function::SplitFromRight)),
+    (&["slice", "from", "left"], Name::WithSize(Function::SliceFromLeft)),
+    (&["slice", "from", "right"], Name::WithSize(Function::SliceFromRight)),
     (&["split"], Name::Split),
-    (&["left"], Name::Left),
-    (&["right"], Name::Right),
+    (&["left"], Name::WithSize(Function::Left)),
+    (&["right"], Name::WithSize(Function::Right)),
     (&["random"], Name::Random),
 ];
 
@@ -129,14 +127,14 @@ impl Arguments<'_> {
     fn function(&self, name: Name) -> Result<Token, TransformError> {
         let (function, indexes) = match name {
             Name::Wildcard => {
-                self.check_count(1, 1)?;
+                self.check_count(1)?;
                 if self.list == [""] {
                     return Err(self.fault(Fault::NotEnoughArguments));
                 }
                 (Function::Wildcard, vec![self.number(0)?])
             }
             Name::Partition => {
-                let buckets = self.buckets()?;
+                let buckets = self.number(0)?;
                 let indexes = (1..self.list.len()).map(|i| self.number(i));
                 (Function::Partition(buckets), indexes.collect::<Result<_, _>>()?)
             }
@@ -144,10 +142,10 @@ impl Arguments<'_> {
                 if self.list.len() > 1 {
                     return Err(self.fault(Fault::NotEnoughArguments));
                 }
-                (Function::Random(self.buckets()?), Vec::new())
+                (Function::Random(self.number(0)?), Vec::new())
             }
             Name::Split => {
-                self.check_count(2, 2)?;
+                self.check_count(2)?;
                 let index = self.number(0)?;
                 let separator = self.list.get(1).copied().unwrap_or_default();
                 if separator.contains([' ', '.']) {
@@ -155,12 +153,10 @@ impl Arguments<'_> {
                 }
                 (Function::Split(separator.into()), vec![index])
             }
-            Name::SplitFromLeft => self.index_and_size(Function::SplitFromLeft)?,
-            Name::SplitFromRight => self.index_and_size(Function::SplitFromRight)?,
-            Name::SliceFromLeft => self.index_and_size(Function::SliceFromLeft)?,
-            Name::SliceFromRight => self.index_and_size(Function::SliceFromRight)?,
-            Name::Left => self.index_and_size(Function::Left)?,
-            Name::Right => self.index_and_size(Function::Right)?,
+            Name::WithSize(function) => {
+                self.check_count(2)?;
+                (function(self.number(1)?), vec![self.number(0)?])
+            }
         };
         Ok(Token::Function(function, indexes))
     }
@@ -169,33 +165,17 @@ impl Arguments<'_> {
         TransformError::in_destination(fault, self.token)
     }
 
-    fn check_count(&self, low: usize, high: usize) -> Result<(), TransformError> {
+    fn check_count(&self, count: usize) -> Result<(), TransformError> {
         match self.list.len() {
-            n if n < low => Err(self.fault(Fault::NotEnoughArguments)),
-            n if n > high => Err(self.fault(Fault::TooManyArguments)),
+            n if n < count => Err(self.fault(Fault::NotEnoughArguments)),
+            n if n > count => Err(self.fault(Fault::TooManyArguments)),
             _ => Ok(()),
         }
     }
 
-    fn number(&self, at: usize) -> Result<i64, TransformError> {
+    fn number<T: FromStr>(&self, at: usize) -> Result<T, TransformError> {
         let text = self.list.get(at).copied().unwrap_or_default();
         text.trim_matches(' ').parse().map_err(|_| self.fault(Fault::InvalidArgument))
-    }
-
-    /// Returns the first argument, as a number of partitions.
-    fn buckets(&self) -> Result<i32, TransformError> {
-        i32::try_from(self.number(0)?).map_err(|_| self.fault(Fault::InvalidArgument))
-    }
-
-    fn index_and_size(
-        &self,
-        function: fn(i32) -> Function,
-    ) -> Result<(Function, Vec<i64>), TransformError> {
-        self.check_count(2, 2)?;
-        let index = self.number(0)?;
-        let size =
-            i32::try_from(self.number(1)?).map_err(|_| self.fault(Fault::InvalidArgument))?;
-        Ok((function(size), vec![index]))
     }
 }
 
@@ -239,24 +219,13 @@ impl Function {
                 None => out.extend_from_slice(token),
             },
             Self::SliceFromRight(size) => match cut(size) {
-                Some(n) => {
-                    let (short_slice, rest) = token.split_at(token.len() % n);
-                    let short_slice =
-                        Some(short_slice).filter(|short_slice| !short_slice.is_empty());
-                    push_joined(short_slice.into_iter().chain(rest.chunks(n)), out);
-                }
+                Some(n) => push_joined(token.rchunks(n).rev(), out),
                 None => out.extend_from_slice(token),
             },
             Self::Split(separator) => {
                 let token = chosen().next().unwrap_or_default();
                 if separator.is_empty() {
-                    let mut buffer = [0; 4];
-                    for (i, c) in token.chars().enumerate() {
-                        if i > 0 {
-                            out.push(b'.');
-                        }
-                        out.extend_from_slice(c.encode_utf8(&mut buffer).as_bytes());
-                    }
+                    push_joined(token.matches(|_: char| true).map(str::as_bytes), out);
                 } else {
                     push_split(&token.split(&**separator).collect::<Vec<_>>(), out);
                 }

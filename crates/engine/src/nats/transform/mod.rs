@@ -9,8 +9,6 @@ mod function;
 #[cfg(test)]
 mod tests;
 
-use std::fmt::Write as _;
-
 pub use error::{DestinationError, TransformError};
 
 use self::function::{Function, Token};
@@ -116,8 +114,8 @@ impl Transform {
     }
 }
 
-/// Checks the destination by itself. The real server does this first, and with more specific errors than for
-/// the pair.
+/// Checks the destination by itself. nats-server's `ValidateMapping` does this first, and with more specific
+/// errors than for the pair.
 fn check_tokens(destination: &str) -> Result<(), TransformError> {
     let mut is_after_full_wildcard = false;
     for token in tokens(destination) {
@@ -186,10 +184,7 @@ impl Wildcards {
                 Ok(index) => self.wildcards.get(index - 1).copied(),
             };
             let Some(position) = position else {
-                let mut text = token.to_owned();
-                // Writing to a string cannot fail.
-                let _ = write!(text, ": [{index}]");
-                return Err(TransformError::index_out_of_range(text));
+                return Err(TransformError::index_out_of_range(format!("{token}: [{index}]")));
             };
             positions.push(position);
         }
