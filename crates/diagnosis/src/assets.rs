@@ -27,8 +27,7 @@ pub fn diagnose_stream(world: &World, view: &StreamView<'_>) -> Option<Diagnosis
 
 /// Returns why one of the mirrors and sources of a stream copies nothing.
 pub(crate) fn diagnose_sources(world: &World, view: &StreamView<'_>) -> Option<Diagnosis> {
-    let all =
-        sourcing::origins(view.config()?).filter_map(|source| diagnose_source(world, view, source));
+    let all = view.origins().filter_map(|source| diagnose_source(world, view, source));
     all.min_by_key(|it| it.cause.is_idle())
 }
 
@@ -63,8 +62,7 @@ fn find_in_source(
                 stream::missing(world, cluster, &source.name, sourcing::filters(source));
             // A similar stream that is also an origin is no typing error.
             if let StreamCause::Missing { similar, .. } = &mut missing.cause {
-                similar
-                    .take_if(|similar| sourcing::origins(config).any(|it| it.name == similar.name));
+                similar.take_if(|similar| view.origins().any(|it| it.name == similar.name));
             }
             return Some(missing.map(Cause::Stream));
         }

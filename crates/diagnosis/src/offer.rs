@@ -120,8 +120,7 @@ fn set_up_stream(
         return Some(Offer::new(Vec::new(), rerun_in));
     }
     // A stream of that name is either the origin, or the copy that the code has made in the wrong region.
-    let is_copy = |config: &StreamConfig| origins(config).any(|it| it.external.is_some());
-    if let Some(copy) = existing.filter(|view| view.config().is_some_and(|it| is_copy(it))) {
+    if let Some(copy) = existing.filter(|view| view.origins().any(|it| it.external.is_some())) {
         setup.delete(&copy, "which belongs in another region");
     }
     for source in origins(&config) {

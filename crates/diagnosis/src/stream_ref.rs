@@ -3,7 +3,7 @@
 use std::fmt;
 
 use windtunnel_console::{LineBuilder, console_for};
-use windtunnel_engine::nats::api::{StreamConfig, StreamSource};
+use windtunnel_engine::nats::api::StreamConfig;
 use windtunnel_engine::nats::subject::{matches, overlaps};
 use windtunnel_engine::world::bucket::{BucketKind, SubjectKind};
 use windtunnel_engine::world::{ClientSpec, ClusterId, JetStreamId, StreamName, StreamView, World};
@@ -156,9 +156,8 @@ pub(super) fn example_subject(pattern: &str) -> String {
 /// Returns whether a stream of a JetStream has a subject that overlaps with this one.
 pub(super) fn is_subject_taken(world: &World, jetstream: JetStreamId, subject: &str) -> bool {
     let streams = world.streams();
-    let configs =
-        streams.iter().filter(|view| view.jetstream == jetstream).filter_map(StreamView::config);
-    configs.flat_map(|config| &config.subjects).any(|own| overlaps(own, subject))
+    let local = streams.iter().filter(|view| view.jetstream == jetstream);
+    local.flat_map(StreamView::subjects).any(|own| overlaps(own, subject))
 }
 
 /// Returns whether two names differ only as a typing error would make them.
@@ -254,12 +253,10 @@ pub(super) fn sample_steps(
     is_shared: bool,
 ) -> Vec<Remedy> {
     // A mirror gets its messages through its origin.
-    let origin = view.config().and_then(|config| {
-        let copies_everything =
-            |it: &&StreamSource| it.filter_subject.is_empty() && it.subject_transforms.is_empty();
-        let mirror = config.mirror.as_ref().filter(copies_everything)?;
-        world.stream(world.origin_cluster(view.cluster, mirror)?, &mirror.name)
-    });
+    let mirror =
+        view.mirror().filter(|it| it.filter_subject.is_empty() && it.subject_transforms.is_empty());
+    let origin =
+        mirror.and_then(|it| world.stream(world.origin_cluster(view.cluster, it)?, &it.name));
     let view = origin.as_ref().unwrap_or(view);
     let stream = StreamRef::from_view(world, view);
     let Some((config, replica)) = view.config().zip(view.best()) else { return Vec::new() };

@@ -140,10 +140,7 @@ fn new_stream(world: &World, cluster: ClusterId, subject: &str) -> Option<Remedy
         None => (subject.to_uppercase(), subject.to_owned()),
     };
     let conflicts = |view: &StreamView<'_>| {
-        **view.name == *name
-            || view
-                .config()
-                .is_some_and(|it| it.subjects.iter().any(|own| overlaps(own, &wildcard)))
+        **view.name == *name || view.subjects().iter().any(|own| overlaps(own, &wildcard))
     };
     let is_valid = name.chars().all(|it| it.is_ascii_alphanumeric() || "-_".contains(it));
     if !is_valid || world.streams().iter().any(conflicts) {

@@ -104,10 +104,8 @@ fn of_request(at: AtEvent<'_>, request: &Request, answer: Option<Arc<Fact>>) -> 
         // A pull request is meant to wait, so the consumer's reason counts even if its status comes late.
         (Addressee::Pull { .. }, Some(Reason::Late { .. })) if answer.is_some() => return answer,
         (Addressee::Pull { stream, consumer }, Some(Reason::Stranded { .. })) => {
-            consumer::empty_wait(
-                at.world(),
-                &at.world().consumer(asked.cluster, stream, consumer)?,
-            )?
+            let view = at.world().consumer(asked.cluster, stream, consumer)?;
+            consumer::empty_wait(at.world(), &view)?
         }
         (_, reason) => asked.loss(reason.as_ref()?)?,
     };

@@ -187,13 +187,8 @@ pub(super) fn similar_stream(world: &World, subject: &str) -> Option<(StreamRef,
     let is_similar = |own: &String| {
         !matches(own, subject) && nearest(&first_token(subject), [&*first_token(own)]).is_some()
     };
-    world.streams().iter().find_map(|view| {
-        let subjects = &view.config()?.subjects;
-        subjects
-            .iter()
-            .any(is_similar)
-            .then(|| (StreamRef::from_view(world, view), subjects.clone()))
-    })
+    let view = world.streams().into_iter().find(|view| view.subjects().iter().any(is_similar))?;
+    Some((StreamRef::from_view(world, &view), view.subjects().to_vec()))
 }
 
 fn rejection(world: &World, name: &StreamName, refusal: &Refusal) -> Option<PublishCause> {

@@ -2,7 +2,6 @@
 
 use windtunnel_console::nearest;
 use windtunnel_engine::jetstream::consumer::{DeliveryKind, Hold};
-use windtunnel_engine::kernel::ProcState;
 use windtunnel_engine::nats::api::ConsumerInfo;
 use windtunnel_engine::world::results::{Miss, Request};
 use windtunnel_engine::world::{ConsumerView, MessageStatus, StreamReader, StreamView, World};
@@ -92,9 +91,7 @@ pub(crate) fn empty_wait(world: &World, view: &ConsumerView<'_>) -> Option<Found
         let message = stream.best()?.stream.store().get(next.sseq)?;
         let deliveries = world.consumer_log(stream.key(), view.name)?.deliveries(message.id())?;
         let has_nak = deliveries.nak().is_some();
-        let crashed = deliveries
-            .receiver
-            .filter(|app| !has_nak && world.sim().state(*app) == Some(ProcState::Down));
+        let crashed = deliveries.receiver.filter(|app| !has_nak && world.is_down(*app));
         let crashed = crashed.map(|app| world.name(app).to_owned());
         let left = next.deadline?.since(world.now());
         return found(ConsumerReason::NotDueYet { seq: next.sseq, left, has_nak, crashed });

@@ -44,7 +44,7 @@ pub(crate) fn namesake_mirror<'a>(
     name: &str,
 ) -> Option<StreamView<'a>> {
     world.streams().into_iter().find(|view| {
-        let mirror = view.config().and_then(|config| config.mirror.as_ref());
+        let mirror = view.mirror();
         **view.name == *name
             && mirror.is_some_and(|it| has_origin_at(world, view.cluster, it, cluster, name))
     })

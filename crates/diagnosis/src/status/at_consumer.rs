@@ -2,7 +2,7 @@
 //! to a final one.
 
 use windtunnel_engine::jetstream::consumer::{DeliveryKind, Hold, PendingView};
-use windtunnel_engine::kernel::{ProcState, Span};
+use windtunnel_engine::kernel::Span;
 use windtunnel_engine::nats::api::{AckPolicy, ConsumerConfig};
 use windtunnel_engine::world::results::{Deliveries, StreamKey};
 use windtunnel_engine::world::{
@@ -144,9 +144,7 @@ impl AtConsumer<'_> {
                 if let Some(app) = deliveries.and_then(|it| it.receiver) {
                     let last = if wait.deliveries > 1 { ", most recently" } else { "" };
                     text.push_str(&format!("{last} to {}", world.name(app)));
-                    if matches!(holder, Some(Holder::Crashed(_)))
-                        || world.sim().state(app) == Some(ProcState::Down)
-                    {
+                    if matches!(holder, Some(Holder::Crashed(_))) || world.is_down(app) {
                         text.push_str(", which has crashed");
                     }
                 }

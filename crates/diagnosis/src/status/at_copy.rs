@@ -22,8 +22,7 @@ pub(super) struct AtCopy<'a> {
 impl AtCopy<'_> {
     pub(super) fn describe(&self, status: MessageStatus) -> String {
         let Self { world, message, copy, source } = *self;
-        let reader =
-            if copy.config().is_some_and(|it| it.mirror.is_some()) { "mirror" } else { "source" };
+        let reader = if copy.mirror().is_some() { "mirror" } else { "source" };
         let log = world.stream_log(&copy.key()).and_then(|log| log.copy(source));
         match status {
             MessageStatus::FilteredOut => {

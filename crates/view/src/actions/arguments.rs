@@ -337,7 +337,7 @@ impl<'a> Selection<'a> {
         let own = stream_of(self.entity).and_then(|name| self.world.stream(self.place(), name));
         let Some(config) = own.as_ref().and_then(StreamView::config) else { return false };
         let collides = |view: &StreamView<'_>| {
-            let mut subjects = view.config().into_iter().flat_map(|other| &other.subjects);
+            let mut subjects = view.subjects().iter();
             !shares_jetstream(self.world, view.cluster, self.target)
                 && subjects.any(|other| config.subjects.iter().any(|own| overlaps(own, other)))
         };
@@ -377,16 +377,13 @@ impl<'a> Selection<'a> {
         let streams = self.world.streams();
         let selected = self.world.stream(self.place(), stream_of(self.entity)?)?;
         let copies = |to: &StreamView<'_>, from: &StreamView<'_>| {
-            let mut origins =
-                to.config().into_iter().flat_map(|it| it.mirror.iter().chain(&it.sources));
-            origins.any(|source| {
+            to.origins().any(|source| {
                 origin_of(self.world, &streams, to.cluster, source)
                     .is_some_and(|it| is_same(it, from))
             })
         };
-        let is_aggregate = |view: &StreamView<'_>| {
-            view.config().is_some_and(|it| it.subjects.is_empty() && !it.sources.is_empty())
-        };
+        let is_aggregate =
+            |view: &StreamView<'_>| view.subjects().is_empty() && !view.sources().is_empty();
         let fits = |view: &&StreamView<'a>| {
             self.can_feed(view)
                 && is_aggregate(view)
@@ -412,8 +409,7 @@ impl<'a> Selection<'a> {
         let own = stream_of(self.entity);
         // Skips copies of this stream: each would copy from the other, for ever.
         let is_other = |view: &StreamView<'_>| {
-            let sources = view.config().into_iter().flat_map(|c| c.mirror.iter().chain(&c.sources));
-            let mut origins = sources.map(|source| &*source.name).chain([&**view.name]);
+            let mut origins = view.origins().map(|source| &*source.name).chain([&**view.name]);
             BucketKind::from_stream_name(view.name).is_none()
                 && origins.all(|name| Some(name) != own)
         };

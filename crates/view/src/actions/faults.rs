@@ -118,7 +118,7 @@ fn more_actions(names: Names<'_>, entity: &Entity) -> Vec<Action> {
     let name = |id: &ProcId| world.name(*id).to_owned();
     match entity {
         Entity::Server(id) => {
-            let is_running = world.sim().state(*id) != Some(ProcState::Down);
+            let is_running = !world.is_down(*id);
             let server = world.server(*id);
             let is_member = server.is_some_and(|server| server.config().is_clustered());
             let mut streams = server.into_iter().flat_map(|server| server.streams());
@@ -185,15 +185,14 @@ fn cluster_actions(names: Names<'_>, cluster: ClusterId) -> Vec<Action> {
     let is_running = servers().any(|(_, state, _)| state != ProcState::Down);
     let menus = [(MenuTarget::Cluster, is_running), (MenuTarget::Voters, servers().count() > 1)];
     let mut actions = offered_faults(&menus, &[process()], None);
-    let mut heal = |is_possible: bool, label: &str, kind, input| {
-        if is_possible {
-            actions.push(Action::new(label, kind, input));
-        }
-    };
-    let restart = Input::Restart { process: process() };
-    heal(has_server_in(ProcState::Down), "Restart all servers", ActionKind::Restart, restart);
-    let resume = Input::Resume { process: process() };
-    heal(has_server_in(ProcState::Paused), "Resume all servers", ActionKind::Resume, resume);
+    if has_server_in(ProcState::Down) {
+        let restart = Input::Restart { process: process() };
+        actions.push(Action::new("Restart all servers", ActionKind::Restart, restart));
+    }
+    if has_server_in(ProcState::Paused) {
+        let resume = Input::Resume { process: process() };
+        actions.push(Action::new("Resume all servers", ActionKind::Resume, resume));
+    }
     actions
 }
 

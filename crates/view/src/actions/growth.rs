@@ -1,7 +1,6 @@
 //! The values for the placeholders of the actions that grow a world.
 
 use crate::base::entity::Entity;
-use windtunnel_engine::kernel::ProcState;
 use windtunnel_engine::world::{ClusterLink, LinkKind, World};
 
 use super::add_app::cluster_of;
@@ -55,8 +54,7 @@ pub(super) fn value(world: &World, entity: &Entity, placeholder: &str) -> Option
         }
         // An empty value means that the action is offered: here, for a server that stays down.
         ("dead", Entity::Server(server)) => {
-            let is_dead = world.sim().state(*server) == Some(ProcState::Down)
-                && !world.sim().will_start(*server);
+            let is_dead = world.is_down(*server) && !world.sim().will_start(*server);
             (is_dead && world.processes_of(world.cluster_of(*server)?).count() > 1)
                 .then(String::new)
         }

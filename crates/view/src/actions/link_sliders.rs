@@ -1,7 +1,7 @@
 //! The sliders of the selected link, and their place on the stage.
 
 use windtunnel_engine::kernel::ProcId;
-use windtunnel_engine::world::World;
+use windtunnel_engine::world::{ClusterLink, World};
 
 use crate::base::names::Names;
 use crate::model::{
@@ -29,14 +29,10 @@ pub fn build(world: &World, stage: &Stage, a: ProcId, b: ProcId) -> Option<LinkS
     let names = Names::new(world);
 
     let (title, ends, usual) = match world.cluster_link(a, b) {
-        Some(cluster_link) => (
-            match world.gateway_between(a, b) {
-                Some(_) => format!("Gateway {}–{}", cluster_link.from, cluster_link.to),
-                None => format!("Leaf link {}–{}", cluster_link.from, cluster_link.to),
-            },
-            [cluster_link.from.clone(), cluster_link.to.clone()],
-            cluster_link.link,
-        ),
+        Some(ClusterLink { from, to, link, .. }) => {
+            let kind = if world.gateway_between(a, b).is_some() { "Gateway" } else { "Leaf link" };
+            (format!("{kind} {from}–{to}"), [from.clone(), to.clone()], *link)
+        }
         None => {
             let server = if names.is_server(a) { a } else { b };
             let cluster = world.topology().cluster(world.cluster_of(server)?)?;

@@ -2,7 +2,7 @@
 
 use crate::base::entity::Entity;
 use windtunnel_engine::client::Behaviour;
-use windtunnel_engine::kernel::{ProcId, ProcState};
+use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::world::World;
 
 /// Returns a cluster that is not the home of the selected application, preferably a running one. With
@@ -12,7 +12,7 @@ pub(super) fn region(world: &World, entity: &Entity, is_fallback: bool) -> Optio
     world.client(app)?;
     let mut taken = if is_fallback { world.fallbacks_of(app) } else { Vec::new() };
     taken.extend(world.home_of(app));
-    let is_up = |server| world.sim().state(server) == Some(ProcState::Up);
+    let is_up = |server| world.is_up(server);
     let clusters = world.topology().clusters_with_ids();
     let others = clusters.filter(|(at, _)| !taken.contains(at));
     let (_, cluster) = others.min_by_key(|(at, _)| !world.processes_of(*at).any(is_up))?;

@@ -1,7 +1,6 @@
 //! The table of conditions that the page suggests running until. A lesson can wait for each of them, and each
 //! can be typed after `until` at the console.
 
-use windtunnel_engine::kernel::ProcState;
 use windtunnel_engine::world::{ClusterId, World};
 use windtunnel_lesson::condition::{Condition, Context};
 
@@ -106,9 +105,7 @@ fn target(world: &World, selection: Option<&Entity>) -> Target {
             | Entity::Message { cluster: at, stream, .. }
             | Entity::Flow { cluster: at, stream, .. },
         ) => {
-            let view = world.stream(*at, stream);
-            let config = view.and_then(|view| view.config());
-            let is_copy = config.is_some_and(|c| c.mirror.is_some() || !c.sources.is_empty());
+            let is_copy = world.stream(*at, stream).is_some_and(|it| it.origins().next().is_some());
             let has_consumers =
                 world.consumers_of(*at, stream).iter().any(|reader| !reader.is_hidden());
             let mut kinds = vec![AppliesTo::Stream];
@@ -125,11 +122,7 @@ fn target(world: &World, selection: Option<&Entity>) -> Target {
             Target::new(&[AppliesTo::Consumer, AppliesTo::Queue], name, &full)
         }
         // A process that is down has no conditions of its own.
-        Some(Entity::App(id) | Entity::Server(id))
-            if world.sim().state(*id) == Some(ProcState::Down) =>
-        {
-            whole_world()
-        }
+        Some(Entity::App(id) | Entity::Server(id)) if world.is_down(*id) => whole_world(),
         Some(Entity::Server(id)) => {
             Target::new(&[AppliesTo::Server], world.short_name(*id), world.name(*id))
         }

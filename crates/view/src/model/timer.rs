@@ -31,17 +31,8 @@ pub struct Timer {
     pub bar: Rect,
     /// Its start and its end.
     pub during: Range<Time>,
-    /// The words with the time that is left, if there is room for them.
-    pub text: Option<TimerText>,
-}
-
-/// The words around the time that is left: "again in" 4 s, or "Working," 1 s "left".
-#[derive(Debug, Clone, PartialEq)]
-pub struct TimerText {
-    /// The words before the time, at their place.
-    pub label: Label,
-    /// The words after it.
-    pub after: &'static str,
+    /// The words before the time that is left, such as "again in", if there is room for them.
+    pub text: Option<Label>,
 }
 
 /// A timer at one moment.

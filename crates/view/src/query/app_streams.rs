@@ -45,7 +45,7 @@ impl Uses {
         let cluster = world.cluster_of(app);
         let stream_storing = |wanted: &str| {
             let stores = |stream: &&StreamView<'_>| {
-                let mut subjects = stream.config().into_iter().flat_map(|config| &config.subjects);
+                let mut subjects = stream.subjects().iter();
                 Some(stream.cluster) == cluster && subjects.any(|it| subject::matches(it, wanted))
             };
             streams.iter().find(stores).map(|stream| Arc::clone(stream.name))
@@ -64,10 +64,8 @@ impl Uses {
             Some(Behaviour::Publisher(it)) => {
                 let count = if it.subject.contains("{{") { SUBJECT_CYCLE } else { 1 };
                 let subjects = it.first_subjects(world.name(app), count);
-                Self {
-                    writes: subjects.filter_map(|it| stream_storing(&it)).collect(),
-                    ..Self::default()
-                }
+                let writes = subjects.filter_map(|it| stream_storing(&it)).collect();
+                Self { writes, ..Self::default() }
             }
             Some(Behaviour::Worker(it)) => Self::reading(&it.stream, Some(&it.consumer)),
             Some(Behaviour::Subscriber(it)) => match &it.source {

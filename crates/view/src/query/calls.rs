@@ -102,15 +102,9 @@ fn samples_for(world: &World, thing: &Entity) -> Vec<Code> {
                 consumer: name.clone(),
                 answer: WorkAnswer::Ack,
             };
-            let mut snippets = vec![Snippet::Consumer {
-                cluster: world.past().cluster_name(*cluster).to_owned(),
-                stream,
-                name,
-            }];
-            if !is_push {
-                snippets.push(work);
-            }
-            snippets
+            let cluster = world.past().cluster_name(*cluster).to_owned();
+            let consumer = Snippet::Consumer { cluster, stream, name };
+            if is_push { vec![consumer] } else { vec![consumer, work] }
         }
         Entity::App(process) => return samples::latest_of(world, *process).into_iter().collect(),
         Entity::Cluster(_) | Entity::Server(_) | Entity::Link(..) | Entity::Event(_) => Vec::new(),

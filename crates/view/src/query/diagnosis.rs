@@ -3,7 +3,7 @@
 use windtunnel_diagnosis::{self as diagnosis, Caller, Diagnosis, Ending, Facts};
 use windtunnel_engine::client::user_program::ProgramNote;
 use windtunnel_engine::client::{self, Activity, CallOutcome, Client};
-use windtunnel_engine::kernel::{EventId, ProcId, ProcState};
+use windtunnel_engine::kernel::{EventId, ProcId};
 use windtunnel_engine::server;
 use windtunnel_engine::world::results::CallId;
 use windtunnel_engine::world::{EventKind, Note, World};
@@ -19,9 +19,7 @@ pub fn of_entity(world: &World, facts: &Facts, entity: &Entity) -> Option<Diagno
         }
         Entity::Flow { cluster, stream, source } => {
             let view = world.stream(*cluster, stream)?;
-            let config = view.config()?;
-            let source = config.mirror.iter().chain(&config.sources).nth(*source)?;
-            return diagnosis::diagnose_source(world, &view, source);
+            return diagnosis::diagnose_source(world, &view, view.origins().nth(*source)?);
         }
         Entity::Message { cluster, stream, seq } => {
             diagnosis::diagnose_message(world, &world.stream(*cluster, stream)?, *seq)
@@ -30,7 +28,7 @@ pub fn of_entity(world: &World, facts: &Facts, entity: &Entity) -> Option<Diagno
             diagnosis::diagnose_consumer(world, &world.consumer(*cluster, stream, name)?)
         }
         Entity::App(app) if world.program(*app).is_some() => of_program(world, facts, *app),
-        Entity::App(app) if world.sim().state(*app) == Some(ProcState::Up) => {
+        Entity::App(app) if world.is_up(*app) => {
             let ending = match world.client(*app).and_then(Client::activity)? {
                 Activity::Off | Activity::Done => return None,
                 Activity::Preparing { .. } if world.app_outage(*app).is_none() => Ending::Failed,

@@ -9,10 +9,6 @@ use windtunnel_engine::world::{StreamView, World};
 /// the stream's name as its subject.
 pub(crate) const FENCED: &str = "fenced.";
 
-pub(crate) fn subjects<'a>(stream: &StreamView<'a>) -> &'a [String] {
-    stream.config().map_or(&[], |config| &config.subjects)
-}
-
 /// Returns whether all subjects have the prefix of a fenced stream.
 pub(crate) fn are_fenced(subjects: &[String]) -> bool {
     subjects.iter().all(|subject| subject.split('.').next() == FENCED.strip_suffix('.'))
@@ -29,5 +25,5 @@ pub(crate) fn is_fenced(world: &World, stream: &StreamView<'_>) -> bool {
                 .is_some_and(|it| are_fenced(&it.config.subjects))
     };
     let mut running = world.servers().filter(|(_, state, _)| *state == ProcState::Up);
-    are_fenced(subjects(stream)) || (stream.leader().is_none() && running.any(knows_of_fence))
+    are_fenced(stream.subjects()) || (stream.leader().is_none() && running.any(knows_of_fence))
 }

@@ -103,17 +103,12 @@ pub fn panel(world: &World, selection: Option<&Entity>) -> Option<FilePanel> {
 /// Returns the client for uploads and downloads: the console's if it exists, else any other in that cluster.
 pub(crate) fn client_of(world: &World, cluster: ClusterId) -> Option<FileClient> {
     let name = &world.topology().cluster(cluster)?.name;
-    let clients = &world.topology().clients;
-    let find_client = |role: Option<Role>| {
-        let fits = |spec: &&windtunnel_engine::world::ClientSpec| {
-            spec.cluster == *name
-                && spec.role != Role::Wire
-                && role.is_none_or(|role| spec.role == role)
-                && world.process(&spec.name).and_then(|process| world.client(process)).is_some()
-        };
-        clients.iter().find(fits)
-    };
-    let spec = find_client(Some(Role::Console)).or_else(|| find_client(None))?;
+    let usable = world.topology().clients.iter().filter(|spec| {
+        spec.cluster == *name
+            && spec.role != Role::Wire
+            && world.process(&spec.name).and_then(|process| world.client(process)).is_some()
+    });
+    let spec = usable.min_by_key(|spec| spec.role != Role::Console)?;
     Some(FileClient { process: world.process(&spec.name)?, name: spec.name.clone() })
 }
 

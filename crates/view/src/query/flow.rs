@@ -142,13 +142,8 @@ impl<'a> Flow<'a> {
 
     /// Returns all flows like [`Self::all`], for a caller that has the world's `streams` already.
     pub(crate) fn among(world: &'a World, streams: &[StreamView<'a>]) -> Vec<Self> {
-        let has_origins = |stream: &StreamView<'_>| {
-            stream
-                .config()
-                .is_some_and(|config| config.mirror.is_some() || !config.sources.is_empty())
-        };
         let mut flows = Vec::new();
-        if !streams.iter().any(has_origins) {
+        if streams.iter().all(|stream| stream.origins().next().is_none()) {
             return flows;
         }
         let sourcings = world.sourcings();
@@ -216,9 +211,7 @@ impl<'a> Flow<'a> {
 
     /// Returns its entity on the page.
     pub(crate) fn entity(&self) -> Entity {
-        let cluster = self.cluster;
-        let stream = Arc::clone(self.stream);
-        Entity::Flow { cluster, stream, source: self.number }
+        Entity::Flow { cluster: self.cluster, stream: Arc::clone(self.stream), source: self.number }
     }
 
     /// Returns the origin's entity, if a cluster has its domain.

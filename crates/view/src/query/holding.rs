@@ -100,10 +100,8 @@ impl Holding {
             Call::Kv(watch) if watch.runs_until_cancelled() && op.outcome.is_none() => {
                 let pattern =
                     if watch.keys.is_empty() { ">".to_owned() } else { watch.keys.join(", ") };
-                Some(Self::Values {
-                    pattern,
-                    values: watched_values(reader(client, id).unwrap_or(op)),
-                })
+                let values = watched_values(reader(client, id).unwrap_or(op));
+                Some(Self::Values { pattern, values })
             }
             Call::Object(put) if put.act == object::OpKind::Put => {
                 Some(Self::Object(upload(client, id, op, put)))

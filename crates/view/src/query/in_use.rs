@@ -69,9 +69,7 @@ fn addressed_stream<'a, 'w>(
         domain.map_or_else(|| world.jetstream_of(app), |at| world.topology().jetstream_of(at));
     let is_meant = |stream: &&StreamView<'_>| match api {
         Some((_, rest)) => subject::tokens(rest).any(|token| token == &**stream.name),
-        None => stream.config().is_some_and(|config| {
-            config.subjects.iter().any(|pattern| subject::matches(pattern, subject))
-        }),
+        None => stream.subjects().iter().any(|pattern| subject::matches(pattern, subject)),
     };
     streams.iter().filter(is_meant).min_by_key(|stream| stream.jetstream != jetstream)
 }

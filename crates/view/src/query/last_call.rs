@@ -4,7 +4,7 @@ use windtunnel_console::{describe_failed_call, ibytes};
 use windtunnel_engine::client::kv::{KvEntry, KvResult, Operation};
 use windtunnel_engine::client::object::ObjectResult;
 use windtunnel_engine::client::{Call, CallOutcome};
-use windtunnel_engine::kernel::{ProcState, Time};
+use windtunnel_engine::kernel::Time;
 use windtunnel_engine::nats::api::PubAck;
 use windtunnel_engine::nats::api::response::{MsgGetResponse, decode_base64};
 use windtunnel_engine::nats::{Message, go_json};
@@ -44,7 +44,7 @@ pub fn last_call(world: &World, since: Time) -> Option<LastCall> {
             Answer::Value("sent".to_owned())
         }
         Some(outcome) => answer(&call.record.call, outcome),
-        None if world.sim().state(call.client) == Some(ProcState::Down) => {
+        None if world.is_down(call.client) => {
             Answer::Error(format!("{} has crashed", world.name(call.client)))
         }
         None => Answer::Waiting,

@@ -23,9 +23,9 @@ pub(crate) fn overlaps_of<'a>(
     streams: &[StreamView<'a>],
     stream: &StreamView<'a>,
 ) -> Vec<Overlap<'a>> {
-    let subjects = |view: &StreamView<'a>| view.config().into_iter().flat_map(|it| &it.subjects);
     let overlap_with = |other: &StreamView<'a>| {
-        let pairs = subjects(stream).flat_map(|a| subjects(other).map(move |b| (a, b)));
+        let pairs =
+            stream.subjects().iter().flat_map(|a| other.subjects().iter().map(move |b| (a, b)));
         let both = pairs.filter(|(a, b)| overlaps(a, b));
         let narrower = both.map(|(a, b)| if is_subset(b, a) { b } else { a });
         narrower.filter(|subject| !is_subset(subject, BUCKET_SUBJECTS)).find_map(|subject| {
@@ -73,10 +73,9 @@ fn reached_clusters<'a>(
                 _ => continue,
             };
             if reached.iter().all(|(cluster, _)| *cluster != next) {
-                reached.push((
-                    next,
-                    if link.kind == LinkKind::Leaf { Some(link) } else { last_leaf_link },
-                ));
+                let leaf_link =
+                    if link.kind == LinkKind::Leaf { Some(link) } else { last_leaf_link };
+                reached.push((next, leaf_link));
             }
         }
     }

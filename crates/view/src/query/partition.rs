@@ -1,6 +1,5 @@
 //! Many faults that are one to a reader: the cut or blocked links of a partition, or the servers of a region.
 
-use windtunnel_engine::kernel::ProcState;
 use windtunnel_engine::world::faults::{BLACK_HOLE, CUT};
 use windtunnel_engine::world::{ClusterId, Fault, World};
 
@@ -33,10 +32,10 @@ pub(crate) fn partitions(
                 let [a, b] = ends(fault).map(|end| side_of(&sides, end));
                 *fault.kind == *kind && (links.is_empty() || a != b)
             };
-            let next = unassigned.iter().position(|n| faults.get(*n).is_some_and(joins));
+            let next = unassigned.iter().position(|n| joins(&faults[*n]));
             let Some(link) = next.map(|next| unassigned.remove(next)) else { break };
             links.push(link);
-            let [a, b] = faults.get(link).map(ends).unwrap_or_default();
+            let [a, b] = ends(&faults[link]);
             // Both ends of a link are on different sides.
             let opposite = side_of(&sides, b).map_or(0, |side| 1 - side);
             let side = side_of(&sides, a).unwrap_or(opposite);
@@ -95,5 +94,5 @@ fn is_complete(
 
 /// Returns whether all servers of a region are down.
 pub(crate) fn is_region_down(world: &World, region: ClusterId) -> bool {
-    world.processes_of(region).all(|server| world.sim().state(server) == Some(ProcState::Down))
+    world.processes_of(region).all(|server| world.is_down(server))
 }

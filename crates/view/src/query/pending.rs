@@ -12,7 +12,6 @@ use windtunnel_engine::world::forecast::{ConsumerName, Forecast, Unfinished};
 use windtunnel_engine::world::results::HistoryPoint;
 use windtunnel_engine::world::{ClusterId, StreamName, StreamView, World};
 
-use super::fence::subjects;
 use super::promotion::Promoted;
 use super::retry::{Retry, frames_in_flight, has_reconnecting_link};
 use super::stream_content::{get, last_seq};
@@ -144,8 +143,7 @@ pub fn pending(world: &World, forecast: &mut Option<Forecast>) -> Poll<Vec<Pendi
 /// end, since the work is no longer listed once a leader has stepped down, or silent routes have timed out.
 fn lacks_links(world: &World, work: &Unfinished) -> bool {
     let linked_servers = |server: ProcId, cluster: ClusterId| {
-        let is_linked =
-            |other: &ProcId| world.sim().link(server, *other).is_none_or(|it| !it.is_faulty());
+        let is_linked = |other: &ProcId| !world.is_cut_off(server, *other);
         world.processes_of(cluster).filter(is_linked).count()
     };
     match work {
@@ -231,7 +229,7 @@ fn unfenced_origins(world: &World) -> Vec<Pending> {
             // Until the origin's interest has crossed the link, a publish would reach only one of the two.
             let is_interest = |frame: &Frame| match frame {
                 Frame::Leaf(LeafOp::Sub { subject, .. }) => {
-                    subjects(origin).iter().any(|it| **it == **subject)
+                    origin.subjects().iter().any(|it| **it == **subject)
                 }
                 _ => false,
             };

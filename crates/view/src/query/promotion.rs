@@ -12,7 +12,7 @@ use windtunnel_engine::world::bucket::BucketKind;
 use windtunnel_engine::world::results::TrackedMessage;
 use windtunnel_engine::world::{ClusterId, StreamView, World};
 
-use super::fence::{is_fenced, subjects};
+use super::fence::is_fenced;
 use super::stream_content::Stream;
 
 /// The number of messages on each side whose IDs are compared.
@@ -79,7 +79,7 @@ impl<'a> Promoted<'a> {
                 Origin::Old(view.clone())
             }
             Some(view) => {
-                let mirror = view.config()?.mirror.as_ref()?;
+                let mirror = view.mirror()?;
                 let mirrored = origin_of(world, streams, view.cluster, mirror)?;
                 if !is_same(mirrored, stream) {
                     return None;
@@ -103,10 +103,10 @@ impl<'a> Promoted<'a> {
     /// Returns the old origin, if it is not fenced and still accepts the same writes as the promoted stream.
     pub(crate) fn competing_origin(&self, world: &World) -> Option<&StreamView<'a>> {
         let Origin::Old(origin) = &self.origin else { return None };
-        let is_shared = |old: &String| subjects(&self.stream).iter().any(|own| overlaps(old, own));
+        let is_shared = |old: &String| self.stream.subjects().iter().any(|own| overlaps(old, own));
         // Buckets with different names have different subjects.
         let competes = BucketKind::from_stream_name(origin.name).is_some()
-            || subjects(origin).iter().any(is_shared);
+            || origin.subjects().iter().any(is_shared);
         (competes && !is_fenced(world, origin)).then_some(origin)
     }
 
@@ -120,7 +120,7 @@ impl<'a> Promoted<'a> {
     /// Returns whether a stream is the promoted one, or has it as a source.
     pub(crate) fn feeds(&self, world: &World, stream: &StreamView<'_>) -> bool {
         let only_promoted = std::slice::from_ref(&self.stream);
-        let mut sources = stream.config().into_iter().flat_map(|config| &config.sources);
+        let mut sources = stream.sources().iter();
         is_same(stream, &self.stream)
             || sources
                 .any(|source| origin_of(world, only_promoted, stream.cluster, source).is_some())

@@ -277,10 +277,7 @@ impl Dialler {
 /// Returns the servers of either cluster that dial the other.
 fn diallers(world: &World, [a, b]: [ClusterId; 2]) -> impl Iterator<Item = Dialler> {
     [[a, b], [b, a]].into_iter().flat_map(move |[from, to]| {
-        world.processes_of(from).filter_map(move |server| {
-            if world.sim().state(server) != Some(ProcState::Up) {
-                return None;
-            }
+        world.processes_of(from).filter(|it| world.is_up(*it)).filter_map(move |server| {
             Dialler::new(server, world.server(server)?, &world.topology().cluster(to)?.name)
         })
     })

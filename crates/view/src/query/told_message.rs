@@ -79,7 +79,7 @@ fn accepted(names: Names<'_>, event: &Event) -> Option<(Arc<str>, u64)> {
         return None;
     };
     let view = names.world().stream(names.world().cluster_of(event.place)?, stream)?;
-    view.config()?.mirror.as_ref()?;
+    view.mirror()?;
     Some((Arc::clone(stream), what.seq()?))
 }
 

@@ -60,43 +60,31 @@ fn lane(picture: &Diagram, lane: &Lane) -> Shape {
         .child(Shape::label(&lane.name))
 }
 
-/// Draws an arrow within a folded cluster as a tick on its lane.
-fn tick(arrow: &Arrow) -> Shape {
-    let Point { x, y } = arrow.a;
-    let a = Point::new(x, y - 5.0);
-    let b = Point::new(x, y + 5.0);
-    let flags = [("hot", arrow.highlighted), ("future", arrow.future)];
-    let cross = (arrow.state == ArrowState::Dropped)
-        .then(|| Shape::path("diagram__cross", cross_path(arrow.a, 6.0)));
-    Shape::entity(&Entity::Event(arrow.sent), classes("diagram__arrow", &flags))
-        .child(Shape::line("diagram__hit", a, b))
-        .child(Shape::line("diagram__way", a, b).attr("stroke", arrow.class.token().var()))
-        .children(cross)
-}
-
 fn arrow(arrow: &Arrow) -> Shape {
-    if arrow.is_tick() {
-        return tick(arrow);
-    }
     let tone = arrow.class.token().var();
-    let a = arrow.a;
-    let b = arrow.b;
+    let flags = [("hot", arrow.highlighted), ("future", arrow.future)];
+    let line = |a, b| {
+        Shape::entity(&Entity::Event(arrow.sent), classes("diagram__arrow", &flags))
+            .child(Shape::line("diagram__hit", a, b))
+            .child(Shape::line("diagram__way", a, b).attr("stroke", tone.clone()))
+    };
+    let cross = |at| Shape::path("diagram__cross", cross_path(at, 6.0));
+    let Arrow { a, b, .. } = *arrow;
+    if arrow.is_tick() {
+        let tick = line(Point::new(a.x, a.y - 5.0), Point::new(a.x, a.y + 5.0));
+        return tick.children((arrow.state == ArrowState::Dropped).then(|| cross(a)));
+    }
     let end = match arrow.state {
         ArrowState::Arrived => {
             Shape::circle(b, 2.6).attr("class", "diagram__end").attr("stroke", tone.clone())
         }
         ArrowState::InFlight => Shape::circle(b, 3.4).attr("fill", tone.clone()),
-        ArrowState::Dropped => Shape::path("diagram__cross", cross_path(b, 6.0)),
+        ArrowState::Dropped => cross(b),
         ArrowState::Held => {
             Shape::path("diagram__cross", format!("M{} {}v8", px(b.x), px(b.y - 4.0)))
         }
     };
-    let flags = [("hot", arrow.highlighted), ("future", arrow.future)];
-    Shape::entity(&Entity::Event(arrow.sent), classes("diagram__arrow", &flags))
-        .child(Shape::line("diagram__hit", a, b))
-        .child(Shape::line("diagram__way", a, b).attr("stroke", tone.clone()))
-        .child(Shape::circle(a, 2.4).attr("fill", tone))
-        .child(end)
+    line(a, b).child(Shape::circle(a, 2.4).attr("fill", tone)).child(end)
 }
 
 fn mark(mark: &Mark) -> Shape {

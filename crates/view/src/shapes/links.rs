@@ -108,9 +108,7 @@ fn fault_sign(link: &LinkLine) -> (String, String) {
     };
     match link.state {
         LinkState::Cut => {
-            let a = link.path.point(0.42);
-            let b = link.path.point(0.58);
-            let gap = format!("M{} {}L{} {}", px(a.x), px(a.y), px(b.x), px(b.y));
+            let gap = Path::Legs(vec![link.path.point(0.42), link.path.point(0.58)]).svg_data();
             (gap, format!("{}{}", tick_at(0.42), tick_at(0.58)))
         }
         LinkState::BlockedForward => (String::new(), tick_at(0.6)),

@@ -51,10 +51,7 @@ fn pulse(pulse: &Pulse) -> Shape {
         Some(pill) => {
             Shape::rect("pulse", pill.grow(1.0 + 8.0 * pulse.age), 11.0 + 7.0 * pulse.age)
         }
-        None => {
-            let ring = Shape::circle(pulse.at, pulse.radius + 14.0 * pulse.age);
-            ring.attr("class", "pulse")
-        }
+        None => Shape::circle(pulse.at, pulse.radius + 14.0 * pulse.age).attr("class", "pulse"),
     };
     let shape = shape.key(format!("pulse {}", pulse.event.0));
     shape.attr("stroke", pulse.tone.var()).fraction_attr("opacity", (1.0 - pulse.age) * 0.8)
@@ -107,10 +104,9 @@ fn tail(packet: &Packet, width: f64) -> Option<String> {
         let dy = b.y - a.y;
         let distance = Point::new(dx, dy).length().max(0.01);
         let half_width = width * (1.0 - n as f64 / length);
-        right_edge
-            .push(Point::new(a.x - dy / distance * half_width, a.y + dx / distance * half_width));
-        left_edge
-            .push(Point::new(a.x + dy / distance * half_width, a.y - dx / distance * half_width));
+        let side = Point::new(-dy / distance * half_width, dx / distance * half_width);
+        right_edge.push(Point::new(a.x + side.x, a.y + side.y));
+        left_edge.push(Point::new(a.x - side.x, a.y - side.y));
     }
     let end = packet.trail.last()?;
     let points = right_edge.iter().chain(std::iter::once(end)).chain(left_edge.iter().rev());

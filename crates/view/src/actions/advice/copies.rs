@@ -5,21 +5,17 @@ use windtunnel_engine::world::{StreamView, World};
 
 use super::step::{Advice, named};
 
-/// Returns the other streams that copy from the former origin, each with whether it is a mirror.
-fn copies<'a>(world: &'a World, promoted: &Promoted<'_>) -> Vec<(StreamView<'a>, bool)> {
-    let copy = |stream: StreamView<'a>| {
-        if is_same(&stream, &promoted.stream) {
-            return None;
-        }
-        let config = stream.config()?;
-        let is_copy = config.mirror.iter().chain(&config.sources).any(|source| {
-            let cluster = world.origin_cluster(stream.cluster, source);
-            cluster.is_some_and(|cluster| promoted.was_mirror_of(cluster, &source.name))
-        });
-        let is_mirror = config.mirror.is_some();
-        is_copy.then_some((stream, is_mirror))
-    };
-    world.streams().into_iter().filter_map(copy).collect()
+/// Returns the other streams that copy from the old origin.
+fn copies<'a>(world: &'a World, promoted: &Promoted<'_>) -> Vec<StreamView<'a>> {
+    let mut streams = world.streams();
+    streams.retain(|stream| {
+        !is_same(stream, &promoted.stream)
+            && stream.origins().any(|source| {
+                let cluster = world.origin_cluster(stream.cluster, source);
+                cluster.is_some_and(|cluster| promoted.was_mirror_of(cluster, &source.name))
+            })
+    });
+    streams
 }
 
 /// Names the streams that still copy from the old origin, and not from the promoted stream.
@@ -27,8 +23,7 @@ pub(super) fn advise(world: &World, promoted: &Promoted<'_>, advice: &mut Advice
     let Origin::Old(origin) = &promoted.origin else { return };
     let old = named(world, origin);
     let new = named(world, &promoted.stream);
-    for (copy, _) in copies(world, promoted).iter().filter(|(copy, _)| !promoted.feeds(world, copy))
-    {
+    for copy in copies(world, promoted).iter().filter(|copy| !promoted.feeds(world, copy)) {
         advice
             .notes
             .push(format!("{} still copies from {old}, not from {new}.", named(world, copy)));
@@ -39,10 +34,10 @@ pub(super) fn advise(world: &World, promoted: &Promoted<'_>, advice: &mut Advice
 /// created again. Each warning begins with a space.
 pub(super) fn warnings(world: &World, promoted: &Promoted<'_>) -> String {
     let origin = &promoted.source.name;
-    let warning = |(copy, is_mirror): &(StreamView<'_>, bool)| {
-        let copy = named(world, copy);
+    let warning = |stream: &StreamView<'_>| {
+        let copy = named(world, stream);
         // Only a source notices that its origin is another stream of the same name.
-        if *is_mirror {
+        if stream.mirror().is_some() {
             format!(
                 " {copy} mirrors {origin}. It will resume copying from the new {origin} after its own last \
                  sequence number, so the two streams can differ. Create the mirror again afterwards."

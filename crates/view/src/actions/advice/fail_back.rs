@@ -30,7 +30,7 @@ pub(super) fn advise(world: &World, promoted: &Promoted<'_>, advice: &mut Advice
     // Only a renamed bucket is its own source.
     let is_itself =
         |source: &StreamSource| source.external.is_none() && *source.name == **promoted.stream.name;
-    if sources(promoted).iter().any(is_itself) {
+    if promoted.stream.sources().iter().any(is_itself) {
         let note = format!(
             "{new} has copied the keys under its own name and no longer needs that source."
         );
@@ -123,7 +123,7 @@ fn next_step_with_old_origin(
         };
         return (format!("{note} Fence the old origin."), Some(fence(world, origin)));
     }
-    let is_copying = sources(promoted).iter().any(|source| promoted.is_origin(source));
+    let is_copying = promoted.stream.sources().iter().any(|source| promoted.is_origin(source));
     match (is_copying, missing.messages) {
         (true, 0) => {
             let note = format!(
@@ -154,10 +154,6 @@ fn next_step_with_old_origin(
             (format!("The old origin is fenced, with {never_got}."), Some(step))
         }
     }
-}
-
-fn sources<'a>(promoted: &Promoted<'a>) -> &'a [StreamSource] {
-    promoted.stream.config().map_or(&[], |config| &config.sources)
 }
 
 /// Returns sources as the value of a form's field.
@@ -192,7 +188,7 @@ fn recover_step(
         named(world, &promoted.stream),
         named(world, origin),
     );
-    let new_sources = sources_as_lines(sources(promoted).iter().chain([&source]));
+    let new_sources = sources_as_lines(promoted.stream.sources().iter().chain([&source]));
     AdviceStep::on(&promoted.stream, "Recover {messages}", RECOVER)
         .with("sources", new_sources)
         .with_note(note)
@@ -203,7 +199,8 @@ fn remove_sources_step(
     promoted: &Promoted<'_>,
     should_remove: impl Fn(&StreamSource) -> bool,
 ) -> AdviceStep {
-    let rest = sources_as_lines(sources(promoted).iter().filter(|source| !should_remove(source)));
+    let rest =
+        sources_as_lines(promoted.stream.sources().iter().filter(|source| !should_remove(source)));
     AdviceStep::on(&promoted.stream, "Remove source", REMOVE_SOURCE).with("sources", rest)
 }
 

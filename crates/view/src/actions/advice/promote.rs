@@ -2,7 +2,7 @@
 
 use crate::actions::arguments::typed_json;
 use crate::base::format::count;
-use crate::query::fence::{FENCED, is_fenced, subjects};
+use crate::query::fence::{FENCED, is_fenced};
 use crate::query::promotion::{origin_of, wanted_after};
 use crate::query::stream_content::{last_seq, newest};
 use windtunnel_console::shares_jetstream;
@@ -33,7 +33,7 @@ pub(super) fn advise(
     mirror: &StreamView<'_>,
     advice: &mut Advice,
 ) {
-    let Some(source) = mirror.config().and_then(|config| config.mirror.as_ref()) else { return };
+    let Some(source) = mirror.mirror() else { return };
     let origin = origin_of(world, streams, mirror.cluster, source);
     let unfenced_origin = origin.filter(|origin| !is_fenced(world, origin));
     let mut note = describe_missing(world, mirror, source, origin);
@@ -112,7 +112,7 @@ fn promotion(
 /// Returns the subjects that a mirror takes over: those that its origin had before any fence. If the origin
 /// has none, they are guessed from the mirror's newest message or its name.
 fn new_subjects(mirror: &StreamView<'_>, origin: Option<&StreamView<'_>>) -> String {
-    let origin_subjects = origin.map(subjects).unwrap_or_default().iter();
+    let origin_subjects = origin.map(StreamView::subjects).unwrap_or_default().iter();
     let origin_subjects: Vec<&str> =
         origin_subjects.map(|it| it.strip_prefix(FENCED).unwrap_or(it)).collect();
     if !origin_subjects.is_empty() {
@@ -127,7 +127,7 @@ fn new_subjects(mirror: &StreamView<'_>, origin: Option<&StreamView<'_>>) -> Str
 
 /// Returns the step that takes a stream's subjects away.
 pub(super) fn fence(world: &World, stream: &StreamView<'_>) -> AdviceStep {
-    let fenced: Vec<String> = subjects(stream).iter().map(|it| format!("{FENCED}{it}")).collect();
+    let fenced: Vec<String> = stream.subjects().iter().map(|it| format!("{FENCED}{it}")).collect();
     let note = format!(
         "{} gets subjects that no app uses, so it stores nothing new. It keeps its messages and consumers.",
         named(world, stream)

@@ -3,7 +3,6 @@
 
 use std::collections::BTreeSet;
 
-use crate::query::fence::subjects;
 use crate::query::overlap::Overlap;
 use windtunnel_engine::nats::subject::overlaps;
 use windtunnel_engine::world::{StreamView, World};
@@ -46,7 +45,7 @@ pub(super) fn advise(
             it.clone()
         }
     };
-    let new_subjects: Vec<String> = subjects(stream).iter().map(with_region_prefix).collect();
+    let new_subjects: Vec<String> = stream.subjects().iter().map(with_region_prefix).collect();
     let note = format!(
         "Give {name} subjects that {other} does not have. Its publishers must use the new subjects."
     );

@@ -44,7 +44,7 @@ pub fn state_digest(world: &World) -> u64 {
         digest.word(conn.0);
     }
     for app in world.apps() {
-        digest.word(network::is_up(world, app).into());
+        digest.word(world.is_up(app).into());
         digest.word(world.connected_to(app).map_or(u64::MAX, |server| server.0.into()));
     }
     let has_contact = stale::all_have_contact(world);
@@ -127,7 +127,7 @@ fn during(
         Outage::LinkDown { .. } if receiver.is_electing => Availability::Election,
         // A leader takes some seconds to notice that it has lost its quorum.
         Outage::LinkDown { .. } | Outage::NoQuorum { .. }
-            if !needs_quorum && receiver.leader.is_some_and(|it| network::is_up(world, it)) =>
+            if !needs_quorum && receiver.leader.is_some_and(|it| world.is_up(it)) =>
         {
             Availability::Unstable
         }

@@ -1,17 +1,13 @@
 //! The state of a single hop: whether a fault blocks it, or its connection only has to be made again.
 
-use windtunnel_engine::kernel::{ProcId, ProcState};
+use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::world::{ClusterId, World};
 
 use super::table::Availability;
 
-pub(super) fn is_up(world: &World, process: ProcId) -> bool {
-    world.sim().state(process) == Some(ProcState::Up)
-}
-
 /// Returns whether two processes run, and no fault separates them.
 pub(super) fn can_talk(world: &World, a: ProcId, b: ProcId) -> bool {
-    is_up(world, a) && is_up(world, b) && !world.is_cut_off(a, b)
+    world.is_up(a) && world.is_up(b) && !world.is_cut_off(a, b)
 }
 
 /// Returns the servers behind which a server knows of interest in a subject.

@@ -5,7 +5,7 @@ use windtunnel_engine::server::GroupRaft;
 use windtunnel_engine::world::{Addressee, StreamView, World};
 use windtunnel_lesson::status_table::{RequestKind, StatusCell};
 
-use super::network::{can_talk, interested_servers, is_up};
+use super::network::{can_talk, interested_servers};
 use super::table::Availability;
 
 /// The stream or consumer that a request is for.
@@ -40,24 +40,17 @@ impl<'a> Receiver<'a> {
             | RequestKind::DirectGet(stream)
             | RequestKind::Pull { stream, .. } => world.stream(cluster, stream)?,
         };
-        let leader;
-        let members: Vec<Member<'_>>;
-        if let RequestKind::Pull { consumer, .. } = &cell.kind {
+        let member = |server, raft, is_leader| Member { server, raft, is_leader };
+        let (leader, members): (_, Vec<_>) = if let RequestKind::Pull { consumer, .. } = &cell.kind
+        {
             let consumer = world.consumer(cluster, stream.name, consumer)?;
-            leader = consumer.leader();
-            members = consumer
-                .replicas
-                .iter()
-                .map(|it| Member { server: it.server, raft: it.raft, is_leader: it.is_leader })
-                .collect();
+            let members =
+                consumer.replicas.iter().map(|it| member(it.server, it.raft, it.is_leader));
+            (consumer.leader(), members.collect())
         } else {
-            leader = stream.leader();
-            members = stream
-                .replicas
-                .iter()
-                .map(|it| Member { server: it.server, raft: it.raft, is_leader: it.is_leader })
-                .collect();
-        }
+            let members = stream.replicas.iter().map(|it| member(it.server, it.raft, it.is_leader));
+            (stream.leader(), members.collect())
+        };
         let has_quorum = |server: ProcId| {
             let reached = members.iter().filter(|it| can_talk(world, server, it.server));
             reached.count() * 2 > members.len()
@@ -70,7 +63,7 @@ impl<'a> Receiver<'a> {
     /// Returns whether the cell's request is a direct get to which a running replica subscribes.
     pub(super) fn serves_direct_get(&self, world: &World, cell: &StatusCell) -> bool {
         let subscribes = |member: &Member<'_>| {
-            is_up(world, member.server)
+            world.is_up(member.server)
                 && interested_servers(world, member.server, &cell.subject).contains(&member.server)
         };
         matches!(cell.kind, RequestKind::DirectGet(_)) && self.members.iter().any(subscribes)

@@ -337,9 +337,8 @@ impl<'a> Folded<'a> {
         // Writers go into the header only if their cards keep room for their text.
         let has_room_for_text = |(slot, card): (&usize, &Rect)| {
             let app = &cluster.apps[*slot];
-            let text_width =
-                if card.h > cards::LOW_CARD_HEIGHT && app.side != Side::Any { 60.0 } else { 0.0 };
-            let text_width = if self.position == Position::Hub { 0.0 } else { text_width };
+            let has_text = card.h > cards::LOW_CARD_HEIGHT && app.side != Side::Any;
+            let text_width = if has_text && self.position != Position::Hub { 60.0 } else { 0.0 };
             card.w >= cards::min_card_width(app) + text_width
         };
         let fits_head = may_use_head

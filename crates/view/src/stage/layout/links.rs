@@ -3,7 +3,7 @@
 
 use windtunnel_engine::world::ClusterId;
 
-use super::routing::{OBSTACLE_DISTANCE, Port, Router};
+use super::routing::{Port, Router};
 use crate::model::{Path, Point, Rect};
 
 /// The distance from the top of a panel at which lines leave its sides: level with the name and the servers.
@@ -66,8 +66,7 @@ fn ports(panel: Rect, nth: u32) -> Vec<Port> {
     {
         // The lower ports are offset from the upper ones, so that lines from facing panels do not overlap.
         ports.push(Port::below(panel, x + LINE_GAP / 2.0, 0.0));
-        let outside = Point::new(x, panel.y - OBSTACLE_DISTANCE);
-        ports.push(Port { at: Point::new(x, panel.y), outside, cost: 0.0 });
+        ports.push(Port::above(panel, x));
     }
     ports
 }

@@ -185,11 +185,8 @@ impl Slots {
         let last =
             self.last_layout.take().filter(|last| last.hints == hints && last.slots == *self);
         let last = last.unwrap_or_else(|| {
-            Box::new(LastLayout {
-                slots: self.clone(),
-                hints,
-                layout: Arc::new(Layout::new(self, hints)),
-            })
+            let layout = Arc::new(Layout::new(self, hints));
+            Box::new(LastLayout { slots: self.clone(), hints, layout })
         });
         Arc::clone(&self.last_layout.insert(last).layout)
     }

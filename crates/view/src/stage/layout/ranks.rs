@@ -27,34 +27,6 @@ pub(super) fn ranks(count: usize, edges: &[CopyEdge]) -> Vec<usize> {
     ranks
 }
 
-/// The facts that decide the rank of a region, besides its copies.
-pub(super) struct RegionOutline {
-    pub(super) has_streams: bool,
-    /// The number of regions to which it has a link.
-    pub(super) links: usize,
-}
-
-/// Ranks regions so that origins stand above their copies. If nothing is copied yet, the likeliest direction
-/// is assumed: a region without streams stands below those with some, the second of two below the first, and
-/// a hub below the others.
-pub(super) fn region_ranks(regions: &[RegionOutline], edges: &[CopyEdge]) -> Vec<usize> {
-    let mut ranks = ranks(regions.len(), edges);
-    if regions.iter().any(|region| region.has_streams) {
-        let lowest = ranks.iter().copied().fold(1, usize::max);
-        for (rank, _) in ranks.iter_mut().zip(regions).filter(|(_, it)| !it.has_streams) {
-            *rank = lowest;
-        }
-    }
-    if edges.is_empty() && ranks.iter().all(|rank| *rank == 0) {
-        let is_hub =
-            |region: &RegionOutline| regions.len() == 2 || region.links + 1 == regions.len();
-        if let Some(hub) = regions.iter().rposition(is_hub) {
-            ranks[hub] = 1;
-        }
-    }
-    ranks
-}
-
 /// Returns whether a chain of edges leads from `start` to `goal`.
 fn reaches(edges: &[CopyEdge], start: usize, goal: usize) -> bool {
     let mut reached = vec![start];

@@ -50,11 +50,13 @@ impl Port {
 
     /// Returns a port on the lower edge of a box.
     pub(crate) fn below(rect: Rect, x: f64, cost: f64) -> Self {
-        Self {
-            at: Point::new(x, rect.bottom()),
-            outside: Point::new(x, rect.bottom() + OBSTACLE_DISTANCE),
-            cost,
-        }
+        let y = rect.bottom();
+        Self { at: Point::new(x, y), outside: Point::new(x, y + OBSTACLE_DISTANCE), cost }
+    }
+
+    /// Returns a port on the upper edge.
+    pub(crate) fn above(Rect { y, .. }: Rect, x: f64) -> Self {
+        Self { at: Point::new(x, y), outside: Point::new(x, y - OBSTACLE_DISTANCE), cost: 0.0 }
     }
 }
 
@@ -93,18 +95,13 @@ impl Router {
         let is_between =
             |obstacle: &&Rect| obstacle.y < bottom - 0.5 && obstacle.bottom() > top + 0.5;
         let between = self.obstacles.iter().chain(walls).filter(is_between);
-        let mut taken: Vec<Rect> =
-            between.map(|obstacle| obstacle.grow(2.0 * OBSTACLE_DISTANCE)).collect();
         // Arrows with the same start may overlap, and branch later.
         let start = Point::new(wanted, from.bottom());
         let others = self.drawn.iter().filter(|path| path.first() != Some(&start));
         let legs = others.flat_map(|path| path.array_windows());
         let vertical_legs = legs.filter(|[a, b]| a.x == b.x).map(|[a, b]| Rect::between(*a, *b));
-        taken.extend(
-            vertical_legs
-                .filter(|leg| is_between(&leg))
-                .map(|leg| leg.grow(2.0 * OBSTACLE_DISTANCE)),
-        );
+        let in_way = between.copied().chain(vertical_legs.filter(|leg| is_between(&leg)));
+        let taken: Vec<Rect> = in_way.map(|it| it.grow(2.0 * OBSTACLE_DISTANCE)).collect();
         let margin = MIN_CORNER_DISTANCE.min(from.w / 2.0);
         let range = from.x + margin..=from.right() - margin;
         let wanted = wanted.max(*range.start()).min(*range.end());
@@ -231,11 +228,8 @@ impl Grid {
         let ys = lines(|rect| [rect.y, rect.bottom()]);
         let mut grid = Self { costs: vec![[1.0; 2]; xs.len() * ys.len()], xs, ys };
         for obstacle in &obstacles {
-            grid.set_cost(
-                obstacle.grow(2.0 * OBSTACLE_DISTANCE - 1.0),
-                VERTICAL,
-                NEAR_OBSTACLE_COST_FACTOR,
-            );
+            let near = obstacle.grow(2.0 * OBSTACLE_DISTANCE - 1.0);
+            grid.set_cost(near, VERTICAL, NEAR_OBSTACLE_COST_FACTOR);
         }
         for leg in legs {
             let direction = if leg.w > leg.h { HORIZONTAL } else { VERTICAL };

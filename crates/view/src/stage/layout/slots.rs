@@ -11,7 +11,7 @@ use windtunnel_engine::world::{ClusterId, Topology};
 
 use super::form::MAX_KEY_ROWS;
 use super::lane_slots::LaneSlots;
-use super::ranks::{CopyEdge, RegionOutline, ranks, region_ranks};
+use super::ranks::{CopyEdge, ranks};
 use crate::base::tints::Tints;
 use crate::query::app_streams::Reading;
 
@@ -439,14 +439,14 @@ impl Slots {
         let clusters = &self.clusters;
         self.region_ranks
             .entry(clusters.len())
-            .or_insert_with(|| region_ranks(&outlines(clusters), between_regions));
+            .or_insert_with(|| region_ranks(clusters, between_regions));
     }
 
     /// Returns the regions of each rank, from top to bottom.
     pub(super) fn tiers(&self) -> Vec<Vec<ClusterId>> {
         let known = self.region_ranks.get(&self.clusters.len()).cloned();
         let mut tiers: BTreeMap<usize, Vec<ClusterId>> = BTreeMap::new();
-        let ranks = known.unwrap_or_else(|| region_ranks(&outlines(&self.clusters), &[]));
+        let ranks = known.unwrap_or_else(|| region_ranks(&self.clusters, &[]));
         for (cluster, rank) in ClusterId::enumerate(ranks) {
             tiers.entry(rank).or_default().push(cluster);
         }
@@ -487,8 +487,23 @@ impl Slots {
     }
 }
 
-fn outlines(clusters: &[ClusterSlots]) -> Vec<RegionOutline> {
-    let outline =
-        |it: &ClusterSlots| RegionOutline { has_streams: it.has_streams(), links: it.links.len() };
-    clusters.iter().map(outline).collect()
+/// Ranks regions so that origins stand above their copies. If nothing is copied yet, the likeliest direction
+/// is assumed: a region without streams stands below those with some, the second of two below the first, and
+/// a hub below the others.
+fn region_ranks(regions: &[ClusterSlots], edges: &[CopyEdge]) -> Vec<usize> {
+    let mut ranks = ranks(regions.len(), edges);
+    if regions.iter().any(ClusterSlots::has_streams) {
+        let lowest = ranks.iter().copied().fold(1, usize::max);
+        for (rank, _) in ranks.iter_mut().zip(regions).filter(|(_, it)| !it.has_streams()) {
+            *rank = lowest;
+        }
+    }
+    if edges.is_empty() && ranks.iter().all(|rank| *rank == 0) {
+        let is_hub =
+            |region: &ClusterSlots| regions.len() == 2 || region.links.len() + 1 == regions.len();
+        if let Some(hub) = regions.iter().rposition(is_hub) {
+            ranks[hub] = 1;
+        }
+    }
+    ranks
 }

@@ -1,7 +1,7 @@
 //! The arrows of a folded region: from writers to the cell that is being written, and from a stream or a lane
 //! to its readers. Collapsed streams have no room for them.
 
-use windtunnel_engine::kernel::{Link, ProcId, ProcState};
+use windtunnel_engine::kernel::{ProcId, ProcState};
 use windtunnel_engine::world::StreamView;
 
 use super::app_words::{failed_write, last_call};
@@ -13,7 +13,7 @@ use super::hub_routes::straight_down;
 use super::places::AppPlace;
 use crate::model::{AppArrow, AppPill, Path, Point, Rect, Stage, StreamRow};
 use crate::query::bucket::Watcher;
-use crate::stage::layout::routing::{OBSTACLE_DISTANCE, Port, Router};
+use crate::stage::layout::routing::{Port, Router};
 use crate::stage::layout::{ClusterLayout, StreamRowPlace};
 
 /// The width at each end of a card from which no arrow leaves.
@@ -56,9 +56,7 @@ pub(super) fn draw(
                 || (place.is_compared && app.uses.recent_writes.contains(stream.name));
             let to_reader = |path: Path| (path.clone(), path.reversed());
             // A write to a mirrored bucket goes to its origin, so an arrow to the mirror would mislead.
-            let writes_elsewhere = stage.has_hub
-                && reads.is_none()
-                && stream.config().is_some_and(|config| config.mirror.is_some());
+            let writes_elsewhere = stage.has_hub && reads.is_none() && stream.mirror().is_some();
             let paths = if frame.contains(&card.rect) || writes_elsewhere {
                 None
             } else if lane.is_some_and(|lane| is_at_end(lane.rect, card.rect)) {
@@ -116,10 +114,7 @@ fn has_failed_to_write(cx: StageContext<'_>, app: ProcId) -> bool {
 /// Returns whether the link between an app and the server of its last connection is broken.
 fn is_cut_off(cx: StageContext<'_>, app: ProcId) -> bool {
     let world = cx.world();
-    world
-        .last_server(app)
-        .and_then(|server| world.sim().link(app, server))
-        .is_some_and(Link::is_faulty)
+    world.last_server(app).is_some_and(|server| world.is_cut_off(app, server))
 }
 
 /// Returns the arrow from a stream down to a card: straight if nothing is between them.
@@ -132,11 +127,7 @@ fn arrow_to_reader(router: &mut Router, stream: Rect, card: Rect) -> Path {
     }
     let exits = [stream.x + CORNER_WIDTH, stream.centre().x, stream.right() - CORNER_WIDTH];
     let [left, right] = Port::at_sides(card, 0.0);
-    let top = Port {
-        at: Point::new(middle, card.y),
-        outside: Point::new(middle, card.y - OBSTACLE_DISTANCE),
-        cost: 0.0,
-    };
+    let top = Port::above(card, middle);
     router.around(&exits.map(|x| Port::below(stream, x, 0.0)), &[top, left, right], &[])
 }
 
@@ -172,23 +163,16 @@ fn arrow_along_margin(
         return None;
     }
     let to = Point::new(place.rect.x, place.rect.y + place.cells_height / 2.0);
-    Some(router.add(&[
-        Point::new(x, card.bottom()),
-        Point::new(x, corner.y),
-        corner,
-        Point::new(corner.x, to.y),
-        to,
-    ]))
+    let from = Point::new(x, card.bottom());
+    Some(router.add(&[from, Point::new(x, corner.y), corner, Point::new(corner.x, to.y), to]))
 }
 
 /// Returns the path of a message along a writer's arrow into the cell that is being written.
 fn into_cell(arrow: &Path, place: &StreamRowPlace, stream_row: &StreamRow) -> Path {
     let end = arrow.point(1.0);
     let enters_at_left = place.is_compared && end.x <= place.rect.x;
-    arrow.advanced(
-        START_OFFSET,
-        if enters_at_left { stream_row.inlet_x - end.x } else { LANDING_DEPTH },
-    )
+    let depth = if enters_at_left { stream_row.inlet_x - end.x } else { LANDING_DEPTH };
+    arrow.advanced(START_OFFSET, depth)
 }
 
 /// Returns the arrow from an app down to the cell that is being written.

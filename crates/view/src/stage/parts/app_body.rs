@@ -20,7 +20,7 @@ use crate::base::entity::Entity;
 use crate::base::format::{count, escaped, grouped, size};
 use crate::base::palette::Token;
 use crate::model::{
-    Anchor, AppPill, Chip, ChipLook, Label, Point, Rect, TextStyle, Timer, TimerKind, TimerText,
+    Anchor, AppPill, Chip, ChipLook, Label, Point, Rect, TextStyle, Timer, TimerKind,
 };
 use crate::query::holding::{Holding, Progress, Transfer};
 use crate::query::stream_content::get;
@@ -190,11 +190,9 @@ fn add_work_status(client: Option<&Client>, tasks: &[Arc<Task>], card: &mut AppP
             let fits =
                 |text: &String| activity.style.width(text) + TIME_LEFT_WIDTH <= rect.w - 2.0 * PAD;
             let label = status(&words.find(fits).unwrap_or_default());
-            timer.text = Some(TimerText { label, after: "left" });
+            timer.text = Some(label);
         }
-        (_, Some(Activity::Idle)) => {
-            card.activity = Some(long_or_short("Waiting", "Idle"));
-        }
+        (_, Some(Activity::Idle)) => card.activity = Some(long_or_short("Waiting", "Idle")),
         (_, Some(Activity::Crashed { tasks })) if !tasks.is_empty() => {
             card.activity = Some(long_or_short("Crashed before its ack", "Crashed"));
         }
@@ -227,10 +225,8 @@ fn add_chips(
         let has_subject =
             n == 0 && row.h >= 20.0 && width(&long) + later_tasks as f64 * width(&number) <= room;
         let text = if has_subject { long } else { number };
-        if n > 0
-            && width(&text) + if later_tasks > 0 { width(&format!("+{later_tasks}")) } else { 0.0 }
-                > room
-        {
+        let for_count = || if later_tasks > 0 { width(&format!("+{later_tasks}")) } else { 0.0 };
+        if n > 0 && width(&text) + for_count() > room {
             let more = chip_at(&format!("+{}", later_tasks + 1), x, Token::Edge, ChipLook::Pale);
             card.chips.extend(Some(more).filter(|more| more.rect.right() <= row.right()));
             return;

@@ -25,12 +25,10 @@ pub(super) fn icon(
     leads: bool,
 ) -> Icon {
     let behaviour = client.and_then(Client::app).map(|program| &**program.behaviour());
-    let has_button = || names.spec(process).is_some_and(|spec| spec.publishes.is_some());
+    let button = names.spec(process).and_then(|spec| spec.publishes.as_ref());
     let subject = match behaviour {
         Some(Behaviour::Publisher(app)) => Some(&app.subject),
-        _ => {
-            names.spec(process).and_then(|spec| spec.publishes.as_ref()).map(|(subject, _)| subject)
-        }
+        _ => button.map(|(subject, _)| subject),
     };
     // A publisher that writes to a bucket or an object store does not get the shopping cart.
     if subject.is_some_and(|subject| SubjectKind::parse(subject).is_some()) {
@@ -46,7 +44,7 @@ pub(super) fn icon(
         },
         _ => match role(names, process) {
             // Without a behaviour or a button, it only runs commands that are typed for it.
-            Role::Publisher if behaviour.is_none() && !has_button() => Icon::Prompt,
+            Role::Publisher if behaviour.is_none() && button.is_none() => Icon::Prompt,
             Role::Publisher => Icon::Cart,
             Role::Subscriber => Icon::Chart,
             Role::Worker => Icon::Cog,

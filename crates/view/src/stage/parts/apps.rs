@@ -68,13 +68,13 @@ fn is_hidden(cx: StageContext<'_>, place: &AppPlace) -> bool {
         && cx.attention.selection != Some(&entity)
         && !cx.attention.topics.contains(&entity)
         && place.holding.is_none()
-        && world.sim().state(place.process) == Some(ProcState::Up)
+        && world.is_up(place.process)
         && world.client(place.process).is_some_and(is_idle)
 }
 
 /// Returns an app's priority for getting a card: 2 if it does not run, 1 if it has tasks, and otherwise 0.
 fn urgency(cx: StageContext<'_>, place: &AppPlace) -> u8 {
-    if cx.world().sim().state(place.process) != Some(ProcState::Up) {
+    if !cx.world().is_up(place.process) {
         return 2;
     }
     match &place.holding {
@@ -231,9 +231,7 @@ fn remote_target(cx: StageContext<'_>, place: &AppPlace, tone: Token) -> Option<
     }
     let (subject, _) = cx.names.spec(place.process)?.publishes.as_ref()?;
     let stores_it = |stream: &&StreamView<'_>| {
-        stream
-            .config()
-            .is_some_and(|it| it.subjects.iter().any(|own| subject::matches(own, subject)))
+        stream.subjects().iter().any(|own| subject::matches(own, subject))
     };
     let stream = cx.streams.iter().find(stores_it)?;
     let has_called = cx.world().client(place.process)?.ops().next().is_some();

@@ -182,8 +182,7 @@ fn objects(world: &World, owner: &StreamView<'_>, stream: &Stream) -> Vec<Entry>
 
 /// Returns the time at which the upload began that an app is working on, if there is one.
 fn running_upload_start(world: &World) -> Option<Time> {
-    let running =
-        world.clients().filter(|(process, ..)| world.sim().state(*process) == Some(ProcState::Up));
+    let running = world.clients().filter(|(process, ..)| world.is_up(*process));
     let is_open_put = |op: &OpRecord| {
         op.outcome.is_none()
             && matches!(&*op.call, Call::Object(call) if call.act == object::OpKind::Put)

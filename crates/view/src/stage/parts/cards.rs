@@ -116,10 +116,7 @@ pub(super) fn fill<'a>(
     let last_row = row(shown.len());
     card.more = more.map(|text| in_row(text, last_row, last_row.x, TextStyle::Small, Token::Muted));
     stream_row.card = Some(card);
-    stream_row.inlet_x = strip.inlet_x;
-    stream_row.cells = strip.cells;
-    stream_row.range_labels = strip.range_labels;
-    stream_row.harm_ranges = strip.harm_ranges;
+    strip.move_into(stream_row);
     a11y
 }
 

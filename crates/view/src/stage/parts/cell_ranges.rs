@@ -173,7 +173,7 @@ pub(super) fn labels(
         _ if follows_cell => "more",
         _ => "older",
     };
-    with_caption(range, word, rect)
+    small_lines([numbers(range), word.to_owned()], rect)
 }
 
 /// Returns the reason for which all messages of a short range were removed, if they have the same.
@@ -184,11 +184,6 @@ fn shared_reason(sequences: &Sequences<'_>, range: &RangeInclusive<u64>) -> Opti
     let mut reasons = range.clone().map(|seq| sequences.outline_words(seq)?.note);
     let first = reasons.next()??;
     reasons.all(|reason| reason.as_ref() == Some(&first)).then_some(first)
-}
-
-/// Returns two labels: a range of sequences, and below it a word that says what they are.
-pub(super) fn with_caption(range: &RangeInclusive<u64>, word: &str, rect: Rect) -> Vec<Label> {
-    small_lines([numbers(range), word.to_owned()], rect)
 }
 
 /// Returns two lines in a box, or an ellipsis if the box is far too narrow for them.

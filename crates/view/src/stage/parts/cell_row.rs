@@ -19,6 +19,15 @@ pub(super) struct Widths {
     pub(super) detailed: Option<f64>,
 }
 
+impl Widths {
+    fn cell(self, seq: u64, has_room: bool) -> Piece {
+        let is_detailed = self.detailed.is_some() && has_room;
+        let is_shortened = self.detailed.is_some() && !has_room;
+        let width = if has_room { self.detailed.unwrap_or(self.bare) } else { self.bare };
+        Piece::Cell { seq, width, is_detailed, is_shortened }
+    }
+}
+
 /// A part of a stream row: a range of sequences that are folded together, or the cell of one.
 #[derive(Debug, Clone, PartialEq)]
 pub(super) enum Piece {
@@ -139,17 +148,12 @@ fn with_kept(
     let mut next = *sequences.start();
     let mut row = Vec::new();
     for &seq in kept.iter().filter(|seq| sequences.contains(seq)) {
-        let Widths { bare, detailed } = widths(seq);
         let mut more = Vec::new();
         if next < seq {
             more.push(room.range(next..=seq - 1));
         }
-        more.push(Piece::Cell {
-            seq,
-            width: detailed.unwrap_or(bare),
-            is_detailed: detailed.is_some(),
-            is_shortened: false,
-        });
+        let has_room = true;
+        more.push(widths(seq).cell(seq, has_room));
         if span(&row) + span(&more) + for_newest > room.width {
             break;
         }
@@ -173,7 +177,7 @@ fn newest(
     let mut remaining = room.width;
     let mut has_details = true;
     for seq in sequences.rev() {
-        let Widths { bare, detailed } = widths(seq);
+        let own = widths(seq);
         let older_as_numbers = (seq - first) as f64 * number_width;
         let range = if seq > first { room.range(first..=seq - 1).span() } else { 0.0 };
         let reserved = if older_as_numbers <= room.for_numbers && !row.is_empty() {
@@ -181,15 +185,8 @@ fn newest(
         } else {
             range
         };
-        has_details &= detailed.is_none_or(|width| width + CELL_GAP + reserved <= remaining);
-        let is_shortened = detailed.is_some() && !has_details;
-        let detailed = if has_details { detailed } else { None };
-        let cell = Piece::Cell {
-            seq,
-            width: detailed.unwrap_or(bare),
-            is_detailed: detailed.is_some(),
-            is_shortened,
-        };
+        has_details &= own.detailed.is_none_or(|width| width + CELL_GAP + reserved <= remaining);
+        let cell = own.cell(seq, has_details);
         // If the older numbers do not all fit anyway, a wide range takes these bare numbers too.
         let is_left_over = room.range > 0.0
             && !has_details

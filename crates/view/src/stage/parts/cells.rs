@@ -14,7 +14,7 @@ use super::single_cell::{add_signs, cell, last_flushed_seq};
 use super::{cell_ranges, flow_status};
 use crate::base::format::count;
 use crate::base::palette::Token;
-use crate::model::{Cell, CellKind, Column, Label, Point, Rect, TextStyle};
+use crate::model::{Cell, CellKind, Column, Label, Point, Rect, StreamRow, TextStyle};
 use crate::stage::layout::cells_height;
 
 /// The cells of a stream.
@@ -33,6 +33,15 @@ pub(super) struct CellRow {
     pub(super) start_x: f64,
     /// The x of the middle of the cell that is being written, or else of the newest.
     pub(super) inlet_x: f64,
+}
+
+impl CellRow {
+    pub(super) fn move_into(self, stream_row: &mut StreamRow) {
+        stream_row.inlet_x = self.inlet_x;
+        stream_row.cells = self.cells;
+        stream_row.range_labels = self.range_labels;
+        stream_row.harm_ranges = self.harm_ranges;
+    }
 }
 
 /// Returns the cells that fit into a box. `relatives` are the streams that share its columns, or all replicas.
@@ -133,7 +142,7 @@ fn inlet_x(
     let expected = cells.iter().find(|cell| cell.kind == CellKind::Expected).map(|cell| cell.rect);
     let awaited = if awaits_message { next } else { None };
     // A writer in another region has no arrow, so its message would seem to come from a local one.
-    let is_copy = cx.flows.iter().any(|flow| flow.has_destination(sequences.owner));
+    let is_copy = cx.flows_into(sequences.owner).next().is_some();
     let newest = cells.iter().rfind(|cell| is_copy || !has_remote_writer(cx, sequences, cell.seq));
     let place = expected.or(awaited).or(newest.map(|cell| cell.rect))?;
     Some(place.centre().x)

@@ -185,12 +185,9 @@ fn add_latencies(
     };
     let beside = Point::new(panel.name.rect().right() + 10.0, panel.name.at.y);
     let below = Point::new(panel.name.at.x, panel.name.at.y + 14.0);
-    panel.note = texts.iter().find_map(|text| {
-        [beside, below].into_iter().find_map(|at| {
-            let style = TextStyle::Small;
-            placer.label(Label::new(text.clone(), at, style, Token::Faint))
-        })
-    });
+    let label = |text: &String, at| Label::new(text.clone(), at, TextStyle::Small, Token::Faint);
+    let mut notes = texts.iter().flat_map(|text| [label(text, beside), label(text, below)]);
+    panel.note = notes.find_map(|note| placer.label(note));
 }
 
 /// Formats the longest of some latencies; `None` if it is too short to be seen.

@@ -99,14 +99,10 @@ pub(super) fn hold(cx: StageContext<'_>, consumer: &ConsumerView<'_>) -> Option<
 }
 
 /// Returns the note on the open work of a consumer, if it has any.
-pub(super) fn backlog(
-    cx: StageContext<'_>,
-    stream: &StreamView<'_>,
-    consumer: &ConsumerView<'_>,
-) -> Option<Note> {
+pub(super) fn backlog(cx: StageContext<'_>, consumer: &ConsumerView<'_>) -> Option<Note> {
     let world = cx.world();
     let server = world.server(consumer.best()?.server)?;
-    let info = server.consumer_info(world.now(), stream.name, consumer.name)?;
+    let info = server.consumer_info(world.now(), consumer.stream, consumer.name)?;
     let mut words = Vec::new();
     if info.num_pending > 0 {
         words.push(format!("{} to deliver", grouped(info.num_pending)));
@@ -143,10 +139,8 @@ pub(super) fn settings(stream: &StreamView<'_>, consumer: &ConsumerView<'_>) -> 
     if words.is_empty() {
         words.push("consumer".to_owned());
     }
-    Note {
-        texts: shortened(&words).chain(shortest.into_iter().flatten()).collect(),
-        tone: Token::Muted,
-    }
+    let texts = shortened(&words).chain(shortest.into_iter().flatten()).collect();
+    Note { texts, tone: Token::Muted }
 }
 
 /// Returns ever shorter texts: all words joined, then all but the last, and so on.

@@ -103,14 +103,9 @@ fn add_lane<'a>(
         let whole = [Column { seqs, rect: strip.grow(-CELL_GAP) }];
         let has_only_keys = stream_row.card.is_some() && stream_row.columns.is_empty();
         let columns = if has_only_keys { &whole } else { &stream_row.columns[..] };
-        let painter = MarkPainter {
-            cx,
-            stream,
-            state,
-            strip,
-            names_apps: app_count > 1,
-            has_leader: consumer.leader().is_some(),
-        };
+        let has_leader = consumer.leader().is_some();
+        let painter =
+            MarkPainter { cx, stream, state, strip, names_apps: app_count > 1, has_leader };
         stream_row.timers.extend(painter.fill(columns, &mut lane));
     }
     let marks_in_words = lane_marks::describe(&lane);
@@ -120,8 +115,7 @@ fn add_lane<'a>(
     } else {
         fit(&consumer_words::name(cx, consumer), TextStyle::Name, place.heading.w - PAD)
     };
-    let backlog =
-        || if app_count > 1 { consumer_words::backlog(cx, stream, consumer) } else { None };
+    let backlog = || if app_count > 1 { consumer_words::backlog(cx, consumer) } else { None };
     let note = consumer_words::hold(cx, consumer)
         .or_else(backlog)
         .unwrap_or_else(|| consumer_words::settings(stream, consumer));

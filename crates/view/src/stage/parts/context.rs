@@ -122,7 +122,7 @@ impl<'a> StageContext<'a> {
 
     /// Returns whether a process belongs to a folded region.
     pub(super) fn is_folded(&self, process: ProcId) -> bool {
-        let cluster = self.names.world().cluster_of(process);
+        let cluster = self.world().cluster_of(process);
         cluster.and_then(|n| self.layout.cluster(n)).is_some_and(|cluster| cluster.folded)
     }
 
@@ -177,7 +177,7 @@ impl<'a> StageContext<'a> {
 
     /// Returns whether the world has only one server. Leaders and replicas then mean nothing to a reader.
     pub(super) fn has_one_server(&self) -> bool {
-        self.names.world().servers().count() == 1
+        self.world().servers().count() == 1
     }
 }
 

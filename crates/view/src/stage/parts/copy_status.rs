@@ -54,13 +54,8 @@ pub(super) fn add(
         let row = Rect { y, h: STATUS_ROW_HEIGHT, ..place.rect };
         if names_width > 0.0 {
             let name = fit_name(copy.name, TextStyle::Strong, names_width - PAD);
-            stream_row.statuses.push(in_row(
-                name,
-                row,
-                row.x + PAD,
-                TextStyle::Strong,
-                Token::Muted,
-            ));
+            let name = in_row(name, row, row.x + PAD, TextStyle::Strong, Token::Muted);
+            stream_row.statuses.push(name);
         }
         let flows = cx.flows.iter().filter(|it| it.has_origin(owner) && it.has_destination(copy));
         let sources = flows.map(|flow| StreamReader::Copy { stream: copy, source: flow.source });

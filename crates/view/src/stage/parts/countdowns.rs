@@ -22,10 +22,10 @@ fn countdown(timer: &Timer, now: Time, reduced_motion: bool) -> Countdown {
     } else {
         passed
     };
-    let label = timer.text.as_ref().map(|text| {
+    let label = timer.text.as_ref().map(|label| {
         let left = in_one_unit(timer.during.end.since(now));
-        let words = format!("{} {left} {}", text.label.text, text.after);
-        Label { text: words.trim().to_owned(), ..text.label.clone() }
+        let after = if timer.kind == TimerKind::Work { "left" } else { "" };
+        Label { text: format!("{} {left} {after}", label.text).trim().to_owned(), ..label.clone() }
     });
     Countdown {
         owner: timer.owner.clone(),

@@ -211,11 +211,8 @@ pub(super) fn entry_ports(
     // A straight arrow would cut the title of a bucket short, which names its limits.
     let is_straight = stream_row.card.is_none() && (from_x - stream_row.inlet_x).abs() < reach;
     let x = beside_title(place, stream_row, if is_straight { from_x } else { stream_row.inlet_x });
-    let outside = Point::new(
-        x,
-        place.with_title().y
-            - (place.above / 2.0).clamp(OBSTACLE_DISTANCE, 3.0 * OBSTACLE_DISTANCE),
-    );
+    let rise = (place.above / 2.0).clamp(OBSTACLE_DISTANCE, 3.0 * OBSTACLE_DISTANCE);
+    let outside = Point::new(x, place.with_title().y - rise);
     ports.insert(0, Port { at: Point::new(x, place.rect.y), outside, cost: 0.0 });
     ports.push(Port::below(place.rect, x, SIDE_PORT_COST + FROM_BELOW_COST));
     ports
@@ -242,11 +239,9 @@ pub(super) fn add_labels(cx: StageContext<'_>, placer: &mut LabelPlacer, lines: 
             continue;
         };
         // A collapsed stream with a single source shows the filter inside its line.
-        let is_shown_in_line =
-            cx.stream_row(flow.cluster, flow.stream).is_some_and(|(stream, place)| {
-                place.is_line
-                    && cx.flows.iter().filter(|it| it.has_destination(stream)).count() == 1
-            });
+        let is_shown_in_line = cx
+            .stream_row(flow.cluster, flow.stream)
+            .is_some_and(|(stream, place)| place.is_line && cx.flows_into(stream).count() == 1);
         // Arrows between collapsed streams run together, where a label would belong to none of them.
         // They also pass other regions, so a highlight alone does not say whose label it is.
         if is_shown_in_line || (lines[n].joins_lines && !lines[n].selected) {

@@ -6,7 +6,7 @@
 
 use std::sync::Arc;
 
-use windtunnel_engine::kernel::{ProcId, ProcState};
+use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::world;
 use windtunnel_engine::world::ClusterId;
 
@@ -53,12 +53,11 @@ fn gateway(
     let link = join.link;
     let pairs = join.pairs(world);
     let (line, remark) = bundled_line(cx, &pairs, join)?;
-    let is_up = |server: ProcId| world.sim().state(server) != Some(ProcState::Down);
     let has_dialled = |[a, b]: &[ProcId; 2]| {
         let mut its_gateways =
             world.server(*a).into_iter().flat_map(|server| server.router().gateways());
-        is_up(*a)
-            && is_up(*b)
+        !world.is_down(*a)
+            && !world.is_down(*b)
             && its_gateways.any(|gateway| gateway.is_outbound && gateway.peer == *b)
     };
     let connections = pairs.iter().flat_map(|&[a, b]| [[a, b], [b, a]]).filter(has_dialled).count();
@@ -120,7 +119,7 @@ pub(super) fn add_meta_leader_warning(
     placer: &mut LabelPlacer,
 ) {
     let world = cx.world();
-    let runs = world.processes_of(cluster).any(|id| world.sim().state(id) == Some(ProcState::Up));
+    let runs = world.processes_of(cluster).any(|id| world.is_up(id));
     if !runs || !world.is_in_super_cluster(cluster) {
         return;
     }

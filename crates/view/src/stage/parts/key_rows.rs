@@ -15,7 +15,7 @@ use super::single_cell::plain_cell;
 use crate::base::format::escaped;
 use crate::base::palette::Token;
 use crate::model::{
-    Anchor, CardRow, Cell, CellKind, Label, Point, Rect, TextStyle, Timer, TimerKind, TimerText,
+    Anchor, CardRow, Cell, CellKind, Label, Point, Rect, TextStyle, Timer, TimerKind,
 };
 use crate::query::bucket;
 use crate::query::stream_content::Stream;
@@ -98,16 +98,9 @@ impl KeyColumns {
         let name = fit_name(&key.name, TextStyle::Mono, self.value - self.name - GUTTER + 0.1);
         let style = if key.is_live() { TextStyle::SmallMono } else { TextStyle::Small };
         let shown = fit(&value, style, self.expiry - self.value - REVISION_GAP);
-        let mut drawn = CardRow {
-            rect: row,
-            words: vec![
-                in_row(name, row, self.name, TextStyle::Mono, Token::Text),
-                in_row(shown, row, self.value, style, tone),
-            ],
-            meta: key.last().map(|last| message_entity(owner, last.number())),
-            a11y: format!("{}: {}", key.name, value_or_state(key)),
-            ..CardRow::default()
-        };
+        let name = in_row(name, row, self.name, TextStyle::Mono, Token::Text);
+        let mut drawn =
+            key_row(owner, key, row, [name, in_row(shown, row, self.value, style, tone)]);
         let h = (row.h - 3.0).min(22.0);
         let room = Rect::new(
             self.revisions + REVISION_GAP,
@@ -151,7 +144,7 @@ impl KeyColumns {
             kind: TimerKind::Expiry,
             bar: Rect::new(self.expiry, row.centre().y - 1.5, EXPIRY_BAR_WIDTH, 3.0),
             during: at - span..at,
-            text: Some(TimerText { label, after: "" }),
+            text: Some(label),
         })
     }
 }
@@ -171,17 +164,17 @@ pub(super) fn in_two_lines(
     let (value, tone) = value(key);
     let value = fit(&value, TextStyle::SmallMono, row.w);
     let tint = cx.tints.borrow_mut().assign(&key.name);
-    CardRow {
-        rect: row,
-        words: vec![
-            in_row(name, upper, row.x, TextStyle::Mono, Token::Text),
-            in_row(value, lower, row.x, TextStyle::SmallMono, tone),
-        ],
-        cells: Vec::from_iter(key.last().map(|last| revision(cx, owner, key, last, place, tint))),
-        meta: key.last().map(|last| message_entity(owner, last.number())),
-        a11y: format!("{}: {}", key.name, value_or_state(key)),
-        ..CardRow::default()
-    }
+    let name = in_row(name, upper, row.x, TextStyle::Mono, Token::Text);
+    let value = in_row(value, lower, row.x, TextStyle::SmallMono, tone);
+    let cells = Vec::from_iter(key.last().map(|last| revision(cx, owner, key, last, place, tint)));
+    CardRow { cells, ..key_row(owner, key, row, [name, value]) }
+}
+
+/// Returns the row of a key, still without its revisions.
+fn key_row(owner: &StreamView<'_>, key: &Key, rect: Rect, words: [Label; 2]) -> CardRow {
+    let meta = key.last().map(|last| message_entity(owner, last.number()));
+    let a11y = format!("{}: {}", key.name, value_or_state(key));
+    CardRow { rect, words: words.into(), meta, a11y, ..CardRow::default() }
 }
 
 /// Returns a key's current value, or what has become of it.

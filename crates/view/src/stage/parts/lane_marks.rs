@@ -10,7 +10,7 @@ use super::lane_state::{LaneState, MessageState, RangeState};
 use crate::base::palette::Token;
 use crate::model::{
     Column, ConsumerLane, Label, LaneMark, MarkLook, MarkState, Point, Rect, TextStyle, Timer,
-    TimerKind, TimerText,
+    TimerKind,
 };
 use crate::stage::layout::labels::centred;
 
@@ -49,7 +49,9 @@ impl MarkPainter<'_> {
             };
             let rect = Rect { x: rect.x, w: rect.w, ..self.strip };
             let mut mark = LaneMark { seqs: seqs.clone(), rect, state, count, label: None };
-            if let Some(previous) = lane.marks.pop_if(|previous| can_join(previous, &mark)) {
+            if state.style().look == MarkLook::Skipped
+                && let Some(previous) = lane.marks.pop_if(|previous| is_same_run(previous, &mark))
+            {
                 mark.seqs = *previous.seqs.start()..=*seqs.end();
                 mark.rect = previous.rect.union(&rect);
             }
@@ -100,17 +102,16 @@ impl MarkPainter<'_> {
         let room = above_bar.grow(-style.width(longest_time) / 2.0);
         if let Some(label) = first_fitting(texts.iter().map(ToString::to_string), room, style, tone)
         {
-            timer.text = Some(TimerText { label, after: "" });
+            timer.text = Some(label);
             mark.label = None;
         }
         Some(timer)
     }
 }
 
-/// Returns whether two neighbours become one mark.
-fn can_join(left: &LaneMark, right: &LaneMark) -> bool {
+/// Returns whether two marks without a count are neighbours in the same state.
+fn is_same_run(left: &LaneMark, right: &LaneMark) -> bool {
     left.state == right.state
-        && left.state.style().look == MarkLook::Skipped
         && left.count.is_none()
         && right.count.is_none()
         && left.seqs.end().checked_add(1) == Some(*right.seqs.start())
@@ -154,21 +155,13 @@ fn first_fitting(
 
 /// Describes the marks of a lane for screen readers, each part after a semicolon.
 pub(super) fn describe(lane: &ConsumerLane) -> String {
-    let is_same_run = |a: &LaneMark, b: &LaneMark| {
-        a.state == b.state
-            && a.count.or(b.count).is_none()
-            && a.seqs.end().checked_add(1) == Some(*b.seqs.start())
-    };
     let mut text = String::new();
     for run in lane.marks.chunk_by(is_same_run) {
         let seqs = *run[0].seqs.start()..=*run[run.len() - 1].seqs.end();
         let noun = if seqs.start() == seqs.end() { "message" } else { "messages" };
         let count = run[0].count.map(|count| format!("{count} ")).unwrap_or_default();
-        text.push_str(&format!(
-            "; {noun} {}: {count}{}",
-            range_text(&seqs),
-            run[0].state.style().words
-        ));
+        let words = run[0].state.style().words;
+        text.push_str(&format!("; {noun} {}: {count}{words}", range_text(&seqs)));
     }
     text.extend(lane.next.map(|next| format!("; message {next} is next")));
     text

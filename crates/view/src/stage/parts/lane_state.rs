@@ -171,10 +171,8 @@ impl<'a> LaneState<'a> {
         for wait in self.consumer.pending_within(seqs).filter(|it| is_stored(it.sseq)) {
             add(self.pending_state(wait), 1);
         }
-        add(
-            MarkState::GivenUp,
-            self.consumer.given_up().filter(|it| is_stored(*it)).count() as u64,
-        );
+        let given_up = self.consumer.given_up().filter(|it| is_stored(*it));
+        add(MarkState::GivenUp, given_up.count() as u64);
         add(MarkState::Undelivered, self.consumer.undelivered_within(self.store, seqs));
     }
 

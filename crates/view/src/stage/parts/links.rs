@@ -62,7 +62,6 @@ pub(super) fn draw(cx: StageContext<'_>, placer: &mut LabelPlacer, stage: &Stage
 /// Returns the servers to which an app has a line: the server of its last connection and, if that link works,
 /// those from which the app is cut off. Servers that are also cut off from other servers are left out.
 fn access_ends(world: &World, app: &AppPill) -> Vec<ProcId> {
-    let is_broken = |a, b| world.sim().link(a, b).is_some_and(Link::is_faulty);
     let cluster_servers =
         || world.processes_of(world.cluster_of(app.process).unwrap_or(ClusterId::FIRST));
     let usual = world.last_server(app.process).filter(|server| !world.is_removed(*server));
@@ -70,10 +69,11 @@ fn access_ends(world: &World, app: &AppPill) -> Vec<ProcId> {
         cluster_servers().filter(|server| world.sim().link(app.process, *server).is_some()).last()
     };
     let Some(usual) = usual.or_else(linked) else { return Vec::new() };
-    let is_cut_from_servers = |server| world.servers().any(|(other, ..)| is_broken(server, other));
+    let is_cut_from_servers =
+        |server| world.servers().any(|(other, ..)| world.is_cut_off(server, other));
     let cut = cluster_servers().filter(|server| {
-        is_broken(app.process, *server)
-            && !is_broken(app.process, usual)
+        world.is_cut_off(app.process, *server)
+            && !world.is_cut_off(app.process, usual)
             && !is_cut_from_servers(*server)
     });
     cut.chain([usual]).collect()
@@ -143,8 +143,7 @@ fn route(
 pub(super) fn has_leaf_line(world: &World, a: ProcId, b: ProcId) -> bool {
     let is_leaf_of = |leaf: ProcId, hub: ProcId| {
         let Some(server) = world.server(leaf) else { return false };
-        let remotes = server.config().leafs.iter();
-        let remote = remotes.into_iter().find(|remote| remote.servers.contains(&hub));
+        let remote = server.config().leafs.iter().find(|it| it.servers.contains(&hub));
         remote.is_some_and(|remote| {
             let is_hub_server = |peer: ProcId| remote.servers.contains(&peer);
             match server.router().leafs().find(|leaf| leaf.is_spoke && is_hub_server(leaf.peer)) {

@@ -61,16 +61,12 @@ impl Flight {
 /// Returns the visible frames in flight, in the order of their arrivals.
 pub fn flights(world: &World, filter: &Filter) -> Vec<Flight> {
     let trace = world.sim().trace();
-    let mut flights = Vec::new();
-    for (sent, arrives) in world.sim().in_flight() {
-        let Some(event) = trace.get(sent) else { continue };
-        let Some(class) = Class::from_event(trace, event).filter(|class| filter.shows(*class))
-        else {
-            continue;
-        };
-        flights.push(Flight { sent, leaves: event.at, arrives, class });
-    }
-    flights
+    let flight = |(sent, arrives)| {
+        let event = trace.get(sent)?;
+        let class = Class::from_event(trace, event).filter(|class| filter.shows(*class))?;
+        Some(Flight { sent, leaves: event.at, arrives, class })
+    };
+    world.sim().in_flight().into_iter().filter_map(flight).collect()
 }
 
 /// Returns the subjects of the first publishes that are in flight.

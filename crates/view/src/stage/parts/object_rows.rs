@@ -164,15 +164,8 @@ fn row_contents(entry: &Entry) -> Option<RowContents<'_>> {
                 None => (chunks_and_metadata(object), Token::Muted),
             };
             let size = (!info.deleted && info.link().is_none()).then_some(info.size);
-            RowContents {
-                name: &object.name,
-                nuid: &info.nuid,
-                size,
-                chunks: chunks.clone(),
-                kind: CellKind::Live,
-                note,
-                tone,
-            }
+            let (name, chunks) = (&object.name, chunks.clone());
+            RowContents { name, nuid: &info.nuid, size, chunks, kind: CellKind::Live, note, tone }
         }
         Entry::Upload { upload, grows } => {
             let chunks = count(upload.chunks.len() as u64, "chunk");
@@ -182,15 +175,8 @@ fn row_contents(entry: &Entry) -> Option<RowContents<'_>> {
                 ("no metadata", CellKind::Orphan, format!("{chunks}, orphaned"), Token::Fault)
             };
             let chunks = upload.chunks.iter().copied().map(Some).collect();
-            RowContents {
-                name,
-                nuid: &upload.nuid,
-                size: Some(upload.bytes),
-                chunks,
-                kind,
-                note,
-                tone,
-            }
+            let size = Some(upload.bytes);
+            RowContents { name, nuid: &upload.nuid, size, chunks, kind, note, tone }
         }
     })
 }

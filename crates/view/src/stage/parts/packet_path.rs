@@ -200,12 +200,8 @@ fn wait_at_inlet<'a>(
         return None;
     }
     let is_from_app = true;
-    let stream_row = concerned_stream(
-        stage,
-        names.world().cluster_of(sent.to)?,
-        sent.frame.message()?,
-        is_from_app,
-    )?;
+    let cluster = names.world().cluster_of(sent.to)?;
+    let stream_row = concerned_stream(stage, cluster, sent.frame.message()?, is_from_app)?;
     let comes_from_writer = |arrow: &&AppArrow| {
         let start = arrow.message_path.point(0.0);
         arrow.stream == stream_row.entity

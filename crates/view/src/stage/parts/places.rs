@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use windtunnel_engine::client::Client;
-use windtunnel_engine::kernel::{OrderBy, ProcId, ProcState, Time};
+use windtunnel_engine::kernel::{OrderBy, ProcId, Time};
 use windtunnel_engine::world::bucket::BucketKind;
 use windtunnel_engine::world::{ClientSpec, ClusterId, ConsumerView, Role, StreamView};
 
@@ -54,11 +54,8 @@ impl AppPlace {
     /// Returns the name of the consumer through which it reads a stream, if it does.
     pub(super) fn consumer_in(&self, stream: &StreamView<'_>) -> Option<&Arc<str>> {
         let reads = self.uses.reads.as_ref()?;
-        if self.cluster == stream.cluster && reads.stream == *stream.name {
-            reads.consumer.as_ref()
-        } else {
-            None
-        }
+        let is_same = self.cluster == stream.cluster && reads.stream == *stream.name;
+        if is_same { reads.consumer.as_ref() } else { None }
     }
 }
 
@@ -87,7 +84,7 @@ impl<'a> SlotAssigner<'a> {
             slot.is_unused &= role == Role::Console
                 && !is_only_app
                 && attention.actor != Some(process)
-                && world.sim().state(process) == Some(ProcState::Up)
+                && world.is_up(process)
                 && !world.client(process).is_some_and(has_open_ops);
             let mut place =
                 AppPlace { process, cluster, slot: index, uses: Uses::default(), holding: None };
@@ -181,7 +178,7 @@ impl<'a> SlotAssigner<'a> {
                 }),
                 keys: 0,
             });
-            let is_mirror = stream.config().is_some_and(|config| config.mirror.is_some());
+            let is_mirror = stream.mirror().is_some();
             let origin = entering.clone().find_map(Flow::origin_entity);
             let original = if is_mirror { origin } else { Some(stream_entity(stream)) };
             // A promoted mirror keeps its row.

@@ -125,9 +125,8 @@ fn add_words(role: Option<Detail>, details: &[Detail], row: Rect, hex: &mut Serv
 
 /// Returns whether a server has working links to so few others that they are no majority of its cluster.
 fn is_cut_off(world: &World, cluster: ClusterId, server: ProcId) -> bool {
-    let is_broken =
-        |other: &ProcId| world.sim().link(server, *other).is_some_and(|it| it.is_faulty());
-    let out_of_reach = world.processes_of(cluster).filter(is_broken).count();
+    let out_of_reach =
+        world.processes_of(cluster).filter(|it| world.is_cut_off(server, *it)).count();
     2 * out_of_reach >= world.processes_of(cluster).count()
 }
 

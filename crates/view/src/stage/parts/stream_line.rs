@@ -41,7 +41,7 @@ pub(super) fn fill(
     let (states, tone) = if is_failing || lacks_contact { status } else { harm.or(status) }
         .unwrap_or((Vec::new(), Token::Ack));
     let notes = cell_notes::summary(cx, stream);
-    let is_mirror = stream.config().is_some_and(|config| config.mirror.is_some());
+    let is_narrow = rect.w < MIN_CELLS_WIDTH + MIN_STATUS_WIDTH;
     let mut sources = cx.flows_into(stream);
     let first = sources.next();
     let only_source = if sources.next().is_none() { first } else { None };
@@ -53,22 +53,18 @@ pub(super) fn fill(
         ),
         (_, Some(notes)) => (Some(notes.clone()), Token::Text),
         _ if filter.is_some() => (filter, Token::Text),
-        _ if rect.w < MIN_CELLS_WIDTH + MIN_STATUS_WIDTH => (None, tone),
-        (Token::Ack, None) if is_mirror => (Some("mirror".to_owned()), Token::Muted),
+        _ if is_narrow => (None, tone),
+        (Token::Ack, None) if stream.mirror().is_some() => {
+            (Some("mirror".to_owned()), Token::Muted)
+        }
         (Token::Ack, None) => (Usage::from_stream(stream).map(|usage| usage.short), Token::Muted),
         (_, None) => (states.last().cloned(), tone),
     };
     let status =
         text.map(|text| label(&text, rect, rect.right() - 5.0, tone).anchored(Anchor::End));
-    let min_status_width = if states.is_empty() || rect.w < MIN_CELLS_WIDTH + MIN_STATUS_WIDTH {
-        0.0
-    } else {
-        MIN_STATUS_WIDTH
-    };
-    let rest = Rect {
-        w: rect.w - status.as_ref().map_or(0.0, |it| it.rect().w + 8.0).max(min_status_width),
-        ..rect
-    };
+    let min_status_width = if states.is_empty() || is_narrow { 0.0 } else { MIN_STATUS_WIDTH };
+    let status_width = status.as_ref().map_or(0.0, |it| it.rect().w + 8.0).max(min_status_width);
+    let rest = Rect { w: rect.w - status_width, ..rect };
     let mut words: Vec<Label> = status.into_iter().collect();
     let has_lit_message = cx.lit_in(stream.cluster, stream.name).next().is_some();
     let listing = if has_lit_message { None } else { contents.map(names) };
@@ -78,13 +74,7 @@ pub(super) fn fill(
             let text = format!("stores {}", stream_row.subjects.join(", "));
             words.push(label(&text, rest, rect.x + 6.0, Token::Faint));
         }
-        None => {
-            let row = cells::draw(cx, sequences, &[], rest, 0.0);
-            stream_row.inlet_x = row.inlet_x;
-            stream_row.cells = row.cells;
-            stream_row.range_labels = row.range_labels;
-            stream_row.harm_ranges = row.harm_ranges;
-        }
+        None => cells::draw(cx, sequences, &[], rest, 0.0).move_into(stream_row),
     }
     stream_row.line = Some(words);
     let state = if stream_row.leader.is_some() { states.first() } else { None };

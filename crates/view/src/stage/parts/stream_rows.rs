@@ -109,13 +109,10 @@ fn stream_row<'a>(
             let names = places
                 .chain([(stream, place)])
                 .map(|(it, place)| copy_status::names_width(cx, it, place));
-            let row = cells::draw(cx, &sequences, &relatives, area, names.fold(0.0, f64::max));
+            let mut row = cells::draw(cx, &sequences, &relatives, area, names.fold(0.0, f64::max));
             stream_row.remark = cells::remark(&sequences, &row, area, &differing);
-            stream_row.inlet_x = row.inlet_x;
-            stream_row.cells = row.cells;
-            stream_row.columns = row.columns;
-            stream_row.range_labels = row.range_labels;
-            stream_row.harm_ranges = row.harm_ranges;
+            stream_row.columns = std::mem::take(&mut row.columns);
+            row.move_into(&mut stream_row);
             copy_status::add(cx, stream, place, &mut stream_row);
         }
     }
@@ -200,7 +197,7 @@ fn frame(cx: StageContext<'_>, stream: &StreamView<'_>, place: &StreamRowPlace) 
         card: None,
         switch: None,
         line: None,
-        subjects: stream.config().map(|config| config.subjects.clone()).unwrap_or_default(),
+        subjects: stream.subjects().to_vec(),
         first_seq: state.as_ref().map_or(0, |state| state.first_seq),
         last_seq: state.as_ref().map_or(0, |state| state.last_seq),
         messages: state.as_ref().map_or(0, |state| state.messages),

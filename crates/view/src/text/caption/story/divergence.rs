@@ -9,7 +9,7 @@ use super::nouns::noun;
 use super::template::{Template, tell};
 use super::words::Word;
 use super::{Context, Topic};
-use crate::query::fence::{are_fenced, subjects};
+use crate::query::fence::are_fenced;
 use crate::query::promotion::Promoted;
 
 /// Returns the story of a publisher that moves to the region of a promoted mirror. That completes a failover,
@@ -79,7 +79,7 @@ pub(super) fn origin_returns<'a>(cx: &Context<'a>, stream: &str) -> Option<Templ
         let rival =
             rivals.find(|rival| (rival.cluster, rival.name) == (origin.cluster, origin.name));
         let contested_noun =
-            rival.and_then(|rival| subjects(rival).first()).map(|it| Word::Said(noun(it)));
+            rival.and_then(|rival| rival.subjects().first()).map(|it| Word::Said(noun(it)));
         let [origin, promoted] =
             [origin, promoted].map(|side| Word::Stream(side.cluster, side.name));
         match (divergence.seqs().next().map(Word::Number), contested_noun) {

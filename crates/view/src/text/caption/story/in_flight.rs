@@ -14,7 +14,6 @@ use super::words::Word;
 use super::{Context, Topic, unanswered};
 use crate::base::names::SentFrame;
 use crate::base::traffic_class::Class;
-use crate::query::fence::subjects;
 use crate::text::caption::reply::{Reply, kind_of_reply};
 
 /// Returns the story of an arrival if the message is forwarded to its stream, or if it has no subscriber.
@@ -51,7 +50,7 @@ pub(super) fn arrives<'a>(cx: &Context<'a>, sent: EventId) -> Option<Template<'a
         let jetstream = cx.world().jetstream_of(*to);
         let mut streams = cx.world().streams().into_iter().filter(|it| it.jetstream == jetstream);
         let view =
-            streams.find(|it| subjects(it).iter().any(|own| matches(own, &message.subject)))?;
+            streams.find(|it| it.subjects().iter().any(|own| matches(own, &message.subject)))?;
         let cluster = view.cluster;
         let stream = Word::Plain(cluster, view.name);
         let what = Word::The(&message.subject);
