@@ -220,7 +220,7 @@ impl PendingAcks {
         let mut overdue = Vec::new();
         let backoff = &settings.config.backoff;
         let slack = nanos(Time::ZERO + SLACK);
-        // A shorter wait does not make the real server's timer fire more often, either.
+        // The lower bound keeps a tiny backoff from flooding the simulation with timers.
         let last_backoff = backoff.last().map(|last_backoff| (*last_backoff).max(slack));
         let mut until_next_check =
             last_backoff.unwrap_or(settings.config.ack_wait.saturating_add(slack));
