@@ -33,25 +33,12 @@ pub(super) fn add_kv_command(words: &mut LineBuilder, op: &Op) -> Option<()> {
     }
     let revision = op.revision.map(|revision| revision.to_string());
     match op.act {
-        OpKind::Put | OpKind::Create => {
-            words.arg(&op.value);
-        }
-        OpKind::Update => {
-            words.arg(&op.value).optional_arg(revision.as_deref());
-        }
-        OpKind::Get => {
-            words.optional_flag("--revision", revision.as_deref());
-        }
-        OpKind::Watch | OpKind::Keys => match op.keys.as_slice() {
-            [] => {}
-            [key] => {
-                words.arg(key);
-            }
-            _ => return None,
-        },
-        OpKind::Remove | OpKind::Delete | OpKind::Purge | OpKind::PurgeDeletes => {
-            words.add("-f");
-        }
+        OpKind::Put | OpKind::Create => words.arg(&op.value),
+        OpKind::Update => words.arg(&op.value).optional_arg(revision.as_deref()),
+        OpKind::Get => words.optional_flag("--revision", revision.as_deref()),
+        OpKind::Watch | OpKind::Keys if op.keys.len() > 1 => return None,
+        OpKind::Watch | OpKind::Keys => words.optional_arg(op.keys.first().map(String::as_str)),
+        OpKind::Remove | OpKind::Delete | OpKind::Purge | OpKind::PurgeDeletes => words.add("-f"),
         OpKind::Add => {
             let config = op.config.as_deref().cloned().unwrap_or_default();
             let unless_one = |n: u32| (n != 1).then(|| n.to_string());
@@ -60,10 +47,10 @@ pub(super) fn add_kv_command(words: &mut LineBuilder, op: &Op) -> Option<()> {
             let ttl = (config.ttl != Span::ZERO).then(|| go_duration(config.ttl.as_nanos()));
             words.optional_flag("--ttl", ttl.as_deref());
             let ttl = config.marker_ttl.map(|ttl| go_duration(ttl.as_nanos()));
-            words.optional_flag("--marker-ttl", ttl.as_deref());
+            words.optional_flag("--marker-ttl", ttl.as_deref())
         }
-        _ => {}
-    }
+        _ => words,
+    };
     Some(())
 }
 

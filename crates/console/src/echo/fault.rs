@@ -21,12 +21,11 @@ pub(super) fn change_line(input: &Input) -> Option<String> {
         Input::Link { a, b, .. } => ("link", &[a, b]),
         Input::ChangeSetting { client, setting, value } => ("app set", &[client, setting, value]),
         Input::MoveClient { client, cluster, fallbacks } if fallbacks.len() < 2 => {
+            let fallback = fallbacks.first().map(String::as_str);
             let mut words = LineBuilder::new("app move");
-            words
-                .arg(client)
-                .arg(cluster)
-                .optional_flag("--fallback", fallbacks.first().map(String::as_str));
-            return Some(words.build());
+            return Some(
+                words.arg(client).arg(cluster).optional_flag("--fallback", fallback).build(),
+            );
         }
         Input::AddClient(spec) => return add_app_line(spec),
         Input::Grow(growth) => return Some(growth_line(growth)),
@@ -92,20 +91,14 @@ fn growth_line(growth: &Growth) -> String {
         }
         Growth::AddLink { link: new } => link(words.add("link").arg(&new.from).arg(&new.to), new),
         Growth::Deny { a, b, subjects } => {
-            let subjects = subjects.join(",");
-            words
-                .add("deny")
-                .arg(a)
-                .arg(b)
-                .optional_arg(Some(&*subjects).filter(|all| !all.is_empty()));
+            let subjects = Some(subjects.join(",")).filter(|all| !all.is_empty());
+            words.add("deny").arg(a).arg(b).optional_arg(subjects.as_deref());
         }
         // No command tags a server; in real NATS, too, it is an edit of the configuration file.
         Growth::Tag { .. } => return format!("# {}", shell::comment_text(&growth.sentence())),
         Growth::Retire { server } => {
-            return LineBuilder::new("nats server cluster peer-remove")
-                .arg(server)
-                .add("--force")
-                .build();
+            words = LineBuilder::new("nats server cluster peer-remove");
+            words.arg(server).add("--force");
         }
     }
     words.build()

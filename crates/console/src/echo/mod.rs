@@ -84,14 +84,12 @@ fn call_line(call: &Call) -> Option<String> {
             }
             words.flag("--stream", stream);
             match deliver {
-                Deliver::All => drop(words.add("--all")),
-                Deliver::New => drop(words.add("--new")),
-                Deliver::Last => drop(words.add("--last")),
-                Deliver::LastPerSubject => drop(words.add("--last-per-subject")),
-                Deliver::Sequence(seq) => {
-                    words.flag("--start-sequence", &seq.to_string());
-                }
-            }
+                Deliver::All => words.add("--all"),
+                Deliver::New => words.add("--new"),
+                Deliver::Last => words.add("--last"),
+                Deliver::LastPerSubject => words.add("--last-per-subject"),
+                Deliver::Sequence(seq) => words.flag("--start-sequence", &seq.to_string()),
+            };
             words.count(max.unwrap_or(0), 0);
         }
         Call::Backup { stream, directory, consumers, .. } => {
@@ -121,41 +119,32 @@ fn call_line(call: &Call) -> Option<String> {
 
 /// Returns a call to the API as its command if there is a simple one, else as a request.
 fn api_line(subject: &str, body: &str) -> String {
-    let mut words = LineBuilder::new("nats");
     let tokens: Vec<&str> =
         subject.strip_prefix("$JS.API.").map(|rest| rest.split('.').collect()).unwrap_or_default();
+    let nats = |command: &str| LineBuilder::new(&format!("nats {command}"));
     match tokens.as_slice() {
-        ["STREAM", "INFO", stream] if body.is_empty() => {
-            words.add("stream").add("info").arg(stream);
-        }
-        ["STREAM", "DELETE", stream] => {
-            words.add("stream").add("rm").arg(stream).add("-f");
-        }
+        ["STREAM", "INFO", stream] if body.is_empty() => nats("stream info").arg(stream).build(),
+        ["STREAM", "DELETE", stream] => nats("stream rm").arg(stream).add("-f").build(),
         ["STREAM", "PURGE", stream] if body.is_empty() => {
-            words.add("stream").add("purge").arg(stream).add("-f");
+            nats("stream purge").arg(stream).add("-f").build()
         }
         ["STREAM", "MSG", "DELETE", stream] => {
             let body = serde_json::from_str::<serde_json::Value>(body).ok();
             let seq = body.and_then(|body| Some(body.get("seq")?.to_string()));
-            words.add("stream").add("rmm").arg(stream).optional_arg(seq.as_deref()).add("-f");
+            nats("stream rmm").arg(stream).optional_arg(seq.as_deref()).add("-f").build()
         }
         ["STREAM", "LEADER", "STEPDOWN", stream] if body.is_empty() => {
-            words.add("stream").add("cluster").add("step-down").arg(stream);
+            nats("stream cluster step-down").arg(stream).build()
         }
-        ["CONSUMER", "INFO", stream, consumer] => {
-            words.add("consumer").add("info").arg(stream).arg(consumer);
+        ["CONSUMER", "INFO", stream, name] => nats("consumer info").arg(stream).arg(name).build(),
+        ["CONSUMER", "DELETE", stream, name] => {
+            nats("consumer rm").arg(stream).arg(name).add("-f").build()
         }
-        ["CONSUMER", "DELETE", stream, consumer] => {
-            words.add("consumer").add("rm").arg(stream).arg(consumer).add("-f");
+        ["CONSUMER", "LEADER", "STEPDOWN", stream, name] if body.is_empty() => {
+            nats("consumer cluster step-down").arg(stream).arg(name).build()
         }
-        ["CONSUMER", "LEADER", "STEPDOWN", stream, consumer] if body.is_empty() => {
-            words.add("consumer").add("cluster").add("step-down").arg(stream).arg(consumer);
-        }
-        _ => {
-            words.add("request").template_arg(subject).template_arg(body);
-        }
+        _ => nats("request").template_arg(subject).template_arg(body).build(),
     }
-    words.build()
 }
 
 #[cfg(test)]

@@ -242,12 +242,9 @@ impl Field {
 
     /// Returns the reason why its value is rejected, in the words of the console.
     pub fn error(&self) -> Option<UsageError> {
-        let is_argument = self.is_argument();
         if self.value.is_empty() {
-            let is_missing = is_argument && !self.can_be_left_out() && self.flag.kind != Kind::Text;
-            let is_missing = is_missing || self.is_required();
             let missing = UsageError::MissingArgument { name: self.flag.name, path: Vec::new() };
-            return is_missing.then_some(missing);
+            return self.is_required().then_some(missing);
         }
         if matches!(self.control(), Control::Switch) {
             return None;

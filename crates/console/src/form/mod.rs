@@ -97,8 +97,10 @@ impl Form {
                 }
                 Some(flag) => {
                     let (name, value) = flag.split_once('=').unwrap_or((flag, "true"));
-                    let FoundFlag { kind, flag, is_negated } = find_flag(command, &groups, name)?;
-                    (kind, flag, if is_negated { "false" } else { value })
+                    let (place, flag) = find_flag(command, &groups, name)?;
+                    // A flag that was found by another name has `no-` in front.
+                    let is_negated = place == FieldKind::Flag && flag.name != name;
+                    (place, flag, if is_negated { "false" } else { value })
                 }
             };
             fields.push(Field::from_text(place, flag, text, &fill)?);
@@ -274,29 +276,15 @@ pub fn filled(text: &str, fill: impl Fn(&str) -> Option<String>) -> Option<Strin
     Some(filled)
 }
 
-struct FoundFlag {
-    kind: FieldKind,
-    flag: Flag,
-    /// True if `no-` in front of the name turns it off.
-    is_negated: bool,
-}
-
 /// Finds a flag of a command or its groups by name. `mirror.filter` names a part of the value of `--mirror`.
-fn find_flag(command: &Command, groups: &[&'static Command], name: &str) -> Option<FoundFlag> {
+fn find_flag(command: &Command, groups: &[&Command], name: &str) -> Option<(FieldKind, Flag)> {
     let reachable = || command.flags().chain(groups.iter().rev().flat_map(|group| group.flags()));
-    let by_name = |name: &str| reachable().find(|flag| flag.name == name);
-    let (flag_name, part) = match name.split_once('.') {
-        Some((flag_name, part)) => (flag_name, Some(part)),
-        None => (name, None),
+    let exact = |name: &str| reachable().find(|flag| flag.name == name);
+    let by_name = |name: &str| exact(name).or_else(|| exact(name.strip_prefix("no-")?));
+    let Some((name, part)) = name.split_once('.') else {
+        return Some((FieldKind::Flag, *by_name(name)?));
     };
-    let exact = by_name(flag_name);
-    let flag = exact.or_else(|| by_name(flag_name.strip_prefix("no-")?))?;
-    Some(match part {
-        None => FoundFlag { kind: FieldKind::Flag, flag: *flag, is_negated: exact.is_none() },
-        Some(part) => {
-            let part = flag.kind.parts().iter().find(|known| known.name == part)?;
-            let kind = FieldKind::Part { flag: flag.name, of: flag.kind };
-            FoundFlag { kind, flag: *part, is_negated: false }
-        }
-    })
+    let flag = by_name(name)?;
+    let part = flag.kind.parts().iter().find(|known| known.name == part)?;
+    Some((FieldKind::Part { flag: flag.name, of: flag.kind }, *part))
 }

@@ -156,14 +156,8 @@ impl Form {
         let is_named = |field: &Field| names.contains(&field.flag.name);
         let is_part = |field: &Field| field.flag_name().is_some_and(|name| names.contains(&name));
         // A field that was changed is likelier than one that was offered.
-        let tests: [&dyn Fn(&Field) -> bool; 4] = [
-            &|field| is_named(field) && is_changed(field),
-            &|field| is_part(field) && is_changed(field),
-            &is_named,
-            &is_part,
-        ];
-        let find = |test: &&dyn Fn(&Field) -> bool| Some(shown().find(|(_, field)| test(field))?.0);
-        if let Some(found) = tests.iter().find_map(find) {
+        let named = shown().filter(|(_, field)| is_named(field) || is_part(field));
+        if let Some((found, _)) = named.min_by_key(|(_, it)| (!is_changed(it), !is_named(it))) {
             return Some(found);
         }
         let mut changed = shown().filter(|(_, field)| is_changed(field));

@@ -61,46 +61,36 @@ struct Audit {
 /// Formats an event on one line; none if its kind is unknown.
 pub(super) fn compact(json: &[u8]) -> Option<String> {
     let event: Event = serde_json::from_slice(json).ok()?;
-    let Event { stream, consumer, stream_seq, deliveries, leader, .. } = &event;
+    let Event { stream, consumer, stream_seq, deliveries, leader, group, reason, .. } = &event;
+    let path = format!("{stream} > {consumer}");
     let peers = event.replicas.len();
     let message = format!("{stream} ({stream_seq}) > {consumer}");
     let text = match kind(&event)? {
         "stream_action" => format!("[Stream {}] {stream}", capitalized(&event.action)),
-        "consumer_action" => {
-            format!("[Consumer {}] {stream} > {consumer}", capitalized(&event.action))
+        "consumer_action" => format!("[Consumer {}] {path}", capitalized(&event.action)),
+        "consumer_pause" if event.paused => {
+            format!("[Consumer Pause] Consumer: {path} Paused: true until {}", event.pause_until)
         }
-        "consumer_pause" => {
-            let until =
-                if event.paused { format!(" until {}", event.pause_until) } else { String::new() };
-            format!(
-                "[Consumer Pause] Consumer: {stream} > {consumer} Paused: {}{until}",
-                event.paused
-            )
-        }
+        "consumer_pause" => format!("[Consumer Pause] Consumer: {path} Paused: false"),
         "nak" => format!("[JS Delivery NAKed] {message}: {deliveries} deliveries"),
         "terminated" => {
-            let separator = if event.reason.is_empty() { "" } else { ": " };
+            let separator = if reason.is_empty() { "" } else { ": " };
             format!(
-                "[JS Delivery Terminated] {message}: {deliveries} deliveries{separator}{}",
-                event.reason
+                "[JS Delivery Terminated] {message}: {deliveries} deliveries{separator}{reason}"
             )
         }
         "max_deliver" => format!("[JS Max Deliveries] {message}: {deliveries} deliveries"),
-        "consumer_group_pinned" => format!(
-            "[PINNED] Consumer {stream} > {consumer} pinned client {} for group {}",
-            event.pinned_id, event.group
-        ),
-        "consumer_group_unpinned" => format!(
-            "[UNPINNED] Consumer {stream} > {consumer} unpinned group {}: {}",
-            event.group, event.reason
-        ),
+        "consumer_group_pinned" => {
+            format!("[PINNED] Consumer {path} pinned client {} for group {group}", event.pinned_id)
+        }
+        "consumer_group_unpinned" => {
+            format!("[UNPINNED] Consumer {path} unpinned group {group}: {reason}")
+        }
         "stream_leader_elected" => {
             format!("[RAFT] Stream {stream} elected leader {leader} of {peers} peers")
         }
         "consumer_leader_elected" => {
-            format!(
-                "[RAFT] Consumer {stream} > {consumer} elected leader {leader} of {peers} peers"
-            )
+            format!("[RAFT] Consumer {path} elected leader {leader} of {peers} peers")
         }
         "domain_leader_elected" => format!(
             "[RAFT] Domain leader elected {leader} in cluster {} leader of {peers} peers",
@@ -108,7 +98,7 @@ pub(super) fn compact(json: &[u8]) -> Option<String> {
         ),
         "stream_quorum_lost" => format!("[RAFT] Stream {stream} lost quorum of {peers} peers"),
         "consumer_quorum_lost" => {
-            format!("[RAFT] Consumer {stream} > {consumer} lost quorum of {peers} peers")
+            format!("[RAFT] Consumer {path} lost quorum of {peers} peers")
         }
         "stream_batch_abandoned" => {
             format!("[Batch Abandoned] {stream} abandoned batch {}: {}", event.batch, event.reason)
@@ -120,10 +110,8 @@ pub(super) fn compact(json: &[u8]) -> Option<String> {
         }
         "consumer_ack" => {
             let delay = go_duration(event.ack_time);
-            format!(
-                "[JS Ack] {stream} ({stream_seq}) > {consumer} ({}): {deliveries} deliveries in {delay}",
-                event.consumer_seq
-            )
+            let seq = event.consumer_seq;
+            format!("[JS Ack] {message} ({seq}): {deliveries} deliveries in {delay}")
         }
         _ => return None,
     };

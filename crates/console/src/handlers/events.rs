@@ -20,21 +20,20 @@ pub(crate) fn events(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResul
     let shows_advisories = shows_all
         || invocation.is_on("js-advisory")
         || (!shows_metrics && other_subjects.is_empty());
-    let mut subjects: Vec<(String, String)> = Vec::new();
+    let mut subjects = Vec::new();
     if shows_advisories {
-        subjects.push((format!("Listening for Advisories on {ADVISORIES}"), ADVISORIES.to_owned()));
+        subjects.push(("Advisories", ADVISORIES));
     }
     if shows_metrics {
-        subjects.push((format!("Listening for Metrics on {METRICS}"), METRICS.to_owned()));
+        subjects.push(("Metrics", METRICS));
     }
-    for subject in other_subjects {
-        subjects.push((format!("Listening for latency samples on {subject}"), subject.clone()));
-    }
+    subjects.extend(other_subjects.iter().map(|subject| ("latency samples", subject.as_str())));
     let mut views: Vec<&OpView<'_>> = Vec::new();
-    for (announcement, subject) in subjects {
-        let view = run.start_op(Call::Subscribe { subject, queue: None, max: None })?;
+    for (what, subject) in subjects {
+        let view =
+            run.start_op(Call::Subscribe { subject: subject.to_owned(), queue: None, max: None })?;
         if !json {
-            run.print(announcement);
+            run.print(format!("Listening for {what} on {subject}"));
         }
         views.push(view);
     }
@@ -60,22 +59,16 @@ pub(crate) fn events(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResul
 fn print_event(run: &mut Run<'_>, invocation: &Invocation, text: &str) {
     if invocation.is_on("json") {
         run.print(text);
-        return;
-    }
-    let short = invocation
-        .is_on("short")
-        .then(|| advisory::compact(text.as_bytes()).map(|short| vec![short]));
-    match short.unwrap_or_else(|| advisory::extended(text.as_bytes())) {
-        Some(lines) => {
-            if !invocation.is_on("short") {
-                run.print("");
-            }
-            run.print_all(lines);
-        }
-        None => {
-            run.print("Event error: unknown event schema");
-            run.print("");
-            run.print_all(text.lines().map(|text| format!("          {text}")));
-        }
+    } else if invocation.is_on("short")
+        && let Some(line) = advisory::compact(text.as_bytes())
+    {
+        run.print(line);
+    } else if let Some(lines) = advisory::extended(text.as_bytes()) {
+        run.print("");
+        run.print_all(lines);
+    } else {
+        run.print("Event error: unknown event schema");
+        run.print("");
+        run.print_all(text.lines().map(|text| format!("          {text}")));
     }
 }

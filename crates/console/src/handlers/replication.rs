@@ -22,15 +22,13 @@ const HEADERS: [&str; 8] = [
 /// Prints the table, if any of the streams is a mirror or has sources.
 pub(super) fn print_report(run: &mut Run<'_>, streams: &[StreamInfo], raw: bool) {
     let mut table = Table::new("Replication Report", &HEADERS);
-    let mut has_rows = false;
     for info in streams {
         let mirror = info.mirror.iter().map(|mirror| ("Mirror", mirror));
         for (kind, from) in mirror.chain(info.sources.iter().map(|source| ("Source", source))) {
             table.row(row(&info.config.name, kind, from, raw));
-            has_rows = true;
         }
     }
-    if has_rows {
+    if streams.iter().any(|info| info.mirror.is_some() || !info.sources.is_empty()) {
         run.print("");
         run.print_all(table.lines());
     }

@@ -5,7 +5,6 @@ use windtunnel_engine::client::Call;
 use windtunnel_engine::nats::time::go_duration;
 
 use super::{HandlerResult, Invocation, Run};
-use crate::format::pretty_json;
 
 /// The most round trips for one line: a client remembers only its latest operations.
 const MAX_ROUND_TRIPS: u64 = 100;
@@ -31,13 +30,7 @@ pub(crate) fn rtt(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
     let mean = total_nanos / times;
     let pseudo_flag = |name| invocation.text(name).unwrap_or_default();
     let url = format!("nats://{}:{}", pseudo_flag("@server"), pseudo_flag("@port"));
-    if invocation.is_on("json") {
-        let measured = [Measured { url: &url, rtt: mean }];
-        run.print_all(pretty_json(&measured));
-    } else {
-        run.print(format!("{url}:"));
-        run.print("");
-        run.print(format!("   {url}: {}", go_duration(mean)));
-    }
+    let lines = vec![format!("{url}:"), String::new(), format!("   {url}: {}", go_duration(mean))];
+    run.print_json_or(&[Measured { url: &url, rtt: mean }], lines);
     Ok(())
 }

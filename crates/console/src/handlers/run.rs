@@ -6,8 +6,8 @@
 //! ends early ([`Stop::Waiting`]); if the next operation has not been issued yet, the handler returns it
 //! ([`Stop::Issue`]). So a handler of several steps reads like blocking code.
 
-use serde::Deserialize;
 use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use windtunnel_engine::client::{Call, CallOutcome, Dialect, Draft, OpId};
 use windtunnel_engine::kernel::{Span, Time};
@@ -17,7 +17,7 @@ use windtunnel_engine::nats::limits::check_fields;
 
 use super::Invocation;
 use super::invocation::DEFAULT_TIMEOUT;
-use crate::format::clock;
+use crate::format::{clock, pretty_json};
 use crate::line::Line;
 use crate::question::Question;
 
@@ -179,6 +179,11 @@ impl<'a> Run<'a> {
 
     pub(crate) fn print_all(&mut self, lines: impl IntoIterator<Item = String>) {
         self.lines.extend(lines.into_iter().map(Line::plain));
+    }
+
+    /// Prints a value as JSON if the line has `--json`, or else these lines.
+    pub(crate) fn print_json_or(&mut self, value: &impl Serialize, lines: Vec<String>) {
+        self.print_all(if self.invocation.is_on("json") { pretty_json(value) } else { lines });
     }
 
     /// Prints the long report that follows an `add` or an `edit`.

@@ -15,14 +15,11 @@ pub(crate) fn find(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult 
     let found = matching(run, invocation)?;
     if invocation.is_on("names") {
         run.print_all(found.iter().map(|info| info.config.name.clone()));
-        return Ok(());
-    }
-    if found.is_empty() {
+    } else if found.is_empty() {
         run.print("No Streams matched");
-        return Ok(());
+    } else {
+        run.print_all(table("Streams".to_owned(), &found, run.now()));
     }
-    let lines = table("Streams".to_owned(), &found, run.now());
-    run.print_all(lines);
     Ok(())
 }
 

@@ -28,11 +28,7 @@ pub(crate) fn ls(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
     let subject = invocation.text("subject").unwrap_or_default();
     if invocation.is_on("names") {
         let names = stream_names(run, "", &to_json_text(&ListBody { offset: 0, subject }))?;
-        if invocation.is_on("json") {
-            run.print_all(pretty_json(&names));
-        } else {
-            run.print_all(names);
-        }
+        run.print_json_or(&names, names.clone());
         return Ok(());
     }
     let streams = all_streams(run, subject)?;

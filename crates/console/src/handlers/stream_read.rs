@@ -46,11 +46,7 @@ pub(crate) fn state(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult
 
 fn print_info(run: &mut Run<'_>, invocation: &Invocation, detail: Detail) -> HandlerResult {
     let info = pick(run, invocation, "could not request Stream info")?;
-    if invocation.is_on("json") {
-        run.print_all(pretty_json(&info));
-    } else {
-        run.print_all(stream(&info, detail));
-    }
+    run.print_json_or(&info, stream(&info, detail));
     Ok(())
 }
 
@@ -66,11 +62,8 @@ pub(crate) fn get(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
     }
     let stream = pick(run, invocation, "could not load Stream")?;
     let name = &stream.config.name;
-    let request = if seq > 0 {
-        GetBody { seq, ..GetBody::default() }
-    } else {
-        GetBody { last_by_subj: last_for, ..GetBody::default() }
-    };
+    let last_by_subj = if seq > 0 { "" } else { last_for };
+    let request = GetBody { seq, last_by_subj, ..GetBody::default() };
     // The CLI calls the last message of a subject -1.
     let id = if seq > 0 { seq.to_string() } else { "-1".to_owned() };
     let message = match fetch(run, name, &request)? {

@@ -109,16 +109,11 @@ impl Session {
             for (issued, ended) in ops.iter_mut().rev().zip(ends) {
                 issued.ended = ended;
             }
-            match output.state {
-                CommandState::Done | CommandState::Failed => {
-                    *finished = Some((world.position(), output))
-                }
-                _ => {
-                    if let Some(issued) = asked {
-                        ops.push(issued);
-                        inputs.extend(output.next);
-                    }
-                }
+            if matches!(output.state, CommandState::Done | CommandState::Failed) {
+                *finished = Some((world.position(), output));
+            } else if let Some(issued) = asked {
+                ops.push(issued);
+                inputs.extend(output.next);
             }
         }
         inputs
@@ -172,12 +167,8 @@ impl Session {
     /// Returns the time at which to poll the session even if nothing happens before: a command waits for that
     /// time.
     pub fn wakes_at(&self, world: &World) -> Option<Time> {
-        let wakes = self.entries.iter().filter_map(|entry| match &entry.kind {
-            EntryKind::Handler { finished: None, .. } if !only_listens(entry, world) => {
-                self.advance(entry, world).wakes_at
-            }
-            _ => None,
-        });
+        let active = self.unfinished().filter(|(entry, _)| !only_listens(entry, world));
+        let wakes = active.filter_map(|(entry, _)| self.advance(entry, world).wakes_at);
         wakes.filter(|at| *at > world.now()).min()
     }
 
@@ -279,7 +270,6 @@ impl Session {
         let (state, next) = match result {
             Ok(()) => (CommandState::Done, None),
             Err(Stop::Failed) => (CommandState::Failed, None),
-            Err(Stop::Waiting) => (waiting_state, None),
             Err(Stop::Issue(..)) if is_op_forgotten => {
                 lines.push(Line::hint("The result is no longer available."));
                 (CommandState::Done, None)
@@ -290,7 +280,7 @@ impl Session {
                 let input = Input::Call { client: entry.client.clone(), call: *call };
                 (waiting_state, (at <= world.now()).then_some(input))
             }
-            Err(Stop::Issue(..)) => (waiting_state, None),
+            Err(Stop::Waiting | Stop::Issue(..)) => (waiting_state, None),
         };
         if is_disconnected && matches!(state, CommandState::Running | CommandState::Listening) {
             let who = &entry.client;

@@ -232,11 +232,10 @@ const fn enter(line: String) -> Plan {
 fn with_stdin(line: &str, input: &File) -> Plan {
     // The session explains a wrong line.
     let Ok(Parsed::Run(command)) = parse(line) else { return enter(line.to_owned()) };
+    let name = shell::quote(&input.name);
     // The input replaces the argument that follows the given ones.
     let value_prefix = match (command.verb, command.args.len()) {
-        (Verb::ObjectPut, 1) if !input.name.is_empty() => {
-            return enter(format!("{line} {}", shell::quote(&input.name)));
-        }
+        (Verb::ObjectPut, 1) if !input.name.is_empty() => return enter(format!("{line} {name}")),
         (Verb::ObjectPut, 1) => "--text=",
         (Verb::Publish | Verb::Request, 1) | (Verb::KvPut, 2) => "-- ",
         _ => {
@@ -249,7 +248,10 @@ fn with_stdin(line: &str, input: &File) -> Plan {
     };
     match text_of(input) {
         Some(text) => enter(format!("{line} {value_prefix}{}", shell::quote(text))),
-        None => refuse_non_text(input),
+        None => refuse(
+            "the input has to be text of up to 1 MiB here",
+            format!("An object store accepts any file: nats object put BUCKET {name}"),
+        ),
     }
 }
 
@@ -270,16 +272,6 @@ fn text_of(file: &File) -> Option<&str> {
         return None;
     }
     str::from_utf8(file.bytes.as_ref()?).ok()
-}
-
-fn refuse_non_text(file: &File) -> Plan {
-    refuse(
-        "the input has to be text of up to 1 MiB here",
-        format!(
-            "An object store accepts any file: nats object put BUCKET {}",
-            shell::quote(&file.name)
-        ),
-    )
 }
 
 fn unescape(text: &str) -> String {

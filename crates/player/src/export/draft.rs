@@ -185,11 +185,8 @@ impl<'a> Draft<'a> {
                 // The next wait begins when this one has ended.
                 elapsed = elapsed.max(began + ELECTION_TIME);
             }
-            blocks.extend(
-                self.run_block(action)
-                    .into_iter()
-                    .chain(self.until_block(elapsed, &action.elected)),
-            );
+            blocks.extend(self.run_block(action));
+            blocks.extend(self.until_block(elapsed, &action.elected));
         }
         blocks.push("This is where the story begins.".to_owned());
         for (n, action) in steps.iter().enumerate() {

@@ -3,8 +3,9 @@
 use windtunnel_engine::client::{Call, CallOutcome};
 
 use super::{Bench, message, part_message, pattern, publish_parts, publish_settings};
+use crate::handlers::received::end_with_subscription;
 use crate::handlers::run::describe_failure;
-use crate::handlers::{HandlerResult, Invocation, Run, Stop};
+use crate::handlers::{HandlerResult, Invocation, Run};
 
 /// `nats bench pub`
 pub(crate) fn publish(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
@@ -38,29 +39,9 @@ pub(crate) fn subscribe(run: &mut Run<'_>, invocation: &Invocation) -> HandlerRe
         queue: None,
         max: Some(bench.messages),
     })?;
-    let last = view.received.last().map(|(at, _)| *at);
-    let (Some(first), Some(last)) = (view.first_at, last) else {
+    let Some(first) = view.first_at.filter(|_| !view.received.is_empty()) else {
         bench.show_progress(run, "Receiving", 0, view.started);
-        return match view.outcome {
-            None => Err(Stop::Waiting),
-            Some(CallOutcome::Ended { .. }) => Ok(()),
-            Some(other) => Err(run.fail(describe_failure(other))),
-        };
+        return end_with_subscription(run, view);
     };
-    match view.outcome {
-        None => {
-            bench.show_progress(run, "Receiving", view.received_total, last);
-            Err(Stop::Waiting)
-        }
-        Some(CallOutcome::Ended { messages }) if *messages < bench.messages => {
-            bench.show_progress(run, "Receiving", *messages, last);
-            Ok(())
-        }
-        Some(CallOutcome::Ended { .. }) => {
-            bench.show_progress(run, "Finished", bench.messages, last);
-            bench.report(run, last.since(first));
-            Ok(())
-        }
-        Some(other) => Err(run.fail(describe_failure(other))),
-    }
+    bench.receive(run, view, first, "Receiving")
 }

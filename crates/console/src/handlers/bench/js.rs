@@ -12,7 +12,7 @@ use crate::handlers::consumer::change::create;
 use crate::handlers::consumer::take::pull_request;
 use crate::handlers::run::describe_failure;
 use crate::handlers::stream::is_token;
-use crate::handlers::{HandlerResult, Invocation, OpView, Run, Stop};
+use crate::handlers::{HandlerResult, Invocation, Run, Stop};
 
 /// The consumer that is created if no other is named.
 const DEFAULT_CONSUMER: &str = "nats-bench";
@@ -87,28 +87,7 @@ pub(crate) fn consume(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResu
         batch,
         max: Some(bench.messages),
     })?;
-    receive(run, &bench, view, "Consuming")
-}
-
-/// Shows the progress of a subscription that ends after all messages.
-fn receive(run: &mut Run<'_>, bench: &Bench, view: &OpView<'_>, state: &str) -> HandlerResult {
-    let now = view.received.last().map_or(view.started, |(at, _)| *at);
-    match view.outcome {
-        Some(CallOutcome::Ended { messages }) if *messages >= bench.messages => {
-            bench.show_progress(run, "Finished", bench.messages, now);
-            bench.report(run, now.since(view.started));
-            Ok(())
-        }
-        Some(CallOutcome::Ended { messages }) => {
-            bench.show_progress(run, state, *messages, now);
-            Ok(())
-        }
-        Some(other) => Err(run.fail(describe_failure(other))),
-        None => {
-            bench.show_progress(run, state, view.received_total, now);
-            Err(Stop::Waiting)
-        }
-    }
+    bench.receive(run, view, view.started, "Consuming")
 }
 
 /// A benchmark that reads through a consumer.
@@ -190,7 +169,7 @@ pub(crate) fn ordered(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResu
         domain: None,
         max: Some(bench.messages),
     })?;
-    receive(run, &bench, view, "Receiving")
+    bench.receive(run, view, view.started, "Receiving")
 }
 
 /// Returns the stream that a line names.

@@ -62,26 +62,26 @@ pub(crate) fn publish(
     let stream = stream(run, invocation)?;
     let batch = invocation.number("batch").unwrap_or(DEFAULT_BATCH).clamp(1, MAX_MESSAGES as i64);
     let mut settings = publish_settings(invocation);
-    settings.push((
-        "batch",
-        if mode == PublishMode::Sync { "0".to_owned() } else { comma(batch.into()) },
-    ));
+    let shown_batch = if mode == PublishMode::Sync { 0 } else { batch };
+    settings.push(("batch", comma(shown_batch.into())));
     settings.push(("stream", stream.to_owned()));
     settings.push(("purge", invocation.is_on("purge").to_string()));
+    let config = stream_config(invocation, stream);
     if invocation.is_on("create") {
         let window = invocation.span("dedupwindow").unwrap_or(DEFAULT_DEDUP_WINDOW);
         settings.push(("storage", invocation.text("storage").unwrap_or("file").to_owned()));
-        settings.push((
-            "max-bytes",
-            comma(invocation.bytes("maxbytes").unwrap_or(DEFAULT_MAX_BYTES).into()),
-        ));
-        settings.push(("replicas", comma(invocation.number("replicas").unwrap_or(1).into())));
+        settings.push(("max-bytes", comma(config.max_bytes.into())));
+        settings.push(("replicas", comma(config.num_replicas.into())));
         settings.push(("deduplication", invocation.is_on("dedup").to_string()));
         settings.push(("dedup-window", go_duration(window.as_nanos())));
     }
     let bench = Bench::begin(run, invocation, label, settings)?;
     if invocation.is_on("create") {
-        create_stream(run, invocation, stream)?;
+        let line = LineBuilder::new("nats stream delete").arg(stream).build();
+        let what = format!(
+            "could not create the stream. If you want to delete and re-define the stream use `{line}`"
+        );
+        run.api::<StreamInfo>(&what, &format!("STREAM.CREATE.{stream}"), to_json_text(&config))?;
     }
     if let Err(why) = run.try_api::<StreamInfo>(&format!("STREAM.INFO.{stream}"), "")? {
         let stop = run.fail(format!("could not access stream {stream}: {why}"));
@@ -127,9 +127,9 @@ fn check_publish(mode: PublishMode, outcome: &CallOutcome) -> Result<(), String>
     why.map_or(Ok(()), |why| Err(format!("publishing: {}: {why}", mode.description())))
 }
 
-fn create_stream(run: &mut Run<'_>, invocation: &Invocation, stream: &str) -> HandlerResult {
+fn stream_config(invocation: &Invocation, stream: &str) -> StreamConfig {
     let window = invocation.span("dedupwindow").unwrap_or(DEFAULT_DEDUP_WINDOW);
-    let config = StreamConfig {
+    StreamConfig {
         subjects: vec![pattern(invocation)],
         discard: Discard::New,
         storage: match invocation.text("storage") {
@@ -141,11 +141,5 @@ fn create_stream(run: &mut Run<'_>, invocation: &Invocation, stream: &str) -> Ha
         duplicate_window: nanos(window),
         allow_atomic: true,
         ..defaults(stream, invocation)
-    };
-    let what = format!(
-        "could not create the stream. If you want to delete and re-define the stream use `{}`",
-        LineBuilder::new("nats stream delete").arg(stream).build()
-    );
-    run.api::<StreamInfo>(&what, &format!("STREAM.CREATE.{stream}"), to_json_text(&config))?;
-    Ok(())
+    }
 }

@@ -9,7 +9,8 @@ use windtunnel_engine::kernel::{OrderBy, Span, Time};
 use windtunnel_engine::nats::time::go_duration;
 
 use super::publish::{MAX_PAYLOAD, numbered};
-use super::{HandlerResult, Invocation, Run, Stop};
+use super::run::describe_failure;
+use super::{HandlerResult, Invocation, OpView, Run, Stop};
 use crate::format::{comma, ibytes};
 
 /// The default number of messages; the real CLI's is 100,000.
@@ -123,6 +124,30 @@ impl Bench {
         let percent = done * 100 / self.messages.max(1);
         let seconds = format!("{}s", at.since(self.began).as_nanos() / 1_000_000_000);
         run.print(format!("{state:10} {seconds:>5} [{bar}] {percent:>3}%"));
+    }
+
+    /// Shows the progress of a subscription that ends after all messages. Its time counts from `from`.
+    fn receive(
+        &self,
+        run: &mut Run<'_>,
+        view: &OpView<'_>,
+        from: Time,
+        state: &str,
+    ) -> HandlerResult {
+        let now = view.received.last().map_or(view.started, |(at, _)| *at);
+        match view.outcome {
+            Some(CallOutcome::Ended { messages }) if *messages >= self.messages => {
+                self.show_progress(run, "Finished", self.messages, now);
+                self.report(run, now.since(from));
+            }
+            Some(CallOutcome::Ended { messages }) => self.show_progress(run, state, *messages, now),
+            Some(other) => return Err(run.fail(describe_failure(other))),
+            None => {
+                self.show_progress(run, state, view.received_total, now);
+                return Err(Stop::Waiting);
+            }
+        }
+        Ok(())
     }
 
     /// Prints the result: messages and bytes per second, and the time per message.

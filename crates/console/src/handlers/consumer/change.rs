@@ -47,9 +47,7 @@ pub(crate) fn add(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
             name => with_name(file, name),
         };
     }
-    let applied = config::apply(&mut new, invocation)
-        .and_then(|()| config::apply_create_only(&mut new, invocation, run.now()));
-    run.check("", applied)?;
+    run.check("", config::apply_to_new(&mut new, invocation, run.now()))?;
     let stream = pick_stream(run, invocation)?.config.name.clone();
     let created = create(run, CREATE_FAILED, &stream, &new)?;
     print_info(run, invocation, &created);
@@ -82,9 +80,7 @@ pub(crate) fn copy(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult 
     {
         new.deliver_group.clear();
     }
-    let applied = config::apply(&mut new, invocation)
-        .and_then(|()| config::apply_create_only(&mut new, invocation, run.now()));
-    run.check("", applied)?;
+    run.check("", config::apply_to_new(&mut new, invocation, run.now()))?;
     let created = create(run, CREATE_FAILED, &stream, &new)?;
     print_info(run, invocation, &created);
     Ok(())
@@ -117,11 +113,8 @@ pub(crate) fn edit(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult 
 /// `nats consumer rm`
 pub(crate) fn rm(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
     if !invocation.is_on("force") {
-        let info = pick(run, invocation)?;
-        return confirm(
-            run,
-            &format!("Really delete Consumer {} > {}", info.stream_name, info.name),
-        );
+        let ConsumerInfo { stream_name: stream, name, .. } = pick(run, invocation)?;
+        return confirm(run, &format!("Really delete Consumer {stream} > {name}"));
     }
     let names =
         (invocation.arg(0).filter(|s| is_token(s)), invocation.arg(1).filter(|s| is_token(s)));
@@ -147,12 +140,10 @@ pub(crate) fn create(
     }
     let mut endpoint = format!("CONSUMER.CREATE.{stream}");
     if !config.name.is_empty() {
-        endpoint.push('.');
-        endpoint.push_str(&config.name);
+        endpoint.extend([".", &config.name]);
         // A single filter is part of the subject, so that permissions can depend on it.
         if subject::is_valid_pattern(&config.filter_subject) {
-            endpoint.push('.');
-            endpoint.push_str(&config.filter_subject);
+            endpoint.extend([".", &config.filter_subject]);
         }
     }
     let body = to_json_text(&Body { stream_name: stream, config });

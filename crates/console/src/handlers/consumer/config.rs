@@ -12,16 +12,13 @@ use crate::handlers::config::nanos;
 /// Returns the configuration that `nats consumer add --defaults` starts from.
 pub(super) fn defaults(name: &str, invocation: &Invocation) -> ConsumerConfig {
     let is_push = invocation.has_flag("target");
-    let config = ConsumerConfig {
+    ConsumerConfig {
         name: name.to_owned(),
+        durable_name: if invocation.is_on("ephemeral") { String::new() } else { name.to_owned() },
         ack_policy: if is_push { AckPolicy::None } else { AckPolicy::Explicit },
         max_deliver: -1,
         ..ConsumerConfig::default()
-    };
-    if invocation.is_on("ephemeral") {
-        return config;
     }
-    ConsumerConfig { durable_name: name.to_owned(), ..config }
 }
 
 /// Changes a configuration according to the flags that all these commands take.
@@ -78,12 +75,13 @@ pub(super) fn apply(config: &mut ConsumerConfig, invocation: &Invocation) -> Res
         .map_err(|why| format!("could not determine backoff policy: {why}"))
 }
 
-/// Changes a new configuration according to the flags that only `add` and `copy` take.
-pub(super) fn apply_create_only(
+/// Changes a new configuration according to the flags, including those that only `add` and `copy` take.
+pub(super) fn apply_to_new(
     config: &mut ConsumerConfig,
     invocation: &Invocation,
     now: Time,
 ) -> Result<(), String> {
+    apply(config, invocation)?;
     if invocation.is_on("pull") {
         if invocation.has_flag("target") {
             return Err("a consumer is either a pull consumer or a push consumer with a --target"
@@ -219,32 +217,22 @@ fn apply_priority_groups(
     config: &mut ConsumerConfig,
     invocation: &Invocation,
 ) -> Result<(), String> {
-    match (
-        invocation.values("pinned-groups"),
-        invocation.values("overflow-groups"),
-        invocation.values("prioritized-groups"),
-    ) {
-        ([], [], []) => {}
-        ([], [], prioritized) => {
-            config.priority_policy = PriorityPolicy::Prioritized;
-            config.priority_groups = prioritized.to_vec();
-        }
-        (pinned, [], []) => {
-            config.priority_policy = PriorityPolicy::PinnedClient;
-            config.priority_groups = pinned.to_vec();
-            config.priority_timeout = nanos(invocation.span("pinned-ttl").unwrap_or(Span::ZERO));
-        }
-        ([], overflow, []) => {
-            config.priority_policy = PriorityPolicy::Overflow;
-            config.priority_groups = overflow.to_vec();
-        }
-        ([], ..) | (_, [], _) => {
-            return Err("prioritized groups cannot be combined with \
-            other groups"
-                .to_owned());
+    let flags = ["pinned-groups", "overflow-groups", "prioritized-groups"];
+    let (policy, groups) = match flags.map(|flag| invocation.values(flag)) {
+        [[], [], []] => return Ok(()),
+        [groups, [], []] => (PriorityPolicy::PinnedClient, groups),
+        [[], groups, []] => (PriorityPolicy::Overflow, groups),
+        [[], [], groups] => (PriorityPolicy::Prioritized, groups),
+        [[], _, _] | [_, [], _] => {
+            return Err("prioritized groups cannot be combined with other groups".to_owned());
         }
         _ => return Err("setting both overflow and pinned groups are not supported".to_owned()),
+    };
+    if policy == PriorityPolicy::PinnedClient {
+        config.priority_timeout = nanos(invocation.span("pinned-ttl").unwrap_or(Span::ZERO));
     }
+    config.priority_policy = policy;
+    config.priority_groups = groups.to_vec();
     Ok(())
 }
 

@@ -7,7 +7,7 @@ use windtunnel_engine::nats::api::{
 
 use super::pick_stream;
 use super::show::ack_policy_name;
-use crate::format::{api_duration, comma, pretty_json};
+use crate::format::{api_duration, comma};
 use crate::handlers::show::{ago, date};
 use crate::handlers::stream_find::is_older;
 use crate::handlers::stream_list::{Leaders, members};
@@ -19,11 +19,7 @@ pub(crate) fn ls(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
     let stream = pick_stream(run, invocation)?.config.name.clone();
     if invocation.is_on("names") || invocation.is_on("json") {
         let names = consumer_names(run, &stream)?;
-        if invocation.is_on("json") {
-            run.print_all(pretty_json(&names));
-        } else {
-            run.print_all(names);
-        }
+        run.print_json_or(&names, names.clone());
         return Ok(());
     }
     let consumers = all_consumers(run, &stream)?;

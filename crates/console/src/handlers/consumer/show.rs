@@ -71,18 +71,16 @@ fn add_config(block: &mut Columns, info: &ConsumerInfo) {
     }
     add_limits(block, config);
     add_pause(block, info);
-    if config.priority_policy != PriorityPolicy::None {
-        let policy = match config.priority_policy {
-            PriorityPolicy::Overflow => "Overflow",
-            PriorityPolicy::PinnedClient => "Pinned Client",
-            PriorityPolicy::Prioritized => "Prioritized",
-            PriorityPolicy::None => "None",
-        };
-        block.row("Priority Policy", policy);
-        block.row("Priority Groups", config.priority_groups.join(", "));
-        if config.priority_policy == PriorityPolicy::PinnedClient {
-            block.row("Pinned TTL", api_duration(config.priority_timeout));
-        }
+    let policy = match config.priority_policy {
+        PriorityPolicy::Overflow => "Overflow",
+        PriorityPolicy::PinnedClient => "Pinned Client",
+        PriorityPolicy::Prioritized => "Prioritized",
+        PriorityPolicy::None => return,
+    };
+    block.row("Priority Policy", policy);
+    block.row("Priority Groups", config.priority_groups.join(", "));
+    if config.priority_policy == PriorityPolicy::PinnedClient {
+        block.row("Pinned TTL", api_duration(config.priority_timeout));
     }
 }
 

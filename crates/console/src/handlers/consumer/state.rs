@@ -10,7 +10,7 @@ use windtunnel_engine::nats::time::utc;
 
 use super::config::parse_pause_end;
 use super::{load, pick, show};
-use crate::format::{date_time, pretty_json, quoted};
+use crate::format::{date_time, quoted};
 use crate::handlers::cluster::{preferred_leader_body, watch_election};
 use crate::handlers::show::Detail;
 use crate::handlers::stream::confirm;
@@ -33,11 +33,7 @@ pub(crate) fn state(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult
 
 fn print_info(run: &mut Run<'_>, invocation: &Invocation, detail: Detail) -> HandlerResult {
     let info = pick(run, invocation)?;
-    if invocation.is_on("json") {
-        run.print_all(pretty_json(&info));
-    } else {
-        run.print_all(show::consumer(&info, detail));
-    }
+    run.print_json_or(&info, show::consumer(&info, detail));
     Ok(())
 }
 
@@ -120,11 +116,8 @@ pub(crate) fn unpin(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult
             return Err(stop);
         }
     };
-    confirm(
-        run,
-        &format!("Really unpin the client of Consumer {} > {}", info.stream_name, info.name),
-    )?;
     let ConsumerInfo { stream_name: stream, name, .. } = &info;
+    confirm(run, &format!("Really unpin the client of Consumer {stream} > {name}"))?;
     let endpoint = format!("CONSUMER.UNPIN.{stream}.{name}");
     run.api::<EmptyResponse>("", &endpoint, to_json_text(&json!({ "group": group })))?;
     let client = info.priority_groups.iter().find(|state| state.group == group);

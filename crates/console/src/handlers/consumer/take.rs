@@ -140,12 +140,8 @@ fn pull_one(
     };
     if !invocation.is_on("raw") {
         run.print("");
-        match answer_delay {
-            Some(answer_delay) => {
-                run.print(format!("{done} after {} delay", go_duration(answer_delay.as_nanos())));
-            }
-            None => run.print(done),
-        }
+        let delay = answer_delay.map(|it| format!(" after {} delay", go_duration(it.as_nanos())));
+        run.print(format!("{done}{}", delay.unwrap_or_default()));
         run.print("");
     }
     Ok(())

@@ -8,20 +8,17 @@ use super::{entries, execute, key_op, op};
 use crate::echo::LineBuilder;
 use crate::handlers::{HandlerResult, Invocation, Run};
 
-/// Returns the value in a line of this command; if there is none, the real CLI reads it from its input.
-fn value_arg<'l>(
-    run: &mut Run<'_>,
-    invocation: &'l Invocation,
-    command: &str,
-) -> HandlerResult<&'l str> {
-    invocation.arg(2).ok_or_else(|| {
+/// Stores the value in a line of this command; if there is none, the real CLI reads it from its input.
+fn store(run: &mut Run<'_>, invocation: &Invocation, command: &str, op: Op) -> HandlerResult {
+    let Some(value) = invocation.arg(2) else {
         let stop = run.fail("there is no input to read a value from");
-        let [bucket, key] = [0, 1].map(|n| invocation.word(n));
-        let line =
-            LineBuilder::new("nats kv").add(command).arg(bucket).arg(key).arg("VALUE").build();
+        let line = LineBuilder::new(command).arg(&op.bucket).arg(&op.key).arg("VALUE").build();
         run.hint(format!("Add the value: {line}"));
-        stop
-    })
+        return Err(stop);
+    };
+    execute(run, op.value(value))?;
+    run.print(value);
+    Ok(())
 }
 
 /// Returns the TTL of a key or marker; to the CLI, 0 means none.
@@ -39,27 +36,19 @@ fn target_text(invocation: &Invocation) -> String {
 
 /// `nats kv put`
 pub(crate) fn put(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
-    let value = value_arg(run, invocation, "put")?;
-    execute(run, key_op(OpKind::Put, invocation).value(value))?;
-    run.print(value);
-    Ok(())
+    store(run, invocation, "nats kv put", key_op(OpKind::Put, invocation))
 }
 
 /// `nats kv create`
 pub(crate) fn create(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
-    let value = value_arg(run, invocation, "create")?;
-    execute(run, Op { ttl: ttl(invocation), ..key_op(OpKind::Create, invocation).value(value) })?;
-    run.print(value);
-    Ok(())
+    let create = Op { ttl: ttl(invocation), ..key_op(OpKind::Create, invocation) };
+    store(run, invocation, "nats kv create", create)
 }
 
 /// `nats kv update`
 pub(crate) fn update(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
-    let value = value_arg(run, invocation, "update")?;
     let revision = invocation.word(3).parse().unwrap_or(0);
-    execute(run, key_op(OpKind::Update, invocation).value(value).revision(revision))?;
-    run.print(value);
-    Ok(())
+    store(run, invocation, "nats kv update", key_op(OpKind::Update, invocation).revision(revision))
 }
 
 /// `nats kv del`: deletes a key, or the bucket if no key is given.

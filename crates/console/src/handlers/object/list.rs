@@ -9,7 +9,6 @@ use super::bucket::print_bucket;
 use super::{execute, print_failure, show, try_execute};
 use crate::format::{comma, ibytes};
 use crate::handlers::received::{NumberedMessage, end_with_subscription, numbered_messages};
-use crate::handlers::run::describe_failure;
 use crate::handlers::show::{ago, date};
 use crate::handlers::stream::select_bucket;
 use crate::handlers::stream_list::all_streams;
@@ -78,7 +77,6 @@ fn list_buckets(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
         run.print_all(found.iter().map(|info| bucket(&info.config.name)));
         return Ok(());
     }
-    found.order_by_key(|info| info.state.bytes);
     let headers = ["Bucket", "Description", "Created", "Size", "Last Update"];
     let mut table = Table::new("Object Store Buckets", &headers);
     for info in found {
@@ -118,7 +116,6 @@ pub(crate) fn watch(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult
     }
     match view.outcome {
         Some(CallOutcome::Object(Err(why))) => Err(print_failure(run, why)),
-        Some(CallOutcome::Ended { .. }) | None => end_with_subscription(run, view),
-        Some(other) => Err(run.fail(describe_failure(other))),
+        _ => end_with_subscription(run, view),
     }
 }
