@@ -30,6 +30,7 @@ pub(crate) enum Topic {
     Lesson,
     /// A hint, or the result of an attempt.
     Task,
+    NextLesson,
 }
 
 /// The content of the live region.

@@ -25,7 +25,8 @@ function findings(stage) {
     if (size < 10.9) found.push(`${text.textContent} has ${size} px`);
   }
   const rows = [...stage.querySelectorAll(".stream-row")].map((row) => row.getBoundingClientRect());
-  if (!rows.some((row) => overlap(row, stage.getBoundingClientRect(), 20))) found.push("no stream is in view");
+  if (!rows.some((row) => overlap(row, stage.getBoundingClientRect(), 20)))
+    found.push("no stream is in view");
   return found;
 }
 

@@ -135,7 +135,10 @@ test("a lesson is taken from beginning to end with the keyboard alone", { tag: "
       answered += 1;
     } else if (what === "deed") {
       await expect(announced(page)).toContainText("Your turn: Publish the order");
-      await tabTo(page, () => document.activeElement.textContent.trim() === "Do it for me", "a task");
+      await tabTo(page, () => document.activeElement.textContent === "Skip to the controls", "a task");
+      await page.keyboard.press("Enter");
+      await expect(page.getByRole("textbox", { name: "Subject" })).toBeFocused();
+      await page.keyboard.press("Tab");
     } else {
       await tabTo(page, () => document.activeElement.matches('[data-testid="lesson-next"]'), "the way on");
     }
@@ -154,6 +157,8 @@ test("a lesson is taken from beginning to end with the keyboard alone", { tag: "
   expect(answered, "every question was answered").toBe(3);
   await expect(page.locator(".step.over")).toHaveCount(count);
   await expect(end(page)).toHaveText(/^Next: Two consumers, one stream/, AS_SHOWN);
+  await expect(announced(page)).toContainText("Next: Two consumers");
+  await expect(page.locator(".column:focus-within"), "Tab leads to that link").toBeAttached();
   await expect(page.getByRole("link", { name: "Read more at docs.nats.io" })).toBeVisible();
   await expect(page.locator(".ending"), "what was learnt is in view").toBeVisible();
   await expect(page.getByTestId("code")).toHaveText(/await js\.publish\(/, AS_SHOWN);

@@ -12,6 +12,7 @@ use super::text::go_to_open_part;
 use crate::browser::dom::query;
 use crate::browser::url_options::{UrlOptions, is_framed};
 use crate::pages::lesson_cards::lesson_links;
+use crate::state::announcer::Topic;
 use crate::state::autosave::Autosave;
 use crate::state::catalog::{self, NextPage};
 use crate::state::handle::PlayerHandle;
@@ -192,6 +193,7 @@ fn next_lesson_link(following: Option<Option<NextPage>>) -> AnyView {
         Some(Some(next)) => {
             let name = format!("Next: {}", next.label);
             let player = expect_context::<PlayerHandle>();
+            player.announcer.say(Topic::NextLesson, &name);
             let loader = expect_context::<Loader>();
             let address = catalog::address(&next.file);
             let follow = move |event: web_sys::MouseEvent| {

@@ -12,6 +12,7 @@ use super::prose::block;
 use super::speech::{MAX_UNFOLDED_ACTIONS, text_of, verdict_text};
 use crate::actions::command_link::whole_words;
 use crate::actions::names::named_phrase;
+use crate::browser::dom::focus_first;
 use crate::state::announcer::Topic;
 use crate::state::handle::PlayerHandle;
 use crate::widgets::icon::{Icon, IconView};
@@ -19,6 +20,8 @@ use crate::widgets::translation::{phrase, replaced};
 
 /// The length of the longest command that is not folded.
 const MAX_UNFOLDED_COMMAND_CHARS: usize = 110;
+/// The selector of a step's controls, which come after the stage in the order of Tab.
+const STEP_CONTROL: &str = ".step-controls .control:not([hidden]) :is(input, button)";
 const NOT_DONE: &str = "The task is not done yet.";
 
 /// Draws a part of a step. `is_old` is true if another question or task has come since.
@@ -196,6 +199,11 @@ fn goal(player: PlayerHandle, goal_view: GoalView) -> AnyView {
                     })
                 })}
             </p>
+            <Show when=move || !is_being_done && player.model.read().controls.is_some()>
+                <button type="button" class="word unseen" lang="en" on:click=|_| focus_first(STEP_CONTROL)>
+                    "Skip to the controls"
+                </button>
+            </Show>
             <div class="goal__help" lang="en" hidden=is_being_done>
                 <Show when=is_dead_end>
                     <button type="button" class="btn pri" on:click=again>"Restart this step"</button>

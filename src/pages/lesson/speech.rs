@@ -24,6 +24,7 @@ struct StepText {
     step: usize,
     /// The step's heading, a text for each item, and what follows them.
     texts: Vec<String>,
+    is_end: bool,
 }
 
 impl StepText {
@@ -44,7 +45,7 @@ impl StepText {
             NextStep::End => texts.push(format!("Lesson completed. {}", view.takeaway)),
             _ => {}
         }
-        Self { step: view.step, texts }
+        Self { step: view.step, texts, is_end: view.next == NextStep::End }
     }
 }
 
@@ -63,6 +64,10 @@ pub(super) fn announce_lesson(player: PlayerHandle, lesson: CurrentLesson) {
                         player.announcer.append(topic, text);
                     }
                 }
+                // From the controls, Tab would lead away from the link to the next lesson.
+                if shown.is_end && !before.is_end && is_in_use(".step-controls *") {
+                    focus::move_to_content();
+                }
             }
             before => {
                 player.announcer.say(Topic::Lesson, "");
@@ -77,10 +82,14 @@ pub(super) fn announce_lesson(player: PlayerHandle, lesson: CurrentLesson) {
 }
 
 fn focus_new_step() {
-    // A host may change the step while its reader is outside the frame.
-    if document().has_focus() == Ok(true) && focus::is_focused(YIELDS_FOCUS) {
+    if is_in_use(YIELDS_FOCUS) {
         focus_first(focus::STEP_HEADING);
     }
+}
+
+/// Returns whether the user is on an element. A host may change the step while they are outside the frame.
+fn is_in_use(selector: &str) -> bool {
+    document().has_focus() == Ok(true) && focus::is_focused(selector)
 }
 
 /// Returns what is spoken for an item in its present state.

@@ -193,6 +193,15 @@ fn the_homework_of_the_guide_passes_its_check() {
 }
 
 #[test]
+fn page_down_leaves_a_solved_challenge_as_next_does() {
+    let mut learner = Learner::new(&billing());
+    learner.type_line(BILLING);
+    run_tests(&mut learner);
+    learner.dispatch(PlayerCommand::NextPart);
+    assert_eq!(learner.player.view_model().lesson.unwrap().step, 1);
+}
+
+#[test]
 fn the_host_learns_whether_the_learner_has_looked_at_the_solution() {
     for (looks, solved) in [(false, 1), (true, 0)] {
         let mut learner = Learner::new(&billing());

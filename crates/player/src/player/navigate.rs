@@ -170,11 +170,12 @@ impl Player {
             // The presenter has finished an experiment beside the lesson.
             return self.return_to_lesson();
         }
+        let is_solved = lesson.is_designing(timeline) && lesson.has_passed_design(timeline);
         let command = match lesson.wait_reason(timeline) {
             // The presenter has gone back.
             None if self.repeat_part() => return,
             Some(WaitReason::Choice(item)) => LessonCommand::Choose(item, None),
-            Some(WaitReason::Goal(_)) => LessonCommand::DoIt,
+            Some(WaitReason::Goal(_)) if !is_solved => LessonCommand::DoIt,
             Some(WaitReason::Stuck | WaitReason::End) => return,
             _ => LessonCommand::Next,
         };
