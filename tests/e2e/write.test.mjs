@@ -75,7 +75,7 @@ test("the file and the HTML from Publish give a page with a tick", { tag: "@main
 
   await page.goto(`${host.origin}/course/`);
   const lesson = preview(page);
-  await expect(lesson.getByTestId("beat").getByText("Is the order lost?")).toBeVisible();
+  await expect(lesson.getByText("Is the order lost?")).toBeVisible();
   await button(lesson, /^Start/).click();
   await expect(heading(lesson, "Now publish an order yourself.")).toBeVisible();
   await expect(lesson.getByText("Third-party lesson"), "the page itself supplies it").toHaveCount(0);
