@@ -225,7 +225,7 @@ fn control(block: Block, index: usize, control: &Control) -> AnyView {
 /// Draws the name that NATS has for the setting of a control, if it has one.
 fn setting(control: &Control) -> Option<impl IntoView + use<>> {
     let name = control.setting.clone()?;
-    // A plain space collapses before a float, and Orca would speak both names as one word.
+    // With a plain space, Orca spoke the label and this name as one word.
     Some(view! { "\u{2005}" <code class="control__setting" translate="no">{name}</code> })
 }
 
