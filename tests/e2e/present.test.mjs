@@ -89,6 +89,8 @@ test("after the last moment of a demonstration, the same key leads to the next o
   await open(page, "demo-leader-dies-before-the-ack.html?present=1");
   await toTakeaway(page, (presses) => expectReadable(page, `after ${presses} presses`));
   await expect(page.getByTestId("next-lesson")).toBeAttached();
+  await page.setViewportSize({ width: 1100, height: 680 });
+  await expect(page.locator(".drawer__tabs button").last(), "no tab wraps").toBeInViewport({ ratio: 0.9 });
   // Shown once more, the last moment is followed by nothing else.
   await press(page, "ArrowLeft");
   await expect(takeaway(page)).toHaveCount(0);
