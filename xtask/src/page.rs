@@ -123,15 +123,14 @@ fn trunk(sh: &Shell, purpose: Purpose) -> Result<Cmd<'_>> {
         sh.set_var("NO_COLOR", "true");
     }
     TRUNK.install(sh, purpose)?;
-    // Ours makes the published module smaller.
-    if purpose == Purpose::Publishing || !has_wasm_bindgen(sh) {
+    if !has_wasm_bindgen(sh) {
         build_binary(sh, "wasm-bindgen", DEV_PROFILE)?;
         tools::prepend_to_path(sh, &target(sh).join("debug"))?;
     }
     Ok(cmd!(sh, "trunk --skip-version-check"))
 }
 
-/// Returns whether wasm-bindgen is on the PATH, so that development does not need `xtask/wasm-bindgen`.
+/// Returns whether wasm-bindgen is on the PATH, so that `xtask/wasm-bindgen` is not needed.
 fn has_wasm_bindgen(sh: &Shell) -> bool {
     has_version(sh, "wasm-bindgen", WASM_BINDGEN_VERSION)
 }

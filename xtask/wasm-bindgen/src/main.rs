@@ -1,13 +1,12 @@
 //! The part of wasm-bindgen's CLI that Trunk calls. The real CLI also has a test runner, whose web server and
-//! HTTP client make up most of its dependencies. This one compiles sooner, skips an unchanged module, and
-//! prepares the order of functions in which the published module compresses best.
+//! HTTP client make up most of its dependencies. This one compiles sooner, and skips an unchanged module.
 
 use std::fs::{self, File};
 use std::path::PathBuf;
 
 use anyhow::{Context, Result, ensure};
 use lexopt::prelude::*;
-use wasm_bindgen_cli_support::{Bindgen, Output};
+use wasm_bindgen_cli_support::Bindgen;
 
 fn main() -> Result<()> {
     let mut bindgen = Bindgen::new();
@@ -45,31 +44,6 @@ fn main() -> Result<()> {
     if fs::metadata(&output).and_then(|file| file.modified()).is_ok_and(|time| time == modified) {
         return Ok(());
     }
-    let mut generated = bindgen.generate_output()?;
-    prefix_sort_keys(&mut generated);
-    generated.emit(&out_dir)?;
+    bindgen.generate(&out_dir)?;
     Ok(File::options().write(true).open(output)?.set_modified(modified)?)
-}
-
-/// Puts a sort key before the name of each function. wasm-opt sorts by name (see `index.html`), and then drops
-/// the names. gzip only finds what is repeated within 32 kB, so this order saves about 2 % of the download.
-fn prefix_sort_keys(generated: &mut Output) {
-    let functions = &mut generated.wasm_mut().funcs;
-    let renamed = functions.iter_local().filter_map(|(id, body)| {
-        let name = functions.get(id).name.as_ref()?;
-        Some((id, format!("{} {:06} {name}", family(name), body.size())))
-    });
-    for (id, name) in renamed.collect::<Vec<_>>() {
-        functions.get_mut(id).name = Some(name);
-    }
-}
-
-/// Returns the part of a name that similar functions share: the method of a trait, such as `clone`, or else the
-/// path without the hash that tells the copies of a generic function apart.
-fn family(name: &str) -> &str {
-    let path = name.rsplit_once("::h").map_or(name, |(path, _)| path);
-    match path.rsplit_once("::") {
-        Some((owner, method)) if owner.contains(" as ") || owner.contains(" for ") => method,
-        _ => path,
-    }
 }
