@@ -49,7 +49,8 @@ pub(super) fn LessonTab() -> impl IntoView {
     };
     let choose =
         move |event: web_sys::Event| chosen_start.set(event_target_value(&event).parse().ok());
-    let outcome = move || match result.get().filter(|_| !is_busy.get()) {
+    let finished = move || if is_busy.get() { None } else { result.get() };
+    let outcome = move || match finished() {
         None => view! { <label>"Writing and checking the lesson " <progress></progress></label> }
             .into_any(),
         Some(Err(why)) => phrase(format!("The run cannot be repeated: {why}.")),

@@ -44,7 +44,10 @@ pub(crate) fn StageLinkSliders() -> impl IntoView {
     let has_place = Memo::new(move |_| place().is_some());
     let corner = Memo::new(move |_| place().unwrap_or_default());
     move || {
-        let title = title.get().filter(|_| has_place.get())?;
+        if !has_place.get() {
+            return None;
+        }
+        let title = title.get()?;
         let [first, rest @ ..] = LinkProperty::ALL;
         let name = title.clone();
         Some(view! {

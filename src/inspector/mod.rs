@@ -36,7 +36,7 @@ use status::{Status, StatusPlace};
 
 type CurrentInspection = Memo<Option<Arc<Inspection>>>;
 
-/// Returns a part of the inspection. Each is drawn anew only when it changes: a button must not vanish under
+/// Returns a part of the inspection. Each is redrawn only when it changes: a button must not vanish under
 /// the finger, nor a field under the cursor, because a number somewhere else went up.
 fn memo_of<T: PartialEq + Send + Sync + 'static>(
     inspection: CurrentInspection,
@@ -80,7 +80,7 @@ pub(crate) fn Inspector() -> impl IntoView {
     let actions = memo_of(inspection, |it| it.actions.clone());
     let apply = Callback::new(move |input| player.apply_input(input));
     let entity_and_title = memo_of(inspection, |it| (it.entity.clone(), it.title.clone()));
-    // The action buttons are drawn anew when one of their labels changes, not when a number does.
+    // The action buttons are redrawn when one of their labels changes, not when a number does.
     let labelled_actions = Memo::new(move |_| {
         player.console_version.track();
         let (entity, mut shown) = entity_and_title.get()?;

@@ -46,7 +46,10 @@ impl Dropping {
     }
 
     fn on_drag_over(self, event: &web_sys::DragEvent) {
-        let Some(data) = event.data_transfer().filter(|_| has_files(event)) else { return };
+        if !has_files(event) {
+            return;
+        }
+        let Some(data) = event.data_transfer() else { return };
         if !self.files.get_untracked() {
             self.files.set(true);
         }

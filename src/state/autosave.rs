@@ -26,7 +26,7 @@ use crate::browser::url_options::{UrlOptions, is_framed};
 /// The delay between an action and the save, in milliseconds. Actions in that time share one save.
 const DELAY_MS: u32 = 1_000;
 
-/// How the work on the stage relates to its entry in the browser.
+/// The state of the work on the stage, compared with its saved entry in the browser.
 #[derive(Clone, Copy, PartialEq)]
 enum SaveState {
     /// Restoring has failed or was stopped. Nothing is written until the user acts, because the slot has more

@@ -7,7 +7,6 @@ use js_sys::{Date, Math};
 use leptos::prelude::window;
 use leptos::task::spawn_local;
 use web_sys::Url;
-use windtunnel_engine::kernel::OrderBy;
 use windtunnel_player::host::PreparedContent;
 use windtunnel_player::lesson_editor::file_stem;
 use windtunnel_player::saved::{Label, ProgramDrafts, SaveError, SavedWork, Stamp};
@@ -87,7 +86,7 @@ impl Slot {
 /// Returns all work in this browser, the latest first.
 pub(crate) fn all() -> Vec<SavedWork> {
     let mut all: Vec<_> = Area::Browser.keys_after(KEY).iter().filter_map(|id| read(id)).collect();
-    all.order_by_key(|work| Reverse(work.stamp.as_ref().and_then(|stamp| stamp.changed_at)));
+    all.sort_by_key(|work| Reverse(work.stamp.as_ref().and_then(|stamp| stamp.changed_at)));
     all
 }
 

@@ -5,7 +5,6 @@ use std::collections::BTreeMap;
 
 use serde::Serialize;
 
-use windtunnel_engine::kernel::CollectMap;
 use windtunnel_engine::world::{ClientSpec, ClusterId, World};
 
 use super::columns::Columns;
@@ -188,7 +187,7 @@ impl Contexts {
     /// Returns all contexts by their names.
     fn by_name(&self, world: &World) -> BTreeMap<String, Context> {
         let contexts = regions(world).map(Context::for_region).chain(self.added.values().cloned());
-        contexts.map(|context| (context.name.clone(), context)).collect_map()
+        contexts.map(|context| (context.name.clone(), context)).collect()
     }
 
     /// Returns the context in which a client's lines run. The selected context counts only if the client is

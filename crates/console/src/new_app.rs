@@ -3,7 +3,7 @@
 
 use windtunnel_engine::client::app_config::{Job, Source};
 use windtunnel_engine::client::{Behaviour, Deliver};
-use windtunnel_engine::kernel::{OrderBy, Span};
+use windtunnel_engine::kernel::Span;
 use windtunnel_engine::nats::api::{Retention, StreamConfig};
 use windtunnel_engine::nats::subject::tokens;
 use windtunnel_engine::world::bucket::BucketKind;
@@ -20,7 +20,7 @@ pub fn new_app(
     let mut streams = world.streams();
     streams.retain(|stream| stream.jetstream == world.topology().jetstream_of(cluster));
     // In a super-cluster, those of its own cluster come first.
-    streams.order_by_key(|stream| stream.cluster != cluster);
+    streams.sort_by_key(|stream| stream.cluster != cluster);
     let named = |name: &str| streams.iter().find(|stream| **stream.name == *name);
     let stream = selected.and_then(named);
     let config = |stream: Option<&StreamView<'_>>| stream.and_then(StreamView::config).cloned();

@@ -4,7 +4,7 @@
 
 use std::collections::BTreeSet;
 
-use windtunnel_engine::kernel::{OrderBy, ProcId, ProcState, Span};
+use windtunnel_engine::kernel::{ProcId, ProcState, Span};
 use windtunnel_engine::nats::api::Storage;
 use windtunnel_engine::nats::hash8;
 use windtunnel_engine::server::GroupRaft;
@@ -30,7 +30,7 @@ struct Usage {
 }
 
 impl Usage {
-    fn of(servers: &[Responder<'_>], world: &World) -> Self {
+    fn measure(servers: &[Responder<'_>], world: &World) -> Self {
         let is_counted = |process| servers.iter().any(|server| server.process == process);
         let mut usage = Self::default();
         let replicas = world.streams().into_iter().flat_map(|view| view.replicas);
@@ -57,22 +57,22 @@ pub(super) fn jetstream(invocation: &Invocation, world: &World) -> Vec<Line> {
     if servers.is_empty() {
         return vec![Line::error(NO_RESULTS)];
     }
-    let mut rows: Vec<_> = servers.iter().map(|it| (*it, Usage::of(&[*it], world))).collect();
+    let mut rows: Vec<_> = servers.iter().map(|it| (*it, Usage::measure(&[*it], world))).collect();
     let by = invocation.text("sort").unwrap_or("cluster");
     match by {
-        "streams" => rows.order_by_key(|(_, usage)| usage.streams),
-        "consumers" => rows.order_by_key(|(_, usage)| usage.consumers),
-        "msgs" => rows.order_by_key(|(_, usage)| usage.messages),
-        "bytes" | "mbytes" => rows.order_by_key(|(_, usage)| usage.memory + usage.file),
-        "mem" => rows.order_by_key(|(_, usage)| usage.memory),
-        "file" | "store" => rows.order_by_key(|(_, usage)| usage.file),
-        "name" => rows.order_by_key(|(server, _)| server.name()),
-        _ => rows.order_by_key(|(server, _)| (server.cluster(), server.name())),
+        "streams" => rows.sort_by_key(|(_, usage)| usage.streams),
+        "consumers" => rows.sort_by_key(|(_, usage)| usage.consumers),
+        "msgs" => rows.sort_by_key(|(_, usage)| usage.messages),
+        "bytes" | "mbytes" => rows.sort_by_key(|(_, usage)| usage.memory + usage.file),
+        "mem" => rows.sort_by_key(|(_, usage)| usage.memory),
+        "file" | "store" => rows.sort_by_key(|(_, usage)| usage.file),
+        "name" => rows.sort_by_key(|(server, _)| server.name()),
+        _ => rows.sort_by_key(|(server, _)| (server.cluster(), server.name())),
     }
     if invocation.is_on("reverse") {
         rows.reverse();
     }
-    let mut lines = summary(&rows, &Usage::of(&servers, world), world);
+    let mut lines = summary(&rows, &Usage::measure(&servers, world), world);
     let clustered = servers.iter().filter(|server| !server.cluster().is_empty());
     let groups: BTreeSet<JetStreamId> =
         clustered.map(|server| world.jetstream_of(server.process)).collect();
@@ -138,7 +138,7 @@ fn meta_group(leader: Responder<'_>, raft: &GroupRaft, world: &World) -> Vec<Lin
     let headers = ["Connection Name", "ID", "Leader", "Current", "Online", "Active", "Lag"];
     let mut table = Table::new(title, &headers);
     let mut peers: Vec<ProcId> = raft.peers().iter().map(|&peer| ProcId(peer)).collect();
-    peers.order_by_key(|peer| world.short_name(*peer));
+    peers.sort_by_key(|peer| world.short_name(*peer));
     for peer in peers {
         let leads = peer == leader.process;
         let heard = raft.progress(peer.0).and_then(|progress| progress.last_heard);
@@ -179,8 +179,8 @@ pub(super) fn connections(invocation: &Invocation, world: &World) -> Vec<Line> {
     }
     let by = invocation.text("sort").unwrap_or("subs");
     match by {
-        "cid" => rows.order_by_key(|(_, client)| client.id),
-        _ => rows.order_by_key(|(_, client)| client.subs.len()),
+        "cid" => rows.sort_by_key(|(_, client)| client.id),
+        _ => rows.sort_by_key(|(_, client)| client.subs.len()),
     }
     if invocation.is_on("reverse") {
         rows.reverse();

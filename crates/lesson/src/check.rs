@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use windtunnel_engine::kernel::{OrderBy, Span, Time};
+use windtunnel_engine::kernel::{Span, Time};
 use windtunnel_engine::world::{History, Input, TopologyError, World};
 
 use super::autoplay::Autoplay;
@@ -197,7 +197,7 @@ impl Checker {
         let failed_lines: Vec<u32> = outcomes.iter().map(|outcome| outcome.line).collect();
         outcomes
             .extend(statements(&play).into_iter().filter(|it| !failed_lines.contains(&it.line)));
-        outcomes.order_by(Ord::cmp);
+        outcomes.sort_by(Ord::cmp);
         outcomes.dedup();
         let report = Report {
             step_times: step_times(&play, &history),

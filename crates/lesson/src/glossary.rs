@@ -7,8 +7,6 @@ use std::cmp::Reverse;
 use std::ops::Range;
 use std::sync::LazyLock;
 
-use windtunnel_engine::kernel::OrderBy;
-
 use super::page;
 use super::prose::{StyledText, parse_inline, plain};
 
@@ -40,7 +38,7 @@ static ENTRIES: LazyLock<Vec<Entry>> = LazyLock::new(|| {
 static FORMS: LazyLock<Vec<(&StyledText, &Entry)>> = LazyLock::new(|| {
     let forms = ENTRIES.iter().flat_map(|entry| entry.forms.iter().map(move |form| (form, entry)));
     let mut forms: Vec<_> = forms.collect();
-    forms.order_by_key(|(form, _)| Reverse(form.text.len()));
+    forms.sort_by_key(|(form, _)| Reverse(form.text.len()));
     forms
 });
 

@@ -8,8 +8,6 @@ mod manifest;
 mod pages;
 mod unit;
 
-use windtunnel_engine::kernel::CollectMap;
-
 use std::collections::BTreeMap;
 use std::io::{self, Cursor, Write};
 
@@ -45,8 +43,8 @@ pub enum Content {
 /// Returns the files of a package by their paths in it. `listed` is the text of [`FILE_LIST`].
 pub fn plan(title: &str, units: &[Unit], listed: &str) -> BTreeMap<String, Content> {
     let copy = |path: &str| (format!("site/{path}"), Content::SiteFile(path.to_owned()));
-    let mut files =
-        listed.lines().filter(|path| !path.starts_with(PROGRAMS)).map(copy).collect_map();
+    let mut files: BTreeMap<_, _> =
+        listed.lines().filter(|path| !path.starts_with(PROGRAMS)).map(copy).collect();
     for (path, text) in [
         ("launch.css", include_str!("launch.css")),
         ("launch.js", include_str!("launch.js")),
@@ -57,7 +55,8 @@ pub fn plan(title: &str, units: &[Unit], listed: &str) -> BTreeMap<String, Conte
     let shared: Vec<String> = files.keys().cloned().collect();
     let mut items = Vec::new();
     for (n, unit) in units.iter().enumerate() {
-        let mut unit_files = unit.files(listed).iter().map(|path| copy(path)).collect_map();
+        let mut unit_files: BTreeMap<_, _> =
+            unit.files(listed).iter().map(|path| copy(path)).collect();
         let page = Content::SitePage { file: unit.site_page(), markdown: unit.markdown.clone() };
         unit_files.insert(unit.packed_page(n), page);
         items.push(manifest::Item {
@@ -79,7 +78,7 @@ pub fn plan(title: &str, units: &[Unit], listed: &str) -> BTreeMap<String, Conte
 /// [`SITE_FILE_LIST`].
 pub fn plan_site(listed: &str) -> BTreeMap<String, Content> {
     let copy = |path: &str| (format!("windtunnel/{path}"), Content::SiteFile(path.to_owned()));
-    let mut files = listed.lines().map(copy).collect_map();
+    let mut files: BTreeMap<_, _> = listed.lines().map(copy).collect();
     files
         .insert("README.txt".to_owned(), Content::Text(include_str!("site-readme.txt").to_owned()));
     files

@@ -6,7 +6,6 @@
 use std::collections::BTreeMap;
 
 use serde_json::Value;
-use windtunnel_engine::kernel::OrderBy;
 use windtunnel_engine::nats::api::response::SuccessResponse;
 use windtunnel_engine::nats::api::{ClusterInfo, Placement};
 
@@ -66,7 +65,7 @@ fn balance(
     error_context: &str,
 ) -> HandlerResult<u64> {
     check_server_version(run, error_context)?;
-    entities.order_by(|a, b| a.name.cmp(&b.name));
+    entities.sort_by(|a, b| a.name.cmp(&b.name));
     let mut clusters: BTreeMap<&str, BTreeMap<&str, Peer<'_>>> = BTreeMap::new();
     for entity in &entities {
         // A stream without replicas has no other server to move to.

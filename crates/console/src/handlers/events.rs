@@ -1,7 +1,7 @@
 //! `nats events`: JetStream's advisories and metrics.
 
 use windtunnel_engine::client::Call;
-use windtunnel_engine::kernel::{OrderBy, Time};
+use windtunnel_engine::kernel::Time;
 use windtunnel_engine::nats::Message;
 
 use super::received::{dropped_count, end_with_subscription};
@@ -45,7 +45,7 @@ pub(crate) fn events(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResul
     }
     let mut received: Vec<(Time, &Message)> =
         views.iter().flat_map(|view| view.received.iter().copied()).collect();
-    received.order_by_key(|(at, _)| *at);
+    received.sort_by_key(|(at, _)| *at);
     let filter = invocation.text("filter").map(str::to_lowercase);
     for (_, message) in received {
         let text = message.text();

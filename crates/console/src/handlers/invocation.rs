@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use windtunnel_engine::client::object::File;
-use windtunnel_engine::kernel::{CollectMap, Rng, Span};
+use windtunnel_engine::kernel::{Rng, Span};
 use windtunnel_engine::nats::time::parse_duration;
 
 use super::{HandlerResult, Run, Verb};
@@ -129,7 +129,7 @@ impl Invocation {
     /// Returns the names and values of `--metadata`.
     pub(crate) fn metadata(&self) -> BTreeMap<String, String> {
         let pairs = self.values("metadata").iter().filter_map(|text| text.split_once('='));
-        pairs.map(|(name, value)| (name.to_owned(), value.to_owned())).collect_map()
+        pairs.map(|(name, value)| (name.to_owned(), value.to_owned())).collect()
     }
 
     /// Sets a flag.

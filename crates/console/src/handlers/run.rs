@@ -78,7 +78,7 @@ pub(crate) struct Run<'a> {
     /// The number of its first operations that have succeeded, and are not among `ops`.
     pub(crate) skipped: usize,
     at: Time,
-    /// Whether the command runs until it is interrupted. If this is `None`, its latest operation decides.
+    /// True if the command runs until it is interrupted. If this is `None`, its latest operation decides.
     pub(crate) listens: Option<bool>,
     lines: Vec<Line>,
     /// The questions with which it has ended.
@@ -112,7 +112,7 @@ impl<'a> Run<'a> {
         self.invocation.is_on("@terminal")
     }
 
-    /// Ends the handler with these questions; it runs anew with the answers in its line. Without questions,
+    /// Ends the handler with these questions; it runs again with the answers in its line. Without questions,
     /// or without someone to ask, it continues.
     pub(crate) fn prompt(
         &mut self,

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use serde::Serialize;
 use serde_json::json;
 use unicode_width::UnicodeWidthStr;
-use windtunnel_engine::kernel::{OrderBy, Time};
+use windtunnel_engine::kernel::Time;
 use windtunnel_engine::nats::api::response::StreamListResponse;
 use windtunnel_engine::nats::api::{ClusterInfo, StreamInfo, to_json_text};
 
@@ -133,13 +133,13 @@ pub(crate) fn report(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResul
 /// Sorts streams by the column that a flag names. Without one, they stay sorted by size.
 fn sort_for_report(streams: &mut [StreamInfo], invocation: &Invocation) {
     if invocation.is_on("consumers") {
-        streams.order_by_key(|info| info.state.consumer_count);
+        streams.sort_by_key(|info| info.state.consumer_count);
     } else if invocation.is_on("messages") {
-        streams.order_by_key(|info| info.state.messages);
+        streams.sort_by_key(|info| info.state.messages);
     } else if invocation.is_on("name") {
-        streams.order_by(|a, b| a.config.name.cmp(&b.config.name));
+        streams.sort_by(|a, b| a.config.name.cmp(&b.config.name));
     } else if invocation.is_on("storage") {
-        streams.order_by_key(|info| storage(info.config.storage));
+        streams.sort_by_key(|info| storage(info.config.storage));
     }
 }
 
@@ -161,7 +161,7 @@ pub(crate) fn subjects(run: &mut Run<'_>, invocation: &Invocation) -> HandlerRes
     let mut subjects: Vec<(&str, u64)> = counts.iter().map(|(s, n)| (s.as_str(), *n)).collect();
     // They are already sorted by name; sorting by count keeps that order among equals.
     if !matches!(invocation.text("sort"), Some("name" | "subjects")) {
-        subjects.order_by_key(|&(_, count)| count);
+        subjects.sort_by_key(|&(_, count)| count);
     }
     if invocation.is_on("reverse") {
         subjects.reverse();
@@ -205,7 +205,7 @@ pub(super) fn all_streams(run: &mut Run<'_>, subject: &str) -> HandlerResult<Vec
             break;
         }
     }
-    streams.order_by(|a, b| (a.state.bytes, &a.config.name).cmp(&(b.state.bytes, &b.config.name)));
+    streams.sort_by(|a, b| (a.state.bytes, &a.config.name).cmp(&(b.state.bytes, &b.config.name)));
     Ok(streams)
 }
 

@@ -2,7 +2,6 @@
 //! useful without knowing which one the user is looking for.
 
 use windtunnel_engine::jetstream::consumer::Hold;
-use windtunnel_engine::kernel::OrderBy;
 use windtunnel_engine::nats::api::Limit;
 use windtunnel_engine::world::results::{DETAILED_MESSAGES, RemovalCause};
 use windtunnel_engine::world::{MessageRef, MessageStatus, StreamReader, StreamView, World};
@@ -65,7 +64,7 @@ pub fn tally(world: &World, stream: &StreamView<'_>, reader: StreamReader<'_>) -
     let total = store.map_or(0, |store| store.len());
     let older = total - messages.len() as u64;
     messages.extend(removed.map(MessageRef::from));
-    messages.order_by_key(|message| message.id);
+    messages.sort_by_key(|message| message.id);
 
     let mut tally = Tally { total, older, ..Tally::default() };
     let log = match reader {

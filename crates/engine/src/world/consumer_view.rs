@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use crate::jetstream::api::{ConsumerCall, Endpoint};
 use crate::jetstream::consumer::{Consumer, PendingView, WaitingView};
-use crate::kernel::{OrderBy, ProcId, ProcState};
+use crate::kernel::{ProcId, ProcState};
 use crate::nats::api::{ConsumerConfig, ConsumerInfo, Response, to_json_text};
 use crate::server::{GroupRaft, HostedConsumer};
 
@@ -165,7 +165,7 @@ impl World {
             view.cluster =
                 view.best().and_then(|best| self.cluster_of(best.server)).unwrap_or(view.cluster);
         }
-        views.order_by_key(|view| view.cluster);
+        views.sort_by_key(|view| view.cluster);
         views
     }
 

@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use crate::kernel::{CollectMap, ProcId};
+use crate::kernel::ProcId;
 use crate::server::{GatewayRemote, LeafRemote, ServerConfig, ServerSettings};
 
 use super::{ClusterId, ClusterLink, LinkKind, World};
@@ -47,19 +47,19 @@ impl World {
                 .settings_in(cluster)
                 .filter(|(_, own)| !own.tags.is_empty())
                 .map(|(server, own)| (server, own.tags.clone()))
-                .collect_map(),
+                .collect(),
             jetstreams: self
                 .settings_in(cluster)
                 .filter_map(|(server, own)| Some((server, own.jetstream.clone()?)))
-                .collect_map(),
+                .collect(),
             first_leaders: self
                 .settings_in(cluster)
                 .flat_map(|(server, own)| {
                     own.leads_first.iter().map(move |it| (it.clone(), server))
                 })
-                .collect_map(),
+                .collect(),
             accepts_leafs: self.topology.links.iter().any(is_from_leaf),
-            retired: retired.map(|id| (*id, self.cluster_name(*id).into())).collect_map(),
+            retired: retired.map(|id| (*id, self.cluster_name(*id).into())).collect(),
         })
     }
 

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use crate::jetstream::api::Endpoint;
 use crate::jetstream::stream::Stream;
-use crate::kernel::{OrderBy, ProcId, ProcState};
+use crate::kernel::{ProcId, ProcState};
 use crate::nats::api::{StreamConfig, StreamInfoRequest, StreamSource};
 use crate::server::{GroupRaft, HostedStream};
 
@@ -143,7 +143,7 @@ impl World {
             view.cluster =
                 view.best().and_then(|best| self.cluster_of(best.server)).unwrap_or(view.cluster);
         }
-        views.order_by_key(|view| view.cluster);
+        views.sort_by_key(|view| view.cluster);
         views
     }
 

@@ -14,7 +14,7 @@ impl Condition {
     /// Parses one condition.
     ///
     /// # Errors
-    /// What is wrong with it, and what would be right.
+    /// Returns a message that names the mistake and the correct form.
     pub fn parse(text: &str, line: u32) -> Result<Self, String> {
         let text = text.trim();
         let words = shell::split(text).ok_or("a quote is not closed")?;

@@ -12,7 +12,7 @@ mod tests;
 use std::collections::{BTreeMap, BTreeSet};
 
 use windtunnel_console::{LineBuilder, console_for};
-use windtunnel_engine::kernel::{CollectMap, Job, Meter, Span, Work};
+use windtunnel_engine::kernel::{Job, Meter, Span, Work};
 use windtunnel_engine::world::results::Count;
 use windtunnel_engine::world::{TopologyError, World};
 use windtunnel_lesson::third_party::{Audience, Finding, Review};
@@ -190,5 +190,5 @@ fn messages(world: &World) -> BTreeMap<String, u64> {
             let cluster = &world.topology().cluster(view.cluster)?.name;
             Some((format!("{cluster}/{}", view.name), state(view.best()?.stream).messages))
         })
-        .collect_map()
+        .collect()
 }

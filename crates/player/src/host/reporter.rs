@@ -1,9 +1,8 @@
 //! Follows a learner through a lesson, keeps the score, and makes the reports for the host page.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use windtunnel_engine::kernel::CollectMap;
 use windtunnel_lesson::link::SceneRef;
 use windtunnel_lesson::{ItemId, Lesson, Playthrough, WaitReason, page};
 
@@ -66,7 +65,7 @@ impl Reporter {
                 Self::new(player, play, if self.file.is_none() { answers } else { Answers::new() });
         }
         let name = || page::name(&lesson.file).to_owned();
-        let verdicts = play.verdicts().collect_map();
+        let verdicts: BTreeMap<_, _> = play.verdicts().collect();
         for (&question, &correct) in &verdicts {
             if !self.answered.contains(&question) && !self.answers.contains_key(&question) {
                 self.answers.insert(question, correct);

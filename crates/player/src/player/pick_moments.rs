@@ -3,7 +3,7 @@
 
 use std::cmp::Reverse;
 
-use windtunnel_engine::kernel::{EventId, OrderBy};
+use windtunnel_engine::kernel::EventId;
 use windtunnel_view::text::caption::MIN_SHOWN_WEIGHT;
 
 use super::moments::{Cursor, Moment, Reason};
@@ -146,7 +146,7 @@ fn pick_by_weight(
     if picked.len() > limit {
         // Among equal weights, keep the earliest: the later ones follow from it.
         let mut order: Vec<usize> = (0..picked.len()).collect();
-        order.order_by_key(|n| (Reverse(picked.get(*n).map(|(weight, _)| *weight)), *n));
+        order.sort_by_key(|n| (Reverse(picked.get(*n).map(|(weight, _)| *weight)), *n));
         let kept: Vec<usize> = order.into_iter().take(limit).collect();
         let mut indexes = 0..;
         picked.retain(|_| indexes.next().is_some_and(|n| kept.contains(&n)));

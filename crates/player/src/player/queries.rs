@@ -4,7 +4,7 @@
 use windtunnel_console::{Completion, ConsoleEntry, Form, Output, TypedCommand, abridged};
 use windtunnel_diagnosis::{Diagnosis, diagnose_session};
 use windtunnel_engine::client::object::Download;
-use windtunnel_engine::kernel::{LoggedInput, OrderBy, Time};
+use windtunnel_engine::kernel::{LoggedInput, Time};
 use windtunnel_engine::world::what_if::Run;
 use windtunnel_engine::world::{Input, World};
 use windtunnel_lesson::Playthrough;
@@ -162,7 +162,7 @@ impl Playback {
                 (entry.clone(), Output { lines: abridged(output.lines), ..output })
             })
             .collect();
-        output.order_by_key(|(entry, _)| entry.position);
+        output.sort_by_key(|(entry, _)| entry.position);
         output
     }
 }

@@ -3,7 +3,6 @@
 
 use std::cmp::Reverse;
 
-use windtunnel_engine::kernel::OrderBy;
 use windtunnel_view::model::{TimelineEvent, TimelineLabel};
 
 use super::moments::Moment;
@@ -113,7 +112,7 @@ impl<'a> Scale<'a> {
             |index: &usize| (index + 1 == passed, self.moments[*index].wanted, rank(index));
         let earlier = earlier.filter_map(|chunk| chunk.iter().copied().max_by_key(rank_in_chunk));
         let mut marked: Vec<usize> = earlier.chain(latest.iter().copied()).collect();
-        marked.order_by_key(|index| Reverse(rank(index)));
+        marked.sort_by_key(|index| Reverse(rank(index)));
         // The middle and half the width of each label so far.
         let mut placed_labels: Vec<(f64, f64)> = Vec::new();
         let mut events: Vec<TimelineEvent> = Vec::new();
@@ -147,7 +146,7 @@ impl<'a> Scale<'a> {
                 now: index + 1 == passed,
             });
         }
-        events.order_by_key(|event| event.position);
+        events.sort_by_key(|event| event.position);
         events
     }
 }

@@ -1,7 +1,6 @@
 //! The settings with which the menu begins: those that took effect in a run, or that bear on its harm or its
 //! open work.
 
-use windtunnel_engine::kernel::OrderBy;
 use windtunnel_engine::nats::api::{DeliverPolicy, Discard, Limit};
 use windtunnel_engine::world::results::{
     ConsumerLog, Count, Downtime, RemovalCause, Results, StreamKey,
@@ -65,7 +64,7 @@ impl Leads {
         }
         add(Relevance::Delay, &[&kinds::FAULT]);
         add(Relevance::Effect, &[&kinds::NAK_DELAY, &kinds::FAILURE]);
-        leads.0.order_by_key(|lead| lead.relevance);
+        leads.0.sort_by_key(|lead| lead.relevance);
         leads
     }
 

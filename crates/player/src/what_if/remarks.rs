@@ -1,7 +1,6 @@
 //! The sentences beside the scoreboard: the server's refusal, what else had to change, and the actions that
 //! failed or no longer apply.
 
-use windtunnel_engine::kernel::OrderBy;
 use windtunnel_engine::world::what_if::{
     CHANGES, Change, Configured, OtherLeader, Remark, RemarkKind, Repeated, Run,
 };
@@ -100,7 +99,7 @@ fn hit_servers(remarks: &[Remark]) -> Option<String> {
 /// Returns a sentence for each action that went another way, each once. Those that did not happen come first.
 fn for_actions(original: &Run, remarks: &[Remark]) -> Vec<String> {
     let mut remarks: Vec<&Remark> = remarks.iter().collect();
-    remarks.order_by_key(|remark| matches!(remark.kind, RemarkKind::Moved(_)));
+    remarks.sort_by_key(|remark| matches!(remark.kind, RemarkKind::Moved(_)));
     let mut sentences: Vec<String> = Vec::new();
     let mut has_refusal = false;
     for remark in remarks {

@@ -2,7 +2,7 @@
 //! slider is one input.
 
 use crate::base::format::{format_delay, loss, size};
-use windtunnel_engine::kernel::{LinkSpec, OrderBy, Ratio, Span};
+use windtunnel_engine::kernel::{LinkSpec, Ratio, Span};
 use windtunnel_engine::world::Input;
 
 use super::Point;
@@ -138,7 +138,7 @@ impl LinkSliders {
         let presets = property.presets().iter().map(|value| property.with(self.spec, *value));
         let mut steps: Vec<LinkSpec> =
             presets.chain([property.copy_from(self.spec, self.usual), self.spec]).collect();
-        steps.order_by_key(|step| property.rank(step));
+        steps.sort_by_key(|step| property.rank(step));
         steps.dedup_by_key(|step| property.rank(step));
         steps
     }

@@ -36,7 +36,7 @@ mod timer;
 use std::sync::Arc;
 
 use windtunnel_diagnosis::Diagnosis;
-use windtunnel_engine::kernel::{EventId, OrderBy, Time};
+use windtunnel_engine::kernel::{EventId, Time};
 
 use super::base::entity::Entity;
 use super::base::traffic_class::Class;
@@ -139,7 +139,7 @@ impl ViewModel {
         let mut in_caption: Vec<Entity> = self.caption.entities().cloned().collect();
         // Streams and their parts come first, except after a fault, which is about a process or link.
         if !self.caption.fault {
-            in_caption.order_by_key(|entity| !entity.is_data());
+            in_caption.sort_by_key(|entity| !entity.is_data());
         }
         let in_details = self.details.iter().flat_map(Caption::entities).cloned().collect();
         let waits_for_learner = self.playback.ends_part

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use windtunnel_engine::client::app_config::{Job, Source};
 use windtunnel_engine::client::{Behaviour, Call, Client, kv, object};
-use windtunnel_engine::kernel::{OrderBy, ProcId};
+use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::nats::subject;
 use windtunnel_engine::world::{ConsumerView, StreamView};
 
@@ -82,7 +82,7 @@ impl Uses {
         };
         let button = names.spec(app).and_then(|spec| spec.publishes.as_ref());
         uses.writes.extend(button.and_then(|(subject, _)| stream_storing(subject)));
-        uses.writes.order_by(Ord::cmp);
+        uses.writes.sort_by(Ord::cmp);
         uses.writes.dedup();
         uses
     }

@@ -5,7 +5,7 @@ use std::task::{Poll, ready};
 
 use windtunnel_engine::client::app_config::Job;
 use windtunnel_engine::client::{Behaviour, Call, OpRecord};
-use windtunnel_engine::kernel::{OrderBy, ProcId, ProcState, Span, Time};
+use windtunnel_engine::kernel::{ProcId, ProcState, Span, Time};
 use windtunnel_engine::server::{Frame, LeafOp};
 use windtunnel_engine::world::bucket::{BucketKind, Revision, SubjectKind};
 use windtunnel_engine::world::forecast::{ConsumerName, Forecast, Unfinished};
@@ -135,7 +135,7 @@ pub fn pending(world: &World, forecast: &mut Option<Forecast>) -> Poll<Vec<Pendi
         all.extend(sleeping_programs(world));
     }
     // What ends soon stays in the order of the engine, which has the apps first.
-    all.order_by_key(|it| if it.due.is_soon() { Due::Soon(None) } else { it.due });
+    all.sort_by_key(|it| if it.due.is_soon() { Due::Soon(None) } else { it.due });
     Poll::Ready(all)
 }
 

@@ -4,7 +4,6 @@ use std::collections::BTreeSet;
 
 use windtunnel_engine::jetstream::sourcing::{origin_id, source_id};
 use windtunnel_engine::jetstream::stream::MSG_ID;
-use windtunnel_engine::kernel::OrderBy;
 use windtunnel_engine::nats::Subject;
 use windtunnel_engine::nats::api::StreamSource;
 use windtunnel_engine::nats::subject::{matches, overlaps};
@@ -69,7 +68,7 @@ impl<'a> Promoted<'a> {
             stream.replicas.iter().filter_map(|replica| replica.stream.promotion()).collect();
         // A replica that was away learns of the promotion with fewer or more messages than the majority had,
         // so the median is taken.
-        known.order_by_key(|promotion| promotion.seq);
+        known.sort_by_key(|promotion| promotion.seq);
         let promotion = *known.get(known.len() / 2)?;
         let source = &promotion.origin;
         let origin_cluster = world.origin_cluster(stream.cluster, source)?;

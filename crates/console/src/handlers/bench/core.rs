@@ -39,9 +39,11 @@ pub(crate) fn subscribe(run: &mut Run<'_>, invocation: &Invocation) -> HandlerRe
         queue: None,
         max: Some(bench.messages),
     })?;
-    let Some(first) = view.first_at.filter(|_| !view.received.is_empty()) else {
-        bench.show_progress(run, "Receiving", 0, view.started);
-        return end_with_subscription(run, view);
-    };
-    bench.receive(run, view, first, "Receiving")
+    if let Some(first) = view.first_at
+        && !view.received.is_empty()
+    {
+        return bench.receive(run, view, first, "Receiving");
+    }
+    bench.show_progress(run, "Receiving", 0, view.started);
+    end_with_subscription(run, view)
 }

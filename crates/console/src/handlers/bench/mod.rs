@@ -5,7 +5,7 @@ pub(crate) mod js;
 pub(crate) mod js_publish;
 
 use windtunnel_engine::client::{Call, CallOutcome, Draft};
-use windtunnel_engine::kernel::{OrderBy, Span, Time};
+use windtunnel_engine::kernel::{Span, Time};
 use windtunnel_engine::nats::time::go_duration;
 
 use super::publish::{MAX_PAYLOAD, numbered};
@@ -65,7 +65,7 @@ impl Bench {
         settings.push(("msgs", comma(messages.into())));
         settings.push(("msg-size", ibytes(size)));
         settings.push(("clients", "1".to_owned()));
-        settings.order_by(Ord::cmp);
+        settings.sort_by(Ord::cmp);
         let settings: Vec<String> =
             settings.into_iter().map(|(name, value)| format!("{name}={value}")).collect();
         run.log(format!("Starting {label} benchmark [{}]", settings.join(", ")));

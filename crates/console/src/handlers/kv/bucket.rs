@@ -1,7 +1,6 @@
 //! `nats kv add`, `edit`, `info`, `compact` and the table of buckets of `nats kv ls`.
 
 use windtunnel_engine::client::kv::{Bucket, KvResult, Op, OpKind};
-use windtunnel_engine::kernel::OrderBy;
 use windtunnel_engine::nats::api::{Compression, SourceInfo, Storage, StreamConfig, StreamInfo};
 use windtunnel_engine::nats::time::go_duration;
 
@@ -188,7 +187,7 @@ pub(crate) fn ls(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
         return Ok(());
     }
     if invocation.is_on("names") {
-        buckets.order_by(|a, b| a.config.name.cmp(&b.config.name));
+        buckets.sort_by(|a, b| a.config.name.cmp(&b.config.name));
         run.print_all(buckets.iter().map(|info| bucket_of(&info.config.name).to_owned()));
         return Ok(());
     }

@@ -2,7 +2,6 @@
 
 use windtunnel_engine::client::object::{ObjectError, ObjectInfo, ObjectResult, Op, OpKind, name};
 use windtunnel_engine::client::{Call, CallOutcome, Delivery};
-use windtunnel_engine::kernel::OrderBy;
 use windtunnel_engine::nats::api::ServerTime;
 
 use super::bucket::print_bucket;
@@ -73,7 +72,7 @@ fn list_buckets(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
     }
     let bucket = |name: &str| name::bucket_of(name).unwrap_or_default().to_owned();
     if invocation.is_on("names") {
-        found.order_by(|a, b| a.config.name.cmp(&b.config.name));
+        found.sort_by(|a, b| a.config.name.cmp(&b.config.name));
         run.print_all(found.iter().map(|info| bucket(&info.config.name)));
         return Ok(());
     }

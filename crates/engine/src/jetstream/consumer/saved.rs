@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize, Serializer};
 
 use crate::jetstream::cow::CowMap;
-use crate::kernel::{CollectMap, Time};
+use crate::kernel::Time;
 use crate::nats::api::{ConsumerConfig, ConsumerInfo, SequenceInfo, remove_version};
 
 use super::Consumer;
@@ -56,7 +56,7 @@ fn sorted_as_strings<T: Serialize, S: Serializer>(
     map: &BTreeMap<u64, T>,
     serializer: S,
 ) -> Result<S::Ok, S::Error> {
-    let sorted = map.iter().map(|(seq, value)| (seq.to_string(), value)).collect_map();
+    let sorted: BTreeMap<_, _> = map.iter().map(|(seq, value)| (seq.to_string(), value)).collect();
     sorted.serialize(serializer)
 }
 

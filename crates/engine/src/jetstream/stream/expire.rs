@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::jetstream::store::{StoredMessage, Ttl};
-use crate::kernel::{OrderBy, Time};
+use crate::kernel::Time;
 use crate::nats::api::{Limit, Retention};
 use crate::nats::time::go_duration;
 use crate::nats::{Headers, Message};
@@ -78,7 +78,7 @@ impl Stream {
         while let Some(seq) = self.next_expired_seq(now) {
             gone.extend(self.store.remove(seq));
         }
-        gone.order_by_key(|message| message.seq);
+        gone.sort_by_key(|message| message.seq);
         gone
     }
 
@@ -97,7 +97,7 @@ impl Stream {
             let aged = self.store.iter_from(0).take_while(|message| message.at + age <= now);
             due.extend(aged.filter(|message| message.ttl != Ttl::Never));
         }
-        due.order_by_key(|message| message.seq);
+        due.sort_by_key(|message| message.seq);
         due.dedup_by_key(|message| message.seq);
         due
     }

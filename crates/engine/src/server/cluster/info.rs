@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use serde_json::{Map, Value, json};
 
-use crate::kernel::{OrderBy, ProcId, Time};
+use crate::kernel::{ProcId, Time};
 use crate::nats::api::{ClusterInfo, PeerInfo, ServerTime, StreamAlternate, StreamConfig};
 use crate::nats::hash8;
 use crate::server::raft_member::{GroupRaft, Member};
@@ -110,7 +110,7 @@ impl Cluster {
         };
         let mut alternates: Vec<StreamAlternate> = names.into_iter().map(alternate).collect();
         let clusters = self.config.clusters_near(asker);
-        alternates.order_by_key(|alternate| {
+        alternates.sort_by_key(|alternate| {
             clusters.iter().position(|cluster| *cluster == alternate.cluster)
         });
         alternates

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use crate::kernel::{OrderBy, ProcId, Rng, Time};
+use crate::kernel::{ProcId, Rng, Time};
 use crate::nats::api::{ApiError, ConsumerConfig, Storage, StreamConfig};
 use crate::server::meta::{Assignment, replicas_of};
 
@@ -81,7 +81,7 @@ impl Cluster {
             }
             let leader = self.first_leader(config).filter(|it| candidates.contains(it));
             let is_gone = |server: &ProcId| self.router.routes.is_gone(*server, now);
-            candidates.order_by_key(is_gone);
+            candidates.sort_by_key(is_gone);
             let Some(mut chosen) = self.least_used(candidates, replicas) else { continue };
             if let Some(leader) = leader.filter(|leader| !chosen.contains(leader)) {
                 chosen.pop();

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use crate::jetstream::consumer::Consumer;
 use crate::jetstream::stream::Stream;
-use crate::kernel::{CollectMap, Time};
+use crate::kernel::Time;
 use crate::server::raft_member::{GroupRaft, Member};
 
 use super::{HostedStream, Streams};
@@ -37,7 +37,7 @@ impl Synced {
             (Arc::clone(name), (hosted.consumer.clone(), raft(&hosted.group)))
         });
         let stream = hosted.stream.clone();
-        let consumers = consumers.collect_map();
+        let consumers: BTreeMap<_, _> = consumers.collect();
         Self { stream, raft: raft(&hosted.group), consumers }
     }
 }

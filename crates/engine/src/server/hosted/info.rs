@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use crate::jetstream::api::Endpoint;
-use crate::kernel::{CollectMap, ProcId, Time};
+use crate::kernel::{ProcId, Time};
 use crate::nats::api::response::{SUBJECTS_LIMIT, StreamInfoResponse};
 use crate::nats::api::{ConsumerInfo, StreamInfo, StreamInfoRequest, StreamState, add_version};
 use crate::server::answer::{Answer, answer, page};
@@ -69,7 +69,7 @@ impl HostedStream {
                 body.limit = SUBJECTS_LIMIT;
                 body.offset = u64::try_from(request.offset).unwrap_or(0);
                 info.state.subjects =
-                    page(subjects, request.offset, SUBJECTS_LIMIT).0.into_iter().collect_map();
+                    page(subjects, request.offset, SUBJECTS_LIMIT).0.into_iter().collect();
             }
         }
         body.info = Some(info);

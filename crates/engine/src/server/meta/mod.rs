@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::jetstream::backup::Backup;
-use crate::kernel::{OrderBy, ProcId, Time};
+use crate::kernel::{ProcId, Time};
 use crate::nats::Subject;
 use crate::nats::api::{ConsumerConfig, Refusal, StreamConfig};
 use crate::nats::subject::{Patterns, overlaps};
@@ -312,7 +312,7 @@ impl MetaState {
             self.streams.values().filter(|assignment| assignment.peers.contains(server)).count()
         };
         let mut servers = servers.to_vec();
-        servers.order_by_key(|server| (load(server), *server));
+        servers.sort_by_key(|server| (load(server), *server));
         servers.truncate(replicas);
         servers.sort();
         (servers.len() == replicas).then_some(servers)

@@ -7,7 +7,6 @@ use crate::client::Dialect;
 use crate::client::object::ObjectInfo;
 use crate::jetstream::store::StoredMessage;
 use crate::jetstream::stream::Stream;
-use crate::kernel::OrderBy;
 
 use super::{MAX_READ_MESSAGES, SubjectKind};
 
@@ -93,8 +92,8 @@ impl ObjectStore {
             }
         }
         store.orphans = uploads.into_values().collect();
-        store.orphans.order_by_key(|upload| upload.chunks.first().copied());
-        store.objects.order_by(|a, b| a.name.cmp(&b.name));
+        store.orphans.sort_by_key(|upload| upload.chunks.first().copied());
+        store.objects.sort_by(|a, b| a.name.cmp(&b.name));
         store
     }
 

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use crate::jetstream::raft::EntryData;
 use crate::jetstream::store::StoredId;
 use crate::jetstream::stream::{Publication, Stream, StreamCommand};
-use crate::kernel::{CollectMap, OrderBy, ProcId, Time};
+use crate::kernel::{ProcId, Time};
 use crate::server::{GroupEntry, GroupRaft, HostedStream};
 use crate::world::{ClusterId, JetStreamId, Replica, StreamView, World};
 
@@ -70,10 +70,10 @@ impl World {
                 && locate(&streams, message) == MessageLocation::Nowhere
         };
         let at_risk = record.placements.at_risk(key, last_seq);
-        let lost = at_risk
+        let lost: BTreeMap<_, _> = at_risk
             .filter(|(_, id)| record.messages.get(*id).is_some_and(is_lost))
             .map(|(place, id)| (id, place.seq))
-            .collect_map();
+            .collect();
         lost.into_values().collect()
     }
 
@@ -177,7 +177,7 @@ fn is_reachable(world: &World, server: ProcId) -> bool {
 
 impl<'a> Holders<'a> {
     fn for_all_streams(world: &'a World) -> BTreeMap<StreamKey, Self> {
-        world.streams().iter().map(|view| (view.key(), Self::new(world, view))).collect_map()
+        world.streams().iter().map(|view| (view.key(), Self::new(world, view))).collect()
     }
 
     fn new(world: &World, view: &StreamView<'a>) -> Self {
@@ -191,7 +191,7 @@ impl<'a> Holders<'a> {
             },
         };
         let mut replicas: Vec<Holder<'a>> = view.replicas.iter().map(holder).collect();
-        replicas.order_by_key(|holder| std::cmp::Reverse(holder.location));
+        replicas.sort_by_key(|holder| std::cmp::Reverse(holder.location));
         Self { leader: view.best().filter(|best| best.is_leader).map(|best| best.stream), replicas }
     }
 

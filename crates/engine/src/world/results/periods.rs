@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use crate::kernel::{OrderBy, Span, Time};
+use crate::kernel::{Span, Time};
 use crate::world::JetStreamId;
 
 use super::HistoryPoint;
@@ -91,7 +91,7 @@ impl Longest {
     /// Returns the longest of these and further periods, longest first.
     pub(super) fn with(&self, more: impl IntoIterator<Item = Period>) -> Vec<Period> {
         let mut periods: Vec<Period> = self.0.iter().cloned().chain(more).collect();
-        periods.order_by_key(|period| std::cmp::Reverse(period.length()));
+        periods.sort_by_key(|period| std::cmp::Reverse(period.length()));
         periods.truncate(MAX_PERIODS);
         periods
     }

@@ -3,7 +3,7 @@
 //! nats-server learns all clusters by gossip and connects to each (`processImplicitGateway`). A topology
 //! lists all those gateways, because each has a latency of its own.
 
-use crate::kernel::{LinkSpec, OrderBy};
+use crate::kernel::LinkSpec;
 
 use super::{Cluster, ClusterId, ClusterLink, JetStreamId, LinkKind, Topology};
 
@@ -13,7 +13,7 @@ impl Topology {
         let gateways = self.links.iter().filter(|link| link.kind == LinkKind::Gateway);
         let mut by_latency: Vec<_> =
             gateways.filter_map(|link| Some((link.other_end(cluster)?, link))).collect();
-        by_latency.order_by_key(|(_, link)| link.link.latency);
+        by_latency.sort_by_key(|(_, link)| link.link.latency);
         by_latency
     }
 

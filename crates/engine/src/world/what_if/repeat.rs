@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 use crate::client::user_program::LibraryChange;
 use crate::client::{Call, OpId};
-use crate::kernel::{LoggedInput, Machine, Meter, OrderBy, ProcId, Span, Time, block_on};
+use crate::kernel::{LoggedInput, Machine, Meter, ProcId, Span, Time, block_on};
 use crate::world::results::StreamKey;
 use crate::world::{Gate, Input, Workers, World};
 
@@ -246,7 +246,7 @@ impl Repeat {
             }
         }
         let mut inputs = [self.inputs.as_slice(), &self.runner.answers].concat();
-        inputs.order_by_key(|logged| logged.position);
+        inputs.sort_by_key(|logged| logged.position);
         let world = self.runner.world.clone();
         let run = Run { topology: self.plan.topology.clone(), inputs, end: world.position() };
         for (program, current) in run.libraries() {
@@ -256,7 +256,7 @@ impl Repeat {
                 remarks.push(Remark { action: None, kind: RemarkKind::OtherLibrary(change) });
             }
         }
-        remarks.order_by_key(|remark| remark.action);
+        remarks.sort_by_key(|remark| remark.action);
         let other_leader = |(stream, leader): (StreamKey, ProcId)| {
             let original =
                 self.script.world.short_name(*self.script.first_leaders.get(&stream)?).to_owned();

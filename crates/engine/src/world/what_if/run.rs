@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use serde::Serialize;
 
 use crate::client::user_program::{Library, ProgramInput};
-use crate::kernel::{CollectMap, LoggedInput};
+use crate::kernel::LoggedInput;
 use crate::world::{ClientSpec, Input, Topology};
 
 /// The most inputs of a run that can be repeated, without the replies of programs.
@@ -57,7 +57,8 @@ impl Run {
             return Err(TooLarge::Actions);
         }
         let apps = self.topology.clients.iter();
-        let mut app_bytes = apps.map(|app| (app.name.as_str(), json_len(app))).collect_map();
+        let mut app_bytes: BTreeMap<_, _> =
+            apps.map(|app| (app.name.as_str(), json_len(app))).collect();
         let mut total = json_len(&self.topology);
         for input in actions {
             let mut bytes = json_len(input);

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use crate::client::user_program::Library;
 use crate::client::{Call, OpId};
-use crate::kernel::{CollectMap, Link, LoggedInput, Machine, Meter, ProcState, Span, block_on};
+use crate::kernel::{Link, LoggedInput, Machine, Meter, ProcState, Span, block_on};
 use crate::world::faults::CRASH;
 use crate::world::results::{Count, HistoryPoint, StreamKey};
 use crate::world::{Input, TopologyError, World};
@@ -204,7 +204,7 @@ impl Analysis {
 fn first_tries(run: &Run, world: &World) -> BTreeMap<usize, usize> {
     let results = world.results();
     let messages = results.entries(Count::Published);
-    let tries = messages.map(|it| (it.moment.position, it.message.tries)).collect_map();
+    let tries: BTreeMap<_, _> = messages.map(|it| (it.moment.position, it.message.tries)).collect();
     let mut retried = BTreeMap::new();
     let mut first_tries = BTreeMap::new();
     for (action, logged) in run.inputs.iter().enumerate() {

@@ -1,7 +1,7 @@
 //! Highlights: the events between two moments, shown by the few steps that matter. The time between them
 //! passes quickly, and its length is shown.
 
-use windtunnel_engine::kernel::{OrderBy, Span, Time};
+use windtunnel_engine::kernel::{Span, Time};
 use windtunnel_view::base::names::Names;
 use windtunnel_view::base::traffic_class::Class;
 use windtunnel_view::events::step_index::Hop;
@@ -89,7 +89,7 @@ impl Highlights {
             moments.extend(
                 inner.take(MAX_RAFT_MESSAGES).map(|hop| moment_without_story(timeline, *hop)),
             );
-            moments.order_by_key(|moment| moment.cursor.position);
+            moments.sort_by_key(|moment| moment.cursor.position);
         }
         Self::new(timeline.cursor(), to, &moments, timing)
     }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use windtunnel_engine::client::Behaviour;
 use windtunnel_engine::client::app_config::Job;
-use windtunnel_engine::kernel::{CollectMap, Span};
+use windtunnel_engine::kernel::Span;
 use windtunnel_engine::world::World;
 use windtunnel_engine::world::results::{PublishOutcome, StreamKey, TrackedMessage};
 
@@ -90,7 +90,7 @@ pub(super) fn unnoticed_losses(run: &SettledRun) -> Readings {
 
 /// Returns a value for each bucket with a lock. Of several locks in a bucket, it describes the last.
 fn read_locks(run: &SettledRun, value: impl Fn(&Lock) -> Value) -> Readings {
-    find(run).iter().map(|lock| (Subject::Stream(lock.stream.clone()), value(lock))).collect_map()
+    find(run).iter().map(|lock| (Subject::Stream(lock.stream.clone()), value(lock))).collect()
 }
 
 /// Returns the writes of all electors, oldest first.

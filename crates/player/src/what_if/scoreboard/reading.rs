@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use windtunnel_engine::kernel::{CollectMap, Span};
+use windtunnel_engine::kernel::Span;
 use windtunnel_engine::world::ConsumerView;
 use windtunnel_engine::world::results::StreamKey;
 use windtunnel_view::base::format::{grouped, spoken};
@@ -120,10 +120,10 @@ pub(super) fn sums(numbers: impl IntoIterator<Item = (Subject, u64)>) -> Reading
         let sum = sums.entry(subject).or_default();
         *sum = sum.saturating_add(number);
     }
-    sums.into_iter().map(|(subject, sum)| (subject, Value::Count(sum))).collect_map()
+    sums.into_iter().map(|(subject, sum)| (subject, Value::Count(sum))).collect()
 }
 
 /// Returns "yes" for each subject.
 pub(super) fn flags(subjects: impl IntoIterator<Item = Subject>) -> Readings {
-    subjects.into_iter().map(|subject| (subject, Value::Flag(true))).collect_map()
+    subjects.into_iter().map(|subject| (subject, Value::Flag(true))).collect()
 }

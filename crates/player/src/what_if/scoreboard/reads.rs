@@ -5,7 +5,6 @@ use std::collections::BTreeMap;
 use windtunnel_engine::client::kv::{KvEntry, KvError, KvResult, OpKind, Operation};
 use windtunnel_engine::client::object::ObjectResult;
 use windtunnel_engine::client::{Call, CallOutcome, Delivery};
-use windtunnel_engine::kernel::CollectMap;
 use windtunnel_engine::nats::Message;
 use windtunnel_view::base::format::{count, size};
 
@@ -52,10 +51,7 @@ fn answers(run: &SettledRun, read: impl Fn(&Call, &CallOutcome) -> Option<String
             }
         }
     }
-    answers
-        .into_iter()
-        .map(|(subject, all)| (subject, Value::Text(join_latest(&all))))
-        .collect_map()
+    answers.into_iter().map(|(subject, all)| (subject, Value::Text(join_latest(&all)))).collect()
 }
 
 fn join_latest(answers: &[String]) -> String {

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use windtunnel_engine::kernel::{OrderBy, ProcId, Time};
+use windtunnel_engine::kernel::{ProcId, Time};
 use windtunnel_engine::world::{ClientSpec, ClusterId, Role, World};
 
 use super::axis::Axis;
@@ -164,7 +164,7 @@ fn order(names: Names<'_>) -> Vec<LaneOrder> {
         };
         order.push(LaneOrder { cluster, tier, process });
     }
-    order.order_by(Ord::cmp);
+    order.sort_by(Ord::cmp);
     order
 }
 

@@ -8,7 +8,7 @@ pub mod lanes;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use windtunnel_engine::kernel::{EventId, EventKind, OrderBy, Time};
+use windtunnel_engine::kernel::{EventId, EventKind, Time};
 use windtunnel_engine::server;
 use windtunnel_engine::server::Frame;
 use windtunnel_engine::world::{Event, Note, World};
@@ -254,7 +254,7 @@ impl Drawing<'_> {
     fn label_arrows(&mut self, arrows: &mut [Arrow]) {
         let names = Names::new(self.input.head);
         let mut arrows: Vec<&mut Arrow> = arrows.iter_mut().rev().collect();
-        arrows.order_by_key(|arrow| (!arrow.highlighted, arrow.class));
+        arrows.sort_by_key(|arrow| (!arrow.highlighted, arrow.class));
         for arrow in arrows {
             let Some(SentFrame { frame, .. }) = names.sent(arrow.sent) else { continue };
             // A message that is forwarded between servers has its label on the first hop.

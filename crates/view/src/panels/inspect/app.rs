@@ -6,7 +6,7 @@ use windtunnel_engine::client::app_config::{AppSetting, Job, KvApp, KvAppData};
 use windtunnel_engine::client::{
     Activity, Behaviour, Call, CallOutcome, Client, Counters, OpId, OpRecord,
 };
-use windtunnel_engine::kernel::{OrderBy, ProcId, ProcState};
+use windtunnel_engine::kernel::{ProcId, ProcState};
 use windtunnel_engine::nats::api::{ApiError, PubAck};
 use windtunnel_engine::nats::{Answerer, Message};
 use windtunnel_engine::world::results::Count;
@@ -255,7 +255,7 @@ fn messages(names: Names<'_>, client: &Client) -> Section {
         .filter(|(_, op)| op.runs_until_cancelled())
         .flat_map(|(id, op)| op.received.iter().map(move |(at, message)| (id, *at, message)))
         .collect();
-    received.order_by_key(|(id, at, _)| (std::cmp::Reverse(*at), *id));
+    received.sort_by_key(|(id, at, _)| (std::cmp::Reverse(*at), *id));
     let rows = received.into_iter().take(MAX_TABLE_ROWS).map(|(_, at, message)| {
         row(vec![
             message.subject.to_string(),

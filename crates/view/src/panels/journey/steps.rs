@@ -1,7 +1,7 @@
 //! Finds the steps of a journey: in the record those of the publisher and the streams, and in the trace those
 //! of the receivers.
 
-use windtunnel_engine::kernel::{EventId, OrderBy, Time};
+use windtunnel_engine::kernel::{EventId, Time};
 use windtunnel_engine::nats::protocol::{ClientOp, ServerOp};
 use windtunnel_engine::nats::{Delivery, Message};
 use windtunnel_engine::server::Frame;
@@ -55,7 +55,7 @@ impl Journey {
 
         let mut steps = from_record(end.past(), tracked);
         steps.extend(from_trace);
-        steps.order_by_key(|step| step.moment);
+        steps.sort_by_key(|step| step.moment);
         Self { steps, is_partial }
     }
 }

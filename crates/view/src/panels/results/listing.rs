@@ -1,6 +1,6 @@
 //! The details behind a count or a chart, as a table in which each row links to its moment.
 
-use windtunnel_engine::kernel::{OrderBy, Time};
+use windtunnel_engine::kernel::Time;
 use windtunnel_engine::world::results::{
     CountedMessage, Downtime, Period, Placement, PublishOutcome, TrackedMessage,
 };
@@ -69,7 +69,7 @@ impl Runs {
                 let mut entries: Vec<CountedMessage<'_>> =
                     results.entries(counted).take(MAX_LISTED).collect();
                 entries.reverse();
-                entries.order_by_key(|entry| entry.moment);
+                entries.sort_by_key(|entry| entry.moment);
                 if (entries.len() as u64) < results.count(counted) {
                     let total = grouped(results.count(counted));
                     note = format!("{note} These are the last {} of {total}.", entries.len());
@@ -146,7 +146,7 @@ fn story(message: &TrackedMessage) -> String {
         });
     }
     let mut placements: Vec<&Placement> = message.placements.iter().collect();
-    placements.order_by_key(|place| &place.stream);
+    placements.sort_by_key(|place| &place.stream);
     // A single copy in a mirror or an aggregate is expected, so it is left out.
     let is_worth_listing = |places: &&[&Placement]| !matches!(places, [only] if only.is_copy());
     for places in placements.chunk_by(|a, b| a.stream == b.stream).filter(is_worth_listing) {

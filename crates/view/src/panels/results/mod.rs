@@ -7,7 +7,7 @@ mod listing;
 #[cfg(test)]
 mod tests;
 
-use windtunnel_engine::kernel::{OrderBy, Span, Time};
+use windtunnel_engine::kernel::{Span, Time};
 use windtunnel_engine::world::results::{Count, Downtime, Period, Results};
 
 use crate::base::format::{self, grouped, spoken};
@@ -229,7 +229,7 @@ impl Runs {
     pub fn charts(&self) -> Vec<Chart> {
         let mut charts: Vec<Chart> =
             ChartKind::ALL.into_iter().filter_map(|kind| Chart::new(kind, self)).collect();
-        charts.order_by(|a, b| b.difference().total_cmp(&a.difference()));
+        charts.sort_by(|a, b| b.difference().total_cmp(&a.difference()));
         charts
     }
 }

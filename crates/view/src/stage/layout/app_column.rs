@@ -1,8 +1,6 @@
 //! A column of cards at the left of a region: the apps of an unfolded one, or the writers of streams that are
 //! compared. With less height the cards shrink, and finally the last ones are replaced by a count.
 
-use windtunnel_engine::kernel::OrderBy;
-
 use super::Rect;
 use super::cards::{
     CARD_GAP, CardGroup, LOW_CARD_HEIGHT, MIN_CARD_WIDTH, min_card_width, name_order,
@@ -36,7 +34,7 @@ pub(super) fn min_height(cluster: &ClusterSlots) -> f64 {
 pub(super) fn place(cluster: &ClusterSlots, column: Rect, rows: &[Rect]) -> CardGroup {
     let apps = &cluster.apps;
     let mut slots: Vec<usize> = (0..apps.len()).filter(|slot| apps[*slot].has_card()).collect();
-    slots.order_by_key(|slot| (apps[*slot].server, name_order(&apps[*slot].name)));
+    slots.sort_by_key(|slot| (apps[*slot].server, name_order(&apps[*slot].name)));
     let centre = |slot: &usize| {
         let row = apps[*slot].server.and_then(|server| rows.get(server));
         row.map_or(column.y, |row| row.centre().y)

@@ -1,7 +1,5 @@
 //! The rows of streams in a folded region, and the horizontal place of each stream in its row.
 
-use windtunnel_engine::kernel::OrderBy;
-
 use super::cards::name_order;
 use super::form::Form;
 use super::slots::ClusterSlots;
@@ -30,7 +28,7 @@ pub(super) fn column_rows(cluster: &ClusterSlots, width: f64, form: &Form) -> Ve
     let are_lines = form.has_lines;
     let rank = |slot: &usize| cluster.streams[*slot].rank;
     let mut slots: Vec<usize> = (0..cluster.streams.len()).collect();
-    slots.order_by_key(|slot| {
+    slots.sort_by_key(|slot| {
         let stream = &cluster.streams[*slot];
         // The lines of a stream and of its mirrors have the same order in all regions.
         let original = if are_lines { stream.original.as_ref() } else { None };
@@ -42,7 +40,7 @@ pub(super) fn column_rows(cluster: &ClusterSlots, width: f64, form: &Form) -> Ve
         stream.is_plain() && stream.has_lanes() && !are_lines && cluster.compares_streams()
     };
     let mut compared: Vec<usize> = slots.extract_if(.., is_compared).collect();
-    compared.order_by_key(|slot| cluster.streams[*slot].created);
+    compared.sort_by_key(|slot| cluster.streams[*slot].created);
     let own_row = |slot| vec![Column { slot, x: 0.0, w: width }];
     let mut rows: Vec<ColumnRow> = compared.into_iter().map(own_row).collect();
     for peers in slots.chunk_by_mut(|a, b| rank(a) == rank(b)) {
@@ -73,7 +71,7 @@ fn add_rank(cluster: &ClusterSlots, peers: &mut [usize], width: f64, rows: &mut 
     let is_origin = |slot: &usize| cluster.streams[*slot].needs.is_origin;
     let mut first_row = per_row;
     if peers.len() > per_row && peers.iter().any(is_origin) {
-        peers.order_by_key(is_origin);
+        peers.sort_by_key(is_origin);
         first_row = (peers.len() - 1) % per_row + 1;
     }
     let (first, others) = peers.split_at(first_row);

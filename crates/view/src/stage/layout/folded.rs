@@ -4,8 +4,6 @@
 
 use std::ops::Range;
 
-use windtunnel_engine::kernel::OrderBy;
-
 use super::cards::{self, CardGroup, name_order};
 use super::columns::{Column, ColumnRow, column_rows};
 use super::form::{Form, Stretch};
@@ -232,7 +230,7 @@ impl<'a> Folded<'a> {
                 && !apps.iter().any(|group| group.slots.contains(slot))
         };
         let mut left_over: Vec<usize> = (0..cluster.apps.len()).filter(is_left_over).collect();
-        left_over.order_by_key(|slot| name_order(&cluster.apps[*slot].name));
+        left_over.sort_by_key(|slot| name_order(&cluster.apps[*slot].name));
         let left_over = CardGroup::new(cluster, left_over, inner_width, form);
         let left_over = left_over.moved(Point::new(left, y + form.arrow));
         y = y.max(left_over.bottom());

@@ -5,8 +5,6 @@
 
 use std::ops::Range;
 
-use windtunnel_engine::kernel::OrderBy;
-
 use crate::base::palette::Token;
 use crate::model::{Anchor, Chip, ChipLook, Label, Pill, Point, Rect, TextStyle};
 
@@ -122,7 +120,7 @@ pub(crate) fn pick_most_urgent<T, K: Ord>(
     urgency: impl Fn(&T) -> K,
 ) -> Vec<&T> {
     let mut chosen: Vec<usize> = (0..items.len()).collect();
-    chosen.order_by_key(|n| std::cmp::Reverse(urgency(&items[*n])));
+    chosen.sort_by_key(|n| std::cmp::Reverse(urgency(&items[*n])));
     chosen.truncate(places);
     chosen.sort_unstable();
     let mut later = chosen.iter().copied().filter(|n| *n >= places);

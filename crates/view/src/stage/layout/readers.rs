@@ -1,8 +1,6 @@
 //! A stream of a folded region with its lanes and the apps that read it. The apps of the region's only lane
 //! stand below the stream, and so do those that have no lane. Otherwise each is at the end of its lane.
 
-use windtunnel_engine::kernel::OrderBy;
-
 use super::cards::{CardGroup, LOW_CARD_HEIGHT, TWO_LINE_CARD_HEIGHT, min_card_width, name_order};
 use super::form::{CardSize, Form, Stretch};
 use super::lanes::{LaneNames, LanePlace, LanePlaces, NAME_LINE_HEIGHT};
@@ -143,7 +141,7 @@ fn readers(cluster: &ClusterSlots, stream: &StreamSlot) -> Vec<usize> {
             && app.reads.as_ref().is_some_and(|it| it.stream == stream.name)
     };
     let mut slots: Vec<usize> = (0..cluster.apps.len()).filter(is_reader).collect();
-    slots.order_by_key(|slot| name_order(&cluster.apps[*slot].name));
+    slots.sort_by_key(|slot| name_order(&cluster.apps[*slot].name));
     slots
 }
 

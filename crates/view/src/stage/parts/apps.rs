@@ -1,7 +1,7 @@
 //! Applications: cards with their name, their activity, their contents, and a button to publish.
 
 use windtunnel_engine::client::{Activity, Client};
-use windtunnel_engine::kernel::{EventKind, OrderBy, ProcState};
+use windtunnel_engine::kernel::{EventKind, ProcState};
 use windtunnel_engine::nats::subject;
 use windtunnel_engine::world::{ClientSpec, ClusterId, Role, StreamView};
 
@@ -55,7 +55,7 @@ pub(super) fn draw(
             }
         }
     }
-    stage.apps.order_by_key(|app| app.process);
+    stage.apps.sort_by_key(|app| app.process);
 }
 
 /// Returns whether an app is an idle console that gets no card. It keeps its slot, so that the other apps do

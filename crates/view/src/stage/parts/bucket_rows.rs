@@ -2,7 +2,7 @@
 
 use windtunnel_engine::client::kv::Operation;
 use windtunnel_engine::client::{Call, OpRecord, object};
-use windtunnel_engine::kernel::{OrderBy, ProcId, ProcState, Time};
+use windtunnel_engine::kernel::{ProcId, ProcState, Time};
 use windtunnel_engine::world::bucket::{
     Bucket, BucketKind, Key, Object, ObjectStore, SubjectKind, Upload,
 };
@@ -138,7 +138,7 @@ pub(super) fn contents(
             BucketKind::Bucket(_) => keys(names, stream, stream.best()?.stream),
             BucketKind::Store(_) => objects(names.world(), stream, stream.best()?.stream),
         };
-        entries.order_by_key(Entry::first_seq);
+        entries.sort_by_key(Entry::first_seq);
         let ids: Vec<&str> = entries.iter().map(Entry::id).collect();
         // An upload has a row under its id only until its meta message names the object.
         let is_upload = |id: &str| matches!(kind, BucketKind::Store(_)) && is_nuid(id);

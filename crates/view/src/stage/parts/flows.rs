@@ -2,7 +2,6 @@
 
 use std::sync::Arc;
 
-use windtunnel_engine::kernel::OrderBy;
 use windtunnel_engine::world::ClusterId;
 
 use super::context::StageContext;
@@ -88,7 +87,7 @@ pub(super) fn draw(cx: StageContext<'_>, router: &mut Router, stage: &Stage) -> 
     }
     if stage.has_hub {
         // Where arrows share a link, a working one lies on top, because that link does carry messages.
-        lines.order_by_key(|line| !line.is_cut_off && line.state <= FlowState::CatchingUp);
+        lines.sort_by_key(|line| !line.is_cut_off && line.state <= FlowState::CatchingUp);
     }
     lines
 }
@@ -331,7 +330,7 @@ fn spots(cx: StageContext<'_>, lines: &[FlowLine], index: usize) -> Vec<Spot> {
         // In a hub, a label keeps away from the arrows that pass along the upper edge.
         let inside = if enters_hub { b.towards(a, 1.5 * LABEL_HEIGHT) } else { a.lerp(b, 0.5) };
         let best = outside.get(outside.len() / 2).copied().unwrap_or(inside);
-        points.order_by(|p, q| p.distance(best).total_cmp(&q.distance(best)));
+        points.sort_by(|p, q| p.distance(best).total_cmp(&q.distance(best)));
         let is_vertical = a.x == b.x;
         for at in points.into_iter().take(MAX_SPOTS_PER_LEG) {
             let by = if is_vertical && is_outside(at) { LABEL_GAP_AT_LINK } else { LABEL_GAP };
@@ -343,7 +342,7 @@ fn spots(cx: StageContext<'_>, lines: &[FlowLine], index: usize) -> Vec<Spot> {
             }
         }
     }
-    spots.order_by_key(|(is_horizontal, is_inside, _)| (*is_horizontal, *is_inside));
+    spots.sort_by_key(|(is_horizontal, is_inside, _)| (*is_horizontal, *is_inside));
     spots.into_iter().map(|(.., spot)| spot).collect()
 }
 

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use windtunnel_engine::kernel::{Link, LinkSpec, OrderBy, ProcId, ProcState};
+use windtunnel_engine::kernel::{Link, LinkSpec, ProcId, ProcState};
 use windtunnel_engine::world::{self, ClusterId, World};
 
 use super::{StageContext, packet_path};
@@ -383,6 +383,6 @@ fn between_panels(cx: StageContext<'_>, line: &LinkLine) -> Vec<f64> {
     }
     let places = (1..SAMPLES).map(|n| f64::from(n) / f64::from(SAMPLES));
     let mut places: Vec<f64> = places.filter(|t| room(*t) > 0.0).collect();
-    places.order_by(|a, b| room(*b).total_cmp(&room(*a)));
+    places.sort_by(|a, b| room(*b).total_cmp(&room(*a)));
     places
 }

@@ -1,6 +1,6 @@
 //! Moving things on the stage: frames in flight, and arrivals that just happened.
 
-use windtunnel_engine::kernel::{EventId, EventKind, OrderBy, ProcId, Time};
+use windtunnel_engine::kernel::{EventId, EventKind, ProcId, Time};
 use windtunnel_engine::nats::api::PubAck;
 use windtunnel_engine::nats::{TRACE_DEST, TRACE_DISABLED};
 use windtunnel_engine::server::Frame;
@@ -91,7 +91,7 @@ pub fn packets(
     let mut order: Vec<&Flight> = flights.iter().collect();
     // The most interesting frames come first, so that they get a packet and room for a tag. They are drawn in
     // reverse order.
-    order.order_by_key(|flight| (flight.class, flight.sent));
+    order.sort_by_key(|flight| (flight.class, flight.sent));
     order.truncate(MAX_PACKETS);
     let mut placer = stage_placer(stage);
     // Among many regions, there is no room for more than a message's number.

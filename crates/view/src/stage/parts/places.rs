@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use windtunnel_engine::client::Client;
-use windtunnel_engine::kernel::{OrderBy, ProcId, Time};
+use windtunnel_engine::kernel::{ProcId, Time};
 use windtunnel_engine::world::bucket::BucketKind;
 use windtunnel_engine::world::{ClientSpec, ClusterId, ConsumerView, Role, StreamView};
 
@@ -145,7 +145,7 @@ impl<'a> SlotAssigner<'a> {
             let is_hidden = |name: &Arc<str>| self.shown.hides_stream(cluster, name);
             let hidden = names.extract_if(.., |name| is_hidden(name)).count();
             slots.hide_streams(cluster, hidden, is_hidden);
-            names.order_by_key(|name| BucketKind::from_stream_name(name).is_some());
+            names.sort_by_key(|name| BucketKind::from_stream_name(name).is_some());
             slots.place_streams(cluster, &names);
         }
         let may_unfold = slots.may_unfold();
@@ -198,7 +198,7 @@ impl<'a> SlotAssigner<'a> {
             Some(CopyEdge { from: from.0, to: flow.cluster.0 })
         };
         slots.rank(&self.flows.iter().filter_map(edge_between_regions).collect::<Vec<_>>());
-        placed.order_by_key(|place| (place.stream.cluster, place.slot));
+        placed.sort_by_key(|place| (place.stream.cluster, place.slot));
         placed
     }
 
@@ -214,7 +214,7 @@ impl<'a> SlotAssigner<'a> {
         let world = self.names.world();
         let statuses = world.statuses();
         consumers.retain(|it| has_lane(it));
-        consumers.order_by_key(|it| it.best().map_or(Time::MAX, |best| best.consumer.created()));
+        consumers.sort_by_key(|it| it.best().map_or(Time::MAX, |best| best.consumer.created()));
         let urgency = |consumer: &ConsumerView<'a>| {
             let entity = Entity::consumer(stream.cluster, stream.name, consumer.name);
             let mut own_apps =

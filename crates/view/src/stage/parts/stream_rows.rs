@@ -1,6 +1,5 @@
 //! Streams: a frame of numbered cells below the name or, if the stream is collapsed, a line beside the name.
 
-use windtunnel_engine::kernel::CollectMap;
 use windtunnel_engine::world::StreamView;
 use windtunnel_engine::world::bucket::BucketKind;
 
@@ -140,7 +139,7 @@ fn spoken_remarks(stream_row: &StreamRow, place: &StreamRowPlace, differing: &[S
             let removed = if is_outline { " removed" } else { "" };
             (cell.seq, format!("; message {}{removed}: {}", cell.seq, note.text))
         })
-        .collect_map();
+        .collect();
     remarks.chain(notes.into_values()).collect()
 }
 

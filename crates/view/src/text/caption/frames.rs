@@ -35,7 +35,7 @@ const PONG: &str = " tells {} that it is still there";
 pub(super) struct Receiver<'a> {
     pub(super) past: Past<'a>,
     pub(super) to: ProcId,
-    /// What it leads, if that is why it gets the frame.
+    /// Its role as a leader, if that is why it gets the frame.
     pub(super) role: Option<&'a Circumstance>,
 }
 

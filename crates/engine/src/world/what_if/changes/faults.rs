@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use crate::kernel::{OrderBy, Span};
+use crate::kernel::Span;
 use crate::world::faults::{CRASH, FaultKind, LOSE_DISK, PAUSE, POWER_CUT, STOP, Target, WIN};
 use crate::world::what_if::roles::{Victim, is_heal};
 use crate::world::{Cluster, Fault, Input, Topology};
@@ -115,7 +115,7 @@ fn visit(
         .filter_map(|range| Some((range.clone(), plan.inputs[range.start].first()?)))
         .collect();
     // The choice of an election's winner only prepares the fault that a story is about.
-    faults.order_by_key(|(_, first)| matches!(first, Input::Fault(it) if *it.kind == WIN));
+    faults.sort_by_key(|(_, first)| matches!(first, Input::Fault(it) if *it.kind == WIN));
     faults.into_iter().find_map(|(range, first)| {
         let current = value(first)?;
         match visitor.visit_value(&range.start.to_string(), Some(range.start), &current)? {

@@ -6,7 +6,7 @@ use std::ops::Range;
 use serde_json::{Map, Value};
 
 use crate::client::{Behaviour, Call, Draft};
-use crate::kernel::{CollectMap, Span, Time};
+use crate::kernel::{Span, Time};
 use crate::world::what_if::roles::Victim;
 use crate::world::{ClientSpec, Input, Topology};
 
@@ -188,8 +188,8 @@ fn with_actions(inputs: &mut [Vec<Input>]) -> impl Iterator<Item = (usize, &mut 
 /// Returns [`Plan::behaviours`] as they are in the original run.
 fn resulting_behaviours(outline: &Outline<'_>) -> BTreeMap<usize, Behaviour> {
     let apps = outline.run.topology.clients.iter();
-    let mut current =
-        apps.filter_map(|app| Some((app.name.as_str(), app.behaviour.clone()?))).collect_map();
+    let mut current: BTreeMap<_, _> =
+        apps.filter_map(|app| Some((app.name.as_str(), app.behaviour.clone()?))).collect();
     let mut results = BTreeMap::new();
     for (action, input) in outline.inputs.iter().enumerate() {
         match input {

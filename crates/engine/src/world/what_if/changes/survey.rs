@@ -2,7 +2,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::kernel::CollectMap;
 use crate::world::World;
 use crate::world::what_if::run::Run;
 
@@ -96,7 +95,7 @@ impl<'a> Survey<'a> {
 /// Returns the different values that each of some targets has, in order.
 fn values_of<'a>(targets: &[&'a str], found: &[Found]) -> BTreeMap<&'a str, Vec<Value>> {
     let mut values: BTreeMap<&str, Vec<Value>> =
-        targets.iter().map(|target| (*target, Vec::new())).collect_map();
+        targets.iter().map(|target| (*target, Vec::new())).collect();
     let mut seen = BTreeSet::new();
     for Found { target, value, .. } in found {
         if let Some(values) = values.get_mut(target.as_str())

@@ -9,7 +9,7 @@ use std::cmp::Reverse;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use crate::kernel::{OrderBy, ProcId};
+use crate::kernel::ProcId;
 use crate::world::faults::{PAUSE, Target};
 use crate::world::{ClusterId, ConsumerView, Fault, Input, StreamView, World};
 
@@ -121,8 +121,7 @@ impl FaultTarget {
         let cluster = world.cluster_of(server);
         let mut streams = world.streams();
         streams.retain(|view| Some(view.cluster) == cluster);
-        streams
-            .order_by_key(|view| Reverse(view.best().map(|best| best.stream.store().last_seq())));
+        streams.sort_by_key(|view| Reverse(view.best().map(|best| best.stream.store().last_seq())));
         let consumers = world.consumers().into_iter().filter(|view| {
             Some(view.cluster) == cluster && view.config().is_some_and(|it| it.is_durable())
         });
@@ -138,7 +137,7 @@ impl FaultTarget {
             let group = Group::Consumer(Arc::clone(view.stream), Arc::clone(view.name));
             add(group, Members::of_consumer(&view));
         }
-        roles.order_by_key(|(_, role)| *role != Role::Leader);
+        roles.sort_by_key(|(_, role)| *role != Role::Leader);
         roles.truncate(MAX_ROLES);
         roles.shrink_to_fit();
         Self { name: world.name(server).to_owned(), roles }
@@ -201,7 +200,7 @@ impl Roles {
         let servers = servers.filter(|process| world.server(*process).is_some());
         let mut victims: Vec<_> =
             servers.map(|server| FaultTarget::new(world, server, &apps)).collect();
-        victims.order_by_key(|victim| victim.leads().is_none());
+        victims.sort_by_key(|victim| victim.leads().is_none());
         let mut active = world.faults();
         active.retain(|other| FaultFamily::from_fault(other) == FaultFamily::from_fault(fault));
         let affected = active.iter().flat_map(target_names);
