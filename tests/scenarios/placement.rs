@@ -129,8 +129,13 @@ fn a_stream_grows_and_shrinks_with_all_it_has_and_its_consumers_follow() {
 fn a_new_replica_count_replaces_one_that_is_still_being_applied() {
     let mut cluster = five_with_stream(3, 1);
     cluster.publish(10);
+    let leader = cluster.leader("S");
     let answer = cluster.place_stream("UPDATE", 3, "");
-    assert!(answer["cluster"]["raft_group"].as_str().unwrap().starts_with("S-R3F-"), "{answer}");
+    let placed = &answer["cluster"];
+    assert_eq!(placed["replicas"][0]["name"], *leader);
+    assert_eq!(placed["replicas"][0]["current"], true);
+    assert_eq!(placed["desired"]["replicas"][0]["name"], *leader);
+    assert!(placed["raft_group"].as_str().unwrap().starts_with("S-R3F-"), "{answer}");
     cluster.place_stream("UPDATE", 5, "");
     cluster.place_stream("UPDATE", 1, "");
     cluster.run_for(Span::secs(5));

@@ -50,6 +50,9 @@ fn every_kind_of_thing_can_be_inspected() {
     let world = player.world();
     let origin = inspect(world, &stream_in(US, "ORDERS"), DEFAULT_ROWS, &[]);
     assert_contains(&format!("{origin:?}"), "internal, for mirror COPY");
+    let mirror = format!("{:?}", inspect(world, &stream_in(US, "COPY"), DEFAULT_ROWS, &[]));
+    assert_contains(&mirror, "Mirror of");
+    assert_contains(&mirror, "JS_MIRROR_");
     for entity in one_of_each(world) {
         let inspection = inspect(world, &entity, DEFAULT_ROWS, &[])
             .unwrap_or_else(|| panic!("{entity:?} has none"));

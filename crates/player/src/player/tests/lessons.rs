@@ -338,3 +338,14 @@ fn seeking_the_first_moment_keeps_the_later_marks_on_the_timeline() {
     player.dispatch(PlayerCommand::SeekPosition(all[0].1));
     assert_eq!(labels(&mut player), all);
 }
+
+#[test]
+fn an_experiment_in_an_earlier_step_returns_to_that_step() {
+    let mut player = at_the_task(LESSON);
+    player.play_lesson(DoIt);
+    player.play_lesson(Back);
+    let digest = player.world().digest();
+    player.play_out(PlayerCommand::ApplyInput(CRASH.at("us-east/n2")));
+    player.play_lesson(Return);
+    assert_eq!((player.panel().step, player.world().digest()), (0, digest));
+}
