@@ -134,7 +134,7 @@ pub(super) fn value(option: &ConfigOption, json: &Json) -> Value {
 fn word(option: &ConfigOption, text: &str) -> Option<Value> {
     let enumeration = ENUMERATIONS.iter().find(|it| it.key == option.key)?;
     let word = enumeration.words.iter().find(|word| word.python == text)?;
-    Some(Value::Word(&enumeration.prefix, word))
+    Some(Value::Word { prefix: &enumeration.prefix, names: word })
 }
 
 /// Returns the CLI's flags for a mirror or source: that of a stream as JSON, that of a bucket by its name.

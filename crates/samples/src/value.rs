@@ -28,7 +28,10 @@ pub(super) enum Value {
     /// True or false.
     Flag(bool),
     /// One of the words for an option, after its package or type.
-    Word(&'static Cells, &'static Cells),
+    Word {
+        prefix: &'static Cells,
+        names: &'static Cells,
+    },
     /// No value: the option is removed.
     Nothing,
     /// A list, with the code that opens it.
@@ -191,7 +194,7 @@ impl Value {
                 (_, true) => "true",
                 (_, false) => "false",
             }),
-            Self::Word(prefix, names) => {
+            Self::Word { prefix, names } => {
                 let word = names.for_language(language);
                 if language == Language::Python {
                     vec![Piece::Literal(format!("\"{word}\""))]
@@ -275,7 +278,7 @@ impl Value {
             Self::Text(text) | Self::Payload(text) => text.clone(),
             Self::Number(number) => number.to_string(),
             Self::Span(nanos) => go_duration(u64::try_from(*nanos).unwrap_or_default()),
-            Self::Word(_, names) => names.for_language(Language::Cli).to_owned(),
+            Self::Word { names, .. } => names.for_language(Language::Cli).to_owned(),
             Self::List(_, values) => {
                 values.iter().map(Self::argument).collect::<Vec<_>>().join(",")
             }
@@ -312,7 +315,7 @@ impl Field {
     /// Returns its name in a language, without marks; empty if the language does not have it.
     fn name(&self, language: Language) -> &'static str {
         match &self.value {
-            Value::Word(_, names) if names.for_language(language).is_empty() => "",
+            Value::Word { names, .. } if names.for_language(language).is_empty() => "",
             _ => self
                 .option
                 .names

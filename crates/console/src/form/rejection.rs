@@ -155,7 +155,7 @@ impl Form {
         let is_changed = |field: &Field| field.value != field.offered;
         let is_named = |field: &Field| names.contains(&field.flag.name);
         let is_part = |field: &Field| field.flag_name().is_some_and(|name| names.contains(&name));
-        // A field that was changed is likelier than one that was offered.
+        // A changed field is the likeliest, then one that is named directly (false sorts first).
         let named = shown().filter(|(_, field)| is_named(field) || is_part(field));
         if let Some((found, _)) = named.min_by_key(|(_, it)| (!is_changed(it), !is_named(it))) {
             return Some(found);

@@ -248,14 +248,15 @@ impl Session {
         let mut views: Vec<OpView<'_>> = Vec::new();
         let mut is_op_forgotten = false;
         let mut is_lasting = false;
-        for issued in ops {
-            let Some((process, client)) = found else { break };
-            let Some(record) = issued.record(client) else {
-                is_op_forgotten = issued.op < client.next_op();
-                break;
-            };
-            is_lasting = record.runs_until_cancelled();
-            views.push(world_facts::view(world, process, issued, record));
+        if let Some((process, client)) = found {
+            for issued in ops {
+                let Some(record) = issued.record(client) else {
+                    is_op_forgotten = issued.op < client.next_op();
+                    break;
+                };
+                is_lasting = record.runs_until_cancelled();
+                views.push(world_facts::view(world, process, issued, record));
+            }
         }
         let mut run = Run::new(invocation, &views, entry.at);
         run.skipped = skipped;

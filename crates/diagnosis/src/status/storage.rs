@@ -173,7 +173,10 @@ fn describe_contents(stream: &Stream) -> Option<String> {
         (Some(BucketKind::Bucket(_)), _) => {
             let markers =
                 latest.filter(|it| Revision::from_message(it).operation != Operation::Put);
-            let markers @ 1.. = markers.count() as u64 else { return None };
+            let markers = markers.count() as u64;
+            if markers == 0 {
+                return None;
+            }
             let at_least = if store.len() > DETAILED_MESSAGES as u64 { "at least " } else { "" };
             &format!(
                 "It contains {}, including {at_least}{}. Deleting or purging a key leaves a marker, \

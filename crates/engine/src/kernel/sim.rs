@@ -277,8 +277,10 @@ impl<P: Process> Sim<P> {
             Packet::Accepted if is_receiver_gone => return false,
             Packet::Open | Packet::Accepted => {
                 let is_dialler = matches!(packet, Packet::Accepted);
-                conn.open[usize::from(!is_dialler)] = true;
-                if !is_dialler {
+                if is_dialler {
+                    conn.open[0] = true;
+                } else {
+                    conn.open[1] = true;
                     self.core.deliver_later(id, to, Packet::Accepted);
                 }
                 let kind = EventKind::Opened { conn: id, peer: from };

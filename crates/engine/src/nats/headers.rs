@@ -175,7 +175,8 @@ impl Headers {
                 copied = line.end;
             }
         }
-        if copied == 0 {
+        let is_unchanged = copied == 0;
+        if is_unchanged {
             return Some(self.clone());
         }
         block.extend_from_slice(&self.0[copied..]);

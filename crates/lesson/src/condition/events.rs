@@ -244,9 +244,10 @@ fn is_about(world: &World, event: &Event, word: &str) -> bool {
                     {
                         return stream_is(stream.name);
                     }
-                    let consumers = world.consumers();
-                    let consumer = consumers.iter().find(|it| (it.jetstream, it.group) == here);
-                    **consumer.map_or(group, |it| it.name) == *word
+                    match world.consumers().iter().find(|it| (it.jetstream, it.group) == here) {
+                        Some(consumer) => **consumer.name == *word,
+                        None => **group == *word,
+                    }
                 }),
             }
         }

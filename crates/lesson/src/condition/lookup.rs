@@ -217,12 +217,10 @@ fn client_attribute(client: &Client, attribute: &str) -> Value {
             _ => Value::None,
         },
         "error" => match last_ended_call(client, is_on_bucket_or_store) {
-            None
-            | Some((
-                _,
-                CallOutcome::Kv(Ok(_)) | CallOutcome::Object(Ok(_)) | CallOutcome::Ended { .. },
-            )) => Value::None,
-            Some((call, outcome)) => Value::Text(describe_failed_call(call, outcome)),
+            Some((call, outcome)) if !is_success(outcome) => {
+                Value::Text(describe_failed_call(call, outcome))
+            }
+            _ => Value::None,
         },
         "in-hand" => {
             Value::Number(client.app().map_or(0, |program| program.held_tasks().len()) as u64)
@@ -255,6 +253,13 @@ fn is_get(call: &Call) -> bool {
 
 fn is_on_bucket_or_store(call: &Call) -> bool {
     matches!(call, Call::Kv(_) | Call::Object(_))
+}
+
+const fn is_success(outcome: &CallOutcome) -> bool {
+    matches!(
+        outcome,
+        CallOutcome::Kv(Ok(_)) | CallOutcome::Object(Ok(_)) | CallOutcome::Ended { .. }
+    )
 }
 
 fn state(world: &World, process: ProcId) -> Value {

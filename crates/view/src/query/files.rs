@@ -108,6 +108,7 @@ pub(crate) fn client_of(world: &World, cluster: ClusterId) -> Option<FileClient>
             && spec.role != Role::Wire
             && world.process(&spec.name).and_then(|process| world.client(process)).is_some()
     });
+    // The console if there is one, otherwise the first app.
     let spec = usable.min_by_key(|spec| spec.role != Role::Console)?;
     Some(FileClient { process: world.process(&spec.name)?, name: spec.name.clone() })
 }

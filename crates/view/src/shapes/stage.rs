@@ -119,7 +119,13 @@ fn tab_stop(stage: &Stage, focused: &str) -> String {
         .flat_map(|stream_row| &stream_row.consumers)
         .map(|part| &part.entity);
     let clusters = stage.clusters.iter().map(|part| &part.entity);
-    let first = servers.chain(stream_rows).chain(consumers).chain(apps);
-    let mut ids = first.chain(flows).chain(links).chain(clusters).map(Entity::id);
+    let in_tab_order = servers
+        .chain(stream_rows)
+        .chain(consumers)
+        .chain(apps)
+        .chain(flows)
+        .chain(links)
+        .chain(clusters);
+    let mut ids = in_tab_order.map(Entity::id);
     ids.clone().find(|id| id == focused).or_else(|| ids.next()).unwrap_or_default()
 }

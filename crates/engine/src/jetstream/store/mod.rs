@@ -195,7 +195,9 @@ impl MessageStore {
 
     /// Gives every message without a time to live the one that `ttl_of` returns.
     pub(crate) fn set_ttls(&mut self, ttl_of: impl Fn(&StoredMessage) -> Ttl) {
-        for (_, message) in self.messages.clone().iter().filter(|(_, it)| it.ttl == Ttl::Unset) {
+        // The clone shares its chunks, and lets the loop change the map.
+        let before = self.messages.clone();
+        for (_, message) in before.iter().filter(|(_, it)| it.ttl == Ttl::Unset) {
             let ttl = ttl_of(message);
             if ttl == Ttl::Unset {
                 continue;

@@ -225,7 +225,8 @@ impl Function {
             Self::Split(separator) => {
                 let token = chosen().next().unwrap_or_default();
                 if separator.is_empty() {
-                    push_joined(token.matches(|_: char| true).map(str::as_bytes), out);
+                    let characters = token.matches(|_: char| true);
+                    push_joined(characters.map(str::as_bytes), out);
                 } else {
                     push_split(&token.split(&**separator).collect::<Vec<_>>(), out);
                 }

@@ -130,7 +130,7 @@ impl Call<'_> {
         }
     }
 
-    /// Returns the answer if nothing is missing, and otherwise the outcome that asks other servers.
+    /// Returns the answer if nothing is missing, and otherwise the action that asks other servers.
     fn answer_or_gather(&self, gather: Gather) -> ApiAction {
         if !gather.missing.is_empty() {
             return ApiAction::Gather(Box::new(gather));

@@ -95,7 +95,8 @@ pub fn packets(
     order.truncate(MAX_PACKETS);
     let mut placer = stage_placer(stage);
     // Among many regions, there is no room for more than a message's number.
-    let fixed = (stage.has_hub || stage.is_overview()).then(|| placer.clone());
+    let is_dense = stage.has_hub || stage.is_overview();
+    let fixed = is_dense.then(|| placer.clone());
     let mut packets: Vec<Packet> = Vec::new();
     let mut tags = Vec::new();
     for flight in order {
@@ -128,7 +129,7 @@ pub fn packets(
             at = path.advanced(CHIP_CLEARANCE, -CHIP_CLEARANCE).point_in_time(place);
             let chip_with =
                 |is_brief| chips::message_chip(world, stage, stream_row, message, at, is_brief);
-            chip = chip_with(is_brief || fixed.is_some());
+            chip = chip_with(is_brief || is_dense);
             tone = chip.as_ref().map_or(tone, |chip| chip.tone);
             if let Some(fixed) = &fixed {
                 // A message is a dot while it has no number, or while its chip would cover something.

@@ -1,5 +1,7 @@
 //! Streams: a frame of numbered cells below the name or, if the stream is collapsed, a line beside the name.
 
+use std::collections::BTreeMap;
+
 use windtunnel_engine::world::StreamView;
 use windtunnel_engine::world::bucket::BucketKind;
 
@@ -133,7 +135,7 @@ fn spoken_remarks(stream_row: &StreamRow, place: &StreamRowPlace, differing: &[S
     let remarks = remark.into_iter().chain(difference).map(|text| format!(", {text}"));
     // Cells cannot be focused, so their notes are read with the stream.
     let notes = stream_row.message_cells().filter_map(|it| Some((it, it.note.as_ref()?)));
-    let notes = notes
+    let notes: BTreeMap<_, _> = notes
         .map(|(cell, note)| {
             let is_outline = cell.kind == CellKind::Gap && cell.harm.is_none();
             let removed = if is_outline { " removed" } else { "" };

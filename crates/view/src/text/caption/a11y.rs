@@ -1,4 +1,4 @@
-//! The scene in words, for screen readers: its parts, their state, and what moves.
+//! The scene in words, for screen readers: its parts and their state.
 
 use windtunnel_engine::kernel::{LinkSpec, ProcState};
 use windtunnel_engine::nats::api::ConsumerInfo;

@@ -90,9 +90,8 @@ pub(super) fn caption(past: Past<'_>, event: &Event, note: &client::Note) -> Cap
         }
         Note::WorkStarted { task, takes } => {
             let takes = brief(*takes);
-            with_task(out.class(Class::Deliver).text(" works on "), task).text(&match task
-                .deliveries
-            {
+            let out = with_task(out.class(Class::Deliver).text(" works on "), task);
+            out.text(&match task.deliveries {
                 1 => format!(" for {takes}"),
                 n => format!(" for {takes}. This is delivery attempt {n}"),
             })

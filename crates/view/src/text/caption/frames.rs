@@ -64,10 +64,10 @@ impl Receiver<'_> {
             ClientOp::Pub(message) => {
                 let header = |name: &str| message.header(name);
                 let out = match bucket::publishes(out, &message.subject, header, &message.payload) {
-                    Ok(out) => out.text(": it"),
-                    Err(out) => out,
+                    Ok(out) => out.text(": it publishes "),
+                    Err(out) => out.text(" publishes "),
                 };
-                self.say(out.text(" publishes ").message(&message.subject), " to {}")
+                self.say(out.message(&message.subject), " to {}")
             }
             ClientOp::Connect(_) => self.say(out, " sends {} its name and options"),
             ClientOp::Sub { subject, queue, .. } => {

@@ -28,7 +28,6 @@ pub(super) fn apply(
 /// Checks that the fault's stream, if it names one, is replicated in the cluster of its server.
 pub(super) fn check_has_voters(world: &World, fault: &Fault) -> Result<(), InputError> {
     let cluster = world.cluster_name(world.find("server", fault.target_name())?);
-    // Checks that the cluster has the replicated stream, if the fault names one.
     world.voters(&cluster, fault.stream.as_deref()).map(|_| ())
 }
 

@@ -15,7 +15,7 @@ pub(super) struct Template<'a> {
 /// Returns `Some` template of a topic, a format string, and a [`Word`] for each `{}` in it.
 macro_rules! tell {
     ($topic:expr, $text:literal $(, $word:expr)* $(,)?) => {{
-        // This makes the compiler reject a word too many or too few.
+        // This makes the compiler reject a word too many or too few. It would also reject an unused `me`.
         let _ = format_args!(concat!($text, "{me}") $(, stringify!($word))*, me = "");
         Some(Template { topic: $topic, text: Some($text), words: vec![$($word),*] })
     }};
