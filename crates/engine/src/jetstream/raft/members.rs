@@ -12,7 +12,9 @@
 //!
 //! There is one change that no majority agrees to. A member that campaigns *evicts* those that an operator
 //! has removed, if the others that stay are no majority without it, as in nats-server's `EvictPeers`. If half
-//! of the group or more was removed, the operator accepts that committed entries may be lost.
+//! of the group or more was removed, the operator accepts that committed entries may be lost. That can
+//! also happen if the candidate has an uncommitted addition: the eviction is then a second change at once, so
+//! a term can have two leaders (seed 950829 of `tests/swarm/growth.rs`). `EvictPeers` allows that too.
 
 use std::sync::Arc;
 
