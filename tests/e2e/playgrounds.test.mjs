@@ -185,6 +185,7 @@ test("after a call, each playground has all controls in view, and axe accepts it
       // In this window, the last tabs are in the menu.
       if (!(await tab(page, name).isVisible())) await page.locator(".places__menu > summary").click();
       await tab(page, name).click();
+      await expect(page.locator(".workbar .places")).toContainText(name, { useInnerText: true });
       await button(controls(page), control).click();
       await expect(answer(page)).toContainText("→");
       await pause(page);
