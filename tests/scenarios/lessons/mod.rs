@@ -6,6 +6,7 @@ mod demonstrations;
 mod designs;
 mod fair;
 mod learner;
+mod links;
 mod path;
 mod random;
 mod solutions;

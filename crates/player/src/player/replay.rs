@@ -2,7 +2,7 @@
 
 use std::cell::Cell;
 
-use windtunnel_engine::kernel::{LoggedInput, Meter};
+use windtunnel_engine::kernel::{LoggedInput, Meter, Time};
 use windtunnel_engine::world::{Input, World};
 use windtunnel_lesson::link::LessonPosition;
 use windtunnel_lesson::{Playthrough, WaitReason};
@@ -139,7 +139,10 @@ impl Replay<'_> {
                 continue;
             }
             if lets_time_pass && let Some(logged) = next {
-                playback.timeline.idle_until(logged.at);
+                // The input may be the lesson's own, which it applies itself once its wait is over.
+                if idle_towards(playback, logged.at) {
+                    continue;
+                }
                 let inputs =
                     playback.lesson.replay_task_input(&logged.input, playback.timeline.world());
                 playback.apply_inputs(inputs);
@@ -215,6 +218,14 @@ impl Replay<'_> {
 /// Returns whether a session is a prepared talk: one that opens at or before the position of its last input.
 pub fn is_talk(inputs: &[LoggedInput<Input>], position: u64) -> bool {
     inputs.last().is_some_and(|last| position <= last.position)
+}
+
+/// Lets time pass up to `at`, or until the lesson must be polled. Returns whether any time has passed.
+fn idle_towards(playback: &mut Playback, at: Time) -> bool {
+    let before = playback.world().now();
+    let wake = playback.lesson.wakes_at(&playback.timeline).filter(|wake| *wake > before);
+    playback.timeline.idle_until(wake.map_or(at, |wake| wake.min(at)));
+    playback.world().now() > before
 }
 
 /// Applies a recorded input at its time. It begins a part, unless it is the next request of a command, or the

@@ -1,0 +1,36 @@
+//! A link that is shared in a lesson leads to the same step and the same world.
+
+use std::sync::Arc;
+
+use windtunnel_lesson::Lesson;
+use windtunnel_lesson::link::{Link, SceneRef};
+use windtunnel_player::{LessonStart, Player, Source};
+
+use super::{Learner, named, published};
+
+/// Shares and opens a link wherever a lesson waits for its learner.
+fn check_links(lesson: &Arc<Lesson>) {
+    let scene = SceneRef::Own(Box::new(lesson.initial_world().unwrap().topology().clone()));
+    let mut learner = Learner::new(lesson);
+    while learner.go_on() {
+        let text = learner.player.playback().link(scene.clone()).encode();
+        let start = LessonStart::Link(Link::decode(&text).unwrap());
+        let mut opened = Player::open(Source::Lesson(Arc::clone(lesson), start)).unwrap();
+        let panel = opened.view_model().lesson.unwrap();
+        let context = format!("{} after {:?}", lesson.file, learner.did);
+        assert!(!panel.is_free, "{context}");
+        assert_eq!(panel.step, learner.panel().step, "{context}");
+        assert_eq!(opened.world().digest(), learner.player.world().digest(), "{context}");
+    }
+}
+
+#[test]
+fn a_link_keeps_its_step_in_a_lesson_that_acts_after_a_timed_wait() {
+    check_links(&named("a-first-stream"));
+}
+
+#[test]
+#[ignore = "a sweep: run it with --ignored"]
+fn a_link_keeps_its_step_in_every_lesson() {
+    published().iter().for_each(check_links);
+}
