@@ -32,5 +32,7 @@ fn a_link_keeps_its_step_in_a_lesson_that_acts_after_a_timed_wait() {
 #[test]
 #[ignore = "a sweep: run it with --ignored"]
 fn a_link_keeps_its_step_in_every_lesson() {
-    published().iter().for_each(check_links);
+    for lesson in published() {
+        check_links(&lesson);
+    }
 }
