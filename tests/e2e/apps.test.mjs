@@ -16,6 +16,8 @@ test("an app is added, set up, killed and removed in the inspector", async ({ pa
     await button(await openMenu(page, "Add"), /^Worker/).press("Enter");
     await expect(inspector(page).getByRole("heading", { name: "worker-1" })).toBeVisible();
     await expect(worker).toBeVisible();
+    // With an order left, the setting below would crash the worker at some moment of the later steps.
+    await expect(page.locator(".stage__svg")).toContainText("2 done");
     await pause(page);
     await expect(crash).toHaveAttribute("aria-valuetext", "0%");
     await crash.press("End");
