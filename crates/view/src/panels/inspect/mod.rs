@@ -76,8 +76,8 @@ pub fn mark_changes(now: &mut Inspection, before: &Inspection) {
     }
     for stat in &mut now.stats {
         // "1 message" may have become "2 messages".
-        let name = stat.name.trim_end_matches('s');
-        let old = before.stats.iter().find(|old| old.name.trim_end_matches('s') == name);
+        let name = parts::singular(stat.name);
+        let old = before.stats.iter().find(|old| parts::singular(old.name) == name);
         stat.was = old.filter(|old| old.value != stat.value).map(|old| old.value.clone());
     }
     for (tab, old) in now.tabs.iter_mut().zip(&before.tabs) {

@@ -84,8 +84,17 @@ pub(super) fn table(
 /// Returns a number with its name, which is read after it: "3 streams", "1 stream".
 pub(super) fn stat(name: &'static str, value: impl ToString) -> Stat {
     let value = value.to_string();
-    let name = if value == "1" { name.strip_suffix('s').unwrap_or(name) } else { name };
+    let name = if value == "1" { singular(name) } else { name };
     Stat { name, value, was: None }
+}
+
+/// Returns the singular of a number's name.
+pub(super) fn singular(name: &str) -> &str {
+    match name {
+        "copies" => "copy",
+        "own crashes" => "own crash",
+        _ => name.strip_suffix('s').unwrap_or(name),
+    }
 }
 
 pub(super) fn badge(text: impl Into<String>, tone: Token) -> Badge {
