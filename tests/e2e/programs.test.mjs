@@ -131,7 +131,12 @@ test("an endless loop is noticed and stopped, and its code outlives a reload", a
   await visit(page, EMPTY);
   const endless = "for (let turn = 0; ; turn += 1);";
   await runCode(page, endless);
-  await expect(page.locator(".busy", { hasText: "js-1 is computing" })).toBeVisible();
+  const busy = page.locator(".busy", { hasText: "js-1 is computing" });
+  await page.emulateMedia({ reducedMotion: "no-preference" });
+  await expect(busy.getByRole("progressbar")).toBeVisible();
+  await page.emulateMedia({ reducedMotion: "reduce" });
+  await expect(busy.getByRole("progressbar")).toBeHidden();
+  await expect(busy).toBeVisible();
   await control(page, "Stop").click();
   await expect(state(page).getByText("js-1 has ended")).toBeVisible();
   await expect(page.locator("iframe")).toHaveCount(0);

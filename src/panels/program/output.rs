@@ -46,7 +46,7 @@ pub(super) fn StateLine(
             (None, None) => format!("{} has not started yet.", *name),
         }
     });
-    // Once all files have arrived, the bar has no value, which makes it indeterminate.
+    // This bar follows the download. The stage has one for the start of the runtime.
     let share = move || progress.get().filter(|share| *share < 1.0).map(|share| share.to_string());
     let sent = Memo::new(move |_| {
         let source = sender.get()?;
@@ -60,7 +60,7 @@ pub(super) fn StateLine(
     view! {
         <p class="program__state" class:succeeded=has_succeeded hidden=move || sentence.read().is_empty()>
             <span role="status" data-testid="program-state">{sentence}</span>
-            <progress aria-label="Loading" max="1" value=share hidden=move || progress.read().is_none()></progress>
+            <progress aria-label="Loading" max="1" value=share hidden=move || share().is_none()></progress>
         </p>
         {move || {
             let (line, text) = sent.get()?;
