@@ -50,7 +50,11 @@ export const test = base.extend({
       const lines = log().split("\n");
       problems.lines.push(...lines.filter((line) => /CONSOLE .*\b(ERROR|WARN)\b/.test(line)));
       // No screenshot: the driver does not always answer a request for one.
-      if (info.status !== info.expectedStatus) writeFileSync(info.outputPath("webkit.log"), log());
+      if (info.status !== info.expectedStatus) {
+        writeFileSync(info.outputPath("webkit.log"), log());
+        const text = await driver.executeScript(() => document.body.innerText).catch(String);
+        writeFileSync(info.outputPath("webkit-page.txt"), text);
+      }
     } finally {
       await stop();
     }
