@@ -247,5 +247,7 @@ mod tests {
         let said = |value: u32| format!("{value} {}", stat("streams", value).name);
         assert_eq!([said(0), said(1), said(2)], ["0 streams", "1 stream", "2 streams"]);
         assert_eq!(stat("copies", "1 of 3").name, "copies");
+        assert_eq!(stat("copies", 1).name, "copy");
+        assert_eq!(stat("own crashes", 1).name, "own crash");
     }
 }
