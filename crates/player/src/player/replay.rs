@@ -101,6 +101,7 @@ impl Replay<'_> {
         answers: &[Option<usize>],
     ) -> bool {
         let mut checked_inputs = 0;
+        let mut log_len_at_task = None;
         for _ in 0..MAX_LESSON_ITERATIONS {
             if !self.await_turn(playback).await {
                 return true;
@@ -142,6 +143,12 @@ impl Replay<'_> {
                 // The input may be the lesson's own, which it applies itself once its wait is over.
                 if idle_towards(playback, logged.at) {
                     continue;
+                }
+                // A task begins a part, or its moments would be dropped as repeats of the lesson's own.
+                let log_len = Some(playback.lesson.log_len());
+                if matches!(waiting, Some(WaitReason::Goal(_))) && log_len != log_len_at_task {
+                    log_len_at_task = log_len;
+                    playback.flush_moments();
                 }
                 let inputs =
                     playback.lesson.replay_task_input(&logged.input, playback.timeline.world());
