@@ -11,7 +11,7 @@ use super::{Learner, named, published};
 /// Shares a link to the learner's place, and opens it.
 fn open_link(lesson: &Arc<Lesson>, learner: &Learner) -> Player {
     let scene = SceneRef::Own(Box::new(lesson.initial_world().unwrap().topology().clone()));
-    let text = learner.player.playback().link(scene.clone()).encode();
+    let text = learner.player.playback().link(scene).encode();
     let start = LessonStart::Link(Link::decode(&text).unwrap());
     Player::open(Source::Lesson(Arc::clone(lesson), start)).unwrap()
 }
@@ -46,6 +46,18 @@ fn a_link_keeps_the_marks_of_a_task_that_repeats_what_the_lesson_did() {
     let captions: Vec<_> = marks.iter().filter_map(|mark| mark.caption.as_deref()).collect();
     let stored = captions.iter().filter(|caption| caption.contains("stored as revision"));
     assert_eq!(stored.count(), 2, "{captions:#?}");
+}
+
+#[test]
+fn a_link_keeps_its_step_after_a_command_that_outlasts_its_task() {
+    let lesson = named("put-get-revision");
+    let mut learner = Learner::new(&lesson);
+    learner.go_on();
+    learner.go_on();
+    learner.type_line("web> nats kv put config motd hello");
+    let mut opened = open_link(&lesson, &learner);
+    assert_eq!(opened.view_model().lesson.unwrap().step, learner.panel().step);
+    assert_eq!(opened.world().digest(), learner.player.world().digest());
 }
 
 #[test]

@@ -155,7 +155,8 @@ impl Replay<'_> {
                 playback.apply_inputs(inputs);
                 continue;
             }
-            if has_read && here >= self.end && checked_inputs >= self.inputs.len() {
+            let has_only_events_left = has_read && checked_inputs >= self.inputs.len();
+            if has_only_events_left && here >= self.end {
                 return true;
             }
             // A task that was done by looking at something cannot be done again in this way.
@@ -163,6 +164,8 @@ impl Replay<'_> {
                 return false;
             }
             let has_advanced = match waiting {
+                // The learner's command runs to its end, even if the task is done before that.
+                _ if has_only_events_left => playback.advance_or_wake(),
                 Some(WaitReason::Choice(item)) => {
                     let answer = answers.get(play.answers().count()).copied().flatten();
                     playback.lesson.choose(item, answer)
