@@ -29,8 +29,8 @@ use super::view_state::UNFOLDED_SCENE;
 use super::{LessonStart, OpenError, Opened, Player, SavedRun, Source};
 
 /// The notice if a recorded session does not lead to exactly the same world.
-const VERSION_NOTICE: &str = "This session was recorded with another version of the simulator. What you see \
-     may differ from what was shown then.";
+const VERSION_NOTICE: &str = "This session could not be repeated exactly. It may have been recorded with \
+     another version of the simulator.";
 /// The notice if a recorded session has only the code of its programs.
 const ONLY_CODE_NOTICE: &str = "The program's run was too long to keep, so only its code is here.";
 /// The notice if a link was made in a lesson that began in another world.
