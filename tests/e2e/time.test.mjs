@@ -45,7 +45,7 @@ test("a world in a browser is the same as natively, going straight or back and f
   await toEnd(page);
   expect((await status(page)).checksum).toBe(expected);
   // The page itself compares the whole digest when it opens a link.
-  await expect(page.getByText("made with another version")).toHaveCount(0);
+  await expect(page.getByText("another version")).toHaveCount(0);
 });
 
 test("an order is followed forwards and back, by hops, on the timeline and in the diagram", {
