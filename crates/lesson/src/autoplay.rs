@@ -79,7 +79,9 @@ impl Autoplay {
                 };
                 self.play.choose(item, Some(expected))
             }
-            PollResult::Wait(WaitReason::Goal(_)) => self.play.solve_goal() || self.step_engine(),
+            PollResult::Wait(WaitReason::Goal(_)) => {
+                self.play.solve_goal(self.history.cursor()) || self.step_engine()
+            }
             PollResult::Wait(WaitReason::Next) => self.play.next(self.history.cursor()).is_some(),
             PollResult::Wait(WaitReason::End | WaitReason::Stuck) => false,
         };

@@ -85,7 +85,7 @@ pub struct LinkedWhatIf {
 }
 
 /// A place in a lesson.
-#[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Deserialize)]
 pub struct LessonPosition {
     /// The lesson's file.
     pub file: String,
@@ -97,18 +97,41 @@ pub struct LessonPosition {
     /// The positions at which the tasks with a design were done. Their tests leave no inputs.
     #[serde(default)]
     pub designs: Vec<u64>,
+    /// The learner's decisions, in order; none in a playground, and up to version 1.3.
+    #[serde(default)]
+    pub decisions: Option<Vec<Decision>>,
+}
+
+/// The moment at which a learner let a waiting lesson go on without an input of their own: they pressed
+/// Next, answered a question, had a task done, or did it by looking at something.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Decision {
+    /// The position of history.
+    #[serde(rename = "p")]
+    pub position: u64,
+    /// The virtual time.
+    #[serde(rename = "t")]
+    pub at: Time,
+    /// True if they did a task by looking at something.
+    #[serde(rename = "l", default, skip_serializing_if = "is_default")]
+    pub has_looked: bool,
+}
+
+impl Decision {
+    /// Returns the decision to go on at this moment of a world.
+    pub fn now(world: &World) -> Self {
+        Self { position: world.position(), at: world.now(), has_looked: false }
+    }
 }
 
 impl Serialize for LessonPosition {
     /// Serializes it as an array, which is shorter; the derived `Deserialize` reads that too.
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        match self.left {
-            left if !self.designs.is_empty() => {
-                (&self.file, self.marks, left, &self.designs).serialize(serializer)
-            }
-            Some(left) => (&self.file, self.marks, left).serialize(serializer),
-            None => (&self.file, self.marks).serialize(serializer),
+        let Self { file, marks, left, designs, decisions } = self;
+        if left.is_none() && designs.is_empty() && decisions.is_none() {
+            return (file, marks).serialize(serializer);
         }
+        (file, marks, left, designs, decisions).serialize(serializer)
     }
 }
 
@@ -455,7 +478,7 @@ mod tests {
                 file: "work-queue.md".to_owned(),
                 marks: 7,
                 left,
-                designs: Vec::new(),
+                ..LessonPosition::default()
             };
             let text = link.clone().in_lesson(Some(place.clone())).encode();
             assert_eq!(Link::decode(&text).unwrap().lesson, Some(place));

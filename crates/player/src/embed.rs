@@ -310,12 +310,8 @@ mod tests {
         let touched = Link::up_to(named, &inputs, 5);
         let address = Embed::new(Subject::default_for(&touched.encode()), "").preview_address();
         assert_eq!(address, format!("scene-one-order.html?embed=1#s={}", touched.encode()));
-        let place = LessonPosition {
-            file: "work-queue.md".to_owned(),
-            marks: 1,
-            left: None,
-            designs: Vec::new(),
-        };
+        let place =
+            LessonPosition { file: "work-queue.md".to_owned(), ..LessonPosition::default() };
         let in_lesson = touched.in_lesson(Some(place)).encode();
         assert_eq!(Subject::default_for(&in_lesson), Subject::Lesson("work-queue.md".to_owned()));
         assert_eq!(Subject::from_share_link(&in_lesson).page(), "lesson-work-queue.html");

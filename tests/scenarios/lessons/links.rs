@@ -8,25 +8,43 @@ use windtunnel_player::{LessonStart, Player, Source};
 
 use super::{Learner, named, published};
 
-/// Shares a link to the learner's place, and opens it.
-fn open_link(lesson: &Arc<Lesson>, learner: &Learner) -> Player {
+/// Returns a link to the learner's place, as its recipient gets it.
+fn share(lesson: &Lesson, learner: &Learner) -> Link {
     let scene = SceneRef::Own(Box::new(lesson.initial_world().unwrap().topology().clone()));
-    let text = learner.player.playback().link(scene).encode();
-    let start = LessonStart::Link(Link::decode(&text).unwrap());
-    Player::open(Source::Lesson(Arc::clone(lesson), start)).unwrap()
+    Link::decode(&learner.player.playback().link(scene).encode()).unwrap()
+}
+
+fn open_link(lesson: &Arc<Lesson>, link: Link) -> Player {
+    Player::open(Source::Lesson(Arc::clone(lesson), LessonStart::Link(link))).unwrap()
+}
+
+/// Checks that a player shows the learner's step and world.
+fn check_same_place(mut opened: Player, learner: &mut Learner, how: &str) {
+    let view = opened.view_model();
+    let (panel, expected) = (view.lesson.unwrap(), learner.panel());
+    let context = format!("{how} after {:?}", learner.did);
+    assert_eq!(view.notice, None, "{context}");
+    assert_eq!(panel.is_free, expected.is_free, "{context}");
+    assert_eq!((panel.step, panel.next), (expected.step, expected.next), "{context}");
+    assert_eq!(opened.world().digest(), learner.player.world().digest(), "{context}");
+}
+
+/// Checks that a link and a reload both lead to the learner's place.
+pub(super) fn check_link_and_reload(lesson: &Arc<Lesson>, learner: &mut Learner) {
+    check_same_place(open_link(lesson, share(lesson, learner)), learner, "a link");
+    check_same_place(learner.reloaded().player, learner, "a reload");
 }
 
 /// Shares and opens a link wherever a lesson waits for its learner.
 fn check_links(lesson: &Arc<Lesson>) {
     let mut learner = Learner::new(lesson);
+    learner.did.push(lesson.file.to_string());
     while learner.go_on() {
-        let mut opened = open_link(lesson, &learner);
-        let panel = opened.view_model().lesson.unwrap();
-        let context = format!("{} after {:?}", lesson.file, learner.did);
-        assert!(!panel.is_free, "{context}");
-        assert_eq!(panel.step, learner.panel().step, "{context}");
-        assert_eq!(opened.world().digest(), learner.player.world().digest(), "{context}");
+        check_same_place(open_link(lesson, share(lesson, &learner)), &mut learner, "a link");
     }
+    let mut link = share(lesson, &learner);
+    link.lesson.as_mut().unwrap().decisions = None;
+    check_same_place(open_link(lesson, link), &mut learner, "a link of version 1.3");
 }
 
 #[test]
@@ -42,7 +60,7 @@ fn a_link_keeps_the_marks_of_a_task_that_repeats_what_the_lesson_did() {
     for _ in 0..3 {
         learner.go_on();
     }
-    let marks = open_link(&lesson, &learner).view_model().playback.events;
+    let marks = open_link(&lesson, share(&lesson, &learner)).view_model().playback.events;
     let captions: Vec<_> = marks.iter().filter_map(|mark| mark.caption.as_deref()).collect();
     let stored = captions.iter().filter(|caption| caption.contains("stored as revision"));
     assert_eq!(stored.count(), 2, "{captions:#?}");
@@ -55,9 +73,9 @@ fn a_link_keeps_its_step_after_a_command_that_outlasts_its_task() {
     learner.go_on();
     learner.go_on();
     learner.type_line("web> nats kv put config motd hello");
-    let mut opened = open_link(&lesson, &learner);
-    assert_eq!(opened.view_model().lesson.unwrap().step, learner.panel().step);
-    assert_eq!(opened.world().digest(), learner.player.world().digest());
+    check_link_and_reload(&lesson, &mut learner);
+    learner.finish();
+    check_link_and_reload(&lesson, &mut learner);
 }
 
 #[test]

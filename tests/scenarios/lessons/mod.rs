@@ -168,6 +168,7 @@ fn every_task_can_be_done_in_three_ways_and_the_lesson_goes_on() {
                     continue;
                 }
                 learner.finish();
+                links::check_link_and_reload(&lesson, &mut learner);
             }
         }
     }

@@ -4,6 +4,7 @@ use windtunnel_console::{self as console, Parsed};
 use windtunnel_engine::world::{Input, World};
 
 use crate::error::Diagnostic;
+use crate::link::Decision;
 use crate::model::{ActionKind, DEFAULT_TIMEOUT, Goal, ItemId, LessonAction, Part};
 use crate::script::{Script, ScriptError, Timeouts, error_of};
 
@@ -102,14 +103,22 @@ impl Playthrough {
 
     /// Starts the author's actions for the open goal. Returns false if no goal is open, the actions have
     /// started already, or the reader is not at the end of the log.
-    pub fn solve_goal(&mut self) -> bool {
+    pub fn solve_goal(&mut self, world: &World) -> bool {
         let at = self.place();
         let Some(goal) = self.goal() else { return false };
         if self.is_solving_goal() || self.seen < self.log.len() {
             return false;
         }
         self.work = Some(ActionQueue::new(at, goal.actions.clone()));
+        self.set_decision(Some(Decision::now(world)));
         self.last_poll = None;
         true
+    }
+
+    /// Marks the open goal as reached by the learner's look at something.
+    pub fn pass_by_looking(&mut self, world: &World) {
+        self.set_decision(Some(Decision { has_looked: true, ..Decision::now(world) }));
+        self.pass(world, self.place());
+        self.last_poll = None;
     }
 }

@@ -23,6 +23,7 @@ use windtunnel_engine::world::{Input, StreamView, World};
 
 use super::condition::{Condition, Context, Value, ViewedItem};
 use super::error::Diagnostic;
+use super::link::Decision;
 use super::model::{ItemId, Lesson, Part, Prediction, Until};
 
 use actions::ActionQueue;
@@ -45,6 +46,8 @@ pub struct LogEntry {
     pub world: World,
     /// What happened in the lesson at that position.
     pub event: LessonEvent,
+    /// The decision that ended the wait after it, if any.
+    decision: Option<Decision>,
 }
 
 /// The kinds of events in a lesson.
@@ -266,6 +269,7 @@ impl Playthrough {
                 if !self.chosen.contains_key(&at) {
                     return Some(WaitReason::Choice(at.item));
                 }
+                self.set_decision(Some(Decision::now(world)));
                 self.pass(world, at);
             }
             Part::Goal(goal) => {
@@ -276,7 +280,13 @@ impl Playthrough {
                 if goal.is_tested() || !self.all_hold(world, &goal.when) {
                     return Some(waiting);
                 }
-                self.pass(world, at);
+                // A replay repeats the learner's inputs, but not their looks.
+                self.viewed.clear();
+                if self.all_hold(world, &goal.when) {
+                    self.pass(world, at);
+                } else {
+                    self.pass_by_looking(world);
+                }
             }
         }
         None
@@ -442,6 +452,7 @@ impl Playthrough {
             at: world.now(),
             world: world.clone(),
             event,
+            decision: None,
         });
         self.seen = self.log.len();
         self.followed = world.position();

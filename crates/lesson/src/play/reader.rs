@@ -1,6 +1,7 @@
 //! The reader of a lesson: their place in it, going on and back, and predictions.
 
 use crate::condition::Value;
+use crate::link::Decision;
 use crate::model::{Item, ItemId, Part, Prediction};
 use crate::prose::plain;
 use windtunnel_samples::{self as samples, Code};
@@ -195,6 +196,18 @@ impl Playthrough {
         blocks.collect()
     }
 
+    /// Returns the reader's decisions so far, in order.
+    pub fn decisions(&self) -> impl Iterator<Item = Decision> {
+        self.log.iter().filter_map(|entry| entry.decision)
+    }
+
+    /// Sets the decision that follows the last entry of the log.
+    pub(super) fn set_decision(&mut self, decision: Option<Decision>) {
+        if let Some(last) = self.log.last_mut() {
+            last.decision = decision;
+        }
+    }
+
     /// Returns the reader's choices so far, in order; nothing where they declined to choose.
     pub fn answers(&self) -> impl Iterator<Item = Option<usize>> {
         self.chosen.values().copied()
@@ -249,6 +262,7 @@ impl Playthrough {
         }
         self.last_poll = None;
         self.waits_since = None;
+        self.set_decision(Some(Decision::now(world)));
         self.record(world, LessonEvent::Entered(step + 1));
         self.log.last().cloned()
     }
@@ -309,6 +323,7 @@ impl Playthrough {
     /// Truncates the log to this many entries.
     pub fn truncate_log(&mut self, entries: usize) {
         self.log.truncate(entries.max(1));
+        self.set_decision(None);
         let Some(last) = self.log.last() else { return };
         self.session.forget_after(last.position);
         self.followed = last.position;
@@ -364,6 +379,7 @@ impl Playthrough {
         let kept = self.log.partition_point(|entry| entry.position <= position).max(1);
         if kept < self.log.len() {
             self.log.truncate(kept);
+            self.set_decision(None);
             self.replicates_until = None;
             self.work = None;
             self.waits_since = None;

@@ -90,7 +90,7 @@ fn going_back_restores_text_and_world_and_gives_nothing_twice() {
     fixture.run();
     fixture.play.next(fixture.history.cursor());
     fixture.run();
-    fixture.play.solve_goal();
+    fixture.play.solve_goal(fixture.history.cursor());
     assert_eq!(fixture.run(), WaitReason::End);
     let digest = fixture.history.cursor().digest();
     let entries = fixture.play.log().len();
@@ -117,8 +117,8 @@ fn a_goal_can_be_reached_in_another_way() {
     fixture.run();
     fixture.play.next(fixture.history.cursor());
     fixture.run();
-    assert!(fixture.play.solve_goal());
-    assert!(!fixture.play.solve_goal(), "it is being done");
+    assert!(fixture.play.solve_goal(fixture.history.cursor()));
+    assert!(!fixture.play.solve_goal(fixture.history.cursor()), "it is being done");
     assert_eq!(fixture.run(), WaitReason::End);
     let first = fixture.history.current();
     let entered = fixture.play.log().iter().find(|entry| entry.event == LessonEvent::Entered(1));

@@ -118,7 +118,9 @@ impl Player {
 
     /// Does the open task for the learner.
     fn do_task(&mut self) {
-        self.continue_lesson_after(|playback| playback.lesson.do_task());
+        self.continue_lesson_after(|playback| {
+            _ = playback.lesson.do_task(playback.timeline.world())
+        });
     }
 }
 

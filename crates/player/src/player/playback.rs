@@ -229,7 +229,7 @@ impl Playback {
     /// Marks the exercise as passed, if the lesson is waiting for it.
     pub(super) fn pass_exercise(&mut self) {
         if self.lesson.playthrough().is_some_and(Playthrough::waits_for_exercise) {
-            self.lesson.do_task();
+            self.lesson.do_task(self.timeline.world());
             self.poll_lesson();
         }
     }

@@ -4,8 +4,8 @@ use std::cell::Cell;
 
 use windtunnel_engine::kernel::{LoggedInput, Meter, Time};
 use windtunnel_engine::world::{Input, World};
-use windtunnel_lesson::link::LessonPosition;
-use windtunnel_lesson::{Playthrough, WaitReason};
+use windtunnel_lesson::link::{Decision, LessonPosition};
+use windtunnel_lesson::{Playthrough, PollResult, WaitReason};
 
 use super::bookmark::Bookmark;
 use super::modes::{AtTurn, Lookahead, LookaheadEnd, Until};
@@ -100,6 +100,8 @@ impl Replay<'_> {
         read: ReadUpTo<'_>,
         answers: &[Option<usize>],
     ) -> bool {
+        // Without a bookmark, the lesson may wait at other places than it did then.
+        let decisions = place.decisions.as_ref().filter(|_| !matches!(read, ReadUpTo::Step(_)));
         let mut checked_inputs = 0;
         let mut log_len_at_task = None;
         for _ in 0..MAX_LESSON_ITERATIONS {
@@ -118,7 +120,6 @@ impl Replay<'_> {
             let next = self.inputs.get(checked_inputs).filter(|logged| logged.position <= here);
             let Some(play) = playback.lesson.playthrough() else { return false };
             let waiting = play.waiting();
-            let lets_time_pass = matches!(waiting, Some(WaitReason::Goal(_) | WaitReason::Engine));
             let has_read =
                 read.is_reached_by(play, place, answers, here >= place.left.unwrap_or(self.end));
             if has_read && place.left.is_some_and(|left| left <= here) {
@@ -127,11 +128,6 @@ impl Replay<'_> {
                 self.run(playback).await;
                 return true;
             }
-            if !has_read && waiting.is_some() && play.waits_for_exercise() {
-                // A passed exercise leaves no inputs on the lesson's branch.
-                playback.pass_exercise();
-                continue;
-            }
             if !has_read
                 && play.waits_for_design()
                 && place.designs.get(play.accepted_designs().len()).is_some_and(|at| *at <= here)
@@ -139,7 +135,23 @@ impl Replay<'_> {
                 playback.accept_design();
                 continue;
             }
-            if lets_time_pass && let Some(logged) = next {
+            let has_only_events_left = has_read && checked_inputs >= self.inputs.len();
+            if has_only_events_left && here >= self.end {
+                return true;
+            }
+            let decision = match decisions {
+                _ if playback.lesson.waits_for_engine(&playback.timeline) => None,
+                Some(decisions) => decisions.get(play.decisions().count()).copied(),
+                None if has_only_events_left => None,
+                None => infer_decision(play, playback.world(), next),
+            };
+            if let Some(decision) = decision.filter(|decision| decision.position <= here) {
+                if !idle_towards(playback, decision.at) && !decide(playback, decision, answers) {
+                    return false;
+                }
+            } else if matches!(waiting, None | Some(WaitReason::Stuck)) || here > self.end {
+                return false;
+            } else if let Some(logged) = next {
                 // The input may be the lesson's own, which it applies itself once its wait is over.
                 if idle_towards(playback, logged.at) {
                     continue;
@@ -150,36 +162,9 @@ impl Replay<'_> {
                     log_len_at_task = log_len;
                     playback.flush_moments();
                 }
-                let inputs =
-                    playback.lesson.replay_task_input(&logged.input, playback.timeline.world());
-                playback.apply_inputs(inputs);
-                continue;
-            }
-            let has_only_events_left = has_read && checked_inputs >= self.inputs.len();
-            if has_only_events_left && here >= self.end {
-                return true;
-            }
-            // A task that was done by looking at something cannot be done again in this way.
-            if !has_read && here > self.end {
-                return false;
-            }
-            let has_advanced = match waiting {
-                // The learner's command runs to its end, even if the task is done before that.
-                _ if has_only_events_left => playback.advance_or_wake(),
-                Some(WaitReason::Choice(item)) => {
-                    let answer = answers.get(play.answers().count()).copied().flatten();
-                    playback.lesson.choose(item, answer)
-                }
-                Some(WaitReason::Next) => {
-                    playback.flush_moments();
-                    playback.lesson.enter_next_step(playback.timeline.world())
-                }
-                Some(WaitReason::Engine | WaitReason::Goal(_) | WaitReason::End) => {
-                    playback.advance_or_wake()
-                }
-                _ => false,
-            };
-            if !has_advanced {
+                playback.lesson.replay_input();
+                playback.apply_input(logged.input.clone());
+            } else if !playback.advance_or_wake() {
                 return false;
             }
         }
@@ -228,6 +213,49 @@ impl Replay<'_> {
 /// Returns whether a session is a prepared talk: one that opens at or before the position of its last input.
 pub fn is_talk(inputs: &[LoggedInput<Input>], position: u64) -> bool {
     inputs.last().is_some_and(|last| position <= last.position)
+}
+
+/// Repeats a decision of the learner. Returns false if the lesson does not wait for one.
+fn decide(playback: &mut Playback, decision: Decision, answers: &[Option<usize>]) -> bool {
+    playback.flush_moments();
+    let Playback { lesson, timeline, .. } = playback;
+    let Some(play) = lesson.playthrough() else { return false };
+    match play.waiting() {
+        Some(WaitReason::Next) => lesson.enter_next_step(timeline.world()),
+        Some(WaitReason::Choice(item)) => {
+            let answer = answers.get(play.answers().count()).copied().flatten();
+            lesson.choose(item, answer)
+        }
+        Some(WaitReason::Goal(_)) if decision.has_looked => {
+            lesson.replay_look(timeline.world());
+            true
+        }
+        Some(WaitReason::Goal(_)) => lesson.do_task(timeline.world()),
+        _ => false,
+    }
+}
+
+/// Returns the likely decision in a session without recorded ones: the learner went on at once, and had a
+/// task done if its solution begins with the input that is due.
+fn infer_decision(
+    play: &Playthrough,
+    world: &World,
+    due: Option<&LoggedInput<Input>>,
+) -> Option<Decision> {
+    let goes_on = match play.waiting()? {
+        WaitReason::Next | WaitReason::Choice(_) => true,
+        // A passed exercise leaves no inputs on the lesson's branch.
+        WaitReason::Goal(_) if play.waits_for_exercise() => true,
+        // The same input would only begin a design, which still has to pass its tests.
+        WaitReason::Goal(_) if !play.waits_for_design() => {
+            let due = due.filter(|due| due.at <= world.now())?;
+            let mut solving = play.clone();
+            solving.solve_goal(world);
+            matches!(solving.poll(world), PollResult::Apply(inputs) if inputs.first() == Some(&due.input))
+        }
+        _ => false,
+    };
+    goes_on.then(|| Decision::now(world))
 }
 
 /// Lets time pass up to `at`, or until the lesson must be polled. Returns whether any time has passed.

@@ -142,7 +142,7 @@ impl Player {
         if place.left.is_none() {
             // All of the lesson, even if the reader has gone back in it.
             place.marks = play.log().len();
-            let end = before_step.as_ref().and_then(|play| Some(play.log().last()?.position));
+            let end = before_step.is_some().then(|| lesson.step_start());
             (branch, position) = (lesson.branch()?, end.unwrap_or(lesson.head()?.position));
         }
         let ItemId { step: furthest, item: finished } = play.place();

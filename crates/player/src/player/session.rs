@@ -118,5 +118,5 @@ impl Playback {
 
 /// Returns the place by which a link names a playground.
 fn playground_position(playground: &Lesson) -> LessonPosition {
-    LessonPosition { file: playground.file.to_string(), marks: 0, left: None, designs: Vec::new() }
+    LessonPosition { file: playground.file.to_string(), ..LessonPosition::default() }
 }

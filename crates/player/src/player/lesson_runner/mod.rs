@@ -177,6 +177,7 @@ impl LessonRunner {
             marks: play.entries_read(),
             left: self.left_at(timeline),
             designs: play.accepted_designs(),
+            decisions: Some(play.decisions().collect()),
         })
     }
 
@@ -313,11 +314,9 @@ impl LessonRunner {
         self.solved.extend(task.filter(|task| !self.helped.contains_key(task)));
     }
 
-    /// Makes the next polls do the open task for the learner.
-    pub(super) fn do_task(&mut self) {
-        if let Some(active) = &mut self.active {
-            active.play.solve_goal();
-        }
+    /// Makes the next polls do the open task for the learner. Returns false if none is open.
+    pub(super) fn do_task(&mut self, world: &World) -> bool {
+        self.active.as_mut().is_some_and(|active| active.play.solve_goal(world))
     }
 
     /// Enters the next step. Returns false if this one is not over yet.
@@ -369,22 +368,19 @@ impl LessonRunner {
         accepted
     }
 
-    /// Returns the inputs to apply for a recorded input of an open task. If the task's own solution begins
-    /// with that input, the lesson solves the task itself.
-    pub(super) fn replay_task_input(&mut self, input: &Input, world: &World) -> Vec<Input> {
-        let Some(active) = &mut self.active else { return Vec::new() };
-        let mut solving = active.play.clone();
-        // The same input would only begin a design, which still has to pass its tests.
-        if !solving.waits_for_design()
-            && solving.solve_goal()
-            && let PollResult::Apply(inputs) = solving.poll(world)
-            && inputs.first() == Some(input)
-        {
-            active.play = solving;
-            return inputs;
+    /// Notes that a recorded input of the learner is applied again.
+    pub(super) fn replay_input(&mut self) {
+        if let Some(active) = &mut self.active {
+            active.learner_acted = true;
         }
-        active.learner_acted = true;
-        vec![input.clone()]
+    }
+
+    /// Passes the open task, which the learner once did by looking at something.
+    pub(super) fn replay_look(&mut self, world: &World) {
+        if let Some(active) = &mut self.active {
+            self.solved.insert(active.play.place());
+            active.play.pass_by_looking(world);
+        }
     }
 
     fn on_branch(&mut self, timeline: &Timeline) -> Option<&mut ActiveLesson> {
