@@ -220,13 +220,14 @@ fn decide(playback: &mut Playback, decision: Decision, answers: &[Option<usize>]
     playback.flush_moments();
     let Playback { lesson, timeline, .. } = playback;
     let Some(play) = lesson.playthrough() else { return false };
+    let needs_tests = play.waits_for_exercise() || play.waits_for_design();
     match play.waiting() {
         Some(WaitReason::Next) => lesson.enter_next_step(timeline.world()),
         Some(WaitReason::Choice(item)) => {
             let answer = answers.get(play.answers().count()).copied().flatten();
             lesson.choose(item, answer)
         }
-        Some(WaitReason::Goal(_)) if decision.has_looked => {
+        Some(WaitReason::Goal(_)) if decision.has_looked && !needs_tests => {
             lesson.replay_look(timeline.world());
             true
         }
