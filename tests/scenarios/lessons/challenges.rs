@@ -16,7 +16,7 @@ use windtunnel_testing::read_text;
 use windtunnel_view::model::lesson::{DesignView, NextStep, TestState};
 
 use super::learner::Learner;
-use super::{files_in, parts, play, read};
+use super::{files_in, links, parts, play, read};
 
 /// The console's answer to *Bill every order*.
 pub(super) const BILLING: &str =
@@ -136,13 +136,16 @@ fn every_control_can_be_set_to_each_value_and_back() {
 }
 
 #[test]
-fn a_design_from_the_console_counts_and_survives_a_reload() {
+fn a_design_from_the_console_counts_and_survives_a_reload_and_a_link() {
     let mut learner = Learner::new(&billing());
     learner.type_line(BILLING);
     let mut learner = learner.reloaded();
     assert_eq!(run_tests(&mut learner), [true; 5]);
     learner.player.dispatch(PlayerCommand::Lesson(LessonCommand::Watch(0)));
     while learner.player.tick(200.0) {}
+    let player = links::open_link(&billing(), links::share(&billing(), &learner));
+    assert_eq!(player.world().digest(), learner.player.world().digest());
+    assert_eq!(run_tests(&mut Learner { player, did: Vec::new() }), [true; 5], "in a link");
     let mut learner = learner.reloaded();
     assert_eq!(run_tests(&mut learner), [true; 5], "a watched run is no part of the design");
     learner.lesson(LessonCommand::Next);

@@ -1,4 +1,4 @@
-//! A link that is shared in a lesson leads to the same step and the same world.
+//! A reload, or a link that is shared in a lesson, leads to the same step and the same world.
 
 use std::sync::Arc;
 
@@ -9,12 +9,12 @@ use windtunnel_player::{LessonStart, Player, Source};
 use super::{Learner, named, published};
 
 /// Returns a link to the learner's place, as its recipient gets it.
-fn share(lesson: &Lesson, learner: &Learner) -> Link {
+pub(super) fn share(lesson: &Lesson, learner: &Learner) -> Link {
     let scene = SceneRef::Own(Box::new(lesson.initial_world().unwrap().topology().clone()));
     Link::decode(&learner.player.playback().link(scene).encode()).unwrap()
 }
 
-fn open_link(lesson: &Arc<Lesson>, link: Link) -> Player {
+pub(super) fn open_link(lesson: &Arc<Lesson>, link: Link) -> Player {
     Player::open(Source::Lesson(Arc::clone(lesson), LessonStart::Link(link))).unwrap()
 }
 
@@ -72,6 +72,7 @@ fn a_link_keeps_its_step_after_a_command_that_outlasts_its_task() {
     let mut learner = Learner::new(&lesson);
     learner.go_on();
     learner.go_on();
+    learner.type_line("web> nats kv get config motd");
     learner.type_line("web> nats kv put config motd hello");
     check_link_and_reload(&lesson, &mut learner);
     learner.finish();

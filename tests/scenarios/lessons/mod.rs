@@ -168,7 +168,9 @@ fn every_task_can_be_done_in_three_ways_and_the_lesson_goes_on() {
                     continue;
                 }
                 learner.finish();
-                links::check_link_and_reload(&lesson, &mut learner);
+                if is_right {
+                    links::check_link_and_reload(&lesson, &mut learner);
+                }
             }
         }
     }

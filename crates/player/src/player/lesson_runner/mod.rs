@@ -172,10 +172,13 @@ impl LessonRunner {
     /// Returns the current place in the lesson, for a link.
     pub(super) fn place(&self, timeline: &Timeline) -> Option<LessonPosition> {
         let play = self.playthrough()?;
+        // A watched run begins with the changes of the design, which belong on the lesson's branch.
+        let watched = self.watched_test(timeline).and(self.design.as_ref());
+        let built_at = watched.map(|design| design.built_at.min(timeline.world().position()));
         Some(LessonPosition {
             file: play.lesson().file.to_string(),
             marks: play.entries_read(),
-            left: self.left_at(timeline),
+            left: built_at.or_else(|| self.left_at(timeline)),
             designs: play.accepted_designs(),
             decisions: Some(play.decisions().collect()),
         })
