@@ -186,7 +186,7 @@ test("a speaker opens panels, asks a question, and breaks something on request",
     expect(await accessibilityFindings(page)).toEqual([]);
     await press(page, "PageDown");
     await expect(right).toContainText("orders 3 to 5");
-    await expect(right).toHaveAccessibleName(/This is what happened/);
+    await expect(right).toHaveAccessibleName(/This is the right answer/);
     await expect(page.locator(".harm-badge")).toContainText("2 removed unread");
     expect(await accessibilityFindings(page)).toEqual([]);
     await press(page, "PageUp");

@@ -150,7 +150,7 @@ fn choice_button(
         >
             <b aria-hidden="true">{if is_right { "✓" } else { "" }}</b>
             <span>{plain(label)}</span>
-            {is_right.then(|| view! { <span class="unseen">"This is what happened."</span> })}
+            {is_right.then(|| view! { <span class="unseen">"This is the right answer."</span> })}
         </button>
     }
 }

@@ -109,7 +109,7 @@ fn question(player: PlayerHandle, ask: AskView) -> impl IntoView {
                 <span>{plain(label)}</span>
                 {is_right.then(|| view! {
                     <b aria-hidden="true">"✓"</b>
-                    <span class="unseen" lang="en">"This is what happened."</span>
+                    <span class="unseen" lang="en">"This is the right answer."</span>
                 })}
             </button>
         }
