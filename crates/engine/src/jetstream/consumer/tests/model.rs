@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use proptest::prelude::*;
 
+use super::replicas::replicate;
 use super::*;
 
 #[derive(Debug, Clone)]
@@ -273,13 +274,4 @@ fn deliveries(bench: &Bench) -> Vec<(u64, u64, u64)> {
         _ => None,
     };
     bench.outputs.iter().filter_map(delivery).collect()
-}
-
-/// Commits the leader's proposals.
-fn replicate(leader: &mut Bench, follower: &mut Bench) {
-    follower.now = leader.now;
-    follower.store = leader.store.clone();
-    for command in leader.commit() {
-        follower.with(|consumer, cx| consumer.apply(cx, &command));
-    }
 }

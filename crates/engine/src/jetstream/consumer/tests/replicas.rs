@@ -18,7 +18,7 @@ fn replica_pair(json: &str, subjects: &[&str]) -> (Bench, Bench) {
 }
 
 /// Commits the leader's proposals, and applies them on both replicas.
-fn replicate(leader: &mut Bench, follower: &mut Bench) {
+pub(super) fn replicate(leader: &mut Bench, follower: &mut Bench) {
     follower.now = leader.now;
     follower.store = leader.store.clone();
     for command in leader.commit() {
