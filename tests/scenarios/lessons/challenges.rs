@@ -171,6 +171,10 @@ fn a_command_that_is_typed_while_a_test_is_watched_changes_the_design() {
     run_tests(&mut learner);
     learner.player.dispatch(PlayerCommand::Lesson(LessonCommand::Watch(0)));
     learner.player.tick(200.0);
+    let player = links::open_link(&billing(), links::share(&billing(), &learner));
+    let mut friend = Learner { player, did: Vec::new() };
+    friend.type_line(BILLING);
+    assert_eq!(run_tests(&mut friend), [true; 5]);
     learner.type_line(BILLING);
     assert_eq!(run_tests(&mut learner), [true; 5]);
     // Another change needs the tests again.

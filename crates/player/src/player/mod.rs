@@ -174,9 +174,10 @@ impl Player {
         }
         self.playback.flush_moments();
         self.leave_failed_world();
-        let is_watching = self.playback.lesson.watched_test(&self.playback.timeline).is_some();
-        if is_watching && request.has_inputs() {
-            // A change is meant for the design, and not for the run of its test.
+        let Playback { lesson, timeline, .. } = &self.playback;
+        let is_beside_design = !lesson.is_on_branch(timeline) && lesson.is_designing(timeline);
+        if (is_beside_design || lesson.watched_test(timeline).is_some()) && request.has_inputs() {
+            // A change is meant for the design, and not for the run of its test, which a link may show too.
             self.runner.then("return to the design", |player| {
                 player.dispatch_lesson(command::LessonCommand::Return);
             });

@@ -51,9 +51,9 @@ impl LessonRunner {
 
     /// Returns whether a design task is open, and the learner has seen what leads up to it.
     pub(crate) fn is_designing(&self, timeline: &Timeline) -> bool {
-        self.playthrough().is_some_and(|play| {
-            play.waits_for_design() && play.allows_input_at(timeline.world().position(), false)
-        })
+        let position = self.left_at(timeline).unwrap_or(timeline.world().position());
+        self.playthrough()
+            .is_some_and(|play| play.waits_for_design() && play.allows_input_at(position, false))
     }
 
     /// Returns whether the design has passed all tests as it is now.
