@@ -123,7 +123,7 @@ test("four regions keep their folds and their names on a phone", { tag: "@full" 
     await expect(unfolded).toHaveCount(0);
     await expect(page.locator(".stream-row")).toHaveCount(20);
     await expect(page.locator(".server")).toHaveCount(10);
-    await expect(fold("eu-west")).toHaveAccessibleName(/3\/3 up, 6 streams, 7 apps, .* leads/);
+    await expect(fold("eu-west")).toHaveAccessibleName(/3\/3 up, 6 streams, n\d leads/);
     await choose("Region", "ap");
     const hears = await listen(page);
     await button(page, "Kill ap-south").click();

@@ -240,7 +240,7 @@ fn a_folded_region_tells_what_is_wrong() {
         let description = player.view_model().stage.clusters[cluster].a11y.clone();
         assert!(description.contains(expected), "{description}");
     };
-    assert_says(&mut player, 2, "3/3 up, 6 streams, 6 apps");
+    assert_says(&mut player, 2, "3/3 up, 6 streams, n1 leads");
     let pace = windtunnel_view::Pace::Clock { factor: 10.0 };
     player.dispatch(PlayerCommand::SetPace(pace));
     player.dispatch(PlayerCommand::ApplyInput(CRASH.at("ap-south")));

@@ -37,7 +37,6 @@ pub(super) fn draw(cx: StageContext<'_>, placer: &mut LabelPlacer) -> Vec<Cluste
 
         let RegionStatus { health, mut words, .. } = region_status(cx, cluster);
         let streams = cx.streams.iter().filter(|stream| stream.cluster == cluster).count();
-        let apps = world.apps().filter(|app| world.cluster_of(*app) == Some(cluster)).count();
         let leads = streams_per_leader(cx.streams, cluster).into_iter();
         let leads: Vec<String> = leads
             .map(|(server, leads)| format!("{} leads {leads}", world.short_name(server)))
@@ -46,7 +45,7 @@ pub(super) fn draw(cx: StageContext<'_>, placer: &mut LabelPlacer) -> Vec<Cluste
         let more_streams = (hidden > 0).then(|| hidden_count(layout, hidden as u64));
         placer.take_labels(&more_streams);
         let not_shown = if hidden > 0 { format!(" ({hidden} not shown)") } else { String::new() };
-        words.extend([count(streams as u64, "stream") + &not_shown, count(apps as u64, "app")]);
+        words.push(count(streams as u64, "stream") + &not_shown);
         if !leads.is_empty() {
             words.push(list(&leads));
         }
