@@ -106,6 +106,30 @@ test("playgrounds answer their controls: a put, a wrong key, and a crashed worke
   });
 });
 
+test("what happens together is announced as one text, and live regions take turns", async ({ page }) => {
+  await page.clock.install({ time: "2027-01-01T08:00" });
+  await open(page, "playground-key-value.html");
+  await openTab(page, "Console");
+  await page.clock.pauseAt("2027-01-01T09:00");
+  await page.clock.runFor(1000);
+  const regions = page.getByTestId("live").locator("[aria-live]");
+  const used = new Set();
+  for (const typos of [
+    ["apple", "pear"],
+    ["plum", "cherry"],
+  ]) {
+    for (const typo of typos) {
+      await page.locator("#console-input").fill(`nats ${typo}`);
+      await page.keyboard.press("Enter");
+      await page.clock.runFor(100);
+    }
+    await page.clock.runFor(1000);
+    await expect(regions.filter({ hasText: /./ })).toHaveText(new RegExp(typos.join(".*")));
+    used.add((await regions.allTextContents()).findIndex(Boolean));
+  }
+  expect(used.size).toBe(2);
+});
+
 test("radio buttons, files, sliders and switches act on their playgrounds, and follow Undo", async ({
   page,
 }) => {
