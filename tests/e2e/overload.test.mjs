@@ -2,7 +2,7 @@
 
 import { expect, test } from "./support/fixtures.mjs";
 import { enter, open, openTab, output, rest, status, type } from "./support/page.mjs";
-import { control, runCode, speedUp, state } from "./support/program.mjs";
+import { control, runCode, state } from "./support/program.mjs";
 import { started } from "./support/wait.mjs";
 
 async function expectSameAfterReload(page) {
@@ -20,8 +20,8 @@ function interruptBurst(progress) {
   const shows = (busy) => busy.checkVisibility() && busy.textContent.includes(progress);
   if (![...document.querySelectorAll(".busy")].some(shows)) return false;
   // The stream's count, because during a burst its visible cells are those that are not committed yet.
-  // The playground begins with two.
-  if (document.querySelector('[aria-label^="stream ORDERS, 2 messages"]')) return false;
+  // The lesson begins with one message.
+  if (document.querySelector('[aria-label^="stream ORDERS, 1 message,"]')) return false;
   const key = new KeyboardEvent("keydown", { key: "c", ctrlKey: true, bubbles: true });
   document.querySelector("#console-input").dispatchEvent(key);
   return true;
@@ -36,8 +36,8 @@ async function storedOrders(page) {
 }
 
 test("a reload brings back a burst and a large message", async ({ page }) => {
-  await open(page, "playground-replicas.html");
-  await speedUp(page);
+  // On a playground's slow links, playback rests after a few hundred messages, too soon to show any progress.
+  await open(page, "lesson-a-rolling-upgrade.html");
 
   await test.step("a burst shows its progress, and Ctrl+C ends it", async () => {
     await Promise.all([
@@ -46,7 +46,7 @@ test("a reload brings back a burst and a large message", async ({ page }) => {
     ]);
     await rest(page);
     const stored = await storedOrders(page);
-    expect(stored).toBeGreaterThan(2);
+    expect(stored).toBeGreaterThan(1);
     expect(stored).toBeLessThan(10_000);
   });
 
