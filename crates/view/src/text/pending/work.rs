@@ -108,7 +108,7 @@ pub(super) fn blocked(world: &World, work: &Unfinished) -> Option<Words> {
             _ => of_app(world, *app, "has no server to connect to"),
         },
         Unfinished::Call { app, .. } => {
-            of_app(world, *app, "has received no reply").about(Entity::App(*app))
+            of_app(world, *app, "still expects a reply").about(Entity::App(*app))
         }
         Unfinished::Setup(app) => in_progress(world, work)?.about(Entity::App(*app)),
         Unfinished::Election(stream) => without_majority(world, stream).unwrap_or_else(|| {
@@ -330,6 +330,6 @@ fn describe_open_call(call: &Call) -> String {
     match call {
         Call::Object(op) if op.act == object::OpKind::Put => format!("is uploading {}", op.name),
         Call::Object(op) if op.act == object::OpKind::Get => format!("is downloading {}", op.name),
-        _ => "has not received a reply yet".to_owned(),
+        _ => "still expects a reply".to_owned(),
     }
 }
