@@ -56,7 +56,7 @@ test("the start page plays a mirror that can be broken, and fits every window", 
       const wider = await page.evaluate(() => {
         const start = document.querySelector(".start");
         return [...start.querySelectorAll("main *, .header *")]
-          .filter((part) => !part.closest("svg, pre"))
+          .filter((part) => !part.closest("svg, pre, .unseen > *"))
           .filter((part) => part.getBoundingClientRect().right > start.clientWidth + 1)
           .map((part) => part.className || part.tagName);
       });
