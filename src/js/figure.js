@@ -131,7 +131,9 @@
     dispatchEvent(new CustomEvent("windtunnel:height", { detail: height }));
   }
 
-  function watchHeight() {
+  async function watchHeight() {
+    // The controls may wrap differently in the fallback font, which would move the host's page there and back.
+    await Promise.allSettled([document.fonts.load("1em Inter")]);
     const page = document.querySelector(".figure-page");
     const stage = page?.querySelector(".figure__stage");
     if (!page || !stage) return;

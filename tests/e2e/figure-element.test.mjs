@@ -3,7 +3,7 @@
 import { coursePage, example, frameOf } from "./support/course.mjs";
 import { test as base, expect } from "./support/fixtures.mjs";
 import { button } from "./support/page.mjs";
-import { started } from "./support/wait.mjs";
+import { drawn, started } from "./support/wait.mjs";
 
 const FILE = example("figure-file");
 const CREAM = "rgb(251, 247, 238)";
@@ -59,6 +59,37 @@ test("the guide's figure joins its page, and shares a download with one that nam
   await page.goto("about:blank");
   expect(warnings).toEqual([]);
 });
+
+for (const [outcome, answer] of Object.entries({ arrives: "continue", fails: "abort" })) {
+  test(`a figure moves its page only once, when its font ${outcome}`, async ({
+    page,
+    site,
+    problems,
+    openCourse,
+  }) => {
+    problems.allow(/ERR_FAILED/);
+    const requests = [];
+    await page.route("**/inter.woff2", (route) => requests.push(route));
+    await page.addInitScript(() => {
+      globalThis.heights = [];
+      addEventListener("windtunnel:height", (event) => globalThis.heights.push(event.detail));
+    });
+    await openCourse(`<script src="${site.url}embed.js"></script>`);
+    await page.evaluate(() => {
+      document.body.insertAdjacentHTML("beforeend", '<wind-tunnel figure playground="mirror"></wind-tunnel>');
+    });
+    await expect.poll(() => requests.length).toBe(1);
+    const frame = requests[0].request().frame();
+    await frame.waitForLoadState("domcontentloaded");
+    await expect(button(frame, "Reset")).toBeVisible();
+    const heights = () => frame.evaluate(() => globalThis.heights);
+    expect(await heights()).toEqual([]);
+
+    await requests[0][answer]();
+    await drawn(frame);
+    await expect(async () => expect(await heights()).toEqual([await heightOf(frame)])).toPass();
+  });
+}
 
 test("our figures follow their page's colours and width without the engine", { tag: "@full" }, async ({
   page,
