@@ -46,7 +46,7 @@ pub(crate) fn command(player: PlayerHandle, line: String) -> impl IntoView {
 }
 
 /// Returns a command that wraps only between its words, not after a hyphen.
-pub(crate) fn whole_words(line: &str) -> impl IntoView + use<> {
+pub(crate) fn command_words(line: &str) -> impl IntoView + use<> {
     let words = line
         .split_inclusive(' ')
         .map(|word| view! { <span class="whole" translate="no">{word.to_owned()}</span> });

@@ -6,7 +6,7 @@ use windtunnel_diagnosis::{Clue, Diagnosis, Offer, Remedy};
 use windtunnel_lesson::page;
 use windtunnel_player::PlayerCommand;
 
-use super::command_link::{whole_words, with_command_links};
+use super::command_link::{command_words, with_command_links};
 use super::names::named_phrase;
 use crate::browser::url_options::UrlOptions;
 use crate::state::handle::PlayerHandle;
@@ -123,7 +123,7 @@ fn offer_view(player: PlayerHandle, offer: Offer, accept: Callback<Offer>) -> An
 }
 
 fn command_view(line: &str) -> AnyView {
-    let command = view! { <code>{whole_words(line)}</code> };
+    let command = view! { <code>{command_words(line)}</code> };
     if line.len() < MIN_FOLDED_COMMAND_BYTES {
         command.into_any()
     } else {

@@ -20,7 +20,7 @@ pub(crate) fn fault_levels(
     apply: Callback<Input>,
 ) -> impl IntoView {
     let current_rows = Memo::new(move |_| player.model.read().faults.levels.clone());
-    // The rows without the state of each choice, so that a change of state does not draw them anew.
+    // The rows without the state of each choice, so that a change of state does not redraw them.
     let offered = Memo::new(move |_| {
         let mut rows = current_rows.get();
         for choice in rows.iter_mut().flat_map(|levels| &mut levels.choices) {

@@ -144,7 +144,7 @@ fn drop_zone(files: FileState, bucket: String, client: FileClient) -> impl IntoV
     }
 }
 
-/// Returns the progress of files, and errors. A bar is not drawn anew while its number goes up, so its button
+/// Returns the progress of files, and errors. A bar is not redrawn while its number goes up, so its button
 /// stays under the finger.
 fn progress(files: FileState, panel: Memo<Option<FilePanel>>) -> impl IntoView {
     let work =

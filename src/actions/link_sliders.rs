@@ -84,7 +84,7 @@ fn current_sliders(player: PlayerHandle) -> CurrentSliders {
     Memo::new(move |_| player.model.read().sliders.clone())
 }
 
-/// Returns the title as a memo. The sliders are drawn anew only when it changes.
+/// Returns the title as a memo. The sliders are redrawn only when it changes.
 fn title(sliders: CurrentSliders) -> Memo<Option<String>> {
     Memo::new(move |_| Some(sliders.read().as_ref()?.title.clone()))
 }

@@ -1,6 +1,6 @@
 //! The settings of the selected application's behaviour.
 //!
-//! They are separate from the inspector's text, which is drawn anew at every moment: they stay, so that a
+//! They are separate from the inspector's text, which is redrawn at every moment: they stay, so that a
 //! slider can be held and a field keeps its focus while the world goes on.
 
 use leptos::prelude::*;
@@ -39,7 +39,7 @@ pub(crate) fn AppSettings() -> impl IntoView {
     }
 }
 
-/// Returns the application's name and kind, and the names of its settings. The rows are drawn anew only when
+/// Returns the application's name and kind, and the names of its settings. The rows are redrawn only when
 /// these change.
 fn layout_key(panel: &SettingsPanel) -> (String, &'static str, Vec<&'static str>) {
     (panel.client.clone(), panel.kind, panel.settings.iter().map(|row| row.setting.name).collect())

@@ -330,7 +330,7 @@
       this.#send({ type: direction, id: direction });
     }
 
-    /** Begins the talk anew if its slide has just been entered from the one before. */
+    /** Restarts the talk if its slide has just been entered from the one before. */
     #restartIfEntered() {
       if (!this.#isUsed || !isOnCurrentSlide(this)) return;
       this.#isUsed = false;

@@ -229,7 +229,7 @@
   }
 
   /**
-   * Begins anew if the state is empty. Any other needs the engine.
+   * Starts over if the state is empty. Any other needs the engine.
    * @param {Message} message
    */
   function forgetKept({ state }) {

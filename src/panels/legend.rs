@@ -60,7 +60,7 @@ pub(crate) fn Legend() -> impl IntoView {
 
 /// Returns a sign with its name and its meaning.
 fn sign_row(kind: Sign) -> impl IntoView {
-    let (name, means) = kind.words();
+    let (name, means) = kind.name_and_meaning();
     let (d, class) = sign_path(kind);
     let sign = sample(view! { <path class=class d=d></path> });
     view! { <p class="check">{sign}{name}<small>{means}</small></p> }

@@ -1,6 +1,6 @@
 //! The stage: the topology and the moving things above it.
 //!
-//! The topology is drawn anew when a part of it changes; its elements stay, so the focus stays where it is.
+//! The topology is redrawn when a part of it changes; its elements stay, so the focus stays where it is.
 //! Moving things are a layer of their own without focus; the keyboard reaches them through the diagram, the
 //! wire view and the inspector.
 

@@ -260,7 +260,7 @@ fn a_full_mirror_stops_and_goes_on_when_there_is_room() {
 }
 
 #[test]
-fn a_source_that_was_made_anew_is_taken_from_its_beginning() {
+fn a_source_that_was_recreated_is_taken_from_its_beginning() {
     let mut cluster = with_streams(&[ORIGIN, r#"{"name":"ALL","sources":[{"name":"O"}]}"#]);
     cluster.client("app").publish_to("o", 5, &[]);
     cluster.run_for(Span::secs(2));

@@ -333,7 +333,7 @@ fn a_stream_and_a_consumer_move_from_a_server_with_all_they_have() {
     let after = cluster.servers_of("CONSUMER.INFO.S.c");
     assert!(after.len() == 1 && after != before, "{before:?} {after:?}");
     assert_eq!(progress(&mut cluster), (4.into(), 4.into()));
-    // PEER.REMOVE takes effect at once, so the consumer starts anew.
+    // PEER.REMOVE takes effect at once, so the consumer starts over.
     cluster.leave("CONSUMER.PEER.REMOVE.S.c", &after[0]);
     let again = cluster.servers_of("CONSUMER.INFO.S.c");
     assert!(again.len() == 1 && again != after, "{after:?} {again:?}");

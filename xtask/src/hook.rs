@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use anyhow::{Context, Result, ensure};
 use xshell::{Shell, cmd};
 
-use crate::page::{WHOLE_SITE, read_module};
+use crate::page::{COMPLETE_SITE, read_module};
 use crate::requirements::check_node;
 use crate::util::{DEV_PROFILE, TEST_PROFILE, cargo, files_ending_in};
 use crate::{licenses, tools};
@@ -20,7 +20,7 @@ pub(crate) fn finish_site(sh: &Shell) -> Result<()> {
     join_style_sheets(sh, folder)?;
     // The progress bar needs the size of the .wasm file; web servers report only its compressed size.
     fill_in_attribute(sh, folder, "data-size", &read_module(sh, folder)?.len().to_string())?;
-    let is_complete_site = is_release(sh) || sh.var_os(WHOLE_SITE).is_some();
+    let is_complete_site = is_release(sh) || sh.var_os(COMPLETE_SITE).is_some();
     write_pages(sh, folder, is_complete_site)?;
     if let Err(error) = bundle_programs(sh, Some(folder)) {
         if is_complete_site {

@@ -24,7 +24,7 @@ const MAX_GZIP_SIZE: usize = 4_000_000;
 pub(crate) const TEST_SITE: &str = "target/site";
 
 /// The variable that asks Trunk's hook for the stills and the service worker outside a release.
-pub(crate) const WHOLE_SITE: &str = "WHOLE_SITE";
+pub(crate) const COMPLETE_SITE: &str = "COMPLETE_SITE";
 
 /// Serves the page, and rebuilds it after every change.
 pub(crate) fn serve(sh: &Shell, port: u16, open: bool) -> Result<()> {
@@ -73,7 +73,7 @@ pub(crate) fn build_for_tests(sh: &Shell) -> Result<()> {
     sh.create_dir(TEST_SITE)?;
     trunk(sh, Purpose::Development)?
         .args(["build", "--locked", "--dist", TEST_SITE])
-        .env(WHOLE_SITE, "1")
+        .env(COMPLETE_SITE, "1")
         .run()?;
     Ok(())
 }

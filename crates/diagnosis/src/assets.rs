@@ -17,10 +17,10 @@ use crate::stream_ref::StreamRef;
 /// nothing.
 pub fn diagnose_stream(world: &World, view: &StreamView<'_>) -> Option<Diagnosis> {
     if let Some(fault) = world.stream_outage(view) {
-        return Some(Diagnosis::of_present(world, outage::cause_of(world, fault)));
+        return Some(Diagnosis::for_present(world, outage::cause_of(world, fault)));
     }
     let absence = absence::latest_event(world, view)
-        .map(|it| Diagnosis::of_present(world, it.map(Cause::Absence)));
+        .map(|it| Diagnosis::for_present(world, it.map(Cause::Absence)));
     // Prefers a real problem to "there is nothing to do".
     diagnose_sources(world, view).into_iter().chain(absence).min_by_key(|it| it.cause.is_idle())
 }
@@ -37,7 +37,7 @@ pub fn diagnose_source(
     view: &StreamView<'_>,
     source: &StreamSource,
 ) -> Option<Diagnosis> {
-    Some(Diagnosis::of_present(world, find_in_source(world, view, source)?))
+    Some(Diagnosis::for_present(world, find_in_source(world, view, source)?))
 }
 
 fn find_in_source(
@@ -83,7 +83,7 @@ pub fn diagnose_consumer(world: &World, consumer: &ConsumerView<'_>) -> Option<D
         Some(fault) => outage::cause_of(world, fault),
         None => consumer::no_delivery(world, &view, consumer)?,
     };
-    Some(Diagnosis::of_present(world, found))
+    Some(Diagnosis::for_present(world, found))
 }
 
 /// Returns why a stream has lost the message with a sequence, or has stored it more than once.
@@ -93,5 +93,5 @@ pub fn diagnose_message(world: &World, view: &StreamView<'_>, seq: u64) -> Optio
         None => find::missing_message(world, view, Wanted::Seq(seq))
             .filter(|it| matches!(it.cause, Cause::Absence(_)))?,
     };
-    Some(Diagnosis::of_present(world, found))
+    Some(Diagnosis::for_present(world, found))
 }

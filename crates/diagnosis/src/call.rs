@@ -45,7 +45,7 @@ impl<'a> Caller<'a> {
                 .find_map(|call| self.facts.entry(self.world, self.app, *call, role));
             entry?.fact.as_deref()
         };
-        let show = |fact: Option<&Fact>| Diagnosis::of_fact(fact?, self.world);
+        let show = |fact: Option<&Fact>| Diagnosis::for_fact(fact?, self.world);
         let last_call = &calls[calls.len().saturating_sub(1)..];
         let first = match ending {
             Ending::Failed => return show(latest(calls, Role::Failure)),
@@ -86,7 +86,7 @@ impl<'a> Caller<'a> {
 
     fn while_waiting(self, calls: &[CallId]) -> Option<Diagnosis> {
         let Self { world, facts, app } = self;
-        let present = |found| Some(Diagnosis::of_present(world, found));
+        let present = |found| Some(Diagnosis::for_present(world, found));
         if let Some(fault) = world.app_outage(app) {
             return present(outage::cause_of(world, fault));
         }
@@ -114,7 +114,7 @@ impl<'a> Caller<'a> {
         let fact = failure
             .or_else(|| facts.answer(world, app, request))
             .filter(|it| !it.is_lookup && !is_handled);
-        fact.and_then(|fact| Diagnosis::of_fact(fact, world))
+        fact.and_then(|fact| Diagnosis::for_fact(fact, world))
             .or_else(|| self.target_of(request, Ending::Listening))
     }
 

@@ -41,14 +41,14 @@ pub enum About {
 
 impl Diagnosis {
     /// Returns the diagnosis of a cause that holds in this world.
-    pub(crate) fn of_present(world: &World, Found { cause, moment }: Found<Cause>) -> Self {
+    pub(crate) fn for_present(world: &World, Found { cause, moment }: Found<Cause>) -> Self {
         let Explanation { text, clue } = cause.explain(world.past(), Tense::Present);
         let remedies = advice::remedies(&cause, world);
         Self { cause, about: About::Present, moment, statement: text, update: None, remedies, clue }
     }
 
     /// Returns the diagnosis of a recorded fact; `None` if its cause is resolved by now.
-    pub(crate) fn of_fact(fact: &Fact, now: &World) -> Option<Self> {
+    pub(crate) fn for_fact(fact: &Fact, now: &World) -> Option<Self> {
         let Advice { update, remedies } = advice::advise(fact, now)?;
         let Explanation { text: statement, clue } = fact.explanation.clone();
         let (cause, moment) = (fact.cause.clone(), fact.moment);

@@ -265,7 +265,7 @@ impl IdleProgram {
         if let Err(why) = world.check(&add) {
             return Some(Err(why.to_string()));
         }
-        let run = TestRun::of_program(play, world)?;
+        let run = TestRun::for_program(play, world)?;
         let mut world = world.clone();
         world.try_apply_input(&add).ok()?;
         Some(Ok(Self { run, world, line: line(play) }))

@@ -233,7 +233,7 @@ async fn run_script(
     if let Some(why) = queries.filter(existed).find_map(|query| query.missing_in(world)) {
         return Err(why);
     }
-    let mut run = TestRun::of_design(play, test, world);
+    let mut run = TestRun::for_design(play, test, world);
     loop {
         meter.pause().await;
         let world = &mut tested.world;

@@ -11,8 +11,8 @@ use windtunnel_engine::nats::time::go_duration;
 use windtunnel_engine::world::World;
 
 use super::build::{
-    PublishKind, StoreKind, bucket_or_store, consumer, first_message, key_code, message, number,
-    of_consumer, of_stream, publish, purge, sent, stream, work,
+    PublishKind, StoreKind, bucket_or_store, consumer, consumer_call, first_message, key_code,
+    message, number, publish, purge, sent, stream, stream_call, work,
 };
 use super::calls::{Call, bucket, consumer as pull, core, object as store, stream as js};
 use super::code::Code;
@@ -287,17 +287,17 @@ fn api_code(client: &Client, id: OpId, endpoint: &str, body: &str) -> Option<Cod
             Some(stream_of(&serde_json::from_slice::<Json>(body).ok()?, None))
         }
         ["STREAM", "UPDATE", name] => update_code(client, id, name, body),
-        ["STREAM", "INFO", name] => Some(of_stream(&js::INFO, name)),
+        ["STREAM", "INFO", name] => Some(stream_call(&js::INFO, name)),
         ["STREAM", "PURGE", name] => {
             Some(purge(name, &serde_json::from_slice::<Json>(body).unwrap_or_default()))
         }
-        ["STREAM", "DELETE", name] => Some(of_stream(&js::DELETE, name)),
+        ["STREAM", "DELETE", name] => Some(stream_call(&js::DELETE, name)),
         ["STREAM", "MSG", "GET", name] => {
             let request = MsgGetRequest::decode(body).ok()?;
             match (request.seq, request.last_by_subj) {
                 (0, subject) if subject.is_empty() => None,
                 (0, subject) => {
-                    let code = of_stream(&js::GET_MESSAGE, name);
+                    let code = stream_call(&js::GET_MESSAGE, name);
                     Some(code.with("last", Some(Value::Text(subject))))
                 }
                 (sequence, _) => Some(message(&js::GET_MESSAGE, name, sequence)),
@@ -321,16 +321,16 @@ fn api_code(client: &Client, id: OpId, endpoint: &str, body: &str) -> Option<Cod
             Some(match request["pause_until"].as_str() {
                 Some(until) => {
                     let until = Some(Value::Text(until.to_owned()));
-                    of_consumer(&pull::PAUSE, name, consumer_name).with("until", until)
+                    consumer_call(&pull::PAUSE, name, consumer_name).with("until", until)
                 }
-                None => of_consumer(&pull::RESUME, name, consumer_name),
+                None => consumer_call(&pull::RESUME, name, consumer_name),
             })
         }
         ["CONSUMER", "INFO", name, consumer_name] => {
-            Some(of_consumer(&pull::INFO, name, consumer_name))
+            Some(consumer_call(&pull::INFO, name, consumer_name))
         }
         ["CONSUMER", "DELETE", name, consumer_name] => {
-            Some(of_consumer(&pull::DELETE, name, consumer_name))
+            Some(consumer_call(&pull::DELETE, name, consumer_name))
         }
         _ => None,
     }

@@ -62,7 +62,7 @@ fn code_of(snippet: &Snippet, world: &World, before: Option<&World>) -> Option<C
             let is_mirror =
                 now.is_some_and(|DatedConfig { config, .. }| !config["mirror"].is_null());
             let call = if is_mirror { &js::MIRROR_INFO } else { &js::INFO };
-            Some(of_stream(call, stream))
+            Some(stream_call(call, stream))
         }
         Snippet::Bucket { cluster, bucket } => stream_of(cluster, &format!("KV_{bucket}"))
             .map(|(now, was)| bucket_or_store(bucket, &now, was.as_ref(), StoreKind::KeyValue)),
@@ -182,13 +182,13 @@ pub(super) fn bucket_or_store(name: &str, now: &Json, was: Option<&Json>, kind: 
 }
 
 /// Returns a call on a stream.
-pub(super) fn of_stream(call: &'static Call, stream: &str) -> Code {
+pub(super) fn stream_call(call: &'static Call, stream: &str) -> Code {
     Code::new(call, vec![("stream", text(stream))])
 }
 
 /// Returns the call that deletes the messages of a stream, or those that a request names.
 pub(super) fn purge(stream: &str, request: &Json) -> Code {
-    let mut code = of_stream(&js::PURGE, stream);
+    let mut code = stream_call(&js::PURGE, stream);
     for (name, field) in [("subject", "filter"), ("keep", "keep"), ("seq", "seq")] {
         match &request[field] {
             Json::String(filter) if !filter.is_empty() => code.values.push((name, text(filter))),
@@ -208,7 +208,7 @@ pub(super) fn message(call: &'static Call, stream: &str, sequence: u64) -> Code 
 }
 
 /// Returns a call on a consumer.
-pub(super) fn of_consumer(call: &'static Call, stream: &str, consumer: &str) -> Code {
+pub(super) fn consumer_call(call: &'static Call, stream: &str, consumer: &str) -> Code {
     Code::new(call, vec![("stream", text(stream)), ("consumer", text(consumer))])
 }
 
@@ -221,7 +221,7 @@ pub(super) fn work(stream: &str, consumer: &str, answer: WorkAnswer) -> Code {
         WorkAnswer::Term => (&pull::TERM, 0),
         WorkAnswer::InProgress => (&pull::IN_PROGRESS, 0),
     };
-    let mut code = of_consumer(&pull::WORK, stream, consumer);
+    let mut code = consumer_call(&pull::WORK, stream, consumer);
     code.answer = Some(answer);
     if delay > 0 {
         code.values.push(("delay", Value::Span(i64::try_from(delay).unwrap_or(i64::MAX))));

@@ -7,7 +7,7 @@ use windtunnel_view::model::lesson::{ActionText, DesignView, GoalView, TestState
 use super::hint::Hint;
 use super::inline::words;
 use super::speech::text_of;
-use crate::actions::command_link::whole_words;
+use crate::actions::command_link::command_words;
 use crate::controls::ControlList;
 use crate::state::announcer::Topic;
 use crate::state::handle::PlayerHandle;
@@ -165,7 +165,7 @@ fn test_row(player: PlayerHandle, design: Memo<Option<DesignView>>, index: usize
 fn solution_lines(actions: Vec<ActionText>) -> impl IntoView {
     let line = |action: ActionText| match action {
         ActionText::Typed(line) => {
-            view! { <li><code translate="no">{whole_words(&line)}</code></li> }.into_any()
+            view! { <li><code translate="no">{command_words(&line)}</code></li> }.into_any()
         }
         ActionText::Described(text) | ActionText::Fault(text) => {
             view! { <li>{text}</li> }.into_any()

@@ -10,7 +10,7 @@ use super::hint::Hint;
 use super::inline::{plain, words};
 use super::prose::block;
 use super::speech::{MAX_UNFOLDED_ACTIONS, text_of, verdict_text};
-use crate::actions::command_link::whole_words;
+use crate::actions::command_link::command_words;
 use crate::actions::names::named_phrase;
 use crate::browser::dom::focus_first;
 use crate::state::announcer::Topic;
@@ -41,7 +41,7 @@ fn lesson_actions(player: PlayerHandle, actions: Vec<ActionText>) -> AnyView {
     let count = actions.len();
     let rows = actions.into_iter().map(|action| match action {
         ActionText::Typed(line) => {
-            let shown = whole_words(&line);
+            let shown = command_words(&line);
             let short_form = line.char_indices().nth(MAX_UNFOLDED_COMMAND_CHARS).map(|_| beginning(&line));
             let put_into_console = move |_| player.prompt.set(Some(line.clone()));
             let title = "Put this command into the console";

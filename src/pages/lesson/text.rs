@@ -131,7 +131,7 @@ fn changed_world(player: PlayerHandle, why: String) -> impl IntoView {
     }
 }
 
-/// Draws a part of the step. It is drawn anew when it changes, not when another one does.
+/// Draws a part of the step. It is redrawn when it changes, not when another one does.
 fn part(
     player: PlayerHandle,
     lesson: CurrentLesson,

@@ -1,7 +1,7 @@
 //! Drawings with stable elements: a drawing is computed from data at each moment, and only the differences
 //! are changed in the page. An element that stands for the same thing stays the same element, so that it
 //! keeps the focus, the pointer and the attention of a screen reader, and small changes are cheap. Leptos
-//! views made from lists set every attribute anew each time, which loses the focus.
+//! views made from lists set every attribute again each time, which loses the focus.
 
 mod layer;
 

@@ -134,5 +134,5 @@ fn an_ordered_pull_consumer_goes_on_where_it_was_when_its_server_dies() {
     let lost = cluster.count_events(|kind| {
         matches!(kind, EventKind::Note(Note::Client(client::Note::OrderLost { .. })))
     });
-    assert!(lost > 0, "it began anew");
+    assert!(lost > 0, "it started over");
 }

@@ -126,7 +126,7 @@ fn a_missing_or_changed_chunk_is_found_by_the_digest() {
 }
 
 #[test]
-fn of_two_writers_the_last_meta_wins_and_the_others_chunks_stay() {
+fn the_later_of_two_writers_wins_and_the_others_chunks_stay() {
     let mut cluster = with_store(Dialect::Python);
     let mut app = cluster.client("app");
     app.begin(Op::put("b", "x", Content::Text("one".into())));

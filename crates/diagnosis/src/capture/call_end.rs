@@ -73,7 +73,7 @@ impl Facts {
                 None
             };
             if has_failed(request) || answer.is_some() {
-                let fact = of_request(at, request, answer);
+                let fact = request_fact(at, request, answer);
                 return self.add(at, app, call, Role::Failure, fact);
             }
             if may_have_waited && consumer::push_consumer_in(request).is_some() {
@@ -88,7 +88,7 @@ impl Facts {
             let found = world.app_outage(app).map(|fault| outage::cause_of(world, fault));
             let found = found
                 .or_else(|| subscription::silence(world, app, subscribed?))
-                .or_else(|| of_reader(last_reader?));
+                .or_else(|| reader_cause(last_reader?));
             let fact = found.map(|found| Arc::new(Fact::new(at, app, None, found)));
             self.add(at, app, call, Role::Failure, fact);
         }
@@ -96,7 +96,11 @@ impl Facts {
 }
 
 /// Returns the fact for a request, given what was captured at its answer.
-fn of_request(at: AtEvent<'_>, request: &Request, answer: Option<Arc<Fact>>) -> Option<Arc<Fact>> {
+fn request_fact(
+    at: AtEvent<'_>,
+    request: &Request,
+    answer: Option<Arc<Fact>>,
+) -> Option<Arc<Fact>> {
     let app = at.event().place;
     let asked = Asked::new(at, app, request)?;
     let found = match (asked.addressee(), &request.reason) {
@@ -113,7 +117,7 @@ fn of_request(at: AtEvent<'_>, request: &Request, answer: Option<Arc<Fact>>) -> 
 }
 
 /// Returns why the push consumer that a request has created or looked up has not delivered.
-fn of_reader(asked: Asked<'_>) -> Option<Found<Cause>> {
+fn reader_cause(asked: Asked<'_>) -> Option<Found<Cause>> {
     let world = asked.world();
     let info = consumer::push_consumer_in(asked.request)?;
     let stream = world.stream(asked.cluster, &info.stream_name)?;

@@ -107,7 +107,7 @@ impl ConsumerCause {
                     .to_owned(),
             ),
             ConsumerReason::RefusedPull { refusal } => {
-                says(format!("The consumer {name} rejected the pull request: {}.", refusal::of_pull(refusal)))
+                says(format!("The consumer {name} rejected the pull request: {}.", refusal::describe_pull(refusal)))
             }
             ConsumerReason::EndedPull { text } => {
                 says(format!("The consumer {name} ended the pull request with the status `{text}`."))

@@ -45,7 +45,7 @@ pub fn wrong_revision(expected: u64, actual: u64) -> String {
 }
 
 /// Returns why a consumer has rejected a pull request.
-pub(crate) fn of_pull(refusal: &PullRefusal) -> String {
+pub(crate) fn describe_pull(refusal: &PullRefusal) -> String {
     match refusal {
         PullRefusal::PushBased => "a push consumer needs a subscription instead".to_owned(),
         PullRefusal::BadRequest(why) => format!("the request was invalid ({why})"),

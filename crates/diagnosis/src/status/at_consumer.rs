@@ -181,7 +181,7 @@ impl AtConsumer<'_> {
                 format!(" on the exact subject `{}` {group}", config.deliver_subject)
             }
             Hold::NoPull if let Some(why) = log.and_then(|log| log.refused_pull.as_ref()) => {
-                format!(". It rejected the last one: {}", refusal::of_pull(why))
+                format!(". It rejected the last one: {}", refusal::describe_pull(why))
             }
             _ => String::new(),
         };

@@ -70,7 +70,7 @@ pub struct Context {
     /// The things the learner has looked at since.
     pub looked: Vec<ViewedItem>,
     /// True if the counts of *Results* begin at that moment too, and not with the run.
-    pub counts_results_anew: bool,
+    pub restarts_results: bool,
 }
 
 impl Context {
@@ -81,7 +81,7 @@ impl Context {
             at: world.now(),
             before: world.clone(),
             looked: Vec::new(),
-            counts_results_anew: false,
+            restarts_results: false,
         }
     }
 }

@@ -98,7 +98,7 @@ impl Query {
             }
             Self::Result(count) => {
                 let before =
-                    context.counts_results_anew.then(|| context.before.results().count(*count));
+                    context.restarts_results.then(|| context.before.results().count(*count));
                 Value::Number(world.results().count(*count).saturating_sub(before.unwrap_or(0)))
             }
             Self::Elapsed => Value::Span(world.now().since(context.at)),

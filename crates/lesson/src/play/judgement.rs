@@ -49,7 +49,7 @@ impl Judgement {
     }
 
     /// Returns the failure of a criterion in a world; none if it is met.
-    pub(super) fn of_criterion(
+    pub(super) fn for_criterion(
         criterion: &Criterion,
         world: &World,
         context: &Context,

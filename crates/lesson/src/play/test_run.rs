@@ -97,16 +97,16 @@ impl Exercise {
 impl TestRun {
     /// Prepares the test of the exercise in the reader's step, in the world at the end of that step. The
     /// caller starts the program.
-    pub fn of_program(lesson: &Playthrough, world: &World) -> Option<Self> {
+    pub fn for_program(lesson: &Playthrough, world: &World) -> Option<Self> {
         let exercise = lesson.exercise()?;
         let run = Self::new(lesson, &exercise.test, world);
         Some(Self { program: Some(exercise.app.clone()), ..run })
     }
 
     /// Prepares a test of the design in a world. What the learner has tried there before does not count.
-    pub(crate) fn of_design(lesson: &Playthrough, test: &Test, world: &World) -> Self {
+    pub(crate) fn for_design(lesson: &Playthrough, test: &Test, world: &World) -> Self {
         let mut run = Self::new(lesson, test, world);
-        run.play.test_context = Some(Context { counts_results_anew: true, ..Context::now(world) });
+        run.play.test_context = Some(Context { restarts_results: true, ..Context::now(world) });
         run
     }
 
@@ -207,7 +207,8 @@ impl TestRun {
     fn judge_timed_criteria(&mut self, world: &World) {
         for (index, criterion) in self.test.criteria.iter().enumerate() {
             if criterion.at.is_some_and(|at| world.now() >= self.start + at) {
-                let judge = || Judgement::of_criterion(criterion, world, &self.play.context(world));
+                let judge =
+                    || Judgement::for_criterion(criterion, world, &self.play.context(world));
                 self.timed.entry(index).or_insert_with(judge);
             }
         }
@@ -251,7 +252,7 @@ impl TestRun {
         let mut criteria = self.test.criteria.iter().enumerate();
         let failure = criteria.find_map(|(index, criterion)| match self.timed.get(&index) {
             Some(failure) => failure.clone(),
-            None => Judgement::of_criterion(criterion, world, &context),
+            None => Judgement::for_criterion(criterion, world, &context),
         });
         if let Some(failure) = failure {
             return failure;

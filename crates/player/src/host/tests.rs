@@ -27,7 +27,7 @@ impl Embed {
         Self::new(SceneRef::default(), open_lesson(lesson))
     }
 
-    fn of_scene(name: &str) -> Self {
+    fn for_scene(name: &str) -> Self {
         Self::new(SceneRef::Named(name.to_owned()), open_scene(name))
     }
 
@@ -239,8 +239,8 @@ fn a_state_that_would_be_too_long_keeps_step_and_score() {
 
 #[test]
 fn the_state_of_a_scene_is_its_moment() {
-    let mut embed = Embed::of_scene("one-order");
-    let mut later = Embed::of_scene("one-order");
+    let mut embed = Embed::for_scene("one-order");
+    let mut later = Embed::for_scene("one-order");
     let start = later.player.world().digest();
     embed.player.enter("nats pub -J orders.new a");
     assert_eq!(embed.play_to_rest(), []);
@@ -253,12 +253,12 @@ fn the_state_of_a_scene_is_its_moment() {
 #[test]
 fn a_state_of_something_else_is_refused() {
     let mut lesson = Embed::for_lesson(&small_lesson());
-    let mut scene = Embed::of_scene("one-order");
+    let mut scene = Embed::for_scene("one-order");
     let of_lesson = lesson.get_state();
     let of_scene = scene.get_state();
     assert!(lesson.set_state(&of_scene).unwrap_err().contains("the scene \"one-order\""));
     assert!(scene.set_state(&of_lesson).unwrap_err().contains("the lesson \"test\""));
-    assert!(Embed::of_scene("two-regions").set_state(&of_scene).is_err());
+    assert!(Embed::for_scene("two-regions").set_state(&of_scene).is_err());
     assert!(lesson.set_state(&of_lesson[..40]).unwrap_err().contains("damaged"));
     let mut shorter = Lesson::clone(&small_lesson());
     shorter.steps.remove(0);
@@ -269,7 +269,7 @@ fn a_state_of_something_else_is_refused() {
 #[test]
 fn a_host_cannot_go_to_a_step_that_does_not_exist() {
     let lesson = Embed::for_lesson(&small_lesson()).player;
-    let scene = Embed::of_scene("one-order").player;
+    let scene = Embed::for_scene("one-order").player;
     assert_eq!(step_command(&lesson, 2), Ok(PlayerCommand::Lesson(GoTo(1))));
     for wrong in [0, 3] {
         assert!(step_command(&lesson, wrong).unwrap_err().contains("steps 1 to 2"));
@@ -290,7 +290,7 @@ fn each_kind_of_content_opens_or_says_why_not() {
         matches!(open("demo", "b.md"), Ok(PreparedContent::File(file)) if file == "demos/b.md")
     );
     assert!(matches!(open("markdown", "c"), Ok(PreparedContent::Markdown(_, 0))));
-    let Embed { scene, player, .. } = Embed::of_scene("one-order");
+    let Embed { scene, player, .. } = Embed::for_scene("one-order");
     let link = player.playback().link(scene).encode();
     for before in ["", "https://example.org/?panels=none#s=", "./?s="] {
         assert!(matches!(open("link", &format!("{before}{link}")), Ok(PreparedContent::Link(..))));
@@ -324,7 +324,7 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(16))]
     #[test]
     fn arbitrary_text_is_refused_as_a_state(text in "[A-Za-z0-9_-]{1,300}") {
-        prop_assert!(Embed::of_scene("one-order").set_state(&text).is_err());
+        prop_assert!(Embed::for_scene("one-order").set_state(&text).is_err());
     }
 }
 
@@ -333,7 +333,7 @@ fn what_is_too_large_for_a_host_gets_an_error_that_names_the_limit() {
     let message = json!({ "type": "open", "markdown": "x".repeat(200_000) }).to_string();
     assert!(Request::parse(&message).unwrap_err().contains("the limit is 200000"));
 
-    let mut embed = Embed::of_scene("one-order");
+    let mut embed = Embed::for_scene("one-order");
     embed.player.enter("nats pub orders.new '{{Random 9000 9000}}'");
     embed.play_to_rest();
     let report = embed.reporter.state(&embed.scene, &embed.player);

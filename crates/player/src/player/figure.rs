@@ -60,5 +60,8 @@ fn missing_reason(caption: &Caption, playback: &Playback) -> Option<String> {
         return None;
     }
     let facts = playback.timeline.facts();
-    Some(diagnosis::of_event(playback.world(), facts, caption.event?, Ending::Failed)?.plain_text())
+    Some(
+        diagnosis::diagnose_event(playback.world(), facts, caption.event?, Ending::Failed)?
+            .plain_text(),
+    )
 }

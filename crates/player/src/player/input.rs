@@ -138,7 +138,7 @@ impl Player {
         }
         let world = self.playback.timeline.world();
         // Routine traffic gets captions only if this action has started the application that causes it. A
-        // program starts anew with each piece of code, even if its timers have kept it busy.
+        // program restarts with each piece of code, even if its timers have kept it busy.
         let has_new_code = |app| world.program(app).is_some_and(|it| it.is_fresh(world.now()));
         let started_app =
             busy_apps(world).find(|app| !busy_before.contains(app) || has_new_code(*app));

@@ -272,12 +272,12 @@ impl Recorder {
             return;
         }
         let redundant = match input {
-            Some(logged) if sums_up => Story::of_redundant_input(world, step, &logged.input),
+            Some(logged) if sums_up => Story::for_redundant_input(world, step, &logged.input),
             _ => None,
         };
         let story = redundant.or_else(|| caption::story(Names::new(world), &step));
         // Without a story, the caption of the action before would seem to be the result of this one.
-        let Some(story) = story.or_else(|| new_action.map(Story::of_input)) else { return };
+        let Some(story) = story.or_else(|| new_action.map(Story::for_input)) else { return };
         let wanted = policy.tells_lesson_topic && lesson.is_about(timeline, step);
         let is_scripted = match policy.telling {
             Telling::LessonStep => {

@@ -34,7 +34,7 @@ pub(super) fn untold_wait(
     if previous.at.0 / SEARCH_INTERVAL.0 == world.now().0 / SEARCH_INTERVAL.0 {
         return None;
     }
-    let story = Story::of_long_waits(Names::new(world), &step, |copy| {
+    let story = Story::for_long_waits(Names::new(world), &step, |copy| {
         shown::hides_copy(names, world, copy)
     })?;
     let last_change = timeline.inputs().iter().rfind(|it| is_fault_or_repair(&it.input));

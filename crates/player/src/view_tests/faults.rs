@@ -1,7 +1,7 @@
 //! The signs of faults on the stage.
 
 use windtunnel_engine::world::faults::CLOCK;
-use windtunnel_view::actions::faults::{build, words};
+use windtunnel_view::actions::faults::{build, describe_faults};
 use windtunnel_view::base::names::Names;
 use windtunnel_view::model::CellKind;
 
@@ -20,7 +20,7 @@ fn a_damaged_message_has_a_crack_and_says_where() {
     let offered = build(&world, Some(&entity)).more;
     let damage = offered.iter().find(|action| action.label == label).unwrap();
     world.try_apply_input(&damage.input).unwrap();
-    assert_eq!(words(Names::new(&world), &world.faults(), follower), ["damaged message"]);
+    assert_eq!(describe_faults(Names::new(&world), &world.faults(), follower), ["damaged message"]);
     let model = Player::new(world).view_model();
     let cells = model.stage.stream_rows.iter().flat_map(|row| row.message_cells());
     let marked: Vec<_> = cells.filter(|cell| cell.kind == CellKind::Damaged).collect();

@@ -90,7 +90,7 @@ fn badges_are_on_their_stream_rows_and_nothing_is_written_over_anything() {
 }
 
 #[test]
-fn of_many_arrows_between_regions_only_those_of_the_selection_are_drawn() {
+fn many_arrows_between_regions_are_reduced_to_those_of_the_selection() {
     let mut player = open_scene("whole-picture");
     assert_eq!(player.stage().flows.len(), 1, "that within analytics");
     let orders = Some(stream_in(US, "ORDERS"));

@@ -58,7 +58,7 @@ pub(crate) fn text(fault: &Fault) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::actions::faults::{build, words};
+    use crate::actions::faults::{build, describe_faults};
     use crate::base::names::Names;
     use windtunnel_engine::kernel::Time;
     use windtunnel_engine::world::faults::CLOCK;
@@ -101,7 +101,7 @@ mod tests {
             for choice in dial.choices.iter().filter(|choice| choice.fault) {
                 let mut world = healthy.clone();
                 world.try_apply_input(&choice.input).unwrap();
-                let badges = words(Names::new(&world), &world.faults(), server);
+                let badges = describe_faults(Names::new(&world), &world.faults(), server);
                 assert!(matches!(&badges[..], [one] if one.ends_with(&choice.text)), "{badges:?}");
                 world.try_apply_input(&neutral[0].input).unwrap();
                 assert_eq!(world.faults(), []);

@@ -97,7 +97,7 @@ fn entity(names: Names<'_>, fault: &Fault) -> Option<Entity> {
 }
 
 /// Returns the faults of a process, each in a word or two and with its value: "disk 50 ms".
-pub fn words(names: Names<'_>, faults: &[Fault], process: ProcId) -> Vec<String> {
+pub fn describe_faults(names: Names<'_>, faults: &[Fault], process: ProcId) -> Vec<String> {
     let name = names.world().name(process);
     let of_process =
         faults.iter().filter(|fault| fault.at.len() == 1 && fault.target_name() == name);
@@ -105,11 +105,11 @@ pub fn words(names: Names<'_>, faults: &[Fault], process: ProcId) -> Vec<String>
     badges.map(|fault| fault.kind.badge.replace("{value}", &fault_levels::text(fault))).collect()
 }
 
-/// Returns the same as [`words`], without the faults that the state of the process shows: down and paused.
-pub fn words_besides_state(names: Names<'_>, faults: &[Fault], process: ProcId) -> Vec<String> {
+/// Describes the faults of a process, except those that its state shows: down and paused.
+pub fn faults_besides_state(names: Names<'_>, faults: &[Fault], process: ProcId) -> Vec<String> {
     let mut faults = faults.to_vec();
     faults.retain(|fault| ![&CRASH, &PAUSE].contains(&fault.kind));
-    words(names, &faults, process)
+    describe_faults(names, &faults, process)
 }
 
 /// Returns the less usual actions for a thing.

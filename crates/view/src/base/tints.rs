@@ -15,7 +15,7 @@ use windtunnel_engine::world::results::StreamKey;
 
 use super::palette::{TINTS, Token};
 
-/// The number of topics after which colours are handed out anew, so that the table stays small.
+/// The number of topics after which colours are reassigned, so that the table stays small.
 const MAX_TOPICS: usize = 1_000;
 
 /// One of several sources of a stream. All messages that come from it have the same colour.

@@ -69,7 +69,7 @@ pub enum Sign {
 
 impl Sign {
     /// Returns its name and explanation.
-    pub const fn words(self) -> (&'static str, &'static str) {
+    pub const fn name_and_meaning(self) -> (&'static str, &'static str) {
         match self {
             Self::Leader => ("leader", "accepts new messages for the stream"),
             Self::MetaLeader => ("meta leader", "decides which servers hold a stream"),

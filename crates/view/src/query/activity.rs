@@ -35,7 +35,7 @@ pub(crate) fn short_description(client: &Client, room: usize) -> Option<String> 
             _ if is_elector(client) => "not leader".to_owned(),
             _ => what.to_string(),
         },
-        _ => return words(client),
+        _ => return describe(client),
     })
 }
 
@@ -75,7 +75,7 @@ fn has_published_by_hand(client: &Client) -> bool {
 }
 
 /// Describes the current activity: "working on 7".
-pub(crate) fn words(client: &Client) -> Option<String> {
+pub(crate) fn describe(client: &Client) -> Option<String> {
     let program = client.app()?;
     Some(match client.activity()? {
         Activity::Off if !is_off(client) => "publishes by hand".to_owned(),
@@ -85,8 +85,8 @@ pub(crate) fn words(client: &Client) -> Option<String> {
         Activity::Idle => describe_idle(program.behaviour()),
         Activity::Publishing { .. } => "waiting for its ack".to_owned(),
         Activity::Working { task, in_hand, .. } => match in_hand {
-            0 | 1 => format!("working on {}", task_words(&task)),
-            n => format!("working on {}, has {n}", task_words(&task)),
+            0 | 1 => format!("working on {}", describe_task(&task)),
+            n => format!("working on {}, has {n}", describe_task(&task)),
         },
         // The app counts only the messages that it has published by itself.
         Activity::Done if has_published_by_hand(client) => "done".to_owned(),
@@ -102,7 +102,7 @@ pub(crate) fn words(client: &Client) -> Option<String> {
 }
 
 /// Returns the sequence of a message being processed, with the number of its delivery if it was redelivered.
-fn task_words(task: &Task) -> String {
+fn describe_task(task: &Task) -> String {
     match task.deliveries {
         0 | 1 => task.seq.to_string(),
         n => format!("{}, delivery {n}", task.seq),

@@ -78,7 +78,7 @@ impl Uses {
                 Self::reading(&format!("KV_{}", it.bucket), None)
             }
             Some(Behaviour::Kv(it)) => Self::writing(format!("KV_{}", it.bucket).into()),
-            None => Self::of_calls(client, stream_storing),
+            None => Self::for_calls(client, stream_storing),
         };
         let button = names.spec(app).and_then(|spec| spec.publishes.as_ref());
         uses.writes.extend(button.and_then(|(subject, _)| stream_storing(subject)));
@@ -87,7 +87,7 @@ impl Uses {
         uses
     }
 
-    fn of_calls(client: &Client, stream_storing: impl Fn(&str) -> Option<Arc<str>>) -> Self {
+    fn for_calls(client: &Client, stream_storing: impl Fn(&str) -> Option<Arc<str>>) -> Self {
         let of_call = |call: &Call| match call {
             Call::Publish { message, .. }
             | Call::JsPublish { message, .. }

@@ -12,7 +12,7 @@ use super::causes::causes;
 use crate::base::entity::Entity;
 
 /// Returns what is wrong with an entity; `None` if nothing is, or if it is merely idle.
-pub fn of_entity(world: &World, facts: &Facts, entity: &Entity) -> Option<Diagnosis> {
+pub fn diagnose_entity(world: &World, facts: &Facts, entity: &Entity) -> Option<Diagnosis> {
     let found = match entity {
         Entity::Stream { cluster, name } => {
             return diagnosis::diagnose_stream(world, &world.stream(*cluster, name)?);
@@ -27,7 +27,7 @@ pub fn of_entity(world: &World, facts: &Facts, entity: &Entity) -> Option<Diagno
         Entity::Consumer { cluster, stream, name } => {
             diagnosis::diagnose_consumer(world, &world.consumer(*cluster, stream, name)?)
         }
-        Entity::App(app) if world.program(*app).is_some() => of_program(world, facts, *app),
+        Entity::App(app) if world.program(*app).is_some() => diagnose_program(world, facts, *app),
         Entity::App(app) if world.is_up(*app) => {
             let ending = match world.client(*app).and_then(Client::activity)? {
                 Activity::Off | Activity::Done => return None,
@@ -43,13 +43,18 @@ pub fn of_entity(world: &World, facts: &Facts, entity: &Entity) -> Option<Diagno
 }
 
 /// Returns the diagnosis of the call that a caption's event belongs to, unless its cause is resolved.
-pub fn of_event(world: &World, facts: &Facts, event: EventId, ending: Ending) -> Option<Diagnosis> {
+pub fn diagnose_event(
+    world: &World,
+    facts: &Facts,
+    event: EventId,
+    ending: Ending,
+) -> Option<Diagnosis> {
     let event = world.past().event(event)?;
     let app = event.place;
     let EventKind::Note(note) = &event.kind else { return None };
     let found = match note {
         Note::Client(client::Note::Program(ProgramNote::Done { fragment, .. })) => {
-            of_fragment(Caller { world, facts, app }, *fragment)
+            diagnose_fragment(Caller { world, facts, app }, *fragment)
         }
         Note::Client(client::Note::OpEnded { outcome, op }) => {
             let call = CallId::Op(world.client(app)?.outermost(*op));
@@ -76,12 +81,12 @@ pub fn of_event(world: &World, facts: &Facts, event: EventId, ending: Ending) ->
 }
 
 /// Returns why a program's last fragment has failed, is waiting, or has ended without the intended effect.
-pub(crate) fn of_program(world: &World, facts: &Facts, app: ProcId) -> Option<Diagnosis> {
+pub(crate) fn diagnose_program(world: &World, facts: &Facts, app: ProcId) -> Option<Diagnosis> {
     let last = u32::try_from(world.program(app)?.fragments().len()).ok()?;
-    of_fragment(Caller { world, facts, app }, last)
+    diagnose_fragment(Caller { world, facts, app }, last)
 }
 
-fn of_fragment(caller: Caller<'_>, number: u32) -> Option<Diagnosis> {
+fn diagnose_fragment(caller: Caller<'_>, number: u32) -> Option<Diagnosis> {
     let program = caller.world.program(caller.app).filter(|it| !it.has_ended())?;
     let fragment = program.fragments().get((number as usize).checked_sub(1)?)?;
     let ending = match &fragment.error {

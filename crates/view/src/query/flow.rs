@@ -164,7 +164,7 @@ impl<'a> Flow<'a> {
                 let view = sourcings.iter().find(is_this_flow).copied();
                 let origin = origin_of(world, streams, stream.cluster, source);
                 let missed = world.missed_from(&stream.key(), source);
-                let retry = view.and_then(|view| Retry::of_copy(world, &view));
+                let retry = view.and_then(|view| Retry::for_copy(world, &view));
                 // Corrects the receiver's own state with facts that it notices late, or never.
                 let state = match (state(world, view.as_ref(), leader.is_some()), origin) {
                     (FlowState::Leaderless, _) => FlowState::Leaderless,

@@ -75,7 +75,7 @@ impl Holding {
             return calls.enumerate().find_map(|(later_calls, (id, op))| {
                 // A watch goes on beside later calls, but a transfer is over.
                 let is_over = later_calls > 0 && op.outcome.is_some();
-                if is_over { None } else { Self::of_call(world, app, id, op) }
+                if is_over { None } else { Self::for_call(world, app, id, op) }
             });
         };
         match &**running.behaviour() {
@@ -94,7 +94,7 @@ impl Holding {
         }
     }
 
-    fn of_call(world: &World, app: ProcId, id: OpId, op: &OpRecord) -> Option<Self> {
+    fn for_call(world: &World, app: ProcId, id: OpId, op: &OpRecord) -> Option<Self> {
         let client = world.client(app)?;
         match &*op.call {
             Call::Kv(watch) if watch.runs_until_cancelled() && op.outcome.is_none() => {

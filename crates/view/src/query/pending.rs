@@ -88,7 +88,7 @@ impl Pending {
     /// Returns whether it is a mirror or source that is only waiting to make contact again.
     pub fn is_retry(&self, world: &World) -> bool {
         let Awaited::Work(Unfinished::Contact(name)) = &self.awaited else { return false };
-        name.find(world).is_some_and(|view| Retry::of_copy(world, &view).is_some())
+        name.find(world).is_some_and(|view| Retry::for_copy(world, &view).is_some())
     }
 }
 

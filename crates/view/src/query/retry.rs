@@ -32,7 +32,7 @@ pub enum Retry {
 
 impl Retry {
     /// Returns the state of a mirror or source; none if it has contact, or if something still blocks it.
-    pub fn of_copy(world: &World, view: &SourcingView<'_>) -> Option<Self> {
+    pub fn for_copy(world: &World, view: &SourcingView<'_>) -> Option<Self> {
         let sourcing = view.sourcing;
         if !lacks_contact(world, sourcing) {
             return None;
@@ -64,7 +64,7 @@ impl Retry {
 
     /// Returns the state of the leaf link or gateway between two clusters; none if it has a connection, or if
     /// a fault still blocks it.
-    pub fn of_link(world: &World, ends: [ClusterId; 2]) -> Option<Self> {
+    pub fn for_link(world: &World, ends: [ClusterId; 2]) -> Option<Self> {
         if diallers(world, ends).any(|it| it.is_connected) || has_fault(world, &ends) {
             return None;
         }
@@ -106,7 +106,7 @@ pub fn long_waits(world: &World) -> Vec<LongWait<'_>> {
         return waits;
     }
     for copy in world.sourcings() {
-        if let Some(Retry::In(left)) = Retry::of_copy(world, &copy)
+        if let Some(Retry::In(left)) = Retry::for_copy(world, &copy)
             && left >= MIN_LONG_WAIT
         {
             waits.push(LongWait { copy, left });
@@ -120,7 +120,7 @@ pub(super) fn has_reconnecting_link(world: &World) -> bool {
     let links = world.topology().links.iter();
     let mut ends =
         links.filter_map(|it| Some([world.cluster_id(&it.from)?, world.cluster_id(&it.to)?]));
-    ends.any(|ends| Retry::of_link(world, ends).is_some())
+    ends.any(|ends| Retry::for_link(world, ends).is_some())
 }
 
 fn lacks_contact(world: &World, sourcing: &Sourcing) -> bool {

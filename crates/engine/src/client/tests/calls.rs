@@ -203,7 +203,7 @@ fn a_pull_consumer_is_asked_again_when_half_has_come() {
 }
 
 #[test]
-fn an_ordered_consumer_is_made_anew_when_a_message_is_missing() {
+fn an_ordered_consumer_is_recreated_when_a_message_is_missing() {
     let mut fixture = Fixture::new();
     let op = fixture.call(ordered(PUSH));
     let sent = fixture.sent();
@@ -231,7 +231,7 @@ fn an_ordered_consumer_is_made_anew_when_a_message_is_missing() {
 }
 
 #[test]
-fn an_ordered_consumer_is_made_anew_after_two_silent_heartbeats() {
+fn an_ordered_consumer_is_recreated_after_two_silent_heartbeats() {
     let mut fixture = Fixture::new();
     fixture.call(ordered(PUSH));
     fixture.answer_next("{}");
@@ -266,7 +266,7 @@ fn consumer_name(request: &Message) -> String {
 }
 
 #[test]
-fn an_ordered_pull_consumer_asks_and_is_made_anew_under_another_name() {
+fn an_ordered_pull_consumer_asks_and_is_recreated_under_another_name() {
     let mut fixture = Fixture::new();
     let op = fixture.call(ordered(PULL));
     let create = fixture.request();
@@ -311,7 +311,7 @@ fn an_ordered_pull_consumer_asks_and_is_made_anew_under_another_name() {
 }
 
 #[test]
-fn an_ordered_pull_consumer_is_made_anew_after_two_silent_heartbeats() {
+fn an_ordered_pull_consumer_is_recreated_after_two_silent_heartbeats() {
     let mut fixture = Fixture::new();
     fixture.call(ordered(PULL));
     fixture.answer_next("{}");

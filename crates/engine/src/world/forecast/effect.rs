@@ -76,14 +76,19 @@ impl EffectFinder {
     pub(super) fn read(&mut self, world: &World, event: &Event) -> Option<EffectKind> {
         let kind = match &event.kind {
             EventKind::Started | EventKind::Crashed { .. } => EffectKind::Restart,
-            EventKind::Note(Note::Server(note)) => self.of_server(world, event.place, note)?,
-            EventKind::Note(Note::Client(note)) => self.of_client(world, event.place, note)?,
+            EventKind::Note(Note::Server(note)) => self.server_effect(world, event.place, note)?,
+            EventKind::Note(Note::Client(note)) => self.client_effect(world, event.place, note)?,
             _ => return None,
         };
         if follows_from_expiry(world, event) { None } else { Some(kind) }
     }
 
-    fn of_server(&self, world: &World, server: ProcId, note: &server::Note) -> Option<EffectKind> {
+    fn server_effect(
+        &self,
+        world: &World,
+        server: ProcId,
+        note: &server::Note,
+    ) -> Option<EffectKind> {
         use server::Note;
         let leads = |stream: &str| {
             world.server(server).and_then(|it| it.stream(stream)).is_some_and(|it| it.leading)
@@ -122,7 +127,12 @@ impl EffectFinder {
         })
     }
 
-    fn of_client(&mut self, world: &World, app: ProcId, note: &client::Note) -> Option<EffectKind> {
+    fn client_effect(
+        &mut self,
+        world: &World,
+        app: ProcId,
+        note: &client::Note,
+    ) -> Option<EffectKind> {
         use client::Note;
         Some(match note {
             Note::Received { subject, .. } if self.matters(subject) => EffectKind::Delivery,

@@ -29,7 +29,7 @@ const QUIET_TIME: Span = Span::secs(35);
 /// The same while a slow timer may still bring an effect: the pause of a mirror between two attempts (up to
 /// 2 min), or the pings that detect a silent route (90 s).
 const LONG_QUIET_TIME: Span = Span::secs(150);
-/// The time after which a forecast is better made anew, because its trace and its lists only grow.
+/// The time after which a forecast is better replaced, because its trace and its lists only grow.
 const MAX_AGE: Span = Span::secs(300);
 /// The shortest time between two listings of the unfinished work.
 const MIN_LISTING_INTERVAL: Span = Span::millis(100);

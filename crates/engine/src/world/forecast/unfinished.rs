@@ -111,14 +111,16 @@ impl World {
     /// Returns the work that is under way: that of apps, streams, consumers and clusters, in this order.
     pub fn unfinished(&self) -> Vec<Unfinished> {
         let mut work = Vec::new();
-        work.extend(self.clients().filter_map(|(app, state, it)| of_app(self, app, state, it)));
-        work.extend(self.streams().iter().filter_map(|stream| of_stream(self, stream)));
+        work.extend(self.clients().filter_map(|(app, state, it)| app_work(self, app, state, it)));
+        work.extend(self.streams().iter().filter_map(|stream| stream_work(self, stream)));
         let sourcings = self.sourcings().into_iter().filter(|view| is_current(self, view));
-        work.extend(sourcings.filter_map(|sourcing| of_sourcing(self, &sourcing)));
+        work.extend(sourcings.filter_map(|sourcing| sourcing_work(self, &sourcing)));
         for consumer in self.consumers().iter().filter(|consumer| !consumer.is_hidden()) {
             add_of_consumer(self, consumer, &mut work);
         }
-        work.extend(self.topology().cluster_ids().filter_map(|cluster| of_cluster(self, cluster)));
+        work.extend(
+            self.topology().cluster_ids().filter_map(|cluster| cluster_work(self, cluster)),
+        );
         work
     }
 }
@@ -128,7 +130,7 @@ fn is_current(world: &World, view: &SourcingView<'_>) -> bool {
     world.stream(view.cluster, view.stream).and_then(|it| it.leader()) == Some(view.server)
 }
 
-fn of_app(world: &World, app: ProcId, state: ProcState, client: &Client) -> Option<Unfinished> {
+fn app_work(world: &World, app: ProcId, state: ProcState, client: &Client) -> Option<Unfinished> {
     if state != ProcState::Up {
         return world.sim().will_start(app).then_some(Unfinished::Restart(app));
     }
@@ -150,7 +152,7 @@ fn of_app(world: &World, app: ProcId, state: ProcState, client: &Client) -> Opti
     }
 }
 
-fn of_stream(world: &World, stream: &StreamView<'_>) -> Option<Unfinished> {
+fn stream_work(world: &World, stream: &StreamView<'_>) -> Option<Unfinished> {
     let name = stream.stream_name();
     let running = || stream.replicas.iter().filter(|replica| replica.state == ProcState::Up);
     let has_leader = stream.leader().is_some_and(|leader| world.is_up(leader));
@@ -169,7 +171,7 @@ fn of_stream(world: &World, stream: &StreamView<'_>) -> Option<Unfinished> {
     Some(Unfinished::Replica { stream: name, server: behind.server })
 }
 
-fn of_sourcing(world: &World, view: &SourcingView<'_>) -> Option<Unfinished> {
+fn sourcing_work(world: &World, view: &SourcingView<'_>) -> Option<Unfinished> {
     let is_heard = view.silent_for(world).is_some_and(|silent| silent <= MAX_NORMAL_SILENCE);
     if !is_heard || view.origin_server.is_none() || !view.can_reach_origin(world) {
         return Some(Unfinished::Contact(SourcingName::from_view(view)));
@@ -212,7 +214,7 @@ fn add_of_consumer(world: &World, view: &ConsumerView<'_>, work: &mut Vec<Unfini
     }
 }
 
-fn of_cluster(world: &World, cluster: ClusterId) -> Option<Unfinished> {
+fn cluster_work(world: &World, cluster: ClusterId) -> Option<Unfinished> {
     let servers = world.servers().filter(|(id, ..)| world.cluster_of(*id) == Some(cluster));
     let running: Vec<_> = servers.filter(|(_, state, _)| *state == ProcState::Up).collect();
     if running.iter().any(|(.., server)| server.awaits_restart())

@@ -101,7 +101,7 @@ impl World {
         if self.program(process).is_some() {
             return Err(InputError::IsProgram(name.to_owned()));
         }
-        Ok((process, of_kind(name, "client", self.client(process))?))
+        Ok((process, require_kind(name, "client", self.client(process))?))
     }
 
     /// Returns the process of this name, or all servers of the cluster of this name.
@@ -119,7 +119,7 @@ impl World {
     pub(super) fn find_servers(&self, name: &str) -> Result<Vec<ProcId>, InputError> {
         let processes = self.find_all(name)?;
         let are_servers = processes.iter().all(|id| self.server(*id).is_some());
-        of_kind(name, "server", are_servers.then_some(processes))
+        require_kind(name, "server", are_servers.then_some(processes))
     }
 
     /// Returns the cluster of this name.
@@ -235,7 +235,7 @@ impl World {
         value: &str,
     ) -> Result<(ProcId, Behaviour), InputError> {
         let (process, client) = self.find_client(name)?;
-        let program = of_kind(name, "client with settings", client.app())?;
+        let program = require_kind(name, "client with settings", client.app())?;
         let mut behaviour = (**program.behaviour()).clone();
         behaviour.set(setting, value).map_err(|why| {
             InputError::Client(TopologyError::Behaviour { client: name.to_owned(), why })
@@ -260,7 +260,7 @@ impl World {
             Input::AddClient(spec) => Ok(self.topology.check_new_client(spec)?),
             Input::RemoveClient { client } => {
                 let process = self.find("client", client)?;
-                of_kind(client, "client", self.client_spec(process)).map(|_| ())
+                require_kind(client, "client", self.client_spec(process)).map(|_| ())
             }
             Input::MoveClient { client, cluster, fallbacks } => {
                 self.destination(client, cluster, fallbacks).map(|_| ())
@@ -276,11 +276,11 @@ impl World {
             }
             Input::Bytes { client, .. } | Input::Read { client, .. } => {
                 let process = self.find("client", client)?;
-                of_kind(client, "connection from outside", self.wire(process)).map(|_| ())
+                require_kind(client, "connection from outside", self.wire(process)).map(|_| ())
             }
             Input::Program { client, does } => {
                 let process = self.find("program", client)?;
-                let program = of_kind(client, "program", self.program(process))?;
+                let program = require_kind(client, "program", self.program(process))?;
                 if program.has_ended() || self.sim.state(process) == Some(ProcState::Down) {
                     return Err(InputError::NotRunning(client.clone()));
                 }
@@ -288,7 +288,11 @@ impl World {
                     ProgramInput::Run { language, .. } => {
                         let is_same_language =
                             program.fragments().is_empty() || program.language() == *language;
-                        of_kind(client, "program in that language", is_same_language.then_some(()))
+                        require_kind(
+                            client,
+                            "program in that language",
+                            is_same_language.then_some(()),
+                        )
                     }
                     _ => Ok(()),
                 }
@@ -309,7 +313,7 @@ impl World {
 }
 
 /// Returns `found`, or for `None` the error that `name` is not a `wanted`: "n1 is not a client".
-pub(super) fn of_kind<T>(
+pub(super) fn require_kind<T>(
     name: &str,
     wanted: &'static str,
     found: Option<T>,

@@ -17,7 +17,7 @@ pub enum CallId {
 
 impl CallId {
     /// Returns the call for which an application has just sent a frame, if its own state shows that.
-    pub(super) fn of_frame(world: &World, event: &Event, frame: &ClientOp) -> Option<Self> {
+    pub(super) fn for_frame(world: &World, event: &Event, frame: &ClientOp) -> Option<Self> {
         let cause = event.cause.and_then(|cause| world.sim().trace().get(cause));
         let note = match cause.map(|it| &it.kind) {
             Some(EventKind::Note(Note::Client(note))) => Some(note),

@@ -109,7 +109,7 @@ impl Circumstances {
                 .and_then(|inbox| traffic.inbox_owner(inbox))
                 .map(Circumstance::ForApp),
             EventKind::Note(Note::Server(note)) => self.read_election(world, event.place, note),
-            EventKind::Note(Note::Client(note)) => of_call(world, event.place, note),
+            EventKind::Note(Note::Client(note)) => call_circumstance(world, event.place, note),
             _ => None,
         };
         if let Some(circumstance) = found {
@@ -222,7 +222,7 @@ fn inbox_in(note: &ConsumerNote) -> Option<&str> {
     subject.starts_with("_INBOX.").then_some(subject)
 }
 
-fn of_call(world: &World, app: ProcId, note: &client::Note) -> Option<Circumstance> {
+fn call_circumstance(world: &World, app: ProcId, note: &client::Note) -> Option<Circumstance> {
     match note {
         client::Note::OpStarted { .. } if world.connected_to(app).is_none() => {
             Some(Circumstance::Disconnected)

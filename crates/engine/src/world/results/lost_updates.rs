@@ -101,7 +101,7 @@ impl LostUpdates {
         let is_unconditional_put =
             [LAST_SUBJECT_SEQUENCE, "KV-Operation"].iter().all(|it| message.header(it).is_none());
         let mut revisions = self.keys.remove(&key).map(Arc::unwrap_or_clone).unwrap_or_default();
-        // A bucket that was created anew, or has lost messages, uses their numbers again.
+        // A bucket that was recreated, or has lost messages, uses their numbers again.
         revisions.retain(|old| old.number < number);
         let previous = revisions.last().map_or(0, |last| last.number);
         let builds_on =

@@ -241,7 +241,7 @@ pub struct TrackedMessage {
     pub earlier_outcomes: Vec<EarlierOutcome>,
     /// The places where it was stored.
     pub placements: Vec<Placement>,
-    /// The places that it had in streams which have stored it anew after losing it.
+    /// The places that it had in streams which have stored it again after losing it.
     pub earlier_placements: Vec<Placement>,
     /// The number of times that consumers delivered it again.
     pub redeliveries: u32,

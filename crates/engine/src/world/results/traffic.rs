@@ -314,7 +314,7 @@ impl Traffic {
     }
 
     fn read_sent(&mut self, world: &World, event: &Event, op: &ClientOp, conn: ConnId) {
-        let call = CallId::of_frame(world, event, op);
+        let call = CallId::for_frame(world, event, op);
         let event = event.id;
         let now = HistoryPoint::now(world);
         if let ClientOp::Pub(Message { subject, reply, .. }) = op

@@ -23,7 +23,7 @@ impl LessonRunner {
     pub(crate) fn begin_test(&mut self, timeline: &Timeline) {
         let branch = timeline.branch();
         let reached = timeline.world().position();
-        let run = self.playthrough().and_then(|play| TestRun::of_program(play, timeline.world()));
+        let run = self.playthrough().and_then(|play| TestRun::for_program(play, timeline.world()));
         self.test = run.map(|run| Test { run, branch, reached, is_shown: false });
         self.clear_remarks();
     }

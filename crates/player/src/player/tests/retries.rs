@@ -68,13 +68,13 @@ fn check_recovery(world: &mut World, may_elect: bool, checked: &mut Checked, cas
         let now = world.now();
         let case = format!("{case}, {} after the repair", now.since(healed_at));
         assert!(now < healed_at + Span::secs(200), "{case}");
-        if let Some(Retry::In(left)) = Retry::of_link(world, ENDS) {
+        if let Some(Retry::In(left)) = Retry::for_link(world, ENDS) {
             assert_eq!(time_of_next(world, |it| is_dial(it, world)), Some(now + left), "{case}");
             checked.links += 1;
         }
         assert!(may_elect || Flow::all(world).iter().all(|it| !it.state.is_bad()), "{case}");
         if let Some(copy) = copy(world) {
-            if let Some(Retry::In(left)) = Retry::of_copy(world, &copy) {
+            if let Some(Retry::In(left)) = Retry::for_copy(world, &copy) {
                 if next_request.is_none_or(|at| at <= now) {
                     next_request = time_of_next(world, |it| is_request(it, &copy));
                     checked.copies += 1;
@@ -119,8 +119,8 @@ fn a_countdown_begins_after_the_fault_and_ends_with_the_attempt() {
         world.try_apply_input(fault).unwrap();
         for _ in 0..seconds {
             world.run_until(world.now() + Span::secs(1));
-            assert_eq!(Retry::of_link(&world, ENDS), None, "{case}");
-            assert_eq!(copy(&world).and_then(|it| Retry::of_copy(&world, &it)), None, "{case}");
+            assert_eq!(Retry::for_link(&world, ENDS), None, "{case}");
+            assert_eq!(copy(&world).and_then(|it| Retry::for_copy(&world, &it)), None, "{case}");
         }
         world.try_apply_input(&Input::HealAll).unwrap();
         let may_elect = matches!(fault, Input::Fault(it) if [&CRASH, &PAUSE].contains(&it.kind));

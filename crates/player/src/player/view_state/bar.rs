@@ -239,7 +239,7 @@ fn diagnosis_line(timeline: &Timeline, current: &Moment) -> Option<String> {
     let found = std::iter::once(current).chain(related).find_map(|moment| {
         let ending = if moment.is_fault() { Ending::Failed } else { Ending::Done };
         let event = moment.story.as_ref()?.caption.event?;
-        diagnosis::of_event(timeline.world(), timeline.facts(), event, ending)
+        diagnosis::diagnose_event(timeline.world(), timeline.facts(), event, ending)
     })?;
     Some(format!("{}: {}", found.label(), found.plain_text()))
 }

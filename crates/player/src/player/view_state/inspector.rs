@@ -66,7 +66,7 @@ impl ViewState {
             let world = timeline.world();
             let selection = selection.as_ref();
             let diagnosis =
-                selection.and_then(|it| diagnosis::of_entity(world, timeline.facts(), it));
+                selection.and_then(|it| diagnosis::diagnose_entity(world, timeline.facts(), it));
             let lines = selection.map(|it| status_lines(world, it, diagnosis.as_ref()));
             let faults = Arc::new(faults::build(world, selection));
             Findings { diagnosis, status_lines: lines.unwrap_or_default().into(), faults }

@@ -158,7 +158,7 @@ fn activity_tab(names: Names<'_>, process: ProcId, client: &Client) -> Option<Ta
     let world = names.world();
     let cluster = world.cluster_of(process).unwrap_or(ClusterId::FIRST);
     let mut sections = Vec::new();
-    if let Some(words) = activity::words(client) {
+    if let Some(words) = activity::describe(client) {
         let mut list = vec![fact("now", words)];
         for (task, how) in activity::held_tasks(client, world.now()) {
             let entity = Entity::message(cluster, &task.stream, task.seq);

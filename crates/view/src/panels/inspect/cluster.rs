@@ -60,7 +60,7 @@ pub(super) fn inspect(names: Names<'_>, index: ClusterId) -> Option<Inspection> 
         table("Streams", vec!["Stream", "Leader", "Replicas", "Messages"], rows, "No streams."),
         table("Apps", vec!["App", "Status"], apps.collect(), "No apps."),
     ];
-    sections.extend(gateway::of_cluster(names, index));
+    sections.extend(gateway::cluster_section(names, index));
     let tabs = vec![Tab { name: "Cluster", sections }];
     let heading = Inspection::new(Entity::Cluster(index), "cluster", cluster.name.clone());
     Some(Inspection { stats, tabs, ..heading })

@@ -251,7 +251,7 @@ fn raft(names: Names<'_>, view: &ConsumerView<'_>, rows: usize) -> Vec<Section> 
 }
 
 /// Returns the consumers of a stream, for the stream's own inspection.
-pub(super) fn of_stream(names: Names<'_>, cluster: ClusterId, stream: &Arc<str>) -> Section {
+pub(super) fn stream_section(names: Names<'_>, cluster: ClusterId, stream: &Arc<str>) -> Section {
     let world = names.world();
     let rows = world.consumers_of(cluster, stream).into_iter().filter_map(|view| {
         let info = world.consumer_info(cluster, stream, view.name)?;

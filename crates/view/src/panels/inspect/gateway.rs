@@ -39,7 +39,7 @@ pub(super) fn inspect(names: Names<'_>, a: ProcId, b: ProcId) -> Option<Inspecti
 }
 
 /// Returns the gateway connections of a server; none outside a super-cluster.
-pub(super) fn of_server(names: Names<'_>, process: ProcId) -> Option<Section> {
+pub(super) fn server_section(names: Names<'_>, process: ProcId) -> Option<Section> {
     let world = names.world();
     if !world.is_in_super_cluster(world.cluster_of(process)?) {
         return None;
@@ -57,7 +57,7 @@ pub(super) fn of_server(names: Names<'_>, process: ProcId) -> Option<Section> {
 }
 
 /// Returns the meta group of a cluster's super-cluster; none if it is in none.
-pub(super) fn of_cluster(names: Names<'_>, cluster: ClusterId) -> Option<Section> {
+pub(super) fn cluster_section(names: Names<'_>, cluster: ClusterId) -> Option<Section> {
     let world = names.world();
     if !world.is_in_super_cluster(cluster) {
         return None;

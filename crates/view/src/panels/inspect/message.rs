@@ -46,7 +46,7 @@ pub(super) fn inspect(
         if let Some(SubjectKind::Meta { .. } | SubjectKind::Chunk { .. }) =
             SubjectKind::parse(&message.subject)
         {
-            sections.extend(objects::of_message(best.stream, seq));
+            sections.extend(objects::message_section(best.stream, seq));
         }
         list.extend(message_facts(message, world.now()));
         sections.extend([facts("", list), headers_table(message.headers.as_ref())]);

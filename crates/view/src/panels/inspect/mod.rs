@@ -25,7 +25,7 @@ mod stream;
 
 use windtunnel_engine::world::World;
 
-use crate::actions::faults::words_besides_state;
+use crate::actions::faults::faults_besides_state;
 use crate::base::entity::Entity;
 use crate::base::names::Names;
 use crate::base::palette::Token;
@@ -62,7 +62,7 @@ pub fn inspect(
         Entity::Event(event) => event::inspect(names, *event),
     }?;
     if let Entity::Server(process) | Entity::App(process) = entity {
-        for text in words_besides_state(names, &world.faults(), *process) {
+        for text in faults_besides_state(names, &world.faults(), *process) {
             inspection.badges.push(parts::badge(text, Token::Fault));
         }
     }

@@ -85,7 +85,7 @@ fn object_entry(names: Names<'_>, view: &StreamView<'_>, object: &Object) -> Sto
 }
 
 /// Returns the facts of the object that a message describes or is a chunk of, if there is one.
-pub(super) fn of_message(stream: &Stream, seq: u64) -> Option<Section> {
+pub(super) fn message_section(stream: &Stream, seq: u64) -> Option<Section> {
     let store = ObjectStore::from_stream(stream);
     let mut objects = store.objects.iter();
     let object = objects.find(|object| object.meta.seq == seq || object.chunks.contains(&seq))?;

@@ -22,7 +22,7 @@ pub fn programs(
     selection: Option<&Entity>,
 ) -> Programs {
     let view = |(process, state, program): (ProcId, ProcState, &UserProgram)| {
-        let diagnosis = crate::query::diagnosis::of_program(world, facts, process);
+        let diagnosis = crate::query::diagnosis::diagnose_program(world, facts, process);
         ProgramView {
             name: world.name(process).to_owned(),
             process,

@@ -36,7 +36,7 @@ pub(super) fn inspect(names: Names<'_>, process: ProcId) -> Option<Inspection> {
     let clients = server.router().clients().len();
     let mut connections = vec![connections(names, server), routes(names, server, process)];
     connections.extend(leafs(names, server, process));
-    connections.extend(gateway::of_server(names, process));
+    connections.extend(gateway::server_section(names, process));
     Some(Inspection {
         place: format!("in {}", names.cluster(cluster)),
         badges,

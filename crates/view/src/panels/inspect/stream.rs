@@ -50,7 +50,10 @@ pub(super) fn inspect(
     first_sections.push(copies(names, &view));
     let tabs = vec![
         Tab { name: first_tab_name, sections: first_sections },
-        Tab { name: "Consumers", sections: vec![super::consumer::of_stream(names, cluster, name)] },
+        Tab {
+            name: "Consumers",
+            sections: vec![super::consumer::stream_section(names, cluster, name)],
+        },
         Tab { name: "State", sections: vec![state_facts(names, &view, best)] },
         Tab { name: "Raft", sections: raft(names, &view, rows) },
         Tab { name: "Config", sections: vec![settings(&json!(**config))] },

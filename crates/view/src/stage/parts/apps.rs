@@ -118,7 +118,7 @@ fn app(cx: StageContext<'_>, placer: &mut LabelPlacer, place: &AppPlace, rect: R
     let has_crashed = matches!(client.and_then(Client::activity), Some(Activity::Crashed { .. }));
     // The card's own line says so.
     let is_fault_told =
-        has_crashed && !is_low && faults::words(cx.names, cx.faults, process).len() == 1;
+        has_crashed && !is_low && faults::describe_faults(cx.names, cx.faults, process).len() == 1;
     let name_y = if is_low { rect.h / 2.0 + 4.0 } else { 19.0 };
     let icon_y = rect.y + if has_body { 15.0 } else { rect.h / 2.0 };
     let fault = if is_fault_told { None } else { mark(cx.names, cx.faults, process, rect.w) };
@@ -156,7 +156,7 @@ fn app(cx: StageContext<'_>, placer: &mut LabelPlacer, place: &AppPlace, rect: R
         move_fault_inside(&mut pill);
     }
     placer.take_pills(&pill.mark);
-    let spoken_activity = client.and_then(activity::words).unwrap_or(activity_text);
+    let spoken_activity = client.and_then(activity::describe).unwrap_or(activity_text);
     pill.a11y = a11y::app(cx.names, &pill, &spoken_activity) + &pill.a11y;
     pill
 }

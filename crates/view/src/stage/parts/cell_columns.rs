@@ -147,7 +147,7 @@ fn columns(
     let has_remark = !are_replicas
         && family.iter().any(|it| {
             last_flushed_seq(cx, it).is_some_and(|seq| seq < last_seq(it.stream))
-                || !divergence::words(cx, it.owner).is_empty()
+                || !divergence::notes(cx, it.owner).is_empty()
         });
     let keeps_room = has_remark && width_at_limit < number_width && rect.w >= MIN_WIDTH_FOR_REMARK;
     let room = if keeps_room { rect.w - REMARK_WIDTH } else { rect.w };

@@ -28,7 +28,7 @@ pub(super) fn deliveries(cx: StageContext<'_>, owner: &StreamView<'_>) -> BTreeM
 pub(super) fn summary(cx: StageContext<'_>, owner: &StreamView<'_>) -> Option<String> {
     let redelivered =
         deliveries(cx, owner).into_values().max().map(|times| format!("delivered {times}×"));
-    let notes = divergence::words(cx, owner).into_iter().take(1).chain(redelivered);
+    let notes = divergence::notes(cx, owner).into_iter().take(1).chain(redelivered);
     notes.reduce(|words, more| format!("{words}, {more}"))
 }
 

@@ -30,7 +30,7 @@ pub(super) fn mark(cx: StageContext<'_>, owner: &StreamView<'_>, stream_row: &mu
 
 /// Returns the number of a stream's sequences that differ, in texts of several lengths: "2 sequences differ
 /// from eu-west".
-pub(super) fn words(cx: StageContext<'_>, owner: &StreamView<'_>) -> Vec<String> {
+pub(super) fn notes(cx: StageContext<'_>, owner: &StreamView<'_>) -> Vec<String> {
     let found = cx.divergences.iter().find_map(|divergence| {
         let other = divergence.other(owner.cluster, owner.name)?;
         let is_same_cluster = other.cluster == owner.cluster;

@@ -3,7 +3,7 @@
 use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::world::Fault;
 
-use crate::actions::faults::words;
+use crate::actions::faults::describe_faults;
 use crate::base::names::Names;
 use crate::base::palette::Token;
 use crate::model::Point;
@@ -17,7 +17,7 @@ pub(super) fn mark(
     process: ProcId,
     width: f64,
 ) -> Option<String> {
-    let words = words(names, faults, process);
+    let words = describe_faults(names, faults, process);
     let joined = words.join(" · ");
     match words.len() {
         0 => None,

@@ -12,7 +12,7 @@ use windtunnel_engine::world::ClusterId;
 
 use super::StageContext;
 use super::clusters::on_lower_edge;
-use super::link_bundles::{Join, bundled_line, words};
+use super::link_bundles::{Join, bundled_line, describe_link};
 use super::links::{beside_band, between_regions};
 use crate::base::format::{count, link_properties};
 use crate::base::palette::Token;
@@ -96,7 +96,7 @@ fn gateway(
     let pill =
         with_ends.or_else(|| [format!("{prefix}{state_text}"), state_text].iter().find_map(place));
     let [a, b] = join.clusters.map(|cluster| cx.names.cluster(cluster));
-    let spoken_state = remark.unwrap_or_else(|| words(line.state, Some(slowest)));
+    let spoken_state = remark.unwrap_or_else(|| describe_link(line.state, Some(slowest)));
     Some(LinkLine {
         kind: LinkKind::Gateway,
         // Faults are aimed at the clusters, because two servers would just dial others.

@@ -131,8 +131,9 @@ fn bundle(cx: StageContext<'_>, placer: &mut LabelPlacer, join: &Join<'_>) -> Op
     let drawn = LinkLine { kind: LinkKind::Leaf, connected: connected > 0, ..drawn };
     let mut drawn = with_label(cx, placer, drawn, link, None, remark.as_deref());
     let [one, other] = join.clusters.map(|cluster| cx.names.cluster(cluster));
-    let spoken_state = remark
-        .unwrap_or_else(|| words(drawn.state, Some(link.map_or(join.link.link, |link| link.spec))));
+    let spoken_state = remark.unwrap_or_else(|| {
+        describe_link(drawn.state, Some(link.map_or(join.link.link, |link| link.spec)))
+    });
     let links = count(pairs.len() as u64, "leaf link");
     drawn.a11y =
         format!("{links} between {one} and {other}, {connected} connected: {spoken_state}");
@@ -163,7 +164,7 @@ pub(super) fn bundled_line(
     let mut drawn = LinkLine {
         bundled: others.to_vec(),
         state: line_state,
-        retry: Retry::of_link(world, join.clusters),
+        retry: Retry::for_link(world, join.clusters),
         is_band: join.is_band,
         ..line(cx, a, b, join.path.clone(), None)
     };
@@ -184,7 +185,7 @@ pub(super) fn bundled_line(
 }
 
 /// Describes the state of a line for screen readers.
-pub(super) fn words(state: LinkState, spec: Option<LinkSpec>) -> String {
+pub(super) fn describe_link(state: LinkState, spec: Option<LinkSpec>) -> String {
     match state {
         LinkState::Ok | LinkState::Lossy => spec.map_or_else(String::new, |s| link_properties(&s)),
         LinkState::Cut => "cut".to_owned(),

@@ -8,7 +8,7 @@ use windtunnel_engine::world::faults::WIN;
 use windtunnel_engine::world::{ClusterId, Replica, StreamView, World};
 
 use super::{StageContext, stream_health};
-use crate::actions::faults::words_besides_state;
+use crate::actions::faults::faults_besides_state;
 use crate::base::entity::Entity;
 use crate::base::format::{count, grouped};
 use crate::base::palette::Token;
@@ -72,7 +72,7 @@ pub(super) fn add(
     // In a talk, a fixed election would give away the answer to a question.
     let mut faults = cx.faults.to_vec();
     faults.retain(|fault| !(cx.is_talk && fault.kind == &WIN));
-    let faults = words_besides_state(cx.names, &faults, server);
+    let faults = faults_besides_state(cx.names, &faults, server);
     details.extend(faults.iter().map(|text| Detail { text: text.clone(), tone: Token::Fault }));
     if let Some(Entity::Consumer { cluster, stream, name }) = selection
         && world.consumer(*cluster, stream, name).is_some_and(|it| it.leader() == Some(server))

@@ -77,7 +77,7 @@ fn stream_row<'a>(
         }
     }
     let bucket = if is_plain { None } else { bucket };
-    let differing = divergence::words(cx, stream);
+    let differing = divergence::notes(cx, stream);
     let mut contents_a11y = String::new();
     match (Sequences::new(cx, stream, bucket.map(|(_, contents)| contents)), bucket) {
         (None, _) => {}

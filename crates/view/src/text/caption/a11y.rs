@@ -4,7 +4,7 @@ use windtunnel_engine::kernel::{LinkSpec, ProcState};
 use windtunnel_engine::nats::api::ConsumerInfo;
 use windtunnel_engine::world::{ConsumerView, Fault, StreamView};
 
-use crate::actions::faults::words_besides_state;
+use crate::actions::faults::faults_besides_state;
 use crate::base::format::{count, link_properties, list};
 use crate::base::names::Names;
 use crate::model::{AppPill, LinkLine, LinkState, ServerHex, Stage, StreamRow};
@@ -57,7 +57,7 @@ pub(crate) fn server(
         parts.push(format!("meta leader{of}"));
     }
     // Faults are always spelled out here, even if the server's label has room only for a symbol.
-    parts.extend(words_besides_state(names, faults, hex.process));
+    parts.extend(faults_besides_state(names, faults, hex.process));
     parts.extend(replica);
     parts.join(", ")
 }

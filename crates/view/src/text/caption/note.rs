@@ -274,7 +274,7 @@ fn describe_proposal(step: HopEvents<'_>, out: CaptionBuilder) -> CaptionBuilder
     let Some(message) = arrived else { return out.text("the change") };
     match (super::Pull::from_message(message), super::AckMessage::from_message(message)) {
         (Some(pull), _) => out.text("the request for ").text(&count(pull.batch, "message")),
-        (_, Some(answered)) => out.text(&answered.words()),
+        (_, Some(answered)) => out.text(&answered.full_name()),
         _ => out.message(&super::api_name(&message.subject)),
     }
 }

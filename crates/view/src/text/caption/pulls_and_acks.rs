@@ -86,7 +86,7 @@ impl AckMessage {
     }
 
     /// Returns its full name: "the ack for sequence 3".
-    pub(super) fn words(&self) -> String {
+    pub(super) fn full_name(&self) -> String {
         let word = match self.kind {
             AckKind::Ack => "ack",
             AckKind::Nak => "nak",
@@ -103,7 +103,13 @@ impl AckMessage {
         out: CaptionBuilder,
         to: ProcId,
     ) -> CaptionBuilder {
-        consumer(past, out.text(&self.words()), to, &self.delivery.stream, &self.delivery.consumer)
+        consumer(
+            past,
+            out.text(&self.full_name()),
+            to,
+            &self.delivery.stream,
+            &self.delivery.consumer,
+        )
     }
 }
 

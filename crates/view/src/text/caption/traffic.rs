@@ -146,7 +146,7 @@ pub(super) fn contents(frame: &Frame) -> &'static str {
 pub(super) fn frame_name(frame: &Frame) -> String {
     let message = frame.message();
     if let Some(answered) = message.and_then(AckMessage::from_message) {
-        return answered.words();
+        return answered.full_name();
     }
     let name = match (frame.raft(), frame) {
         (Some(raft), _) => match &raft.message {

@@ -65,7 +65,7 @@ impl Words {
 
     /// Returns the text of the diagnosis, if there is one.
     fn cause(&self, world: &World, facts: &Facts) -> Option<String> {
-        Some(diagnosis::of_entity(world, facts, self.about.as_ref()?)?.plain_text())
+        Some(diagnosis::diagnose_entity(world, facts, self.about.as_ref()?)?.plain_text())
     }
 }
 
@@ -103,7 +103,7 @@ pub fn describe(
 
 /// Returns the line for something that the running clock waits for.
 pub fn describe_wait(world: &World, pending: &Pending) -> Option<String> {
-    Some(format!("Waiting: {}.", words(world, pending)?.text))
+    Some(format!("Waiting: {}.", describe_pending(world, pending)?.text))
 }
 
 /// Returns the sentence for a program that was loaded from a link or by a reload, and waits for *Run*.
@@ -132,7 +132,7 @@ fn worth_telling(world: &World, pending: &[Pending]) -> Vec<(Due, Words)> {
             chosen.push(one);
         }
     }
-    chosen.into_iter().filter_map(|it| Some((it.due, words(world, it)?))).collect()
+    chosen.into_iter().filter_map(|it| Some((it.due, describe_pending(world, it)?))).collect()
 }
 
 fn describe_busy_apps(world: &World) -> Option<String> {
@@ -147,7 +147,7 @@ fn describe_busy_apps(world: &World) -> Option<String> {
 }
 
 /// Returns the words for something that is pending; none if it needs no mention.
-fn words(world: &World, pending: &Pending) -> Option<Words> {
+fn describe_pending(world: &World, pending: &Pending) -> Option<Words> {
     let left = || Some(time_left(pending.due.time()?.since(world.now())));
     Some(match &pending.awaited {
         Awaited::Work(work) if work::is_in_background(world, work) => return None,

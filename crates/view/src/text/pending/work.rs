@@ -23,22 +23,24 @@ pub(super) fn in_progress(world: &World, work: &Unfinished) -> Option<Words> {
     let cluster = |id: &ClusterId| Names::new(world).cluster(*id);
     let left = |until: &Time| time_left(until.since(world.now()));
     Some(match work {
-        Unfinished::Restart(app) => of_app(world, *app, "is about to restart"),
-        Unfinished::Connection(app) => of_app(world, *app, "is looking for a server"),
+        Unfinished::Restart(app) => describe_app(world, *app, "is about to restart"),
+        Unfinished::Connection(app) => describe_app(world, *app, "is looking for a server"),
         Unfinished::Call { app, op } => {
-            of_app(world, *app, describe_open_call(&world.client(*app)?.op(*op)?.call))
+            describe_app(world, *app, describe_open_call(&world.client(*app)?.op(*op)?.call))
         }
         Unfinished::Task { worker, task, .. } => {
-            of_app(world, *worker, format!("is working on task {}", task.seq))
+            describe_app(world, *worker, format!("is working on task {}", task.seq))
         }
         Unfinished::Setup(app) => match world.client(*app)?.activity()? {
-            Activity::Preparing { why } => of_app(world, *app, format!("is not ready ({why})")),
+            Activity::Preparing { why } => {
+                describe_app(world, *app, format!("is not ready ({why})"))
+            }
             _ => return None,
         },
         Unfinished::Election(stream) => without_majority(world, stream)
-            .unwrap_or_else(|| of_stream(world, stream, "is electing a leader")),
+            .unwrap_or_else(|| describe_stream(world, stream, "is electing a leader")),
         Unfinished::Move(stream) => {
-            of_stream(world, stream, format!("is moving to {}", goal(world, stream)?))
+            describe_stream(world, stream, format!("is moving to {}", goal(world, stream)?))
         }
         Unfinished::Replica { stream, server } => Words::named(format!(
             "{} is catching up on {}",
@@ -48,11 +50,11 @@ pub(super) fn in_progress(world: &World, work: &Unfinished) -> Option<Words> {
         Unfinished::Contact(name) => {
             let view = name.find(world)?;
             let origin = origin_name(world, &view);
-            let state = match Retry::of_copy(world, &view) {
+            let state = match Retry::for_copy(world, &view) {
                 Some(Retry::In(_)) => "is waiting to retry".to_owned(),
                 _ => format!("has no contact with {origin} yet"),
             };
-            of_copy(world, &view, &state)
+            describe_copy(world, &view, &state)
         }
         Unfinished::Copies(name) => behind(world, name)?,
         Unfinished::ConsumerElection(consumer) => {
@@ -100,23 +102,23 @@ pub(super) fn in_progress(world: &World, work: &Unfinished) -> Option<Words> {
 pub(super) fn blocked(world: &World, work: &Unfinished) -> Option<Words> {
     let cluster = |id: &ClusterId| Names::new(world).cluster(*id);
     Some(match work {
-        Unfinished::Restart(app) => of_app(world, *app, "is down"),
+        Unfinished::Restart(app) => describe_app(world, *app, "is down"),
         Unfinished::Connection(app) => match world.app_outage(*app) {
             Some(Outage::LinkDown { b: server, .. }) => {
                 Words::named(describe_cut(world, *app, server))
             }
-            _ => of_app(world, *app, "has no server to connect to"),
+            _ => describe_app(world, *app, "has no server to connect to"),
         },
         Unfinished::Call { app, .. } => {
-            of_app(world, *app, "still expects a reply").about(Entity::App(*app))
+            describe_app(world, *app, "still expects a reply").about(Entity::App(*app))
         }
         Unfinished::Setup(app) => in_progress(world, work)?.about(Entity::App(*app)),
         Unfinished::Election(stream) => without_majority(world, stream).unwrap_or_else(|| {
-            of_stream(world, stream, "has no working leader").about(entity(stream))
+            describe_stream(world, stream, "has no working leader").about(entity(stream))
         }),
         Unfinished::Move(stream) => {
             let state = format!("has not finished its move to {}", goal(world, stream)?);
-            of_stream(world, stream, state).about(entity(stream))
+            describe_stream(world, stream, state).about(entity(stream))
         }
         Unfinished::Replica { stream, server } => {
             let leader = world.stream(stream.cluster, &stream.name)?.leader()?;
@@ -237,16 +239,16 @@ pub(super) fn have_same_obstacle(world: &World, one: &Pending, other: &Pending) 
     }
 }
 
-fn of_app(world: &World, app: ProcId, state: impl AsRef<str>) -> Words {
+fn describe_app(world: &World, app: ProcId, state: impl AsRef<str>) -> Words {
     Words::named(format!("{} {}", world.name(app), state.as_ref()))
 }
 
-fn of_stream(world: &World, stream: &StreamName, state: impl AsRef<str>) -> Words {
+fn describe_stream(world: &World, stream: &StreamName, state: impl AsRef<str>) -> Words {
     Words::named(format!("{} {}", stream_name(world, stream.cluster, &stream.name), state.as_ref()))
 }
 
 /// Returns the words for a stream that copies another. A mirror with its origin's name is called a mirror.
-fn of_copy(world: &World, view: &SourcingView<'_>, state: &str) -> Words {
+fn describe_copy(world: &World, view: &SourcingView<'_>, state: &str) -> Words {
     let name = stream_name(world, view.cluster, view.stream);
     if view.is_mirror() && display_name(view.stream) == display_name(&view.sourcing.source().name) {
         return Words::plain(format!("the mirror {name} {state}"));
@@ -264,11 +266,13 @@ fn without_majority(world: &World, stream: &StreamName) -> Option<Words> {
     let running = replicas.iter().filter(|replica| replica.state == ProcState::Up).count();
     match replicas.len() {
         total if running * 2 > total => None,
-        1 => Some(of_stream(world, stream, "is offline until its server is back")),
+        1 => Some(describe_stream(world, stream, "is offline until its server is back")),
         _ if is_region_down(world, stream.cluster) => {
-            Some(of_stream(world, stream, "is offline until its servers are back"))
+            Some(describe_stream(world, stream, "is offline until its servers are back"))
         }
-        _ => Some(of_stream(world, stream, "is unavailable without a majority of its servers")),
+        _ => {
+            Some(describe_stream(world, stream, "is unavailable without a majority of its servers"))
+        }
     }
 }
 
@@ -295,7 +299,7 @@ fn behind(world: &World, name: &SourcingName) -> Option<Words> {
     let view = name.find(world)?;
     let state =
         format!("is {} behind {}", count(view.behind, "message"), origin_name(world, &view));
-    Some(of_copy(world, &view, &state))
+    Some(describe_copy(world, &view, &state))
 }
 
 /// Returns the cluster of an origin that works, if no working links lead there.
@@ -320,7 +324,7 @@ fn without_contact(world: &World, name: &SourcingName) -> Option<Words> {
     // A source is named, because the other sources of the stream may work.
     let origin = if view.is_mirror() { "its origin".to_owned() } else { origin_name(world, &view) };
     Some(
-        of_copy(world, &view, &format!("is receiving nothing from {origin}"))
+        describe_copy(world, &view, &format!("is receiving nothing from {origin}"))
             .about(entity(&name.stream)),
     )
 }

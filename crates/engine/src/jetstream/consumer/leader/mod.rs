@@ -200,7 +200,7 @@ impl LeaderState {
 }
 
 /// Returns whether a new leader continues the record. A `last_per_subject` consumer whose record has no
-/// position yet starts anew, because its list of last messages is not in the record.
+/// position yet starts over, because its list of last messages is not in the record.
 fn can_resume(settings: &Settings, record: &Record) -> bool {
     let needs_list = settings.config.deliver_policy == DeliverPolicy::LastPerSubject;
     record.has_state() || (record.has_begun() && !needs_list)

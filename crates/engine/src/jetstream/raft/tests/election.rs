@@ -89,7 +89,7 @@ fn a_member_votes_once_in_a_term() {
         receive(&mut member, 10, 2, vote_request(1, 0, 0)),
         [Output::VotedFor { term: 1, candidate: 2 }, send(2, vote(1, true))]
     );
-    assert!(time_to_campaign(&member, 10) >= Span::secs(4), "its timer starts anew");
+    assert!(time_to_campaign(&member, 10) >= Span::secs(4), "its timer restarts");
     let deadline = member.next_deadline();
     assert_eq!(receive(&mut member, 20, 3, vote_request(1, 0, 0)), [send(3, vote(1, false))]);
     assert_eq!(member.next_deadline(), deadline, "a refusal does not touch the timer");

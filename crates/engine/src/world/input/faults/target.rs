@@ -1,6 +1,6 @@
 //! The targets of faults.
 
-use crate::world::input::validate::of_kind;
+use crate::world::input::validate::require_kind;
 use crate::world::{InputError, World};
 
 use super::Fault;
@@ -57,11 +57,11 @@ impl Target {
             Self::Server | Self::Machine => world.find_servers(target).map(|_| ()),
             Self::SingleServer => {
                 let id = world.find("server", target)?;
-                of_kind(target, "server", world.server(id)).map(|_| ())
+                require_kind(target, "server", world.server(id)).map(|_| ())
             }
             Self::App => {
                 let process = world.find("client", target)?;
-                of_kind(target, "client", world.client_spec(process)).map(|_| ())
+                require_kind(target, "client", world.client_spec(process)).map(|_| ())
             }
             // Also checks that the cluster has the replicated stream, if the fault names one.
             Self::Cluster => world.voters(target, stream).map(|_| ()),

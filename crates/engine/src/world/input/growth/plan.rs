@@ -2,7 +2,7 @@
 
 use crate::kernel::{ProcId, ProcState};
 use crate::world::input::InputError;
-use crate::world::input::validate::of_kind;
+use crate::world::input::validate::require_kind;
 use crate::world::topology::MAX_SERVERS;
 use crate::world::{
     Cluster, ClusterId, ClusterLink, Growth, LinkKind, Topology, TopologyError, World,
@@ -57,8 +57,11 @@ impl World {
             }
             Growth::Tag { server, tags } => {
                 let process = self.find("server", server)?;
-                let at =
-                    of_kind(server, "server", self.server(process).and(self.cluster_of(process)))?;
+                let at = require_kind(
+                    server,
+                    "server",
+                    self.server(process).and(self.cluster_of(process)),
+                )?;
                 let name = self.short_name(process).to_owned();
                 topology.clusters[at].settings.entry(name).or_default().tags.clone_from(tags);
             }
@@ -146,7 +149,7 @@ impl World {
     /// Returns the cluster and the short name of a server that can be retired now.
     fn find_retirable_server(&self, name: &str) -> Result<(ClusterId, &str), InputError> {
         let process = self.find("server", name)?;
-        let at = of_kind(name, "server", self.server(process).and(self.cluster_of(process)))?;
+        let at = require_kind(name, "server", self.server(process).and(self.cluster_of(process)))?;
         let refuse =
             |why: &str| Err(InputError::Growth(format!("{name} cannot be retired: {why}")));
         if self.sim.state(process) != Some(ProcState::Down) || self.sim.will_start(process) {

@@ -67,11 +67,11 @@ impl Group {
     /// Returns its servers in a cluster; none if it does not exist there.
     fn members(&self, world: &World, cluster: ClusterId) -> Members {
         let members = match self {
-            Self::Stream(name) => world.stream(cluster, name).as_ref().map(Members::of_stream),
+            Self::Stream(name) => world.stream(cluster, name).as_ref().map(Members::for_stream),
             Self::Consumer(stream, name) => {
-                world.consumer(cluster, stream, name).as_ref().map(Members::of_consumer)
+                world.consumer(cluster, stream, name).as_ref().map(Members::for_consumer)
             }
-            Self::App(name) => Some(Members::of_app(world, name)),
+            Self::App(name) => Some(Members::for_app(world, name)),
         };
         members.unwrap_or_default()
     }
@@ -85,15 +85,15 @@ struct Members {
 }
 
 impl Members {
-    fn of_stream(view: &StreamView<'_>) -> Self {
+    fn for_stream(view: &StreamView<'_>) -> Self {
         Self { leader: view.leader(), replicas: view.replicas.iter().map(|it| it.server).collect() }
     }
 
-    fn of_consumer(view: &ConsumerView<'_>) -> Self {
+    fn for_consumer(view: &ConsumerView<'_>) -> Self {
         Self { leader: view.leader(), replicas: view.replicas.iter().map(|it| it.server).collect() }
     }
 
-    fn of_app(world: &World, name: &str) -> Self {
+    fn for_app(world: &World, name: &str) -> Self {
         Self { leader: server_of(world, name), replicas: Vec::new() }
     }
 
@@ -128,14 +128,14 @@ impl FaultTarget {
         let mut roles = Vec::new();
         let mut add = |group, members: Members| roles.push((group, members.role_of(server)));
         for app in apps {
-            add(Group::App((*app).to_owned()), Members::of_app(world, app));
+            add(Group::App((*app).to_owned()), Members::for_app(world, app));
         }
         for view in &streams {
-            add(Group::Stream(Arc::clone(view.name)), Members::of_stream(view));
+            add(Group::Stream(Arc::clone(view.name)), Members::for_stream(view));
         }
         for view in consumers {
             let group = Group::Consumer(Arc::clone(view.stream), Arc::clone(view.name));
-            add(group, Members::of_consumer(&view));
+            add(group, Members::for_consumer(&view));
         }
         roles.sort_by_key(|(_, role)| *role != Role::Leader);
         roles.truncate(MAX_ROLES);

@@ -66,7 +66,7 @@ fn a_mirror_that_is_created_again_misses_nothing_that_it_copies_again() {
 }
 
 #[test]
-fn of_the_revisions_of_a_key_only_the_last_can_be_missed() {
+fn only_the_last_revision_of_a_key_can_be_missed() {
     let mut player = after_lines(&[
         "nats kv add config",
         r#"cli-eu-west> nats stream add COPY --mirror '{"name":"KV_config","domain":"us-east"}' --defaults"#,

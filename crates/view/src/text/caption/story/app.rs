@@ -17,7 +17,7 @@ use super::{Context, Topic, app_settings, call_result};
 use crate::base::notes::client_note;
 use crate::events::routine::is_retry;
 
-pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'a>> {
+pub(super) fn describe_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'a>> {
     let by = cx.event.place;
     match note {
         // A new setting matters more than the call with which the app reacts to it.

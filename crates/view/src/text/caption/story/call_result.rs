@@ -135,9 +135,12 @@ pub(super) fn other<'a>(
         ) if op.own => None,
         // The client checks whether an object exists before it puts one.
         (CallOutcome::Object(Err(_)), Call::Object(call)) if call.act == object::OpKind::Info => {
-            Some(Template { topic: Topic::LookupFails, ..failure::of_call(cx, app_call, outcome)? })
+            Some(Template {
+                topic: Topic::LookupFails,
+                ..failure::describe_call(cx, app_call, outcome)?
+            })
         }
-        _ if went_wrong(outcome) => failure::of_call(cx, app_call, outcome),
+        _ if went_wrong(outcome) => failure::describe_call(cx, app_call, outcome),
         _ if op.own => None,
         (_, Call::Subscribe { subject, .. }) if subject.starts_with(TRACE_INBOX_PREFIX) => {
             exact(Topic::TraceDone)

@@ -13,7 +13,7 @@ use super::{Context, Topic};
 use crate::query::partition::is_region_down;
 
 /// Returns the story of a call that has ended with an error.
-pub(super) fn of_call<'a>(
+pub(super) fn describe_call<'a>(
     cx: &Context<'a>,
     call: AppCall<'a>,
     outcome: &'a CallOutcome,

@@ -12,7 +12,7 @@ use super::{Context, Topic, divergence, gateway, links};
 use crate::base::notes::client_note;
 use crate::query::stream_content::newest;
 
-pub(super) fn of_event<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
+pub(super) fn describe_event<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
     let place = cx.event.place;
     // A stream without replicas is back with its server; the others need an election.
     if matches!(cx.event.kind, EventKind::Started)
@@ -67,7 +67,7 @@ pub(super) fn of_event<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
         EventKind::LinkCut { peer }
         | EventKind::LinkHealed { peer }
         | EventKind::LinkBlocked { peer }
-        | EventKind::LinkChanged { peer, .. } => links::of_event(cx, *peer),
+        | EventKind::LinkChanged { peer, .. } => links::describe_event(cx, *peer),
         EventKind::Endless => {
             tell!(Topic::EndlessLoop, "Messages are caught in an endless loop at {me}")
         }

@@ -12,7 +12,7 @@ use super::words::Word;
 use super::{Context, Topic};
 
 /// Returns the story of an event of the link to a peer.
-pub(super) fn of_event<'a>(cx: &Context<'a>, peer: ProcId) -> Option<Template<'a>> {
+pub(super) fn describe_event<'a>(cx: &Context<'a>, peer: ProcId) -> Option<Template<'a>> {
     // Apps send each other nothing directly, so a fault between two of them has no effect.
     if !has_server(cx, cx.event.place, peer) {
         return None;
@@ -36,7 +36,7 @@ fn cut_or_healed<'a>(cx: &Context<'a>, peer: ProcId) -> Option<Template<'a>> {
     } else {
         (Word::Said("restored"), [Topic::LinkHealed, Topic::LinksHealed, Topic::GatewayHealed])
     };
-    if let Some(hub) = whole_hub(cx, peer) {
+    if let Some(hub) = hub_with_all_links_changed(cx, peer) {
         return tell!(one, "All links to {} are {}", Word::Cluster(hub), state);
     }
     let world = cx.world();
@@ -77,7 +77,7 @@ pub(super) fn spokes(world: &World, hub: ClusterId) -> Option<Vec<ClusterId>> {
 
 /// Returns the hub at an end of the link to a peer, if the same has just happened to all its links. That may
 /// have taken several commands.
-fn whole_hub(cx: &Context<'_>, peer: ProcId) -> Option<ClusterId> {
+fn hub_with_all_links_changed(cx: &Context<'_>, peer: ProcId) -> Option<ClusterId> {
     let world = cx.world();
     let mut ends = [cx.event.place, peer].into_iter().filter_map(|end| world.cluster_of(end));
     let (hub, spokes) = ends.find_map(|end| Some((end, spokes(world, end)?)))?;
@@ -91,8 +91,9 @@ fn whole_hub(cx: &Context<'_>, peer: ProcId) -> Option<ClusterId> {
         }
     }
     let mut others = spokes.into_iter().flat_map(|spoke| world.processes_of(spoke));
-    let is_whole = others.all(|a| world.processes_of(hub).all(|b| changed.contains(&[a, b])));
-    is_whole.then_some(hub)
+    let have_all_changed =
+        others.all(|a| world.processes_of(hub).all(|b| changed.contains(&[a, b])));
+    have_all_changed.then_some(hub)
 }
 
 fn has_server(cx: &Context<'_>, one: ProcId, other: ProcId) -> bool {

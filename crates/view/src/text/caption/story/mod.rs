@@ -87,12 +87,12 @@ pub struct StoryKind {
 
 impl Story {
     /// Returns a story for an input whose events have none.
-    pub fn of_input(input: &Input) -> Self {
+    pub fn for_input(input: &Input) -> Self {
         Self::plain(&super::input_sentence(input))
     }
 
     /// Returns a story for a setting or a restart that has changed nothing; none for any other input.
-    pub fn of_redundant_input(world: &World, step: Hop, input: &Input) -> Option<Self> {
+    pub fn for_redundant_input(world: &World, step: Hop, input: &Input) -> Option<Self> {
         let keeps_settings = |event: &Event| match client_note(event) {
             Some(client::Note::BehaviourChanged { behaviour, changes }) => {
                 // The story of a publisher describes its state, which is true either way.
@@ -141,13 +141,13 @@ pub fn story(names: Names<'_>, hop: &Hop) -> Option<Story> {
     let mut best: Option<(Context<'_>, Template<'_>)> = None;
     for event in step.events() {
         let cx = Context { names, step, event };
-        let found = program::of_event(&cx).or_else(|| match &event.kind {
-            EventKind::Note(Note::Server(note)) => server::of_note(&cx, note),
-            EventKind::Note(Note::Client(note)) => app::of_note(&cx, note),
+        let found = program::describe_event(&cx).or_else(|| match &event.kind {
+            EventKind::Note(Note::Server(note)) => server::describe_note(&cx, note),
+            EventKind::Note(Note::Client(note)) => app::describe_note(&cx, note),
             EventKind::Arrived { sent, .. } => in_flight::arrives(&cx, *sent),
             EventKind::Dropped { sent, .. } => in_flight::lost(&cx, *sent),
             EventKind::Retransmitted { sent, .. } => in_flight::late(&cx, *sent),
-            _ => faults::of_event(&cx),
+            _ => faults::describe_event(&cx),
         });
         if let Some(template) = found
             // Among equal weights the first event wins, because the later ones follow from it.

@@ -23,7 +23,7 @@ use crate::text::caption::reply::{Reply, kind_of_reply};
 const MAX_CAUSES_SEARCHED: usize = 60;
 
 /// Returns the story of an event at a program; none if it has none, or the same as at any application.
-pub(super) fn of_event<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
+pub(super) fn describe_event<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
     let program = cx.world().program(cx.event.place)?;
     match &cx.event.kind {
         EventKind::Input(NodeInput::Program(input)) => match input {

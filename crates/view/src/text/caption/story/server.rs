@@ -22,7 +22,7 @@ use super::{
 use crate::query::bucket::Loss;
 use crate::query::stream_content::{is_tombstone, newest};
 
-pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'a>> {
+pub(super) fn describe_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'a>> {
     match note {
         Note::Consumer { stream, consumer, what } => consumer::consumer(cx, stream, consumer, what),
         Note::Sourcing { stream, origin, source, kind, what } => {

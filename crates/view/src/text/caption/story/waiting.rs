@@ -13,7 +13,7 @@ use crate::query::retry::long_waits;
 impl Story {
     /// Returns the story of the long waits after a world's latest step; none if there are none. It leaves
     /// out the copies that `is_hidden` accepts.
-    pub fn of_long_waits(
+    pub fn for_long_waits(
         names: Names<'_>,
         hop: &Hop,
         is_hidden: impl Fn(&SourcingView<'_>) -> bool,
