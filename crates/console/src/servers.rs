@@ -69,14 +69,6 @@ impl<'w> Responder<'w> {
     }
 }
 
-pub(super) const fn state_name(state: ProcState) -> &'static str {
-    match state {
-        ProcState::Up => "up",
-        ProcState::Paused => "paused",
-        ProcState::Down => "down",
-    }
-}
-
 /// `nats server ls`
 pub(super) fn ls(invocation: &Invocation, world: &World) -> Vec<Line> {
     let answering = Responder::all(world);
@@ -98,7 +90,7 @@ pub(super) fn ls(invocation: &Invocation, world: &World) -> Vec<Line> {
     }
     for (_, state, it) in world.servers().filter(|(_, state, _)| *state != ProcState::Up) {
         let name = &it.config().name;
-        lines.push(Line::hint(format!("{name} is {}, so it does not answer.", state_name(state))));
+        lines.push(Line::hint(format!("{name} is {}, so it does not answer.", state.name())));
     }
     lines
 }
@@ -115,7 +107,7 @@ pub(super) fn info(name: &str, world: &World) -> Vec<Line> {
         (Some((process, ProcState::Up, server)), _) => {
             return describe(Responder { process, server }, world);
         }
-        (Some((_, state, _)), _) => format!("{name} is {}.", state_name(state)),
+        (Some((_, state, _)), _) => format!("{name} is {}.", state.name()),
         (None, Some(near)) => format!("Did you mean {near}?"),
         (None, None) => format!("The servers are {}.", names.join(", ")),
     };

@@ -12,7 +12,6 @@ use super::format::ibytes;
 use super::growth;
 use super::handlers::{Invocation, Verb};
 use super::line::Line;
-use super::servers::state_name;
 use super::table::Table;
 
 /// The output of a command, and its inputs for the world.
@@ -96,7 +95,7 @@ fn topology(world: &World) -> Vec<Line> {
         let streams: Vec<&str> = server.streams().map(|(name, _)| &**name).collect();
         table.row(vec![
             world.name(process).into(),
-            state_name(state).into(),
+            state.name().into(),
             streams.join(", ").into(),
             (server.router().clients().len() as u64).into(),
         ]);
@@ -110,7 +109,7 @@ fn topology(world: &World) -> Vec<Line> {
             world.name(process).into(),
             spec.shown_role().to_string().into(),
             spec.cluster.as_str().into(),
-            state_name(state).into(),
+            state.name().into(),
             world.connected_to(process).map_or("", |server| world.name(server)).into(),
         ]);
     }

@@ -140,3 +140,14 @@ pub enum ProcState {
     /// Not running.
     Down,
 }
+
+impl ProcState {
+    /// Returns its name, in lower case.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Up => "up",
+            Self::Paused => "paused",
+            Self::Down => "down",
+        }
+    }
+}

@@ -26,7 +26,7 @@ pub(crate) fn summary(names: Names<'_>, stage: &Stage) -> String {
     add("Apps", stage.apps.iter().map(|app| names.name(app.process)).collect());
     let mut faults = Vec::new();
     for server in stage.servers.iter().filter(|server| server.state != ProcState::Up) {
-        faults.push(format!("{} is {}", names.name(server.process), state_word(server.state)));
+        faults.push(format!("{} is {}", names.name(server.process), server.state.name()));
     }
     faults.extend(stage.links.iter().filter(|l| l.state != LinkState::Ok).map(|l| l.a11y.clone()));
     faults.extend(stage.flows.iter().filter(|f| f.state.is_bad()).map(|f| f.a11y.clone()));
@@ -42,7 +42,7 @@ pub(crate) fn server(
     hex: &ServerHex,
     replica: Vec<String>,
 ) -> String {
-    let state = state_word(hex.state);
+    let state = hex.state.name();
     let mut parts = vec![format!("server {}", names.name(hex.process)), state.to_owned()];
     let leads: Vec<String> = streams
         .iter()
@@ -111,7 +111,7 @@ pub(crate) fn consumer(
 pub(crate) fn app(names: Names<'_>, pill: &AppPill, does: &str) -> String {
     let mut parts = vec![format!("app {}", names.name(pill.process)), does.to_owned()];
     if pill.state != ProcState::Up {
-        parts.push(state_word(pill.state).to_owned());
+        parts.push(pill.state.name().to_owned());
     } else {
         parts.extend(pill.mark.iter().map(|mark| mark.label.text.clone()));
     }
@@ -139,13 +139,4 @@ pub(crate) fn link(names: Names<'_>, line: &LinkLine, spec: Option<LinkSpec>) ->
         LinkState::BlockedBoth => "blocked both ways".to_owned(),
     };
     format!("link between {a} and {b}: {state}")
-}
-
-/// Returns a process's state in a word.
-pub(crate) const fn state_word(state: ProcState) -> &'static str {
-    match state {
-        ProcState::Up => "up",
-        ProcState::Paused => "paused",
-        ProcState::Down => "down",
-    }
 }
