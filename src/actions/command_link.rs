@@ -49,6 +49,6 @@ pub(crate) fn command(player: PlayerHandle, line: String) -> impl IntoView {
 pub(crate) fn command_words(line: &str) -> impl IntoView + use<> {
     let words = line
         .split_inclusive(' ')
-        .map(|word| view! { <span class="whole" translate="no">{word.to_owned()}</span> });
+        .map(|word| view! { <span class="unbroken" translate="no">{word.to_owned()}</span> });
     words.collect_view()
 }

@@ -10,7 +10,7 @@ use windtunnel_console::form::{Control, Field, step};
 use windtunnel_console::{CommandState, Form, LineKind, Output};
 use windtunnel_engine::world::Consequence;
 
-use super::command_link::with_command_links;
+use super::command_link::{command_words, with_command_links};
 use super::diagnosis::diagnosis_view;
 use super::names::named_phrase;
 use crate::browser::dom::query;
@@ -198,7 +198,7 @@ fn contents(player: PlayerHandle, overlays: Overlays, title: String) -> impl Int
             {consequences(player, form_state)}
             {replaced(move || form_state.server_error(player, None))}
             <div class="form__foot">
-                <code aria-label="Command" translate="no">{move || words(&form_state.command_line())}</code>
+                <code aria-label="Command" translate="no">{move || command_words(&form_state.command_line())}</code>
                 <button
                     type="submit"
                     class="btn pri"
@@ -239,11 +239,6 @@ fn scroll_to_opened_details(event: web_sys::Event) {
     {
         details.scroll_into_view();
     }
-}
-
-/// Returns a line in pieces, so that it wraps between its words and not after the dashes of a flag.
-fn words(line: &str) -> impl IntoView + use<> {
-    line.split(' ').map(|word| view! { <span>{word.to_owned()}</span>" " }).collect_view()
 }
 
 /// Returns the server's error verbatim, with its diagnosis, or else with the caption that describes it.

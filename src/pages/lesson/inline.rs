@@ -38,7 +38,9 @@ pub(super) fn words(player: PlayerHandle, mut words: Vec<WordsView>) -> impl Int
         let word_view = styled_span(player, word);
         drawn.push(match (punctuation.as_str(), is_name) {
             ("", _) => word_view,
-            (_, true) => view! { <span class="whole">{word_view}{punctuation}</span> }.into_any(),
+            (_, true) => {
+                view! { <span class="unbroken">{word_view}{punctuation}</span> }.into_any()
+            }
             (_, false) => view! { {word_view}{punctuation} }.into_any(),
         });
     }
