@@ -10,7 +10,7 @@ use tokio::io::AsyncReadExt;
 use crate::Nats;
 use crate::say::{Fallible, next, print_result, say, text};
 
-fn describe_entry(entry: &Entry) -> String {
+pub(crate) fn describe_entry(entry: &Entry) -> String {
     let Entry { key, value, revision, delta, operation, .. } = entry;
     format!("{key}={} revision {revision} delta {delta} {operation:?}", text(value))
 }

@@ -3,18 +3,14 @@
 use std::collections::HashMap;
 use std::time::Duration;
 
-use async_nats::jetstream::kv::{self, Entry, Watch};
+use async_nats::jetstream::kv::{self, Watch};
 use async_nats::jetstream::object_store::{self, ObjectInfo, ObjectMetadata, UpdateMetadata};
 use async_nats::jetstream::stream::StorageType;
 use futures_util::TryStreamExt;
 
 use crate::Nats;
-use crate::say::{Fallible, next, print_result, say, state, text};
-
-fn describe_entry(entry: &Entry) -> String {
-    let Entry { key, value, revision, delta, operation, .. } = entry;
-    format!("{key}={} revision {revision} delta {delta} {operation:?}", text(value))
-}
+use crate::buckets::describe_entry;
+use crate::say::{Fallible, next, print_result, say, state};
 
 async fn lines(watch: &mut Watch, count: usize) -> Fallible<Vec<String>> {
     let mut seen = Vec::new();
