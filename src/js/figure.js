@@ -132,7 +132,7 @@
   }
 
   async function watchHeight() {
-    // The controls may wrap differently in the fallback font, which would move the host's page there and back.
+    // The controls may wrap differently in the fallback font, so the host's page would move twice.
     await Promise.allSettled([document.fonts.load("1em Inter")]);
     const page = document.querySelector(".figure-page");
     const stage = page?.querySelector(".figure__stage");
