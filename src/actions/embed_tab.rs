@@ -64,7 +64,7 @@ pub(super) fn EmbedTab() -> impl IntoView {
     let own_scene = player.scene();
     let lessons = LocalResource::new(catalog::lessons);
     let challenges = LocalResource::new(catalog::challenges);
-    let demos = LocalResource::new(catalog::demonstrations);
+    let talks = LocalResource::new(catalog::talks);
     let groups = Memo::new(move |_| {
         let scene = |scene: &scenes::Scene| {
             Choice::from(Embed::new(Subject::Scene(scene.name.to_owned()), scene.title))
@@ -78,7 +78,7 @@ pub(super) fn EmbedTab() -> impl IntoView {
             ("Lessons", lesson_choices(lessons.get())),
             ("Challenges", lesson_choices(challenges.get())),
             ("Scene", own_scene.into_iter().map(scene).collect()),
-            ("Demonstrations", lesson_choices(demos.get())),
+            ("Talks", lesson_choices(talks.get())),
         ]
     });
     let choices = move || groups.get().into_iter().flat_map(|(_, choices)| choices);

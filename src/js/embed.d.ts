@@ -15,7 +15,7 @@ export type Direction = "next" | "previous";
 export type Content =
   | { lesson: string }
   | { scene: string }
-  | { demo: string }
+  | { talk: string }
   | { challenge: string }
   | { playground: string }
   | { link: string }
@@ -83,7 +83,7 @@ export interface WindTunnelAttributes {
   playground?: string;
   lesson?: string;
   challenge?: string;
-  demo?: string;
+  talk?: string;
   scene?: string;
   /** A link from Share or Publish. */
   link?: string;

@@ -14,7 +14,7 @@
   const CONTENT = [
     "lesson",
     "scene",
-    "demo",
+    "talk",
     "challenge",
     "playground",
     "link",
@@ -438,11 +438,11 @@
     #address() {
       // A link is a whole address from Share, or only what follows its "s=".
       const link = this.getAttribute("link") ?? "";
-      const kind = ["lesson", "demo", "challenge", "scene", "playground"].find((kind) =>
+      const kind = ["lesson", "talk", "challenge", "scene", "playground"].find((kind) =>
         this.hasAttribute(kind),
       );
       const name = kind && encodeURIComponent(this.getAttribute(kind)?.replace(/\.md$/, "") ?? "");
-      const linked = /\b(lesson|demo|challenge|scene|playground)-[\w-]+\.html/.exec(link)?.[0];
+      const linked = /\b(lesson|talk|challenge|scene|playground)-[\w-]+\.html/.exec(link)?.[0];
       const page = kind ? `${kind}-${name}.html` : (linked ?? "embed.html");
       const url = new URL(this.hasAttribute("src") ? "embed.html" : page, SITE);
       url.search = `embed=1&theme=${this.#theme}`;
@@ -457,7 +457,7 @@
     }
 
     #title() {
-      const name = ["lesson", "demo", "challenge", "scene", "playground", "src"]
+      const name = ["lesson", "talk", "challenge", "scene", "playground", "src"]
         .map((kind) => this.getAttribute(kind))
         .find(Boolean);
       const words = name?.replace(/^.*\/|\.\w+$/g, "").replaceAll("-", " ");

@@ -47,7 +47,7 @@
       fields: {
         lesson: text,
         scene: text,
-        demo: text,
+        talk: text,
         challenge: text,
         playground: text,
         link: text,

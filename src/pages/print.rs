@@ -17,7 +17,7 @@ pub(super) fn show_whole_lesson(loader: Loader) {
     let file = format!("{name}.md");
     let shown = still.clone();
     let _ = use_event_listener(window(), ev::beforeprint, move |_| {
-        // A talk may have gone on to another demonstration.
+        // A talk may have gone on to another talk.
         if let Some(body) = document().body()
             && loader.shows(&file)
         {

@@ -18,7 +18,7 @@ use crate::state::loader::Loader;
 const TOOLS_MS: u32 = 2_500;
 
 /// Handles a key of the remote control. Past its ends, a talk in a frame hands the key to its host, and a
-/// demonstration leads to its neighbour.
+/// talk leads to its neighbour.
 pub(super) fn press(player: PlayerHandle, loader: Loader, direction: Direction) {
     // The console covers the stage, and would keep the keys.
     if query::<web_sys::Element>(".console__input:focus").is_some() {

@@ -10,12 +10,12 @@ use windtunnel_player::saved::Progress;
 
 use crate::browser::fetch::fetch_text;
 
-/// Fetches a lesson, a demonstration or a list of them. Fails with a reason.
+/// Fetches a lesson, a talk or a list of them. Fails with a reason.
 async fn fetch(file: &str) -> Result<String, String> {
     fetch_text(&index::served_path(file)).await
 }
 
-/// Fetches a lesson or a demonstration, or reads a playground.
+/// Fetches a lesson or a talk, or reads a playground.
 pub(crate) async fn lesson(file: &str) -> Result<Lesson, String> {
     if let Some(playground) = Published::find(file) {
         return Lesson::parse(file, playground.text).map_err(|why| format!("{why}."));
@@ -34,9 +34,9 @@ pub(crate) async fn lessons() -> Result<Vec<LessonSummary>, String> {
     index::read(&fetch("index.json").await?)
 }
 
-/// Returns all demonstrations, in their order.
-pub(crate) async fn demonstrations() -> Result<Vec<LessonSummary>, String> {
-    index::read(&fetch(&format!("{}index.json", index::DEMO_FOLDER)).await?)
+/// Returns all talks, in their order.
+pub(crate) async fn talks() -> Result<Vec<LessonSummary>, String> {
+    index::read(&fetch(&format!("{}index.json", index::TALK_FOLDER)).await?)
 }
 
 /// Returns all challenges, in their order.
@@ -58,10 +58,10 @@ pub(crate) struct NextPage {
     pub(crate) label: String,
 }
 
-/// Returns the lesson, playground, challenge or demonstration after the one with this file.
+/// Returns the lesson, playground, challenge or talk after the one with this file.
 pub(crate) async fn page_after(file: &str, progress: &Progress) -> Option<NextPage> {
-    let entry = if file.starts_with(index::DEMO_FOLDER) {
-        demonstrations().await.ok()?.into_iter().skip_while(|entry| entry.file != file).nth(1)?
+    let entry = if file.starts_with(index::TALK_FOLDER) {
+        talks().await.ok()?.into_iter().skip_while(|entry| entry.file != file).nth(1)?
     } else {
         let next = format!("{}.md", progress.after(file)?);
         if let Some(playground) = Published::find(&next) {

@@ -113,7 +113,7 @@ test("a talk restarts after a reload, and leaves the keys to a page that scrolls
   tag: "@full",
 }, async ({ page, serve }) => {
   const html = `<script src="windtunnel/embed.js"></script>
-    <wind-tunnel demo="workers-away" present style="width: 960px"></wind-tunnel>`;
+    <wind-tunnel talk="workers-away" present style="width: 960px"></wind-tunnel>`;
   await openDeck(page, serve, html);
   const slide = page.frameLocator("iframe").getByTestId("slide");
   await started(await frameOf(page));

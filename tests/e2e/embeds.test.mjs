@@ -122,8 +122,8 @@ const TEN = [
   'lesson="put-get-revision"',
   'playground="replicas" panels="none"',
   'playground="mirror"',
-  'demo="power-cut"',
-  'demo="leader-dies-before-the-ack"',
+  'talk="power-cut"',
+  'talk="leader-dies-before-the-ack"',
   'src="mine.md"',
   'challenge="bill-every-order"',
 ]
@@ -233,7 +233,7 @@ test("a plain frame hears its parent, and refuses what is malformed", async ({
   engines,
 }) => {
   problems.allow(/404/);
-  await openCourse(iframe(site, PLAIN) + iframe(site, "demo-power-cut.html?embed=1"));
+  await openCourse(iframe(site, PLAIN) + iframe(site, "talk-power-cut.html?embed=1"));
   const frame = await frameIn(page, "iframe >> nth=0");
   const entries = await page.evaluate(() => history.length);
   await hear(page, { type: "ready", started: false, windtunnel: 1 });
@@ -247,7 +247,7 @@ test("a plain frame hears its parent, and refuses what is malformed", async ({
   await refuses(page, { type: "constructor" }, /play, pause, step/);
   await refuses(page, { type: "play", speed: 2 }, /no field "speed"/);
   await refuses(page, { type: "step", step: "2" }, /whole number/);
-  await refuses(page, { type: "open", lesson: LESSON, demo: "power-cut" }, /exactly one/);
+  await refuses(page, { type: "open", lesson: LESSON, talk: "power-cut" }, /exactly one/);
   await refuses(page, { type: "theme", theme: "blue" }, /light, dark or auto/);
   await refuses(page, { type: "setState" }, /exactly one/);
   await post(page, { type: "pause" }, { type: "theme", theme: "dark" });
@@ -283,8 +283,8 @@ test("a plain frame hears its parent, and refuses what is malformed", async ({
   await shows("Mirror");
   await post(page, { type: "open", link: address });
   expect(await getState(page)).toBe(moment);
-  await post(page, { type: "open", demo: "power-cut" });
-  await hear(page, { type: "step", lesson: "demos/power-cut", step: 1 });
+  await post(page, { type: "open", talk: "power-cut" });
+  await hear(page, { type: "step", lesson: "talks/power-cut", step: 1 });
   await post(page, { type: "open", lesson: LESSON }, { type: "setState", state });
   await hear(page, step);
   expect(await page.evaluate(() => history.length)).toBe(entries);

@@ -7,7 +7,7 @@ import { expect, fullUnless, test } from "./support/fixtures.mjs";
 import { button, inspector, open, openMenu, openTab, rest, select } from "./support/page.mjs";
 import { drawn } from "./support/wait.mjs";
 
-const LESSONS = JSON.parse(readFileSync(new URL("../../lessons/index.json", import.meta.url), "utf8"));
+const LESSONS = JSON.parse(readFileSync(new URL("../../content/lessons/index.json", import.meta.url), "utf8"));
 const SIZES = [
   { width: 700, height: 520 },
   { width: 358, height: 640 },
@@ -207,7 +207,7 @@ test("in a low frame, a button leads from the text to the choices, and the answe
 });
 
 test("a talk fits both frames, and its buttons lead through it", { tag: "@full" }, async ({ page }) => {
-  await open(page, `demo-split-brain.html?present=1&${EMBED}`);
+  await open(page, `talk-split-brain.html?present=1&${EMBED}`);
   for (let press = 0; press < 3; press += 1) {
     await rest(page);
     await expectFits(

@@ -90,7 +90,7 @@ const CHECKS = {
     expect(shown).toEqual([
       "lesson=a-worker-dies light",
       "lesson=playgrounds/work-queue dark",
-      "lesson=demos/split-brain light",
+      "lesson=talks/split-brain light",
     ]);
   },
 

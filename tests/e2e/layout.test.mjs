@@ -154,7 +154,7 @@ test("at 400 % zoom, a still is complete and no page hides a tab stop", { tag: "
   await page.setViewportSize({ width: 320, height: 256 });
   await page.goto("playground-mirror.html?embed=1");
   await expect(page.locator(".still__stage:visible")).toBeInViewport({ ratio: 0.99 });
-  for (const address of ["challenge-orders-that-last.html", "demo-split-brain.html?present=1"]) {
+  for (const address of ["challenge-orders-that-last.html", "talk-split-brain.html?present=1"]) {
     await open(page, address);
     expect(await obscuredTabStops(page), address).toEqual([]);
   }

@@ -19,7 +19,7 @@ import {
 } from "./support/page.mjs";
 import { drawn, started } from "./support/wait.mjs";
 
-const LESSONS = JSON.parse(readFileSync(new URL("../../lessons/index.json", import.meta.url), "utf8"));
+const LESSONS = JSON.parse(readFileSync(new URL("../../content/lessons/index.json", import.meta.url), "utf8"));
 const CHALLENGES = 8;
 const BROKEN = `---
 title: Broken

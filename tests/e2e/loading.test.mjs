@@ -118,8 +118,8 @@ test.describe("without scripts", () => {
   test.use({ javaScriptEnabled: false });
 
   for (const [which, pattern] of Object.entries({
-    some: /^(index|lesson-(a-worker|putting)-.*|demo-split-brain|playground-whole-picture)\.html$/,
-    all: /^(index|lesson-|demo|playground-).*\.html$/,
+    some: /^(index|lesson-(a-worker|putting)-.*|talk-split-brain|playground-whole-picture)\.html$/,
+    all: /^(index|lesson-|talk|playground-).*\.html$/,
   })) {
     test(
       `${which} stills have labels of 11 px, framed or not`,

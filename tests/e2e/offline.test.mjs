@@ -49,7 +49,7 @@ for (const [language, titles] of Object.entries({
   javascript: { "playground-replicas.html?theme=dark": "Replicas" },
   python: {
     "lesson-a-worker-dies.html": "A worker dies before its ack",
-    "demo-workers-away.html?present=1": "While the workers were away",
+    "talk-workers-away.html?present=1": "While the workers were away",
   },
 })) {
   test(

@@ -1,5 +1,5 @@
-// Talks: everything can be read from the last row, one key leads through a demonstration, and nothing shifts
-// when tools or panels appear. The slides and stages of all demonstrations are tested natively, in
+// Talks: everything can be read from the last row, one key leads through a talk, and nothing shifts
+// when tools or panels appear. The slides and stages of all talks are tested natively, in
 // tests/scenarios/lessons.
 
 import { readFileSync } from "node:fs";
@@ -11,7 +11,7 @@ import { drawn, started } from "./support/wait.mjs";
 
 test.use({ viewport: { width: 1280, height: 720 } });
 
-const DEMOS = JSON.parse(readFileSync(new URL("../../demos/index.json", import.meta.url), "utf8"));
+const TALKS = JSON.parse(readFileSync(new URL("../../content/talks/index.json", import.meta.url), "utf8"));
 const slide = (page) => page.getByTestId("slide");
 const takeaway = (page) => page.locator(".slide__takeaway");
 
@@ -66,27 +66,27 @@ const places = (page) =>
   );
 
 for (const height of [720, 1080]) {
-  test(`every demonstration can be read on ${height} lines`, { tag: "@full" }, async ({ page }) => {
+  test(`every talk can be read on ${height} lines`, { tag: "@full" }, async ({ page }) => {
     await page.setViewportSize({ width: (height * 16) / 9, height });
-    await open(page, `demo-${basename(DEMOS[0].file, ".md")}.html?present=1`);
-    for (const demo of DEMOS) {
-      if (demo !== DEMOS[0]) {
+    await open(page, `talk-${basename(TALKS[0].file, ".md")}.html?present=1`);
+    for (const talk of TALKS) {
+      if (talk !== TALKS[0]) {
         await expect(page.getByTestId("next-lesson")).toBeAttached();
         await page.keyboard.press("PageDown");
       }
-      await expect(page.locator("h1", { hasText: demo.title })).toBeAttached();
+      await expect(page.locator("h1", { hasText: talk.title })).toBeAttached();
       await rest(page);
-      await toTakeaway(page, (presses) => expectReadable(page, `${demo.file} after ${presses} presses`));
+      await toTakeaway(page, (presses) => expectReadable(page, `${talk.file} after ${presses} presses`));
     }
   });
 }
 
-test("after the last moment of a demonstration, the same key leads to the next one", {
+test("after the last moment of a talk, the same key leads to the next one", {
   tag: "@main",
 }, async ({ page }) => {
   // With motion, it would take as long as the talk.
   await page.emulateMedia({ reducedMotion: "reduce" });
-  await open(page, "demo-leader-dies-before-the-ack.html?present=1");
+  await open(page, "talk-leader-dies-before-the-ack.html?present=1");
   await toTakeaway(page, (presses) => expectReadable(page, `after ${presses} presses`));
   await expect(page.getByTestId("next-lesson")).toBeAttached();
   await page.setViewportSize({ width: 1100, height: 680 });
@@ -100,7 +100,7 @@ test("after the last moment of a demonstration, the same key leads to the next o
   await page.keyboard.press("PageDown");
   await page.waitForURL(/quorum-lost/);
   await expect(page.locator(".page.present")).toHaveCount(1);
-  // The screen stays filled from one demonstration to the next.
+  // The screen stays filled from one talk to the next.
   await page.waitForFunction(() => document.fullscreenElement);
   // One press too many is taken back with the other key.
   await started(page);
@@ -135,7 +135,7 @@ async function expectWholeMenu(page) {
 }
 
 test("a speaker opens panels, asks a question, and breaks something on request", async ({ page }) => {
-  await open(page, "demo-workers-away.html?present=1");
+  await open(page, "talk-workers-away.html?present=1");
   await expect(page.locator(".step").first()).toBeAttached();
   await rest(page);
 

@@ -6,7 +6,7 @@ import { AS_SHOWN, expect, test } from "./support/fixtures.mjs";
 import { button, open, rest } from "./support/page.mjs";
 import { drawn } from "./support/wait.mjs";
 
-/** Opens the results at the end of the demonstration about duplicates. */
+/** Opens the results at the end of the talk about duplicates. */
 async function toTheEnd(page) {
   await page.getByRole("tab", { name: "Results" }).click();
   await expect(button(page, "All counts")).toBeVisible();
@@ -30,12 +30,12 @@ async function toTheEnd(page) {
   }
 }
 
-test("the results of a demonstration lead to its messages and its moments", { tag: "@main" }, async ({
+test("the results of a talk lead to its messages and its moments", { tag: "@main" }, async ({
   page,
 }) => {
   await page.emulateMedia({ reducedMotion: "reduce" });
   await page.setViewportSize({ width: 1280, height: 720 });
-  await open(page, "demo-duplicate-after-a-timeout.html?present=1");
+  await open(page, "talk-duplicate-after-a-timeout.html?present=1");
   await toTheEnd(page);
 
   await test.step("a count names its messages, and leads to their moment and back", async () => {

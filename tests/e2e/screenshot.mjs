@@ -113,12 +113,12 @@ async function course(page) {
 }
 
 async function inClass(page) {
-  await go(page, "demo-leader-dies-before-the-ack.html", "&present=1");
+  await go(page, "talk-leader-dies-before-the-ack.html", "&present=1");
   for (let n = 0; n < 4; n += 1) {
     await page.keyboard.press("PageDown");
     await rest(page);
   }
-  await save(page, "pictures/class-demonstration.png");
+  await save(page, "pictures/class-talk.png");
 
   await page.keyboard.press("w");
   await button(page, "R1").click();

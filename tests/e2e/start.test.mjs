@@ -6,7 +6,7 @@ import { button, rest, visit } from "./support/page.mjs";
 import { editor } from "./support/program.mjs";
 import { drawn, started } from "./support/wait.mjs";
 
-const LESSONS = JSON.parse(readFileSync(new URL("../../lessons/index.json", import.meta.url), "utf8"));
+const LESSONS = JSON.parse(readFileSync(new URL("../../content/lessons/index.json", import.meta.url), "utf8"));
 
 const play = (page) => page.locator("#figure-play");
 

@@ -60,8 +60,8 @@ async function playLesson(page, both) {
   await expectTranslated(page, ".read h2", ".part p", ".ending", ".way .btn", ".steps-bar__count");
 }
 
-test("a demonstration with Results open", async ({ page, newVisitor, site }) => {
-  const both = await openPair(page, await newVisitor(), `${site.url}demo-power-cut.html`);
+test("a talk with Results open", async ({ page, newVisitor, site }) => {
+  const both = await openPair(page, await newVisitor(), `${site.url}talk-power-cut.html`);
   await both(click("#tab-results"));
   await playLesson(page, both);
   await expectTranslated(page, ".caption__text", ".counts tbody th", "#tab-results");

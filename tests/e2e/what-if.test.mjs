@@ -1,4 +1,4 @@
-// What if…: from a demonstration to two runs side by side, the scoreboard, the switch and the link.
+// What if…: from a talk to two runs side by side, the scoreboard, the switch and the link.
 
 import { accessibilityFindings } from "./support/accessibility.mjs";
 import { expect, test } from "./support/fixtures.mjs";
@@ -10,14 +10,14 @@ const row = (page, label) => page.getByTestId("scoreboard").getByRole("row").fil
 const values = (page, label) => row(page, label).getByRole("cell");
 const shown = (page, name) => expect(page.getByRole("button", { name, pressed: true })).toBeVisible();
 
-async function openWhatIf(page, demo) {
-  await visit(page, `demo-${demo}.html`);
+async function openWhatIf(page, talk) {
+  await visit(page, `talk-${talk}.html`);
   await expect(page.locator(".workspace:not(.loading)")).toBeVisible();
   await showTools(page);
   await page.getByText("What if…", { exact: true }).click();
 }
 
-test("a what-if compares a demonstration with R1; a key switches, and a reload keeps the pair", {
+test("a what-if compares a talk with R1; a key switches, and a reload keeps the pair", {
   tag: "@main",
 }, async ({ page }) => {
   await openWhatIf(page, "leader-dies-before-the-ack");
@@ -66,7 +66,7 @@ test("a talk offers the speaker's edit as a what-if, and goes on afterwards", { 
   page,
 }) => {
   await page.setViewportSize({ width: 1280, height: 720 });
-  await open(page, "demo-workers-away.html?present=1");
+  await open(page, "talk-workers-away.html?present=1");
   await page.keyboard.press("4");
   await expect(page.locator(".console__input")).toBeFocused();
   await page.keyboard.type("nats stream edit ORDERS --max-msgs 10 -f\n");

@@ -6,7 +6,7 @@ import { test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { Scene } from "./support/scene.mjs";
 
-const FOLDER = fileURLToPath(new URL("../../lessons/", import.meta.url));
+const FOLDER = fileURLToPath(new URL("../../content/lessons/", import.meta.url));
 
 const UPDATE = ['put("sold", str(sold).encode())', 'update("sold", str(sold).encode(), last=entry.revision)'];
 const withId = (code, id) => code.replace('b"20")', `b"20", headers={"Nats-Msg-Id": ${id}})`);

@@ -17,7 +17,7 @@ const SIGNS_HEADING: &str = "\n## Symbols on the stage\n";
 const EVERYDAY_WORDS: [&str; 11] = [
     "App",
     "Caption",
-    "Demonstration",
+    "Talk",
     "Lesson",
     "Link",
     "Playground",

@@ -26,7 +26,7 @@ pub struct LessonSummary {
     pub summary: String,
     /// The number of minutes it takes.
     pub minutes: u32,
-    /// True for a lesson that is listed among the demonstrations as well.
+    /// True for a lesson that is listed among the talks as well.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub demonstration: bool,
     /// Its streams when they hold the most messages, in the format of [`stream_rows`].
@@ -120,14 +120,14 @@ fn kind(config: &StreamConfig) -> &'static str {
     }
 }
 
-/// The folder of the demonstrations. The names of their files begin with it.
-pub const DEMO_FOLDER: &str = "demos/";
+/// The folder of the talks. The names of their files begin with it.
+pub const TALK_FOLDER: &str = "talks/";
 /// The folder of the challenges, likewise.
 pub const CHALLENGE_FOLDER: &str = "challenges/";
 
-/// Returns the source path of a lesson, a demonstration, a challenge, a playground or a list of them.
+/// Returns the source path of a lesson, a talk, a challenge, a playground or a list of them.
 pub fn path(file: &str) -> String {
-    let folders = [DEMO_FOLDER, CHALLENGE_FOLDER, crate::playground::FOLDER];
+    let folders = [TALK_FOLDER, CHALLENGE_FOLDER, crate::playground::FOLDER];
     if folders.iter().any(|folder| file.starts_with(folder)) {
         file.to_owned()
     } else {
@@ -143,10 +143,10 @@ pub fn served_path(file: &str) -> String {
     }
 }
 
-/// Returns whether a name can be a lesson's file, or that of a demonstration or a challenge.
+/// Returns whether a name can be a lesson's file, or that of a talk or a challenge.
 pub fn is_file_name(name: &str) -> bool {
     let name =
-        name.strip_prefix(DEMO_FOLDER).or(name.strip_prefix(CHALLENGE_FOLDER)).unwrap_or(name);
+        name.strip_prefix(TALK_FOLDER).or(name.strip_prefix(CHALLENGE_FOLDER)).unwrap_or(name);
     let is_allowed = |c: char| c.is_ascii_alphanumeric() || matches!(c, '-' | '_');
     name.strip_suffix(".md").is_some_and(|stem| !stem.is_empty() && stem.chars().all(is_allowed))
 }
@@ -157,8 +157,8 @@ mod tests {
 
     #[test]
     fn names_stay_in_their_folder() {
-        assert!(is_file_name("1-everything.md") && is_file_name("demos/split-brain.md"));
-        for name in ["demos/../x.md", "../x.md", "a/b.md", "https://x.md", ".md", "a.txt", ""] {
+        assert!(is_file_name("1-everything.md") && is_file_name("talks/split-brain.md"));
+        for name in ["talks/../x.md", "../x.md", "a/b.md", "https://x.md", ".md", "a.txt", ""] {
             assert!(!is_file_name(name), "{name}");
         }
     }

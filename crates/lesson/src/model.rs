@@ -44,7 +44,7 @@ pub struct Lesson {
     pub docs: Option<String>,
     /// The number of minutes it takes.
     pub minutes: u32,
-    /// True for a lesson that is listed among the demonstrations as well.
+    /// True for a lesson that is listed among the talks as well.
     pub is_demonstration: bool,
     /// True if servers and hops are its topic, so that its regions are unfolded.
     pub shows_servers: bool,

@@ -1,6 +1,6 @@
 //! The names of the site's static pages. They all lie beside `index.html`, so relative URLs hold on each.
 
-use super::index::{CHALLENGE_FOLDER, DEMO_FOLDER};
+use super::index::{CHALLENGE_FOLDER, TALK_FOLDER};
 use super::playground;
 
 /// The page for an embed of something that has no page of its own.
@@ -11,7 +11,7 @@ pub fn name(file: &str) -> &str {
     file.strip_suffix(".md").unwrap_or(file)
 }
 
-/// Returns the page of a published lesson, demonstration, challenge or playground, given its file with or
+/// Returns the page of a published lesson, talk, challenge or playground, given its file with or
 /// without `.md`.
 pub fn for_lesson(file: &str) -> String {
     let stem = name(file);
@@ -21,8 +21,8 @@ pub fn for_lesson(file: &str) -> String {
     if let Some(name) = stem.strip_prefix(CHALLENGE_FOLDER) {
         return format!("challenge-{name}.html");
     }
-    match stem.strip_prefix(DEMO_FOLDER) {
-        Some(demo) => format!("demo-{demo}.html"),
+    match stem.strip_prefix(TALK_FOLDER) {
+        Some(talk) => format!("talk-{talk}.html"),
         None => format!("lesson-{stem}.html"),
     }
 }
@@ -56,7 +56,7 @@ mod tests {
     #[test]
     fn the_names_that_other_sites_link_to_stay_the_same() {
         assert_eq!(for_lesson("a-worker-dies.md"), "lesson-a-worker-dies.html");
-        assert_eq!(for_lesson("demos/split-brain"), "demo-split-brain.html");
+        assert_eq!(for_lesson("talks/split-brain"), "talk-split-brain.html");
         assert_eq!(for_scene("one-order"), "scene-one-order.html");
     }
 }

@@ -36,7 +36,7 @@ macro_rules! published {
     ($name:literal) => {
         Published {
             file: concat!("playgrounds/", $name, ".md"),
-            text: include_str!(concat!("../../../playgrounds/", $name, ".md")),
+            text: include_str!(concat!("../../../content/playgrounds/", $name, ".md")),
         }
     };
 }
@@ -58,7 +58,7 @@ pub const ALL: [Published; 12] = [
     published!("empty-regions"),
 ];
 
-/// The figures of `docs/tour.md`, in its order. They have pages, but no menu lists them.
+/// The figures of `content/articles/tour.md`, in its order. They have pages, but no menu lists them.
 pub const TOUR: [Published; 9] = [
     published!("tour-streams"),
     published!("tour-retention"),
@@ -90,7 +90,7 @@ pub fn more() -> &'static [Published] {
 }
 
 /// The playground that authors begin with.
-pub const TEMPLATE: &str = include_str!("../../../docs/playground-template.md");
+pub const TEMPLATE: &str = include_str!("../../../content/templates/playground.md");
 
 /// Returns whether the text of a file has controls, but no steps.
 pub fn is_playground(text: &str) -> bool {

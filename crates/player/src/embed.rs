@@ -1,7 +1,7 @@
 //! The HTML with which another page shows a figure, a lesson or a moment: an `<iframe>`, or the element
 //! `<wind-tunnel>`. `site` is always the address of the site's folder, with a slash at its end.
 
-use windtunnel_lesson::index::{CHALLENGE_FOLDER, DEMO_FOLDER};
+use windtunnel_lesson::index::{CHALLENGE_FOLDER, TALK_FOLDER};
 use windtunnel_lesson::link::{Link, SceneRef};
 use windtunnel_lesson::playground;
 use windtunnel_lesson::{page, third_party};
@@ -17,7 +17,7 @@ const FRAME_HEIGHT: u32 = 520;
 /// The content of an embed.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Subject {
-    /// A published lesson, demonstration or playground, by its file.
+    /// A published lesson, talk or playground, by its file.
     Lesson(String),
     /// A scene, by its name.
     Scene(String),
@@ -88,8 +88,8 @@ impl Subject {
                 if let Some(challenge) = name.strip_prefix(CHALLENGE_FOLDER) {
                     return ("challenge", challenge.to_owned());
                 }
-                let demo = name.strip_prefix(DEMO_FOLDER).map(|demo| ("demo", demo.to_owned()));
-                demo.unwrap_or_else(|| ("lesson", name.to_owned()))
+                let talk = name.strip_prefix(TALK_FOLDER).map(|talk| ("talk", talk.to_owned()));
+                talk.unwrap_or_else(|| ("lesson", name.to_owned()))
             }
             Self::Scene(name) => ("scene", name.clone()),
             Self::Linked { page, fragment } => ("link", format!("{page}{fragment}")),
@@ -259,15 +259,15 @@ mod tests {
 
     #[test]
     fn frame_and_element_have_the_same_options() {
-        let mut embed = Embed::new(Subject::Lesson("demos/split-brain.md".to_owned()), "Split");
-        assert_eq!(embed.preview_address(), "demo-split-brain.html?embed=1");
+        let mut embed = Embed::new(Subject::Lesson("talks/split-brain.md".to_owned()), "Split");
+        assert_eq!(embed.preview_address(), "talk-split-brain.html?embed=1");
         embed.theme = Some("dark".to_owned());
         embed.panels = Some(vec!["results".to_owned(), "wire".to_owned()]);
         assert!(
             embed.iframe(SITE, 0).contains(r#"?embed=1&amp;theme=dark&amp;panels=results,wire" "#)
         );
         embed.panels = Some(Vec::new());
-        let element = r#"<wind-tunnel demo="split-brain" theme="dark" panels="none" title="#;
+        let element = r#"<wind-tunnel talk="split-brain" theme="dark" panels="none" title="#;
         let start = format!("<script src=\"{SITE}embed.js\"></script>\n{element}");
         assert!(embed.element(SITE, 0).starts_with(&start));
     }

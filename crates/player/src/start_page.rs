@@ -9,7 +9,8 @@ use windtunnel_lesson::{Lesson, LessonError};
 /// # Errors
 /// The playground's file is faulty.
 pub fn playground() -> Result<Arc<Lesson>, LessonError> {
-    Lesson::parse("playgrounds/mirror.md", include_str!("start_page.md")).map(Arc::new)
+    let text = include_str!("../../../content/playgrounds/start-page.md");
+    Lesson::parse("playgrounds/mirror.md", text).map(Arc::new)
 }
 
 #[cfg(test)]

@@ -148,7 +148,7 @@ mod tests {
 
     #[test]
     fn only_a_lesson_in_python_brings_python() {
-        let python = include_str!("../../../lessons/repair-a-counter.md");
+        let python = include_str!("../../../content/lessons/repair-a-counter.md");
         let runtimes =
             |text: &str| planned(text, true).keys().filter(|it| it.contains(PROGRAMS)).count();
         assert_eq!(runtimes(python), 2);

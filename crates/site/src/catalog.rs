@@ -1,11 +1,11 @@
-//! The lessons, challenges, demonstrations and playgrounds that are published with the site.
+//! The lessons, challenges, talks and playgrounds that are published with the site.
 
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use anyhow::{Context, Result, anyhow};
-use windtunnel_lesson::index::{self, CHALLENGE_FOLDER, DEMO_FOLDER, LessonSummary};
+use windtunnel_lesson::index::{self, CHALLENGE_FOLDER, TALK_FOLDER, LessonSummary};
 use windtunnel_lesson::playground::{self, Published};
 use windtunnel_lesson::{Lesson, page};
 
@@ -14,7 +14,7 @@ pub(crate) struct Catalog {
     folder: PathBuf,
     pub(crate) lessons: Vec<LessonSummary>,
     pub(crate) challenges: Vec<LessonSummary>,
-    pub(crate) demonstrations: Vec<LessonSummary>,
+    pub(crate) talks: Vec<LessonSummary>,
     pub(crate) playgrounds: Vec<Arc<Lesson>>,
 }
 
@@ -26,10 +26,10 @@ impl Catalog {
         };
         let lessons = list("index.json")?;
         let challenges = list(&format!("{CHALLENGE_FOLDER}index.json"))?;
-        let demonstrations = list(&format!("{DEMO_FOLDER}index.json"))?;
+        let talks = list(&format!("{TALK_FOLDER}index.json"))?;
         let parse = |it: Published| Lesson::parse(it.file, it.text).map(Arc::new);
         let playgrounds = playground::published().map(parse).collect::<Result<_, _>>()?;
-        Ok(Self { folder: folder.to_owned(), lessons, challenges, demonstrations, playgrounds })
+        Ok(Self { folder: folder.to_owned(), lessons, challenges, talks, playgrounds })
     }
 
     /// Returns the lessons and challenges to which a playground links, in its order.
@@ -41,7 +41,7 @@ impl Catalog {
             .filter_map(move |name| all().find(|it| page::name(&it.file) == name))
     }
 
-    /// Reads a lesson or a demonstration.
+    /// Reads a lesson or a talk.
     pub(crate) fn lesson(&self, entry: &LessonSummary) -> Result<Arc<Lesson>> {
         Ok(Arc::new(Lesson::parse(&entry.file, &text(&self.folder, &entry.file)?)?))
     }

@@ -11,7 +11,7 @@ pub(crate) const ALL: &[(&str, &[u8])] = &[
     ("course-embed.png", include_bytes!("../../../docs/pictures/course-embed.png")),
     ("course-lesson.png", include_bytes!("../../../docs/pictures/course-lesson.png")),
     ("course-package.png", include_bytes!("../../../docs/pictures/course-package.png")),
-    ("class-demonstration.png", include_bytes!("../../../docs/pictures/class-demonstration.png")),
+    ("class-talk.png", include_bytes!("../../../docs/pictures/class-talk.png")),
     ("class-what-if.png", include_bytes!("../../../docs/pictures/class-what-if.png")),
     ("class-faults.png", include_bytes!("../../../docs/pictures/class-faults.png")),
 ];

@@ -36,7 +36,11 @@ pub(crate) const GROUPS: &[(Option<&str>, &[Guide])] = &[
 ];
 
 /// The article for newcomers. It stands alone, without the list of guides.
-pub(crate) const TOUR: Guide = guide!("tour", "NATS JetStream in ten minutes, with figures to try");
+pub(crate) const TOUR: Guide = Guide {
+    name: "tour",
+    about: "NATS JetStream in ten minutes, with figures to try",
+    text: include_str!("../../../content/articles/tour.md"),
+};
 
 /// What a new user reads.
 pub(crate) const FIRST: &[Guide] = &[
@@ -162,11 +166,12 @@ fn address(link: &str) -> Option<String> {
         return Some(link.to_owned());
     }
     let (path, fragment) = link.split_at(link.find('#').unwrap_or(link.len()));
-    let name =
-        page::name(path.trim_start_matches("../").trim_start_matches("docs/")).to_lowercase();
+    let folders = ["../", "docs/", "content/", "articles/"];
+    let path = folders.iter().fold(path, |path, folder| path.trim_start_matches(folder));
+    let name = page::name(path).to_lowercase();
     match name.as_str() {
-        "lesson-template" => Some("./?write".to_owned()),
-        "playground-template" => Some("./?write=playground".to_owned()),
+        "templates/lesson" => Some("./?write".to_owned()),
+        "templates/playground" => Some("./?write=playground".to_owned()),
         _ if all().any(|guide| guide.name == name) => Some(page::for_guide(&name) + fragment),
         _ => lesson_address(&name),
     }
@@ -178,7 +183,7 @@ fn lesson_address(path: &str) -> Option<String> {
     let (path, options) = path.split_at(path.find('?').unwrap_or(path.len()));
     let file = match path.split_once('/')? {
         ("lessons", file) => file,
-        ("demos" | "challenges" | "playgrounds", _) => path,
+        ("talks" | "challenges" | "playgrounds", _) => path,
         _ => return None,
     };
     Some(page::for_lesson(file) + options)

@@ -29,10 +29,10 @@ use windtunnel_view::shapes::svg::{self, ColorScheme, Painter};
 use catalog::Catalog;
 use document::Page;
 
-/// Writes the start page, and a page for each playground, lesson, demonstration, scene and guide.
+/// Writes the start page, and a page for each playground, lesson, talk, scene and guide.
 #[derive(Parser)]
 struct Options {
-    /// The built site, with index.html as Trunk wrote it, its CSS, lessons and demonstrations
+    /// The built site, with index.html as Trunk wrote it, its CSS, lessons and talks
     folder: PathBuf,
     /// The address at which the site is published; link previews need it to find their pictures
     #[arg(long)]
@@ -70,7 +70,7 @@ fn main() -> Result<()> {
 /// Returns all pages of the site.
 fn pages(catalog: &Catalog, is_draft: bool) -> Result<Vec<Page>> {
     let mut pages = vec![start::page(catalog)?, still::neutral()];
-    for entry in catalog.lessons.iter().chain(&catalog.challenges).chain(&catalog.demonstrations) {
+    for entry in catalog.lessons.iter().chain(&catalog.challenges).chain(&catalog.talks) {
         pages.push(still::lesson(&catalog.lesson(entry)?, is_draft)?);
     }
     for playground in &catalog.playgrounds {

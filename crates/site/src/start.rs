@@ -1,4 +1,4 @@
-//! The start page: a mirror to break, the topics, the demonstrations, and the ways to embed and to read on.
+//! The start page: a mirror to break, the topics, the talks, and the ways to embed and to read on.
 //!
 //! It stays when the engine runs. `src/pages/start.rs` then brings the elements with an id to life.
 
@@ -8,7 +8,7 @@ use std::sync::Arc;
 use anyhow::{Context, Result, ensure};
 use maud::{Markup, html};
 use windtunnel_lesson::course;
-use windtunnel_lesson::index::{CHALLENGE_FOLDER, DEMO_FOLDER, LessonSummary};
+use windtunnel_lesson::index::{CHALLENGE_FOLDER, TALK_FOLDER, LessonSummary};
 use windtunnel_lesson::{Lesson, page, playground};
 use windtunnel_player::{Player, start_page};
 use windtunnel_view::base::format::count;
@@ -222,9 +222,9 @@ fn more(catalog: &Catalog, playgrounds: &[Arc<Lesson>]) -> Markup {
 
 fn talks(catalog: &Catalog) -> Result<Markup> {
     let lessons = catalog.lessons.iter().filter(|entry| entry.demonstration);
-    let talks = catalog.demonstrations.iter().chain(lessons);
+    let talks = catalog.talks.iter().chain(lessons);
     let talks: BTreeMap<&str, &LessonSummary> =
-        talks.map(|it| (page::name(&it.file).trim_start_matches(DEMO_FOLDER), it)).collect();
+        talks.map(|it| (page::name(&it.file).trim_start_matches(TALK_FOLDER), it)).collect();
     for name in talks.keys() {
         ensure!(TALK_GROUPS.iter().any(|it| it.names.contains(name)), "add {name} to TALK_GROUPS");
     }

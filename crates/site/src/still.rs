@@ -1,11 +1,11 @@
-//! The pages of lessons, demonstrations and scenes: a title, a still picture, a start button and the text.
+//! The pages of lessons, talks and scenes: a title, a still picture, a start button and the text.
 
 use std::sync::Arc;
 
 use anyhow::Result;
 use maud::{Markup, html};
 use windtunnel_engine::world::scenes::Scene;
-use windtunnel_lesson::index::{CHALLENGE_FOLDER, DEMO_FOLDER};
+use windtunnel_lesson::index::{CHALLENGE_FOLDER, TALK_FOLDER};
 use windtunnel_lesson::prose::{Block, StyledText, Target};
 use windtunnel_lesson::{Lesson, Part, check, page};
 use windtunnel_player::{LessonCommand, Player, PlayerCommand};
@@ -23,11 +23,11 @@ const TICK_MS: f64 = 100.0;
 /// The most moments by which a still goes back from the end of a step to find messages on the stage.
 const MOMENTS_BACK: usize = 20;
 
-/// Returns the page of a lesson or a demonstration. A draft has no code and no still.
+/// Returns the page of a lesson or a talk. A draft has no code and no still.
 pub(crate) fn lesson(lesson: &Arc<Lesson>, is_draft: bool) -> Result<Page> {
     let is_challenge = lesson.file.starts_with(CHALLENGE_FOLDER);
-    let start_label = if lesson.file.starts_with(DEMO_FOLDER) {
-        "Start the demonstration"
+    let start_label = if lesson.file.starts_with(TALK_FOLDER) {
+        "Start the talk"
     } else if is_challenge {
         "Start the challenge"
     } else {

@@ -26,10 +26,10 @@ fn assert_pictures_fit(page: &Page) {
 
 #[test]
 fn the_outline_for_a_class_and_the_tour_link_to_pages_that_exist() {
-    let pages = pages(&Catalog::read(root()).unwrap(), true).unwrap();
+    let pages = pages(&Catalog::read(&root().join("content")).unwrap(), true).unwrap();
     let body = |file| pages.iter().find(|it| it.file == file).unwrap().body.0.as_str();
     let html = ["guide-class.html", "guide-tour.html"].map(body).concat();
-    assert!(html.contains("href=\"demo-worker-dies.html?present=1\""));
+    assert!(html.contains("href=\"talk-worker-dies.html?present=1\""));
     let files = html.split("<a href=\"").skip(1).filter_map(|it| it.split(['"', '?', '#']).next());
     for file in files.filter(|file| file.contains(".html")) {
         assert!(pages.iter().any(|page| page.file == file), "{file}");
@@ -56,7 +56,7 @@ fn each_section_of_the_tour_names_only_controls_that_its_figure_has() {
 
 #[test]
 fn every_page_is_linked_and_has_a_picture_that_needs_no_browser() {
-    let pages = pages(&Catalog::read(root()).unwrap(), false).unwrap();
+    let pages = pages(&Catalog::read(&root().join("content")).unwrap(), false).unwrap();
     let sheets = fs::read_dir(root().join("style")).unwrap().map(|file| file.unwrap().path());
     let sheets: BTreeSet<_> = sheets.filter(|path| path.is_file()).collect();
     let css: String = sheets.iter().map(|sheet| read(sheet).unwrap()).collect();
@@ -96,21 +96,21 @@ fn the_style_sheet_changes_the_still_of_a_figure_at_each_of_its_widths() {
 
 #[test]
 fn a_lesson_is_written_as_text_and_never_as_html() {
-    let text = read(&root().join("demos/worker-dies.md")).unwrap();
+    let text = read(&root().join("content/talks/worker-dies.md")).unwrap();
     let text =
         text.replace("A worker dies", "A \"><script>").replace("The shop", r"The \<img> shop");
-    let lesson = Arc::new(Lesson::parse("demos/worker-dies.md", &text).unwrap());
+    let lesson = Arc::new(Lesson::parse("talks/worker-dies.md", &text).unwrap());
     let html = still::lesson(&lesson, true).unwrap().html(TEMPLATE, None).unwrap();
-    assert!(html.contains("data-opens=\"lesson=demos/worker-dies\""));
+    assert!(html.contains("data-opens=\"lesson=talks/worker-dies\""));
     assert!(html.contains("The &lt;img&gt; shop publishes tasks. A worker processes each task"));
     assert!(html.contains("A &quot;&gt;&lt;script&gt;") && !html.contains("<script>"));
 }
 
 #[test]
 fn a_still_has_the_language_of_its_lesson() {
-    let text = read(&root().join("demos/worker-dies.md")).unwrap();
+    let text = read(&root().join("content/talks/worker-dies.md")).unwrap();
     let text = text.replacen("title:", "lang: pt-BR\ntitle:", 1);
-    let lesson = Arc::new(Lesson::parse("demos/worker-dies.md", &text).unwrap());
+    let lesson = Arc::new(Lesson::parse("talks/worker-dies.md", &text).unwrap());
     let html = still::lesson(&lesson, true).unwrap().body.0;
     assert_eq!(html.matches(" lang=\"pt-BR\"").count(), 2, "{html}");
 }
@@ -118,7 +118,7 @@ fn a_still_has_the_language_of_its_lesson() {
 #[test]
 fn a_lesson_has_its_code_in_its_step() {
     let file = "put-get-revision.md";
-    let text = read(&root().join("lessons").join(file)).unwrap();
+    let text = read(&root().join("content/lessons").join(file)).unwrap();
     let lesson = Arc::new(Lesson::parse(file, &text).unwrap());
     let html = still::lesson(&lesson, false).unwrap().body.0;
     let with_code = |text: &str, heading: &str, code: &str| -> Vec<bool> {
@@ -130,7 +130,7 @@ fn a_lesson_has_its_code_in_its_step() {
 
 #[test]
 fn the_static_page_of_a_challenge_has_its_task_but_not_its_solution() {
-    let catalog = Catalog::read(root()).unwrap();
+    let catalog = Catalog::read(&root().join("content")).unwrap();
     for entry in &catalog.challenges {
         let html = still::lesson(&catalog.lesson(entry).unwrap(), true).unwrap().body.0;
         let (_, after_task) = html.split_once("Your turn").unwrap();

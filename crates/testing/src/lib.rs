@@ -29,6 +29,11 @@ pub fn read_text(path: impl AsRef<Path>) -> String {
     fs::read_to_string(in_repository(path)).unwrap()
 }
 
+/// Returns the text of a file in `content`, such as `talks/power-cut.md`.
+pub fn read_content(file: &str) -> String {
+    read_text(Path::new("content").join(file))
+}
+
 /// Returns the files in and below a folder of the repository whose names end in `suffix`, sorted.
 pub fn files_in(folder: impl AsRef<Path>, suffix: &str) -> Vec<PathBuf> {
     let mut files = Vec::new();

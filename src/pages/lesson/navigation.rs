@@ -199,7 +199,7 @@ fn next_lesson_link(following: Option<Option<NextPage>>) -> AnyView {
             let follow = move |event: web_sys::MouseEvent| {
                 if player.presenting.get_untracked() {
                     event.prevent_default();
-                    loader.open_next_demonstration(next.file.clone());
+                    loader.open_next_talk(next.file.clone());
                 }
             };
             view! {

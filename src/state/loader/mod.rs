@@ -1,5 +1,5 @@
 //! The one way in which a scene, playground, link or lesson gets onto the stage, with the user's saved work
-//! in it. Playgrounds and demonstrations replace each other without a new page, which would end the full
+//! in it. Playgrounds and talks replace each other without a new page, which would end the full
 //! screen.
 
 mod open;
@@ -64,7 +64,7 @@ pub(crate) struct Loader {
     file: StoredValue<Option<String>>,
     /// The number of openings that were begun. Only the latest reaches the stage.
     openings: StoredValue<u64>,
-    /// The demonstrations that led here, the latest last.
+    /// The talks that led here, the latest last.
     earlier: StoredValue<Vec<SavedWork>>,
     /// The playgrounds that were left, by their files.
     other_tabs: StoredValue<BTreeMap<String, OtherTab>, LocalStorage>,
@@ -145,16 +145,16 @@ impl Loader {
         true
     }
 
-    /// Goes on to another demonstration.
-    pub(crate) fn open_next_demonstration(self, file: String) {
-        // Ignores a second press while the demonstration is being loaded.
+    /// Goes on to another talk.
+    pub(crate) fn open_next_talk(self, file: String) {
+        // Ignores a second press while the talk is being loaded.
         if !self.shows(&file) {
             self.earlier.write_value().extend(self.current_work());
             self.show_file(file, Start::Switch);
         }
     }
 
-    /// Returns to the demonstration that has led to this one, if there is one.
+    /// Returns to the talk that has led to this one, if there is one.
     pub(crate) fn go_back(self) {
         let Some(work) = self.earlier.write_value().pop() else { return };
         if let Ok(PreparedContent::File(file)) = work.content() {

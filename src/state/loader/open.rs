@@ -2,7 +2,7 @@
 //! the stage, and only then does it replace the one that is shown.
 
 use leptos::prelude::*;
-use windtunnel_lesson::index::DEMO_FOLDER;
+use windtunnel_lesson::index::TALK_FOLDER;
 use windtunnel_lesson::limits::Limits;
 use windtunnel_lesson::link::Link;
 use windtunnel_lesson::{Lesson, playground};
@@ -119,7 +119,7 @@ impl Loader {
             // A sandbox starts fresh, unless the tab has the only copy of the work.
             return work.has_changes;
         };
-        if self.is_new_talk() || lesson.file.starts_with(DEMO_FOLDER) {
+        if self.is_new_talk() || lesson.file.starts_with(TALK_FOLDER) {
             return false;
         }
         match self.progress.progress.read_untracked().get(&lesson.file) {

@@ -8,23 +8,23 @@ import { deflateRawSync } from "node:zlib";
 import { expect } from "@playwright/test";
 import { drawn } from "./wait.mjs";
 
-const read = (file) => readFileSync(new URL(`../../../docs/${file}`, import.meta.url), "utf8");
+const read = (file) => readFileSync(new URL(`../../../${file}`, import.meta.url), "utf8");
 
 /** The lesson that an author begins with: a task, then a question whose second choice is right. */
-export const TEMPLATE = read("lesson-template.md");
+export const TEMPLATE = read("content/templates/lesson.md");
 
 /** The playground that an author begins with. */
-export const PLAYGROUND = read("playground-template.md");
+export const PLAYGROUND = read("content/templates/playground.md");
 
 /** The challenge in the guide for authors: two sliders, and two tests. */
-export const HOMEWORK = /````markdown\n([\s\S]*?)````/.exec(read("write-homework.md"))[1];
+export const HOMEWORK = /````markdown\n([\s\S]*?)````/.exec(read("docs/write-homework.md"))[1];
 
 /** Returns the fragment of a link that holds a lesson. */
 export const fragment = (text) => `#md=1.${deflateRawSync(text).toString("base64url")}`;
 
 /** The blocks of code in the guides, each with the name that follows its language. */
 export const EXAMPLES = Array.from(
-  (read("course.md") + read("embedding.md")).matchAll(/^ *(`{3,})\w* ?(.*)\n([\s\S]*?)^ *\1$/gm),
+  (read("docs/course.md") + read("docs/embedding.md")).matchAll(/^ *(`{3,})\w* ?(.*)\n([\s\S]*?)^ *\1$/gm),
   ([, , name, code]) => ({ name, code }),
 );
 

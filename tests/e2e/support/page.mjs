@@ -8,7 +8,7 @@ export async function visit(page, address) {
   await started(page);
 }
 
-/** Visits a scene, a lesson or a demonstration, and waits for its stage. */
+/** Visits a scene, a lesson or a talk, and waits for its stage. */
 export async function open(page, address) {
   await visit(page, address);
   await page.locator(".server").first().waitFor();

@@ -2,7 +2,6 @@
 
 mod after;
 mod challenges;
-mod demonstrations;
 mod designs;
 mod fair;
 mod learner;
@@ -10,6 +9,7 @@ mod links;
 mod path;
 mod random;
 mod solutions;
+mod talks;
 mod typed;
 mod what_if;
 
@@ -24,14 +24,14 @@ use windtunnel_lesson::index::LessonSummary;
 use windtunnel_lesson::{Lesson, Part};
 use windtunnel_player::{MAX_READER_WAIT_MS, pacing};
 use windtunnel_samples::{self as samples, Language};
-use windtunnel_testing::{in_repository, read_text, sweep_size};
+use windtunnel_testing::{in_repository, read_content, read_text, sweep_size};
 
 use learner::Learner;
 
 /// Returns the name and the text of every lesson in a folder, sorted by name.
 fn files_in(folder: &str) -> Vec<(String, String)> {
     let mut files = Vec::new();
-    for path in windtunnel_testing::files_in(folder, ".md") {
+    for path in windtunnel_testing::files_in(format!("content/{folder}"), ".md") {
         files.push((format!("{folder}/{}", path.file_name().unwrap().display()), read_text(path)));
     }
     assert!(!files.is_empty(), "there are no lessons in {folder}");
@@ -51,12 +51,12 @@ fn named(name: &str) -> Arc<Lesson> {
 }
 
 fn open(file: &str) -> Arc<Lesson> {
-    read(file, &read_text(file))
+    read(file, &read_content(file))
 }
 
-/// Returns all lessons and demonstrations.
+/// Returns all lessons and talks.
 fn published() -> Vec<Arc<Lesson>> {
-    lessons().into_iter().chain(files_in("demos")).map(|(name, text)| read(&name, &text)).collect()
+    lessons().into_iter().chain(files_in("talks")).map(|(name, text)| read(&name, &text)).collect()
 }
 
 fn read(name: &str, text: &str) -> Arc<Lesson> {
@@ -320,7 +320,7 @@ fn the_conditions_in_the_guide_are_understood() {
 
 /// Checks that the `index.json` of a folder lists these lessons. `SNAPSHOTS=overwrite` renews it.
 fn check_index(folder: &str, lessons: impl IntoIterator<Item = Arc<Lesson>>) {
-    let path = in_repository(folder).join("index.json");
+    let path = in_repository("content").join(folder).join("index.json");
     let files: Vec<_> = lessons.into_iter().map(|it| LessonSummary::new(&it).unwrap()).collect();
     let listed = windtunnel_lesson::index::read(&fs::read_to_string(&path).unwrap());
     if listed.as_ref() != Ok(&files) && std::env::var("SNAPSHOTS").is_ok_and(|it| it == "overwrite")

@@ -1,4 +1,4 @@
-//! What-ifs of lessons and demonstrations.
+//! What-ifs of lessons and talks.
 
 use std::sync::Arc;
 
@@ -8,7 +8,7 @@ use windtunnel_lesson::Autoplay;
 use super::published;
 
 #[test]
-fn without_a_change_every_lesson_and_demonstration_has_the_same_digest() {
+fn without_a_change_every_lesson_and_talk_has_the_same_digest() {
     for lesson in published() {
         let mut autoplay = Autoplay::new(&lesson).unwrap();
         while autoplay.advance(&mut |_| {}) {}

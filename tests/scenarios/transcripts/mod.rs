@@ -15,7 +15,7 @@ use std::path::PathBuf;
 use snapbox::{Data, assert_data_eq};
 use windtunnel_lesson::Lesson;
 use windtunnel_lesson::playground::{self, Published};
-use windtunnel_testing::{files_in, in_repository, read_text};
+use windtunnel_testing::{files_in, in_repository, read_content, read_text};
 
 /// Returns the names of the files with this extension in a folder of the repository, without it.
 fn names_in(folder: &str, extension: &str) -> BTreeSet<String> {
@@ -33,10 +33,10 @@ fn assert_transcript(name: &str, text: String) {
 }
 
 fn check_lessons(folder: &str, transcribe: fn(Lesson) -> String) {
-    let names = names_in(folder, "md");
+    let names = names_in(&format!("content/{folder}"), "md");
     for name in &names {
         let file = format!("{folder}/{name}.md");
-        let lesson = Lesson::parse(&file, &read_text(&file));
+        let lesson = Lesson::parse(&file, &read_content(&file));
         assert_transcript(&format!("{folder}/{name}"), transcribe(lesson.unwrap()));
     }
     let transcripts = names_in(&format!("tests/transcripts/{folder}"), "txt");
@@ -66,8 +66,8 @@ fn each_lesson_matches_its_transcript() {
 }
 
 #[test]
-fn each_demonstration_matches_its_transcript() {
-    check_lessons("demos", lesson::transcribe);
+fn each_talk_matches_its_transcript() {
+    check_lessons("talks", lesson::transcribe);
 }
 
 #[test]
@@ -88,8 +88,8 @@ fn each_playground_matches_a_transcript_that_uses_all_its_controls() {
 }
 
 #[test]
-fn the_what_ifs_of_each_demonstration_match_their_transcript() {
-    check_what_ifs("demos", names_in("demos", "md").iter().map(|name| format!("demos/{name}.md")));
+fn the_what_ifs_of_each_talk_match_their_transcript() {
+    check_what_ifs("talks", names_in("content/talks", "md").iter().map(|name| format!("talks/{name}.md")));
 }
 
 #[test]

@@ -11,7 +11,7 @@ use windtunnel_engine::world::World;
 use windtunnel_lesson::Lesson;
 use windtunnel_lesson::controls::{ControlKind, ControlState, Values};
 use windtunnel_player::{Player, PlayerCommand};
-use windtunnel_testing::read_text;
+use windtunnel_testing::read_content;
 use windtunnel_view::{Entity, LayoutHints};
 
 use super::writer::Writer;
@@ -87,12 +87,12 @@ fn split_seconds(line: &str) -> (&str, u32) {
     }
 }
 
-/// Opens a playground, a demonstration or a lesson by its file, or a scene by its name.
+/// Opens a playground, a talk or a lesson by its file, or a scene by its name.
 fn open(name: &str) -> Player {
     if !name.ends_with(".md") {
         return Player::for_scene(name).unwrap();
     }
-    Player::for_lesson(Arc::new(Lesson::parse(name, &read_text(name)).unwrap())).unwrap()
+    Player::for_lesson(Arc::new(Lesson::parse(name, &read_content(name)).unwrap())).unwrap()
 }
 
 /// Begins a talk, and waits until its whole story is known.

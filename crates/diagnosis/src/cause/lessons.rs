@@ -14,7 +14,7 @@ use super::sourcing::SourcingCause;
 use super::subscription::SubscriptionCause;
 
 impl Cause {
-    /// Returns the name of the lesson that explains this cause: its file in `lessons/`, without `.md`.
+    /// Returns the name of the lesson that explains this cause: its file in `content/lessons/`, without `.md`.
     pub fn lesson(&self) -> Option<&'static str> {
         Some(match self {
             Self::Consumer(cause) => return lesson_for_consumer(&cause.reason),

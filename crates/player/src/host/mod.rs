@@ -6,7 +6,7 @@ mod state;
 
 use serde::{Deserialize, Serialize};
 use windtunnel_engine::world::scenes;
-use windtunnel_lesson::index::{CHALLENGE_FOLDER, DEMO_FOLDER};
+use windtunnel_lesson::index::{CHALLENGE_FOLDER, TALK_FOLDER};
 use windtunnel_lesson::limits::Limits;
 use windtunnel_lesson::link::Link;
 use windtunnel_lesson::playground;
@@ -60,8 +60,8 @@ pub enum Content {
     Lesson(String),
     /// A scene, by its name.
     Scene(String),
-    /// A demonstration, by its name.
-    Demo(String),
+    /// A talk, by its name.
+    Talk(String),
     /// A challenge, by its name.
     Challenge(String),
     /// A playground, by its name.
@@ -178,7 +178,7 @@ impl Content {
         };
         match self {
             Self::Lesson(name) => file("", &name),
-            Self::Demo(name) => file(DEMO_FOLDER, &name),
+            Self::Talk(name) => file(TALK_FOLDER, &name),
             Self::Challenge(name) => file(CHALLENGE_FOLDER, &name),
             Self::Playground(name) => file(playground::FOLDER, &name),
             Self::Markdown(text) => Ok(PreparedContent::Markdown(text, 0)),

@@ -287,7 +287,7 @@ fn each_kind_of_content_opens_or_says_why_not() {
     };
     assert!(matches!(open("lesson", "3-a"), Ok(PreparedContent::File(file)) if file == "3-a.md"));
     assert!(
-        matches!(open("demo", "b.md"), Ok(PreparedContent::File(file)) if file == "demos/b.md")
+        matches!(open("talk", "b.md"), Ok(PreparedContent::File(file)) if file == "talks/b.md")
     );
     assert!(matches!(open("markdown", "c"), Ok(PreparedContent::Markdown(_, 0))));
     let Embed { scene, player, .. } = Embed::for_scene("one-order");

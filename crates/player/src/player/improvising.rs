@@ -5,7 +5,7 @@ use windtunnel_engine::kernel::LoggedInput;
 use windtunnel_engine::world::what_if::{CHANGES, Change, Run, Survey};
 use windtunnel_engine::world::{Input, World};
 use windtunnel_lesson::Autoplay;
-use windtunnel_lesson::index::DEMO_FOLDER;
+use windtunnel_lesson::index::TALK_FOLDER;
 use windtunnel_view::base::format::count;
 use windtunnel_view::query::calls::only_reads;
 use windtunnel_view::text::caption::describe_input;
@@ -30,7 +30,7 @@ impl Player {
     }
 
     /// Returns the complete reference run, if a what-if is about that and not about the run so far: in a
-    /// talk or demonstration to which the user has done nothing, and for a dropped edit.
+    /// talk or talk to which the user has done nothing, and for a dropped edit.
     pub(crate) fn complete_story(&self) -> Option<&Autoplay> {
         let left = self.playback.lesson.left_at(&self.playback.timeline).unwrap_or(u64::MAX);
         let has_acted =
@@ -49,7 +49,7 @@ impl Player {
     }
 
     fn is_demo(&self) -> bool {
-        self.playback.playthrough().is_some_and(|play| play.lesson().file.starts_with(DEMO_FOLDER))
+        self.playback.playthrough().is_some_and(|play| play.lesson().file.starts_with(TALK_FOLDER))
     }
 
     /// Returns whether the speaker has left the lesson or the recorded run that they present.
@@ -60,7 +60,7 @@ impl Player {
 
     /// Leaves the current branch through `go_back`, and then says which of its actions the talk lacks.
     pub(super) fn go_back_with_notice(&mut self, go_back: impl FnOnce(&mut Self)) {
-        // A demonstration is often shown to a room without being presented.
+        // A talk is often shown to a room without being presented.
         if !self.is_beside_talk() && !self.is_demo() {
             return go_back(self);
         }

@@ -10,7 +10,7 @@ use std::sync::Arc;
 use windtunnel_engine::client::CallOutcome;
 use windtunnel_engine::kernel::{Job, Meter, Work, block_on};
 use windtunnel_engine::world::{Role, World};
-use windtunnel_lesson::index::DEMO_FOLDER;
+use windtunnel_lesson::index::TALK_FOLDER;
 use windtunnel_lesson::link::{LessonPosition, Link, LinkError, SceneRef};
 use windtunnel_lesson::{Lesson, LessonEvent, Playthrough};
 use windtunnel_view::model::Busy;
@@ -324,8 +324,8 @@ impl Opener<'_> {
                 }
             }
         };
-        if lesson.file.starts_with(DEMO_FOLDER) {
-            // A what-if repeats all of a demonstration, and its menu opens at once.
+        if lesson.file.starts_with(TALK_FOLDER) {
+            // A what-if repeats all of a talk, and its menu opens at once.
             let Playback { lesson, timeline, .. } = &mut player.playback;
             while !lesson.play_ahead(PrepareUntil::All, timeline.filter()) {
                 self.meter.pause().await;

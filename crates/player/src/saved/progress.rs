@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 use windtunnel_lesson::course;
-use windtunnel_lesson::index::DEMO_FOLDER;
+use windtunnel_lesson::index::TALK_FOLDER;
 use windtunnel_lesson::playground;
 
 /// How far the learner has come in a lesson.
@@ -64,10 +64,10 @@ impl Progress {
     }
 
     /// Records the progress in a lesson, and returns whether it has advanced. Progress never goes back.
-    /// Demonstrations are not recorded, because they always open at their beginning.
+    /// Talks are not recorded, because they always open at their beginning.
     pub fn record(&mut self, file: &str, progress: LessonProgress) -> bool {
         use LessonProgress::{Done, Reached};
-        let has_advanced = !file.starts_with(DEMO_FOLDER)
+        let has_advanced = !file.starts_with(TALK_FOLDER)
             && match (self.get(file), progress) {
                 (Some(Done), _) => false,
                 (_, Done) => true,
@@ -95,7 +95,7 @@ mod tests {
         assert_eq!(progress.get("a.md"), Some(Reached { step: 3, of: 5 }));
         assert!(progress.record("a.md", Done));
         assert!(!progress.record("a.md", Reached { step: 4, of: 5 }));
-        assert!(!progress.record("demos/a.md", Done), "a demonstration");
+        assert!(!progress.record("talks/a.md", Done), "a talk");
         assert_eq!(progress.lessons, [("a.md".to_owned(), Done)].into());
     }
 

@@ -1,4 +1,4 @@
-//! What must hold on the stage of every scene, lesson and demonstration, and what some of them must show.
+//! What must hold on the stage of every scene, lesson and talk, and what some of them must show.
 
 use windtunnel_engine::world::Growth;
 use windtunnel_engine::world::faults::POWER_CUT;
@@ -127,7 +127,7 @@ fn only_the_candidate_that_leads_has_a_crown_and_no_wire_crosses_a_server() {
 
 #[test]
 fn a_full_stream_looks_full_and_says_so() {
-    play("demos/full-stream.md", |world| {
+    play("talks/full-stream.md", |world| {
         for stream_row in drawn(world, SIZES[0]).stream_rows {
             let room = stream_row.rect.right() - stream_row.cells[0].rect.x;
             assert!(stream_row.level.unwrap().w > 0.95 * room);
@@ -165,9 +165,9 @@ fn keys_values_and_objects_keep_their_names_among_many_streams() {
 #[test]
 fn a_collapsed_stream_names_its_harm_and_deliveries() {
     for (file, note) in [
-        ("demos/duplicate-after-a-timeout.md", "1 stored twice"),
-        ("demos/poison-task.md", "delivered 2×"),
-        ("demos/poison-task.md", "1 reached max deliver"),
+        ("talks/duplicate-after-a-timeout.md", "1 stored twice"),
+        ("talks/poison-task.md", "delivered 2×"),
+        ("talks/poison-task.md", "1 reached max deliver"),
     ] {
         let mut words = Vec::new();
         play(file, |world| {
@@ -189,7 +189,7 @@ fn a_collapsed_stream_names_its_harm_and_deliveries() {
 #[test]
 fn a_mirror_has_one_mark_at_its_origin_and_the_latency_is_between_the_regions() {
     let mut most = 0;
-    play("demos/region-goes-dark.md", |world| {
+    play("talks/region-goes-dark.md", |world| {
         let consumers = world.consumers_of(ClusterId(0), "ORDERS");
         most = most.max(consumers.len());
         for stage in [(1280.0, 900.0), (1280.0, 220.0)].map(|size| unfolded(world, size)) {
@@ -221,8 +221,8 @@ fn a_transform_is_named_however_low_the_stage_is() {
 #[test]
 fn messages_in_memory_unreachable_ones_and_lost_ones_differ() {
     let mut worlds = Vec::new();
-    play("demos/power-cut.md", |world| worlds.push(world.clone()));
-    // The demonstration does not rest while the power is off.
+    play("talks/power-cut.md", |world| worlds.push(world.clone()));
+    // The talk does not rest while the power is off.
     let mut without_power = worlds[worlds.len() - 2].clone();
     for server in ["us-east/n1", "us-east/n2", "us-east/n3"] {
         without_power.try_apply_input(&POWER_CUT.at(server)).unwrap();

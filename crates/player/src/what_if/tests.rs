@@ -103,7 +103,7 @@ fn a_share_link_restores_both_compared_runs() {
 
 #[test]
 fn the_user_hears_that_actions_in_the_what_if_of_a_lesson_are_not_saved() {
-    let mut page = Page::for_lesson("demos/power-cut.md");
+    let mut page = Page::for_lesson("talks/power-cut.md");
     page.choose("R1");
     assert!(!page.what_if.model().is_unsaved);
     page.play(PlayerCommand::ApplyInput(CRASH.at("us-east/n1")));

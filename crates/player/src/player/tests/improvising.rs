@@ -7,7 +7,7 @@ const PAGE_DOWN: PlayerCommand = PlayerCommand::Talk(Direction::Next);
 
 /// Returns the talk about a slow worker, at the moment when that has begun its task.
 fn talk() -> Player {
-    let text = include_str!("../../../../../demos/slow-worker.md");
+    let text = include_str!("../../../../../content/talks/slow-worker.md");
     let mut player = open_lesson(&parse_lesson(text));
     player.view.hints.is_talk = true;
     while player.playback().inputs().is_empty() {
@@ -41,8 +41,8 @@ fn a_dropped_edit_is_offered_as_a_what_if_of_the_whole_story() {
 }
 
 #[test]
-fn a_demonstration_gives_the_notice_even_if_it_is_not_presented() {
-    let mut player = open_lesson(&read_lesson("demos/slow-worker.md"));
+fn a_talk_gives_the_notice_even_if_it_is_not_presented() {
+    let mut player = open_lesson(&read_lesson("talks/slow-worker.md"));
     player.play_line("fault crash worker-1");
     player.play_lesson(LessonCommand::GoTo(2));
     assert!(player.view_model().notice.unwrap().contains("worker-1"));

@@ -1,4 +1,4 @@
-//! Every step of all lessons and demonstrations, all scenes and grown worlds, on the stages of the usual
+//! Every step of all lessons and talks, all scenes and grown worlds, on the stages of the usual
 //! windows: the subject is in view, labels are apart and in their boxes, and arrows pass around things.
 
 use windtunnel_engine::kernel::Rng;
@@ -218,11 +218,11 @@ pub(crate) fn play(file: &str, mut check: impl FnMut(&mut Player)) {
     }
 }
 
-/// Returns the files of all lessons and demonstrations.
+/// Returns the files of all lessons and talks.
 pub(crate) fn lesson_files() -> Vec<String> {
-    let files = ["lessons", "demos"].into_iter().flat_map(|folder| {
+    let files = ["lessons", "talks"].into_iter().flat_map(|folder| {
         let entries =
-            std::fs::read_dir(format!("{}/{folder}", env!("CARGO_WORKSPACE_DIR"))).unwrap();
+            std::fs::read_dir(format!("{}/content/{folder}", env!("CARGO_WORKSPACE_DIR"))).unwrap();
         entries.map(move |entry| format!("{folder}/{}", entry.unwrap().file_name().display()))
     });
     files.filter(|file| file.ends_with(".md")).collect()

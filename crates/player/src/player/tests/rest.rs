@@ -232,7 +232,7 @@ fn many_more_visitors_are_told_the_truth() {
 
 #[test]
 #[ignore = "a sweep: run it with --ignored"]
-fn the_end_of_each_lesson_and_demonstration_names_what_is_still_to_come() {
+fn the_end_of_each_lesson_and_talk_names_what_is_still_to_come() {
     let mut failures = Vec::new();
     for file in legibility::lesson_files() {
         legibility::play(&file, |player| {

@@ -59,10 +59,9 @@ pub(crate) fn open_link(link: Link) -> Player {
     Player::open(Source::Link(link)).unwrap()
 }
 
-/// Parses a lesson, demonstration or playground of the repository.
+/// Parses a lesson, talk or playground of the repository.
 pub(crate) fn read_lesson(file: &str) -> Arc<Lesson> {
-    let text = std::fs::read_to_string(format!("{}/{file}", env!("CARGO_WORKSPACE_DIR"))).unwrap();
-    Arc::new(Lesson::parse(file, &text).unwrap())
+    Arc::new(Lesson::parse(file, &windtunnel_testing::read_content(file)).unwrap())
 }
 
 pub(crate) fn parse_lesson(text: &str) -> Arc<Lesson> {

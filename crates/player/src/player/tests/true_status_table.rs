@@ -15,8 +15,8 @@ use windtunnel_view::query::availability::{Availability, evaluate, state_digest}
 
 use super::*;
 
-const PLAYGROUND: &str = include_str!("../../../../../playgrounds/whole-picture.md");
-const LESSON: &str = include_str!("../../../../../lessons/putting-it-all-together.md");
+const PLAYGROUND: &str = include_str!("../../../../../content/playgrounds/whole-picture.md");
+const LESSON: &str = include_str!("../../../../../content/lessons/putting-it-all-together.md");
 
 const REGIONS: [&str; 3] = ["us-east", "eu-west", "ap-south"];
 

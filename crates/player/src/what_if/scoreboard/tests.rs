@@ -12,9 +12,9 @@ use super::{ROWS_IN_TALK, Scoreboard};
 use crate::what_if::settled::SettledRun;
 use crate::what_if::source::Source;
 
-/// Returns the settled run of a demonstration.
+/// Returns the settled run of a talk.
 fn settled(name: &str) -> SettledRun {
-    let file = format!("demos/{name}.md");
+    let file = format!("talks/{name}.md");
     let text = std::fs::read_to_string(format!("../../{file}")).unwrap();
     let mut autoplay = Autoplay::new(&Lesson::parse(&file, &text).unwrap().into()).unwrap();
     while autoplay.advance(&mut |_| {}) {}

@@ -1,4 +1,4 @@
-//! The counts add up: after random controls, faults and changed limits in a playground or a demonstration,
+//! The counts add up: after random controls, faults and changed limits in a playground or a talk,
 //! the results agree with a recount that does not use them, and the page agrees with the results.
 //!
 //! `COUNT_SEEDS=1000..2000 cargo test -p windtunnel-player the_counts_add_up_for_many -- --ignored` tries other
@@ -53,11 +53,11 @@ const STREAM_LINES: [&str; 15] = [
     "fault heal all",
 ];
 
-/// The worlds in which the demonstrations rest, by file. Each is played when it is first needed.
+/// The worlds in which the talks rest, by file. Each is played when it is first needed.
 #[derive(Default)]
-struct Demonstrations(BTreeMap<String, Vec<World>>);
+struct Talks(BTreeMap<String, Vec<World>>);
 
-impl Demonstrations {
+impl Talks {
     fn stops(&mut self, file: &str) -> &[World] {
         self.0.entry(file.to_owned()).or_insert_with(|| {
             let mut stops = Vec::new();
@@ -78,8 +78,8 @@ struct Visit {
 }
 
 impl Visit {
-    /// Begins in a playground or, for every third seed, at a random stop of a demonstration.
-    fn new(seed: u64, demonstrations: &mut Demonstrations) -> Self {
+    /// Begins in a playground or, for every third seed, at a random stop of a talk.
+    fn new(seed: u64, talks: &mut Talks) -> Self {
         let mut rng = Rng::new(seed).fork("lines");
         let published = match seed % 3 {
             1 => Published::find(WITH_COPIES[rng.below(2) as usize]).unwrap(),
@@ -89,10 +89,10 @@ impl Visit {
         let has_controls = !seed.is_multiple_of(3);
         if !has_controls {
             let mut files = legibility::lesson_files();
-            files.retain(|file| file.starts_with("demos/"));
+            files.retain(|file| file.starts_with("talks/"));
             files.sort();
             let file = &files[visitor.below(files.len())];
-            let stops = demonstrations.stops(file);
+            let stops = talks.stops(file);
             let stop = visitor.below(stops.len());
             visitor.player = Player::new(stops[stop].clone());
             visitor.log = vec![format!("stop {stop} of {file} with seed {seed}")];
@@ -233,11 +233,11 @@ fn check_page(player: &mut Player) -> Result<(), String> {
 
 /// Checks some seeds, and returns the counts that were not always zero.
 fn visit_all(seeds: Range<u64>) -> BTreeSet<Count> {
-    let mut demonstrations = Demonstrations::default();
+    let mut talks = Talks::default();
     let mut seen = BTreeSet::new();
     let mut failures = Vec::new();
     for seed in seeds {
-        let mut visit = Visit::new(seed, &mut demonstrations);
+        let mut visit = Visit::new(seed, &mut talks);
         if let Err(why) = visit.run() {
             failures.push(format!("{why}\n  {}", visit.visitor.log.join("; ")));
         }

@@ -1,4 +1,4 @@
-//! The demonstrations: each needs only one key of a remote control, asks for a prediction, and ends with
+//! The talks: each needs only one key of a remote control, asks for a prediction, and ends with
 //! its takeaway.
 
 use std::sync::Arc;
@@ -7,7 +7,7 @@ use windtunnel_engine::kernel::{ProcState, Span};
 use windtunnel_engine::world::StreamView;
 use windtunnel_engine::world::faults::CRASH;
 use windtunnel_engine::world::results::{Count, Downtime, Measure};
-use windtunnel_lesson::index::DEMO_FOLDER;
+use windtunnel_lesson::index::TALK_FOLDER;
 use windtunnel_lesson::prose::Block;
 use windtunnel_lesson::{Autoplay, Lesson, Part};
 use windtunnel_player::{Direction, LessonCommand, PlayerCommand};
@@ -16,7 +16,7 @@ use windtunnel_view::model::{Cell, CellKind, LayoutHints};
 
 use super::learner::Learner;
 
-/// The number of presses after which a demonstration must be over.
+/// The number of presses after which a talk must be over.
 const MAX_PRESSES: usize = 12;
 /// The number of characters that the back row of an audience can read at once.
 const MAX_READABLE_CHARS: usize = 170;
@@ -34,7 +34,7 @@ const TALK_STAGE: LayoutHints = LayoutHints {
 /// The size of the smallest text on a stage that is not enlarged, in pixels.
 const SMALLEST_TEXT: f64 = 11.0;
 
-/// The demonstrations, in order.
+/// The talks, in order.
 const NAMES: [&str; 16] = [
     "leader-dies-before-the-ack",
     "quorum-lost",
@@ -55,7 +55,7 @@ const NAMES: [&str; 16] = [
 ];
 
 fn read(name: &str) -> Arc<Lesson> {
-    super::open(&format!("{DEMO_FOLDER}{name}.md"))
+    super::open(&format!("{TALK_FOLDER}{name}.md"))
 }
 
 /// Returns the text that is shown last, and the part of it in bold.
@@ -116,7 +116,7 @@ fn walk(learner: &mut Learner, direction: Direction) -> Vec<Screen> {
 }
 
 #[test]
-fn each_demonstration_asks_before_its_event_and_ends_with_its_takeaway() {
+fn each_talk_asks_before_its_event_and_ends_with_its_takeaway() {
     for name in NAMES {
         let lesson = read(name);
         let last = lesson.steps.last().unwrap();
@@ -156,7 +156,7 @@ fn a_question_stays_unmarked_while_its_event_is_played() {
 }
 
 #[test]
-fn the_stage_of_a_demonstration_can_be_read_from_the_last_row() {
+fn the_stage_of_a_talk_can_be_read_from_the_last_row() {
     for name in NAMES {
         let mut learner = Learner::new(&read(name));
         learner.dispatch(PlayerCommand::SetHints(TALK_STAGE));
@@ -176,7 +176,7 @@ fn the_stage_of_a_demonstration_can_be_read_from_the_last_row() {
 
 /// A talk shows only the last part before each stop, and its one key answers questions and does tasks.
 #[test]
-fn lessons_that_are_demonstrations_need_one_key_and_end_with_their_point() {
+fn lessons_that_are_talks_need_one_key_and_end_with_their_point() {
     let all = super::published();
     for lesson in all.iter().filter(|lesson| lesson.is_demonstration) {
         let name = &lesson.file;
@@ -206,7 +206,7 @@ fn lessons_that_are_demonstrations_need_one_key_and_end_with_their_point() {
 }
 
 #[test]
-fn a_demonstration_goes_on_after_a_jump_and_hops_back() {
+fn a_talk_goes_on_after_a_jump_and_hops_back() {
     for name in NAMES {
         let lesson = read(name);
         let end = lesson.steps.len() - 1;
@@ -326,12 +326,12 @@ fn a_question_from_the_audience_gets_its_whole_answer() {
 }
 
 #[test]
-fn the_index_of_demonstrations_matches_their_files() {
-    super::check_index("demos", NAMES.iter().map(|name| read(name)));
+fn the_index_of_talks_matches_their_files() {
+    super::check_index("talks", NAMES.iter().map(|name| read(name)));
 }
 
 #[test]
-fn the_results_show_the_point_of_each_demonstration() {
+fn the_results_show_the_point_of_each_talk() {
     use Count::*;
     // The counts of messages that are not zero in the end.
     let expected: [&[(Count, u64)]; NAMES.len()] = [
