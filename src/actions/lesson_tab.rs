@@ -11,7 +11,7 @@ use crate::state::slices::{work_briefly, yield_to_browser};
 use crate::widgets::translation::{phrase, replaced};
 
 const ABOUT: &str = "Your run becomes a lesson in Markdown, with a step for each action. In the editor, \
-    you can add notes and questions, and publish it as a talk, an embed or a SCORM package.";
+    you can add notes and questions, and publish it as a presentation, an embed or a SCORM package.";
 const NO_ACTIONS: &str = "You have not done anything yet, so the lesson contains only the setup.";
 const ROUNDED: &str = "The lesson rounds its waits and shortens its setup. These final counts differ \
     from your run. Check the numbers in its text.";

@@ -1,4 +1,4 @@
-//! The sliders of the selected link: all four in the inspector. A talk has no inspector, so there the
+//! The sliders of the selected link: all four in the inspector. A presentation has no inspector, so there the
 //! latency stands beside the link, and the others on request.
 //!
 //! Their elements stay while the world goes on, so that a slider can be held.

@@ -1,4 +1,4 @@
-//! The mode for talks: stage, caption and playback bar fill the screen, and everything grows with it. The
+//! Presentation mode: stage, caption and playback bar fill the screen, and everything grows with it. The
 //! lesson's text and the inspector open with a key each.
 
 use leptos::ev;
@@ -20,7 +20,7 @@ pub(crate) fn toggle(player: PlayerHandle) {
 pub(crate) fn set_presenting(player: PlayerHandle, is_presenting: bool) {
     player.presenting.set(is_presenting);
     if is_presenting {
-        // A talk begins without the inspector, which a key opens.
+        // A presentation begins without the inspector, which a key opens.
         player.select(None);
     }
     player.asked_for_fullscreen.set(false);
@@ -32,8 +32,8 @@ pub(crate) fn set_presenting(player: PlayerHandle, is_presenting: bool) {
     }
 }
 
-/// Requests full screen, once per talk. Returns whether this call did so. Browsers grant it only after a key
-/// press or a click, so a talk that begins with `?present=1` has to wait for one.
+/// Requests full screen, once per presentation. Returns whether this call did so. Browsers grant it only
+/// after a key press or a click, so a presentation that begins with `?present=1` has to wait for one.
 pub(crate) fn request_fullscreen(player: PlayerHandle) -> bool {
     if !player.presenting.get_untracked() || player.asked_for_fullscreen.get_untracked() {
         return false;
@@ -50,7 +50,7 @@ pub(crate) fn request_fullscreen(player: PlayerHandle) -> bool {
 pub(crate) fn PresentButton() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let _ = use_event_listener(window(), ev::click, move |_| _ = request_fullscreen(player));
-    // The browser's Escape key only leaves full screen, so the talk has to be ended here.
+    // The browser's Escape key only leaves full screen, so the presentation has to be ended here.
     let _ = use_event_listener(document(), ev::fullscreenchange, move |_| {
         if document().fullscreen_element().is_none() {
             set_presenting(player, false);

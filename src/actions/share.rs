@@ -59,8 +59,10 @@ fn LinkTab() -> impl IntoView {
             }),
         ),
         None => (
-            "From the beginning, with everything that follows (for a talk)",
-            player.talk_link().map(|talk| ShareLink::new(&talk, "?present=1")),
+            "From the beginning, with everything that follows (for a presentation)",
+            player
+                .link_from_start()
+                .map(|presentation| ShareLink::new(&presentation, "?present=1")),
         ),
     };
     let is_from_beginning = RwSignal::new(false);

@@ -20,7 +20,7 @@ pub(crate) struct UrlOptions {
     pub(crate) embed: bool,
     /// True if a playground is shown as a figure, which is a kind of embed.
     pub(crate) figure: bool,
-    /// True if it opens in the mode for talks.
+    /// True if it opens in presentation mode.
     pub(crate) present: bool,
     /// True if failed conditions of a lesson are shown, for its author.
     pub(crate) author: bool,
@@ -104,7 +104,7 @@ pub(crate) fn page_opens(kind: &str) -> Option<String> {
     Some(opens.strip_prefix(kind)?.strip_prefix('=')?.to_owned())
 }
 
-/// Returns whether the mode for talks was on before the page was reloaded, or `None` if the user never
+/// Returns whether presentation mode was on before the page was reloaded, or `None` if the user never
 /// switched it.
 pub(crate) fn was_presenting() -> Option<bool> {
     window().history().ok()?.state().ok()?.as_bool()

@@ -429,7 +429,7 @@
   parsed.then(() => byId("no-script")?.remove());
   if (isEmbed) root.dataset.embed = "";
   if (isOn("figure")) root.dataset.figure = "";
-  if (isOn("present")) root.dataset.talk = "";
+  if (isOn("present")) root.dataset.presentation = "";
   showTheme();
   const page = otherPage();
   if ("guide" in root.dataset) {
@@ -460,7 +460,7 @@
     // An embed opens another third-party lesson in place, as the author's preview needs.
     const needsReload = isEmbed ? /^#s=/ : /^#(s|md)=/;
     addEventListener("hashchange", () => needsReload.test(location.hash) && location.reload());
-    // A talk has to be ready when its slide appears.
+    // A presentation has to be ready when its slide appears.
     if (!isEmbed || options.get("start") === "auto" || isOn("present")) load();
   }
 }

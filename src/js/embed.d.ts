@@ -27,7 +27,7 @@ export type Request = Envelope &
     | { type: "play" }
     | { type: "pause" }
     | { type: "step"; step?: number }
-    /** The two keys of a remote control. Their reply is `end` if the talk has no further step. */
+    /** The two keys of a remote control. Their reply is `end` if the presentation has no further step. */
     | { type: Direction }
     | ({ type: "open" } & Content)
     | { type: "theme"; theme: Theme }
@@ -60,7 +60,7 @@ export type Report = Envelope &
         tasks: Solved;
         tested: Solved;
       }
-    /** A key has found no further step in the talk, so a deck should go to another slide. */
+    /** A key has found no further step in the presentation, so a deck should go to another slide. */
     | { type: "end"; direction: Direction }
     /** The height in pixels that suits the frame's width. */
     | { type: "height"; height: number }
@@ -99,7 +99,7 @@ export interface WindTunnelAttributes {
   panels?: string;
   /** Loads the engine at once. */
   start?: "auto";
-  /** Opens the mode for talks. On the current slide of a deck, it takes Page down and Page up. */
+  /** Opens presentation mode. On the current slide of a deck, it takes Page down and Page up. */
   present?: Flag;
   /** Shows a tick below the lesson when it is completed, which the learner's browser remembers. */
   tick?: Flag;
@@ -117,7 +117,7 @@ export interface WindTunnelElement extends HTMLElement {
   pause(): void;
   /** Goes to a step of the lesson; without one, to the next moment. */
   step(step?: number): void;
-  /** Do what Page down and Page up do in a talk. */
+  /** Do what Page down and Page up do in a presentation. */
   next(): void;
   previous(): void;
   open(content: Content): void;

@@ -224,9 +224,9 @@
     #theme;
     /** @type {string | undefined} The colours that a figure was sent last, as JSON. */
     #colors;
-    /** True once a key has moved the talk. */
+    /** True once a key has moved the presentation. */
     #isUsed = false;
-    /** @type {Event | undefined} The key that the talk has handed on to the deck. */
+    /** @type {Event | undefined} The key that the presentation has handed on to the deck. */
     #passedKey;
 
     constructor() {
@@ -307,17 +307,17 @@
       return new Promise((resolve, reject) => this.#stateRequests.set(id, { resolve, reject }));
     }
 
-    #isTalk() {
+    #isPresented() {
       return (this.getAttribute("present") ?? "0") !== "0";
     }
 
     /**
-     * Gives the keys of a remote control to the talk while its slide is shown.
+     * Gives the keys of a remote control to the presentation while its slide is shown.
      * @param {KeyboardEvent} event
      */
     #takeKey(event) {
       const hasModifier = event.ctrlKey || event.metaKey || event.altKey || event.shiftKey;
-      if (!this.#isTalk() || !this.#frame || hasModifier || event === this.#passedKey) return;
+      if (!this.#isPresented() || !this.#frame || hasModifier || event === this.#passedKey) return;
       if (!isOnCurrentSlide(this)) {
         if (FORWARD_KEYS.includes(event.key)) setTimeout(() => this.#restartIfEntered());
         return;
@@ -330,7 +330,7 @@
       this.#send({ type: direction, id: direction });
     }
 
-    /** Restarts the talk if its slide has just been entered from the one before. */
+    /** Restarts the presentation if its slide has just been entered from the one before. */
     #restartIfEntered() {
       if (!this.#isUsed || !isOnCurrentSlide(this)) return;
       this.#isUsed = false;
@@ -338,7 +338,7 @@
     }
 
     /**
-     * Presses a key for the deck, as if the talk had not taken it.
+     * Presses a key for the deck, as if the presentation had not taken it.
      * @param {Direction} direction
      */
     #passKey(direction) {
@@ -361,7 +361,7 @@
       const src = this.getAttribute("src");
       frame.name = `${nameOf(this)} ${src ?? ""}`;
       frame.title = this.#title();
-      frame.loading = this.#outbox.length > 0 || this.#isTalk() ? "eager" : "lazy";
+      frame.loading = this.#outbox.length > 0 || this.#isPresented() ? "eager" : "lazy";
       frame.allow = "fullscreen; clipboard-write";
       frame.src = this.#address();
       const check = () => {
@@ -487,8 +487,8 @@
 
     /** @param {number} height */
     #setHeight(height) {
-      // A talk has the shape of a slide instead.
-      if (this.#isTalk()) return this.#size.replaceSync("");
+      // A presentation has the shape of a slide instead.
+      if (this.#isPresented()) return this.#size.replaceSync("");
       this.#size.replaceSync(`:host { height: calc(${Number(height)}px + var(--tick, 0px)) }`);
     }
 
@@ -549,8 +549,9 @@
       else if (message.type === "error") request?.reject(new Error(message.message));
       if (message.type === "answered" || (message.type === "step" && message.step > 1)) this.#isUsed = true;
       const isHandled = !this.#fire(message);
-      if (isHandled || !this.#isTalk()) return;
-      // The reply to a key is `end`, or an error: a talk that cannot start must not trap the remote control.
+      if (isHandled || !this.#isPresented()) return;
+      // The reply to a key is `end`, or an error: a presentation that cannot start must not trap the remote
+      // control.
       const sentKey = message.id === "next" || message.id === "previous" ? message.id : undefined;
       const isTakenKey = sentKey !== undefined || this.#root.activeElement === this.#frame;
       const direction = message.type === "end" ? message.direction : sentKey;

@@ -183,7 +183,7 @@
   const options = new URLSearchParams(location.search);
   /** @param {string} option */
   const isOn = (option) => (options.get(option) ?? "0") !== "0";
-  // A talk keeps nothing, so that it begins without the answers of its rehearsal. A figure begins as
+  // A presentation keeps nothing, so that it begins without the answers of its rehearsal. A figure begins as
   // its still shows it.
   let keepsState = isOn("embed") && !isOn("present") && !isFigure;
   for (const option of ["theme", "start"]) options.delete(option);

@@ -8,7 +8,7 @@ use windtunnel_view::shapes::LOGO;
 
 use super::lesson::Steps;
 use super::playground_tabs::PlaygroundTabs;
-use super::talk::RemoteButtons;
+use super::presentation::RemoteButtons;
 use crate::actions::add_menu::AddMenu;
 use crate::actions::faults::FaultsMenu;
 use crate::actions::present::PresentButton;
@@ -25,7 +25,7 @@ use crate::widgets::popover::Popover;
 use crate::widgets::toggles::Checkbox;
 use crate::widgets::translation::{phrase, replaced};
 
-/// The header of sandbox, lesson, talk and embed.
+/// The header of sandbox, lesson, presentation and embed.
 #[component]
 pub(crate) fn Header(
     /// True if the page is embedded: then its host decides what is shown.
@@ -54,8 +54,8 @@ pub(crate) fn Header(
         }
     });
     let has_tabs = Memo::new(move |_| {
-        let is_talk = player.presenting.get() && playground.read().is_none();
-        !embed && !in_lesson.get() && !is_talk && !is_comparing.get()
+        let is_presented = player.presenting.get() && playground.read().is_none();
+        !embed && !in_lesson.get() && !is_presented && !is_comparing.get()
     });
     let share = move |_| panels.share.set(true);
     let page_buttons = if is_package() {

@@ -137,7 +137,7 @@ pub(super) fn StepControls() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let view = controls::current(player);
     let has_controls = Memo::new(move |_| {
-        // A design has its controls in its task, which a talk does not show.
+        // A design has its controls in its task, which a presentation does not show.
         let is_design = player.model.read().lesson.as_ref().is_some_and(|it| it.design.is_some());
         view.read().is_some() && (!is_design || player.presenting.get())
     });

@@ -17,7 +17,7 @@ pub(super) fn show_whole_lesson(loader: Loader) {
     let file = format!("{name}.md");
     let shown = still.clone();
     let _ = use_event_listener(window(), ev::beforeprint, move |_| {
-        // A talk may have gone on to another talk.
+        // A talk may have led on to another.
         if let Some(body) = document().body()
             && loader.shows(&file)
         {

@@ -18,9 +18,9 @@ use super::header::Header;
 use super::help::HelpDialog;
 use super::lesson_cards::LessonsDialog;
 use super::lesson_editor::WritePage;
+use super::presentation;
 use super::print;
 use super::start::{self, Start};
-use super::talk;
 use super::workspace::Workspace;
 use crate::actions::blocked::BlockedDialog;
 use crate::actions::present;
@@ -130,8 +130,8 @@ fn Page(options: UrlOptions, theme: RwSignal<Theme>, panels: Panels) -> impl Int
     provide_context(overlays);
     let embed = options.embed;
     let author = options.author;
-    let is_hosted_talk = options.present && is_framed();
-    let shows_tools = talk::watch_pointer(player);
+    let is_hosted_presentation = options.present && is_framed();
+    let shows_tools = presentation::watch_pointer(player);
 
     let loader = Loader::new(player, &options);
     provide_context(loader);
@@ -142,7 +142,7 @@ fn Page(options: UrlOptions, theme: RwSignal<Theme>, panels: Panels) -> impl Int
     focus::watch();
     print::show_whole_lesson(loader);
 
-    // A talk begins with the stage alone.
+    // A presentation begins with the stage alone.
     Effect::new(move |before: Option<bool>| {
         let presenting = player.presenting.get();
         if presenting && before == Some(false) {
@@ -152,7 +152,7 @@ fn Page(options: UrlOptions, theme: RwSignal<Theme>, panels: Panels) -> impl Int
         }
         presenting
     });
-    let shortcuts = Shortcuts { player, loader, panels, overlays, is_hosted_talk };
+    let shortcuts = Shortcuts { player, loader, panels, overlays, is_hosted_presentation };
     let has_failed = move || loader.failure.read().is_some();
     let _ = use_event_listener(window(), ev::keydown, move |event| {
         if !untrack(has_failed)
@@ -193,22 +193,22 @@ struct Shortcuts {
     loader: Loader,
     panels: Panels,
     overlays: Overlays,
-    is_hosted_talk: bool,
+    is_hosted_presentation: bool,
 }
 
 impl Shortcuts {
     /// Performs the action of a key. Returns false if it does not apply, so that the browser keeps the key.
     fn perform(&self, action: KeyAction) -> bool {
-        let Self { player, loader, panels, overlays, is_hosted_talk } = *self;
-        let is_talk = player.presenting.get_untracked();
+        let Self { player, loader, panels, overlays, is_hosted_presentation } = *self;
+        let is_presented = player.presenting.get_untracked();
         match action {
-            KeyAction::Command(PlayerCommand::NextPart) if is_talk => {
+            KeyAction::Command(PlayerCommand::NextPart) if is_presented => {
                 overlays.menu.set(None);
-                talk::press(player, loader, Direction::Next);
+                presentation::press(player, loader, Direction::Next);
             }
-            KeyAction::Command(PlayerCommand::PreviousPart) if is_talk => {
+            KeyAction::Command(PlayerCommand::PreviousPart) if is_presented => {
                 overlays.menu.set(None);
-                talk::press(player, loader, Direction::Previous);
+                presentation::press(player, loader, Direction::Previous);
             }
             KeyAction::Command(command) => {
                 overlays.menu.set(None);
@@ -226,7 +226,7 @@ impl Shortcuts {
             KeyAction::Inspector => panels.inspector.update(|open| *open = !*open),
             // Without the focus, the letters of a command would act as shortcuts.
             KeyAction::Tab(DrawerTab::Console)
-                if panels.tab.get_untracked() != Some(DrawerTab::Console) && is_talk =>
+                if panels.tab.get_untracked() != Some(DrawerTab::Console) && is_presented =>
             {
                 player.prompt.set(Some(String::new()));
             }
@@ -239,8 +239,8 @@ impl Shortcuts {
             KeyAction::SwitchRun => popover::toggle("what-if"),
             KeyAction::Menu(class) => popover::toggle(class),
             KeyAction::Escape if overlays.cutting.get_untracked() => overlays.cutting.set(false),
-            // A talk that its host has asked for remains one.
-            KeyAction::Escape if is_talk && !is_hosted_talk => {
+            // A presentation that its host has asked for remains one.
+            KeyAction::Escape if is_presented && !is_hosted_presentation => {
                 present::set_presenting(player, false)
             }
             KeyAction::Escape if player.selection().is_some() => {

@@ -1,10 +1,11 @@
-//! The one layout of sandbox, lesson, talk and embed: stage, caption, playback bar and drawer, one below the
-//! other. A lesson or a playground adds its column; a talk adds its slide in the place of the caption.
+//! The one layout of sandbox, lesson, presentation and embed: stage, caption, playback bar and drawer, one
+//! below the other. A lesson or a playground adds its column; a presentation adds its slide in the place of
+//! the caption.
 
 use leptos::prelude::*;
 
 use super::drawer::Drawer;
-use super::lesson::{LessonColumn, TalkSlide, TaskReminder};
+use super::lesson::{LessonColumn, PresentationSlide, TaskReminder};
 use super::playground::{PlaygroundColumn, StepControls};
 use crate::actions::files::FileState;
 use crate::browser::screen::Screen;
@@ -76,7 +77,7 @@ pub(super) fn Workspace(
             <PlayArea stage error=loader.error/>
             <SidePanel><TaskReminder lesson/></SidePanel>
             <div class="work__caption">
-                <Show when=move || player.presenting.get()><TalkSlide lesson/></Show>
+                <Show when=move || player.presenting.get()><PresentationSlide lesson/></Show>
                 <Caption/>
                 <Scoreboard/>
             </div>

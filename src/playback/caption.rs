@@ -41,7 +41,7 @@ pub(crate) fn Caption() -> impl IntoView {
     });
     // At the end of a run that is compared, the scoreboard matters more than the last event.
     let has_scoreboard = Memo::new(move |_| player.finished_comparison().is_some());
-    show_console_during_talk(player);
+    show_console_during_presentation(player);
     view! {
         <div class="caption" data-testid="caption" hidden=has_scoreboard>
             <div class="caption__lines">
@@ -90,8 +90,9 @@ pub(crate) fn SkipButton() -> impl IntoView {
     }
 }
 
-/// Opens the console whenever playback shows a command's output, so that the audience of a talk sees it.
-fn show_console_during_talk(player: PlayerHandle) {
+/// Opens the console whenever playback shows a command's output, so that the audience of a presentation sees
+/// it.
+fn show_console_during_presentation(player: PlayerHandle) {
     let panels = expect_context::<Panels>();
     let shows_output = Memo::new(move |_| player.model.read().playback.shows_output);
     Effect::new(move |_| {

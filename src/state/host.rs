@@ -45,7 +45,7 @@ pub(crate) fn serve(player: PlayerHandle, loader: Loader, options: &UrlOptions) 
     });
     let autosave = expect_context::<Autosave>();
     let lacks_actions = RwSignal::new(false);
-    // A talk remembers nothing anyway.
+    // A presentation remembers nothing anyway.
     if is_kept_by_host() && !options.present {
         Effect::new(move || {
             autosave.report(if lacks_actions.get() { Err(SaveError::EmbedState) } else { Ok(()) });
@@ -118,8 +118,8 @@ impl Connection {
                 // The host's next message must find the lesson at that step.
                 player.finish_work().await;
             }
-            Request::Next => return Ok(self.move_talk(Direction::Next).await),
-            Request::Previous => return Ok(self.move_talk(Direction::Previous).await),
+            Request::Next => return Ok(self.move_presentation(Direction::Next).await),
+            Request::Previous => return Ok(self.move_presentation(Direction::Previous).await),
             Request::Open { content, base } => {
                 self.open(content).await?;
                 self.loader.base.set(base);
@@ -151,9 +151,9 @@ impl Connection {
     }
 
     /// Presses a key of the remote control. Returns the reply if there is no further step.
-    async fn move_talk(self, direction: Direction) -> Option<Report> {
-        let has_moved = self.player.move_talk(direction);
-        // The host's next key must find the talk where this one has left it.
+    async fn move_presentation(self, direction: Direction) -> Option<Report> {
+        let has_moved = self.player.move_presentation(direction);
+        // The host's next key must find the presentation where this one has left it.
         self.player.finish_work().await;
         (!has_moved).then_some(Report::End { direction })
     }

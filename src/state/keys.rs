@@ -19,11 +19,11 @@ pub(crate) enum KeyAction {
     NextWord,
     /// Opens or closes the menu of the header that has this class.
     Menu(&'static str),
-    /// Enters or leaves the mode for talks.
+    /// Enters or leaves presentation mode.
     Present,
-    /// Shows or hides the text of the lesson in a talk.
+    /// Shows or hides the text of the lesson in a presentation.
     Text,
-    /// Shows or hides the inspector in a talk.
+    /// Shows or hides the inspector in a presentation.
     Inspector,
     /// Opens or closes a tab of the drawer.
     Tab(DrawerTab),
@@ -90,9 +90,9 @@ pub(crate) static BINDINGS: &[Binding] = &[
         "What if…; while two runs are compared, switch between them",
         KeyAction::SwitchRun,
     ),
-    key("p", "P", "Present: fill the screen for a talk", KeyAction::Present),
-    key("1", "1", "In a talk: show or hide the lesson text", KeyAction::Text),
-    key("2", "2", "In a talk: show or hide the inspector", KeyAction::Inspector),
+    key("p", "P", "Present: fill the screen", KeyAction::Present),
+    key("1", "1", "In a presentation: show or hide the lesson text", KeyAction::Text),
+    key("2", "2", "In a presentation: show or hide the inspector", KeyAction::Inspector),
     key("3", "3", "Show or hide the sequence diagram", Tab(DrawerTab::Sequence)),
     key("4", "4", "… the console", Tab(DrawerTab::Console)),
     key("5", "5", "… the wire", Tab(DrawerTab::Wire)),

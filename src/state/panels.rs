@@ -20,9 +20,9 @@ pub(crate) struct Panels {
     pub(crate) height: RwSignal<Option<u8>>,
     /// Its width in percent of the window's, where it opens beside the stage.
     pub(crate) width: RwSignal<u8>,
-    /// True if a talk shows the lesson's column of text.
+    /// True if a presentation shows the lesson's column of text.
     pub(crate) text: RwSignal<bool>,
-    /// True if a talk shows the inspector.
+    /// True if a presentation shows the inspector.
     pub(crate) inspector: RwSignal<bool>,
     /// True if a lesson or a phone shows the menus of the header and the tabs of the drawer.
     pub(crate) tools: RwSignal<bool>,

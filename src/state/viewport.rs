@@ -9,13 +9,13 @@ use windtunnel_view::LayoutHints;
 
 use super::handle::PlayerHandle;
 
-/// The window for which the stage of a talk is laid out. In another one, it is scaled as a whole.
-const TALK_WIDTH: f64 = 1280.0;
-const TALK_HEIGHT: f64 = 720.0;
+/// The window for which the stage of a presentation is laid out. In another one, it is scaled as a whole.
+const PRESENTATION_WIDTH: f64 = 1280.0;
+const PRESENTATION_HEIGHT: f64 = 720.0;
 /// The least factor of that scaling. In a smaller window, the text would be too small.
-const MIN_TALK_ZOOM: f64 = 0.74;
-/// The factor by which a talk enlarges the diagram and the timeline beyond that.
-const TALK_PANEL_ZOOM: f64 = 1.1;
+const MIN_PRESENTATION_ZOOM: f64 = 0.74;
+/// The factor by which a presentation enlarges the diagram and the timeline beyond that.
+const PRESENTATION_PANEL_ZOOM: f64 = 1.1;
 
 /// The elements whose size the player needs. A page may lack the diagram and the timeline.
 #[derive(Clone, Copy)]
@@ -62,12 +62,12 @@ pub(crate) fn watch(player: PlayerHandle, elements: Elements) {
         {
             hints.timeline_width = f64::from(timeline.client_width());
         }
-        hints.is_talk = player.presenting.get_untracked();
-        if hints.is_talk {
-            let zoom = talk_zoom();
+        hints.is_presented = player.presenting.get_untracked();
+        if hints.is_presented {
+            let zoom = presentation_zoom();
             hints.width /= zoom;
             hints.height /= zoom;
-            let panel_zoom = (zoom * TALK_PANEL_ZOOM).max(1.0);
+            let panel_zoom = (zoom * PRESENTATION_PANEL_ZOOM).max(1.0);
             hints.timeline_width /= panel_zoom;
             hints.diagram_width /= panel_zoom;
             hints.diagram_height /= panel_zoom;
@@ -89,11 +89,11 @@ pub(crate) fn watch(player: PlayerHandle, elements: Elements) {
     }
 }
 
-/// Returns the factor by which the stage of a talk is scaled in this window.
-fn talk_zoom() -> f64 {
+/// Returns the factor by which the stage of a presentation is scaled in this window.
+fn presentation_zoom() -> f64 {
     let size = |size: Result<JsValue, JsValue>| size.ok().and_then(|size| size.as_f64());
-    let width = size(window().inner_width()).unwrap_or(TALK_WIDTH);
-    let height = size(window().inner_height()).unwrap_or(TALK_HEIGHT);
-    let zoom = (width / TALK_WIDTH).min(height / TALK_HEIGHT);
-    if zoom < MIN_TALK_ZOOM { 1.0 } else { zoom }
+    let width = size(window().inner_width()).unwrap_or(PRESENTATION_WIDTH);
+    let height = size(window().inner_height()).unwrap_or(PRESENTATION_HEIGHT);
+    let zoom = (width / PRESENTATION_WIDTH).min(height / PRESENTATION_HEIGHT);
+    if zoom < MIN_PRESENTATION_ZOOM { 1.0 } else { zoom }
 }

@@ -17,8 +17,8 @@ pub(crate) fn WhatIfMenu() -> impl IntoView {
     let done = Trigger::new();
     let quiet = |text: String| view! { <p class="quiet" tabindex="0">{text}</p> }.into_any();
     let contents = move || {
-        if player.is_preparing_talk.get() {
-            return quiet("Preparing the talk…".to_owned());
+        if player.is_preparing_presentation.get() {
+            return quiet("Preparing the presentation…".to_owned());
         }
         let menu = player.what_if_menu();
         if let Some(text) = menu.refusal {

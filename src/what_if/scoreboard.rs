@@ -53,12 +53,12 @@ fn board(player: PlayerHandle, pair: PairModel) -> AnyView {
     let PairModel { scoreboard, settings, refusal, is_same, remarks, note, .. } = pair;
     let is_unfolded = RwSignal::new(false);
     let is_folding = move || player.presenting.get() && !is_unfolded.get();
-    let folded = scoreboard.rows.iter().filter(|row| row.is_folded_in_talk).count() as u64;
-    let row = move |ScoreRow { label, subject, cells, differs, is_folded_in_talk }| {
+    let folded = scoreboard.rows.iter().filter(|row| row.is_folded_in_presentation).count() as u64;
+    let row = move |ScoreRow { label, subject, cells, differs, is_folded_in_presentation }| {
         let is_quiet = !differs && !cells.iter().any(|cell: &ScoreCell| cell.is_damage);
         let [original, changed] = cells.map(cell);
         view! {
-            <tr class:quiet=is_quiet hidden=move || is_folded_in_talk && is_folding()>
+            <tr class:quiet=is_quiet hidden=move || is_folded_in_presentation && is_folding()>
                 <th scope="row">{label}{subject.map(subject_view)}</th>
                 {original}
                 {changed}

@@ -17,12 +17,12 @@ const SIGNS_HEADING: &str = "\n## Symbols on the stage\n";
 const EVERYDAY_WORDS: [&str; 11] = [
     "App",
     "Caption",
-    "Talk",
     "Lesson",
     "Link",
     "Playground",
     "Region",
     "Request",
+    "Talk",
     "Term",
     "Update",
     "Worker",

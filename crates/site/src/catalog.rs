@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use anyhow::{Context, Result, anyhow};
-use windtunnel_lesson::index::{self, CHALLENGE_FOLDER, TALK_FOLDER, LessonSummary};
+use windtunnel_lesson::index::{self, CHALLENGE_FOLDER, LessonSummary, TALK_FOLDER};
 use windtunnel_lesson::playground::{self, Published};
 use windtunnel_lesson::{Lesson, page};
 

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use anyhow::{Context, Result, ensure};
 use maud::{Markup, html};
 use windtunnel_lesson::course;
-use windtunnel_lesson::index::{CHALLENGE_FOLDER, TALK_FOLDER, LessonSummary};
+use windtunnel_lesson::index::{CHALLENGE_FOLDER, LessonSummary, TALK_FOLDER};
 use windtunnel_lesson::{Lesson, page, playground};
 use windtunnel_player::{Player, start_page};
 use windtunnel_view::base::format::count;

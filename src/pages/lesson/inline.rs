@@ -89,7 +89,8 @@ fn page_link(url: String, text: String, class: &'static str) -> AnyView {
             return phrase(format!("{text} ({url} cannot be opened from here)"));
         };
         let text = text.clone();
-        // Anyone can give a link the text of another address. `<bdi>` keeps that text from reversing the host.
+        // Anyone can give a link the text of another address. `<bdi>` keeps that text from reversing the
+        // host.
         let host = is_third_party.then(|| {
             let host = if absolute.protocol() == "mailto:" { absolute.href() } else { absolute.host() };
             view! { " "<bdi class="quiet link-host" dir="ltr" translate="no">{format!("({host})")}</bdi> }

@@ -34,7 +34,7 @@ use text::Text;
 
 pub(super) use navigation::go_to_next_lesson;
 pub(super) use reminder::TaskReminder;
-pub(super) use slide::TalkSlide;
+pub(super) use slide::PresentationSlide;
 pub(super) use steps::Steps;
 pub(super) use third_party::ThirdPartyNotes;
 
@@ -58,8 +58,8 @@ pub(super) fn LessonColumn(
         let requested = if before.is_none() { UrlOptions::read().tab } else { None };
         let is_kept = |tab: &DrawerTab| *tab == DrawerTab::Results || requested == Some(tab.id());
         let kept = panels.tab.get_untracked().filter(is_kept);
-        let is_talk = player.presenting.get_untracked();
-        let tab = tab_for(needed, is_talk).or(kept);
+        let is_presented = player.presenting.get_untracked();
+        let tab = tab_for(needed, is_presented).or(kept);
         if !screen.is_phone() {
             panels.tab.set(tab);
         } else if before.is_some_and(|before| before != step) {
@@ -95,14 +95,14 @@ pub(super) fn LessonColumn(
 }
 
 /// Returns the tab that a step needs most. An audience does not type, so it needs only the console's output.
-const fn tab_for(needed: NeededPanels, is_talk: bool) -> Option<DrawerTab> {
+const fn tab_for(needed: NeededPanels, is_presented: bool) -> Option<DrawerTab> {
     match needed {
         NeededPanels { program: true, .. } => Some(DrawerTab::Program),
         NeededPanels { output: true, .. } => Some(DrawerTab::Console),
         NeededPanels { results: true, .. } => Some(DrawerTab::Results),
         NeededPanels { diagram: true, .. } => Some(DrawerTab::Sequence),
         NeededPanels { wire: true, .. } => Some(DrawerTab::Wire),
-        NeededPanels { console: true, .. } if !is_talk => Some(DrawerTab::Console),
+        NeededPanels { console: true, .. } if !is_presented => Some(DrawerTab::Console),
         _ => None,
     }
 }

@@ -1,4 +1,4 @@
-//! The text of a talk, in the place of the caption: one question, one paragraph, or the takeaway.
+//! The text of a presentation, in the place of the caption: one question, one paragraph, or the takeaway.
 
 use leptos::prelude::*;
 use windtunnel_player::{LessonCommand, PlayerCommand};
@@ -36,9 +36,9 @@ impl Content {
     }
 }
 
-/// The slide of a talk. It is hidden while the caption tells what is being played.
+/// The slide of a presentation. It is hidden while the caption tells what is being played.
 #[component]
-pub(in crate::pages) fn TalkSlide(lesson: CurrentLesson) -> impl IntoView {
+pub(in crate::pages) fn PresentationSlide(lesson: CurrentLesson) -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let slide = Memo::new(move |_| {
         let has_scoreboard = player.finished_comparison().is_some();

@@ -49,7 +49,7 @@ impl StepText {
     }
 }
 
-/// Announces each text of the lesson when it appears or changes. A talk announces its slides instead.
+/// Announces each text of the lesson when it appears or changes. A presentation announces its slides instead.
 pub(super) fn announce_lesson(player: PlayerHandle, lesson: CurrentLesson) {
     let shown = Memo::new(move |_| lesson.get().map(|view| StepText::new(&view)));
     Effect::new(move |before: Option<Option<StepText>>| {

@@ -1,4 +1,4 @@
-//! The ways to publish a lesson: in the author's own page, as a link, as a talk, or as a package.
+//! The ways to publish a lesson: in the author's own page, as a link, as a presentation, or as a package.
 
 use leptos::prelude::*;
 use leptos::task::spawn_local;
@@ -76,10 +76,10 @@ pub(super) fn Publish(store: DraftStore, verdict: RwSignal<Option<Verdict>>) -> 
             <h2 id="as-package">"As a SCORM package or a site"</h2>
             <PackageForm store is_for_draft=true/>
         </section>
-        <section aria-labelledby="as-talk">
-            <h2 id="as-talk">"As a talk"</h2>
+        <section aria-labelledby="as-presentation">
+            <h2 id="as-presentation">"As a presentation"</h2>
             <p>
-                <a class="btn" href=move || address("?present=1") target="_blank">"Open it as a talk"</a>
+                <a class="btn" href=move || address("?present=1") target="_blank">"Open it as a presentation"</a>
                 " The audience sees only the last paragraph of each step. Press 1 to see all your notes."
             </p>
         </section>

@@ -35,9 +35,9 @@ impl PlayerHandle {
         let model = state.player.view_model();
         self.motion.set(model.motion.clone());
         self.model.set(Arc::new(model));
-        let is_preparing_talk = state.player.is_preparing_talk();
-        if self.is_preparing_talk.get_untracked() != is_preparing_talk {
-            self.is_preparing_talk.set(is_preparing_talk);
+        let is_preparing_presentation = state.player.is_preparing_presentation();
+        if self.is_preparing_presentation.get_untracked() != is_preparing_presentation {
+            self.is_preparing_presentation.set(is_preparing_presentation);
         }
     }
 

@@ -56,16 +56,16 @@ pub(crate) struct PlayerHandle {
     pub(crate) motion: RwSignal<Motion>,
     /// The state of *What if…*.
     pub(crate) what_if: RwSignal<WhatIfModel>,
-    /// True while the story of a talk, which a what-if would repeat, is not known to its end.
-    pub(crate) is_preparing_talk: RwSignal<bool>,
+    /// True while the story of a presentation, which a what-if would repeat, is not known to its end.
+    pub(crate) is_preparing_presentation: RwSignal<bool>,
     /// The pictures of the two compared outcomes, if they fit side by side.
     pub(crate) outcomes: RwSignal<Option<[Arc<Still>; 2]>>,
     /// The number of changes of the console's output.
     pub(crate) console_version: RwSignal<u64>,
     pub(crate) reduced_motion: RwSignal<bool>,
-    /// True in the mode for talks.
+    /// True in presentation mode.
     pub(crate) presenting: RwSignal<bool>,
-    /// True if the mode for talks has asked for the full screen.
+    /// True if presentation mode has asked for the full screen.
     pub(crate) asked_for_fullscreen: RwSignal<bool>,
     /// A command that was started elsewhere on the page, to be completed in the console.
     pub(crate) prompt: RwSignal<Option<String>>,
@@ -104,7 +104,7 @@ impl PlayerHandle {
             model: RwSignal::new(Arc::new(model)),
             opener,
             what_if: RwSignal::default(),
-            is_preparing_talk: RwSignal::new(false),
+            is_preparing_presentation: RwSignal::new(false),
             outcomes: RwSignal::default(),
             console_version: RwSignal::new(0),
             reduced_motion: RwSignal::new(reduced_motion),
@@ -179,8 +179,8 @@ impl PlayerHandle {
 
     /// Returns a link to the beginning of this branch, with everything that follows; none in a lesson, which
     /// has an address of its own.
-    pub(crate) fn talk_link(self) -> Option<Link> {
-        self.state.with_value(|state| state.player.playback().talk_link(state.scene.clone()))
+    pub(crate) fn link_from_start(self) -> Option<Link> {
+        self.state.with_value(|state| state.player.playback().link_from_start(state.scene.clone()))
     }
 
     /// Dispatches a command to the player.
@@ -192,16 +192,16 @@ impl PlayerHandle {
         self.refresh();
     }
 
-    /// Does what a key of a remote control does in a talk. Returns false if there is no further step in that
-    /// direction.
-    pub(crate) fn move_talk(self, direction: Direction) -> bool {
+    /// Does what a key of a remote control does in a presentation. Returns false if there is no further step
+    /// in that direction.
+    pub(crate) fn move_presentation(self, direction: Direction) -> bool {
         let is_comparing = self.what_if.read_untracked().has_other_run();
-        let has_step = self.state.with_value(|state| state.player.has_talk_step(direction));
+        let has_step = self.state.with_value(|state| state.player.has_presentation_step(direction));
         // A remote control has no other key to end a finished comparison.
         if direction == Direction::Next && untrack(|| self.finished_comparison()).is_some() {
             self.command_what_if(WhatIf::end);
         } else if has_step || is_comparing {
-            self.dispatch(PlayerCommand::Talk(direction));
+            self.dispatch(PlayerCommand::Presentation(direction));
         } else {
             return false;
         }

@@ -134,7 +134,7 @@ impl Loader {
     fn reached_step(self, lesson: &Lesson) -> usize {
         match self.progress.progress.read_untracked().get(&lesson.file) {
             Some(LessonProgress::Reached { step, of })
-                if of == lesson.steps.len() && !self.is_new_talk() =>
+                if of == lesson.steps.len() && !self.is_new_presentation() =>
             {
                 step.saturating_sub(1)
             }
@@ -142,8 +142,8 @@ impl Loader {
         }
     }
 
-    /// Returns whether a talk begins, which must not have the answers of its rehearsal.
-    fn is_new_talk(self) -> bool {
+    /// Returns whether a presentation begins, which must not have the answers of its rehearsal.
+    fn is_new_presentation(self) -> bool {
         self.player.presenting.get_untracked() && !is_revisit()
     }
 

@@ -21,14 +21,14 @@ const MAX_PRESSES: usize = 12;
 /// The number of characters that the back row of an audience can read at once.
 const MAX_READABLE_CHARS: usize = 170;
 
-/// The stage of a talk in a window of 1280 by 720.
+/// The stage of a presentation in a window of 1280 by 720.
 const TALK_STAGE: LayoutHints = LayoutHints {
     width: 1_280.0,
     height: 505.0,
     diagram_width: 0.0,
     diagram_height: 0.0,
     timeline_width: 400.0,
-    is_talk: true,
+    is_presented: true,
     is_figure: false,
 };
 /// The size of the smallest text on a stage that is not enlarged, in pixels.
@@ -104,11 +104,11 @@ fn screen(learner: &mut Learner) -> Screen {
     Screen { step: lesson.step, slide, digest: learner.player.world().digest() }
 }
 
-/// Presses a key until the talk has no further step, and returns every screen, the first included.
+/// Presses a key until the presentation has no further step, and returns every screen, the first included.
 fn walk(learner: &mut Learner, direction: Direction) -> Vec<Screen> {
     let mut screens = vec![screen(learner)];
-    while learner.player.has_talk_step(direction) {
-        learner.dispatch(PlayerCommand::Talk(direction));
+    while learner.player.has_presentation_step(direction) {
+        learner.dispatch(PlayerCommand::Presentation(direction));
         screens.push(screen(learner));
         assert!(screens.len() <= MAX_PRESSES, "not over after {MAX_PRESSES} presses: {screens:#?}");
     }
@@ -142,9 +142,9 @@ fn each_talk_asks_before_its_event_and_ends_with_its_takeaway() {
 fn a_question_stays_unmarked_while_its_event_is_played() {
     let mut learner = Learner::new(&read("split-brain"));
     while screen(&mut learner).slide != Shown::Question {
-        learner.dispatch(PlayerCommand::Talk(Direction::Next));
+        learner.dispatch(PlayerCommand::Presentation(Direction::Next));
     }
-    learner.player.dispatch(PlayerCommand::Talk(Direction::Next));
+    learner.player.dispatch(PlayerCommand::Presentation(Direction::Next));
     let mut frames = 0;
     while learner.player.runner().is_showing() {
         assert_eq!(screen(&mut learner).slide, Shown::Question, "frame {frames}");
@@ -166,15 +166,15 @@ fn the_stage_of_a_talk_can_be_read_from_the_last_row() {
             let wanted = if stage.clusters.len() > 1 { 14.0 } else { 18.0 };
             assert!(SMALLEST_TEXT * TALK_STAGE.width / stage.bounds.w >= wanted, "{at}");
             assert!(stage.bounds.h <= stage.window.h, "{at}: a part is out of view");
-            if !learner.player.has_talk_step(Direction::Next) {
+            if !learner.player.has_presentation_step(Direction::Next) {
                 break;
             }
-            learner.dispatch(PlayerCommand::Talk(Direction::Next));
+            learner.dispatch(PlayerCommand::Presentation(Direction::Next));
         }
     }
 }
 
-/// A talk shows only the last part before each stop, and its one key answers questions and does tasks.
+/// A presentation shows only the last part before each stop, and its one key answers questions and does tasks.
 #[test]
 fn lessons_that_are_talks_need_one_key_and_end_with_their_point() {
     let all = super::published();
@@ -237,9 +237,9 @@ fn two_keys_lead_through_the_same_slides_in_both_directions() {
             let mut backwards = walk(&mut learner, Direction::Previous);
             backwards.reverse();
             assert_eq!(backwards, forwards, "{name}, backwards in round {round}");
-            // After an experiment, the talk goes on where it was left.
+            // After an experiment, the presentation goes on where it was left.
             learner.dispatch(PlayerCommand::ApplyInput(CRASH.at("us-east/n1")));
-            learner.dispatch(PlayerCommand::Talk(Direction::Next));
+            learner.dispatch(PlayerCommand::Presentation(Direction::Next));
             assert_eq!(walk(&mut learner, Direction::Next), forwards, "{name}, round {round}");
         }
     }

@@ -89,7 +89,10 @@ fn each_playground_matches_a_transcript_that_uses_all_its_controls() {
 
 #[test]
 fn the_what_ifs_of_each_talk_match_their_transcript() {
-    check_what_ifs("talks", names_in("content/talks", "md").iter().map(|name| format!("talks/{name}.md")));
+    check_what_ifs(
+        "talks",
+        names_in("content/talks", "md").iter().map(|name| format!("talks/{name}.md")),
+    );
 }
 
 #[test]

@@ -95,11 +95,11 @@ fn open(name: &str) -> Player {
     Player::for_lesson(Arc::new(Lesson::parse(name, &read_content(name)).unwrap())).unwrap()
 }
 
-/// Begins a talk, and waits until its whole story is known.
+/// Begins a presentation, and waits until its whole story is known.
 fn present(player: &mut Player) {
-    let hints = LayoutHints { is_talk: true, ..player.view().hints() };
+    let hints = LayoutHints { is_presented: true, ..player.view().hints() };
     player.dispatch(PlayerCommand::SetHints(hints));
-    while player.is_preparing_talk() {
+    while player.is_preparing_presentation() {
         player.tick(100.0);
     }
 }

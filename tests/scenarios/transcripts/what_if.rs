@@ -80,7 +80,7 @@ fn describe(pair: PairModel) -> Vec<Line> {
     lines.extend(pair.refusal.map(|sentence| ("", sentence)));
     for row in &pair.scoreboard.rows {
         let [original, changed] = row.cells.each_ref().map(cell);
-        let place = if row.is_folded_in_talk { "folded" } else { "" };
+        let place = if row.is_folded_in_presentation { "folded" } else { "" };
         let label = with_subject(row.label, &row.subject);
         lines.push((place, format!("{label}: {original} | {changed}")));
     }

@@ -26,7 +26,7 @@ const HINTS: LayoutHints = LayoutHints {
     diagram_width: 0.0,
     diagram_height: 0.0,
     timeline_width: 100_000.0,
-    is_talk: false,
+    is_presented: false,
     is_figure: false,
 };
 

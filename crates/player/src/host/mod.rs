@@ -31,9 +31,9 @@ pub enum Request {
         /// The step, from 1.
         step: Option<usize>,
     },
-    /// Does what Page down does in a talk, or else reports [`Report::End`].
+    /// Does what Page down does in a presentation, or else reports [`Report::End`].
     Next,
-    /// Does what Page up does in a talk, or else reports [`Report::End`].
+    /// Does what Page up does in a presentation, or else reports [`Report::End`].
     Previous,
     /// Replaces the content of the embed.
     Open {

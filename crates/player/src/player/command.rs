@@ -69,14 +69,14 @@ pub enum PlayerCommand {
     HopForward,
     /// Goes to the previous visible event.
     HopBack,
-    /// Shows the next part of a talk or a lesson.
+    /// Shows the next part of a presentation or a lesson.
     NextPart,
     /// Goes back to the end of the part before.
     PreviousPart,
     /// Notes that the learner has looked at the solution of the open task.
     NoteHelp,
-    /// Goes to the next or the previous slide of a talk, which are finer than its parts.
-    Talk(Direction),
+    /// Goes to the next or the previous slide of a presentation, which are finer than its parts.
+    Presentation(Direction),
     /// Runs to the end of the client operation under way.
     StepOver,
     /// Runs until no client operation is open.
@@ -212,7 +212,7 @@ impl PlayerCommand {
                 | Self::StepBack
                 | Self::NextPart
                 | Self::PreviousPart
-                | Self::Talk(_)
+                | Self::Presentation(_)
         )
     }
 }

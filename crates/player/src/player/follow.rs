@@ -95,7 +95,7 @@ impl Player {
             }
             // These are meant for the present, not for the past of the message.
             PlayerCommand::Lesson(_)
-            | PlayerCommand::Talk(_)
+            | PlayerCommand::Presentation(_)
             | PlayerCommand::Undo
             | PlayerCommand::SwitchBranch(_) => {
                 self.stop_following();

@@ -1,5 +1,5 @@
-//! A speaker's actions beside a talk. The talk goes on without them, so a notice names them, and
-//! an edited setting is offered as a what-if.
+//! A speaker's actions beside a presentation. The presentation goes on without them, so a notice names them,
+//! and an edited setting is offered as a what-if.
 
 use windtunnel_engine::kernel::LoggedInput;
 use windtunnel_engine::world::what_if::{CHANGES, Change, Run, Survey};
@@ -14,7 +14,7 @@ use super::Player;
 use super::lesson_runner::PrepareUntil;
 use super::modes::Mode;
 
-/// The edit of a setting that a talk has dropped.
+/// The edit of a setting that a presentation has dropped.
 #[derive(Debug)]
 pub(super) struct DroppedEdit {
     change: Change,
@@ -30,13 +30,13 @@ impl Player {
     }
 
     /// Returns the complete reference run, if a what-if is about that and not about the run so far: in a
-    /// talk or talk to which the user has done nothing, and for a dropped edit.
+    /// talk or presentation to which the user has done nothing, and for a dropped edit.
     pub(crate) fn complete_story(&self) -> Option<&Autoplay> {
         let left = self.playback.lesson.left_at(&self.playback.timeline).unwrap_or(u64::MAX);
         let has_acted =
             self.playback.inputs().iter().any(|it| it.position >= left && is_action(it));
-        let is_talk = self.is_demo() || self.view.hints().is_talk;
-        if has_acted || !(is_talk || self.offered_what_if().is_some()) {
+        let is_presented = self.is_talk() || self.view.hints().is_presented;
+        if has_acted || !(is_presented || self.offered_what_if().is_some()) {
             return None;
         }
         self.playback.lesson.complete_run()
@@ -44,24 +44,26 @@ impl Player {
 
     /// Returns whether a lesson is presented whose story is not known to its end yet. The player plays it
     /// ahead while it rests.
-    pub fn is_preparing_talk(&self) -> bool {
-        self.view.hints().is_talk && self.playback.lesson.has_unplayed_reference()
+    pub fn is_preparing_presentation(&self) -> bool {
+        self.view.hints().is_presented && self.playback.lesson.has_unplayed_reference()
     }
 
-    fn is_demo(&self) -> bool {
+    fn is_talk(&self) -> bool {
         self.playback.playthrough().is_some_and(|play| play.lesson().file.starts_with(TALK_FOLDER))
     }
 
     /// Returns whether the speaker has left the lesson or the recorded run that they present.
-    pub(super) fn is_beside_talk(&self) -> bool {
+    pub(super) fn is_beside_presentation(&self) -> bool {
         let has_left_lesson = self.playback.lesson.is_active() && !self.playback.is_in_lesson();
-        self.playback.timeline.is_off_talk() || (self.view.hints().is_talk && has_left_lesson)
+        self.playback.timeline.is_off_presentation()
+            || (self.view.hints().is_presented && has_left_lesson)
     }
 
-    /// Leaves the current branch through `go_back`, and then says which of its actions the talk lacks.
+    /// Leaves the current branch through `go_back`, and then says which of its actions the presentation
+    /// lacks.
     pub(super) fn go_back_with_notice(&mut self, go_back: impl FnOnce(&mut Self)) {
         // A talk is often shown to a room without being presented.
-        if !self.is_beside_talk() && !self.is_demo() {
+        if !self.is_beside_presentation() && !self.is_talk() {
             return go_back(self);
         }
         let run = self.playback.run();
@@ -84,9 +86,9 @@ impl Player {
             None => format!("“{}”", describe_input(&first.input)),
         };
         let notice = match dropped.len() as u64 - 1 {
-            0 => format!("You are back in the talk, without {what}."),
+            0 => format!("You are back in the presentation, without {what}."),
             more => format!(
-                "You are back in the talk, without {what} and {}.",
+                "You are back in the presentation, without {what} and {}.",
                 count(more, "other action")
             ),
         };

@@ -8,13 +8,13 @@ use super::command::LessonCommand;
 use super::lesson_runner::{Divergence, PrepareUntil};
 use super::modes::{Mode, Showing, Until};
 use super::playback::Playback;
-use super::talk::WantedSlide;
+use super::presentation::WantedSlide;
 use super::timeline::{Cursor, Destination};
 use super::undo::UndoEntry;
 
-/// The notice if a talk continues in the world of the reference run.
+/// The notice if a presentation continues in the world of the reference run.
 const SWITCHED_NOTICE: &str =
-    "The talk continues without your changes, which do not fit its script.";
+    "The presentation continues without your changes, which do not fit its script.";
 
 impl Playback {
     /// Remembers this moment for undo, before the lesson takes another branch.
@@ -210,10 +210,10 @@ impl Player {
     /// learner's actions. If an open question has another answer in the learner's world, switches to the
     /// reference run, because the choices would not fit.
     pub(super) fn prepare_lesson(&mut self) {
-        let is_preparing_talk = self.is_preparing_talk();
+        let is_preparing_presentation = self.is_preparing_presentation();
         let lesson = &mut self.playback.lesson;
         let timeline = &self.playback.timeline;
-        if is_preparing_talk || lesson.needs_playing_ahead() {
+        if is_preparing_presentation || lesson.needs_playing_ahead() {
             lesson.play_ahead(PrepareUntil::All, timeline.filter());
         }
         let has_open_question = matches!(lesson.wait_reason(timeline), Some(WaitReason::Choice(_)));
@@ -251,8 +251,8 @@ impl Player {
         self.skip_to(step, last_entry.event.clone(), move |player| {
             player.playback.lesson.explain_switch(&learner_world, player.playback.timeline.world());
             player.playback.undo.push(undo);
-            // A talk hides the lesson's column, which explains the switch.
-            if player.view.hints().is_talk {
+            // A presentation hides the lesson's column, which explains the switch.
+            if player.view.hints().is_presented {
                 player.notice = Some(SWITCHED_NOTICE.to_owned());
             }
             action(player);

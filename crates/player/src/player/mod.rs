@@ -35,6 +35,7 @@ mod pick_moments;
 mod playback;
 mod playground;
 mod policy;
+mod presentation;
 mod presses;
 mod programs;
 mod queries;
@@ -49,7 +50,6 @@ mod shown;
 mod skip;
 mod source;
 mod summary;
-mod talk;
 mod terminal;
 mod timeline;
 mod timeline_scale;
@@ -81,7 +81,7 @@ pub use opening::Opening;
 pub(crate) use opening::open;
 pub use playback::Playback;
 pub(crate) use replay::Status;
-pub use replay::is_talk;
+pub use replay::is_presented;
 pub use runner::Runner;
 pub use saved_run::SavedRun;
 pub use session::Revision;
@@ -91,8 +91,9 @@ pub use view_state::ViewState;
 
 /// The longest time a tick can advance. A longer gap does not mean a slow machine: the page was hidden.
 const MAX_TICK_MS: f64 = 100.0;
-/// The notice while the speaker tries something out beside a talk.
-const OFF_TALK_NOTICE: &str = "You are experimenting. Press Page down to return to the talk.";
+/// The notice while the speaker tries something out beside a presentation.
+const OFF_PRESENTATION_NOTICE: &str =
+    "You are experimenting. Press Page down to return to the presentation.";
 
 /// Plays a world.
 #[derive(Debug)]
@@ -112,7 +113,7 @@ pub struct Player {
     files: Vec<Content>,
     /// The screen time for which the player has waited for a worker's reply, in milliseconds.
     worker_wait_ms: f64,
-    slide: talk::WantedSlide,
+    slide: presentation::WantedSlide,
 }
 
 impl Player {
@@ -136,7 +137,7 @@ impl Player {
             dropped_edit: None,
             files: Vec::new(),
             worker_wait_ms: 0.0,
-            slide: talk::WantedSlide::Index(0),
+            slide: presentation::WantedSlide::Index(0),
         }
     }
 
@@ -194,8 +195,10 @@ impl Player {
         if request.waits_for_console() {
             self.runner.then("await the previous line", Self::await_shown_command);
         }
-        let was_beside_talk = self.is_beside_talk();
-        if matches!(&request, Request::Command(command) if command.is_step()) && !was_beside_talk {
+        let was_beside_presentation = self.is_beside_presentation();
+        if matches!(&request, Request::Command(command) if command.is_step())
+            && !was_beside_presentation
+        {
             // The notice belongs to the moment that this step leaves.
             self.notice = None;
         }
@@ -206,10 +209,10 @@ impl Player {
             Request::File(file) => player.answer_with_file(&file),
         });
         self.runner.then("update the notice", move |player| {
-            if !player.is_beside_talk() {
-                player.notice.take_if(|notice| notice == OFF_TALK_NOTICE);
-            } else if !was_beside_talk {
-                player.notice = Some(OFF_TALK_NOTICE.to_owned());
+            if !player.is_beside_presentation() {
+                player.notice.take_if(|notice| notice == OFF_PRESENTATION_NOTICE);
+            } else if !was_beside_presentation {
+                player.notice = Some(OFF_PRESENTATION_NOTICE.to_owned());
             }
         });
         self.runner.then("react", Self::react);
@@ -231,7 +234,7 @@ impl Player {
             PlayerCommand::StepBack => self.step_back(),
             PlayerCommand::NextPart => self.next_part(),
             PlayerCommand::PreviousPart => self.previous_part(),
-            PlayerCommand::Talk(direction) => self.move_talk(direction),
+            PlayerCommand::Presentation(direction) => self.move_presentation(direction),
             PlayerCommand::NoteHelp => self.playback.lesson.note_help(),
             PlayerCommand::HopForward => self.hop_forward(),
             PlayerCommand::HopBack => self.hop_back(),
@@ -316,7 +319,7 @@ impl Player {
     /// screen is still fading.
     pub fn is_active(&self) -> bool {
         let needs_preparing =
-            self.is_preparing_talk() || self.playback.lesson.needs_playing_ahead();
+            self.is_preparing_presentation() || self.playback.lesson.needs_playing_ahead();
         let is_preparing_lesson = self.runner.is_resting() && needs_preparing;
         self.runner.is_showing()
             || self.is_fading()

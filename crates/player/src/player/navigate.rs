@@ -1,5 +1,5 @@
-//! Moving on: playing, steps from moment to moment, and the parts of a talk. Where the events are not known
-//! yet, the player looks ahead and shows their highlights.
+//! Moving on: playing, steps from moment to moment, and the parts of a presentation. Where the events are not
+//! known yet, the player looks ahead and shows their highlights.
 
 use windtunnel_lesson::WaitReason;
 use windtunnel_view::Pace;
@@ -148,20 +148,20 @@ impl Player {
 
     /// Advances by one part: ends the current highlights, shows the next known part, or continues the lesson,
     /// which then skips its questions and does its tasks itself. From an experiment, returns to the lesson or
-    /// talk.
+    /// presentation.
     pub(super) fn next_part(&mut self) {
         let timeline = &self.playback.timeline;
         let lesson = &self.playback.lesson;
-        if self.runner.shows_highlights() && !self.is_beside_talk() {
+        if self.runner.shows_highlights() && !self.is_beside_presentation() {
             return self.skip_highlights();
         }
-        if timeline.is_off_talk() {
+        if timeline.is_off_presentation() {
             self.view.select(None);
-            return self.go_back_with_notice(Self::return_to_talk);
+            return self.go_back_with_notice(Self::return_to_presentation);
         }
         if !lesson.is_active() {
-            let is_talk = timeline.is_on_talk();
-            if !self.play_known(self.playback.policy().timing) && !is_talk {
+            let is_presented = timeline.is_on_presentation();
+            if !self.play_known(self.playback.policy().timing) && !is_presented {
                 self.step_forward();
             }
             return;
@@ -249,7 +249,10 @@ impl Player {
         // highlights.
         let mut lookahead = Lookahead::new(until, &self.playback, log_len);
         lookahead.showing = showing;
-        if until == Until::Effects && self.view.hints().is_talk && !self.playback.is_in_lesson() {
+        if until == Until::Effects
+            && self.view.hints().is_presented
+            && !self.playback.is_in_lesson()
+        {
             lookahead.speakers_first_input = Some(input_count);
         }
         lookahead.picture = Some(picture);

@@ -22,7 +22,7 @@ use super::command::LessonCommand;
 use super::lesson_runner::{LessonRunner, PrepareUntil};
 use super::modes::{Mode, Showing, Until};
 use super::playback::Playback;
-use super::replay::{ReadUpTo, Replay, Status, is_talk};
+use super::replay::{ReadUpTo, Replay, Status, is_presented};
 use super::timeline::Timeline;
 use super::undo::UndoStack;
 use super::view_state::UNFOLDED_SCENE;
@@ -146,8 +146,8 @@ pub(crate) async fn open(
             Opened { player: opener.player(world, &scene), scene, is_complete: true }
         }
         Source::Link(link) => Box::pin(opener.open_link(link)).await?,
-        Source::Saved { link, shown, is_talk } => {
-            Box::pin(opener.replay_session(link, shown, is_talk)).await?
+        Source::Saved { link, shown, is_presented } => {
+            Box::pin(opener.replay_session(link, shown, is_presented)).await?
         }
         Source::Lesson(lesson, start) if lesson.is_playground => {
             Box::pin(opener.open_playground(lesson, start)).await?
@@ -191,8 +191,8 @@ struct Opener<'a> {
 impl Opener<'_> {
     async fn open_link(self, link: Link) -> Result<Opened, OpenError> {
         let shown = link.position;
-        let is_talk = is_talk(&link.inputs(), shown);
-        let mut opened = self.replay_session(link, shown, is_talk).await?;
+        let is_presented = is_presented(&link.inputs(), shown);
+        let mut opened = self.replay_session(link, shown, is_presented).await?;
         // The actions in a link are someone else's.
         opened.player.playback.undo = UndoStack::default();
         Ok(opened)
@@ -218,7 +218,7 @@ impl Opener<'_> {
                     link.scene = opener.new_playground(&playground).await?.scene;
                 }
                 let shown = saved.shown.unwrap_or(link.position);
-                opener.replay_session(link, shown, saved.is_talk).await?
+                opener.replay_session(link, shown, saved.is_presented).await?
             }
         };
         let start = opened.player.playback.timeline.history().start().topology();
@@ -252,14 +252,14 @@ impl Opener<'_> {
         self,
         link: Link,
         shown: u64,
-        is_talk: bool,
+        is_presented: bool,
     ) -> Result<Opened, OpenError> {
         let world = World::build(link.scene.topology()?, self.meter, World::MAX_SETUP).await;
         let world = world.map_err(LinkError::from)?;
         check_setup(&world)?;
         let mut player = self.player(world, &link.scene);
         player.playback.set_choices(&link.choices);
-        player.playback.timeline.set_talk(is_talk);
+        player.playback.timeline.set_presentation(is_presented);
         self.replay(&link).run(&mut player.playback).await;
         // The digest of a link is that of the world at its position.
         self.show(&mut player, link.position).await;
@@ -271,7 +271,7 @@ impl Opener<'_> {
             self.finish_work(&mut player).await;
         }
         if self.status.is_stopped.get() {
-            player.playback.timeline.set_talk(false);
+            player.playback.timeline.set_presentation(false);
         }
         Ok(Opened { player, scene: link.scene, is_complete: true })
     }

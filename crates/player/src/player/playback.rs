@@ -80,8 +80,8 @@ impl Playback {
             Content::DesignTest
         } else if self.lesson.shows_test(&self.timeline) {
             Content::LessonTest
-        } else if self.timeline.is_on_talk() {
-            Content::Talk
+        } else if self.timeline.is_on_presentation() {
+            Content::Presentation
         } else {
             Content::Sandbox
         };
@@ -313,15 +313,16 @@ impl Playback {
     /// shown yet; events that were shown are kept as another branch.
     pub(super) fn prepare_for_input(&mut self) {
         self.timeline.stop_following();
-        // The rest of a talk counts as seen, so that an experiment forks the branch instead of cutting it.
+        // The rest of a presentation counts as seen, so that an experiment forks the branch instead of
+        // cutting it.
         let is_rest_unseen =
-            self.recorder.is_rest_unseen(&self.timeline) && !self.timeline.is_on_talk();
+            self.recorder.is_rest_unseen(&self.timeline) && !self.timeline.is_on_presentation();
         self.flush_moments();
         if !self.lesson.accept_input(&self.timeline, is_rest_unseen) {
             self.leave_lesson();
         }
         self.undo.push(UndoEntry::here(&self.timeline));
-        if self.timeline.at_head() && !self.timeline.is_on_talk() {
+        if self.timeline.at_head() && !self.timeline.is_on_presentation() {
             return;
         }
         let previous_branch = self.timeline.branch();

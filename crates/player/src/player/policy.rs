@@ -1,7 +1,7 @@
 //! The policy of playback: how time passes, what is told, and by which rule playback rests.
 //!
-//! Only this file knows what a lesson, a talk, a playground and the user's preferences mean for these three.
-//! The modes, the recorder and the view read the result.
+//! Only this file knows what a lesson, a presentation, a playground and the user's preferences mean for these
+//! three. The modes, the recorder and the view read the result.
 
 use windtunnel_engine::kernel::Span;
 use windtunnel_view::Pace;
@@ -21,7 +21,7 @@ pub(super) enum Content {
     /// The run of a test of a learner's design, which they have asked to watch.
     DesignTest,
     /// A recorded run that a speaker presents.
-    Talk,
+    Presentation,
 }
 
 /// The user's choices about playback.
@@ -130,7 +130,7 @@ impl Policy {
         };
         let mut policy = match situation.content {
             Content::Sandbox => sandbox,
-            Content::Talk => Self { is_guided: true, ..sandbox },
+            Content::Presentation => Self { is_guided: true, ..sandbox },
             Content::LessonTest => Self { tells_lesson_topic: true, ..sandbox },
             Content::DesignTest => Self {
                 timing: Timing::TEST,
@@ -173,8 +173,8 @@ impl Policy {
         self.effects == Effects::Hops
     }
 
-    /// Returns whether the user may skip to a retry. In lessons, tests and talks, the author decides how much
-    /// time passes.
+    /// Returns whether the user may skip to a retry. In lessons, tests and presentations, the author decides
+    /// how much time passes.
     pub(super) fn may_skip_to_retry(&self) -> bool {
         !self.is_guided && !self.tells_lesson_topic && !self.tells_hops()
     }

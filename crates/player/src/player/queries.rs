@@ -142,9 +142,10 @@ impl Playback {
             .flat_map(|session| session.entries().iter().map(move |entry| (session, entry)));
         let lesson_entries = lesson_entries.filter(|(_, entry)| entry.position < until);
         let console = timeline.console();
-        // A talk rests just before its next action, which the audience should not read yet.
-        let is_upcoming =
-            |entry: &ConsoleEntry| timeline.is_on_talk() && entry.position >= world.position();
+        // A presentation rests just before its next action, which the audience should not read yet.
+        let is_upcoming = |entry: &ConsoleEntry| {
+            timeline.is_on_presentation() && entry.position >= world.position()
+        };
         let typed = console
             .entries()
             .iter()

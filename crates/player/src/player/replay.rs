@@ -85,7 +85,9 @@ impl Replay<'_> {
             if playback.timeline.world().position() < until && playback.advance().is_some() {
                 continue;
             }
-            let Some(logged) = inputs.next() else { return self.complete_talk(playback).await };
+            let Some(logged) = inputs.next() else {
+                return self.complete_presentation(playback).await;
+            };
             apply(playback, logged);
         }
     }
@@ -171,12 +173,12 @@ impl Replay<'_> {
         false
     }
 
-    /// Runs the effects of the last action of a talk, whose link ends with that action.
-    async fn complete_talk(&self, playback: &mut Playback) {
+    /// Runs the effects of the last action of a presentation, whose link ends with that action.
+    async fn complete_presentation(&self, playback: &mut Playback) {
         let timeline = &playback.timeline;
         let ends_with_action =
             timeline.inputs().last().is_some_and(|last| last.at == timeline.world().now());
-        if !timeline.is_on_talk() || !ends_with_action {
+        if !timeline.is_on_presentation() || !ends_with_action {
             return;
         }
         let from = playback.recorder.start().unwrap_or(timeline.cursor());
@@ -210,8 +212,9 @@ impl Replay<'_> {
     }
 }
 
-/// Returns whether a session is a prepared talk: one that opens at or before the position of its last input.
-pub fn is_talk(inputs: &[LoggedInput<Input>], position: u64) -> bool {
+/// Returns whether a session is a prepared presentation: one that opens at or before the position of its last
+/// input.
+pub fn is_presented(inputs: &[LoggedInput<Input>], position: u64) -> bool {
     inputs.last().is_some_and(|last| position <= last.position)
 }
 
@@ -285,10 +288,10 @@ fn apply(playback: &mut Playback, logged: &LoggedInput<Input>) {
     let begins_press = is_action && (is_first || logged.at > playback.timeline.world().now());
     playback.recorder.hides_routine = true;
     playback.timeline.idle_until(logged.at);
-    if begins_press && !playback.timeline.is_on_talk() {
+    if begins_press && !playback.timeline.is_on_presentation() {
         playback.undo.push(UndoEntry::here(&playback.timeline));
     }
-    if playback.timeline.is_on_talk() {
+    if playback.timeline.is_on_presentation() {
         let (console, world) = playback.timeline.console_mut();
         console.echo(&logged.input, world);
     }

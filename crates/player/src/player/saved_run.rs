@@ -36,9 +36,9 @@ pub struct SavedRun {
     /// The position that a sandbox shows. Up to version 1.2, scenes called it `position`.
     #[serde(alias = "position", skip_serializing_if = "Option::is_none")]
     pub(super) shown: Option<u64>,
-    /// True if the sandbox plays a prepared talk.
+    /// True if the sandbox plays a prepared presentation.
     #[serde(default, skip_serializing_if = "is_default")]
-    pub(super) is_talk: bool,
+    pub(super) is_presented: bool,
     /// The place without the prose; none in a scene, and up to version 1.2.
     #[serde(skip_serializing_if = "Option::is_none")]
     bookmark: Option<Bookmark>,
@@ -118,7 +118,7 @@ impl Player {
         let (link, shown) = self.playback.link_to_end(scene.clone());
         let place = SavedRun {
             shown: Some(shown),
-            is_talk: self.playback.timeline.talk().is_some(),
+            is_presented: self.playback.timeline.presentation().is_some(),
             bookmark: self.playback.playground().map(|it| Bookmark::at_start(it)),
             ..SavedRun::default()
         };

@@ -90,11 +90,13 @@ impl Player {
         self.seek_on(entry.branch, Destination::Cursor(entry.cursor));
     }
 
-    /// Undoes what was tried out beside a talk.
-    pub(super) fn return_to_talk(&mut self) {
+    /// Undoes what was tried out beside a presentation.
+    pub(super) fn return_to_presentation(&mut self) {
         let playback = &mut self.playback;
         let mut entries = std::iter::from_fn(|| playback.undo.pop(&playback.timeline));
-        if let Some(left) = entries.find(|entry| Some(entry.branch) == playback.timeline.talk()) {
+        if let Some(left) =
+            entries.find(|entry| Some(entry.branch) == playback.timeline.presentation())
+        {
             self.seek_on(left.branch, Destination::Cursor(left.cursor));
         }
     }

@@ -73,7 +73,7 @@ impl Playback {
 
     /// Returns a link to the beginning of this branch, with everything that follows; none in a lesson, which
     /// has an address of its own.
-    pub fn talk_link(&self, scene: SceneRef) -> Option<Link> {
+    pub fn link_from_start(&self, scene: SceneRef) -> Option<Link> {
         if self.playthrough().is_some() {
             return None;
         }
@@ -87,8 +87,8 @@ impl Playback {
     /// Returns a link to the end of this branch of a sandbox, and the position that is shown.
     pub(super) fn link_to_end(&self, scene: SceneRef) -> (Link, u64) {
         let place = self.playground().map(|it| playground_position(it));
-        // After a reload, a talk goes on.
-        if let Some((inputs, left)) = self.interrupted_talk() {
+        // After a reload, a presentation goes on.
+        if let Some((inputs, left)) = self.interrupted_presentation() {
             let end = inputs.last().map_or(left, |last| left.max(last.position + 1));
             return (Link::up_to(scene, inputs, end).in_lesson(place), left);
         }
@@ -103,16 +103,16 @@ impl Playback {
         link
     }
 
-    /// Returns the inputs of a talk and the position at which the speaker left it, while something is tried
-    /// out beside it.
-    pub(super) fn interrupted_talk(&self) -> Option<(&[LoggedInput<Input>], u64)> {
+    /// Returns the inputs of a presentation and the position at which the speaker left it, while something is
+    /// tried out beside it.
+    pub(super) fn interrupted_presentation(&self) -> Option<(&[LoggedInput<Input>], u64)> {
         let timeline = &self.timeline;
-        if !timeline.is_off_talk() {
+        if !timeline.is_off_presentation() {
             return None;
         }
-        let talk = timeline.talk()?;
-        let branch = timeline.history().branches().get(talk.0)?;
-        Some((&branch.inputs, self.undo.left_at(talk)?.position))
+        let presentation = timeline.presentation()?;
+        let branch = timeline.history().branches().get(presentation.0)?;
+        Some((&branch.inputs, self.undo.left_at(presentation)?.position))
     }
 }
 

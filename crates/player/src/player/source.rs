@@ -22,8 +22,8 @@ pub enum Source {
         link: Link,
         /// The position to show.
         shown: u64,
-        /// True if it is a talk: see [`is_talk`](super::is_talk).
-        is_talk: bool,
+        /// True if it is a presentation: see [`is_presented`](super::is_presented).
+        is_presented: bool,
     },
     /// A place in a lesson or a playground.
     Lesson(Arc<Lesson>, LessonStart),
@@ -42,7 +42,7 @@ impl Source {
             return Ok(Self::Lesson(lesson, LessonStart::Saved(saved, 0)));
         }
         let shown = saved.shown.unwrap_or(link.position);
-        Ok(Self::Saved { link, shown, is_talk: saved.is_talk })
+        Ok(Self::Saved { link, shown, is_presented: saved.is_presented })
     }
 }
 

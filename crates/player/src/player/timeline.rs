@@ -70,8 +70,8 @@ pub(crate) struct Timeline {
     filter: Filter,
     /// The number of changes of the filter.
     filter_version: u64,
-    /// The branch of a talk that was prepared.
-    talk: Option<BranchId>,
+    /// The branch of a presentation that was prepared.
+    presentation: Option<BranchId>,
     /// The workers of the programs. While a turn is due, the end of a branch does not move.
     workers: Workers,
     /// The shown frames in flight; none if they must be computed again.
@@ -94,7 +94,7 @@ impl Timeline {
             filter: Filter::for_clusters(world.topology().clusters.len()),
             filter_version: 0,
             history: History::new(world, interval),
-            talk: None,
+            presentation: None,
             workers: Workers::default(),
             flights: None,
             followed: None,
@@ -201,19 +201,20 @@ impl Timeline {
         &self.branches[self.branch().0].moments
     }
 
-    /// Returns the branch of the talk, if there is one.
-    pub(super) const fn talk(&self) -> Option<BranchId> {
-        self.talk
+    /// Returns the branch of the presentation, if there is one.
+    pub(super) const fn presentation(&self) -> Option<BranchId> {
+        self.presentation
     }
 
-    /// Returns whether the current branch is that of a talk. It stays as it is, whatever the speaker does.
-    pub(super) fn is_on_talk(&self) -> bool {
-        self.talk == Some(self.branch())
+    /// Returns whether the current branch is that of a presentation. It stays as it is, whatever the speaker
+    /// does.
+    pub(super) fn is_on_presentation(&self) -> bool {
+        self.presentation == Some(self.branch())
     }
 
-    /// Returns whether the speaker has left the branch of the talk, to try something out.
-    pub(super) fn is_off_talk(&self) -> bool {
-        self.talk.is_some_and(|talk| talk != self.branch())
+    /// Returns whether the speaker has left the branch of the presentation, to try something out.
+    pub(super) fn is_off_presentation(&self) -> bool {
+        self.presentation.is_some_and(|presentation| presentation != self.branch())
     }
 }
 
@@ -311,9 +312,9 @@ impl Timeline {
         *self.state_mut() = self.state_mut().fork(end);
     }
 
-    /// Marks the current branch as a prepared talk, or removes the mark.
-    pub(super) fn set_talk(&mut self, is_talk: bool) {
-        self.talk = is_talk.then(|| self.branch());
+    /// Marks the current branch as a prepared presentation, or removes the mark.
+    pub(super) fn set_presentation(&mut self, is_presented: bool) {
+        self.presentation = is_presented.then(|| self.branch());
     }
 
     pub(super) fn moments_mut(&mut self) -> &mut Moments {

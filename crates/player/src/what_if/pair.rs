@@ -39,7 +39,8 @@ impl Session {
     /// Replays a run, and goes to a position of it.
     pub(super) async fn open(source: &Source, shown: u64, meter: &Meter) -> Result<Self, String> {
         let link = source.link();
-        let saved = player::Source::Saved { shown: shown.min(link.position), link, is_talk: false };
+        let saved =
+            player::Source::Saved { shown: shown.min(link.position), link, is_presented: false };
         let opened = player::open(saved, meter, &Status::default()).await;
         let Opened { scene, player, .. } = opened.map_err(|why| why.to_string())?;
         Ok(Self { scene, player })

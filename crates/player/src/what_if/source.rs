@@ -30,7 +30,7 @@ impl Source {
         Self { run: Arc::new(run.without_replies()), with_replies: Arc::new(run), scene }
     }
 
-    /// Returns the current branch of a player, to its end. For a talk that is all of it, however
+    /// Returns the current branch of a player, to its end. For a presentation that is all of it, however
     /// much was shown: "what if it were R1?" can be asked at any time.
     pub(super) fn from_player(scene: &SceneRef, player: &Player) -> Result<Self, String> {
         if let Some(story) = player.complete_story() {

@@ -115,8 +115,11 @@ fn the_user_hears_that_actions_in_the_what_if_of_a_lesson_are_not_saved() {
 fn a_presented_lesson_compares_its_whole_story_from_its_first_slide() {
     let mut page = Page::for_lesson("lessons/a-rolling-upgrade.md");
     assert!(page.player.complete_story().is_none(), "a learner compares the steps so far");
-    page.play(PlayerCommand::SetHints(LayoutHints { is_talk: true, ..LayoutHints::default() }));
-    assert!(!page.player.is_preparing_talk());
+    page.play(PlayerCommand::SetHints(LayoutHints {
+        is_presented: true,
+        ..LayoutHints::default()
+    }));
+    assert!(!page.player.is_preparing_presentation());
     page.choose("R1");
     let [(_, original), _] = page.what_if.results().unwrap();
     assert!(original.longest(Downtime::FailedPublishes) > Span::secs(12), "the last outage");

@@ -294,7 +294,7 @@ pub struct LayoutHints {
     pub timeline_width: f64,
     /// True if an audience must be able to read the stage: it is drawn large first, and then with as many
     /// details as fit. Its size is that in a window of 1280 by 720.
-    pub is_talk: bool,
+    pub is_presented: bool,
     /// True for a figure in an article: the picture always fits the stage, and has nothing to click.
     pub is_figure: bool,
 }
@@ -307,7 +307,7 @@ impl Default for LayoutHints {
             diagram_width: 792.0,
             diagram_height: 224.0,
             timeline_width: 362.0,
-            is_talk: false,
+            is_presented: false,
             is_figure: false,
         }
     }

@@ -90,8 +90,9 @@ impl LessonView {
         asked.into_iter().chain(words.filter_map(|words| words.entity.clone())).collect()
     }
 
-    /// Returns what a talk shows, one after the other, while the lesson waits: the answer to the question
-    /// that was just settled, the last paragraph, and then the open question or task, or the takeaway.
+    /// Returns what a presentation shows, one after the other, while the lesson waits: the answer to the
+    /// question that was just settled, the last paragraph, and then the open question or task, or the
+    /// takeaway.
     pub fn slides(&self) -> Vec<Slide> {
         let is_open = self.open_task().is_some();
         let past = &self.items[..self.items.len() - usize::from(is_open)];
@@ -132,7 +133,7 @@ impl LessonView {
     }
 }
 
-/// The one thing that a talk shows below the stage.
+/// The one thing that a presentation shows below the stage.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Slide {
     /// The paragraph, question or task with this index in [`LessonView::items`].

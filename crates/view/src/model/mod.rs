@@ -116,7 +116,7 @@ pub struct ViewModel {
     pub faults: Arc<Faults>,
     /// The lesson panel, if a lesson is played.
     pub lesson: Option<Arc<LessonView>>,
-    /// The part of the lesson that a talk shows; none while it shows the caption.
+    /// The part of the lesson that a presentation shows; none while it shows the caption.
     pub slide: Option<lesson::Slide>,
     /// The text of the playground, if one is played.
     pub playground: Option<Arc<controls::PlaygroundView>>,

@@ -51,9 +51,9 @@ pub struct PlaybackView {
     pub branches: Vec<BranchInfo>,
     /// True if nothing visible will happen without an input.
     pub at_rest: bool,
-    /// While playback is stopped: a note on what is still pending, or that a talk is over.
+    /// While playback is stopped: a note on what is still pending, or that a presentation is over.
     pub outlook: Option<String>,
-    /// True if the moment belongs to a command in a talk, whose output the audience should see.
+    /// True if the moment belongs to a command in a presentation, whose output the audience should see.
     pub shows_output: bool,
 }
 

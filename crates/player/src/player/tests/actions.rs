@@ -104,7 +104,7 @@ fn applications_play_on_and_leave_the_result_of_an_action_in_the_caption() {
 }
 
 #[test]
-fn a_recorded_talk_tells_each_action_and_its_end() {
+fn a_recorded_presentation_tells_each_action_and_its_end() {
     let mut player = open_scene("one-order");
     player.dispatch(PlayerCommand::AddApp("publisher"));
     for line in [
@@ -117,23 +117,26 @@ fn a_recorded_talk_tells_each_action_and_its_end() {
         player.enter(line);
     }
     player.dispatch(PlayerCommand::Skip);
-    let link = player.playback.talk_link(SceneRef::Named("one-order".to_owned())).unwrap();
-    let mut talk = open_link(link);
+    let link = player.playback.link_from_start(SceneRef::Named("one-order".to_owned())).unwrap();
+    let mut presentation = open_link(link);
     let mut captions = ShownCaptions::new();
     let mut shows_output = false;
     for _ in 0..8 {
-        talk.dispatch(PlayerCommand::NextPart);
-        captions.extend(talk.watch());
-        let has_output =
-            talk.playback.console_output().last().is_some_and(|(_, output)| output.lines.len() > 1);
-        shows_output |= talk.view_model().playback.shows_output && has_output;
+        presentation.dispatch(PlayerCommand::NextPart);
+        captions.extend(presentation.watch());
+        let has_output = presentation
+            .playback
+            .console_output()
+            .last()
+            .is_some_and(|(_, output)| output.lines.len() > 1);
+        shows_output |= presentation.view_model().playback.shows_output && has_output;
     }
     for words in ["is lost in transit", "publishes the order again", "looks up", "n3 has shut down"]
     {
         assert_has_caption(&captions, words);
     }
-    assert!(shows_output && !talk.has_told(CRASHES), "{captions:#?}");
-    assert!(talk.outlook().contains("last part"));
+    assert!(shows_output && !presentation.has_told(CRASHES), "{captions:#?}");
+    assert!(presentation.outlook().contains("last part"));
 }
 
 #[test]

@@ -1,15 +1,15 @@
-//! A speaker looks something up, or changes something, in the middle of a talk.
+//! A speaker looks something up, or changes something, in the middle of a presentation.
 
 use super::*;
 use crate::Direction;
 
-const PAGE_DOWN: PlayerCommand = PlayerCommand::Talk(Direction::Next);
+const PAGE_DOWN: PlayerCommand = PlayerCommand::Presentation(Direction::Next);
 
-/// Returns the talk about a slow worker, at the moment when that has begun its task.
-fn talk() -> Player {
+/// Returns the presentation about a slow worker, at the moment when that has begun its task.
+fn presentation() -> Player {
     let text = include_str!("../../../../../content/talks/slow-worker.md");
     let mut player = open_lesson(&parse_lesson(text));
-    player.view.hints.is_talk = true;
+    player.view.hints.is_presented = true;
     while player.playback().inputs().is_empty() {
         player.play_out(PAGE_DOWN);
     }
@@ -18,7 +18,7 @@ fn talk() -> Player {
 
 #[test]
 fn a_lookup_does_not_move_the_story_and_needs_no_notice() {
-    let mut player = talk();
+    let mut player = presentation();
     let before = player.world().now();
     for line in ["nats consumer info ORDERS billing", "nats stream get ORDERS 1", "nats stream ls"]
     {
@@ -31,7 +31,7 @@ fn a_lookup_does_not_move_the_story_and_needs_no_notice() {
 
 #[test]
 fn a_dropped_edit_is_offered_as_a_what_if_of_the_whole_story() {
-    let mut player = talk();
+    let mut player = presentation();
     player.play_line("nats consumer edit ORDERS billing --wait 20s -f");
     player.play_out(PAGE_DOWN);
     assert_eq!(player.offered_what_if().unwrap().label(), "with an ack wait of 20 s");

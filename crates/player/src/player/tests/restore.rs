@@ -1,4 +1,4 @@
-//! Sessions and talks that are restored from links.
+//! Sessions and presentations that are restored from links.
 
 use super::*;
 
@@ -21,7 +21,7 @@ fn a_restored_session_keeps_what_follows_the_shown_moment() {
     let end = player.world().digest();
     player.dispatch(PlayerCommand::First);
     let shown = player.world().position();
-    let mut opening = Opening::new(Source::Saved { link, shown, is_talk: false });
+    let mut opening = Opening::new(Source::Saved { link, shown, is_presented: false });
     let mut progress = Vec::new();
     let mut again = loop {
         match opening.run_slice() {
@@ -37,7 +37,7 @@ fn a_restored_session_keeps_what_follows_the_shown_moment() {
 }
 
 #[test]
-fn page_down_leads_back_to_a_talk() {
+fn page_down_leads_back_to_a_presentation() {
     let mut player = session();
     player.enter("nats pub -J tasks.new last");
     let link = link_of(&player).from_start(0);
@@ -48,12 +48,12 @@ fn page_down_leads_back_to_a_talk() {
     assert_eq!(text, "cli publishes a task.");
     player.play_out(PlayerCommand::ApplyInput(CRASH.at("worker-1")));
     assert!(player.view_model().notice.is_some_and(|notice| notice.contains("Page down")));
-    let (kept, left) = player.playback.interrupted_talk().unwrap();
+    let (kept, left) = player.playback.interrupted_presentation().unwrap();
     assert_eq!((kept, left), (&*link.inputs(), position));
     player.dispatch(PlayerCommand::NextPart);
     assert_eq!(player.world().position(), position);
     assert!(player.view_model().notice.is_some_and(|notice| notice.contains("worker-1")));
-    // So it does after the last thing that was prepared, and there the talk ends.
+    // So it does after the last thing that was prepared, and there the presentation ends.
     for _ in 0..2 {
         player.dispatch(PlayerCommand::Last);
         player.play_out(PlayerCommand::NextPart);
@@ -70,29 +70,36 @@ fn page_down_leads_back_to_a_talk() {
 fn restoring_can_be_stopped_and_notices_another_engine() {
     let session = session();
     let link = link_of(&session);
-    let mut opening = Opening::new(Source::Saved { link: link.clone(), shown: 0, is_talk: true });
+    let mut opening =
+        Opening::new(Source::Saved { link: link.clone(), shown: 0, is_presented: true });
     while opening.progress().done.is_none_or(|done| done < 0.1) {
         assert!(opening.run_slice().is_none());
     }
     opening.stop();
     let mut player = opening.run_slice().unwrap().unwrap().player;
-    assert!(player.playback.timeline.talk().is_none() && !player.playback.inputs().is_empty());
+    assert!(
+        player.playback.timeline.presentation().is_none() && !player.playback.inputs().is_empty()
+    );
     assert!(player.world().position() < link.position);
     assert!(player.view_model().notice.unwrap().contains("You stopped"));
     // The world at the end had an input.
     let other = Link::new(link.scene, &[], session.playback.timeline.history().head());
-    let mut player = Player::open(Source::Saved { link: other, shown: 0, is_talk: false }).unwrap();
+    let mut player =
+        Player::open(Source::Saved { link: other, shown: 0, is_presented: false }).unwrap();
     assert!(player.view_model().notice.unwrap().contains("another version"));
 }
 
 #[test]
-fn a_session_that_is_shown_before_its_last_input_is_a_talk() {
+fn a_session_that_is_shown_before_its_last_input_is_a_presentation() {
     let link = link_of(&session());
     let last = link.inputs().last().unwrap().position;
-    for (shown, is_talk) in [(last, true), (last + 9, false)] {
+    for (shown, is_presented) in [(last, true), (last + 9, false)] {
         let player = open_link(link.clone().from_start(shown));
         let timeline = &player.playback.timeline;
-        assert_eq!((timeline.world().position(), timeline.talk().is_some()), (shown, is_talk));
+        assert_eq!(
+            (timeline.world().position(), timeline.presentation().is_some()),
+            (shown, is_presented)
+        );
         assert_eq!(timeline.inputs(), link.inputs());
     }
 }

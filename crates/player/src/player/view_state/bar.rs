@@ -32,8 +32,8 @@ use crate::player::timeline_scale::Scale;
 const MIN_FAST_CLOCK_FACTOR: f64 = 0.1;
 /// The screen time between two view models of a running overview. Its messages move in every frame.
 const OVERVIEW_REDRAW_INTERVAL: Span = Span::millis(200);
-/// The line below the caption after the last part of a talk.
-const END_OF_TALK: &str = "That was the last part of this talk.";
+/// The line below the caption after the last part of a presentation.
+const END_OF_PRESENTATION: &str = "That was the last part of this presentation.";
 
 /// The last parts of the bar.
 #[derive(Debug, Default)]
@@ -149,8 +149,8 @@ impl PausedStatus {
             let count = moments.all().len();
             let invitation = if passed == 1 && count > 1 { " Press Play or →." } else { "" };
             Some(format!("Following one message: moment {passed} of {count}.{invitation}"))
-        } else if timeline.is_on_talk() {
-            timeline.moments().after(here).is_empty().then(|| END_OF_TALK.to_owned())
+        } else if timeline.is_on_presentation() {
+            timeline.moments().after(here).is_empty().then(|| END_OF_PRESENTATION.to_owned())
         } else if let Some(undone) = &key.undone {
             Some(undone.clone())
         } else if lesson.is_at_end_of_test(timeline) {
@@ -292,7 +292,7 @@ fn build(
             Some(failure) => failure_line(playback, failure),
             None => wait.and_then(|wait| describe_wait(world, wait)).or(paused.outlook),
         },
-        shows_output: is_command_of_talk(timeline),
+        shows_output: is_command_of_presentation(timeline),
     }
 }
 
@@ -307,15 +307,16 @@ pub(super) fn clock_slice(playback: &Playback, runner: &Runner, is_overview: boo
     (factor >= MIN_FAST_CLOCK_FACTOR).then(|| (now.0 as f64 / (factor * slice_ns)) as u64)
 }
 
-/// Returns whether the speaker of a talk last typed a command at a console.
-fn is_command_of_talk(timeline: &Timeline) -> bool {
+/// Returns whether the speaker of a presentation last typed a command at a console.
+fn is_command_of_presentation(timeline: &Timeline) -> bool {
     let world = timeline.world();
     let last = timeline.inputs_before(world.position()).last();
     let Some(Input::Call { client, .. }) = last.map(|last| &last.input) else {
         return false;
     };
     let mut specs = world.topology().clients.iter();
-    timeline.is_on_talk() && specs.any(|spec| spec.name == *client && spec.role == Role::Console)
+    timeline.is_on_presentation()
+        && specs.any(|spec| spec.name == *client && spec.role == Role::Console)
 }
 
 fn branches(timeline: &Timeline) -> Vec<BranchInfo> {

@@ -172,7 +172,7 @@ impl ViewState {
         let policy = playback.policy();
         let is_overview = self.stage.last().is_some_and(|stage| stage.is_overview());
         self.slice = bar::clock_slice(playback, runner, is_overview);
-        // The publishes of a lesson or a talk are not the user's.
+        // The publishes of a lesson or a presentation are not the user's.
         let lit = playback.timeline.highlighted_message(self.focus.selection.as_ref());
         let (lit, following) =
             lit.filter(|(_, why)| !policy.is_guided || *why != Following::Published).unzip();
@@ -386,7 +386,7 @@ fn caption(playback: &Playback, is_playing: bool) -> Caption {
             ..Caption::default()
         },
         None => {
-            let invites = timeline.talk().is_none() && !is_playing;
+            let invites = timeline.presentation().is_none() && !is_playing;
             caption::beginning(Names::new(timeline.world()), invites)
         }
     }

@@ -24,8 +24,8 @@ use rows::{Group, ROWS, Row};
 
 /// The label of the row that takes the place of all rows of damage if there is none.
 const NO_DAMAGE: &str = "Lost, missed or stored twice";
-/// The number of rows after which a talk folds the rest.
-const ROWS_IN_TALK: usize = 5;
+/// The number of rows after which a presentation folds the rest.
+const ROWS_IN_PRESENTATION: usize = 5;
 
 /// The comparison of an original and a changed run.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -45,8 +45,8 @@ pub struct ScoreRow {
     pub cells: [ScoreCell; 2],
     /// True if someone could tell the two values apart.
     pub differs: bool,
-    /// True if a talk shows it only on request.
-    pub is_folded_in_talk: bool,
+    /// True if a presentation shows it only on request.
+    pub is_folded_in_presentation: bool,
 }
 
 /// The value of a row in one run.
@@ -75,7 +75,7 @@ impl Scoreboard {
                 subject: None,
                 cells: [zero.clone(), zero],
                 differs: false,
-                is_folded_in_talk: false,
+                is_folded_in_presentation: false,
             });
         }
         Self { rows }
@@ -109,7 +109,7 @@ fn add_rows(rows: &mut Vec<ScoreRow>, row: &Row, readings: &[Readings; 2], names
             subject: names.name(subject),
             cells: values.map(cell),
             differs,
-            is_folded_in_talk: !is_trouble && rows.len() >= ROWS_IN_TALK,
+            is_folded_in_presentation: !is_trouble && rows.len() >= ROWS_IN_PRESENTATION,
         });
     }
 }

@@ -8,7 +8,7 @@ use windtunnel_lesson::{Autoplay, Lesson};
 
 use super::reading::{Measured, Value};
 use super::rows::{Group, ROWS};
-use super::{ROWS_IN_TALK, Scoreboard};
+use super::{ROWS_IN_PRESENTATION, Scoreboard};
 use crate::what_if::settled::SettledRun;
 use crate::what_if::source::Source;
 
@@ -65,16 +65,19 @@ fn the_rows_of_a_count_add_up_to_its_number_in_the_results() {
 }
 
 #[test]
-fn equal_damage_is_shown_and_a_talk_folds_only_other_rows() {
+fn equal_damage_is_shown_and_a_presentation_folds_only_other_rows() {
     let [full, queues] = ["full-stream", "one-ack-two-queues"].map(settled);
     let same = Scoreboard::new([&queues, &queues]);
     assert!(!same.has_difference());
     assert_eq!(same.rows.iter().map(|row| row.label).collect::<Vec<_>>(), [Count::Undone.label()]);
 
     let rows = Scoreboard::new([&full, &queues]).rows;
-    assert!(rows.len() > ROWS_IN_TALK);
+    assert!(rows.len() > ROWS_IN_PRESENTATION);
     for (index, row) in rows.iter().enumerate() {
         let group = ROWS.iter().find(|it| it.label == row.label).unwrap().group;
-        assert_eq!(row.is_folded_in_talk, index >= ROWS_IN_TALK && group == Group::Other);
+        assert_eq!(
+            row.is_folded_in_presentation,
+            index >= ROWS_IN_PRESENTATION && group == Group::Other
+        );
     }
 }

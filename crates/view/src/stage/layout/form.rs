@@ -92,8 +92,9 @@ const LOW: Form = Form {
 const LOWEST: Form =
     Form { cell_lines: 1, max_lanes: 3, max_key_rows: 5, link: 28.0, row_gap: 1.0, ..LOW };
 
-/// The form with the least that a talk must show. A talk whose world is too large for it has smaller text.
-pub(super) const SMALLEST_IN_TALK: Form = Form { cards: CardSize::TwoLines, ..LOW };
+/// The form with the least that a presentation must show. A presentation whose world is too large for it has
+/// smaller text.
+pub(super) const SMALLEST_IN_PRESENTATION: Form = Form { cards: CardSize::TwoLines, ..LOW };
 
 /// The forms in which every stream shows its messages.
 pub(super) const DETAILED: [Form; 12] = [
@@ -102,7 +103,7 @@ pub(super) const DETAILED: [Form; 12] = [
     SMALL_CARDS,
     COMPACT,
     Form { cards: CardSize::Low, max_key_rows: 8, ..COMPACT },
-    SMALLEST_IN_TALK,
+    SMALLEST_IN_PRESENTATION,
     LOW,
     Form { cards: CardSize::TwoLines, max_key_rows: 9, ..LOW },
     Form { max_key_rows: 5, max_lanes: 8, ..LOW },
@@ -146,7 +147,12 @@ pub(super) const IN_FIGURE: [Form; 8] = [
     FIGURE,
     SMALL_FIGURE,
     Form { cell_lines: 2, ..SMALL_FIGURE },
-    Form { bucket: BucketView::WithStream, max_key_rows: 6, max_lanes: 6, ..SMALLEST_IN_TALK },
+    Form {
+        bucket: BucketView::WithStream,
+        max_key_rows: 6,
+        max_lanes: 6,
+        ..SMALLEST_IN_PRESENTATION
+    },
     Form { bucket: BucketView::WithStream, max_key_rows: 4, max_lanes: 4, ..LOW },
     LOWEST_FIGURE,
     Form { narrow_cell_lines: 1, card_rows: 1, max_lanes: 2, ..LOWEST_FIGURE },

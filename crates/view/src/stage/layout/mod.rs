@@ -5,8 +5,8 @@
 //! replica of a stream.
 //!
 //! The stage takes the most detailed form in which everything fits, and draws it as large as it fits.
-//! If none does, the picture grows beyond the stage. In a talk, the size of the text comes before details.
-//! A figure has its own order of forms, and never grows beyond its stage.
+//! If none does, the picture grows beyond the stage. In a presentation, the size of the text comes before
+//! details. A figure has its own order of forms, and never grows beyond its stage.
 
 mod app_column;
 mod cards;
@@ -33,7 +33,7 @@ use windtunnel_engine::world::ClusterId;
 
 use crate::model::{LayoutHints, Point, Rect};
 use form::{
-    AROUND_HUB, CardSize, DETAILED, Form, SMALLEST_IN_TALK, Stretch, WITH_COLLAPSED_STREAMS,
+    AROUND_HUB, CardSize, DETAILED, Form, SMALLEST_IN_PRESENTATION, Stretch, WITH_COLLAPSED_STREAMS,
 };
 use regions::Regions;
 
@@ -67,9 +67,9 @@ const PASSAGE_HEIGHT: f64 = 16.0;
 const FOLD_BUTTON_SIZE: f64 = 24.0;
 /// The maximum factor by which the stage is enlarged.
 const MAX_SCALE: f64 = 1.72;
-/// The factor at which the smallest text of a talk has 18 px, and 14 px if there are several regions.
-const TALK_SCALE: f64 = 1.64;
-const TALK_SCALE_OF_REGIONS: f64 = 1.28;
+/// The factor at which the smallest text of a presentation has 18 px, and 14 px if there are several regions.
+const PRESENTATION_SCALE: f64 = 1.64;
+const PRESENTATION_SCALE_OF_REGIONS: f64 = 1.28;
 /// The height that an enlarged picture keeps, in its own units, if the user is free to add things.
 const MIN_FREE_HEIGHT: f64 = 430.0;
 /// The number of cells up to which a stream counts as short.
@@ -243,24 +243,25 @@ impl Layout {
         {
             return layout;
         }
-        let tiers = if hints.is_talk { slots.tiers_in_talk() } else { slots.tiers() };
-        let talk_scale = if clusters.len() > 1 { TALK_SCALE_OF_REGIONS } else { TALK_SCALE };
-        let wanted_scale = if hints.is_talk { talk_scale } else { 1.0 };
+        let tiers = if hints.is_presented { slots.tiers_in_presentation() } else { slots.tiers() };
+        let presentation_scale =
+            if clusters.len() > 1 { PRESENTATION_SCALE_OF_REGIONS } else { PRESENTATION_SCALE };
+        let wanted_scale = if hints.is_presented { presentation_scale } else { 1.0 };
         let rows = regions::rows(clusters, tiers, folded, stage.w / wanted_scale);
         let window = |scale: f64| Rect { w: stage.w / scale, h: stage.h / scale, ..stage };
         let excess = |form: &Form, scale: f64, stretch: Stretch| {
             let regions = Regions::new(clusters, folded, &rows, window(scale), form);
             regions.height(stretch) - window(scale).h
         };
-        let fits_talk = |scale: &f64| {
+        let fits_presentation = |scale: &f64| {
             window(*scale).w >= SMALL_STAGE_WIDTH
-                && excess(&SMALLEST_IN_TALK, *scale, Stretch::default()) <= 0.0
+                && excess(&SMALLEST_IN_PRESENTATION, *scale, Stretch::default()) <= 0.0
         };
-        let min_scale = scales(wanted_scale, 1.0).find(fits_talk).unwrap_or(1.0);
+        let min_scale = scales(wanted_scale, 1.0).find(fits_presentation).unwrap_or(1.0);
         let has_many_streams = clusters.iter().map(|cluster| cluster.streams.len()).sum::<usize>()
             > MAX_UNCOLLAPSED_STREAMS;
         let with_lines: &[Form] = if has_many_streams { &WITH_COLLAPSED_STREAMS } else { &[] };
-        // In a talk, a card keeps the line that says what has happened to its app.
+        // In a presentation, a card keeps the line that says what has happened to its app.
         let is_allowed = |form: &&Form| min_scale <= 1.0 || form.cards != CardSize::Low;
         let forms = DETAILED.iter().chain(with_lines).filter(is_allowed);
         let mut form = &DETAILED[0];

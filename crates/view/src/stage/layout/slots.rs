@@ -453,9 +453,9 @@ impl Slots {
         tiers.into_values().collect()
     }
 
-    /// Returns the regions of each rank in a talk. Its stage is wide and low, so regions that all have
-    /// streams and copy nothing stand side by side.
-    pub(super) fn tiers_in_talk(&self) -> Vec<Vec<ClusterId>> {
+    /// Returns the regions of each rank in a presentation. Its stage is wide and low, so regions that all
+    /// have streams and copy nothing stand side by side.
+    pub(super) fn tiers_in_presentation(&self) -> Vec<Vec<ClusterId>> {
         let is_independent = |cluster: &ClusterSlots| {
             !cluster.streams.is_empty()
                 && cluster.streams.iter().all(|stream| !stream.needs.has_remote_origin)

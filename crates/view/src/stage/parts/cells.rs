@@ -44,8 +44,8 @@ impl CellRow {
     }
 }
 
-/// Returns the cells that fit into a box. `relatives` are the streams that share its columns, or all replicas.
-/// `indent` is the minimum room before the first cell.
+/// Returns the cells that fit into a box. `relatives` are the streams that share its columns, or all
+/// replicas. `indent` is the minimum room before the first cell.
 pub(super) fn draw(
     cx: StageContext<'_>,
     sequences: &Sequences<'_>,

@@ -60,8 +60,8 @@ pub(super) struct StreamPlace<'a> {
 pub(super) struct StageContext<'a> {
     pub(super) names: Names<'a>,
     pub(super) layout: &'a Layout,
-    /// True in a talk, which leaves out the details that an audience does not need.
-    pub(super) is_talk: bool,
+    /// True in a presentation, which leaves out the details that an audience does not need.
+    pub(super) is_presented: bool,
     /// True in a figure, which has no buttons and leaves out some of those details too.
     pub(super) is_figure: bool,
     /// The selected thing, and what is related to it.

@@ -94,7 +94,7 @@ pub fn build(
     slots.set_figure(hints.is_figure);
     // A solid message would draw the eyes of an audience away from what has gone wrong.
     let attention =
-        if hints.is_talk { Attention { in_caption: &[], ..attention } } else { attention };
+        if hints.is_presented { Attention { in_caption: &[], ..attention } } else { attention };
     let names = Names::new(world);
     let streams = world.streams();
     let flows = Flow::among(world, &streams);
@@ -122,7 +122,7 @@ pub fn build(
     let cx = StageContext {
         names,
         layout: &layout,
-        is_talk: hints.is_talk,
+        is_presented: hints.is_presented,
         is_figure: hints.is_figure,
         selected: &selected,
         hovered: &hovered,

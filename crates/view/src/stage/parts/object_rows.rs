@@ -108,7 +108,7 @@ impl ObjectColumns {
                 drawn.cells.push(cell);
                 x += META_WIDTH + 3.0;
             }
-            if !cx.is_talk
+            if !cx.is_presented
                 && !cx.is_figure
                 && let Some(digest) = digest(object)
             {

@@ -364,7 +364,7 @@ impl<'a> Sequences<'a> {
         // One subject is enough to show what a source's transform or filter does.
         let is_example =
             seq == self.stream.store().last_seq() && !self.stream.config().sources.is_empty();
-        if (cx.is_talk || is_implied || (is_brief && !is_example))
+        if (cx.is_presented || is_implied || (is_brief && !is_example))
             && self.contents.is_none()
             && !message.payload.is_empty()
         {

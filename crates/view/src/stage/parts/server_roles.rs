@@ -69,9 +69,9 @@ pub(super) fn add(
     if hex.state == ProcState::Down && has_led {
         details.push(Detail { text: "was the leader".to_owned(), tone: Token::Muted });
     }
-    // In a talk, a fixed election would give away the answer to a question.
+    // In a presentation, a fixed election would give away the answer to a question.
     let mut faults = cx.faults.to_vec();
-    faults.retain(|fault| !(cx.is_talk && fault.kind == &WIN));
+    faults.retain(|fault| !(cx.is_presented && fault.kind == &WIN));
     let faults = faults_besides_state(cx.names, &faults, server);
     details.extend(faults.iter().map(|text| Detail { text: text.clone(), tone: Token::Fault }));
     if let Some(Entity::Consumer { cluster, stream, name }) = selection

@@ -129,14 +129,14 @@ pub(super) fn add_signs(
 
 /// Returns the last sequence that a replica has flushed to its disk. For a whole stream, it is the last that
 /// some server has flushed, and none before the first flush: all messages are alike then, and a mark on each
-/// would only distract. In a talk or a figure, that holds for a replica too.
+/// would only distract. In a presentation or a figure, that holds for a replica too.
 pub(super) fn last_flushed_seq(cx: StageContext<'_>, sequences: &Sequences<'_>) -> Option<u64> {
     let world = cx.world();
     let on_disk =
         |replica: &Replica<'_>| last_seq(replica.stream).saturating_sub(unsynced(world, replica));
     match sequences.replica {
         Some(replica) => {
-            Some(on_disk(replica)).filter(|seq| *seq > 0 || !(cx.is_talk || cx.is_figure))
+            Some(on_disk(replica)).filter(|seq| *seq > 0 || !(cx.is_presented || cx.is_figure))
         }
         None => sequences.owner.replicas.iter().map(on_disk).max().filter(|seq| *seq > 0),
     }

@@ -193,8 +193,8 @@ const fn discard_words(config: &StreamConfig) -> &'static str {
     }
 }
 
-/// Describes a stream, the most important first: "work queue", "tasks.>", "3 replicas". A talk shows no
-/// subjects, and a figure no single literal one. Both show those of a fence, which has no other sign.
+/// Describes a stream, the most important first: "work queue", "tasks.>", "3 replicas". A presentation shows
+/// no subjects, and a figure no single literal one. Both show those of a fence, which has no other sign.
 fn stream_words(cx: StageContext<'_>, config: &StreamConfig) -> Vec<String> {
     let mut words = Vec::new();
     match (&config.mirror, config.sources.len()) {
@@ -211,7 +211,7 @@ fn stream_words(cx: StageContext<'_>, config: &StreamConfig) -> Vec<String> {
         Retention::WorkQueue => words.push("work queue".to_owned()),
     }
     let is_literal = matches!(&config.subjects[..], [only] if !only.contains(['*', '>']));
-    let is_quiet = cx.is_talk || (cx.is_figure && is_literal);
+    let is_quiet = cx.is_presented || (cx.is_figure && is_literal);
     if !config.subjects.is_empty() && (!is_quiet || are_fenced(&config.subjects)) {
         let subjects = config.subjects.join(", ");
         words.push(if cx.has_one_server() { format!("stores {subjects}") } else { subjects });

@@ -1,8 +1,8 @@
 //! The counts add up: after random controls, faults and changed limits in a playground or a talk,
 //! the results agree with a recount that does not use them, and the page agrees with the results.
 //!
-//! `COUNT_SEEDS=1000..2000 cargo test -p windtunnel-player the_counts_add_up_for_many -- --ignored` tries other
-//! seeds.
+//! `COUNT_SEEDS=1000..2000 cargo test -p windtunnel-player the_counts_add_up_for_many -- --ignored` tries
+//! other seeds.
 
 mod checks;
 mod examples;

@@ -3,9 +3,9 @@
 //!
 //! Each kind of event is one match arm that names its [`Topic`] and has its sentence: `app` and `call_result`
 //! for applications, `server` for streams and their replicas, `consumer` for consumers and mirrors,
-//! `program`, `faults`, `links`, and `in_flight` for messages on their way. [`story`] picks the most important event
-//! of a step, and only that one is put into `words`. Consensus traffic alone has no story, and a repeated
-//! action of an application is told once.
+//! `program`, `faults`, `links`, and `in_flight` for messages on their way. [`story`] picks the most
+//! important event of a step, and only that one is put into `words`. Consensus traffic alone has no story,
+//! and a repeated action of an application is told once.
 
 mod app;
 mod app_settings;

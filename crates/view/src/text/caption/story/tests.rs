@@ -14,7 +14,9 @@ use crate::events::step_index::StepIndex;
 /// Returns the heading of each step of a published lesson, with the stories of all its hops.
 fn stories_of(name: &str) -> Vec<(String, Vec<Story>)> {
     let file = format!("lessons/{name}.md");
-    let text = fs::read_to_string(Path::new(env!("CARGO_WORKSPACE_DIR")).join("content").join(&file)).unwrap();
+    let text =
+        fs::read_to_string(Path::new(env!("CARGO_WORKSPACE_DIR")).join("content").join(&file))
+            .unwrap();
     let lesson = Arc::new(Lesson::parse(&file, &text).unwrap());
     let mut played = check::play(&lesson).unwrap();
     let end = played.history.cursor().position();

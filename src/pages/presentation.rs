@@ -1,4 +1,4 @@
-//! The remote control of a talk, and the tools that appear only while the pointer moves.
+//! The remote control of a presentation, and the tools that appear only while the pointer moves.
 
 use gloo_timers::callback::Timeout;
 use leptos::ev;
@@ -17,15 +17,15 @@ use crate::state::loader::Loader;
 /// The time for which the tools stay after the pointer has stopped, in milliseconds.
 const TOOLS_MS: u32 = 2_500;
 
-/// Handles a key of the remote control. Past its ends, a talk in a frame hands the key to its host, and a
-/// talk leads to its neighbour.
+/// Handles a key of the remote control. Past its ends, a presentation in a frame hands the key to its host,
+/// and a talk leads to its neighbour.
 pub(super) fn press(player: PlayerHandle, loader: Loader, direction: Direction) {
     // The console covers the stage, and would keep the keys.
     if query::<web_sys::Element>(".console__input:focus").is_some() {
         player.drawer_tab.set(None);
         focus::move_to_stage();
     }
-    if player.move_talk(direction) {
+    if player.move_presentation(direction) {
         return;
     }
     match (direction, loader.in_lesson.get_untracked()) {
@@ -38,7 +38,7 @@ pub(super) fn press(player: PlayerHandle, loader: Loader, direction: Direction) 
     }
 }
 
-/// Returns a signal that is true while the pointer of a talk moves, and for a moment afterwards.
+/// Returns a signal that is true while the pointer of a presentation moves, and for a moment afterwards.
 pub(super) fn watch_pointer(player: PlayerHandle) -> Memo<bool> {
     let has_moved = RwSignal::new(false);
     let timer = StoredValue::new_local(None::<Timeout>);

@@ -1,4 +1,4 @@
-//! A talk: two keys lead through a lesson, slide by slide, or through a recorded run, part by part.
+//! A presentation: two keys lead through a lesson, slide by slide, or through a recorded run, part by part.
 //!
 //! Wherever a lesson waits, it has one or more slides ([`LessonView::slides`]). The keys go through these
 //! first, and only then move the lesson.
@@ -8,7 +8,7 @@ use windtunnel_view::model::lesson::{LessonItem, LessonView, NextStep, Slide};
 use super::Player;
 use super::command::{Direction, LessonCommand};
 
-/// The place of a talk in a lesson that waits.
+/// The place of a presentation in a lesson that waits.
 struct Stop {
     slides: Vec<Slide>,
     /// The index of the slide that is shown.
@@ -19,7 +19,7 @@ struct Stop {
     has_answer: bool,
 }
 
-/// The slide that a talk shows where its lesson waits.
+/// The slide that a presentation shows where its lesson waits.
 #[derive(Debug, Clone, Copy)]
 pub(super) enum WantedSlide {
     Index(usize),
@@ -27,8 +27,9 @@ pub(super) enum WantedSlide {
 }
 
 impl Player {
-    /// Returns whether a talk can go on in a direction. If not, the key belongs to what surrounds the talk.
-    pub fn has_talk_step(&self, direction: Direction) -> bool {
+    /// Returns whether a presentation can go on in a direction. If not, the key belongs to what surrounds the
+    /// presentation.
+    pub fn has_presentation_step(&self, direction: Direction) -> bool {
         if !self.playback.lesson.is_active() {
             return self.has_recorded_part(direction);
         }
@@ -40,7 +41,7 @@ impl Player {
     }
 
     /// Goes on or back by one slide.
-    pub(super) fn move_talk(&mut self, direction: Direction) {
+    pub(super) fn move_presentation(&mut self, direction: Direction) {
         match (direction, self.current_stop()) {
             (Direction::Next, Some(stop)) if stop.index + 1 < stop.slides.len() => {
                 self.slide = WantedSlide::Index(stop.index + 1);
@@ -87,7 +88,8 @@ impl Player {
         self.stop(&lesson)
     }
 
-    /// Returns the place of the talk; none while something plays, or the presenter is elsewhere in history.
+    /// Returns the place of the presentation; none while something plays, or the presenter is elsewhere in
+    /// history.
     fn stop(&self, lesson: &LessonView) -> Option<Stop> {
         let ends_part = self.playback.timeline.moments().ends_part(self.world().position());
         if lesson.is_free
@@ -113,8 +115,8 @@ impl Player {
     /// Returns whether a recorded run has a further part. A playground or a scene has none.
     fn has_recorded_part(&self, direction: Direction) -> bool {
         let timeline = &self.playback.timeline;
-        if !timeline.is_on_talk() {
-            return timeline.is_off_talk();
+        if !timeline.is_on_presentation() {
+            return timeline.is_off_presentation();
         }
         match direction {
             Direction::Next => !timeline.at_head(),
