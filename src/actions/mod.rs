@@ -13,7 +13,6 @@ pub(crate) mod faults;
 pub(crate) mod files;
 pub(crate) mod follow;
 pub(crate) mod form;
-mod lesson_tab;
 pub(crate) mod link_sliders;
 pub(crate) mod names;
 pub(crate) mod present;

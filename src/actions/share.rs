@@ -1,4 +1,4 @@
-//! The share dialog: a link to the current moment, the HTML for an embed, or the run as a lesson.
+//! The share dialog: a link to the current moment, or the HTML for an embed.
 
 use leptos::prelude::*;
 
@@ -6,7 +6,6 @@ use windtunnel_lesson::link::Link;
 use windtunnel_lesson::third_party::link;
 
 use super::embed_tab::{EmbedTab, ONLY_CODE};
-use super::lesson_tab::LessonTab;
 use crate::browser::url_options::{base_url, site_url};
 use crate::state::handle::PlayerHandle;
 use crate::state::loader::Loader;
@@ -17,8 +16,7 @@ use crate::widgets::toggles::checkbox;
 use crate::widgets::translation::{phrase, replaced};
 
 const LINK: &str = "Link";
-const LESSON: &str = "Lesson";
-const TABS: &[&str] = &[LINK, "Embed", LESSON];
+const TABS: &[&str] = &[LINK, "Embed"];
 /// The description of a link from which nothing is left out.
 const COMPLETE_LINK: &str = "Anyone who opens this link sees exactly this moment and can step back \
      through the run. Everything is stored in the link.";
@@ -30,7 +28,6 @@ pub(crate) fn ShareDialog(open: RwSignal<bool>) -> impl IntoView {
     let contents = move || {
         open.get().then(|| match tab.get() {
             LINK => view! { <LinkTab/> }.into_any(),
-            LESSON => view! { <LessonTab/> }.into_any(),
             _ => view! { <EmbedTab/> }.into_any(),
         })
     };

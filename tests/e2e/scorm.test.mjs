@@ -15,7 +15,7 @@ import {
   TEMPLATE,
 } from "./support/course.mjs";
 import { expect, test } from "./support/fixtures.mjs";
-import { button, enter, fault, open, publishAndRest, rest, visit } from "./support/page.mjs";
+import { button, visit } from "./support/page.mjs";
 import { control, editor, paste } from "./support/program.mjs";
 import { downloadInto, PLATFORM_FILES, pack } from "./support/scorm.mjs";
 
@@ -250,35 +250,21 @@ test("a lesson with a program brings Python, and runs it", { tag: "@full" }, asy
   await expect(editor(other), "the next learner in this tab").toContainText("print the ticket");
 });
 
-test("an improvised run becomes a lesson with a question, and a package that is completed", {
-  tag: "@main",
-}, async ({ page, serve }) => {
+test("an edited draft becomes a package that is completed", { tag: "@main" }, async ({ page, serve }) => {
   await page.setViewportSize({ width: 1280, height: 720 });
-  await open(page, `${(await serve()).url}playground-replicas.html`);
-  await publishAndRest(page);
-  await fault(page, "Kill leader n2 of ORDERS");
-  await rest(page);
-  await enter(page, "nats pub -J orders.new tea");
-  await button(page, "Share").click();
-  await page.getByRole("tab", { name: "Lesson" }).click();
-  await expect(page.getByLabel("Begin with"), "the first fault").toHaveValue("1");
-  expect(await accessibilityFindings(page)).toEqual([]);
-  await page.getByLabel("Begin with").selectOption("0");
-  await expect(page.getByText("the same counts as your run")).toBeVisible();
-  await visit(page, await page.getByRole("link", { name: "Open as a lesson" }).getAttribute("href"));
-
+  const linked = `${TEMPLATE}\n> Their note.\n`;
+  await visit(page, `${(await serve()).url}?write${fragment(linked)}`);
   const draft = page.getByRole("textbox", { name: "Your lesson, in Markdown" });
-  await expect(draft).toHaveValue(/fault crash us-east\/n2/);
+  await expect(draft).toHaveValue(linked);
   await page.reload();
-  await expect(draft, "it is kept before the first edit").toHaveValue(/fault crash/);
-  const question = "```ask\nHow many?\n- [ ] 3: three\n- [x] 4: four\nanswer: stream ORDERS messages\n```";
-  await draft.fill(`${await draft.inputValue()}\n> My note.\n\n${question}\n`);
+  await expect(draft, "it is kept before the first edit").toHaveValue(linked);
+  await draft.fill(linked.replace("Their note", "My note"));
   await page.getByRole("tab", { name: "Publish" }).click();
-  await downloadInto(page, join(folder, "run"));
+  await downloadInto(page, join(folder, "draft"));
 
   await page.emulateMedia({ reducedMotion: "reduce" });
   await page.goto("./");
-  const frame = await begin(page, { course: "run", href: "launch-1.html" });
+  const frame = await begin(page, { course: "draft", href: "launch-1.html" });
   await start(frame);
   await learn(frame, { choice: 2 });
   await completed(page);

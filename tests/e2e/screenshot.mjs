@@ -97,14 +97,6 @@ async function course(page) {
   await save(page, "pictures/course-embed.png", dialog);
   await page.setViewportSize(SMALL_WINDOW);
 
-  await putValue(page);
-  await button(page, "Delete").click();
-  await rest(page);
-  dialog = await share(page, "Lesson");
-  await dialog.getByLabel("Begin with").selectOption({ index: 0 });
-  await dialog.getByRole("link", { name: "Open as a lesson" }).waitFor();
-  await save(page, "pictures/course-lesson.png", dialog);
-
   await go(page, "");
   await button(page, "Download a SCORM package").click();
   dialog = page.getByRole("dialog", { name: "Download lessons" });

@@ -72,4 +72,3 @@ pub use play::{
 };
 pub use press::{Press, PressError};
 pub use shown::ShownNames;
-pub use start::is_allowed_in_setup;

@@ -16,7 +16,7 @@ use super::shown::ShownNames;
 use super::status_table::StatusTable;
 
 /// The default time for which a lesson waits for the engine.
-pub const DEFAULT_TIMEOUT: Span = Span::secs(60);
+pub(crate) const DEFAULT_TIMEOUT: Span = Span::secs(60);
 
 /// A lesson's file, parsed: its world, and the steps that are played in it.
 #[derive(Debug, Clone, PartialEq)]

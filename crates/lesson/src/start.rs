@@ -21,7 +21,7 @@ const ONLY_IN_A_STEP: &str =
 
 /// Returns whether the setup of a lesson can hold an input. Its world is built from a topology, which knows
 /// no faults.
-pub const fn is_allowed_in_setup(input: &Input) -> bool {
+const fn is_allowed_in_setup(input: &Input) -> bool {
     match input {
         Input::Grow(growth) => !matches!(growth, Growth::Retire { .. }),
         Input::Call { .. } | Input::AddClient(_) | Input::ChangeSetting { .. } => true,

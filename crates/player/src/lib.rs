@@ -1,4 +1,4 @@
-//! The application without its DOM: playback, what-ifs, lessons made from runs, embeds and saved work.
+//! The application without its DOM: playback, what-ifs, lesson drafts, embeds and saved work.
 //!
 //! A [`Player`] owns the history of a world and decides which moment is shown. It takes [`PlayerCommand`]s,
 //! and returns that moment as a [`ViewModel`](windtunnel_view::ViewModel).
@@ -7,11 +7,10 @@
 //! all of it is tested natively.
 //!
 //! The modules, lowest first; each uses only those before it: `player`, `pacing`, `what_if`, `embed`,
-//! `export`, `lesson_editor`, `host`, `drawer`, `saved`.
+//! `lesson_editor`, `host`, `drawer`, `saved`.
 
 pub mod drawer;
 pub mod embed;
-pub mod export;
 pub mod host;
 pub mod lesson_editor;
 mod pacing;

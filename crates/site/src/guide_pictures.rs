@@ -9,7 +9,6 @@ pub(crate) const ALL: &[(&str, &[u8])] = &[
     ("explore-message.png", include_bytes!("../../../docs/pictures/explore-message.png")),
     ("course-figure.png", include_bytes!("../../../docs/pictures/course-figure.png")),
     ("course-embed.png", include_bytes!("../../../docs/pictures/course-embed.png")),
-    ("course-lesson.png", include_bytes!("../../../docs/pictures/course-lesson.png")),
     ("course-package.png", include_bytes!("../../../docs/pictures/course-package.png")),
     ("class-talk.png", include_bytes!("../../../docs/pictures/class-talk.png")),
     ("class-what-if.png", include_bytes!("../../../docs/pictures/class-what-if.png")),

@@ -1,45 +1,15 @@
-//! The command behind an input: the one that was typed, or else one that a person would type.
+//! The command behind an input: the line that a person would type to do the same.
 
 use windtunnel_engine::client::kv::OpKind;
 use windtunnel_engine::client::{Call, object};
 use windtunnel_engine::world::{Input, World};
 
-use super::Session;
 use crate::echo::echo;
-use crate::entry::{ConsoleEntry, EntryKind};
 use crate::parse::{Parsed, parse};
 use windtunnel_samples::{Language, latest_of};
 
 /// A width at which no command is broken into lines, in characters.
 const UNLIMITED_WIDTH: usize = 10_000;
-
-/// A command that was typed, or made by a form.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct TypedCommand {
-    /// Its complete line, which names the client that runs it.
-    pub line: String,
-    /// The positions of the calls that it has made, in order.
-    pub calls: Vec<u64>,
-}
-
-impl Session {
-    /// Returns the commands that have made calls, except those that need a file.
-    pub fn typed_commands(&self) -> Vec<TypedCommand> {
-        let command = |entry: &ConsoleEntry| {
-            let EntryKind::Handler { invocation, ops, is_echo: false, .. } = &entry.kind else {
-                return None;
-            };
-            if invocation.file.is_some() {
-                return None;
-            }
-            let prompt = format!("{}> ", entry.client);
-            let line = format!("{prompt}{}", entry.command.trim_start_matches(&prompt));
-            let calls = ops.iter().map(|op| op.position).collect();
-            Some(TypedCommand { line, calls })
-        };
-        self.entries.iter().filter_map(command).collect()
-    }
-}
 
 /// Returns a line that does the same as an input that this world is about to get, if there is one.
 pub fn command_for(input: &Input, world: &World) -> Option<String> {

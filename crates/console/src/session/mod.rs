@@ -22,7 +22,7 @@ mod context;
 mod progress;
 mod terminal;
 
-pub use commands::{TypedCommand, command_for};
+pub use commands::command_for;
 pub(super) use terminal::{Label, base_name, new_file};
 
 use super::complete::{Completion, complete};

@@ -76,7 +76,6 @@ use timeline_scale::Scale;
 
 pub(crate) use action_state::ActionState;
 pub use figure::FIGURE_WIDTHS;
-pub(crate) use moments::Moment;
 pub use opening::Opening;
 pub(crate) use opening::open;
 pub use playback::Playback;
@@ -86,7 +85,6 @@ pub use runner::Runner;
 pub use saved_run::SavedRun;
 pub use session::Revision;
 pub use source::{LessonStart, OpenError, Opened, Source};
-pub(crate) use view_state::UNFOLDED_SCENE;
 pub use view_state::ViewState;
 
 /// The longest time a tick can advance. A longer gap does not mean a slow machine: the page was hidden.

@@ -110,7 +110,7 @@ impl Moment {
     }
 
     /// Returns whether it is told even among routine traffic.
-    pub(super) fn stands_out(&self) -> bool {
+    fn stands_out(&self) -> bool {
         self.wanted || self.reason != Reason::Routine
     }
 

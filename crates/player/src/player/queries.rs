@@ -1,7 +1,7 @@
 //! Answers that the page needs only now and then, such as menus and completions. They are not worth computing
 //! for every view model.
 
-use windtunnel_console::{Completion, ConsoleEntry, Form, Output, TypedCommand, abridged};
+use windtunnel_console::{Completion, ConsoleEntry, Form, Output, abridged};
 use windtunnel_diagnosis::{Diagnosis, diagnose_session};
 use windtunnel_engine::client::object::Download;
 use windtunnel_engine::kernel::{LoggedInput, Time};
@@ -16,7 +16,6 @@ use windtunnel_view::query::files::{self, FilePanel};
 use windtunnel_view::text::caption::Story;
 
 use super::Player;
-use super::moments::Moment;
 use super::playback::Playback;
 
 impl Playback {
@@ -54,22 +53,6 @@ impl Playback {
             inputs: self.inputs().to_vec(),
             end: history.end_position(),
         }
-    }
-
-    /// Returns the moments of the current branch, except those of routine traffic.
-    pub(crate) fn notable_moments(&self) -> Vec<Moment> {
-        self.timeline.moments().all().iter().filter(|it| it.stands_out()).cloned().collect()
-    }
-
-    /// Returns the commands that the user and the lesson have typed on the current branch.
-    pub(crate) fn typed_commands(&self) -> Vec<TypedCommand> {
-        let Self { timeline, lesson, .. } = self;
-        let until = lesson.left_at(timeline).unwrap_or(u64::MAX);
-        let of_lesson = self.playthrough().into_iter().flat_map(|it| it.session().typed_commands());
-        of_lesson
-            .filter(|it| it.calls.iter().all(|at| *at < until))
-            .chain(timeline.console().typed_commands())
-            .collect()
     }
 
     /// Returns the latest time that this branch has reached.
