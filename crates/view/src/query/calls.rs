@@ -180,3 +180,18 @@ fn on_object(cluster: &str, store: &str, name: &str, calls: &[ObjectCall]) -> Ve
     };
     calls.iter().map(snippet).collect()
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_stream_with_the_name_of_a_request_does_not_make_a_lookup() {
+        let request = |subject: &str| Input::Call {
+            client: "cli".to_owned(),
+            call: Call::Api { subject: subject.to_owned(), body: String::new() },
+        };
+        assert!(is_lookup(&request("$JS.API.STREAM.INFO.INFO")));
+        assert!(!is_lookup(&request("$JS.API.STREAM.CREATE.INFO")));
+    }
+}
