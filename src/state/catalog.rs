@@ -15,18 +15,22 @@ async fn fetch(file: &str) -> Result<String, String> {
     fetch_text(&index::served_path(file)).await
 }
 
-/// Fetches a lesson or a talk, or reads a playground.
-pub(crate) async fn lesson(file: &str) -> Result<Lesson, String> {
+/// Fetches the text of a lesson, a challenge or a talk, or returns that of a playground.
+pub(crate) async fn text(file: &str) -> Result<String, String> {
     if let Some(playground) = Published::find(file) {
-        return Lesson::parse(file, playground.text).map_err(|why| format!("{why}."));
+        return Ok(playground.text.to_owned());
     }
     if !index::is_file_name(file) {
         return Err(format!(
             "{file:?} is not the name of a lesson. Use a name such as everything-is-a-stream.md."
         ));
     }
-    let text = fetch(file).await?;
-    Lesson::parse(file, &text).map_err(|why| format!("{why}."))
+    fetch(file).await
+}
+
+/// Fetches a lesson or a talk, or reads a playground.
+pub(crate) async fn lesson(file: &str) -> Result<Lesson, String> {
+    Lesson::parse(file, &text(file).await?).map_err(|why| format!("{why}."))
 }
 
 /// Returns all lessons, in their order.

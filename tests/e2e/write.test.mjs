@@ -12,7 +12,10 @@ const editor = (page) => page.getByRole("textbox", { name: "Your lesson, in Mark
 const preview = (page) => page.frameLocator("iframe");
 const heading = (place, name) => place.getByRole("heading", { name, exact: true });
 
-test("a draft is checked by line, previewed, and never lost", { tag: "@main" }, async ({ page }) => {
+test("a draft is checked by line, previewed, and never lost", { tag: "@main" }, async ({
+  page,
+  problems,
+}) => {
   await page.setViewportSize({ width: 390, height: 844 });
   await visit(page, "?write");
   await expect(page.getByText("No errors")).toBeVisible();
@@ -55,6 +58,22 @@ test("a draft is checked by line, previewed, and never lost", { tag: "@main" }, 
   await page.getByLabel("Earlier drafts").selectOption({ index: 1 });
   await button(page, "Restore").click();
   await expect(editor(page)).toHaveValue(wrong);
+
+  await test.step("a copy of a talk becomes a new draft, unless it cannot be loaded", async () => {
+    problems.allow(/404/);
+    await page.route("**/talks/quorum-lost.txt", (route) => route.fulfill({ status: 404 }), { times: 1 });
+    await page.getByLabel("Start from").selectOption({ label: "Quorum lost" });
+    await button(page, "New draft").click();
+    await expect(page.getByText(/^Nothing was copied\. .* 404/)).toBeVisible();
+    await expect(editor(page)).toHaveValue(wrong);
+
+    await button(page, "New draft").click();
+    await expect(editor(page)).toHaveValue(/^---\ntitle: Quorum lost\n/);
+    await expect(page.getByText("No errors")).toBeVisible();
+    await expect(heading(preview(page), "Three replicas")).toBeVisible();
+    await button(page, "Restore").click();
+    await expect(editor(page)).toHaveValue(wrong);
+  });
 });
 
 test("the file and the HTML from Publish give a page with a tick", { tag: "@main" }, async ({

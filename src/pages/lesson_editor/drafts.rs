@@ -1,5 +1,5 @@
-//! The drafts in the browser's storage, and the ways in which a whole text gets in and out: a file that is
-//! chosen, dropped, pasted or downloaded.
+//! The drafts in the browser's storage, and the ways in which a whole text gets in and out: a copy, or a
+//! file that is chosen, dropped, pasted or downloaded.
 
 use leptos::ev;
 use leptos::prelude::*;
@@ -7,9 +7,10 @@ use leptos::task::spawn_local;
 use leptos_use_event_listener::use_event_listener;
 use wasm_bindgen_futures::JsFuture;
 use windtunnel_lesson::playground;
-use windtunnel_lesson::third_party::{TEMPLATE, check_size, link};
+use windtunnel_lesson::third_party::{check_size, link};
 use windtunnel_player::lesson_editor::{self, Drafts, OpenDraft};
 
+use super::start_from::start_from;
 use crate::browser::dom::confirm;
 use crate::browser::download;
 use crate::browser::read_file::{take_chosen_file, take_dropped_files};
@@ -117,9 +118,14 @@ impl DraftStore {
         }
     }
 
-    /// Puts the template of a playground into the editor.
-    fn start_playground(self) {
-        self.replace(playground::TEMPLATE, "the playground template");
+    /// Opens a copy of a template or a published text as a new draft, or says why it could not be loaded.
+    fn open_copy(self, copy: Result<String, String>) {
+        match copy {
+            Ok(text) => {
+                self.replace(&text, &format!("a copy of “{}”", lesson_editor::title(&text)))
+            }
+            Err(why) => self.note.set(format!("Nothing was copied. {why}")),
+        }
     }
 
     fn open_file(self, file: web_sys::File) {
@@ -216,10 +222,7 @@ pub(super) fn DraftButtons(store: DraftStore) -> impl IntoView {
                 <input type="file" class="unseen" accept=".md,.markdown,.txt" on:change=choose_file/>
             </label>
             <button type="button" class="btn" on:click=move |_| store.download()>"Download"</button>
-            <button type="button" class="btn" on:click=move |_| store.replace(TEMPLATE, "the template")>
-                "New lesson"
-            </button>
-            <button type="button" class="btn" on:click=move |_| store.start_playground()>"New playground"</button>
+            {start_from(move |copy| store.open_copy(copy))}
             <span class="write__earlier" hidden=move || earlier.read().is_empty()>
                 <label>
                     "Earlier drafts "

@@ -6,6 +6,7 @@ mod editor;
 mod guide;
 pub(super) mod package;
 mod publish;
+mod start_from;
 mod test_check;
 
 use gloo_timers::future::TimeoutFuture;

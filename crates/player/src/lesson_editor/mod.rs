@@ -45,6 +45,12 @@ pub fn is_complete_lesson(text: &str) -> bool {
         && (has_line("## ") || has_line("```controls"))
 }
 
+/// Returns a published text whose links to other pages of the site work anywhere. A draft has no address
+/// against which a relative link could be resolved. `site` ends with a slash.
+pub fn with_absolute_links(text: &str, site: &str) -> String {
+    text.replace("](../", &format!("]({site}"))
+}
+
 /// Returns the lines of the editor.
 pub fn lines(text: &str) -> impl Iterator<Item = &str> {
     text.splitn(MAX_NUMBERED_LINES, '\n')
@@ -118,6 +124,15 @@ mod tests {
         assert!(is_complete_lesson(TEMPLATE));
         assert!(!is_complete_lesson("## A step\n\nText."));
         assert!(!is_complete_lesson("---\ntitle: A\n---"));
+    }
+
+    #[test]
+    fn a_copy_links_to_the_site_from_which_it_was_made() {
+        let text = "[a](../lesson-a.html), [b](stream:ORDERS), [c](https://nats.io/)";
+        assert_eq!(
+            with_absolute_links(text, "https://example.org/x/"),
+            "[a](https://example.org/x/lesson-a.html), [b](stream:ORDERS), [c](https://nats.io/)"
+        );
     }
 
     #[test]
