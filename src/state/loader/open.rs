@@ -119,7 +119,7 @@ impl Loader {
             // A sandbox starts fresh, unless the tab has the only copy of the work.
             return work.has_changes;
         };
-        if self.is_new_talk() || lesson.file.starts_with(TALK_FOLDER) {
+        if self.is_new_presentation() || lesson.file.starts_with(TALK_FOLDER) {
             return false;
         }
         match self.progress.progress.read_untracked().get(&lesson.file) {
