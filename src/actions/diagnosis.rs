@@ -3,6 +3,7 @@
 
 use leptos::prelude::*;
 use windtunnel_diagnosis::{Clue, Diagnosis, Offer, Remedy};
+use windtunnel_lesson::index::TALK_FOLDER;
 use windtunnel_lesson::page;
 use windtunnel_player::PlayerCommand;
 
@@ -48,8 +49,13 @@ pub(crate) fn diagnosis_with_offers(
         let name = diagnosis.read().as_ref()?.cause.lesson()?;
         (!options.embed && options.lesson.as_deref() != Some(name)).then_some(name)
     });
-    let lesson_link = |name| {
-        view! { <a href=page::for_lesson(name) target="_blank">"Open the related lesson"</a> }
+    let lesson_link = |name: &'static str| {
+        let label = if name.starts_with(TALK_FOLDER) {
+            "Open the related talk"
+        } else {
+            "Open the related lesson"
+        };
+        view! { <a href=page::for_lesson(name) target="_blank">{label}</a> }
     };
     let moment = move || diagnosis.read().as_ref()?.moment;
     let show_moment = move |_| {

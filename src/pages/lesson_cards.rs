@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 use windtunnel_lesson::course;
-use windtunnel_lesson::index::LessonSummary;
+use windtunnel_lesson::index::{LessonSummary, TALK_FOLDER};
 use windtunnel_lesson::page;
 use windtunnel_player::saved::{LessonProgress, Progress};
 
@@ -87,9 +87,14 @@ pub(super) fn lesson_links(heading: &'static str, names: Vec<String>) -> Option<
     if names.is_empty() {
         return None;
     }
-    let course = LocalResource::new(catalog::course);
+    let has_talk = names.iter().any(|name| name.starts_with(TALK_FOLDER));
+    let list = LocalResource::new(move || async move {
+        // A SCORM package has no list of talks, and should still link to its lessons.
+        let talks = if has_talk { catalog::talks().await.unwrap_or_default() } else { Vec::new() };
+        catalog::course().await.map(|course| [course, talks].concat())
+    });
     let links = move || {
-        let summaries = course.get()?.ok()?;
+        let summaries = list.get()?.ok()?;
         let linked = names
             .iter()
             .filter_map(|name| summaries.iter().find(|it| page::name(&it.file) == name));

@@ -8,6 +8,7 @@ import { button, inspector, open, openMenu, openTab, rest, select } from "./supp
 import { drawn } from "./support/wait.mjs";
 
 const LESSONS = JSON.parse(readFileSync(new URL("../../content/lessons/index.json", import.meta.url), "utf8"));
+const TALKS = JSON.parse(readFileSync(new URL("../../content/talks/index.json", import.meta.url), "utf8"));
 const SIZES = [
   { width: 700, height: 520 },
   { width: 358, height: 640 },
@@ -121,13 +122,15 @@ async function press(page, selector) {
   await page.waitForFunction((before) => document.querySelector(".read").innerHTML !== before, before);
 }
 
-for (const { file } of LESSONS) {
+// The long talks have tasks, as lessons do.
+for (const { file } of [...LESSONS, ...TALKS.filter(({ minutes }) => minutes > 2)]) {
   const name = file.replace(/\.md$/, "");
+  const address = `${name.startsWith("talks/") ? name.replace("talks/", "talk-") : `lesson-${name}`}.html`;
   test(
     `every step of lesson ${name} fits both frames`,
     fullUnless(name === "a-worker-dies"),
     async ({ page }) => {
-      await open(page, `lesson-${name}.html?${EMBED}`);
+      await open(page, `${address}?${EMBED}`);
       const steps = new Set();
       for (;;) {
         const selector = await toPress(page);
@@ -143,7 +146,7 @@ for (const { file } of LESSONS) {
 
   test(`on a laptop, lesson ${name} has all choices in view`, { tag: "@full" }, async ({ page }) => {
     await page.setViewportSize(LAPTOP);
-    await open(page, `lesson-${name}.html`);
+    await open(page, address);
     for (let selector = await toPress(page); selector; selector = await toPress(page)) {
       if (selector.startsWith(".ask")) {
         const step = await page.locator(".read h2").textContent();
@@ -172,7 +175,7 @@ test("the task and Next stay in view with the console, the inspector and a form"
 
 test("on a phone, a step opens no panel, and one button leads to the console", async ({ page }) => {
   await page.setViewportSize(SIZES[1]);
-  await open(page, `lesson-fail-over-and-back.html?${EMBED}`);
+  await open(page, `talk-fail-over-and-back.html?${EMBED}`);
   await page.getByRole("button", { name: /^Step 2:/ }).click();
   expect(await toPress(page)).toMatch(/goal/);
   await expect(page.getByRole("tab")).toHaveCount(0);

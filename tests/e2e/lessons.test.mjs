@@ -20,6 +20,7 @@ import {
 import { drawn, started } from "./support/wait.mjs";
 
 const LESSONS = JSON.parse(readFileSync(new URL("../../content/lessons/index.json", import.meta.url), "utf8"));
+const TALKS = JSON.parse(readFileSync(new URL("../../content/talks/index.json", import.meta.url), "utf8"));
 const CHALLENGES = 8;
 const BROKEN = `---
 title: Broken
@@ -310,8 +311,9 @@ test("the last lesson and the list of lessons link to other lessons", async ({ p
   await expect(table.getByRole("link")).toHaveCount(6);
   for (const link of await table.getByRole("link").all()) {
     const [text, address] = await link.evaluate((it) => [it.textContent, it.href]);
-    const name = LESSONS.find(({ title }) => title === text)?.file.replace(/\.md$/, "");
-    expect(address, text).toBe(new URL(`lesson-${name}.html`, page.url()).href);
+    const name = [...LESSONS, ...TALKS].find(({ title }) => title === text).file.replace(/\.md$/, "");
+    const stem = name.startsWith("talks/") ? name.replace("talks/", "talk-") : `lesson-${name}`;
+    expect(address, text).toBe(new URL(`${stem}.html`, page.url()).href);
   }
 
   await more(page, "Lessons");

@@ -37,7 +37,7 @@ async function storedOrders(page) {
 
 test("a reload brings back a burst and a large message", async ({ page }) => {
   // On a playground's slow links, playback rests after a few hundred messages, too soon to show any progress.
-  await open(page, "lesson-a-rolling-upgrade.html");
+  await open(page, "talk-a-rolling-upgrade.html");
 
   await test.step("a burst shows its progress, and Ctrl+C ends it", async () => {
     await Promise.all([

@@ -66,10 +66,11 @@ const places = (page) =>
   );
 
 for (const height of [720, 1080]) {
-  test(`every talk can be read on ${height} lines`, { tag: "@full" }, async ({ page }) => {
+  test(`every short talk can be read on ${height} lines`, { tag: "@full" }, async ({ page }) => {
     await page.setViewportSize({ width: (height * 16) / 9, height });
     await open(page, `talk-${basename(TALKS[0].file, ".md")}.html?present=1`);
-    for (const talk of TALKS) {
+    // The long talks come last. They have tasks, and `fit.test.mjs` checks them with the lessons.
+    for (const talk of TALKS.filter(({ minutes }) => minutes <= 2)) {
       if (talk !== TALKS[0]) {
         await expect(page.getByTestId("next-lesson")).toBeAttached();
         await page.keyboard.press("PageDown");

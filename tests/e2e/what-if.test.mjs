@@ -79,9 +79,9 @@ test("a talk offers the speaker's edit as a what-if, and goes on afterwards", { 
   await expect(page.getByTestId("slide")).toBeVisible();
 });
 
-test("a presented lesson compares its whole story, and folds the rows after the fifth", async ({ page }) => {
+test("a presented talk compares its whole story, and folds the rows after the fifth", async ({ page }) => {
   await page.setViewportSize({ width: 1280, height: 720 });
-  await open(page, "lesson-a-rolling-upgrade.html?present=1");
+  await open(page, "talk-a-rolling-upgrade.html?present=1");
   await page.keyboard.press("w");
   await button(page, "R1").click();
   await expect(row(page, "Never sent")).toBeVisible();

@@ -15,7 +15,8 @@ const NATS_GO_VERSION: &str = "v1.53.1";
 /// Writes all samples as programs, and checks them.
 pub(crate) fn check(sh: &Shell) -> Result<()> {
     let lesson = build_binary(sh, "lesson", TEST_PROFILE)?;
-    let lessons = files_ending_in(sh, Path::new("content/lessons"), ".md")?;
+    let mut lessons = files_ending_in(sh, Path::new("content/lessons"), ".md")?;
+    lessons.extend(files_ending_in(sh, Path::new("content/talks"), ".md")?);
     let folder = root().join("target").join("samples");
     cmd!(sh, "{lesson} programs {folder} {lessons...} tests/clients/samples.md").quiet().run()?;
     compile_go(sh, &folder.join("go"))?;

@@ -48,7 +48,7 @@ pub fn is_optional(file: &str) -> bool {
 /// Returns the optional lessons to offer at the end of a file: none until the path has finished its topic.
 pub fn optional_after(file: &str) -> Vec<&'static str> {
     let current = page::name(file);
-    let ends_topic = is_challenge(current) || current == FINALE || is_optional(current);
+    let ends_topic = is_challenge(current) || is_optional(current);
     if !ends_topic {
         return Vec::new();
     }
@@ -107,7 +107,7 @@ mod tests {
     fn the_path_offers_each_optional_lesson_once() {
         let offered: Vec<_> = path().into_iter().flat_map(optional_after).collect();
         assert_eq!(offered, names().filter(|name| is_optional(name)).collect::<Vec<_>>());
-        assert_eq!(optional_after(FINALE), ["leaf-links-or-gateways"]);
+        assert!(optional_after(FINALE).is_empty());
     }
 
     #[test]

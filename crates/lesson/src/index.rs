@@ -26,9 +26,6 @@ pub struct LessonSummary {
     pub summary: String,
     /// The number of minutes it takes.
     pub minutes: u32,
-    /// True for a lesson that is listed among the talks as well.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub demonstration: bool,
     /// Its streams when they hold the most messages, in the format of [`stream_rows`].
     #[serde(rename = "tapes")]
     pub stream_rows: Vec<String>,
@@ -45,7 +42,6 @@ impl LessonSummary {
             title: lesson.title.clone(),
             summary: lesson.summary.clone(),
             minutes: lesson.minutes,
-            demonstration: lesson.is_demonstration,
             stream_rows: stream_rows(lesson)?,
         })
     }

@@ -30,7 +30,7 @@ pub struct Lesson {
     pub is_third_party: bool,
     /// True if it has text and controls instead of steps. These are then the items of its only step.
     pub is_playground: bool,
-    /// For a playground, the names of the published lessons on its topic.
+    /// For a playground, the names of the published lessons, challenges and talks on its topic.
     pub lessons: Vec<String>,
     /// The `title` of its front matter.
     pub title: String,
@@ -44,8 +44,6 @@ pub struct Lesson {
     pub docs: Option<String>,
     /// The number of minutes it takes.
     pub minutes: u32,
-    /// True for a lesson that is listed among the talks as well.
-    pub is_demonstration: bool,
     /// True if servers and hops are its topic, so that its regions are unfolded.
     pub shows_servers: bool,
     /// The world it begins in, before `setup`.

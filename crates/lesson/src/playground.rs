@@ -104,10 +104,14 @@ impl Published {
         published().find(|playground| playground.file == file)
     }
 
-    /// Returns the names in the line `lessons` of its front matter, without parsing the rest.
+    /// Returns the names in the line `lessons` of its front matter, without parsing the rest. Leaves out
+    /// talks, which are not part of the course.
     pub fn lessons(self) -> impl Iterator<Item = &'static str> {
         let names = self.text.lines().find_map(|line| line.strip_prefix("lessons: "));
-        names.unwrap_or_default().split_whitespace()
+        names
+            .unwrap_or_default()
+            .split_whitespace()
+            .filter(|name| !name.starts_with(crate::index::TALK_FOLDER))
     }
 
     /// Returns the `title` of its front matter, without parsing the rest.

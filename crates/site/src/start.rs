@@ -32,13 +32,7 @@ struct TalkGroup {
 const TALK_GROUPS: [TalkGroup; 4] = [
     TalkGroup {
         title: "A publish fails",
-        names: &[
-            "a-first-stream",
-            "duplicate-after-a-timeout",
-            "full-stream",
-            "abandoned-consumer",
-            "broken-upload",
-        ],
+        names: &["duplicate-after-a-timeout", "full-stream", "abandoned-consumer", "broken-upload"],
     },
     TalkGroup {
         title: "A worker fails",
@@ -221,10 +215,11 @@ fn more(catalog: &Catalog, playgrounds: &[Arc<Lesson>]) -> Markup {
 }
 
 fn talks(catalog: &Catalog) -> Result<Markup> {
-    let lessons = catalog.lessons.iter().filter(|entry| entry.demonstration);
-    let talks = catalog.talks.iter().chain(lessons);
-    let talks: BTreeMap<&str, &LessonSummary> =
-        talks.map(|it| (page::name(&it.file).trim_start_matches(TALK_FOLDER), it)).collect();
+    let talks: BTreeMap<&str, &LessonSummary> = catalog
+        .talks
+        .iter()
+        .map(|it| (page::name(&it.file).trim_start_matches(TALK_FOLDER), it))
+        .collect();
     for name in talks.keys() {
         ensure!(TALK_GROUPS.iter().any(|it| it.names.contains(name)), "add {name} to TALK_GROUPS");
     }

@@ -93,7 +93,8 @@ pub(super) fn lines() -> Vec<Vec<u8>> {
 }
 
 pub(super) fn lessons() -> Vec<Vec<u8>> {
-    files_in("content/lessons", ".md").into_iter().map(|file| fs::read(file).unwrap()).collect()
+    let files = [files_in("content/lessons", ".md"), files_in("content/talks", ".md")].concat();
+    files.into_iter().map(|file| fs::read(file).unwrap()).collect()
 }
 
 /// Returns the contents of links: JSON.

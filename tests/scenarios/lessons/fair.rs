@@ -3,7 +3,7 @@
 
 use windtunnel_lesson::attempt::{self, Attempt};
 use windtunnel_lesson::guessing::{self, GUESSES};
-use windtunnel_lesson::{advice, wrong_answers};
+use windtunnel_lesson::{advice, index, wrong_answers};
 use windtunnel_player::LessonCommand;
 
 use super::learner::Learner;
@@ -42,8 +42,8 @@ const ACCEPTED_ANSWERS: &[(&str, usize, &str)] = &[
     ("putting-it-all-together", 2, "cli-eu-west> nats pub orders.other other"),
     ("putting-it-all-together", 2, "cli-ap-south> nats pub orders.other other"),
     ("putting-it-all-together", 3, "kv put config db.host other"),
-    ("leaf-links-or-gateways", 1, "fault heal all"),
-    ("a-rolling-upgrade", 1, "fault heal all"),
+    ("talks/leaf-links-or-gateways", 1, "fault heal all"),
+    ("talks/a-rolling-upgrade", 1, "fault heal all"),
     ("two-replicas", 1, "fault heal all"),
 ];
 
@@ -89,7 +89,7 @@ fn no_destructive_or_lazy_way_gets_a_tick() {
         for (n, task) in attempt::tasks(&play(&lesson).play).iter().enumerate() {
             for (answer, attempt) in wrong_answers::play(task) {
                 let is_right = ACCEPTED_ANSWERS.iter().any(|(name, number, end)| {
-                    *lesson.file == format!("lessons/{name}.md")
+                    *lesson.file == index::path(&format!("{name}.md"))
                         && *number == n + 1
                         && answer.ends_with(end)
                 });

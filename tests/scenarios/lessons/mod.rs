@@ -45,6 +45,17 @@ fn lessons() -> Vec<(String, String)> {
     files
 }
 
+/// Returns the name and the text of every lesson, and of the talks that have tasks as lessons do.
+fn lessons_and_long_talks() -> Vec<(String, String)> {
+    let mut files = lessons();
+    for name in talks::LONG {
+        let file = format!("talks/{name}.md");
+        let text = read_content(&file);
+        files.push((file, text));
+    }
+    files
+}
+
 /// Returns a lesson by its name.
 fn named(name: &str) -> Arc<Lesson> {
     open(&format!("lessons/{name}.md"))
@@ -73,7 +84,7 @@ fn parts(lesson: &Lesson) -> impl Iterator<Item = &Part> {
 
 #[test]
 fn every_lesson_passes_its_own_checks_and_has_the_same_digest_each_time() {
-    for (name, text) in lessons() {
+    for (name, text) in lessons_and_long_talks() {
         let played = play(&read(&name, &text));
         let failures: Vec<_> = played.report.failures().collect();
         assert!(failures.is_empty(), "{name}: {failures:#?}");
@@ -83,7 +94,7 @@ fn every_lesson_passes_its_own_checks_and_has_the_same_digest_each_time() {
 
 #[test]
 fn every_lesson_is_short_and_has_predictions_something_broken_and_something_to_do() {
-    for (name, text) in lessons() {
+    for (name, text) in lessons_and_long_talks() {
         let lesson = read(&name, &text);
         assert!(
             lesson.predictions().all(|(_, ask)| ask.answer.is_some()),
@@ -110,7 +121,7 @@ fn a_lesson_comes_to_its_end_whatever_its_learner_does() {
     let seeds = std::env::var("LESSON_SEEDS").ok().and_then(|seeds| seeds.parse().ok());
     let first = std::env::var("LESSON_FIRST").ok().and_then(|first| first.parse().ok());
     let first: u64 = first.unwrap_or(1);
-    for (name, text) in lessons() {
+    for (name, text) in lessons_and_long_talks() {
         if std::env::var("ONLY").is_ok_and(|o| !name.contains(&o)) {
             continue;
         }
@@ -137,7 +148,7 @@ fn a_lesson_comes_to_its_end_whatever_its_learner_does() {
 fn every_task_can_be_done_in_three_ways_and_the_lesson_goes_on() {
     let tasks = solutions::read(&read_text("tests/scenarios/lessons/solutions.md"));
     let mut wrong = Vec::new();
-    for (name, text) in lessons() {
+    for (name, text) in lessons_and_long_talks() {
         let lesson = read(&name, &text);
         let file = name.trim_start_matches("lessons/");
         // The ways to do an exercise need Python: see tests/programs.
@@ -180,7 +191,7 @@ fn every_task_can_be_done_in_three_ways_and_the_lesson_goes_on() {
 #[test]
 fn no_wait_is_too_long_and_the_stated_minutes_are_right() {
     let mut wrong = Vec::new();
-    for (name, text) in lessons() {
+    for (name, text) in lessons_and_long_talks() {
         let lesson = read(&name, &text);
         let pacing = pacing(&lesson).unwrap();
         assert!(pacing.ended, "{name}: it does not come to its end");
@@ -195,7 +206,7 @@ fn no_wait_is_too_long_and_the_stated_minutes_are_right() {
 
 #[test]
 fn going_back_to_any_moment_of_a_lesson_finds_the_same_world() {
-    for (name, text) in lessons() {
+    for (name, text) in lessons_and_long_talks() {
         let CheckedLesson { play, mut history, .. } = play(&read(&name, &text));
         let marks = play.log();
         // Backwards, then in jumps.
@@ -248,7 +259,7 @@ fn assert_fails(name: &str, what: &str, text: &str) {
 #[test]
 #[ignore = "a sweep: run it with --ignored"]
 fn a_lesson_with_a_negated_check_or_goal_fails() {
-    for (name, text) in lessons() {
+    for (name, text) in lessons_and_long_talks() {
         for (n, block, line) in blocks(&text) {
             let negated = match (block, line.strip_prefix("when: ")) {
                 ("check", _) => opposite(line),
@@ -263,7 +274,7 @@ fn a_lesson_with_a_negated_check_or_goal_fails() {
 #[test]
 #[ignore = "a sweep: run it with --ignored"]
 fn a_lesson_with_an_altered_answer_fails() {
-    for (name, text) in lessons() {
+    for (name, text) in lessons_and_long_talks() {
         let marks = blocks(&text);
         for (n, _, line) in marks.iter().filter(|(_, _, line)| line.starts_with("- [x] ")) {
             // The mark moves to the next choice, or to the previous one.
@@ -282,7 +293,7 @@ fn a_lesson_with_an_altered_answer_fails() {
 #[test]
 #[ignore = "a sweep: run it with --ignored"]
 fn a_lesson_whose_solution_does_something_else_fails() {
-    for (name, text) in lessons() {
+    for (name, text) in lessons_and_long_talks() {
         for (_, goal) in read(&name, &text).goals().filter(|(_, goal)| goal.exercise.is_none()) {
             let mut undone = text.clone();
             for action in &goal.actions {
@@ -348,7 +359,7 @@ fn the_course_has_every_lesson_and_challenge_once() {
 fn the_console_parses_every_command_that_a_lesson_shows() {
     let others = ("samples.md".to_owned(), read_text("tests/clients/samples.md"));
     let mut titles: Vec<&str> = Vec::new();
-    for (name, text) in lessons().into_iter().chain([others]) {
+    for (name, text) in lessons_and_long_talks().into_iter().chain([others]) {
         let play = play(&read(&name, &text)).play;
         let mut shown = 0;
         for (id, item, entry) in play.passed_items() {

@@ -34,10 +34,23 @@ fn the_playground_of_each_topic_suggests_three_things() {
 }
 
 #[test]
-fn relative_links_lead_to_pages_of_the_course() {
+fn the_talks_that_playgrounds_name_exist() {
+    let talks = files_in("talks");
+    for published in playground::ALL {
+        for name in &read(published.file, published.text).lessons {
+            if name.starts_with(index::TALK_FOLDER) {
+                assert!(talks.iter().any(|(file, _)| page::name(file) == name), "{name}");
+            }
+        }
+    }
+}
+
+#[test]
+fn relative_links_lead_to_pages_of_the_course_or_to_talks() {
     let names = course::names().chain(playground::ALL.map(|it| it.file));
-    let pages: Vec<String> = names.map(page::for_lesson).collect();
-    for (file, text) in ["lessons", "challenges"].map(files_in).concat() {
+    let mut pages: Vec<String> = names.map(page::for_lesson).collect();
+    pages.extend(files_in("talks").iter().map(|(file, _)| page::for_lesson(file)));
+    for (file, text) in ["lessons", "challenges", "talks"].map(files_in).concat() {
         let targets = text.split("](").skip(1).filter_map(|rest| rest.split(')').next());
         for target in targets.filter(|target| !target.contains(':')) {
             assert!(pages.iter().any(|it| it == page::for_link(target)), "{file}: {target}");

@@ -16,7 +16,7 @@ use windtunnel_view::model::{Cell, CellKind, LayoutHints};
 
 use super::learner::Learner;
 
-/// The number of presses after which a talk must be over.
+/// The number of presses after which a short talk must be over.
 const MAX_PRESSES: usize = 12;
 /// The number of characters that the back row of an audience can read at once.
 const MAX_READABLE_CHARS: usize = 170;
@@ -34,8 +34,8 @@ const TALK_STAGE: LayoutHints = LayoutHints {
 /// The size of the smallest text on a stage that is not enlarged, in pixels.
 const SMALLEST_TEXT: f64 = 11.0;
 
-/// The talks, in order.
-const NAMES: [&str; 16] = [
+/// The talks that show one failure, in order.
+const SHORT: [&str; 16] = [
     "leader-dies-before-the-ack",
     "quorum-lost",
     "region-goes-dark",
@@ -53,6 +53,10 @@ const NAMES: [&str; 16] = [
     "replace-a-server",
     "abandoned-consumer",
 ];
+/// The talks that take several minutes and have tasks, in order. They are checked as lessons are, and have
+/// too many slides for the limits of the short ones.
+pub(super) const LONG: [&str; 3] =
+    ["a-rolling-upgrade", "fail-over-and-back", "leaf-links-or-gateways"];
 
 fn read(name: &str) -> Arc<Lesson> {
     super::open(&format!("{TALK_FOLDER}{name}.md"))
@@ -116,8 +120,8 @@ fn walk(learner: &mut Learner, direction: Direction) -> Vec<Screen> {
 }
 
 #[test]
-fn each_talk_asks_before_its_event_and_ends_with_its_takeaway() {
-    for name in NAMES {
+fn each_short_talk_asks_before_its_event_and_ends_with_its_takeaway() {
+    for name in SHORT {
         let lesson = read(name);
         let last = lesson.steps.last().unwrap();
         let checks =
@@ -157,7 +161,7 @@ fn a_question_stays_unmarked_while_its_event_is_played() {
 
 #[test]
 fn the_stage_of_a_talk_can_be_read_from_the_last_row() {
-    for name in NAMES {
+    for name in SHORT {
         let mut learner = Learner::new(&read(name));
         learner.dispatch(PlayerCommand::SetHints(TALK_STAGE));
         loop {
@@ -174,11 +178,12 @@ fn the_stage_of_a_talk_can_be_read_from_the_last_row() {
     }
 }
 
-/// A presentation shows only the last part before each stop, and its one key answers questions and does tasks.
+/// A presentation shows only the last part before each stop. Its one key answers questions and does tasks.
 #[test]
-fn lessons_that_are_talks_need_one_key_and_end_with_their_point() {
-    let all = super::published();
-    for lesson in all.iter().filter(|lesson| lesson.is_demonstration) {
+fn long_talks_and_the_first_lesson_need_one_key_and_end_with_their_point() {
+    // The outline for a class begins by presenting this lesson.
+    let first_lesson = super::named("a-first-stream");
+    for lesson in LONG.map(read).iter().chain([&first_lesson]) {
         let name = &lesson.file;
         let mut learner = Learner::new(lesson);
         let items: usize = lesson.steps.iter().map(|step| step.items.len()).sum();
@@ -207,7 +212,7 @@ fn lessons_that_are_talks_need_one_key_and_end_with_their_point() {
 
 #[test]
 fn a_talk_goes_on_after_a_jump_and_hops_back() {
-    for name in NAMES {
+    for name in SHORT {
         let lesson = read(name);
         let end = lesson.steps.len() - 1;
         let mut learner = Learner::new(&lesson);
@@ -230,7 +235,7 @@ fn a_talk_goes_on_after_a_jump_and_hops_back() {
 /// With two keys, each slide is shown as often as one likes, and a question is open whenever one comes to it.
 #[test]
 fn two_keys_lead_through_the_same_slides_in_both_directions() {
-    for name in NAMES {
+    for name in SHORT {
         let mut learner = Learner::new(&read(name));
         let forwards = walk(&mut learner, Direction::Next);
         for round in 1..=2 {
@@ -299,7 +304,7 @@ fn lost_and_uncommitted_messages_have_their_own_kinds_of_cells() {
 /// majority can elect one.
 #[test]
 fn a_question_from_the_audience_gets_its_whole_answer() {
-    for name in NAMES {
+    for name in SHORT {
         let lesson = read(name);
         for step in 0..lesson.steps.len() {
             let mut learner = Learner::new(&lesson);
@@ -327,14 +332,19 @@ fn a_question_from_the_audience_gets_its_whole_answer() {
 
 #[test]
 fn the_index_of_talks_matches_their_files() {
-    super::check_index("talks", NAMES.iter().map(|name| read(name)));
+    assert_eq!(
+        SHORT.len() + LONG.len(),
+        super::files_in("talks").len(),
+        "each talk is in one list"
+    );
+    super::check_index("talks", SHORT.into_iter().chain(LONG).map(read));
 }
 
 #[test]
-fn the_results_show_the_point_of_each_talk() {
+fn the_results_show_the_point_of_each_short_talk() {
     use Count::*;
     // The counts of messages that are not zero in the end.
-    let expected: [&[(Count, u64)]; NAMES.len()] = [
+    let expected: [&[(Count, u64)]; SHORT.len()] = [
         &[(Published, 1), (Unanswered, 1), (StoredAnyway, 1)],
         &[(Published, 4), (Acknowledged, 4)],
         &[(Published, 6), (Acknowledged, 6)],
@@ -352,7 +362,7 @@ fn the_results_show_the_point_of_each_talk() {
         &[(Published, 4), (Acknowledged, 4)],
         &[(Published, 5), (Acknowledged, 4), (Rejected, 1)],
     ];
-    for (name, expected) in NAMES.into_iter().zip(expected) {
+    for (name, expected) in SHORT.into_iter().zip(expected) {
         let mut play = Autoplay::new(&read(name)).unwrap();
         while play.advance(&mut |_| {}) {}
         let results = play.history().cursor().results();

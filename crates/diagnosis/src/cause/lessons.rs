@@ -14,7 +14,8 @@ use super::sourcing::SourcingCause;
 use super::subscription::SubscriptionCause;
 
 impl Cause {
-    /// Returns the name of the lesson that explains this cause: its file in `content/lessons/`, without `.md`.
+    /// Returns the name of the lesson or talk that explains this cause, such as `work-queue` or
+    /// `talks/quorum-lost`.
     pub fn lesson(&self) -> Option<&'static str> {
         Some(match self {
             Self::Consumer(cause) => return lesson_for_consumer(&cause.reason),
@@ -37,7 +38,7 @@ impl Cause {
 
 const fn lesson_for_outage(outage: &Outage) -> Option<&'static str> {
     Some(match outage {
-        Outage::NoQuorum { group: Group::Meta, .. } => "leaf-links-or-gateways",
+        Outage::NoQuorum { group: Group::Meta, .. } => "talks/leaf-links-or-gateways",
         Outage::NoQuorum { .. } => "two-replicas",
         Outage::Electing { .. } | Outage::LeaderPaused { .. } => "everything-is-a-stream",
         Outage::RegionDown { .. } => "a-region-goes-dark",

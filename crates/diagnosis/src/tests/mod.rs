@@ -207,8 +207,8 @@ fn every_cause_is_found_and_its_remedy_works() {
         );
     }
     for lesson in seen.iter().filter_map(Cause::lesson) {
-        let file =
-            Path::new(env!("CARGO_WORKSPACE_DIR")).join(format!("content/lessons/{lesson}.md"));
+        let folder = if lesson.starts_with("talks/") { "content" } else { "content/lessons" };
+        let file = Path::new(env!("CARGO_WORKSPACE_DIR")).join(format!("{folder}/{lesson}.md"));
         assert!(file.exists(), "there is no lesson {lesson}");
     }
     let seen: Vec<_> = seen.iter().filter_map(group_and_variant).collect();

@@ -21,25 +21,10 @@ struct Setting<'a> {
 }
 
 const KEYS: &[&str] = &[
-    "title",
-    "summary",
-    "takeaway",
-    "docs",
-    "lessons",
+    "title", "summary", "takeaway", "docs", "lessons",
     // These two have no effect, but files of version 1.2 may have them.
-    "order",
-    "topic",
-    "minutes",
-    "demonstration",
-    "servers",
-    "seed",
-    "scene",
-    "topology",
-    "links",
-    "latency",
-    "apps",
-    "setup",
-    "lang",
+    "order", "topic", "minutes", "servers", "seed", "scene", "topology", "links", "latency", "apps",
+    "setup", "lang",
 ];
 
 /// Parses the lines between the two `---`. The lesson has no steps yet.
@@ -71,7 +56,6 @@ pub(super) fn read(file: &str, lines: &[Line<'_>], is_playground: bool) -> Parse
         takeaway: find("takeaway").map_or(Ok(String::new()), Setting::text)?,
         docs: find("docs").map(web_address).transpose()?,
         minutes: find("minutes").map_or(Ok(1), Setting::number)?,
-        is_demonstration: flag("demonstration")?,
         shows_servers: flag("servers")?,
         topology,
         setup,

@@ -113,7 +113,9 @@ fn the_user_hears_that_actions_in_the_what_if_of_a_lesson_are_not_saved() {
 
 #[test]
 fn a_presented_lesson_compares_its_whole_story_from_its_first_slide() {
-    let mut page = Page::for_lesson("lessons/a-rolling-upgrade.md");
+    // Outside the folder of talks, this text is a lesson.
+    let lesson = parse_lesson(&windtunnel_testing::read_content("talks/a-rolling-upgrade.md"));
+    let mut page = Page::open(Source::Lesson(lesson, LessonStart::Step(0)));
     assert!(page.player.complete_story().is_none(), "a learner compares the steps so far");
     page.play(PlayerCommand::SetHints(LayoutHints {
         is_presented: true,

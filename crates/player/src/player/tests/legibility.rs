@@ -309,7 +309,7 @@ fn grown_worlds_are_legible() {
 #[test]
 fn the_question_about_order_104_shows_the_orders_104_and_106() {
     let mut asked = false;
-    play("lessons/fail-over-and-back.md", |player| {
+    play("talks/fail-over-and-back.md", |player| {
         let model = resized(player, LESSON_STAGE_SIZES[2]);
         let task = model.lesson.as_ref().and_then(|lesson| lesson.open_task()?.first());
         if task.is_some_and(|words| words.text.starts_with("Order 104 is copied")) {

@@ -11,13 +11,12 @@ use crate::base::names::Names;
 use crate::events::filter::Filter;
 use crate::events::step_index::StepIndex;
 
-/// Returns the heading of each step of a published lesson, with the stories of all its hops.
-fn stories_of(name: &str) -> Vec<(String, Vec<Story>)> {
-    let file = format!("lessons/{name}.md");
+/// Returns the heading of each step of a file in `content`, with the stories of all its hops.
+fn stories_of(file: &str) -> Vec<(String, Vec<Story>)> {
     let text =
-        fs::read_to_string(Path::new(env!("CARGO_WORKSPACE_DIR")).join("content").join(&file))
+        fs::read_to_string(Path::new(env!("CARGO_WORKSPACE_DIR")).join("content").join(file))
             .unwrap();
-    let lesson = Arc::new(Lesson::parse(&file, &text).unwrap());
+    let lesson = Arc::new(Lesson::parse(file, &text).unwrap());
     let mut played = check::play(&lesson).unwrap();
     let end = played.history.cursor().position();
     let mut steps = played.play.log().iter().filter_map(|entry| match entry.event {
@@ -47,8 +46,8 @@ fn stories_of(name: &str) -> Vec<(String, Vec<Story>)> {
 
 #[test]
 fn repeated_key_renewals_do_not_each_get_a_story() {
-    for name in ["ttl-and-service-discovery", "electing-a-leader"] {
-        for (title, stories) in stories_of(name) {
+    for file in ["lessons/ttl-and-service-discovery.md", "lessons/electing-a-leader.md"] {
+        for (title, stories) in stories_of(file) {
             let renewed = stories.iter().filter(|story| story.label == "stored").count();
             assert!(renewed <= 4, "{title}: {stories:#?}");
         }
@@ -57,7 +56,7 @@ fn repeated_key_renewals_do_not_each_get_a_story() {
 
 #[test]
 fn after_a_failover_only_the_same_message_is_repeated() {
-    let stories = stories_of("fail-over-and-back");
+    let stories = stories_of("talks/fail-over-and-back.md");
     let (_, stories) = stories.iter().find(|(title, _)| title == "The worker follows").unwrap();
     let mut topics: Vec<Topic> = stories.iter().map(|story| story.topic).collect();
     topics.retain(|topic| matches!(topic, Topic::WorkRepeated | Topic::WorkDone));
