@@ -12,7 +12,6 @@ const PLAIN = `lesson-${LESSON}.html?embed=1`;
 const OWN_LESSON = `---
 title: My own lesson
 summary: One question.
-order: 1
 minutes: 1
 topology:
   eu: n1

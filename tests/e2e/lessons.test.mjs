@@ -25,7 +25,6 @@ const CHALLENGES = 8;
 const BROKEN = `---
 title: Broken
 summary: A lesson with a mistake.
-order: 1
 minutes: 2
 topology:
   us-east: n1
@@ -338,7 +337,7 @@ test("a lesson that is missing says so, and shows no other scene", async ({ page
 test("a lesson that is wrong names the line", { tag: "@full" }, async ({ page }) => {
   await page.route("**/lessons/work-queue.txt", (route) => route.fulfill({ body: BROKEN }));
   await visit(page, "lesson-work-queue.html");
-  await expect(page.getByRole("alert")).toHaveText(/work-queue\.md:13: .*massages/);
+  await expect(page.getByRole("alert")).toHaveText(/work-queue\.md:12: .*massages/);
 });
 
 /** Whether all of a part of the lesson's text is to be seen in its column. */

@@ -113,7 +113,6 @@ test("the file and the HTML from Publish give a page with a tick", { tag: "@main
 const HOSTILE = `---
 title: <img src=x onerror=alert(1)>
 summary: One step.
-order: 3
 topology:
   us-east: n1
 ---

@@ -20,7 +20,7 @@ pub const MAX_COMBINATIONS: usize = 50;
 /// The most passing combinations that are named.
 const MAX_NAMED_COMBINATIONS: usize = 8;
 
-/// The note for a task that keeps the rule of version 1.2.
+/// The note for a task whose tests run on the learner's whole world.
 pub const WHOLE_WORLD_NOTE: &str = "the solution does more than change streams, buckets, consumers and what \
     the controls offer, so the tests run on the learner's whole world, with their trial messages and faults";
 

@@ -7,7 +7,6 @@ use super::{play, read};
 const LESSON_HEAD: &str = "---
 title: Calls
 summary: Calls.
-order: 1
 minutes: 1
 topology:
   us-east: n1 n2 n3

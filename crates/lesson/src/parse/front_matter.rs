@@ -21,10 +21,8 @@ struct Setting<'a> {
 }
 
 const KEYS: &[&str] = &[
-    "title", "summary", "takeaway", "docs", "lessons",
-    // These two have no effect, but files of version 1.2 may have them.
-    "order", "topic", "minutes", "servers", "seed", "scene", "topology", "links", "latency", "apps",
-    "setup", "lang",
+    "title", "summary", "takeaway", "docs", "lessons", "minutes", "servers", "seed", "scene",
+    "topology", "links", "latency", "apps", "setup", "lang",
 ];
 
 /// Parses the lines between the two `---`. The lesson has no steps yet.

@@ -290,11 +290,8 @@ impl Count {
         }
     }
 
-    /// Returns the count with a name, or with a name that it had in an earlier version.
+    /// Returns the count with a name.
     pub fn from_name(name: &str) -> Option<Self> {
-        if name == "processed-twice" {
-            return Some(Self::DoneTwice);
-        }
         Self::ALL.into_iter().find(|count| count.name() == name)
     }
 
