@@ -1,4 +1,4 @@
-// Talks: everything can be read from the last row, one key leads through a talk, and nothing shifts
+// Presentations: everything can be read from the last row, one key leads through a talk, and nothing shifts
 // when tools or panels appear. The slides and stages of all talks are tested natively, in
 // tests/scenarios/lessons.
 
