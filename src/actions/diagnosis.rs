@@ -87,7 +87,7 @@ pub(crate) fn diagnosis_with_offers(
                         "Show when it happened"
                     </button>
                     " "
-                    {move || lesson.get().map(lesson_link)}
+                    {replaced(move || lesson.get().map(lesson_link))}
                 </p>
                 {move || {
                     let offers = offers.get().into_iter();
