@@ -17,6 +17,7 @@ import { started } from "../tests/e2e/support/wait.mjs";
 const SCENE = "scene-one-order.html";
 const SESSIONS = "crates/console/src/tests/heavy_sessions.txt";
 const BURST = "nats pub orders.new hi --count 10000";
+const ADD_STORE = "nats object add files --replicas 3";
 const FLOOD = 'for i in range(100000):\n    await nc.publish("orders.new", b"x")';
 
 /** Runs in the page before its own scripts: notes the longest task, and finds the module's memory. */
@@ -37,6 +38,9 @@ function instrument() {
 
 const isBusy = (page) => page.locator(".busy").waitFor();
 const notice = async (page) => (await page.getByTestId("notice").innerText()).replace("Dismiss", "").trim();
+
+/** Returns a line that stores this many messages of 1 MB. Unlike random text, they take no room in a save. */
+const put = (name, count) => `nats object put files ${name} --size ${count}MB --chunk-size 1MB`;
 
 /** Types a line, and returns the seconds until the page rests. */
 async function timed(page, line) {
@@ -90,7 +94,8 @@ const TRIES = [
     name: "a message of 1 MB, reload",
     async act(page, reload) {
       await timed(page, "nats kv add mine");
-      await timed(page, "nats bench pub orders.new --msgs 1 --size 1MB");
+      await timed(page, ADD_STORE);
+      await timed(page, put("photo", 1));
       await reload();
       await page.locator('.stream-row [aria-label*="mine"]').first().waitFor();
     },
@@ -141,7 +146,8 @@ const TRIES = [
   {
     name: "messages of 1 MB until the memory is full, reload",
     async act(page, reload) {
-      while (!(await notice(page))) await timed(page, "nats bench pub orders.new --msgs 8 --size 1MB");
+      await timed(page, ADD_STORE);
+      for (let n = 1; !(await notice(page)); n += 1) await timed(page, put(`film-${n}`, 8));
       const said = await notice(page);
       await reload();
       return said;

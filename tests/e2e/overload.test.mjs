@@ -51,7 +51,9 @@ test("a reload brings back a burst and a large message", async ({ page }) => {
   });
 
   await test.step("a message of 1 MB is saved with the burst before it", async () => {
-    await enter(page, "nats bench pub orders.new --msgs 1 --size 1MB");
+    await enter(page, "nats object add files --replicas 3");
+    await enter(page, "nats object put files photo.png --size 1MB --chunk-size 1MB");
+    await expect(output(page)).toContainText("Chunks: 1");
     await expectSameAfterReload(page);
   });
 });

@@ -30,7 +30,7 @@ const LINES: [&str; 7] = [
     "nats consumer next ORDERS all --count 10000",
     "nats stream add COPY --mirror ORDERS --defaults",
     "nats stream purge ORDERS -f",
-    "nats bench js pub async orders.new --stream ORDERS --msgs 5000",
+    "nats object add files --replicas 3; nats object put files a --size 128000 --chunk-size 128 -f",
 ];
 
 fn assert_within_budget(work: Work, what: &str) {
@@ -328,11 +328,14 @@ fn frames_that_wait_for_a_frozen_server_fill_the_memory_too() {
 }
 
 #[test]
-fn many_large_messages_of_a_benchmark_can_be_saved() {
+fn the_large_chunks_of_an_object_can_be_saved() {
     let mut page = Page::sandbox();
-    page.type_text("nats bench js pub sync orders.new --stream ORDERS --msgs 8 --size 1MB");
+    page.type_text("nats object add files --replicas 3");
     page.rest();
-    assert_eq!(page.stored(), 8);
+    page.type_text("nats object put files film.mp4 --size 8MB --chunk-size 1MB");
+    page.rest();
+    // Eight chunks, and the object's description.
+    assert_eq!(store_of(page.player.world(), US, "OBJ_files").len(), 9);
     page.assert_restorable();
 }
 
