@@ -346,7 +346,7 @@ mod tests {
             ("consumer add ORDERS x --max-d", 22, &["--max-deliver="]),
             ("consumer add ORDERS x --ack ", 28, &["all ", "explicit ", "none "]),
             ("consumer next ORDERS billing --no", 29, &["--no-ack ", "--no-context "]),
-            ("bench js fetch --consumer b", 26, &["billing "]),
+            ("answer ack --consumer b", 22, &["billing "]),
             ("kv ge", 3, &["get "]),
             ("nats kv get c", 12, &["config "]),
             ("kv watch config ", 16, &["db.host ", "mail "]),

@@ -172,12 +172,6 @@ impl UsageError {
     /// Returns a hint: what may have been meant, or where to read more.
     pub fn hint(&self) -> Option<Hint> {
         Some(Hint::Text(match self {
-            // Many tutorials have the syntax of natscli 0.1: `nats bench SUBJECT --pub 1`.
-            Self::UnknownCommand { near: None, path, .. } | Self::UnknownFlag { path, .. }
-                if path[..] == ["bench"] =>
-            {
-                "Newer versions of the CLI take a command first: `nats bench pub SUBJECT`".into()
-            }
             Self::UnknownCommand { near: Some(near), path, .. } => {
                 let path: Vec<&str> = path.iter().copied().chain([*near]).collect();
                 format!("Did you mean '{}{}'?", nats_prefix(path[0]), path.join(" "))

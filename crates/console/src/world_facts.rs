@@ -207,7 +207,6 @@ pub(super) fn view<'a>(
         started: record.started,
         ended: outcome.map(|_| ended()),
         outcome,
-        first_at: record.first_at,
         received: record.received.iter().map(|(at, message)| (*at, message)).collect(),
         received_total: record.received_total,
         reply_times: &record.reply_times,

@@ -1,6 +1,5 @@
 //! Consumers: create, change, look at, take messages from, remove.
 
-use crate::handlers::balance;
 use crate::handlers::consumer::{change, list, state, take};
 
 use super::stream::{ALL, CONFIG_FILE};
@@ -146,7 +145,7 @@ const LS: Command = Command::new("ls", "List a stream's consumers")
     .args(&[STREAM])
     .flag_groups(&[&[JSON, Flag::new("names", Kind::Switch, "Names only").short('n'), NO_SELECT]]);
 
-/// The flags that select consumers for `find` and `cluster balance`.
+/// The flags that select consumers for `find`.
 const QUERY: &[Flag] = &[
     Flag::new("pull", Kind::Switch, "Only pull consumers"),
     Flag::new("push", Kind::Switch, "Only push consumers"),
@@ -247,9 +246,8 @@ const REPORT: Command = Command::new("report", "Compare a stream's consumers")
         Flag::new("leaders", Kind::Switch, "Count the consumers that each server leads").short('l'),
     ]]);
 
-const CLUSTER: Command = Command::new("cluster", "Work with a consumer's replicas")
-    .aliases(&["c"])
-    .subs(&[STEP_DOWN, BALANCE]);
+const CLUSTER: Command =
+    Command::new("cluster", "Work with a consumer's replicas").aliases(&["c"]).subs(&[STEP_DOWN]);
 
 const STEP_DOWN: Command =
     Command::new("step-down", "Make a consumer's leader step down so that another is elected")
@@ -260,15 +258,3 @@ const STEP_DOWN: Command =
             Flag::new("preferred", Kind::Server, "The server that should become the leader"),
             FORCE,
         ]]);
-
-const BALANCE: Command = Command::new(
-    "balance",
-    "Spread a stream's consumer leaders evenly over the servers",
-)
-.more(&[
-    "The real CLI picks consumers and new leaders at random. Here, it picks the first by name",
-    "and the server that leads the fewest. A consumer with one replica stays where it is.",
-])
-.handler(balance::consumers)
-.args(&[STREAM])
-.flag_groups(&[QUERY]);

@@ -6,7 +6,6 @@
 
 mod account;
 mod app;
-mod bench;
 pub(crate) mod consumer;
 mod context;
 mod core;
@@ -174,7 +173,6 @@ pub static NATS: Command = Command::new("nats", "The NATS command line")
         account::ACCOUNT,
         account::RTT,
         account::EVENTS,
-        bench::BENCH,
         context::CONTEXT,
         core::HELP,
         fault::FAULT,

@@ -3,6 +3,7 @@
 use super::real;
 
 const ONE_BY_ONE: &str = "use 'nats stream backup' and 'nats stream restore', one stream at a time";
+const STEP_DOWN: &str = "move one leader at a time with 'step-down --preferred SERVER'";
 const SEE_RESULTS: &str = "the Results tab has charts of the run";
 const NO_SYSTEM: &str = "there is no system account here; see 'nats help server'";
 
@@ -13,6 +14,7 @@ pub(super) const NOT_SIMULATED: &[(&str, &[(&str, &str)])] = &[
         "",
         &[
             ("auth", "all clients share one account here"),
+            ("bench", "time is virtual here; to send many messages, use 'nats pub --count'"),
             ("cheat", "use 'nats help'"),
             ("counter", "publish with the header Nats-Incr to a stream with --allow-counter"),
             ("latency", "to set the latency of a link, use 'link A B --latency 84ms'"),
@@ -30,14 +32,6 @@ pub(super) const NOT_SIMULATED: &[(&str, &[(&str, &str)])] = &[
         ],
     ),
     (
-        "bench",
-        &[
-            ("service", "use 'nats reply' and 'nats request --count'"),
-            ("oldjs", "use 'nats bench js'"),
-        ],
-    ),
-    ("bench js", &[("get", "use 'nats stream get'")]),
-    (
         "server",
         &[
             ("account", NO_SYSTEM),
@@ -50,7 +44,9 @@ pub(super) const NOT_SIMULATED: &[(&str, &[(&str, &str)])] = &[
         ],
     ),
     ("stream", &[("graph", SEE_RESULTS)]),
+    ("stream cluster", &[("balance", STEP_DOWN)]),
     ("consumer", &[("graph", SEE_RESULTS)]),
+    ("consumer cluster", &[("balance", STEP_DOWN)]),
     ("context", &[("edit", "change it with 'nats context add NAME' and flags")]),
     (
         "server report",
@@ -85,10 +81,7 @@ pub(crate) fn instead_of_flag(name: &str) -> &'static str {
         "translate" => "there are no other programs to run here",
         "output" => "create it, then save its settings: add '--json > FILE' to 'info'",
         "version" => "this console follows natscli 0.4",
-        "atomic" => {
-            "publish one message at a time, or watch a batch with 'nats bench js pub atomic'"
-        }
-        "send-on" => "publish one message at a time",
+        "atomic" | "send-on" => "publish one message at a time",
         _ if name.starts_with("schedule-") => {
             "set the headers Nats-Schedule and Nats-Schedule-Target with -H"
         }

@@ -1,7 +1,7 @@
 //! Streams: create, change, look at, read, empty, remove.
 
 use crate::handlers::{
-    balance, cluster, stream_backup, stream_change, stream_find, stream_list, stream_read,
+    cluster, stream_backup, stream_change, stream_find, stream_list, stream_read,
 };
 
 use super::{Arg, Command, FORCE, Flag, JSON, Kind, NO_SELECT, Verb};
@@ -186,7 +186,7 @@ const REPORT: Command = Command::new("report", "Compare the streams: sizes, repl
         Flag::new("leaders", Kind::Switch, "Count the streams that each server leads").short('l'),
     ]]);
 
-/// The flags that select streams for `find` and `cluster balance`.
+/// The flags that select streams for `find`.
 const QUERY: &[Flag] = &[
     Flag::new(
         "server-name",
@@ -357,7 +357,7 @@ const SEAL: Command = Command::new("seal", "Make a stream read-only, forever")
 
 const CLUSTER: Command = Command::new("cluster", "Work with a stream's replicas")
     .aliases(&["c"])
-    .subs(&[STEP_DOWN, BALANCE, PEER_REMOVE]);
+    .subs(&[STEP_DOWN, PEER_REMOVE]);
 
 const STEP_DOWN: Command =
     Command::new("step-down", "Make a stream's leader step down so that another is elected")
@@ -368,17 +368,6 @@ const STEP_DOWN: Command =
             Flag::new("preferred", Kind::Server, "The server that should become the leader"),
             FORCE,
         ]]);
-
-const BALANCE: Command = Command::new(
-    "balance",
-    "Spread the stream leaders evenly over the servers",
-)
-.more(&[
-    "The real CLI picks streams and new leaders at random. Here, it picks the first by name and",
-    "the server that leads the fewest. A stream with one replica stays where it is.",
-])
-.handler(balance::streams)
-.flag_groups(&[QUERY]);
 
 const PEER_REMOVE: Command =
     Command::new("peer-remove", "Replace one of a stream's servers with another")

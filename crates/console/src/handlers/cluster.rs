@@ -69,20 +69,12 @@ pub(crate) fn peer_remove(run: &mut Run<'_>, invocation: &Invocation) -> Handler
 
 /// Returns the body of a step-down request, with the preferred leader if the line names one.
 pub(super) fn preferred_leader_body(invocation: &Invocation) -> String {
-    match invocation.text("preferred") {
-        None => String::new(),
-        Some(server) => {
-            step_down_body(Placement { preferred: server.to_owned(), ..Placement::default() })
-        }
-    }
-}
-
-/// Returns the body of a step-down request with a placement.
-pub(super) fn step_down_body(placement: Placement) -> String {
     #[derive(Serialize)]
     struct Body {
         placement: Placement,
     }
+    let Some(server) = invocation.text("preferred") else { return String::new() };
+    let placement = Placement { preferred: server.to_owned(), ..Placement::default() };
     to_json_text(&Body { placement })
 }
 

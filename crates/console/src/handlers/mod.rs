@@ -3,8 +3,6 @@
 pub(super) mod account;
 mod advisory;
 pub(super) mod answer;
-pub(super) mod balance;
-pub(super) mod bench;
 pub(super) mod cluster;
 mod config;
 pub(super) mod consumer;

@@ -303,7 +303,7 @@ fn nth_message(invocation: &Invocation, n: u32, now: Time) -> Draft {
 }
 
 /// Returns the n-th message of a draft.
-pub(super) fn numbered(message: &Draft, n: u64) -> Draft {
+fn numbered(message: &Draft, n: u64) -> Draft {
     let fill = |text: &String| text.replace(COUNT_PLACEHOLDER, &n.to_string());
     Draft {
         subject: fill(&message.subject),

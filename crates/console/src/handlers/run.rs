@@ -58,8 +58,6 @@ pub(crate) struct OpView<'a> {
     pub(crate) ended: Option<Time>,
     /// Its outcome, if it has ended.
     pub(crate) outcome: Option<&'a CallOutcome>,
-    /// The time of the first message received for it.
-    pub(crate) first_at: Option<Time>,
     /// The latest messages received for it.
     pub(crate) received: Vec<(Time, &'a Message)>,
     /// The total number of messages received.

@@ -12,7 +12,8 @@ use crate::table::Table;
 
 /// `nats stream find`
 pub(crate) fn find(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
-    let found = matching(run, invocation)?;
+    let mut found = all_streams(run, invocation.text("subject").unwrap_or_default())?;
+    found.retain(|info| matches(info, invocation) != invocation.is_on("invert"));
     if invocation.is_on("names") {
         run.print_all(found.iter().map(|info| info.config.name.clone()));
     } else if found.is_empty() {
@@ -21,16 +22,6 @@ pub(crate) fn find(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult 
         run.print_all(table("Streams".to_owned(), &found, run.now()));
     }
     Ok(())
-}
-
-/// Returns the streams that match the flags.
-pub(super) fn matching(
-    run: &mut Run<'_>,
-    invocation: &Invocation,
-) -> HandlerResult<Vec<StreamInfo>> {
-    let mut found = all_streams(run, invocation.text("subject").unwrap_or_default())?;
-    found.retain(|info| matches(info, invocation) != invocation.is_on("invert"));
-    Ok(found)
 }
 
 /// Returns whether a stream matches all flags.

@@ -114,7 +114,7 @@ fn help_is_asked_for_in_many_ways() {
         ("nats --help", &[]),
         ("nats stream -h", &["stream"]),
         ("nats stream help", &["stream"]),
-        ("nats help bench js pub sync", &["bench", "js", "pub", "sync"]),
+        ("nats help server report jetstream", &["server", "report", "jetstream"]),
         ("nats stream add --help", &["stream", "add"]),
         ("nats help s c sd", &["stream", "cluster", "step-down"]),
     ] {

@@ -10,7 +10,7 @@ use windtunnel_engine::client::object::File;
 use windtunnel_samples::shell;
 
 use super::block::{Command, Source, Unsupported};
-use super::{adapt, shell_hints};
+use super::shell_hints;
 
 /// The largest file that is printed or becomes part of a line, in bytes: a server's default `max_payload`.
 const MAX_TEXT_BYTES: u64 = 1 << 20;
@@ -106,7 +106,7 @@ pub(super) fn plan(command: &Command, session: &Session) -> Plan {
         programs = kept;
     }
     match plan_pipe(command, programs, session) {
-        Plan::Enter(line, more) => Plan::Enter(line, [more, notes].concat()),
+        Plan::Enter(line, _) => Plan::Enter(line, notes),
         Plan::Output(output) if !notes.is_empty() => Plan::Print([print(&output), notes].concat()),
         other => other,
     }
@@ -178,13 +178,9 @@ fn plan_program(program: &str, input: Option<Arc<File>>, session: &Session) -> P
             enter(format!("until elapsed >= {time}{unit}"))
         }
         ["true" | ":" | "wait" | "clear", ..] => text(String::new()),
-        _ => match (input, adapt::bench(&words)) {
-            (Some(input), _) => with_stdin(program, &input),
-            (None, Some(line)) => {
-                let note = format!("That is older CLI syntax. It ran with one client, as `{line}`");
-                Plan::Enter(line, vec![Line::hint(note)])
-            }
-            (None, None) => enter(program.to_owned()),
+        _ => match input {
+            Some(input) => with_stdin(program, &input),
+            None => enter(program.to_owned()),
         },
     }
 }

@@ -114,7 +114,7 @@ fn extreme_numbers_cause_no_panic() {
     console.enter("nats pub -J orders.new '{{Count}}' --count 3");
     console.enter("nats consumer add ORDERS worker --pull --defaults");
     let mut seen: Vec<(&str, &str)> = Vec::new();
-    let mut lines = vec!["nats bench js pub sync a --create --msgs 9007199254740992".to_owned()];
+    let mut lines = Vec::new();
     for (path, command, flags) in runnable_commands(&NATS, "", &[]) {
         let required = command.args.iter().enumerate().filter(|(_, arg)| arg.required);
         let usual: Vec<&str> = required.map(|(_, arg)| random_value(&mut rng, arg.kind)).collect();

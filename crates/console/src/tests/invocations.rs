@@ -51,7 +51,7 @@ const LINES: &[(&str, &str)] = &[
     ("nats stream purge ORDERS --subject orders.new --keep 1 -f", "Purged"),
     ("nats stream purge ORDERS --seq 1 -f", "Purged 0 messages from ORDERS"),
     ("nats stream cluster step-down ORDERS", "New leader elected"),
-    ("nats stream cluster balance --server-name n", " streams."),
+    ("nats stream find --server-name n --names", "ORDERS"),
     ("nats stream seal JOBS -f", "Sealed: true"),
     ("nats stream rm JOBS -f", "Stream JOBS was removed"),
     ("nats server ls", "Server Overview"),
@@ -63,22 +63,6 @@ const LINES: &[(&str, &str)] = &[
     ("nats rtt", "   nats://n2:4222: 400µs"),
     ("nats rtt --json 1", "\"rtt\": 400000"),
     ("nats account info", "Account Usage:"),
-    ("nats bench pub elsewhere --msgs 20 --size 64 --sleep 1ms", "NATS Core NATS publisher stats:"),
-    (
-        "nats bench js pub sync bench --create --stream benchstream --msgs 20 --purge",
-        "NATS JetStream synchronous publisher stats:",
-    ),
-    (
-        "nats bench js pub async bench --msgs 20 --batch 8 --dedup",
-        "NATS JetStream asynchronous publisher stats:",
-    ),
-    (
-        "nats bench js pub batch bench --msgs 20 --batch 8 --purge",
-        "NATS JetStream batched publisher stats:",
-    ),
-    ("nats stream info benchstream", "Messages: 20"),
-    ("nats stream edit benchstream --replicas 2 -f", "Stream benchstream was updated"),
-    ("nats bench sub elsewhere --msgs 10", "Starting Core NATS subscriber benchmark"),
     ("nats events --js-advisory --short", "Listening for Advisories on $JS.EVENT.ADVISORY.>"),
 ];
 
@@ -129,12 +113,7 @@ const CONSUMERS: &[(&str, &str)] = &[
     ("nats consumer pause ORDERS worker 1h -f", "Paused ORDERS > worker until 2026-01-05 10:00:"),
     ("nats consumer resume ORDERS worker -f", "was resumed while previously paused until"),
     ("nats consumer cluster step-down ORDERS worker", "New leader elected"),
-    ("nats consumer cluster balance ORDERS --pull", "Balanced "),
     ("nats consumer rm ORDERS other -f", "Consumer ORDERS > other was removed"),
-    ("nats bench js fetch --stream ORDERS --msgs 10 --batch 4", "durable consumer (fetch) stats:"),
-    ("nats consumer rm ORDERS nats-bench -f", "Consumer ORDERS > nats-bench was removed"),
-    ("nats bench js consume --stream ORDERS --msgs 10 --acks none", "Starting JetStream durable"),
-    ("nats bench js ordered --stream ORDERS --msgs 10", "Starting JetStream ordered"),
     (
         "nats sub 'orders.*' --all --count 10",
         "Subscribing to subject orders.* from first received message",

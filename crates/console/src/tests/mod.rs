@@ -2,7 +2,6 @@
 
 mod any_line;
 mod backup;
-mod balance;
 mod fault;
 mod forms;
 mod heavy;

@@ -43,11 +43,9 @@ fn no_command_or_flag_of_the_real_cli_is_called_unknown() {
             let name = flag.name;
             let words: Vec<&str> = flag.words().collect();
             lines.extend(words.iter().map(|word| format!("{line} --{name} {word}")));
-            let value = match (flag.value, words.first(), name) {
-                (None, ..) => "",
-                (_, Some(word), _) => word,
-                // `natscli.txt` does not list the words that this flag allows.
-                (_, _, "acks") => "all",
+            let value = match (flag.value, words.first()) {
+                (None, _) => "",
+                (_, Some(word)) => word,
                 _ => "1",
             };
             lines.push(format!("{line} --{name} {value}"));
@@ -85,7 +83,9 @@ fn what_is_not_simulated_is_told_apart_from_what_does_not_exist() {
     for (line, expected) in [
         ("nats ctr ls", "'ctr' is not part of this simulation\nPublish with the header"),
         ("nats account backup x", "simulation\nUse 'nats stream backup' and 'nats stream restore'"),
-        ("nats bench js get x", "'bench js get' is not part of this simulation\nUse 'nats stream"),
+        ("nats bench js pub sync a", "'bench' is not part of this simulation\nTime is virtual"),
+        ("nats s cluster balance", "'stream cluster balance' is not part of this simulation\nMove"),
+        ("nats c c balance A", "'consumer cluster balance' is not part of this simulation\nMove"),
         ("nats server request jetstream", "simulation\nThere is no system account here"),
         ("nats stream graph A", "simulation\nThe Results tab has charts"),
         ("nats consumer graph A b", "simulation\nThe Results tab has charts"),

@@ -125,7 +125,6 @@ impl Client {
         let Some(record) = self.ops.get_mut(&op) else { return };
         record.received_total += 1;
         record.received_bytes += message.payload.len() as u64;
-        record.first_at.get_or_insert(now);
         record.received.push_back((now, message.clone()));
         if record.received.len() > RECEIVED_KEPT {
             record.received.pop_front();

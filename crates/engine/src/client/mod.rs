@@ -174,8 +174,6 @@ pub struct OpRecord {
     pub reply_times: Vec<Time>,
     /// The size of their payloads, in bytes.
     pub received_bytes: u64,
-    /// The time of the first message; the last one's is in `received`.
-    pub first_at: Option<Time>,
     /// True if a reader has received all messages that existed when it started.
     pub caught_up: bool,
     progress: open_op::Progress,

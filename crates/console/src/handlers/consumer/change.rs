@@ -127,7 +127,7 @@ pub(crate) fn rm(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
 }
 
 /// Sends a configuration; an existing consumer of that name is updated. `context` precedes an error.
-pub(crate) fn create(
+fn create(
     run: &mut Run<'_>,
     context: &str,
     stream: &str,

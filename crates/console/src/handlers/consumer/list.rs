@@ -46,20 +46,11 @@ pub(crate) fn ls(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
 
 /// `nats consumer find`
 pub(crate) fn find(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
-    let (_, found) = matching(run, invocation)?;
-    run.print_all(found.into_iter().map(|info| info.name));
-    Ok(())
-}
-
-/// Returns the stream's name and those of its consumers that match the flags.
-pub(in crate::handlers) fn matching(
-    run: &mut Run<'_>,
-    invocation: &Invocation,
-) -> HandlerResult<(String, Vec<ConsumerInfo>)> {
     let stream = pick_stream(run, invocation)?.config.name.clone();
     let mut found = all_consumers(run, &stream)?;
     found.retain(|info| matches(info, invocation) != invocation.is_on("invert"));
-    Ok((stream, found))
+    run.print_all(found.into_iter().map(|info| info.name));
+    Ok(())
 }
 
 /// Returns whether a consumer matches all flags.

@@ -108,7 +108,7 @@ fn pull_one(
     // With --wait, the answer is sent later; the delay was chosen when the line was typed.
     let answer_delay = invocation.span("@wait").filter(|wait| *wait > Span::ZERO);
     let at_once = if answer_delay.is_none() { answer.cloned() } else { None };
-    let call = pull_request(stream, name, 1, invocation.timeout(), at_once);
+    let call = pull_request(stream, name, invocation.timeout(), at_once);
     let view = run.start_op(call)?;
     let message = match view.outcome {
         None => return Err(Stop::Waiting),
@@ -147,18 +147,12 @@ fn pull_one(
     Ok(())
 }
 
-/// Returns a plain pull request, which gives each message this answer at once.
-pub(crate) fn pull_request(
-    stream: &str,
-    consumer: &str,
-    batch: u32,
-    expires: Span,
-    answer: Option<Answer>,
-) -> Call {
+/// Returns a plain pull request for one message, which gets this answer at once.
+fn pull_request(stream: &str, consumer: &str, expires: Span, answer: Option<Answer>) -> Call {
     Call::Next {
         stream: stream.to_owned(),
         consumer: consumer.to_owned(),
-        batch,
+        batch: 1,
         expires: Some(expires),
         no_wait: false,
         heartbeat: None,

@@ -78,7 +78,6 @@ fn subscriptions_print_received_messages() {
         started: Time::ZERO,
         ended: None,
         outcome: None,
-        first_at: None,
         received: vec![(Time::ZERO, &first), (Time::ZERO, &second)],
         received_total: 4,
         reply_times: &[],

@@ -2,7 +2,6 @@
 
 use bytes::Bytes;
 
-mod balance;
 mod consumer;
 mod core;
 mod stream_change;
@@ -29,7 +28,6 @@ fn drive(text: &str, outcomes: &[CallOutcome]) -> (Vec<Call>, String) {
                 started,
                 ended: Some(started + Span::millis(1)),
                 outcome: Some(outcome),
-                first_at: None,
                 received: Vec::new(),
                 received_total: 0,
                 reply_times: &[],
