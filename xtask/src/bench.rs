@@ -48,15 +48,15 @@ pub(crate) fn run(sh: &Shell, args: &BenchArgs) -> Result<()> {
     if args.browser {
         bench_in_browser(sh)
     } else if args.page {
-        bench_built_page(sh, "benches/page.mjs")
+        bench_built_page(sh, "page.mjs")
     } else if args.overload {
-        bench_built_page(sh, "benches/overload.mjs")
+        bench_built_page(sh, "overload.mjs")
     } else if args.loading {
-        bench_built_page(sh, "benches/loading.mjs")
+        bench_built_page(sh, "loading.mjs")
     } else if args.programs {
-        bench_built_page(sh, "benches/programs.mjs")
+        bench_built_page(sh, "programs.mjs")
     } else if args.tour {
-        bench_built_page(sh, "benches/tour.mjs")
+        bench_built_page(sh, "tour.mjs")
     } else if args.real {
         compare_with_real_server(sh)
     } else {
@@ -69,7 +69,7 @@ fn bench_built_page(sh: &Shell, script: &str) -> Result<()> {
     let dist = PathBuf::from(sh.var_os("DIST").unwrap_or_else(|| "dist".into()));
     let is_built = sh.path_exists(dist.join("index.html"));
     ensure!(is_built, "there is no page in {}; `cargo xtask build` makes it", dist.display());
-    Ok(cmd!(sh, "node {script}").env("CHROMIUM", requirements::browser()?).run()?)
+    Ok(cmd!(sh, "node xtask/bench/{script}").env("CHROMIUM", requirements::browser()?).run()?)
 }
 
 fn bench_in_browser(sh: &Shell) -> Result<()> {
@@ -77,7 +77,7 @@ fn bench_in_browser(sh: &Shell) -> Result<()> {
     WASM_TEST_RUNNER.install(sh, Purpose::Development)?;
     let capabilities = tools::folder().join("webdriver.json");
     let browser = format!("{:?}", requirements::browser()?);
-    let template = sh.read_file("webdriver.json")?;
+    let template = sh.read_file("crates/engine/webdriver.json")?;
     sh.write_file(&capabilities, template.replace("\"/usr/bin/chromium\"", &browser))?;
     // It runs as a test, because under `cargo bench` the runner would look for its own kind of benchmarks.
     cmd!(sh, "cargo test --locked --release --target {WASM_TARGET} -p windtunnel-engine")

@@ -58,10 +58,13 @@ pub(crate) fn is_full(sh: &Shell) -> bool {
     sh.var("FULL").is_ok_and(|value| value == "1")
 }
 
-/// Returns the command that runs a project of `playwright.config.js`.
+/// Returns the command that runs a project of `tests/playwright.config.js`.
 pub(crate) fn playwright<'a>(sh: &'a Shell, project: &str) -> Cmd<'a> {
     let filter = (!is_full(sh)).then_some("--grep-invert=@full");
-    cmd!(sh, "node node_modules/@playwright/test/cli.js test --project={project} {filter...}")
+    cmd!(
+        sh,
+        "node node_modules/@playwright/test/cli.js test -c tests --project={project} {filter...}"
+    )
 }
 
 /// Returns the folder in which Cargo keeps what it downloads.

@@ -1,5 +1,5 @@
 //! Sessions with big numbers: however much a line asks for, no single step or input does much of it.
-//! `benches/overload.mjs` plays the same sessions in the page.
+//! `xtask/bench/overload.mjs` plays the same sessions in the page.
 
 use windtunnel_engine::kernel::{Span, Work};
 use windtunnel_engine::world::World;

@@ -2,8 +2,8 @@
 // bytes and the times until it can be read and used. `cargo xtask bench --loading` runs it; $DIST names
 // another build than dist/.
 
-import { hideServiceWorkers, launch } from "../tests/e2e/support/browser.mjs";
-import { startHost } from "../tests/e2e/support/host.mjs";
+import { hideServiceWorkers, launch } from "../../tests/e2e/support/browser.mjs";
+import { startHost } from "../../tests/e2e/support/host.mjs";
 
 /** Bytes per second, and milliseconds per request. */
 const SLOW_4G = { downloadThroughput: 1_470_000 / 8, uploadThroughput: 675_000 / 8, latency: 562 };

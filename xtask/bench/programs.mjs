@@ -5,9 +5,9 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { gzipSync } from "node:zlib";
-import { launch } from "../tests/e2e/support/browser.mjs";
-import { DIST, startHost } from "../tests/e2e/support/host.mjs";
-import { outputOf, PAGE, readWithPage } from "../tests/e2e/support/sandbox.mjs";
+import { launch } from "../../tests/e2e/support/browser.mjs";
+import { DIST, startHost } from "../../tests/e2e/support/host.mjs";
+import { outputOf, PAGE, readWithPage } from "../../tests/e2e/support/sandbox.mjs";
 import { sum, usage } from "./usage.mjs";
 
 /** The number of fresh browsers for each language. The median counts. */

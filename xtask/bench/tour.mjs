@@ -1,8 +1,8 @@
 // Starts every figure of the tour, and prints the download and the memory that the page adds to a browser.
 // `cargo xtask bench --tour` runs it; $DIST names another build than dist/.
 
-import { hideServiceWorkers, launch } from "../tests/e2e/support/browser.mjs";
-import { startHost } from "../tests/e2e/support/host.mjs";
+import { hideServiceWorkers, launch } from "../../tests/e2e/support/browser.mjs";
+import { startHost } from "../../tests/e2e/support/host.mjs";
 import { sum, usage } from "./usage.mjs";
 
 const MAX_MEGABYTES = 600;

@@ -8,11 +8,11 @@
 import { readFileSync } from "node:fs";
 import { deflateRawSync } from "node:zlib";
 
-import { hideServiceWorkers, launch } from "../tests/e2e/support/browser.mjs";
-import { startHost } from "../tests/e2e/support/host.mjs";
-import { button, openTab, rest, type, visit } from "../tests/e2e/support/page.mjs";
-import { control, runCode, state } from "../tests/e2e/support/program.mjs";
-import { started } from "../tests/e2e/support/wait.mjs";
+import { hideServiceWorkers, launch } from "../../tests/e2e/support/browser.mjs";
+import { startHost } from "../../tests/e2e/support/host.mjs";
+import { button, openTab, rest, type, visit } from "../../tests/e2e/support/page.mjs";
+import { control, runCode, state } from "../../tests/e2e/support/program.mjs";
+import { started } from "../../tests/e2e/support/wait.mjs";
 
 const SCENE = "scene-one-order.html";
 const SESSIONS = "crates/console/src/tests/heavy_sessions.txt";

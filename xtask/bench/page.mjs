@@ -9,9 +9,9 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { deflateRawSync, gzipSync } from "node:zlib";
-import { hideServiceWorkers, launch } from "../tests/e2e/support/browser.mjs";
-import { DIST, startHost } from "../tests/e2e/support/host.mjs";
-import { started } from "../tests/e2e/support/wait.mjs";
+import { hideServiceWorkers, launch } from "../../tests/e2e/support/browser.mjs";
+import { DIST, startHost } from "../../tests/e2e/support/host.mjs";
+import { started } from "../../tests/e2e/support/wait.mjs";
 
 const SCENE = "whole-picture";
 /** The frames before a measurement, in which the browser compiles the hot code, and those of one. */
