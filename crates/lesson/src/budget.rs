@@ -161,9 +161,7 @@ impl Budget {
     fn admit(&mut self, input: &Input) -> Result<(), String> {
         let (Input::Call { call, .. }, true) = (input, self.is_strict) else { return Ok(()) };
         let (messages, bytes) = match call {
-            Call::Publish { message, count }
-            | Call::JsPublish { message, count, .. }
-            | Call::JsPublishAll { message, count, .. } => {
+            Call::Publish { message, count } | Call::JsPublish { message, count, .. } => {
                 (u64::from(*count), u64::from(*count).saturating_mul(message.size()))
             }
             Call::Upload(upload) => {

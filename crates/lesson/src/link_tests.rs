@@ -127,7 +127,7 @@ fn the_old_links_have_every_kind_of_input() {
 
     let calls: Vec<_> = select!(inputs, Input::Call { call, .. } => call).collect();
     assert_covered!(calls.iter() =>
-        Call::Publish { .. } | Call::JsPublish { .. } | Call::JsPublishAll { .. } | Call::Flush
+        Call::Publish { .. } | Call::JsPublish { .. } | Call::Flush
         | Call::Request { .. } | Call::Api { .. } | Call::Subscribe { .. } | Call::Reply { .. }
         | Call::Next { .. } | Call::Consume { .. } | Call::Ordered { .. } | Call::Backup { .. }
         | Call::Restore { .. } | Call::Kv(_) | Call::Object(_) | Call::Upload(_)

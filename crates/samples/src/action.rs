@@ -220,8 +220,7 @@ fn code_of(client: &Client, id: OpId, op: &OpRecord) -> Option<Code> {
         ClientCall::Publish { message, count } => {
             Some(publish(&first_message(message), PublishKind::Core).repeated(*count))
         }
-        ClientCall::JsPublish { message, count, .. }
-        | ClientCall::JsPublishAll { message, count, .. } => {
+        ClientCall::JsPublish { message, count, .. } => {
             Some(publish(&first_message(message), PublishKind::JetStream).repeated(*count))
         }
         ClientCall::Request { message, .. } => Some(sent(&core::REQUEST, &first_message(message))),

@@ -250,9 +250,8 @@ fn published(world: &World, pattern: &str) -> Option<Draft> {
     let mut last: Option<(Time, &Draft)> = None;
     for (_, _, client) in world.clients() {
         for (_, op) in client.ops() {
-            let (ClientCall::Publish { message, .. }
-            | ClientCall::JsPublish { message, .. }
-            | ClientCall::JsPublishAll { message, .. }) = &*op.call
+            let (ClientCall::Publish { message, .. } | ClientCall::JsPublish { message, .. }) =
+                &*op.call
             else {
                 continue;
             };

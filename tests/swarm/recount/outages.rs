@@ -114,7 +114,7 @@ fn waits(
         let note =
             if let EventKind::Note(Note::Client(note)) = &event.kind { Some(note) } else { None };
         if let Some(client::Note::OpStarted { op, call }) = note
-            && let Call::JsPublish { message, .. } | Call::JsPublishAll { message, .. } = &**call
+            && let Call::JsPublish { message, .. } = &**call
         {
             subjects.insert((client, *op), &message.subject);
         }

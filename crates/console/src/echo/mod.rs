@@ -109,9 +109,7 @@ fn call_line(call: &Call) -> Option<String> {
         Call::Flush => drop(words.add("rtt")),
         Call::Kv(op) => add_kv_command(&mut words, op)?,
         Call::Object(op) => add_object_command(&mut words, op)?,
-        Call::JsPublishAll { .. } | Call::Upload(_) | Call::Answer { .. } | Call::Cancel { .. } => {
-            return None;
-        }
+        Call::Upload(_) | Call::Answer { .. } | Call::Cancel { .. } => return None,
     }
     words.optional_flag("--js-domain", call.domain());
     Some(words.build())

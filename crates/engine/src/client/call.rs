@@ -37,21 +37,6 @@ pub enum Call {
         #[serde(skip_serializing_if = "Option::is_none")]
         timeout: Option<Span>,
     },
-    /// Publish several messages to a stream at once, and wait until all are acknowledged.
-    JsPublishAll {
-        /// The template of each message.
-        message: Draft,
-        /// The number of messages.
-        #[serde(default = "one")]
-        count: u32,
-        /// The value of `{{Count}}` in the first message.
-        #[serde(default = "one")]
-        from: u32,
-        /// True if they are one atomic batch, which is stored completely or not at all and has one
-        /// acknowledgement.
-        #[serde(default)]
-        atomic: bool,
-    },
     /// Publish and wait for replies.
     Request {
         /// The message. Its own reply subject is ignored.
@@ -306,7 +291,6 @@ impl Call {
         matches!(
             self,
             Self::JsPublish { .. }
-                | Self::JsPublishAll { .. }
                 | Self::Upload(_)
                 | Self::Request { .. }
                 | Self::Api { .. }

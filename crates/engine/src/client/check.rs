@@ -26,14 +26,6 @@ pub(super) fn check(call: &Call) -> Result<(), InvalidCall> {
             check_total_size(message, *count)?;
             check_publish_subject(&message.subject)
         }
-        Call::JsPublishAll { message, count, from, .. } => {
-            check_count("publish", *count)?;
-            check_total_size(message, *count)?;
-            if from.checked_add(*count).is_none() {
-                return Err(format!("message numbers cannot exceed {}", u32::MAX).into());
-            }
-            check_publish_subject(&message.subject)
-        }
         Call::Request { message, .. } => {
             check_message(message)?;
             check_publish_subject(&message.subject)

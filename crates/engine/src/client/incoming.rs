@@ -84,7 +84,6 @@ impl Client {
                 }
                 Next::End(CallOutcome::Replies(std::mem::take(&mut op.progress.replies)))
             }
-            Call::JsPublishAll { .. } => op.on_async_ack(message),
             Call::Backup { .. } | Call::Restore { .. } => {
                 states.transfer.get_or_insert_default().on_reply(&mut op, message)
             }

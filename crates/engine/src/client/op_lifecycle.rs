@@ -101,7 +101,7 @@ impl Client {
             return;
         }
         let next = match op.call {
-            Call::Publish { .. } | Call::JsPublishAll { .. } => op.send_more(),
+            Call::Publish { .. } => op.send_more(),
             Call::JsPublish { message, .. }
                 if message.text.len() as u64 > op.connection.max_payload =>
             {
@@ -274,7 +274,7 @@ impl Client {
     /// Ends an operation that is not needed any more, and returns its outcome.
     pub(super) fn cancel(&mut self, cx: &mut Context<'_>, op: OpId) -> CallOutcome {
         let handled = |record: &OpRecord| match *record.call {
-            Call::Publish { .. } | Call::JsPublishAll { .. } => u64::from(record.progress.sent),
+            Call::Publish { .. } => u64::from(record.progress.sent),
             Call::JsPublish { .. } => u64::from(record.progress.done),
             _ => record.received_total,
         };

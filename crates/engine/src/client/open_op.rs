@@ -34,8 +34,6 @@ pub(super) struct Progress {
     pub(super) awaited: Vec<(Subject, Option<Message>)>,
     /// The number of messages that were written to the connection, of a call that sends many at once.
     pub(super) sent: u32,
-    /// The id of its atomic batch.
-    pub(super) batch_id: Option<String>,
     /// The digest of the chunks that it has sent.
     pub(super) hasher: Option<Box<Hasher>>,
     pub(super) timer: Option<TimerId>,

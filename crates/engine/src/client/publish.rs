@@ -1,11 +1,10 @@
-//! Publishing to a stream, with acknowledgements: one message after the other, many at once, as one atomic
-//! batch, or content in chunks.
+//! Publishing to a stream, with acknowledgements: one message after the other, or content in chunks.
 
 use std::sync::Arc;
 
 use crate::kernel::Span;
 use crate::nats::api::ApiError;
-use crate::nats::{Headers, Message, NO_RESPONDERS, Subject};
+use crate::nats::{Message, NO_RESPONDERS, Subject};
 
 use super::open_op::{Next, OpenOp, Progress};
 use super::{
@@ -65,10 +64,7 @@ impl Client {
     pub(crate) fn awaits_ack(&self, reply: &Subject) -> bool {
         self.pending.iter().filter_map(|op| self.ops.get(op)).any(|record| {
             let Progress { reply: own, awaited, .. } = &record.progress;
-            let publishes = matches!(
-                *record.call,
-                Call::JsPublish { .. } | Call::JsPublishAll { .. } | Call::Upload(_)
-            );
+            let publishes = matches!(*record.call, Call::JsPublish { .. } | Call::Upload(_));
             // Searched from the end, as callers ask about a message that was just sent.
             publishes
                 && (own.as_ref() == Some(reply) || awaited.iter().rev().any(|(it, _)| it == reply))
@@ -125,19 +121,6 @@ impl OpenOp<'_> {
         Next::End(CallOutcome::Acked { acks, retries: self.progress.retries })
     }
 
-    /// Adds the headers of an atomic batch to a message, whose number is `progress.sent`. The batch's last
-    /// message commits it.
-    pub(super) fn add_to_batch(&mut self, message: Message) -> Message {
-        let is_last = !self.has_unsent();
-        let id = self.progress.batch_id.get_or_insert_with(|| self.cx.rng().base62(22));
-        let headers =
-            message.headers.unwrap_or_else(|| Headers::new([("Nats-Batch-Id", id.as_str())]));
-        let headers = headers.with("Nats-Batch-Id", id);
-        let headers = headers.with("Nats-Batch-Sequence", &self.progress.sent.to_string());
-        let headers = if is_last { headers.with("Nats-Batch-Commit", "1") } else { headers };
-        Message { headers: Some(headers), ..message }
-    }
-
     /// Gives a message its own reply subject, on which an acknowledgement is awaited from now on.
     pub(super) fn expect_ack(&mut self, message: Message) -> Message {
         let reply = self.connection.new_reply(self.cx);
@@ -146,14 +129,10 @@ impl OpenOp<'_> {
     }
 
     /// Handles the acknowledgement of one of many messages.
-    pub(super) fn on_async_ack(&mut self, ack: Message) -> Next {
+    fn on_async_ack(&mut self, ack: Message) -> Next {
         let has_unsent = self.has_unsent();
         let progress = &mut *self.progress;
-        let index = progress.find_awaited(&ack.subject).unwrap_or_else(|| {
-            // An atomic batch has one acknowledgement, which is not in `awaited` yet.
-            progress.awaited.push((Arc::clone(&ack.subject), None));
-            progress.awaited.len() - 1
-        });
+        let Some(index) = progress.find_awaited(&ack.subject) else { return Next::Wait };
         progress.done += u32::from(progress.awaited[index].1.replace(ack).is_none());
         if has_unsent || (progress.done as usize) < progress.awaited.len() {
             return Next::Wait;

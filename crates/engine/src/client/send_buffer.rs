@@ -19,7 +19,7 @@ impl Call {
     /// Returns the number of messages that it sends without waiting for an answer in between.
     fn messages_at_once(&self) -> u32 {
         match self {
-            Self::Publish { count, .. } | Self::JsPublishAll { count, .. } => *count,
+            Self::Publish { count, .. } => *count,
             Self::Upload(upload) if upload.at_once => {
                 u32::try_from(upload.messages()).unwrap_or(u32::MAX)
             }
@@ -44,11 +44,6 @@ impl OpenOp<'_> {
             }
             let Some(message) = self.next_message() else { break };
             bytes += message.subject.len() + message.size();
-            if !self.has_unsent() && matches!(self.call, Call::JsPublishAll { atomic: true, .. }) {
-                // The last message commits the batch, and is the only one that is acknowledged.
-                self.request(message, API_TIMEOUT);
-                return Next::Wait;
-            }
             self.connection.send(self.cx, ClientOp::Pub(message));
         }
         match self.call {
@@ -67,12 +62,6 @@ impl OpenOp<'_> {
         self.progress.sent += 1;
         Some(match self.call {
             Call::Publish { message, .. } => message.fill(index + 1, None),
-            Call::JsPublishAll { message, from, atomic: true, .. } => {
-                self.add_to_batch(message.fill(from + index, None))
-            }
-            Call::JsPublishAll { message, from, .. } => {
-                self.expect_ack(message.fill(from + index, None))
-            }
             Call::Upload(upload) => {
                 let hasher = self.progress.hasher.get_or_insert_default();
                 let message = upload.message(u64::from(index), hasher);
@@ -101,9 +90,7 @@ impl Client {
             let record = self.ops.get(op).filter(|it| !it.progress.waits_for_connection)?;
             let (done, all) = match *record.call {
                 Call::JsPublish { count, .. } => (record.progress.done, count),
-                Call::Publish { count, .. } | Call::JsPublishAll { count, .. } => {
-                    (record.progress.sent, count)
-                }
+                Call::Publish { count, .. } => (record.progress.sent, count),
                 _ => return None,
             };
             let call = BurstCall { op: *op, done: done.into(), all: all.into() };

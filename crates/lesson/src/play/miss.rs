@@ -106,10 +106,7 @@ fn explain_not_stored(since_attempt: &Context, world: &World) -> Option<MissReas
     world.clients().find_map(|(id, _, client)| {
         // The last call from outside: not one by the app's own behaviour, nor a step of another call.
         let (_, op) = client.ops().rfind(|(_, op)| !op.own && op.part_of.is_none())?;
-        let (Call::Publish { message, .. }
-        | Call::JsPublish { message, .. }
-        | Call::JsPublishAll { message, .. }) = &*op.call
-        else {
+        let (Call::Publish { message, .. } | Call::JsPublish { message, .. }) = &*op.call else {
             return None;
         };
         // Skips a client that has made no call since the learner's last action began.

@@ -91,7 +91,6 @@ impl Uses {
         let of_call = |call: &Call| match call {
             Call::Publish { message, .. }
             | Call::JsPublish { message, .. }
-            | Call::JsPublishAll { message, .. }
             | Call::Request { message, .. } => stream_storing(&message.subject).map(Self::writing),
             Call::Next { stream, consumer, .. } => Some(Self::reading(stream, Some(consumer))),
             Call::Consume { stream, consumer, .. } => {

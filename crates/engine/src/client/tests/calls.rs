@@ -341,18 +341,19 @@ fn a_call_in_a_domain_asks_that_domain() {
     );
 }
 
-fn publish_all(atomic: bool) -> Call {
-    let message = Draft { subject: "s.{{Count}}".to_owned(), ..Draft::default() };
-    Call::JsPublishAll { message, count: 3, from: 7, atomic }
+fn upload_at_once() -> Call {
+    let content = object::Content::Text("abc".into());
+    let upload = Upload { subject: "s".to_owned(), content, piece: 1, then: None, at_once: true };
+    Call::Upload(Box::new(upload))
 }
 
 #[test]
-fn messages_are_published_at_once_and_end_with_the_last_acknowledgement() {
+fn chunks_are_published_at_once_and_end_with_the_last_acknowledgement() {
     let mut fixture = Fixture::new();
-    let op = fixture.call(publish_all(false));
+    let op = fixture.call(upload_at_once());
     let sent: Vec<Message> = fixture.sent().into_iter().filter_map(published).collect();
-    let subjects: Vec<&str> = sent.iter().map(|message| &*message.subject).collect();
-    assert_eq!(subjects, ["s.7", "s.8", "s.9"]);
+    let chunks: Vec<_> = sent.iter().map(Message::text).collect();
+    assert_eq!(chunks, ["a", "b", "c"]);
     for (n, seq) in [(2, 1), (0, 2), (1, 3)] {
         assert!(fixture.client().op(op).expect("it").outcome.is_none());
         fixture.answer(&sent[n], &format!("{{\"stream\":\"S\",\"seq\":{seq}}}"));
@@ -364,7 +365,7 @@ fn messages_are_published_at_once_and_end_with_the_last_acknowledgement() {
     assert!(texts[0].contains(":2}") && texts[1].contains(":3}") && texts[2].contains(":1}"));
 
     // The result of messages that are not acknowledged in time is unknown.
-    let op = fixture.call(publish_all(false));
+    let op = fixture.call(upload_at_once());
     let sent: Vec<Message> = fixture.sent().into_iter().filter_map(published).collect();
     fixture.answer(&sent[1], "{}");
     fixture.run(Span::secs(6));
@@ -372,23 +373,6 @@ fn messages_are_published_at_once_and_end_with_the_last_acknowledgement() {
         CallOutcome::TimedOut { replies, .. } => assert_eq!(replies.len(), 1),
         other => panic!("{other:?}"),
     }
-}
-
-#[test]
-fn a_batch_is_committed_with_its_last_message() {
-    let mut fixture = Fixture::new();
-    let op = fixture.call(publish_all(true));
-    let sent: Vec<Message> = fixture.sent().into_iter().filter_map(published).collect();
-    let headers = |n: usize| {
-        let header = |name| sent[n].header(name).map(str::to_owned);
-        (header("Nats-Batch-Sequence"), header("Nats-Batch-Commit"))
-    };
-    assert_eq!(headers(0), (Some("1".to_owned()), None));
-    assert_eq!(headers(2), (Some("3".to_owned()), Some("1".to_owned())));
-    assert_eq!(sent[0].header("Nats-Batch-Id"), sent[2].header("Nats-Batch-Id"));
-    assert!(sent[0].reply.is_none() && sent[1].reply.is_none());
-    fixture.answer(&sent[2], "{\"stream\":\"S\",\"seq\":3,\"batch\":\"x\",\"count\":3}");
-    assert!(matches!(fixture.outcome(op), CallOutcome::Acked { acks, .. } if acks.len() == 1));
 }
 
 #[test]

@@ -131,11 +131,7 @@ impl Waits {
 
 /// Returns the client and the stream of an operation, if it is a JetStream publish that can get an answer.
 fn publisher(world: &World, subjects: &Subjects, client: ProcId, op: OpId) -> Option<Publisher> {
-    let (Call::JsPublish { message, .. } | Call::JsPublishAll { message, .. }) =
-        &*world.client(client)?.op(op)?.call
-    else {
-        return None;
-    };
+    let Call::JsPublish { message, .. } = &*world.client(client)?.op(op)?.call else { return None };
     let jetstream = world.jetstream_of(client);
     if subjects.stream_for(jetstream, &message.subject).is_some_and(|(_, config)| config.no_ack) {
         return None;

@@ -158,7 +158,7 @@ impl Runner {
             && let Some(process) = self.world.process(client)
             && let Some(op) = self.world.client(process).map(client::Client::next_op)
         {
-            let is_publish = matches!(call, Call::JsPublish { .. } | Call::JsPublishAll { .. });
+            let is_publish = matches!(call, Call::JsPublish { .. });
             self.open.insert((process, op), OpenCall { action, is_publish });
             self.open_actions.insert(action);
             begun = Some(op);

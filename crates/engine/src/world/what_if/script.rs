@@ -208,11 +208,7 @@ fn first_tries(run: &Run, world: &World) -> BTreeMap<usize, usize> {
     let mut retried = BTreeMap::new();
     let mut first_tries = BTreeMap::new();
     for (action, logged) in run.inputs.iter().enumerate() {
-        let Input::Call {
-            client,
-            call: Call::JsPublish { message, .. } | Call::JsPublishAll { message, .. },
-        } = &logged.input
-        else {
+        let Input::Call { client, call: Call::JsPublish { message, .. } } = &logged.input else {
             continue;
         };
         match tries.get(&(logged.position + 1)) {

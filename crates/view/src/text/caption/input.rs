@@ -178,14 +178,6 @@ pub(crate) fn describe_call(out: CaptionBuilder, call: &Call) -> CaptionBuilder 
         Call::JsPublish { message, count, .. } => {
             times(publishes(out, message), *count).text(" and waits for the ack")
         }
-        Call::JsPublishAll { message, count: n, atomic, .. } => {
-            let out = out.text(&format!(" publishes {} on ", count(u64::from(*n), "message")));
-            out.code(&message.subject).text(if *atomic {
-                " as one batch: the stream stores all of them or none"
-            } else {
-                " concurrently and waits for all the acks"
-            })
-        }
         Call::Request { message, .. } => out.text(" sends a request to ").code(&message.subject),
         Call::Api { subject, .. } => describe_api_call(out, subject),
         Call::Subscribe { subject, queue, .. } => {

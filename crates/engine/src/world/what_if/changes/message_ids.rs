@@ -45,11 +45,7 @@ fn visit(plan: &mut Plan, visitor: &mut Visitor<'_>) {
     let first_tries = plan.first_tries.clone();
     plan.for_each_call(|place, call| {
         let Some(action) = place.action else { return };
-        let (Call::JsPublish { message, .. } | Call::JsPublishAll { message, atomic: false, .. }) =
-            call
-        else {
-            return;
-        };
+        let Call::JsPublish { message, .. } = call else { return };
         let is_id = |(name, _): &(String, String)| name == MSG_ID;
         match visitor.visit("", None, message.headers.iter().any(is_id).into()) {
             Some(1) => {

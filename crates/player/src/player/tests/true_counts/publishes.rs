@@ -191,7 +191,7 @@ impl Publishes {
             client::Note::OpStarted { op, call } => {
                 let timeout = match **call {
                     Call::JsPublish { timeout, .. } => timeout,
-                    Call::JsPublishAll { .. } | Call::Upload(_) | Call::Kv(_) => None,
+                    Call::Upload(_) | Call::Kv(_) => None,
                     _ => return,
                 };
                 self.timeouts.insert(client, timeout.unwrap_or(TIMEOUT));

@@ -240,15 +240,15 @@ fn watched(message: &Message) -> Option<Template<'_>> {
 /// Returns the story of a call that begins something.
 fn call_started(call: &Call) -> Option<Template<'_>> {
     match call {
-        Call::Publish { message, count }
-        | Call::JsPublish { message, count, .. }
-        | Call::JsPublishAll { message, count, .. } => match KeyChange::from_draft(message) {
-            Some(change) => change.begins(),
-            None => {
-                let what = Word::Some(&message.subject, u64::from(*count));
-                tell!(Topic::Publish, "{me} publishes {}", what)
+        Call::Publish { message, count } | Call::JsPublish { message, count, .. } => {
+            match KeyChange::from_draft(message) {
+                Some(change) => change.begins(),
+                None => {
+                    let what = Word::Some(&message.subject, u64::from(*count));
+                    tell!(Topic::Publish, "{me} publishes {}", what)
+                }
             }
-        },
+        }
         Call::Object(op) => {
             let name = Word::Code(&op.name);
             match op.act {

@@ -38,7 +38,7 @@ pub(super) fn ended<'a>(
     }
     // The subject, for a publish.
     let subject = match &*op.call {
-        Call::JsPublish { message, .. } | Call::JsPublishAll { message, .. } => &*message.subject,
+        Call::JsPublish { message, .. } => &*message.subject,
         _ => "",
     };
     let is_top_level = op.part_of.is_none();

@@ -96,9 +96,9 @@ fn dead_region(cx: &Context<'_>, call: AppCall<'_>) -> Option<ClusterId> {
 /// Returns a verb and an object for what a call tries to do.
 fn attempt(call: &Call) -> (&'static str, Word<'_>) {
     match call {
-        Call::Publish { message, .. }
-        | Call::JsPublish { message, .. }
-        | Call::JsPublishAll { message, .. } => ("publish", Word::The(&message.subject)),
+        Call::Publish { message, .. } | Call::JsPublish { message, .. } => {
+            ("publish", Word::The(&message.subject))
+        }
         Call::Next { consumer, .. } => ("fetch from", Word::Code(consumer)),
         Call::Kv(op) => match op.act {
             kv::OpKind::Add => ("create", Word::Code(&op.bucket)),
