@@ -2,7 +2,7 @@
 
 use windtunnel_console::Session;
 use windtunnel_engine::client::Call;
-use windtunnel_engine::kernel::{Meter, Span, block_on};
+use windtunnel_engine::kernel::{EventId, Meter, Span, block_on};
 use windtunnel_engine::world::{Growth, Input, Setup, Topology, TopologyError, World};
 
 use super::budget::Budget;
@@ -14,6 +14,9 @@ use super::script::{Script, ScriptError, Timeouts};
 /// The maximum time for one line of the setup.
 const MAX_LINE_TIME: Span = Span::secs(20);
 const TIMEOUTS: Timeouts = Timeouts { command: Some(MAX_LINE_TIME), condition: MAX_LINE_TIME };
+
+/// The time after which a command is polled even if no client has heard anything.
+const POLL_INTERVAL: Span = Span::millis(100);
 
 /// The error for a line that is not allowed in a setup.
 const ONLY_IN_A_STEP: &str =
@@ -162,7 +165,7 @@ async fn run_to_end(
             ended.failure = Some(ONLY_IN_A_STEP.to_owned());
             break;
         }
-        if inputs.is_empty() && !script.is_over() && !budget.step(world)? {
+        if inputs.is_empty() && !script.is_over() && !step_to_next_poll(world, budget).await? {
             break;
         }
         for input in inputs {
@@ -175,6 +178,25 @@ async fn run_to_end(
         }
     }
     Ok(ended)
+}
+
+/// Takes steps until something happens at a client, or a command may have waited long enough. Each poll runs
+/// the command from its beginning, which costs more than the steps between servers. Returns false if there is
+/// no step.
+async fn step_to_next_poll(world: &mut World, budget: &mut Budget) -> Result<bool, String> {
+    let end = world.now() + POLL_INTERVAL;
+    loop {
+        let first = EventId(world.sim().trace().len());
+        if !budget.step(world)? {
+            return Ok(false);
+        }
+        let is_at_client =
+            world.sim().trace().since(first).any(|event| world.client(event.place).is_some());
+        if is_at_client || world.now() >= end {
+            return Ok(true);
+        }
+        world.meter().pause().await;
+    }
 }
 
 /// Returns the error for the author. A line that is still running is none.
