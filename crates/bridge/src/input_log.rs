@@ -18,9 +18,8 @@ use windtunnel_engine::world::{Input, InputError, Topology, World};
 pub(crate) const FILE_NAME: &str = "inputs.log";
 /// The beginning of the first line.
 const MAGIC: &str = "windtunnel bridge input log, ";
-/// The rest of the first line. It names the release that introduced this format, so that later releases
-/// still read such logs. If the engine has changed what happens in a log, the digests reveal that.
-const VERSION: &str = "format 1, version 1.0.0";
+/// The rest of the first line. If the engine has changed what happens in a log, the digests reveal that.
+const VERSION: &str = "format 2";
 
 /// The length of the checksum at the start of a line, with the space after it.
 const CHECKSUM_LENGTH: usize = 9;

@@ -7,11 +7,12 @@
 
 use windtunnel_console::Session;
 use windtunnel_engine::kernel::Span;
-use windtunnel_engine::world::{World, scenes};
+use windtunnel_engine::world::World;
+use windtunnel_testing::worlds;
 
 fn main() -> Result<(), Box<dyn std::error::Error>> {
     // Three servers, a replicated stream ORDERS, and a client named "cli".
-    let mut world = World::new(scenes::one_order())?;
+    let mut world = World::new(worlds::one_order())?;
     let mut session = Session::new("cli");
     for line in std::env::args().skip(1) {
         println!("$ {line}");

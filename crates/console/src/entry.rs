@@ -29,8 +29,6 @@ pub struct ConsoleEntry {
     pub is_python: bool,
     /// The file that it wrote with `>`.
     pub written: Option<Arc<File>>,
-    /// The complete command: with the answers to its questions, and without pipes.
-    pub(super) command: String,
     pub(super) kind: EntryKind,
 }
 
@@ -170,17 +168,7 @@ impl ConsoleEntry {
         let line = line.trim().to_owned();
         let position = world.position();
         let at = world.now();
-        Self {
-            command: line.clone(),
-            line,
-            client,
-            position,
-            at,
-            is_answer: false,
-            is_python: false,
-            written: None,
-            kind,
-        }
+        Self { line, client, position, at, is_answer: false, is_python: false, written: None, kind }
     }
 
     /// Returns the client to show as the prompt, and the rest of the line. A line such as `bob> nats …` names

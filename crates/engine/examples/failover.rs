@@ -7,11 +7,12 @@
 
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::world::faults::CRASH;
-use windtunnel_engine::world::{ClusterId, History, KEYFRAME_INTERVAL, World, scenes};
+use windtunnel_engine::world::{ClusterId, History, KEYFRAME_INTERVAL, World};
+use windtunnel_testing::worlds;
 
 fn main() -> Result<(), Box<dyn std::error::Error>> {
     // Three servers and a replicated stream ORDERS. A history is a world that can go back in time.
-    let mut history = History::new(World::new(scenes::one_order())?, KEYFRAME_INTERVAL);
+    let mut history = History::new(World::new(worlds::one_order())?, KEYFRAME_INTERVAL);
     let start = history.cursor().position();
     let first = leader(history.cursor()).ok_or("the stream has no leader")?;
     println!("{first} leads, and crashes");

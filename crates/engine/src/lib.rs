@@ -3,10 +3,15 @@
 //! ```
 //! use windtunnel_engine::client::{Call, Draft};
 //! use windtunnel_engine::kernel::Span;
-//! use windtunnel_engine::world::{Input, World, scenes};
+//! use windtunnel_engine::world::{ClientSpec, Input, Role, Setup, Topology, World};
 //!
-//! // Three servers, the replicated stream ORDERS, and the application checkout.
-//! let mut world = World::new(scenes::one_order())?;
+//! // Three servers, the application checkout, and the replicated stream ORDERS.
+//! let mut topology = Topology::single("us-east", &["n1", "n2", "n3"]);
+//! topology.clients.push(ClientSpec::new("checkout", "us-east", Role::Publisher));
+//! let body = r#"{"name":"ORDERS","subjects":["orders.>"],"num_replicas":3}"#.into();
+//! let call = Call::Api { subject: "$JS.API.STREAM.CREATE.ORDERS".into(), body };
+//! topology.setup.push(Setup { client: "checkout".into(), call });
+//! let mut world = World::new(topology)?;
 //!
 //! let message = Draft { subject: "orders.new".into(), text: "hi".into(), ..Draft::default() };
 //! let call = Call::JsPublish { message, count: 1, retries: 0, timeout: None };
@@ -39,3 +44,10 @@ pub mod kernel;
 pub mod nats;
 pub mod server;
 pub mod world;
+
+// The unit tests are a second copy of this crate, so they cannot take its types from `windtunnel-testing`.
+#[cfg(test)]
+extern crate self as windtunnel_engine;
+#[cfg(test)]
+#[path = "../../testing/src/worlds/mod.rs"]
+pub mod worlds;

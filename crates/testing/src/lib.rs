@@ -3,6 +3,7 @@
 //! * [`check`]: the properties that must hold of every world.
 //! * [`conformance`]: replays recordings of the real nats-server.
 //! * [`fuzzer`]: tries almost valid inputs.
+//! * [`worlds`]: starting worlds.
 
 #![allow(
     clippy::unwrap_used,
@@ -15,6 +16,7 @@
 pub mod check;
 pub mod conformance;
 pub mod fuzzer;
+pub mod worlds;
 
 use std::fs;
 use std::path::{Path, PathBuf};

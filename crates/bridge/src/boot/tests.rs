@@ -183,7 +183,7 @@ fn a_log_with_a_flipped_bit_or_a_missing_line_is_refused() {
 fn a_log_of_another_version_is_refused() {
     let store = Store::filled("version");
     let text = String::from_utf8(store.read()).unwrap();
-    store.write(text.replacen("format 1", "format 0", 1).as_bytes());
+    store.write(text.replacen("format 2", "format 0", 1).as_bytes());
     assert!(
         store.start_error(single_server()).contains("from another version of the bridge (format 0")
     );

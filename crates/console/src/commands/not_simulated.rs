@@ -64,7 +64,7 @@ pub(super) const NOT_SIMULATED: &[(&str, &[(&str, &str)])] = &[
 pub(crate) fn instead_of_command(path: &[&str], word: &str) -> Option<&'static str> {
     // Earlier versions of the CLI have this command, and many tutorials begin with it.
     if path == ["server"] && word == "run" {
-        return Some("a scene's servers are already running");
+        return Some("the simulated servers are already running");
     }
     let command = real::command(&[path, &[word]].concat())?;
     let group = path.join(" ");

@@ -281,7 +281,7 @@ fn a_console_without_a_connection_says_so_and_names_one_that_has() {
         );
         console.wait(Span::secs(1));
     }
-    let mut console: TestConsole = TestConsole::with_topology(scenes::whole_picture());
+    let mut console: TestConsole = TestConsole::with_topology(worlds::whole_picture());
     console.wait(Span::secs(1));
     console.assert_done("fault dark us-east");
     let (output, _) = console.enter("nats stream ls");

@@ -18,7 +18,8 @@ mod tutorials;
 mod walkthroughs;
 
 use windtunnel_engine::kernel::Span;
-use windtunnel_engine::world::{World, scenes};
+use windtunnel_engine::world::World;
+use windtunnel_testing::worlds;
 
 use super::commands::{Command, Flag};
 use super::testing::TestConsole;
@@ -26,7 +27,7 @@ use super::{CommandState, Invocation, Parsed, Session, parse};
 
 impl TestConsole {
     fn new() -> Self {
-        Self::with_topology(scenes::one_order())
+        Self::with_topology(worlds::one_order())
     }
 
     /// Creates a console in which these lines have run.

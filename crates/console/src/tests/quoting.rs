@@ -8,7 +8,7 @@ use crate::echo::echo;
 
 #[test]
 fn typing_the_echo_of_a_message_sends_the_same_message() {
-    let world = World::new(scenes::one_order()).unwrap();
+    let world = World::new(worlds::one_order()).unwrap();
     for text in ["--count=9", "@file", "{{ID}} {{{", "a'\n\0\u{15}\\"] {
         let headers = vec![("-A".to_owned(), "{{ID}}".to_owned())];
         let message =

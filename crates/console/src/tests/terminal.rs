@@ -3,7 +3,8 @@
 use crate::session::new_file;
 use crate::{Session, Terminal};
 use windtunnel_engine::kernel::Span;
-use windtunnel_engine::world::{World, scenes};
+use windtunnel_engine::world::World;
+use windtunnel_testing::worlds;
 
 /// A person at the console.
 pub(super) struct User {
@@ -54,7 +55,7 @@ impl User {
 }
 
 fn user() -> User {
-    User::new(World::new(scenes::one_order()).unwrap())
+    User::new(World::new(worlds::one_order()).unwrap())
 }
 
 #[test]

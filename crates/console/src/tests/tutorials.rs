@@ -35,7 +35,7 @@ fn credentials_and_addresses_are_accepted_with_a_note() {
 
 #[test]
 fn a_context_selects_a_region_and_a_domain() {
-    let mut console: TestConsole = TestConsole::with_topology(scenes::empty_regions());
+    let mut console: TestConsole = TestConsole::with_topology(worlds::empty_regions());
     console.assert_output("nats kv add near", &[]);
     console.assert_output(
         "nats context save edge -s nats://eu-west.example.org:4222",

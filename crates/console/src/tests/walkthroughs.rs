@@ -2,10 +2,11 @@
 //! order, with other names and values.
 
 use super::terminal::User;
-use windtunnel_engine::world::{World, scenes};
+use windtunnel_engine::world::World;
+use windtunnel_testing::worlds;
 
 fn user_in_empty_world() -> User {
-    let mut user = User::new(World::new(scenes::empty()).unwrap());
+    let mut user = User::new(World::new(worlds::empty()).unwrap());
     user.follow(&[("nats account info", "JetStream Account Information")]);
     user
 }
@@ -104,7 +105,7 @@ fn the_object_store_walkthrough_can_be_followed() {
 
 #[test]
 fn a_context_is_chosen_from_a_list() {
-    User::new(World::new(scenes::empty_regions()).unwrap()).follow(&[
+    User::new(World::new(worlds::empty_regions()).unwrap()).follow(&[
         ("nats context select", r#"? Select a Context ["eu-west", "us-east"]"#),
         ("eu", "now run in eu-west"),
         ("echo hi | nats pub a --force-stdin", "Published 3 bytes"),

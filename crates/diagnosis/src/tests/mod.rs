@@ -1,7 +1,7 @@
 //! Provokes each cause, and checks that each of its remedies works.
 //!
 //! Empty lines separate the cases in `diagnoses.txt`. A case is a title, followed by console lines (or
-//! `sleep SECONDS`) for the scene `one-order`. One line is the *query*, which says what to diagnose:
+//! `sleep SECONDS`) for the world `one-order`. One line is the *query*, which says what to diagnose:
 //!
 //! - `! LINE` runs the line, and diagnoses its call.
 //! - `? stream NAME`, `? consumer STREAM NAME`, `? message STREAM SEQUENCE` and `? app NAME` diagnose that.
@@ -17,7 +17,8 @@ use strum::VariantNames;
 use windtunnel_console::CommandState;
 use windtunnel_console::testing::{Observer, TestConsole};
 use windtunnel_engine::kernel::{Rng, Span};
-use windtunnel_engine::world::{ClusterId, StreamReader, Topology, World, scenes};
+use windtunnel_engine::world::{ClusterId, StreamReader, Topology, World};
+use windtunnel_testing::worlds;
 
 use crate::cause::absence::AbsenceCause;
 use crate::cause::consumer;
@@ -132,7 +133,7 @@ struct Played {
 
 /// Plays the lines of a case, and tries each remedy.
 fn play(lines: &str) -> Result<Played, String> {
-    let mut console = Console::with_topology(scenes::one_order());
+    let mut console = Console::with_topology(worlds::one_order());
     let mut query = None;
     for line in lines.lines().skip(1) {
         match line.split_once(' ') {
@@ -250,7 +251,7 @@ const MISTAKES: [(&[&str], &str); 9] = [
 fn one_random_mistake_gets_its_cause_and_a_working_world_gets_none() {
     for seed in 0..30 {
         let mut rng = Rng::new(seed);
-        let mut console = Console::with_topology(Topology { seed, ..scenes::one_order() });
+        let mut console = Console::with_topology(Topology { seed, ..worlds::one_order() });
         let storage = ["file", "memory"][rng.below(2) as usize];
         let retention = ["limits", "work", "interest"][rng.below(3) as usize];
         let settings = format!("--storage {storage} --retention {retention}");

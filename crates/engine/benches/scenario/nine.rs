@@ -1,10 +1,11 @@
-//! The scene of the whole picture under full load: nine servers in three regions and a hub that sources their
+//! The world of the whole picture under full load: nine servers in three regions and a hub that sources their
 //! streams, with all applications as quick as possible.
 
 use windtunnel_engine::client::Behaviour;
 use windtunnel_engine::client::app_config::Publisher;
 use windtunnel_engine::kernel::Span;
-use windtunnel_engine::world::{History, KEYFRAME_INTERVAL, World, scenes};
+use windtunnel_engine::world::{History, KEYFRAME_INTERVAL, World};
+use windtunnel_testing::worlds;
 
 /// The number of events that are played, as on the page: all in the trace, with keyframes.
 pub(crate) const PLAYED: u32 = 200_000;
@@ -12,9 +13,9 @@ pub(crate) const PLAYED: u32 = 200_000;
 /// The streams with orders and tasks, in their own region and in others.
 const BUSY: [&str; 3] = ["ORDERS", "TASKS", "HIGH-VALUE"];
 
-/// Returns the scene after it has run for a while.
+/// Returns the world after it has run for a while.
 pub(crate) fn nine() -> History {
-    let mut topology = scenes::whole_picture();
+    let mut topology = worlds::whole_picture();
     let all = topology.clients.iter_mut().filter_map(|client| client.behaviour.as_mut());
     all.for_each(speed_up);
     let mut world = World::new(topology).expect("a valid topology").without_results();

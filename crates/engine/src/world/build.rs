@@ -24,7 +24,7 @@ const TOTAL_SETUP_TIMEOUT: Span = Span::secs(300);
 const SLOW_ROUTE: Span = Span::millis(100);
 
 impl World {
-    /// The most work that building a world may take, far more than any scene or lesson needs.
+    /// The most work that building a world may take, far more than any lesson or playground needs.
     pub const MAX_SETUP: Work = Work { events: 300_000, bytes: 128 << 20 };
 
     /// Builds a world like [`Self::build`], but without yielding.

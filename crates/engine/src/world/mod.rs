@@ -20,7 +20,6 @@ mod outage;
 mod reach;
 mod ready;
 pub mod results;
-pub mod scenes;
 mod server_config;
 mod short_names;
 mod sourcing_view;

@@ -8,9 +8,10 @@ mod tracing;
 use super::*;
 use crate::client::{Call, CallOutcome, Draft, OpId};
 use crate::world::faults::{CRASH, CUT, PAUSE, STOP};
+use crate::worlds;
 
 fn one_order() -> World {
-    World::new(scenes::one_order()).unwrap()
+    World::new(worlds::one_order()).unwrap()
 }
 
 fn publish(text: &str) -> Input {
@@ -129,7 +130,7 @@ fn a_resumed_server_handles_its_backlog() {
 
 #[test]
 fn an_input_without_effect_is_replayed_only_once() {
-    let mut history = History::new(World::new(scenes::one_order()).unwrap(), 1_000);
+    let mut history = History::new(World::new(worlds::one_order()).unwrap(), 1_000);
     let before = history.cursor().position();
     history.apply_input(Input::HealAll);
     assert_eq!(history.cursor().position(), before + 1);

@@ -50,12 +50,13 @@ pub(crate) fn cluster_of(world: &World, entity: &Entity) -> Option<ClusterId> {
 mod tests {
     use super::*;
     use windtunnel_engine::kernel::Span;
+    use windtunnel_engine::world::Input;
     use windtunnel_engine::world::results::Count;
-    use windtunnel_engine::world::{Input, scenes};
+    use windtunnel_testing::worlds;
 
     #[test]
     fn new_apps_fit_into_the_world_they_are_added_to() {
-        let mut world = World::new(scenes::one_order()).expect("a scene");
+        let mut world = World::new(worlds::one_order()).expect("a valid world");
         for (kind, expected) in [
             ("publisher", r#""subject":"orders.new""#),
             ("worker", r#""stream":"ORDERS""#),
@@ -79,7 +80,7 @@ mod tests {
     #[test]
     fn two_counters_race_whenever_the_second_is_added() {
         for delay_millis in [100, 300, 500, 700, 900] {
-            let mut world = World::new(scenes::config_bucket()).expect("a scene");
+            let mut world = World::new(worlds::config_bucket()).expect("a valid world");
             for wait in [delay_millis, 5_000] {
                 let spec = new_app(&world, "counter", None).expect("a counter");
                 world.try_apply_input(&Input::AddClient(spec)).expect("possible");

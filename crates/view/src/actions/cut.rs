@@ -49,14 +49,15 @@ fn crosses(link: &LinkLine, from: Point, to: Point) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use windtunnel_engine::world::{World, scenes};
+    use windtunnel_engine::world::World;
+    use windtunnel_testing::worlds;
 
     use super::*;
     use crate::stage::layout::{Slots, Unfolding};
     use crate::stage::parts::{Attention, build};
 
     fn one_order() -> Stage {
-        let world = World::new(scenes::one_order()).unwrap();
+        let world = World::new(worlds::one_order()).unwrap();
         let mut slots = Slots::new([3]);
         slots.unfolding = Unfolding::Always;
         build(&world, &mut slots, crate::LayoutHints::default(), Attention::default())

@@ -62,13 +62,13 @@ mod tests {
     use crate::base::names::Names;
     use windtunnel_engine::kernel::Time;
     use windtunnel_engine::world::faults::CLOCK;
-    use windtunnel_engine::world::scenes;
+    use windtunnel_testing::worlds;
 
     const N2: &str = "us-east/n2";
 
     /// Creates a world of this age.
     fn world(age: Span) -> World {
-        let mut world = World::new(scenes::one_order()).unwrap();
+        let mut world = World::new(worlds::one_order()).unwrap();
         world.run_until(Time(age.0));
         world
     }

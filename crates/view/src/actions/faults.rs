@@ -200,7 +200,7 @@ fn cluster_actions(names: Names<'_>, cluster: ClusterId) -> Vec<Action> {
 mod tests {
     use super::*;
     use windtunnel_engine::world::faults::{BLACK_HOLE, BLOCK, CUT, STOP, TAKE_OVER, partition};
-    use windtunnel_engine::world::scenes;
+    use windtunnel_testing::worlds;
 
     #[test]
     fn every_fault_of_the_table_is_offered() {
@@ -216,7 +216,7 @@ mod tests {
     /// A graceful stop and a take-over are the only offered faults that need not be listed as active at once.
     #[test]
     fn every_offered_fault_can_be_injected_and_healed() {
-        let world = World::new(scenes::one_order()).unwrap();
+        let world = World::new(worlds::one_order()).unwrap();
         let server = world.process("us-east/n2").unwrap();
         let app = world.process("checkout").unwrap();
         let link = Entity::link(server, world.process("us-east/n3").unwrap());
@@ -241,7 +241,7 @@ mod tests {
 
     #[test]
     fn a_link_between_clusters_is_one_fault_of_any_kind() {
-        let sound = World::new(scenes::two_regions()).unwrap();
+        let sound = World::new(worlds::two_regions()).unwrap();
         for (kind, text) in [
             (&CUT, "the link us-east – eu-west is cut"),
             (&BLOCK, "the link from eu-west to us-east is blocked"),
@@ -259,7 +259,7 @@ mod tests {
 
     #[test]
     fn a_partition_is_one_fault_and_heals_at_once() {
-        let mut world = World::new(scenes::one_order()).unwrap();
+        let mut world = World::new(worlds::one_order()).unwrap();
         let side = |names: &[&str]| names.iter().map(|name| (*name).to_owned()).collect::<Vec<_>>();
         let sides = [side(&["us-east/n2"]), side(&["us-east/n1", "us-east/n3", "checkout"])];
         world.try_apply_input(&Input::Fault(partition(&sides, false))).unwrap();
@@ -274,7 +274,7 @@ mod tests {
 
     #[test]
     fn a_link_between_servers_of_one_side_is_another_fault() {
-        let mut world = World::new(scenes::one_order()).unwrap();
+        let mut world = World::new(worlds::one_order()).unwrap();
         for (a, b) in [("n1", "n2"), ("n1", "n3"), ("n2", "n3")] {
             world
                 .try_apply_input(&CUT.between(format!("us-east/{a}"), format!("us-east/{b}")))

@@ -63,7 +63,8 @@ fn short_name(name: &str) -> &str {
 
 #[cfg(test)]
 mod tests {
-    use windtunnel_engine::world::{World, scenes};
+    use windtunnel_engine::world::World;
+    use windtunnel_testing::worlds;
 
     use super::*;
     use crate::LayoutHints;
@@ -71,13 +72,13 @@ mod tests {
     use crate::stage::parts::{Attention, build};
 
     #[test]
-    fn every_scene_has_quick_faults_that_are_possible() {
-        for scene in scenes::ALL {
-            let world = World::new((scene.topology)()).unwrap();
+    fn every_world_has_quick_faults_that_are_possible() {
+        for named in worlds::ALL {
+            let world = World::new((named.topology)()).unwrap();
             let stage =
                 build(&world, &mut Slots::default(), LayoutHints::default(), Attention::default());
             let quick = quick_faults(&stage);
-            assert!(!quick.is_empty(), "{}", scene.name);
+            assert!(!quick.is_empty(), "{}", named.name);
             for action in quick {
                 assert_eq!(world.check(&action.input), Ok(()), "{}", action.label);
             }

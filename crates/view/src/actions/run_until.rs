@@ -141,7 +141,7 @@ fn target(world: &World, selection: Option<&Entity>) -> Target {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use windtunnel_engine::world::scenes;
+    use windtunnel_testing::worlds;
 
     /// Every row parses as a condition, given a name of the right kind.
     #[test]
@@ -161,7 +161,7 @@ mod tests {
 
     #[test]
     fn the_menu_is_about_the_selected_thing() {
-        let world = World::new(scenes::work_queue()).unwrap();
+        let world = World::new(worlds::work_queue()).unwrap();
         let labels = |entity: Option<&Entity>| -> Vec<String> {
             suggestions(&world, entity).into_iter().map(|found| found.label).collect()
         };

@@ -61,7 +61,7 @@ pub struct Stage {
     pub(crate) tints: Tints,
     /// The legend of its signs.
     pub legend: Legend,
-    /// A description of the scene in a few sentences, for a screen reader.
+    /// A description of the stage in a few sentences, for a screen reader.
     pub summary: String,
 }
 

@@ -218,11 +218,11 @@ fn describe_file(file: &File) -> String {
 mod tests {
     use super::*;
     use windtunnel_engine::kernel::Span;
-    use windtunnel_engine::world::scenes;
+    use windtunnel_testing::worlds;
 
     #[test]
     fn a_file_goes_into_the_store_that_is_selected_and_comes_out_again() {
-        let mut world = World::new(scenes::object_store()).expect("a scene");
+        let mut world = World::new(worlds::object_store()).expect("a valid world");
         assert!(world.run_idle(Span::secs(60)));
         let store = Entity::Stream { cluster: ClusterId(0), name: "OBJ_assets".into() };
         let before = panel(&world, Some(&store)).expect("a store");

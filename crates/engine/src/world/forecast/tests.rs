@@ -7,7 +7,8 @@ use crate::client::{Behaviour, Call, kv};
 use crate::kernel::{Machine, Span, block_on};
 use crate::world::faults::{CRASH, CUT, LOSE_ACK};
 use crate::world::results::{Count, HistoryPoint};
-use crate::world::{ClusterId, Input, World, scenes};
+use crate::world::{ClusterId, Input, World};
+use crate::worlds;
 
 use super::{EffectKind, Forecast, SETTLING_LIMIT, Settled, Unfinished};
 
@@ -47,7 +48,7 @@ fn assert_counts_are_final(settled: &World) {
 
 #[test]
 fn a_postponed_redelivery_has_happened_when_the_world_has_settled() {
-    let mut world = World::new(scenes::work_queue()).unwrap();
+    let mut world = World::new(worlds::work_queue()).unwrap();
     world.apply_input(&LOSE_ACK.at("worker-1"));
     wait(&mut world, 3);
     assert_eq!(world.results().count(Count::DoneTwice), 0);
@@ -60,7 +61,7 @@ fn a_postponed_redelivery_has_happened_when_the_world_has_settled() {
 
 #[test]
 fn a_stopped_publisher_still_retries_its_last_message() {
-    let mut world = World::new(scenes::one_order()).unwrap();
+    let mut world = World::new(worlds::one_order()).unwrap();
     world.apply_input(&LOSE_ACK.at("checkout"));
     let publisher = Publisher { retries: 1, every: Span::secs(50), ..Publisher::default() };
     behave(&mut world, "checkout", Behaviour::Publisher(Box::new(publisher)));
@@ -72,7 +73,7 @@ fn a_stopped_publisher_still_retries_its_last_message() {
 
 #[test]
 fn a_task_that_always_fails_reaches_the_limit() {
-    let mut world = World::new(scenes::work_queue()).unwrap();
+    let mut world = World::new(worlds::work_queue()).unwrap();
     for worker in ["worker-1", "worker-2", "worker-3"] {
         set(&mut world, worker, "nak", "100%");
     }
@@ -84,7 +85,7 @@ fn a_task_that_always_fails_reaches_the_limit() {
 
 #[test]
 fn renewals_and_expiry_do_not_count_and_no_fault_is_repaired() {
-    let mut world = World::new(scenes::one_order()).unwrap();
+    let mut world = World::new(worlds::one_order()).unwrap();
     let config = kv::Bucket { ttl: Span::secs(6), replicas: 3, ..kv::Bucket::default() };
     let add = kv::Op { config: Some(Box::new(config)), ..kv::Op::new(kv::OpKind::Add, "services") };
     world.apply_input(&Input::Call { client: "cli".to_owned(), call: Call::Kv(Box::new(add)) });
@@ -101,7 +102,7 @@ fn renewals_and_expiry_do_not_count_and_no_fault_is_repaired() {
 
 #[test]
 fn a_forecast_tells_work_that_ends_from_work_that_is_blocked() {
-    let mut world = World::new(scenes::one_order()).unwrap();
+    let mut world = World::new(worlds::one_order()).unwrap();
     let orders = world.stream(ClusterId(0), "ORDERS").unwrap();
     let election = Unfinished::Election(orders.stream_name());
     let leader = world.name(orders.leader().unwrap()).to_owned();
@@ -121,7 +122,7 @@ fn a_forecast_tells_work_that_ends_from_work_that_is_blocked() {
 
 #[test]
 fn a_forecast_finds_the_next_effect_at_any_later_moment() {
-    let mut world = World::new(scenes::work_queue()).unwrap();
+    let mut world = World::new(worlds::work_queue()).unwrap();
     set(&mut world, "shop", "limit", "1");
     let mut forecast = Forecast::new(&world);
     let mut kinds = Vec::new();

@@ -44,7 +44,7 @@ fn every_input_survives_a_json_round_trip() {
             r#"{{"input":"add_client","name":"n","cluster":"c","server":"s","role":"worker","publishes":["a","b"],"behaviour":{worker}}}"#
         ),
         format!(r#"{{"input":"set_behaviour","client":"c","behaviour":{publisher}}}"#),
-        r#"{"input":"set_knob","client":"c","knob":"k","value":"v"}"#.to_owned(),
+        r#"{"input":"change_setting","client":"c","setting":"k","value":"v"}"#.to_owned(),
         r#"{"input":"bytes","client":"c","bytes":"UElORw0K"}"#.to_owned(),
         r#"{"input":"read","client":"c","operations":5}"#.to_owned(),
         r#"{"input":"remove_client","client":"c"}"#.to_owned(),

@@ -60,12 +60,10 @@ pub enum Input {
         behaviour: Behaviour,
     },
     /// A single setting of a client's behaviour changes: see [`Behaviour::set`].
-    #[serde(rename = "set_knob")]
     ChangeSetting {
         /// The client's name in the topology.
         client: String,
         /// The name of the setting.
-        #[serde(rename = "knob")]
         setting: String,
         /// The new value, as text.
         value: String,

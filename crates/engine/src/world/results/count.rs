@@ -231,7 +231,7 @@ impl Count {
                 moment: |message| message.redelivered,
             },
             Self::DoneTwice => Row {
-                name: "done-twice",
+                name: "processed-twice",
                 label: "Processed twice",
                 state: "processed twice",
                 meaning: "The workers of one consumer, or of its successor with the same name, processed \

@@ -3,7 +3,7 @@
 use super::*;
 use windtunnel_console::{CommandState, Session};
 use windtunnel_engine::kernel::Span;
-use windtunnel_engine::world::scenes;
+use windtunnel_testing::worlds;
 
 const CONSOLE_CLIENT: &str = "cli";
 
@@ -53,7 +53,7 @@ fn run(world: &mut World, line: &str) -> (CommandState, String) {
 /// them.
 #[test]
 fn every_action_works_with_the_values_its_form_has() {
-    let mut orders = world(scenes::one_order());
+    let mut orders = world(worlds::one_order());
     run(&mut orders, "pub orders.new first -J");
     run(&mut orders, "consumer add ORDERS workers --defaults");
     run(&mut orders, "stream add OLD --subjects old --defaults");
@@ -62,8 +62,8 @@ fn every_action_works_with_the_values_its_form_has() {
     let consumer = consumer("workers");
     let server = Entity::Server(orders.process("us-east/n1").unwrap());
     let app = Entity::App(orders.process("checkout").unwrap());
-    let config = world(scenes::config_bucket());
-    let assets = world(scenes::object_store());
+    let config = world(worlds::config_bucket());
+    let assets = world(worlds::object_store());
     let meta = (1..30).find(|seq| {
         let object = message("OBJ_assets", *seq);
         Selection::new(&assets, &object, CONSOLE_CLIENT).value("object").is_some()
@@ -71,7 +71,7 @@ fn every_action_works_with_the_values_its_form_has() {
     let mut working = orders.clone();
     run(&mut working, "app add worker --stream ORDERS");
     let worker = Entity::App(working.process("worker-1").unwrap());
-    let mut regions = world(scenes::two_regions());
+    let mut regions = world(worlds::two_regions());
     run(&mut regions, "pub orders.new first -J");
     run(&mut regions, "consumer add ORDERS workers --defaults");
     let web = Entity::App(regions.process("web").unwrap());
@@ -136,7 +136,7 @@ fn every_action_works_with_the_values_its_form_has() {
 
 #[test]
 fn an_update_has_the_revision_that_was_seen() {
-    let mut world = world(scenes::config_bucket());
+    let mut world = world(worlds::config_bucket());
     let update = line(&world, &message("KV_config", 3), "Update");
     assert_eq!(update, "nats kv update config db.host db-1.internal-2 3");
     assert_eq!(run(&mut world, &update).0, CommandState::Done);
@@ -147,7 +147,7 @@ fn an_update_has_the_revision_that_was_seen() {
 
 #[test]
 fn a_line_drawn_from_a_stream_creates_a_mirror_or_a_source() {
-    let mut world = world(scenes::two_regions());
+    let mut world = world(worlds::two_regions());
     let orders = stream("ORDERS");
     let mirror =
         copy(&world, &orders, &Entity::Cluster(ClusterId(1)), CONSOLE_CLIENT).unwrap().line();
@@ -164,7 +164,7 @@ fn a_line_drawn_from_a_stream_creates_a_mirror_or_a_source() {
 
 /// Returns a region of three servers and one of a single server, with the stream ORDERS in the first.
 fn unequal_regions() -> World {
-    let mut topology = scenes::two_regions();
+    let mut topology = worlds::two_regions();
     topology.clusters[1].servers.truncate(1);
     topology.clients.retain(|client| ["cli", "checkout"].contains(&client.name.as_str()));
     topology.setup.truncate(1);
@@ -175,8 +175,8 @@ fn unequal_regions() -> World {
 #[test]
 fn every_button_does_something() {
     let mut worlds: Vec<World> =
-        scenes::ALL.iter().map(|scene| world((scene.topology)())).collect();
-    let mut config = world(scenes::config_bucket());
+        worlds::ALL.iter().map(|named| world((named.topology)())).collect();
+    let mut config = world(worlds::config_bucket());
     run(&mut config, "stream add COPY --source KV_config --defaults");
     run(&mut config, "consumer add COPY workers --defaults");
     run(&mut config, "consumer next COPY workers --no-ack");
@@ -207,7 +207,7 @@ fn every_button_does_something() {
 
 #[test]
 fn a_value_that_a_form_cannot_show_is_not_put_again() {
-    let mut world = world(scenes::config_bucket());
+    let mut world = world(worlds::config_bucket());
     // The 2,000th byte is in the middle of a letter.
     run(&mut world, &format!("kv put config db.host {}é", "a".repeat(1_999)));
     let last = message("KV_config", 5);
@@ -216,7 +216,7 @@ fn a_value_that_a_form_cannot_show_is_not_put_again() {
 
 #[test]
 fn an_answer_goes_to_the_consumer_that_delivered() {
-    let mut world = world(scenes::one_order());
+    let mut world = world(worlds::one_order());
     run(&mut world, "pub orders.new first -J");
     for name in ["a", "b"] {
         run(&mut world, &format!("consumer add ORDERS {name} --defaults"));
@@ -267,7 +267,7 @@ fn actions_in_another_region_happen_there() {
 
 #[test]
 fn a_new_description_keeps_headers_and_metadata() {
-    let mut world = world(scenes::object_store());
+    let mut world = world(worlds::object_store());
     run(
         &mut world,
         "object put assets a.txt --text a --description old -H A:1 -H B:2 --metadata v=3",
@@ -283,7 +283,7 @@ fn a_new_description_keeps_headers_and_metadata() {
 
 #[test]
 fn a_message_by_hand_goes_to_a_plain_stream_and_a_task_to_the_workers_queue() {
-    let mut world = world(scenes::one_order());
+    let mut world = world(worlds::one_order());
     run(&mut world, "kv add settings");
     run(&mut world, "stream add TASKS --subjects tasks.> --retention work --defaults");
     run(&mut world, "app add worker --stream TASKS");

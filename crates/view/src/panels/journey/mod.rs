@@ -12,7 +12,7 @@ use windtunnel_engine::jetstream::store::{StoredId, StoredMessage};
 use windtunnel_engine::kernel::{ProcId, Time};
 use windtunnel_engine::world::results::{Placement, StreamKey, TrackedMessage};
 use windtunnel_engine::world::{StreamView, World};
-use windtunnel_lesson::link::FollowedMessage;
+use windtunnel_lesson::saved_run::FollowedMessage;
 
 use crate::base::entity::Entity;
 

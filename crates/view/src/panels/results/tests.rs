@@ -4,7 +4,8 @@ use windtunnel_engine::client::{Call, Draft};
 use windtunnel_engine::kernel::{LinkSpec, Span, Time};
 use windtunnel_engine::world::faults::{CRASH, LOSE_ACK};
 use windtunnel_engine::world::results::{Count, Downtime};
-use windtunnel_engine::world::{Input, World, scenes};
+use windtunnel_engine::world::{Input, World};
+use windtunnel_testing::worlds;
 
 use super::{Figure, Runs, Target, TimeAxis};
 
@@ -16,7 +17,7 @@ enum FirstAck {
 
 /// Returns a world in which an order is published twice, six seconds apart.
 fn world(first_ack: FirstAck) -> World {
-    let mut world = World::new(scenes::one_order()).unwrap();
+    let mut world = World::new(worlds::one_order()).unwrap();
     if matches!(first_ack, FirstAck::Lost) {
         world.try_apply_input(&LOSE_ACK.at("checkout")).unwrap();
     }
@@ -129,7 +130,7 @@ fn a_listing_names_the_duplicate_and_leads_to_its_moment() {
 
 #[test]
 fn only_charts_with_values_are_shown_and_their_data_can_be_read() {
-    let idle = World::new(scenes::one_order()).unwrap();
+    let idle = World::new(worlds::one_order()).unwrap();
     assert!(runs(&[("this run", &idle)]).charts().is_empty());
     let runs = runs(&[("this run", &world(FirstAck::Lost))]);
     let charts = runs.charts();

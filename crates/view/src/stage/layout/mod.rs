@@ -208,29 +208,15 @@ impl Layout {
         if hints.is_figure {
             return figure::layout(slots, hints);
         }
-        let clusters = slots.clusters.as_slice();
-        let layout_with = |is_folded_by_default: bool| {
-            let mut folded: Vec<bool> = clusters
-                .iter()
-                .map(|cluster| cluster.folded.unwrap_or(is_folded_by_default))
-                .collect();
-            let layout = Self::best(slots, &folded, hints);
-            if layout.fits() || !fold_all_but_one(slots, &mut folded) {
-                return layout;
-            }
-            Self::best(slots, &folded, hints)
-        };
-        // In both, a region that the user has folded or unfolded stays so.
-        let all_folded = || layout_with(true);
-        let all_unfolded = || layout_with(false);
-        match (slots.unfolding, clusters) {
-            (Unfolding::Always, _) => all_unfolded(),
-            (Unfolding::WhileSmall, [only]) => {
-                let unfolded = all_unfolded();
-                if unfolded.fits() || only.streams.len() < 2 { unfolded } else { all_folded() }
-            }
-            (Unfolding::WhileSmall | Unfolding::OnRequest, _) => all_folded(),
+        // A region that the user has folded or unfolded stays so.
+        let is_folded_by_default = slots.unfolding == Unfolding::OnRequest;
+        let mut folded: Vec<bool> =
+            slots.clusters.iter().map(|it| it.folded.unwrap_or(is_folded_by_default)).collect();
+        let layout = Self::best(slots, &folded, hints);
+        if layout.fits() || !fold_all_but_one(slots, &mut folded) {
+            return layout;
         }
+        Self::best(slots, &folded, hints)
     }
 
     /// Returns the layout in the most detailed form that fits, at the largest scale that fits. If no form

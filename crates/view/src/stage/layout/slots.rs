@@ -33,8 +33,6 @@ pub enum Unfolding {
     /// Never.
     #[default]
     OnRequest,
-    /// Until there is a second region, or the streams need the room.
-    WhileSmall,
     /// Always: servers or hops are the topic.
     Always,
 }

@@ -228,7 +228,7 @@ fn a_bucket_grows_downwards() {
 }
 
 #[test]
-fn the_usual_scenes_fit_the_usual_stages() {
+fn the_usual_worlds_fit_the_usual_stages() {
     for size in [(1280.0, 480.0), (1440.0, 640.0), (845.0, 522.0), (700.0, 350.0), (390.0, 640.0)] {
         let one = slots_for_regions(&[3], &["A", "B"], 3);
         for slots in

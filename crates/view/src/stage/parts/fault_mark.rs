@@ -31,8 +31,9 @@ pub(super) fn mark(
 #[cfg(test)]
 mod tests {
     use windtunnel_engine::kernel::Span;
+    use windtunnel_engine::world::World;
     use windtunnel_engine::world::faults::{CLOCK, SLOW_DISK};
-    use windtunnel_engine::world::{World, scenes};
+    use windtunnel_testing::worlds;
 
     use super::*;
 
@@ -40,7 +41,7 @@ mod tests {
 
     #[test]
     fn the_plate_names_all_faults_if_they_fit_and_otherwise_counts_them() {
-        let mut world = World::new(scenes::one_order()).unwrap();
+        let mut world = World::new(worlds::one_order()).unwrap();
         world.run_until(world.now() + Span::secs(100));
         let server = world.process(N2).unwrap();
         world.try_apply_input(&SLOW_DISK.set(N2, 20_000_000)).unwrap();

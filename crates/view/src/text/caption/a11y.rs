@@ -1,4 +1,4 @@
-//! The scene in words, for screen readers: its parts and their state.
+//! The stage in words, for screen readers: its parts and their state.
 
 use windtunnel_engine::kernel::{LinkSpec, ProcState};
 use windtunnel_engine::nats::api::ConsumerInfo;
@@ -9,7 +9,7 @@ use crate::base::format::{count, link_properties, list};
 use crate::base::names::Names;
 use crate::model::{AppPill, LinkLine, LinkState, ServerHex, Stage, StreamRow};
 
-/// Describes the scene in a few sentences: its parts and their state.
+/// Describes the stage in a few sentences: its parts and their state.
 pub(crate) fn summary(names: Names<'_>, stage: &Stage) -> String {
     let mut sentences = Vec::new();
     let mut add = |heading: &str, items: Vec<String>| {

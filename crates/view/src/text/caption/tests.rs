@@ -7,7 +7,7 @@ use windtunnel_engine::nats::protocol::ServerOp;
 use windtunnel_engine::nats::{Answerer, Headers, Message};
 use windtunnel_engine::server::{Frame, GroupEntry, GroupState, META, RaftFrame, RouteOp};
 use windtunnel_engine::world::World;
-use windtunnel_engine::world::scenes::two_regions;
+use windtunnel_testing::worlds::two_regions;
 
 use super::client_note::ended;
 use super::frames::Receiver;

@@ -63,15 +63,6 @@ pub struct AppSetting {
     pub kind: SettingKind,
 }
 
-impl AppSetting {
-    /// Returns whether `name` is the setting's name, or a former name that older links use.
-    pub fn is_called(&self, name: &str) -> bool {
-        const FORMER_NAMES: [(&str, &str); 3] =
-            [("every", "rate"), ("message-ids", "ids"), ("max-in-flight", "hold")];
-        self.name == name || FORMER_NAMES.contains(&(self.name, name))
-    }
-}
-
 /// The kind of a setting's values.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum SettingKind {
@@ -133,7 +124,7 @@ fn find_setting<'a, T>(
     name: &str,
 ) -> Result<&'a SettingAccess<T>, String> {
     let names = table.clone().map(|entry| entry.setting.name);
-    table.find(|entry| entry.setting.is_called(name)).ok_or_else(|| {
+    table.find(|entry| entry.setting.name == name).ok_or_else(|| {
         let names: Vec<&str> = names.collect();
         format!("a {kind} has no setting {name:?}; it has {}", names.join(", "))
     })
@@ -145,7 +136,7 @@ pub fn describe_changes<T: AsRef<str>>(changes: &[(T, String)]) -> String {
     let describe = |(name, value): &(T, String)| {
         let name = name.as_ref();
         let apps = Behaviour::KINDS.iter().filter_map(|kind| Behaviour::from_kind(kind).ok());
-        let setting = apps.flat_map(|app| app.settings()).find(|setting| setting.is_called(name));
+        let setting = apps.flat_map(|app| app.settings()).find(|setting| setting.name == name);
         let label = setting.map_or(name, |setting| setting.label).trim_start_matches("… ");
         // "TTL" keeps its capitals.
         let is_ordinary_word = label.chars().nth(1).is_some_and(char::is_lowercase);

@@ -34,7 +34,7 @@ pub struct FaultKind {
     pub badge: &'static str,
     /// The menus that offer it.
     pub menu_entries: &'static [MenuEntry],
-    /// Examples for tests, in the scene `one-order`.
+    /// Examples for tests, in the test world `one-order`.
     pub examples: &'static [Example],
     /// Its getter and setter, if it is a condition of a server's machine.
     pub(super) machine: Option<MachineCondition>,

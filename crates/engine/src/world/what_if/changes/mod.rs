@@ -18,7 +18,7 @@ mod plan;
 mod regions;
 mod settings;
 mod survey;
-mod topology;
+mod sync_interval;
 mod value;
 
 use std::collections::BTreeMap;
@@ -51,7 +51,7 @@ pub mod kinds {
     pub use super::latency::LATENCY;
     pub use super::message_ids::MESSAGE_IDS;
     pub use super::settings::*;
-    pub use super::topology::{SEED, SYNC_INTERVAL};
+    pub use super::sync_interval::SYNC_INTERVAL;
 }
 
 /// All kinds of changes, in the order of the menu.
@@ -95,7 +95,6 @@ pub static CHANGES: &[&ChangeKind] = &[
     &kinds::SHARED_CRASH,
     &kinds::ACTION_GAP,
     &kinds::ACTION,
-    &kinds::SEED,
 ];
 
 /// One change: a target, such as a stream or a link, has this value throughout the run.
@@ -197,16 +196,6 @@ impl ChangeKind {
 }
 
 impl Change {
-    /// Returns the change to another seed.
-    pub fn seed(seed: u64) -> Self {
-        topology::SEED.change("", Value::Number(seed))
-    }
-
-    /// Returns whether it changes only the seed.
-    pub fn is_seed(&self) -> bool {
-        self.kind == topology::SEED.name
-    }
-
     /// Returns the stream whose configuration it changes, in the world of a run.
     pub fn stream(&self, world: &World) -> Option<StreamKey> {
         self.row()?.api_name()?;

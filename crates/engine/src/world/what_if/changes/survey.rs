@@ -11,7 +11,7 @@ use super::plan::Plan;
 use super::value::Value;
 
 /// The most things that are offered for one kind of change. Of more, the first and the last half of this
-/// number are offered: the first are those of the scene, and the last those that the user has in mind.
+/// number are offered: the first are those of the setup, and the last those that the user has in mind.
 const MAX_OFFERS: usize = 100;
 
 /// A thing of a run that can be changed.

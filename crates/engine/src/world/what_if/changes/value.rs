@@ -33,7 +33,7 @@ const fn unit(name: &'static str, size: u64) -> Unit {
     Unit { name, size }
 }
 
-/// The value of a change. Links up to version 1.2 have only numbers.
+/// The value of a change.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(untagged)]
 pub enum Value {

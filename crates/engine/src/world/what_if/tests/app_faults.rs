@@ -3,14 +3,14 @@
 use crate::client::app_config::Worker;
 use crate::kernel::Span;
 use crate::world::faults::CRASH;
-use crate::world::scenes;
 use crate::world::what_if::RemarkKind;
+use crate::worlds;
 
 use super::{Recorder, change, repeat};
 
 #[test]
 fn a_server_can_crash_with_its_app() {
-    let mut recorder = Recorder::new(scenes::one_order());
+    let mut recorder = Recorder::new(worlds::one_order());
     let world = &recorder.world;
     let server =
         world.name(world.connected_to(world.process("checkout").unwrap()).unwrap()).to_owned();
@@ -23,7 +23,7 @@ fn a_server_can_crash_with_its_app() {
 
 #[test]
 fn the_crash_of_a_busy_worker_hits_the_worker_that_is_busy_now() {
-    let mut recorder = Recorder::new(scenes::one_order());
+    let mut recorder = Recorder::new(worlds::one_order());
     for name in ["first", "second"] {
         let worker =
             Worker { consumer: "shared".into(), processing: Span::secs(10), ..Worker::default() };

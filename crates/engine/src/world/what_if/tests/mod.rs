@@ -8,7 +8,8 @@ use crate::kernel::{LinkSpec, LoggedInput, Machine, ProcState, Span};
 use crate::nats::api::Storage;
 use crate::world::faults::{CRASH, CUT, LOSE_ACK, PAUSE};
 use crate::world::results::Count;
-use crate::world::{ClientSpec, ClusterId, Input, Role, Topology, World, scenes};
+use crate::world::{ClientSpec, ClusterId, Input, Role, Topology, World};
+use crate::worlds;
 
 use super::{CHANGES, Change, Configured, RemarkKind, Repeat, Repeated, Run, Script, Value, kinds};
 
@@ -82,6 +83,13 @@ fn repeat(script: &Arc<Script>, change: &Change) -> Repeated {
     Repeat::run_to_end(Arc::clone(script), Some(change)).unwrap()
 }
 
+/// Repeats a run in a world with another seed, in which other servers may lead.
+fn repeat_with_seed(script: &Script, seed: u64) -> Repeated {
+    let mut script = Script::from_run(script.run.clone()).unwrap();
+    script.run.topology.seed = seed;
+    Repeat::run_to_end(Arc::new(script), None).unwrap()
+}
+
 fn leader(world: &World) -> String {
     world.name(world.stream(ClusterId(0), "ORDERS").unwrap().leader().unwrap()).to_owned()
 }
@@ -106,14 +114,14 @@ fn a_retry_stays_a_retry_when_message_ids_are_switched() {
     let counts = |world: &World| {
         [Count::Published, Count::StoredTwice].map(|count| world.results().count(count))
     };
-    let mut recorder = Recorder::new(scenes::one_order());
+    let mut recorder = Recorder::new(worlds::one_order());
     // The third publish is equal too, but follows an ack, so it is a new message.
     let script = recorder.apply(LOSE_ACK.at("checkout")).publish().publish().publish().script();
     assert_eq!(counts(&script.world), [2, 1]);
     let with_ids = repeat(&script, &change("message_ids", "", 1));
     assert_eq!(counts(&with_ids.world), [2, 0]);
 
-    let mut recorder = Recorder::new(scenes::one_order());
+    let mut recorder = Recorder::new(worlds::one_order());
     let headers = vec![("Nats-Msg-Id".to_owned(), "order-1".to_owned())];
     let message = Draft { subject: "orders.new".to_owned(), headers, ..Draft::default() };
     let call = Call::JsPublish { message, count: 1, retries: 0, timeout: None };
@@ -124,7 +132,7 @@ fn a_retry_stays_a_retry_when_message_ids_are_switched() {
 
 #[test]
 fn the_leader_is_killed_and_restarted_whichever_server_it_is() {
-    let mut recorder = Recorder::new(scenes::one_order());
+    let mut recorder = Recorder::new(worlds::one_order());
     let first = leader(&recorder.world);
     recorder.apply(CRASH.at(&first));
     while recorder.world.stream(ClusterId(0), "ORDERS").unwrap().leader().is_none() {
@@ -135,7 +143,7 @@ fn the_leader_is_killed_and_restarted_whichever_server_it_is() {
         recorder.apply(PAUSE.at(second)).apply(Input::Restart { process: first.clone() }).script();
     let mut seeds_with_other_leader = 0;
     for seed in 1..=6 {
-        let run = repeat(&script, &Change::seed(seed)).run;
+        let run = repeat_with_seed(&script, seed).run;
         let killed = leader(&world_before(&run, 0));
         let paused = leader(&world_before(&run, 1));
         seeds_with_other_leader += u32::from(killed != first);
@@ -150,7 +158,7 @@ fn the_leader_is_killed_and_restarted_whichever_server_it_is() {
 
 #[test]
 fn followers_stay_followers_and_an_app_is_cut_off_from_its_own_server() {
-    let mut recorder = Recorder::new(scenes::one_order());
+    let mut recorder = Recorder::new(worlds::one_order());
     recorder.apply(CUT.between("checkout", "us-east/n1"));
     for server in ["us-east/n1", "us-east/n2", "us-east/n3"] {
         if server != leader(&recorder.world) {
@@ -159,7 +167,7 @@ fn followers_stay_followers_and_an_app_is_cut_off_from_its_own_server() {
     }
     let script = recorder.script();
     for seed in 1..=6 {
-        let Repeated { run, world, .. } = repeat(&script, &Change::seed(seed));
+        let Repeated { run, world, .. } = repeat_with_seed(&script, seed);
         assert_eq!(run.inputs[0].input, CUT.between("checkout", "us-east/n1"));
         let up = world.servers().filter(|(_, state, _)| *state == ProcState::Up);
         let up: Vec<&str> = up.map(|(server, ..)| world.name(server)).collect();
@@ -169,7 +177,7 @@ fn followers_stay_followers_and_an_app_is_cut_off_from_its_own_server() {
 
 #[test]
 fn actions_that_no_longer_apply_are_named() {
-    let mut recorder = Recorder::new(scenes::one_order());
+    let mut recorder = Recorder::new(worlds::one_order());
     let first = leader(&recorder.world);
     recorder.apply(CRASH.at(&first)).wait(15);
     let second = leader(&recorder.world);
@@ -186,7 +194,7 @@ fn actions_that_no_longer_apply_are_named() {
 
 #[test]
 fn a_call_waits_for_the_answer_to_the_one_before() {
-    let mut recorder = Recorder::new(scenes::one_order());
+    let mut recorder = Recorder::new(worlds::one_order());
     recorder.api("STREAM.CREATE.NEWS", r#"{"name":"NEWS","subjects":["news"],"num_replicas":3}"#);
     let script = recorder.api("STREAM.INFO.NEWS", "").publish().script();
     let slow = repeat(&script, &change("latency", "us-east us-east", Span::millis(200).0));
@@ -201,7 +209,7 @@ fn a_call_waits_for_the_answer_to_the_one_before() {
 
 #[test]
 fn under_steady_load_a_fault_keeps_its_time() {
-    let mut recorder = Recorder::new(scenes::two_regions());
+    let mut recorder = Recorder::new(worlds::two_regions());
     let publisher = Publisher { every: Span::millis(200), ..Publisher::default() };
     let behaviour = Behaviour::Publisher(Box::new(publisher));
     recorder.apply(Input::SetBehaviour { client: "web".to_owned(), behaviour }).wait(3);
@@ -212,7 +220,7 @@ fn under_steady_load_a_fault_keeps_its_time() {
 
 #[test]
 fn a_setting_changes_wherever_it_comes_from() {
-    let mut recorder = Recorder::new(scenes::one_order());
+    let mut recorder = Recorder::new(worlds::one_order());
     let bucket = Call::Kv(Box::new(kv::Op::new(kv::OpKind::Add, "locks")));
     recorder.call("cli", bucket).add_worker("worker", Worker::default());
     let scale = r#"{"name":"ORDERS","subjects":["orders.>"],"num_replicas":1,"storage":"file"}"#;
@@ -243,7 +251,7 @@ fn a_setting_changes_wherever_it_comes_from() {
 
 #[test]
 fn only_applicable_changes_are_offered_and_errors_name_the_valid_values() {
-    let mut recorder = Recorder::new(scenes::one_order());
+    let mut recorder = Recorder::new(worlds::one_order());
     let spec = LinkSpec::latency(Span::millis(50));
     let link = Input::Link { a: "us-east/n1".to_owned(), b: "checkout".to_owned(), spec };
     let script = recorder.apply(link).script();
@@ -293,7 +301,7 @@ fn only_applicable_changes_are_offered_and_errors_name_the_valid_values() {
 #[test]
 fn a_stream_stays_on_the_server_of_its_leader() {
     for seed in 1..=6 {
-        let mut recorder = Recorder::new(Topology { seed, ..scenes::one_order() });
+        let mut recorder = Recorder::new(Topology { seed, ..worlds::one_order() });
         let script = recorder.publish().script();
         for (kind, value) in [("replicas", 1), ("replicas", 2), ("storage", 1)] {
             let repeated = repeat(&script, &change(kind, "us-east/ORDERS", value));
@@ -304,18 +312,8 @@ fn a_stream_stays_on_the_server_of_its_leader() {
 }
 
 #[test]
-fn the_change_of_an_old_link_to_another_seed_is_still_repeated() {
-    let mut recorder = Recorder::new(scenes::one_order());
-    let script = recorder.wait(4).apply(CRASH.at("audit")).script();
-    let linked: Change = serde_json::from_str(r#"{"kind":"seed","target":"","value":43}"#).unwrap();
-    let start = World::new(Topology { seed: 43, ..scenes::one_order() }).unwrap().now();
-    let run = repeat(&script, &linked).run;
-    assert_eq!((run.topology.seed, run.inputs[0].at), (43, start + Span::secs(4)));
-}
-
-#[test]
 fn a_fault_gets_its_length_whenever_the_original_healed_it() {
-    let mut recorder = Recorder::new(scenes::one_order());
+    let mut recorder = Recorder::new(worlds::one_order());
     let server = leader(&recorder.world);
     let script = recorder
         .apply(CRASH.at(&server))
@@ -334,7 +332,7 @@ fn a_fault_gets_its_length_whenever_the_original_healed_it() {
 
 #[test]
 fn a_fault_can_hit_a_follower_and_more_replicas_get_their_servers() {
-    let mut recorder = Recorder::new(scenes::one_order());
+    let mut recorder = Recorder::new(worlds::one_order());
     let server = leader(&recorder.world);
     let script = recorder.apply(CRASH.at(&server)).wait(1).script();
     let follower =

@@ -14,7 +14,7 @@ fn run_with_everything(fields: serde_json::Value) -> Arc<Script> {
     config["durable_name"] = "reader".into();
     config["filter_subject"] = "news.eu".into();
     let request = serde_json::json!({ "stream_name": "NEWS", "config": config });
-    Recorder::new(scenes::one_order())
+    Recorder::new(worlds::one_order())
         .api("STREAM.CREATE.NEWS", NEWS)
         .api("CONSUMER.CREATE.NEWS.reader.news.eu", &request.to_string())
         .call("cli", Call::Kv(Box::new(kv::Op::new(kv::OpKind::Add, "locks"))))
@@ -104,7 +104,7 @@ fn the_change_in_a_link_of_version_1_2_keeps_its_meaning() {
 
 #[test]
 fn a_retry_is_left_out_if_the_first_try_gets_its_ack() {
-    let mut recorder = Recorder::new(scenes::one_order());
+    let mut recorder = Recorder::new(worlds::one_order());
     let script = recorder.apply(LOSE_ACK.at("checkout")).publish().publish().script();
     let repeated = repeat(&script, &change("fault", "0", 0));
     assert_eq!(repeated.remarks[0].kind, RemarkKind::NeedlessRetry);
@@ -115,7 +115,7 @@ fn a_retry_is_left_out_if_the_first_try_gets_its_ack() {
 fn message_ids_bring_no_retries_with_them() {
     let behaviour =
         Behaviour::Publisher(Box::new(Publisher { limit: Some(1), ..Publisher::default() }));
-    let mut recorder = Recorder::new(scenes::one_order());
+    let mut recorder = Recorder::new(worlds::one_order());
     recorder
         .apply(LOSE_ACK.at("checkout"))
         .apply(Input::SetBehaviour { client: "checkout".to_owned(), behaviour });

@@ -1,9 +1,9 @@
 //! Two regions, each its own JetStream domain, and an ocean between them.
 
-use crate::client::app_config::Worker;
-use crate::client::{Behaviour, Call};
-use crate::kernel::{LinkSpec, Span};
-use crate::world::{Cluster, ClusterLink};
+use windtunnel_engine::client::app_config::Worker;
+use windtunnel_engine::client::{Behaviour, Call};
+use windtunnel_engine::kernel::{LinkSpec, Span};
+use windtunnel_engine::world::{Cluster, ClusterLink};
 
 use super::{ClientSpec, Role, Setup, Topology, api, app, client, console_call};
 

@@ -1,8 +1,8 @@
 //! The same messages in three streams side by side: limits, interest and work-queue retention.
 
-use crate::client::Behaviour;
-use crate::client::app_config::{Publisher, Worker};
-use crate::kernel::Span;
+use windtunnel_engine::client::Behaviour;
+use windtunnel_engine::client::app_config::{Publisher, Worker};
+use windtunnel_engine::kernel::Span;
 
 use super::{Role, Topology, api, app, client, consumer_request};
 

@@ -1,8 +1,8 @@
 //! A work queue: every task goes to exactly one worker, and leaves the stream when it is done.
 
-use crate::client::Behaviour;
-use crate::client::app_config::{Publisher, Worker};
-use crate::kernel::Span;
+use windtunnel_engine::client::Behaviour;
+use windtunnel_engine::client::app_config::{Publisher, Worker};
+use windtunnel_engine::kernel::Span;
 
 use super::{Role, Topology, api, app, client, consumer_request};
 

@@ -2,8 +2,8 @@
 
 use serde_json::json;
 
-use crate::kernel::{LinkSpec, Span};
-use crate::world::{Cluster, ClusterLink};
+use windtunnel_engine::kernel::{LinkSpec, Span};
+use windtunnel_engine::world::{Cluster, ClusterLink};
 
 use super::{ClientSpec, Role, Topology, api, client};
 

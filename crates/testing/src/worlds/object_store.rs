@@ -1,7 +1,7 @@
 //! An object store: each object is a row of chunks and a meta message; one upload was interrupted.
 
-use crate::client::object::{BucketConfig, Content, ObjectMeta, Op, OpKind};
-use crate::client::{Call, Draft};
+use windtunnel_engine::client::object::{BucketConfig, Content, ObjectMeta, Op, OpKind};
+use windtunnel_engine::client::{Call, Draft};
 
 use super::{Role, Topology, client, console_call};
 

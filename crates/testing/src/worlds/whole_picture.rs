@@ -3,14 +3,14 @@
 
 use serde::Serialize;
 
-use crate::client::app_config::{Job, KvApp, Publisher, Source, Subscriber, Worker};
-use crate::client::kv::{Bucket, Op, OpKind};
-use crate::client::object::{Content, Op as ObjectOp};
-use crate::client::{Behaviour, Call, Deliver, Dialect};
-use crate::kernel::{LinkSpec, Span};
-use crate::nats::api::{Discard, External, Retention, Storage, SubjectTransform};
-use crate::nats::go_json::is_default;
-use crate::world::{Cluster, ClusterLink};
+use windtunnel_engine::client::app_config::{Job, KvApp, Publisher, Source, Subscriber, Worker};
+use windtunnel_engine::client::kv::{Bucket, Op, OpKind};
+use windtunnel_engine::client::object::{Content, Op as ObjectOp};
+use windtunnel_engine::client::{Behaviour, Call, Deliver, Dialect};
+use windtunnel_engine::kernel::{LinkSpec, Span};
+use windtunnel_engine::nats::api::{Discard, External, Retention, Storage, SubjectTransform};
+use windtunnel_engine::nats::go_json::is_default;
+use windtunnel_engine::world::{Cluster, ClusterLink};
 
 use super::{ClientSpec, Role, Setup, Topology, app, client};
 
@@ -210,7 +210,7 @@ fn setup() -> Vec<Setup> {
     setup
 }
 
-/// The request for a stream. Unlike `StreamConfig` it has only what the scene sets, as a person would write
+/// The request for a stream. Unlike `StreamConfig` it has only what this world sets, as a person would write
 /// it.
 #[derive(Default, Serialize)]
 struct Stream<'a> {

@@ -1,9 +1,9 @@
 //! A key-value bucket with a configuration: one application watches it, two write.
 
-use crate::client::app_config::{Job, KvApp, Publisher};
-use crate::client::kv::{Bucket, Op, OpKind};
-use crate::client::{Behaviour, Call};
-use crate::kernel::Span;
+use windtunnel_engine::client::app_config::{Job, KvApp, Publisher};
+use windtunnel_engine::client::kv::{Bucket, Op, OpKind};
+use windtunnel_engine::client::{Behaviour, Call};
+use windtunnel_engine::kernel::Span;
 
 use super::{ClientSpec, Role, Topology, app, client, console_call};
 

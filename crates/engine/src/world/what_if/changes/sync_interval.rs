@@ -1,4 +1,4 @@
-//! Changes of the topology alone: how often the servers flush their files, and the seed.
+//! The change of how often the servers flush their files.
 
 use std::collections::BTreeSet;
 
@@ -24,24 +24,6 @@ pub static SYNC_INTERVAL: ChangeKind = ChangeKind {
         frequent flushes slow publishers down.",
     scope: Scope::Run { subject: |_, cluster| cluster.to_owned(), visit: visit_sync_interval },
 };
-
-/// Sets the seed. The menu does not offer it, but links of version 1.3 and earlier can have it.
-pub static SEED: ChangeKind = ChangeKind {
-    name: "seed",
-    title: "Seed",
-    value_type: ValueType::Count(0..=u64::MAX),
-    ready: &[],
-    label: Label::Text("with seed {}"),
-    note: "Up to version 1.3, changing the seed also changed the timing of the faults, so the outcome \
-        can differ.",
-    scope: Scope::Run { subject: |_, _| String::new(), visit: visit_seed },
-};
-
-fn visit_seed(plan: &mut Plan, visitor: &mut Visitor<'_>) {
-    if let Some(seed) = visitor.visit("", None, plan.topology.seed) {
-        plan.topology.seed = seed;
-    }
-}
 
 /// Visits the servers of the clusters that have a stream in files.
 fn visit_sync_interval(plan: &mut Plan, visitor: &mut Visitor<'_>) {

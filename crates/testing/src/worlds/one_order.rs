@@ -1,6 +1,6 @@
 //! One order on its way into a replicated stream.
 
-use crate::client::Call;
+use windtunnel_engine::client::Call;
 
 use super::{ClientSpec, Role, Setup, Topology, api, client};
 
