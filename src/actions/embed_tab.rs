@@ -1,7 +1,6 @@
 //! The tab *Embed* of the share dialog: what to show in another page and how, a preview, and the HTML.
 
 use leptos::prelude::*;
-use windtunnel_engine::world::scenes;
 use windtunnel_lesson::index::LessonSummary;
 use windtunnel_lesson::playground;
 use windtunnel_player::drawer::DrawerTab;
@@ -44,13 +43,12 @@ pub(super) fn EmbedTab() -> impl IntoView {
         .map(|it| Embed::from_markdown(Subject::third_party(&it.text), &it.text));
     let is_in_playground = loader.playground.read_untracked().is_some();
     let link = text.as_deref().ok();
-    let default_scene =
-        || Subject::Scene(player.scene().unwrap_or(&scenes::ALL[0]).name.to_owned());
+    let first_playground = || Subject::Lesson(playground::ALL[0].file.to_owned());
     let first = third_party
         .as_ref()
         .map(|it| it.subject.clone())
         .or_else(|| link.map(Subject::default_for));
-    let subject = RwSignal::new(first.unwrap_or_else(default_scene));
+    let subject = RwSignal::new(first.unwrap_or_else(first_playground));
     let code_only_subject =
         if moment.has_only_code { link.map(Subject::from_share_link) } else { None };
     let has_only_code = move || subject.with(|subject| code_only_subject.as_ref() == Some(subject));
@@ -61,14 +59,10 @@ pub(super) fn EmbedTab() -> impl IntoView {
     };
     let mut current_choices = Vec::from_iter(link.map(this_moment));
     current_choices.extend(third_party.map(Choice::from));
-    let own_scene = player.scene();
     let lessons = LocalResource::new(catalog::lessons);
     let challenges = LocalResource::new(catalog::challenges);
     let talks = LocalResource::new(catalog::talks);
     let groups = Memo::new(move |_| {
-        let scene = |scene: &scenes::Scene| {
-            Choice::from(Embed::new(Subject::Scene(scene.name.to_owned()), scene.title))
-        };
         let playground_choice = |it: playground::Published| {
             Choice::from(Embed::from_markdown(Subject::Lesson(it.file.to_owned()), it.text))
         };
@@ -77,7 +71,6 @@ pub(super) fn EmbedTab() -> impl IntoView {
             ("Playgrounds", playground::ALL.map(playground_choice).into()),
             ("Lessons", lesson_choices(lessons.get())),
             ("Challenges", lesson_choices(challenges.get())),
-            ("Scene", own_scene.into_iter().map(scene).collect()),
             ("Talks", lesson_choices(talks.get())),
         ]
     });
@@ -90,7 +83,6 @@ pub(super) fn EmbedTab() -> impl IntoView {
     let figure_height = RwSignal::new(USUAL_FIGURE_HEIGHT);
     let is_playground = Memo::new(move |_| match &*subject.read() {
         Subject::Lesson(file) => file.starts_with(playground::FOLDER),
-        Subject::Scene(_) => false,
         Subject::Linked { .. } => is_in_playground,
     });
     let embed = Memo::new(move |_| {

@@ -181,13 +181,13 @@ async fn read_file(file: &web_sys::File) -> Result<SavedWork, String> {
 fn details(work: &SavedWork) -> String {
     match changed_at(work) {
         Some(time) => format!("{} · {time}", work.summary()),
-        None => "from an earlier version".to_owned(),
+        None => work.summary(),
     }
 }
 
 /// Returns the local time of the user's last change, such as "31 Dec 2026, 14:05".
 fn changed_at(work: &SavedWork) -> Option<String> {
-    let date = Date::new(&(work.stamp.as_ref()?.changed_at? as f64).into());
+    let date = Date::new(&(work.stamp.as_ref()?.changed_at as f64).into());
     let format = JSON::parse(r#"{"dateStyle":"medium","timeStyle":"short"}"#).ok()?;
     Some(date.to_locale_string("en-GB", &format).into())
 }

@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 
-use windtunnel_lesson::link::Link;
+use windtunnel_lesson::saved_run::SavedRun;
 use windtunnel_lesson::third_party::link;
 
 use super::embed_tab::{EmbedTab, ONLY_CODE};
@@ -17,9 +17,12 @@ use crate::widgets::translation::{phrase, replaced};
 
 const LINK: &str = "Link";
 const TABS: &[&str] = &[LINK, "Embed"];
-/// The description of a link from which nothing is left out.
-const COMPLETE_LINK: &str = "Anyone who opens this link sees exactly this moment and can step back \
+/// The description of a link to the current moment.
+const TO_MOMENT: &str = "Anyone who opens this link sees exactly this moment and can step back \
      through the run. Everything is stored in the link.";
+/// The description of a link to the beginning of a run or a lesson.
+const TO_BEGINNING: &str =
+    "Anyone who opens this link starts at the beginning. Everything is stored in the link.";
 const NO_SERVER: &str = "Nothing is stored on a server.";
 
 #[component]
@@ -44,7 +47,7 @@ pub(crate) fn ShareDialog(open: RwSignal<bool>) -> impl IntoView {
 fn LinkTab() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let loader = expect_context::<Loader>();
-    let moment = ShareLink::new(&player.share_link(), "");
+    let moment = ShareLink::new(&player.share_link(), "", TO_MOMENT);
     // The link to a moment cannot hold a third-party lesson as well.
     let lesson = untrack(|| loader.shown_third_party());
     let (label, from_beginning) = match lesson {
@@ -52,14 +55,12 @@ fn LinkTab() -> impl IntoView {
             "The lesson from its beginning, instead of this moment without its text",
             Some(ShareLink {
                 address: Some(format!("{}{}", site_url(), link::encode(&lesson.text, 0))),
-                description: format!("{COMPLETE_LINK} {NO_SERVER}"),
+                description: format!("{TO_BEGINNING} {NO_SERVER}"),
             }),
         ),
         None => (
             "From the beginning, with everything that follows (for a presentation)",
-            player
-                .link_from_start()
-                .map(|presentation| ShareLink::new(&presentation, "?present=1")),
+            player.link_from_start().map(|run| ShareLink::new(&run, "?present=1", TO_BEGINNING)),
         ),
     };
     let is_from_beginning = RwSignal::new(false);
@@ -88,8 +89,9 @@ struct ShareLink {
 }
 
 impl ShareLink {
-    fn new(link: &Link, options: &str) -> Self {
-        let contents = if link.has_only_code { ONLY_CODE } else { COMPLETE_LINK };
+    /// Creates the link of a run. `if_complete` describes it, unless it has only the code of its programs.
+    fn new(link: &SavedRun, options: &str, if_complete: &str) -> Self {
+        let contents = if link.has_only_code { ONLY_CODE } else { if_complete };
         match link.shareable() {
             Ok(text) => Self {
                 address: Some(address(options, &text)),

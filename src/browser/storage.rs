@@ -18,7 +18,7 @@ pub(crate) fn scoped_key(key: &str) -> String {
         return key.to_owned();
     }
     // `src/js/host.js` has put the host's origin there.
-    format!("windtunnel.frame {} {key}", root_attribute("data-host").unwrap_or_default())
+    format!("windtunnel.v2.frame {} {key}", root_attribute("data-host").unwrap_or_default())
 }
 
 /// One of the two kinds of storage.

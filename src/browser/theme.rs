@@ -5,7 +5,7 @@ use leptos::prelude::*;
 use leptos_use_storage::use_local_storage;
 
 /// The storage key of the theme. Its value is a plain word, which `src/js/boot.js` reads too.
-const KEY: &str = "windtunnel.theme";
+const KEY: &str = "windtunnel.v2.theme";
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, strum::Display, strum::EnumString)]
 #[strum(serialize_all = "lowercase")]

@@ -2,7 +2,7 @@
 //! `?theme=dark|light|auto`, `?motion=reduce`, `?present=1`, `?author`, `?resume`, and a shared session as
 //! `#s=…` (or `?s=…`, for hosts that drop fragments), or a third-party lesson as `#md=…`.
 //!
-//! The page of a lesson or a scene names it in `<html data-opens>`, which counts unless the address names
+//! The page of a lesson or playground names it in `<html data-opens>`, which counts unless the address names
 //! something else. In a SCORM package, the address cannot.
 
 use leptos::prelude::window;
@@ -36,15 +36,13 @@ pub(crate) struct UrlOptions {
     pub(crate) theme: Option<Theme>,
     /// True if motion is reduced whatever the system prefers.
     pub(crate) reduce_motion: bool,
-    /// The name of the scene that this page opens.
-    pub(crate) scene: Option<String>,
     /// The file name of the lesson that this page opens, without `.md`.
     pub(crate) lesson: Option<String>,
     /// The requested shared session, as the text of its link.
     pub(crate) state: Option<String>,
     /// The fragment, if it holds a third-party lesson.
     pub(crate) markdown: Option<String>,
-    /// The saved work to continue: a dot and its id, or anything else for the last session.
+    /// The saved work to continue: its id, or an empty text for the last session.
     pub(crate) resume: Option<String>,
 }
 
@@ -56,8 +54,7 @@ impl UrlOptions {
 
     /// Returns whether the address or its page chooses what to show.
     pub(crate) const fn names_something(&self) -> bool {
-        self.scene.is_some()
-            || self.lesson.is_some()
+        self.lesson.is_some()
             || self.state.is_some()
             || self.markdown.is_some()
             || self.resume.is_some()
@@ -81,7 +78,6 @@ impl UrlOptions {
             tab: get("tab"),
             theme: get("theme").and_then(|theme| theme.parse().ok()),
             reduce_motion: get("motion").is_some_and(|value| value == "reduce"),
-            scene: None,
             lesson: None,
             markdown: fragment.starts_with(link::PREFIX).then(|| fragment.clone()),
             resume: get("resume"),
@@ -91,17 +87,15 @@ impl UrlOptions {
             options = Self { embed: true, state: None, markdown: None, resume: None, ..options };
         }
         if !options.names_something() {
-            options.scene = page_opens("scene");
-            options.lesson = page_opens("lesson");
+            options.lesson = page_opens();
         }
         options
     }
 }
 
-/// Returns the name of the scene or the lesson for which this page was written.
-pub(crate) fn page_opens(kind: &str) -> Option<String> {
-    let opens = root_attribute("data-opens")?;
-    Some(opens.strip_prefix(kind)?.strip_prefix('=')?.to_owned())
+/// Returns the name of the lesson or playground for which this page was written.
+pub(crate) fn page_opens() -> Option<String> {
+    root_attribute("data-opens")
 }
 
 /// Returns whether presentation mode was on before the page was reloaded, or `None` if the user never

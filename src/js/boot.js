@@ -13,11 +13,11 @@
   const FADE = 150;
   /** The most milliseconds between two uses of the still when they are repeated. */
   const MAX_PAUSE = 1_500;
-  /** The page of the scene that the engine opens if the address names none. */
-  const FIRST_SCENE = "scene-one-order.html";
+  /** The page that an embed or a presentation shows if the address names nothing. */
+  const FIRST_PLAYGROUND = "playground-streams.html";
   /** What the live page shows while it opens its first world, or fetches a lesson. */
   const UNFINISHED = ".unopened, .workspace.loading, .figure-page.loading";
-  /** What the start button of a scene's page stands for. */
+  /** What the start button of a playground's page stands for. */
   const PLAY = '.page:not(.in-lesson) [data-testid="play"][aria-label="Play"]';
   /** The windows in which a playground has only its main controls, as in `src/pages/playground.rs`. */
   const SMALL = matchMedia("(width < 900px), (height <= 560px)");
@@ -59,7 +59,7 @@
   function showTheme() {
     let theme = options.get("theme");
     try {
-      theme ??= localStorage.getItem("windtunnel.theme");
+      theme ??= localStorage.getItem("windtunnel.v2.theme");
     } catch {
       // A sandboxed frame has no storage.
     }
@@ -71,7 +71,7 @@
     if (!("startPage" in root.dataset)) return undefined;
     const isOwn = /^#(s|md)=/.test(location.hash) || ["s", "resume", "write"].some((it) => options.has(it));
     if (isOwn) return "embed.html";
-    return isEmbed || isFramed || isOn("present") ? FIRST_SCENE : undefined;
+    return isEmbed || isFramed || isOn("present") ? FIRST_PLAYGROUND : undefined;
   }
 
   /**

@@ -14,7 +14,6 @@ export type Direction = "next" | "previous";
 /** Something to show: by its name, as a link from Share, or as the text of a lesson from `base`. */
 export type Content =
   | { lesson: string }
-  | { scene: string }
   | { talk: string }
   | { challenge: string }
   | { playground: string }
@@ -84,7 +83,6 @@ export interface WindTunnelAttributes {
   lesson?: string;
   challenge?: string;
   talk?: string;
-  scene?: string;
   /** A link from Share or Publish. */
   link?: string;
   /** The address of your own file. */
@@ -124,7 +122,7 @@ export interface WindTunnelElement extends HTMLElement {
   /** Sets the attribute `theme`. */
   setTheme(theme: Theme): void;
   getState(): Promise<string>;
-  /** Continues from a state of the same lesson or scene. An empty one begins anew. */
+  /** Continues from a state of the same lesson or playground. An empty one begins anew. */
   setState(state: string): void;
 }
 

@@ -13,7 +13,6 @@
   /** The attributes that choose the frame's address. */
   const CONTENT = [
     "lesson",
-    "scene",
     "talk",
     "challenge",
     "playground",
@@ -408,7 +407,7 @@
       const src = this.getAttribute("src");
       const lesson =
         this.getAttribute("lesson") ?? this.getAttribute("challenge") ?? this.getAttribute("link");
-      return `windtunnel.completed ${src === null ? lesson : new URL(src, document.baseURI)}`;
+      return `windtunnel.v2.completed ${src === null ? lesson : new URL(src, document.baseURI)}`;
     }
 
     /** @param {string} why */
@@ -438,11 +437,9 @@
     #address() {
       // A link is a whole address from Share, or only what follows its "s=".
       const link = this.getAttribute("link") ?? "";
-      const kind = ["lesson", "talk", "challenge", "scene", "playground"].find((kind) =>
-        this.hasAttribute(kind),
-      );
+      const kind = ["lesson", "talk", "challenge", "playground"].find((kind) => this.hasAttribute(kind));
       const name = kind && encodeURIComponent(this.getAttribute(kind)?.replace(/\.md$/, "") ?? "");
-      const linked = /\b(lesson|talk|challenge|scene|playground)-[\w-]+\.html/.exec(link)?.[0];
+      const linked = /\b(lesson|talk|challenge|playground)-[\w-]+\.html/.exec(link)?.[0];
       const page = kind ? `${kind}-${name}.html` : (linked ?? "embed.html");
       const url = new URL(this.hasAttribute("src") ? "embed.html" : page, SITE);
       url.search = `embed=1&theme=${this.#theme}`;
@@ -457,7 +454,7 @@
     }
 
     #title() {
-      const name = ["lesson", "talk", "challenge", "scene", "playground", "src"]
+      const name = ["lesson", "talk", "challenge", "playground", "src"]
         .map((kind) => this.getAttribute(kind))
         .find(Boolean);
       const words = name?.replace(/^.*\/|\.\w+$/g, "").replaceAll("-", " ");

@@ -46,7 +46,6 @@
     open: {
       fields: {
         lesson: text,
-        scene: text,
         talk: text,
         challenge: text,
         playground: text,
@@ -187,15 +186,14 @@
   // its still shows it.
   let keepsState = isOn("embed") && !isOn("present") && !isFigure;
   for (const option of ["theme", "start"]) options.delete(option);
-  const key = `windtunnel.embed ${window.name} ${location.pathname}?${options}${location.hash}`;
+  const key = `windtunnel.v2.embed ${window.name} ${location.pathname}?${options}${location.hash}`;
   // The engine keeps the code of programs beside the state.
   if (isOn("embed")) root.dataset.stateKey = key;
-  const keyInTab = `windtunnel.frame ${root.dataset.host} ${key}`;
+  const keyInTab = `windtunnel.v2.frame ${root.dataset.host} ${key}`;
   /** @type {{ read(): string | null, write(state: string): void }} */
   const store = window.name
     ? {
-        // Up to version 1.2, the key did not name the host.
-        read: () => sessionStorage.getItem(keyInTab) ?? sessionStorage.getItem(key),
+        read: () => sessionStorage.getItem(keyInTab),
         write: (state) => sessionStorage.setItem(keyInTab, state),
       }
     : { read: () => history.state?.[key], write: (state) => history.replaceState({ [key]: state }, "") };

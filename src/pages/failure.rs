@@ -1,4 +1,4 @@
-//! The message that replaces a page whose content cannot be opened. The stage would show an unrelated scene.
+//! The message that replaces a page whose content cannot be opened. The stage would show an unrelated world.
 
 use leptos::prelude::*;
 

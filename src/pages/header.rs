@@ -2,6 +2,7 @@
 
 use leptos::prelude::*;
 use leptos_use_media_query::use_media_query;
+use windtunnel_player::saved::CUSTOM_TITLE;
 
 use windtunnel_lesson::{page, playground};
 use windtunnel_view::shapes::LOGO;
@@ -49,8 +50,7 @@ pub(crate) fn Header(
         } else if let Some(playground) = playground.get() {
             playground.title.clone()
         } else {
-            player.opened.track();
-            player.scene().map_or("Custom clusters", |scene| scene.title).to_owned()
+            CUSTOM_TITLE.to_owned()
         }
     });
     let has_tabs = Memo::new(move |_| {

@@ -108,10 +108,10 @@ fn way_on(player: PlayerHandle, playground: &PlaygroundView) -> Option<AnyView> 
     let is_embed = UrlOptions::read().embed;
     let hides_lessons = is_embed && !playground.is_third_party;
     let lessons =
-        if hides_lessons { None } else { lesson_links("Lessons", playground.lessons.clone()) };
+        if hides_lessons { None } else { lesson_links("Step by step", playground.lessons.clone()) };
     let label = match (&suggestions, &lessons) {
         (Some(_), _) => "Things to try",
-        (None, Some(_)) => "Take a lesson →",
+        (None, Some(_)) => "Learn more →",
         (None, None) => return None,
     };
     let is_on_path = !is_embed && !playground.is_third_party;

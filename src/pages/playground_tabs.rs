@@ -12,7 +12,7 @@ use crate::widgets::translation::phrase;
 /// the current place.
 #[component]
 pub(crate) fn PlaygroundTabs(
-    /// The title of the playground or scene that is shown.
+    /// The title of the playground or link that is shown.
     title: Memo<String>,
 ) -> impl IntoView {
     let loader = expect_context::<Loader>();
@@ -26,7 +26,7 @@ pub(crate) fn PlaygroundTabs(
         <span aria-hidden="true">"▾"</span>
     };
     view! {
-        <nav class="places" aria-label="Playgrounds" data-testid="scenes">
+        <nav class="places" aria-label="Playgrounds" data-testid="playgrounds">
             {links(playground::tabs(), "places__tab")}
             <Popover class="places__menu" button=button.into_any() done>
                 {links(playground::tabs(), "btn ghost places__item")}

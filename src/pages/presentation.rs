@@ -32,7 +32,7 @@ pub(super) fn press(player: PlayerHandle, loader: Loader, direction: Direction) 
         _ if is_framed() => host::report_end(direction),
         (Direction::Next, true) => go_to_next_lesson(),
         (Direction::Previous, true) => loader.go_back(),
-        // A playground or a scene has no slides, so the keys move through its history.
+        // A playground has no slides, so the keys move through its history.
         (Direction::Next, false) => player.dispatch(PlayerCommand::NextPart),
         (Direction::Previous, false) => player.dispatch(PlayerCommand::PreviousPart),
     }

@@ -13,7 +13,7 @@ use crate::state::loader::Loader;
 /// Keeps the static page of a lesson, and shows it while the browser prints.
 pub(super) fn show_whole_lesson(loader: Loader) {
     let Some(still) = query::<Element>("main#still") else { return };
-    let Some(name) = page_opens("lesson") else { return };
+    let Some(name) = page_opens() else { return };
     let file = format!("{name}.md");
     let shown = still.clone();
     let _ = use_event_listener(window(), ev::beforeprint, move |_| {

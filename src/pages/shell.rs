@@ -6,8 +6,6 @@ use leptos::task::spawn_local;
 use leptos_use_event_listener::use_event_listener;
 use leptos_use_media_query::use_media_query;
 use wasm_bindgen::JsCast;
-use windtunnel_engine::world::scenes;
-use windtunnel_lesson::link::SceneRef;
 use windtunnel_player::drawer::DrawerTab;
 use windtunnel_player::what_if::WhatIf;
 use windtunnel_player::{Direction, Opened, PlayerCommand, Source};
@@ -32,6 +30,7 @@ use crate::browser::screen::Screen;
 use crate::browser::theme::{Theme, use_theme};
 use crate::browser::url_options::{UrlOptions, is_framed, is_revisit};
 use crate::state::autosave::Autosave;
+use crate::state::content::blank_world;
 use crate::state::drafts::Drafts;
 use crate::state::handle::PlayerHandle;
 use crate::state::host;
@@ -65,7 +64,7 @@ pub(crate) fn Shell() -> impl IntoView {
             None => view! { <div class="unopened"></div> }.into_any(),
             Some(Ok(first)) => view! { <WithWorld options theme first opener/> }.into_any(),
             Some(Err(error)) => {
-                let text = format!("The scene cannot be shown: {error}.");
+                let text = format!("The simulation cannot be shown: {error}.");
                 view! { <p class="failure" role="alert">{text}</p> }.into_any()
             }
         }
@@ -73,12 +72,12 @@ pub(crate) fn Shell() -> impl IntoView {
     view! { {content} {opener.view()} }.into_any()
 }
 
-/// Opens the mirror of the start page, or else a small scene, which the [`Loader`] replaces.
+/// Opens the mirror of the start page, or else a blank world, which the [`Loader`] replaces.
 async fn open_first_world(opener: Opener, is_start: bool) -> Result<Opened, String> {
     if is_start && query::<web_sys::Element>(".start").is_some() {
         return start::open_world(opener).await;
     }
-    let source = Source::Scene(SceneRef::Named(scenes::ALL[0].name.to_owned()));
+    let source = Source::World(blank_world());
     opener.open(source).await.map_err(|why| why.to_string())
 }
 

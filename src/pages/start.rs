@@ -148,8 +148,8 @@ fn show_figure(player: PlayerHandle, page: Element) {
     };
     // No published playground has this world, so the link must not name one.
     let address =
-        move || format!("{}#s={}", page::EMBED, player.share_link().in_lesson(None).encode());
-    fill("#hero-scene", move || view! { <Figure reset address/> });
+        move || format!("{}#s={}", page::EMBED, player.share_link().at_place(None).encode());
+    fill("#hero-figure", move || view! { <Figure reset address/> });
     play_while_in_view(player, page);
 }
 
@@ -157,7 +157,7 @@ fn show_figure(player: PlayerHandle, page: Element) {
 fn play_while_in_view(player: PlayerHandle, page: Element) {
     let is_in_view = RwSignal::new(false);
     let measure = move || {
-        let Some(figure) = query::<Element>("#hero-scene") else { return };
+        let Some(figure) = query::<Element>("#hero-figure") else { return };
         let height = window().inner_height().ok().and_then(|it| it.as_f64()).unwrap_or(0.0);
         let place = figure.get_bounding_client_rect();
         is_in_view.set(place.bottom() > 0.0 && place.top() < height);

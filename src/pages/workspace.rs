@@ -11,7 +11,7 @@ use crate::actions::files::FileState;
 use crate::browser::screen::Screen;
 use crate::inspector::side_panel::SidePanel;
 use crate::playback::{Caption, PlaybackBar};
-use crate::stage::live_region::{LiveRegion, SceneSummary};
+use crate::stage::live_region::{LiveRegion, StageSummary};
 use crate::stage::play_area::PlayArea;
 use crate::state::handle::PlayerHandle;
 use crate::state::loader::Loader;
@@ -70,7 +70,7 @@ pub(super) fn Workspace(
             class:reading=panels.text
             style=("--drawer-width", move || format!("{}vw", panels.width.get()))
         >
-            <SceneSummary/>
+            <StageSummary/>
             {move || column.get().map(|_| view! { <LessonColumn lesson author/> })}
             <Show when=move || is_playground.get()><PlaygroundColumn has_tabs=column_has_tabs/></Show>
             <Show when=move || !is_playground.get()><StepControls/></Show>

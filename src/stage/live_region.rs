@@ -1,4 +1,4 @@
-//! The texts for screen readers: a description of the scene, and polite announcements of what happens.
+//! The texts for screen readers: a description of the stage, and polite announcements of what happens.
 
 use leptos::ev;
 use leptos::prelude::*;
@@ -20,11 +20,11 @@ const REGIONS: usize = 8;
 
 /// The invisible description of the stage.
 #[component]
-pub(crate) fn SceneSummary() -> impl IntoView {
+pub(crate) fn StageSummary() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let summary = Memo::new(move |_| player.model.read().stage.summary.clone());
     view! {
-        <section class="unseen" aria-label="Scene summary">
+        <section class="unseen" aria-label="Stage summary">
             <p>{move || phrase(summary.get())}</p>
             <p>
                 "The stage shows clusters, servers, streams and apps. Tab moves into it, "

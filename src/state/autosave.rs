@@ -1,4 +1,4 @@
-//! Saves the user's work in a scene, playground or lesson soon after each action, and when the page is hidden
+//! Saves the user's work in a playground or lesson soon after each action, and when the page is hidden
 //! or left. If that fails, the user hears of it at once, and can download the work.
 
 use std::mem::{Discriminant, discriminant};
@@ -11,7 +11,7 @@ use leptos_use_event_listener::{
     UseEventListenerOptions, use_event_listener, use_event_listener_with_options,
 };
 use windtunnel_lesson::limits::Limits;
-use windtunnel_lesson::link::LinkError;
+use windtunnel_lesson::saved_run::FormatError;
 use windtunnel_player::saved::{Label, SaveError, SavedWork, Stamp};
 use windtunnel_player::{PlayerCommand, Revision};
 
@@ -77,7 +77,7 @@ impl Session {
         // Neither a part of the work nor another text of its playground may take the place of its entry.
         if is_complete && work.label.markdown == session.label.markdown {
             session.stamp.clone_from(&work.stamp);
-            // Files and the work of version 1.2 have no label.
+            // A file has no label.
             if !work.label.key.is_empty() {
                 session.label = work.label.clone();
             }
@@ -192,7 +192,7 @@ impl Autosave {
                     TimeoutFuture::new(DELAY_MS).await;
                     is_due.set_value(false);
                     // A step that is being shown would be saved as the end of the one before it.
-                    if !self.player.with_own_player(|_, own| own.is_showing_step()) {
+                    if !self.player.with_own_player(|own| own.is_showing_step()) {
                         self.save();
                     }
                 });
@@ -275,12 +275,16 @@ impl Autosave {
     }
 
     /// Returns the work on the stage.
-    pub(super) fn capture(self, session: &Session, limits: Limits) -> Result<SavedWork, LinkError> {
+    pub(super) fn capture(
+        self,
+        session: &Session,
+        limits: Limits,
+    ) -> Result<SavedWork, FormatError> {
         let player = self.player;
         Ok(SavedWork {
-            run: player.with_own_player(|scene, own| own.save(scene, limits))?,
+            run: player.with_own_player(|own| own.save(limits)).encode_within(limits)?,
             label: session.label.clone(),
-            streams: player.with_own_player(|_, own| own.playback().stream_names()),
+            streams: player.with_own_player(|own| own.playback().stream_names()),
             programs: self.drafts.save(),
             panels: self.panels.open(),
             selection: player.selection().map(|entity| entity.id()),
@@ -351,7 +355,7 @@ impl Autosave {
 
     /// Returns false for a lesson in which the learner neither designs something nor writes code.
     fn is_worth_keeping(self) -> bool {
-        let is_for_building = self.player.with_own_player(|_, own| {
+        let is_for_building = self.player.with_own_player(|own| {
             let lesson = own.playback().playthrough().map(|play| play.lesson());
             lesson.is_none_or(|lesson| lesson.goals().any(|(_, goal)| goal.is_tested()))
         });
@@ -367,12 +371,12 @@ impl Autosave {
     }
 
     fn is_in_lesson(self) -> bool {
-        self.player.with_own_player(|_, own| own.playback().playthrough().is_some())
+        self.player.with_own_player(|own| own.playback().playthrough().is_some())
     }
 
     fn version(self) -> Version {
         Version {
-            run: self.player.with_own_player(|_, own| own.playback().revision()),
+            run: self.player.with_own_player(|own| own.playback().revision()),
             code_edits: self.drafts.edits.get_untracked(),
             is_compared: self.player.what_if.read_untracked().pair.is_some(),
         }

@@ -2,16 +2,17 @@
 
 use std::sync::Arc;
 
-use windtunnel_engine::world::scenes;
-use windtunnel_lesson::Lesson;
-use windtunnel_lesson::link::{Link, SceneRef};
+use windtunnel_engine::world::{ClientSpec, Role, Topology};
+use windtunnel_lesson::saved_run::SavedRun;
 use windtunnel_lesson::third_party::{self, Audience, Finding};
+use windtunnel_lesson::{Lesson, playground};
 use windtunnel_player::host::{Content, PreparedContent};
 use windtunnel_player::saved::SavedWork;
 use windtunnel_player::{LessonStart, Source};
 
 use super::review::Reviewer;
 use super::{catalog, work_store};
+use crate::browser::dom::root_attribute;
 use crate::browser::url_options::UrlOptions;
 
 /// A third-party lesson that was opened.
@@ -34,7 +35,7 @@ pub(crate) enum Supplier {
 
 /// The state in which content opens.
 pub(super) enum Start {
-    /// The page has just loaded. After a reload it is as it was, and a lesson goes on where the learner is.
+    /// The page has just loaded. A reload restores it, and a lesson goes on where the learner is.
     Visit,
     /// The beginning, or the moment of a link. One of our playgrounds is as this tab has left it.
     Switch,
@@ -54,7 +55,7 @@ pub(super) struct Target {
 /// The files of a [`Target`], fetched and checked.
 #[derive(Default)]
 pub(super) struct Fetched {
-    /// Its lesson or playground; none for a scene.
+    /// Its lesson or playground, if it has one.
     pub(super) lesson: Option<Arc<Lesson>>,
     pub(super) third_party: Option<ThirdParty>,
 }
@@ -76,10 +77,11 @@ impl Target {
             return Self::from_work(work_to_resume(id).ok_or("There is no saved work here.")?);
         } else if let Some(name) = &options.lesson {
             Content::Lesson(name.clone()).prepare()?
-        } else if let Some(name) = &options.scene {
-            Content::Scene(name.clone()).prepare()?
+        } else if root_attribute("data-start-page").is_some() {
+            // `boot.js` shows the still of this playground in place of the start page.
+            PreparedContent::File(playground::ALL[0].file.to_owned())
         } else {
-            PreparedContent::Scene(scenes::ALL[0].name.to_owned())
+            PreparedContent::World(blank_world())
         };
         Ok(Self::new(content, Start::Visit))
     }
@@ -95,13 +97,13 @@ impl Target {
     pub(super) fn file(&self) -> Option<&str> {
         match &self.content {
             PreparedContent::File(file) => Some(file),
-            PreparedContent::Link(link) => Some(&link.lesson.as_ref()?.file),
-            PreparedContent::Markdown(..) | PreparedContent::Scene(_) => None,
+            PreparedContent::Link(link) => Some(&link.place.as_ref()?.file),
+            PreparedContent::Markdown(..) | PreparedContent::World(_) => None,
         }
     }
 
     /// Returns its share link, if it is one.
-    pub(super) fn link(&self) -> Option<&Link> {
+    pub(super) fn link(&self) -> Option<&SavedRun> {
         if let PreparedContent::Link(link) = &self.content { Some(link) } else { None }
     }
 
@@ -131,8 +133,8 @@ impl Target {
             }
             (_, Some(lesson)) => Source::Lesson(lesson, LessonStart::Step(step)),
             (PreparedContent::Link(link), None) => Source::Link(*link),
-            (PreparedContent::Scene(name), None) => Source::Scene(SceneRef::Named(name)),
-            (_, None) => Source::Scene(SceneRef::default()),
+            (PreparedContent::World(topology), None) => Source::World(topology),
+            (_, None) => Source::World(blank_world()),
         }
     }
 
@@ -140,23 +142,27 @@ impl Target {
     pub(super) const fn noun(&self) -> &'static str {
         match self.content {
             PreparedContent::File(_) | PreparedContent::Markdown(..) => "lesson",
-            PreparedContent::Scene(_) => "scene",
+            PreparedContent::World(_) => "simulation",
             PreparedContent::Link(_) => "link",
         }
     }
 }
 
-/// Returns the address that continues some work in this browser. The dot keeps an empty id apart from none.
-pub(crate) fn resume_address(work: &SavedWork) -> String {
-    format!("?resume=.{}", work.stamp.as_ref().map_or("", |stamp| &stamp.id))
+/// Returns the world of a page whose content has yet to arrive: one server, and a console.
+pub(crate) fn blank_world() -> Box<Topology> {
+    let mut topology = Topology::single("us-east", &["n1"]);
+    topology.clients.push(ClientSpec::new("cli", "us-east", Role::Console));
+    Box::new(topology)
 }
 
-/// Returns the work that the option `resume` names.
-fn work_to_resume(option: &str) -> Option<SavedWork> {
-    match option.strip_prefix('.') {
-        Some(id) => work_store::read(id),
-        None => SavedWork::last(&work_store::all()).cloned(),
-    }
+/// Returns the address that continues some work in this browser.
+pub(crate) fn resume_address(work: &SavedWork) -> String {
+    format!("?resume={}", work.stamp.as_ref().map_or("", |stamp| &stamp.id))
+}
+
+/// Returns the work with an id, or the last session if the id is empty.
+fn work_to_resume(id: &str) -> Option<SavedWork> {
+    if id.is_empty() { SavedWork::last(&work_store::all()).cloned() } else { work_store::read(id) }
 }
 
 /// Returns the sentence for work that cannot be restored.

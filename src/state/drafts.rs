@@ -16,7 +16,7 @@ use crate::browser::storage::Area;
 use crate::browser::url_options::is_framed;
 
 /// The storage key of the draft that was changed last. A frame has none.
-const LAST_KEY: &str = "windtunnel.program";
+const LAST_KEY: &str = "windtunnel.v2.program";
 /// The most bytes of that draft. No list shows it, so it must not fill the storage.
 const MAX_LAST_BYTES: usize = 50_000;
 /// The name of the draft for a new program.

@@ -54,9 +54,8 @@ pub(crate) fn serve(player: PlayerHandle, loader: Loader, options: &UrlOptions) 
     Effect::new(move || {
         player.model.track();
         if is_idle.get() {
-            let reports = reporter.try_update_value(|reporter| {
-                player.with_own_player(|scene, own| reporter.poll(scene, own))
-            });
+            let reports = reporter
+                .try_update_value(|reporter| player.with_own_player(|own| reporter.poll(own)));
             for report in reports.iter().flatten() {
                 host::report(&to_json(report));
             }
@@ -112,7 +111,7 @@ impl Connection {
             Request::Pause => player.dispatch(PlayerCommand::Pause),
             Request::Step { step: None } => player.dispatch(PlayerCommand::StepForward),
             Request::Step { step: Some(step) } => {
-                let command = player.with_own_player(|_, own| step_command(own, step))?;
+                let command = player.with_own_player(|own| step_command(own, step))?;
                 player.command_what_if(WhatIf::end);
                 player.dispatch(command);
                 // The host's next message must find the lesson at that step.
@@ -129,11 +128,10 @@ impl Connection {
             }
             Request::GetState => {
                 let reporter = reporter.read_value();
-                return Ok(Some(player.with_own_player(|scene, own| reporter.state(scene, own))));
+                return Ok(Some(player.with_own_player(|own| reporter.state(own))));
             }
             Request::SetState { state } => {
-                let restored =
-                    player.with_own_player(|scene, own| Reporter::restore(scene, own, &state));
+                let restored = player.with_own_player(|own| Reporter::restore(own, &state));
                 if let Err(why @ StateError::LessonChanged) = &restored {
                     self.loader.error.set(Some(why.to_string()));
                 }

@@ -6,7 +6,7 @@ use leptos_use_storage::{UseStorageOptions, use_local_storage_with_options};
 
 use windtunnel_samples::Language;
 
-const KEY: &str = "windtunnel.language";
+const KEY: &str = "windtunnel.v2.language";
 
 /// The language that was chosen last, as a context.
 #[derive(Clone, Copy)]

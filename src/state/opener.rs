@@ -1,5 +1,5 @@
-//! Opens scenes, links, saved work and lessons beside the stage, with their progress and a button that stops
-//! it.
+//! Opens playgrounds, links, saved work and lessons beside the stage, with their progress and a button that
+//! stops it.
 
 use js_sys::Date;
 use leptos::prelude::*;

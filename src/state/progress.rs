@@ -7,7 +7,7 @@ use windtunnel_player::saved::{LessonProgress, Progress};
 
 use crate::browser::storage::{Area, scoped_key};
 
-const KEY: &str = "windtunnel.progress";
+const KEY: &str = "windtunnel.v2.progress";
 
 /// The stored progress, as a context. It is kept in sync with other tabs, so that none overwrites
 /// what another has recorded.

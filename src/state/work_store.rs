@@ -15,18 +15,15 @@ use crate::browser::dom::root_attribute;
 use crate::browser::download;
 use crate::browser::storage::Area;
 
-/// The beginning of the key of a slot or an entry. The one entry of versions 1.0 to 1.2 has an empty id.
-const KEY: &str = "windtunnel.session";
-/// The beginning of the key under which versions 1.0 to 1.2 kept a lesson or playground in the tab.
-const OLD_LESSON_KEY: &str = "windtunnel.lesson";
-/// The beginning of the key of code that is kept without its run: in an embed, and up to version 1.2.
-const PROGRAMS_KEY: &str = "windtunnel.program";
+/// The beginning of the key of a slot or an entry.
+const KEY: &str = "windtunnel.v2.work";
+/// The beginning of the key of an embed's code, which is kept without its run.
+const PROGRAMS_KEY: &str = "windtunnel.v2.program";
 
 /// The place in which this tab keeps its work at one address, for a reload.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Slot {
     key: String,
-    old_key: String,
     programs_key: String,
 }
 
@@ -47,27 +44,15 @@ impl Slot {
         };
         // Several embeds may have one address. `src/js/host.js` tells them apart.
         let place = root_attribute("data-state-key").unwrap_or_else(|| format!("{page}{fragment}"));
-        Self {
-            key,
-            old_key: format!("{OLD_LESSON_KEY}{page}{shared}"),
-            programs_key: format!("{PROGRAMS_KEY}{place}"),
-        }
+        Self { key, programs_key: format!("{PROGRAMS_KEY}{place}") }
     }
 
     pub(super) fn read(&self) -> Option<SavedWork> {
-        // Beside a lesson, version 1.2 may have saved the scene that it showed while loading.
-        let mut work: SavedWork =
-            Area::Tab.read(&self.old_key).or_else(|| Area::Tab.read(&self.key))?;
-        if work.programs == ProgramDrafts::default() {
-            work.programs = self.read_programs();
-        }
-        Some(work)
+        Area::Tab.read(&self.key)
     }
 
     pub(super) fn write(&self, work: &SavedWork) -> Result<(), SaveError> {
-        Area::Tab.write(&self.key, work)?;
-        Area::Tab.remove(&self.old_key);
-        Ok(())
+        Area::Tab.write(&self.key, work)
     }
 
     pub(super) fn clear(&self) {
@@ -86,15 +71,13 @@ impl Slot {
 /// Returns all work in this browser, the latest first.
 pub(crate) fn all() -> Vec<SavedWork> {
     let mut all: Vec<_> = Area::Browser.keys_after(KEY).iter().filter_map(|id| read(id)).collect();
-    all.sort_by_key(|work| Reverse(work.stamp.as_ref().and_then(|stamp| stamp.changed_at)));
+    all.sort_by_key(|work| Reverse(work.stamp.as_ref().map(|stamp| stamp.changed_at)));
     all
 }
 
 /// Returns the work in the entry with this id.
 pub(super) fn read(id: &str) -> Option<SavedWork> {
-    let mut work: SavedWork = Area::Browser.read(&format!("{KEY}{id}"))?;
-    work.stamp.get_or_insert_with(|| Stamp { id: id.to_owned(), changed_at: None });
-    Some(work)
+    Area::Browser.read(&format!("{KEY}{id}"))
 }
 
 /// Writes work to its entry if that is due, and notes it in the work.
@@ -103,7 +86,7 @@ pub(super) fn write(work: &mut SavedWork) -> Result<(), SaveError> {
     // Two tabs may save in the same millisecond.
     let id = format!("-{now:x}{:x}", (Math::random() * f64::from(u32::MAX)) as u32);
     let stored = work.stamp.as_ref().and_then(|own| read(&own.id));
-    let Some(stamp) = work.next_stamp(stored, Stamp { id, changed_at: Some(now) }) else {
+    let Some(stamp) = work.next_stamp(stored, Stamp { id, changed_at: now }) else {
         return Ok(());
     };
     let key = format!("{KEY}{}", stamp.id);

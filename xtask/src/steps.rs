@@ -21,7 +21,6 @@ const MAINTAINER_DOCS: &[&str] = &[
     "CONTRIBUTING.md",
     "style/fonts/README.md",
     "tests/backup/README.md",
-    "tests/compatibility/README.md",
     "tests/conformance/FORMAT.md",
     "tests/conformance/README.md",
     "tests/transcripts/README.md",

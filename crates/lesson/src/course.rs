@@ -3,7 +3,7 @@
 //!
 //! In that line, the lessons before the challenge are on the path, and those after it are optional.
 
-use crate::index::{CHALLENGE_FOLDER, LessonSummary};
+use crate::index::{CHALLENGE_FOLDER, LessonSummary, TALK_FOLDER};
 use crate::page;
 use crate::playground::{self, Published};
 
@@ -30,9 +30,13 @@ pub fn after(file: &str) -> Option<&'static str> {
     path().into_iter().skip_while(|name| *name != from).nth(1)
 }
 
-/// Returns the names of all lessons and challenges, including the optional ones, in order.
+/// Returns the names of all lessons and challenges, including the optional ones, in order. A playground may
+/// also link to talks, which are not part of the course.
 pub fn names() -> impl Iterator<Item = &'static str> {
-    playground::ALL.into_iter().flat_map(Published::lessons)
+    playground::ALL
+        .into_iter()
+        .flat_map(Published::lessons)
+        .filter(|name| !name.starts_with(TALK_FOLDER))
 }
 
 /// Returns the index of a file in [`names`].

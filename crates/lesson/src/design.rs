@@ -35,15 +35,6 @@ pub struct Design {
     failure: Option<String>,
 }
 
-/// The rule by which a task turns the learner's actions into a design.
-#[derive(Debug, Clone)]
-pub(crate) enum Rule {
-    /// The changes are repeated in the starting world. The task's controls offer these inputs.
-    Replay(Vec<Input>),
-    /// The learner's world is tested as it is, because the task's own solution needs more than changes.
-    WholeWorld,
-}
-
 impl LoggedWorld {
     pub(crate) fn new(world: &World) -> Self {
         Self { world: world.clone(), inputs: Vec::new() }
@@ -104,42 +95,12 @@ impl LoggedWorld {
     }
 }
 
-impl Rule {
-    /// Returns the rule of the open design task, which began in the world `start`.
-    pub(crate) async fn new(play: &Playthrough, start: &World, meter: &Meter) -> Self {
-        let place = play.place();
-        let controls =
-            play.lesson().steps.get(place.step).and_then(|step| step.controls_until(place.item));
-        let offered = controls.map(|controls| controls.offered_inputs(start)).unwrap_or_default();
-        let solution = play.goal().map(|goal| goal.actions.clone()).unwrap_or_default();
-        let mut solved = LoggedWorld::new(start);
-        // The check reports a solution that fails. What it has done until then decides here.
-        let _ = solved.run_press(Press::from_actions(solution, start), meter).await;
-        let changes =
-            Changes::find(start, &solved.inputs, solved.world.position(), &offered, meter).await;
-        if changes.has_others { Self::WholeWorld } else { Self::Replay(offered) }
-    }
-
-    /// Returns the design of a learner whose inputs have led from the world `start` to `world`.
-    pub(crate) async fn design(
-        &self,
-        start: &World,
-        inputs: &[LoggedInput<Input>],
-        world: &World,
-        meter: &Meter,
-    ) -> Design {
-        let Self::Replay(offered) = self else {
-            return Design {
-                origin: HistoryPoint::now(world),
-                built: LoggedWorld::new(world),
-                failure: None,
-            };
-        };
-        let changes = Changes::find(start, inputs, world.position(), offered, meter).await;
-        let mut built = LoggedWorld::new(start);
-        let failure = built.repeat(changes.inputs, meter).await.err();
-        Design { origin: HistoryPoint::now(start), built, failure }
-    }
+/// Returns the inputs that the controls of the open design task offer in the world `start`, where it began.
+pub(crate) fn offered_inputs(play: &Playthrough, start: &World) -> Vec<Input> {
+    let place = play.place();
+    let controls =
+        play.lesson().steps.get(place.step).and_then(|step| step.controls_until(place.item));
+    controls.map(|controls| controls.offered_inputs(start)).unwrap_or_default()
 }
 
 impl Design {
@@ -152,7 +113,11 @@ impl Design {
         meter: &Meter,
     ) -> Self {
         let start = &play.context(world).before;
-        Rule::new(play, start, meter).await.design(start, inputs, world, meter).await
+        let offered = offered_inputs(play, start);
+        let changes = Changes::find(start, inputs, world.position(), &offered, meter).await;
+        let mut built = LoggedWorld::new(start);
+        let failure = built.repeat(changes.inputs, meter).await.err();
+        Self { origin: HistoryPoint::now(start), built, failure }
     }
 
     /// Returns the world in which its tests begin.

@@ -10,7 +10,8 @@ use crate::attempt::{self, OpenTask};
 use crate::check::CheckedLine;
 use crate::condition::Context;
 use crate::controls::{Control, ControlKind, ControlState, Controls, Values};
-use crate::design::{LoggedWorld, Rule, first_failure, run_test};
+use crate::design::{Design, LoggedWorld, first_failure, offered_inputs, run_test};
+use crate::design_changes::Changes;
 use crate::play::Playthrough;
 use crate::press::Press;
 use crate::prose::plain;
@@ -20,9 +21,9 @@ pub const MAX_COMBINATIONS: usize = 50;
 /// The most passing combinations that are named.
 const MAX_NAMED_COMBINATIONS: usize = 8;
 
-/// The note for a task whose tests run on the learner's whole world.
-pub const WHOLE_WORLD_NOTE: &str = "the solution does more than change streams, buckets, consumers and what \
-    the controls offer, so the tests run on the learner's whole world, with their trial messages and faults";
+/// The error for a task whose solution a design cannot hold.
+const MORE_THAN_A_DESIGN: &str = "the tests repeat only changes to streams, buckets and consumers, and what \
+    the controls offer. Remove the rest from the solution, such as publishes and faults";
 
 /// The progress of a check.
 #[derive(Debug, Default)]
@@ -53,11 +54,7 @@ pub async fn check(
         let mut note =
             |is_ok: bool, what: String| outcomes.push(CheckedLine { line: task.line, is_ok, what });
         let tests = task.goal.tests.len();
-        let rule = Rule::new(&task.play, task.world, meter).await;
-        if matches!(rule, Rule::WholeWorld) {
-            note(true, WHOLE_WORLD_NOTE.to_owned());
-        }
-        match failures(task, &rule, &LoggedWorld::new(task.world), meter).await.len() {
+        match failures(task, &LoggedWorld::new(task.world), meter).await.len() {
             0 => note(
                 false,
                 "the starting design passes all tests, so the learner has nothing to do. For a deadline, \
@@ -65,18 +62,17 @@ pub async fn check(
             ),
             failed => note(true, format!("the starting design fails {failed} of {tests} tests")),
         }
-        let solution_failures = match solved_world(task, meter).await {
-            Ok(solved) => failures(task, &rule, &solved, meter).await,
+        let failed = match solved_world(task, meter).await {
+            Ok(solved) => solution_failures(task, &solved, meter).await,
             Err(why) => vec![why],
         };
-        if solution_failures.is_empty() {
+        if failed.is_empty() {
             note(true, format!("the solution passes {tests} of {tests} tests"));
         }
-        for failure in solution_failures {
+        for failure in failed {
             note(false, format!("the solution fails: {failure}"));
         }
-        if let Some(what) = count_combinations(task, &rule, max_combinations, progress, meter).await
-        {
+        if let Some(what) = count_combinations(task, max_combinations, progress, meter).await {
             note(true, what);
         }
     }
@@ -90,14 +86,26 @@ async fn solved_world(task: &OpenTask<'_>, meter: &Meter) -> Result<LoggedWorld,
     Ok(world)
 }
 
-/// Returns the name and the reason of each test that a design fails.
-async fn failures(
+/// Returns the failures of the author's solution. If that does more than a design holds, they say so too.
+async fn solution_failures(
     task: &OpenTask<'_>,
-    rule: &Rule,
-    tried: &LoggedWorld,
+    solved: &LoggedWorld,
     meter: &Meter,
 ) -> Vec<String> {
-    let design = &rule.design(task.world, &tried.inputs, &tried.world, meter).await;
+    let mut failures = failures(task, solved, meter).await;
+    let offered = offered_inputs(&task.play, task.world);
+    let end = solved.world.position();
+    if !failures.is_empty()
+        && Changes::find(task.world, &solved.inputs, end, &offered, meter).await.has_others
+    {
+        failures.push(MORE_THAN_A_DESIGN.to_owned());
+    }
+    failures
+}
+
+/// Returns the name and the reason of each test that a design fails.
+async fn failures(task: &OpenTask<'_>, tried: &LoggedWorld, meter: &Meter) -> Vec<String> {
+    let design = &Design::new(&task.play, &tried.inputs, &tried.world, meter).await;
     let mut failures = Vec::new();
     for test in &task.goal.tests {
         let judgement = run_test(&task.play, test, design, meter).await.judgement;
@@ -111,7 +119,6 @@ async fn failures(
 /// Tests combinations of a task's controls, and says how many pass; none if it has no such controls.
 async fn count_combinations(
     task: &OpenTask<'_>,
-    rule: &Rule,
     limit: usize,
     progress: &Progress,
     meter: &Meter,
@@ -134,7 +141,7 @@ async fn count_combinations(
         let mut world = LoggedWorld::new(task.world);
         match set_controls(controls, &settings, combination, &mut world, meter).await {
             Ok(labels) => {
-                let design = rule.design(task.world, &world.inputs, &world.world, meter).await;
+                let design = Design::new(&task.play, &world.inputs, &world.world, meter).await;
                 match first_failure(&task.play, &design, meter).await {
                     Some((test, _)) => stopped_by[test] += 1,
                     None => passing.push(labels),

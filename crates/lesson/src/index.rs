@@ -27,7 +27,6 @@ pub struct LessonSummary {
     /// The number of minutes it takes.
     pub minutes: u32,
     /// Its streams when they hold the most messages, in the format of [`stream_rows`].
-    #[serde(rename = "tapes")]
     pub stream_rows: Vec<String>,
 }
 

@@ -42,18 +42,17 @@ pub mod glossary;
 pub mod guessing;
 pub mod index;
 pub mod limits;
-pub mod link;
-#[cfg(test)]
-mod link_tests;
 pub mod model;
 pub mod page;
 mod parse;
+pub mod place;
 mod play;
 pub mod playground;
 mod press;
 pub mod prose;
 #[cfg(test)]
 pub(crate) mod sample;
+pub mod saved_run;
 mod script;
 mod shown;
 mod start;

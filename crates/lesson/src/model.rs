@@ -11,6 +11,7 @@ use windtunnel_samples::Snippet;
 
 use super::condition::{Condition, Query, Value};
 use super::controls::{ControlAction, Controls};
+use super::place::Place;
 use super::prose::{Block, StyledText};
 use super::shown::ShownNames;
 use super::status_table::StatusTable;
@@ -164,10 +165,15 @@ pub struct ItemId {
 }
 
 impl Lesson {
-    /// Returns whether work that was saved with this file name and outline belongs to this lesson. The file
-    /// name of a third-party lesson changes with every word of it.
-    pub fn is_saved_as(&self, file: &str, outline: Option<u64>) -> bool {
-        *self.file == *file || (self.is_third_party && outline == Some(self.outline))
+    /// Returns the place before its first step.
+    pub fn first_place(&self) -> Place {
+        Place { file: self.file.to_string(), outline: self.outline, ..Place::default() }
+    }
+
+    /// Returns whether a saved place belongs to this lesson. The file name of a third-party lesson changes
+    /// with every word of it.
+    pub fn has_place(&self, place: &Place) -> bool {
+        *self.file == *place.file || (self.is_third_party && place.outline == self.outline)
     }
 
     /// Returns the items of all steps in order, each with its place.

@@ -33,11 +33,6 @@ pub fn for_link(link: &str) -> &str {
     link.strip_prefix("../").unwrap_or(link)
 }
 
-/// Returns the page of a scene.
-pub fn for_scene(name: &str) -> String {
-    format!("scene-{name}.html")
-}
-
 /// Returns the page of a guide, given the name of its file in `docs/`.
 pub fn for_guide(file: &str) -> String {
     format!("guide-{}.html", name(file).to_lowercase())
@@ -54,9 +49,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_names_that_other_sites_link_to_stay_the_same() {
+    fn the_name_of_a_page_begins_with_its_kind() {
         assert_eq!(for_lesson("a-worker-dies.md"), "lesson-a-worker-dies.html");
         assert_eq!(for_lesson("talks/split-brain"), "talk-split-brain.html");
-        assert_eq!(for_scene("one-order"), "scene-one-order.html");
     }
 }

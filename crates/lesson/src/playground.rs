@@ -104,14 +104,10 @@ impl Published {
         published().find(|playground| playground.file == file)
     }
 
-    /// Returns the names in the line `lessons` of its front matter, without parsing the rest. Leaves out
-    /// talks, which are not part of the course.
+    /// Returns the names in the line `lessons` of its front matter, without parsing the rest.
     pub fn lessons(self) -> impl Iterator<Item = &'static str> {
         let names = self.text.lines().find_map(|line| line.strip_prefix("lessons: "));
-        names
-            .unwrap_or_default()
-            .split_whitespace()
-            .filter(|name| !name.starts_with(crate::index::TALK_FOLDER))
+        names.unwrap_or_default().split_whitespace()
     }
 
     /// Returns the `title` of its front matter, without parsing the rest.

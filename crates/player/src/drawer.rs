@@ -67,7 +67,6 @@ impl DrawerTab {
 
 /// The state of the drawer, as it is saved with a session.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
-#[serde(default)]
 pub struct OpenPanels {
     /// The open tab; none if the drawer is closed.
     pub tab: Option<DrawerTab>,

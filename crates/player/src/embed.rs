@@ -2,8 +2,8 @@
 //! `<wind-tunnel>`. `site` is always the address of the site's folder, with a slash at its end.
 
 use windtunnel_lesson::index::{CHALLENGE_FOLDER, TALK_FOLDER};
-use windtunnel_lesson::link::{Link, SceneRef};
 use windtunnel_lesson::playground;
+use windtunnel_lesson::saved_run::SavedRun;
 use windtunnel_lesson::{page, third_party};
 
 use crate::lesson_editor;
@@ -19,8 +19,6 @@ const FRAME_HEIGHT: u32 = 520;
 pub enum Subject {
     /// A published lesson, talk or playground, by its file.
     Lesson(String),
-    /// A scene, by its name.
-    Scene(String),
     /// The content of a URL fragment, on the page whose picture suits it.
     Linked {
         /// The page.
@@ -43,32 +41,26 @@ impl Subject {
         Self::Linked { page: page::EMBED.to_owned(), fragment: third_party::link::encode(text, 0) }
     }
 
-    /// Returns what a user at the moment of a share link most likely wants to embed: the lesson, the scene if
-    /// nothing was done in it, or else that moment.
+    /// Returns what a user at the moment of a share link most likely wants to embed: the lesson, the
+    /// playground if nothing was done in it, or else that moment.
     pub fn default_for(link: &str) -> Self {
-        let is_untouched = Link::decode(link).is_ok_and(|link| link.inputs().is_empty());
+        let is_untouched = SavedRun::decode(link).is_ok_and(|link| link.inputs().is_empty());
         let is_lesson = |origin: &Self| match origin {
             Self::Lesson(file) => !file.starts_with(playground::FOLDER),
-            Self::Scene(_) | Self::Linked { .. } => false,
+            Self::Linked { .. } => false,
         };
         let origin = Self::origin(link).filter(|origin| is_untouched || is_lesson(origin));
         origin.unwrap_or_else(|| Self::from_share_link(link))
     }
 
-    /// Returns the lesson or the scene in which a link was made.
+    /// Returns the lesson or playground in which a link was made.
     fn origin(link: &str) -> Option<Self> {
-        let link = Link::decode(link).ok()?;
-        match (link.lesson, link.scene) {
-            (Some(place), _) => Some(Self::Lesson(place.file)),
-            (None, SceneRef::Named(name)) => Some(Self::Scene(name)),
-            (None, SceneRef::Own(_)) => None,
-        }
+        Some(Self::Lesson(SavedRun::decode(link).ok()?.place?.file))
     }
 
     fn page(&self) -> String {
         match self {
             Self::Lesson(file) => page::for_lesson(file),
-            Self::Scene(name) => page::for_scene(name),
             Self::Linked { page, .. } => page.clone(),
         }
     }
@@ -91,7 +83,6 @@ impl Subject {
                 let talk = name.strip_prefix(TALK_FOLDER).map(|talk| ("talk", talk.to_owned()));
                 talk.unwrap_or_else(|| ("lesson", name.to_owned()))
             }
-            Self::Scene(name) => ("scene", name.clone()),
             Self::Linked { page, fragment } => ("link", format!("{page}{fragment}")),
         }
     }
@@ -252,8 +243,9 @@ fn escape(text: &str) -> String {
 mod tests {
     use super::*;
     use windtunnel_engine::kernel::{LoggedInput, Time};
-    use windtunnel_engine::world::{Input, scenes};
-    use windtunnel_lesson::link::LessonPosition;
+    use windtunnel_engine::world::Input;
+    use windtunnel_lesson::place::Place;
+    use windtunnel_testing::worlds;
 
     const SITE: &str = "https://example.org/wind/";
 
@@ -304,18 +296,19 @@ mod tests {
     fn a_moment_uses_the_page_on_which_it_was_made() {
         let input = Input::Restart { process: "n1".to_owned() };
         let inputs = [LoggedInput { position: 1, at: Time::ZERO, input }];
-        let named = SceneRef::Named("one-order".to_owned());
-        let untouched = Link::up_to(named.clone(), &[], 5).encode();
-        assert_eq!(Subject::default_for(&untouched), Subject::Scene("one-order".to_owned()));
-        let touched = Link::up_to(named, &inputs, 5);
-        let address = Embed::new(Subject::default_for(&touched.encode()), "").preview_address();
-        assert_eq!(address, format!("scene-one-order.html?embed=1#s={}", touched.encode()));
-        let place =
-            LessonPosition { file: "work-queue.md".to_owned(), ..LessonPosition::default() };
-        let in_lesson = touched.in_lesson(Some(place)).encode();
+        let link = |inputs, file: Option<&str>| {
+            let place = file.map(|file| Place { file: file.to_owned(), ..Place::default() });
+            SavedRun::up_to(&worlds::one_order(), inputs, 5).at_place(place).encode()
+        };
+        let playground = "playgrounds/streams.md";
+        let untouched = link(&[], Some(playground));
+        assert_eq!(Subject::default_for(&untouched), Subject::Lesson(playground.to_owned()));
+        let touched = link(&inputs, Some(playground));
+        let address = Embed::new(Subject::default_for(&touched), "").preview_address();
+        assert_eq!(address, format!("playground-streams.html?embed=1#s={touched}"));
+        let in_lesson = link(&inputs, Some("work-queue.md"));
         assert_eq!(Subject::default_for(&in_lesson), Subject::Lesson("work-queue.md".to_owned()));
         assert_eq!(Subject::from_share_link(&in_lesson).page(), "lesson-work-queue.html");
-        let own = Link::up_to(SceneRef::Own(Box::new(scenes::one_order())), &[], 5).encode();
-        assert_eq!(Subject::default_for(&own).page(), page::EMBED);
+        assert_eq!(Subject::default_for(&link(&[], None)).page(), page::EMBED);
     }
 }

@@ -27,5 +27,5 @@ pub use pacing::{MAX_READER_WAIT_MS, Pacing, Wait, pacing};
 pub use player::command::{Direction, LessonCommand, PlayerCommand, ProgramCommand};
 pub use player::{
     FIGURE_WIDTHS, LessonStart, OpenError, Opened, Opening, Playback, Player, Revision, Runner,
-    SavedRun, Source, ViewState, is_presented,
+    Source, ViewState,
 };

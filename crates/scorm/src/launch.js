@@ -107,7 +107,7 @@ let isRunning = false;
  * long as the tab lives, and the next learner may use the same tab.
  */
 function attemptFragment() {
-  const key = `windtunnel.attempt ${location.pathname} ${read("cmi.core.student_id")}`;
+  const key = `windtunnel.v2.attempt ${location.pathname} ${read("cmi.core.student_id")}`;
   const fresh = `#attempt=${crypto.getRandomValues(new Uint32Array(1))}`;
   try {
     const isResumed = place.state || place.step;

@@ -13,7 +13,7 @@ pub(crate) const START: &str = "index.html";
 pub(crate) struct Page {
     /// The name of its file.
     pub(crate) file: String,
-    /// The scene or lesson that it opens, for `<html data-opens>`: `scene=NAME` or `lesson=NAME`.
+    /// The name of the lesson or playground that it opens, for `<html data-opens>`.
     pub(crate) opens: Option<String>,
     /// Its title, for tabs and search results.
     pub(crate) title: String,

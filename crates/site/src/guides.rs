@@ -84,7 +84,7 @@ const ABOUT: &[Guide] = &[
     guide!("speed", "how fast and how large it is"),
     Guide {
         name: "changelog",
-        about: "what is new and what stays compatible",
+        about: "what is new in each version",
         text: include_str!("../../../CHANGELOG.md"),
     },
 ];

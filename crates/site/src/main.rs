@@ -23,13 +23,12 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result};
 use clap::Parser;
-use windtunnel_engine::world::scenes;
 use windtunnel_view::shapes::svg::{self, ColorScheme, Painter};
 
 use catalog::Catalog;
 use document::Page;
 
-/// Writes the start page, and a page for each playground, lesson, talk, scene and guide.
+/// Writes the start page, and a page for each playground, lesson, talk and guide.
 #[derive(Parser)]
 struct Options {
     /// The built site, with index.html as Trunk wrote it, its CSS, lessons and talks
@@ -75,9 +74,6 @@ fn pages(catalog: &Catalog, is_draft: bool) -> Result<Vec<Page>> {
     }
     for playground in &catalog.playgrounds {
         pages.push(still::playground(playground, is_draft)?);
-    }
-    for scene in scenes::ALL {
-        pages.push(still::scene(scene, is_draft)?);
     }
     pages.extend(guides::all().map(guides::Guide::page));
     Ok(pages)

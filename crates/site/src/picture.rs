@@ -31,10 +31,9 @@ pub(crate) const SMALL: StageSize =
 /// The stage beside a lesson's text in a window of 1280 by 720.
 pub(crate) const WIDE_LESSON: StageSize =
     StageSize { class: "still__first", width: 845.0, height: 557.0 };
-/// The stage of a scene in a window of 1280 by 720.
-pub(crate) const WIDE_SCENE: StageSize = StageSize { width: 1280.0, height: 522.0, ..WIDE_LESSON };
 /// The stage beside the controls of a playground in a window of 1280 by 720.
-pub(crate) const WIDE_PLAYGROUND: StageSize = StageSize { width: 998.0, ..WIDE_SCENE };
+pub(crate) const WIDE_PLAYGROUND: StageSize =
+    StageSize { width: 998.0, height: 522.0, ..WIDE_LESSON };
 /// The stage on paper and in a file, if there are more clusters than the medium size shows unfolded.
 pub(crate) const LARGE: StageSize =
     StageSize { class: "still__paper", width: 1200.0, height: 630.0 };

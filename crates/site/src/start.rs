@@ -130,7 +130,7 @@ fn hero(first_lesson: &LessonSummary, player: &mut Player) -> Markup {
                     "and watch every message on its way."
                 }
             }
-            div #hero-scene .hero__scene role="group" aria-label="A stream and its mirror, live" {
+            div #hero-figure .hero__figure role="group" aria-label="A stream and its mirror, live" {
                 (figure::draw(player, "playground-mirror.html", MAX_PICTURE_HEIGHT))
             }
             div .hero__next {

@@ -1,10 +1,9 @@
-//! The pages of lessons, talks and scenes: a title, a still picture, a start button and the text.
+//! The pages of lessons, talks and playgrounds: a title, a still picture, a start button and the text.
 
 use std::sync::Arc;
 
 use anyhow::Result;
 use maud::{Markup, html};
-use windtunnel_engine::world::scenes::Scene;
 use windtunnel_lesson::index::{CHALLENGE_FOLDER, TALK_FOLDER};
 use windtunnel_lesson::prose::{Block, StyledText, Target};
 use windtunnel_lesson::{Lesson, Part, check, page};
@@ -15,7 +14,7 @@ use windtunnel_view::shapes::{Shape, svg};
 
 use crate::document::Page;
 use crate::figure;
-use crate::picture::{LARGE, MEDIUM, NARROW, SMALL, WIDE_LESSON, WIDE_SCENE, drawing, patterns};
+use crate::picture::{LARGE, MEDIUM, NARROW, SMALL, WIDE_LESSON, drawing, patterns};
 use crate::playground_frame::frame;
 
 /// The screen time of one tick, in milliseconds.
@@ -62,7 +61,7 @@ pub(crate) fn lesson(lesson: &Arc<Lesson>, is_draft: bool) -> Result<Page> {
     };
     Ok(Page {
         file: page::for_lesson(&lesson.file),
-        opens: Some(format!("lesson={}", lesson.file.trim_end_matches(".md"))),
+        opens: Some(page::name(&lesson.file).to_owned()),
         title: title(&lesson.title),
         description: lesson.summary.clone(),
         body: body(&lesson.title, lesson.lang.as_deref(), &pictures, start_label, &text),
@@ -90,7 +89,7 @@ pub(crate) fn playground(playground: &Arc<Lesson>, is_draft: bool) -> Result<Pag
     };
     Ok(Page {
         file: page::for_lesson(&playground.file),
-        opens: Some(format!("lesson={}", page::name(&playground.file))),
+        opens: Some(page::name(&playground.file).to_owned()),
         title: title(&format!("{} playground", playground.title)),
         description: playground.summary.clone(),
         body: body(
@@ -100,27 +99,6 @@ pub(crate) fn playground(playground: &Arc<Lesson>, is_draft: bool) -> Result<Pag
             "Start the playground",
             &text,
         ),
-        picture: pictures.model,
-    })
-}
-
-/// Returns the page of a scene. A draft has no still.
-pub(crate) fn scene(scene: &Scene, is_draft: bool) -> Result<Page> {
-    let about = format!("The NATS JetStream scene \"{}\", simulated in your browser.", scene.title);
-    let text = html! { p { (about) } };
-    let pictures = if is_draft {
-        Pictures::logo()
-    } else {
-        let mut player = Player::for_scene(scene.name)?;
-        let wide_layout = WIDE_SCENE.draw(&mut player);
-        Pictures::draw(&mut player, &wide_layout)
-    };
-    Ok(Page {
-        file: page::for_scene(scene.name),
-        opens: Some(format!("scene={}", scene.name)),
-        title: title(scene.title),
-        description: about,
-        body: body(scene.title, None, &pictures, "Start the scene", &text),
         picture: pictures.model,
     })
 }

@@ -67,8 +67,7 @@ fn every_page_is_linked_and_has_a_picture_that_needs_no_browser() {
         let html = page.html(TEMPLATE, Some(URL)).unwrap();
         assert!(html.contains(&format!("\"og:image\" content=\"{URL}stills/")), "{file}");
         let is_linked = pages[0].body.0.contains(&format!("href=\"{file}"));
-        // Playgrounds have replaced the scenes, which keep only their addresses.
-        let is_unlisted = file.starts_with("scene-") || file.starts_with("playground-tour-");
+        let is_unlisted = file.starts_with("playground-tour-");
         assert_eq!(is_linked, !is_unlisted && file != document::START, "{file}");
 
         if file != document::START {
@@ -101,7 +100,7 @@ fn a_lesson_is_written_as_text_and_never_as_html() {
         text.replace("A worker dies", "A \"><script>").replace("The shop", r"The \<img> shop");
     let lesson = Arc::new(Lesson::parse("talks/worker-dies.md", &text).unwrap());
     let html = still::lesson(&lesson, true).unwrap().html(TEMPLATE, None).unwrap();
-    assert!(html.contains("data-opens=\"lesson=talks/worker-dies\""));
+    assert!(html.contains("data-opens=\"talks/worker-dies\""));
     assert!(html.contains("The &lt;img&gt; shop publishes tasks. A worker processes each task"));
     assert!(html.contains("A &quot;&gt;&lt;script&gt;") && !html.contains("<script>"));
 }

@@ -25,7 +25,7 @@ pub(super) fn Picture() -> impl IntoView {
             return;
         }
         // Not through a signal, because the room that is measured next depends on it.
-        let needed = player.with_own_player(|_, own| own.figure_height(width));
+        let needed = player.with_own_player(|own| own.figure_height(width));
         let _ = svg.set_attribute("height", &needed.to_string());
         let height = f64::from(stage.client_height());
         player.dispatch(PlayerCommand::SetHints(LayoutHints {

@@ -18,7 +18,7 @@ use crate::browser::storage::Area;
 use crate::browser::url_options::{UrlOptions, replace_address};
 use crate::widgets::translation::phrase;
 
-const KEY: &str = "windtunnel.drafts";
+const KEY: &str = "windtunnel.v2.drafts";
 const INVITATION: &str = "Change this text, or paste or drop a Markdown file.";
 
 /// The stored drafts, and the one in this tab's editor.

@@ -80,12 +80,14 @@ pub(super) fn Publish(store: DraftStore, verdict: RwSignal<Option<Verdict>>) -> 
             <h2 id="as-presentation">"As a presentation"</h2>
             <p>
                 <a class="btn" href=move || address("?present=1") target="_blank">"Open it as a presentation"</a>
-                " The audience sees only the last paragraph of each step. Press 1 to see all your notes."
+                <span hidden=move || is_playground.get()>
+                    " The audience sees only the last paragraph of each step. Press 1 to see all your notes."
+                </span>
             </p>
         </section>
         <section aria-labelledby="as-link">
             <h2 id="as-link">"As a link"</h2>
-            <p>"The link contains the whole lesson. Nothing is stored on a server. After a change, copy it again."</p>
+            <p>"The link contains the whole file. Nothing is stored on a server. After a change, copy it again."</p>
             <CopyField text=Signal::derive(move || address("")) label="The link"/>
         </section>
         <p>

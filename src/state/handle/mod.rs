@@ -12,10 +12,9 @@ use leptos::prelude::*;
 use windtunnel_engine::client::OpId;
 use windtunnel_engine::client::object::File;
 use windtunnel_engine::kernel::ProcId;
-use windtunnel_engine::world::scenes::{self, Scene};
 use windtunnel_engine::world::{Input, World};
 use windtunnel_lesson::limits::Limits;
-use windtunnel_lesson::link::{Link, SceneRef};
+use windtunnel_lesson::saved_run::SavedRun;
 use windtunnel_player::drawer::DrawerTab;
 use windtunnel_player::what_if::{Still, WhatIf, WhatIfModel};
 use windtunnel_player::{Direction, Opened, Player, PlayerCommand};
@@ -28,10 +27,8 @@ use super::opener::Opener;
 use crate::browser::url_options::{UrlOptions, is_framed, was_presenting};
 use workers::Workers;
 
-/// The player, and the scene it began in.
+/// The player, and what runs beside it.
 struct PlayerState {
-    /// The scene in which the session began.
-    scene: SceneRef,
     player: Player,
     /// The time of the last animation frame, in milliseconds.
     last_ms: Option<f64>,
@@ -85,12 +82,11 @@ pub(crate) struct PlayerHandle {
 impl PlayerHandle {
     /// Creates the handle of the page's first player.
     pub(crate) fn new(options: &UrlOptions, first: Opened, opener: Opener) -> Self {
-        let Opened { mut player, scene, .. } = first;
+        let Opened { mut player, .. } = first;
         let reduced_motion = options.reduce_motion;
         player.dispatch(PlayerCommand::SetReducedMotion(reduced_motion));
         let model = player.view_model();
         let state = PlayerState {
-            scene,
             player,
             last_ms: None,
             looping: false,
@@ -120,14 +116,6 @@ impl PlayerHandle {
         }
     }
 
-    /// Returns the scene in which the session began, if that is a built-in one.
-    pub(crate) fn scene(self) -> Option<&'static Scene> {
-        self.state.with_value(|state| match &state.scene {
-            SceneRef::Named(name) => scenes::find(name),
-            SceneRef::Own(_) => None,
-        })
-    }
-
     /// Shows another player, and returns the one before.
     pub(crate) fn replace_player(self, mut opened: Opened) -> Opened {
         let reduced_motion = self.reduced_motion.get_untracked();
@@ -136,7 +124,6 @@ impl PlayerHandle {
             opened.player.dispatch(PlayerCommand::SetHints(state.player.view().hints()));
             state.what_if = WhatIf::default();
             state.workers.terminate_all();
-            std::mem::swap(&mut state.scene, &mut opened.scene);
             std::mem::swap(&mut state.player, &mut opened.player);
         });
         self.refresh();
@@ -149,13 +136,9 @@ impl PlayerHandle {
         read(&self.state.read_value().player)
     }
 
-    /// Reads the user's own player and its scene, even while a what-if is on the stage.
-    pub(crate) fn with_own_player<T>(self, read: impl FnOnce(&SceneRef, &Player) -> T) -> T {
-        self.state.with_value(|state| {
-            let (scene, player) =
-                state.what_if.parked_session().unwrap_or((&state.scene, &state.player));
-            read(scene, player)
-        })
+    /// Reads the user's own player, even while a what-if is on the stage.
+    pub(crate) fn with_own_player<T>(self, read: impl FnOnce(&Player) -> T) -> T {
+        self.state.with_value(|state| read(state.what_if.parked_session().unwrap_or(&state.player)))
     }
 
     /// Returns the language that the lesson or playground states for its text.
@@ -170,17 +153,16 @@ impl PlayerHandle {
     }
 
     /// Returns a link to the current moment.
-    pub(crate) fn share_link(self) -> Link {
-        let link_to_this_run =
-            || self.state.with_value(|state| state.player.playback().link(state.scene.clone()));
+    pub(crate) fn share_link(self) -> SavedRun {
+        let link_to_this_run = || self.state.with_value(|state| state.player.playback().link());
         self.pair_link()
             .map_or_else(link_to_this_run, |link| link.without_program_run_if_over(Limits::LINK))
     }
 
     /// Returns a link to the beginning of this branch, with everything that follows; none in a lesson, which
     /// has an address of its own.
-    pub(crate) fn link_from_start(self) -> Option<Link> {
-        self.state.with_value(|state| state.player.playback().link_from_start(state.scene.clone()))
+    pub(crate) fn link_from_start(self) -> Option<SavedRun> {
+        self.state.with_value(|state| state.player.playback().link_from_start())
     }
 
     /// Dispatches a command to the player.

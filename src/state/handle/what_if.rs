@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 use leptos::task::spawn_local;
-use windtunnel_lesson::link::Link;
+use windtunnel_lesson::saved_run::SavedRun;
 use windtunnel_player::what_if::{OnStage, WhatIf, WhatIfMenu};
 
 use super::{PlayerHandle, PlayerState};
@@ -32,11 +32,11 @@ impl PlayerHandle {
 
     /// Returns the changes that apply to the run.
     pub(crate) fn what_if_menu(self) -> WhatIfMenu {
-        self.state.with_value(|state| state.what_if.menu(&state.scene, &state.player))
+        self.state.with_value(|state| state.what_if.menu(&state.player))
     }
 
     /// Returns a link to the two runs that are compared, if any are.
-    pub(crate) fn pair_link(self) -> Option<Link> {
+    pub(crate) fn pair_link(self) -> Option<SavedRun> {
         self.state.with_value(|state| state.what_if.link(&state.player))
     }
 
@@ -89,8 +89,8 @@ impl PlayerHandle {
 
     fn with_stage<T>(self, act: impl FnOnce(&mut WhatIf, &mut OnStage<'_>) -> T) -> Option<T> {
         let reduced_motion = self.reduced_motion.get_untracked();
-        self.state.try_update_value(|PlayerState { what_if, scene, player, .. }| {
-            act(what_if, &mut OnStage { scene, player, reduced_motion })
+        self.state.try_update_value(|PlayerState { what_if, player, .. }| {
+            act(what_if, &mut OnStage { player, reduced_motion })
         })
     }
 }

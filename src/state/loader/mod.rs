@@ -1,4 +1,4 @@
-//! The one way in which a scene, playground, link or lesson gets onto the stage, with the user's saved work
+//! The one way in which a playground, link or lesson gets onto the stage, with the user's saved work
 //! in it. Playgrounds and talks replace each other without a new page, which would end the full
 //! screen.
 
@@ -15,7 +15,7 @@ use windtunnel_lesson::limits::Limits;
 use windtunnel_player::host::PreparedContent;
 use windtunnel_player::saved::SavedWork;
 use windtunnel_player::what_if::WhatIf;
-use windtunnel_player::{LessonStart, Opened, PlayerCommand, Source};
+use windtunnel_player::{Opened, Player, PlayerCommand};
 use windtunnel_view::LessonView;
 use windtunnel_view::model::controls::PlaygroundView;
 
@@ -176,17 +176,14 @@ impl Loader {
         });
     }
 
-    /// Begins the scene or the playground again, as new work. The code in the editor stays.
+    /// Begins the playground or the world of a link again, as new work. The code in the editor stays.
     pub(crate) fn restart(self) {
         let Self { player, autosave, .. } = self;
         player.command_what_if(WhatIf::end);
         if self.lesson.read_untracked().is_some() || !autosave.may_replace() {
             return;
         }
-        let source = player.with_own_player(|scene, own| match own.playback().playground() {
-            Some(playground) => Source::Lesson(Arc::clone(playground), LessonStart::Step(0)),
-            None => Source::Scene(scene.clone()),
-        });
+        let source = player.with_own_player(Player::beginning);
         spawn_local(async move {
             let Ok(opened) = player.opener.open(source).await else { return };
             autosave.save();

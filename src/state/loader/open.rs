@@ -4,7 +4,7 @@
 use leptos::prelude::*;
 use windtunnel_lesson::index::TALK_FOLDER;
 use windtunnel_lesson::limits::Limits;
-use windtunnel_lesson::link::Link;
+use windtunnel_lesson::saved_run::SavedRun;
 use windtunnel_lesson::{Lesson, playground};
 use windtunnel_player::drawer::DrawerTab;
 use windtunnel_player::host::PreparedContent;
@@ -85,7 +85,7 @@ impl Loader {
                 Some(opened) => Ok(opened),
                 None => {
                     async {
-                        opener.open(Source::from_saved(work.run.clone(), lesson.clone())?).await
+                        opener.open(Source::from_saved(work.decode_run()?, lesson.clone())).await
                     }
                     .await
                 }
@@ -126,7 +126,10 @@ impl Loader {
             Some(LessonProgress::Reached { .. }) => true,
             // A link to a finished lesson leads to its beginning.
             Some(LessonProgress::Done) => false,
-            None => lesson.is_third_party || work.run.is_in_first_step(),
+            None => {
+                let place = work.decode_run().ok().and_then(|run| run.place);
+                lesson.is_third_party || place.is_some_and(|place| place.furthest == 0)
+            }
         }
     }
 
@@ -178,7 +181,7 @@ impl Loader {
         let mut comparison = target.link().cloned();
         if let Some(work) = &work {
             let text = work.comparison.as_ref();
-            comparison = text.and_then(|text| Link::decode_within(text, Limits::SAVED).ok());
+            comparison = text.and_then(|text| SavedRun::decode_within(text, Limits::SAVED).ok());
             if is_sandbox && !matches!(target.start, Start::Switch) {
                 self.panels.restore(work.panels);
                 player.select(work.selection.as_deref().and_then(Entity::from_id));

@@ -5,10 +5,11 @@ mod learner;
 use super::*;
 use windtunnel_engine::client::{Call, Draft};
 use windtunnel_engine::kernel::{EventId, Span};
-use windtunnel_engine::world::{Input, scenes};
+use windtunnel_engine::world::Input;
+use windtunnel_testing::worlds;
 
 fn world() -> World {
-    let mut world = World::new(scenes::one_order()).unwrap_or_else(|why| panic!("{why}"));
+    let mut world = World::new(worlds::one_order()).unwrap_or_else(|why| panic!("{why}"));
     let message = Draft {
         subject: "orders.new".to_owned(),
         text: "hello world".to_owned(),

@@ -7,7 +7,7 @@ use windtunnel_console::parse_bytes;
 use windtunnel_engine::kernel::{LinkSpec, Span};
 use windtunnel_engine::nats::time::parse_duration;
 use windtunnel_engine::world::{
-    ClientSpec, ClusterId, ClusterLink, JetStreamId, LinkKind, Role, Topology, scenes,
+    ClientSpec, ClusterId, ClusterLink, JetStreamId, LinkKind, Role, Topology,
 };
 
 use super::{Line, action, app};
@@ -21,8 +21,8 @@ struct Setting<'a> {
 }
 
 const KEYS: &[&str] = &[
-    "title", "summary", "takeaway", "docs", "lessons", "minutes", "servers", "seed", "scene",
-    "topology", "links", "latency", "apps", "setup", "lang",
+    "title", "summary", "takeaway", "docs", "lessons", "minutes", "servers", "seed", "topology",
+    "links", "latency", "apps", "setup", "lang",
 ];
 
 /// Parses the lines between the two `---`. The lesson has no steps yet.
@@ -64,10 +64,7 @@ pub(super) fn read(file: &str, lines: &[Line<'_>], is_playground: bool) -> Parse
 /// Parses the keys that describe the world in which a lesson begins.
 fn parse_topology(entries: &[Setting<'_>], is_playground: bool) -> ParseResult<Topology> {
     let find = |key: &str| entries.iter().find(|entry| entry.key == key);
-    let mut topology = match find("scene") {
-        Some(entry) => parse_scene(entry, find("topology"))?,
-        None => parse_clusters(require(entries, "topology")?)?,
-    };
+    let mut topology = parse_clusters(require(entries, "topology")?)?;
     if let Some(entry) = find("seed") {
         topology.seed = entry.value.parse().map_err(|_| {
             Diagnostic::new(entry.line, format!("seed must be a number, not {:?}", entry.value))
@@ -168,17 +165,6 @@ fn parse_key_value(line_number: u32, line: &str) -> ParseResult<(&str, &str)> {
     }
 }
 
-/// Parses `whole-picture`: the world of a scene, with everything in it.
-fn parse_scene(entry: &Setting<'_>, topology: Option<&Setting<'_>>) -> ParseResult<Topology> {
-    if let Some(topology) = topology {
-        bail!(topology.line, "a scene already has a topology; remove either scene or topology");
-    }
-    scenes::named(entry.value).ok_or_else(|| {
-        let known = scenes::ALL.iter().map(|scene| scene.name);
-        Diagnostic::new(entry.line, unknown("scene", entry.value, known))
-    })
-}
-
 /// Parses `us-east: n1 n2 n3`, a line for each cluster.
 fn parse_clusters(entry: &Setting<'_>) -> ParseResult<Topology> {
     let mut topology: Option<Topology> = None;
@@ -203,10 +189,6 @@ fn add_links(entry: &Setting<'_>, topology: &mut Topology) -> ParseResult<()> {
     let mut leafs = Vec::new();
     for &(line_number, line) in &entry.below {
         let link = parse_link(line_number, line)?;
-        // So far, the only leaf links are those of a scene, which a line may replace.
-        topology
-            .links
-            .retain(|old| old.kind != LinkKind::Leaf || old.from != link.from || old.to != link.to);
         match link.kind {
             LinkKind::Gateway => topology.links.push(link),
             LinkKind::Leaf => leafs.push((line_number, link)),

@@ -1,5 +1,5 @@
 //! The outline of a lesson: its world, actions, conditions and the order of its parts, without any of its
-//! wording. Saved work holds the digest of this, so later versions must compute the same one.
+//! wording. Saved work holds the digest of this.
 
 use windtunnel_engine::kernel::Digest;
 
@@ -75,20 +75,19 @@ impl Outline<'_> {
 #[cfg(test)]
 mod tests {
     use crate::Lesson;
-
-    const TEXT: &str = include_str!("../../../../tests/compatibility/lesson.md");
+    use crate::third_party::TEMPLATE;
 
     fn outline_with(old: &str, new: &str) -> u64 {
-        assert!(TEXT.contains(old), "{old}");
-        Lesson::parse("a.md", &TEXT.replace(old, new)).unwrap().outline
+        assert!(TEMPLATE.contains(old), "{old}");
+        Lesson::parse("a.md", &TEMPLATE.replace(old, new)).unwrap().outline
     }
 
     #[test]
-    fn the_outline_changes_with_what_happens_but_not_with_the_wording_or_the_version() {
-        const OUTLINE: u64 = 10_581_614_228_454_735_593;
-        assert_eq!(outline_with("## A server dies", "## Boom\n\nA new paragraph."), OUTLINE);
-        assert_eq!(outline_with("title: ", "title: New "), OUTLINE);
-        assert_ne!(outline_with("ORDERS", "SALES"), OUTLINE);
-        assert_ne!(outline_with("## A server dies", ""), OUTLINE);
+    fn the_outline_changes_with_what_happens_but_not_with_the_wording() {
+        let outline = Lesson::parse("a.md", TEMPLATE).unwrap().outline;
+        assert_eq!(outline_with("## A server dies", "## Boom\n\nA new paragraph."), outline);
+        assert_eq!(outline_with("title: ", "title: New "), outline);
+        assert_ne!(outline_with("ORDERS", "SALES"), outline);
+        assert_ne!(outline_with("## A server dies", ""), outline);
     }
 }

@@ -4,8 +4,8 @@ use windtunnel_console::{self as console, Parsed};
 use windtunnel_engine::world::{Input, World};
 
 use crate::error::Diagnostic;
-use crate::link::Decision;
 use crate::model::{ActionKind, DEFAULT_TIMEOUT, Goal, ItemId, LessonAction, Part};
+use crate::place::Decision;
 use crate::script::{Script, ScriptError, Timeouts, error_of};
 
 use super::{LessonEvent, Playthrough};

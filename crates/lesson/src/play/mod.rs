@@ -23,8 +23,8 @@ use windtunnel_engine::world::{Input, StreamView, World};
 
 use super::condition::{Condition, Context, Value, ViewedItem};
 use super::error::Diagnostic;
-use super::link::Decision;
 use super::model::{ItemId, Lesson, Part, Prediction, Until};
+use super::place::Decision;
 
 use actions::ActionQueue;
 pub use judgement::Judgement;

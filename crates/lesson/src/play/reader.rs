@@ -1,8 +1,8 @@
 //! The reader of a lesson: their place in it, going on and back, and predictions.
 
 use crate::condition::Value;
-use crate::link::Decision;
 use crate::model::{Item, ItemId, Part, Prediction};
+use crate::place::{Decision, SavedChoice};
 use crate::prose::plain;
 use windtunnel_samples::{self as samples, Code};
 
@@ -225,13 +225,13 @@ impl Playthrough {
         })
     }
 
-    /// Returns the text of the reader's choice for each question of the lesson; empty where they made none.
-    pub fn chosen_texts(&self) -> Vec<String> {
-        let text = |(at, ask): (_, &Prediction)| {
-            let choice = self.chosen.get(&at).and_then(|choice| ask.choices.get((*choice)?));
-            choice.map(|choice| plain(&choice.label)).unwrap_or_default()
+    /// Returns the reader's choice for each question of the lesson, where they have made one.
+    pub fn saved_choices(&self) -> Vec<Option<SavedChoice>> {
+        let saved = |(at, ask): (_, &Prediction)| {
+            let index = (*self.chosen.get(&at)?)?;
+            Some(SavedChoice { text: plain(&ask.choices.get(index)?.label), index })
         };
-        self.lesson.predictions().map(text).collect()
+        self.lesson.predictions().map(saved).collect()
     }
 
     /// Chooses a prediction, or declines to. False if there is no such question or choice, or it is already

@@ -5,11 +5,11 @@ mod reporter;
 mod state;
 
 use serde::{Deserialize, Serialize};
-use windtunnel_engine::world::scenes;
+use windtunnel_engine::world::Topology;
 use windtunnel_lesson::index::{CHALLENGE_FOLDER, TALK_FOLDER};
 use windtunnel_lesson::limits::Limits;
-use windtunnel_lesson::link::Link;
 use windtunnel_lesson::playground;
+use windtunnel_lesson::saved_run::SavedRun;
 use windtunnel_lesson::{page, third_party};
 
 use super::player::Player;
@@ -45,7 +45,7 @@ pub enum Request {
     },
     /// Asks for [`Report::State`].
     GetState,
-    /// Restores a saved state of the lesson or scene that is shown.
+    /// Restores a saved state of the lesson or playground that is shown.
     SetState {
         /// The text of a [`Report::State`]; an empty one stands for the beginning.
         state: String,
@@ -58,8 +58,6 @@ pub enum Request {
 pub enum Content {
     /// A lesson, by its name.
     Lesson(String),
-    /// A scene, by its name.
-    Scene(String),
     /// A talk, by its name.
     Talk(String),
     /// A challenge, by its name.
@@ -149,10 +147,10 @@ pub enum PreparedContent {
     File(String),
     /// A third-party lesson, which has yet to be checked, and the index of the step at which it opens.
     Markdown(String, usize),
-    /// The scene with this name.
-    Scene(String),
+    /// A world that has no lesson or playground.
+    World(Box<Topology>),
     /// A shared moment, which may also lead into a lesson or to a what-if.
-    Link(Box<Link>),
+    Link(Box<SavedRun>),
 }
 
 impl Request {
@@ -171,7 +169,7 @@ impl Content {
     /// Resolves the content as far as that is possible without the browser.
     ///
     /// # Errors
-    /// The scene is unknown, or the link cannot be opened.
+    /// The link cannot be opened.
     pub fn prepare(self) -> Result<PreparedContent, String> {
         let file = |folder: &str, name: &str| {
             Ok(PreparedContent::File(format!("{folder}{}.md", page::name(name))))
@@ -182,17 +180,13 @@ impl Content {
             Self::Challenge(name) => file(CHALLENGE_FOLDER, &name),
             Self::Playground(name) => file(playground::FOLDER, &name),
             Self::Markdown(text) => Ok(PreparedContent::Markdown(text, 0)),
-            Self::Scene(name) => {
-                scenes::find(&name).ok_or_else(|| scenes::unknown(&name))?;
-                Ok(PreparedContent::Scene(name))
-            }
             Self::Link(address) => {
                 if let Some(start) = address.find(third_party::link::PREFIX) {
                     let (text, step) = third_party::link::decode(&address[start..])?;
                     return Ok(PreparedContent::Markdown(text, step));
                 }
                 let text = address.rsplit("s=").next().unwrap_or_default();
-                let link = Link::decode(text)
+                let link = SavedRun::decode(text)
                     .map_err(|why| format!("The link cannot be opened: {why}."))?;
                 Ok(PreparedContent::Link(Box::new(link)))
             }

@@ -3,7 +3,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use windtunnel_lesson::link::SceneRef;
 use windtunnel_lesson::{ItemId, Lesson, Playthrough, WaitReason, page};
 
 use super::state::{self, Answers, StateError};
@@ -51,9 +50,9 @@ impl Reporter {
     }
 
     /// Returns the reports since the last call. Call it after every command and tick.
-    pub fn poll(&mut self, scene: &SceneRef, player: &Player) -> Vec<Report> {
+    pub fn poll(&mut self, player: &Player) -> Vec<Report> {
         if let Some(playground) = player.playback().playground() {
-            return self.poll_playground(scene, player, playground);
+            return self.poll_playground(player, playground);
         }
         let Some(play) = player.playback().playthrough() else { return Vec::new() };
         let lesson = play.lesson();
@@ -95,7 +94,7 @@ impl Reporter {
         }
         let logged = is_at_rest.then(|| player.playback().revision());
         if std::mem::replace(&mut self.logged, logged) != logged || !reports.is_empty() {
-            reports.push(self.report_state(scene, player, lesson));
+            reports.push(self.report_state(player, lesson));
         }
         if is_at_rest && play.pending_wait() == Some(WaitReason::End) {
             reports.extend(self.report_completion(lesson));
@@ -108,8 +107,8 @@ impl Reporter {
         self.lacks_actions
     }
 
-    fn report_state(&mut self, scene: &SceneRef, player: &Player, lesson: &Lesson) -> Report {
-        let state = state::encode_lesson(scene, player, lesson, &self.answers);
+    fn report_state(&mut self, player: &Player, lesson: &Lesson) -> Report {
+        let state = state::encode_lesson(player, lesson, &self.answers);
         self.lacks_actions = state.lacks_actions;
         Report::State { state: state.text }
     }
@@ -133,12 +132,7 @@ impl Reporter {
 
     /// Reports the state of a playground after each action and again after its effects. The first action also
     /// counts as completing the playground.
-    fn poll_playground(
-        &mut self,
-        scene: &SceneRef,
-        player: &Player,
-        playground: &Lesson,
-    ) -> Vec<Report> {
+    fn poll_playground(&mut self, player: &Player, playground: &Lesson) -> Vec<Report> {
         if self.file.as_ref() != Some(&playground.file) {
             *self = Self { file: Some(Arc::clone(&playground.file)), ..Self::default() };
         }
@@ -153,7 +147,7 @@ impl Reporter {
         let is_pending = player.playback().action_state() == ActionState::Spreading;
         let has_ended = std::mem::replace(&mut self.was_pending, is_pending) && !is_pending;
         if has_ended || before.is_none_or(|before| revision.has_action_since(before)) {
-            reports.push(self.report_state(scene, player, playground));
+            reports.push(self.report_state(player, playground));
         }
         if !player.playback().inputs().is_empty() {
             reports.extend(self.report_completion(playground));
@@ -161,11 +155,11 @@ impl Reporter {
         reports
     }
 
-    /// Returns the state of a player that began in this scene, or an error if that is too large.
-    pub fn state(&self, scene: &SceneRef, player: &Player) -> Report {
+    /// Returns the state of a player, or an error if that is too large.
+    pub fn state(&self, player: &Player) -> Report {
         let state = match player.playback().lesson_or_playground() {
-            Some(lesson) => Ok(state::encode_lesson(scene, player, lesson, &self.answers).text),
-            None => state::encode_scene(scene, player),
+            Some(lesson) => Ok(state::encode_lesson(player, lesson, &self.answers).text),
+            None => state::encode_run(player),
         };
         match state {
             Ok(state) => Report::State { state },
@@ -175,17 +169,13 @@ impl Reporter {
         }
     }
 
-    /// Decodes a state of the lesson or scene that `shown` plays. Returns the source to open and a reporter
+    /// Decodes a state of what `shown` plays. Returns the source to open and a reporter
     /// for it.
     ///
     /// # Errors
     /// The state is damaged, or belongs to something else.
-    pub fn restore(
-        scene: &SceneRef,
-        shown: &Player,
-        text: &str,
-    ) -> Result<(Source, Self), StateError> {
-        let (source, answers) = state::restore(scene, shown, text)?;
+    pub fn restore(shown: &Player, text: &str) -> Result<(Source, Self), StateError> {
+        let (source, answers) = state::restore(shown, text)?;
         Ok((source, Self { answers, ..Self::default() }))
     }
 }

@@ -1,24 +1,22 @@
-//! The state of an embed as a short text that its host can store: packed JSON, as in a link.
+//! The state of an embed: a saved run with the learner's score, as a short text that its host can store.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
-use windtunnel_lesson::limits::{Limits, PackError};
-use windtunnel_lesson::link::{Link, LinkError, SceneRef};
+use windtunnel_lesson::limits::Limits;
+use windtunnel_lesson::place::Place;
+use windtunnel_lesson::saved_run::{self, FormatError, SavedRun};
 use windtunnel_lesson::{ItemId, Lesson, Playthrough, page};
 
-use crate::player::{LessonStart, Player, SavedRun, Source};
+use crate::player::{LessonStart, Player, Source};
 
 /// The reason why a state cannot be restored.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum StateError {
-    /// It is truncated or altered.
-    #[error("The state is damaged. Pass the whole text of a state message, unchanged.")]
-    Damaged,
-    /// It exceeds a limit.
+    /// Its text cannot be read.
     #[error("The state cannot be restored: {0}.")]
-    TooLarge(PackError),
+    Format(#[from] FormatError),
     /// It belongs to the content with this description.
     #[error("The state belongs to {0}. Open that first.")]
     OtherContent(String),
@@ -32,41 +30,27 @@ pub enum StateError {
 /// True if the first answer to a question was right, or a task was solved without help; by their places.
 pub(super) type Answers = BTreeMap<ItemId, bool>;
 
-/// The decoded state of an embed. Hosts keep states for a long time, so later versions must still read this
-/// form.
+/// The decoded state of an embed.
 #[derive(Debug, Serialize, Deserialize)]
-#[serde(rename_all = "lowercase")]
-enum EmbedState {
-    Lesson {
-        file: String,
-        /// See [`Lesson::outline`]; none up to version 1.2.
-        outline: Option<u64>,
-        /// The index of the step that is shown.
-        step: usize,
-        /// The first answer to each question, if it has one.
-        answers: Vec<Option<bool>>,
-        /// For each task that is decided, true if it was solved without help.
-        #[serde(default, skip_serializing_if = "Vec::is_empty")]
-        tasks: Vec<Option<bool>>,
-        /// The learner's actions in the lesson's world, if there is room for them.
-        saved: Option<Box<SavedRun>>,
-    },
-    /// The text of a link.
-    Scene(String),
+#[serde(deny_unknown_fields)]
+struct HostState {
+    run: SavedRun,
+    /// For each question that has an answer, true if the first one was right.
+    answers: Vec<Option<bool>>,
+    /// For each task that is decided, true if it was solved without help.
+    tasks: Vec<Option<bool>>,
 }
 
-impl EmbedState {
-    fn decode(text: &str) -> Result<Self, StateError> {
-        let json = Limits::HOST_STATE.unpack(text).map_err(|why| match why {
-            PackError::Damaged => StateError::Damaged,
-            why => StateError::TooLarge(why),
-        })?;
-        serde_json::from_slice(&json).map_err(|_| StateError::Damaged)
+impl HostState {
+    fn decode(text: &str) -> Result<Self, FormatError> {
+        let state: Self = saved_run::from_text(text, Limits::HOST_STATE)?;
+        state.run.check(Limits::SAVED)?;
+        Ok(state)
     }
 
-    /// Returns the packed text, or the limit that it exceeds.
-    fn encode(&self) -> Result<String, PackError> {
-        Limits::HOST_STATE.pack(&serde_json::to_vec(self).map_err(|_| PackError::Damaged)?)
+    fn encode(&self) -> Result<String, FormatError> {
+        self.run.check(Limits::SAVED)?;
+        saved_run::to_text(self, Limits::HOST_STATE)
     }
 }
 
@@ -77,86 +61,68 @@ pub(super) struct Encoded {
     pub(super) lacks_actions: bool,
 }
 
-/// Encodes the state of a lesson or playground that began in `scene`. If that is too long, it leaves out the
-/// starting world, and then the user's actions.
-pub(super) fn encode_lesson(
-    scene: &SceneRef,
-    player: &Player,
-    lesson: &Lesson,
-    answers: &Answers,
-) -> Encoded {
-    let encode_with = |saved| {
-        let state = EmbedState::Lesson {
-            file: lesson.file.to_string(),
-            outline: Some(lesson.outline),
-            step: player.playback().playthrough().map_or(0, Playthrough::chosen_step),
-            answers: lesson.predictions().map(|(id, _)| answers.get(&id).copied()).collect(),
-            tasks: lesson.goals().map(|(id, _)| answers.get(&id).copied()).collect(),
-            saved,
-        };
-        state.encode()
+/// Encodes the state of a lesson or playground. If that is too long, it leaves out the starting world, and
+/// then all of the run but its step.
+pub(super) fn encode_lesson(player: &Player, lesson: &Lesson, answers: &Answers) -> Encoded {
+    let mut run = player.save(Limits::SAVED);
+    // The host has heard of a step as soon as it is chosen, so its state must lead into it.
+    let step = player.playback().playthrough().map_or(0, Playthrough::chosen_step);
+    if let Some(place) = &mut run.place {
+        place.step = step;
+    }
+    let mut state = HostState {
+        run,
+        answers: lesson.predictions().map(|(id, _)| answers.get(&id).copied()).collect(),
+        tasks: lesson.goals().map(|(id, _)| answers.get(&id).copied()).collect(),
     };
-    for scene in [scene, &SceneRef::default()] {
-        let Ok(saved) = player.save(scene, Limits::SAVED) else { break };
-        if let Ok(text) = encode_with(Some(Box::new(saved))) {
-            return Encoded { text, lacks_actions: false };
-        }
+    // A lesson always builds its own world.
+    if lesson.is_playground
+        && let Ok(text) = state.encode()
+    {
+        return Encoded { text, lacks_actions: false };
     }
-    Encoded { text: encode_with(None).unwrap_or_default(), lacks_actions: true }
-}
-
-/// Returns the state of a scene at this moment, or the limit that it exceeds.
-pub(super) fn encode_scene(scene: &SceneRef, player: &Player) -> Result<String, LinkError> {
-    let link = player.playback().link(scene.clone()).encode_within(Limits::LINK)?;
-    Ok(EmbedState::Scene(link).encode()?)
-}
-
-/// Returns the source of a state of the lesson or scene that `shown` plays, and the first answers.
-pub(super) fn restore(
-    scene: &SceneRef,
-    shown: &Player,
-    text: &str,
-) -> Result<(Source, Answers), StateError> {
-    let state = (!text.is_empty()).then(|| EmbedState::decode(text)).transpose()?;
-    let belongs_to = |what: &str| StateError::OtherContent(what.to_owned());
-    match (state, shown.playback().lesson_or_playground()) {
-        (None, Some(lesson)) => Ok((at_step(lesson, 0, None), Answers::new())),
-        (None, None) => Ok((Source::Scene(scene.clone()), Answers::new())),
-        (Some(EmbedState::Lesson { file, outline, step, answers, tasks, saved }), Some(lesson))
-            if lesson.is_saved_as(&file, outline) =>
-        {
-            let questions: Vec<_> = lesson.predictions().map(|(question, _)| question).collect();
-            if step >= lesson.steps.len() || answers.len() != questions.len() {
-                return Err(StateError::LessonChanged);
-            }
-            if saved.as_ref().is_some_and(|saved| saved.link(Limits::SAVED).is_err()) {
-                return Err(StateError::Damaged);
-            }
-            let tasks = lesson.goals().map(|(task, _)| task).zip(tasks);
-            let answers = questions.into_iter().zip(answers).chain(tasks);
-            let answers =
-                answers.filter_map(|(question, answer)| Some((question, answer?))).collect();
-            Ok((at_step(lesson, step, saved.map(|saved| *saved)), answers))
-        }
-        (Some(EmbedState::Lesson { .. }), Some(lesson)) if lesson.is_third_party => {
-            Err(StateError::LessonChanged)
-        }
-        (Some(EmbedState::Lesson { file, .. }), _) => {
-            Err(belongs_to(&format!("the lesson {:?}", page::name(&file))))
-        }
-        (Some(EmbedState::Scene(link)), lesson) => {
-            let link = Link::decode(&link).map_err(|_| StateError::Damaged)?;
-            match &link.scene {
-                own if own == scene && lesson.is_none() => Ok((Source::Link(link), Answers::new())),
-                SceneRef::Named(name) => Err(belongs_to(&format!("the scene {name:?}"))),
-                SceneRef::Own(_) => Err(belongs_to("a link with custom clusters")),
-            }
-        }
+    state.run.start = None;
+    if let Ok(text) = state.encode() {
+        return Encoded { text, lacks_actions: false };
     }
+    state.run = SavedRun::default().at_place(Some(Place { step, ..lesson.first_place() }));
+    Encoded { text: state.encode().unwrap_or_default(), lacks_actions: true }
 }
 
-/// Returns the source that opens a step: in the learner's world if that was saved, else in the lesson's own.
-fn at_step(lesson: &Arc<Lesson>, step: usize, saved: Option<SavedRun>) -> Source {
-    let start = saved.map_or(LessonStart::Step(step), |saved| LessonStart::SavedStep(saved, step));
-    Source::Lesson(Arc::clone(lesson), start)
+/// Returns the state of a run that has no lesson or playground, or the limit that it exceeds.
+pub(super) fn encode_run(player: &Player) -> Result<String, FormatError> {
+    HostState { run: player.save(Limits::LINK), answers: Vec::new(), tasks: Vec::new() }.encode()
+}
+
+/// Returns the source of a state of what `shown` plays, and the first answers. An empty text stands for the
+/// beginning.
+pub(super) fn restore(shown: &Player, text: &str) -> Result<(Source, Answers), StateError> {
+    if text.is_empty() {
+        return Ok((shown.beginning(), Answers::new()));
+    }
+    let HostState { run, answers, tasks } = HostState::decode(text)?;
+    let lesson = shown.playback().lesson_or_playground();
+    let Some(place) = &run.place else {
+        if lesson.is_some() || run.start.as_deref() != Some(shown.playback().start_topology()) {
+            return Err(StateError::OtherContent("a link with custom clusters".to_owned()));
+        }
+        return Ok((Source::Saved(run), Answers::new()));
+    };
+    let Some(lesson) = lesson.filter(|lesson| lesson.has_place(place)) else {
+        if lesson.is_some_and(|lesson| lesson.is_third_party) {
+            return Err(StateError::LessonChanged);
+        }
+        return Err(StateError::OtherContent(format!("the lesson {:?}", page::name(&place.file))));
+    };
+    let questions: Vec<_> = lesson.predictions().map(|(question, _)| question).collect();
+    if place.step >= lesson.steps.len() || answers.len() != questions.len() {
+        return Err(StateError::LessonChanged);
+    }
+    let tasks = lesson.goals().map(|(task, _)| task).zip(tasks);
+    let answers = questions.into_iter().zip(answers).chain(tasks);
+    let answers = answers.filter_map(|(item, answer)| Some((item, answer?))).collect();
+    // A run that had no room ends before its world begins.
+    let start =
+        if run.position == 0 { LessonStart::Step(place.step) } else { LessonStart::Saved(run) };
+    Ok((Source::Lesson(Arc::clone(lesson), start), answers))
 }

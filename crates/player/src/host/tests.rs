@@ -11,7 +11,6 @@ use LessonCommand::{Again, Back, Choose, DoIt, GoTo, Next};
 
 /// A player with its host.
 struct Embed {
-    scene: SceneRef,
     player: Player,
     reporter: Reporter,
     /// The last state that the host has heard.
@@ -19,21 +18,21 @@ struct Embed {
 }
 
 impl Embed {
-    fn new(scene: SceneRef, player: Player) -> Self {
-        Self { scene, player, reporter: Reporter::default(), state: String::new() }
+    fn new(player: Player) -> Self {
+        Self { player, reporter: Reporter::default(), state: String::new() }
     }
 
     fn for_lesson(lesson: &Arc<Lesson>) -> Self {
-        Self::new(SceneRef::default(), open_lesson(lesson))
+        Self::new(open_lesson(lesson))
     }
 
-    fn for_scene(name: &str) -> Self {
-        Self::new(SceneRef::Named(name.to_owned()), open_scene(name))
+    fn for_world(name: &str) -> Self {
+        Self::new(open_world(name))
     }
 
     /// Returns the new reports, apart from states.
     fn poll_reports(&mut self) -> Vec<Report> {
-        let mut reports = self.reporter.poll(&self.scene, &self.player);
+        let mut reports = self.reporter.poll(&self.player);
         reports.retain(|report| {
             let Report::State { state } = report else { return true };
             self.state.clone_from(state);
@@ -59,7 +58,7 @@ impl Embed {
     }
 
     fn get_state(&self) -> String {
-        match self.reporter.state(&self.scene, &self.player) {
+        match self.reporter.state(&self.player) {
             Report::State { state } => state,
             other => panic!("{other:?}"),
         }
@@ -67,7 +66,7 @@ impl Embed {
 
     fn set_state(&mut self, state: &str) -> Result<Vec<Report>, String> {
         let (source, reporter) =
-            Reporter::restore(&self.scene, &self.player, state).map_err(|why| why.to_string())?;
+            Reporter::restore(&self.player, state).map_err(|why| why.to_string())?;
         (self.player, self.reporter) = (Player::open(source).unwrap(), reporter);
         Ok(self.play_to_rest())
     }
@@ -100,7 +99,7 @@ fn the_host_hears_each_step_each_answer_and_the_end_once() {
     assert_eq!(embed.act(DoIt), [completed(1, 0)]);
     assert_eq!(embed.act(Back), [step(1)]);
     assert_eq!(embed.act(Next), [step(2)]);
-    assert_eq!(embed.reporter.poll(&embed.scene, &embed.player), []);
+    assert_eq!(embed.reporter.poll(&embed.player), []);
 }
 
 #[test]
@@ -193,7 +192,7 @@ fn work_is_kept_when_only_the_prose_of_its_lesson_changes() {
             let [now, then] =
                 [&later, &embed].map(|it| it.player.playback().playthrough().unwrap());
             assert_eq!((now.step(), now.answers().count()), (then.step(), 1));
-            assert_ne!(now.chosen_texts(), [""]);
+            assert!(now.saved_choices()[0].is_some());
             assert_eq!(later.player.view_model().notice, None);
         }
     }
@@ -226,9 +225,7 @@ fn a_state_that_would_be_too_long_keeps_step_and_score() {
     embed.act(Next);
     embed.player.enter(&format!("nats pub other {}", noise()));
     embed.play_to_rest();
-    assert!(
-        embed.player.playback().link(SceneRef::default()).encode().len() > Limits::HOST_STATE.chars
-    );
+    assert!(embed.player.playback().link().encode().len() > Limits::HOST_STATE.chars);
     assert!(embed.reporter.lacks_actions());
     let state = embed.get_state();
     assert!(state.len() <= Limits::HOST_STATE.chars);
@@ -238,9 +235,9 @@ fn a_state_that_would_be_too_long_keeps_step_and_score() {
 }
 
 #[test]
-fn the_state_of_a_scene_is_its_moment() {
-    let mut embed = Embed::for_scene("one-order");
-    let mut later = Embed::for_scene("one-order");
+fn the_state_of_a_link_without_a_playground_is_its_moment() {
+    let mut embed = Embed::for_world("one-order");
+    let mut later = Embed::for_world("one-order");
     let start = later.player.world().digest();
     embed.player.enter("nats pub -J orders.new a");
     assert_eq!(embed.play_to_rest(), []);
@@ -253,12 +250,12 @@ fn the_state_of_a_scene_is_its_moment() {
 #[test]
 fn a_state_of_something_else_is_refused() {
     let mut lesson = Embed::for_lesson(&small_lesson());
-    let mut scene = Embed::for_scene("one-order");
+    let mut world = Embed::for_world("one-order");
     let of_lesson = lesson.get_state();
-    let of_scene = scene.get_state();
-    assert!(lesson.set_state(&of_scene).unwrap_err().contains("the scene \"one-order\""));
-    assert!(scene.set_state(&of_lesson).unwrap_err().contains("the lesson \"test\""));
-    assert!(Embed::for_scene("two-regions").set_state(&of_scene).is_err());
+    let of_world = world.get_state();
+    assert!(lesson.set_state(&of_world).unwrap_err().contains("custom clusters"));
+    assert!(world.set_state(&of_lesson).unwrap_err().contains("the lesson \"test\""));
+    assert!(Embed::for_world("two-regions").set_state(&of_world).is_err());
     assert!(lesson.set_state(&of_lesson[..40]).unwrap_err().contains("damaged"));
     let mut shorter = Lesson::clone(&small_lesson());
     shorter.steps.remove(0);
@@ -269,12 +266,12 @@ fn a_state_of_something_else_is_refused() {
 #[test]
 fn a_host_cannot_go_to_a_step_that_does_not_exist() {
     let lesson = Embed::for_lesson(&small_lesson()).player;
-    let scene = Embed::for_scene("one-order").player;
+    let world = Embed::for_world("one-order").player;
     assert_eq!(step_command(&lesson, 2), Ok(PlayerCommand::Lesson(GoTo(1))));
     for wrong in [0, 3] {
         assert!(step_command(&lesson, wrong).unwrap_err().contains("steps 1 to 2"));
     }
-    assert!(step_command(&scene, 1).unwrap_err().contains("Only a lesson"));
+    assert!(step_command(&world, 1).unwrap_err().contains("Only a lesson"));
 }
 
 #[test]
@@ -290,15 +287,15 @@ fn each_kind_of_content_opens_or_says_why_not() {
         matches!(open("talk", "b.md"), Ok(PreparedContent::File(file)) if file == "talks/b.md")
     );
     assert!(matches!(open("markdown", "c"), Ok(PreparedContent::Markdown(_, 0))));
-    let Embed { scene, player, .. } = Embed::for_scene("one-order");
-    let link = player.playback().link(scene).encode();
+    let player = open_playground("streams");
+    let link = player.playback().link().encode();
     for before in ["", "https://example.org/?panels=none#s=", "./?s="] {
         assert!(matches!(open("link", &format!("{before}{link}")), Ok(PreparedContent::Link(..))));
     }
     let own = format!("./{}", third_party::link::encode("d", 2));
     assert!(matches!(open("link", &own), Ok(PreparedContent::Markdown(text, 2)) if text == "d"));
-    assert!(open("link", "5.AAAA").unwrap_err().contains("damaged"));
-    assert!(open("scene", "nowhere").unwrap_err().contains("one-order"));
+    assert!(open("link", "6.AAAA").unwrap_err().contains("damaged"));
+    assert!(open("link", "5.AAAA").unwrap_err().contains("format is unknown"));
     // host.js names the right fields, before such a message gets here.
     assert!(open("film", "x").unwrap_err().contains("cannot be read"));
 }
@@ -323,8 +320,8 @@ fn reports_have_the_published_form() {
 proptest! {
     #![proptest_config(ProptestConfig::with_cases(16))]
     #[test]
-    fn arbitrary_text_is_refused_as_a_state(text in "[A-Za-z0-9_-]{1,300}") {
-        prop_assert!(Embed::for_scene("one-order").set_state(&text).is_err());
+    fn arbitrary_text_is_refused_as_a_state(text in "6\\.[A-Za-z0-9_-]{1,300}") {
+        prop_assert!(Embed::for_world("one-order").set_state(&text).is_err());
     }
 }
 
@@ -333,9 +330,9 @@ fn what_is_too_large_for_a_host_gets_an_error_that_names_the_limit() {
     let message = json!({ "type": "open", "markdown": "x".repeat(200_000) }).to_string();
     assert!(Request::parse(&message).unwrap_err().contains("the limit is 200000"));
 
-    let mut embed = Embed::for_scene("one-order");
+    let mut embed = Embed::for_world("one-order");
     embed.player.enter("nats pub orders.new '{{Random 9000 9000}}'");
     embed.play_to_rest();
-    let report = embed.reporter.state(&embed.scene, &embed.player);
+    let report = embed.reporter.state(&embed.player);
     assert!(matches!(&report, Report::Error { message } if message.contains("4096")), "{report:?}");
 }

@@ -1,7 +1,7 @@
 //! Following a message: back, forward and *Play* go through its moments, however busy the world is.
 
 use windtunnel_engine::kernel::Span;
-use windtunnel_lesson::link::FollowedMessage;
+use windtunnel_lesson::saved_run::FollowedMessage;
 use windtunnel_view::panels::journey::MessageKey;
 
 use super::Player;

@@ -14,10 +14,9 @@
 //! - `Runner`: works on the mode in slices, and keeps the steps and requests that wait for it.
 //! - `ViewState`: selection, folds and size; builds the view model.
 //!
-//! An [`Opening`] makes a player of a scene, a link, saved work or a lesson, in slices too.
+//! An [`Opening`] makes a player of a world, a link, saved work or a lesson, in slices too.
 
 mod action_state;
-mod bookmark;
 pub(crate) mod command;
 mod design;
 mod feedback;
@@ -32,6 +31,7 @@ mod moments;
 mod navigate;
 mod opening;
 mod pick_moments;
+mod place;
 mod playback;
 mod playground;
 mod policy;
@@ -43,7 +43,6 @@ mod recorder;
 mod replay;
 mod retries;
 mod runner;
-mod saved_run;
 mod seek;
 mod session;
 mod shown;
@@ -80,9 +79,7 @@ pub use opening::Opening;
 pub(crate) use opening::open;
 pub use playback::Playback;
 pub(crate) use replay::Status;
-pub use replay::is_presented;
 pub use runner::Runner;
-pub use saved_run::SavedRun;
 pub use session::Revision;
 pub use source::{LessonStart, OpenError, Opened, Source};
 pub use view_state::ViewState;

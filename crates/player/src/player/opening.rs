@@ -1,4 +1,4 @@
-//! Makes a player of a scene, a link, saved work or a lesson. All of them go through the same steps: the
+//! Makes a player of a world, a link, saved work or a lesson. All of them go through the same steps: the
 //! world is built, the recorded inputs are replayed, and the cursor goes to the moment to show.
 //!
 //! That happens in slices and beside whatever is on the stage. So it can be stopped, and an error changes
@@ -11,22 +11,21 @@ use windtunnel_engine::client::CallOutcome;
 use windtunnel_engine::kernel::{Job, Meter, Work, block_on};
 use windtunnel_engine::world::{Role, World};
 use windtunnel_lesson::index::TALK_FOLDER;
-use windtunnel_lesson::link::{LessonPosition, Link, LinkError, SceneRef};
+use windtunnel_lesson::place::Place;
+use windtunnel_lesson::saved_run::SavedRun;
 use windtunnel_lesson::{Lesson, LessonEvent, Playthrough};
 use windtunnel_view::model::Busy;
 use windtunnel_view::query::files;
-use windtunnel_view::stage::layout::Unfolding;
 
-use super::bookmark::find_choices;
 use super::command::LessonCommand;
 use super::lesson_runner::{LessonRunner, PrepareUntil};
 use super::modes::{Mode, Showing, Until};
+use super::place::{find_choices, last_event};
 use super::playback::Playback;
-use super::replay::{ReadUpTo, Replay, Status, is_presented};
+use super::replay::{Replay, Status};
 use super::timeline::Timeline;
 use super::undo::UndoStack;
-use super::view_state::UNFOLDED_SCENE;
-use super::{LessonStart, OpenError, Opened, Player, SavedRun, Source};
+use super::{LessonStart, OpenError, Opened, Player, Source};
 
 /// The notice if a recorded session does not lead to exactly the same world.
 const VERSION_NOTICE: &str = "This session could not be repeated exactly. It may have been recorded with \
@@ -58,9 +57,9 @@ impl Opening {
     /// Creates the job without starting it.
     pub fn new(source: Source) -> Self {
         let what = match source {
-            Source::Scene(_) => "Building the simulation",
+            Source::World(_) => "Building the simulation",
             Source::Link(_) => "Opening the link",
-            Source::Saved { .. } => "Restoring your session",
+            Source::Saved(_) => "Restoring your session",
             Source::Lesson(ref lesson, _) if lesson.is_playground => "Opening the playground",
             Source::Lesson(..) => "Opening the lesson",
         };
@@ -113,14 +112,6 @@ impl Player {
         block_on(async |meter| Ok(open(source, meter, &Status::default()).await?.player))
     }
 
-    /// Opens the scene with this name.
-    ///
-    /// # Errors
-    /// The scene is unknown.
-    pub fn for_scene(name: &str) -> Result<Self, OpenError> {
-        Self::open(Source::Scene(SceneRef::Named(name.to_owned())))
-    }
-
     /// Opens a lesson at its beginning.
     ///
     /// # Errors
@@ -138,26 +129,23 @@ pub(crate) async fn open(
 ) -> Result<Opened, OpenError> {
     let opener = Opener { meter, status, playground: None };
     let is_users_own =
-        matches!(source, Source::Saved { .. } | Source::Lesson(_, LessonStart::Saved(..)));
+        matches!(source, Source::Saved(_) | Source::Lesson(_, LessonStart::Saved(_)));
     // These futures hold players. Together, they would fill the stack of a build without optimisation.
-    let mut opened = match source {
-        Source::Scene(scene) => {
-            let world = World::build(scene.topology()?, meter, World::MAX_SETUP).await?;
-            Opened { player: opener.player(world, &scene), scene, is_complete: true }
+    let mut player = match source {
+        Source::World(topology) => {
+            opener.player(World::build(*topology, meter, World::MAX_SETUP).await?)
         }
-        Source::Link(link) => Box::pin(opener.open_link(link)).await?,
-        Source::Saved { link, shown, is_presented } => {
-            Box::pin(opener.replay_session(link, shown, is_presented)).await?
-        }
+        Source::Link(run) => Box::pin(opener.open_link(&run)).await?,
+        Source::Saved(run) => Box::pin(opener.replay_session(&run)).await?,
         Source::Lesson(lesson, start) if lesson.is_playground => {
             Box::pin(opener.open_playground(lesson, start)).await?
         }
         Source::Lesson(lesson, start) => Box::pin(opener.open_lesson(lesson, start)).await?,
     };
     if is_users_own {
-        opened.player.show_last_slide();
+        player.show_last_slide();
     }
-    opened.is_complete = !status.is_stopped.get();
+    let mut opened = Opened { player, is_complete: !status.is_stopped.get() };
     if status.is_too_large.get() {
         let why = OpenError::TooLarge;
         opened.player.notice = Some(format!("This is only the first part of your run: {why}."));
@@ -189,100 +177,91 @@ struct Opener<'a> {
 }
 
 impl Opener<'_> {
-    async fn open_link(self, link: Link) -> Result<Opened, OpenError> {
-        let shown = link.position;
-        let is_presented = is_presented(&link.inputs(), shown);
-        let mut opened = self.replay_session(link, shown, is_presented).await?;
+    async fn open_link(self, run: &SavedRun) -> Result<Player, OpenError> {
+        let mut player = self.replay_session(run).await?;
         // The actions in a link are someone else's.
-        opened.player.playback.undo = UndoStack::default();
-        Ok(opened)
+        player.playback.undo = UndoStack::default();
+        Ok(player)
     }
 
     async fn open_playground(
         self,
         playground: Arc<Lesson>,
         start: LessonStart,
-    ) -> Result<Opened, OpenError> {
+    ) -> Result<Player, OpenError> {
         let opener = Opener { playground: Some(&playground), ..self };
-        let mut opened = match start {
+        let mut player = match start {
             // A link has its own world, in which the controls work as far as their names fit.
-            LessonStart::Link(link) => opener.open_link(link).await?,
-            LessonStart::Step(_) => opener.new_playground(&playground).await?,
-            LessonStart::Saved(saved, _) | LessonStart::SavedStep(saved, _) => {
-                let Some(mut link) = saved.link_in(&playground) else {
-                    return opener.new_playground(&playground).await;
+            LessonStart::Link(run) => opener.open_link(&run).await?,
+            LessonStart::Saved(run) if place_in(&run, &playground).is_some() => {
+                let world = match run.start {
+                    Some(_) => self.build_start(&run).await?,
+                    None => playground.build_world(self.meter).await?,
                 };
-                // Work of version 1.2 has no starting world, and the state of an embed may have no room
-                // for it.
-                if link.scene == SceneRef::default() {
-                    link.scene = opener.new_playground(&playground).await?.scene;
-                }
-                let shown = saved.shown.unwrap_or(link.position);
-                opener.replay_session(link, shown, saved.is_presented).await?
+                opener.replay_in(world, &run).await
+            }
+            LessonStart::Step(_) | LessonStart::Saved(_) => {
+                opener.player(playground.build_world(self.meter).await?)
             }
         };
-        let start = opened.player.playback.timeline.history().start().topology();
+        let start = player.playback.start_topology();
         let has_app = |name: &str| start.clients.iter().any(|it| it.name == name);
         let mut apps = playground.topology.clients.iter().filter(|it| it.role != Role::Console);
         if !apps.all(|it| has_app(&it.name)) {
-            opened.player.notice.get_or_insert_with(|| OTHER_PLAYGROUND_NOTICE.to_owned());
+            player.notice.get_or_insert_with(|| OTHER_PLAYGROUND_NOTICE.to_owned());
         }
-        Ok(opened)
+        Ok(player)
     }
 
-    async fn new_playground(self, playground: &Lesson) -> Result<Opened, OpenError> {
-        let world = playground.build_world(self.meter).await?;
-        let scene = SceneRef::Own(Box::new(world.topology().clone()));
-        Ok(Opened { player: self.player(world, &scene), scene, is_complete: true })
-    }
-
-    fn player(self, world: World, scene: &SceneRef) -> Player {
+    fn player(self, world: World) -> Player {
         let mut player = Player::new(world);
-        if matches!(scene, SceneRef::Named(name) if name == UNFOLDED_SCENE) {
-            player.view.set_unfolding(Unfolding::WhileSmall);
-        }
         if let Some(playground) = self.playground {
             player.set_playground(Arc::clone(playground));
         }
         player
     }
 
-    /// Builds the link's world, replays its inputs, and goes to the position `shown`.
-    async fn replay_session(
-        self,
-        link: Link,
-        shown: u64,
-        is_presented: bool,
-    ) -> Result<Opened, OpenError> {
-        let world = World::build(link.scene.topology()?, self.meter, World::MAX_SETUP).await;
-        let world = world.map_err(LinkError::from)?;
+    /// Builds the world in which a run begins.
+    async fn build_start(self, run: &SavedRun) -> Result<World, OpenError> {
+        let world = World::build(run.topology()?, self.meter, World::MAX_SETUP).await?;
         check_setup(&world)?;
-        let mut player = self.player(world, &link.scene);
-        player.playback.set_choices(&link.choices);
-        player.playback.timeline.set_presentation(is_presented);
-        self.replay(&link).run(&mut player.playback).await;
-        // The digest of a link is that of the world at its position.
-        self.show(&mut player, link.position).await;
-        player.notice = missing_or_changed_notice(&link, player.world());
+        Ok(world)
+    }
+
+    /// Builds the world of a run, and replays the run in it.
+    async fn replay_session(self, run: &SavedRun) -> Result<Player, OpenError> {
+        let world = self.build_start(run).await?;
+        Ok(self.replay_in(world, run).await)
+    }
+
+    /// Replays the inputs of a run in its starting world, and goes to the position that it shows.
+    async fn replay_in(self, world: World, run: &SavedRun) -> Player {
+        let mut player = self.player(world);
+        player.playback.set_choices(&run.choices);
+        player.playback.timeline.set_presentation(run.is_presented);
+        self.replay(run).run(&mut player.playback).await;
+        // The digest of a run is that of the world at its position.
+        self.show(&mut player, run.position).await;
+        player.notice = missing_or_changed_notice(run, player.world());
+        let shown = run.shown.unwrap_or(run.position);
         self.show(&mut player, shown).await;
         player.playback.undo.forget_from(shown);
-        if let Some(followed) = &link.followed {
+        if let Some(followed) = &run.followed {
             player.follow_linked(followed);
             self.finish_work(&mut player).await;
         }
         if self.status.is_stopped.get() {
             player.playback.timeline.set_presentation(false);
         }
-        Ok(Opened { player, scene: link.scene, is_complete: true })
+        player
     }
 
     async fn open_lesson(
         self,
         lesson: Arc<Lesson>,
         start: LessonStart,
-    ) -> Result<Opened, OpenError> {
+    ) -> Result<Player, OpenError> {
         let world = lesson.build_world(self.meter).await?;
-        let scene = SceneRef::Own(Box::new(world.topology().clone()));
         let new_player = || {
             let play = Playthrough::new(Arc::clone(&lesson), &world);
             let timeline = Timeline::new(world.clone());
@@ -293,36 +272,20 @@ impl Opener<'_> {
         self.status.done.set(Some(0.0));
         let mut player = match start {
             LessonStart::Step(step) => self.open_at_step(new_player(), step).await,
-            LessonStart::Link(link) => match &link.lesson {
-                Some(place) if link.scene == scene => {
-                    self.open_lesson_link(new_player, &link, place).await
+            LessonStart::Link(run) => match &run.place {
+                Some(place) if run.start.as_deref() == Some(world.topology()) => {
+                    self.open_lesson_link(new_player, &run, place).await
                 }
                 _ => {
-                    let mut opened = self.open_link(link).await?;
-                    opened.player.notice = Some(OTHER_LESSON_NOTICE.to_owned());
-                    return Ok(opened);
+                    let mut player = self.open_link(&run).await?;
+                    player.notice = Some(OTHER_LESSON_NOTICE.to_owned());
+                    return Ok(player);
                 }
             },
-            LessonStart::Saved(saved, step) => {
-                match self.restore_lesson(new_player, &lesson, &saved).await {
-                    Some(player) => player,
-                    None => self.open_at_step(new_player(), step).await,
-                }
-            }
-            LessonStart::SavedStep(saved, step) => {
-                let step_of =
-                    |player: &Player| player.playback.playthrough().map(Playthrough::chosen_step);
-                let mut player = self.restore_lesson(new_player, &lesson, &saved).await;
-                // A step that was still being shown is saved as the end of the previous step.
-                if let Some(player) = player.as_mut().filter(|it| step_of(it) < Some(step)) {
-                    player.dispatch_lesson(LessonCommand::Next);
-                    self.settle(player).await;
-                }
-                match player.filter(|player| step_of(player) == Some(step)) {
-                    Some(player) => player,
-                    None => self.open_at_step(new_player(), step).await,
-                }
-            }
+            LessonStart::Saved(run) => match place_in(&run, &lesson) {
+                Some(place) => self.restore_lesson(new_player, &lesson, &run, place).await,
+                None => self.open_at_step(new_player(), 0).await,
+            },
         };
         if lesson.file.starts_with(TALK_FOLDER) {
             // A what-if repeats all of a talk, and its menu opens at once.
@@ -331,7 +294,7 @@ impl Opener<'_> {
                 self.meter.pause().await;
             }
         }
-        Ok(Opened { player, scene, is_complete: true })
+        Ok(player)
     }
 
     async fn open_at_step(self, player: Player, step: usize) -> Player {
@@ -351,12 +314,12 @@ impl Opener<'_> {
     async fn open_lesson_link(
         self,
         new_player: impl Fn() -> Player,
-        link: &Link,
-        place: &LessonPosition,
+        link: &SavedRun,
+        place: &Place,
     ) -> Player {
         let mut player = new_player();
         let replay = self.replay(link);
-        if !replay.run_in_lesson(&mut player.playback, place, ReadUpTo::Marks, &[]).await {
+        if !replay.run_in_lesson(&mut player.playback, place, &[]).await {
             player = new_player();
             player.playback.leave_lesson();
             self.replay(link).run(&mut player.playback).await;
@@ -365,56 +328,50 @@ impl Opener<'_> {
         player
     }
 
-    /// Restores a saved lesson, in the reference run's world if the learner's cannot be reproduced. Returns
-    /// none if the state is damaged or belongs to another lesson.
+    /// Restores a saved lesson, in the reference run's world if the learner's cannot be reproduced.
     async fn restore_lesson(
         self,
         new_player: impl Fn() -> Player,
         lesson: &Lesson,
-        saved: &SavedRun,
-    ) -> Option<Player> {
-        let link = saved.link_in(lesson)?;
-        let place = link.lesson.as_ref()?;
-        let bookmark = saved.bookmark_in(lesson);
-        let mut answers = find_choices(lesson, &saved.choices);
-        let mut finished = saved.finished;
-        if let Some(bookmark) = bookmark {
-            bookmark.complete_choices(&mut answers);
-            finished = bookmark.finished_items(lesson, saved.furthest);
-        }
-        let read = bookmark.map_or(ReadUpTo::Step(saved.furthest), ReadUpTo::Bookmark);
-        let mut notice = link.has_only_code.then_some(ONLY_CODE_NOTICE);
+        run: &SavedRun,
+        place: &Place,
+    ) -> Player {
+        let answers = find_choices(lesson, place);
+        let mut notice = run.has_only_code.then_some(ONLY_CODE_NOTICE);
         let mut player = new_player();
-        if self.replay(&link).run_in_lesson(&mut player.playback, place, read, &answers).await {
-            self.resume(&mut player, &link).await;
+        let is_repeated =
+            self.replay(run).run_in_lesson(&mut player.playback, place, &answers).await;
+        // After a change of the lesson, the same inputs can lead to another step.
+        let reached = player.playback.playthrough().map_or(0, Playthrough::furthest_step);
+        if is_repeated && (reached >= place.furthest || self.status.is_stopped.get()) {
+            self.resume(&mut player, run).await;
         } else {
-            // `finished` counts items of the furthest step. Go to the end of the last of them, or else to the
-            // step's beginning.
-            let last_finished = finished.checked_sub(1);
-            let event =
-                last_finished.map_or(LessonEvent::Entered(saved.furthest), LessonEvent::Passed);
-            player = self.open_after_event(new_player(), saved.furthest, event).await;
+            let event = last_event(lesson, place);
+            player = self.open_after_event(new_player(), place.furthest, event).await;
             let mut repeated = player.playback.inputs().iter();
-            if !link.inputs().iter().all(|own| repeated.any(|it| it.input == own.input)) {
+            if !run.inputs().iter().all(|own| repeated.any(|it| it.input == own.input)) {
                 notice = Some(ACTIONS_LOST_NOTICE);
             }
         }
-        if saved.has_passed {
+        if place.record.has_passed {
             player.return_to_lesson();
             player.runner.then("pass the exercise", |player| player.playback.pass_exercise());
             self.settle(&mut player).await;
         }
-        if player.playback.is_in_lesson() && saved.step < saved.furthest {
-            player.dispatch_lesson(LessonCommand::GoTo(saved.step));
+        if player.playback.is_in_lesson() && place.step != place.furthest {
+            let is_ahead = place.step > place.furthest;
+            let command =
+                if is_ahead { LessonCommand::Next } else { LessonCommand::GoTo(place.step) };
+            player.dispatch_lesson(command);
             self.settle(&mut player).await;
         }
-        player.playback.lesson.restore_help(&saved.help);
+        player.playback.lesson.restore_help(&place.record.help);
         player.notice = notice.map(str::to_owned);
-        Some(player)
+        player
     }
 
     /// Shows the position of a link in a lesson that was replayed.
-    async fn resume(self, player: &mut Player, link: &Link) {
+    async fn resume(self, player: &mut Player, link: &SavedRun) {
         if player.playback.is_in_lesson() {
             player.playback.undo = UndoStack::default();
         }
@@ -432,7 +389,7 @@ impl Opener<'_> {
         self.settle(player).await;
     }
 
-    fn replay(&self, link: &Link) -> Replay<'_> {
+    fn replay(&self, link: &SavedRun) -> Replay<'_> {
         Replay { inputs: link.inputs(), end: link.position, meter: self.meter, status: self.status }
     }
 
@@ -465,9 +422,14 @@ impl Opener<'_> {
     }
 }
 
+/// Returns the place of a run, if that is in this lesson or playground.
+fn place_in<'a>(run: &'a SavedRun, lesson: &Lesson) -> Option<&'a Place> {
+    run.place.as_ref().filter(|place| lesson.has_place(place))
+}
+
 /// Returns a notice about what a link omits: a long run of programs, or the user's own files. If it omits
 /// nothing, returns a notice only if `world` differs from the one that was shared.
-fn missing_or_changed_notice(link: &Link, world: &World) -> Option<String> {
+fn missing_or_changed_notice(link: &SavedRun, world: &World) -> Option<String> {
     let omitted_run = link.has_only_code.then(|| ONLY_CODE_NOTICE.to_owned());
     let files = files::describe_missing(link.inputs().iter().map(|logged| &logged.input));
     let sentences: Vec<String> = omitted_run.into_iter().chain(files).collect();

@@ -21,7 +21,7 @@ impl Playback {
         self.playground.as_ref()
     }
 
-    /// Returns the lesson or playground that is being played; none in a scene.
+    /// Returns the lesson or playground that is being played, if there is one.
     pub fn lesson_or_playground(&self) -> Option<&Arc<Lesson>> {
         self.playthrough().map(Playthrough::lesson).or(self.playground())
     }

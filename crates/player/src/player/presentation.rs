@@ -112,7 +112,7 @@ impl Player {
         })
     }
 
-    /// Returns whether a recorded run has a further part. A playground or a scene has none.
+    /// Returns whether a recorded run has a further part. A playground has none.
     fn has_recorded_part(&self, direction: Direction) -> bool {
         let timeline = &self.playback.timeline;
         if !timeline.is_on_presentation() {

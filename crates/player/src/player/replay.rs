@@ -4,11 +4,11 @@ use std::cell::Cell;
 
 use windtunnel_engine::kernel::{LoggedInput, Meter, Time};
 use windtunnel_engine::world::{Input, World};
-use windtunnel_lesson::link::{Decision, LessonPosition};
-use windtunnel_lesson::{Playthrough, PollResult, WaitReason};
+use windtunnel_lesson::WaitReason;
+use windtunnel_lesson::place::{Decision, Place};
 
-use super::bookmark::Bookmark;
 use super::modes::{AtTurn, Lookahead, LookaheadEnd, Until};
+use super::place::has_reached;
 use super::playback::Playback;
 use super::recorder::Purpose;
 use super::undo::{UndoEntry, UndoStack};
@@ -39,43 +39,6 @@ pub(super) struct Replay<'a> {
     pub(super) status: &'a Status,
 }
 
-/// The place up to which a learner has read a lesson.
-#[derive(Debug, Clone, Copy)]
-pub(super) enum ReadUpTo<'a> {
-    Bookmark(&'a Bookmark),
-    /// The number of log entries that the link names. They include the paragraphs.
-    Marks,
-    /// A place in the step with this index, for saved work without a bookmark. The lesson may have fewer
-    /// paragraphs now, so it is also reached where the lesson waits at the end of the recorded run.
-    Step(usize),
-}
-
-impl ReadUpTo<'_> {
-    /// Returns whether a lesson has been played up to here. `is_at_end` is true where its recording ends.
-    fn is_reached_by(
-        self,
-        play: &Playthrough,
-        place: &LessonPosition,
-        answers: &[Option<usize>],
-        is_at_end: bool,
-    ) -> bool {
-        let has_marks = play.log().len() >= place.marks;
-        let step = match self {
-            Self::Bookmark(bookmark) => return bookmark.is_reached_by(play),
-            Self::Marks => return has_marks,
-            Self::Step(step) => step,
-        };
-        let has_nothing_to_repeat = match play.waiting() {
-            Some(WaitReason::Choice(_)) => {
-                answers.get(play.answers().count()).is_none_or(Option::is_none)
-            }
-            Some(WaitReason::Goal(_)) => play.accepted_designs().len() >= place.designs.len(),
-            other => matches!(other, Some(WaitReason::Next | WaitReason::End)),
-        };
-        play.place().step >= step && (has_marks || (is_at_end && has_nothing_to_repeat))
-    }
-}
-
 impl Replay<'_> {
     /// Replays the inputs that the playback does not have yet, and the events after the last one.
     pub(super) async fn run(&self, playback: &mut Playback) {
@@ -98,12 +61,9 @@ impl Replay<'_> {
     pub(super) async fn run_in_lesson(
         &self,
         playback: &mut Playback,
-        place: &LessonPosition,
-        read: ReadUpTo<'_>,
+        place: &Place,
         answers: &[Option<usize>],
     ) -> bool {
-        // Without a bookmark, the lesson may wait at other places than it did then.
-        let decisions = place.decisions.as_ref().filter(|_| !matches!(read, ReadUpTo::Step(_)));
         let mut checked_inputs = 0;
         let mut log_len_at_task = None;
         for _ in 0..MAX_LESSON_ITERATIONS {
@@ -122,8 +82,7 @@ impl Replay<'_> {
             let next = self.inputs.get(checked_inputs).filter(|logged| logged.position <= here);
             let Some(play) = playback.lesson.playthrough() else { return false };
             let waiting = play.waiting();
-            let has_read =
-                read.is_reached_by(play, place, answers, here >= place.left.unwrap_or(self.end));
+            let has_read = has_reached(play, place);
             if has_read && place.left.is_some_and(|left| left <= here) {
                 playback.undo = UndoStack::default();
                 playback.leave_lesson();
@@ -141,11 +100,10 @@ impl Replay<'_> {
             if has_only_events_left && here >= self.end {
                 return true;
             }
-            let decision = match decisions {
-                _ if playback.lesson.waits_for_engine(&playback.timeline) => None,
-                Some(decisions) => decisions.get(play.decisions().count()).copied(),
-                None if has_only_events_left => None,
-                None => infer_decision(play, playback.world(), next),
+            let decision = if playback.lesson.waits_for_engine(&playback.timeline) {
+                None
+            } else {
+                place.decisions.get(play.decisions().count()).copied()
             };
             if let Some(decision) = decision.filter(|decision| decision.position <= here) {
                 if !idle_towards(playback, decision.at) && !decide(playback, decision, answers) {
@@ -212,12 +170,6 @@ impl Replay<'_> {
     }
 }
 
-/// Returns whether a session is a prepared presentation: one that opens at or before the position of its last
-/// input.
-pub fn is_presented(inputs: &[LoggedInput<Input>], position: u64) -> bool {
-    inputs.last().is_some_and(|last| position <= last.position)
-}
-
 /// Repeats a decision of the learner. Returns false if the lesson does not wait for one.
 fn decide(playback: &mut Playback, decision: Decision, answers: &[Option<usize>]) -> bool {
     playback.flush_moments();
@@ -237,29 +189,6 @@ fn decide(playback: &mut Playback, decision: Decision, answers: &[Option<usize>]
         Some(WaitReason::Goal(_)) => lesson.do_task(timeline.world()),
         _ => false,
     }
-}
-
-/// Returns the likely decision in a session without recorded ones: the learner went on at once, and had a
-/// task done if its solution begins with the input that is due.
-fn infer_decision(
-    play: &Playthrough,
-    world: &World,
-    due: Option<&LoggedInput<Input>>,
-) -> Option<Decision> {
-    let goes_on = match play.waiting()? {
-        WaitReason::Next | WaitReason::Choice(_) => true,
-        // A passed exercise leaves no inputs on the lesson's branch.
-        WaitReason::Goal(_) if play.waits_for_exercise() => true,
-        // The same input would only begin a design, which still has to pass its tests.
-        WaitReason::Goal(_) if !play.waits_for_design() => {
-            let due = due.filter(|due| due.at <= world.now())?;
-            let mut solving = play.clone();
-            solving.solve_goal(world);
-            matches!(solving.poll(world), PollResult::Apply(inputs) if inputs.first() == Some(&due.input))
-        }
-        _ => false,
-    };
-    goes_on.then(|| Decision::now(world))
 }
 
 /// Lets time pass up to `at`, or until the lesson must be polled. Returns whether any time has passed.

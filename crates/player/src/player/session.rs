@@ -1,13 +1,18 @@
-//! Makes links of a session, for sharing and for saving. An `Opening` opens them again.
+//! Saves a session as a [`SavedRun`], for sharing and for the user's own return. An `Opening` opens it again.
+
+use std::sync::Arc;
 
 use windtunnel_engine::kernel::{BranchId, LoggedInput};
-use windtunnel_engine::world::{Input, World};
+use windtunnel_engine::world::{Input, Topology, World};
+use windtunnel_lesson::ItemId;
 use windtunnel_lesson::limits::Limits;
-use windtunnel_lesson::link::{LessonPosition, Link, SceneRef};
-use windtunnel_lesson::{ItemId, Lesson};
+use windtunnel_lesson::place::{LearnerRecord, Place};
+use windtunnel_lesson::saved_run::SavedRun;
 use windtunnel_view::model::Following;
 
+use super::place::place_after;
 use super::playback::Playback;
+use super::{LessonStart, Player, Source};
 
 /// A fingerprint of a session, which changes when there is something new to save.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -54,53 +59,63 @@ impl Playback {
         self.lesson.task_outcomes()
     }
 
-    /// Returns a link to the current moment. `scene` is the one in which the session began.
-    pub fn link(&self, scene: SceneRef) -> Link {
-        let timeline = &self.timeline;
-        // Another browser could not load a third party's file by its name.
-        let playground =
-            self.playground().filter(|it| !it.is_third_party).map(|it| playground_position(it));
-        if let Some((key, Following::Active)) = timeline.highlighted_message(None) {
-            let head = timeline.history().head();
-            let mut link = self.link_to(scene, head).in_lesson(playground);
-            link.followed = Some(key.for_link(self.world().position()));
-            return link.without_program_run_if_over(Limits::LINK);
-        }
-        let is_built_in = self.playthrough().is_some_and(|play| !play.lesson().is_third_party);
-        let place = if is_built_in { self.lesson.place(timeline) } else { playground };
-        self.link_to(scene, self.world()).in_lesson(place).without_program_run_if_over(Limits::LINK)
+    /// Returns the topology of the world in which the session began.
+    pub fn start_topology(&self) -> &Topology {
+        self.timeline.history().start().topology()
     }
 
-    /// Returns a link to the beginning of this branch, with everything that follows; none in a lesson, which
-    /// has an address of its own.
-    pub fn link_from_start(&self, scene: SceneRef) -> Option<Link> {
+    /// Returns the run of a link to the current moment.
+    pub fn link(&self) -> SavedRun {
+        let timeline = &self.timeline;
+        if let Some((key, Following::Active)) = timeline.highlighted_message(None) {
+            let mut run = self.run_to(timeline.history().head()).at_place(self.linked_playground());
+            run.followed = Some(key.for_link(self.world().position()));
+            return run.without_program_run_if_over(Limits::LINK);
+        }
+        let is_built_in = self.playthrough().is_some_and(|play| !play.lesson().is_third_party);
+        let place =
+            if is_built_in { self.lesson.place(timeline) } else { self.linked_playground() };
+        self.run_to(self.world()).at_place(place).without_program_run_if_over(Limits::LINK)
+    }
+
+    /// Returns the run of a link to the beginning of this branch, with everything that follows; none in a
+    /// lesson, which has an address of its own.
+    pub fn link_from_start(&self) -> Option<SavedRun> {
         if self.playthrough().is_some() {
             return None;
         }
         let history = self.timeline.history();
-        let link = self.link_to(scene, history.head()).without_program_run_if_over(Limits::LINK);
-        let place =
-            self.playground().filter(|it| !it.is_third_party).map(|it| playground_position(it));
-        Some(link.in_lesson(place).from_start(history.start_position()))
+        let run = self.run_to(history.head()).without_program_run_if_over(Limits::LINK);
+        Some(run.at_place(self.linked_playground()).from_start(history.start_position()))
     }
 
-    /// Returns a link to the end of this branch of a sandbox, and the position that is shown.
-    pub(super) fn link_to_end(&self, scene: SceneRef) -> (Link, u64) {
-        let place = self.playground().map(|it| playground_position(it));
+    /// Returns the place by which a link names the playground. Another browser could not load a third party's
+    /// file by its name.
+    fn linked_playground(&self) -> Option<Place> {
+        self.playground().filter(|it| !it.is_third_party).map(|it| it.first_place())
+    }
+
+    /// Returns the run up to a world of this branch, with the user's choices.
+    fn run_to(&self, world: &World) -> SavedRun {
+        let mut run = SavedRun::new(self.start_topology(), self.inputs(), world);
+        run.choices.clone_from(&self.choices);
+        run
+    }
+
+    /// Returns all of this branch of a sandbox.
+    fn save_sandbox(&self) -> SavedRun {
+        let mut run;
         // After a reload, a presentation goes on.
         if let Some((inputs, left)) = self.interrupted_presentation() {
             let end = inputs.last().map_or(left, |last| left.max(last.position + 1));
-            return (Link::up_to(scene, inputs, end).in_lesson(place), left);
+            run = SavedRun::up_to(self.start_topology(), inputs, end);
+            run.shown = Some(left);
+        } else {
+            run = self.run_to(self.timeline.history().head());
+            run.shown = Some(self.world().position());
         }
-        let link = self.link_to(scene, self.timeline.history().head());
-        (link.in_lesson(place), self.world().position())
-    }
-
-    /// Returns a link to a world of this branch, with the user's choices.
-    fn link_to(&self, scene: SceneRef, world: &World) -> Link {
-        let mut link = Link::new(scene, self.inputs(), world);
-        link.choices.clone_from(&self.choices);
-        link
+        run.is_presented = self.timeline.presentation().is_some();
+        run.at_place(self.playground().map(|it| it.first_place()))
     }
 
     /// Returns the inputs of a presentation and the position at which the speaker left it, while something is
@@ -116,7 +131,56 @@ impl Playback {
     }
 }
 
-/// Returns the place by which a link names a playground.
-fn playground_position(playground: &Lesson) -> LessonPosition {
-    LessonPosition { file: playground.file.to_string(), ..LessonPosition::default() }
+impl Player {
+    /// Returns all of the run, with the user's place in it. If the run of its programs exceeds the limits,
+    /// only their code is kept.
+    pub fn save(&self, limits: Limits) -> SavedRun {
+        let run = self.save_lesson().unwrap_or_else(|| self.playback.save_sandbox());
+        run.without_program_run_if_over(limits)
+    }
+
+    /// Returns the source that begins the same lesson, playground or world again.
+    pub fn beginning(&self) -> Source {
+        match self.playback.lesson_or_playground() {
+            Some(lesson) => Source::Lesson(Arc::clone(lesson), LessonStart::Step(0)),
+            None => Source::World(Box::new(self.playback.start_topology().clone())),
+        }
+    }
+
+    /// Returns whether a lesson is showing the moments of its step.
+    pub fn is_showing_step(&self) -> bool {
+        self.playback.is_in_lesson() && self.runner.shows_highlights()
+    }
+
+    /// Returns the run of a lesson; none in a sandbox.
+    fn save_lesson(&self) -> Option<SavedRun> {
+        let Playback { timeline, lesson, .. } = &self.playback;
+        let current = lesson.playthrough()?;
+        let mut place = lesson.place(timeline)?;
+        // The run of a test can be made again, so the design is saved in its place.
+        place.left.take_if(|_| lesson.watched_test(timeline).is_some());
+        let mut branch = timeline.branch();
+        let mut position = timeline.world().position();
+        if place.left.is_none() {
+            // A step that is still being shown is saved as the end of the previous one, so that it plays
+            // again.
+            let before_step =
+                if self.runner.shows_highlights() { current.before_step() } else { None };
+            let play = before_step.as_ref().unwrap_or(current);
+            // All of the lesson, even if the reader has gone back in it.
+            place = place_after(play, play.log().len());
+            branch = lesson.branch()?;
+            position =
+                if before_step.is_some() { lesson.step_start() } else { lesson.head()?.position };
+        }
+        place.record = LearnerRecord {
+            choices: current.saved_choices(),
+            has_passed: lesson.has_passed_test(),
+            help: lesson.saved_help(),
+        };
+        let inputs = &timeline.history().branches().get(branch.0)?.inputs;
+        Some(
+            SavedRun::up_to(self.playback.start_topology(), inputs, position).at_place(Some(place)),
+        )
+    }
 }

@@ -2,47 +2,32 @@
 
 use std::sync::Arc;
 
-use windtunnel_engine::world::{TopologyError, World};
+use windtunnel_engine::world::{Topology, TopologyError, World};
 use windtunnel_lesson::Lesson;
-use windtunnel_lesson::limits::Limits;
-use windtunnel_lesson::link::{Link, LinkError, SceneRef};
+use windtunnel_lesson::saved_run::{FormatError, SavedRun};
 
-use super::{Player, SavedRun};
+use super::Player;
 
 /// Something that can be opened.
 #[derive(Debug, Clone)]
 pub enum Source {
-    /// The beginning of a scene.
-    Scene(SceneRef),
-    /// The moment of a share link, without its lesson.
-    Link(Link),
-    /// All of a session.
-    Saved {
-        /// A link to its end.
-        link: Link,
-        /// The position to show.
-        shown: u64,
-        /// True if it is a presentation: see [`is_presented`](super::is_presented).
-        is_presented: bool,
-    },
+    /// The beginning of a world that has no lesson or playground.
+    World(Box<Topology>),
+    /// The run of a share link, without its lesson. Its actions are someone else's.
+    Link(SavedRun),
+    /// The user's own run, without a lesson.
+    Saved(SavedRun),
     /// A place in a lesson or a playground.
     Lesson(Arc<Lesson>, LessonStart),
 }
 
 impl Source {
-    /// Returns the source that restores a run, given the lesson or playground in which it was saved.
-    ///
-    /// # Errors
-    /// The run is damaged.
-    pub fn from_saved(saved: SavedRun, lesson: Option<Arc<Lesson>>) -> Result<Self, LinkError> {
-        let link = saved.link(Limits::FILE)?;
-        if let Some(lesson) = lesson
-            && link.lesson.is_some()
-        {
-            return Ok(Self::Lesson(lesson, LessonStart::Saved(saved, 0)));
+    /// Returns the source that restores the user's run, given the lesson or playground in which it was saved.
+    pub fn from_saved(run: SavedRun, lesson: Option<Arc<Lesson>>) -> Self {
+        match lesson {
+            Some(lesson) if run.place.is_some() => Self::Lesson(lesson, LessonStart::Saved(run)),
+            _ => Self::Saved(run),
         }
-        let shown = saved.shown.unwrap_or(link.position);
-        Ok(Self::Saved { link, shown, is_presented: saved.is_presented })
     }
 }
 
@@ -51,22 +36,20 @@ impl Source {
 pub enum LessonStart {
     /// The beginning of the step with this index, in the lesson's own world.
     Step(usize),
-    /// The place of a share link. If the lesson has changed since, the session is put beside it.
-    Link(Link),
-    /// The place where it was left. A learner's world that cannot be reproduced is replaced by the lesson's
-    /// own. If the state belongs to another lesson, it opens at the step with this index.
-    Saved(SavedRun, usize),
-    /// The step with this index: in the learner's world if the state leads there, else in the lesson's own.
-    SavedStep(SavedRun, usize),
+    /// The place of a share link. If the lesson has changed since, the run is put beside it.
+    Link(SavedRun),
+    /// The place where the learner left it. A world that cannot be reproduced is replaced by the lesson's
+    /// own. If the run belongs to another lesson, this one opens at its beginning.
+    Saved(SavedRun),
 }
 
 /// The reason why something cannot be opened.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum OpenError {
-    /// The link names an unknown scene, or its world cannot be built.
+    /// The saved run cannot be read.
     #[error(transparent)]
-    Link(#[from] LinkError),
-    /// The world of the scene or lesson cannot be built.
+    Format(#[from] FormatError),
+    /// The world cannot be built.
     #[error(transparent)]
     World(#[from] TopologyError),
     /// A call of its setup is invalid, for this reason.
@@ -85,8 +68,6 @@ pub enum OpenError {
 pub struct Opened {
     /// The player. Its notice says what is missing, if anything.
     pub player: Player,
-    /// The scene in which its session began.
-    pub scene: SceneRef,
     /// False if only a part was restored. The saved work should then not be overwritten without need.
     pub is_complete: bool,
 }

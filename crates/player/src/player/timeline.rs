@@ -360,7 +360,7 @@ impl Timeline {
 mod tests {
     use super::*;
     use windtunnel_engine::world::faults::CRASH;
-    use windtunnel_engine::world::scenes::one_order;
+    use windtunnel_testing::worlds::one_order;
     use windtunnel_view::actions::buttons;
 
     /// Returns a timeline on which a message was published and acknowledged.

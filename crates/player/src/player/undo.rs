@@ -92,12 +92,13 @@ impl UndoStack {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use windtunnel_engine::world::World;
     use windtunnel_engine::world::faults::CRASH;
-    use windtunnel_engine::world::{World, scenes};
+    use windtunnel_testing::worlds;
 
     #[test]
     fn undo_names_the_input_that_is_taken_back_and_forgets_the_oldest_moments() {
-        let mut timeline = Timeline::new(World::new(scenes::one_order()).unwrap());
+        let mut timeline = Timeline::new(World::new(worlds::one_order()).unwrap());
         let start = timeline.cursor();
         let mut stack = UndoStack::default();
         for _ in 0..=MAX_ENTRIES {

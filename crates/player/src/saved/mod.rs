@@ -4,11 +4,11 @@ mod programs;
 mod progress;
 mod work;
 
-use windtunnel_lesson::link::LinkError;
+use windtunnel_lesson::saved_run::FormatError;
 
 pub use programs::{Draft, ProgramDrafts};
 pub use progress::{LessonProgress, Progress};
-pub use work::{Label, SavedWork, Stamp};
+pub use work::{CUSTOM_TITLE, Label, SavedWork, Stamp};
 
 /// The reason why the latest work is not saved. What was saved before stays.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -17,7 +17,7 @@ pub enum SaveError {
     #[error(
         "Your latest actions cannot be saved with this run because {0}. A reload would lose them."
     )]
-    Unreadable(#[from] LinkError),
+    Unreadable(#[from] FormatError),
     /// The browser's storage is full or turned off.
     #[error(
         "Your latest work cannot be saved because this browser's storage is full or turned off."

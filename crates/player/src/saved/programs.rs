@@ -49,12 +49,10 @@ pub struct ProgramDrafts {
     pub current: Option<String>,
     /// True if an accepted offer runs the current draft in another region. While the resulting program
     /// exists, the editor shows that one instead.
-    #[serde(default)]
     pub follows_code: bool,
     /// The drafts, by the names of their programs.
     pub all: BTreeMap<String, Draft>,
     /// The code with which each exercise's draft began. Another exercise may have the same name.
-    #[serde(default)]
     starts: BTreeMap<String, String>,
 }
 

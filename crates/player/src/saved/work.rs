@@ -6,17 +6,17 @@
 
 use serde::{Deserialize, Serialize};
 use windtunnel_engine::kernel::Digest;
-use windtunnel_engine::world::scenes;
 use windtunnel_lesson::limits::Limits;
-use windtunnel_lesson::link::{Link, LinkError, SceneRef};
+use windtunnel_lesson::saved_run::{FormatError, SavedRun};
 use windtunnel_lesson::{Lesson, page, third_party};
 use windtunnel_view::query::files;
 
 use super::{ProgramDrafts, SaveError};
 use crate::drawer::OpenPanels;
 use crate::host::PreparedContent;
-use crate::player::SavedRun;
 
+/// The title of a world that has no lesson or playground.
+pub const CUSTOM_TITLE: &str = "Custom clusters";
 /// The most characters of a title or name in a list.
 const MAX_NAME_CHARS: usize = 80;
 /// The most streams that a summary names.
@@ -26,13 +26,12 @@ const MAX_DRAFTS: usize = 1_000;
 /// The most bytes of the name of such a draft.
 const MAX_DRAFT_NAME_BYTES: usize = 128;
 
-/// A piece of work, as JSON. The sessions and lesson states of versions 1.0 to 1.2 have some of its fields.
+/// A piece of work, as JSON.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default)]
 pub struct SavedWork {
-    /// The run.
-    #[serde(flatten)]
-    pub run: SavedRun,
+    /// The text of its [`SavedRun`], which also has the version of the format. A list of work does not unpack
+    /// it.
+    pub run: String,
     /// The content in which it was made.
     pub label: Label,
     /// The names of its streams, by which the user can tell it from other work.
@@ -51,10 +50,10 @@ pub struct SavedWork {
     pub has_changes: bool,
 }
 
-/// The scene, playground or lesson in which work was made.
+/// The playground, lesson or link in which work was made.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Label {
-    /// Its title; empty up to version 1.2.
+    /// Its title.
     title: String,
     /// A name by which a later visit to the same content finds the work.
     pub key: String,
@@ -69,29 +68,20 @@ pub struct Label {
 pub struct Stamp {
     /// The end of its storage key.
     pub id: String,
-    /// The time of the user's last change, in milliseconds since 1970; none up to version 1.2.
-    pub changed_at: Option<u64>,
+    /// The time of the user's last change, in milliseconds since 1970.
+    pub changed_at: u64,
 }
 
 impl Label {
     /// Creates the label of some content, given the lesson or playground that it names.
     pub fn new(content: &PreparedContent, lesson: Option<&Lesson>) -> Self {
-        let scene = match content {
-            PreparedContent::Scene(name) => scenes::find(name),
-            PreparedContent::Link(link) if let SceneRef::Named(name) = &link.scene => {
-                scenes::find(name)
-            }
-            _ => None,
-        };
-        let title = match (lesson, scene) {
-            (Some(lesson), _) => &lesson.title,
-            (None, Some(scene)) => scene.title,
-            (None, None) => "Custom clusters",
-        };
+        let title = lesson.map_or(CUSTOM_TITLE, |lesson| &lesson.title);
         let label = Self { title: title.to_owned(), ..Self::default() };
         match content {
-            PreparedContent::File(name) | PreparedContent::Scene(name) => {
-                Self { key: name.clone(), ..label }
+            PreparedContent::File(name) => Self { key: name.clone(), ..label },
+            PreparedContent::World(topology) => {
+                let json = serde_json::to_string(topology).unwrap_or_default();
+                Self { key: digest(0, &json), ..label }
             }
             PreparedContent::Link(link) => {
                 Self { key: digest(0, &link.encode()), is_from_link: true, ..label }
@@ -105,9 +95,6 @@ impl Label {
 
     /// Returns the name of the work in a list.
     pub fn title(&self) -> String {
-        if self.title.is_empty() {
-            return "Sandbox".to_owned();
-        }
         shorten(&self.title)
     }
 }
@@ -128,7 +115,9 @@ impl SavedWork {
     /// # Errors
     /// The reason why it cannot be opened, as a clause.
     pub fn from_file(json: &str) -> Result<Self, String> {
-        let work: Self = serde_json::from_str(json).map_err(|_| "it is not a Windtunnel file")?;
+        let work: Self =
+            serde_json::from_str(json).map_err(|_| FormatError::Unknown.to_string())?;
+        work.decode_run().map_err(|why| why.to_string())?;
         if work.programs.all.len() > MAX_DRAFTS {
             return Err(format!("it has too many programs: the limit is {MAX_DRAFTS}"));
         }
@@ -151,19 +140,26 @@ impl SavedWork {
         })
     }
 
+    /// Decodes its run.
+    ///
+    /// # Errors
+    /// The run has an unknown format, is damaged, or exceeds the limits of a file.
+    pub fn decode_run(&self) -> Result<SavedRun, FormatError> {
+        SavedRun::decode_within(&self.run, Limits::FILE)
+    }
+
     /// Returns the content in which it continues.
     ///
     /// # Errors
     /// Its run is damaged.
-    pub fn content(&self) -> Result<PreparedContent, LinkError> {
+    pub fn content(&self) -> Result<PreparedContent, FormatError> {
         if let Some(text) = &self.label.markdown {
             return Ok(PreparedContent::Markdown(text.clone(), 0));
         }
-        let link = self.run.link(Limits::FILE)?;
-        Ok(match (link.lesson, link.scene) {
-            (Some(place), _) => PreparedContent::File(place.file),
-            (None, SceneRef::Named(name)) => PreparedContent::Scene(name),
-            (None, scene) => PreparedContent::Link(Box::new(Link::up_to(scene, &[], 0))),
+        let run = self.decode_run()?;
+        Ok(match run.place {
+            Some(place) => PreparedContent::File(place.file),
+            None => PreparedContent::World(Box::new(run.topology()?)),
         })
     }
 
@@ -187,7 +183,7 @@ impl SavedWork {
     ///
     /// # Errors
     /// The limit that it exceeds.
-    pub fn check_code_size(&self) -> Result<(), LinkError> {
+    pub fn check_code_size(&self) -> Result<(), FormatError> {
         Ok(Limits::SAVED
             .check_length(&serde_json::to_string(&self.programs).unwrap_or_default())?)
     }
@@ -197,11 +193,11 @@ impl SavedWork {
     /// # Errors
     /// The part that is left out.
     pub fn check_complete(&self) -> Result<(), SaveError> {
-        let link = self.run.link(Limits::FILE)?;
-        if link.has_only_code {
+        let run = self.decode_run()?;
+        if run.has_only_code {
             return Err(SaveError::OnlyCode);
         }
-        if files::describe_missing(link.inputs().iter().map(|logged| &logged.input)).is_some() {
+        if files::describe_missing(run.inputs().iter().map(|logged| &logged.input)).is_some() {
             return Err(SaveError::Files);
         }
         Ok(())
@@ -211,13 +207,23 @@ impl SavedWork {
     /// what its entry holds now, and `new` the stamp of a new entry.
     pub fn next_stamp(&self, stored: Option<Self>, new: Stamp) -> Option<Stamp> {
         // The entry stays as it is if another tab has changed it, or if it holds something that this lacks.
-        let continued =
-            stored.filter(|it| it.stamp == self.stamp && !self.run.drops_part_of(&it.run));
+        let continued = stored.filter(|it| it.stamp == self.stamp && !self.drops_part_of(it));
         let own = continued.and_then(|stored| stored.stamp);
         if !self.has_changes {
             return own;
         }
         Some(Stamp { id: own.map_or(new.id, |own| own.id), changed_at: new.changed_at })
+    }
+
+    /// Returns whether saving it in place of earlier work would lose some of that one's run.
+    fn drops_part_of(&self, earlier: &Self) -> bool {
+        if self.run == earlier.run {
+            return false;
+        }
+        match (self.decode_run(), earlier.decode_run()) {
+            (Ok(now), Ok(then)) => now.drops_part_of(&then),
+            _ => true,
+        }
     }
 
     /// Returns the work that *Continue your last session* opens, of a list with the latest first. Trying
@@ -230,8 +236,7 @@ impl SavedWork {
     pub fn address(content: &PreparedContent) -> String {
         match content {
             PreparedContent::File(file) => page::for_lesson(file),
-            PreparedContent::Scene(name) => page::for_scene(name),
-            PreparedContent::Link(_) => page::EMBED.to_owned(),
+            PreparedContent::Link(_) | PreparedContent::World(_) => page::EMBED.to_owned(),
             PreparedContent::Markdown(text, _) => {
                 format!("./{}", third_party::link::encode(text, 0))
             }
@@ -249,7 +254,7 @@ mod tests {
     use crate::sample_lesson::small_lesson;
 
     fn stamp(id: &str, changed_at: u64) -> Stamp {
-        Stamp { id: id.to_owned(), changed_at: Some(changed_at) }
+        Stamp { id: id.to_owned(), changed_at }
     }
 
     #[test]
@@ -272,11 +277,10 @@ mod tests {
 
     #[test]
     fn an_action_in_the_past_leaves_the_entry_with_the_later_actions() {
-        let scene = SceneRef::Named("empty".to_owned());
-        let mut player = Player::for_scene("empty").unwrap();
+        let mut player = open_playground("empty");
         let enter = |player: &mut Player, line| {
             player.play_line(line);
-            let run = player.save(&scene, Limits::SAVED).unwrap();
+            let run = player.save(Limits::SAVED).encode();
             SavedWork { run, stamp: Some(stamp("a", 1)), has_changes: true, ..SavedWork::default() }
         };
         let first = enter(&mut player, "nats kv add one");
@@ -292,7 +296,7 @@ mod tests {
         let mut player = Player::for_lesson(small_lesson()).unwrap();
         let saved = |player: &mut Player| {
             while player.tick(100.0) {}
-            player.save(&SceneRef::default(), Limits::SAVED).unwrap()
+            player.save(Limits::SAVED)
         };
         player.dispatch(PlayerCommand::Lesson(LessonCommand::GoTo(1)));
         let untouched = saved(&mut player);
@@ -307,37 +311,45 @@ mod tests {
     fn work_keeps_its_starting_world_when_its_playground_changes() {
         let playground = |text: &str| Arc::new(Lesson::parse("playgrounds/a.md", text).unwrap());
         let mut player = Player::for_lesson(playground(TEMPLATE)).unwrap();
-        let scene = SceneRef::Own(Box::new(player.world().topology().clone()));
         player.play_line("nats kv add mine");
-        let run = player.save(&scene, Limits::SAVED).unwrap();
+        let run = player.save(Limits::SAVED).encode();
         let work = SavedWork { run, stamp: Some(stamp("a", 1)), ..SavedWork::default() };
         let read = SavedWork::from_file(&serde_json::to_string(&work).unwrap()).unwrap();
         assert_eq!(read.next_stamp(Some(work), stamp("new", 2)), None, "a file is not stored");
 
         let changed = playground(&TEMPLATE.replace("topology:", "seed: 77\ntopology:"));
         assert_ne!(changed.topology.seed, player.world().topology().seed);
-        let again = Player::open(Source::from_saved(read.run, Some(changed)).unwrap()).unwrap();
+        let again =
+            Player::open(Source::from_saved(read.decode_run().unwrap(), Some(changed))).unwrap();
         assert_eq!(again.world().digest(), player.world().digest());
         assert!(again.playback().playground().is_some());
     }
 
     #[test]
     fn a_run_is_saved_only_if_it_can_be_read_back() {
-        let scene = SceneRef::Named("one-order".to_owned());
-        let mut player = Player::for_scene("one-order").unwrap();
+        let mut player = open_playground("streams");
         player.enter(&format!("nats pub a {}", "x".repeat(3_000)));
-        let why = player.save(&scene, Limits { bytes: 2_000, ..Limits::SAVED }).unwrap_err();
-        assert!(matches!(why, LinkError::TooLarge(_)));
-        assert!(player.save(&scene, Limits::SAVED).unwrap().link(Limits::SAVED).is_ok());
+        let run = player.save(Limits::SAVED);
+        let why = run.encode_within(Limits { bytes: 4_000, ..Limits::SAVED }).unwrap_err();
+        assert!(matches!(why, FormatError::TooLarge(_)));
+        assert!(run.encode_within(Limits::SAVED).is_ok());
     }
 
     #[test]
-    fn other_files_are_refused() {
-        let mut long_name = SavedWork::default();
-        long_name.programs.show("x".repeat(5_000));
-        let long_name = serde_json::to_string(&long_name).unwrap();
-        for text in ["", "{}", "[]", r#"{"link":7}"#, &long_name] {
-            assert!(SavedWork::from_file(text).is_err(), "{text}");
+    fn every_file_in_an_unknown_format_gets_the_same_message() {
+        let other_version = SavedWork { run: "7.AAAA".to_owned(), ..SavedWork::default() };
+        let other_version = serde_json::to_string(&other_version).unwrap();
+        for text in ["", "{}", "[]", r#"{"link":"5.AAAA"}"#, &other_version] {
+            assert_eq!(SavedWork::from_file(text), Err(FormatError::Unknown.to_string()), "{text}");
         }
+    }
+
+    #[test]
+    fn a_file_with_an_overlong_program_name_is_refused() {
+        let run = open_playground("empty").save(Limits::FILE).encode();
+        let mut work = SavedWork { run, ..SavedWork::default() };
+        work.programs.show("x".repeat(5_000));
+        let why = SavedWork::from_file(&serde_json::to_string(&work).unwrap()).unwrap_err();
+        assert_contains(&why, "program name");
     }
 }

@@ -19,7 +19,7 @@ mod source;
 
 use windtunnel_engine::world::results::Results;
 use windtunnel_engine::world::what_if::{CHANGES, Change};
-use windtunnel_lesson::link::{Link, LinkedWhatIf, SceneRef};
+use windtunnel_lesson::saved_run::{LinkedWhatIf, SavedRun};
 
 use super::player::Player;
 use super::player::command::PlayerCommand;
@@ -62,7 +62,7 @@ impl WhatIf {
             self.was_playing = stage.player.runner().is_showing();
         }
         stage.player.dispatch(PlayerCommand::Pause);
-        let source = self.original(stage.scene, stage.player);
+        let source = self.original(stage.player);
         stage.player.dispatch(PlayerCommand::DismissNotice);
         self.start(stage, source, LinkedWhatIf { change, shows_changed: true, position: None });
     }
@@ -79,13 +79,13 @@ impl WhatIf {
         text: &str,
     ) -> Result<(), String> {
         let kind = CHANGES.iter().find(|row| row.name == kind).ok_or("Choose a kind of change.")?;
-        let change = kind.read(&self.original(stage.scene, stage.player)?.run, target, text)?;
+        let change = kind.read(&self.original(stage.player)?.run, target, text)?;
         self.choose(stage, change);
         Ok(())
     }
 
     /// Begins to rebuild the pair of a link, if it has one.
-    pub fn open_link(&mut self, stage: &mut OnStage<'_>, link: &Link) {
+    pub fn open_link(&mut self, stage: &mut OnStage<'_>, link: &SavedRun) {
         if let Some(wanted) = link.what_if.clone() {
             self.start(stage, Source::from_link(link), wanted);
         }
@@ -197,8 +197,8 @@ impl WhatIf {
 /// Queries.
 impl WhatIf {
     /// Returns the changes that apply to the run.
-    pub fn menu(&self, scene: &SceneRef, player: &Player) -> WhatIfMenu {
-        let source = match self.original(scene, player) {
+    pub fn menu(&self, player: &Player) -> WhatIfMenu {
+        let source = match self.original(player) {
             Ok(source) => source,
             Err(why) => return WhatIfMenu { refusal: Some(why), ..WhatIfMenu::default() },
         };
@@ -235,21 +235,21 @@ impl WhatIf {
     }
 
     /// Returns a link to the pair, if there is one. `player` is the one on the stage.
-    pub fn link(&self, player: &Player) -> Option<Link> {
+    pub fn link(&self, player: &Player) -> Option<SavedRun> {
         let of_pair = self.pair.as_ref().map(|pair| pair.link(player.world().position()));
         of_pair.or_else(|| self.preparation.as_ref().map(Preparation::link))
     }
 
     /// Returns the session to save for a reload, if that is not the one on the stage: a lesson that waits,
     /// or the user's own run while it is compared.
-    pub fn parked_session(&self) -> Option<(&SceneRef, &Player)> {
+    pub fn parked_session(&self) -> Option<&Player> {
         let own = self
             .own_session
             .as_ref()
             .filter(|own| self.pair.is_some() || own.player.playback().playthrough().is_some());
         let original =
             self.pair.as_ref().filter(|pair| pair.model.shows_changed).map(|pair| &pair.hidden);
-        own.or(original).map(|parked| (&parked.scene, &parked.player))
+        own.or(original).map(|parked| &parked.player)
     }
 
     /// Returns whether the user has acted in a run that is not the one to save.
@@ -257,9 +257,9 @@ impl WhatIf {
         self.pair.is_none() && self.parked_session().is_some()
     }
 
-    fn original(&self, scene: &SceneRef, player: &Player) -> Result<Source, String> {
+    fn original(&self, player: &Player) -> Result<Source, String> {
         let of_pair = self.pair.as_ref().map(|pair| Ok(pair.original.clone()));
-        of_pair.unwrap_or_else(|| Source::from_player(scene, player))
+        of_pair.unwrap_or_else(|| Source::from_player(player))
     }
 }
 
@@ -292,15 +292,15 @@ impl WhatIf {
     /// Returns the run that is on the stage, or will be when the comparison ends; none if its session
     /// cannot stand for the original.
     fn own_run(&self, stage: &OnStage<'_>) -> Option<Source> {
-        let (scene, player) = match self.pair.as_ref().filter(|pair| pair.model.shows_changed) {
-            Some(pair) => (&pair.hidden.scene, &pair.hidden.player),
-            None => (&*stage.scene, &*stage.player),
+        let player = match self.pair.as_ref().filter(|pair| pair.model.shows_changed) {
+            Some(pair) => &pair.hidden.player,
+            None => &*stage.player,
         };
         // A player at work may yet discard the end of its run.
         if player.playback().playthrough().is_some() || player.runner().is_working() {
             return None;
         }
-        Source::from_player(scene, player).ok()
+        Source::from_player(player).ok()
     }
 
     fn show_pair(

@@ -5,7 +5,7 @@ use std::mem::swap;
 use windtunnel_engine::kernel::Meter;
 use windtunnel_engine::world::Input;
 use windtunnel_engine::world::what_if::{Change, Repeated, Run, Script};
-use windtunnel_lesson::link::{Link, LinkedWhatIf, SceneRef};
+use windtunnel_lesson::saved_run::{LinkedWhatIf, SavedRun};
 use windtunnel_view::base::format::short;
 
 use super::menu::MAX_LABEL_CHARS;
@@ -15,13 +15,11 @@ use super::scoreboard::Scoreboard;
 use super::settled::SettledRun;
 use super::source::Source;
 use crate::player::command::PlayerCommand;
-use crate::player::{self, Opened, Player, Status};
+use crate::player::{self, Player, Status};
 
 /// The session on the stage.
 #[derive(Debug)]
 pub struct OnStage<'a> {
-    /// The scene in which it began.
-    pub scene: &'a mut SceneRef,
     /// Its player.
     pub player: &'a mut Player,
     /// True if the person prefers reduced motion; it is passed on to each player that comes on the stage.
@@ -31,19 +29,16 @@ pub struct OnStage<'a> {
 /// A session that is not on the stage.
 #[derive(Debug)]
 pub(super) struct Session {
-    pub(super) scene: SceneRef,
     pub(super) player: Player,
 }
 
 impl Session {
     /// Replays a run, and goes to a position of it.
     pub(super) async fn open(source: &Source, shown: u64, meter: &Meter) -> Result<Self, String> {
-        let link = source.link();
-        let saved =
-            player::Source::Saved { shown: shown.min(link.position), link, is_presented: false };
-        let opened = player::open(saved, meter, &Status::default()).await;
-        let Opened { scene, player, .. } = opened.map_err(|why| why.to_string())?;
-        Ok(Self { scene, player })
+        let mut run = source.link();
+        run.shown = Some(shown.min(run.position));
+        let opened = player::open(player::Source::Saved(run), meter, &Status::default()).await;
+        Ok(Self { player: opened.map_err(|why| why.to_string())?.player })
     }
 
     /// Changes places with the session on the stage.
@@ -53,7 +48,6 @@ impl Session {
         self.player.view_mut().fold_like(stage.player.view());
         self.player.take_playground_of(stage.player);
         self.player.take_workers_of(stage.player);
-        swap(&mut self.scene, stage.scene);
         swap(&mut self.player, stage.player);
     }
 }
@@ -134,7 +128,7 @@ impl Pair {
     }
 
     /// Returns a link to both runs, and to a position of the one on the stage.
-    pub(super) fn link(&self, position: u64) -> Link {
+    pub(super) fn link(&self, position: u64) -> SavedRun {
         let change = self.change.clone();
         let shows_changed = self.model.shows_changed;
         let position = if self.model.shows_both { None } else { Some(position) };
@@ -147,10 +141,6 @@ impl Pair {
 /// Returns the thing that is changed, with its value in the original and in the changed run.
 fn settings(change: &Change, run: &Run) -> [String; 2] {
     let Some(kind) = change.row() else { return Default::default() };
-    if change.is_seed() {
-        return [run.topology.seed.to_string(), kind.format(&change.value)]
-            .map(|seed| format!("seed {seed}"));
-    }
     let subject = change.subject(run);
     let after = kind.format(&change.value);
     let offer = kind.offers(run).into_iter().find(|offer| offer.target == change.target);

@@ -10,7 +10,7 @@ use std::task::Poll;
 use windtunnel_engine::kernel::{Job, Meter};
 use windtunnel_engine::world::Workers;
 use windtunnel_engine::world::what_if::{Repeat, Repeated, Run, Script};
-use windtunnel_lesson::link::{Link, LinkedWhatIf};
+use windtunnel_lesson::saved_run::{LinkedWhatIf, SavedRun};
 
 use super::model::Progress;
 use super::pair::{Pair, Session};
@@ -88,7 +88,7 @@ impl Preparation {
     }
 
     /// Returns a link to the comparison.
-    pub(super) fn link(&self) -> Link {
+    pub(super) fn link(&self) -> SavedRun {
         let mut link = self.source.link();
         link.what_if = Some(self.wanted.clone());
         link

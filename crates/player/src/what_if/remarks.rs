@@ -41,10 +41,7 @@ pub(super) fn all(
     let mut sentences = following_settings(change, runs);
     sentences.extend(hit_servers(&repeated.remarks));
     sentences.extend(for_actions(original, &repeated.remarks));
-    // Another seed is meant to have other leaders.
-    if !change.is_seed() {
-        sentences.extend(other_leaders(&repeated.other_leaders));
-    }
+    sentences.extend(other_leaders(&repeated.other_leaders));
     sentences
 }
 

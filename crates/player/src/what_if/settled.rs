@@ -38,7 +38,7 @@ impl SettledRun {
     ) -> Self {
         let settled = world.settled(meter).await;
         Self {
-            source: source.continued(Run {
+            source: Source::new(Run {
                 topology: source.run.topology.clone(),
                 inputs: [source.with_replies.inputs.as_slice(), &settled.inputs].concat(),
                 end: settled.world.position(),

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use windtunnel_engine::client::user_program::ProgramInput;
 use windtunnel_engine::world::what_if::Run;
 use windtunnel_engine::world::{Input, Workers};
-use windtunnel_lesson::link::{Link, SceneRef};
+use windtunnel_lesson::saved_run::SavedRun;
 
 use crate::player::Player;
 
@@ -13,26 +13,24 @@ use crate::player::Player;
 const NOTHING_YET: &str =
     "Nothing has happened yet. Publish a message or kill a server, then come back.";
 
-/// A run, with the scene in which it begins.
+/// A run, with and without the replies of its programs.
 #[derive(Debug, Clone)]
 pub(super) struct Source {
     /// The run without the replies of programs. A change refers to this one.
     pub(super) run: Arc<Run>,
     /// The run including the replies of programs.
     pub(super) with_replies: Arc<Run>,
-    scene: SceneRef,
 }
 
 impl Source {
-    /// Returns a run that belongs to no scene.
+    /// Creates the source of a run, whatever its size.
     pub(super) fn new(run: Run) -> Self {
-        let scene = SceneRef::Own(Box::new(run.topology.clone()));
-        Self { run: Arc::new(run.without_replies()), with_replies: Arc::new(run), scene }
+        Self { run: Arc::new(run.without_replies()), with_replies: Arc::new(run) }
     }
 
     /// Returns the current branch of a player, to its end. For a presentation that is all of it, however
     /// much was shown: "what if it were R1?" can be asked at any time.
-    pub(super) fn from_player(scene: &SceneRef, player: &Player) -> Result<Self, String> {
+    pub(super) fn from_player(player: &Player) -> Result<Self, String> {
         if let Some(story) = player.complete_story() {
             return Ok(Self::new(story.run()));
         }
@@ -40,23 +38,18 @@ impl Source {
         if start == end {
             return Err(NOTHING_YET.to_owned());
         }
-        let topology = scene.topology().map_err(|why| why.to_string())?;
+        let topology = player.playback().start_topology().clone();
         let inputs = player.playback().inputs().iter().take_while(|logged| logged.position < end);
-        Self::original(scene, Run { topology, inputs: inputs.cloned().collect(), end })
+        Self::original(Run { topology, inputs: inputs.cloned().collect(), end })
     }
 
-    pub(super) fn from_link(link: &Link) -> Result<Self, String> {
-        Self::original(&link.scene, link.run().map_err(|why| why.to_string())?)
+    pub(super) fn from_link(link: &SavedRun) -> Result<Self, String> {
+        Self::original(link.run().map_err(|why| why.to_string())?)
     }
 
-    fn original(scene: &SceneRef, run: Run) -> Result<Self, String> {
+    fn original(run: Run) -> Result<Self, String> {
         run.check_size().map_err(|why| why.to_string())?;
-        Ok(Self { scene: scene.clone(), ..Self::new(run) })
-    }
-
-    /// Returns a longer run with the same scene.
-    pub(super) fn continued(&self, run: Run) -> Self {
-        Self { scene: self.scene.clone(), ..Self::new(run) }
+        Ok(Self::new(run))
     }
 
     /// Returns whether the user has chosen to run all code in it.
@@ -70,13 +63,13 @@ impl Source {
     }
 
     /// Returns a link to its end.
-    pub(super) fn link(&self) -> Link {
-        Link::up_to(self.scene.clone(), &self.with_replies.inputs, self.run.end)
+    pub(super) fn link(&self) -> SavedRun {
+        SavedRun::up_to(&self.run.topology, &self.with_replies.inputs, self.run.end)
     }
 
-    /// Returns whether it has the scene and the actions of another run, and lasts at least as long.
+    /// Returns whether it has the starting world and the actions of another run, and lasts at least as long.
     pub(super) fn includes(&self, other: &Self) -> bool {
-        self.scene == other.scene
+        self.run.topology == other.run.topology
             && self.run.inputs == other.run.inputs
             && self.run.end >= other.run.end
     }

@@ -2,7 +2,6 @@
 
 use windtunnel_engine::client::Behaviour;
 use windtunnel_engine::world::results::Downtime;
-use windtunnel_engine::world::what_if::Change;
 
 use super::{OnStage, WhatIf, WhatIfMenu};
 use crate::player::tests::overload::Page;
@@ -34,7 +33,7 @@ impl Page {
     }
 
     fn choose(&mut self, label: &str) {
-        let menu = self.what_if.menu(&self.scene, &self.player);
+        let menu = self.what_if.menu(&self.player);
         let rows = menu.leading.into_iter().chain(menu.others);
         let mut choices = rows.flat_map(|row| row.targets).flat_map(|target| target.choices);
         let change = choices.find(|choice| choice.label == label).unwrap().change;
@@ -49,7 +48,7 @@ impl Page {
 #[test]
 fn there_is_nothing_to_repeat_before_something_has_happened() {
     let page = Page::sandbox();
-    let WhatIfMenu { leading, others, refusal } = page.what_if.menu(&page.scene, &page.player);
+    let WhatIfMenu { leading, others, refusal } = page.what_if.menu(&page.player);
     assert!(leading.is_empty() && others.is_empty() && refusal.is_some());
 }
 
@@ -88,17 +87,11 @@ fn acting_ends_the_comparison_and_keeps_the_own_run() {
 fn a_share_link_restores_both_compared_runs() {
     let mut page = Page::after_a_kill();
     page.choose("R1");
-    let mut link = Link::decode(&page.what_if.link(&page.player).unwrap().encode()).unwrap();
+    let link = SavedRun::decode(&page.what_if.link(&page.player).unwrap().encode()).unwrap();
     let mut other = Page::open(Source::Link(link.clone()));
     other.command(|what_if, stage| what_if.open_link(stage, &link));
     assert_eq!(other.what_if.model(), page.what_if.model());
     assert_eq!(other.player.world().digest(), page.player.world().digest());
-
-    // The links of earlier versions may ask for another seed.
-    link.what_if.as_mut().unwrap().change = Change::seed(43);
-    other.command(|what_if, stage| what_if.open_link(stage, &link));
-    assert_eq!(other.what_if.model().pair.unwrap().settings, ["seed 42", "seed 43"]);
-    assert_eq!(other.player.world().topology().seed, 43);
 }
 
 #[test]

@@ -3,30 +3,10 @@
 
 use std::ops::Range;
 
-use serde::{Deserialize, Serialize};
+use windtunnel_lesson::place::{Help, SavedHelp};
 use windtunnel_lesson::{ItemId, Playthrough};
 
 use super::LessonRunner;
-
-/// The kind of help with a task.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
-pub(crate) enum Help {
-    /// The learner has asked for its solution.
-    Solution,
-    /// They have skipped it, so the lesson goes on with its solution.
-    Skipped,
-    /// They have skipped it, and have passed it with a design of their own afterwards.
-    SkippedAtFirst,
-}
-
-/// The help with a tested task, as it is saved. Such a task ends its step, so the step names it even after a
-/// change of the prose.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct SavedHelp {
-    step: usize,
-    help: Help,
-}
 
 impl LessonRunner {
     /// Notes that the learner has asked for the solution of the open task, if there is one.

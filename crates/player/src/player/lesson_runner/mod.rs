@@ -15,7 +15,7 @@ use std::sync::Arc;
 use windtunnel_engine::kernel::{BranchId, Time};
 use windtunnel_engine::world::{Input, World};
 use windtunnel_lesson::condition::ViewedItem;
-use windtunnel_lesson::link::LessonPosition;
+use windtunnel_lesson::place::{Help, Place};
 use windtunnel_lesson::{
     ItemId, LessonEvent, LessonStep, LogEntry, Playthrough, PollResult, WaitReason,
 };
@@ -25,14 +25,13 @@ use windtunnel_view::model::lesson::{LessonItem, LessonView, NextStep, TestState
 use windtunnel_view::panels::lesson_panel::{panel, test_result};
 
 use super::moments::Moment;
+use super::place::place_after;
 use super::timeline::{Cursor, Timeline};
 use design::Watch;
 use exercise::Test;
-use help::Help;
 use reference_run::{ReferenceRun, Trial};
 
 pub(super) use design::TestedDesign;
-pub(super) use help::SavedHelp;
 pub(super) use reference_run::{Divergence, PrepareUntil};
 
 /// A lesson that is being played. Undo keeps a copy of it.
@@ -169,19 +168,14 @@ impl LessonRunner {
         Some(fork_position)
     }
 
-    /// Returns the current place in the lesson, for a link.
-    pub(super) fn place(&self, timeline: &Timeline) -> Option<LessonPosition> {
+    /// Returns the current place in the lesson, without the learner's record.
+    pub(super) fn place(&self, timeline: &Timeline) -> Option<Place> {
         let play = self.playthrough()?;
         // A watched run begins with the changes of the design, which belong on the lesson's branch.
         let watched = self.watched_test(timeline).and(self.design.as_ref());
         let built_at = watched.map(|design| design.built_at.min(timeline.world().position()));
-        Some(LessonPosition {
-            file: play.lesson().file.to_string(),
-            marks: play.entries_read(),
-            left: built_at.or_else(|| self.left_at(timeline)),
-            designs: play.accepted_designs(),
-            decisions: Some(play.decisions().collect()),
-        })
+        let left = built_at.or_else(|| self.left_at(timeline));
+        Some(Place { left, ..place_after(play, play.entries_read()) })
     }
 
     /// Returns what the lesson waits for, if the cursor is at the end of the lesson's branch.

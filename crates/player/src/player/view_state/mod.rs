@@ -40,8 +40,6 @@ use super::timeline::Timeline;
 use cache::{Cached, Focus, WorldKey};
 use stage::Subject;
 
-/// The scene whose subject is the hops between servers, so that it opens with them in view.
-pub(crate) const UNFOLDED_SCENE: &str = "one-order";
 /// The shortest time for which the summary of an action stays, in screen milliseconds.
 const MIN_SUMMARY_MS: f64 = 6_000.0;
 

@@ -15,7 +15,7 @@ use crate::what_if::source::Source;
 /// Returns the settled run of a talk.
 fn settled(name: &str) -> SettledRun {
     let file = format!("talks/{name}.md");
-    let text = std::fs::read_to_string(format!("../../{file}")).unwrap();
+    let text = windtunnel_testing::read_content(&file);
     let mut autoplay = Autoplay::new(&Lesson::parse(&file, &text).unwrap().into()).unwrap();
     while autoplay.advance(&mut |_| {}) {}
     let world = autoplay.history().head();

@@ -1,8 +1,8 @@
-//! Recorded links, with every kind of input: each still shows the same.
+//! Recorded links, with every kind of input: each shows the state that is written below it.
 
 use std::sync::Arc;
 
-use super::link::{Link, SceneRef};
+use super::SavedRun;
 use windtunnel_console::Session;
 use windtunnel_engine::client::app_config::Source;
 use windtunnel_engine::client::object::Content;
@@ -12,8 +12,8 @@ use windtunnel_engine::world::what_if::{Repeat, Script};
 use windtunnel_engine::world::{History, Input, World};
 
 /// Opens a link as the page does: gives the inputs at their positions, then advances to the link's position.
-pub(super) fn open(link: &Link) -> World {
-    let mut history = History::new(World::new(link.scene.topology().unwrap()).unwrap(), 500);
+pub(super) fn open(link: &SavedRun) -> World {
+    let mut history = History::new(World::new(link.topology().unwrap()).unwrap(), 500);
     for logged in link.inputs() {
         while history.cursor().position() < logged.position && history.forward() {}
         history.idle_until(logged.at);
@@ -46,7 +46,7 @@ fn visible_state(world: &World) -> String {
 
 /// Returns the text of each link in the corpus, with its visible state.
 fn corpus() -> impl Iterator<Item = (&'static str, String)> {
-    include_str!("link_corpus.txt").split("\n\n").flat_map(|entry| {
+    include_str!("corpus.txt").split("\n\n").flat_map(|entry| {
         let state = entry.lines().filter(|line| line.starts_with(' '));
         let state: String = state.map(|line| format!("{line}\n")).collect();
         let links = entry.lines().filter(|line| line.starts_with(char::is_numeric));
@@ -55,26 +55,26 @@ fn corpus() -> impl Iterator<Item = (&'static str, String)> {
 }
 
 #[test]
-fn an_old_link_shows_what_it_showed_when_it_was_made() {
+fn a_recorded_link_shows_what_it_showed_when_it_was_made() {
     let mut changed = String::new();
     for (text, state) in corpus() {
-        let link = Link::decode(text).expect(text);
+        let link = SavedRun::decode(text).expect(text);
         let world = open(&link);
         assert_eq!(visible_state(&world), state, "{text}");
         if !link.is_reproduced_by(&world) {
-            let again = Link::new(link.scene.clone(), &link.inputs(), &world);
-            let again = again.in_lesson(link.lesson.clone()).encode();
+            let again = SavedRun::new(&link.topology().unwrap(), &link.inputs(), &world);
+            let again = again.at_place(link.place.clone()).encode();
             changed.push_str(&format!("\nwas: {text}\nnow: {again}"));
         }
-        assert_eq!(Link::decode(&link.encode()), Ok(link), "it is written as it is read");
+        assert_eq!(SavedRun::decode(&link.encode()), Ok(link), "it is written as it is read");
     }
     assert!(changed.is_empty(), "these links have other digests:{changed}");
 }
 
 #[test]
-fn a_what_if_without_a_change_repeats_an_old_link_exactly() {
+fn a_what_if_without_a_change_repeats_a_recorded_link_exactly() {
     for (text, _) in corpus() {
-        let link = Link::decode(text).unwrap();
+        let link = SavedRun::decode(text).unwrap();
         let script = Arc::new(Script::from_run(link.run().unwrap()).unwrap());
         let repeated = Repeat::run_to_end(Arc::clone(&script), None).unwrap();
         // The times of the inputs are not compared: a link made by an earlier engine can name a time that has
@@ -109,12 +109,12 @@ macro_rules! select {
 }
 
 #[test]
-fn the_old_links_have_every_kind_of_input() {
-    let links: Vec<Link> = corpus().map(|(text, _)| Link::decode(text).unwrap()).collect();
-    assert_covered!(links.iter().map(|link| &link.scene) => SceneRef::Named(_) | SceneRef::Own(_));
-    assert!(links.iter().any(|link| link.lesson.is_some()));
+fn the_recorded_links_have_every_kind_of_input() {
+    let links: Vec<SavedRun> = corpus().map(|(text, _)| SavedRun::decode(text).unwrap()).collect();
+    assert!(links.iter().any(|link| link.place.is_some()));
 
-    let inputs: Vec<_> = links.iter().flat_map(Link::inputs).map(|logged| logged.input).collect();
+    let inputs: Vec<_> =
+        links.iter().flat_map(SavedRun::inputs).map(|logged| logged.input).collect();
     assert_covered!(inputs.iter() =>
         Input::Call { .. } | Input::AddClient(_) | Input::RemoveClient { .. } | Input::Fault(_)
         | Input::SetBehaviour { .. } | Input::ChangeSetting { .. } | Input::Bytes { .. } | Input::HealAll
@@ -156,11 +156,7 @@ fn the_old_links_have_every_kind_of_input() {
         let app = apps.iter().find(|app| app.kind() == kind).expect(kind);
         for wanted in app.settings() {
             let mut settings = select!(inputs, Input::ChangeSetting { setting, .. } => setting);
-            assert!(
-                settings.any(|setting| wanted.is_called(setting)),
-                "no link sets {}",
-                wanted.name
-            );
+            assert!(settings.any(|setting| wanted.name == setting), "no link sets {}", wanted.name);
         }
     }
 }
