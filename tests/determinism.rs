@@ -5,8 +5,9 @@
 use windtunnel_engine::client::{Call, Draft};
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::world::faults::{CRASH, CUT};
-use windtunnel_engine::world::{ClusterId, History, Input, World, scenes};
-use windtunnel_lesson::link::{Link, SceneRef};
+use windtunnel_engine::world::{ClusterId, History, Input, World};
+use windtunnel_lesson::saved_run::SavedRun;
+use windtunnel_testing::worlds;
 
 /// The share link to the end of the run below, which contains the world's digest there. It changes with every
 /// change of behaviour in a world; the failing test prints the new one. `tests/e2e/time.test.mjs` opens it in
@@ -30,7 +31,7 @@ fn wait(history: &mut History, span: Span) {
 
 /// Plays the world of one order with publishes, the crash and restart of the leader, a cut and its healing.
 fn play_scenario() -> History {
-    let world = World::new(scenes::one_order()).unwrap();
+    let world = World::new(worlds::one_order()).unwrap();
     let mut history = History::new(world, 250);
     history.apply_input(publish("first", 5));
     wait(&mut history, Span::secs(1));
@@ -61,9 +62,8 @@ fn play_scenario() -> History {
 
 /// Returns the share link to the moment that is shown.
 fn link(history: &History) -> String {
-    let scene = SceneRef::Named("one-order".to_owned());
     let inputs = &history.branches()[history.current().0].inputs;
-    Link::new(scene, inputs, history.cursor()).encode()
+    SavedRun::new(&worlds::one_order(), inputs, history.cursor()).encode()
 }
 
 #[test]

@@ -7,15 +7,16 @@ use std::io::{stdin, stdout};
 
 use windtunnel_console::command_for;
 use windtunnel_engine::client::Call;
-use windtunnel_engine::world::{Input, World, scenes};
+use windtunnel_engine::world::{Input, World};
 use windtunnel_samples::{Language, latest_of};
+use windtunnel_testing::worlds;
 
 const CLIENT: &str = "cli";
 
 fn main() -> Result<(), Box<dyn Error>> {
     let calls: Vec<Call> = serde_json::from_reader(stdin().lock())?;
-    let start = World::new(scenes::one_order())?;
-    let client = start.process(CLIENT).ok_or("the scene has no console")?;
+    let start = World::new(worlds::one_order())?;
+    let client = start.process(CLIENT).ok_or("the world has no console")?;
     let mut shown = Vec::new();
     for call in calls {
         let input = Input::Call { client: CLIENT.to_owned(), call };

@@ -52,10 +52,7 @@ async function walk(page, key, last) {
 test("with the downloaded site and no network, a remote control leads through two talks in reveal.js", async ({
   page,
   serve,
-  problems,
 }) => {
-  // The download copies every page.
-  problems.allow(/leads to no scene/);
   const own = { "index.html": example("reveal"), "my-failure.md": example("small-lesson") };
   const folder = folderWith({ ...own, "favicon.ico": "" });
   symlinkSync(REVEAL, join(folder, "reveal.js"), "junction");

@@ -9,6 +9,7 @@ import { drawn, started } from "./support/wait.mjs";
 
 const LESSON = "a-worker-dies";
 const PLAIN = `lesson-${LESSON}.html?embed=1`;
+const SANDBOX = 'sandbox="allow-scripts"';
 const OWN_LESSON = `---
 title: My own lesson
 summary: One question.
@@ -191,7 +192,7 @@ test("an embed keeps to itself, and survives navigation", async ({ page, site, o
   await drawn(page);
   await expect(frame.locator("#stage")).toBeFocused();
   await expect(frame.locator("a[href]:not([target=_blank], .skip)")).toHaveCount(0);
-  expect(await frame.evaluate(() => localStorage.getItem("windtunnel.progress"))).toBe(null);
+  expect(await frame.evaluate(() => localStorage.getItem("windtunnel.v2.progress"))).toBe(null);
 
   // As a site with client-side navigation does when the reader comes back.
   await page.evaluate(() => {
@@ -202,7 +203,7 @@ test("an embed keeps to itself, and survives navigation", async ({ page, site, o
   await start(page, "a");
   expect((await hear(page, { type: "step", from: "a" }, "fired")).step).toBe(5);
   expect((await hear(page, { type: "completed", from: "a" }, "fired")).score).toEqual(score);
-  expect(await page.locator("#a").evaluate((embed) => embed.getState())).toMatch(/^[\w-]{20,4096}$/);
+  expect(await page.locator("#a").evaluate((embed) => embed.getState())).toMatch(/^6\.[\w-]{20,4094}$/);
   expect(await page.locator("#b").evaluate((embed) => embed.getState())).toBe("");
   await page.locator("#b").evaluate((embed) => embed.setAttribute("lesson", "work-queue"));
   await expect(page.frameLocator("#b iframe").getByRole("heading", { name: /^Work queue/ })).toBeVisible();
@@ -221,6 +222,23 @@ test("an element with a wrong name or file says what to do", async ({ page, site
   ]) {
     expect((await hear(page, { type: "error", from }, "fired")).message).toMatch(reason);
     await expect(page.locator(`#${from}`).getByRole("alert")).toHaveText(reason, AS_SHOWN);
+  }
+});
+
+test("a frame that names nothing shows the first playground", async ({ page, site, openCourse }) => {
+  const frames = [
+    iframe(site, "?embed=1", 'id="embed"'),
+    iframe(site, "", 'id="plain"'),
+    iframe(site, "", `id="sandboxed" ${SANDBOX}`),
+  ];
+  await openCourse(frames.join(""));
+  const embed = page.frameLocator("#embed").locator("html");
+  await expect(embed).toHaveAttribute("data-opens", "playgrounds/streams");
+  for (const id of ["#plain", "#sandboxed"]) {
+    await page.locator(id).scrollIntoViewIfNeeded();
+    const live = page.frameLocator(id).locator("html[data-started]");
+    await expect(live.getByTestId("play")).toBeVisible();
+    await expect(live.getByRole("heading", { level: 1, name: "Streams" })).toBeAttached();
   }
 });
 
@@ -350,8 +368,6 @@ test("an author's own file outlives a failed download with its messages, and a r
   expect((await hear(page, { type: "completed" }, "fired")).score).toEqual(score);
 });
 
-const SANDBOX = 'sandbox="allow-scripts"';
-
 test("a sandboxed frame works, and shows the links that it cannot follow", async ({
   page,
   site,
@@ -387,7 +403,7 @@ test("a sandboxed frame works, and shows the links that it cannot follow", async
 
   await frame.getByRole("link", { name: "Open in the sandbox" }).click();
   await expect(dialog.getByText("is not allowed to open tabs")).toBeVisible();
-  await expect(dialog.getByRole("textbox")).toHaveValue(/^http:.*\/windtunnel\/.*#s=5\./);
+  await expect(dialog.getByRole("textbox")).toHaveValue(/^http:.*\/windtunnel\/.*#s=6\./);
   await button(dialog, "Close").click();
   const results = await openTab(frame, "Results");
   await button(results, "Charts").click();

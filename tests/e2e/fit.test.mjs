@@ -7,7 +7,9 @@ import { expect, fullUnless, test } from "./support/fixtures.mjs";
 import { button, inspector, open, openMenu, openTab, rest, select } from "./support/page.mjs";
 import { drawn } from "./support/wait.mjs";
 
-const LESSONS = JSON.parse(readFileSync(new URL("../../content/lessons/index.json", import.meta.url), "utf8"));
+const LESSONS = JSON.parse(
+  readFileSync(new URL("../../content/lessons/index.json", import.meta.url), "utf8"),
+);
 const TALKS = JSON.parse(readFileSync(new URL("../../content/talks/index.json", import.meta.url), "utf8"));
 const SIZES = [
   { width: 700, height: 520 },

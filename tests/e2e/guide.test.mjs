@@ -87,11 +87,7 @@ const CHECKS = {
       await expect(frame.locator("#start")).toBeVisible();
       shown.push(`${await frame.locator("html").getAttribute("data-opens")} ${await theme(frame)}`);
     }
-    expect(shown).toEqual([
-      "lesson=a-worker-dies light",
-      "lesson=playgrounds/work-queue dark",
-      "lesson=talks/split-brain light",
-    ]);
+    expect(shown).toEqual(["a-worker-dies light", "playgrounds/work-queue dark", "talks/split-brain light"]);
   },
 
   async progress(page) {

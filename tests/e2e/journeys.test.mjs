@@ -258,7 +258,7 @@ test("a link brings back the very moment", { tag: "@main" }, async ({ page }) =>
 
 test("a link of another version in the query of the start page says so", async ({ page }) => {
   await visit(page, "?s=99.AAAA");
-  await expect(page.getByRole("alert")).toHaveText(/made by a newer version/, AS_SHOWN);
+  await expect(page.getByRole("alert")).toHaveText(/its format is unknown/, AS_SHOWN);
   await expect(page.locator("#stage, .start")).toBeHidden();
   await expect(page.getByRole("link", { name: "Go to the start page" })).toBeVisible();
 });

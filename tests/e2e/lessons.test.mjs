@@ -19,7 +19,9 @@ import {
 } from "./support/page.mjs";
 import { drawn, started } from "./support/wait.mjs";
 
-const LESSONS = JSON.parse(readFileSync(new URL("../../content/lessons/index.json", import.meta.url), "utf8"));
+const LESSONS = JSON.parse(
+  readFileSync(new URL("../../content/lessons/index.json", import.meta.url), "utf8"),
+);
 const TALKS = JSON.parse(readFileSync(new URL("../../content/talks/index.json", import.meta.url), "utf8"));
 const CHALLENGES = 8;
 const BROKEN = `---
@@ -305,7 +307,7 @@ test("in an embed, the last lesson names other lessons without links", { tag: "@
 
 test("the last lesson and the list of lessons link to other lessons", async ({ page }) => {
   const table = page.getByTestId("beat").getByRole("table");
-  await open(page, "lesson-putting-it-all-together.html?tour=1"); // Old links have this option.
+  await open(page, "lesson-putting-it-all-together.html");
   await page.getByRole("button", { name: /^Step 7:/ }).click();
   await expect(table.getByRole("link")).toHaveCount(6);
   for (const link of await table.getByRole("link").all()) {
@@ -324,7 +326,7 @@ test("the last lesson and the list of lessons link to other lessons", async ({ p
   await expect(cards.nth(1)).toHaveAttribute("href", "lesson-two-consumers-one-stream.html");
 });
 
-test("a lesson that is missing says so, and shows no other scene", async ({ page, problems }) => {
+test("a lesson that is missing says so, and shows no other world", async ({ page, problems }) => {
   problems.allow(/404/);
   await page.route("**/lessons/work-queue.txt", (route) => route.fulfill({ status: 404 }));
   await visit(page, "lesson-work-queue.html");

@@ -5,6 +5,7 @@ import { readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { accessibilityFindings } from "./support/accessibility.mjs";
+import { fragment, PLAYGROUND } from "./support/course.mjs";
 import { test as base, expect, fullUnless, PREFIX } from "./support/fixtures.mjs";
 import { DIST } from "./support/host.mjs";
 import { button } from "./support/page.mjs";
@@ -164,6 +165,17 @@ test("a click before the engine is not lost on the start page", async ({ page, l
   // Without the click, the world would rest under reduced motion.
   await expect(button(page, "Pause")).toBeVisible();
   await expect(page).toHaveURL(host.url);
+});
+
+test("an early click on the start button of a linked playground plays it", async ({ page, load }) => {
+  const engine = gate();
+  const busy = PLAYGROUND.replace("us-east client", "us-east publisher subject=orders.new every=1s");
+  await load(`embed.html${fragment(busy)}`, { host: { halfway: () => engine.reached } });
+  await page.locator("#start").click();
+  engine.open();
+  await started(page);
+  // Without the click, the world would rest under reduced motion.
+  await expect(button(page, "Pause")).toBeVisible();
 });
 
 for (const [width, height] of [

@@ -83,6 +83,6 @@ test("each of two tabs keeps its own work, and the one that acted last is resume
   }
   const last = await status(other);
   await expectSameAfterReload(page);
-  await open(page, "?resume=1");
+  await open(page, "?resume");
   expect(await status(page)).toEqual(last);
 });

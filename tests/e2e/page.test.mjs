@@ -7,7 +7,9 @@ import { AS_SHOWN, expect, PREFIX, test } from "./support/fixtures.mjs";
 import { DIST, fileFor } from "./support/host.mjs";
 import { open, visit } from "./support/page.mjs";
 
-const LESSONS = JSON.parse(await readFile(new URL("../../content/lessons/index.json", import.meta.url), "utf8"));
+const LESSONS = JSON.parse(
+  await readFile(new URL("../../content/lessons/index.json", import.meta.url), "utf8"),
+);
 const CHALLENGES = 8;
 
 test("its content security policy lets in nothing but its own files", async () => {

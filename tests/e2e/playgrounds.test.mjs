@@ -23,7 +23,7 @@ const slider = (page, name) => controls(page).getByRole("slider", { name });
 const radio = (page, name) => controls(page).getByRole("radio", { name, exact: true });
 const lane = (page, name) => page.getByRole("button", { name: new RegExp(`^consumer ${name} of`) });
 const answer = (page) => page.locator(".last-call").getByTestId("answer");
-const tab = (page, name) => page.getByTestId("scenes").getByRole("link", { name, exact: true });
+const tab = (page, name) => page.getByTestId("playgrounds").getByRole("link", { name, exact: true });
 const isPlaying = (page) => expect(page.getByTestId("play")).toHaveAccessibleName("Pause");
 const rests = (page) => expect(page.getByTestId("playback")).not.toHaveAttribute("data-busy");
 

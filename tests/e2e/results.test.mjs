@@ -30,9 +30,7 @@ async function toTheEnd(page) {
   }
 }
 
-test("the results of a talk lead to its messages and its moments", { tag: "@main" }, async ({
-  page,
-}) => {
+test("the results of a talk lead to its messages and its moments", { tag: "@main" }, async ({ page }) => {
   await page.emulateMedia({ reducedMotion: "reduce" });
   await page.setViewportSize({ width: 1280, height: 720 });
   await open(page, "talk-duplicate-after-a-timeout.html?present=1");

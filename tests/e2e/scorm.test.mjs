@@ -111,7 +111,7 @@ test.describe("a package with two lessons", () => {
       .filter((path) => statSync(join(folder, "course", path)).isFile())
       .map((path) => path.replaceAll("\\", "/"));
     expect([...files, "imsmanifest.xml"].sort()).toEqual(packed.sort());
-    const needless = /service-worker|stills|talk|scene|guide|lesson-(?!a-worker-dies)|programs/;
+    const needless = /service-worker|stills|talk|guide|lesson-(?!a-worker-dies)|programs/;
     expect(packed.filter((path) => needless.test(path))).toEqual([]);
   });
 

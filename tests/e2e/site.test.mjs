@@ -37,14 +37,16 @@ test.describe(() => {
 
 test("the start page stays in its place, and gets the learner's progress", async ({ page }) => {
   const progress = JSON.stringify({ lessons: { "put-get-revision.md": "done" } });
-  await page.addInitScript((text) => localStorage.setItem("windtunnel.progress", text), progress);
+  await page.addInitScript((text) => localStorage.setItem("windtunnel.v2.progress", text), progress);
   let release;
   const released = new Promise((resolve) => (release = resolve));
   await page.route("**/*.wasm", (route) => released.then(() => route.continue()));
   await page.goto("./", { waitUntil: "domcontentloaded" });
   await page.waitForFunction(() => document.styleSheets.length > 0);
   const places = () => {
-    const parts = page.locator(".start__nav, #hero-title, #hero-scene, #figure-play, .hero .control, .topic");
+    const parts = page.locator(
+      ".start__nav, #hero-title, #hero-figure, #figure-play, .hero .control, .topic",
+    );
     return parts.evaluateAll((all) => all.map((part) => part.getBoundingClientRect().toJSON()));
   };
   await drawn(page);
@@ -129,7 +131,7 @@ test("the guides fit a phone, and need no engine", async ({ page }) => {
   await page.setViewportSize({ width: 390, height: 844 });
   await page.goto(GUIDE);
   const pictures = page.locator(".guide img");
-  await expect(pictures).toHaveCount(4);
+  await expect(pictures).toHaveCount(3);
   for (const picture of await pictures.all()) {
     await picture.scrollIntoViewIfNeeded();
     await expect(picture).toHaveJSProperty("naturalWidth", Number(await picture.getAttribute("width")));

@@ -6,7 +6,9 @@ import { button, rest, visit } from "./support/page.mjs";
 import { editor } from "./support/program.mjs";
 import { drawn, started } from "./support/wait.mjs";
 
-const LESSONS = JSON.parse(readFileSync(new URL("../../content/lessons/index.json", import.meta.url), "utf8"));
+const LESSONS = JSON.parse(
+  readFileSync(new URL("../../content/lessons/index.json", import.meta.url), "utf8"),
+);
 
 const play = (page) => page.locator("#figure-play");
 
@@ -225,7 +227,7 @@ test("each kind of link on the start page gives what its label promises", { tag:
 
   await test.step("there is no other kind of link", async () => {
     // These change the page, and lead nowhere.
-    const controls = ["#hero-scene button", "#theme", "#clear-progress button"];
+    const controls = ["#hero-figure button", "#theme", "#clear-progress button"];
     const others = page.locator(`.start :is(a, button):not(${[...known, ...controls, "dialog *"]})`);
     expect(await others.allTextContents(), "each of these needs a step above").toEqual([]);
   });

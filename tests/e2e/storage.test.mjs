@@ -1,10 +1,12 @@
-// What the page finds in storage: left by an earlier visit, damaged, or written by another tab.
+// What the page finds in storage: left by an earlier visit or another version, damaged, or written by another
+// tab.
 
 import { AS_SHOWN, expect, test } from "./support/fixtures.mjs";
 import {
   caption,
   cells,
   clock,
+  enter,
   inspector,
   more,
   publishAndRest,
@@ -24,17 +26,18 @@ async function store(page, entries) {
   }, entries);
 }
 
+const failure = (page) => page.locator(".failure").getByRole("alert");
 const language = (page) => page.getByLabel("Language").first();
 
 test("progress, theme and language of an earlier visit are taken over, and changes are kept", async ({
   page,
 }) => {
   await store(page, {
-    "windtunnel.progress": JSON.stringify({
+    "windtunnel.v2.progress": JSON.stringify({
       lessons: { "put-get-revision.md": "done", "work-queue.md": { reached: { step: 2, of: 5 } } },
     }),
-    "windtunnel.theme": "dark",
-    "windtunnel.language": "Go",
+    "windtunnel.v2.theme": "dark",
+    "windtunnel.v2.language": "Go",
   });
   await visit(page, "lesson-work-queue.html?theme=light");
   await expect(page.locator(".step.here")).toBeVisible();
@@ -62,17 +65,78 @@ test("progress, theme and language of an earlier visit are taken over, and chang
 
 test("damaged entries count as absent, and a damaged session is reported", async ({ page }) => {
   await store(page, {
-    "windtunnel.progress": '{"lessons":',
-    "windtunnel.theme": "purple",
-    "windtunnel.language": "Cobol",
-    "windtunnel.session": '{"link":"?","position":7,"panels":{}}',
+    "windtunnel.v2.progress": '{"lessons":',
+    "windtunnel.v2.theme": "purple",
+    "windtunnel.v2.language": "Cobol",
+    "windtunnel.v2.work-1": '{"run":',
   });
   await visit(page, "?resume");
-  await expect(page.getByText("Your saved work cannot be restored: this link is damaged")).toBeVisible();
+  await expect(failure(page)).toHaveText("There is no saved work here.");
   await visit(page, "playground-replicas.html");
+  await publishAndRest(page);
   await select(page, ".stream-row [data-stop]");
   await expect(language(page)).toHaveValue("Python");
   await expect(page.locator("html")).not.toHaveAttribute("data-theme");
+
+  await page.goto("blank.html");
+  await page.evaluate(() => {
+    for (const [key, value] of Object.entries(localStorage)) {
+      localStorage[key] = value.replace(/("run":"[^"]{30})[^"]*/, "$1");
+    }
+  });
+  await visit(page, "?resume");
+  await expect(failure(page)).toContainText("Your saved work cannot be restored: it is damaged");
+});
+
+/** Entries under keys that this version does not use. */
+const FOREIGN = {
+  "windtunnel.progress": JSON.stringify({ lessons: { "put-get-revision.md": "done" } }),
+  "windtunnel.theme": "dark",
+  "windtunnel.language": "Go",
+  "windtunnel.session": '{"link":"5.AAAA","position":7,"panels":{}}',
+};
+
+/** Runs in the page. Makes it an error to read one of these keys. */
+function forbidReading(keys) {
+  const { getItem } = Storage.prototype;
+  Storage.prototype.getItem = function (key) {
+    if (keys.includes(key)) console.error(`${key} was read`);
+    return getItem.call(this, key);
+  };
+}
+
+test("an unknown format gets one clear message, and unknown keys are left alone", async ({ page }) => {
+  const unknown =
+    "its format is unknown to this version of Windtunnel; open it on the site where it was made.";
+  await store(page, FOREIGN);
+  await page.addInitScript(forbidReading, Object.keys(FOREIGN));
+
+  await test.step("a link", async () => {
+    await visit(page, "playground-mirror.html#s=5.AAAA");
+    await expect(failure(page)).toHaveText(`The link cannot be opened: ${unknown}`);
+  });
+
+  await test.step("a file", async () => {
+    await visit(page, "playground-replicas.html");
+    await more(page, "Saved work");
+    const buffer = Buffer.from(FOREIGN["windtunnel.session"]);
+    const file = { name: "a.json", mimeType: "application/json", buffer };
+    await page.getByLabel("Open a downloaded file").setInputFiles(file);
+    const list = page.getByRole("dialog", { name: "Saved work" });
+    await expect(list.getByRole("alert")).toHaveText(`a.json was not opened: ${unknown}`);
+  });
+
+  await test.step("the keys are neither read nor changed", async () => {
+    await visit(page, "playground-streams.html");
+    await enter(page, "nats kv add mine");
+    await visit(page, "./");
+    await expect(page.getByRole("link", { name: "Continue your last session" })).toBeVisible();
+    await expect(page.locator("html")).not.toHaveAttribute("data-theme");
+    await expect(page.locator(".topic__lesson.done", { hasText: "Put, get" })).toHaveCount(0);
+    await page.getByRole("button", { name: /^Theme:/ }).click();
+    const stored = await page.evaluate(() => [{ ...localStorage }, { ...sessionStorage }]);
+    expect(stored).toMatchObject([FOREIGN, FOREIGN]);
+  });
 });
 
 test("progress in one tab does not overwrite that of another", { tag: "@full" }, async ({ page }) => {

@@ -141,7 +141,8 @@ test("very long code is not laid out as a whole, and takes no room in the browse
   await more(page, "Saved work");
   const work = JSON.parse(readFileSync(await download(page, /^Download Empty/), "utf8"));
   const long = { code: "x = 1\n".repeat(20_000), language: "python", region: "", is_sample: false };
-  Object.assign(work, { programs: { current: "", all: { "": long } }, panels: { tab: "Program" } });
+  Object.assign(work.programs, { current: "", all: { "": long } });
+  work.panels.tab = "Program";
   problems.allow(/ERR_FAILED/);
   // Without the editor, the plain text stays in view.
   await page.route("**/programs/editor.js", (route) => route.abort());
@@ -154,7 +155,7 @@ test("very long code is not laid out as a whole, and takes no room in the browse
 test("links to the editor change no draft", { tag: "@full" }, async ({ page }) => {
   await visit(page, "?write");
   await draft(page).fill("mine");
-  const stored = () => page.evaluate(() => localStorage["windtunnel.drafts"]);
+  const stored = () => page.evaluate(() => localStorage["windtunnel.v2.drafts"]);
   await expect.poll(stored).toContain("mine");
   const before = await stored();
   await visit(page, `?write=1${fragment("theirs")}`);

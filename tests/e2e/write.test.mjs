@@ -3,7 +3,7 @@
 
 import { readFileSync } from "node:fs";
 import { accessibilityFindings } from "./support/accessibility.mjs";
-import { fragment, TEMPLATE } from "./support/course.mjs";
+import { coursePage, folderWith, fragment, frameOf, learn, start, TEMPLATE } from "./support/course.mjs";
 import { AS_SHOWN, expect, test } from "./support/fixtures.mjs";
 import { button, visit } from "./support/page.mjs";
 import { drawn, started } from "./support/wait.mjs";
@@ -129,8 +129,59 @@ test("a third-party lesson is only text, and no progress in ours", async ({ page
   await expect(page.locator("img")).toHaveCount(0);
   await expect(page.getByRole("link", { name: "a link" })).toHaveAttribute("target", "_blank");
   await expect(page.getByTestId("beat"), "a link shows its real host").toContainText("a link (example.org)");
-  expect(await page.evaluate(() => `${localStorage["windtunnel.progress"]}`)).not.toMatch(/done/);
+  expect(await page.evaluate(() => `${localStorage["windtunnel.v2.progress"]}`)).not.toMatch(/done/);
   expect(await accessibilityFindings(page)).toEqual([]);
+});
+
+const WITH_NOTES = `${TEMPLATE}
+## Notes
+
+### A subheading
+
+1. A point with a [link](week-2.html)
+   - and one below it
+
+> A quotation.
+
+| replicas | may fail |
+|---|---|
+| 3 | **1** |
+
+\`\`\`json
+{ "name": "ORDERS" }
+\`\`\`
+`;
+
+test("a third-party lesson shows its Markdown, and a relative link needs its file", async ({
+  page,
+  serve,
+  baseURL,
+}) => {
+  await test.step("from a link, there is no base", async () => {
+    await visit(page, `${fragment(WITH_NOTES)}&step=3`);
+    const text = page.getByTestId("beat");
+    await expect(text.getByRole("heading", { name: "A subheading", level: 3 })).toBeVisible();
+    await expect(text.locator("ol > li > ul > li")).toHaveText("and one below it");
+    await expect(text.getByRole("blockquote")).toHaveText("A quotation.");
+    await expect(text.getByRole("columnheader")).toHaveText(["replicas", "may fail"]);
+    await expect(text.locator("pre.prose")).toHaveText('{ "name": "ORDERS" }');
+    await expect(text).toContainText("week-2.html cannot be opened from here");
+    await expect(page.locator(".lesson-errors")).toHaveCount(0);
+    expect(await accessibilityFindings(page)).toEqual([]);
+  });
+
+  await test.step("from a file, it leads to the same folder", async () => {
+    const html = `<script src="${baseURL}embed.js"></script>
+      <wind-tunnel src="notes/lesson.md"></wind-tunnel>`;
+    const files = { "index.html": coursePage(html), "notes/lesson.md": WITH_NOTES, "favicon.ico": "" };
+    const course = await serve({ dist: folderWith(files), prefix: "/" });
+    await page.goto(course.url);
+    const frame = await frameOf(page);
+    await start(frame);
+    await learn(frame, { choice: 2 });
+    const link = frame.getByRole("link", { name: "link", exact: true });
+    await expect(link).toHaveAttribute("href", `${course.url}notes/week-2.html`);
+  });
 });
 
 const ENDLESS = `${TEMPLATE}\n\`\`\`until\nstream ORDERS messages == 0\nwithin: 1000h\n\`\`\`\n`;

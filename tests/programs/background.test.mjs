@@ -3,7 +3,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { Scene } from "./support/scene.mjs";
+import { Simulation } from "./support/simulation.mjs";
 
 const LISTEN = `async def listen():
     async for msg in (await nc.subscribe("a", max_msgs=1)).messages: missing()
@@ -39,13 +39,13 @@ const LANGUAGES = {
 
 for (const [language, { send, error, listeners }] of Object.entries(LANGUAGES)) {
   test(`${language} prints the error of an earlier fragment once, when it happens`, async (t) => {
-    const scene = new Scene("empty");
-    t.after(() => scene.close());
-    const program = await scene.start(language);
+    const simulation = new Simulation("empty");
+    t.after(() => simulation.close());
+    const program = await simulation.start(language);
     for (const [name, code] of Object.entries(listeners)) {
       await t.test(name, async () => {
-        assert.equal((await scene.run(program, code, 500)).stderr, "");
-        const { done, stderr } = await scene.run(program, send, 1000);
+        assert.equal((await simulation.run(program, code, 500)).stderr, "");
+        const { done, stderr } = await simulation.run(program, send, 1000);
         assert.deepEqual([done, stderr.match(error)?.length], [true, 1], `it printed: ${stderr}`);
       });
     }

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { Scene } from "./support/scene.mjs";
+import { Simulation } from "./support/simulation.mjs";
 
 const CLOSED = "This connection is closed or draining";
 const BUCKETS = {
@@ -14,12 +14,12 @@ const BUCKETS = {
 
 /** Uses the buckets, and goes on after the death of the program's server. Resolves to the world's digest. */
 async function play(t, buckets) {
-  const scene = new Scene("empty");
-  t.after(() => scene.close());
-  const program = await scene.start("javascript");
+  const simulation = new Simulation("empty");
+  t.after(() => simulation.close());
+  const program = await simulation.start("javascript");
 
   async function outputOf(code) {
-    const { done, error, stdout } = await scene.run(program, code);
+    const { done, error, stdout } = await simulation.run(program, code);
     assert.deepEqual([done, error], [true, null]);
     return stdout;
   }
@@ -31,11 +31,11 @@ async function play(t, buckets) {
   assert.equal(size, "300000\n");
 
   const server = (await outputOf("console.log(nc.info.server_name)")).trim();
-  await scene.command({ do: "enter", line: `fault crash ${server}` });
+  await simulation.command({ do: "enter", line: `fault crash ${server}` });
   const after = await outputOf(`await delay(15_000);
     console.log(nc.info.server_name !== "${server}", (await kv.get("colour")).string());`);
   assert.equal(after, "true red\n");
-  return (await scene.command({ do: "look" })).digest;
+  return (await simulation.command({ do: "look" })).digest;
 }
 
 for (const [client, buckets] of Object.entries(BUCKETS)) {
@@ -45,10 +45,10 @@ for (const [client, buckets] of Object.entries(BUCKETS)) {
 }
 
 test("errors from the cluster are marked as such and get no hint, with both clients", async (t) => {
-  const scene = new Scene("empty");
-  t.after(() => scene.close());
-  const program = await scene.start("javascript");
-  const { stdout: own } = await scene.run(
+  const simulation = new Simulation("empty");
+  t.after(() => simulation.close());
+  const program = await simulation.start("javascript");
+  const { stdout: own } = await simulation.run(
     program,
     `nc.subscribe("mute");
     const older = await require("nats").connect({ servers: nc.getServer() });
@@ -63,10 +63,10 @@ test("errors from the cluster are marked as such and get no hint, with both clie
 
   async function fails(call, message, fromClient = true) {
     for (const client of ["current", "version2"]) {
-      const { error, hint } = await scene.run(program, `await ${client}.${call}`);
+      const { error, hint } = await simulation.run(program, `await ${client}.${call}`);
       assert.match(error?.text ?? "no error", /^.*\n {4}at line 1 of fragment \d+\n$/);
       assert.match(error.text, message);
-      assert.equal(scene.lastDone.error.fromClient, fromClient || undefined, `${client}: ${error.text}`);
+      assert.equal(simulation.lastDone.error.fromClient, fromClient || undefined, `${client}: ${error.text}`);
       assert.equal(hint?.text.split(".")[0], /closed/i.test(error.text) ? CLOSED : undefined);
     }
   }
@@ -81,16 +81,16 @@ test("errors from the cluster are marked as such and get no hint, with both clie
   await fails('kv.get("a b")', /invalid key/, false);
   await fails('nc.publish("")', /subject/i, false);
   for (const own of ['new Error("object not found")', "new TimeoutError()"]) {
-    await scene.run(program, `throw ${own}`);
-    assert.deepEqual(Object.keys(scene.lastDone.error), ["text", "line"]);
+    await simulation.run(program, `throw ${own}`);
+    assert.deepEqual(Object.keys(simulation.lastDone.error), ["text", "line"]);
   }
 
   const others = ["n1", "n2", "n3"].filter((name) => !own.includes(name));
-  for (const name of others) await scene.command({ do: "enter", line: `fault crash ${name}` });
-  await scene.command({ do: "wait", ms: 15_000 });
+  for (const name of others) await simulation.command({ do: "enter", line: `fault crash ${name}` });
+  await simulation.command({ do: "wait", ms: 15_000 });
   await fails('jsm.streams.add({ name: "S" })', /temporarily unavailable|503/);
-  await scene.run(program, "await nc.close(); await older.close();");
+  await simulation.run(program, "await nc.close(); await older.close();");
   await fails('nc.request("mute")', /closed/i, false);
-  await scene.command({ do: "enter", line: `fault crash ${own.split(" ")[0]}` });
+  await simulation.command({ do: "enter", line: `fault crash ${own.split(" ")[0]}` });
   await fails("connect()", /refused|timeout/i);
 });

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { test } from "node:test";
 import { fileURLToPath } from "node:url";
-import { Scene } from "./support/scene.mjs";
+import { Simulation } from "./support/simulation.mjs";
 
 const FOLDER = fileURLToPath(new URL("../../content/lessons/", import.meta.url));
 
@@ -39,10 +39,10 @@ const EXPECTED = {
 };
 
 /** Presses Run, and resolves to the result once it is shown. */
-async function judge(scene, code) {
-  await scene.command({ do: "test", language: "python", code });
-  while ((await scene.command({ do: "tick", count: 100 })).playing);
-  return (await scene.command({ do: "look" })).shown.test;
+async function judge(simulation, code) {
+  await simulation.command({ do: "test", language: "python", code });
+  while ((await simulation.command({ do: "tick", count: 100 })).playing);
+  return (await simulation.command({ do: "look" })).shown.test;
 }
 
 for (const file of readdirSync(FOLDER)) {
@@ -50,15 +50,15 @@ for (const file of readdirSync(FOLDER)) {
   const [, start, solution] = /^--- start\n(.*?)^--- solution\n(.*?)^```/ms.exec(text) ?? [];
   if (!solution && !EXPECTED[file]) continue;
   test(`only a repaired program passes ${file}`, async (t) => {
-    const scene = new Scene(FOLDER + file);
-    t.after(() => scene.close());
+    const simulation = new Simulation(FOLDER + file);
+    t.after(() => simulation.close());
     const expected = EXPECTED[file];
     const wrong = expected.wrong.map(([change, why]) => [change(start), why]);
     for (const [code, why] of [[start, expected.start], ["pass", expected.nothing], ...wrong]) {
-      const result = await judge(scene, code);
+      const result = await judge(simulation, code);
       assert.match(result.failed ?? "", why, code + JSON.stringify(result));
     }
-    const result = await judge(scene, solution);
+    const result = await judge(simulation, solution);
     assert.ok(result.passed, JSON.stringify(result));
   });
 }

@@ -1,4 +1,4 @@
-//! Plays a scene with programs whose workers run elsewhere, as the page does. It reads a command from each
+//! Plays a world with programs whose workers run elsewhere, as the page does. It reads a command from each
 //! line of its input, and writes a line with the state after it. Both are JSON; `tests/programs` drives it.
 //!
 //! ```sh
@@ -17,10 +17,10 @@ use serde_json::{Value, json};
 use windtunnel_engine::client::object::Content;
 use windtunnel_engine::client::user_program::{Language, Stream};
 use windtunnel_engine::kernel::{Span, Time};
-use windtunnel_engine::world::{Input, Topology, WorkerId, World, scenes};
-use windtunnel_lesson::link::Link;
+use windtunnel_engine::world::{Input, Topology, WorkerId, World};
 use windtunnel_lesson::{Lesson, LessonStep};
 use windtunnel_player::{LessonStart, Player, PlayerCommand, ProgramCommand, Source};
+use windtunnel_testing::worlds;
 use windtunnel_view::model::ProgramView;
 use windtunnel_view::model::lesson::{TestState, WordsView};
 
@@ -34,8 +34,6 @@ enum Command {
     New { language: Language, region: Option<String>, code: String },
     /// Runs the next fragment of a program.
     Run { program: String, code: String },
-    /// Presses Run for a program that has come with a link.
-    Continue { program: String },
     /// Runs code in the test of the lesson's exercise.
     Test { language: Language, code: String },
     /// Presses Stop.
@@ -67,8 +65,8 @@ enum Command {
 }
 
 fn main() -> Result<(), Box<dyn Error>> {
-    let scene = std::env::args().nth(1).unwrap_or_else(|| "one-order".to_owned());
-    let mut player = open(&scene)?;
+    let name = std::env::args().nth(1).unwrap_or_else(|| "one-order".to_owned());
+    let mut player = open(&name)?;
     player.view_mut().show_wire(false);
     for line in stdin().lines() {
         let command: Command = serde_json::from_str(&line?)?;
@@ -101,14 +99,10 @@ fn main() -> Result<(), Box<dyn Error>> {
     Ok(())
 }
 
-/// Opens a scene by its name, a topology in JSON, a share link from `#s=` on, or the file of a lesson at its
-/// first exercise.
+/// Opens a test world by its name, a topology in JSON, or the file of a lesson at its first exercise.
 fn open(name: &str) -> Result<Player, Box<dyn Error>> {
-    if let Some(link) = name.strip_prefix("#s=") {
-        return Ok(Player::open(Source::Link(Link::decode(link)?))?);
-    }
     if Path::new(name).extension().is_none_or(|ending| ending != "md") {
-        let topology = scenes::named(name).map_or_else(|| Topology::from_json(name), Ok)?;
+        let topology = worlds::named(name).map_or_else(|| Topology::from_json(name), Ok)?;
         return Ok(Player::new(World::new(topology)?));
     }
     let lesson = Lesson::parse(name, &std::fs::read_to_string(name)?)?;
@@ -127,9 +121,6 @@ fn execute(player: &mut Player, command: Command) {
         }
         Command::Run { program, code } => {
             PlayerCommand::Program(ProgramCommand::Run { program, code })
-        }
-        Command::Continue { program } => {
-            PlayerCommand::Program(ProgramCommand::Continue { program })
         }
         Command::Test { language, code } => {
             PlayerCommand::Program(ProgramCommand::Test { language, code })

@@ -4,15 +4,15 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { after, before, beforeEach, test } from "node:test";
-import { Scene } from "./support/scene.mjs";
+import { Simulation } from "./support/simulation.mjs";
 
 const example = (name) => readFileSync(new URL(`examples/${name}.py`, import.meta.url), "utf8");
-const scene = new Scene("empty-regions");
+const simulation = new Simulation("empty-regions");
 let program;
 
 /** Runs a fragment that must end without an error, and resolves to its output. */
 async function outputOf(code) {
-  const { done, error, stdout } = await scene.run(program, code);
+  const { done, error, stdout } = await simulation.run(program, code);
   assert.ifError(error?.text);
   assert.ok(done, `it ends, but printed ${stdout}`);
   return stdout;
@@ -23,15 +23,15 @@ const deleteStreams = () =>
 
 /** Runs code that must fail with a hint, and resolves to the correction. */
 async function correctionOf(code, error, sentence) {
-  const failed = await scene.run(program, code);
+  const failed = await simulation.run(program, code);
   assert.match(failed.error?.text ?? "no error", error);
   assert.match(failed.hint?.text ?? failed.error.text, sentence);
   return failed.hint.correction;
 }
 
-before(async () => (program = await scene.start("python", "eu-west")));
+before(async () => (program = await simulation.start("python", "eu-west")));
 beforeEach(deleteStreams);
-after(() => scene.close());
+after(() => simulation.close());
 
 const ENDINGS = {
   settings: /wrong last sequence: 2\n[\s\S]*revision 1 .*\nrevision 2 .*\nrevision 3 b'' DEL\n$/,
@@ -82,7 +82,7 @@ for (const [code, error, sentence, output] of FORMS) {
 
 test("the corrected watcher sees the put, and waits in its loop", async () => {
   const correction = await correctionOf(example("settings_as_printed"), /AttributeError/, /yields None/);
-  const { done, stdout, waits } = await scene.run(program, correction, 1000);
+  const { done, stdout, waits } = await simulation.run(program, correction, 1000);
   assert.deepEqual([done, stdout], [false, "changed db.host b'db-1'\n"]);
   assert.match(correction.split("\n")[waits.line - 1], /async for entry in watcher/);
 });
@@ -106,12 +106,12 @@ test("a fetch fails as soon as its connection is lost, with an error from the cl
 pull = await js.pull_subscribe("s", "d")
 print(nc._server_info["server_name"], end="")`);
   const own = `eu-west/${server.match(/n\d/)[0]}`;
-  await scene.run(program, "await pull.fetch(1, timeout=60)", 1000);
-  await scene.command({ do: "enter", line: `fault crash ${own}` });
-  await scene.command({ do: "wait", ms: 1000 });
-  const { error, hint } = (await scene.look(program)).fragments.at(-1);
-  await scene.command({ do: "enter", line: `fault restart ${own}` });
-  await scene.command({ do: "wait", ms: 30_000 });
+  await simulation.run(program, "await pull.fetch(1, timeout=60)", 1000);
+  await simulation.command({ do: "enter", line: `fault crash ${own}` });
+  await simulation.command({ do: "wait", ms: 1000 });
+  const { error, hint } = (await simulation.look(program)).fragments.at(-1);
+  await simulation.command({ do: "enter", line: `fault restart ${own}` });
+  await simulation.command({ do: "wait", ms: 30_000 });
   assert.match(error?.text ?? "no error", /^Traceback.*\n.*<fragment.*\n.*\n.*FetchDisconnectedError: .*\n$/);
   assert.deepEqual([error.fromClient, hint], [true, null]);
 });
@@ -119,11 +119,11 @@ print(nc._server_info["server_name"], end="")`);
 // Last, because it leaves no cluster.
 test("an error from the cluster has only the user's line, is marked as such, and gets no hint", async () => {
   async function fails(code, name) {
-    const { error, hint } = await scene.run(program, code);
+    const { error, hint } = await simulation.run(program, code);
     const [, place, shown, last, ...rest] = (error?.text ?? "").trim().split("\n");
     assert.deepEqual([place?.includes("<fragment"), shown?.trim(), rest], [true, code, []], error?.text);
     assert.match(last, new RegExp(`errors\\.${name}: `));
-    assert.deepEqual([scene.lastDone.error.fromClient, hint], [true, null], code);
+    assert.deepEqual([simulation.lastDone.error.fromClient, hint], [true, null], code);
   }
 
   const own = await outputOf(`await js.add_stream(name="S", subjects=["s"])
@@ -145,12 +145,12 @@ print(nc._server_info["server_name"])`);
     ["raise nats.errors.TimeoutError", undefined],
     ["await js.create_key_value(bucket='c', history=99)", undefined],
   ]) {
-    await scene.run(program, code);
-    assert.equal(scene.lastDone.error.fromClient, fromClient, code);
+    await simulation.run(program, code);
+    assert.equal(simulation.lastDone.error.fromClient, fromClient, code);
   }
   for (const name of ["n1", "n2", "n3"].filter((name) => !own.includes(name))) {
-    await scene.command({ do: "enter", line: `fault crash eu-west/${name}` });
+    await simulation.command({ do: "enter", line: `fault crash eu-west/${name}` });
   }
-  await scene.command({ do: "wait", ms: 30_000 });
+  await simulation.command({ do: "wait", ms: 30_000 });
   await fails('await js.add_stream(name="T")', "ServiceUnavailableError");
 });

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { Scene } from "./support/scene.mjs";
+import { Simulation } from "./support/simulation.mjs";
 
 const SECOND = 1e9;
 
@@ -30,59 +30,59 @@ try {
 `,
 };
 
-/** Starts the code in a new scene. Resolves to that, and to the time by which the code has ended. */
+/** Starts the code in a new simulation. Resolves to that, and to the time by which the code has ended. */
 async function start(t, language) {
-  const scene = new Scene("one-order");
-  t.after(() => scene.close());
-  const { now } = await scene.command({ do: "look" });
-  await scene.command({ do: "new", language, code: CODE[language] });
-  return { scene, end: now + 12 * SECOND };
+  const simulation = new Simulation("one-order");
+  t.after(() => simulation.close());
+  const { now } = await simulation.command({ do: "look" });
+  await simulation.command({ do: "new", language, code: CODE[language] });
+  return { simulation, end: now + 12 * SECOND };
 }
 
 /** Resolves to the state at a time. */
-async function goTo(scene, at) {
-  let state = await scene.command({ do: "seek_time", at });
-  while (state.playing) state = await scene.command({ do: "tick", count: 100 });
+async function goTo(simulation, at) {
+  let state = await simulation.command({ do: "seek_time", at });
+  while (state.playing) state = await simulation.command({ do: "tick", count: 100 });
   return state;
 }
 
 /** Goes to the first position at which the program has printed something: its put is on its way. */
-async function seekPut(scene, last) {
+async function seekPut(simulation, last) {
   let before = 0;
   let after = last;
   while (after - before > 1) {
     const position = Math.floor((before + after) / 2);
-    await scene.command({ do: "seek", position });
-    if ((await scene.look())?.stdout) after = position;
+    await simulation.command({ do: "seek", position });
+    if ((await simulation.look())?.stdout) after = position;
     else before = position;
   }
-  await scene.command({ do: "seek", position: after });
+  await simulation.command({ do: "seek", position: after });
 }
 
 for (const language of Object.keys(CODE)) {
   test(`${language}: a run is repeatable, and goes on differently after a fault in its past`, async (t) => {
-    const { scene, end } = await start(t, language);
-    const first = await goTo(scene, end);
-    const { stdout } = await scene.look();
+    const { simulation, end } = await start(t, language);
+    const first = await goTo(simulation, end);
+    const { stdout } = await simulation.look();
     assert.match(stdout, /^luck 0\.\d+\nrevision 1\n$/);
 
     // The same once more, played as highlights.
-    const other = (await start(t, language)).scene;
+    const other = (await start(t, language)).simulation;
     while ((await other.command({ do: "tick", count: 100 })).playing);
     assert.equal((await goTo(other, end)).digest, first.digest);
     assert.equal((await other.look()).stdout, stdout);
 
-    await seekPut(scene, first.position);
-    const luck = (await scene.look()).stdout;
+    await seekPut(simulation, first.position);
+    const luck = (await simulation.look()).stdout;
     assert.equal(`${luck}revision 1\n`, stdout);
-    assert.equal((await goTo(scene, end)).digest, first.digest);
+    assert.equal((await goTo(simulation, end)).digest, first.digest);
 
-    await seekPut(scene, first.position);
-    const { streams } = (await scene.command({ do: "look" })).shown;
+    await seekPut(simulation, first.position);
+    const { streams } = (await simulation.command({ do: "look" })).shown;
     const { leader } = streams.find((stream) => stream.name === "KV_settings");
-    await scene.command({ do: "enter", line: `fault crash ${leader}` });
-    await goTo(scene, end);
-    const changed = await scene.look();
+    await simulation.command({ do: "enter", line: `fault crash ${leader}` });
+    await goTo(simulation, end);
+    const changed = await simulation.look();
     assert.deepEqual([changed.stdout, changed.state], [`${luck}no ack\n`, "finished"]);
   });
 }

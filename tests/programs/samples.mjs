@@ -7,7 +7,7 @@ import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect, test } from "@playwright/test";
 import { openSandbox } from "./support/chromium.mjs";
-import { Scene } from "./support/scene.mjs";
+import { Simulation } from "./support/simulation.mjs";
 
 /** For each language: the code of a sample, and the samples that wait for messages. */
 const LANGUAGES = {
@@ -36,12 +36,12 @@ const size = (sample) => JSON.stringify(sample).length;
 // The last of each title counts: the one with the least to prepare.
 const samples = new Map(snippets.sort((a, b) => size(b) - size(a)).map((sample) => [sample.title, sample]));
 
-let sandbox, scene;
+let sandbox, simulation;
 /** The one program of each language. */
 const programs = {};
 
 async function runToEnd(language, code) {
-  const { done, error, stderr } = await scene.run(programs[language], code);
+  const { done, error, stderr } = await simulation.run(programs[language], code);
   expect(error?.text).toBeUndefined();
   // An error in a callback or a task is only printed.
   expect(stderr).toBe("");
@@ -51,33 +51,33 @@ async function runToEnd(language, code) {
 /** Runs a sample that waits for messages. A subscriber gets one. */
 async function runAndStop(language, code) {
   const program = programs[language];
-  expect((await scene.run(program, code, 1000)).done).toBe(false);
+  expect((await simulation.run(program, code, 1000)).done).toBe(false);
   const subject = code.match(/subscribe\(\s*"(.*?)"/)?.[1].replace(/[*>]/g, "x");
   if (subject) await runToEnd("python", `await nc.publish("${subject}", b"something new")`);
-  const { stdout, stderr, fragments } = await scene.look(program);
+  const { stdout, stderr, fragments } = await simulation.look(program);
   expect(fragments.at(-1).error?.text).toBeUndefined();
   expect(stderr).toBe("");
   if (subject) expect(stdout).toMatch(/something new/);
   // It may have wanted only one message.
-  if (!fragments.at(-1).done) await scene.command({ do: "stop", program });
+  if (!fragments.at(-1).done) await simulation.command({ do: "stop", program });
 }
 
 test.beforeAll(async ({ browser }) => {
   sandbox = await openSandbox(browser);
-  scene = new Scene("empty", sandbox.startWorker);
+  simulation = new Simulation("empty", sandbox.startWorker);
   const text = readFileSync(new URL("../clients/python/fixtures.py", import.meta.url), "utf8");
-  await scene.command({ do: "file", name: "fixtures.py", text });
-  for (const language of Object.keys(LANGUAGES)) programs[language] = await scene.start(language);
+  await simulation.command({ do: "file", name: "fixtures.py", text });
+  for (const language of Object.keys(LANGUAGES)) programs[language] = await simulation.start(language);
   await runToEnd("python", "import fixtures\nawait nc.subscribe('svc.>', cb=fixtures.answer)");
 });
-test.afterAll(() => Promise.resolve(scene?.close()).finally(sandbox?.close));
+test.afterAll(() => Promise.resolve(simulation?.close()).finally(sandbox?.close));
 
 for (const [title, sample] of samples) {
   for (const [language, { codeOf, waiting }] of Object.entries(LANGUAGES)) {
     test(`${language}: ${title} (${sample.at})`, async () => {
       await runToEnd("python", `sample = json.loads(${JSON.stringify(JSON.stringify(sample))})${PREPARE}`);
       const [, file] = sample.shows.match(/^Object .*name: "(.*?)"/) ?? [];
-      if (file) await scene.command({ do: "file", name: file, text: "small" });
+      if (file) await simulation.command({ do: "file", name: file, text: "small" });
       await (waiting.includes(title) ? runAndStop : runToEnd)(language, codeOf(sample));
     });
   }

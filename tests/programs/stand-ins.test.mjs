@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { Scene } from "./support/scene.mjs";
+import { Simulation } from "./support/simulation.mjs";
 
 const NOTHING = /^\w+ is not defined\.$/;
 
@@ -68,18 +68,18 @@ function later() { audit("late") }`,
 
 for (const [language, { first, corrected, explained }] of Object.entries(LANGUAGES)) {
   test(`${language} offers a stand-in where one fits`, async (t) => {
-    const scene = new Scene("empty");
-    t.after(() => scene.close());
-    const program = await scene.start(language);
-    assert.ifError((await scene.run(program, first)).error?.text);
+    const simulation = new Simulation("empty");
+    t.after(() => simulation.close());
+    const program = await simulation.start(language);
+    assert.ifError((await simulation.run(program, first)).error?.text);
     for (const [code, output] of corrected) {
-      const { error, hint } = await scene.run(program, code);
+      const { error, hint } = await simulation.run(program, code);
       assert.ok(hint?.correction, `${code}\n${error?.text}`);
-      const again = await scene.run(program, hint.correction);
+      const again = await simulation.run(program, hint.correction);
       assert.deepEqual([again.error, again.stdout], [null, output], hint.correction);
     }
     for (const [code, sentence] of explained) {
-      const { hint } = await scene.run(program, code);
+      const { hint } = await simulation.run(program, code);
       assert.match(hint.text, sentence, code);
       assert.ifError(hint.correction);
     }

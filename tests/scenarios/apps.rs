@@ -9,7 +9,8 @@ use windtunnel_engine::client::{Answer, Behaviour, Note as ClientNote};
 use windtunnel_engine::kernel::{ProcId, Ratio, Span};
 use windtunnel_engine::server::Note as ServerNote;
 use windtunnel_engine::world::faults::{CRASH, CUT, PAUSE};
-use windtunnel_engine::world::{EventKind, History, Input, Note, Topology, World, scenes};
+use windtunnel_engine::world::{EventKind, History, Input, Note, Topology, World};
+use windtunnel_testing::worlds;
 
 use crate::cluster::Cluster;
 
@@ -50,9 +51,9 @@ impl TaskHistory {
     }
 }
 
-/// Returns the scene of a work queue, with a publisher that stops after this number of tasks.
+/// Returns the world of a work queue, with a publisher that stops after this number of tasks.
 fn work_queue(tasks: u64) -> Topology {
-    let mut topology = scenes::work_queue();
+    let mut topology = worlds::work_queue();
     for client in &mut topology.clients {
         if let Some(behaviour) = &mut client.behaviour
             && behaviour.kind() == "publisher"
@@ -148,7 +149,7 @@ fn settings_changed_while_it_runs_give_the_same_world_every_time() {
 
 #[test]
 fn three_streams_remove_messages_by_their_retention_policies() {
-    let mut cluster = Cluster::start(scenes::three_retentions());
+    let mut cluster = Cluster::start(worlds::three_retentions());
     cluster.run_for(Span::secs(20));
     assert_eq!(cluster.messages("LIMITS"), 10);
     assert!(cluster.messages("INTEREST") <= 3 && cluster.messages("WORK") <= 3);

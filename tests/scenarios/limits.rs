@@ -6,8 +6,9 @@ use windtunnel_console::{CommandState, Session};
 use windtunnel_engine::client::{Call, Draft};
 use windtunnel_engine::kernel::{LoggedInput, Span, Time};
 use windtunnel_engine::server::{Note, SourcingNote};
-use windtunnel_engine::world::{ClientSpec, Input, Role, World, scenes};
-use windtunnel_lesson::link::{Link, SceneRef};
+use windtunnel_engine::world::{ClientSpec, Input, Role, World};
+use windtunnel_lesson::saved_run::SavedRun;
+use windtunnel_testing::worlds;
 
 use crate::cluster::{APP, Cluster, api, one_cluster};
 
@@ -254,7 +255,7 @@ fn requests_at_the_same_instant_cannot_exceed_the_totals_of_a_cluster() {
 
 #[test]
 fn an_input_beyond_a_limit_is_refused_and_so_is_its_link() {
-    let mut world = World::new(scenes::one_order()).unwrap();
+    let mut world = World::new(worlds::one_order()).unwrap();
     let digest = world.digest();
     let call = |call: Value| json!({ "input": "call", "client": "cli", "call": call });
     let publisher = json!({ "does": "publisher", "subject": long() });
@@ -270,8 +271,8 @@ fn an_input_beyond_a_limit_is_refused_and_so_is_its_link() {
         let input: Input = serde_json::from_value(input).unwrap();
         assert_names(&world.try_apply_input(&input).unwrap_err(), limit);
         let inputs = [LoggedInput { position: 0, at: world.now(), input }];
-        let link = Link::up_to(SceneRef::default(), &inputs, 1);
-        assert_names(&Link::decode(&link.encode()).unwrap_err(), limit);
+        let link = SavedRun::up_to(&worlds::one_order(), &inputs, 1);
+        assert_names(&SavedRun::decode(&link.encode()).unwrap_err(), limit);
     }
     assert_eq!(world.digest(), digest);
 }
@@ -286,8 +287,8 @@ fn the_names_and_apps_of_a_world_are_limited() {
     }
     assert_names(&world.try_apply_input(&app("more")).unwrap_err(), "at most 200 apps");
     let added = vec![LoggedInput { position: 0, at: world.now(), input: app("a") }; 1_001];
-    let link = Link::up_to(SceneRef::default(), &added, 1).encode();
-    assert_names(&Link::decode(&link).unwrap_err(), "at most 1000 added apps");
+    let link = SavedRun::up_to(&worlds::one_order(), &added, 1).encode();
+    assert_names(&SavedRun::decode(&link).unwrap_err(), "at most 1000 added apps");
     topology.clusters[0].domain = Some(deep(65));
     assert_names(&topology.validate().unwrap_err(), TOO_DEEP);
 }
@@ -295,14 +296,17 @@ fn the_names_and_apps_of_a_world_are_limited() {
 #[test]
 fn a_link_cannot_have_a_flood_of_operations_in_one_input() {
     let input = Input::Bytes { client: "c".to_owned(), bytes: b"PING\r\n".repeat(11_000) };
-    let link =
-        Link::up_to(SceneRef::default(), &[LoggedInput { position: 0, at: Time::ZERO, input }], 1);
-    assert_names(&Link::decode(&link.encode()).map(drop).unwrap_err(), "at most 65536 bytes");
+    let link = SavedRun::up_to(
+        &worlds::one_order(),
+        &[LoggedInput { position: 0, at: Time::ZERO, input }],
+        1,
+    );
+    assert_names(&SavedRun::decode(&link.encode()).map(drop).unwrap_err(), "at most 65536 bytes");
 }
 
 #[test]
 fn a_command_beyond_a_limit_fails() {
-    let mut world = World::new(scenes::one_order()).unwrap();
+    let mut world = World::new(worlds::one_order()).unwrap();
     let mut session = Session::new("cli");
     for (line, limit) in [
         (format!("nats sub {}", long()), TOO_LONG),
@@ -323,7 +327,7 @@ fn a_command_beyond_a_limit_fails() {
 fn empty_headers_count_too() {
     let headers = vec![(String::new(), String::new()); 1_001];
     let message = Draft { subject: "a".to_owned(), headers, ..Draft::default() };
-    let mut world = World::new(scenes::one_order()).unwrap();
+    let mut world = World::new(worlds::one_order()).unwrap();
     let cli = world.process("cli").unwrap();
     let call = Call::Publish { message, count: 1 };
     let applied = world.try_apply_input(&Input::Call { client: "cli".to_owned(), call });

@@ -6,8 +6,9 @@ use windtunnel_engine::client::{Answer, Call};
 use windtunnel_engine::kernel::{EventKind, ProcState, Span};
 use windtunnel_engine::server;
 use windtunnel_engine::world::faults::{CLOCK, PAUSE, STOP};
-use windtunnel_engine::world::{ClusterId, Input, World, scenes};
+use windtunnel_engine::world::{ClusterId, Input, World};
 use windtunnel_testing::check;
+use windtunnel_testing::worlds;
 
 #[test]
 fn a_power_failure_loses_unflushed_messages_and_a_kill_loses_none() {
@@ -296,7 +297,7 @@ fn a_server_asked_to_stop_while_frozen_runs_when_all_is_healed() {
     let pause = PAUSE.at(process());
     let stop = STOP.at(process());
     for faults in [[&pause, &stop], [&stop, &pause]] {
-        let mut world = World::new(scenes::one_order()).unwrap();
+        let mut world = World::new(worlds::one_order()).unwrap();
         for fault in faults {
             world.try_apply_input(fault).unwrap();
         }

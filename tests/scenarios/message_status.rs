@@ -4,7 +4,8 @@ use windtunnel_engine::client::Activity;
 use windtunnel_engine::jetstream::consumer::Hold;
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::world::faults::CRASH;
-use windtunnel_engine::world::{ClusterId, Holder, MessageStatus, StreamReader, World, scenes};
+use windtunnel_engine::world::{ClusterId, Holder, MessageStatus, StreamReader, World};
+use windtunnel_testing::worlds;
 
 use crate::cluster::{Cluster, R3, store};
 
@@ -72,7 +73,7 @@ fn a_consumer_of_last_messages_starts_after_the_earlier_ones() {
 
 #[test]
 fn a_task_is_with_its_worker_also_when_that_has_crashed() {
-    let mut world = World::new(scenes::work_queue()).unwrap();
+    let mut world = World::new(worlds::work_queue()).unwrap();
     let busy = |world: &World| {
         let mut clients = world.clients();
         let found =

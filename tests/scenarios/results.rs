@@ -2,12 +2,13 @@
 
 use windtunnel_engine::client::{Call, Draft};
 use windtunnel_engine::kernel::Span;
+use windtunnel_engine::world::World;
 use windtunnel_engine::world::faults::{
     CORRUPT_MESSAGE, CRASH, CRASH_AFTER_APPEND, DUPLICATE, LOSE_ACK, LOSE_DISK,
 };
 use windtunnel_engine::world::results::Count::{self, *};
 use windtunnel_engine::world::results::{Downtime, Measure};
-use windtunnel_engine::world::{World, scenes};
+use windtunnel_testing::worlds;
 
 use crate::cluster::{APP, Cluster, R3, Wire};
 
@@ -264,7 +265,7 @@ fn a_long_run_keeps_its_totals_and_peaks_but_not_every_message() {
 
 #[test]
 fn puts_and_chunks_count_and_recording_changes_nothing() {
-    for topology in [scenes::object_store(), scenes::whole_picture()] {
+    for topology in [worlds::object_store(), worlds::whole_picture()] {
         let mut world = World::new(topology).unwrap();
         let mut plain = world.clone().without_results();
         let end = world.now() + Span::secs(5);

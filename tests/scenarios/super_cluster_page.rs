@@ -1,14 +1,20 @@
 //! A super-cluster on the page: its gateways, its meta leader, and what the captions say about them.
 
 use windtunnel_engine::kernel::{LinkSpec, Span};
-use windtunnel_engine::world::scenes::super_cluster;
 use windtunnel_engine::world::{ClientSpec, ClusterId, Role, Topology, World};
+use windtunnel_lesson::Lesson;
 use windtunnel_player::{Player, PlayerCommand};
+use windtunnel_testing::read_content;
 use windtunnel_view::Entity;
 use windtunnel_view::model::{LayoutHints, LinkKind, LinkLine, LinkState, Rect, Sign, Stage};
 
 /// The stage of the sandbox, of a lesson, of an embed, and of a phone.
 const SIZES: [(f64, f64); 4] = [(1280.0, 480.0), (860.0, 520.0), (700.0, 340.0), (390.0, 480.0)];
+
+fn open_playground() -> Player {
+    let file = "playgrounds/super-cluster.md";
+    Player::for_lesson(Lesson::parse(file, &read_content(file)).unwrap().into()).unwrap()
+}
 
 /// Returns a player of a super-cluster with one server and a console in each of these clusters.
 fn player(clusters: &[&str]) -> Player {
@@ -47,8 +53,8 @@ fn gateways(stage: &Stage) -> Vec<&LinkLine> {
 
 #[test]
 fn every_gateway_of_a_mesh_has_a_text_and_crosses_no_panel() {
-    let scene = Player::new(World::new(super_cluster()).unwrap());
-    for (mut player, count) in [(scene, 3), (player(&["us", "eu", "ap", "sa"]), 6)] {
+    let playground = open_playground();
+    for (mut player, count) in [(playground, 3), (player(&["us", "eu", "ap", "sa"]), 6)] {
         for (width, height) in SIZES {
             let hints = LayoutHints { width, height, ..player.view().hints() };
             player.dispatch(PlayerCommand::SetHints(hints));
@@ -79,7 +85,7 @@ fn every_gateway_of_a_mesh_has_a_text_and_crosses_no_panel() {
 
 #[test]
 fn on_a_phone_no_latency_stands_inside_a_region() {
-    let mut player = Player::new(World::new(super_cluster()).unwrap());
+    let mut player = open_playground();
     let hints = LayoutHints { width: 390.0, height: 620.0, ..player.view().hints() };
     player.dispatch(PlayerCommand::SetHints(hints));
     let stage = player.view_model().stage;

@@ -3,8 +3,9 @@
 use windtunnel_engine::kernel::{EventKind, Span};
 use windtunnel_engine::server::Frame;
 use windtunnel_engine::world::faults::CUT;
-use windtunnel_engine::world::{ClusterId, History, Input, World, scenes};
+use windtunnel_engine::world::{ClusterId, History, Input, World};
 use windtunnel_player::{Player, PlayerCommand};
+use windtunnel_testing::worlds;
 use windtunnel_view::base::names::Names;
 use windtunnel_view::events::wire;
 use windtunnel_view::model::LinkKind;
@@ -14,9 +15,9 @@ use windtunnel_view::{Entity, LayoutHints};
 
 use crate::cluster::{Cluster, store};
 
-/// Returns the scene after an order from each side, a cut and its healing.
+/// Returns the world after an order from each side, a cut and its healing.
 fn played() -> World {
-    let mut cluster = Cluster::start(scenes::two_regions());
+    let mut cluster = Cluster::start(worlds::two_regions());
     let publish = |cluster: &mut Cluster, client: &str| {
         cluster.client(client).publish_to("orders.new", 1, &[]);
         cluster.run_for(Span::secs(2));
@@ -34,7 +35,7 @@ fn played() -> World {
 #[test]
 fn two_clusters_are_the_same_world_every_time_and_from_every_moment_on() {
     assert_eq!(played().digest(), played().digest());
-    let world = World::new(scenes::two_regions()).unwrap();
+    let world = World::new(worlds::two_regions()).unwrap();
     let mut history = History::new(world, 50);
     let wait = |history: &mut History, span: Span| {
         history.run_until(history.cursor().now() + span);
@@ -75,7 +76,7 @@ fn every_event_between_two_clusters_has_a_caption() {
 #[test]
 fn two_clusters_stand_apart_and_are_joined_by_the_links_in_use() {
     for (width, height) in [(1440.0, 700.0), (820.0, 420.0), (390.0, 500.0)] {
-        let mut player = Player::new(World::new(scenes::two_regions()).unwrap());
+        let mut player = Player::new(World::new(worlds::two_regions()).unwrap());
         let hints = LayoutHints { width, height, ..player.view().hints() };
         player.dispatch(PlayerCommand::SetHints(hints));
         assert_eq!(player.view_model().stage.links.len(), 1, "one line while they are folded");
@@ -109,7 +110,7 @@ fn two_clusters_stand_apart_and_are_joined_by_the_links_in_use() {
 #[test]
 fn a_mirror_needs_the_leaf_connection_of_its_leader() {
     let last_of_mirror = |world: &World| store(world, ClusterId(1), "ORDERS_MIRROR").last_seq();
-    let mut cluster = Cluster::start(scenes::two_regions());
+    let mut cluster = Cluster::start(worlds::two_regions());
     cluster.apply_input(&CUT.between("eu-west", "us-east"));
     cluster.run_for(Span::secs(5));
     cluster.client("checkout").publish_to("orders.new", 1, &[]);

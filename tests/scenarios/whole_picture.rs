@@ -2,12 +2,16 @@
 //! them all; also after a region was down.
 
 use std::collections::BTreeSet;
+use std::sync::LazyLock;
 
-use windtunnel_engine::client::CallOutcome;
+use windtunnel_engine::client::object::{ObjectError, OpKind};
+use windtunnel_engine::client::{Call, CallOutcome};
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::world::faults::CRASH;
-use windtunnel_engine::world::{ClusterId, World, scenes};
+use windtunnel_engine::world::{ClusterId, Topology, World};
+use windtunnel_lesson::Lesson;
 use windtunnel_player::{Player, PlayerCommand};
+use windtunnel_testing::read_content;
 use windtunnel_view::LayoutHints;
 use windtunnel_view::model::LinkKind;
 
@@ -16,8 +20,26 @@ use crate::cluster::{Cluster, store};
 const REGIONS: [(&str, &str); 3] = [("us-east", "us"), ("eu-west", "eu"), ("ap-south", "ap")];
 const HUB: ClusterId = ClusterId(3);
 
+/// The topology of the playground, with the calls of its setup.
+static TOPOLOGY: LazyLock<Topology> = LazyLock::new(|| {
+    let file = "playgrounds/whole-picture.md";
+    Lesson::parse(file, &read_content(file)).unwrap().initial_world().unwrap().topology().clone()
+});
+
+/// Starts the world of the playground, and its shops and desks.
 fn begin() -> Cluster {
-    Cluster::start(scenes::whole_picture())
+    let mut clusters = Cluster::start(TOPOLOGY.clone());
+    switch_publishers(&mut clusters, "on");
+    clusters
+}
+
+/// Switches all shops and desks on or off.
+fn switch_publishers(clusters: &mut Cluster, running: &str) {
+    for (_, short) in REGIONS {
+        for app in ["shop", "desk"] {
+            clusters.client(&format!("{app}-{short}")).set("running", running);
+        }
+    }
 }
 
 /// Returns sequence, subject and text of all messages in a stream.
@@ -28,11 +50,7 @@ fn messages(world: &World, cluster: ClusterId, name: &str) -> Vec<(u64, String, 
 
 /// Stops all publishers, and lets messages under way arrive.
 fn settle(clusters: &mut Cluster) {
-    for (_, short) in REGIONS {
-        for app in ["shop", "desk"] {
-            clusters.client(&format!("{app}-{short}")).set("running", "off");
-        }
-    }
+    switch_publishers(clusters, "off");
     clusters.run_for(Span::secs(90));
 }
 
@@ -70,11 +88,10 @@ fn assert_copied_exactly_once(world: &World) {
         }
         let texts: BTreeSet<_> = orders.iter().map(|(.., text)| text).collect();
         assert_eq!(texts.len(), orders.len(), "no order of {region} was stored twice at home");
-        let own_prefix = format!("{{\"{short}\"");
-        assert!(
-            orders.iter().all(|(.., text)| text.starts_with(own_prefix.as_bytes())),
-            "{region}"
-        );
+        // The orders of the setup are plain text, and those of the shops are JSON.
+        let own_prefixes = [format!("{short} "), format!("{{\"{short}\"")];
+        let is_own = |text: &[u8]| own_prefixes.iter().any(|it| text.starts_with(it.as_bytes()));
+        assert!(orders.iter().all(|(.., text)| is_own(text)), "{region}");
     }
     let total: usize = orders.iter().map(Vec::len).sum();
     assert_eq!(global.len(), total);
@@ -84,7 +101,7 @@ fn assert_copied_exactly_once(world: &World) {
 }
 
 /// Returns whether a call failed.
-fn has_failed(outcome: &CallOutcome) -> bool {
+fn has_failed(call: &Call, outcome: &CallOutcome) -> bool {
     let is_error = |message: &windtunnel_engine::nats::Message| {
         let text = String::from_utf8_lossy(&message.payload);
         // A put of an object first looks for one with that name.
@@ -95,6 +112,10 @@ fn has_failed(outcome: &CallOutcome) -> bool {
         CallOutcome::Acked { acks, .. } => acks.iter().any(is_error),
         CallOutcome::Replies(replies) => replies.iter().any(is_error),
         CallOutcome::Kv(got) => got.is_err(),
+        // Before a put, the console looks for an object with that name too.
+        CallOutcome::Object(Err(ObjectError::NotFound)) => {
+            !matches!(call, Call::Object(op) if op.act == OpKind::Info)
+        }
         CallOutcome::Object(got) => got.is_err(),
         _ => true,
     }
@@ -102,7 +123,7 @@ fn has_failed(outcome: &CallOutcome) -> bool {
 
 #[test]
 fn the_setup_creates_every_stream_without_a_failed_call() {
-    let world = begin().world;
+    let world = Cluster::start(TOPOLOGY.clone()).world;
     let count =
         |cluster: ClusterId| world.streams().iter().filter(|s| s.cluster == cluster).count();
     assert_eq!([ClusterId(0), ClusterId(1), ClusterId(2), HUB].map(count), [6, 6, 6, 2]);
@@ -113,7 +134,7 @@ fn the_setup_creates_every_stream_without_a_failed_call() {
     for (process, _, client) in world.clients() {
         for (_, op) in client.ops() {
             assert!(
-                !op.outcome.as_deref().is_some_and(has_failed),
+                !op.outcome.as_deref().is_some_and(|outcome| has_failed(&op.call, outcome)),
                 "{}: {:?} {:?}",
                 world.name(process),
                 op.call,

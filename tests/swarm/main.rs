@@ -30,10 +30,10 @@ mod queue;
 mod reasons;
 mod recount;
 mod replicas;
-mod scenes;
 mod seeds;
 mod storm;
 mod unrestrained;
+mod worlds;
 
 use std::collections::BTreeMap;
 

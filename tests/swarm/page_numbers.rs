@@ -7,8 +7,9 @@ use windtunnel_console::Session;
 use windtunnel_engine::client::{self, Call, CallOutcome};
 use windtunnel_engine::kernel::{Rng, Span};
 use windtunnel_engine::world::results::Count;
-use windtunnel_engine::world::{ClusterId, EventKind, Note, Topology, World, scenes};
+use windtunnel_engine::world::{ClusterId, EventKind, Note, Topology, World};
 use windtunnel_player::{Player, PlayerCommand};
+use windtunnel_testing::worlds;
 use windtunnel_view::Entity;
 
 const SEEDS: u64 = 12;
@@ -53,7 +54,7 @@ fn enter(world: &mut World, line: &str, wait_after: Span) {
 
 fn play(seed: u64) -> World {
     let mut rng = Rng::new(seed);
-    let mut world = World::new(Topology { seed, ..scenes::one_order() }).unwrap();
+    let mut world = World::new(Topology { seed, ..worlds::one_order() }).unwrap();
     for line in SETUP {
         enter(&mut world, line, Span::secs(20));
     }

@@ -14,9 +14,10 @@ import { button, openTab, rest, type, visit } from "../../tests/e2e/support/page
 import { control, runCode, state } from "../../tests/e2e/support/program.mjs";
 import { started } from "../../tests/e2e/support/wait.mjs";
 
-const SCENE = "scene-one-order.html";
+const PLAYGROUND = "playground-empty.html";
 const SESSIONS = "crates/console/src/tests/heavy_sessions.txt";
 const BURST = "nats pub orders.new hi --count 10000";
+const ADD_STREAM = "nats stream add ORDERS --subjects 'orders.>' --replicas 3 --defaults";
 const ADD_STORE = "nats object add files --replicas 3";
 const FLOOD = 'for i in range(100000):\n    await nc.publish("orders.new", b"x")';
 
@@ -61,7 +62,7 @@ async function openLink(page, calls) {
     setup: [create, ...calls].map((call) => ({ client: "cli", call })),
   };
   const link = deflateRawSync(JSON.stringify({ s: world, p: 0, d: "" })).toString("base64url");
-  await visit(page, `${host.url}?link#s=5.${link}`);
+  await visit(page, `${host.url}?link#s=6.${link}`);
   return notice(page);
 }
 
@@ -77,7 +78,7 @@ function typed(session) {
   return { name: `${title.slice(2)}; reload`, act };
 }
 
-/** Each try gets a page with the scene. It may return a remark. */
+/** Each try gets the empty playground, with the stream ORDERS added. It may return a remark. */
 const TRIES = [
   { name: "10,000 publishes", act: (page) => timed(page, BURST) },
   {
@@ -178,7 +179,8 @@ async function measure({ name, act }) {
     await page.reload();
     await started(page);
   }
-  await visit(page, host.url + SCENE);
+  await visit(page, host.url + PLAYGROUND);
+  await timed(page, ADD_STREAM);
   await page.evaluate(() => Object.assign(bench, { longest: 0, since: performance.now() }));
   const remark = await act(page, reload);
   await note();

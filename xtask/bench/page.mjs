@@ -8,15 +8,17 @@
 
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { deflateRawSync, gzipSync } from "node:zlib";
+import { deflateRawSync, gzipSync, inflateRawSync } from "node:zlib";
 import { hideServiceWorkers, launch } from "../../tests/e2e/support/browser.mjs";
 import { DIST, startHost } from "../../tests/e2e/support/host.mjs";
+import { pause } from "../../tests/e2e/support/page.mjs";
 import { started } from "../../tests/e2e/support/wait.mjs";
 
-const SCENE = "whole-picture";
+/** The largest playground, with the choice and the button that make it busy. */
+const WHOLE_PICTURE = { address: "playground-whole-picture.html", choice: "All", button: /^Open .* shops/ };
 /** The frames before a measurement, in which the browser compiles the hot code, and those of one. */
 const [WARM_UP, FRAMES] = [180, 420];
-/** The steps of the engine in an hour of the scene. */
+/** The steps of the engine in about an hour of that playground. */
 const HOUR = 1_275_000;
 
 /** Runs in the page before its own scripts: sets its clock by frames, and finds the module's memory. */
@@ -40,14 +42,10 @@ function instrument() {
 }
 
 /** Opens the page. `metrics` returns Chromium's counters, and the number of frames that the page drew. */
-async function open(address, session) {
+async function open(address) {
   const context = await browser.newContext({ viewport: { width: 1440, height: 900 } });
   await context.addInitScript(instrument);
   await context.addInitScript(hideServiceWorkers);
-  if (session) {
-    const save = (text) => localStorage.setItem("windtunnel.session", text);
-    await context.addInitScript(save, JSON.stringify(session));
-  }
   const page = await context.newPage();
   page.setDefaultTimeout(600_000);
   page.on("pageerror", (error) => {
@@ -110,21 +108,20 @@ function size() {
 const PAGES = [
   { what: "of the start page", address: "" },
   { what: "of Work queue", address: "playground-work-queue.html", button: "Add five" },
-  {
-    what: "of The whole picture, shops open",
-    address: `playground-${SCENE}.html`,
-    choice: "All",
-    button: /^Open .* shops/,
-  },
+  { what: "of The whole picture, shops open", ...WHOLE_PICTURE },
 ];
 
-async function framesOf({ what, address, choice, button }, { url }) {
+/** Opens a page, and makes it busy. */
+async function openBusy({ address, choice, button }, { url }) {
   const opened = await open(url + address);
-  // An earlier build, to which this one is compared, may not offer the choice.
-  const radio = choice && opened.page.getByRole("radio", { name: choice, exact: true });
-  if (await radio?.count()) await radio.check();
+  if (choice) await opened.page.getByRole("radio", { name: choice, exact: true }).check();
   if (button) await opened.page.getByRole("button", { name: button }).click();
-  const total = await measureFrames(what, opened);
+  return opened;
+}
+
+async function framesOf(one, site) {
+  const opened = await openBusy(one, site);
+  const total = await measureFrames(one.what, opened);
   await opened.close();
   return total;
 }
@@ -140,10 +137,22 @@ async function frames() {
   if (earlier) await earlier.stop();
 }
 
-/** Restores a saved session of an hour: that takes the same steps as playing it, and keeps the same. */
+/** Returns a link to The whole picture, an hour after its shops have opened. */
+async function linkToHour() {
+  const { page, close } = await openBusy(WHOLE_PICTURE, host);
+  await page.getByRole("button", { name: /^Close .* shops/ }).waitFor();
+  await pause(page);
+  await page.getByRole("button", { name: "Share" }).click();
+  const [, address, body] = /^(.*#s=\d+\.)(.*)$/.exec(await page.getByTestId("share-link").inputValue());
+  await close();
+  // An empty digest is not compared with the world.
+  const run = { ...JSON.parse(inflateRawSync(Buffer.from(body, "base64url"))), p: HOUR, d: "" };
+  return address + deflateRawSync(JSON.stringify(run)).toString("base64url");
+}
+
+/** Opens a run of an hour: that takes the same steps as playing it, and keeps the same. */
 async function hour() {
-  const body = deflateRawSync(JSON.stringify({ s: SCENE, p: HOUR, d: "" })).toString("base64url");
-  const opened = await open(`${host.url}?resume=1`, { link: `5.${body}`, position: HOUR, panels: {} });
+  const opened = await open(await linkToHour());
   const { page, metrics } = opened;
   async function memory(when) {
     const module = await page.evaluate(() => bench.memory.buffer.byteLength);

@@ -8,7 +8,7 @@ export async function visit(page, address) {
   await started(page);
 }
 
-/** Visits a scene, a lesson or a talk, and waits for its stage. */
+/** Visits a playground, a lesson or a talk, and waits for its stage. */
 export async function open(page, address) {
   await visit(page, address);
   await page.locator(".server").first().waitFor();
@@ -134,7 +134,7 @@ export async function closeDrawer(page) {
   await drawn(page);
 }
 
-/** Starts the scene again, with the drawer closed. This takes a fraction of the time of a new page. */
+/** Starts the playground again, with the drawer closed. This takes a fraction of the time of a new page. */
 export async function restart(page) {
   await closeDrawer(page);
   await more(page, "Start again");

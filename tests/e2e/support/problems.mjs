@@ -1,5 +1,5 @@
 // A record of everything that pages do and should not: console errors and warnings, uncaught exceptions,
-// failed requests, violations of the content security policy, foreign requests, and visits to scenes.
+// failed requests, violations of the content security policy, and foreign requests.
 
 /** Runs in a page. */
 function reportViolations() {
@@ -58,10 +58,6 @@ export class Problems {
       const url = request.url();
       const own = ["data:", "blob:", ...this.#hosts().map(({ origin }) => `${origin}/`)];
       if (!own.some((start) => url.startsWith(start))) this.lines.push(`foreign request: ${url}`);
-      // An embed or a talk that names nothing fetches the page of the default scene, so it counts too.
-      if (/\/scene-[\w-]+\.html/.test(url)) {
-        this.lines.push(`the start page leads to no scene, so use a playground instead of ${url}`);
-      }
     });
   }
 }

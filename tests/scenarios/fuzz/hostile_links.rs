@@ -4,8 +4,9 @@
 use serde_json::{Value, json};
 use windtunnel_engine::kernel::{LoggedInput, Span};
 use windtunnel_engine::world::faults::partition;
-use windtunnel_engine::world::{Input, World, scenes};
-use windtunnel_lesson::link::{Link, SceneRef};
+use windtunnel_engine::world::{Input, World};
+use windtunnel_lesson::saved_run::SavedRun;
+use windtunnel_testing::worlds;
 
 use super::client::run_for;
 use super::look::open;
@@ -13,8 +14,8 @@ use super::work::bounded;
 
 /// Returns a link with these groups of inputs. Those of one group are applied at the same instant, by
 /// `apply`, which returns whether the link keeps the input.
-pub(super) fn link(groups: &[Vec<Value>], apply: fn(&mut World, &Input) -> bool) -> Link {
-    let mut world = World::new(scenes::one_order()).unwrap();
+pub(super) fn link(groups: &[Vec<Value>], apply: fn(&mut World, &Input) -> bool) -> SavedRun {
+    let mut world = World::new(worlds::one_order()).unwrap();
     let mut inputs = Vec::new();
     for group in groups {
         for input in group {
@@ -26,7 +27,7 @@ pub(super) fn link(groups: &[Vec<Value>], apply: fn(&mut World, &Input) -> bool)
         }
         run_for(&mut world, Span::millis(700));
     }
-    Link::new(SceneRef::Named("one-order".to_owned()), &inputs, &world)
+    SavedRun::new(&worlds::one_order(), &inputs, &world)
 }
 
 pub(super) fn many<T>(count: usize, make: impl Fn(usize) -> T) -> Vec<T> {

@@ -5,7 +5,7 @@ use windtunnel_engine::kernel::{Machine, Span};
 use windtunnel_engine::world::Input;
 use windtunnel_engine::world::faults::{CRASH, PAUSE, partition};
 use windtunnel_engine::world::what_if::{Change, ChangeKind, kinds};
-use windtunnel_lesson::link::LinkedWhatIf;
+use windtunnel_lesson::saved_run::LinkedWhatIf;
 
 use super::hostile_links::{call, consumer, link, many, stream};
 use super::what_if::{Page, rows};
@@ -83,8 +83,7 @@ fn the_menu_offers_nothing_that_the_world_has_rejected() {
 #[test]
 fn a_setting_counts_with_the_size_of_its_app() {
     let long = publisher(json!({ "running": false, "text": "x".repeat(500_000) }));
-    let setting =
-        json!({ "input": "set_knob", "client": "checkout", "knob": "limit", "value": "1" });
+    let setting = json!({ "input": "change_setting", "client": "checkout", "setting": "limit", "value": "1" });
     assert_refused(&[vec![long], vec![setting; 10]], "4 MB");
 }
 
@@ -154,7 +153,8 @@ mod large_worlds {
     fn a_partition_that_repeats_a_server_of_many_consumers() {
         let consumers = many(500, |n| consumer(&format!("C{n}"), json!({ "num_replicas": 1 })));
         let sides = ["us-east/n1", "us-east/n2"].map(|name| vec![name.to_owned(); 250]);
-        compare(&[consumers, vec![json!(Input::Fault(partition(&sides, false)))]], Change::seed(7));
+        let change = change(&kinds::SYNC_INTERVAL, "us-east", 0);
+        compare(&[consumers, vec![json!(Input::Fault(partition(&sides, false)))]], change);
     }
 
     #[test]

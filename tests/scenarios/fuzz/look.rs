@@ -5,7 +5,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 use windtunnel_engine::kernel::EventId;
 use windtunnel_engine::world::{ClusterId, World};
-use windtunnel_lesson::link::Link;
+use windtunnel_lesson::saved_run::SavedRun;
 use windtunnel_player::{Opened, Opening, Player, PlayerCommand, Source};
 use windtunnel_view::shapes::{self, Shape};
 use windtunnel_view::{Entity, ViewModel};
@@ -35,7 +35,7 @@ fn slow_device_ms() -> u64 {
 }
 
 /// Opens a link, and looks at it. Returns its world, unless it is refused.
-pub(super) fn open(link: Link) -> Option<World> {
+pub(super) fn open(link: SavedRun) -> Option<World> {
     let player = open_in_slices(link)?.player;
     let world = player.world().clone();
     explore(player);
@@ -43,7 +43,7 @@ pub(super) fn open(link: Link) -> Option<World> {
 }
 
 /// Opens a link slice by slice, unless it is refused.
-pub(super) fn open_in_slices(link: Link) -> Option<Opened> {
+pub(super) fn open_in_slices(link: SavedRun) -> Option<Opened> {
     let mut opening = Opening::new(Source::Link(link)).with_clock(slow_device_ms);
     loop {
         if let Some(opened) = bounded("a slice of the opening", || opening.run_slice()) {

@@ -17,11 +17,12 @@ use windtunnel_console::{CommandState, Session};
 use windtunnel_engine::jetstream::backup::Backup;
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::nats::codec::{ClientParser, ServerParser};
-use windtunnel_engine::world::{Topology, World, scenes};
-use windtunnel_lesson::link::{Link, VERSION};
+use windtunnel_engine::world::{Topology, World};
+use windtunnel_lesson::saved_run::{SavedRun, VERSION};
 use windtunnel_lesson::{Autoplay, Lesson, LessonEvent, Part, advice};
 use windtunnel_samples::Language;
 use windtunnel_testing::fuzzer::Target;
+use windtunnel_testing::worlds;
 
 use client::{RawClient, run_for};
 use look::{look, open};
@@ -77,7 +78,7 @@ fn api() {
 
 #[test]
 fn wire() {
-    let initial = RawClient::new(scenes::one_order());
+    let initial = RawClient::new(worlds::one_order());
     let run = |input: &[u8]| {
         let mut client = initial.clone();
         for line in input.split(|byte| *byte == b'\n') {
@@ -91,7 +92,7 @@ fn wire() {
 
 #[test]
 fn console() {
-    let world = World::new(scenes::one_order()).unwrap();
+    let world = World::new(worlds::one_order()).unwrap();
     let run = |input: &[u8]| {
         let mut world = world.clone();
         let mut session = Session::new("cli");
@@ -149,22 +150,25 @@ fn lesson() {
 }
 
 /// Returns the link with this JSON, unless it is refused.
-fn decode(json: &[u8]) -> Option<Link> {
+fn decode(json: &[u8]) -> Option<SavedRun> {
     let text = format!("{VERSION}.{}", URL_SAFE_NO_PAD.encode(compress_to_vec(json, 1)));
-    bounded("decoding", || Link::decode(&text)).ok()
+    bounded("decoding", || SavedRun::decode(&text)).ok()
 }
 
 #[test]
 fn link() {
     let run = |input: &[u8]| {
-        let _ = Link::decode(&String::from_utf8_lossy(input));
+        let _ = SavedRun::decode(&String::from_utf8_lossy(input));
         let Some(link) = decode(input) else { return false };
         // Opened like on the page, but not played as far.
-        let shortened =
-            Link::up_to(link.scene.clone(), &link.inputs(), link.position.min(MAX_PLAYED_STEPS));
+        let shortened = SavedRun::up_to(
+            &link.topology().unwrap(),
+            &link.inputs(),
+            link.position.min(MAX_PLAYED_STEPS),
+        );
         let Some(mut world) = open(shortened) else { return false };
         run_for(&mut world, Span::secs(1));
-        assert!(Link::decode(&link.encode()).is_ok());
+        assert!(SavedRun::decode(&link.encode()).is_ok());
         true
     };
     Target { name: "link", samples: samples::links(), cases: 120, run: &run }.fuzz();
@@ -177,7 +181,8 @@ fn what_if() {
         // Repeated inputs push the later ones beyond the link's position.
         let inputs = link.inputs();
         let end = inputs.last().map_or(0, |last| last.position + 1).max(link.position);
-        let mut shortened = Link::up_to(link.scene, &inputs, end.min(MAX_REPEATED_STEPS));
+        let mut shortened =
+            SavedRun::up_to(&link.topology().unwrap(), &inputs, end.min(MAX_REPEATED_STEPS));
         shortened.what_if = link.what_if;
         let Some(mut page) = Page::open(&shortened) else { return false };
         let is_compared = page.compare(MAX_WHAT_IF_SLICES);

@@ -15,9 +15,10 @@ use windtunnel_engine::world::faults::{
     WIN, partition,
 };
 use windtunnel_engine::world::what_if::CHANGES;
-use windtunnel_engine::world::{Input, World, scenes};
-use windtunnel_lesson::link::{Link, LinkedWhatIf, SceneRef};
+use windtunnel_engine::world::{Input, World};
+use windtunnel_lesson::saved_run::{LinkedWhatIf, SavedRun};
 use windtunnel_testing::files_in;
+use windtunnel_testing::worlds;
 
 use super::client::run_for;
 
@@ -103,12 +104,11 @@ pub(super) fn links() -> Vec<Vec<u8>> {
         let packed = URL_SAFE_NO_PAD.decode(text.split_once('.').unwrap().1).unwrap();
         decompress_to_vec(&packed).unwrap()
     };
-    let given = include_str!("../../../crates/lesson/src/link_corpus.txt");
+    let given = include_str!("../../../crates/lesson/src/saved_run/corpus.txt");
     let mut samples: Vec<Vec<u8>> =
         given.lines().filter(|line| line.starts_with(char::is_numeric)).map(unpacked).collect();
-    for topology in [scenes::one_order(), scenes::two_regions(), scenes::whole_picture()] {
-        let scene = SceneRef::Own(Box::new(topology.clone()));
-        let mut world = World::new(topology).unwrap();
+    for topology in [worlds::one_order(), worlds::two_regions(), worlds::whole_picture()] {
+        let mut world = World::new(topology.clone()).unwrap();
         let mut inputs = Vec::new();
         for input in inputs_for(&world) {
             let logged = LoggedInput { position: world.position(), at: world.now(), input };
@@ -116,14 +116,14 @@ pub(super) fn links() -> Vec<Vec<u8>> {
             inputs.push(logged);
             run_for(&mut world, Span::millis(50));
         }
-        samples.push(unpacked(&Link::new(scene, &inputs, &world).encode()));
+        samples.push(unpacked(&SavedRun::new(&topology, &inputs, &world).encode()));
     }
     samples
 }
 
 /// Returns the contents of links to what-ifs: one for each kind of change that applies to one run.
 pub(super) fn what_ifs() -> Vec<Vec<u8>> {
-    let mut world = World::new(scenes::one_order()).unwrap();
+    let mut world = World::new(worlds::one_order()).unwrap();
     let mut inputs = Vec::new();
     for line in include_str!("what_if_inputs.txt").lines() {
         // The inputs of a paragraph follow each other at once, so that many copies take few steps.
@@ -136,7 +136,7 @@ pub(super) fn what_ifs() -> Vec<Vec<u8>> {
         world.try_apply_input(&logged.input).unwrap();
         inputs.push(logged);
     }
-    let mut link = Link::new(SceneRef::Named("one-order".to_owned()), &inputs, &world);
+    let mut link = SavedRun::new(&worlds::one_order(), &inputs, &world);
     let run = link.run().unwrap();
     let mut samples = Vec::new();
     for kind in CHANGES {

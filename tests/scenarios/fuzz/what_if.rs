@@ -1,7 +1,7 @@
 //! Uses *What if…* like the page does: opens its menu, and compares two runs slice by slice.
 
 use windtunnel_engine::world::what_if::Change;
-use windtunnel_lesson::link::{Link, SceneRef};
+use windtunnel_lesson::saved_run::SavedRun;
 use windtunnel_player::what_if::{MenuRow, OnStage, WhatIf, WhatIfMenu};
 use windtunnel_player::{Opened, Player, PlayerCommand};
 use windtunnel_view::LayoutHints;
@@ -18,25 +18,24 @@ const MAX_MODEL_BYTES: usize = 200_000;
 
 /// A page on which a link is open.
 pub(super) struct Page {
-    scene: SceneRef,
     player: Player,
     what_if: WhatIf,
 }
 
 impl Page {
     /// Opens a link, and begins its what-if if it has one. Returns none if the link is refused.
-    pub(super) fn open(link: &Link) -> Option<Self> {
-        let Opened { scene, mut player, .. } = open_in_slices(link.clone())?;
+    pub(super) fn open(link: &SavedRun) -> Option<Self> {
+        let Opened { mut player, .. } = open_in_slices(link.clone())?;
         let hints = LayoutHints { width: 1_400.0, height: 700.0, ..LayoutHints::default() };
         player.dispatch(PlayerCommand::SetHints(hints));
-        let mut page = Self { scene, player, what_if: WhatIf::default() };
+        let mut page = Self { player, what_if: WhatIf::default() };
         page.call("the what-if of a link", |what_if, stage| what_if.open_link(stage, link));
         Some(page)
     }
 
     /// Opens the menu, and checks that the page can draw it.
     pub(super) fn menu(&self) -> WhatIfMenu {
-        let menu = bounded("the menu", || self.what_if.menu(&self.scene, &self.player));
+        let menu = bounded("the menu", || self.what_if.menu(&self.player));
         let targets: Vec<_> = rows(&menu).flat_map(|row| &row.targets).collect();
         assert!(targets.len() <= MAX_TARGETS, "the menu has {} targets", targets.len());
         for target in targets {
@@ -69,8 +68,8 @@ impl Page {
     }
 
     fn call<T>(&mut self, what: &str, call: impl FnOnce(&mut WhatIf, &mut OnStage<'_>) -> T) -> T {
-        let Self { scene, player, what_if } = self;
-        bounded(what, || call(what_if, &mut OnStage { scene, player, reduced_motion: true }))
+        let Self { player, what_if } = self;
+        bounded(what, || call(what_if, &mut OnStage { player, reduced_motion: true }))
     }
 }
 

@@ -190,7 +190,7 @@ fn an_invalid_link_is_refused_with_its_reason() {
     let topology = hub_and_edge(2, 1);
     let text = serde_json::to_string(&topology).unwrap();
     assert_eq!(Topology::from_json(&text), Ok(topology));
-    // Topologies from earlier versions have no links.
+    // An empty list of links is left out.
     let single = Topology::single("c", &["n1"]);
     let text = serde_json::to_string(&single).unwrap();
     assert!(!text.contains("links"), "{text}");

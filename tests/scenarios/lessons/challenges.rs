@@ -8,7 +8,6 @@ use windtunnel_lesson::attempt::{self, Attempt};
 use windtunnel_lesson::controls::{ControlKind, ControlState, Values};
 use windtunnel_lesson::course;
 use windtunnel_lesson::design::Design;
-use windtunnel_lesson::link::SceneRef;
 use windtunnel_lesson::{Lesson, Part, design, design_check, wrong_answers};
 use windtunnel_player::host::{Report, Reporter, Solved};
 use windtunnel_player::{LessonCommand, PlayerCommand, pacing};
@@ -143,7 +142,7 @@ fn a_design_from_the_console_counts_and_survives_a_reload_and_a_link() {
     assert_eq!(run_tests(&mut learner), [true; 5]);
     learner.player.dispatch(PlayerCommand::Lesson(LessonCommand::Watch(0)));
     while learner.player.tick(200.0) {}
-    let player = links::open_link(&billing(), links::share(&billing(), &learner));
+    let player = links::open_link(&billing(), links::share(&learner));
     assert_eq!(player.world().digest(), learner.player.world().digest());
     assert_eq!(run_tests(&mut Learner { player, did: Vec::new() }), [true; 5], "in a link");
     let mut learner = learner.reloaded();
@@ -171,7 +170,7 @@ fn a_command_that_is_typed_while_a_test_is_watched_changes_the_design() {
     run_tests(&mut learner);
     learner.player.dispatch(PlayerCommand::Lesson(LessonCommand::Watch(0)));
     learner.player.tick(200.0);
-    let player = links::open_link(&billing(), links::share(&billing(), &learner));
+    let player = links::open_link(&billing(), links::share(&learner));
     let mut friend = Learner { player, did: Vec::new() };
     friend.type_line(BILLING);
     assert_eq!(run_tests(&mut friend), [true; 5]);
@@ -213,7 +212,7 @@ fn the_host_learns_whether_the_learner_has_looked_at_the_solution() {
     for (looks, solved) in [(false, 1), (true, 0)] {
         let mut learner = Learner::new(&billing());
         let mut reporter = Reporter::default();
-        let mut reports = reporter.poll(&SceneRef::default(), &learner.player);
+        let mut reports = reporter.poll(&learner.player);
         if looks {
             learner.lesson(LessonCommand::ShowSolution);
             learner.lesson(LessonCommand::Again);
@@ -224,7 +223,7 @@ fn the_host_learns_whether_the_learner_has_looked_at_the_solution() {
         learner.lesson(LessonCommand::ShowSolution);
         run_tests(&mut learner);
         while learner.go_on() {
-            reports.extend(reporter.poll(&SceneRef::default(), &learner.player));
+            reports.extend(reporter.poll(&learner.player));
         }
         let Some(Report::Completed { tasks, tested, .. }) = reports.pop() else {
             panic!("{reports:?}")

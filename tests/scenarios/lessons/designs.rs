@@ -3,12 +3,11 @@
 use windtunnel_engine::kernel::{Rng, block_on};
 use windtunnel_lesson::controls::{ControlKind, Values};
 use windtunnel_lesson::design::Design;
-use windtunnel_lesson::design_check::WHOLE_WORLD_NOTE;
-use windtunnel_lesson::link::SceneRef;
+use windtunnel_lesson::design_check;
 use windtunnel_player::host::{Report, Reporter, Solved};
 use windtunnel_player::{LessonCommand, PlayerCommand};
 
-use super::challenges::{BILLING, billing, challenges, check_designs, design_of, run_tests};
+use super::challenges::{BILLING, billing, challenges, design_of, run_tests};
 use super::learner::Learner;
 use super::read;
 
@@ -100,12 +99,16 @@ fn a_watched_run_has_the_design_and_none_of_the_trials() {
 }
 
 #[test]
-fn a_task_whose_solution_publishes_tests_the_whole_world_and_its_check_says_so() {
+fn the_check_says_why_a_solution_that_publishes_fails() {
     let text = "---\ntitle: T\nsummary: S\ntopology:\n  east: n1\nsetup:\n  nats kv add config\n---\n\
         ## Task\n```goal\nPut it.\ndo: nats kv put config a 1\ntest: It lasts\n\
         do: fault stop {which server east/* state == up}\ndo: fault restart n1\nfor: 5s\n\
         when: key config a exists\nwhen: event started\n```\n";
-    assert_eq!(check_designs(&read("a.md", text), 0)[0], WHOLE_WORLD_NOTE);
+    let author = super::play(&read("a.md", text)).play;
+    let progress = design_check::Progress::default();
+    let lines = block_on(async |meter| design_check::check(&author, 0, &progress, meter).await);
+    let last = lines.last().unwrap();
+    assert!(!last.is_ok && last.what.contains("Remove the rest from the solution"), "{lines:#?}");
 }
 
 #[test]
@@ -116,13 +119,13 @@ fn skipping_a_task_prints_no_solution_and_stays_help_after_a_reload_and_a_restar
         assert_eq!(learner.panel().step, 1);
         assert!(learner.player.playback().console_output().is_empty());
         let mut reporter = Reporter::default();
-        let mut reports = reporter.poll(&SceneRef::default(), &learner.player);
+        let mut reports = reporter.poll(&learner.player);
         learner.lesson(LessonCommand::Back);
         learner.lesson(LessonCommand::Again);
         learner.type_line(BILLING);
         run_tests(&mut learner);
         while learner.go_on() {
-            reports.extend(reporter.poll(&SceneRef::default(), &learner.player));
+            reports.extend(reporter.poll(&learner.player));
         }
         let Some(Report::Completed { tested, .. }) = reports.pop() else { panic!("{reports:?}") };
         assert_eq!(tested, Solved { solved: 0, of: 1 });

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use windtunnel_lesson::limits::Limits;
-use windtunnel_lesson::link::SceneRef;
+use windtunnel_lesson::saved_run::SavedRun;
 use windtunnel_lesson::{Lesson, Part};
 use windtunnel_player::{
     LessonCommand, LessonStart, MAX_READER_WAIT_MS, Player, PlayerCommand, Source,
@@ -41,9 +41,8 @@ impl Learner {
 
     /// Returns the learner after a reload of the page.
     pub(crate) fn reloaded(&self) -> Self {
-        let saved = self.player.save(&SceneRef::default(), Limits::SAVED).unwrap();
-        let stored = serde_json::to_string(&saved).unwrap();
-        let start = LessonStart::Saved(serde_json::from_str(&stored).unwrap(), 0);
+        let text = self.player.save(Limits::SAVED).encode_within(Limits::SAVED).unwrap();
+        let start = LessonStart::Saved(SavedRun::decode_within(&text, Limits::SAVED).unwrap());
         let lesson = Arc::clone(self.player.playback().playthrough().unwrap().lesson());
         Self { player: Player::open(Source::Lesson(lesson, start)).unwrap(), did: Vec::new() }
     }

@@ -3,18 +3,17 @@
 use std::sync::Arc;
 
 use windtunnel_lesson::Lesson;
-use windtunnel_lesson::link::{Link, SceneRef};
+use windtunnel_lesson::saved_run::SavedRun;
 use windtunnel_player::{LessonStart, Player, Source};
 
 use super::{Learner, named, published};
 
 /// Returns a link to the learner's place, as its recipient gets it.
-pub(super) fn share(lesson: &Lesson, learner: &Learner) -> Link {
-    let scene = SceneRef::Own(Box::new(lesson.initial_world().unwrap().topology().clone()));
-    Link::decode(&learner.player.playback().link(scene).encode()).unwrap()
+pub(super) fn share(learner: &Learner) -> SavedRun {
+    SavedRun::decode(&learner.player.playback().link().encode()).unwrap()
 }
 
-pub(super) fn open_link(lesson: &Arc<Lesson>, link: Link) -> Player {
+pub(super) fn open_link(lesson: &Arc<Lesson>, link: SavedRun) -> Player {
     Player::open(Source::Lesson(Arc::clone(lesson), LessonStart::Link(link))).unwrap()
 }
 
@@ -31,7 +30,7 @@ fn check_same_place(mut opened: Player, learner: &mut Learner, how: &str) {
 
 /// Checks that a link and a reload both lead to the learner's place.
 pub(super) fn check_link_and_reload(lesson: &Arc<Lesson>, learner: &mut Learner) {
-    check_same_place(open_link(lesson, share(lesson, learner)), learner, "a link");
+    check_same_place(open_link(lesson, share(learner)), learner, "a link");
     check_same_place(learner.reloaded().player, learner, "a reload");
 }
 
@@ -40,11 +39,8 @@ fn check_links(lesson: &Arc<Lesson>) {
     let mut learner = Learner::new(lesson);
     learner.did.push(lesson.file.to_string());
     while learner.go_on() {
-        check_same_place(open_link(lesson, share(lesson, &learner)), &mut learner, "a link");
+        check_same_place(open_link(lesson, share(&learner)), &mut learner, "a link");
     }
-    let mut link = share(lesson, &learner);
-    link.lesson.as_mut().unwrap().decisions = None;
-    check_same_place(open_link(lesson, link), &mut learner, "a link of version 1.3");
 }
 
 #[test]
@@ -60,7 +56,7 @@ fn a_link_keeps_the_marks_of_a_task_that_repeats_what_the_lesson_did() {
     for _ in 0..3 {
         learner.go_on();
     }
-    let marks = open_link(&lesson, share(&lesson, &learner)).view_model().playback.events;
+    let marks = open_link(&lesson, share(&learner)).view_model().playback.events;
     let captions: Vec<_> = marks.iter().filter_map(|mark| mark.caption.as_deref()).collect();
     let stored = captions.iter().filter(|caption| caption.contains("stored as revision"));
     assert_eq!(stored.count(), 2, "{captions:#?}");

@@ -8,6 +8,7 @@ mod learner;
 mod links;
 mod path;
 mod random;
+mod round_trips;
 mod solutions;
 mod talks;
 mod typed;

@@ -10,8 +10,8 @@ use windtunnel_engine::kernel::Span;
 use windtunnel_engine::world::World;
 use windtunnel_lesson::Lesson;
 use windtunnel_lesson::controls::{ControlKind, ControlState, Values};
-use windtunnel_player::{Player, PlayerCommand};
-use windtunnel_testing::read_content;
+use windtunnel_player::{Player, PlayerCommand, Source};
+use windtunnel_testing::{read_content, worlds};
 use windtunnel_view::{Entity, LayoutHints};
 
 use super::writer::Writer;
@@ -87,10 +87,10 @@ fn split_seconds(line: &str) -> (&str, u32) {
     }
 }
 
-/// Opens a playground, a talk or a lesson by its file, or a scene by its name.
+/// Opens a playground, a talk or a lesson by its file, or a test world by its name.
 fn open(name: &str) -> Player {
     if !name.ends_with(".md") {
-        return Player::for_scene(name).unwrap();
+        return Player::open(Source::World(Box::new(worlds::named(name).expect(name)))).unwrap();
     }
     Player::for_lesson(Arc::new(Lesson::parse(name, &read_content(name)).unwrap())).unwrap()
 }

@@ -1,6 +1,5 @@
 //! The scoreboards of *What if…*, for a transcript.
 
-use windtunnel_lesson::link::SceneRef;
 use windtunnel_player::what_if::{MenuRow, OnStage, PairModel, ScoreCell, WhatIf};
 
 use super::writer::Writer;
@@ -10,12 +9,11 @@ type Line = (&'static str, String);
 
 /// Writes the scoreboard for each ready value of the first thing of each leading row.
 pub(super) fn write_scoreboards(writer: &mut Writer) {
-    let Writer { player, topology, .. } = writer;
-    let mut scene = SceneRef::Own(Box::new(topology.clone()));
+    let player = &mut writer.player;
     let mut what_if = WhatIf::default();
-    let rows = what_if.menu(&scene, player).leading;
+    let rows = what_if.menu(player).leading;
     let digest = player.world().digest();
-    let mut stage = OnStage { scene: &mut scene, player, reduced_motion: true };
+    let mut stage = OnStage { player, reduced_motion: true };
     let mut lines = Vec::new();
     for MenuRow { title, mut targets, .. } in rows {
         let target = targets.remove(0);
@@ -45,13 +43,12 @@ pub(super) fn write_scoreboard(writer: &mut Writer, question: &str) {
     let [kind, target, value] = question.splitn(3, ' ').collect::<Vec<_>>()[..] else {
         panic!("{question:?} needs a kind, a target and a value");
     };
-    let mut scene = SceneRef::Own(Box::new(writer.topology.clone()));
     let mut what_if = WhatIf::default();
-    let menu = what_if.menu(&scene, &writer.player);
+    let menu = what_if.menu(&writer.player);
     let row = menu.leading.iter().chain(&menu.others).find(|row| row.kind == kind).expect(question);
     let target =
         row.targets.iter().find(|it| target == "first" || it.id.ends_with(target)).expect(question);
-    let mut stage = OnStage { scene: &mut scene, player: &mut writer.player, reduced_motion: true };
+    let mut stage = OnStage { player: &mut writer.player, reduced_motion: true };
     what_if.choose_typed(&mut stage, kind, &target.id, value).unwrap();
     while what_if.work(&mut stage) {}
     let pair = what_if.model().pair.unwrap();

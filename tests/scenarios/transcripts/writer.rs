@@ -4,7 +4,6 @@ use std::fmt::{Display, Write};
 use std::sync::Arc;
 
 use windtunnel_diagnosis::Diagnosis;
-use windtunnel_engine::world::Topology;
 use windtunnel_engine::world::results::Count;
 use windtunnel_player::{Player, PlayerCommand};
 use windtunnel_view::model::{Caption, LayoutHints, Section, ViewModel};
@@ -34,8 +33,6 @@ const HINTS: LayoutHints = LayoutHints {
 pub(super) struct Writer {
     pub(super) player: Player,
     pub(super) text: String,
-    /// The topology with which the player began.
-    pub(super) topology: Topology,
     is_playground: bool,
     /// The caption that was written last.
     caption: String,
@@ -53,7 +50,6 @@ impl Writer {
         player.view_mut().show_wire(false);
         let is_playground = player.view_model().playground.is_some();
         Self {
-            topology: player.world().topology().clone(),
             player,
             text: String::new(),
             is_playground,

@@ -1,4 +1,4 @@
-//! Buckets and stores, read from the streams of the scenes before and after changes.
+//! Buckets and stores, read from the streams of the worlds before and after changes.
 
 use windtunnel_engine::client::Call;
 use windtunnel_engine::world::bucket::{BucketKind, SubjectKind};
@@ -20,22 +20,22 @@ fn a_key_with_a_ttl_has_a_countdown_and_a_purge_leaves_a_tombstone() {
 
 #[test]
 fn an_update_that_lost_is_marked_until_the_key_changes() {
-    let mut player = open_still("config-bucket");
+    let mut player = open_still_playground("key-value");
     let marks = |row: &StreamRow| -> Vec<_> {
         row.card.as_ref().unwrap().rows.iter().filter_map(|key| key.lost).collect()
     };
-    player.play_line("admin> nats kv update config db.host stale 1");
+    player.play_line("web> nats kv update config db.port stale 1");
     let row = player.stream_row("KV_config");
     let [at] = marks(&row)[..] else { panic!("{row:?}") };
     assert!(row.cells.iter().all(|cell| !cell.rect.grow(4.0).contains(&Rect::around(at, 0.0))));
-    assert_contains(&row.a11y, "admin rejected");
-    player.play_line("admin> nats kv update config db.host fresh 3");
+    assert_contains(&row.a11y, "web rejected");
+    player.play_line("web> nats kv update config db.port fresh 2");
     assert_eq!(marks(&player.stream_row("KV_config")), []);
 }
 
 #[test]
 fn a_key_keeps_its_row_when_others_come() {
-    let mut player = open_still("config-bucket");
+    let mut player = open_still_playground("key-value");
     let row_of = |player: &mut Player, key: &str| {
         let stage = player.stage();
         let rows = &stage.stream_rows[0].card.as_ref().unwrap().rows;
@@ -43,13 +43,13 @@ fn a_key_keeps_its_row_when_others_come() {
         (name.at.x, name.at.y.round(), (name.at.y - stage.stream_rows[0].rect.y).round())
     };
     let before = row_of(&mut player, "db.port");
-    player.play_line("admin> nats kv put config a.first.by.name x");
+    player.play_line("web> nats kv put config a.first.by.name x");
     assert_eq!(row_of(&mut player, "db.port"), before);
     // Then the rows get lower, and at last those keys that changed longest ago give up their rows.
-    let mut all = ["db.host", "db.port", "log.level", "a.first.by.name"].map(String::from).to_vec();
+    let mut all = ["db.host", "db.port", "debug", "a.first.by.name"].map(String::from).to_vec();
     for n in 0..30 {
         all.push(format!("many.{n:02}"));
-        player.play_line(&format!("admin> nats kv put config many.{n:02} x"));
+        player.play_line(&format!("web> nats kv put config many.{n:02} x"));
         let stage = player.stage();
         let rows = &stage.stream_rows[0].card.as_ref().unwrap().rows;
         let names: Vec<&Label> = rows.iter().map(|row| &row.words[0]).collect();
@@ -67,9 +67,9 @@ fn a_key_keeps_its_row_when_others_come() {
 
 #[test]
 fn with_little_height_a_switch_shows_the_plain_stream_and_the_bucket_again() {
-    let mut player = open_still("config-bucket");
+    let mut player = open_still_playground("key-value");
     let both = &player.stage().stream_rows[0];
-    assert!(both.switch.is_none() && both.card.is_some() && both.cells.len() == 4);
+    assert!(both.switch.is_none() && both.card.is_some() && both.cells.len() == 3);
     player
         .dispatch(PlayerCommand::SetHints(LayoutHints { height: 220.0, ..player.view().hints() }));
     let stream = stream_in(US, "KV_config");
@@ -77,7 +77,7 @@ fn with_little_height_a_switch_shows_the_plain_stream_and_the_bucket_again() {
     player.dispatch(PlayerCommand::SwitchView(stream.clone()));
     let as_stream = player.stage();
     assert!(as_bucket.stream_rows[0].card.is_some() && as_stream.stream_rows[0].card.is_none());
-    assert_eq!(as_stream.stream_rows[0].cells.len(), 4);
+    assert_eq!(as_stream.stream_rows[0].cells.len(), 3);
     assert_eq!(as_bucket.servers, as_stream.servers, "nothing else moves");
     player.dispatch(PlayerCommand::SwitchView(stream));
     assert_eq!(player.stage(), as_bucket);
@@ -126,11 +126,11 @@ fn the_inspector_lists_keys_with_their_cells_and_objects_with_their_copies() {
 #[test]
 fn an_upload_that_got_its_name_is_not_said_to_be_gone() {
     use windtunnel_engine::client::object::{Content, Op};
-    let mut player = open_still("object-store");
+    let mut player = open_still_playground("objects");
     let content = Content::Generated { size: 300_000, seed: 1 };
     let call = Call::Object(Op::put("assets", "film.mkv", content).into());
     player.dispatch(PlayerCommand::HopForward);
-    player.apply(Input::Call { client: "cli".to_owned(), call });
+    player.apply(Input::Call { client: "trainer".to_owned(), call });
     let mut seen = false;
     for _ in 0..400 {
         player.play_out(PlayerCommand::HopForward);

@@ -10,8 +10,8 @@ use super::*;
 /// A message that a follower cannot read is marked, although the leader is shown.
 #[test]
 fn a_damaged_message_has_a_crack_and_says_where() {
-    let mut world = World::new(scenes::one_order()).unwrap();
-    type_lines(&mut world, &["pub -J orders.new x --count 3"]);
+    let mut world = playground_world("replicas");
+    type_lines(&mut world, &["pub -J orders.new x"]);
     let leader = world.stream(ClusterId(0), "ORDERS").unwrap().leader();
     let follower = world.servers().map(|(id, ..)| id).find(|id| Some(*id) != leader).unwrap();
     let short = world.short_name(follower).to_owned();
@@ -33,7 +33,7 @@ fn a_damaged_message_has_a_crack_and_says_where() {
 /// screen readers.
 #[test]
 fn small_servers_have_a_sign_and_a_name_in_words() {
-    let mut player = open_scene("whole-picture");
+    let mut player = open_whole_picture();
     let process = "us-east/n1".to_owned();
     let give = |player: &mut Player, input| {
         player.apply(input);

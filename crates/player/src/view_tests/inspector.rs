@@ -126,6 +126,7 @@ fn with_consumer() -> Player {
 #[test]
 fn a_consumer_is_seen_on_its_stream_row_and_in_its_inspection() {
     let mut player = with_consumer();
+    player.dispatch(PlayerCommand::Fold(US));
     let entity = Entity::Consumer { cluster: US, stream: "ORDERS".into(), name: "work".into() };
     player.click(entity);
     let model = player.view_model();

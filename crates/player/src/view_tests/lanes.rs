@@ -4,10 +4,10 @@ use super::*;
 
 /// Returns a player after an order has crossed the ocean.
 fn player(height: f64) -> Player {
-    let mut player = open_still("two-regions");
+    let mut player = open_still_playground("mirror");
     let hints = LayoutHints { diagram_height: height, ..LayoutHints::default() };
     player.dispatch(PlayerCommand::SetHints(hints));
-    player.publish("web");
+    player.publish_order();
     player.play_out(PlayerCommand::RunToIdle);
     player
 }
@@ -22,7 +22,7 @@ fn clusters_are_folded_where_there_is_no_room_for_all_their_lanes() {
     assert_eq!(names, ["us-east", "eu-west"]);
     assert!(tight.lanes.iter().all(|lane| lane.process.is_none()));
     assert_eq!(tight.folds[0].a11y, "5 lanes of us-east");
-    let mut one = open_scene("one-order");
+    let mut one = open_playground("replicas");
     let hints = LayoutHints { diagram_height: 70.0, ..LayoutHints::default() };
     one.dispatch(PlayerCommand::SetHints(hints));
     let one = one.view_model().diagram;

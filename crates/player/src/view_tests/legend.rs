@@ -6,7 +6,7 @@ use super::*;
 
 #[test]
 fn the_legend_explains_what_is_on_the_stage() {
-    let mut player = open_scene("one-order");
+    let mut player = open_playground("replicas");
     let legend = player.stage().legend.clone();
     for sign in [Sign::Leader, Sign::MetaLeader] {
         assert!(legend.signs.contains(&sign), "{sign:?}");
@@ -15,7 +15,7 @@ fn the_legend_explains_what_is_on_the_stage() {
     player.apply(CRASH.at("us-east/n1"));
     assert!(player.stage().legend.signs.contains(&Sign::Dead));
 
-    let mut store = open_scene("object-store");
+    let mut store = open_world("object-store");
     let legend = store.stage().legend.clone();
     assert!(legend.signs.contains(&Sign::Orphan), "{legend:?}");
     assert!(legend.subjects.is_empty(), "chunks have the colour of their store");

@@ -1,4 +1,4 @@
-//! What must hold on the stage of every scene, lesson and talk, and what some of them must show.
+//! What must hold on the stage of every playground, lesson and talk, and what some of them must show.
 
 use windtunnel_engine::world::Growth;
 use windtunnel_engine::world::faults::POWER_CUT;
@@ -84,11 +84,10 @@ fn check_names_and_selection(world: &World, size: (f64, f64), case: &str) {
 }
 
 #[test]
-fn in_every_scene_all_things_have_their_names_and_stay_in_place_when_selected() {
-    for scene in scenes::ALL {
-        let world = World::new((scene.topology)()).unwrap();
+fn in_every_playground_all_things_have_their_names_and_stay_in_place_when_selected() {
+    for (file, player) in open_listed_playgrounds() {
         for size in SIZES {
-            check_names_and_selection(&world, size, &format!("{} at {size:?}", scene.name));
+            check_names_and_selection(player.world(), size, &format!("{file} at {size:?}"));
         }
     }
 }
@@ -139,7 +138,7 @@ fn a_full_stream_looks_full_and_says_so() {
 
 #[test]
 fn keys_values_and_objects_keep_their_names_among_many_streams() {
-    let mut player = open_scene("one-order");
+    let mut player = open_playground("replicas");
     player.run(&[
         "nats kv add config --history 5",
         "nats object add files",
@@ -255,7 +254,7 @@ fn messages_in_memory_unreachable_ones_and_lost_ones_differ() {
 #[test]
 fn a_finished_task_is_not_unreachable() {
     let mut gaps = 0;
-    let mut world = World::new(scenes::work_queue()).unwrap();
+    let mut world = playground_world("work-queue");
     // The tasks after that of a crashed worker are finished before it.
     world.run_until(world.now() + Span::secs(1));
     world.try_apply_input(&CRASH.at("worker-1")).unwrap();

@@ -13,7 +13,7 @@ fn sliders(player: &mut Player, a: &str, b: &str) -> LinkSliders {
 
 #[test]
 fn every_slider_has_sorted_steps_that_include_the_current_value() {
-    let mut player = open_scene("two-regions");
+    let mut player = open_playground("empty-regions");
     let before = sliders(&mut player, "eu-west/n1", "us-east/n1");
     assert_eq!(before.title, "Leaf link eu-west–us-east");
     assert_eq!(before.reset(), None);
@@ -36,7 +36,7 @@ fn every_slider_has_sorted_steps_that_include_the_current_value() {
 
 #[test]
 fn one_input_changes_all_links_between_two_clusters_and_reset_takes_it_back() {
-    let mut player = open_still("two-regions");
+    let mut player = open_still_playground("empty-regions");
     let before = sliders(&mut player, "eu-west/n1", "us-east/n1");
     let step = before.at(LinkProperty::Latency) + 2;
     player.apply(before.input_for(LinkProperty::Latency, step).unwrap());
@@ -61,7 +61,7 @@ fn one_input_changes_all_links_between_two_clusters_and_reset_takes_it_back() {
 
 #[test]
 fn a_link_within_a_cluster_and_one_to_an_app_are_tuned_alone() {
-    let mut player = open_still("one-order");
+    let mut player = open_still_playground("replicas");
     for (a, b) in [("us-east/n1", "us-east/n2"), ("us-east/n1", "checkout")] {
         let tuned = sliders(&mut player, a, b);
         assert_eq!(tuned.reset(), None, "{a} {b}");

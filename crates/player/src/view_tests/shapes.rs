@@ -1,4 +1,4 @@
-//! Draws whole scenes without a browser.
+//! Draws whole worlds without a browser.
 
 use std::collections::BTreeSet;
 
@@ -6,8 +6,7 @@ use windtunnel_view::shapes::{Shape, background, diagram, motion, topology};
 
 use super::*;
 
-fn player(scene: &str) -> Player {
-    let mut player = open_scene(scene);
+fn enlarged(mut player: Player) -> Player {
     player.resize(1100.0, 700.0);
     player
 }
@@ -37,14 +36,15 @@ fn tab_stops(shapes: &[Shape]) -> Vec<&str> {
 }
 
 #[test]
-fn every_scene_is_drawn_with_named_parts_and_valid_attributes() {
-    for scene in scenes::ALL {
-        let stage = player(scene.name).stage();
+fn every_playground_is_drawn_with_named_parts_and_valid_attributes() {
+    for (file, player) in open_listed_playgrounds() {
+        let clusters = player.world().topology().clusters.len();
+        let stage = enlarged(player).stage();
         let shapes = [background(), topology(&stage, "", "")].concat();
-        assert_eq!(with_class(&shapes, "cluster").len(), (scene.topology)().clusters.len());
-        assert_eq!(tab_stops(&shapes).len(), 1, "{}", scene.name);
+        assert_eq!(with_class(&shapes, "cluster").len(), clusters);
+        assert_eq!(tab_stops(&shapes).len(), 1, "{file}");
         let keys: Vec<_> = shapes.iter().filter_map(|shape| shape.key.as_ref()).collect();
-        assert_eq!(keys.iter().collect::<BTreeSet<_>>().len(), keys.len(), "{}", scene.name);
+        assert_eq!(keys.iter().collect::<BTreeSet<_>>().len(), keys.len(), "{file}");
         let ids: Vec<_> = all(&shapes).into_iter().filter_map(|shape| attr(shape, "id")).collect();
         for shape in all(&shapes) {
             if attr(shape, "role") == Some("button") {
@@ -64,7 +64,7 @@ fn every_scene_is_drawn_with_named_parts_and_valid_attributes() {
 
 #[test]
 fn a_crashed_server_is_drawn_as_down_and_keeps_the_focus() {
-    let mut player = player("one-order");
+    let mut player = enlarged(open_playground("replicas"));
     let server = player.stage().servers[1].clone();
     let id = server.entity.id();
     assert_eq!(with_class(&topology(&player.stage(), &id, ""), "down"), []);
@@ -78,11 +78,10 @@ fn a_crashed_server_is_drawn_as_down_and_keeps_the_focus() {
 
 #[test]
 fn a_published_message_flies_over_the_stage_and_becomes_a_cell_and_an_arrow() {
-    let mut player = player("one-order");
+    let mut player = enlarged(open_playground("replicas"));
     let stage = player.stage();
-    let publisher = stage.apps.iter().find(|app| app.button.is_some()).unwrap().process;
     let cells = with_class(&topology(&stage, "", ""), "cell").len();
-    player.dispatch(PlayerCommand::Publish(publisher));
+    player.publish_order();
     let mut packets = Vec::new();
     while player.tick(50.0) {
         packets.extend(with_class(&motion(&player.view_model().motion), "packet"));
@@ -96,12 +95,12 @@ fn a_published_message_flies_over_the_stage_and_becomes_a_cell_and_an_arrow() {
 #[test]
 fn no_line_lies_above_the_name_of_a_cluster_or_the_text_on_a_link() {
     let mut labels = 0;
-    for scene in scenes::ALL {
-        let shapes = topology(&player(scene.name).stage(), "", "");
+    for (file, player) in open_listed_playgrounds() {
+        let shapes = topology(&enlarged(player).stage(), "", "");
         let kinds = shapes.iter().filter_map(|shape| attr(shape, "class")?.split(' ').next());
         let above: Vec<_> =
             kinds.skip_while(|kind| !["cluster", "link__pill"].contains(kind)).collect();
-        assert!(above.contains(&"cluster") && !above.contains(&"link"), "{}", scene.name);
+        assert!(above.contains(&"cluster") && !above.contains(&"link"), "{file}");
         labels += above.iter().filter(|kind| **kind == "link__pill").count();
     }
     assert!(labels > 0);

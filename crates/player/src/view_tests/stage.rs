@@ -13,7 +13,7 @@ use super::*;
 #[test]
 fn name_cross_and_words_of_a_dead_server_are_apart() {
     for (width, height) in [(792.0, 500.0), (820.0, 360.0), (360.0, 420.0)] {
-        let mut player = open_still("one-order");
+        let mut player = open_still_playground("replicas");
         player.resize(width, height);
         player.apply(CRASH.at("us-east/n1"));
         let stage = player.stage();
@@ -37,15 +37,15 @@ fn watchers(player: &mut Player) -> Vec<Entity> {
 
 #[test]
 fn a_client_that_has_read_a_key_is_not_shown_as_a_watcher() {
-    let mut player = open_still("config-bucket");
+    let mut player = open_still_playground("key-value");
     let before = watchers(&mut player);
-    player.run_ok("admin> nats kv history config db.host");
+    player.run_ok("web> nats kv history config db.host");
     assert_eq!(watchers(&mut player), before);
 }
 
 #[test]
 fn what_another_branch_made_is_not_on_the_stage() {
-    let mut player = open_still("object-store");
+    let mut player = open_still_playground("objects");
     let names = |player: &mut Player| -> Vec<String> {
         let stage = player.stage();
         let rows = &stage.stream_rows[0].card.as_ref().unwrap().rows;
@@ -65,7 +65,7 @@ fn what_another_branch_made_is_not_on_the_stage() {
 
 #[test]
 fn streams_and_apps_of_another_branch_keep_no_place() {
-    let mut player = open_still("one-order");
+    let mut player = open_still_playground("replicas");
     // ORDERS gets its place when it is first drawn.
     player.stage();
     let start = player.world().position();
@@ -78,9 +78,9 @@ fn streams_and_apps_of_another_branch_keep_no_place() {
 
 #[test]
 fn a_message_that_is_rejected_is_red_and_a_cross() {
-    let mut player = open_still("config-bucket");
+    let mut player = open_still_playground("key-value");
     let message = Draft {
-        subject: "$KV.config.db.host".to_owned(),
+        subject: "$KV.config.db.port".to_owned(),
         headers: vec![("Nats-Expected-Last-Subject-Sequence".to_owned(), "1".to_owned())],
         text: "stale".to_owned(),
         ..Draft::default()
@@ -88,7 +88,7 @@ fn a_message_that_is_rejected_is_red_and_a_cross() {
     let call = Call::JsPublish { message, count: 1, retries: 0, timeout: None };
     // After a step by one hop, an action waits for more steps.
     player.dispatch(PlayerCommand::HopForward);
-    player.apply(Input::Call { client: "admin".to_owned(), call });
+    player.apply(Input::Call { client: "web".to_owned(), call });
     let mut packets = (0..40).flat_map(|_| {
         player.play_out(PlayerCommand::HopForward);
         player.view_model().motion.packets
@@ -102,7 +102,7 @@ fn a_message_that_is_rejected_is_red_and_a_cross() {
 /// The leader that is left does not know yet that it has no majority.
 #[test]
 fn a_stream_that_has_just_lost_its_quorum_is_labelled() {
-    let mut player = open_still("one-order");
+    let mut player = open_still_playground("replicas");
     let leader = player.world().stream(ClusterId(0), "ORDERS").unwrap().leader();
     let world = player.world().clone();
     player.dispatch(PlayerCommand::HopForward);
@@ -117,7 +117,7 @@ fn a_stream_that_has_just_lost_its_quorum_is_labelled() {
 
 #[test]
 fn in_a_folded_region_an_order_travels_on_the_arrows_and_hops_unfold_it() {
-    let mut player = open_scene("two-regions");
+    let mut player = open_world("two-regions");
     let stage = player.stage();
     assert!(
         stage.apps.iter().all(|app| !app.name.text.starts_with("cli")),
@@ -144,7 +144,7 @@ fn in_a_folded_region_an_order_travels_on_the_arrows_and_hops_unfold_it() {
 
 #[test]
 fn the_menus_mean_the_streams_that_are_in_use() {
-    let mut player = open_still("one-order");
+    let mut player = open_still_playground("replicas");
     player.play_line("nats stream add A --subjects a --retention work --defaults");
     player.play_line("nats pub -J orders.new tea");
     let stage = player.stage();

@@ -11,7 +11,7 @@ fn busy_worker(player: &Player) -> Option<ProcId> {
 
 #[test]
 fn a_dead_workers_task_is_redelivered_within_three_steps() {
-    let mut player = open_scene("work-queue");
+    let mut player = open_world("work-queue");
     let step = |player: &mut Player| {
         player.play_out(PlayerCommand::StepForward);
         player.caption()
@@ -26,7 +26,7 @@ fn a_dead_workers_task_is_redelivered_within_three_steps() {
 
 #[test]
 fn the_queue_plays_on_after_its_busy_worker_is_killed() {
-    let mut player = open_scene("work-queue");
+    let mut player = open_world("work-queue");
     player.dispatch(PlayerCommand::Play);
     while player.runner.is_working() || busy_worker(&player).is_none() {
         player.tick(50.0);
@@ -42,7 +42,7 @@ fn the_queue_plays_on_after_its_busy_worker_is_killed() {
 #[test]
 fn a_worker_is_killed_in_the_middle_of_a_task_and_another_one_gets_it_at_once() {
     for reduced in [false, true] {
-        let mut player = open_scene("one-order");
+        let mut player = open_world("one-order");
         player.dispatch(PlayerCommand::SetReducedMotion(reduced));
         let queue = "nats stream add TASKS --subjects 'tasks.>' --retention work --defaults";
         player.run(&["nats kv add prices --ttl 1h", "nats kv watch prices", queue]);
@@ -69,28 +69,28 @@ fn a_worker_is_killed_in_the_middle_of_a_task_and_another_one_gets_it_at_once() 
 
 #[test]
 fn the_only_replica_crashes_after_it_appends() {
-    let mut player = open_scene("one-order");
+    let mut player = open_playground("replicas");
     let fault = "fault crash-after-append leader us-east/ORDERS";
     let publish = "checkout> nats pub -J orders.new a";
     let captions = player.run(&["nats stream edit ORDERS --replicas 1 -f", fault, publish]);
     assert!(player.has_told(&[Topic::PublishTimesOut, Topic::PublishCutOff]), "{captions:#?}");
     let stream = player.world().stream(ClusterId(0), "ORDERS").unwrap();
-    assert_eq!((stream.leader(), stream.best().unwrap().stream.store().last_seq()), (None, 1));
+    assert_eq!((stream.leader(), stream.best().unwrap().stream.store().last_seq()), (None, 3));
 }
 
 #[test]
 fn playback_goes_on_until_a_restarted_replica_has_caught_up() {
-    let mut player = open_scene("one-order");
+    let mut player = open_playground("replicas");
     let publish = "nats pub -J orders.new a --count 7";
     player.run(&["fault crash us-east/n3", publish, "fault restart us-east/n3"]);
     let stream = player.world().stream(ClusterId(0), "ORDERS").unwrap();
-    assert!(stream.replicas.iter().all(|replica| replica.stream.store().last_seq() == 7));
+    assert!(stream.replicas.iter().all(|replica| replica.stream.store().last_seq() == 9));
 }
 
 #[test]
 fn applications_play_on_and_leave_the_result_of_an_action_in_the_caption() {
     for pace in [Pace::default(), Pace::Clock { factor: 1.0 }] {
-        let mut player = open_scene("work-queue");
+        let mut player = open_world("work-queue");
         player.dispatch(PlayerCommand::SetPace(pace));
         player.dispatch(PlayerCommand::Play);
         let captions = player.watch_seconds(20);
@@ -105,7 +105,7 @@ fn applications_play_on_and_leave_the_result_of_an_action_in_the_caption() {
 
 #[test]
 fn a_recorded_presentation_tells_each_action_and_its_end() {
-    let mut player = open_scene("one-order");
+    let mut player = open_world("one-order");
     player.dispatch(PlayerCommand::AddApp("publisher"));
     for line in [
         "app set publisher-1 retries 1",
@@ -117,7 +117,7 @@ fn a_recorded_presentation_tells_each_action_and_its_end() {
         player.enter(line);
     }
     player.dispatch(PlayerCommand::Skip);
-    let link = player.playback.link_from_start(SceneRef::Named("one-order".to_owned())).unwrap();
+    let link = player.playback.link_from_start().unwrap();
     let mut presentation = open_link(link);
     let mut captions = ShownCaptions::new();
     let mut shows_output = false;

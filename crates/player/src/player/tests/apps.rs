@@ -25,7 +25,7 @@ fn pill<'a>(model: &'a ViewModel, name: &str) -> &'a AppPill {
 
 #[test]
 fn a_worker_shows_how_far_its_work_is_and_which_task_it_crashed_in() {
-    let mut player = open_scene("work-queue");
+    let mut player = open_world("work-queue");
     assert_contains(&player.caption(), "The apps are ready: n2 leads TASKS");
     let model = play_until(&mut player, |model| {
         model.motion.countdowns.iter().any(|it| it.kind == TimerKind::Work && it.filled > 0.3)
@@ -36,8 +36,8 @@ fn a_worker_shows_how_far_its_work_is_and_which_task_it_crashed_in() {
 }
 
 #[test]
-fn a_removed_app_is_off_the_stage_and_its_work_goes_to_the_others() {
-    let mut player = open_scene("work-queue");
+fn a_removed_app_is_off_the_stage_and_its_work_goes_to_another() {
+    let mut player = open_playground("work-queue");
     play_until(&mut player, |model| pill(model, "worker-1").timer.is_some());
     let lanes = player.view_model().diagram.lanes.len();
     player
@@ -46,14 +46,13 @@ fn a_removed_app_is_off_the_stage_and_its_work_goes_to_the_others() {
     assert!(model.stage.apps.iter().all(|app| !app.a11y.contains("worker-1")));
     assert_eq!(model.diagram.lanes.len(), lanes, "what it did is still told");
     play_until(&mut player, |model| {
-        let others = ["worker-2", "worker-3"];
-        others.iter().any(|name| pill(model, name).a11y.contains("working on 1, delivery 2"))
+        pill(model, "worker-2").a11y.contains("working on 1, delivery 2")
     });
 }
 
 #[test]
 fn an_added_app_is_selected_and_its_settings_are_inputs() {
-    let mut player = open_scene("one-order");
+    let mut player = open_world("one-order");
     player.dispatch(PlayerCommand::AddApp("worker"));
     let inspection = player.view_model().inspection.unwrap();
     assert_eq!(inspection.title, "worker-1");

@@ -6,7 +6,7 @@ use super::*;
 
 /// Adds a watched bucket and two counters from the menu, and switches their safe updates on or off.
 fn racing_counters(safe: &str) -> Player {
-    let mut player = open_scene("one-order");
+    let mut player = open_world("one-order");
     player.run(&["nats kv add stock --ttl 10s --history 5", "nats kv watch stock"]);
     for _ in 0..2 {
         player.dispatch(PlayerCommand::AddApp("counter"));
@@ -42,12 +42,11 @@ fn a_lost_update_is_marked_and_a_watch_does_not_replace_its_caption() {
 
 #[test]
 fn a_click_on_an_object_shows_its_metadata_first() {
-    let mut player = open_scene("one-order");
+    let mut player = open_world("one-order");
     let put =
         "nats object put files --name a.bin --size 1KiB --description '' --metadata owner=ana";
     let captions = player.run(&["nats object add files", put]);
     assert!(captions.last().unwrap().0.ends_with("a.bin is stored."), "{captions:#?}");
-    player.dispatch(PlayerCommand::Fold(ClusterId(0)));
     let row = player.stream_row("OBJ_files").card.unwrap().rows.remove(0);
     assert_eq!(words(&row), ["a.bin", "1 KiB", "SHA-256 ebhXY…", "1 chunk · owner=ana"]);
     let chunk = Entity::Message { cluster: US, stream: "OBJ_files".into(), seq: 1 };

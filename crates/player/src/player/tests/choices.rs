@@ -31,9 +31,8 @@ fn a_choice_only_changes_the_view_and_survives_undo_a_link_and_a_reload() {
     player.watch();
     assert_eq!(state(&player), before);
 
-    let scene = SceneRef::Own(Box::new(player.world().topology().clone()));
-    let saved = LessonStart::Saved(player.save(&scene, Limits::SAVED).unwrap(), 0);
-    let link = LessonStart::Link(Link::decode(&player.playback.link(scene).encode()).unwrap());
+    let saved = LessonStart::Saved(player.save(Limits::SAVED));
+    let link = LessonStart::Link(SavedRun::decode(&player.playback.link().encode()).unwrap());
     player.complete(PlayerCommand::Undo);
     for mut player in [player, reopen(saved), reopen(link)] {
         assert_eq!(player.view_model().controls.unwrap().choices["from"], "eu-west");
@@ -43,9 +42,12 @@ fn a_choice_only_changes_the_view_and_survives_undo_a_link_and_a_reload() {
 }
 
 #[test]
-fn a_link_from_before_the_admin_apps_has_a_true_table_and_no_control_that_needs_them() {
-    let old = open_scene("whole-picture");
-    let link = old.playback.link(SceneRef::Named("whole-picture".to_owned()));
+fn a_link_without_the_apps_of_its_playground_has_a_true_table_and_no_control_that_needs_them() {
+    let mut topology = playground_world("whole-picture").topology().clone();
+    topology.clients.retain(|app| !app.name.starts_with("admin-"));
+    topology.setup.retain(|step| !step.client.starts_with("admin-"));
+    let old = Player::new(World::new(topology).unwrap());
+    let link = old.playback.link();
     let mut player = reopen(LessonStart::Link(link));
     assert!(player.notice.as_ref().unwrap().contains("earlier version"));
     choose(&mut player, "flow", "Assets");

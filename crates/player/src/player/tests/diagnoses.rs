@@ -20,7 +20,7 @@ fn the_line_below_the_caption_has_the_diagnosis_of_the_console() {
         ],
     ];
     for lines in sessions {
-        let mut player = open_scene("one-order");
+        let mut player = open_world("one-order");
         let captions = player.run(lines);
         let (_, found) = player.playback.console_diagnosis().expect(lines[0]);
         let why = format!("Why: {}", found.plain_text());
@@ -30,7 +30,7 @@ fn the_line_below_the_caption_has_the_diagnosis_of_the_console() {
 
 #[test]
 fn only_the_region_that_is_cut_off_says_so() {
-    let mut world = World::new(scenes::whole_picture()).unwrap();
+    let mut world = busy_whole_picture();
     pass(&mut world, 5);
     type_lines(&mut world, &["fault cut eu-west analytics"]);
     pass(&mut world, 4);
@@ -42,7 +42,7 @@ fn only_the_region_that_is_cut_off_says_so() {
 
 #[test]
 fn the_reason_for_a_silent_failure_outlasts_the_rest_of_its_block() {
-    let mut player = open_scene("one-order");
+    let mut player = open_playground("empty");
     player.type_text(
         "nats s add LOG --subjects log --max-msgs 1 --discard new --defaults
          nats pub log a; nats pub log b
@@ -59,7 +59,7 @@ fn the_reason_for_a_silent_failure_outlasts_the_rest_of_its_block() {
 #[test]
 fn no_sample_message_is_offered_for_a_misspelt_filter() {
     for (filter, offers) in [("orders.paied", 0), ("orders.packed", 1)] {
-        let mut player = open_scene("one-order");
+        let mut player = open_playground("replicas");
         player.type_text(&format!(
             "pub -J orders.paid a; c add ORDERS w --pull --filter {filter} --defaults"
         ));

@@ -1,13 +1,13 @@
 //! Applications move between regions, and the page tells what a failover has cost.
 
 use windtunnel_engine::client::{Call, Draft};
-use windtunnel_engine::world::scenes::two_regions;
+use windtunnel_testing::worlds::two_regions;
 use windtunnel_view::model::{Section, Sign};
 use windtunnel_view::panels::inspect;
 
 use super::*;
 
-/// Returns the scene of two regions with a single server in each, which is quick.
+/// Returns the world of two regions with a single server in each, which is quick.
 fn small_two_regions() -> World {
     let mut topology = two_regions();
     for cluster in &mut topology.clusters {

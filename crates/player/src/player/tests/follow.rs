@@ -38,7 +38,7 @@ fn step_to_end(player: &mut Player) -> Vec<String> {
 
 #[test]
 fn an_order_is_followed_through_all_regions_of_a_busy_world() {
-    let mut player = open_scene("whole-picture");
+    let mut player = open_busy_whole_picture();
     player.wait(6);
     let store = store_of(player.world(), US, "ORDERS");
     let order =
@@ -73,7 +73,7 @@ fn an_order_is_followed_through_all_regions_of_a_busy_world() {
 
 #[test]
 fn a_task_has_each_delivery_and_its_removal() {
-    let mut player = open_scene("one-order");
+    let mut player = open_playground("empty");
     let setup = [
         "stream add Q --subjects q --retention work --replicas 3 --defaults",
         "consumer add Q c --pull --defaults",
@@ -96,7 +96,7 @@ fn a_task_has_each_delivery_and_its_removal() {
 
 #[test]
 fn a_message_has_a_status_for_each_consumer() {
-    let mut player = open_scene("one-order");
+    let mut player = open_world("one-order");
     player.run(&["pub -J orders.a x --count 2"]);
     for settings in ["a", "b --filter orders.b", "c --deliver new", "d --max-pending 1", "e"] {
         player.run(&[&format!("consumer add ORDERS {settings} --pull --defaults")]);
@@ -118,7 +118,7 @@ fn a_message_has_a_status_for_each_consumer() {
 
 #[test]
 fn a_single_publish_lights_up_and_the_next_action_ends_following() {
-    let mut player = open_scene("one-order");
+    let mut player = open_world("one-order");
     player.run(&["stream add COPY --mirror ORDERS --defaults", "pub -J orders.a x --count 2"]);
     assert_eq!(player.view_model().following, Following::Unavailable);
     player.run(&["pub -J orders.a x"]);
@@ -145,13 +145,13 @@ fn a_forgotten_journey_is_computed_again() {
 
 #[test]
 fn a_link_follows_the_same_message_at_the_same_moment() {
-    let mut player = open_scene("whole-picture");
+    let mut player = open_busy_whole_picture();
     player.wait(6);
-    select(&mut player, "ORDERS", 2);
+    select(&mut player, "ORDERS", 4);
     player.play_out(PlayerCommand::Follow);
     player.play_out(PlayerCommand::StepForward);
-    let text = player.playback.link(SceneRef::Named("whole-picture".to_owned())).encode();
-    let mut opened = open_link(Link::decode(&text).unwrap());
+    let text = player.playback.link().encode();
+    let mut opened = open_link(SavedRun::decode(&text).unwrap());
     assert_eq!(opened.view_model().notice, None);
     assert_eq!(journey_rows(&mut opened), journey_rows(&mut player));
     assert_eq!(step_to_end(&mut opened), step_to_end(&mut player));
@@ -159,9 +159,10 @@ fn a_link_follows_the_same_message_at_the_same_moment() {
 
 #[test]
 fn only_the_packets_of_the_followed_message_are_drawn() {
-    let mut player = open_scene("whole-picture");
-    player.wait(2);
-    select(&mut player, "ORDERS", 1);
+    let mut player = open_busy_whole_picture();
+    player.wait(3);
+    // The setup has stored two orders.
+    select(&mut player, "ORDERS", 3);
     player.play_out(PlayerCommand::Follow);
     let packets = |player: &mut Player| -> Vec<Class> {
         player.view_model().motion.packets.iter().map(|it| it.class).collect()

@@ -31,9 +31,9 @@ fn on_gateways(player: &mut Player, line: &str) -> Vec<String> {
 }
 
 #[test]
-fn no_scene_begins_before_its_mirrors_and_sources_are_connected() {
-    for name in ["two-regions", "whole-picture", "super-cluster"] {
-        let world = World::new(scenes::named(name).unwrap()).unwrap();
+fn no_playground_begins_before_its_mirrors_and_sources_are_connected() {
+    for name in ["mirror", "whole-picture", "super-cluster"] {
+        let world = playground_world(name);
         let states: Vec<FlowState> = Flow::all(&world).iter().map(|flow| flow.state).collect();
         assert!(states.iter().all(|state| *state < FlowState::Starting), "{name}: {states:?}");
     }

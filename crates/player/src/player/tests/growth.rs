@@ -12,8 +12,8 @@ fn cluster_and_server_counts(player: &mut Player) -> (usize, usize) {
 }
 
 #[test]
-fn one_order_grows_to_three_regions_by_pointing() {
-    let mut player = open_scene("one-order");
+fn one_region_grows_to_three_regions_by_pointing() {
+    let mut player = open_playground("replicas");
     let first = Entity::Cluster(ClusterId(0));
     let add = player.open_form(&first, "Add region", &[]).line();
     assert!(consequences(&add, player.world())[0].text.contains("JetStream domain us-east"));
@@ -42,7 +42,7 @@ fn one_order_grows_to_three_regions_by_pointing() {
 
 #[test]
 fn a_retired_server_leaves_the_stage() {
-    let mut player = open_scene("one-order");
+    let mut player = open_playground("replicas");
     player.submit_form(&Entity::Cluster(US), "Add server", &[]);
     let server = Entity::Server(player.world().process("us-east/n3").unwrap());
     assert!(player.playback.menu_actions(&server).iter().all(|(label, _)| label != "Retire"));
@@ -58,7 +58,7 @@ fn a_retired_server_leaves_the_stage() {
 
 #[test]
 fn a_typed_line_that_loses_data_must_be_confirmed() {
-    let mut player = open_scene("one-order");
+    let mut player = open_playground("empty");
     player.run_ok("region add eu --servers 1 --link none");
     player.run_ok("cli-eu> stream add S --subjects s --defaults");
     player.enter("region add-server eu");
@@ -99,14 +99,14 @@ fn shape(world: &World) -> String {
 
 /// Runs the lines, checks the share link and that each line can be undone, and returns the run's script.
 fn check_share_and_undo(lines: &[&str]) -> Arc<Script> {
-    let mut player = open_scene("one-order");
+    let mut player = open_world("one-order");
     let mut before = Vec::new();
     for line in lines {
         before.push(shape(player.world()));
         player.run_ok(line);
     }
-    let text = player.playback.link(SceneRef::Named("one-order".to_owned())).encode();
-    let link = Link::decode(&text).unwrap();
+    let text = player.playback.link().encode();
+    let link = SavedRun::decode(&text).unwrap();
     let mut opened = open_link(link.clone());
     assert_eq!(opened.world().digest(), player.world().digest());
     assert_eq!(cluster_and_server_counts(&mut opened), cluster_and_server_counts(&mut player));
@@ -161,7 +161,9 @@ fn a_world_with_an_added_and_a_retired_server_is_shared_undone_and_repeated() {
     let script = check_share_and_undo(SERVERS);
     let repeat = |change: &Change| Repeat::run_to_end(Arc::clone(&script), Some(change)).unwrap();
     for seed in 1..=3 {
-        let repeated = repeat(&Change::seed(seed));
+        let mut reseeded = Script::from_run(script.run.clone()).unwrap();
+        reseeded.run.topology.seed = seed;
+        let repeated = Repeat::run_to_end(Arc::new(reseeded), None).unwrap();
         let is_move = |kind: &RemarkKind| matches!(kind, RemarkKind::Moved(_));
         assert!(repeated.remarks.iter().all(|one| is_move(&one.kind)), "{:?}", repeated.remarks);
         assert_eq!(repeated.world.servers().count(), 3);

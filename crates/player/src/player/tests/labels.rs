@@ -1,13 +1,13 @@
-//! No label covers another, and nothing covers a label: in a scene and in lessons, on large and small stages.
+//! No label covers another, and nothing covers a label: in a world and in lessons, on large and small stages.
 
 use super::*;
 
 #[test]
 fn no_label_runs_over_another_at_any_hop_and_size() {
     for (width, height) in [(792.0, 500.0), (820.0, 360.0), (360.0, 420.0), (1280.0, 640.0)] {
-        let mut player = open_still("one-order");
+        let mut player = open_still_playground("replicas");
         player.resize(width, height);
-        player.publish("checkout");
+        player.publish_order();
         for hop in 0..40 {
             let model = player.view_model();
             let case = format!("{width} x {height}, hop {hop}");
@@ -20,7 +20,7 @@ fn no_label_runs_over_another_at_any_hop_and_size() {
 
 #[test]
 fn the_rows_show_the_stream_of_the_last_action_or_the_selected_one() {
-    let mut player = open_still("one-order");
+    let mut player = open_still_playground("replicas");
     let in_rows = |player: &mut Player| {
         let model = player.view_model();
         assert_legible(&model, "with rows");

@@ -10,7 +10,7 @@ const TICK_MS: f64 = 10.0;
 /// Publishes an order in `two-regions` with this latency. Returns the screen time for which its copy is on
 /// the link, in milliseconds.
 fn crossing_ms(latency: Span) -> f64 {
-    let mut player = open_scene("two-regions");
+    let mut player = open_world("two-regions");
     let spec = LinkSpec::latency(latency);
     let input = Input::Link { a: "eu-west".to_owned(), b: "us-east".to_owned(), spec };
     player.apply(input);
@@ -62,7 +62,7 @@ fn drawn_link(player: &mut Player) -> (Entity, LinkState) {
 
 #[test]
 fn the_one_line_between_two_regions_is_cut_healed_and_counted_as_one() {
-    let mut player = open_scene("two-regions");
+    let mut player = open_playground("mirror");
     let caption = press_on_link(&mut player, "Cut");
     assert_eq!(caption, "The link between eu-west and us-east is cut.");
     assert_eq!(drawn_link(&mut player).1, LinkState::Cut);

@@ -1,4 +1,4 @@
-//! Every step of all lessons and talks, all scenes and grown worlds, on the stages of the usual
+//! Every step of all lessons and talks, all playgrounds and grown worlds, on the stages of the usual
 //! windows: the subject is in view, labels are apart and in their boxes, and arrows pass around things.
 
 use windtunnel_engine::kernel::Rng;
@@ -21,9 +21,9 @@ const LESSON_STAGE_SIZES: [(f64, f64); 9] = [
     (358.0, 141.0),
     (390.0, 310.0),
 ];
-/// The stage of a scene: at 1280x720 alone, with the inspector, with the drawer, and presented with that; at
+/// The stage of a world: at 1280x720 alone, with the inspector, with the drawer, and presented with that; at
 /// 700x520 and at 358x640.
-const SCENE_STAGE_SIZES: [(f64, f64); 6] = [
+const SANDBOX_STAGE_SIZES: [(f64, f64); 6] = [
     (1280.0, 522.0),
     (924.0, 522.0),
     (794.0, 522.0),
@@ -239,19 +239,20 @@ fn every_step_of_every_lesson_is_legible() {
 }
 
 #[test]
-fn every_scene_is_legible_whichever_stream_is_selected() {
+fn every_playground_is_legible_whichever_stream_is_selected() {
     let mut found = Vec::new();
-    for scene in scenes::ALL {
-        let mut world = World::new((scene.topology)()).unwrap();
-        world.run_until(world.now() + Span::secs(12));
-        let mut player = Player::new(world);
-        let stage = resized(&mut player, SCENE_STAGE_SIZES[0]).stage;
-        assert_eq!(stage.bounds, stage.window, "{} fits 1280x720", scene.name);
+    for (file, mut player) in open_listed_playgrounds() {
+        if file.ends_with("/whole-picture.md") {
+            player.open_all_shops();
+        }
+        player.wait(12);
+        let stage = resized(&mut player, SANDBOX_STAGE_SIZES[0]).stage;
+        assert_eq!(stage.bounds, stage.window, "{file} fits 1280x720");
         for selection in
             stage.stream_rows.iter().map(|stream_row| Some(stream_row.entity.clone())).chain([None])
         {
             player.dispatch(PlayerCommand::Select(selection));
-            found.extend(findings(&mut player, &SCENE_STAGE_SIZES, scene.name));
+            found.extend(findings(&mut player, &SANDBOX_STAGE_SIZES, file));
         }
     }
     assert_no_findings(found);
@@ -262,7 +263,9 @@ fn grown_worlds_are_legible() {
     let mut found = Vec::new();
     for seed in 1..=6 {
         let mut rng = Rng::new(seed);
-        let mut player = open_scene("one-order");
+        let mut player = open_playground("replicas");
+        // On the clock, each line would take many more frames.
+        player.dispatch(PlayerCommand::SetPace(Pace::default()));
         let mut consoles = vec!["cli".to_owned()];
         for n in 0..14 {
             let cli = consoles[rng.below(consoles.len() as u64) as usize].clone();
@@ -299,7 +302,7 @@ fn grown_worlds_are_legible() {
             };
             for line in lines {
                 player.run_ok(&line);
-                found.extend(findings(&mut player, &SCENE_STAGE_SIZES, &format!("seed {seed}")));
+                found.extend(findings(&mut player, &SANDBOX_STAGE_SIZES, &format!("seed {seed}")));
             }
         }
     }

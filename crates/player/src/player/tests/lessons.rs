@@ -213,13 +213,12 @@ fn the_console_answers_in_every_step_and_on_every_branch() {
     }
 }
 
-fn share_link(player: &Player) -> Link {
-    let scene = SceneRef::Own(Box::new(small_lesson().initial_world().unwrap().topology().clone()));
-    Link::decode(&player.playback.link(scene).encode()).unwrap()
+fn share_link(player: &Player) -> SavedRun {
+    SavedRun::decode(&player.playback.link().encode()).unwrap()
 }
 
-fn opened(link: &Link) -> Player {
-    assert_eq!(link.lesson.as_ref().unwrap().file, "test.md");
+fn opened(link: &SavedRun) -> Player {
+    assert_eq!(link.place.as_ref().unwrap().file, "test.md");
     Player::open(Source::Lesson(small_lesson(), LessonStart::Link(link.clone()))).unwrap()
 }
 

@@ -10,8 +10,8 @@ use super::*;
 const SHORT_KEYFRAME_INTERVAL: u64 = 350;
 const STEPS: u64 = 30_000;
 
-pub(super) fn with_keyframes(scene: &str, interval: u64) -> Player {
-    let timeline = Timeline::with_interval(open_scene(scene).world().clone(), interval);
+pub(super) fn with_keyframes(name: &str, interval: u64) -> Player {
+    let timeline = Timeline::with_interval(open_world(name).world().clone(), interval);
     Player::with_playback(Playback::new(timeline, LessonRunner::default()))
 }
 
@@ -112,8 +112,9 @@ fn undo_leads_back_to_a_forgotten_moment_of_another_branch() {
 
 #[test]
 fn a_fast_clock_draws_the_stage_a_few_times_a_second_and_exactly_when_it_stops() {
-    for (scene, drawings) in [("work-queue", 10..=11), ("whole-picture", 5..=6)] {
-        let mut player = open_scene(scene);
+    for (mut player, drawings) in
+        [(open_world("work-queue"), 10..=11), (open_busy_whole_picture(), 5..=6)]
+    {
         // The first picture tells the player whether its stage is an overview.
         player.view_model();
         player.dispatch(PlayerCommand::SetPace(Pace::Clock { factor: 1.0 }));

@@ -20,7 +20,7 @@ fn inspected(world: &World, app: &str) -> Vec<u64> {
 }
 
 fn world_after(lines: &[&str]) -> World {
-    let mut world = World::new(scenes::one_order()).unwrap();
+    let mut world = World::new(worlds::one_order()).unwrap();
     type_lines(&mut world, lines);
     world
 }

@@ -10,9 +10,9 @@ use super::*;
 
 const PROMOTE: &str = "cli-eu-west> nats stream edit COPY --no-mirror --subjects 'orders.>' -f";
 
-/// Returns the scene `one-order` with two more regions and a mirror in eu-west.
+/// Returns the world `one-order` with two more regions and a mirror in eu-west.
 fn with_mirror() -> Player {
-    let mut player = open_scene("one-order");
+    let mut player = open_world("one-order");
     let mirror = r#"--mirror '{"name":"ORDERS","domain":"us-east"}' --defaults"#;
     for region in ["eu-west", "ap-south"] {
         player.run(&[&format!("region add {region} --servers 1 --link leaf --to us-east")]);
@@ -83,7 +83,7 @@ fn a_copy_behind_a_dark_hub_is_not_waited_for() {
 
 #[test]
 fn play_lets_the_time_pass_even_if_there_is_nothing_to_tell() {
-    let mut player = open_scene("one-order");
+    let mut player = open_world("one-order");
     player.run(&["consumer add ORDERS c --pull --defaults", "consumer pause ORDERS c 2m -f"]);
     let playback = player.view_model().playback;
     let before = player.world().now();
@@ -95,7 +95,7 @@ fn play_lets_the_time_pass_even_if_there_is_nothing_to_tell() {
 
 #[test]
 fn playback_rests_while_a_worker_is_blocked_and_names_the_cause() {
-    let mut player = open_scene("one-order");
+    let mut player = open_playground("replicas");
     player.run(&["app add worker --set stream=MISSING"]);
     let playback = player.view_model().playback;
     assert!(playback.at_rest);
@@ -104,7 +104,7 @@ fn playback_rests_while_a_worker_is_blocked_and_names_the_cause() {
 
 #[test]
 fn the_first_connection_of_an_app_is_no_outage() {
-    let mut player = open_scene("one-order");
+    let mut player = open_world("one-order");
     player.run(&["app add publisher --set limit=1"]);
     let results = player.world().results();
     assert_eq!(

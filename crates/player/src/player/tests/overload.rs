@@ -4,7 +4,6 @@
 use windtunnel_engine::client::{Call, Draft};
 use windtunnel_engine::kernel::{BranchId, Rng, Work};
 use windtunnel_engine::world::faults::PAUSE;
-use windtunnel_engine::world::what_if::Change;
 use windtunnel_engine::world::{KEYFRAME_INTERVAL, Setup};
 use windtunnel_lesson::third_party::{Audience, Review, TEMPLATE};
 
@@ -56,19 +55,18 @@ fn open_within_budget(source: Source, stop_after_slices: usize) -> Result<Opened
 
 /// A page, which measures each call that it makes.
 pub(crate) struct Page {
-    pub(crate) scene: SceneRef,
     pub(crate) player: Player,
     pub(crate) what_if: WhatIf,
 }
 
 impl Page {
     pub(crate) fn open(source: Source) -> Self {
-        let Opened { scene, player, .. } = open_within_budget(source, usize::MAX).unwrap();
-        Self { scene, player, what_if: WhatIf::default() }
+        let Opened { player, .. } = open_within_budget(source, usize::MAX).unwrap();
+        Self { player, what_if: WhatIf::default() }
     }
 
     pub(crate) fn sandbox() -> Self {
-        Self::open(Source::Scene(SceneRef::Named("one-order".to_owned())))
+        Self::open(Source::World(Box::new(worlds::one_order())))
     }
 
     pub(crate) fn call<T>(
@@ -78,8 +76,8 @@ impl Page {
     ) -> T {
         let meter = self.player.world().meter().clone();
         let before = meter.total();
-        let Self { scene, player, what_if } = self;
-        let mut stage = OnStage { scene, player, reduced_motion: false };
+        let Self { player, what_if } = self;
+        let mut stage = OnStage { player, reduced_motion: false };
         let result = call(what_if, &mut stage);
         what_if.end_if_user_acted(&mut stage);
         assert_within_budget(meter.total() - before, what);
@@ -148,9 +146,10 @@ impl Page {
 
     /// Saves as the page does, restores that, and compares.
     fn assert_restorable(&self) {
-        let saved = self.player.save(&self.scene, Limits::SAVED).unwrap();
+        let text = self.player.save(Limits::SAVED).encode_within(Limits::SAVED).unwrap();
+        let saved = SavedRun::decode_within(&text, Limits::SAVED).unwrap();
         let lesson = self.player.playback.lesson_or_playground().cloned();
-        let mut again = Self::open(Source::from_saved(saved, lesson).unwrap());
+        let mut again = Self::open(Source::from_saved(saved, lesson));
         if self.player.playback.playthrough().is_some() {
             return assert!(again.player.playback.playthrough().is_some());
         }
@@ -253,10 +252,10 @@ fn a_what_if_and_a_hosts_state_of_a_burst_stay_within_budget() {
     let mut page = Page::sandbox();
     page.type_text(BURST);
     page.rest();
-    let Report::State { state } = Reporter::default().state(&page.scene, &page.player) else {
+    let Report::State { state } = Reporter::default().state(&page.player) else {
         panic!("it has a state");
     };
-    let (source, _) = Reporter::restore(&page.scene, &page.player, &state).unwrap();
+    let (source, _) = Reporter::restore(&page.player, &state).unwrap();
     let stopped = open_within_budget(source.clone(), 10).unwrap().player;
     assert!(
         !stopped.playback.inputs().is_empty()
@@ -264,7 +263,7 @@ fn a_what_if_and_a_hosts_state_of_a_burst_stay_within_budget() {
     );
     assert_eq!(Page::open(source).stored(), 10_000);
 
-    page.call("choosing a what-if", |what_if, stage| what_if.choose(stage, Change::seed(7)));
+    page.call("choosing a what-if", |what_if, stage| what_if.choose(stage, sync_always()));
     page.rest();
     assert!(page.what_if.model().pair.is_some());
     assert_eq!(page.stored(), 10_000);
@@ -284,9 +283,9 @@ fn publish(count: u32, padding: u32) -> Call {
 #[test]
 fn a_link_that_is_too_large_gets_an_error_that_names_the_limit() {
     let client = || "checkout".to_owned();
-    let mut topology = scenes::one_order();
+    let mut topology = worlds::one_order();
     topology.setup.extend((0..190).map(|_| Setup { client: client(), call: publish(10_000, 1) }));
-    let link = Source::Link(Link::up_to(SceneRef::Own(Box::new(topology)), &[], 0));
+    let link = Source::Link(SavedRun::up_to(&topology, &[], 0));
     let why = open_within_budget(link.clone(), usize::MAX).unwrap_err().to_string();
     assert!(why.contains("300000 simulator events"), "{why}");
     assert_eq!(open_within_budget(link, 2).unwrap_err(), OpenError::Stopped);
@@ -295,7 +294,11 @@ fn a_link_that_is_too_large_gets_an_error_that_names_the_limit() {
     let (start, at) = (page.player.world().position(), page.player.world().now());
     let input = Input::Call { client: client(), call: publish(60, 1_000_000) };
     let logged = |n: u64| LoggedInput { position: start + n * 2_000, at, input: input.clone() };
-    let link = Link::up_to(page.scene, &Vec::from_iter((0..50).map(logged)), u64::MAX);
+    let link = SavedRun::up_to(
+        page.player.playback.start_topology(),
+        &Vec::from_iter((0..50).map(logged)),
+        u64::MAX,
+    );
     let why = open_within_budget(Source::Link(link), usize::MAX).unwrap_err().to_string();
     assert!(why.contains("400 MB"), "{why}");
 }
@@ -304,10 +307,10 @@ fn a_link_that_is_too_large_gets_an_error_that_names_the_limit() {
 fn headers_count_as_much_as_a_payload() {
     let headers = vec![("A".to_owned(), "x".repeat(500_000))];
     let message = Draft { subject: "orders.new".into(), headers, ..Draft::default() };
-    let mut topology = scenes::one_order();
+    let mut topology = worlds::one_order();
     let call = Call::Publish { message, count: 10_000 };
     topology.setup.push(Setup { client: "checkout".to_owned(), call });
-    let link = Source::Link(Link::up_to(SceneRef::Own(Box::new(topology)), &[], 0));
+    let link = Source::Link(SavedRun::up_to(&topology, &[], 0));
     let why = open_within_budget(link, usize::MAX).unwrap_err().to_string();
     assert!(why.contains("at most 64 MiB"), "{why}");
 }
@@ -320,7 +323,8 @@ fn frames_that_wait_for_a_frozen_server_fill_the_memory_too() {
     let inputs = std::iter::once(PAUSE.at("us-east/n1")).chain(std::iter::repeat_n(burst, 20));
     let logged =
         (position..).zip(inputs).map(|(position, input)| LoggedInput { position, at, input });
-    let link = Link::up_to(page.scene, &Vec::from_iter(logged), 1_000_000);
+    let link =
+        SavedRun::up_to(page.player.playback.start_topology(), &Vec::from_iter(logged), 1_000_000);
     assert_eq!(
         open_within_budget(Source::Link(link), usize::MAX).unwrap_err(),
         OpenError::TooLarge
@@ -354,7 +358,7 @@ fn checking_a_lesson_stays_within_budget() {
 
 #[test]
 fn a_fault_that_takes_long_is_shown_at_once_with_progress_and_can_be_stopped() {
-    let mut world = World::new(scenes::whole_picture()).unwrap();
+    let mut world = busy_whole_picture();
     type_lines(&mut world, &["app add publisher busy", "app set busy every 50ms"]);
     let mut player = Player::new(world);
     player.enter("fault dark ap-south");

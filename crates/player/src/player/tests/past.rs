@@ -272,7 +272,7 @@ fn play_random(seed: u64) -> (Statements, Vec<String>) {
 
 /// Plays a line for each pattern. Returns what was said, and the lines up to the first change.
 fn play(seed: u64, patterns: &[&str], mut rng: Rng) -> (Statements, Vec<String>) {
-    let mut player = Player::new(World::new(Topology { seed, ..scenes::one_order() }).unwrap());
+    let mut player = Player::new(World::new(Topology { seed, ..worlds::one_order() }).unwrap());
     player.dispatch(PlayerCommand::SetPace(Pace::Clock { factor: 1.0 }));
     let mut said = Statements::default();
     let mut log = Vec::new();

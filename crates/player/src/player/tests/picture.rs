@@ -9,8 +9,8 @@ use super::*;
 
 const TICK_MS: f64 = 20.0;
 
-fn player_of(scene: &str) -> Player {
-    let mut player = open_scene(scene);
+fn player_of(name: &str) -> Player {
+    let mut player = open_world(name);
     player.resize(1280.0, 600.0);
     player
 }
@@ -40,8 +40,9 @@ fn texts<'a>(labels: impl IntoIterator<Item = &'a Label>) -> Vec<&'a str> {
 
 #[test]
 fn a_revision_stands_below_its_message_in_the_colour_of_its_key_and_the_watcher_has_it() {
-    let mut player = player_of("config-bucket");
-    player.run(&["admin> nats kv put config db.host db-9"]);
+    let mut player = open_playground("key-value");
+    player.resize(1280.0, 600.0);
+    player.run(&["web> nats kv put config db.host db-9"]);
     let model = player.view_model();
     let bucket = stream_row(&model, "KV_config");
     let mut tones = BTreeSet::new();
@@ -53,7 +54,7 @@ fn a_revision_stands_below_its_message_in_the_colour_of_its_key_and_the_watcher_
         assert!(tones.insert(format!("{:?}", row.cells[0].tone)), "each key has its own colour");
     }
     let solid: Vec<u64> = bucket.all_cells().filter(|it| it.is_lit).map(|it| it.seq).collect();
-    assert_eq!(solid, [5, 5]);
+    assert_eq!(solid, [4, 4]);
     assert_eq!(texts(&card(&model, "api").words)[1..], ["db.host = db-9", "db.port = 5432"]);
 }
 
@@ -139,7 +140,8 @@ fn a_mirror_has_the_same_numbers_below_its_origin_and_expects_those_on_their_way
 
 #[test]
 fn in_the_whole_picture_copies_stay_on_their_paths_and_busy_workers_show_it() {
-    let mut player = player_of("whole-picture");
+    let mut player = open_busy_whole_picture();
+    player.resize(1280.0, 600.0);
     let frames = play_in_real_time(&mut player, 4.0);
     assert!(frames.iter().any(|model| model.stage.apps.iter().any(|app| app.timer.is_some())));
     let order = stream_row(frames.last().unwrap(), "ORDERS").cells.last().unwrap().entity.clone();

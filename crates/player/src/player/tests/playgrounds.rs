@@ -173,15 +173,14 @@ fn a_host_hears_that_the_first_action_completes_a_playground_and_can_restore_it(
     let mut player = open_playground("key-value");
     let mut reporter = Reporter::default();
     let is_completed = |report: &Report| matches!(report, Report::Completed { .. });
-    assert!(!reporter.poll(&SceneRef::default(), &player).iter().any(is_completed));
+    assert!(!reporter.poll(&player).iter().any(is_completed));
     press(&mut player, "Put", &[]);
-    let mut reports = reporter.poll(&SceneRef::default(), &player);
+    let mut reports = reporter.poll(&player);
     player.watch();
-    reports.extend(reporter.poll(&SceneRef::default(), &player));
+    reports.extend(reporter.poll(&player));
     assert_eq!(reports.iter().filter(|report| is_completed(report)).count(), 1);
     let Some(Report::State { state }) = reports.last() else { panic!("{reports:?}") };
-    let (source, _) =
-        Reporter::restore(&SceneRef::default(), &open_playground("key-value"), state).unwrap();
+    let (source, _) = Reporter::restore(&open_playground("key-value"), state).unwrap();
     assert_eq!(Player::open(source).unwrap().world().digest(), player.world().digest());
 }
 

@@ -1,4 +1,4 @@
-//! Forms, scenes and questions in which a visitor once got stuck while playing.
+//! Forms, worlds and questions in which a visitor once got stuck while playing.
 
 use windtunnel_lesson::condition::{Condition, Context};
 use windtunnel_lesson::prose;
@@ -7,7 +7,7 @@ use super::*;
 
 #[test]
 fn the_form_that_puts_an_object_overwrites() {
-    let mut player = open_scene("object-store");
+    let mut player = open_playground("objects");
     player.submit_form(&stream_in(US, "OBJ_assets"), "Put object", &[("Name", "logo.svg")]);
 }
 
@@ -18,7 +18,7 @@ fn the_offered_transform_of_an_aggregate_follows_its_filter() {
         ("orders.premium.>", "us-east.orders.premium.>"),
         ("*.*", "us-east.{{wildcard(1)}}.{{wildcard(2)}}"),
     ] {
-        let mut player = open_scene("two-regions");
+        let mut player = open_playground("mirror");
         let mut form = player.open_form(&stream_in(US, "ORDERS"), "Use as source", &[]);
         fill_in(&mut form, "Source filter", "o");
         fill_in(&mut form, "Source filter", filter);
@@ -33,18 +33,18 @@ fn the_offered_transform_of_an_aggregate_follows_its_filter() {
 
 #[test]
 fn a_condition_reads_the_results() {
-    let mut player = open_scene("one-order");
+    let mut player = open_playground("replicas");
     player.run(&["nats pub -J orders.new a --count 2"]);
     let holds = |text| {
         Condition::parse(text, 1).unwrap().holds(player.world(), &Context::now(player.world()))
     };
-    assert!(holds("results published == 2") && holds("results left-behind == 0"));
+    assert!(holds("results published == 4") && holds("results left-behind == 0"));
     assert!(Condition::parse("results lost", 1).unwrap_err().contains("acknowledged-but-lost"));
 }
 
 #[test]
 fn the_choices_that_an_author_judges_show_no_value() {
-    let text = "---\ntitle: T\nsummary: S\nscene: empty\n---\n## A\n```ask\nHow many?\n- [ ] 0: None\n\
+    let text = "---\ntitle: T\nsummary: S\ntopology:\n  us-east: n1\n---\n## A\n```ask\nHow many?\n- [ ] 0: None\n\
                 - [x] Two: one each\nanswer: author\n```";
     let lesson = Lesson::parse("a.md", text).unwrap();
     let (_, ask) = lesson.predictions().next().unwrap();

@@ -246,10 +246,9 @@ impl Visitor {
 
     /// Checks that a link leads to the same world, with the same states of the controls.
     fn check_link(&mut self) {
-        let start = self.player.playback.timeline.history().start();
-        let link = self.player.playback.link(SceneRef::Own(Box::new(start.topology().clone())));
-        let link = Link::decode(&link.shareable().unwrap()).unwrap();
-        assert_eq!(link.lesson.as_ref().unwrap().file, *self.playground.file);
+        let link = self.player.playback.link();
+        let link = SavedRun::decode(&link.shareable().unwrap()).unwrap();
+        assert_eq!(link.place.as_ref().unwrap().file, *self.playground.file);
         let source = Source::Lesson(Arc::clone(&self.playground), LessonStart::Link(link));
         let mut other = Player::open(source).unwrap();
         assert_eq!(other.world().digest(), self.player.world().digest(), "{:#?}", self.log);

@@ -1,8 +1,8 @@
 //! Streams across regions by pointing alone: copies, a publish that is stored twice, failing over and back.
 
 use windtunnel_engine::kernel::LinkSpec;
-use windtunnel_engine::world::scenes::two_regions;
 use windtunnel_engine::world::{ClientSpec, Cluster, ClusterLink, Role, Topology};
+use windtunnel_testing::worlds::two_regions;
 use windtunnel_view::model::Section;
 use windtunnel_view::panels::inspect::inspect;
 
@@ -80,7 +80,7 @@ const REGION: &str = "In which region?";
 
 #[test]
 fn a_form_asks_for_the_region_and_fits_itself_to_it() {
-    let alone = open_scene("one-order");
+    let alone = open_playground("replicas");
     let form = alone.open_form(&Entity::Cluster(US), "Create stream", &[]);
     assert!(form.fields.iter().all(|field| field.label() != REGION));
 
@@ -244,16 +244,16 @@ fn a_promoted_bucket_has_the_old_keys_and_takes_new_values_whatever_its_name() {
 
 #[test]
 fn a_mirror_beside_its_origin_is_promoted_after_the_fence() {
-    let mut player = open_scene("one-order");
+    let mut player = open_playground("replicas");
     let mirror = stream_in(US, "ORDERS-COPY");
     player.submit_form(&stream_in(US, "ORDERS"), "Mirror", &[]);
     assert_contains(&player.open_form(&mirror, "Promote", &[]).note, "Fence ORDERS first");
     player.submit_form(&mirror, "Fence ORDERS", &[]);
     player.submit_form(&mirror, "Promote", &[]);
-    player.publish_times("checkout", 1);
+    player.run_ok("checkout> nats pub -J orders.new tea");
     assert_eq!(
         (player.subjects_in(US, "ORDERS").len(), player.subjects_in(US, "ORDERS-COPY").len()),
-        (0, 1)
+        (2, 3)
     );
 }
 
@@ -296,7 +296,7 @@ fn in_a_super_cluster_an_offline_origin_is_fenced_from_another_region() {
 
 #[test]
 fn a_bucket_is_promoted_beside_its_origin() {
-    let mut player = open_scene("one-order");
+    let mut player = open_playground("empty");
     let origin = stream_in(US, "KV_settings");
     let mirror = stream_in(US, "KV_settings-copy");
     player.submit_form(&Entity::Cluster(US), "Create bucket", &[]);
@@ -310,7 +310,7 @@ fn a_bucket_is_promoted_beside_its_origin() {
 
 #[test]
 fn one_order_grows_a_mirror_and_an_aggregate_and_outlives_its_first_region() {
-    let mut player = open_scene("one-order");
+    let mut player = open_world("one-order");
     let first = Entity::Cluster(US);
     let orders = stream_in(US, "ORDERS");
     let mirror = stream_in(EU, "ORDERS-COPY");

@@ -1,5 +1,7 @@
 //! A lesson is the same after a reload of the page.
 
+use windtunnel_lesson::place::LearnerRecord;
+
 use super::*;
 use crate::LessonCommand::*;
 use crate::sample_lesson::{LESSON, small_lesson};
@@ -31,23 +33,41 @@ fn a_task_that_was_done_by_looking_stays_done() {
     assert_eq!((again.step, again.next), (1, NextStep::End));
 }
 
-#[test]
-fn work_without_a_bookmark_survives_more_or_fewer_paragraphs() {
-    let with_paragraphs = |count: usize| {
-        let prose = "More to read.\n\n".repeat(count);
-        let text = LESSON.replacen("```ask", &format!("{prose}```ask"), 1);
-        parse_lesson(&text)
-    };
-    let mut player = open_lesson(&with_paragraphs(2));
+/// Returns the player of a changed lesson, with the work of a learner who has added a bucket in step 2.
+fn reloaded_in(changed: &str) -> (Player, Player) {
+    let mut player = open_lesson(&small_lesson());
+    player.play_lesson(Choose(1, Some(1)));
+    player.play_lesson(Next);
     player.play_line("nats kv add mine");
-    let mut saved =
-        serde_json::to_value(player.save(&SceneRef::default(), Limits::SAVED).unwrap()).unwrap();
-    // Version 1.2 saved none.
-    saved.as_object_mut().unwrap().remove("bookmark").unwrap();
-    for count in [0, 4] {
-        let start = LessonStart::Saved(serde_json::from_value(saved.clone()).unwrap(), 0);
-        let mut again = Player::open(Source::Lesson(with_paragraphs(count), start)).unwrap();
-        assert_eq!(again.view_model().notice, None, "{count}");
-        assert_eq!(again.world().digest(), player.world().digest(), "{count}");
-    }
+    assert_ne!(changed, LESSON);
+    let start = LessonStart::Saved(player.save(Limits::SAVED));
+    (Player::open(Source::Lesson(parse_lesson(changed), start)).unwrap(), player)
+}
+
+#[test]
+fn work_survives_more_paragraphs() {
+    let (mut again, player) =
+        reloaded_in(&LESSON.replacen("```ask", "More.\n\nAnd more.\n\n```ask", 1));
+    assert_eq!(again.view_model().notice, None);
+    assert_eq!((again.panel().step, again.world().digest()), (1, player.world().digest()));
+}
+
+#[test]
+fn work_survives_a_change_of_what_follows_it() {
+    let (mut again, player) = reloaded_in(&format!("{LESSON}\n## Third\n\nA new step.\n"));
+    assert_eq!(again.view_model().notice, None);
+    assert_eq!((again.panel().step, again.world().digest()), (1, player.world().digest()));
+}
+
+#[test]
+fn a_link_passes_no_exercise_and_answers_no_question() {
+    let mut player = open_lesson(&small_lesson());
+    player.play_lesson(Choose(1, Some(0)));
+    assert_eq!(player.playback.link().place.unwrap().record, LearnerRecord::default());
+
+    let mut forged = player.save(Limits::LINK);
+    forged.place.as_mut().unwrap().record.has_passed = true;
+    let opened = Player::open(Source::Lesson(small_lesson(), LessonStart::Link(forged))).unwrap();
+    assert_eq!(opened.save(Limits::LINK).place.unwrap().record.choices, [None]);
+    assert!(!opened.playback.lesson.has_passed_test());
 }

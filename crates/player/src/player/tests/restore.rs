@@ -4,24 +4,22 @@ use super::*;
 
 /// Returns a player in whose session a message was published and stored.
 fn session() -> Player {
-    let mut player = open_scene("work-queue");
+    let mut player = open_world("work-queue");
     player.enter("nats pub -J tasks.new mine");
     player.play_out(PlayerCommand::SeekTime(player.world().now() + Span::secs(120)));
     player
 }
 
-fn link_of(player: &Player) -> Link {
-    player.playback.link_to_end(SceneRef::Named("work-queue".to_owned())).0
+fn link_of(player: &Player) -> SavedRun {
+    player.save(Limits::SAVED)
 }
 
 #[test]
 fn a_restored_session_keeps_what_follows_the_shown_moment() {
     let mut player = session();
-    let link = link_of(&player);
     let end = player.world().digest();
     player.dispatch(PlayerCommand::First);
-    let shown = player.world().position();
-    let mut opening = Opening::new(Source::Saved { link, shown, is_presented: false });
+    let mut opening = Opening::new(Source::Saved(link_of(&player)));
     let mut progress = Vec::new();
     let mut again = loop {
         match opening.run_slice() {
@@ -70,8 +68,10 @@ fn page_down_leads_back_to_a_presentation() {
 fn restoring_can_be_stopped_and_notices_another_engine() {
     let session = session();
     let link = link_of(&session);
-    let mut opening =
-        Opening::new(Source::Saved { link: link.clone(), shown: 0, is_presented: true });
+    let mut presented = link.clone();
+    presented.shown = Some(0);
+    presented.is_presented = true;
+    let mut opening = Opening::new(Source::Saved(presented));
     while opening.progress().done.is_none_or(|done| done < 0.1) {
         assert!(opening.run_slice().is_none());
     }
@@ -83,9 +83,9 @@ fn restoring_can_be_stopped_and_notices_another_engine() {
     assert!(player.world().position() < link.position);
     assert!(player.view_model().notice.unwrap().contains("You stopped"));
     // The world at the end had an input.
-    let other = Link::new(link.scene, &[], session.playback.timeline.history().head());
-    let mut player =
-        Player::open(Source::Saved { link: other, shown: 0, is_presented: false }).unwrap();
+    let other =
+        SavedRun::new(&link.topology().unwrap(), &[], session.playback.timeline.history().head());
+    let mut player = Player::open(Source::Saved(other)).unwrap();
     assert!(player.view_model().notice.unwrap().contains("another version"));
 }
 

@@ -102,12 +102,13 @@ fn a_countdown_begins_after_the_fault_and_ends_with_the_attempt() {
         PAUSE.at("eu-west"),
     ];
     let mut checked = Checked::default();
+    let super_cluster = playground_world("super-cluster");
     // With seed 427, a request times out while the link connects.
     for seed in seed_range("RETRY_SEEDS", 0..42).chain([427]) {
         let mut rng = Rng::new(seed);
         let has_gateways = seed % 3 == 0;
         let mut topology =
-            if has_gateways { scenes::super_cluster() } else { scenes::two_regions() };
+            if has_gateways { super_cluster.topology().clone() } else { worlds::two_regions() };
         if seed % 3 == 1 {
             topology.links[0].link.latency = Span::millis(500);
         }

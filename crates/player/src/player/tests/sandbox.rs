@@ -1,4 +1,4 @@
-//! The player over the first scene, from end to end.
+//! The player over the first world, from end to end.
 
 use windtunnel_engine::kernel::{BranchId, EventId, EventKind, ProcState};
 use windtunnel_view::model::{ArrowState, Section};
@@ -50,7 +50,7 @@ fn a_click_prints_the_result_that_a_typed_line_has() {
 
 #[test]
 fn lines_are_typed_at_the_console_that_was_selected_last() {
-    let mut player = open_scene("whole-picture");
+    let mut player = open_whole_picture();
     assert_eq!(player.playback.console_client(), "cli");
     for (selected, console_client) in
         [("cli-eu-west", "cli-eu-west"), ("shop-us", "cli-eu-west"), ("cli", "cli")]
@@ -118,7 +118,7 @@ fn any_hop_can_be_sought_in_any_order() {
 
 #[test]
 fn playing_shows_a_few_moments_slowly_and_comes_to_rest() {
-    let mut player = open_scene("one-order");
+    let mut player = open_world("one-order");
     player.publish("checkout");
     assert!(player.view_model().playback.playing, "what was asked for plays by itself");
     let mut ms = 0.0;
@@ -230,8 +230,8 @@ fn shown_heartbeats_are_steps_and_hidden_ones_are_not() {
 
 #[test]
 fn raft_and_heartbeats_are_shown_or_hidden_together_on_stage_diagram_and_wire() {
-    let mut player = open_still("two-regions");
-    player.publish("checkout");
+    let mut player = open_still_playground("mirror");
+    player.publish_order();
     player.play_out(PlayerCommand::RunToIdle);
     let inner = |class: Class| Class::INNER.contains(&class);
     // The number of such frames in flight, in the diagram and on the wire, over the last hops.

@@ -1,4 +1,4 @@
-//! Stepping from moment to moment, in the scenes that people demonstrate.
+//! Stepping from moment to moment, in the worlds that people demonstrate.
 
 use windtunnel_engine::world::faults::{self, PAUSE};
 
@@ -12,11 +12,11 @@ fn step(player: &mut Player) -> String {
 
 #[test]
 fn a_mirror_is_in_step_when_its_region_has_returned() {
-    let mut player = open_scene("two-regions");
+    let mut player = open_playground("mirror");
     player.apply(CRASH.at("eu-west"));
     player.watch();
     for _ in 0..3 {
-        player.publish("checkout");
+        player.publish_order();
         player.watch();
     }
     player.apply(Input::Restart { process: "eu-west".to_owned() });
@@ -28,8 +28,8 @@ fn a_mirror_is_in_step_when_its_region_has_returned() {
 /// The leader is killed at the moment that is shown, although the events after it were run ahead.
 #[test]
 fn an_action_happens_at_the_moment_that_the_user_sees() {
-    let mut player = open_scene("one-order");
-    player.publish("checkout");
+    let mut player = open_playground("replicas");
+    player.publish_order();
     assert!((0..20).any(|_| step(&mut player).contains("so it is stored")));
     let seen = (player.world().position(), player.world().now());
     player.apply(CRASH.at("us-east/n2"));
@@ -40,7 +40,7 @@ fn an_action_happens_at_the_moment_that_the_user_sees() {
 
 #[test]
 fn nothing_starts_the_clock_while_the_user_goes_from_hop_to_hop() {
-    let mut player = open_scene("one-order");
+    let mut player = open_playground("replicas");
     player.dispatch(PlayerCommand::HopForward);
     let sides = [vec!["us-east/n1".to_owned()], vec!["us-east/n2".to_owned()]];
     let partition = Input::Fault(faults::partition(&sides, false));
@@ -54,13 +54,13 @@ fn nothing_starts_the_clock_while_the_user_goes_from_hop_to_hop() {
     player.run_ok("nats stream info ORDERS");
     assert!(!player.runner.is_showing());
     player.dispatch(PlayerCommand::Play);
-    player.publish("checkout");
+    player.publish_order();
     assert!(player.view_model().playback.playing, "after Play, time passes again");
 }
 
 #[test]
 fn page_down_steps_after_typing_too() {
-    let mut player = open_scene("one-order");
+    let mut player = open_playground("replicas");
     player.enter("nats pub -J orders.new mine");
     player.tick(16.0);
     assert!(player.view_model().playback.playing);
@@ -74,7 +74,7 @@ fn without_any_worker_or_quorum_a_step_is_still_short() {
     let apart = [1, 2, 3].map(|n| vec![format!("us-east/n{n}"), format!("worker-{n}")]);
     let workers = [1, 2, 3].map(|n| CRASH.at(format!("worker-{n}")));
     for faults in [workers.to_vec(), vec![Input::Fault(faults::partition(&apart, false))]] {
-        let mut player = open_scene("work-queue");
+        let mut player = open_world("work-queue");
         player.wait(4);
         player.dispatch(PlayerCommand::StepForward);
         for fault in faults {
@@ -91,7 +91,7 @@ fn without_any_worker_or_quorum_a_step_is_still_short() {
 
 #[test]
 fn a_typed_command_ends_the_wait_for_a_condition() {
-    let mut player = open_scene("one-order");
+    let mut player = open_playground("replicas");
     // Its heartbeats make the wait longer than a slice.
     player.play_line("nats consumer add ORDERS idle --pull --defaults");
     player.enter("until event redelivered");
@@ -104,7 +104,7 @@ fn a_typed_command_ends_the_wait_for_a_condition() {
 
 #[test]
 fn the_player_runs_until_a_condition_holds() {
-    let mut player = open_scene("one-order");
+    let mut player = open_playground("replicas");
     player.dispatch(PlayerCommand::StepForward);
     player.apply(leader_crash(player.world()));
     player.play_line("until stream us-east/ORDERS leader != none");
@@ -124,7 +124,7 @@ fn the_player_runs_until_a_condition_holds() {
 /// With motion, the effects of an action are played, and playing skips what is idle.
 #[test]
 fn time_waits_for_an_answer_by_hand() {
-    let mut player = open_scene("one-order");
+    let mut player = open_world("one-order");
     player.run(&[
         "nats consumer add ORDERS hand --pull --wait 30s --replicas 1 --defaults",
         "nats pub -J orders.new mine",
@@ -148,7 +148,7 @@ fn time_waits_for_an_answer_by_hand() {
 #[test]
 fn a_watch_prints_the_current_values_at_once() {
     for reduced in [true, false] {
-        let mut player = open_scene("config-bucket");
+        let mut player = open_playground("key-value");
         player.dispatch(PlayerCommand::SetReducedMotion(reduced));
         player.play_line("nats kv watch config");
         let output = player.last_output();
@@ -159,7 +159,7 @@ fn a_watch_prints_the_current_values_at_once() {
 /// The CLI asks for the state of the consumer before and after, which is not what a program does.
 #[test]
 fn the_code_for_a_message_that_did_not_come_still_takes_one() {
-    let mut player = open_scene("one-order");
+    let mut player = open_world("one-order");
     player.run(&[
         "nats consumer add ORDERS hand --pull --defaults",
         "nats consumer next ORDERS hand --timeout 1s",

@@ -6,10 +6,11 @@ pub(crate) use windtunnel_console::CommandState;
 pub(crate) use windtunnel_engine::kernel::Span;
 pub(crate) use windtunnel_engine::world::faults::CRASH;
 pub(crate) use windtunnel_engine::world::results::Count;
-pub(crate) use windtunnel_engine::world::{ClusterId, Input, World, scenes};
+pub(crate) use windtunnel_engine::world::{ClusterId, Input, World};
 pub(crate) use windtunnel_lesson::Lesson;
 pub(crate) use windtunnel_lesson::limits::Limits;
-pub(crate) use windtunnel_lesson::link::{Link, SceneRef};
+pub(crate) use windtunnel_lesson::saved_run::SavedRun;
+pub(crate) use windtunnel_testing::worlds;
 pub(crate) use windtunnel_view::model::lesson::{LessonItem, LessonView, NextStep};
 pub(crate) use windtunnel_view::model::{Rect, Stage, StreamRow};
 pub(crate) use windtunnel_view::text::caption::Topic;
@@ -17,10 +18,16 @@ pub(crate) use windtunnel_view::{Class, Entity, LayoutHints, Pace};
 
 pub(crate) use crate::{LessonCommand, LessonStart, Player, PlayerCommand, Source};
 
-use windtunnel_console::{Form, Output, Session};
-use windtunnel_engine::jetstream::store::MessageStore;
+use std::collections::BTreeMap;
+use std::sync::{Mutex, OnceLock};
 
-/// The first three regions of the scenes.
+use windtunnel_console::{Form, Output, Session};
+use windtunnel_engine::client::{Call, Draft};
+use windtunnel_engine::jetstream::store::MessageStore;
+use windtunnel_engine::world::Topology;
+use windtunnel_engine::world::what_if::{Change, Value, kinds};
+
+/// The first three regions of a world.
 pub(crate) const US: ClusterId = ClusterId(0);
 pub(crate) const EU: ClusterId = ClusterId(1);
 pub(crate) const AP: ClusterId = ClusterId(2);
@@ -34,20 +41,90 @@ const FRAME_MS: u32 = 50;
 /// The topics of a crash.
 pub(crate) const CRASHES: &[Topic] = &[Topic::Crashes, Topic::SeveralCrash, Topic::ClusterCrashes];
 
-pub(crate) fn open_scene(name: &str) -> Player {
-    Player::for_scene(name).unwrap()
+/// Opens a test world without a playground, as the link of a third party's playground does.
+pub(crate) fn open_world(name: &str) -> Player {
+    Player::open(Source::World(Box::new(worlds::named(name).expect(name)))).unwrap()
 }
 
-/// Opens a scene with reduced motion, so that an action goes straight to its outcome.
+/// Opens a test world with reduced motion, so that an action goes straight to its outcome.
 pub(crate) fn open_still(name: &str) -> Player {
-    let mut player = open_scene(name);
+    let mut player = open_world(name);
     player.dispatch(PlayerCommand::SetReducedMotion(true));
     player
 }
 
 pub(crate) fn open_playground(name: &str) -> Player {
-    let mut player = open_lesson(&read_lesson(&format!("playgrounds/{name}.md")));
+    let mut player = open_paused(&format!("playgrounds/{name}.md"));
     player.dispatch(PlayerCommand::Resume);
+    player
+}
+
+/// Opens a playground with reduced motion, so that an action goes straight to its outcome.
+pub(crate) fn open_still_playground(name: &str) -> Player {
+    let mut player = open_paused(&format!("playgrounds/{name}.md"));
+    player.dispatch(PlayerCommand::SetReducedMotion(true));
+    player
+}
+
+/// Opens *The whole picture* with all streams in view.
+pub(crate) fn open_whole_picture() -> Player {
+    let mut player = open_playground("whole-picture");
+    player.show_all_flows();
+    player
+}
+
+/// Opens *The whole picture* with all streams in view, and starts its shops and desks at the same instant.
+pub(crate) fn open_busy_whole_picture() -> Player {
+    let mut player = open_whole_picture();
+    player.open_all_shops();
+    player
+}
+
+/// Returns the world of *The whole picture*, with its shops and desks just started.
+pub(crate) fn busy_whole_picture() -> World {
+    let mut world = playground_world("whole-picture");
+    for input in opening_of_all_shops() {
+        world.try_apply_input(&input).unwrap();
+    }
+    world
+}
+
+/// Returns the inputs that start the shops and desks of *The whole picture*.
+fn opening_of_all_shops() -> [Input; 6] {
+    ["shop-us", "desk-us", "shop-eu", "desk-eu", "shop-ap", "desk-ap"].map(|app| {
+        Input::ChangeSetting { client: app.into(), setting: "running".into(), value: "yes".into() }
+    })
+}
+
+/// Opens each listed playground in turn, with all streams in view. Each comes with its file.
+pub(crate) fn open_listed_playgrounds() -> impl Iterator<Item = (&'static str, Player)> {
+    windtunnel_lesson::playground::ALL.into_iter().map(|published| {
+        let mut player = open_paused(published.file);
+        player.show_all_flows();
+        (published.file, player)
+    })
+}
+
+/// Returns the world in which a playground begins.
+pub(crate) fn playground_world(name: &str) -> World {
+    initial_world(&format!("playgrounds/{name}.md"))
+}
+
+/// Returns the world in which the playground in this file begins. The lines of its setup are slow, so they
+/// are typed only once. The world itself is not kept: its clones would share one meter between tests.
+fn initial_world(file: &str) -> World {
+    static TOPOLOGIES: Mutex<BTreeMap<String, Arc<OnceLock<Topology>>>> =
+        Mutex::new(BTreeMap::new());
+    let cached = Arc::clone(TOPOLOGIES.lock().unwrap().entry(file.to_owned()).or_default());
+    let topology =
+        cached.get_or_init(|| read_lesson(file).initial_world().unwrap().topology().clone());
+    World::new(topology.clone()).unwrap()
+}
+
+/// Opens the playground in this file, without starting its clock.
+fn open_paused(file: &str) -> Player {
+    let mut player = Player::new(initial_world(file));
+    player.set_playground(read_lesson(file));
     player
 }
 
@@ -55,7 +132,7 @@ pub(crate) fn open_lesson(lesson: &Arc<Lesson>) -> Player {
     Player::for_lesson(Arc::clone(lesson)).unwrap()
 }
 
-pub(crate) fn open_link(link: Link) -> Player {
+pub(crate) fn open_link(link: SavedRun) -> Player {
     Player::open(Source::Link(link)).unwrap()
 }
 
@@ -66,6 +143,11 @@ pub(crate) fn read_lesson(file: &str) -> Arc<Lesson> {
 
 pub(crate) fn parse_lesson(text: &str) -> Arc<Lesson> {
     Arc::new(Lesson::parse("test.md", text).unwrap())
+}
+
+/// Returns a what-if that applies to every run with a stream in us-east.
+pub(crate) fn sync_always() -> Change {
+    kinds::SYNC_INTERVAL.change("us-east", Value::Number(0))
 }
 
 pub(crate) fn stream_in(cluster: ClusterId, name: &str) -> Entity {
@@ -137,8 +219,29 @@ impl Player {
         self.dispatch(PlayerCommand::Publish(self.world().process(app).unwrap()));
     }
 
+    /// Lets checkout publish an order in *Replicas* or *Mirror*. There it has no button, so
+    /// [`Self::publish`] would do nothing.
+    pub(crate) fn publish_order(&mut self) {
+        let message =
+            Draft { subject: "orders.new".into(), text: "tea".into(), ..Draft::default() };
+        let call = Call::JsPublish { message, count: 1, retries: 0, timeout: None };
+        self.apply(Input::Call { client: "checkout".to_owned(), call });
+    }
+
     pub(crate) fn click(&mut self, entity: Entity) {
         self.dispatch(PlayerCommand::Select(Some(entity)));
+    }
+
+    /// Moves the slider *Show* of *The whole picture* to *All*. Other playgrounds ignore this choice.
+    fn show_all_flows(&mut self) {
+        self.dispatch(PlayerCommand::Choose { name: "flow".to_owned(), value: "All".to_owned() });
+    }
+
+    /// Starts the shops and desks of *The whole picture*.
+    pub(crate) fn open_all_shops(&mut self) {
+        for input in opening_of_all_shops() {
+            self.apply(input);
+        }
     }
 
     pub(crate) fn resize(&mut self, width: f64, height: f64) {
@@ -302,8 +405,8 @@ impl Player {
 
     /// Returns the player of a lesson or playground after a reload of the page.
     pub(crate) fn reloaded(&self) -> Self {
-        let json = serde_json::to_string(&self.save(&SceneRef::default(), Limits::SAVED).unwrap());
-        let start = LessonStart::Saved(serde_json::from_str(&json.unwrap()).unwrap(), 0);
+        let text = self.save(Limits::SAVED).encode_within(Limits::SAVED).unwrap();
+        let start = LessonStart::Saved(SavedRun::decode_within(&text, Limits::SAVED).unwrap());
         let lesson = Arc::clone(self.playback.lesson_or_playground().unwrap());
         Self::open(Source::Lesson(lesson, start)).unwrap()
     }

@@ -26,7 +26,7 @@ fn a_block_waits_for_its_commands_and_for_answers_at_any_pace() {
     let by_clock = PlayerCommand::SetPace(Pace::Clock { factor: 1.0 });
     let [moving, still] = [false, true].map(PlayerCommand::SetReducedMotion);
     for setting in [moving, still, by_clock] {
-        let mut player = open_scene("one-order");
+        let mut player = open_world("one-order");
         player.dispatch(setting);
         let began = player.world().now();
         player.type_text("sub a &\nsleep 2\nstream add A\npub -J a hi && stream rm A\nstream ls");
@@ -48,7 +48,7 @@ fn a_block_waits_for_its_commands_and_for_answers_at_any_pace() {
 
 #[test]
 fn a_pause_holds_a_block_and_an_interrupt_drops_it() {
-    let mut player = open_scene("one-order");
+    let mut player = open_playground("replicas");
     player.type_text("pub -J orders.new 1\npub -J orders.new 2");
     player.dispatch(PlayerCommand::Pause);
     await_prompt(&mut player);
@@ -89,7 +89,7 @@ fn the_caption_tells_of_an_open_question_until_the_user_turns_away() {
 
 #[test]
 fn the_stream_of_a_command_comes_into_view() {
-    let mut player = open_still("empty-regions");
+    let mut player = open_still_playground("empty-regions");
     player.type_text("s add A --subjects a; s add A --subjects b -s eu-west");
     await_prompt(&mut player);
     for (line, cluster) in
@@ -104,7 +104,7 @@ fn the_stream_of_a_command_comes_into_view() {
 
 #[test]
 fn a_step_down_of_the_meta_leader_is_played_until_there_is_a_new_one() {
-    let mut player = open_scene("one-order");
+    let mut player = open_playground("empty");
     player.type_text("nats server cluster step-down && echo next");
     await_prompt(&mut player);
     let output = printed(&player);
@@ -113,7 +113,7 @@ fn a_step_down_of_the_meta_leader_is_played_until_there_is_a_new_one() {
 
 #[test]
 fn a_dropped_file_does_not_interrupt_a_run() {
-    let mut player = open_scene("work-queue");
+    let mut player = open_playground("work-queue");
     player.enter("until stream TASKS messages == 100000");
     let Content::File(file) = Content::file("a.txt", "a") else { unreachable!() };
     player.give_file(&file);

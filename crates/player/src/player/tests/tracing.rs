@@ -16,7 +16,8 @@ fn lit(stage: &Stage) -> Vec<String> {
 
 #[test]
 fn the_path_of_a_traced_message_is_highlighted_and_captioned() {
-    let mut player = open_scene("one-order");
+    let mut player = open_world("one-order");
+    player.dispatch(PlayerCommand::Fold(US));
     player.enter("nats trace orders.new");
     let mut seen: Vec<(String, usize)> = Vec::new();
     let mut has_highlighted_packet = false;

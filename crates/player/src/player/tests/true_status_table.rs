@@ -302,11 +302,12 @@ fn a_pull_from_a_paused_consumer_fails() {
 
 #[test]
 fn the_check_of_a_playground_finds_an_unknown_app() {
-    let text = "---\ntitle: T\nsummary: S\nscene: one-order\n---\n\
+    let text = "---\ntitle: T\nsummary: S\ntopology:\n  us-east: n1\n\
+                apps:\n  checkout: us-east client\n---\n\
                 ```controls\nbutton: List\ndo: nats stream ls\n```\n\
                 ```status\ntitle: T\nrow: R\nus: chekout orders.new\n```";
     let lesson = parse_lesson(text);
     let report = windtunnel_lesson::check::play(&lesson).unwrap().report;
     let (line, what) = report.failures().next().unwrap();
-    assert!(line == 13 && what.contains("did you mean checkout?"), "{line}: {what}");
+    assert!(line == 16 && what.contains("did you mean checkout?"), "{line}: {what}");
 }

@@ -17,6 +17,7 @@ fn program_links(page: &mut Page) -> Vec<(ProcId, LinkState, bool)> {
 #[test]
 fn the_line_of_a_program_stays_with_its_last_server() {
     let mut page = ran("connect");
+    page.player.dispatch(PlayerCommand::Fold(US));
     page.run_new("connect");
     let ends = |page: &mut Page| {
         page.player.stage().links.iter().map(|line| line.ends).collect::<Vec<_>>()
@@ -30,7 +31,7 @@ fn the_line_of_a_program_stays_with_its_last_server() {
 
 #[test]
 fn isolating_a_program_is_one_fault_that_leaves_the_regions_joined() {
-    let mut page = Page::with_player(open_scene("empty-regions"));
+    let mut page = Page::with_player(open_playground("empty-regions"));
     page.run_new("connect");
     let parties = page.player.view_model().faults.parties.clone();
     let (own, others): (Vec<String>, _) = parties.into_iter().partition(|name| name == NAME);
@@ -47,6 +48,7 @@ fn isolating_a_program_is_one_fault_that_leaves_the_regions_joined() {
 #[test]
 fn the_cut_link_of_a_program_is_drawn_and_the_heal_is_told() {
     let mut page = ran("connect");
+    page.player.dispatch(PlayerCommand::Fold(US));
     let first = program_links(&mut page)[0].0;
     let a = NAME.to_owned();
     let b = page.player.world().name(first).to_owned();

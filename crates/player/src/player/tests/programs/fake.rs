@@ -13,6 +13,7 @@ use windtunnel_engine::kernel::{Span, Time};
 use windtunnel_engine::world::{Input, WorkerCommand, WorkerId};
 use windtunnel_view::model::ProgramView;
 
+use crate::player::tests::support::open_world;
 use crate::{Player, PlayerCommand, ProgramCommand};
 
 /// The version of the client library, unless a page has another.
@@ -195,7 +196,7 @@ pub(crate) struct Page {
 
 impl Page {
     pub(crate) fn new() -> Self {
-        Self::with_player(Player::for_scene("one-order").unwrap())
+        Self::with_player(open_world("one-order"))
     }
 
     pub(crate) const fn with_player(player: Player) -> Self {

@@ -12,7 +12,7 @@ use windtunnel_engine::client::user_program::{self, Stream};
 use windtunnel_engine::kernel::Time;
 use windtunnel_engine::world::WorkerCommand;
 use windtunnel_engine::world::faults::PAUSE;
-use windtunnel_engine::world::what_if::{Change, Value, kinds};
+use windtunnel_engine::world::what_if::{Value, kinds};
 use windtunnel_view::model::ProgramState;
 
 use super::support::*;
@@ -33,10 +33,6 @@ fn ran(code: &str) -> Page {
 
 fn stop(page: &mut Page) {
     page.command(ProgramCommand::Stop { program: NAME.to_owned() });
-}
-
-fn scene() -> SceneRef {
-    SceneRef::Named("one-order".to_owned())
 }
 
 /// Goes back to the moment at which the program has just published its last order.
@@ -264,7 +260,7 @@ fn code_from_a_link_waits_for_run_and_the_world_does_not_wait_for_it() {
     let mut page = Page::new();
     page.start(FOR_EVER);
     page.go_to(page.player.playback.end_time() + Span::millis(2_500));
-    let link = Link::decode(&page.player.playback.link(scene()).encode()).unwrap();
+    let link = SavedRun::decode(&page.player.playback.link().encode()).unwrap();
     let mut other = Page::with_player(open_link(link.clone()));
     assert!(link.is_reproduced_by(other.player.world()));
     assert_eq!(other.player.view_model().notice, None);
@@ -289,14 +285,13 @@ fn a_link_has_only_the_code_if_the_replies_do_not_fit() {
     let code = format!("sleep 1\nprint {noise}\nsleep 1\nagain");
     page.command(ProgramCommand::Run { program: NAME.to_owned(), code });
     page.go_to(page.player.playback.end_time() + Span::millis(1_800));
-    let link = Link::decode(&page.player.playback.link(scene()).encode()).unwrap();
+    let link = SavedRun::decode(&page.player.playback.link().encode()).unwrap();
     let mut other = Page::with_player(open_link(link.clone()));
     assert!(link.is_reproduced_by(other.player.world()));
     assert_eq!((other.program().fragments.len(), &*other.printed()), (2, ""));
-    let saved = page.player.save(&scene(), Limits::SAVED).unwrap();
-    for player in
-        [&mut other.player, &mut Player::open(Source::from_saved(saved, None).unwrap()).unwrap()]
-    {
+    let saved = page.player.save(Limits::SAVED);
+    saved.encode_within(Limits::SAVED).unwrap();
+    for player in [&mut other.player, &mut Player::open(Source::from_saved(saved, None)).unwrap()] {
         assert!(player.view_model().notice.unwrap().contains("only its code"));
     }
     other.command(ProgramCommand::Continue { program: NAME.to_owned() });
@@ -307,9 +302,8 @@ fn a_link_has_only_the_code_if_the_replies_do_not_fit() {
 /// Repeats the run of a page with a change, and puts the changed run on the stage. Returns the comparison.
 fn what_if(page: &mut Page, change: impl FnOnce(&mut WhatIf, &mut OnStage<'_>)) -> WhatIf {
     let mut what_if = WhatIf::default();
-    let scene = &mut scene();
-    change(&mut what_if, &mut OnStage { scene, player: &mut page.player, reduced_motion: false });
-    while what_if.work(&mut OnStage { scene, player: &mut page.player, reduced_motion: false }) {
+    change(&mut what_if, &mut OnStage { player: &mut page.player, reduced_motion: false });
+    while what_if.work(&mut OnStage { player: &mut page.player, reduced_motion: false }) {
         assert!(page.serve() || !what_if.waits_for_worker());
     }
     page.dispatch(PlayerCommand::Last);
@@ -338,9 +332,9 @@ fn a_what_if_runs_the_program_again_in_the_changed_world() {
 
 #[test]
 fn a_what_if_does_not_run_code_from_a_link() {
-    let link = ran(TWO_ORDERS).player.playback.link(scene());
+    let link = ran(TWO_ORDERS).player.playback.link();
     let mut page = Page::with_player(open_link(link));
-    what_if(&mut page, |what_if, stage| what_if.choose(stage, Change::seed(7)));
+    what_if(&mut page, |what_if, stage| what_if.choose(stage, sync_always()));
     assert_eq!(page.spawned, 0);
     assert!(page.player.view_model().notice.unwrap().contains("Press Run first"));
 }

@@ -8,9 +8,9 @@ use windtunnel_view::model::{FragmentNumbers, ProgramView};
 use super::*;
 use crate::player::tests::playgrounds;
 
-/// Returns a page in an empty scene, on which a program has asked for a stream after these commands.
+/// Returns a page in an empty world, on which a program has asked for a stream after these commands.
 fn page_with_stream(commands: &[&str], config: &Value) -> Page {
-    let mut page = Page::with_player(open_scene("empty"));
+    let mut page = Page::with_player(open_playground("empty"));
     for command in commands {
         page.enter(command);
     }
@@ -165,8 +165,8 @@ fn half_an_hour_of_two_polling_watchers_is_saved() {
     page.start("connect\nsleep 125\nagain");
     page.play(1);
     page.go_to(page.player.world().now() + Span::secs(1_800));
-    let saved = page.player.save(&SceneRef::Named("one-order".into()), Limits::SAVED).unwrap();
-    let link = saved.link(Limits::SAVED).unwrap();
+    let text = page.player.save(Limits::SAVED).encode_within(Limits::SAVED).unwrap();
+    let link = SavedRun::decode_within(&text, Limits::SAVED).unwrap();
     assert!(!link.has_only_code && link.inputs().len() > 14_000, "{}", link.inputs().len());
 }
 

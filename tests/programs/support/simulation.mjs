@@ -8,8 +8,8 @@ import { startWorker } from "./worker.mjs";
 /** The virtual time between two looks at a running fragment, in milliseconds. */
 const STEP = 250;
 
-/** A scene that plays in a process of its own. */
-export class Scene {
+/** A world that plays in a process of its own. */
+export class Simulation {
   #engine;
   #lines;
   #workers = new Map();

@@ -1,13 +1,14 @@
-//! The worlds that the page offers, under random faults: all scenes and all playgrounds. The seeds take
+//! The playgrounds and the test worlds, under random faults. The seeds take
 //! turns among them.
 //!
 //! The load is that of their own apps, and more of the writes that their buttons and setups make. All
 //! properties apply to all of these worlds.
 
 use windtunnel_engine::client::{Behaviour, Call, kv};
-use windtunnel_engine::world::{Input, Setup, Topology, World, scenes};
+use windtunnel_engine::world::{Input, Setup, Topology, World};
 use windtunnel_lesson::{Lesson, playground};
 use windtunnel_testing::check::Violation;
+use windtunnel_testing::worlds;
 
 use crate::plan::Plan;
 use crate::seeds::{run_all, seeds};
@@ -16,17 +17,16 @@ use crate::storm::Storm;
 /// The number of seeds that `cargo xtask test --full` runs for each world.
 const SEEDS_PER_WORLD: u64 = 20;
 
-/// The number of messages after which the publishers of the scenes have used all their subjects.
+/// The number of messages after which the publishers of these worlds have used all their subjects.
 const SUBJECT_CYCLE: u64 = 3;
 
-/// Returns the name and the first state of every scene, and of every playground with a tab.
+/// Returns the name and the first state of every test world, and of every listed playground.
 fn built_in_worlds() -> Vec<(String, World)> {
     let mut worlds = Vec::new();
-    for scene in scenes::ALL {
-        worlds.push((format!("scene {}", scene.name), World::new((scene.topology)()).unwrap()));
+    for named in worlds::ALL {
+        worlds.push((format!("world {}", named.name), World::new((named.topology)()).unwrap()));
     }
-    // The playgrounds under *More* have the worlds of scenes, or nearly so.
-    for published in playground::tabs() {
+    for published in playground::ALL {
         let lesson = Lesson::parse(published.file, published.text).unwrap();
         worlds.push((format!("playground {}", published.title()), lesson.initial_world().unwrap()));
     }
@@ -117,14 +117,14 @@ fn every_world_of_the_page_survives_its_faults() {
 
 #[test]
 fn an_ack_that_removes_a_task_in_another_domain_is_found() {
-    let mut topology = scenes::whole_picture();
+    let mut topology = worlds::whole_picture();
     for link in &mut topology.links {
         for denied in [&mut link.deny_imports, &mut link.deny_exports] {
             denied.retain(|subject| !subject.starts_with("$JS.ACK."));
         }
     }
     let world = World::new(topology).unwrap();
-    let found =
-        (0..SEEDS_PER_WORLD).find_map(|seed| Storm::new(plan("scene", &world, seed)).run().err());
+    let found = (0..SEEDS_PER_WORLD)
+        .find_map(|seed| Storm::new(plan("whole picture", &world, seed)).run().err());
     assert!(matches!(found, Some(Violation::TaskLost { .. })), "{found:?}");
 }
