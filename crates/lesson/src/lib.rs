@@ -15,7 +15,8 @@
 //! * [`third_party`]: lessons from other authors, which are checked within limits before they are shown.
 //! * [`index`]: the list of published lessons; [`page`]: the names of their pages.
 //! * [`glossary`]: the terms that are explained to learners.
-//! * [`link`]: a session as a link; [`limits`]: how large links, saved work and lessons may be.
+//! * [`saved_run`]: a run as text, for links and saved work; [`place`]: the place in its lesson.
+//! * [`limits`]: how large links, saved work and lessons may be.
 //! * `script`: runs the actions of lessons, setups and controls in order.
 //! * `focus`: the events a step is about, and the panels it needs.
 //!
