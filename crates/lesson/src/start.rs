@@ -180,9 +180,9 @@ async fn run_to_end(
     Ok(ended)
 }
 
-/// Takes steps until something happens at a client, or a command may have waited long enough. Each poll runs
-/// the command from its beginning, which costs more than the steps between servers. Returns false if there is
-/// no step.
+/// Takes steps until something happens at a client, or [`POLL_INTERVAL`] has passed. Each poll runs the
+/// command from its beginning, which costs more than the steps between servers. Returns false if there is no
+/// step.
 async fn step_to_next_poll(world: &mut World, budget: &mut Budget) -> Result<bool, String> {
     let end = world.now() + POLL_INTERVAL;
     loop {

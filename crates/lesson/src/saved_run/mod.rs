@@ -38,7 +38,7 @@ pub struct SavedRun {
     /// The digest of the world there, in hexadecimal; empty if the world is not to be compared.
     #[serde(rename = "d")]
     digest: String,
-    /// The position that is shown, if the user has gone back from `position`.
+    /// The position that is shown; none stands for `position`.
     #[serde(rename = "o", skip_serializing_if = "Option::is_none")]
     pub shown: Option<u64>,
     /// True if it is a prepared presentation, which the speaker plays part by part.

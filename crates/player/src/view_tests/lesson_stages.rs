@@ -1,4 +1,4 @@
-//! What must hold on the stage of every playground, lesson and talk, and what some of them must show.
+//! Checks the stage of every playground, lesson and talk, and the things that some of them must show.
 
 use windtunnel_engine::world::Growth;
 use windtunnel_engine::world::faults::POWER_CUT;
