@@ -37,6 +37,7 @@ pub mod course;
 pub mod design;
 mod design_changes;
 pub mod design_check;
+mod draw;
 mod error;
 mod focus;
 pub mod glossary;
@@ -63,6 +64,7 @@ pub mod wrong_answers;
 
 pub use autoplay::Autoplay;
 pub use compare::first_difference;
+pub use draw::DrawOptions;
 pub use error::{Diagnostic, LessonError};
 pub use model::{Item, ItemId, Lesson, LessonStep, Part};
 pub use parse::unquoted;

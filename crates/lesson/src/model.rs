@@ -11,6 +11,7 @@ use windtunnel_samples::Snippet;
 
 use super::condition::{Condition, Query, Value};
 use super::controls::{ControlAction, Controls};
+use super::draw::DrawOptions;
 use super::place::Place;
 use super::prose::{Block, StyledText};
 use super::shown::ShownNames;
@@ -45,8 +46,8 @@ pub struct Lesson {
     pub docs: Option<String>,
     /// The number of minutes it takes.
     pub minutes: u32,
-    /// True if servers and hops are its topic, so that its regions are unfolded.
-    pub shows_servers: bool,
+    /// What it asks the stage to draw.
+    pub draw: DrawOptions,
     /// The world it begins in, before `setup`.
     pub topology: Topology,
     /// Console lines that run before the lesson is shown.

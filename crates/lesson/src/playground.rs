@@ -59,11 +59,13 @@ pub const ALL: [Published; 12] = [
 ];
 
 /// The figures of `content/articles/tour.md`, in its order. They have pages, but no menu lists them.
-pub const TOUR: [Published; 9] = [
+pub const TOUR: [Published; 11] = [
     published!("tour-streams"),
     published!("tour-retention"),
+    published!("tour-backlog"),
     published!("tour-work-queue"),
     published!("tour-key-value"),
+    published!("tour-race"),
     published!("tour-objects"),
     published!("tour-replicas"),
     published!("tour-mirror"),

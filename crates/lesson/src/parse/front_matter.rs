@@ -1,5 +1,6 @@
 //! Parses the front matter: a lesson's title, and the world it begins in.
 
+use crate::draw::DrawOptions;
 use crate::error::{AtLine, Diagnostic, ParseResult, bail, find_named, unknown};
 use crate::model::Lesson;
 use crate::playground;
@@ -21,7 +22,7 @@ struct Setting<'a> {
 }
 
 const KEYS: &[&str] = &[
-    "title", "summary", "takeaway", "docs", "lessons", "minutes", "servers", "seed", "topology",
+    "title", "summary", "takeaway", "docs", "lessons", "minutes", "draw", "seed", "topology",
     "links", "latency", "apps", "setup", "lang",
 ];
 
@@ -30,10 +31,9 @@ pub(super) fn read(file: &str, lines: &[Line<'_>], is_playground: bool) -> Parse
     let entries = parse_settings(lines)?;
     let find = |key: &str| entries.iter().find(|entry| entry.key == key);
     let text = |key: &str| require(&entries, key)?.text();
-    let flag = |key: &str| match find(key) {
-        None | Some(Setting { value: "no", .. }) => Ok(false),
-        Some(Setting { value: "yes", .. }) => Ok(true),
-        Some(Setting { line, value, .. }) => bail!(*line, "{key} must be yes or no, not {value:?}"),
+    let draw = match find("draw") {
+        Some(entry) => DrawOptions::parse(&entry.text()?).at_line(entry.line)?,
+        None => DrawOptions::default(),
     };
     let topology = parse_topology(&entries, is_playground)?;
     let mut setup = Vec::new();
@@ -54,7 +54,7 @@ pub(super) fn read(file: &str, lines: &[Line<'_>], is_playground: bool) -> Parse
         takeaway: find("takeaway").map_or(Ok(String::new()), Setting::text)?,
         docs: find("docs").map(web_address).transpose()?,
         minutes: find("minutes").map_or(Ok(1), Setting::number)?,
-        shows_servers: flag("servers")?,
+        draw,
         topology,
         setup,
         steps: Vec::new(),

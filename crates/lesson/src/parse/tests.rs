@@ -9,7 +9,7 @@ use windtunnel_engine::world::Input;
 const GOOD: &str = r#"---
 title: A test
 summary: One sentence.
-servers: no
+draw: keys
 minutes: 2
 seed: 7
 topology:

@@ -29,7 +29,8 @@ impl Player {
         let views = playback.controls().map_or_else(|| vec![None], |it| it.figure_views());
         let height = |names| {
             let mut slots = Slots::default();
-            if playback.playground().is_some_and(|it| it.shows_servers) {
+            slots.draw = playback.playground().map(|it| it.draw).unwrap_or_default();
+            if slots.draw.servers {
                 slots.unfolding = Unfolding::Always;
             }
             let shown = shown::entities(names, world);

@@ -7,7 +7,6 @@ use windtunnel_lesson::controls::{Controls, Values};
 use windtunnel_lesson::{Lesson, Playthrough, ShownNames};
 use windtunnel_view::Pace;
 use windtunnel_view::query::pending::Pending;
-use windtunnel_view::stage::layout::Unfolding;
 
 use super::Player;
 use super::input::Action;
@@ -62,9 +61,7 @@ impl Playback {
 impl Player {
     /// Configures the player for a playground, which begins in real time.
     pub(super) fn set_playground(&mut self, playground: Arc<Lesson>) {
-        if playground.shows_servers {
-            self.view.set_unfolding(Unfolding::Always);
-        }
+        self.view.set_draw_options(playground.draw);
         self.playback.playground = Some(playground);
         self.playback.preferences.pace = Pace::Clock { factor: 1.0 };
     }

@@ -12,7 +12,7 @@ use std::sync::Arc;
 
 use windtunnel_engine::kernel::Time;
 use windtunnel_engine::world::{ClusterId, Topology};
-use windtunnel_lesson::{Lesson, ShownNames};
+use windtunnel_lesson::{DrawOptions, Lesson, ShownNames};
 use windtunnel_view::actions::link_sliders;
 use windtunnel_view::base::entity::Entity;
 use windtunnel_view::base::names::Names;
@@ -88,15 +88,22 @@ struct ProgramsKey {
 
 impl ViewState {
     pub(super) fn new(topology: &Topology, lesson: Option<&Lesson>) -> Self {
-        let unfolding = match lesson {
-            Some(lesson) if lesson.shows_servers => Unfolding::Always,
-            _ => Unfolding::OnRequest,
-        };
         let mut slots = Slots::default();
         slots.fit(topology);
-        slots.unfolding = unfolding;
         slots.is_guided = lesson.is_some();
-        Self { slots, unfolding, rows: DEFAULT_ROWS, ..Self::default() }
+        let mut view = Self { slots, rows: DEFAULT_ROWS, ..Self::default() };
+        if let Some(lesson) = lesson {
+            view.set_draw_options(lesson.draw);
+        }
+        view
+    }
+
+    /// Applies what a file asks the stage to draw.
+    pub(super) const fn set_draw_options(&mut self, draw: DrawOptions) {
+        self.slots.draw = draw;
+        if draw.servers {
+            self.set_unfolding(Unfolding::Always);
+        }
     }
 
     /// Sets when the regions that the user has not folded show their servers.

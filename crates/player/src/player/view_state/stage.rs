@@ -55,6 +55,7 @@ impl ViewState {
             slots.fit(world.topology());
             slots.fold_like(&self.slots);
             slots.unfolding = self.unfolding;
+            slots.draw = self.slots.draw;
             slots
         };
         let mut slots = new_slots(first);

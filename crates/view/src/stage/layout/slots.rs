@@ -8,6 +8,7 @@ use windtunnel_engine::kernel::Time;
 use windtunnel_engine::world::bucket::BucketKind;
 use windtunnel_engine::world::results::StreamKey;
 use windtunnel_engine::world::{ClusterId, Topology};
+use windtunnel_lesson::DrawOptions;
 
 use super::form::MAX_KEY_ROWS;
 use super::lane_slots::LaneSlots;
@@ -173,6 +174,8 @@ pub struct Slots {
     pub(super) clusters: Vec<ClusterSlots>,
     /// The rule for showing the servers of a cluster.
     pub unfolding: Unfolding,
+    /// What the lesson or playground asks the stage to draw.
+    pub draw: DrawOptions,
     /// True if a lesson decides what happens, so that a small world needs no room for growth.
     pub is_guided: bool,
     /// The region that the user has unfolded last.

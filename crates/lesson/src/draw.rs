@@ -1,0 +1,45 @@
+//! The line `draw:` of a file, with which an author decides what the stage shows.
+
+use crate::error::unknown;
+
+/// What a file asks the stage to draw.
+///
+/// A full page always has replica counts, status lines and API traffic. A figure has them only if they are
+/// asked for here, or if a fault concerns them.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct DrawOptions {
+    /// True if regions are unfolded, with each server beside its own messages, and all hops.
+    pub servers: bool,
+    /// True if a figure names each region's servers, and has replica counts and the leaders' crowns.
+    pub replicas: bool,
+    /// True if every app in a figure has its status line, even while that has no news.
+    pub status: bool,
+    /// True if a figure has the requests to the JetStream API, and their replies.
+    pub api: bool,
+    /// True if messages are small squares of one size.
+    pub tokens: bool,
+    /// True if a bucket has only its keys, without the messages of its stream.
+    pub keys: bool,
+}
+
+impl DrawOptions {
+    /// Parses the words after `draw:`.
+    pub(crate) fn parse(text: &str) -> Result<Self, String> {
+        let mut options = Self::default();
+        for word in text.split_whitespace() {
+            let mut flags = [
+                ("tokens", &mut options.tokens),
+                ("keys", &mut options.keys),
+                ("servers", &mut options.servers),
+                ("replicas", &mut options.replicas),
+                ("status", &mut options.status),
+                ("api", &mut options.api),
+            ];
+            match flags.iter_mut().find(|(name, _)| *name == word) {
+                Some((_, flag)) => **flag = true,
+                None => return Err(unknown("the word", word, flags.map(|(name, _)| name))),
+            }
+        }
+        Ok(options)
+    }
+}
