@@ -15,7 +15,7 @@ use super::{ElectionBias, EntryData, Message, Output, PeerId, Progress, Timing};
 impl<E: Clone, S: Clone> Raft<E, S> {
     /// Handles the election timer of a follower or candidate.
     pub(super) fn tick_election(&mut self, now: Time, out: &mut Vec<Output<E, S>>) {
-        if now < self.volatile.election_at {
+        if now < self.volatile.election_timer.end {
             return;
         }
         if !self.is_member(self.id) {
@@ -82,7 +82,7 @@ impl<E: Clone, S: Clone> Raft<E, S> {
         } else if term == self.disk.term && self.disk.voted_for.is_none() {
             // It refused only because its own log is newer, so it is a better candidate itself.
             let Timing { campaign_min, campaign_max, .. } = self.timing;
-            self.volatile.election_at = now + self.rng.span(campaign_min, campaign_max);
+            self.volatile.election_timer = now..now + self.rng.span(campaign_min, campaign_max);
         }
         let empty = self.disk.lost_log && self.disk.log.is_empty();
         self.send(from, Message::VoteResponse { term: self.disk.term, granted, empty }, out);
@@ -176,7 +176,7 @@ impl<E: Clone, S: Clone> Raft<E, S> {
     /// Handles the leader's request that this member take over.
     pub(super) fn on_transfer(&mut self, now: Time) {
         self.volatile.transfer_asked = true;
-        self.volatile.election_at = now + self.timing.transfer_campaign;
+        self.volatile.election_timer = now..now + self.timing.transfer_campaign;
     }
 
     /// Becomes a follower in a higher term.

@@ -1,5 +1,6 @@
 //! Start, crash and compaction of a member: everything its owner does to it as a whole.
 
+use std::ops::Range;
 use std::sync::Arc;
 
 use crate::kernel::{Rng, Span, Time};
@@ -42,7 +43,7 @@ impl<E: Clone, S: Clone> Raft<E, S> {
             snapshot: None,
             lost_log: false,
         };
-        let volatile = Volatile::after_start(id, &disk, 0, now + delay);
+        let volatile = Volatile::after_start(id, &disk, 0, now..now + delay);
         Self { id, timing, rng, disk, volatile }
     }
 
@@ -79,7 +80,7 @@ impl<E: Clone, S: Clone> Raft<E, S> {
         let applied = applied.min(self.disk.log.last().index);
         let delay = election_delay(&self.timing, &mut self.rng);
         self.volatile =
-            Volatile::after_start(self.id, &self.disk, applied.max(start_index), now + delay);
+            Volatile::after_start(self.id, &self.disk, applied.max(start_index), now..now + delay);
         if applied < start_index
             && let Some(snapshot) = &self.disk.snapshot
         {
@@ -109,7 +110,7 @@ impl<E: Clone, S: Clone> Raft<E, S> {
         self.disk.peers_floor = self.disk.peers_floor.max(self.disk.peers_index);
         self.disk.peers_index = 0;
         self.disk.peers_before = Arc::clone(&self.disk.peers);
-        self.volatile = Volatile::after_start(self.id, &self.disk, 0, now + delay);
+        self.volatile = Volatile::after_start(self.id, &self.disk, 0, now..now + delay);
     }
 
     /// Restores the disk to its last synced state `synced`, after a power failure. Term and vote are in a
@@ -149,7 +150,7 @@ impl<E: Clone, S: Clone> Raft<E, S> {
     /// Sets a new time for this member's next campaign.
     pub(super) fn reset_election(&mut self, now: Time) {
         let Timing { election_min: min, election_max: max, .. } = self.timing;
-        self.volatile.election_at = match self.volatile.bias {
+        let deadline = match self.volatile.bias {
             None => now + election_delay(&self.timing, &mut self.rng),
             Some(ElectionBias::First) => now + min,
             Some(ElectionBias::Last) => now + max,
@@ -160,6 +161,7 @@ impl<E: Clone, S: Clone> Raft<E, S> {
                 Time((now + min).0.div_ceil(step.0) * step.0)
             }
         };
+        self.volatile.election_timer = now..deadline;
     }
 }
 
@@ -169,7 +171,7 @@ impl Volatile {
         id: PeerId,
         disk: &Persistent<E, S>,
         applied: u64,
-        election_at: Time,
+        election_timer: Range<Time>,
     ) -> Self {
         Self {
             state: RoleState::Follower,
@@ -178,7 +180,7 @@ impl Volatile {
             commit: applied,
             leader_commit: 0,
             applied,
-            election_at,
+            election_timer,
             transfer_asked: false,
             catching_up: false,
             quorum_loss_reported_at: None,

@@ -1,5 +1,6 @@
 //! The state of a member, and the dispatch of messages and timers.
 
+use std::ops::Range;
 use std::sync::Arc;
 
 use crate::kernel::{Rng, Time};
@@ -54,8 +55,8 @@ pub(super) struct Volatile {
     /// The highest commit index that a leader has reported since the start of the process.
     pub leader_commit: u64,
     pub applied: u64,
-    /// The time at which a follower or candidate campaigns.
-    pub election_at: Time,
+    /// From the last reset of the election timer to the time at which a follower or candidate campaigns.
+    pub election_timer: Range<Time>,
     /// True if the leader asked this member to take over, so that nothing may delay its campaign.
     pub transfer_asked: bool,
     /// True if this follower waits for entries it missed. Such a member does not campaign.
@@ -182,7 +183,7 @@ impl<E: Clone, S: Clone> Raft<E, S> {
             // It has nobody to send heartbeats to, and cannot lose its quorum.
             RoleState::Leader(_) if self.volatile.progress.is_empty() => Time::MAX,
             RoleState::Leader(leader) => leader.heartbeat_at.min(leader.quorum_check_at),
-            RoleState::Follower | RoleState::Candidate { .. } => self.volatile.election_at,
+            RoleState::Follower | RoleState::Candidate { .. } => self.volatile.election_timer.end,
         }
     }
 

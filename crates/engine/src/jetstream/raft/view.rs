@@ -1,5 +1,6 @@
 //! Read-only views of a member: for its server, for stream info, for the inspector.
 
+use std::ops::Range;
 use std::sync::Arc;
 
 use crate::kernel::Time;
@@ -59,6 +60,15 @@ impl<E, S> Raft<E, S> {
             RoleState::Leader(leader) => Some(leader.since),
             RoleState::Follower | RoleState::Candidate { .. } => None,
         }
+    }
+
+    /// Returns its election timer, from the last reset to the timeout. Returns none if it leads or is no
+    /// member, and so will not campaign.
+    pub fn election_timer(&self) -> Option<Range<Time>> {
+        if self.is_leader() || !self.is_member(self.id) {
+            return None;
+        }
+        Some(self.volatile.election_timer.clone())
     }
 
     /// Returns the latest term that it has seen.
