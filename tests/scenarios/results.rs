@@ -212,7 +212,8 @@ fn a_stream_knows_its_lost_messages_although_it_keeps_their_sequences() {
     cluster.server("n1").restart();
     cluster.run_for(Span::secs(10));
     let world = &cluster.world;
-    assert_eq!(world.lost_sequences(&world.streams()[0]), [2, 3, 4, 5]);
+    let lost = world.lost_messages(&world.streams()[0]);
+    assert_eq!(lost.iter().map(|it| it.seq).collect::<Vec<_>>(), [2, 3, 4, 5]);
     assert_eq!(world.results().count(Lost), 4);
 }
 

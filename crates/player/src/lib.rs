@@ -26,6 +26,6 @@ pub mod what_if;
 pub use pacing::{MAX_READER_WAIT_MS, Pacing, Wait, pacing};
 pub use player::command::{Direction, LessonCommand, PlayerCommand, ProgramCommand};
 pub use player::{
-    FIGURE_WIDTHS, LessonStart, OpenError, Opened, Opening, Playback, Player, Revision, Runner,
-    Source, ViewState,
+    FIGURE_WIDTHS, HarmNews, LessonStart, OpenError, Opened, Opening, Playback, Player, Revision,
+    Runner, Source, ViewState,
 };

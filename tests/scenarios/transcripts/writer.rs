@@ -75,7 +75,7 @@ impl Writer {
             if !self.player.runner().is_showing() {
                 break;
             }
-            let current = self.player.playback().story().cloned();
+            let current = self.player.playback().story();
             let is_new = current != story;
             story = current;
             // A picture takes long to build. Only a playground has a line below the caption while it plays.

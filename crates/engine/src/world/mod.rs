@@ -45,7 +45,7 @@ pub use node::{Configure, Node, NodeInput, NodeTimer, Note};
 pub use obstacle::{Addressee, Obstacle};
 pub use outage::{Absent, Group, Outage, StreamName};
 pub use short_names::AmbiguousName;
-pub use sourcing_view::SourcingView;
+pub use sourcing_view::{MAX_NORMAL_SILENCE, SourcingView};
 pub use topology::{
     ClientSpec, Cluster, ClusterId, ClusterLink, Growth, JetStreamId, LinkKind, Role, Setup,
     Topology, TopologyError,

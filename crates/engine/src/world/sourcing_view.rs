@@ -9,6 +9,9 @@ use crate::nats::api::StreamSource;
 
 use super::{ClusterId, JetStreamId, StreamView, World};
 
+/// The longest silence of an origin that is normal on a fast link. It sends a heartbeat every second.
+pub const MAX_NORMAL_SILENCE: Span = Span::secs(2);
+
 /// A mirror or source of a stream, as the stream's leader knows it.
 #[derive(Debug, Clone, Copy)]
 pub struct SourcingView<'a> {
@@ -60,6 +63,33 @@ impl SourcingView<'_> {
     /// Returns the time since the origin was last heard from.
     pub fn silent_for(&self, world: &World) -> Option<Span> {
         self.sourcing.heard_at().map(|at| world.now().since(at))
+    }
+
+    /// Returns whether the origin has been silent for longer than the latency explains: since it was last
+    /// heard from, or else since it was asked.
+    pub fn is_silent(&self, world: &World) -> bool {
+        let Some(since) = self.sourcing.heard_at().or(self.sourcing.asked_at()) else {
+            return false;
+        };
+        let normal_until = since + MAX_NORMAL_SILENCE;
+        if world.now() <= normal_until {
+            return false;
+        }
+        let latency = self.latency(world);
+        // A request has to get there, and its answer back.
+        let delay = if self.consumer().is_some() { latency } else { latency + latency };
+        world.now() > normal_until + delay
+    }
+
+    /// Returns the latency of the links between it and its origin, in one direction.
+    pub fn latency(&self, world: &World) -> Span {
+        let route = self.origin_cluster.and_then(|origin| world.route(self.cluster, origin));
+        let of_link = |&[a, b]: &[ClusterId; 2]| {
+            let link =
+                world.sim().link(world.processes_of(a).next()?, world.processes_of(b).next()?)?;
+            Some(link.spec.latency)
+        };
+        route.unwrap_or_default().array_windows().filter_map(of_link).fold(Span::ZERO, |a, b| a + b)
     }
 }
 

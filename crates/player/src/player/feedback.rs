@@ -1,7 +1,10 @@
 //! Feedback on what has just happened: pulses, and the age of the caption.
 
+use std::collections::BTreeMap;
+
 use windtunnel_engine::kernel::EventId;
 use windtunnel_engine::world::World;
+use windtunnel_engine::world::results::HarmKind;
 use windtunnel_view::events::step_index::Hop;
 use windtunnel_view::model::{Pulse, Stage};
 use windtunnel_view::stage::parts::motion;
@@ -12,6 +15,15 @@ use super::timeline::Timeline;
 const PULSE_MS: f64 = 650.0;
 /// The age at which a pulse is drawn with reduced motion, as a fraction of its duration.
 const REDUCED_MOTION_AGE: f64 = 0.35;
+
+/// The screen time of a kind of harm in the caption, in milliseconds.
+#[derive(Debug, Clone, Copy, Default)]
+pub(super) struct HarmReading {
+    /// The time that it still needs since it last grew.
+    pub(super) due_ms: f64,
+    /// The time for which it has been shown.
+    pub(super) shown_ms: f64,
+}
 
 /// Feedback that ends by itself as screen time passes.
 #[derive(Debug, Default)]
@@ -24,6 +36,12 @@ pub(crate) struct Feedback {
     caption_position: Option<u64>,
     /// The screen time since the latest caption appeared, in milliseconds.
     caption_ms: f64,
+    /// The first event after the latest failed press, and the screen time at which it failed.
+    failure: Option<(EventId, f64)>,
+    /// The harm that has not been read yet, or that goes on.
+    pub(super) harms: BTreeMap<HarmKind, HarmReading>,
+    /// The first event after the last picture; none before the first.
+    pub(super) seen_until: Option<EventId>,
 }
 
 impl Feedback {
@@ -86,6 +104,31 @@ impl Feedback {
         if position != self.caption_position {
             (self.caption_position, self.caption_ms) = (position, 0.0);
         }
+    }
+
+    /// Notes the failed press that ends before an event, or that there is none.
+    pub(super) fn note_failure(&mut self, end: Option<EventId>) {
+        if end != self.failure.map(|(known, _)| known) {
+            self.failure = end.map(|end| (end, self.screen_ms));
+        }
+    }
+
+    /// Returns the screen time since the latest press has failed, in milliseconds.
+    pub(super) fn failure_ms(&self) -> f64 {
+        self.failure.map_or(0.0, |(_, since_ms)| self.screen_ms - since_ms)
+    }
+
+    /// Counts all harm so far as read, because the user has moved on.
+    pub(super) fn dismiss_harm(&mut self) {
+        for reading in self.harms.values_mut() {
+            reading.due_ms = 0.0;
+        }
+    }
+
+    /// Forgets the harm on the screen, after a jump to another moment.
+    pub(super) fn forget_harm(&mut self, world: &World) {
+        self.harms.clear();
+        self.seen_until = Some(EventId(world.sim().trace().len()));
     }
 
     /// Ends the pulses whose time is over.

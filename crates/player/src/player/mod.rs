@@ -22,6 +22,7 @@ mod design;
 mod feedback;
 mod figure;
 mod follow;
+mod harm;
 mod improvising;
 mod input;
 mod lesson_commands;
@@ -75,6 +76,7 @@ use timeline_scale::Scale;
 
 pub(crate) use action_state::ActionState;
 pub use figure::FIGURE_WIDTHS;
+pub use harm::HarmNews;
 pub use opening::Opening;
 pub(crate) use opening::open;
 pub use playback::Playback;
@@ -167,6 +169,10 @@ impl Player {
     fn begin(&mut self, request: Request) {
         if matches!(self.runner.mode, Mode::Stopped) {
             self.runner.mode = Mode::Paused;
+        }
+        // While playback rests, the user has had all the time to read.
+        if !self.runner.is_showing() {
+            self.playback.feedback.dismiss_harm();
         }
         self.playback.flush_moments();
         self.leave_failed_world();
@@ -294,6 +300,9 @@ impl Player {
         let ms = if screen_ms.is_finite() { screen_ms.clamp(0.0, MAX_TICK_MS) } else { 0.0 };
         self.playback.begin_slice();
         self.playback.feedback.pass(ms);
+        if self.runner.is_showing() {
+            self.playback.read_harm(ms);
+        }
         self.runner.count_wait_time(ms);
         self.count_worker_wait(ms);
         if !self.runner.is_working() {
@@ -448,6 +457,7 @@ impl Player {
         }
         self.select_successor();
         self.playback.note_caption();
+        self.playback.note_harm();
     }
 
     /// Starts the next command of a pasted block, or else uses the idle time to play the lesson ahead.

@@ -78,6 +78,11 @@ impl Moment {
         self.story.as_ref().is_some_and(|story| story.caption.fault)
     }
 
+    /// Returns whether its story tells of harm that has grown.
+    pub(super) fn is_harm(&self) -> bool {
+        self.topic() == Some(Topic::Harm)
+    }
+
     /// Returns the part that its story has in the outcome of an action.
     pub(super) fn role(&self) -> Role {
         self.story.as_ref().map_or(Role::Step, |story| story.role)

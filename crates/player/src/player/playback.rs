@@ -118,8 +118,8 @@ impl Playback {
         self.recorder.summary().or_else(|| self.lesson.current_moment(&self.timeline))
     }
 
-    /// Returns the failure of the latest press, while the caption is about that press.
-    pub(super) fn failed_press(&self) -> Option<&Failure> {
+    /// Returns the failure of the latest press, unless a later moment has been told.
+    pub(super) fn current_failure(&self) -> Option<&Failure> {
         let failure = self.presses.failure()?;
         let is_current =
             self.current_moment().is_none_or(|it| failure.follows(it) || failure.includes(it));
@@ -296,6 +296,7 @@ impl Playback {
         let hop = if self.policy().tells_hops() { self.timeline.hop() } else { None };
         let moment = self.current_moment().map(|moment| moment.cursor.position);
         self.feedback.note_caption(hop.map(|hop| hop.position).or(moment));
+        self.feedback.note_failure(self.presses.failure().map(Failure::end));
     }
 
     /// Shows what has happened at the moment to which the cursor has jumped.
@@ -313,6 +314,7 @@ impl Playback {
     /// shown yet; events that were shown are kept as another branch.
     pub(super) fn prepare_for_input(&mut self) {
         self.timeline.stop_following();
+        self.feedback.dismiss_harm();
         // The rest of a presentation counts as seen, so that an experiment forks the branch instead of
         // cutting it.
         let is_rest_unseen =

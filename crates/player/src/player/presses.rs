@@ -64,7 +64,14 @@ impl Failure {
 
     /// Returns whether a moment's story already says what came of the press.
     pub(super) fn is_told_by(&self, moment: &Moment) -> bool {
-        self.includes(moment) && (moment.is_fault() || moment.role() == Role::Result)
+        self.includes(moment)
+            && !moment.is_harm()
+            && (moment.is_fault() || moment.role() == Role::Result)
+    }
+
+    /// Returns the first event after the failure.
+    pub(super) const fn end(&self) -> EventId {
+        self.events.end
     }
 }
 

@@ -13,7 +13,6 @@ use windtunnel_view::actions::table::{self, MenuAction};
 use windtunnel_view::base::entity::Entity;
 use windtunnel_view::query::calls::{Calls, calls};
 use windtunnel_view::query::files::{self, FilePanel};
-use windtunnel_view::text::caption::Story;
 
 use super::Player;
 use super::playback::Playback;
@@ -38,11 +37,6 @@ impl Playback {
     /// Returns the world at the end of the current branch.
     pub(crate) fn last_world(&self) -> &World {
         self.timeline.history().head()
-    }
-
-    /// Returns the story of the current moment.
-    pub fn story(&self) -> Option<&Story> {
-        self.current_moment()?.story.as_ref()
     }
 
     /// Returns all of the current branch as a run.

@@ -5,6 +5,7 @@ use windtunnel_engine::client;
 use windtunnel_engine::client::user_program::ProgramInput;
 use windtunnel_engine::kernel::{BranchId, EventId, EventKind, LoggedInput, Span};
 use windtunnel_engine::server::{self, ConsumerNote, Removal};
+use windtunnel_engine::world::results::Harm;
 use windtunnel_engine::world::{Event, Input, Note, World};
 use windtunnel_lesson::{ShownNames, WaitReason};
 use windtunnel_view::base::names::Names;
@@ -30,6 +31,8 @@ const MAX_ROUTINE_MOMENTS: usize = 100;
 const RECENT_MOMENTS: usize = 8;
 /// The longest part that is recorded in one go, and the time for which a fault explains the news.
 const MAX_PART_DURATION: Span = Span::secs(60);
+/// The time within which more of the same harm is no new moment, among steady traffic or in a burst.
+const HARM_REPEAT_TIME: Span = Span::secs(30);
 
 /// The reason why moments are recorded.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
@@ -258,7 +261,8 @@ impl Recorder {
         if lesson.is_building_design(timeline) {
             return;
         }
-        if input.is_none() {
+        let harms: Vec<&Harm> = world.harms().filter(|harm| harm.step >= step.first).collect();
+        if input.is_none() && harms.is_empty() {
             let wait = untold_wait(timeline, &recording.moments, names, step);
             // A step has only one caption, and its own comes first.
             if wait.is_some() && caption::story(Names::new(world), &step).is_none() {
@@ -268,17 +272,38 @@ impl Recorder {
         // A lesson or a condition may be about any moment, so neither skips routine ones.
         let skips_routine =
             recording.is_full() && !policy.tells_lesson_topic && self.purpose != Purpose::Condition;
-        if skips_routine && step.events(world).all(|event| is_routine(world, event)) {
+        let is_routine_step = || step.events(world).all(|event| is_routine(world, event));
+        if skips_routine && harms.is_empty() && is_routine_step() {
             return;
         }
+        let is_wanted = || policy.tells_lesson_topic && lesson.is_about(timeline, step);
+        let is_repeat =
+            |harm: &&Harm| harm.grew_before.is_some_and(|at| world.now() < at + HARM_REPEAT_TIME);
+        // The caption keeps count without a moment for each message.
+        if (recording.busy || recording.has_burst)
+            && !harms.is_empty()
+            && harms.iter().all(is_repeat)
+            && input.is_none()
+            && !is_wanted()
+        {
+            return;
+        }
+        let is_new_harm = !harms.iter().all(is_repeat);
         let redundant = match input {
             Some(logged) if sums_up => Story::for_redundant_input(world, step, &logged.input),
             _ => None,
         };
         let story = redundant.or_else(|| caption::story(Names::new(world), &step));
+        let story = match Story::for_harm(world, &harms) {
+            Some(mut harm) => {
+                harm.caption.event = story.and_then(|it| it.caption.event);
+                Some(harm)
+            }
+            None => story,
+        };
         // Without a story, the caption of the action before would seem to be the result of this one.
         let Some(story) = story.or_else(|| new_action.map(Story::for_input)) else { return };
-        let wanted = policy.tells_lesson_topic && lesson.is_about(timeline, step);
+        let wanted = is_wanted();
         let is_scripted = match policy.telling {
             Telling::LessonStep => {
                 matches!(lesson.wait_reason(timeline), None | Some(WaitReason::Engine))
@@ -293,8 +318,8 @@ impl Recorder {
         // The setup of a playground is no action of the user.
         let setup_events = timeline.history().start().sim().trace().len();
         let since = EventId(if sums_up { setup_events } else { 0 });
-        let mut new =
-            Moment { wanted, ..make_moment(timeline, step, story, recording.busy, since) };
+        let mut new = make_moment(timeline, step, story, recording.busy, since);
+        new.wanted = wanted || is_new_harm;
         let may_skip = input.is_none() && !wanted && self.purpose != Purpose::Condition;
         if may_skip
             && let Some(story) = &new.story

@@ -181,7 +181,10 @@ impl Player {
             Mode::Highlights(highlights) => self.end_highlights_at(highlights.end()),
             Mode::Run(run) => self.end_run(*run),
             Mode::Lookahead(lookahead) => self.end_lookahead(*lookahead),
-            Mode::Seek(_) => self.playback.show_arrival(),
+            Mode::Seek(_) => {
+                self.playback.feedback.forget_harm(self.playback.timeline.world());
+                self.playback.show_arrival();
+            }
             // The clock ends only at rest, where there is nothing to play on to.
             Mode::Clock(_) => self.runner.plays_on = false,
             Mode::Paused | Mode::Stopped | Mode::Prepare(_) | Mode::Test(_) => {}

@@ -194,13 +194,7 @@ pub(super) fn origin(world: &World, event: EventId) -> Option<EventId> {
 fn is_about_retention(moment: &Moment) -> bool {
     matches!(
         moment.topic(),
-        Some(
-            Topic::RemovedUnread
-                | Topic::RemovedByLimit
-                | Topic::NoInterestLeft
-                | Topic::Dequeued
-                | Topic::KeptForOther
-        )
+        Some(Topic::RemovedByLimit | Topic::NoInterestLeft | Topic::Dequeued | Topic::KeptForOther)
     )
 }
 

@@ -7,7 +7,7 @@ use super::moments::Moment;
 /// The shortest time to see and read a moment, in screen milliseconds.
 pub(super) const MIN_READ_MS: f64 = 1_000.0;
 /// The longest time to see and read a moment, in screen milliseconds.
-const MAX_READ_MS: f64 = 3_000.0;
+pub(super) const MAX_READ_MS: f64 = 3_000.0;
 /// The time to read one letter, in screen milliseconds: 200 words a minute.
 const LETTER_MS: f64 = 55.0;
 

@@ -84,9 +84,18 @@ impl Cell {
     /// while other harm is solid red.
     pub const fn is_gone_by_harm(&self) -> bool {
         matches!(self.kind, CellKind::Gap | CellKind::Lost)
-            && matches!(
-                self.harm,
-                Some(Count::Lost | Count::RemovedUnread | Count::Undone | Count::Missed)
-            )
+            && matches!(self.harm, Some(harm) if Self::means_gone(harm))
+    }
+
+    /// Returns whether a kind of harm consists in a message being gone.
+    pub(crate) const fn means_gone(harm: Count) -> bool {
+        matches!(
+            harm,
+            Count::Lost
+                | Count::LostButCopied
+                | Count::RemovedUnread
+                | Count::Undone
+                | Count::Missed
+        )
     }
 }

@@ -60,6 +60,10 @@ pub enum MarkState {
     Missed,
     /// The consumer's apps have finished it more than once.
     DoneTwice,
+    /// Its apps have finished it, as they had with the consumer that it replaces.
+    Repeated,
+    /// It has replaced another consumer, and begun after this message, which no app has finished.
+    Skipped,
     /// It has got an ack that was meant for another consumer.
     WrongAck,
     /// It has got a nak, or no ack in time, and is to be delivered again.
@@ -130,6 +134,8 @@ impl MarkState {
             Self::Missed => ("missed", "missed", "!", Token::Fault, Filled),
             Self::RemovedUnacked => ("removed before ack", "unacked", "!", Token::Deliver, Filled),
             Self::DoneTwice => ("processed twice", "twice", "!", Token::Fault, Filled),
+            Self::Repeated => ("repeated", "repeated", "!", Token::Fault, Filled),
+            Self::Skipped => ("skipped", "skipped", "!", Token::Fault, Filled),
             Self::WrongAck => ("wrong ack", "wrong ack", "!", Token::Fault, Filled),
         };
         MarkStyle { words, short, sign, tone, look }

@@ -6,7 +6,6 @@ use std::sync::Arc;
 use windtunnel_engine::jetstream::sourcing::{Kind, Phase, origin, parse_source_header, source_id};
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::nats::api::StreamSource;
-use windtunnel_engine::world::forecast::MAX_NORMAL_SILENCE;
 use windtunnel_engine::world::{ClusterId, SourcingView, StreamView, World};
 
 use super::promotion::{Promoted, origin_of};
@@ -31,6 +30,8 @@ pub enum FlowState {
     CatchingUp,
     /// It has not requested a consumer from its origin yet, or is waiting for the first answer.
     Starting,
+    /// It has given up its consumer, and asks its origin for a new one.
+    Resuming,
     /// It has no contact with its origin, although no fault blocks it any more.
     Waiting,
     /// It has every message of its origin, but a promoted mirror has taken the origin's place.
@@ -53,6 +54,7 @@ impl FlowState {
             Self::Incomplete => "missed some",
             Self::CatchingUp => "catching up",
             Self::Starting => "starting",
+            Self::Resuming => "asking again",
             Self::Waiting => "waiting",
             Self::Stalled | Self::Unreachable => "no contact",
             Self::Superseded => "old origin",
@@ -70,6 +72,10 @@ impl FlowState {
             }
             Self::CatchingUp => "More messages are on their way from its origin.",
             Self::Starting => "It is asking its origin for a consumer to send the messages.",
+            Self::Resuming => {
+                "A delivery was lost on the way, or could not be stored. To keep the messages in order, it \
+                 replaces its consumer with one that starts after its last message."
+            }
             Self::Waiting => {
                 "Its origin is reachable, but it has no contact yet. After a failed attempt, it backs off \
                  for up to two minutes."
@@ -101,7 +107,7 @@ impl FlowState {
         match self {
             Self::InStep => Token::Ack,
             Self::Incomplete | Self::Waiting | Self::Stalled | Self::Unreachable => Token::Deliver,
-            Self::CatchingUp | Self::Starting => Token::Muted,
+            Self::CatchingUp | Self::Starting | Self::Resuming => Token::Muted,
             Self::Superseded | Self::Orphaned | Self::Leaderless => Token::Fault,
         }
     }
@@ -173,11 +179,10 @@ impl<'a> Flow<'a> {
                     (FlowState::InStep, Some(origin)) if origin.leader().is_none() => {
                         FlowState::Stalled
                     }
-                    (FlowState::InStep | FlowState::CatchingUp, Some(origin))
-                        if !world.are_joined(origin.cluster, stream.cluster) =>
-                    {
-                        FlowState::Stalled
-                    }
+                    (
+                        FlowState::InStep | FlowState::CatchingUp | FlowState::Resuming,
+                        Some(origin),
+                    ) if !world.are_joined(origin.cluster, stream.cluster) => FlowState::Stalled,
                     (FlowState::InStep, Some(origin))
                         if is_superseded(world, &promoted, stream, origin) =>
                     {
@@ -380,12 +385,13 @@ fn state(world: &World, view: Option<&SourcingView<'_>>, has_leader: bool) -> Fl
         return if has_leader { FlowState::Starting } else { FlowState::Leaderless };
     };
     let is_following = matches!(view.sourcing.phase(), Phase::Following { .. });
-    let silent = view.silent_for(world).is_some_and(|silent| silent > MAX_NORMAL_SILENCE);
-    match (is_following, silent) {
+    let has_had_contact = view.sourcing.heard_at().is_some();
+    match (is_following, has_had_contact && view.is_silent(world)) {
         (false, _) if view.sourcing.fails() > 0 => FlowState::Unreachable,
         (_, true) => FlowState::Stalled,
         (true, false) if view.behind == 0 => FlowState::InStep,
         (true, false) => FlowState::CatchingUp,
+        (false, false) if has_had_contact => FlowState::Resuming,
         (false, false) => FlowState::Starting,
     }
 }
@@ -407,7 +413,7 @@ pub(crate) fn lag(state: FlowState, behind: u64) -> Vec<String> {
     let lacks = format!("{} behind", grouped(behind));
     match state {
         FlowState::CatchingUp if behind > 0 => vec![lacks],
-        FlowState::Stalled | FlowState::Unreachable if behind > 0 => {
+        FlowState::Resuming | FlowState::Stalled | FlowState::Unreachable if behind > 0 => {
             vec![format!("{word} · {lacks}"), word]
         }
         _ => vec![word],

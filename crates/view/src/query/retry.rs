@@ -7,7 +7,7 @@ use windtunnel_engine::nats::Delivery;
 use windtunnel_engine::nats::api::ApiError;
 use windtunnel_engine::nats::subject::matches;
 use windtunnel_engine::server::{Frame, LeafOp, Server, Timer};
-use windtunnel_engine::world::forecast::MAX_NORMAL_SILENCE;
+use windtunnel_engine::world::MAX_NORMAL_SILENCE;
 use windtunnel_engine::world::{ClusterId, NodeTimer, Outage, SourcingView, StreamView, World};
 
 use super::causes::causes;
@@ -34,7 +34,7 @@ impl Retry {
     /// Returns the state of a mirror or source; none if it has contact, or if something still blocks it.
     pub fn for_copy(world: &World, view: &SourcingView<'_>) -> Option<Self> {
         let sourcing = view.sourcing;
-        if !lacks_contact(world, sourcing) {
+        if sourcing.fails() == 0 && !view.is_silent(world) {
             return None;
         }
         let route = world.route(view.cluster, view.origin_cluster?)?;
@@ -47,7 +47,7 @@ impl Retry {
         }
         // A leaf link that connects cuts any wait short, unless a request is open at that moment.
         let may_end_early = match sourcing.phase() {
-            Phase::Asking { .. } if may_get_reply(world, view, &route) => {
+            Phase::Asking { .. } if may_get_reply(world, view) => {
                 return Some(Self::Connecting);
             }
             Phase::Asking { until, .. } => *until <= world.now() + MAX_CONNECTING_TIME,
@@ -102,7 +102,7 @@ pub fn long_waits(world: &World) -> Vec<LongWait<'_>> {
     let streams = world.servers().flat_map(|(.., server)| server.streams());
     let mut hosted = streams.flat_map(|(_, stream)| stream.sourcings.iter());
     let mut waits = Vec::new();
-    if !hosted.any(|it| lacks_contact(world, &it.sourcing)) {
+    if !hosted.any(|it| may_lack_contact(world, &it.sourcing)) {
         return waits;
     }
     for copy in world.sourcings() {
@@ -123,7 +123,8 @@ pub(super) fn has_reconnecting_link(world: &World) -> bool {
     ends.any(|ends| Retry::for_link(world, ends).is_some())
 }
 
-fn lacks_contact(world: &World, sourcing: &Sourcing) -> bool {
+/// Returns whether a mirror or source lacks contact, unless a slow link explains its silence.
+fn may_lack_contact(world: &World, sourcing: &Sourcing) -> bool {
     let silent_since = sourcing.heard_at().or(sourcing.asked_at());
     sourcing.fails() > 0 || silent_since.is_some_and(|at| world.now() > at + MAX_NORMAL_SILENCE)
 }
@@ -202,16 +203,10 @@ pub(super) fn frames_in_flight(world: &World) -> impl Iterator<Item = &Frame> {
 }
 
 /// Returns whether the open request is not known to be lost.
-fn may_get_reply(world: &World, view: &SourcingView<'_>, route: &[ClusterId]) -> bool {
+fn may_get_reply(world: &World, view: &SourcingView<'_>) -> bool {
     let Some(asked_at) = view.sourcing.asked_at() else { return false };
     // While the origin works on the request, neither it nor the reply is in flight.
-    let latency = |&[a, b]: &[ClusterId; 2]| {
-        let link =
-            world.sim().link(world.processes_of(a).next()?, world.processes_of(b).next()?)?;
-        Some(link.spec.latency)
-    };
-    let usual = route.array_windows().filter_map(latency).fold(MAX_NORMAL_SILENCE, |a, b| a + b);
-    if world.now() <= asked_at + usual {
+    if world.now() <= asked_at + MAX_NORMAL_SILENCE + view.latency(world) {
         return true;
     }
     // Servers rewrite the subjects on the way, so the frames are recognised by their cause.

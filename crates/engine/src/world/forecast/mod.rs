@@ -21,7 +21,7 @@ use effect::EffectFinder;
 
 pub use effect::{Effect, EffectKind};
 pub use settle::{SETTLING_LIMIT, Settled};
-pub use unfinished::{ConsumerName, MAX_NORMAL_SILENCE, SourcingName, Unfinished};
+pub use unfinished::{ConsumerName, SourcingName, Unfinished};
 
 /// The time without an effect after which no more are expected. It outlasts a worker's pull request (30 s),
 /// which is the longest timer of a client, and every timer of Raft.

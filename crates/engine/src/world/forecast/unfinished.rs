@@ -4,14 +4,11 @@
 use std::sync::Arc;
 
 use crate::client::{Activity, App, Client, OpId, OpRecord, Task};
-use crate::kernel::{ProcId, ProcState, Span, Time};
+use crate::kernel::{ProcId, ProcState, Time};
 use crate::nats::api::AckPolicy;
 use crate::server::GroupRaft;
 use crate::world::{ClusterId, ConsumerView, SourcingView, StreamName, StreamView, World};
 
-/// The longest silence of an origin that is normal. It sends a heartbeat every second, which may be delayed
-/// by a slow link.
-pub const MAX_NORMAL_SILENCE: Span = Span::secs(2);
 /// The number of a client's latest calls that are searched for one that has not ended.
 const RECENT_CALLS: usize = 20;
 
@@ -172,7 +169,7 @@ fn stream_work(world: &World, stream: &StreamView<'_>) -> Option<Unfinished> {
 }
 
 fn sourcing_work(world: &World, view: &SourcingView<'_>) -> Option<Unfinished> {
-    let is_heard = view.silent_for(world).is_some_and(|silent| silent <= MAX_NORMAL_SILENCE);
+    let is_heard = view.sourcing.heard_at().is_some() && !view.is_silent(world);
     if !is_heard || view.origin_server.is_none() || !view.can_reach_origin(world) {
         return Some(Unfinished::Contact(SourcingName::from_view(view)));
     }

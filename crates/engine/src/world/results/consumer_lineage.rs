@@ -19,7 +19,7 @@ use super::HistoryPoint;
 use super::failovers::{Failovers, replica};
 use super::messages::{ConsumerKey, Messages, StreamKey};
 use super::placements::Placements;
-use super::work::Membership;
+use super::work::{Membership, Skip};
 
 /// A consumer that has had a worker.
 #[derive(Debug, Clone, Copy)]
@@ -134,9 +134,13 @@ impl ConsumerLineages {
                 if let Some(id) =
                     placements.get(stream, StoredId { seq: passed.seq, at: passed.at })
                 {
-                    messages.update(id, |message| {
-                        message.skip(member.membership, HistoryPoint::now(world))
-                    });
+                    let skip = Skip {
+                        consumer: key.clone(),
+                        seq: passed.seq,
+                        membership: member.membership,
+                        moment: HistoryPoint::now(world),
+                    };
+                    messages.update(id, |message| message.skip(skip));
                 }
             }
         }

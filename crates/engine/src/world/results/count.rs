@@ -22,9 +22,12 @@ pub enum Count {
     StoredAnyway,
     /// Acknowledged messages that no server has.
     Lost,
+    /// Acknowledged messages that their stream has lost, and that another stream still has.
+    LostButCopied,
     /// Acknowledged messages that only unreachable servers have.
     Unreachable,
-    /// Messages that were removed before a durable consumer got them.
+    /// Messages that were removed before a durable consumer got them, or for lack of interest before anyone
+    /// did.
     RemovedUnread,
     /// Tasks that a work queue has removed although no worker has done them.
     Undone,
@@ -63,7 +66,7 @@ struct Row {
 
 impl Count {
     /// All counts, in the order in which they are shown.
-    pub const ALL: [Self; 21] = [
+    pub const ALL: [Self; 22] = [
         Self::Published,
         Self::Acknowledged,
         Self::Rejected,
@@ -72,6 +75,7 @@ impl Count {
         Self::NoAckRequested,
         Self::StoredAnyway,
         Self::Lost,
+        Self::LostButCopied,
         Self::Unreachable,
         Self::RemovedUnread,
         Self::Undone,
@@ -95,13 +99,16 @@ impl Count {
         Self::NoAckRequested,
     ];
     /// The counts that are marked at their messages, the worst first.
-    pub const HARM: [Self; 8] = [
+    pub const HARM: [Self; 11] = [
         Self::Lost,
+        Self::LostButCopied,
         Self::RemovedUnread,
         Self::Undone,
         Self::Missed,
         Self::LeftBehind,
+        Self::Skipped,
         Self::DoneTwice,
+        Self::Repeated,
         Self::StoredTwice,
         Self::GivenUp,
     ];
@@ -183,6 +190,14 @@ impl Count {
                     removed do not count as lost.",
                 moment: |_| None,
             },
+            Self::LostButCopied => Row {
+                name: "lost-but-copied",
+                label: "Lost but copied",
+                state: "lost but copied",
+                meaning: "The stream that acknowledged the message has lost it, but another stream, such as \
+                    a mirror, still has a copy.",
+                moment: |_| None,
+            },
             Self::Unreachable => Row {
                 name: "only-on-unreachable-servers",
                 label: "Only on unreachable servers",
@@ -195,7 +210,8 @@ impl Count {
                 label: "Removed unread",
                 state: "removed unread",
                 meaning: "A limit, a purge or a delete removed the message before a durable consumer \
-                    could deliver it. Buckets and object stores do not count.",
+                    could deliver it, or interest retention dropped it before anyone had read it. Buckets \
+                    and object stores do not count.",
                 moment: |message| {
                     Some(message.unread_placements().next()?.removal.as_ref()?.moment)
                 },
@@ -278,14 +294,14 @@ impl Count {
                 label: "Repeated by workers",
                 state: "repeated",
                 meaning: "Workers processed the message in one stream and again with their new consumer.",
-                moment: TrackedMessage::repeated_finish,
+                moment: |message| Some(message.repeated_finish()?.moment),
             },
             Self::Skipped => Row {
                 name: "skipped-by-workers",
                 label: "Skipped by workers",
                 state: "skipped",
                 meaning: "No worker has finished the message, and the workers' new consumer starts after it.",
-                moment: |message| Some(message.skipped?.1),
+                moment: |message| Some(message.skipped.as_ref()?.moment),
             },
         }
     }

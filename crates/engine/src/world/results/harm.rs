@@ -13,19 +13,12 @@ use crate::kernel::{ProcId, Time};
 use crate::nats::api::StreamSource;
 use crate::world::World;
 
-use super::{Count, MissedCopy, StreamKey, TrackedMessage};
+use super::harm_log::{HarmCause, HarmKind, Mark};
+use super::messages::ConsumerKey;
+use super::{Count, MissedCopy, Placement, StreamKey, TrackedMessage};
 
 /// The number of a worker's latest tasks that are kept.
 const MAX_FINISHED_TASKS: usize = 8;
-
-/// A place in a stream at which a message was harmed.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) struct Mark {
-    pub count: Count,
-    pub stream: StreamKey,
-    /// `None` if the message has no sequence there any more.
-    pub seq: Option<u64>,
-}
 
 /// The marks of one count in one stream.
 #[derive(Debug, Clone, Default)]
@@ -37,7 +30,7 @@ struct Marked {
     affected: u64,
 }
 
-/// The harm in one stream. Lost messages are not in it: see [`World::lost_sequences`].
+/// The harm in one stream. Lost messages are not in it: see [`World::lost_messages`].
 #[derive(Debug, Clone, Default)]
 pub struct StreamHarm(BTreeMap<Count, Marked>);
 
@@ -151,13 +144,13 @@ impl HarmIndex {
     /// Adds `change` to the numbers of the streams in which a message has marks. It counts in the stream of
     /// its first mark.
     fn add_message(&mut self, marks: &[Mark], change: i64) {
-        for of_count in marks.chunk_by(|a, b| a.count == b.count) {
+        for of_count in marks.chunk_by(|a, b| a.kind.count == b.kind.count) {
             for (index, mark) in of_count.iter().enumerate() {
                 let marked = self.marked(mark);
                 if index == 0 {
                     marked.messages = marked.messages.saturating_add_signed(change);
                 }
-                if of_count[..index].iter().rev().all(|earlier| earlier.stream != mark.stream) {
+                if of_count[..index].iter().rev().all(|it| it.kind.stream != mark.kind.stream) {
                     marked.affected = marked.affected.saturating_add_signed(change);
                 }
             }
@@ -188,8 +181,8 @@ impl HarmIndex {
     }
 
     fn marked(&mut self, mark: &Mark) -> &mut Marked {
-        let harm = Arc::make_mut(self.streams.entry(mark.stream.clone()).or_default());
-        harm.0.entry(mark.count).or_default()
+        let harm = Arc::make_mut(self.streams.entry(mark.kind.stream.clone()).or_default());
+        harm.0.entry(mark.kind.count).or_default()
     }
 }
 
@@ -204,32 +197,50 @@ impl TrackedMessage {
     /// Returns the places at which it was harmed, grouped by count.
     pub(super) fn marks(&self) -> Vec<Mark> {
         let mut marks = Vec::new();
-        let mut add = |count, stream: &StreamKey, seq| {
-            marks.push(Mark { count, stream: stream.clone(), seq });
+        let mut add = |count, stream: &StreamKey, seq, cause, consumer: Option<&Arc<str>>| {
+            let kind = HarmKind { count, stream: stream.clone(), cause };
+            marks.push(Mark { kind, seq, consumer: consumer.cloned() });
         };
-        for placement in self.unread_placements() {
-            add(Count::RemovedUnread, &placement.stream, Some(placement.id.seq));
-        }
-        if let Some(placement) = self.undone_placement() {
-            add(Count::Undone, &placement.stream, Some(placement.id.seq));
+        let unread = self.unread_placements().map(|it| (Count::RemovedUnread, it));
+        let undone = self.undone_placement().map(|it| (Count::Undone, it));
+        for (count, Placement { stream, id, removal, .. }) in unread.chain(undone) {
+            let Some(removal) = removal else { continue };
+            let cause = HarmCause::Removed(removal.cause);
+            add(count, stream, Some(id.seq), cause, removal.missed_by.first());
         }
         for missed in self.counted_misses() {
-            add(Count::Missed, &missed.origin, missed.has_sequence.then_some(missed.id.seq));
+            let cause = HarmCause::Missed { copy: missed.copy.clone(), why: missed.why };
+            let seq = missed.has_sequence.then_some(missed.id.seq);
+            add(Count::Missed, &missed.origin, seq, cause, None);
         }
         if let Some(left) = &self.left_behind
             && self.is_acknowledged()
         {
-            let placement = self.placements.iter().rfind(|it| it.stream == left.origin);
-            add(Count::LeftBehind, &left.origin, placement.map(|it| it.id.seq));
+            let seq =
+                self.placements.iter().rfind(|it| it.stream == left.origin).map(|it| it.id.seq);
+            add(Count::LeftBehind, &left.origin, seq, HarmCause::Unspecified, None);
         }
-        for placement in self.repeated_placements() {
-            add(Count::StoredTwice, &placement.stream, Some(placement.id.seq));
+        for Placement { stream, id, .. } in self.repeated_placements() {
+            add(Count::StoredTwice, stream, Some(id.seq), HarmCause::Unspecified, None);
         }
+        let mut add_work = |count, consumer: &ConsumerKey, seq, cause| {
+            add(count, &consumer.stream, Some(seq), cause, Some(&consumer.name));
+        };
         if let Some(second) = self.second_finish() {
-            add(Count::DoneTwice, &second.consumer.stream, Some(second.seq));
+            let first = self.finishes.iter().find(|it| it.consumer == second.consumer);
+            let is_stored_twice = first.is_some_and(|it| it.seq != second.seq);
+            let cause =
+                if is_stored_twice { HarmCause::StoredTwice } else { HarmCause::DeliveredAgain };
+            add_work(Count::DoneTwice, &second.consumer, second.seq, cause);
         }
         for given_up in self.unfinished_give_ups() {
-            add(Count::GivenUp, &given_up.consumer.stream, Some(given_up.seq));
+            add_work(Count::GivenUp, &given_up.consumer, given_up.seq, HarmCause::Unspecified);
+        }
+        if let Some(repeated) = self.repeated_finish() {
+            add_work(Count::Repeated, &repeated.consumer, repeated.seq, HarmCause::Unspecified);
+        }
+        if let Some(skip) = &self.skipped {
+            add_work(Count::Skipped, &skip.consumer, skip.seq, HarmCause::Unspecified);
         }
         marks
     }

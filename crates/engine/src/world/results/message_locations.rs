@@ -11,8 +11,9 @@ use crate::kernel::{ProcId, Time};
 use crate::server::{GroupEntry, GroupRaft, HostedStream};
 use crate::world::{ClusterId, JetStreamId, Replica, StreamView, World};
 
-use super::messages::{MessageId, StreamKey, digest};
-use super::{Placement, Record, TrackedMessage};
+use super::messages::{MessageId, Messages, StreamKey, digest};
+use super::placements::Placements;
+use super::{Count, Placement, Record, TrackedMessage};
 
 /// A message that a stream has acknowledged to its publisher, under a sequence of its own.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -38,43 +39,72 @@ impl AckedMessage {
     }
 }
 
+/// An acknowledged message that its stream has lost.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct LostMessage {
+    /// The sequence that it had. The stream may have given that to another message since.
+    pub seq: u64,
+    /// [`Count::LostButCopied`] if another stream has it, and else [`Count::Lost`].
+    pub count: Count,
+    pub(super) id: MessageId,
+}
+
+/// A search for lost messages.
+pub(super) struct LostSearch<'a> {
+    pub(super) world: &'a World,
+    pub(super) messages: &'a Messages,
+    pub(super) placements: &'a Placements,
+}
+
+impl LostSearch<'_> {
+    /// Returns the lost messages of a stream that ends at `last_seq`, oldest first.
+    pub(super) fn in_stream(&self, key: &StreamKey, last_seq: u64) -> Vec<LostMessage> {
+        let streams = LazyCell::new(|| Holders::for_all_streams(self.world));
+        let mut lost = BTreeMap::new();
+        for (place, id) in self.placements.at_risk(key, last_seq) {
+            let Some(message) = self.messages.get(id) else { continue };
+            // A message counts once, although the streams of several regions may have stored it.
+            let first = message.originals().next().or(message.placements.first());
+            if !should_exist(message) || first.is_none_or(|it| it.stream != *key) {
+                continue;
+            }
+            let count = match locate(&streams, message, &message.placements) {
+                MessageLocation::Nowhere => Count::Lost,
+                _ if is_lost_by_its_stream(&streams, message) => Count::LostButCopied,
+                _ => continue,
+            };
+            lost.insert(id, LostMessage { seq: place.seq, count, id });
+        }
+        lost.into_values().collect()
+    }
+}
+
 impl World {
-    /// Returns the sequences of the lost messages that were published to a stream: its part of the count of
-    /// the results. Costs next to nothing unless the stream has gone back to an earlier sequence.
-    pub fn lost_sequences(&self, view: &StreamView<'_>) -> Vec<u64> {
+    /// Returns the lost messages that were published to a stream: its part of the counts of the results.
+    /// Costs next to nothing unless the stream has gone back to an earlier sequence.
+    pub fn lost_messages(&self, view: &StreamView<'_>) -> Vec<LostMessage> {
         let Some(best) = view.best() else { return Vec::new() };
         self.lost_after(&view.key(), best.stream.store().last_seq())
     }
 
-    /// Returns the streams that were lost with all their replicas, each with the number of its lost messages.
-    /// `existing` are the streams that the world has.
-    pub fn lost_streams(&self, existing: &[StreamView<'_>]) -> Vec<(&StreamKey, u64)> {
+    /// Returns the streams that were lost with all their replicas, each with its lost messages. `existing`
+    /// are the streams that the world has.
+    pub fn lost_streams(&self, existing: &[StreamView<'_>]) -> Vec<(&StreamKey, Vec<LostMessage>)> {
         let Some(record) = self.record.as_ref().filter(|record| record.has_crashed) else {
             return Vec::new();
         };
         let gone =
             record.placements.streams().filter(|key| existing.iter().all(|it| it.key() != **key));
-        let counted = gone.map(|key| (key, self.lost_after(key, 0).len() as u64));
-        counted.filter(|(_, lost)| *lost > 0).collect()
+        let searched = gone.map(|key| (key, self.lost_after(key, 0)));
+        searched.filter(|(_, lost)| !lost.is_empty()).collect()
     }
 
-    /// Returns the sequences of the lost messages of a stream that ends at `last_seq`.
-    fn lost_after(&self, key: &StreamKey, last_seq: u64) -> Vec<u64> {
-        let Some(record) = &self.record else { return Vec::new() };
-        let streams = LazyCell::new(|| Holders::for_all_streams(self));
-        let is_lost = |message: &TrackedMessage| {
-            // A message counts once, although the streams of several regions may have stored it.
-            let first = message.originals().next().or(message.placements.first());
-            should_exist(message)
-                && first.is_some_and(|it| it.stream == *key)
-                && locate(&streams, message) == MessageLocation::Nowhere
+    fn lost_after(&self, key: &StreamKey, last_seq: u64) -> Vec<LostMessage> {
+        let Some(Record { messages, placements, has_crashed: true, .. }) = self.record.as_deref()
+        else {
+            return Vec::new();
         };
-        let at_risk = record.placements.at_risk(key, last_seq);
-        let lost: BTreeMap<_, _> = at_risk
-            .filter(|(_, id)| record.messages.get(*id).is_some_and(is_lost))
-            .map(|(place, id)| (id, place.seq))
-            .collect();
-        lost.into_values().collect()
+        LostSearch { world: self, messages, placements }.in_stream(key, last_seq)
     }
 
     /// Returns the messages that streams have acknowledged to their publishers, oldest first.
@@ -123,27 +153,54 @@ struct Holder<'a> {
     location: MessageLocation,
 }
 
-/// Returns the acknowledged messages that are lost, and those that are only on unreachable servers.
-pub(super) fn find_missing(world: &World, record: &Record) -> (Vec<MessageId>, Vec<MessageId>) {
-    let mut lost = Vec::new();
-    let mut unreachable = Vec::new();
+/// The acknowledged messages that are not where they should be.
+#[derive(Debug, Default)]
+pub(super) struct Missing {
+    pub(super) lost: Vec<MessageId>,
+    pub(super) lost_but_copied: Vec<MessageId>,
+    pub(super) unreachable: Vec<MessageId>,
+}
+
+/// Searches the replicas for every acknowledged message.
+pub(super) fn find_missing(world: &World, record: &Record) -> Missing {
+    let mut missing = Missing::default();
     if !record.has_crashed && world.servers().all(|(server, ..)| is_reachable(world, server)) {
-        return (lost, unreachable);
+        return missing;
     }
     let streams = Holders::for_all_streams(world);
     for (id, message) in record.messages.iter().filter(|(_, message)| should_exist(message)) {
-        match locate(&streams, message) {
-            MessageLocation::Nowhere => lost.push(id),
-            MessageLocation::Unreachable => unreachable.push(id),
-            MessageLocation::Reachable => {}
+        let location = locate(&streams, message, &message.placements);
+        if location == MessageLocation::Nowhere {
+            missing.lost.push(id);
+        } else if record.has_crashed && is_lost_by_its_stream(&streams, message) {
+            missing.lost_but_copied.push(id);
+        }
+        if location == MessageLocation::Unreachable {
+            missing.unreachable.push(id);
         }
     }
-    (lost, unreachable)
+    missing
 }
 
-fn locate(streams: &BTreeMap<StreamKey, Holders<'_>>, message: &TrackedMessage) -> MessageLocation {
+/// Returns whether no replica of the stream to which a message was published has it.
+fn is_lost_by_its_stream(
+    streams: &BTreeMap<StreamKey, Holders<'_>>,
+    message: &TrackedMessage,
+) -> bool {
+    message.originals().next().is_some_and(|first| {
+        let own = message.placements.iter().filter(|it| it.stream == first.stream);
+        locate(streams, message, own) == MessageLocation::Nowhere
+    })
+}
+
+/// Returns the best location of a message among some of its places.
+fn locate<'a>(
+    streams: &BTreeMap<StreamKey, Holders<'_>>,
+    message: &TrackedMessage,
+    placements: impl IntoIterator<Item = &'a Placement>,
+) -> MessageLocation {
     let mut best = MessageLocation::Nowhere;
-    for placement in &message.placements {
+    for placement in placements {
         let Some(stream) = streams.get(&placement.stream) else { continue };
         best = best.max(stream.find(placement, message.payload));
         if best == MessageLocation::Reachable {

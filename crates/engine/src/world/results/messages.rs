@@ -14,7 +14,8 @@ use crate::world::{ClusterId, JetStreamId, StreamView, World};
 
 use super::Count;
 use super::harm::HarmIndex;
-use super::work::{Finish, GiveUp};
+use super::harm_log::HarmLog;
+use super::work::{Finish, GiveUp, Skip};
 
 /// The number of bytes of a payload that are kept, to tell a person which message it is.
 const EXCERPT_BYTES: usize = 48;
@@ -45,6 +46,12 @@ impl StreamView<'_> {
 pub(super) struct ConsumerKey {
     pub(super) stream: StreamKey,
     pub(super) name: Arc<str>,
+}
+
+impl ConsumerKey {
+    pub(super) fn is(&self, stream: &StreamKey, name: &str) -> bool {
+        self.stream == *stream && *self.name == *name
+    }
 }
 
 /// A point in the history of a world: its virtual time and its position.
@@ -132,7 +139,8 @@ pub struct Removed {
     pub moment: HistoryPoint,
     /// The names of the consumers that were still to get it.
     pub missed_by: Box<[Arc<str>]>,
-    /// True if that is harm: one of them was durable, and the message was not simply out of date.
+    /// True if that is harm: one of them was durable, and the message was not simply out of date; or no one
+    /// had read it when interest retention dropped it.
     pub is_unread: bool,
     /// True if it was a task: its stream is a work queue, whose messages were meant to be done.
     pub(super) was_task: bool,
@@ -162,7 +170,7 @@ pub enum RemovalCause {
 }
 
 /// The reason why a consumer, mirror or source will never get a message that it wants.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Miss {
     /// Its stream has removed it before.
     Removed,
@@ -258,8 +266,8 @@ pub struct TrackedMessage {
     pub(super) give_ups: Vec<GiveUp>,
     /// The promoted mirror that lacks it, and since when.
     pub(super) left_behind: Option<Box<LeftBehind>>,
-    /// The lineage that has passed over it, and when.
-    pub(super) skipped: Option<(u32, HistoryPoint)>,
+    /// The consumer that has passed over it.
+    pub(super) skipped: Option<Box<Skip>>,
     /// For a put: the moment at which another one replaced it without building on it.
     pub(super) overwritten: Option<HistoryPoint>,
     /// The mirrors and streams with sources that have missed it for good.
@@ -279,6 +287,7 @@ pub(super) struct Messages {
     /// The totals of each client, by its name; the empty name has those of the servers' own messages.
     totals: BTreeMap<Arc<str>, Totals>,
     pub(super) harm: HarmIndex,
+    pub(super) harm_log: HarmLog,
     next: MessageId,
     /// The number of messages that were left when old ones were last forgotten.
     kept: usize,
@@ -446,7 +455,7 @@ impl TrackedMessage {
         let lacking = self.left_behind.take().or_else(|| earlier.left_behind.clone());
         self.left_behind =
             lacking.filter(|it| self.placements.iter().all(|place| place.stream != it.promoted));
-        self.skipped = earlier.skipped.or(self.skipped);
+        self.skipped = earlier.skipped.clone().or_else(|| self.skipped.take());
         self.missed.splice(..0, earlier.missed.iter().cloned());
     }
 }
@@ -501,7 +510,9 @@ impl Messages {
         let marks = message.marks();
         self.harm.add_misses(message, -1);
         change(message);
-        self.harm.replace(&marks, &message.marks());
+        let new_marks = message.marks();
+        self.harm.replace(&marks, &new_marks);
+        self.harm_log.replace(&marks, &new_marks, &message.subject);
         self.harm.add_misses(message, 1);
         add_to_totals(&mut self.totals, message, 1);
         if message.second_placement().is_some() {
@@ -513,7 +524,9 @@ impl Messages {
     pub(super) fn take(&mut self, id: MessageId) -> Option<Arc<TrackedMessage>> {
         let message = self.by_id.remove(&id)?;
         add_to_totals(&mut self.totals, &message, -1);
-        self.harm.replace(&message.marks(), &[]);
+        let marks = message.marks();
+        self.harm.replace(&marks, &[]);
+        self.harm_log.replace(&marks, &[], &message.subject);
         self.harm.add_misses(&message, -1);
         Some(message)
     }

@@ -25,7 +25,9 @@ mod failovers;
 mod faults;
 mod gauges;
 mod harm;
+mod harm_log;
 mod leader_gaps;
+mod losses;
 mod lost_updates;
 mod message_locations;
 mod messages;
@@ -66,7 +68,8 @@ pub use deliveries::{Acknowledgement, Deliveries, RedeliveryReason};
 pub use failovers::{Divergence, Side};
 pub use faults::FaultSpan;
 pub use harm::{FinishedTask, StreamHarm};
-pub use message_locations::AckedMessage;
+pub use harm_log::{Eraser, Harm, HarmCause, HarmKind};
+pub use message_locations::{AckedMessage, LostMessage};
 pub use messages::{
     EarlierOutcome, HistoryPoint, Miss, MissedCopy, Placement, PublishOutcome, RemovalCause,
     Removed, StreamKey, TrackedMessage,
@@ -102,6 +105,7 @@ pub struct Results {
     outages: Vec<Period>,
     messages: Messages,
     lost: Arc<[MessageId]>,
+    lost_but_copied: Arc<[MessageId]>,
     unreachable: Arc<[MessageId]>,
     diverged: Arc<[MessageId]>,
     buckets: Buckets,
@@ -133,6 +137,7 @@ impl Results {
     pub fn count(&self, count: Count) -> u64 {
         match count {
             Count::Lost => self.lost.len() as u64,
+            Count::LostButCopied => self.lost_but_copied.len() as u64,
             Count::Unreachable => self.unreachable.len() as u64,
             Count::Diverged => self.diverged.len() as u64,
             _ => self.messages.total(count),
@@ -164,6 +169,7 @@ impl Results {
     pub fn entries(&self, count: Count) -> Box<dyn Iterator<Item = CountedMessage<'_>> + '_> {
         let ids = match count {
             Count::Lost => &self.lost,
+            Count::LostButCopied => &self.lost_but_copied,
             Count::Unreachable => &self.unreachable,
             Count::Diverged => &self.diverged,
             _ => {
@@ -223,7 +229,7 @@ impl World {
     pub fn results(&self) -> Results {
         let Some(mut record) = self.record.clone() else { return Results::default() };
         record.finish(self);
-        let (lost, unreachable) = message_locations::find_missing(self, &record);
+        let missing = message_locations::find_missing(self, &record);
         let divergences = self.divergences();
         Results {
             has_promotion: !record.failovers.is_empty(),
@@ -235,8 +241,9 @@ impl World {
             leader_gaps: record.leader_gaps.longest(self.now()),
             outages: record.publishes.outages.longest(),
             messages: record.messages,
-            lost: lost.into(),
-            unreachable: unreachable.into(),
+            lost: missing.lost.into(),
+            lost_but_copied: missing.lost_but_copied.into(),
+            unreachable: missing.unreachable.into(),
             buckets: record.buckets,
         }
     }
@@ -340,19 +347,6 @@ impl World {
         outages
             .find(|outage| *outage.stream == *stream)
             .map_or(Span::ZERO, |outage| outage.length())
-    }
-
-    /// Returns whether workers have finished a message at this time that they had finished with their old
-    /// consumer. Costs nothing unless some message is repeated.
-    pub fn is_repeated_at(&self, at: Time, stream: &str, seq: u64) -> bool {
-        let Some(Record { messages, .. }) = self.record.as_deref() else { return false };
-        let is_wanted_place =
-            |place: &Placement| *place.stream.name == *stream && place.id.seq == seq;
-        messages.total(Count::Repeated) > 0
-            && messages.newest_first().any(|message| {
-                message.placements.iter().any(is_wanted_place)
-                    && message.repeated_finish().is_some_and(|moment| moment.at == at)
-            })
     }
 
     /// Returns the messages that an application has published to streams lately, newest first. Costs next to

@@ -325,7 +325,7 @@ impl Placements {
         messages.update(id, |message| {
             message
                 .skipped
-                .take_if(|(lineage, _)| membership.is_some_and(|own| own.lineage == *lineage));
+                .take_if(|it| membership.is_some_and(|own| own.lineage == it.membership.lineage));
             // The consumer of a mirror can have the same reply subjects as that of its origin.
             let find = |ack| {
                 message.finishes.iter().position(|it| it.ack == ack && it.consumer == consumer)

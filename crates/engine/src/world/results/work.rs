@@ -48,6 +48,15 @@ pub(super) struct GiveUp {
     pub moment: HistoryPoint,
 }
 
+/// The start of a consumer after a message that no consumer of its lineage has got done.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) struct Skip {
+    pub consumer: ConsumerKey,
+    pub seq: u64,
+    pub membership: Membership,
+    pub moment: HistoryPoint,
+}
+
 impl Finish {
     /// Returns whether the two are for different consumers of one lineage.
     fn repeats(&self, other: &Self) -> bool {
@@ -91,20 +100,26 @@ impl TrackedMessage {
 
     /// Returns how often the clients of a consumer have finished it; 0 if they have only crashed.
     pub fn times_done(&self, stream: &StreamKey, consumer: &str) -> usize {
-        let is_wanted = |it: &&Finish| {
-            it.replayed_by.is_none()
-                && it.consumer.stream == *stream
-                && *it.consumer.name == *consumer
-        };
+        let is_wanted = |it: &&Finish| it.replayed_by.is_none() && it.consumer.is(stream, consumer);
         if !self.completions().any(|it| is_wanted(&it)) {
             return 0;
         }
         self.finishes.iter().filter(is_wanted).count()
     }
 
-    /// Returns the moment at which the clients of a second consumer of a lineage finished it.
-    pub(super) fn repeated_finish(&self) -> Option<HistoryPoint> {
-        Some(first_repeated(self.completions(), Finish::repeats)?.moment)
+    /// Returns the first finish by the clients of a second consumer of a lineage.
+    pub(super) fn repeated_finish(&self) -> Option<&Finish> {
+        first_repeated(self.completions(), Finish::repeats)
+    }
+
+    /// Returns whether the clients of a consumer have finished it after those of its predecessor.
+    pub fn is_repeated_by(&self, stream: &StreamKey, consumer: &str) -> bool {
+        self.repeated_finish().is_some_and(|it| it.consumer.is(stream, consumer))
+    }
+
+    /// Returns whether a consumer has started after it, although its predecessor had not got it done.
+    pub fn is_skipped_by(&self, stream: &StreamKey, consumer: &str) -> bool {
+        self.skipped.as_ref().is_some_and(|it| it.consumer.is(stream, consumer))
     }
 
     /// Returns the give-ups of the consumers whose clients have not finished it after all.
@@ -115,13 +130,14 @@ impl TrackedMessage {
     }
 
     /// Records that a consumer has passed over it, unless it or another of its lineage got it done.
-    pub(super) fn skip(&mut self, by: Membership, moment: HistoryPoint) {
+    pub(super) fn skip(&mut self, skip: Skip) {
+        let by = skip.membership;
         let is_done = self
             .completions()
             .filter_map(|it| it.membership)
             .any(|done| done.lineage == by.lineage || done.consumer == by.consumer);
         if !is_done {
-            self.skipped.get_or_insert((by.lineage, moment));
+            self.skipped.get_or_insert(Box::new(skip));
         }
     }
 }

@@ -11,6 +11,7 @@ mod figures;
 mod follow;
 mod gateways;
 mod growth;
+mod harm;
 mod improvising;
 mod labels;
 mod latency;

@@ -203,9 +203,9 @@ impl Statements {
             }
             let words = mark.state.style().words;
             self.marks.insert(key, words);
-            // Processing a message again is a new event.
+            // Processing a message again is a new event, and so is a worker that changes its consumer.
             if let Some(before) = before
-                && mark.state != MarkState::DoneTwice
+                && !matches!(mark.state, MarkState::DoneTwice | MarkState::Skipped)
             {
                 self.compare(Place::Lane, before == words, before, words);
             }

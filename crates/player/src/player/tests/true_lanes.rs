@@ -58,6 +58,8 @@ impl Truth<'_> {
                 deliveries.is_some() && log.config.ack_policy == AckPolicy::None
             }
             MarkState::DoneTwice => world.harm_in(&key).has(Count::DoneTwice, seq),
+            MarkState::Repeated => world.harm_in(&key).has(Count::Repeated, seq),
+            MarkState::Skipped => world.harm_in(&key).has(Count::Skipped, seq),
             MarkState::RemovedUnacked => deliveries.is_some() && stored.is_none(),
             MarkState::Passed => consumer.has_passed(seq) || stored.is_none(),
             _ if deliveries.is_some() => false,

@@ -16,7 +16,7 @@ const ACTIONS: usize = 8;
 /// The stage on a desktop, and on a phone.
 const SIZES: [(f64, f64); 2] = [(1_060.0, 660.0), (390.0, 380.0)];
 /// Lines that harm the messages of the playgrounds. Those for another playground fail, and change nothing.
-const HARMS: [&str; 10] = [
+pub(super) const HARMS: [&str; 10] = [
     "nats consumer edit ORDERS billing --max-pending 1 -f",
     "nats consumer pause ORDERS shipping 1h -f",
     "nats pub -J orders.paid a --count 70",
@@ -47,7 +47,10 @@ fn check_cells(
         let stored = replica.stream.store().get(cell.seq);
         let is_stored = cell.kind.is_held() && cell.kind != CellKind::Appended;
         let expected_harm = match cell.kind {
-            CellKind::Lost => Some(Count::Lost),
+            CellKind::Lost => {
+                let lost = world.lost_messages(view);
+                Some(lost.iter().rfind(|it| it.seq == cell.seq).map_or(Count::Lost, |it| it.count))
+            }
             CellKind::Expected | CellKind::Appended | CellKind::Missing => None,
             _ => harm.at(cell.seq),
         };

@@ -383,9 +383,9 @@ fn caption(playback: &Playback, is_playing: bool) -> Caption {
     {
         return failure.caption.clone();
     }
-    match moment.and_then(|moment| moment.story.as_ref()) {
-        Some(story) => story.caption.clone(),
-        None if playback.lesson.is_active() => Caption::default(),
+    match playback.story() {
+        Some(story) => story.caption,
+        None if moment.is_some() || playback.lesson.is_active() => Caption::default(),
         None if let Some(playground) = &playback.playground => Caption {
             spans: vec![CaptionSpan::Text(playground.summary.clone())],
             ..Caption::default()

@@ -24,7 +24,10 @@ pub(super) fn by_stream(run: &SettledRun, count: Count) -> Readings {
                 entry.message.counted_misses().map(|miss| &miss.copy).collect();
             parts.extend(copies.into_iter().map(|copy| (copy.clone(), 1)));
         }
-    } else if Count::HARM.contains(&count) && !matches!(count, Count::Lost | Count::LeftBehind) {
+    } else if Count::HARM.contains(&count)
+        && !Count::FAILOVER.contains(&count)
+        && !matches!(count, Count::Lost | Count::LostButCopied)
+    {
         let harmed = run.world.harmed_streams();
         parts.extend(harmed.map(|(stream, harm)| (stream.clone(), harm.count(count))));
     } else if !Count::FAILOVER.contains(&count) {

@@ -77,6 +77,7 @@ pub(super) static ROWS: &[Row] = &[
     open("Not yet copied at the end", unfinished::copies),
     // Damage.
     results!(damage, Lost),
+    results!(damage, LostButCopied),
     results!(damage, RemovedUnread),
     results!(damage, Undone),
     results!(damage, Missed),

@@ -130,6 +130,7 @@ impl Runs {
                 // Shown only if not zero: most worlds cannot have them, and the drawer has little height.
                 Count::StillOpen
                 | Count::NoAckRequested
+                | Count::LostButCopied
                 | Count::RemovedUnread
                 | Count::Undone
                 | Count::Missed
@@ -194,7 +195,7 @@ impl Runs {
                 _ => Some(format!("{} {}", grouped(number), count.state())),
             }
         };
-        let others = [Count::LostUpdates, Count::Repeated, Count::Skipped, Count::Unreachable];
+        let others = [Count::LostUpdates, Count::Unreachable];
         let mut parts: Vec<String> =
             Count::HARM.into_iter().chain(others).filter_map(describe).collect();
         if behind_and_unreachable > 0 {

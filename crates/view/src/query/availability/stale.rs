@@ -4,7 +4,7 @@ use windtunnel_engine::jetstream::sourcing::{Phase, Sourcing, source_id};
 use windtunnel_engine::kernel::{ProcId, ProcState};
 use windtunnel_engine::nats::api::StreamSource;
 use windtunnel_engine::server::HostedStream;
-use windtunnel_engine::world::forecast::MAX_NORMAL_SILENCE;
+use windtunnel_engine::world::MAX_NORMAL_SILENCE;
 use windtunnel_engine::world::{SourcingView, StreamView, World};
 
 use crate::query::promotion::wanted_after;

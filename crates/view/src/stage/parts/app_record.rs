@@ -79,8 +79,10 @@ pub(super) fn add_finished_tasks(
     card: &mut AppPill,
 ) {
     let world = cx.world();
-    let is_done_twice =
-        |task: &FinishedTask| world.harm_in(&task.stream).has(Count::DoneTwice, task.id.seq);
+    let is_done_twice = |task: &FinishedTask| {
+        let harm = world.harm_in(&task.stream);
+        harm.has(Count::DoneTwice, task.id.seq) || harm.has(Count::Repeated, task.id.seq)
+    };
     // A crash at the end of the work shows only once the task has turned out to be done twice.
     let tasks: Vec<&FinishedTask> =
         world.finished_by(card.process).filter(|it| !it.has_crashed || is_done_twice(it)).collect();

@@ -4,7 +4,7 @@ use std::cell::RefCell;
 use std::sync::Arc;
 
 use windtunnel_engine::kernel::ProcId;
-use windtunnel_engine::world::results::{Divergence, StreamKey};
+use windtunnel_engine::world::results::{Divergence, LostMessage, StreamKey};
 use windtunnel_engine::world::{ClusterId, ConsumerView, Fault, Statuses, StreamView, World};
 
 use crate::base::entity::Entity;
@@ -71,7 +71,7 @@ pub(super) struct StageContext<'a> {
     pub(super) attention: Attention<'a>,
     pub(super) streams: &'a [StreamView<'a>],
     /// The streams that have lost all their replicas, each with the number of its lost messages.
-    pub(super) lost_streams: &'a [(&'a StreamKey, u64)],
+    pub(super) lost_streams: &'a [(&'a StreamKey, Vec<LostMessage>)],
     /// The slots of the streams.
     pub(super) placed: &'a [StreamPlace<'a>],
     /// The consumers of all streams.

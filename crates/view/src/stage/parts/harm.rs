@@ -2,7 +2,7 @@
 
 use std::ops::RangeInclusive;
 
-use windtunnel_engine::world::results::{Count, StreamHarm, StreamKey};
+use windtunnel_engine::world::results::{Count, LostMessage, StreamHarm, StreamKey};
 use windtunnel_engine::world::{ClusterId, StreamView};
 
 use super::context::{StageContext, stream_entity};
@@ -43,25 +43,32 @@ impl Tally {
         all.filter(|tally| tally.messages > 0).collect()
     }
 
-    /// Returns the marks among some sequences, of which `lost` are those of lost messages.
-    pub(super) fn within(harm: &StreamHarm, seqs: &RangeInclusive<u64>, lost: u64) -> Vec<Self> {
-        Self::all(|count| if count == Count::Lost { lost } else { harm.count_within(count, seqs) })
+    /// Returns the marks among some sequences, and these lost messages.
+    pub(super) fn within(
+        harm: &StreamHarm,
+        seqs: &RangeInclusive<u64>,
+        lost: &[LostMessage],
+    ) -> Vec<Self> {
+        Self::all(|count| harm.count_within(count, seqs) + number_of(count, lost))
     }
 
     /// Returns the harm in a stream.
     pub(super) fn in_stream(cx: StageContext<'_>, stream: &StreamView<'_>) -> Vec<Self> {
         let world = cx.world();
         let harm = world.harm_in(&stream.key());
-        Self::all(|count| match count {
-            Count::Lost => world.lost_sequences(stream).len() as u64,
-            _ => harm.affected(count),
-        })
+        let lost = world.lost_messages(stream);
+        Self::all(|count| harm.affected(count) + number_of(count, &lost))
     }
 
     /// Returns it in words: "2 removed unread".
     pub(super) fn text(self) -> String {
         format!("{} {}", grouped(self.messages), self.count.state())
     }
+}
+
+/// Returns the part of a count that some lost messages make up. The index of harm has none of them.
+fn number_of(count: Count, lost: &[LostMessage]) -> u64 {
+    lost.iter().filter(|it| it.count == count).count() as u64
 }
 
 /// Returns the harm in a region, including that in streams which it no longer has.
@@ -71,15 +78,12 @@ fn in_region(cx: StageContext<'_>, cluster: ClusterId) -> Vec<Tally> {
         let stream = cx.streams.iter().find(|stream| stream.key() == *key);
         stream.map_or(key.jetstream.first_cluster(), |stream| stream.cluster) == cluster
     };
+    let streams = cx.streams.iter().filter(|stream| stream.cluster == cluster);
+    let mut lost: Vec<LostMessage> = streams.flat_map(|it| world.lost_messages(it)).collect();
+    lost.extend(cx.lost_streams.iter().filter(|(key, _)| is_here(*key)).flat_map(|(_, all)| all));
     Tally::all(|count| {
-        if count == Count::Lost {
-            let streams = cx.streams.iter().filter(|stream| stream.cluster == cluster);
-            let in_streams = streams.map(|stream| world.lost_sequences(stream).len() as u64);
-            let with_streams = cx.lost_streams.iter().filter(|(key, _)| is_here(*key));
-            return in_streams.chain(with_streams.map(|(_, lost)| *lost)).sum();
-        }
         let harmed = world.harmed_streams().filter(|(key, _)| is_here(*key));
-        harmed.map(|(_, harm)| harm.count(count)).sum()
+        harmed.map(|(_, harm)| harm.count(count)).sum::<u64>() + number_of(count, &lost)
     })
 }
 
@@ -89,7 +93,7 @@ pub(super) fn lost_streams(
     slots: &Slots,
     placer: &mut LabelPlacer,
 ) -> Vec<Pill> {
-    let plate = |(key, lost): &(&StreamKey, u64)| {
+    let plate = |(key, lost): &(&StreamKey, Vec<LostMessage>)| {
         let (cluster, slot) = slots.find_stream(cx.world().topology(), key)?;
         let rect = cx.layout.cluster(cluster)?.stream_rows.get(slot)?.rect;
         placer.take(rect);
@@ -98,7 +102,7 @@ pub(super) fn lost_streams(
             format!(
                 "{} is lost, along with its {}: no server has a replica",
                 key.name,
-                count(*lost, "message")
+                count(lost.len() as u64, "message")
             ),
             format!("{} is lost: no server has it", key.name),
         ];

@@ -19,6 +19,10 @@ use strum::VariantArray;
 /// The most messages of a range that are looked up one by one.
 const MAX_LOOKED_UP: u64 = 50;
 
+/// The states that the index of harm leads to, the worst first.
+const HARMS: [MarkState; 4] =
+    [MarkState::Missed, MarkState::DoneTwice, MarkState::Repeated, MarkState::Skipped];
+
 /// A consumer with its stream and its record.
 pub(super) struct LaneState<'a> {
     world: &'a World,
@@ -83,8 +87,7 @@ impl<'a> LaneState<'a> {
         let is_complete = (harmed.len() as u64) < MAX_LOOKED_UP;
         let states: Vec<MarkState> =
             harmed.into_iter().filter_map(|seq| Some(self.message(seq)?.state)).collect();
-        let state =
-            [MarkState::Missed, MarkState::DoneTwice].into_iter().find(|it| states.contains(it))?;
+        let state = HARMS.into_iter().find(|it| states.contains(it))?;
         let count = states.iter().filter(|it| **it == state).count() as u64;
         let count = if is_complete { MarkCount::Exact(count) } else { MarkCount::AtLeast(count) };
         Some(RangeState { state, count: Some(count) })
@@ -101,18 +104,26 @@ impl<'a> LaneState<'a> {
             }
         };
         let status = self.statuses.status(message, StreamReader::Consumer(self.view));
-        let is_done_twice = || {
-            let tracked = || self.world.tracked_as(&self.stream, message.id);
-            self.world.harm_in(&self.stream).has(Count::DoneTwice, seq)
-                && tracked().is_some_and(|it| it.times_done(&self.stream, self.view.name) > 1)
+        let (stream, name) = (&self.stream, self.view.name);
+        let with_harm = |count| {
+            let is_marked = self.world.harm_in(stream).has(count, seq);
+            if is_marked { self.world.tracked_as(stream, message.id) } else { None }
         };
+        let is_done_twice =
+            || with_harm(Count::DoneTwice).is_some_and(|it| it.times_done(stream, name) > 1);
+        let is_repeated =
+            || with_harm(Count::Repeated).is_some_and(|it| it.is_repeated_by(stream, name));
+        let is_skipped =
+            || with_harm(Count::Skipped).is_some_and(|it| it.is_skipped_by(stream, name));
         let was_delivered = || self.log.is_some_and(|log| log.deliveries(message.id).is_some());
         let state = match status {
             MessageStatus::FilteredOut => MarkState::FilteredOut,
+            MessageStatus::BeforeStart if is_skipped() => MarkState::Skipped,
             MessageStatus::BeforeStart => MarkState::BeforeStart,
             MessageStatus::Waiting(_) => MarkState::Undelivered,
             MessageStatus::AckPending { wait, .. } => self.pending_state(wait),
             _ if is_done_twice() => MarkState::DoneTwice,
+            _ if is_repeated() => MarkState::Repeated,
             MessageStatus::GivenUp | MessageStatus::Done
                 if is_done_late(self.world, &self.stream, self.view, message) =>
             {

@@ -1,14 +1,14 @@
 //! What a stream has under each sequence: a message, a gap, or one that is lost, in a log, or still to come.
 //! The same is known for each of its replicas.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
 use windtunnel_diagnosis::cause::removal;
 use windtunnel_engine::kernel::{ProcId, Time};
 use windtunnel_engine::nats::Message;
 use windtunnel_engine::nats::api::Retention;
-use windtunnel_engine::world::results::{Count, StreamHarm};
+use windtunnel_engine::world::results::{Count, LostMessage, StreamHarm};
 use windtunnel_engine::world::{MessageStatus, Replica, StreamReader, StreamView};
 
 use super::bucket_rows::Contents;
@@ -18,6 +18,7 @@ use super::consumer_words::consumers_in_use;
 use super::context::StageContext;
 use super::harm::Tally;
 use super::stream_health::rivals;
+use crate::model::Cell;
 use crate::query::flow::{Flow, FlowState};
 use crate::query::stream_content::{self, StoredMessage, Stream, last_seq};
 
@@ -41,7 +42,7 @@ pub(super) enum Content<'a> {
     WithRival(ProcId, Option<&'a Message>),
     /// A message that another replica has stored, and this one has not even in its log.
     Missing,
-    /// A message that was acknowledged, and that no server has.
+    /// A message that was acknowledged, and that no replica of the stream has.
     Lost,
     /// A message that the origin of a mirror has, and the mirror has yet to copy.
     Expected {
@@ -69,8 +70,8 @@ pub(super) struct Sequences<'a> {
     last_in_log: u64,
     /// The last sequence that was acknowledged and lost, or else `last_in_log`.
     last_lost: u64,
-    /// The sequences that lost messages had. The stream may have given them to other messages since.
-    lost: BTreeSet<u64>,
+    /// The lost messages, by the sequences that they had. The stream may have given these to others since.
+    lost: BTreeMap<u64, LostMessage>,
     pub(super) harm: &'a StreamHarm,
     /// The leaders without a majority. Their log entries follow the last sequence.
     rivals: Vec<&'a Replica<'a>>,
@@ -87,7 +88,8 @@ impl<'a> Sequences<'a> {
         contents: Option<&'a Contents>,
     ) -> Option<Self> {
         let world = cx.world();
-        let lost = BTreeSet::from_iter(world.lost_sequences(owner));
+        let lost =
+            BTreeMap::from_iter(world.lost_messages(owner).into_iter().map(|it| (it.seq, it)));
         let stream = owner.best()?.stream;
         let rivals = rivals(owner);
         let mut last_in_log = last_seq(stream);
@@ -101,7 +103,7 @@ impl<'a> Sequences<'a> {
                 last_in_log = last_in_log.max(last_held);
             }
         }
-        let last_lost = lost.iter().copied().fold(last_in_log, u64::max);
+        let last_lost = lost.keys().copied().fold(last_in_log, u64::max);
         let mirror = cx.flows_into(owner).find(|flow| flow.is_mirror());
         let origin = mirror.and_then(|flow| Some((flow, flow.origin_content(cx.streams)?)));
         Some(Self {
@@ -227,7 +229,7 @@ impl<'a> Sequences<'a> {
     /// Returns the worst harm at a sequence.
     pub(super) fn harm_at(&self, seq: u64) -> Option<Count> {
         if seq > last_seq(self.stream) {
-            return (seq > self.last_in_log && self.lost.contains(&seq)).then_some(Count::Lost);
+            return self.lost.get(&seq).filter(|_| seq > self.last_in_log).map(|it| it.count);
         }
         let harm = self.harm.at(seq)?;
         // A server that is down may still have an earlier message under this sequence.
@@ -243,14 +245,15 @@ impl<'a> Sequences<'a> {
 
     /// Returns the harm among some sequences.
     pub(super) fn harm_within(&self, range: &RangeInclusive<u64>) -> Vec<Tally> {
-        let lost = self.lost.range(range.clone()).filter(|seq| **seq > self.last_in_log).count();
+        let lost = self.lost.range(range.clone()).map(|(_, it)| *it);
+        let lost: Vec<LostMessage> = lost.filter(|it| it.seq > self.last_in_log).collect();
         let had = *range.start()..=last_seq(self.stream).min(*range.end());
-        Tally::within(self.harm, &had, lost as u64)
+        Tally::within(self.harm, &had, &lost)
     }
 
     /// Returns the sequences of lost messages that the stream has given to other messages since.
     pub(super) fn reused(&self) -> impl DoubleEndedIterator<Item = u64> + Clone {
-        self.lost.range(..=self.last_in_log).copied()
+        self.lost.range(..=self.last_in_log).map(|(seq, _)| *seq)
     }
 
     /// Returns what the stream has at a sequence.
@@ -265,7 +268,7 @@ impl<'a> Sequences<'a> {
         } else if seq <= self.last_in_log {
             self.not_stored(seq)
         } else if seq <= self.last_lost {
-            if self.lost.contains(&seq) { Content::Lost } else { Content::Nothing }
+            if self.lost.contains_key(&seq) { Content::Lost } else { Content::Nothing }
         } else {
             self.with_rival(seq).or_else(|| self.expected(seq)).unwrap_or(Content::Nothing)
         }
@@ -385,7 +388,7 @@ impl<'a> Sequences<'a> {
             words.detail = tracked.map(|(_, it)| payload(&it.excerpt)).unwrap_or_default();
         }
         // The names of these harms do not say that the message is gone.
-        if let Count::LeftBehind | Count::StoredTwice | Count::DoneTwice | Count::GivenUp = harm {
+        if !Cell::means_gone(harm) {
             "removed".clone_into(&mut words.title);
         }
         words

@@ -45,7 +45,7 @@ pub use input_summary::describe_input;
 pub(crate) use input_summary::input_sentence;
 pub(crate) use pulls_and_acks::{AckKind, AckMessage, Pull};
 pub use story::topic::{MIN_NEWS_WEIGHT, MIN_NOTABLE_WEIGHT, MIN_SHOWN_WEIGHT, Role, Topic};
-pub use story::{Story, StoryKind, story};
+pub use story::{Story, StoryKind, harmed_stream, story};
 
 /// The beginning of the sentence for an event that has none of its own.
 pub const UNDESCRIBED_EVENT: &str = "Something happens at ";

@@ -70,6 +70,16 @@ impl Record {
         });
     }
 
+    /// Returns whether a consumer, a mirror or a source may have got a message of a stream.
+    pub(super) fn may_be_read(&self, stream: &StreamKey, id: StoredId) -> bool {
+        let logs = self.consumer_logs.for_stream(stream);
+        let mut logs = logs.flat_map(|log| std::iter::once(log).chain(log.predecessor.as_deref()));
+        let message = self.placements.get(stream, id).and_then(|it| self.messages.get(it));
+        logs.any(|log| log.deliveries(id).is_some() || log.may_have_forgotten(id))
+            || message.is_some_and(|it| it.done_by().iter().any(|(at, _)| *at == stream))
+            || self.stream_logs.flows().any(|(_, origin)| origin == stream)
+    }
+
     /// Returns the consumers that were still to get a message that its stream has just removed.
     pub(super) fn waiting_for(
         &self,

@@ -23,6 +23,7 @@ use super::faults::FaultSpans;
 use super::gauges::Gauges;
 use super::harm::FinishedTasks;
 use super::leader_gaps::LeaderGaps;
+use super::losses::Losses;
 use super::lost_updates::LostUpdates;
 use super::messages::{ConsumerKey, MessageId, Messages};
 use super::misses::Misses;
@@ -52,6 +53,7 @@ pub(in crate::world) struct Record {
     /// The number of the first event of the latest step or input.
     pub(super) step_start: u64,
     lineages: ConsumerLineages,
+    losses: Losses,
     lost_updates: LostUpdates,
     misses: Misses,
     /// The messages of the calls that wait for a connection before their first try.
@@ -123,6 +125,8 @@ impl Record {
             self.read_event(world, event);
         }
         self.misses.judge_due(world, &mut self.messages, &self.placements, &mut self.stream_logs);
+        self.losses.search_if_due(world, &mut self.messages, &self.placements, first);
+        self.messages.harm_log.end_step(world, first);
         self.forget_events(world);
         // Reads each server once for a run of events at the same place.
         let mut last_place = None;
@@ -149,6 +153,7 @@ impl Record {
         self.traffic.read(world, event, self.faults.is_any_active());
         self.circumstances.read(world, &self.traffic, event);
         self.misses.read_event(world, &self.stream_logs, event);
+        self.losses.read_event(world, event);
         let Self { messages, publishes, placements, failovers, .. } = self;
         let place = event.place;
         let moment = HistoryPoint::now(world);

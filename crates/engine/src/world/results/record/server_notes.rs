@@ -189,11 +189,20 @@ impl Record {
             || self.consumer_logs.for_stream(stream).next().is_some();
         let was_task = was_to_be_done && is_work_queue(world, event, stream);
         let waiting = self.waiting_for(world, stream, id);
-        // Buckets and object stores remove old values on purpose, and so does a rollup.
-        let is_unread =
-            matches!(cause, RemovalCause::Limit(_) | RemovalCause::Purged | RemovalCause::Deleted)
-                && BucketKind::from_stream_name(&stream.name).is_none()
-                && waiting.iter().any(|log| log.config.is_durable());
+        let is_unread = match cause {
+            // Buckets and object stores remove old values on purpose, and so does a rollup.
+            _ if BucketKind::from_stream_name(&stream.name).is_some() => false,
+            RemovalCause::Limit(_) | RemovalCause::Purged | RemovalCause::Deleted => {
+                waiting.iter().any(|log| log.config.is_durable())
+            }
+            RemovalCause::Unwanted => true,
+            RemovalCause::Abandoned => !self.may_be_read(stream, id),
+            // A consumer without acks is done with a message as it delivers it.
+            RemovalCause::Unneeded => waiting.is_empty() && !self.may_be_read(stream, id),
+            RemovalCause::Dequeued | RemovalCause::Replaced(_) | RemovalCause::StreamDeleted => {
+                false
+            }
+        };
         let missed_by = waiting.iter().map(|log| Arc::clone(&log.name)).collect();
         let removal = || {
             let is_requested = matches!(

@@ -134,11 +134,6 @@ fn task_ended<'a>(cx: &Context<'a>, task: &'a Task, answer: &Answer) -> Option<T
         Answer::Term { .. } => {
             tell!(Topic::Term, "{me} sends a term for {} to stop its redelivery", what)
         }
-        _ if cx.world().is_repeated_at(cx.event.at, &task.stream, task.seq) => tell!(
-            Topic::WorkRepeated,
-            "{me} finishes {}, which had already been processed before the failover",
-            what
-        ),
         _ => match times_done(cx, task) {
             ..=1 => tell!(Topic::WorkDone, "{me} finishes {} and sends the ack", what),
             _ => {

@@ -13,7 +13,7 @@ use super::call::{AppCall, Prospect};
 use super::key_change::KeyChange;
 use super::template::{Template, exact, tell};
 use super::words::Word;
-use super::{Context, Topic, by_hand, duplicate, failure, lost, unanswered};
+use super::{Context, Topic, by_hand, failure, lost, unanswered};
 use crate::base::notes::{client_note, server_note};
 use crate::base::traffic_class::is_error;
 use crate::events::kinds::went_wrong;
@@ -227,9 +227,6 @@ fn acked<'a>(
             "{me} gets an ack marked as a duplicate: {} is not stored again",
             what
         );
-    }
-    if let Some(story) = duplicate::acked(cx, subject, &ack) {
-        return Some(story);
     }
     if !op.own
         && let Some(origin) = origin_of_local_mirror(cx, &ack)

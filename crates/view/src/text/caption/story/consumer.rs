@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use windtunnel_engine::client::{Call, CallOutcome};
+use windtunnel_engine::client::{Call, CallOutcome, Delivery};
 use windtunnel_engine::jetstream::consumer::Hold;
 use windtunnel_engine::jetstream::sourcing::Kind;
 use windtunnel_engine::kernel::{EventKind, Span};
@@ -61,7 +61,7 @@ pub(super) fn consumer<'a>(
         ),
         ConsumerNote::GaveUp { seq, .. } => tell!(
             Topic::GivenUp,
-            "{} has reached max deliver. The consumer gives up on it, but the stream keeps it",
+            "The consumer gives up on {}, but the stream keeps it",
             task(*seq)
         ),
         ConsumerNote::Stalled { .. } => {
@@ -271,6 +271,17 @@ pub(super) fn sourcing<'a>(
                 return None;
             }
             tell!(Topic::NoContact, "{} has no contact with {}", name, from)
+        }
+        // Without this, messages would arrive and vanish for no visible reason.
+        SourcingNote::Lost if let Some(later) = cx.arrived().and_then(Delivery::from_message) => {
+            tell!(
+                Topic::DeliveryGap,
+                "{} gets message {}, but discards it: an earlier one was lost on the way. It asks {} \
+                 to send again from the gap",
+                name,
+                Word::Number(later.stream_seq),
+                from
+            )
         }
         SourcingNote::Asked | SourcingNote::Lost | SourcingNote::Ended => None,
     }

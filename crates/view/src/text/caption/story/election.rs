@@ -6,7 +6,7 @@ use windtunnel_engine::server::{META, Note};
 
 use super::template::{Template, tell};
 use super::words::Word;
-use super::{Context, Topic, gateway, lost, unanswered};
+use super::{Context, Topic, gateway, unanswered};
 
 /// Returns the story of an election, or of lost leadership.
 pub(super) fn election_story<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'a>> {
@@ -23,9 +23,7 @@ pub(super) fn election_story<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Tem
         Note::Elected { term: 1, .. } => {
             tell!(Topic::FirstLeader, "{} is ready. Its leader is {me}", stream)
         }
-        Note::Elected { group, .. } => {
-            lost::messages(cx, group, name, stream).or_else(|| takes_over(cx, stream))
-        }
+        Note::Elected { .. } => takes_over(cx, stream),
         // A server may notice the outage only after its repair.
         Note::QuorumLost { .. } if cx.world().faults().is_empty() => None,
         Note::LostLeadership { .. } => {

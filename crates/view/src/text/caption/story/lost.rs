@@ -1,49 +1,15 @@
-//! Stories about what is lost although it was acknowledged: messages after a crash, and overwritten updates.
+//! The story of an update that is lost although it was acknowledged, because another one overwrites it.
 
 use windtunnel_engine::client::kv::{KvError, KvResult, OpKind};
 use windtunnel_engine::client::{Call, CallOutcome, Client, OpRecord};
-use windtunnel_engine::server::Note;
-use windtunnel_engine::world::results::Count;
 
 use super::call::AppCall;
 use super::template::{Template, tell};
 use super::words::Word;
 use super::{Context, Topic};
-use crate::base::notes::server_note;
 
 /// The number of a client's latest calls that are searched.
 const MAX_CALLS_SEARCHED: usize = 20;
-
-/// Returns the story of a new leader that lacks messages which the one before has acknowledged.
-pub(super) fn messages<'a>(
-    cx: &Context<'a>,
-    group: &str,
-    stream: &str,
-    name: Word<'a>,
-) -> Option<Template<'a>> {
-    let previous_election = cx.earlier(|event| match server_note(event) {
-        Some(Note::Elected { group: of, .. }) => **of == *group,
-        _ => false,
-    });
-    let results = cx.world().results();
-    let lost = results.entries(Count::Lost).filter(|entry| {
-        let mut streams = entry.message.originals().map(|placement| &placement.stream);
-        previous_election.is_none_or(|previous_election| entry.moment.at >= previous_election.at)
-            && streams.any(|key| key.jetstream == cx.jetstream() && *key.name == *stream)
-    });
-    let count = lost.count() as u64;
-    if count == 0 {
-        return None;
-    }
-    let messages_are = Word::Said(if count == 1 { "message is" } else { "messages are" });
-    tell!(
-        Topic::AckedButLost,
-        "{me} now leads {}. {} acknowledged {} lost",
-        name,
-        Word::Spelled(count),
-        messages_are
-    )
-}
 
 /// Returns the story of a counter's put, if another client has written the key since the counter read it.
 pub(super) fn update<'a>(cx: &Context<'a>, app_call: AppCall<'a>) -> Option<Template<'a>> {

@@ -5,7 +5,7 @@
 //! for applications, `server` for streams and their replicas, `consumer` for consumers and mirrors,
 //! `program`, `faults`, `links`, and `in_flight` for messages on their way. [`story`] picks the most
 //! important event of a step, and only that one is put into `words`. Consensus traffic alone has no story,
-//! and a repeated action of an application is told once.
+//! and a repeated action of an application is told once. `harm` follows the counts of the results instead.
 
 mod app;
 mod app_settings;
@@ -14,11 +14,11 @@ mod call;
 mod call_result;
 mod consumer;
 mod divergence;
-mod duplicate;
 mod election;
 mod failure;
 mod faults;
 mod gateway;
+mod harm;
 mod in_flight;
 mod key_change;
 mod links;
@@ -54,6 +54,7 @@ use crate::events::step_index::Hop;
 use crate::model::Caption;
 use crate::model::caption_builder::CaptionBuilder;
 use crate::query::stream_content::{StoredMessage, get};
+pub use harm::harmed_stream;
 use template::Template;
 use topic::{Label, Row, Topic};
 use words::Word;

@@ -4,12 +4,13 @@ use std::sync::Arc;
 
 use windtunnel_diagnosis::is_watched;
 use windtunnel_engine::client::Call;
+use windtunnel_engine::jetstream::store::StoredId;
 use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::nats::api::Retention;
 use windtunnel_engine::server::{Note, Removal, RemovedMessage};
-use windtunnel_engine::world::StreamView;
+use windtunnel_engine::world::World;
 use windtunnel_engine::world::bucket::{BucketKind, SubjectKind};
-use windtunnel_engine::world::results::{Placement, RemovalCause};
+use windtunnel_engine::world::results::{RemovalCause, StreamKey};
 
 use super::call::AppCall;
 use super::nouns::Noun;
@@ -66,22 +67,10 @@ pub(super) fn removed<'a>(
         (Removal::Rollup, _) => return None,
         // Not worth a story: every change removes the old value of a key, or an object's old description.
         (Removal::Limit, _) if just_stored.and_then(SubjectKind::parse).is_some() => return None,
-        (Removal::Limit, _)
-            if count == 1
-                && let Some(consumer) = unread_by(placement) =>
-        {
-            let why = Word::WhyRemoved(cause?, count);
-            return tell!(
-                Topic::RemovedUnread,
-                "{} removes {} {}, so {} misses it",
-                name,
-                what,
-                why,
-                Word::Code(consumer)
-            );
-        }
         (Removal::Limit, _) => Topic::RemovedByLimit,
-        (Removal::Consumed, _) if let Some(app) = foreign_acker(cx, &view, placement) => {
+        (Removal::Consumed, _)
+            if let Some(app) = foreign_acker(cx.world(), &view.key(), first.id) =>
+        {
             return tell!(
                 Topic::ForeignAck,
                 "{} removes {} by mistake: the ack from {} was meant for another region",
@@ -161,12 +150,6 @@ fn purged_chunks<'a>(cx: &Context<'a>, store: Word<'a>, subject: &str) -> Option
     tell!(Topic::ChunksRemoved, "{} removes the old chunks of {}", store, object)
 }
 
-/// Returns a consumer that had yet to deliver a message, if its removal is harm.
-fn unread_by(placement: Option<&Placement>) -> Option<&str> {
-    let removal = placement?.removal.as_deref().filter(|it| it.is_unread)?;
-    removal.missed_by.first().map(AsRef::as_ref)
-}
-
 /// Returns the story of an ack that removes nothing from a stream with interest retention, because another
 /// consumer has yet to deliver the message.
 pub(super) fn kept_for_other<'a>(
@@ -195,13 +178,8 @@ pub(super) fn kept_for_other<'a>(
 }
 
 /// Returns the application whose ack for a consumer in another domain has also counted for a message here.
-fn foreign_acker(
-    cx: &Context<'_>,
-    view: &StreamView<'_>,
-    placement: Option<&Placement>,
-) -> Option<ProcId> {
-    let id = placement?.id;
-    let logs = cx.world().consumer_logs(&view.key());
+pub(super) fn foreign_acker(world: &World, stream: &StreamKey, id: StoredId) -> Option<ProcId> {
+    let logs = world.consumer_logs(stream);
     let mut acks = logs.into_iter().filter_map(|log| log.deliveries(id)?.end);
     acks.find(|ack| ack.meant_for.is_some())?.by
 }

@@ -8,7 +8,6 @@ use windtunnel_engine::jetstream::raft;
 use windtunnel_engine::kernel::{EventKind, ProcId, Time};
 use windtunnel_engine::server::{META, Note};
 use windtunnel_engine::world::bucket::{Revision, SubjectKind};
-use windtunnel_engine::world::results::RemovalCause;
 
 use super::call::{AppCall, Prospect, is_routine};
 use super::election::{election_story, stream_of};
@@ -16,9 +15,7 @@ use super::nouns::is_chunk;
 use super::removed::removed;
 use super::template::{Template, exact, tell};
 use super::words::Word;
-use super::{
-    Context, Topic, consumer, divergence, duplicate, reconfigured, stored_twice, unanswered,
-};
+use super::{Context, Topic, consumer, divergence, reconfigured, stored_twice, unanswered};
 use crate::query::bucket::Loss;
 use crate::query::stream_content::{is_tombstone, newest};
 
@@ -113,12 +110,6 @@ pub(super) fn describe_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Temp
             cx.stream(stream),
             Word::Number(*seq)
         ),
-        Note::Unwanted { stream, .. } => tell!(
-            Topic::NotKept,
-            "{} drops the message {}",
-            cx.stream(stream),
-            Word::WhyRemoved(RemovalCause::Unwanted, 1)
-        ),
         Note::Rejected { stream, error } => match Loss::from_event(cx.step.past, cx.event) {
             Some(loss) => rejected_update(cx, stream, &loss),
             None => tell!(
@@ -182,10 +173,7 @@ fn stored_story<'a>(cx: &Context<'a>, stream: &'a Arc<str>, seq: u64) -> Option<
             }
         }
         None => {
-            let twice = stored_twice::stored(cx, stream, &message.subject);
-            if let Some(story) =
-                twice.or_else(|| duplicate::stored(cx, stream, &message.subject, seq))
-            {
+            if let Some(story) = stored_twice::stored(cx, stream, &message.subject) {
                 return Some(story);
             }
             let what = Word::The(&message.subject);

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use windtunnel_lesson::{Lesson, LessonEvent, check};
 
-use super::{Story, Topic, story};
+use super::{Story, story};
 use crate::base::names::Names;
 use crate::events::filter::Filter;
 use crate::events::step_index::StepIndex;
@@ -52,16 +52,4 @@ fn repeated_key_renewals_do_not_each_get_a_story() {
             assert!(renewed <= 4, "{title}: {stories:#?}");
         }
     }
-}
-
-#[test]
-fn after_a_failover_only_the_same_message_is_repeated() {
-    let stories = stories_of("talks/fail-over-and-back.md");
-    let (_, stories) = stories.iter().find(|(title, _)| title == "The worker follows").unwrap();
-    let mut topics: Vec<Topic> = stories.iter().map(|story| story.topic).collect();
-    topics.retain(|topic| matches!(topic, Topic::WorkRepeated | Topic::WorkDone));
-    assert_eq!(
-        topics,
-        [Topic::WorkRepeated, Topic::WorkRepeated, Topic::WorkRepeated, Topic::WorkDone]
-    );
 }

@@ -1,0 +1,159 @@
+//! Notices when streams lose acknowledged messages, and names the fault. No event says so: a loss is found by
+//! a search of the replicas, which is repeated after each event that can change its result.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use crate::kernel::{EventId, Span, Time};
+use crate::nats::api::Storage;
+use crate::server::Note as ServerNote;
+use crate::world::{Event, EventKind, JetStreamId, Note, StreamView, World};
+
+use super::harm_log::{Eraser, HarmCause, HarmKind, Mark};
+use super::message_locations::{LostMessage, LostSearch};
+use super::messages::Messages;
+use super::placements::Placements;
+use super::{Count, StreamKey};
+
+/// The most messages at risk for which a search follows each change at once.
+const MAX_QUICK_SEARCH: usize = 100;
+/// The time between two searches among more messages, unless a server fails or a leader changes.
+const LONG_SEARCH_INTERVAL: Span = Span::secs(1);
+
+/// The need for another search.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default)]
+enum Urgency {
+    #[default]
+    None,
+    /// A single message has changed.
+    Soon,
+    /// Whole replicas may have changed.
+    Now,
+}
+
+/// The state of the search for lost messages.
+#[derive(Debug, Clone, Default)]
+pub(super) struct Losses {
+    /// The latest event of each kind of fault, in each JetStream.
+    faults: BTreeMap<(JetStreamId, Eraser), EventId>,
+    urgency: Urgency,
+    /// The number of messages that the last search has examined.
+    at_risk: usize,
+    searched_at: Time,
+}
+
+impl Losses {
+    /// Reads an event that can erase messages, or show that they are gone.
+    pub(super) fn read_event(&mut self, world: &World, event: &Event) {
+        let is_at_server = || world.server(event.place).is_some();
+        let eraser = match &event.kind {
+            EventKind::Crashed { loss } if is_at_server() => Some(Eraser::from(*loss)),
+            EventKind::Note(Note::Server(
+                ServerNote::MessagesDropped { .. } | ServerNote::EntriesDropped { .. },
+            )) => Some(Eraser::DamagedDisk),
+            _ => None,
+        };
+        if let Some(eraser) = eraser {
+            self.faults.insert((world.jetstream_of(event.place), eraser), event.id);
+        }
+        if self.faults.is_empty() {
+            return;
+        }
+        let urgency = match &event.kind {
+            _ if eraser.is_some() => Urgency::Now,
+            EventKind::Started if is_at_server() => Urgency::Now,
+            EventKind::Removed
+            | EventKind::Note(Note::Server(
+                ServerNote::Elected { .. }
+                | ServerNote::LostLeadership { .. }
+                | ServerNote::SnapshotInstalled { .. }
+                | ServerNote::StreamCreated { .. }
+                | ServerNote::StreamRestored { .. }
+                | ServerNote::StreamDeleted { .. }
+                | ServerNote::CopyRemoved { .. }
+                | ServerNote::Orphaned { .. },
+            )) => Urgency::Now,
+            EventKind::Note(Note::Server(
+                ServerNote::Stored { .. }
+                | ServerNote::Removed { .. }
+                | ServerNote::Appended { .. },
+            )) => Urgency::Soon,
+            // It may be an ack that was on its way during the fault.
+            EventKind::Arrived { .. } if !is_at_server() => Urgency::Soon,
+            _ => Urgency::None,
+        };
+        if urgency == Urgency::Now || self.at_risk > 0 {
+            self.urgency = self.urgency.max(urgency);
+        }
+    }
+
+    /// Brings the log of harm up to date if that is due, at the end of the step that began with `step`.
+    pub(super) fn search_if_due(
+        &mut self,
+        world: &World,
+        messages: &mut Messages,
+        placements: &Placements,
+        step: EventId,
+    ) {
+        let may_wait = self.at_risk > MAX_QUICK_SEARCH
+            && world.now() < self.searched_at + LONG_SEARCH_INTERVAL;
+        if self.urgency == Urgency::None || (self.urgency == Urgency::Soon && may_wait) {
+            return;
+        }
+        self.urgency = Urgency::None;
+        self.searched_at = world.now();
+        self.at_risk = 0;
+        let streams = world.streams();
+        for key in placements.streams() {
+            let best = streams.iter().find(|it| it.key() == *key).and_then(StreamView::best);
+            let last_seq = best.map_or(0, |it| it.stream.store().last_seq());
+            self.at_risk += placements.at_risk(key, last_seq).count();
+            let lost = LostSearch { world, messages, placements }.in_stream(key, last_seq);
+            let is_in_memory = best.is_some_and(|it| it.stream.config().storage == Storage::Memory);
+            record(messages, key, &lost, &self.cause(key.jetstream, is_in_memory, step));
+        }
+    }
+
+    /// Returns the fault behind a loss that is found in a step. A loss can show long after its fault, and is
+    /// then blamed on it only if no other kind of fault can be the cause.
+    fn cause(&self, jetstream: JetStreamId, is_in_memory: bool, step: EventId) -> HarmCause {
+        let faults = self.faults.iter().filter(|((at, _), _)| *at == jetstream);
+        let mut faults: Vec<_> = faults.map(|((_, by), event)| (*by, *event)).collect();
+        if faults.iter().any(|(_, event)| *event >= step) {
+            faults.retain(|(_, event)| *event >= step);
+        } else if !is_in_memory {
+            faults.retain(|(by, _)| *by != Eraser::Crash);
+        }
+        match faults[..] {
+            [(by, event)] => HarmCause::Erased { by, event },
+            _ => HarmCause::Unspecified,
+        }
+    }
+}
+
+/// Changes the log of harm so that it has these lost messages of a stream. New ones get this cause.
+fn record(messages: &mut Messages, stream: &StreamKey, lost: &[LostMessage], cause: &HarmCause) {
+    let mut without_copy = 0;
+    for count in [Count::LostButCopied, Count::Lost] {
+        let found = lost.iter().filter(|it| it.count == count);
+        let now = found.clone().count() as u64;
+        let before = messages.harm_log.total(count, stream);
+        if now < before {
+            messages.harm_log.withdraw(count, stream, before - now);
+            without_copy = before - now;
+            continue;
+        }
+        let Some(last) = found.max_by_key(|it| it.id) else { continue };
+        let Some(subject) = messages.get(last.id).map(|it| Arc::clone(&it.subject)) else {
+            continue;
+        };
+        let lost_again = without_copy.min(now - before);
+        let parts = [(&HarmCause::LastCopyGone, lost_again), (cause, now - before - lost_again)];
+        for (cause, number) in parts {
+            if number > 0 {
+                let kind = HarmKind { count, stream: stream.clone(), cause: cause.clone() };
+                messages.harm_log.add(&Mark { kind, seq: None, consumer: None }, &subject, number);
+            }
+        }
+    }
+}
