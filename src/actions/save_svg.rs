@@ -31,7 +31,7 @@ pub(crate) fn save(player: PlayerHandle, theme: Theme, prefers_dark: bool) {
 }
 
 /// Returns the text of the page's one style sheet.
-async fn style_sheet() -> Result<String, String> {
+pub(crate) async fn style_sheet() -> Result<String, String> {
     let path = query::<Element>("link[rel=stylesheet]").and_then(|link| link.get_attribute("href"));
     fetch_text(&path.ok_or("The page has no style sheet.")?).await
 }

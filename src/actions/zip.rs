@@ -4,7 +4,9 @@ use std::collections::BTreeMap;
 
 use leptos::prelude::*;
 use leptos::task::spawn_local;
-use windtunnel_scorm::{Archive, Content, SITE_FILE_LIST, plan_site, restrict_page};
+use windtunnel_scorm::{
+    Archive, Content, FILE_LIST, SITE_FILE_LIST, plan_figures, plan_site, restrict_page,
+};
 
 use crate::browser::download;
 use crate::browser::fetch::{check_host_version, fetch_bytes, fetch_text};
@@ -44,6 +46,24 @@ pub(crate) fn SiteForm() -> impl IntoView {
                 "and it plays your own lessons too. Its README explains how to serve it."
             </p>
             {download_button(contents)}
+        </div>
+    }
+}
+
+/// The form that downloads only what an author's own figures need.
+#[component]
+pub(crate) fn FigureFilesForm() -> impl IntoView {
+    let contents = || async {
+        let files = plan_figures(&fetch_text(FILE_LIST).await?);
+        Ok(Zip { name: "windtunnel-figures.zip".to_owned(), files })
+    };
+    view! {
+        <div class="package">
+            {download_button(contents)}
+            <p>
+                "It has only the files that figures need. Put its folder "<code translate="no">"windtunnel"</code>
+                " beside your page. All your figures can share it."
+            </p>
         </div>
     }
 }

@@ -26,8 +26,8 @@ pub(crate) struct UrlOptions {
     pub(crate) author: bool,
     /// True for the page *Write a lesson*.
     pub(crate) write: bool,
-    /// True if the lesson editor begins with the template of a playground: `?write=playground`.
-    pub(crate) new_playground: bool,
+    /// The template with which the lesson editor begins, as in `?write=figure` and `?write=playground`.
+    pub(crate) template: Option<String>,
     /// The names of the drawer's tabs that are offered, with commas between them; none for all.
     pub(crate) panels: Option<String>,
     /// The name of the drawer's tab that is open at first.
@@ -73,7 +73,7 @@ impl UrlOptions {
             present: is_on("present"),
             author: get("author").is_some(),
             write: get("write").is_some(),
-            new_playground: get("write").is_some_and(|value| value == "playground"),
+            template: get("write").filter(|value| !value.is_empty()),
             panels: get("panels"),
             tab: get("tab"),
             theme: get("theme").and_then(|theme| theme.parse().ok()),

@@ -32,6 +32,8 @@ export type Request = Envelope &
     | { type: "theme"; theme: Theme }
     /** The CSS colours of a figure. One that is left out returns to its default. */
     | { type: "colors"; background?: string; accent?: string }
+    /** The size and the families of a figure's text, such as `18px Georgia, serif`. */
+    | { type: "font"; font?: string }
     | { type: "getState" }
     | { type: "setState"; state: string }
   );

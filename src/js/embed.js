@@ -1,8 +1,12 @@
 // The element <wind-tunnel>, for course pages: a frame with a figure, playground or lesson that sets its
 // own height, follows the page's colours and fires DOM events. embed.d.ts describes it.
 // It loads as a classic script or as a module, and needs nothing inline, so it suits a strict policy.
+// The build joins it with its imports (xtask/src/hook.rs).
 
 /** @import { Content, Direction, Report, Theme, WindTunnelElement } from "./embed.js" */
+
+import { addPaper, Cover } from "./embed-image.js";
+import { colorsOf, fontOf, isOnCurrentSlide, nameOf, selfAndAncestors, themeAround } from "./embed-page.js";
 
 (() => {
   if (!globalThis.customElements || customElements.get("wind-tunnel")) return;
@@ -36,7 +40,8 @@
     :host([tick]) { --tick: 2em }
     :host([figure]) {
       background-color: var(--windtunnel-background); accent-color: var(--windtunnel-accent);
-      column-rule-color: Canvas; transition: background-color 1ms, accent-color 1ms, color 1ms
+      position: relative; column-rule-color: Canvas;
+      transition: background-color 1ms, accent-color 1ms, color 1ms, font-size 1ms
     }
     iframe {
       display: block; width: 100%; height: calc(100% - var(--tick, 0px)); border: 0; border-radius: inherit
@@ -49,83 +54,7 @@
   /** The keys with which decks go on to the next slide. */
   const FORWARD_KEYS = ["PageDown", "ArrowRight", "ArrowDown", " "];
 
-  /** The switches of MkDocs Material; Docusaurus and Sphinx; Bootstrap; mdBook, VitePress and others. */
-  const SWITCHES = {
-    dark: `[data-md-color-scheme=slate], [data-theme=dark], [data-bs-theme=dark],
-      html:is(.coal, .navy, .ayu, .dark), body.dark`,
-    light: `[data-md-color-scheme=default], [data-theme=light], [data-bs-theme=light],
-      html:is(.light, .rust), body.light, html:not(.dark) .VPContent`,
-  };
   const prefersDark = matchMedia("(prefers-color-scheme: dark)");
-
-  /**
-   * Returns an element and all those around it, also beyond shadow roots.
-   * @param {Element} element
-   * @returns {Element[]}
-   */
-  function selfAndAncestors(element) {
-    const { parentElement, parentNode } = element;
-    const parent = parentNode instanceof ShadowRoot ? parentNode.host : parentElement;
-    return parent ? [element, ...selfAndAncestors(parent)] : [element];
-  }
-
-  /**
-   * Returns the theme of the page around an element: by its switch, its color-scheme, or the system's.
-   * @param {Element} element
-   */
-  function themeAround(element) {
-    const switched = selfAndAncestors(element).find((one) =>
-      one.matches(`${SWITCHES.dark}, ${SWITCHES.light}`),
-    );
-    if (switched) return switched.matches(SWITCHES.dark) ? "dark" : "light";
-    const declared =
-      getComputedStyle(element).colorScheme.replace("normal", "") ||
-      (document.querySelector("meta[name=color-scheme]")?.getAttribute("content") ?? "");
-    const schemes = ["dark", "light"].filter((scheme) => declared.includes(scheme));
-    if (schemes.length === 1) return schemes[0];
-    return prefersDark.matches ? "dark" : "light";
-  }
-
-  /**
-   * Returns the colours of a figure. Unless it has a background or a theme, it takes the page's background.
-   * @param {Element} element
-   */
-  function colorsOf(element) {
-    const { accentColor, columnRuleColor: canvas, backgroundColor: own } = getComputedStyle(element);
-    const layers = element.matches("[theme=light], [theme=dark]")
-      ? [own]
-      : [...selfAndAncestors(element).map((one) => getComputedStyle(one).backgroundColor), canvas];
-    // A computed colour has an alpha value only if it is not opaque.
-    const background = layers.find((color) => !/^rgba|\//.test(color)) ?? "";
-    return { background, accent: accentColor === "auto" ? "" : accentColor };
-  }
-
-  /**
-   * Returns whether an element is on the current slide of a deck. A page that scrolls is no deck.
-   * @param {Element} element
-   */
-  function isOnCurrentSlide(element) {
-    const { scrollHeight } = document.scrollingElement ?? document.documentElement;
-    const isHidden = selfAndAncestors(element).some((one) => one.matches("[hidden], [aria-hidden=true]"));
-    if (scrollHeight > innerHeight + 1 || isHidden) return false;
-    // In reveal.js, the current slide may still be on its way in.
-    if (element.closest(".reveal section")) return element.closest("section")?.matches(".present") === true;
-    const { x, y, width, height } = element.getBoundingClientRect();
-    const root = /** @type {Document | ShadowRoot} */ (element.getRootNode());
-    return root.elementsFromPoint(x + width / 2, y + height / 2).includes(element);
-  }
-
-  /**
-   * Returns a name that tells an element from all others in this tab, and is the same after a reload.
-   * @param {WindTunnelElement} element
-   */
-  function nameOf(element) {
-    // Some sites have their page's path in the fragment.
-    const route = /^#!?\/[^?#]*/.exec(location.hash)?.[0] ?? "";
-    const root = /** @type {ParentNode} */ (element.getRootNode());
-    const place = [...root.querySelectorAll("wind-tunnel")].indexOf(element);
-    return `${location.pathname}${location.search}${route} ${element.id || place}`;
-  }
 
   /**
    * Returns the text of a lesson on the host's site, or throws what its author should do.
@@ -193,11 +122,14 @@
 
     #root = this.attachShadow({ mode: "open" });
     #size = new CSSStyleSheet();
+    #imageStyle = new CSSStyleSheet();
     #switches = new MutationObserver(() => this.#sendTheme());
     /** @type {AbortController | undefined} Ends all listening when the element leaves the page. */
     #connection;
-    /** @type {HTMLIFrameElement | undefined} */
+    /** @type {HTMLIFrameElement | undefined} It is not in the page while a figure waits for Start. */
     #frame;
+    /** @type {Cover | undefined} The author's image, until the frame has a picture of its own. */
+    #cover;
     /** @type {string | undefined} The origin of the frame, while it is at the address that we gave it. */
     #origin;
     /** @type {HTMLElement | undefined} The line for the tick, if the element has one. */
@@ -221,8 +153,8 @@
     #ids = 0;
     /** @type {string | undefined} */
     #theme;
-    /** @type {string | undefined} The colours that a figure was sent last, as JSON. */
-    #colors;
+    /** @type {string | undefined} The colours and font that a figure was sent last, as JSON. */
+    #look;
     /** True once a key has moved the presentation. */
     #isUsed = false;
     /** @type {Event | undefined} The key that the presentation has handed on to the deck. */
@@ -232,7 +164,7 @@
       super();
       const style = new CSSStyleSheet();
       style.replaceSync(STYLE);
-      this.#root.adoptedStyleSheets = [style, this.#size];
+      this.#root.adoptedStyleSheets = [style, this.#size, this.#imageStyle];
     }
 
     connectedCallback() {
@@ -244,7 +176,7 @@
       prefersDark.addEventListener("change", () => this.#sendTheme(), { signal });
       for (const around of selfAndAncestors(this)) {
         this.#switches.observe(around, { attributes: true });
-        around.addEventListener("transitionend", ({ target }) => target === around && this.#sendColors(), {
+        around.addEventListener("transitionend", ({ target }) => target === around && this.#sendLook(), {
           signal,
         });
       }
@@ -355,14 +287,11 @@
       if (this.#frame) this.#clear("The element is now showing something else.");
       const frame = document.createElement("iframe");
       this.#frame = frame;
-      this.#theme = this.#wantedTheme();
       // The frame keeps its step under this name.
-      const src = this.getAttribute("src");
-      frame.name = `${nameOf(this)} ${src ?? ""}`;
+      frame.name = `${nameOf(this)} ${this.getAttribute("src") ?? ""}`;
       frame.title = this.#title();
       frame.loading = this.#outbox.length > 0 || this.#isPresented() ? "eager" : "lazy";
       frame.allow = "fullscreen; clipboard-write";
-      frame.src = this.#address();
       const check = () => {
         if (frame !== this.#frame || this.#isListening) return;
         this.#fail(
@@ -374,8 +303,51 @@
       frame.addEventListener("load", () => setTimeout(check, READY_TIMEOUT_MS));
       const usualHeight = this.hasAttribute("figure") ? INITIAL_HEIGHT.figure : INITIAL_HEIGHT.other;
       this.#setHeight(Number(this.getAttribute("initial-height")) || usualHeight);
-      this.#root.replaceChildren(frame);
+      this.#root.replaceChildren();
       if (this.hasAttribute("tick")) this.#addTick();
+      if (!this.hasAttribute("figure")) return this.#load();
+      const show = () => frame === this.#frame && this.#showFigure();
+      // The parser has yet to read what is between the tags.
+      if (document.readyState === "loading") document.addEventListener("DOMContentLoaded", show);
+      else show();
+    }
+
+    /** Shows a figure's frame, or its author's image until the reader starts it. */
+    #showFigure() {
+      const image = this.querySelector("img");
+      const name = this.getAttribute("playground")?.replace(/\.md$/, "");
+      const ours = name && new URL(`figures/${encodeURIComponent(name)}.svg`, SITE).href;
+      const printed = image?.src || ours;
+      if (printed) addPaper(this.#root, this.#imageStyle, printed);
+      if (!image || this.#frame?.isConnected || this.#outbox.length > 0) return this.#load();
+      const onStart = () => {
+        this.#load({ isPressed: true });
+        this.#frame?.focus({ preventScroll: true });
+      };
+      const onError = () => {
+        this.#uncover();
+        this.#load();
+      };
+      this.#cover = new Cover(this.#root, image, { onStart, onError });
+      this.#sendLook();
+      const allowsMotion = !matchMedia("(prefers-reduced-motion: reduce)").matches;
+      if (this.getAttribute("start") === "auto" && allowsMotion) this.#load();
+    }
+
+    #uncover() {
+      this.#cover?.remove();
+      this.#cover = undefined;
+    }
+
+    /** Puts the frame into the page, and fetches the file of `src`. */
+    #load({ isPressed = false } = {}) {
+      const frame = this.#frame;
+      if (!frame || frame.isConnected) return;
+      const address = this.#address();
+      if (isPressed) address.searchParams.set("start", "auto");
+      frame.src = address.href;
+      this.#root.prepend(frame);
+      const src = this.getAttribute("src");
       if (src === null) return;
       fetchLesson(src).then(
         (markdown) => {
@@ -417,6 +389,8 @@
       this.#outbox = [];
       this.#frame = this.#origin = this.#lesson = this.#tick = undefined;
       this.#isListening = this.#isReady = this.#isRunning = false;
+      this.#uncover();
+      this.#imageStyle.replaceSync("");
       this.#root.replaceChildren();
     }
 
@@ -442,15 +416,17 @@
       const linked = /\b(lesson|talk|challenge|playground)-[\w-]+\.html/.exec(link)?.[0];
       const page = kind ? `${kind}-${name}.html` : (linked ?? "embed.html");
       const url = new URL(this.hasAttribute("src") ? "embed.html" : page, SITE);
-      url.search = `embed=1&theme=${this.#theme}`;
+      url.search = `embed=1&theme=${this.#wantedTheme()}`;
       for (const option of ["panels", "start", "present"]) {
         const value = this.getAttribute(option);
         if (value !== null) url.searchParams.set(option, value);
       }
-      if (this.hasAttribute("figure")) url.search += `&figure=1&${new URLSearchParams(colorsOf(this))}`;
+      if (this.hasAttribute("figure")) {
+        url.search += `&figure=1&${new URLSearchParams({ ...colorsOf(this), font: fontOf(this) })}`;
+      }
       if (link.includes("#")) url.hash = link.split("#")[1];
       else if (link && (!linked || /[?&]s=/.test(link))) url.hash = `s=${link.split(/[?&]s=/).at(-1)}`;
-      return url.href;
+      return url;
     }
 
     #title() {
@@ -466,16 +442,20 @@
       return theme === "light" || theme === "dark" ? theme : themeAround(this);
     }
 
-    #sendColors() {
-      if (!this.#isListening || !this.hasAttribute("figure")) return;
-      const colors = colorsOf(this);
-      if (JSON.stringify(colors) === this.#colors) return;
-      this.#colors = JSON.stringify(colors);
+    /** Gives a figure the colours and the font of its page. */
+    #sendLook() {
+      if (!this.hasAttribute("figure")) return;
+      const [colors, font] = [colorsOf(this), fontOf(this)];
+      this.#cover?.setColors(colors, this.#wantedTheme());
+      const look = JSON.stringify([colors, font]);
+      if (!this.#isListening || look === this.#look) return;
+      this.#look = look;
       this.#post({ type: "colors", ...colors });
+      this.#post({ type: "font", font });
     }
 
     #sendTheme() {
-      this.#sendColors();
+      this.#sendLook();
       const theme = this.#wantedTheme();
       if (!this.#isListening || theme === this.#theme) return;
       this.#theme = theme;
@@ -496,6 +476,7 @@
       if (this.#isReady) this.#post(message);
       else if (this.#frame) this.#frame.loading = "eager";
       if (!this.#isReady || !this.#isRunning) this.#outbox.push(message);
+      this.#load();
     }
 
     /** @param {object} message */
@@ -526,6 +507,7 @@
         else if (!message.started) this.#origin = sender;
       }
       if (!this.#origin || (message.type === "completed" && !isInRange(message))) return;
+      if (message.type === "height" || message.type === "error") this.#uncover();
       if (message.type === "height") return this.#setHeight(message.height);
       // If the engine cannot start, the frame keeps its picture and says why.
       const isRefused = message.type === "error" && message.id === "src" && this.#isRunning;
@@ -536,7 +518,7 @@
       if (message.type === "ready" && !message.started) {
         this.#isListening = true;
         // After a reload, the frame has the theme in its address again.
-        this.#theme = this.#colors = undefined;
+        this.#theme = this.#look = undefined;
         this.#sendTheme();
         this.#begin();
       }

@@ -1,6 +1,6 @@
 // What the page does with ?figure=1 without the engine: it shows the figure's still, takes its host's
-// colours, and measures the height that it needs. host.js passes on `windtunnel:colors` and
-// `windtunnel:height`. A deferred classic script, like that one.
+// colours and font, and measures the height that it needs. host.js passes on `windtunnel:colors`,
+// `windtunnel:font` and `windtunnel:height`. A deferred classic script, like that one.
 
 /** @typedef {number[]} Color Red, green and blue, from 0 to 255. */
 
@@ -114,6 +114,44 @@
     root.toggleAttribute("data-mid-tone", String(neutrals?.bg) !== String(ground));
   }
 
+  // The font
+
+  const MAX_FAMILIES = 12;
+  const GENERIC_FAMILY = /^(serif|sans-serif|monospace)$/;
+  /** The names that mean the system's own fonts, unless they are in quotes. */
+  const SYSTEM_FAMILY = /^(system-ui|ui-[a-z-]+|-apple-system|BlinkMacSystemFont)$/;
+  const SERIF_NAME =
+    /serif|slab|times|georgia|garamond|baskerville|palatino|cambria|charter|merriweather|lora/i;
+  // Not on the root's style, which the colours replace.
+  const fontSheet = new CSSStyleSheet();
+  document.adoptedStyleSheets = [fontSheet];
+
+  /** @param {string} name Returns the generic family that a font's name suggests. */
+  function genericFor(name) {
+    if (/mono|code|courier|consol|menlo/i.test(name)) return "monospace";
+    return SERIF_NAME.test(name) && !/sans/i.test(name) ? "serif" : "sans-serif";
+  }
+
+  /**
+   * Takes a font such as `18px Georgia, serif`. Only a number and plain names ever reach a style, and a name
+   * can only find a font that is installed, or one of ours.
+   * @param {{ font?: unknown }} wanted
+   */
+  function showFont({ font }) {
+    const [, size, list] = /^(\d{1,3}(?:\.\d+)?)px (.+)$/.exec(String(font)) ?? [];
+    if (!size) return fontSheet.replaceSync("");
+    const all = list.split(",").map((name) => name.trim().replace(/^["']|["']$/g, ""));
+    const generic = all.find((name) => GENERIC_FAMILY.test(name));
+    // Only fonts for emoji follow the generic family.
+    const names = generic ? all.slice(0, all.indexOf(generic)) : all;
+    const families = names
+      .filter((name) => /^[\p{L}\p{N} ._-]{1,64}$/u.test(name))
+      .slice(0, MAX_FAMILIES)
+      .map((name) => (SYSTEM_FAMILY.test(name) ? name : `"${name}"`));
+    families.push(generic ?? genericFor(names.join()));
+    fontSheet.replaceSync(`:root { --host-size: ${size}px; --host-family: ${families} }`);
+  }
+
   // The height
 
   let reportedHeight = 0;
@@ -124,7 +162,8 @@
     const picture = [...page.querySelectorAll(".figure__picture")].find((it) => it.getClientRects().length);
     if (!picture || page.matches(".figure-page--empty")) return;
     // An overlong caption borrows from the picture, so that the host's page does not move.
-    const borrowed = caption.clientHeight - Number.parseFloat(getComputedStyle(caption).minHeight);
+    const borrowed =
+      caption.clientHeight - Math.round(Number.parseFloat(getComputedStyle(caption).minHeight));
     const height = page.scrollHeight - stage.clientHeight - borrowed + Number(picture.getAttribute("height"));
     if (height === reportedHeight) return;
     reportedHeight = height;
@@ -155,7 +194,9 @@
     document.getElementById("still")?.remove();
     if (template instanceof HTMLTemplateElement && !isOtherContent) {
       document.body.prepend(template.content);
-      document.querySelector(".figure__caption")?.append(document.getElementById("loading") ?? "");
+      // The room for Skip ahead is free in the still, and in the live figure that shows through it.
+      document.querySelector(".figure__skip")?.append(document.getElementById("loading") ?? "");
+      document.querySelector("#loading label")?.replaceChildren("Loading…");
       return;
     }
     new IntersectionObserver((entries) => {
@@ -164,9 +205,11 @@
   }
 
   showColors(Object.fromEntries(options));
+  showFont(Object.fromEntries(options));
   showStill();
   root.dataset.figure = "shown";
   addEventListener("windtunnel:colors", (event) => showColors(/** @type {CustomEvent} */ (event).detail));
+  addEventListener("windtunnel:font", (event) => showFont(/** @type {CustomEvent} */ (event).detail));
   // By then, host.js listens.
   addEventListener("DOMContentLoaded", watchHeight);
   addEventListener("windtunnel:started", watchHeight);

@@ -56,6 +56,7 @@
     },
     theme: { fields: { theme } },
     colors: { fields: { background: text, accent: text }, optional: true },
+    font: { fields: { font: text }, optional: true },
     getState: { inStill: sendKept },
     setState: { fields: { state: text }, inStill: forgetKept },
   };
@@ -120,8 +121,8 @@
     const why = formError(message);
     if (why) return refuse(message, why);
     if (message.type === "theme") return showTheme(message.theme);
-    if (message.type === "colors") {
-      return dispatchEvent(new CustomEvent("windtunnel:colors", { detail: message }));
+    if (message.type === "colors" || message.type === "font") {
+      return dispatchEvent(new CustomEvent(`windtunnel:${message.type}`, { detail: message }));
     }
     if (engine === "failed") return refuse(message, failure);
     if (engine === "still" && MESSAGES[message.type].inStill?.(message)) return;

@@ -1,8 +1,10 @@
 // Figures as a course page on another site sees them: their colours, heights, errors and downloads.
 
-import { coursePage, example, frameOf } from "./support/course.mjs";
+import { join } from "node:path";
+import { coursePage, example, folderWith, frameOf } from "./support/course.mjs";
 import { test as base, expect } from "./support/fixtures.mjs";
-import { button } from "./support/page.mjs";
+import { button, visit } from "./support/page.mjs";
+import { downloadInto } from "./support/scorm.mjs";
 import { drawn, started } from "./support/wait.mjs";
 
 const FILE = example("figure-file");
@@ -58,6 +60,77 @@ test("the guide's figure joins its page, and shares a download with one that nam
   page.on("dialog", (dialog) => warnings.push(dialog.accept()));
   await page.goto("about:blank");
   expect(warnings).toEqual([]);
+});
+
+test("Publish gives all that a figure needs, and its image waits for one press", async ({ page, serve }) => {
+  await visit(page, "?write=figure");
+  const preview = page.frameLocator("iframe");
+  await expect(button(preview, "Reset")).toBeVisible();
+  const editor = page.getByRole("textbox", { name: "Your lesson, in Markdown" });
+  await editor.fill((await editor.inputValue()).replaceAll("Order a mug", "Buy"));
+  await expect(button(preview, "Buy")).toBeVisible();
+
+  await page.getByRole("tab", { name: "Publish" }).click();
+  await page.getByLabel("Show an image").check();
+  await page.getByLabel("from my own site").check();
+  const html = await page.getByRole("textbox", { name: "The HTML for your page" }).inputValue();
+  const folder = folderWith({
+    "index.html": coursePage(`<body style="background: ${BROWN}">${html}`),
+    "auto.html": coursePage(
+      example("figure-image", "windtunnel/")
+        .replaceAll("my-figure", "room-for-three-orders")
+        .replace(" figure ", ' figure start="auto" '),
+    ),
+    "favicon.ico": "",
+  });
+  for (const name of [".txt", "-light.svg", "-dark.svg"].map((end) => `room-for-three-orders${end}`)) {
+    const [file] = await Promise.all([
+      page.waitForEvent("download"),
+      button(page, `Download ${name}`).click(),
+    ]);
+    await file.saveAs(join(folder, name));
+  }
+  await downloadInto(page, folder);
+  const host = await serve({ dist: folder, prefix: "/", cors: false });
+  await page.goto(host.url);
+  const element = page.locator("wind-tunnel");
+  const image = element.locator("img:visible");
+
+  await test.step("the image follows the page, not the system, and no frame loads", async () => {
+    await expect(image).toHaveAttribute("src", /-dark\.svg#wide$/);
+    await expect(button(page, /^Start/)).toBeVisible();
+    const files = host.served.map(({ file }) => file);
+    expect(files.filter((file) => file.startsWith("windtunnel"))).toEqual([join("windtunnel", "embed.js")]);
+  });
+
+  await test.step("one press starts it in the same place, with the focus", async () => {
+    const before = await element.boundingBox();
+    await button(page, /^Start/).press("Enter");
+    const frame = await frameOf(page);
+    await started(frame);
+    await expect(image).toHaveCount(0);
+    expect(await element.boundingBox()).toEqual(before);
+    await page.keyboard.press("Tab");
+    await expect(button(frame, "Buy")).toBeFocused();
+    await page.keyboard.press("Enter");
+    await expect(frame.getByRole("img")).toContainText("mug 3");
+  });
+
+  await test.step("paper gets the light image", async () => {
+    await page.emulateMedia({ media: "print" });
+    await expect(image).toHaveAttribute("src", /-light\.svg$/);
+    await expect(page.locator("iframe")).toBeHidden();
+  });
+
+  await test.step("with start=auto, only reduced motion needs the press", async () => {
+    await page.emulateMedia({ media: "screen" });
+    await page.goto(`${host.url}auto.html`);
+    await expect(button(page, /^Start/)).toBeVisible();
+    await page.emulateMedia({ reducedMotion: "no-preference" });
+    await page.reload();
+    await started(await frameOf(page));
+    await expect(image).toHaveCount(0);
+  });
 });
 
 for (const [outcome, answer] of Object.entries({ arrives: "continue", fails: "abort" })) {

@@ -52,7 +52,7 @@ test("a figure is a part of its page, and loads the simulator only when it is ne
   const released = new Promise((resolve) => (release = resolve));
   const site = await serve({ halfway: () => released });
   const html = `<script src="${site.url}embed.js"></script>
-    <body style="width: 640px; background: #fbf7ee; --windtunnel-accent: #2f5d3a">
+    <body style="width: 640px; background: #fbf7ee; --windtunnel-accent: #2f5d3a; font: 17px 'A Web Font', serif">
     <wind-tunnel id="ours" figure playground="tour-mirror"></wind-tunnel>
     <wind-tunnel id="own" figure src="own.txt" style="margin-top: 110vh"></wind-tunnel>`;
   const files = { "index.html": coursePage(html), "own.txt": PLAYGROUND, "favicon.ico": "" };
@@ -74,6 +74,8 @@ test("a figure is a part of its page, and loads the simulator only when it is ne
       await expect(frame.getByRole("button")).toHaveText(["Publish an order", "Cut the link", "Reset"]);
       await expect(frame.locator("body")).toHaveCSS("background-color", "rgb(251, 247, 238)");
       await expect(publish).toHaveCSS("background-color", "rgb(47, 93, 58)");
+      await expect(frame.locator(".figure__caption")).toHaveCSS("font-size", "17px");
+      await expect(publish).toHaveCSS("font-family", '"A Web Font", serif');
       await expectAccessible(frame);
       await expectFullHeight(frame);
       expect(site.served.filter(({ file }) => file.endsWith(".wasm"))).toEqual([]);
@@ -86,6 +88,10 @@ test("a figure is a part of its page, and loads the simulator only when it is ne
     await button(frame, "Cut the link").dblclick();
     await publish.press("Enter");
     await expect(frame.getByRole("progressbar")).toBeVisible();
+    const [words, progress] = await Promise.all(
+      [".figure__caption", "#loading"].map((part) => frame.locator(part).first().boundingBox()),
+    );
+    expect(progress.y).toBeGreaterThanOrEqual(words.y + words.height);
     release();
     await started(frame);
     await expect(frame.locator(".cell.live", { hasText: "order 3" })).toHaveCount(1);
@@ -119,6 +125,20 @@ test("a figure is a part of its page, and loads the simulator only when it is ne
     const detail = { background: "url(//example.org/a)", accent: "var(--fault)" };
     await frame.evaluate((detail) => dispatchEvent(new CustomEvent("windtunnel:colors", { detail })), detail);
     expect(await frame.evaluate(() => document.documentElement.style.length)).toBe(0);
+  });
+
+  await test.step("a font has limits, and only plain names", async () => {
+    const caption = frame.locator(".figure__caption");
+    for (const [font, size, family] of [
+      ['90px "a} * {color: red", url(//example.org/a), "Some Mono"', "18px", '"Some Mono", monospace'],
+      ["2px Times", "14px", "Times, serif"],
+    ]) {
+      await frame.evaluate((detail) => dispatchEvent(new CustomEvent("windtunnel:font", { detail })), {
+        font,
+      });
+      await expect(caption).toHaveCSS("font-size", size);
+      await expect(caption).toHaveCSS("font-family", family);
+    }
   });
 
   const own = await test.step("an author's file starts in view, and says nothing unasked", async () => {

@@ -22,6 +22,7 @@ const ELSEWHERE = {
   figure: "figure-element",
   "figure-file": "figure-element",
   figures: "figure-element",
+  "figure-image": "figure-element",
   "mkdocs-config": "mkdocs",
   "mkdocs-page": "mkdocs",
   reveal: "deck",

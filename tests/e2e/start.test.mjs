@@ -178,6 +178,9 @@ test("each kind of link on the start page gives what its label promises", { tag:
   await follow("Write a lesson", 'a:text-is("Write a lesson")', (tab, label) =>
     opensDraft(tab, label, /title: My first lesson/),
   );
+  await follow("Write a figure", 'a:text-is("Write a figure")', (tab, label) =>
+    opensDraft(tab, label, /title: Room for three orders/),
+  );
   await follow("Write a playground", 'a:text-is("Write a playground")', (tab, label) =>
     opensDraft(tab, label, /title: My playground/),
   );

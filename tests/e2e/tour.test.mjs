@@ -20,6 +20,16 @@ test("the tour fits a phone, works offline, and runs only the figures in view", 
   await expect(publish).toBeVisible();
   expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBeLessThanOrEqual(390);
   expect(host.served.filter(({ file }) => file.endsWith(".wasm"))).toEqual([]);
+
+  await test.step("every figure prints, also those that were never in view", async () => {
+    await page.emulateMedia({ media: "print" });
+    const images = page.locator("wind-tunnel img:visible");
+    await expect(images).toHaveCount(await page.locator("wind-tunnel").count());
+    await expect(page.locator("iframe:visible")).toHaveCount(0);
+    await page.emulateMedia({ media: "screen" });
+  });
+
+  await scrollTo("streams");
   await publish.click();
   await expect(streams.locator("html[data-started]")).toBeAttached();
   await expect(cells(streams)).toHaveCount(1);

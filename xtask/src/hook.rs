@@ -14,10 +14,14 @@ use crate::{licenses, tools};
 /// The file with the licences of Windtunnel and of the crates in the .wasm file.
 const LICENSES: &str = "LICENSES.txt";
 
+/// The modules in `src/js` that make up the script `embed.js`, each after those that it imports.
+const ELEMENT_MODULES: [&str; 3] = ["embed-page.js", "embed-image.js", "embed.js"];
+
 /// Finishes the staged site. Each step builds on those before it.
 pub(crate) fn finish_site(sh: &Shell) -> Result<()> {
     let folder = &PathBuf::from(sh.var("TRUNK_STAGING_DIR")?);
     join_style_sheets(sh, folder)?;
+    join_element(sh, folder)?;
     // The progress bar needs the size of the .wasm file; web servers report only its compressed size.
     fill_in_attribute(sh, folder, "data-size", &read_module(sh, folder)?.len().to_string())?;
     let is_complete_site = is_release(sh) || sh.var_os(COMPLETE_SITE).is_some();
@@ -71,6 +75,20 @@ fn without_comments(css: &str) -> String {
 /// Returns the file that a line links to, if it is a style sheet for all media as Trunk writes it.
 fn style_sheet(line: &str) -> Option<&str> {
     line.trim().strip_prefix(r#"<link rel="stylesheet" href="./"#)?.strip_suffix(r#""/>"#)
+}
+
+/// Joins the modules of the element into one file, which a page can load as a classic script or as a module.
+/// That needs no bundler, and so no Node, as long as each import has one line.
+fn join_element(sh: &Shell, folder: &Path) -> Result<()> {
+    let mut script = String::new();
+    for name in ELEMENT_MODULES {
+        let module = sh.read_file(Path::new("src/js").join(name))?;
+        for line in module.lines().filter(|line| !line.starts_with("import ")) {
+            script += line.strip_prefix("export ").unwrap_or(line);
+            script.push('\n');
+        }
+    }
+    Ok(sh.write_file(folder.join("embed.js"), format!("(() => {{\n{script}}})();\n"))?)
 }
 
 /// Writes the static pages and their pictures. If `SITE_URL` is set, it is the address at which the site

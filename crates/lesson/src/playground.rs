@@ -94,6 +94,9 @@ pub fn more() -> &'static [Published] {
 /// The playground that authors begin with.
 pub const TEMPLATE: &str = include_str!("../../../content/templates/playground.md");
 
+/// The figure that authors begin with.
+pub const FIGURE_TEMPLATE: &str = include_str!("../../../content/templates/figure.md");
+
 /// Returns whether the text of a file has controls, but no steps.
 pub fn is_playground(text: &str) -> bool {
     text.lines().any(|line| line.trim_end() == "```controls")

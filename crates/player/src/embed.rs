@@ -5,8 +5,9 @@ use windtunnel_lesson::index::{CHALLENGE_FOLDER, TALK_FOLDER};
 use windtunnel_lesson::playground;
 use windtunnel_lesson::saved_run::SavedRun;
 use windtunnel_lesson::{page, third_party};
+use windtunnel_view::shapes::svg::ColorScheme;
 
-use crate::lesson_editor;
+use crate::{figure_image, lesson_editor};
 
 /// The height of a figure in pixels, until its preview has measured it.
 pub const USUAL_FIGURE_HEIGHT: u32 = 350;
@@ -103,6 +104,10 @@ pub struct Embed {
     pub has_tick: bool,
     /// True if a playground is shown as a figure.
     pub is_figure: bool,
+    /// The name with which the files of a figure's images begin, if they lie beside the host page.
+    pub image_stem: Option<String>,
+    /// True if it starts without a press.
+    pub starts_by_itself: bool,
     /// `light` or `dark`; none if it follows the reader or the host.
     pub theme: Option<String>,
     /// The names of the drawer's tabs that it offers; none for all of them.
@@ -119,6 +124,8 @@ impl Embed {
             summary: String::new(),
             file: None,
             is_figure: false,
+            image_stem: None,
+            starts_by_itself: false,
             theme: None,
             panels: None,
         }
@@ -138,17 +145,6 @@ impl Embed {
     pub fn preview_address(&self) -> String {
         let must_start = self.is_figure && matches!(self.subject, Subject::Linked { .. });
         self.address("", if must_start { "&start=auto" } else { "" })
-    }
-
-    /// Returns the message, as JSON, with which a preview gets the file as it would from the element. A link
-    /// alone would be marked as third-party, which makes a figure taller.
-    pub fn preview_message(&self) -> Option<String> {
-        self.file.as_ref()?;
-        let (markdown, _) = third_party::link::decode(self.subject.fragment()).ok()?;
-        Some(
-            serde_json::json!({ "windtunnel": 1, "type": "open", "markdown": markdown })
-                .to_string(),
-        )
     }
 
     fn address(&self, site: &str, more_options: &str) -> String {
@@ -185,11 +181,25 @@ impl Embed {
         pairs.extend(self.options());
         pairs.push(self.title_attribute());
         format!(
-            "<script{}></script>\n<wind-tunnel{}>{}</wind-tunnel>",
+            "<script{}></script>\n<wind-tunnel{}>{}{}</wind-tunnel>",
             attributes([("src", format!("{site}embed.js"))]),
             attributes(pairs),
+            self.picture(),
             self.fallback(site)
         )
+    }
+
+    /// Returns the `<picture>` with a figure's images, or nothing if it has none.
+    fn picture(&self) -> String {
+        let Some(stem) = &self.image_stem else { return String::new() };
+        let file = |scheme| figure_image::file_name(stem, scheme);
+        let dark = attributes([
+            ("media", "(prefers-color-scheme: dark)".to_owned()),
+            ("srcset", file(ColorScheme::Dark)),
+        ]);
+        let light = attributes([("src", file(ColorScheme::Light)), ("alt", self.title.clone())]);
+        // JSX accepts only closed tags.
+        format!("<picture><source{dark} /><img{light} /></picture> ")
     }
 
     /// Returns what feeds, search engines and readers without scripts get in place of the element.
@@ -216,8 +226,20 @@ impl Embed {
         };
         let theme = self.theme.clone().map(|theme| ("theme", theme));
         let panels = if self.is_figure { None } else { self.panels.as_ref() };
-        theme.into_iter().chain(panels.map(|names| ("panels", list(names))))
+        let start = self.starts_by_itself.then(|| ("start", "auto".to_owned()));
+        theme.into_iter().chain(panels.map(|names| ("panels", list(names)))).chain(start)
     }
+}
+
+/// Returns the message, as JSON, with which a frame gets a file as it would from the element. A link would be
+/// marked as third-party, which makes a figure taller.
+pub fn open_message(markdown: &str) -> String {
+    serde_json::json!({ "windtunnel": 1, "type": "open", "markdown": markdown }).to_string()
+}
+
+/// Returns the message, as JSON, that gives a frame this theme.
+pub fn theme_message(theme: &str) -> String {
+    serde_json::json!({ "windtunnel": 1, "type": "theme", "theme": theme }).to_string()
 }
 
 /// Writes attributes, each after a space.
@@ -280,6 +302,12 @@ mod tests {
             r#"Cut the link. <a href="/playground-mirror.html">Open the simulation</a>.</wind-tunnel>"#
         );
         assert_eq!(embed.element("/", 412).lines().last(), Some(element));
+        embed.image_stem = Some("a".to_owned());
+        let picture = concat!(
+            r#"><picture><source media="(prefers-color-scheme: dark)" srcset="a-dark.svg" />"#,
+            r#"<img src="a-light.svg" alt="Mirror" /></picture> Cut the link. <a "#
+        );
+        assert!(embed.element("/", 412).contains(picture));
     }
 
     #[test]

@@ -6,11 +6,12 @@
 //! This crate must not know Leptos, the DOM or the wall clock: the page passes in sizes and elapsed time, so
 //! all of it is tested natively.
 //!
-//! The modules, lowest first; each uses only those before it: `player`, `pacing`, `what_if`, `embed`,
-//! `lesson_editor`, `host`, `drawer`, `saved`.
+//! The modules, lowest first; each uses only those before it: `player`, `pacing`, `what_if`, `figure_image`,
+//! `embed`, `lesson_editor`, `host`, `drawer`, `saved`.
 
 pub mod drawer;
 pub mod embed;
+pub mod figure_image;
 pub mod host;
 pub mod lesson_editor;
 mod pacing;

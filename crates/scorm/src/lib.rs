@@ -2,7 +2,8 @@
 //!
 //! It holds a launch page for each lesson, and in the folder `site` those files of the built site that these
 //! pages frame. `launch.js` talks to the learning platform. This crate reads no files: [`plan`] names them,
-//! and the page fetches them and gives them to an [`Archive`]. [`plan_site`] does the same for the whole site.
+//! and the page fetches them and gives them to an [`Archive`]. [`plan_site`] does the same for the whole
+//! site, and [`plan_figures`] for what figures need of it.
 
 mod manifest;
 mod pages;
@@ -11,6 +12,7 @@ mod unit;
 use std::collections::BTreeMap;
 use std::io::{self, Cursor, Write};
 
+use windtunnel_lesson::page;
 use zip::ZipWriter;
 use zip::write::SimpleFileOptions;
 
@@ -23,6 +25,9 @@ pub const FILE_LIST: &str = "package-files.txt";
 
 /// The file of the site that lists all its files, a path on each line.
 pub const SITE_FILE_LIST: &str = "site-files.txt";
+
+/// The folder of the site in a copy of it, with a slash at its end.
+pub const SITE_FOLDER: &str = "windtunnel/";
 
 /// The content of a file in the package.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -77,10 +82,20 @@ pub fn plan(title: &str, units: &[Unit], listed: &str) -> BTreeMap<String, Conte
 /// Returns the files of a copy of the whole site, whose pages play any lesson. `listed` is the text of
 /// [`SITE_FILE_LIST`].
 pub fn plan_site(listed: &str) -> BTreeMap<String, Content> {
-    let copy = |path: &str| (format!("windtunnel/{path}"), Content::SiteFile(path.to_owned()));
-    let mut files: BTreeMap<_, _> = listed.lines().map(copy).collect();
-    files
-        .insert("README.txt".to_owned(), Content::Text(include_str!("site-readme.txt").to_owned()));
+    plan_copy(listed.lines(), include_str!("site-readme.txt"))
+}
+
+/// Returns the files that an author's own figures need. `listed` is the text of [`FILE_LIST`].
+pub fn plan_figures(listed: &str) -> BTreeMap<String, Content> {
+    let is_needed = |path: &&str| !path.starts_with(PROGRAMS) && !path.ends_with("/index.json");
+    let paths = listed.lines().filter(is_needed).chain([page::EMBED, "embed.js"]);
+    plan_copy(paths, include_str!("figures-readme.txt"))
+}
+
+fn plan_copy<'a>(paths: impl Iterator<Item = &'a str>, readme: &str) -> BTreeMap<String, Content> {
+    let copy = |path: &str| (format!("{SITE_FOLDER}{path}"), Content::SiteFile(path.to_owned()));
+    let mut files: BTreeMap<_, _> = paths.map(copy).collect();
+    files.insert("README.txt".to_owned(), Content::Text(readme.to_owned()));
     files
 }
 

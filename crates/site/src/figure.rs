@@ -1,8 +1,7 @@
 //! A figure before the engine has loaded, with the elements and classes of the live one in `src/pages/figure`.
 
 use maud::{Markup, html};
-use windtunnel_player::{FIGURE_WIDTHS, Player, PlayerCommand};
-use windtunnel_view::LayoutHints;
+use windtunnel_player::{FIGURE_WIDTHS, Player, figure_image};
 use windtunnel_view::shapes::Icon;
 
 use crate::controls;
@@ -39,8 +38,7 @@ pub(crate) fn draw(player: &mut Player, address: &str, max_picture_height: f64) 
 /// Draws the picture that `style/figure.css` shows from this width on.
 fn picture(player: &mut Player, width: f64, max_height: f64) -> Markup {
     let height = player.figure_height(width).min(max_height);
-    let hints = LayoutHints { width, height, is_figure: true, ..LayoutHints::default() };
-    player.dispatch(PlayerCommand::SetHints(hints));
-    let picture = still(player.view_model()).attr("class", "figure__picture");
+    let picture = still(figure_image::lay_out(player, width, max_height));
+    let picture = picture.attr("class", "figure__picture");
     drawing(&picture.px_attr("data-width", width).px_attr("height", height))
 }

@@ -171,6 +171,7 @@ fn address(link: &str) -> Option<String> {
     let name = page::name(path).to_lowercase();
     match name.as_str() {
         "templates/lesson" => Some("./?write".to_owned()),
+        "templates/figure" => Some("./?write=figure".to_owned()),
         "templates/playground" => Some("./?write=playground".to_owned()),
         _ if all().any(|guide| guide.name == name) => Some(page::for_guide(&name) + fragment),
         _ => lesson_address(&name),

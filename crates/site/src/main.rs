@@ -20,13 +20,19 @@ mod topic_pictures;
 
 use std::fs;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
 use anyhow::{Context, Result};
 use clap::Parser;
+use windtunnel_lesson::{page, playground};
+use windtunnel_player::{Player, figure_image};
 use windtunnel_view::shapes::svg::{self, ColorScheme, Painter};
 
 use catalog::Catalog;
 use document::Page;
+
+/// The folder of the images with which `src/js/embed.js` prints our figures.
+const FIGURES: &str = "figures";
 
 /// Writes the start page, and a page for each playground, lesson, talk and guide.
 #[derive(Parser)]
@@ -45,12 +51,17 @@ fn main() -> Result<()> {
     let Options { folder, url, draft } = Options::parse();
     let url = url.map(|url| format!("{}/", url.trim_end_matches('/')));
     let template = read(&folder.join("index.html"))?;
-    let css = ColorScheme::Light.resolve(&style_sheets(&folder, &template)?);
+    let sheets = style_sheets(&folder, &template)?;
+    let css = ColorScheme::Light.resolve(&sheets);
     let painter = Painter::new(&css, ColorScheme::Light);
     fs::create_dir_all(folder.join(document::STILLS))?;
     #[cfg(feature = "previews")]
     let fonts = preview::fonts();
-    for page in pages(&Catalog::read(&folder)?, draft)? {
+    let catalog = Catalog::read(&folder)?;
+    if !draft {
+        write_figures(&catalog, &sheets, &folder.join(FIGURES))?;
+    }
+    for page in pages(&catalog, draft)? {
         fs::write(folder.join(&page.file), page.html(&template, url.as_deref())?)?;
         let Some(model) = &page.picture else { continue };
         let still = svg::file(model, &painter);
@@ -62,6 +73,18 @@ fn main() -> Result<()> {
     fs::create_dir_all(&pictures)?;
     for (name, png) in guide_pictures::ALL {
         fs::write(pictures.join(name), png)?;
+    }
+    Ok(())
+}
+
+/// Writes an image of each playground as a figure.
+fn write_figures(catalog: &Catalog, css: &str, folder: &Path) -> Result<()> {
+    fs::create_dir_all(folder)?;
+    for figure in &catalog.playgrounds {
+        let mut player = Player::for_lesson(Arc::clone(figure))?;
+        let name = page::name(&figure.file).trim_start_matches(playground::FOLDER);
+        let image = figure_image::draw(&mut player, css, ColorScheme::Light);
+        fs::write(folder.join(format!("{name}.svg")), image)?;
     }
     Ok(())
 }

@@ -251,6 +251,7 @@ fn embed() -> Markup {
             ul .start__links {
                 li { a href=(page::for_guide("course")) { "Put it in your course" } }
                 li { a href={ (page::for_guide("embedding")) "#slides" } { "Put it on your slides" } }
+                li { a href="./?write=figure" { "Write a figure" } }
                 li { a href="./?write" { "Write a lesson" } }
                 li { a href="./?write=playground" { "Write a playground" } }
                 li {

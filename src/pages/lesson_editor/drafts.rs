@@ -26,6 +26,10 @@ const INVITATION: &str = "Change this text, or paste or drop a Markdown file.";
 pub(in crate::pages) struct DraftStore {
     /// The text in the editor.
     pub(super) text: Memo<String>,
+    /// True if the author wants a playground shown as a figure.
+    pub(super) wants_figure: RwSignal<bool>,
+    /// True if the text is a playground, and is wanted as a figure.
+    pub(super) is_figure: Memo<bool>,
     /// The other drafts, the latest first.
     earlier: Memo<Vec<String>>,
     open: RwSignal<OpenDraft>,
@@ -46,7 +50,10 @@ impl DraftStore {
         let text = Memo::new(move |_| open.read().text().to_owned());
         let earlier =
             Memo::new(move |_| open.with(|open| open.apply_to(stored.get()).except(open.text())));
-        Self { text, earlier, open, stored, note: RwSignal::default() }
+        let wants_figure = RwSignal::new(true);
+        let is_figure =
+            Memo::new(move |_| wants_figure.get() && playground::is_playground(&text.read()));
+        Self { text, wants_figure, is_figure, earlier, open, stored, note: RwSignal::default() }
     }
 
     /// Returns the text in the editor, and the earlier ones.
@@ -60,11 +67,13 @@ impl DraftStore {
         let (text, what) = match options.markdown.map(|fragment| link::decode(&fragment)) {
             Some(Ok((text, _))) => (text, "the lesson from the link"),
             Some(Err(why)) => return self.note.set(why),
-            None if options.new_playground => {
-                (playground::TEMPLATE.to_owned(), "the playground template")
-            }
-            None => return,
+            None => match options.template.as_deref() {
+                Some("figure") => (playground::FIGURE_TEMPLATE.to_owned(), "the figure template"),
+                Some("playground") => (playground::TEMPLATE.to_owned(), "the playground template"),
+                _ => return,
+            },
         };
+        self.wants_figure.set(text != playground::TEMPLATE);
         self.open.set(OpenDraft::linked(&text));
         let has_others = !self.earlier.read_untracked().is_empty();
         let others = if has_others { " Your own work is under “Earlier drafts”." } else { "" };
@@ -111,9 +120,10 @@ impl DraftStore {
     /// Removes a lesson or template from the address, so that a reload shows the author's version.
     fn leave_link(self) {
         let options = UrlOptions::read();
-        if options.markdown.is_some() || options.new_playground {
+        if options.markdown.is_some() || options.template.is_some() {
             let query = window().location().search().unwrap_or_default();
-            replace_address(&query.replace("write=playground", "write"));
+            let template = options.template.unwrap_or_default();
+            replace_address(&query.replace(&format!("write={template}"), "write"));
             self.note.set(String::new());
         }
     }
@@ -122,6 +132,7 @@ impl DraftStore {
     fn open_copy(self, copy: Result<String, String>) {
         match copy {
             Ok(text) => {
+                self.wants_figure.set(text == playground::FIGURE_TEMPLATE);
                 self.replace(&text, &format!("a copy of “{}”", lesson_editor::title(&text)))
             }
             Err(why) => self.note.set(format!("Nothing was copied. {why}")),

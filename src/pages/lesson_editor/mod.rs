@@ -4,34 +4,40 @@
 pub(super) mod drafts;
 mod editor;
 mod guide;
+mod own_page;
 pub(super) mod package;
+mod preview;
 mod publish;
 mod start_from;
 mod test_check;
 
 use gloo_timers::future::TimeoutFuture;
-use leptos::html::{Iframe, Textarea};
+use leptos::html::Textarea;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
-use windtunnel_lesson::page;
 use windtunnel_lesson::playground;
-use windtunnel_lesson::third_party::{Audience, Verdict, link};
+use windtunnel_lesson::third_party::{Audience, Verdict};
+use windtunnel_player::embed::USUAL_FIGURE_HEIGHT;
 use windtunnel_player::lesson_editor;
 
 use super::header::{Brand, ThemeButton};
 use crate::browser::read_file::allow_drop;
 use crate::browser::theme::Theme;
-use crate::browser::url_options::site_url;
 use crate::state::review::{Interrupted, Reviewer};
+use crate::widgets::embed_preview::AS_FIGURE;
 use crate::widgets::tabs::{Tabs, tab_id};
+use crate::widgets::toggles::checkbox;
 use crate::widgets::translation::phrase;
 use drafts::{DraftButtons, DraftStore};
 use editor::{Editor, Findings};
 use guide::Guide;
+use own_page::PageOptions;
+use preview::{FigurePreview, PagePreview, Playable};
 use publish::Publish;
 
 /// The pause in typing after which the draft is checked, in milliseconds.
 const PAUSE_MS: u32 = 500;
+const NO_PREVIEW: &str = "The preview appears once the lesson can be played.";
 const PREVIEW: &str = "Preview";
 const FORMAT: &str = "Format";
 const PUBLISH: &str = "Publish";
@@ -39,7 +45,6 @@ const TABS: &[&str] = &[PREVIEW, FORMAT, PUBLISH];
 
 #[component]
 pub(super) fn WritePage(theme: RwSignal<Theme>) -> impl IntoView {
-    document().set_title("Write a lesson · Windtunnel");
     let store = DraftStore::new();
     store.open_linked();
     store.guard_unsaved();
@@ -48,8 +53,7 @@ pub(super) fn WritePage(theme: RwSignal<Theme>) -> impl IntoView {
     let reviewer = Reviewer::default();
     // None before the first review, and if the last one was stopped.
     let verdict = RwSignal::new(None::<Verdict>);
-    // The fragment with the last text that could be played.
-    let playable = RwSignal::new(None::<String>);
+    let playable = RwSignal::new(None::<Playable>);
     let check = move |text: String| {
         spawn_local(async move {
             let new_verdict = match reviewer.review(&text, Audience::Author).await {
@@ -63,7 +67,7 @@ pub(super) fn WritePage(theme: RwSignal<Theme>) -> impl IntoView {
                 .as_ref()
                 .and_then(|new_verdict| lesson_editor::step_at(new_verdict, &text, caret))
             {
-                playable.set(Some(link::encode(&text, step)));
+                playable.set(Some(Playable { text, step }));
             }
             verdict.set(new_verdict);
         });
@@ -78,15 +82,32 @@ pub(super) fn WritePage(theme: RwSignal<Theme>) -> impl IntoView {
         });
     });
     let is_playground = Memo::new(move |_| playground::is_playground(&text.read()));
+    let heading = Memo::new(move |_| match (store.is_figure.get(), is_playground.get()) {
+        (true, _) => "Write a figure",
+        (false, true) => "Write a playground",
+        (false, false) => "Write a lesson",
+    });
+    Effect::new(move || document().set_title(&format!("{} · Windtunnel", heading.get())));
+    let options = PageOptions::default();
+    let figure_height = RwSignal::new(USUAL_FIGURE_HEIGHT);
+    // The preview keeps its kind while the text is broken. None before the first playable text.
+    let previews_figure = Memo::new(move |_| {
+        let is_playground =
+            playable.with(|it| Some(playground::is_playground(&it.as_ref()?.text)))?;
+        Some(is_playground && store.wants_figure.get())
+    });
+    let preview = move || match previews_figure.get() {
+        Some(true) => view! { <FigurePreview playable theme height=figure_height/> }.into_any(),
+        Some(false) => view! { <PagePreview playable theme/> }.into_any(),
+        None => view! { <p class="write__empty quiet">{NO_PREVIEW}</p> }.into_any(),
+    };
     let tab = RwSignal::new(PREVIEW);
     let is_hidden = move |name: &'static str| move || tab.get() != name;
     view! {
         <div class="write" on:dragover=allow_drop on:drop=move |event| store.take_dropped(&event)>
             <header class="header">
                 <Brand/>
-                <h1>
-                    {move || phrase(if is_playground.get() { "Write a playground" } else { "Write a lesson" })}
-                </h1>
+                <h1>{move || phrase(heading.get())}</h1>
                 <span class="spacer"></span>
                 <ThemeButton theme/>
             </header>
@@ -98,41 +119,19 @@ pub(super) fn WritePage(theme: RwSignal<Theme>) -> impl IntoView {
                 </section>
                 <section class="write__beside" aria-label="Preview and help">
                     <Tabs label="Beside the draft" names=TABS selected=tab/>
-                    <div role="tabpanel" aria-labelledby=tab_id(PREVIEW) hidden=is_hidden(PREVIEW)>
-                        <Preview playable theme/>
+                    <div class="write__shown" class:write__shown--aside=is_hidden(PREVIEW) role="tabpanel" aria-labelledby=tab_id(PREVIEW)>
+                        {move || is_playground.get().then(|| checkbox(store.wants_figure, AS_FIGURE))}
+                        {preview}
                     </div>
                     <div class="guide" role="tabpanel" tabindex="0" aria-labelledby=tab_id(FORMAT) hidden=is_hidden(FORMAT)>
                         <Guide is_playground/>
                     </div>
                     <div class="guide" role="tabpanel" aria-labelledby=tab_id(PUBLISH) hidden=is_hidden(PUBLISH)>
-                        {move || (tab.get() == PUBLISH).then(|| view! { <Publish store verdict/> })}
+                        {move || (tab.get() == PUBLISH).then(|| view! { <Publish store verdict options figure_height/> })}
                     </div>
                 </section>
             </main>
         </div>
     }
     .into_any()
-}
-
-/// The lesson in a frame, as learners get it. Only the fragment changes with the text, so the engine in the
-/// frame loads once.
-#[component]
-fn Preview(playable: RwSignal<Option<String>>, theme: RwSignal<Theme>) -> impl IntoView {
-    let frame = NodeRef::<Iframe>::new();
-    Effect::new(move || {
-        let frame_window = frame.get().and_then(|frame| frame.content_window());
-        let (Some(frame_window), Some(fragment)) = (frame_window, playable.get()) else { return };
-        let site = site_url();
-        let page = page::EMBED;
-        let theme = theme.get();
-        // Changing the frame's `src` would add to the browser's history.
-        let _ = frame_window
-            .location()
-            .replace(&format!("{site}{page}?embed=1&start=auto&theme={theme}{fragment}"));
-    });
-    let is_empty = move || playable.read().is_none();
-    view! {
-        <p class="write__empty quiet" hidden=move || !is_empty()>"The preview appears once the lesson can be played."</p>
-        <iframe class="write__preview" title="Preview of your lesson" node_ref=frame hidden=is_empty></iframe>
-    }
 }

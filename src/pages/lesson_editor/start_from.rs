@@ -13,6 +13,7 @@ use crate::widgets::translation::replaced;
 
 /// The values of the templates in the list. Every other value is the name of a file.
 const NEW_LESSON: &str = "new-lesson";
+const NEW_FIGURE: &str = "new-figure";
 const NEW_PLAYGROUND: &str = "new-playground";
 
 /// Draws the list and its button. `on_copy` gets the chosen text, or the reason why it cannot be loaded.
@@ -35,6 +36,7 @@ pub(super) fn start_from(
             <select id="start-from" on:change=move |event| chosen.set(event_target_value(&event))>
                 <optgroup label="Templates">
                     <option value=NEW_LESSON>"A new lesson"</option>
+                    <option value=NEW_FIGURE>"A new figure"</option>
                     <option value=NEW_PLAYGROUND>"A new playground"</option>
                 </optgroup>
                 <optgroup label="Lessons">{replaced(move || options(lessons.get()))}</optgroup>
@@ -52,6 +54,7 @@ pub(super) fn start_from(
 async fn load(value: &str) -> Result<String, String> {
     match value {
         NEW_LESSON => Ok(third_party::TEMPLATE.to_owned()),
+        NEW_FIGURE => Ok(playground::FIGURE_TEMPLATE.to_owned()),
         NEW_PLAYGROUND => Ok(playground::TEMPLATE.to_owned()),
         file => Ok(lesson_editor::with_absolute_links(&catalog::text(file).await?, &site_url())),
     }

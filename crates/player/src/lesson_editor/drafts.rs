@@ -56,7 +56,8 @@ impl Drafts {
 
 /// Returns whether a text is worth keeping.
 fn is_work(text: &str) -> bool {
-    !text.trim().is_empty() && text != TEMPLATE && text != playground::TEMPLATE
+    let templates = [TEMPLATE, playground::TEMPLATE, playground::FIGURE_TEMPLATE];
+    !text.trim().is_empty() && !templates.contains(&text)
 }
 
 /// The text in one tab's editor, and the changes of the list that the tab has yet to store.

@@ -3,6 +3,7 @@
 mod drafts;
 pub mod guide;
 
+use windtunnel_engine::world::Role;
 use windtunnel_lesson::Lesson;
 use windtunnel_lesson::third_party::Verdict;
 
@@ -101,6 +102,11 @@ pub fn summary(verdict: &Verdict) -> String {
 /// Returns whether a lesson has a design task, whose tests the review does not play.
 pub fn has_design_task(lesson: &Lesson) -> bool {
     lesson.goals().any(|(_, goal)| !goal.tests.is_empty())
+}
+
+/// Returns whether a lesson begins with an app that writes without being asked.
+pub fn has_steady_traffic(lesson: &Lesson) -> bool {
+    lesson.topology.clients.iter().any(|app| app.role == Role::Publisher && app.behaviour.is_some())
 }
 
 fn has_exercise(lesson: &Lesson) -> bool {

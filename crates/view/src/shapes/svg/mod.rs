@@ -6,9 +6,9 @@ mod tests;
 
 use std::fmt::{self, Display, Write};
 
-use crate::ViewModel;
 use crate::base::format::rounded;
-use crate::model::Stage;
+use crate::model::{Rect, Stage};
+use crate::{Token, ViewModel};
 
 use super::motion::motion;
 use super::shape::{Shape, view_box};
@@ -47,7 +47,37 @@ pub fn file(model: &ViewModel, painter: &Painter<'_>) -> String {
         .attr("width", rounded(bounds.w, 0).to_string())
         .attr("height", rounded(bounds.h, 0).to_string());
     let backdrop = Shape::new("rect").attr("width", "100%").attr("height", "100%");
-    picture.children.insert(0, backdrop.attr("fill", painter.background()));
+    picture.children.insert(0, backdrop.attr("fill", painter.colour(Token::Bg)));
+    format!("{picture}\n")
+}
+
+/// Returns a figure as an SVG file that needs no style sheet. The fragments `#wide` and `#narrow` of its
+/// address show these two layouts without a background, for a page that has its own.
+pub fn figure_file(wide: &ViewModel, narrow: &ViewModel, painter: &Painter<'_>) -> String {
+    /// The distance between the layouts, at which none shows beside another in a box of any shape.
+    const DISTANCE: f64 = 10_000.0;
+    let shapes = |model| painter.paint(&still(model).attr("class", "figure")).children;
+    let shift = |places: f64| format!("translate({0} {0})", places * DISTANCE);
+    let view = |id: &'static str, bounds: Rect, places: f64| {
+        let (x, y) = (bounds.x + places * DISTANCE, bounds.y + places * DISTANCE);
+        let view = Shape::new("view").attr("id", id);
+        view.attr("viewBox", view_box(Rect { x, y, ..bounds }))
+            .attr("preserveAspectRatio", "xMidYMin")
+    };
+    let bounds = wide.stage.bounds;
+    let sized = |tag| Shape::new(tag).px_attr("width", bounds.w).px_attr("height", bounds.h);
+    let backdrop = sized("rect").px_attr("x", bounds.x).px_attr("y", bounds.y);
+    let picture = sized("svg")
+        .attr("xmlns", "http://www.w3.org/2000/svg")
+        .attr("viewBox", view_box(bounds))
+        .attr("role", "img")
+        .attr("aria-label", wide.stage.summary.clone())
+        .child(backdrop.attr("fill", painter.colour(Token::Panel)))
+        .child(Shape::new("g").attr("id", "picture").children(shapes(wide)))
+        .child(Shape::new("use").attr("href", "#picture").attr("transform", shift(1.0)))
+        .child(view("wide", bounds, 1.0))
+        .child(Shape::new("g").attr("transform", shift(2.0)).children(shapes(narrow)))
+        .child(view("narrow", narrow.stage.bounds, 2.0));
     format!("{picture}\n")
 }
 

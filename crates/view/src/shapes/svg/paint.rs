@@ -81,9 +81,9 @@ impl<'a> Painter<'a> {
         Self { sheet, scheme }
     }
 
-    /// Returns the colour behind the stage.
-    pub(super) fn background(&self) -> String {
-        self.scheme.colour(Token::Bg)
+    /// Returns the value of a colour in its scheme.
+    pub(super) fn colour(&self, token: Token) -> String {
+        self.scheme.colour(token)
     }
 
     /// Returns a drawing with attributes in place of its classes.
