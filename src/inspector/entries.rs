@@ -86,9 +86,11 @@ fn entry(player: PlayerHandle, row: StoredEntry) -> impl IntoView {
 
 fn cell(player: PlayerHandle, cell: EntryCell) -> impl IntoView {
     let class = match cell.kind {
-        CellKind::Live | CellKind::Unflushed | CellKind::Retained | CellKind::Damaged => {
-            "strip__cell hold live"
-        }
+        CellKind::Live
+        | CellKind::Current
+        | CellKind::Unflushed
+        | CellKind::Retained
+        | CellKind::Damaged => "strip__cell hold live",
         CellKind::Old => "strip__cell hold",
         CellKind::Tombstone => "strip__cell hold tombstone",
         CellKind::Orphan => "strip__cell hold orphan",

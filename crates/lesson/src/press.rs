@@ -100,6 +100,15 @@ impl Controls {
 
     /// Returns the first inputs of every command that the controls can run in a world.
     pub(crate) fn offered_inputs(&self, world: &World) -> Vec<Input> {
+        self.first_inputs(&(0..self.all.len()).collect(), world)
+    }
+
+    /// Returns the first inputs of every command that the controls of a figure can run in a world.
+    pub fn main_inputs(&self, world: &World) -> Vec<Input> {
+        self.first_inputs(&self.in_figure(), world)
+    }
+
+    fn first_inputs(&self, indices: &BTreeSet<usize>, world: &World) -> Vec<Input> {
         // A slider that only holds a value may choose the app or the link that a command changes.
         let mut choices = vec![Values::new()];
         for control in self.all.iter().filter(|control| control.query.is_none()) {
@@ -114,7 +123,8 @@ impl Controls {
         let context = &Context::now(world);
         let mut lines = BTreeSet::new();
         for values in choices.iter().take(MAX_ACTIONS) {
-            for (index, control) in self.all.iter().enumerate() {
+            for &index in indices {
+                let control = &self.all[index];
                 let placeholders =
                     Placeholders { controls: self, index, control, values, world, context };
                 for action in control.all_actions().flat_map(|it| placeholders.fill(it)).flatten() {

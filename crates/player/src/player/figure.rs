@@ -34,7 +34,8 @@ impl Player {
                 slots.unfolding = Unfolding::Always;
             }
             let shown = shown::entities(names, world);
-            let attention = Attention { shown: &shown, ..Attention::default() };
+            let attention =
+                Attention { shown: &shown, offered: &self.view.offered, ..Attention::default() };
             parts::build(world, &mut slots, hints, attention);
             slots.figure_height(width)
         };

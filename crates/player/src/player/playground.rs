@@ -62,6 +62,9 @@ impl Player {
     /// Configures the player for a playground, which begins in real time.
     pub(super) fn set_playground(&mut self, playground: Arc<Lesson>) {
         self.view.set_draw_options(playground.draw);
+        if let Some(controls) = playground.playground_controls() {
+            self.view.offered = controls.main_inputs(self.playback.timeline.history().start());
+        }
         self.playback.playground = Some(playground);
         self.playback.preferences.pace = Pace::Clock { factor: 1.0 };
     }

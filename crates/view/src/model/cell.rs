@@ -29,6 +29,8 @@ pub enum CellKind {
     Lost,
     /// A delete marker, with a dashed outline.
     Tombstone,
+    /// The value of a key in a bucket that shows its keys alone: solid.
+    Current,
     /// An earlier value of a key: hollow, with a grey outline.
     Old,
     /// A chunk that no object owns: red, with a dashed outline.

@@ -27,6 +27,8 @@ pub enum Sign {
     Dead,
     /// The hatching of a server.
     Paused,
+    /// The ring around a server.
+    ElectionTimer,
     /// A solid cell: the selected message, or the one that the caption is about.
     Solid,
     /// The bar below a message with a pending ack.
@@ -57,6 +59,8 @@ pub enum Sign {
     Missing,
     /// The gap left by a removed message.
     Removed,
+    /// A solid cell of a key that is shown without its stream.
+    Current,
     /// A hollow cell of a key: an old value.
     Old,
     /// A dashed cell of a key: a marker for a delete or an expiry.
@@ -78,6 +82,10 @@ impl Sign {
             Self::CutOff => ("cut off", "this server cannot reach a majority"),
             Self::Dead => ("down", ""),
             Self::Paused => ("paused", ""),
+            Self::ElectionTimer => {
+                ("election timer", "when it runs out, the server asks for votes")
+            }
+            Self::Current => ("current value", "the latest revision of a key"),
             Self::Solid => ("solid message", "the selected message, or the message in the caption"),
             Self::Next => ("next", "the consumer delivers this message next"),
             Self::AckPending => ("ack pending", "the bar shows the remaining ack wait"),
@@ -120,6 +128,8 @@ impl Sign {
             Self::CutOff => servers.any(|server| server.cut_off.is_some()),
             Self::Dead => servers.any(|server| server.state == ProcState::Down),
             Self::Paused => servers.any(|server| server.state == ProcState::Paused),
+            Self::ElectionTimer => servers.any(|server| server.election.is_some()),
+            Self::Current => has_cell(CellKind::Current),
             Self::AckPending => {
                 rows.flat_map(|row| &row.timers).any(|timer| timer.kind != TimerKind::Expiry)
             }

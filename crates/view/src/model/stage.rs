@@ -6,6 +6,7 @@ use crate::base::entity::Entity;
 use crate::base::tints::Tints;
 use windtunnel_engine::kernel::{ProcId, ProcState};
 use windtunnel_engine::world::ClusterId;
+use windtunnel_lesson::DrawOptions;
 
 use super::app::AppPill;
 use super::flow::{AppArrow, FlowLine};
@@ -14,6 +15,7 @@ use super::geometry::{Label, Pill, Point, Rect};
 use super::legend::Legend;
 use super::link::LinkLine;
 use super::stream_row::StreamRow;
+use super::timer::Timer;
 
 /// The height of the line with a cluster's name.
 const TITLE_LINE_HEIGHT: f64 = 40.0;
@@ -49,7 +51,9 @@ pub struct Stage {
     pub has_hub: bool,
     /// True in a figure, where nothing can be selected or pressed.
     pub is_figure: bool,
-    /// True if neither the only region nor its only server is drawn.
+    /// What the file asks to be drawn.
+    pub(crate) draw: DrawOptions,
+    /// True if the only region has no frame.
     pub is_frameless: bool,
     /// The red plates in the places of streams that have lost all their replicas.
     pub lost_streams: Vec<Pill>,
@@ -172,6 +176,10 @@ pub struct ServerHex {
     pub name: Label,
     /// Its process state.
     pub state: ProcState,
+    /// True if a figure leaves it out.
+    pub is_hidden: bool,
+    /// In an unfolded region: its election timer, while it hears from no leader of the stream in the rows.
+    pub election: Option<Timer>,
     /// True if it leads a stream, in an unfolded region the one in the rows: bright outline and crown.
     pub crowned: bool,
     /// The place of its crown or, if it is down, of a cross.

@@ -22,7 +22,7 @@ pub struct StreamRow {
     pub name: Label,
     /// Its settings, after its name and between the arrows: "work queue · tasks.> · 3 replicas".
     pub kind: Vec<Label>,
-    /// The x position at which arrows enter: that of the cell that is being written, or else of the newest.
+    /// The x position at which messages land: that of the cell that is being written, or else of the newest.
     pub inlet_x: f64,
     /// True if only servers that are down have it: its cells are hollow.
     pub is_offline: bool,

@@ -16,6 +16,8 @@ pub enum TimerKind {
     AckWait,
     /// An ack wait that will expire: the app has crashed, or the message is queued for redelivery.
     Overdue,
+    /// The time until a server asks for votes. It is a ring within the square of the bar.
+    Election,
     /// The work on a task. Unlike the others, this bar grows.
     Work,
 }

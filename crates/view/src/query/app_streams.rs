@@ -6,7 +6,7 @@ use windtunnel_engine::client::app_config::{Job, Source};
 use windtunnel_engine::client::{Behaviour, Call, Client, kv, object};
 use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::nats::subject;
-use windtunnel_engine::world::{ConsumerView, StreamView};
+use windtunnel_engine::world::{ClusterId, ConsumerView, Input, StreamView};
 
 use crate::base::names::Names;
 
@@ -43,13 +43,7 @@ impl Uses {
     ) -> Self {
         let world = names.world();
         let cluster = world.cluster_of(app);
-        let stream_storing = |wanted: &str| {
-            let stores = |stream: &&StreamView<'_>| {
-                let mut subjects = stream.subjects().iter();
-                Some(stream.cluster) == cluster && subjects.any(|it| subject::matches(it, wanted))
-            };
-            streams.iter().find(stores).map(|stream| Arc::clone(stream.name))
-        };
+        let stream_storing = |wanted: &str| stream_storing(streams, cluster, wanted);
         let Some(client) = world.client(app) else {
             // A program or an outside connection has no configuration here, so its traffic is used.
             let mut latest = world.latest_messages_of(app).take(MAX_LOOK_BACK);
@@ -81,14 +75,41 @@ impl Uses {
             None => Self::for_calls(client, stream_storing),
         };
         let button = names.spec(app).and_then(|spec| spec.publishes.as_ref());
-        uses.writes.extend(button.and_then(|(subject, _)| stream_storing(subject)));
-        uses.writes.sort_by(Ord::cmp);
-        uses.writes.dedup();
+        uses.add_writes(button.and_then(|(subject, _)| stream_storing(subject)));
         uses
     }
 
-    fn for_calls(client: &Client, stream_storing: impl Fn(&str) -> Option<Arc<str>>) -> Self {
-        let of_call = |call: &Call| match call {
+    /// Returns the streams that an application uses when those of these inputs are applied that are its calls.
+    pub(crate) fn offered(
+        names: Names<'_>,
+        app: ProcId,
+        streams: &[StreamView<'_>],
+        inputs: &[Input],
+    ) -> Self {
+        let world = names.world();
+        let cluster = world.cluster_of(app);
+        let mut offered = Self::default();
+        for input in inputs {
+            if let Input::Call { client, call } = input
+                && client == world.name(app)
+                && let Some(uses) = Self::for_call(call, |it| stream_storing(streams, cluster, it))
+            {
+                offered.writes.extend(uses.writes);
+                offered.reads = offered.reads.or(uses.reads);
+            }
+        }
+        offered
+    }
+
+    /// Adds streams to those that it writes.
+    pub(crate) fn add_writes(&mut self, streams: impl IntoIterator<Item = Arc<str>>) {
+        self.writes.extend(streams);
+        self.writes.sort_by(Ord::cmp);
+        self.writes.dedup();
+    }
+
+    fn for_call(call: &Call, stream_storing: impl Fn(&str) -> Option<Arc<str>>) -> Option<Self> {
+        match call {
             Call::Publish { message, .. }
             | Call::JsPublish { message, .. }
             | Call::Request { message, .. } => stream_storing(&message.subject).map(Self::writing),
@@ -110,7 +131,11 @@ impl Uses {
                 _ => None,
             },
             _ => None,
-        };
+        }
+    }
+
+    fn for_calls(client: &Client, stream_storing: impl Fn(&str) -> Option<Arc<str>>) -> Self {
+        let of_call = |call: &Call| Self::for_call(call, &stream_storing);
         let calls = client.ops().rev().filter(|(_, op)| op.part_of.is_none());
         let mut uses = calls.filter_map(|(_, op)| of_call(&op.call)).take(MAX_LOOK_BACK);
         let last = uses.next().unwrap_or_default();
@@ -125,6 +150,19 @@ impl Uses {
         let reads = Reading { stream: stream.into(), consumer: consumer.map(Arc::from) };
         Self { reads: Some(reads), ..Self::default() }
     }
+}
+
+/// Returns the stream of a region that stores a subject.
+fn stream_storing(
+    streams: &[StreamView<'_>],
+    cluster: Option<ClusterId>,
+    wanted: &str,
+) -> Option<Arc<str>> {
+    let stores = |stream: &&StreamView<'_>| {
+        let mut subjects = stream.subjects().iter();
+        Some(stream.cluster) == cluster && subjects.any(|it| subject::matches(it, wanted))
+    };
+    streams.iter().find(stores).map(|stream| Arc::clone(stream.name))
 }
 
 /// Returns whether a consumer pushes to an application, or has a pull request of it.

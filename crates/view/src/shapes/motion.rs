@@ -38,12 +38,25 @@ fn countdown(running: &Countdown) -> Shape {
         TimerKind::AckWait => "countdown ack-wait",
         TimerKind::Overdue => "countdown ack-wait overdue",
         TimerKind::Work => "countdown work",
+        TimerKind::Election => return election_ring(running),
     };
     let filled = Rect { w: running.bar.w * running.filled, ..running.bar };
     Shape::group(class)
         .child(Shape::rect("countdown__whole", running.bar, 1.5))
         .child(Shape::rect("countdown__filled", filled, 1.5))
         .children(running.label.as_ref().map(Shape::label))
+}
+
+/// Draws a server's election timer: a ring that runs out towards its top.
+fn election_ring(running: &Countdown) -> Shape {
+    let centre = running.bar.centre();
+    let radius = running.bar.w / 2.0;
+    let circle = |class: &'static str| Shape::circle(centre, radius).attr("class", class);
+    let length = std::f64::consts::TAU * radius;
+    let left = circle("election-timer__left")
+        .attr("stroke-dasharray", format!("{} {}", px(running.filled * length), px(length)))
+        .attr("transform", format!("rotate(-90 {} {})", px(centre.x), px(centre.y)));
+    Shape::group("election-timer").child(circle("election-timer__whole")).child(left)
 }
 
 fn pulse(pulse: &Pulse) -> Shape {

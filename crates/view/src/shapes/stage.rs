@@ -51,7 +51,7 @@ pub fn topology(stage: &Stage, focused: &str, drop_target: &str) -> Vec<Shape> {
     let (framed, frameless) =
         stage.clusters.split_at(if stage.is_frameless { 0 } else { stage.clusters.len() });
     let foldable = if stage.is_figure { &[] } else { framed };
-    let servers = if stage.is_frameless { &[] } else { stage.servers.as_slice() };
+    let servers = stage.servers.iter().filter(|server| !server.is_hidden);
     // Lines pass over panels, but under all labels.
     let panels = framed.iter().map(panel);
     let clusters =
@@ -62,8 +62,7 @@ pub fn topology(stage: &Stage, focused: &str, drop_target: &str) -> Vec<Shape> {
         stage.links.iter().map(|part| link(part, |s| focusable(s, &part.entity, &part.a11y)));
     let flows =
         stage.flows.iter().map(|part| flow(part, |s| focusable(s, &part.entity, &part.a11y)));
-    let servers =
-        servers.iter().map(|part| server(part, |s| focusable(s, &part.entity, &part.a11y)));
+    let servers = servers.map(|part| server(part, |s| focusable(s, &part.entity, &part.a11y)));
     let stream_rows = stage
         .stream_rows
         .iter()

@@ -112,6 +112,7 @@ fn cell(cell: &Cell, unreachable: bool) -> Shape {
         CellKind::Missing => "cell missing",
         CellKind::Lost => "cell lost",
         CellKind::Tombstone => "cell tombstone",
+        CellKind::Current => "cell live lit",
         CellKind::Old => "cell old",
         CellKind::Orphan => "cell orphan",
         CellKind::Damaged => "cell live damaged",

@@ -14,12 +14,12 @@ const PRESSES: usize = 8;
 /// The width from which none of our figures has to shrink.
 const PHONE_WIDTH: f64 = 358.0;
 
-fn draw(player: &mut Player, width: f64, height: f64) -> ViewModel {
+pub(super) fn draw(player: &mut Player, width: f64, height: f64) -> ViewModel {
     player.view.hints.is_figure = true;
     resized(player, (width, height))
 }
 
-fn figure(name: &str) -> Player {
+pub(super) fn figure(name: &str) -> Player {
     let mut player = open_playground(name);
     let height = player.figure_height(640.0);
     draw(&mut player, 640.0, height);
@@ -27,7 +27,7 @@ fn figure(name: &str) -> Player {
 }
 
 /// Returns all that is wrong with the player's moment as a figure of this size.
-fn findings(player: &mut Player, width: f64, height: f64) -> Vec<String> {
+pub(super) fn findings(player: &mut Player, width: f64, height: f64) -> Vec<String> {
     let model = draw(player, width, height);
     let stage = &model.stage;
     let mut found = [illegible(&model), crossings(stage)].concat();
@@ -108,7 +108,7 @@ fn a_box_that_is_too_low_has_the_whole_picture() {
 }
 
 #[test]
-fn a_stream_with_a_writer_and_a_reader_is_low_and_has_no_frame() {
+fn a_stream_with_a_writer_and_a_reader_keeps_its_cards_and_has_no_frame() {
     for reader in ["client", "worker stream=ORDERS consumer=billing"] {
         let text = format!(
             "---\ntitle: T\nsummary: S\ntopology:\n  east: n1\napps:\n  shop: east client\n  \
@@ -118,7 +118,7 @@ fn a_stream_with_a_writer_and_a_reader_is_low_and_has_no_frame() {
         );
         let mut player = open_lesson(&parse_lesson(&text));
         let height = player.figure_height(640.0);
-        assert!(height <= 258.0);
+        assert!(height <= 420.0, "{height}");
         press(&mut player, "Go", &[]);
         player.watch_seconds(3);
         assert_no_findings(findings(&mut player, 640.0, height));

@@ -84,18 +84,6 @@ fn play_lets_the_time_pass_even_if_nothing_is_under_way() {
 }
 
 #[test]
-fn the_arrow_of_a_writer_does_not_point_at_a_message_from_another_region() {
-    let mut player = open_playground("mirror");
-    outcome(&mut player, "Try to write to the mirror", &[]);
-    let stage = player.stage();
-    let targets = stage.stream_rows.iter().map(|row| {
-        let cell = row.cells.iter().find(|it| (it.rect.x..it.rect.right()).contains(&row.inlet_x));
-        cell.unwrap().seq
-    });
-    assert_eq!(targets.collect::<Vec<_>>(), [3, 4], "in the origin and in the mirror");
-}
-
-#[test]
 fn presses_do_not_wait_for_each_other() {
     let mut player = open_playground("mirror");
     for _ in 0..5 {

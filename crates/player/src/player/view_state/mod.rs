@@ -11,7 +11,7 @@ mod traffic;
 use std::sync::Arc;
 
 use windtunnel_engine::kernel::Time;
-use windtunnel_engine::world::{ClusterId, Topology};
+use windtunnel_engine::world::{ClusterId, Input, Topology};
 use windtunnel_lesson::{DrawOptions, Lesson, ShownNames};
 use windtunnel_view::actions::link_sliders;
 use windtunnel_view::base::entity::Entity;
@@ -58,6 +58,8 @@ pub struct ViewState {
     /// The clusters whose lanes in the diagram were folded or unfolded by hand.
     pub(super) folds: Folds,
     slots: Slots,
+    /// The calls that the main controls of a playground make in its starting world.
+    pub(super) offered: Vec<Input>,
     /// When regions show their servers, unless the user goes from hop to hop.
     unfolding: Unfolding,
     /// The number of rows shown of a long list in the inspector.

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use windtunnel_engine::kernel::{EventId, ProcId};
-use windtunnel_engine::world::{Role, World};
+use windtunnel_engine::world::{Input, Role, World};
 use windtunnel_view::base::entity::Entity;
 use windtunnel_view::base::names::Names;
 use windtunnel_view::model::{Caption, LayoutHints, Stage};
@@ -107,11 +107,14 @@ impl ViewState {
             hints: self.hints,
             plain: self.plain.clone(),
         };
-        self.stage.get(key, (timeline, &mut self.slots), build)
+        self.stage.get(key, (timeline, &mut self.slots, self.offered.as_slice()), build)
     }
 }
 
-fn build(key: &StageKey, (timeline, slots): (&Timeline, &mut Slots)) -> Arc<Stage> {
+fn build(
+    key: &StageKey,
+    (timeline, slots, offered): (&Timeline, &mut Slots, &[Input]),
+) -> Arc<Stage> {
     let world = timeline.world();
     let told = key.subject.told.and_then(|event| told_message(Names::new(world), event));
     let told_key = told.as_ref().and_then(|entity| timeline.message_key(entity));
@@ -126,6 +129,7 @@ fn build(key: &StageKey, (timeline, slots): (&Timeline, &mut Slots)) -> Arc<Stag
         in_caption: &told,
         topics: &key.subject.topics,
         shown: &key.subject.shown,
+        offered,
         actor: key.actor,
         hides_idle_consoles: key.subject.hides_idle_consoles,
     };

@@ -5,7 +5,7 @@
 use std::ops::Range;
 
 use super::form::{CardSize, Form};
-use super::slots::{AppSlot, CardBody, ClusterSlots, Side};
+use super::slots::{AppSlot, CardBody, ClusterSlots, Framing, Side};
 use crate::model::{Point, Rect, TextStyle};
 
 /// The height of a card with its name and one line of text.
@@ -18,6 +18,8 @@ pub(crate) const VALUE_LINE_HEIGHT: f64 = 15.0;
 pub(super) const CARD_GAP: f64 = 10.0;
 /// The minimum width of a card with a readable line of text.
 pub(super) const MIN_CARD_WIDTH: f64 = 92.0;
+/// The width of a card with one line of text in a figure.
+const PLAIN_CARD_WIDTH: f64 = 150.0;
 /// The width of a task's sequence beside the app's name.
 const TASK_WIDTH: f64 = 32.0;
 /// The width of the count of the apps without a card.
@@ -40,10 +42,22 @@ impl CardGroup {
         let apps: Vec<&AppSlot> = slots.iter().map(|slot| &cluster.apps[*slot]).collect();
         let widest = apps.iter().map(|app| min_card_width(app)).fold(0.0, f64::max);
         let mut group = Self { slots, ..Self::default() };
-        let sizes: Vec<Rect> = apps.iter().map(|app| preferred_size(app, form.cards)).collect();
+        let is_figure = cluster.framing != Framing::Foldable;
+        let size = |app: &&AppSlot| {
+            let size = preferred_size(app, form.cards);
+            match app.body {
+                CardBody::Text if is_figure => {
+                    Rect { w: size.w.min(PLAIN_CARD_WIDTH.max(min_card_width(app))), ..size }
+                }
+                // Without its status, the full card of a waiting worker would be an empty box.
+                CardBody::Tasks if is_figure => preferred_size(app, CardSize::TwoLines),
+                _ => size,
+            }
+        };
+        let sizes: Vec<Rect> = apps.iter().map(size).collect();
         let max_width = max_card_width(&sizes, width);
         // A full card has its task below its name.
-        let has_tasks = apps.iter().all(|app| app.body == CardBody::Tasks);
+        let has_tasks = !is_figure && apps.iter().all(|app| app.body == CardBody::Tasks);
         let min_width =
             widest - if has_tasks && form.cards == CardSize::Full { TASK_WIDTH } else { 0.0 };
         if form.cards != CardSize::Low && max_width >= min_width.max(MIN_CARD_WIDTH) {

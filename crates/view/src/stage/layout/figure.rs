@@ -7,10 +7,10 @@ use windtunnel_engine::world::ClusterId;
 
 use super::form::{AROUND_HUB, COLLAPSED_FIGURE, Form, IN_FIGURE, Stretch};
 use super::regions::{self, Regions};
-use super::{Framing, Layout, LayoutHints, Rect, SMALL_STAGE_WIDTH, Slots, Unfolding, hub};
+use super::{Framing, Layout, LayoutHints, Rect, Slots, Unfolding, hub};
 
-/// The height for one stream with two apps. With a caption and a row of buttons, the figure has 350 px.
-const SIMPLE_HEIGHT: f64 = 258.0;
+/// The least height of a picture. With a caption and a row of buttons, the figure has 350 px.
+const MIN_HEIGHT: f64 = 258.0;
 /// The height below which two regions stand side by side, in a frame that its author has made too low.
 const MIN_STACKED_HEIGHT: f64 = 300.0;
 /// The height beyond which a figure begins in a less detailed form.
@@ -25,8 +25,12 @@ const MANY_STREAMS: usize = 9;
 const ROOM_FOR_STREAM: f64 = 80.0;
 /// The height that is kept free for the next key or object of a bucket.
 const ROOM_FOR_KEY: f64 = 20.0;
-/// The extra length of arrows at the start. It is the first thing that a growing world gives up.
-const SLACK: Stretch = Stretch { margin: 0.0, above: 0.3, below: 0.2 };
+/// The extra length of arrows at the start, along which a reader can watch a message travel.
+const LONG_ARROWS: Stretch = Stretch { margin: 0.0, above: 0.55, below: 0.55 };
+/// The part of that length that a growing world keeps until its cards would lose their second line.
+const KEPT_ARROWS: Stretch = Stretch { margin: 0.0, above: 0.25, below: 0.25 };
+/// The height that is added for the arrows of the writers above a hub.
+const ROOM_FOR_SPOKE_ARROWS: f64 = 44.0;
 /// The width beyond which a single region is enlarged, and the limit of that.
 const NATURAL_WIDTH: f64 = 584.0;
 const MAX_SCALE: f64 = 1.15;
@@ -35,28 +39,28 @@ const SHRINK_FACTOR: f64 = 0.95;
 const MAX_ATTEMPTS: usize = 24;
 
 impl Slots {
-    /// Sets whether the regions are framed as in a figure.
-    pub(crate) fn set_figure(&mut self, is_figure: bool) {
+    /// Sets how the regions are drawn, which depends on the file and on whether they are in a figure.
+    pub(crate) fn set_style(&mut self, is_figure: bool) {
         let framing = match self.clusters.as_slice() {
             _ if !is_figure => Framing::Foldable,
-            [only] if only.servers == 1 && self.unfolding != Unfolding::Always => {
-                Framing::Frameless
-            }
-            _ => Framing::Fixed,
+            _ if self.draw.replicas || self.unfolding == Unfolding::Always => Framing::Fixed,
+            [_] => Framing::Frameless,
+            _ => Framing::Named,
         };
         for cluster in &mut self.clusters {
             cluster.framing = framing;
+            cluster.has_keys_alone = self.draw.keys;
         }
     }
 
     pub(super) fn is_figure(&self) -> bool {
-        self.clusters.iter().any(|cluster| cluster.framing != Framing::Foldable)
+        regions::is_figure(&self.clusters)
     }
 
     /// Returns the height that a figure of this width needs for the last picture, in whole pixels.
     pub fn figure_height(&self, width: f64) -> f64 {
         let height = height_around_hub(self, width).unwrap_or_else(|| height_in_rows(self, width));
-        height.min(MAX_HEIGHT).ceil()
+        height.clamp(MIN_HEIGHT, MAX_HEIGHT).ceil()
     }
 }
 
@@ -107,8 +111,12 @@ fn around_hub(slots: &Slots, window: Rect, forms: &'static [Form]) -> Option<Lay
 /// Returns the layout in the first of these forms that fits, or else in the last.
 fn in_rows(slots: &Slots, tiers: &[Vec<ClusterId>], window: Rect, forms: &[Form]) -> Layout {
     let fits =
-        |form: &&Form| arrange(slots, tiers, window, form).height(Stretch::default()) <= window.h;
-    let form = forms.iter().find(fits).or(forms.last()).unwrap_or(&IN_FIGURE[0]);
+        |form: &Form, stretch| arrange(slots, tiers, window, form).height(stretch) <= window.h;
+    let with_arrows = forms.iter().take(FORMS_WITH_ACTIVITY).find(|it| fits(it, KEPT_ARROWS));
+    let form = with_arrows
+        .or_else(|| forms.iter().find(|it| fits(it, Stretch::default())))
+        .or(forms.last())
+        .unwrap_or(&IN_FIGURE[0]);
     Layout::around(arrange(slots, tiers, window, form).place(), window)
 }
 
@@ -125,7 +133,7 @@ fn arrange<'a>(
 
 /// Returns the height for a hub and its spokes; none if the regions stand in rows.
 fn height_around_hub(slots: &Slots, width: f64) -> Option<f64> {
-    let mut window = Rect::new(0.0, 0.0, width, SIMPLE_HEIGHT);
+    let mut window = Rect::new(0.0, 0.0, width, MIN_HEIGHT);
     // The links grow with the window, so the height is approached in steps.
     for _ in 0..MAX_ATTEMPTS {
         let layout = around_hub(slots, window, &AROUND_HUB[..1])?;
@@ -134,20 +142,17 @@ fn height_around_hub(slots: &Slots, width: f64) -> Option<f64> {
         }
         window = layout.bounds;
     }
-    Some((window.h + 1.0) * width / window.w)
+    Some((window.h + ROOM_FOR_SPOKE_ARROWS) * width / window.w)
 }
 
 fn height_in_rows(slots: &Slots, width: f64) -> f64 {
-    if is_simple(slots) && width >= SMALL_STAGE_WIDTH {
-        return SIMPLE_HEIGHT;
-    }
     let scale = preferred_scale(slots, width);
     let window = Rect::new(0.0, 0.0, width / scale, 0.0);
     let forms =
         if has_many_streams(slots) { &IN_FIGURE } else { &IN_FIGURE[..FORMS_WITH_ACTIVITY] };
     let mut height = 0.0;
     for form in forms {
-        height = scale * arrange(slots, &slots.tiers(), window, form).height(SLACK);
+        height = scale * arrange(slots, &slots.tiers(), window, form).height(LONG_ARROWS);
         if height <= COMFORTABLE_HEIGHT {
             break;
         }
@@ -155,19 +160,8 @@ fn height_in_rows(slots: &Slots, width: f64) -> f64 {
     let empty_regions = slots.clusters.iter().filter(|cluster| !cluster.has_streams()).count();
     height += ROOM_FOR_STREAM * empty_regions as f64;
     let mut streams = slots.clusters.iter().flat_map(|cluster| &cluster.streams);
-    if streams.any(|stream| stream.bucket().is_some()) {
+    if !slots.draw.keys && streams.any(|stream| stream.bucket().is_some()) {
         height += ROOM_FOR_KEY;
     }
-    // Its reader may stand beside the writer until its first fetch.
-    if is_simple(slots) { height.max(SIMPLE_HEIGHT) } else { height }
-}
-
-/// Returns whether the world is one stream with two apps, and one consumer at most.
-fn is_simple(slots: &Slots) -> bool {
-    let [cluster] = slots.clusters.as_slice() else { return false };
-    let apps = cluster.apps.iter().filter(|app| app.has_card());
-    matches!(cluster.streams.as_slice(), [only] if only.is_plain())
-        && apps.count() == 2
-        && cluster.lane_count() <= 1
-        && slots.unfolding != Unfolding::Always
+    height
 }

@@ -7,8 +7,8 @@ use std::ops::Range;
 use super::cards::{self, CardGroup, name_order};
 use super::columns::{Column, ColumnRow, column_rows};
 use super::form::{Form, Stretch};
-use super::slots::{AppSlot, ClusterSlots, Framing, Side};
-use super::streams::{LINE_GAP, StreamRowPlace, USUAL_KEYS, key_rows, name_room};
+use super::slots::{AppSlot, ClusterSlots, Framing, Side, StreamSlot};
+use super::streams::{LINE_GAP, StreamRowPlace, USUAL_KEYS, key_rows, name_room, with_keys_alone};
 use super::{
     ClusterLayout, FOOTER_HEIGHT, Point, Position, REGION_PADDING, Rect, TIGHT_PADDING, app_column,
     readers,
@@ -29,6 +29,10 @@ const SERVER_RADIUS: f64 = 13.0;
 const SERVER_PITCH: Range<f64> = 28.0..33.0;
 /// The extra length that spare room can add to the arrow from a writer.
 const WRITER_ARROW_STRETCH: f64 = 30.0;
+/// The same in a figure.
+const FIGURE_ARROW_STRETCH: f64 = 80.0;
+/// The margin at both ends of a stream above which the writers of a figure are spread.
+const SPREAD_MARGIN: f64 = 20.0;
 /// The extra length that spare room can add to the arrow from a stream to its copy.
 const COPY_ARROW_STRETCH: f64 = 30.0;
 /// The height of the label of an arrow.
@@ -74,6 +78,8 @@ pub(super) struct Folded<'a> {
     left_writers: Option<f64>,
     /// The height of the line with its name and servers.
     head: f64,
+    /// False if it has no place for its servers.
+    has_servers: bool,
     /// The number of regions directly above it. An arrow may come down from the middle of each.
     regions_above: usize,
 }
@@ -89,17 +95,23 @@ impl<'a> Folded<'a> {
     ) -> Self {
         let is_wrapped =
             width_beside_name(cluster, width) < cluster.servers as f64 * SERVER_PITCH.start;
+        let has_servers = match cluster.framing {
+            Framing::Foldable | Framing::Fixed => true,
+            // A line of their own would be empty for as long as all is well.
+            Framing::Named => !is_wrapped,
+            Framing::Frameless => false,
+        };
         let head = match cluster.framing {
             // The badges for harm need this line.
             Framing::Frameless => NAME_HEIGHT,
-            _ if is_wrapped => HEADER_HEIGHT + WRAPPED_SERVERS_HEIGHT,
+            _ if is_wrapped && has_servers => HEADER_HEIGHT + WRAPPED_SERVERS_HEIGHT,
             _ => HEADER_HEIGHT,
         };
         let is_tight = position.is_spoke() && width < TIGHT_SPOKE_WIDTH;
         let arrows_pass_by = cluster.streams.len() > 1;
         let padding = match cluster.framing {
             Framing::Frameless if !arrows_pass_by => 0.0,
-            Framing::Fixed if arrows_pass_by && !form.has_lines => REGION_PADDING,
+            Framing::Fixed | Framing::Named if arrows_pass_by && !form.has_lines => REGION_PADDING,
             _ if is_tight => TIGHT_PADDING,
             _ => REGION_PADDING,
         };
@@ -120,6 +132,7 @@ impl<'a> Folded<'a> {
             writers: CardGroup::default(),
             left_writers,
             head,
+            has_servers,
             regions_above,
         };
         let may_use_head = !position.is_spoke();
@@ -151,14 +164,17 @@ impl<'a> Folded<'a> {
                 NAME_HEIGHT
             }
             _ if self.writers.cards.is_empty() => above + self.form.arrow / 2.0,
-            _ => above + self.form.arrow + WRITER_ARROW_STRETCH * stretch.above,
+            _ if self.cluster.framing == Framing::Foldable => {
+                above + self.form.arrow + WRITER_ARROW_STRETCH * stretch.above
+            }
+            _ => above + self.form.arrow + FIGURE_ARROW_STRETCH * stretch.above,
         }
     }
 
     /// Returns how much taller its buckets are than buckets with the usual number of keys; negative if they
     /// are shorter.
     pub(super) fn growth(&self) -> f64 {
-        if self.form.has_lines {
+        if self.form.has_lines || self.cluster.has_keys_alone {
             return 0.0;
         }
         let extra_keys = |column: &Column| {
@@ -193,7 +209,7 @@ impl<'a> Folded<'a> {
                 let stream_row = if form.has_lines {
                     StreamRowPlace::line(name_room, corner, column.w)
                 } else {
-                    let form = &self.stream_form(column.w);
+                    let form = &self.stream_form(stream, column.w);
                     let placed = readers::place(cluster, stream, corner, column.w, form, stretch);
                     y = placed.groups.iter().map(CardGroup::bottom).fold(y, f64::max);
                     apps.extend(placed.groups);
@@ -244,18 +260,17 @@ impl<'a> Folded<'a> {
             MAX_BOTTOM_PADDING.min(form.arrow)
         };
         let panel = Rect { h: cell.h.max(y - cell.y), ..cell };
-        let servers = if is_frameless {
-            // The server is not drawn, so its requests travel to the stream.
-            vec![stream_rows.first().map_or(panel, |first| first.rect).centre()]
-        } else {
+        let servers = if self.has_servers {
             self.servers().map(|x| Point::new(cell.x + x, cell.y + self.head - 12.0)).collect()
+        } else {
+            vec![stream_rows.first().map_or(panel, |first| first.rect).centre(); cluster.servers]
         };
         ClusterLayout {
             panel,
             framing: cluster.framing,
             position: self.position,
             folded: true,
-            radius: if is_frameless { 0.0 } else { SERVER_RADIUS },
+            radius: if self.has_servers { SERVER_RADIUS } else { 0.0 },
             servers,
             rows: Vec::new(),
             stream_rows,
@@ -265,8 +280,11 @@ impl<'a> Folded<'a> {
     }
 
     /// Returns the form for a stream of this width.
-    fn stream_form(&self, width: f64) -> Form {
+    fn stream_form(&self, stream: &StreamSlot, width: f64) -> Form {
         let mut form = *self.form;
+        if self.cluster.has_keys_alone {
+            form = with_keys_alone(stream, &form);
+        }
         if width < NARROW_STREAM_WIDTH {
             form.cell_lines = form.cell_lines.max(form.narrow_cell_lines);
         }
@@ -308,7 +326,11 @@ impl<'a> Folded<'a> {
             let app = &cluster.apps[*slot];
             (centre(slot) as i64, app.side == Side::Any, name_order(&app.name))
         });
-        let centres: Vec<f64> = slots.iter().map(centre).collect();
+        let mut centres: Vec<f64> = slots.iter().map(centre).collect();
+        if cluster.framing == Framing::Frameless && cluster.streams.len() == 1 && has_several {
+            let pitch = (width - 2.0 * SPREAD_MARGIN) / slots.len() as f64;
+            centres = (0..slots.len()).map(|n| SPREAD_MARGIN + (n as f64 + 0.5) * pitch).collect();
+        }
         let group = |range: &Range<f64>| {
             let group = CardGroup::new(cluster, slots.clone(), range.end - range.start, form);
             group.moved(Point::new(range.start, 0.0))

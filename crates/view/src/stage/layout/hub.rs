@@ -31,6 +31,8 @@ const MIN_LINK_LENGTH: f64 = 28.0;
 const MAX_LINK_LENGTH: f64 = 110.0;
 /// Their minimum length below slim spokes, where two labels stand above each other beside a link.
 const MIN_SLIM_LINK_LENGTH: f64 = 40.0;
+/// The fraction of their extra length that the arrows in the spokes of a figure get before the hub grows.
+const SPOKE_STRETCH_IN_FIGURE: f64 = 0.4;
 /// The height of a stage beyond which the links get a quarter of each further pixel.
 const HEIGHT_WITHOUT_LINKS: f64 = 290.0;
 
@@ -90,8 +92,9 @@ pub(super) fn layout(slots: &Slots, stage: Rect, forms: &'static [Form]) -> Opti
         .find(|[upper, lower]| upper.min_height() + lower.min_height() <= room);
     let [upper, lower] = fitting.unwrap_or_else(|| rows(lowest));
     let hub_share = if clusters[hub].streams.is_empty() { EMPTY_HUB_SHARE } else { HUB_SHARE };
+    let upper_stretch = if slots.is_figure() { SPOKE_STRETCH_IN_FIGURE } else { 0.0 };
     let lower_height = (hub_share * window.h - PASSAGE_HEIGHT)
-        .min(room - upper.min_height())
+        .min(room - upper.height(upper_stretch))
         .max(lower.min_height());
     let upper_height = (room - lower_height).max(upper.min_height());
 

@@ -124,7 +124,7 @@ pub struct ClusterLayout {
     pub position: Position,
     /// True if its servers are a compact row.
     pub folded: bool,
-    /// The distance from a server's centre to its corners.
+    /// The distance from a server's centre to its corners; 0 if it has no place for its servers.
     pub radius: f64,
     /// The centres of its servers.
     pub servers: Vec<Point>,

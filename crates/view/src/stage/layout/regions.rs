@@ -25,6 +25,8 @@ const LINKED_GAP: f64 = 64.0;
 pub(super) const UNLINKED_GAP: f64 = 20.0;
 /// The extra length that spare room can add to the links between two rows.
 const LINK_STRETCH: f64 = 110.0;
+/// The same in a figure, where it would push the text away.
+const FIGURE_LINK_STRETCH: f64 = 40.0;
 /// The width that an unfolded region takes if its neighbours can spare it.
 const UNFOLDED_WIDTH: f64 = 620.0;
 /// The minimum width of an unfolded region that has a neighbour.
@@ -182,7 +184,8 @@ impl<'a> Regions<'a> {
     }
 
     fn between_rows(&self, stretch: Stretch) -> f64 {
-        self.form.link + LINK_STRETCH * stretch.below
+        let extra = if is_figure(self.clusters) { FIGURE_LINK_STRETCH } else { LINK_STRETCH };
+        self.form.link + extra * stretch.below
     }
 
     fn row_height(&self, row: &[Region<'_>], stretch: Stretch) -> f64 {
@@ -222,12 +225,16 @@ fn gap(clusters: &[ClusterSlots], row: &[ClusterId]) -> f64 {
     if links.any(|other| row.contains(other)) { LINKED_GAP } else { UNLINKED_GAP }
 }
 
+/// Returns whether these regions are in a figure.
+pub(super) fn is_figure(clusters: &[ClusterSlots]) -> bool {
+    clusters.iter().any(|cluster| cluster.framing != Framing::Foldable)
+}
+
 /// Returns the margin at the left and right edge of a stage with this many rows of regions.
 fn pad(clusters: &[ClusterSlots], rows: usize, width: f64) -> f64 {
-    let is_figure = clusters.iter().any(|cluster| cluster.framing != Framing::Foldable);
     let is_small = width < SMALL_STAGE_WIDTH;
     // With more rows, a link may have to pass beside one.
-    if is_figure && rows <= 2 {
+    if is_figure(clusters) && rows <= 2 {
         FIGURE_PAD
     } else if !is_small {
         PAD

@@ -44,9 +44,11 @@ pub enum Framing {
     /// A frame with its name, its servers and the button that folds it.
     #[default]
     Foldable,
-    /// The same without the button, in a figure.
+    /// The same without the button, in a figure whose file asks for servers or replicas.
     Fixed,
-    /// Nothing, in a figure with a single server.
+    /// A frame with its name, in a figure of several regions. Its servers appear only with a fault.
+    Named,
+    /// Nothing, in a figure of one region.
     Frameless,
 }
 
@@ -55,7 +57,7 @@ impl Framing {
     pub(super) const fn button_width(self) -> f64 {
         match self {
             Self::Foldable => super::FOLD_BUTTON_SIZE,
-            Self::Fixed | Self::Frameless => 0.0,
+            Self::Fixed | Self::Named | Self::Frameless => 0.0,
         }
     }
 }
@@ -156,6 +158,8 @@ pub(super) struct ClusterSlots {
     pub(super) name: String,
     pub(super) servers: usize,
     pub(super) framing: Framing,
+    /// True if its buckets show their keys without their streams.
+    pub(super) has_keys_alone: bool,
     pub(super) streams: Vec<StreamSlot>,
     /// The number of its streams that are not shown, and so have no slot.
     pub(super) hidden_streams: usize,

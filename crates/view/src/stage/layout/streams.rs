@@ -1,6 +1,8 @@
 //! The place of a stream: its name, and below that a frame with its cells, its keys and its lanes.
 
-use super::form::{BucketView, Form};
+use windtunnel_engine::world::bucket::BucketKind;
+
+use super::form::{BucketView, CardSize, Form};
 use super::lanes::LanePlaces;
 use super::slots::{ClusterSlots, StreamSlot};
 use crate::model::{Point, Rect, TextStyle};
@@ -130,6 +132,19 @@ pub(crate) const fn cells_height(lines: usize) -> f64 {
         2 => 42.0,
         _ => 60.0,
     }
+}
+
+/// Returns the form of a bucket or store that shows its keys or objects alone. The fewer keys a bucket has,
+/// the taller are their rows.
+pub(super) fn with_keys_alone(stream: &StreamSlot, form: &Form) -> Form {
+    let factor = match (stream.bucket(), stream.needs.keys) {
+        (Some(BucketKind::Bucket(_)), ..=2) => 2.5,
+        (Some(BucketKind::Bucket(_)), 3..=4) => 1.5,
+        _ => 1.0,
+    };
+    // A form with low cards is short of height.
+    let key_row = if form.cards == CardSize::Low { form.key_row } else { factor * form.key_row };
+    Form { bucket: BucketView::KeysOnly, key_row, ..*form }
 }
 
 /// Returns the number of rows that a bucket or store has for its keys or objects.

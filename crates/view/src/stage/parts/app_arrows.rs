@@ -1,5 +1,5 @@
-//! The arrows of a folded region: from writers to the cell that is being written, and from a stream or a lane
-//! to its readers. Collapsed streams have no room for them.
+//! The arrows of a folded region: from writers to a stream, and from a stream or a lane to its readers.
+//! Collapsed streams have no room for them.
 
 use windtunnel_engine::kernel::{ProcId, ProcState};
 use windtunnel_engine::world::StreamView;
@@ -8,7 +8,7 @@ use super::app_words::{failed_write, last_call};
 use super::consumer_words::{consumers_in_use, has_lane};
 use super::consumers;
 use super::context::StageContext;
-use super::flows::entry_ports;
+use super::flows::ports_at;
 use super::hub_routes::straight_down;
 use super::places::AppPlace;
 use crate::model::{AppArrow, AppPill, Path, Point, Rect, Stage, StreamRow};
@@ -22,6 +22,10 @@ const CORNER_WIDTH: f64 = 14.0;
 const START_OFFSET: f64 = 8.0;
 /// The depth to which a message sinks into the frame when it lands at its cell.
 const LANDING_DEPTH: f64 = 14.0;
+/// The distance from the cell that is being written within which a message does not move sideways to it.
+const LANDING_REACH: f64 = 24.0;
+/// The room that an arrow leaves after the name of a bucket for its limits, if it can.
+const BUCKET_WORDS_WIDTH: f64 = 260.0;
 /// The distances from the streams of an arrow that passes above them, and at their left.
 const MARGIN_ABOVE: f64 = 5.0;
 const MARGIN_LEFT: f64 = 11.0;
@@ -84,7 +88,7 @@ pub(super) fn draw(
                 } else if let Some(path) = arrow_along_margin(router, card.rect, place, layout) {
                     path
                 } else {
-                    arrow_from_above(router, card.rect, place, stream_row)
+                    arrow_from_above(cx, router, card.rect, place, stream_row)
                 };
                 let message_path = into_cell(&path, place, stream_row);
                 Some((if writes { path } else { path.reversed() }, message_path))
@@ -170,20 +174,33 @@ fn arrow_along_margin(
 /// Returns the path of a message along a writer's arrow into the cell that is being written.
 fn into_cell(arrow: &Path, place: &StreamRowPlace, stream_row: &StreamRow) -> Path {
     let end = arrow.point(1.0);
-    let enters_at_left = place.is_compared && end.x <= place.rect.x;
-    let depth = if enters_at_left { stream_row.inlet_x - end.x } else { LANDING_DEPTH };
-    arrow.advanced(START_OFFSET, depth)
+    if place.is_compared && end.x <= place.rect.x {
+        return arrow.advanced(START_OFFSET, stream_row.inlet_x - end.x);
+    }
+    let path = arrow.advanced(START_OFFSET, LANDING_DEPTH);
+    let landing = path.point(1.0);
+    let enters_cells = place.cells_height > 0.0 && end.y <= place.rect.y;
+    if !enters_cells || (stream_row.inlet_x - landing.x).abs() < LANDING_REACH {
+        return path;
+    }
+    Path::Legs([path.points(), &[Point::new(stream_row.inlet_x, landing.y)]].concat())
 }
 
-/// Returns the arrow from an app down to the cell that is being written.
+/// Returns the arrow from an app down to a stream. It depends on no message, so it stays where it is.
 fn arrow_from_above(
+    cx: StageContext<'_>,
     router: &mut Router,
     card: Rect,
     place: &StreamRowPlace,
     stream_row: &StreamRow,
 ) -> Path {
-    let x = card.centre().x;
-    let ports = entry_ports(place, stream_row, x);
+    let mut x = card.centre().x;
+    if stream_row.card.is_some() && !cx.is_figure {
+        x = x.max(
+            (stream_row.title_end() + BUCKET_WORDS_WIDTH).min(card.right() - 2.0 * CORNER_WIDTH),
+        );
+    }
+    let ports = ports_at(place, stream_row, x);
     let x = if (ports[0].at.x - x).abs() < card.w / 2.0 - CORNER_WIDTH { ports[0].at.x } else { x };
     router.down(card, x, ports[0], &[]).unwrap_or_else(|| {
         let [left, right] = Port::at_sides(card, SIDE_EXIT_COST);

@@ -16,6 +16,7 @@ use super::cell_row::range_text;
 use super::chunk_bar::runs;
 use super::context::StageContext;
 use super::places::AppPlace;
+use super::plain;
 use crate::base::entity::Entity;
 use crate::base::format::{count, escaped, grouped, size};
 use crate::base::palette::Token;
@@ -59,6 +60,7 @@ pub(super) fn add(cx: StageContext<'_>, place: &AppPlace, card: &mut AppPill) {
         && card.rect.h < TWO_LINE_CARD_HEIGHT
         && card.chips.is_empty()
         && card.state == ProcState::Up
+        && !plain::hides_status(cx, place)
     {
         add_summary(cx.world().client(place.process).into_iter().flat_map(brief_states), card);
         if card.is_off

@@ -1,7 +1,7 @@
 //! What the card of an app says about it: its icon, and its activity in a few words.
 
 use windtunnel_engine::client::app_config::Job;
-use windtunnel_engine::client::kv::{KvResult, OpKind};
+use windtunnel_engine::client::kv::{KvError, KvResult, OpKind};
 use windtunnel_engine::client::{Activity, Behaviour, Call, CallOutcome, Client, OpRecord};
 use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::world::bucket::SubjectKind;
@@ -139,6 +139,16 @@ pub(super) fn is_idle(client: &Client) -> bool {
         && subscription_text(client).is_none()
 }
 
+/// Returns whether a client's status would be only its role, its subject or "idle".
+pub(super) fn has_no_result(client: &Client) -> bool {
+    let has_fetched = last_call(client).is_some_and(|op| is_fetch_or_answer(&op.call));
+    if has_fetched { client.unanswered().is_empty() } else { is_idle(client) }
+}
+
+const fn is_fetch_or_answer(call: &Call) -> bool {
+    matches!(call, Call::Next { .. } | Call::Answer { .. })
+}
+
 fn has_published(client: &Client) -> bool {
     last_call(client).is_some_and(|op| {
         matches!(*op.call, Call::Publish { .. })
@@ -185,6 +195,7 @@ pub(super) fn tone(client: &Client) -> Token {
         {
             Token::Ack
         }
+        (None, None) if last_call(client).is_some_and(has_stored_revision) => Token::Ack,
         (None | Some(Activity::Off), Some(None | Some(CallOutcome::TimedOut { .. }))) => {
             Token::Deliver
         }
@@ -192,11 +203,17 @@ pub(super) fn tone(client: &Client) -> Token {
     }
 }
 
-/// Returns the words for a rejected publish, or a put without success; none for any other call.
+fn has_stored_revision(op: &OpRecord) -> bool {
+    matches!(op.outcome.as_deref(), Some(CallOutcome::Kv(Ok(KvResult::Revision(_)))))
+}
+
+/// Returns the words for a rejected publish or update, or a put without success; none for any other call.
 pub(super) fn failed_write(op: &OpRecord) -> Option<&'static str> {
     match (&*op.call, op.outcome.as_deref()?) {
         (Call::JsPublish { .. }, CallOutcome::NoResponders) => Some("no responders"),
         (Call::JsPublish { .. }, outcome) if outcome.error().is_some() => Some("rejected"),
+        (Call::Kv(_), CallOutcome::Kv(Err(KvError::WrongLast(_)))) => Some("wrong revision"),
+        (Call::Kv(_), CallOutcome::Kv(Err(KvError::Exists(_)))) => Some("key exists"),
         (Call::Kv(call), CallOutcome::TimedOut { .. }) if call.act == OpKind::Put => {
             Some("put timed out")
         }
@@ -236,7 +253,7 @@ pub(super) fn brief_states(client: &Client) -> Vec<String> {
 /// Returns what an app's last call waits for, or its answer.
 fn last_call_text(client: &Client) -> Option<String> {
     let op = last_call(client)?;
-    if matches!(*op.call, Call::Next { .. } | Call::Answer { .. }) && client.app().is_none() {
+    if is_fetch_or_answer(&op.call) && client.app().is_none() {
         return Some(held_by_hand(client).unwrap_or_else(|| "idle".to_owned()));
     }
     if let Some(words) = failed_write(op) {

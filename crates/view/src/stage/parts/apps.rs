@@ -9,7 +9,7 @@ use super::app_words::{activity_line, icon, is_idle, received, role, tone};
 use super::context::StageContext;
 use super::fault_mark::mark;
 use super::places::AppPlace;
-use super::{app_body, app_record};
+use super::{app_body, app_record, plain};
 use crate::actions::faults;
 use crate::base::entity::Entity;
 use crate::base::format::count;
@@ -150,8 +150,15 @@ fn app(cx: StageContext<'_>, placer: &mut LabelPlacer, place: &AppPlace, rect: R
         let name = pill.name.rect();
         pill.chips.retain(|chip| !chip.rect.overlaps(&name));
     }
+    let hides_status = plain::hides_status(cx, place);
+    if hides_status && let Some(activity) = &mut pill.activity {
+        activity.text.clear();
+    }
     app_record::add_failed_publishes(cx, &mut pill);
     pill.activity.take_if(|label| label.text.is_empty());
+    if hides_status && !has_body && pill.activity.is_none() && pill.words.is_empty() {
+        pill.name.at.y = rect.centre().y + 4.0;
+    }
     if rect.h < LOW_CARD_HEIGHT {
         move_fault_inside(&mut pill);
     }

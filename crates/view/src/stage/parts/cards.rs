@@ -55,7 +55,7 @@ pub(super) fn fill<'a>(
     };
     let (shown, hidden) = visible_rows(cx, contents, place.key_rows);
     let entries = || shown.iter().filter_map(|(_, entry)| *entry);
-    let keys = KeyColumns::new(sequences.stream, entries(), row(0));
+    let keys = KeyColumns::new(sequences.stream, entries(), row(0), cx.draw.keys);
     let has_strip = has_stream && place.replicas.is_empty();
     let is_aligned =
         has_strip && rect.w >= MIN_ALIGNED_WIDTH && matches!(kind, BucketKind::Bucket(_));

@@ -1,7 +1,6 @@
 //! The cells of a stream: the newest messages that fit, each with its notes. A mirror and its origin share
 //! their columns, and so do replicas, so that equal sequences are aligned.
 
-use windtunnel_engine::kernel::Time;
 use windtunnel_engine::nats::subject;
 
 use super::cell_columns::{ROOMY_CELL_WIDTH, divide, removed_before};
@@ -141,20 +140,8 @@ fn inlet_x(
         && last.is_none_or(|cell| cell.kind != CellKind::Appended);
     let expected = cells.iter().find(|cell| cell.kind == CellKind::Expected).map(|cell| cell.rect);
     let awaited = if awaits_message { next } else { None };
-    // A writer in another region has no arrow, so its message would seem to come from a local one.
-    let is_copy = cx.flows_into(sequences.owner).next().is_some();
-    let newest = cells.iter().rfind(|cell| is_copy || !has_remote_writer(cx, sequences, cell.seq));
-    let place = expected.or(awaited).or(newest.map(|cell| cell.rect))?;
+    let place = expected.or(awaited).or(cells.last().map(|cell| cell.rect))?;
     Some(place.centre().x)
-}
-
-/// Returns whether a message was published by an app outside its stream's region.
-fn has_remote_writer(cx: StageContext<'_>, sequences: &Sequences<'_>, seq: u64) -> bool {
-    let world = cx.world();
-    let tracked = world.tracked_at(&sequences.owner.key(), seq, Time::MAX);
-    let writer = tracked.and_then(|(_, message)| world.process(message.client.as_deref()?));
-    let region = writer.and_then(|app| world.cluster_of(app));
-    region.is_some_and(|region| region != sequences.owner.cluster)
 }
 
 /// Returns the most telling words that fit into a gap. It is wide if a relative still has the message.

@@ -92,11 +92,6 @@ pub(super) fn add_note(
     placer: &mut LabelPlacer,
 ) {
     if cx.layout.clusters[cluster].framing == Framing::Frameless {
-        // The streams say that their server is down, but not that it is frozen.
-        if cx.world().servers().any(|(_, state, _)| state == ProcState::Paused) {
-            let warning = plate(Point::default(), "server frozen", Token::Fault);
-            panel.warning = Some(on_lower_edge(panel.rect, &warning, placer));
-        }
         return;
     }
     let tone = match panel.health {

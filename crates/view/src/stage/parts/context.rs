@@ -5,7 +5,10 @@ use std::sync::Arc;
 
 use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::world::results::{Divergence, LostMessage, StreamKey};
-use windtunnel_engine::world::{ClusterId, ConsumerView, Fault, Statuses, StreamView, World};
+use windtunnel_engine::world::{
+    ClusterId, ConsumerView, Fault, Input, Statuses, StreamView, World,
+};
+use windtunnel_lesson::DrawOptions;
 
 use crate::base::entity::Entity;
 use crate::base::names::Names;
@@ -34,6 +37,8 @@ pub struct Attention<'a> {
     pub topics: &'a [Entity],
     /// The streams and apps to which the stage is limited; empty if it shows all.
     pub shown: &'a [Entity],
+    /// The calls that the main controls of a playground make when they are pressed.
+    pub offered: &'a [Input],
     /// The app that got the last input.
     pub actor: Option<ProcId>,
     /// True if a console gets no card while it has nothing to show.
@@ -64,6 +69,8 @@ pub(super) struct StageContext<'a> {
     pub(super) is_presented: bool,
     /// True in a figure, which has no buttons and leaves out some of those details too.
     pub(super) is_figure: bool,
+    /// What the file asks to be drawn.
+    pub(super) draw: DrawOptions,
     /// The selected thing, and what is related to it.
     pub(super) selected: &'a Related,
     /// The thing under the pointer, and what is related to it.

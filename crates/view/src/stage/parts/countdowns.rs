@@ -1,4 +1,4 @@
-//! The timers of the stage at a moment: ack waits, expiries, and the work on a task.
+//! The timers of the stage at a moment: ack waits, expiries, elections, and the work on a task.
 
 use windtunnel_engine::kernel::{Span, Time};
 
@@ -12,6 +12,7 @@ const REDUCED_MOTION_STEPS: f64 = 8.0;
 pub fn countdowns(now: Time, stage: &Stage, reduced_motion: bool) -> Vec<Countdown> {
     let of_streams = stage.stream_rows.iter().flat_map(|stream_row| &stream_row.timers);
     let timers = of_streams.chain(stage.apps.iter().flat_map(|app| &app.timer));
+    let timers = timers.chain(stage.servers.iter().flat_map(|server| &server.election));
     timers.map(|timer| countdown(timer, now, reduced_motion)).collect()
 }
 

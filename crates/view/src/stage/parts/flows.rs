@@ -193,23 +193,24 @@ pub(super) fn exit_ports(place: &StreamRowPlace, x: f64) -> Vec<Port> {
 
 /// Returns the ports at which an arrow can enter a stream, the best first. An arrow that comes down at
 /// `from_x` stays straight if it still hits the cell that is being written.
-pub(super) fn entry_ports(
-    place: &StreamRowPlace,
-    stream_row: &StreamRow,
-    from_x: f64,
-) -> Vec<Port> {
-    let mut ports = sides(place);
-    if place.is_line {
-        ports.reverse();
-        return ports;
-    }
+fn entry_ports(place: &StreamRowPlace, stream_row: &StreamRow, from_x: f64) -> Vec<Port> {
     let reach = stream_row
         .cells
         .last()
         .map_or(EMPTY_STREAM_REACH, |cell| cell.rect.w / 2.0 - OBSTACLE_DISTANCE);
     // A straight arrow would cut the title of a bucket short, which names its limits.
     let is_straight = stream_row.card.is_none() && (from_x - stream_row.inlet_x).abs() < reach;
-    let x = beside_title(place, stream_row, if is_straight { from_x } else { stream_row.inlet_x });
+    ports_at(place, stream_row, if is_straight { from_x } else { stream_row.inlet_x })
+}
+
+/// Returns the ports at which an arrow can enter a stream, the best first: from above, and near `x`.
+pub(super) fn ports_at(place: &StreamRowPlace, stream_row: &StreamRow, x: f64) -> Vec<Port> {
+    let mut ports = sides(place);
+    if place.is_line {
+        ports.reverse();
+        return ports;
+    }
+    let x = beside_title(place, stream_row, x);
     let rise = (place.above / 2.0).clamp(OBSTACLE_DISTANCE, 3.0 * OBSTACLE_DISTANCE);
     let outside = Point::new(x, place.with_title().y - rise);
     ports.insert(0, Port { at: Point::new(x, place.rect.y), outside, cost: 0.0 });

@@ -35,6 +35,12 @@ const MIN_REVISION_WIDTH: f64 = 46.0;
 const MAX_REVISION_WIDTH: f64 = 150.0;
 /// The minimum width of the columns before the revisions, so that the heading of the stream fits above them.
 const MIN_TEXT_COLUMNS_WIDTH: f64 = 150.0;
+/// The limits of the width of a revision if the keys are shown alone. It then always has room for its value.
+const MIN_ALONE_WIDTH: f64 = 72.0;
+const MAX_ALONE_WIDTH: f64 = 136.0;
+/// The room for the sign of a refusal: alone, and with the names of apps.
+const REFUSAL_SIGN_WIDTH: f64 = 18.0;
+const REFUSAL_WIDTH: f64 = 110.0;
 
 /// The x at which each column of a bucket begins, from left to right.
 pub(super) struct KeyColumns {
@@ -42,6 +48,8 @@ pub(super) struct KeyColumns {
     value: f64,
     expiry: f64,
     revisions: f64,
+    /// True if the file asks for the keys alone.
+    is_alone: bool,
 }
 
 impl KeyColumns {
@@ -50,6 +58,7 @@ impl KeyColumns {
         stream: &Stream,
         entries: impl Iterator<Item = &'a Entry>,
         row: Rect,
+        is_alone: bool,
     ) -> Self {
         let mut names = 0.0_f64;
         let mut values = 0.0_f64;
@@ -65,7 +74,8 @@ impl KeyColumns {
             }
         }
         // Most values fit the minimum width, so that a put seldom moves the revisions.
-        let min_width = MIN_TEXT_COLUMNS_WIDTH.max(0.23 * row.w);
+        let min_width =
+            if is_alone { 0.19 * row.w } else { MIN_TEXT_COLUMNS_WIDTH.max(0.23 * row.w) };
         let max_width = (0.5 * row.w).max((row.w - MIN_REVISION_WIDTH).min(340.0));
         let total_width = (names + values + expiry + 2.0 * GUTTER).max(min_width).min(max_width);
         let text_width = total_width - expiry - 2.0 * GUTTER;
@@ -75,6 +85,7 @@ impl KeyColumns {
             value: row.x + names + GUTTER,
             expiry: row.x + total_width - expiry,
             revisions: row.x + total_width,
+            is_alone,
         }
     }
 
@@ -101,7 +112,7 @@ impl KeyColumns {
         let name = in_row(name, row, self.name, TextStyle::Mono, Token::Text);
         let mut drawn =
             key_row(owner, key, row, [name, in_row(shown, row, self.value, style, tone)]);
-        let h = (row.h - 3.0).min(22.0);
+        let h = (row.h - 3.0).min(if self.is_alone { 0.78 * row.h } else { 22.0 });
         let room = Rect::new(
             self.revisions + REVISION_GAP,
             row.centre().y - h / 2.0,
@@ -110,7 +121,19 @@ impl KeyColumns {
         );
         let places = match above {
             Some(strip) => below_messages(key, strip, room),
-            None => side_by_side(key, room, !too_late.is_empty()),
+            None if self.is_alone => {
+                let room = Rect { w: room.w - REFUSAL_SIGN_WIDTH, ..room };
+                side_by_side(
+                    key,
+                    room,
+                    MIN_ALONE_WIDTH..(room.w / 3.0).clamp(MIN_ALONE_WIDTH, MAX_ALONE_WIDTH),
+                )
+            }
+            None => {
+                let for_refusal = (room.w - MIN_REVISION_WIDTH).clamp(0.0, REFUSAL_WIDTH);
+                let w = if too_late.is_empty() { room.w } else { room.w - for_refusal };
+                side_by_side(key, Rect { w, ..room }, MIN_REVISION_WIDTH..MAX_REVISION_WIDTH)
+            }
         };
         if above.is_none() && places.len() < key.revisions.len() {
             let more = format!("+{}", key.revisions.len() - places.len());
@@ -205,19 +228,18 @@ fn below_messages<'a>(key: &'a Key, strip: &CellRow, room: Rect) -> Vec<(&'a Rev
     key.revisions.iter().filter_map(place).collect()
 }
 
-/// Returns the places of the newest revisions that fit, with room for the number of the others and for the
-/// sign of a refusal.
-fn side_by_side(key: &Key, mut room: Rect, has_refusal: bool) -> Vec<(&Revision, Rect)> {
-    let mut width =
-        room.w - if has_refusal { (room.w - MIN_REVISION_WIDTH).clamp(0.0, 110.0) } else { 0.0 };
-    let fitting = |width: f64| ((width / MIN_REVISION_WIDTH) as usize).max(1);
+/// Returns the places of the newest revisions that fit, with room for the number of the others. `widths` has
+/// the limits of the width of each.
+fn side_by_side(key: &Key, mut room: Rect, widths: Range<f64>) -> Vec<(&Revision, Rect)> {
+    let mut width = room.w;
+    let fitting = |width: f64| ((width / widths.start) as usize).max(1);
     if fitting(width) < key.revisions.len() {
         let for_count = TextStyle::Small.width(&format!("+{}", key.revisions.len())) + REVISION_GAP;
         room.x += for_count;
         width -= for_count;
     }
     let shown = fitting(width).min(key.revisions.len().max(1));
-    let span = (width / shown as f64).min(MAX_REVISION_WIDTH);
+    let span = (width / shown as f64).min(widths.end);
     let newest = key.revisions.iter().skip(key.revisions.len().saturating_sub(shown));
     let place = |n: usize| Rect { x: room.x + n as f64 * span, w: span - REVISION_GAP, ..room };
     newest.enumerate().map(|(n, revision)| (revision, place(n))).collect()
@@ -238,16 +260,20 @@ fn revision(
     let (kind, a11y_prefix) = match marker {
         Some(word) => (CellKind::Tombstone, format!("{word} marker, ")),
         None if is_old => (CellKind::Old, "earlier value, ".to_owned()),
+        None if cx.draw.keys => (CellKind::Current, String::new()),
         None => (CellKind::Live, String::new()),
     };
     let mut cell = plain_cell(cx, owner, seq, kind, rect);
     cell.a11y.insert_str(0, &a11y_prefix);
+    // Where being solid means being current, the caption makes no other revision solid.
+    cell.is_lit &= !cx.draw.keys;
     cell.tone = tint;
     cell.label.tone = if kind == CellKind::Old { Token::Muted } else { tint };
     let value =
         marker.map_or_else(|| escaped(&revision.message.payload, MAX_VALUE_CHARS), str::to_owned);
     let style = TextStyle::Strong;
-    let long = format!("rev {seq}{}", if kind == CellKind::Old { ", old" } else { "" });
+    let long =
+        format!("rev {seq}{}", if kind == CellKind::Old && !cx.draw.keys { ", old" } else { "" });
     let fits = |text: &String, beside: f64| style.width(text) + beside + 14.0 <= rect.w;
     let value_width = TextStyle::SmallMono.width(&value) + REVISION_GAP;
     let short = Some(format!("rev {seq}")).filter(|text| fits(text, value_width.min(50.0)));

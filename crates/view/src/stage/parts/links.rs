@@ -36,7 +36,7 @@ pub(super) fn draw(cx: StageContext<'_>, placer: &mut LabelPlacer, stage: &Stage
         let servers: Vec<&ServerHex> = own.collect();
         for (n, a) in servers.iter().enumerate() {
             for (m, b) in servers.iter().enumerate().skip(n + 1) {
-                if !is_drawn(cx, a.process, b.process) {
+                if a.is_hidden || !is_drawn(cx, a.process, b.process) {
                     continue;
                 }
                 let path = route_path(cx, cluster, [a, b], m - n);

@@ -23,6 +23,7 @@ mod context;
 mod copy_status;
 pub mod countdowns;
 mod divergence;
+mod elections;
 mod fault_mark;
 mod flow_status;
 mod flows;
@@ -39,6 +40,8 @@ pub mod motion;
 mod object_rows;
 mod packet_path;
 mod places;
+mod plain;
+mod plain_traffic;
 mod replica_rows;
 mod sequences;
 mod server_roles;
@@ -91,7 +94,7 @@ pub fn build(
     attention: Attention<'_>,
 ) -> Stage {
     slots.fit(world.topology());
-    slots.set_figure(hints.is_figure);
+    slots.set_style(hints.is_figure);
     // A solid message would draw the eyes of an audience away from what has gone wrong.
     let attention =
         if hints.is_presented { Attention { in_caption: &[], ..attention } } else { attention };
@@ -124,6 +127,7 @@ pub fn build(
         layout: &layout,
         is_presented: hints.is_presented,
         is_figure: hints.is_figure,
+        draw: slots.draw,
         selected: &selected,
         hovered: &hovered,
         attention,
@@ -146,6 +150,7 @@ pub fn build(
         stage.vacant = layout.clusters.iter().filter_map(|cluster| cluster.vacant).collect();
     }
     stage.is_figure = hints.is_figure;
+    stage.draw = slots.draw;
     stage.is_frameless = layout.clusters.iter().any(|it| it.framing == Framing::Frameless);
     stage.hidden_streams = streams.len() - placed.len();
     stage.has_hub = layout.hub().is_some();
@@ -160,6 +165,7 @@ pub fn build(
         gateways::add_meta_leader_warning(cx, cluster, panel, &mut placer);
         clusters::add_note(cx, cluster, panel, &mut placer);
         harm::add_badges(cx, cluster, panel, &mut placer);
+        plain::add_server_faults(cx, cluster, panel, &mut placer);
     }
     add_links(cx, &mut placer, &mut stage);
     flows::add_counts(cx, &mut placer, &mut stage.flows);

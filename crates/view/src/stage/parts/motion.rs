@@ -6,8 +6,8 @@ use windtunnel_engine::nats::{TRACE_DEST, TRACE_DISABLED};
 use windtunnel_engine::server::Frame;
 use windtunnel_engine::world::World;
 
-use super::chips;
 use super::packet_path::{self, PacketPath};
+use super::{chips, elections, plain_traffic};
 use crate::base::format::short;
 use crate::base::names::{Names, SentFrame};
 use crate::base::pace::ease;
@@ -15,7 +15,7 @@ use crate::base::palette::Token;
 use crate::base::traffic_class::Class;
 use crate::events::filter::{Appearance, Filter};
 use crate::events::related::Related;
-use crate::model::{Chip, Packet, Path, Point, Pulse, Rect, Stage};
+use crate::model::{Chip, Packet, Path, Pill, Point, Pulse, Rect, Stage};
 use crate::stage::layout::labels::LabelPlacer;
 use crate::text::caption::{AckMessage, Pull, api_name};
 
@@ -37,6 +37,8 @@ const HELD_AT: f64 = 0.42;
 const REDUCED_MOTION_AT: f64 = 0.62;
 /// The maximum number of characters of the text beside a packet.
 const MAX_TAG_CHARS: usize = 22;
+/// The distances from a vote at which its text is tried.
+const VOTE_TAG_SHIFTS: [f64; 4] = [0.0, -14.0, 14.0, -28.0];
 
 /// A visible frame in flight.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -89,6 +91,9 @@ pub fn packets(
     let names = Names::new(world);
     let now = world.now();
     let mut order: Vec<&Flight> = flights.iter().collect();
+    if stage.is_figure {
+        order.retain(|flight| is_drawn(names, stage, flight.sent, flight.class));
+    }
     // The most interesting frames come first, so that they get a packet and room for a tag. They are drawn in
     // reverse order.
     order.sort_by_key(|flight| (flight.class, flight.sent));
@@ -127,14 +132,16 @@ pub fn packets(
         let mut arrows = Vec::new();
         if let (Some(stream_row), Some(message)) = (stream, packet_path::carried_message(frame)) {
             at = path.advanced(CHIP_CLEARANCE, -CHIP_CLEARANCE).point_in_time(place);
-            let chip_with =
-                |is_brief| chips::message_chip(world, stage, stream_row, message, at, is_brief);
+            let is_publish = flight.class == Class::Publish;
+            let chip_with = |is_brief| {
+                chips::message_chip(world, stage, stream_row, message, at, is_brief, is_publish)
+            };
             chip = chip_with(is_brief || is_dense);
             tone = chip.as_ref().map_or(tone, |chip| chip.tone);
             if let Some(fixed) = &fixed {
-                // A message is a dot while it has no number, or while its chip would cover something.
+                // A message is a dot without a number or a condition, or while it would cover something.
                 chip.take_if(|chip| {
-                    flight.class == Class::Publish
+                    (is_publish && chips::condition(message).is_none())
                         || !fixed.is_free(&chip.rect.grow(-1.0))
                         || overlapped_chip(&packets, chip).is_some()
                 });
@@ -151,7 +158,11 @@ pub fn packets(
         placer.take(chip.as_ref().map_or_else(|| Rect::around(at, 7.0), |chip| chip.rect));
         let has_tag =
             stream.is_none() && !stage.has_hub && !packet_path::is_in_row(names, stage, from, to);
-        tags.push(if has_tag { tag(frame, flight.class) } else { None });
+        tags.push(if has_tag {
+            tags_on_stage(names, stage, &sent, flight.class)
+        } else {
+            Vec::new()
+        });
         packets.push(Packet {
             sent: flight.sent,
             class: flight.class,
@@ -174,11 +185,42 @@ pub fn packets(
         });
     }
     // All packets take their places before the first tag looks for one.
-    for (packet, text) in packets.iter_mut().zip(tags) {
-        packet.tag = text.and_then(|text| placer.plate(packet.at, &text, packet.class.token()));
+    for (packet, texts) in packets.iter_mut().zip(tags) {
+        packet.tag = place_tag(&mut placer, packet, &texts);
     }
     packets.reverse();
     packets
+}
+
+fn is_drawn(names: Names<'_>, stage: &Stage, sent: EventId, class: Class) -> bool {
+    names.sent(sent).is_some_and(|sent| plain_traffic::is_drawn(names, stage, &sent, class))
+}
+
+/// Returns ever shorter texts for the tag of a packet.
+fn tags_on_stage(
+    names: Names<'_>,
+    stage: &Stage,
+    sent: &SentFrame<'_>,
+    class: Class,
+) -> Vec<String> {
+    if class == Class::Vote {
+        return elections::vote_tags(names, stage, sent);
+    }
+    let plain = match sent.frame.message() {
+        Some(message) if stage.is_figure => plain_traffic::tag(message, class),
+        _ => None,
+    };
+    Vec::from_iter(plain.map(|text| short(&text, MAX_TAG_CHARS)).or_else(|| tag(sent.frame, class)))
+}
+
+/// Returns a plate near a packet, with the first of some texts that has room. The servers stand close
+/// together, so the plate of a vote may also stand further to the side.
+fn place_tag(placer: &mut LabelPlacer, packet: &Packet, texts: &[String]) -> Option<Pill> {
+    let shifts: &[f64] = if packet.class == Class::Vote { &VOTE_TAG_SHIFTS } else { &[0.0] };
+    shifts.iter().find_map(|shift| {
+        let at = Point::new(packet.at.x + shift, packet.at.y);
+        texts.iter().find_map(|text| placer.plate(at, text, packet.class.token()))
+    })
 }
 
 /// Returns whether two servers include one that is cut off. Frames that pile up there would hide the breaks
@@ -241,8 +283,9 @@ fn stage_placer(stage: &Stage) -> LabelPlacer {
         placer.take_pills(&cluster.warning);
         placer.take_pills(cluster.more_apps.iter().map(|it| &it.pill));
     }
-    for server in &stage.servers {
-        placer.take(Rect::around(server.centre, server.radius));
+    for server in stage.servers.iter().filter(|server| !server.is_hidden) {
+        let hexagon = Rect::around(server.centre, server.radius);
+        placer.take(server.election.as_ref().map_or(hexagon, |timer| timer.bar));
         placer.take_labels(&server.words);
         placer.take_pills(&server.mark);
     }
@@ -293,6 +336,13 @@ pub fn pulse(world: &World, stage: &Stage, event: EventId, age: f64) -> Option<P
     let names = Names::new(world);
     let event = names.event(event)?;
     let appearance = Appearance::from_event(names.trace(), event)?;
+    if let EventKind::Arrived { sent, .. } | EventKind::Dropped { sent, .. } = &event.kind
+        && let Some(class) = appearance.class()
+        && stage.is_figure
+        && !is_drawn(names, stage, *sent, class)
+    {
+        return None;
+    }
     let tone = match appearance {
         // The colour of deliveries would look like a warning.
         Appearance::Arrives(Class::Deliver) => Token::Edge,

@@ -73,7 +73,7 @@ pub(super) fn route_frame<'a>(
                             };
                             Path::Legs(end(a).into_iter().chain(points).chain(end(b)).collect())
                         }
-                        None if is_in_row(names, stage, from, sent.to) => arc(a, b),
+                        None if is_in_row(names, stage, from, sent.to) && !a.is_hidden => arc(a, b),
                         other => other?,
                     };
                     Some(PacketPath::along(path))
@@ -139,7 +139,16 @@ fn route_from_app<'a>(
         if is_outside_flow(names, stage, sent) {
             return None;
         }
-        return Some(PacketPath::along(Path::Legs(vec![card.centre(), server.centre])));
+        if !server.is_hidden {
+            return Some(PacketPath::along(Path::Legs(vec![card.centre(), server.centre])));
+        }
+        // Without a server in the picture, requests and replies take the app's arrow.
+        let is_api = matches!(Class::from_frame(sent.frame), Class::Control | Class::ControlReply);
+        let path = match stage.arrows.iter().find(|arrow| is_api && arrow.app == app) {
+            Some(arrow) => arrow.message_path.clone(),
+            None => Path::Legs(vec![card.centre(), stage.cluster(cluster)?.rect.centre()]),
+        };
+        return Some(PacketPath::along(path));
     };
     let arrow = stage.arrows.iter().find(|it| it.app == app && it.stream == stream_row.entity);
     let path = message.and_then(|it| path_through_lane(stream_row, it, card, arrow));

@@ -100,13 +100,22 @@ impl<'a> SlotAssigner<'a> {
                 slot.is_gone = true;
                 return None;
             }
+            // An app that writes only when a control is pressed has its arrow from the start.
+            let offered = Uses::offered(self.names, process, self.streams, attention.offered);
+            if !slot.is_below && place.uses.reads.is_none() {
+                place.uses.add_writes(offered.writes);
+            }
+            // A figure cannot grow, so a reader has its place before its first fetch.
+            if self.is_figure && slot.reads.is_none() {
+                slot.reads = offered.reads;
+            }
             place.holding = Holding::from_app(world, process);
             let publishes = spec.is_some_and(|spec| spec.publishes.is_some());
             slot.has_button = publishes && !self.is_figure;
             slot.body = slot.body.max(body(place.holding.as_ref()));
             // A figure cannot grow, so it keeps room for the next download.
             if self.is_figure
-                && let Some(reads) = &place.uses.reads
+                && let Some(reads) = place.uses.reads.as_ref().or(slot.reads.as_ref())
                 && let Some(BucketKind::Store(_)) = BucketKind::from_stream_name(&reads.stream)
             {
                 slot.body = slot.body.max(CardBody::Chunks);

@@ -7,7 +7,7 @@ use windtunnel_engine::server::Server;
 use windtunnel_engine::world::faults::WIN;
 use windtunnel_engine::world::{ClusterId, Replica, StreamView, World};
 
-use super::{StageContext, stream_health};
+use super::{StageContext, elections, stream_health};
 use crate::actions::faults::faults_besides_state;
 use crate::base::entity::Entity;
 use crate::base::format::{count, grouped};
@@ -17,7 +17,7 @@ use crate::query::stream_content::{last_seq, last_seq_with_log, unsynced};
 use crate::stage::layout::labels::fit;
 
 /// The space between the words and what is beside them.
-const PAD: f64 = 5.0;
+const PAD: f64 = 7.0;
 /// The minimum room for any words.
 const MIN_WIDTH: f64 = 70.0;
 /// The distance between two lines.
@@ -53,6 +53,9 @@ pub(super) fn add(
     let replica = stream.and_then(|it| it.replicas.iter().find(|it| it.server == server));
     let is_cut_off = is_cut_off(world, cluster, server);
     hex.crowned = hex.state == ProcState::Up && replica.is_some_and(|it| it.is_leader);
+    if let Some((stream, replica)) = stream.zip(replica) {
+        hex.election = elections::timer(world, stream, replica, hex);
+    }
     if is_cut_off {
         let x = hex.centre.x - hex.radius - BAND_MARGIN;
         hex.cut_off = Some(Rect { x, w: row.right() - x, ..row }.grow(BAND_MARGIN - 1.0));

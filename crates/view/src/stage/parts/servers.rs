@@ -4,11 +4,10 @@ use windtunnel_engine::kernel::{ProcId, ProcState};
 use windtunnel_engine::world::ClusterId;
 
 use super::fault_mark::mark;
-use super::{StageContext, server_roles, stream_health};
+use super::{StageContext, plain, server_roles, stream_health};
 use crate::base::entity::Entity;
 use crate::base::palette::Token;
 use crate::model::{Point, Rect, ServerHex, TextStyle};
-use crate::stage::layout::Framing;
 use crate::stage::layout::labels::{LabelPlacer, centred, fit, plate};
 use crate::text::caption::a11y;
 
@@ -25,11 +24,13 @@ pub(super) fn draw(
     let world = cx.world();
     let mut drawn = Vec::new();
     for ((id, cluster), layout) in world.topology().clusters_with_ids().zip(&cx.layout.clusters) {
+        let is_hidden = layout.radius <= 0.0 || !plain::is_about_servers(cx, id);
         for (n, (name, centre)) in cluster.servers.iter().zip(&layout.servers).enumerate() {
             let Some(process) = world.process(&format!("{}/{name}", cluster.name)) else {
                 continue;
             };
             let mut hex = hexagon(cx, id, process, *centre, layout.radius);
+            hex.is_hidden = is_hidden;
             let mut replica_a11y = Vec::new();
             let mut has_unnamed_faults = mark(cx.names, cx.faults, process, 0.0).is_some();
             match layout.rows.get(n) {
@@ -38,14 +39,11 @@ pub(super) fn draw(
                     has_unnamed_faults &= !role.names_faults;
                     replica_a11y = role.a11y;
                 }
-                None if cluster.servers.len() == 1 => {}
+                None if cluster.servers.len() == 1 || is_hidden => {}
                 None => add_crown(cx, id, selection, &mut hex),
             }
             // That a server does not run is visible anyway.
-            if has_unnamed_faults
-                && hex.state == ProcState::Up
-                && layout.framing != Framing::Frameless
-            {
+            if has_unnamed_faults && hex.state == ProcState::Up && !is_hidden {
                 let at = Point::new(centre.x, centre.y + (0.8 * hex.radius).max(14.0));
                 hex.mark = Some(plate(at, "!", Token::Fault));
             }
@@ -85,6 +83,8 @@ fn hexagon(
         radius,
         name: centred(name, Rect::around(centre, 0.0), TextStyle::Mono, tone),
         state,
+        is_hidden: false,
+        election: None,
         crowned: false,
         sign: Rect::new(centre.x - SIGN_WIDTH / 2.0, sign_y, SIGN_WIDTH, SIGN_HEIGHT),
         words: Vec::new(),

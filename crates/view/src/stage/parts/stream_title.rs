@@ -9,8 +9,8 @@ use windtunnel_engine::world::bucket::BucketKind;
 
 use super::consumer_words::shortened;
 use super::context::StageContext;
-use super::flow_status;
 use super::fullness::Usage;
+use super::{flow_status, plain};
 use crate::base::format::{brief, count};
 use crate::base::palette::Token;
 use crate::model::{Anchor, Label, Pill, Point, Rect, StreamRow, TextStyle};
@@ -77,7 +77,7 @@ fn settings_label(
     });
     let mut words = match BucketKind::from_config(config) {
         Some(kind) if stream_row.card.is_some() => {
-            bucket_words(cx, kind, config, usage, stream_row)
+            bucket_words(cx, kind, config, usage, stream_row, replicas(cx, stream))
         }
         _ if cx.stream_row(stream.cluster, stream.name).is_some_and(|(_, it)| it.is_compared) => {
             std::iter::once(retention_rule(config).to_owned())
@@ -85,7 +85,11 @@ fn settings_label(
                 .chain(at_limit)
                 .collect()
         }
-        _ => usage.into_iter().chain(at_limit).chain(stream_words(cx, config)).collect(),
+        _ => usage
+            .into_iter()
+            .chain(at_limit)
+            .chain(stream_words(cx, config, replicas(cx, stream)))
+            .collect(),
     };
     // Around a hub, the topic is where messages go, so the most important fact is enough.
     if cx.layout.hub().is_some() {
@@ -195,7 +199,11 @@ const fn discard_words(config: &StreamConfig) -> &'static str {
 
 /// Describes a stream, the most important first: "work queue", "tasks.>", "3 replicas". A presentation shows
 /// no subjects, and a figure no single literal one. Both show those of a fence, which has no other sign.
-fn stream_words(cx: StageContext<'_>, config: &StreamConfig) -> Vec<String> {
+fn stream_words(
+    cx: StageContext<'_>,
+    config: &StreamConfig,
+    replicas: Option<String>,
+) -> Vec<String> {
     let mut words = Vec::new();
     match (&config.mirror, config.sources.len()) {
         (Some(_), _) if cx.is_figure || cx.layout.hub().is_some() => {
@@ -216,7 +224,7 @@ fn stream_words(cx: StageContext<'_>, config: &StreamConfig) -> Vec<String> {
         let subjects = config.subjects.join(", ");
         words.push(if cx.has_one_server() { format!("stores {subjects}") } else { subjects });
     }
-    words.extend(replicas(cx, config));
+    words.extend(replicas);
     if config.storage == Storage::Memory {
         words.push("in memory".to_owned());
     }
@@ -230,6 +238,7 @@ fn bucket_words(
     config: &StreamConfig,
     usage: Option<String>,
     stream_row: &StreamRow,
+    replicas: Option<String>,
 ) -> Vec<String> {
     let mut words = Vec::new();
     words.extend(config.mirror.as_ref().map(|_| "mirror".to_owned()));
@@ -237,6 +246,7 @@ fn bucket_words(
         words.push(kind.word().to_owned());
     }
     match (kind, u64::try_from(config.max_msgs_per_subject)) {
+        _ if cx.is_figure && cx.draw.keys => {}
         (BucketKind::Bucket(_), Ok(history @ 1..)) => {
             words.push(format!("{} per key", count(history, "value")));
         }
@@ -250,11 +260,17 @@ fn bucket_words(
     if config.sealed {
         words.push("sealed".to_owned());
     }
-    words.extend(replicas(cx, config));
+    words.extend(replicas);
     words
 }
 
-fn replicas(cx: StageContext<'_>, config: &StreamConfig) -> Option<String> {
-    let is_implied = cx.has_one_server() || (cx.is_figure && config.num_replicas <= 1);
-    (!is_implied).then(|| count(config.num_replicas.max(1) as u64, "replica"))
+/// Returns the number of a stream's replicas in words, unless it would mean nothing to a reader.
+fn replicas(cx: StageContext<'_>, stream: &StreamView<'_>) -> Option<String> {
+    let replicas = stream.config()?.num_replicas.max(1) as u64;
+    let is_shown = if cx.is_figure {
+        cx.draw.replicas || (replicas > 1 && plain::is_about_servers(cx, stream.cluster))
+    } else {
+        !cx.has_one_server()
+    };
+    is_shown.then(|| count(replicas, "replica"))
 }

@@ -1,0 +1,83 @@
+//! An election on the stage: the rings are the servers' real timers, and the votes have words.
+
+use windtunnel_engine::jetstream::raft::Role;
+use windtunnel_engine::kernel::{ProcId, Time};
+use windtunnel_view::base::traffic_class::Class;
+use windtunnel_view::model::{ServerHex, TimerKind};
+use windtunnel_view::stage::parts::countdowns::countdowns;
+
+use super::figures::{draw, figure};
+use super::legibility::illegible;
+use super::playgrounds::press;
+use super::*;
+
+/// Returns the time at which each ring runs out, with its server, the earliest first.
+fn rings(stage: &Stage) -> Vec<(Time, ProcId)> {
+    let ring = |it: &ServerHex| Some((it.election.as_ref()?.during.end, it.process));
+    let mut rings: Vec<_> = stage.servers.iter().filter_map(ring).collect();
+    rings.sort();
+    rings
+}
+
+fn candidates(world: &World) -> Vec<ProcId> {
+    let replicas = world.stream(ClusterId::FIRST, "ORDERS").unwrap().replicas;
+    let is_candidate = |raft_role| raft_role == Role::Candidate;
+    replicas.iter().filter(|it| is_candidate(it.raft.unwrap().role())).map(|it| it.server).collect()
+}
+
+#[test]
+fn the_server_whose_ring_runs_out_first_campaigns_at_that_moment() {
+    for fault in ["crash", "pause"] {
+        let mut player = figure("tour-replicas");
+        assert_eq!(rings(&player.stage()), [], "the leader's heartbeats reset them");
+        let leader = player.stream_row("ORDERS").leader.unwrap();
+        let line = format!("fault {fault} {}", player.world().name(leader));
+        player.enter(&line);
+        player.finish_work();
+        assert_eq!(rings(&player.stage()).len(), 2, "the followers do not know yet");
+        // The last heartbeat may still be on its way.
+        player.watch_seconds(1);
+        let stage = player.stage();
+        let (end, first) = rings(&stage)[0];
+
+        let mut clone = player.world().clone();
+        clone.run_until(end - Span::millis(1));
+        assert_eq!(candidates(&clone), []);
+        clone.run_until(end + Span::millis(1));
+        assert_eq!(candidates(&clone), [first]);
+
+        let ring_at = |now: Time, reduced_motion| {
+            let mut all = countdowns(now, &stage, reduced_motion).into_iter();
+            all.find(|it| it.kind == TimerKind::Election && it.owner == Entity::Server(first))
+                .unwrap()
+                .filled
+        };
+        let almost = end - Span::millis(100);
+        assert!(ring_at(almost, false) > 0.0 && ring_at(almost, false) < 0.03);
+        assert_eq!(ring_at(almost, true), ring_at(almost - Span::millis(100), true));
+
+        player.watch_seconds(12);
+        assert_eq!(rings(&player.stage()), []);
+    }
+}
+
+#[test]
+fn every_vote_for_the_stream_has_words() {
+    for width in [358.0, 680.0] {
+        let mut player = figure("tour-replicas");
+        let height = player.figure_height(width);
+        draw(&mut player, width, height);
+        press(&mut player, "Kill the leader", &[]);
+        let mut words = Vec::new();
+        for _ in 0..200 {
+            player.tick(50.0);
+            let model = player.view_model();
+            for vote in model.motion.packets.iter().filter(|it| it.class == Class::Vote) {
+                words.push(vote.tag.as_ref().unwrap().label.text.clone());
+                assert_eq!(illegible(&model), [""; 0]);
+            }
+        }
+        assert!(words.iter().any(|it| it.ends_with('?')), "{words:?}");
+        assert!(words.iter().any(|it| it.ends_with("yes")), "{words:?}");
+    }
+}
