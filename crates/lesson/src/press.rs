@@ -5,7 +5,7 @@
 use std::collections::BTreeSet;
 
 use windtunnel_console::{Session, capitalized};
-use windtunnel_engine::kernel::Span;
+use windtunnel_engine::kernel::{Span, Time};
 use windtunnel_engine::world::{Growth, Input, World};
 
 use crate::condition::{Condition, Context, EVENTS, Query, Test};
@@ -287,6 +287,11 @@ impl Press {
     /// Returns whether all its actions have ended.
     pub fn is_over(&self) -> bool {
         self.script.is_over() && self.final_inputs.is_empty()
+    }
+
+    /// Returns the time at which it must be polled even if nothing happens until then.
+    pub fn wakes_at(&self) -> Option<Time> {
+        self.script.wakes_at(&self.context)
     }
 
     /// Returns whether it waits for a condition, which any event may make true.

@@ -87,6 +87,14 @@ impl Script {
         self.wait.as_ref().is_some_and(|wait| !matches!(wait.awaited, Awaited::Command(_)))
     }
 
+    /// Returns the time at which the awaited condition changes even if nothing happens.
+    pub(crate) fn wakes_at(&self, context: &Context) -> Option<Time> {
+        match &self.wait.as_ref()?.awaited {
+            Awaited::Condition(condition) => condition.changes_at(context),
+            Awaited::Command(_) | Awaited::Ready => None,
+        }
+    }
+
     /// Returns the time at which the current wait fails.
     pub(crate) fn fails_at(&self) -> Option<Time> {
         Some(self.wait.as_ref()?.deadline? + Span(1))

@@ -277,9 +277,10 @@ impl Playback {
         }
     }
 
-    /// Polls the console if the time that it waits for has come.
+    /// Polls the console if the time has come for which it or a press waits.
     pub(super) fn wake_console(&mut self) {
-        if self.wake_at.is_some_and(|at| at <= self.timeline.world().now()) {
+        let wake = self.wake_at.into_iter().chain(self.presses.wakes_at()).min();
+        if wake.is_some_and(|at| at <= self.timeline.world().now()) {
             self.poll_console();
         }
     }

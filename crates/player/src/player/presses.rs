@@ -145,6 +145,11 @@ impl Presses {
         self.running.iter().any(Press::awaits_condition)
     }
 
+    /// Returns the earliest time for which a press waits.
+    pub(super) fn wakes_at(&self) -> Option<Time> {
+        self.running.iter().filter_map(Press::wakes_at).min()
+    }
+
     /// Returns the inputs of the next command that is due; none if there is none.
     pub(super) fn poll(&mut self, timeline: &mut Timeline) -> Vec<Input> {
         self.forget_other_branch(timeline);
