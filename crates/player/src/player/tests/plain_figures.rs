@@ -167,6 +167,18 @@ fn a_race_shows_conditions_in_flight_and_results_on_the_cards() {
 }
 
 #[test]
+fn a_press_that_waits_for_a_time_goes_on_without_an_event() {
+    let mut player = figure("tour-race");
+    press(&mut player, "Both change the price", &[]);
+    let began = player.world().now();
+    packets_during(&mut player, 2);
+    let bob = player.world().client(player.world().process("bob").unwrap()).unwrap();
+    let (_, update) = bob.ops().rfind(|(_, op)| op.part_of.is_none()).unwrap();
+    let waited = update.started.since(began);
+    assert!(Span::millis(1_100) <= waited && waited <= Span::millis(1_200), "{waited}");
+}
+
+#[test]
 fn a_bucket_shows_its_keys_alone_in_a_figure_and_on_a_full_page() {
     for mut player in [figure("tour-race"), open_playground("tour-race")] {
         press(&mut player, "Both change the price", &[]);

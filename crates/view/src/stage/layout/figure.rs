@@ -74,20 +74,25 @@ pub(super) fn layout(slots: &Slots, hints: LayoutHints) -> Layout {
     let [uncollapsed @ .., _] = &IN_FIGURE;
     let may_collapse = slots.clusters.iter().any(|cluster| cluster.streams.len() > 2);
     let forms: &[Form] = if may_collapse { &IN_FIGURE } else { uncollapsed };
-    let attempt = |scale: f64, forms: &[Form]| {
-        let window =
-            Rect::new(0.0, 0.0, hints.width.max(1.0) / scale, hints.height.max(1.0) / scale);
-        around_hub(slots, window, &AROUND_HUB)
-            .unwrap_or_else(|| in_rows(slots, &tiers, window, forms))
+    let window = |scale: f64| {
+        Rect::new(0.0, 0.0, hints.width.max(1.0) / scale, hints.height.max(1.0) / scale)
     };
-    let mut layout = attempt(preferred_scale(slots, hints.width), &IN_FIGURE[..2]);
-    let mut scale = 1.0;
+    let attempt = |scale: f64| {
+        around_hub(slots, window(scale), &AROUND_HUB)
+            .unwrap_or_else(|| in_rows(slots, &tiers, window(scale), forms))
+    };
+    let enlarged = preferred_scale(slots, hints.width);
+    let has_room = |form: &Form| {
+        arrange(slots, &tiers, window(enlarged), form).height(KEPT_ARROWS) <= window(enlarged).h
+    };
+    let mut scale = if IN_FIGURE[..2].iter().any(has_room) { enlarged } else { 1.0 };
+    let mut layout = attempt(scale);
     for _ in 0..MAX_ATTEMPTS {
         if layout.fits() {
             break;
         }
-        layout = attempt(scale, forms);
         scale *= SHRINK_FACTOR;
+        layout = attempt(scale);
     }
     Layout { window: layout.bounds, ..layout }
 }

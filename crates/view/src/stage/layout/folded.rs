@@ -183,7 +183,9 @@ impl<'a> Folded<'a> {
         };
         let keys: f64 =
             self.rows.iter().filter_map(|row| row.iter().map(extra_keys).reduce(f64::max)).sum();
-        keys * self.form.key_row
+        // A figure keeps room for only one more key.
+        let is_figure = self.cluster.framing != Framing::Foldable;
+        self.form.key_row * if is_figure { keys.max(-1.0) } else { keys }
     }
 
     /// Places the region in `cell`, and makes the panel taller if need be. The streams begin `top` below the

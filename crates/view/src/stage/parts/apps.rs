@@ -156,8 +156,8 @@ fn app(cx: StageContext<'_>, placer: &mut LabelPlacer, place: &AppPlace, rect: R
     }
     app_record::add_failed_publishes(cx, &mut pill);
     pill.activity.take_if(|label| label.text.is_empty());
-    if hides_status && !has_body && pill.activity.is_none() && pill.words.is_empty() {
-        pill.name.at.y = rect.centre().y + 4.0;
+    if hides_status && !has_body {
+        centre_only_line(&mut pill);
     }
     if rect.h < LOW_CARD_HEIGHT {
         move_fault_inside(&mut pill);
@@ -166,6 +166,16 @@ fn app(cx: StageContext<'_>, placer: &mut LabelPlacer, place: &AppPlace, rect: R
     let spoken_activity = client.and_then(activity::describe).unwrap_or(activity_text);
     pill.a11y = a11y::app(cx.names, &pill, &spoken_activity) + &pill.a11y;
     pill
+}
+
+/// Moves the line with an app's name to the middle of its card, if the card has nothing else.
+fn centre_only_line(card: &mut AppPill) {
+    let is_beside_name = |label: &Label| label.at.y == card.name.at.y;
+    if card.activity.is_none() && card.chips.is_empty() && card.words.iter().all(is_beside_name) {
+        for label in card.words.iter_mut().chain([&mut card.name]) {
+            label.at.y = card.rect.centre().y + 4.0;
+        }
+    }
 }
 
 /// Returns the line below an app's name, and its colour.

@@ -78,7 +78,9 @@ pub(super) fn add_server_faults(
         0 => first.trim_start_matches("servers ").trim_start_matches("server ").to_owned(),
         more => format!("{first}, +{more}"),
     };
-    let at_origin = |words: &str| plate(Point::default(), &text(words), Token::Fault);
+    // The plate of a region that is down is solid.
+    let tone = if panel.health == Health::Dark { Token::OnMark } else { Token::Fault };
+    let at_origin = |words: &str| plate(Point::default(), &text(words), tone);
     let free = [faults.join(" · "), brief.clone()].iter().find_map(|words| {
         let pill = at_origin(words);
         if pill.label.text != *words {
