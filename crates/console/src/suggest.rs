@@ -14,7 +14,9 @@ pub fn nearest<'a>(word: &str, known: impl IntoIterator<Item = &'a str>) -> Opti
         return None;
     }
     let near_enough = |known: &str, distance: usize| {
-        distance <= length.max(known.chars().count()).div_ceil(3).min(3)
+        let known_length = known.chars().count();
+        // "as" is two edits away from "last", but no one would mistake one for the other.
+        distance <= length.max(known_length).div_ceil(3).min(3) && distance < known_length
     };
     known
         .into_iter()

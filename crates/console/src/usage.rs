@@ -169,6 +169,16 @@ impl UsageError {
         lines
     }
 
+    /// Returns the usage line of the command, if the error is about its arguments or flags.
+    pub fn usage(&self) -> Option<String> {
+        match self {
+            Self::UnknownFlag { path, .. } | Self::MissingArgument { path, .. } => {
+                help(path).into_iter().next()
+            }
+            _ => None,
+        }
+    }
+
     /// Returns a hint: what may have been meant, or where to read more.
     pub fn hint(&self) -> Option<Hint> {
         Some(Hint::Text(match self {

@@ -89,6 +89,12 @@ fn each_mistake_is_named_at_its_line() {
         ("field: Key", 1, "field NAME: LABEL"),
         ("field a: A\nfield a: B", 2, "another control is already named a"),
         ("field a: A\nbutton: Go\ndo: nats pub x {b}", 3, "available: a"),
+        ("button: Go\ndo: nats pub x {entry.revision}", 2, "such as {key BUCKET KEY revision}"),
+        (
+            "button: Go\ndo: nats kv update config k v --last 1",
+            2,
+            "'--last' (usage: nats kv update [<flags>] <bucket> <key>",
+        ),
         ("button: Go\ndo: nats pubb x y", 2, "pub"),
         ("field a: A\nbutton: Go\ndo: nats {a} x", 3, "can only be an argument"),
         ("button: Go\ndo: nats pub x {stream ORDERS size}", 2, "stream attribute"),

@@ -83,6 +83,15 @@ pub(super) fn typed(
 /// Returns the error of a console line for an author. The error's hint is meant for someone at a console, so
 /// it is reworded.
 pub(super) fn usage_error(why: &console::UsageError) -> String {
+    // The author has no console at hand, in which to ask for help.
+    if let Some(usage) = why.usage() {
+        return match why.hint() {
+            Some(Hint::Text(hint)) => {
+                format!("{why}. {hint} ({usage})")
+            }
+            _ => format!("{why} ({usage})"),
+        };
+    }
     match why.hint() {
         Some(Hint::Help(command)) => {
             format!("{why} (For help, open a playground's Console and type '{command}'.)")

@@ -402,8 +402,13 @@ fn check_commands(controls: &Controls) -> ParseResult<()> {
 fn unknown_name_error(name: &str, controls: &Controls) -> String {
     let names = controls.all.iter().map(|control| control.name.as_str());
     let names: Vec<&str> = names.filter(|name| !name.is_empty()).collect();
+    let query = "To insert a value of the simulation, write a query such as {key BUCKET KEY revision} or \
+                 {stream ORDERS last}";
     if names.is_empty() {
-        return format!("there is no control named {name}; add a line such as field {name}: Label");
+        return format!(
+            "{{{name}}} is neither a query nor the name of a control. {query}. To let the reader enter it, \
+             add a line such as field NAME: Label"
+        );
     }
-    unknown("the name", name, names)
+    format!("{}. {query}", unknown("the name", name, names))
 }
