@@ -18,7 +18,7 @@ use windtunnel_lesson::attempt::{self, Attempt};
 use windtunnel_lesson::{
     Diagnostic, Lesson, Playthrough, advice, check, design_check, prose, wrong_answers,
 };
-use windtunnel_player::{MAX_READER_WAIT_MS, pacing};
+use windtunnel_player::{MAX_READER_WAIT_MS, pacing, unseen_captions};
 
 /// Works with Windtunnel's lessons without the page.
 #[derive(Parser)]
@@ -32,6 +32,9 @@ enum Cli {
         /// Also try destructive and lazy answers to every task
         #[arg(long)]
         wrong_answers: bool,
+        /// Also use a playground's controls at random, and warn of captions that never appear
+        #[arg(long)]
+        captions: bool,
     },
     /// Write the code that lessons show as programs in every language, for the tests in tests/clients
     Programs {
@@ -43,10 +46,18 @@ enum Cli {
     },
 }
 
+/// The slower checks that were asked for.
+#[derive(Clone, Copy)]
+struct Extras {
+    wrong_answers: bool,
+    captions: bool,
+}
+
 fn main() -> Result<ExitCode> {
     match Cli::parse() {
-        Cli::Check { files, wrong_answers } => {
-            let errors = files.iter().filter_map(|file| check_file(file, wrong_answers).err());
+        Cli::Check { files, wrong_answers, captions } => {
+            let extras = Extras { wrong_answers, captions };
+            let errors = files.iter().filter_map(|file| check_file(file, extras).err());
             let failed = errors.inspect(|error| println!("{error:#}")).count();
             println!("{} passed, {failed} failed", files.len() - failed);
             Ok(if failed == 0 { ExitCode::SUCCESS } else { ExitCode::FAILURE })
@@ -63,7 +74,7 @@ fn read_lesson(file: &str) -> Result<Arc<Lesson>> {
 }
 
 /// Plays a lesson and prints a report.
-fn check_file(file: &str, wrong_answers: bool) -> Result<()> {
+fn check_file(file: &str, extras: Extras) -> Result<()> {
     let lesson = read_lesson(file)?;
     let mut played = check::play(&lesson).map_err(|error| anyhow!("{file}: {error}"))?;
     let misses = attempt::tasks(&played.play).into_iter().flat_map(|task| task.check_misses());
@@ -89,8 +100,22 @@ fn check_file(file: &str, wrong_answers: bool) -> Result<()> {
     }
     println!("  {} steps of the engine, digest {:016x}", report.engine_steps, report.digest);
     let is_well_paced = print_waits(&lesson)?;
-    let is_strict = !wrong_answers || print_wrong_answers(file, &played.play);
+    if extras.captions {
+        print_unseen_captions(file, &lesson)?;
+    }
+    let is_strict = !extras.wrong_answers || print_wrong_answers(file, &played.play);
     ensure!(report.is_ok() && is_well_paced && is_strict, "{file} does not pass");
+    Ok(())
+}
+
+/// Prints a warning for each caption that random presses do not bring to the screen.
+fn print_unseen_captions(file: &str, lesson: &Arc<Lesson>) -> Result<()> {
+    let unseen = unseen_captions(lesson).map_err(|error| anyhow!("{error}"))?;
+    for Diagnostic { line, what } in &unseen {
+        println!("  {file}:{line}: advice {what}");
+    }
+    let written = lesson.captions().map_or(0, |captions| captions.all.len());
+    println!("  {} of {written} captions appeared", written - unseen.len());
     Ok(())
 }
 

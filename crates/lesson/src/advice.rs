@@ -249,6 +249,7 @@ pub(super) fn texts(part: &Part) -> Vec<&[StyledText]> {
         | Part::Check(_)
         | Part::Code(_)
         | Part::Controls(_)
+        | Part::Captions(_)
         | Part::Status(_) => Vec::new(),
     }
 }

@@ -40,6 +40,7 @@ impl Part {
             | Self::Ask(_)
             | Self::Code(_)
             | Self::Controls(_)
+            | Self::Captions(_)
             | Self::Status(_) => &[],
         }
     }

@@ -6,6 +6,7 @@
 //!   asks it for inputs after every step, so that page and tests play alike.
 //! * [`TestRun`]: the test of a program that a learner has repaired.
 //! * [`controls`]: fields, sliders and buttons as data; [`playground`]: files with these and no steps.
+//! * [`captions`]: the sentences that an author writes for a playground, with their conditions.
 //! * [`Press`]: one use of a control.
 //! * [`status_table`]: the calls of which a table shows whether they would work.
 //! * [`Autoplay`]: a lesson that plays itself.
@@ -29,6 +30,7 @@ pub mod advice;
 pub mod attempt;
 mod autoplay;
 mod budget;
+pub mod captions;
 pub mod check;
 mod compare;
 pub mod condition;
@@ -56,6 +58,7 @@ pub mod prose;
 pub(crate) mod sample;
 pub mod saved_run;
 mod script;
+pub mod sentence;
 mod shown;
 mod start;
 pub mod status_table;

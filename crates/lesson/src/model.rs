@@ -5,15 +5,16 @@ use std::sync::Arc;
 use windtunnel_console::Change;
 use windtunnel_engine::client::user_program::Language;
 use windtunnel_engine::kernel::Span;
-use windtunnel_engine::world::results::Count;
 use windtunnel_engine::world::{Input, Topology};
 use windtunnel_samples::Snippet;
 
+use super::captions::Captions;
 use super::condition::{Condition, Query, Value};
 use super::controls::{ControlAction, Controls};
 use super::draw::DrawOptions;
 use super::place::Place;
 use super::prose::{Block, StyledText};
+use super::sentence::Phrase;
 use super::shown::ShownNames;
 use super::status_table::StatusTable;
 
@@ -99,12 +100,14 @@ pub enum Part {
     Controls(Arc<Controls>),
     /// A status table, which stays in view until the lesson ends or another one replaces it.
     Status(Arc<StatusTable>),
+    /// The author's own captions; only a playground has them.
+    Captions(Arc<Captions>),
 }
 
 impl Part {
     /// Returns whether it is only read, so that adding or removing it changes nothing that happens.
     pub const fn is_prose(&self) -> bool {
-        matches!(self, Self::Prose(_) | Self::Code(_) | Self::Status(_))
+        matches!(self, Self::Prose(_) | Self::Code(_) | Self::Status(_) | Self::Captions(_))
     }
 
     /// Returns its exercise, if it is a `program` block.
@@ -292,17 +295,6 @@ pub struct Criterion {
     pub at: Option<Span>,
     /// The sentence for a failure; empty if the author gives none.
     pub otherwise: Vec<Phrase>,
-}
-
-/// A piece of a sentence about the result of a test.
-#[derive(Debug, Clone, PartialEq)]
-pub enum Phrase {
-    /// The author's words.
-    Words(StyledText),
-    /// The engine's answer to a query.
-    Value(Query),
-    /// The names of the messages that the test has added to a count of *Results*.
-    Messages(Count),
 }
 
 /// A way to miss a goal, with the reason that the learner is given.

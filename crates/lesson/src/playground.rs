@@ -6,6 +6,7 @@ use windtunnel_console::Session;
 use windtunnel_engine::kernel::{LinkSpec, Span};
 use windtunnel_engine::world::World;
 
+use crate::captions::Captions;
 use crate::condition::{Condition, Context, Query};
 use crate::controls::{ControlAction, ControlKind, Controls, Values};
 use crate::error::Diagnostic;
@@ -146,7 +147,8 @@ impl Lesson {
     /// Returns its prose, arranged for a playground.
     pub fn playground_text(&self) -> PlaygroundText<'_> {
         let mut text = PlaygroundText { introduction: Vec::new(), suggestions: None };
-        let mut items = self.steps.iter().flat_map(|step| &step.items).peekable();
+        let items = self.steps.iter().flat_map(|step| &step.items);
+        let mut items = items.filter(|item| !matches!(item.part, Part::Captions(_))).peekable();
         while let Some(item) = items.next() {
             let Part::Prose(block) = &item.part else { continue };
             if matches!(block, Block::List { .. }) && items.peek().is_none() {
@@ -156,6 +158,14 @@ impl Lesson {
             }
         }
         text
+    }
+
+    /// Returns the captions that its author has written, if there are any.
+    pub fn captions(&self) -> Option<&Captions> {
+        self.items().find_map(|(_, item)| match &item.part {
+            Part::Captions(captions) => Some(&**captions),
+            _ => None,
+        })
     }
 
     /// Returns its controls, if it is a playground.

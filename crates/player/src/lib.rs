@@ -6,9 +6,10 @@
 //! This crate must not know Leptos, the DOM or the wall clock: the page passes in sizes and elapsed time, so
 //! all of it is tested natively.
 //!
-//! The modules, lowest first; each uses only those before it: `player`, `pacing`, `what_if`, `figure_image`,
-//! `embed`, `lesson_editor`, `host`, `drawer`, `saved`.
+//! The modules, lowest first; each uses only those before it: `player`, `pacing`, `caption_check`,
+//! `what_if`, `figure_image`, `embed`, `lesson_editor`, `host`, `drawer`, `saved`.
 
+mod caption_check;
 pub mod drawer;
 pub mod embed;
 pub mod figure_image;
@@ -24,6 +25,7 @@ pub mod start_page;
 mod view_tests;
 pub mod what_if;
 
+pub use caption_check::unseen_captions;
 pub use pacing::{MAX_READER_WAIT_MS, Pacing, Wait, pacing};
 pub use player::command::{Direction, LessonCommand, PlayerCommand, ProgramCommand};
 pub use player::{

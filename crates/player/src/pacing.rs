@@ -132,6 +132,7 @@ fn reading_ms(lesson: &Lesson) -> f64 {
             | Part::Check(_)
             | Part::Code(_)
             | Part::Controls(_)
+            | Part::Captions(_)
             | Part::Status(_) => {}
         }
     }

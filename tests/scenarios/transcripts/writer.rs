@@ -70,14 +70,17 @@ impl Writer {
     /// the page says in the end. Returns the last picture.
     pub(super) fn watch(&mut self, max_seconds: u32) -> ViewModel {
         let mut story = None;
+        let mut author_line = None;
         for tick in 0..max_seconds * TICKS_PER_SECOND {
             self.finish_work();
             if !self.player.runner().is_showing() {
                 break;
             }
             let current = self.player.playback().story();
-            let is_new = current != story;
+            let own = self.player.playback().author_caption_line();
+            let is_new = current != story || own != author_line;
             story = current;
+            author_line = own;
             // A picture takes long to build. Only a playground has a line below the caption while it plays.
             if let Some(story) = &story
                 && !self.is_playground

@@ -58,11 +58,25 @@ pub enum ViewedItem {
     },
 }
 
-/// The moment from which a condition counts: when its step began, or for a goal, when its task appeared.
+/// The number of events that a query has matched so far.
+#[derive(Debug, Clone)]
+pub struct CountedEvents {
+    /// The event's name.
+    pub kind: &'static str,
+    /// The words that must all match the event.
+    pub words: Vec<String>,
+    /// The number of matches.
+    pub count: u64,
+}
+
+/// The moment from which a condition counts: when its step began, for a goal when its task appeared, or for a
+/// caption when the user last acted.
 #[derive(Debug, Clone)]
 pub struct Context {
-    /// The first event that counts.
+    /// The first event that counts, apart from those in `counted`.
     pub event: EventId,
+    /// The events before that one that count.
+    pub counted: Vec<CountedEvents>,
     /// The virtual time at that moment.
     pub at: Time,
     /// The world at that moment.
@@ -78,6 +92,7 @@ impl Context {
     pub fn now(world: &World) -> Self {
         Self {
             event: EventId(world.sim().trace().len()),
+            counted: Vec::new(),
             at: world.now(),
             before: world.clone(),
             looked: Vec::new(),

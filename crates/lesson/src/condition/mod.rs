@@ -23,7 +23,7 @@ use windtunnel_engine::kernel::Time;
 use windtunnel_engine::world::{AmbiguousName, World};
 
 pub use attributes::{Attribute, SelectorKind};
-pub use context::{Context, ViewedItem};
+pub use context::{Context, CountedEvents, ViewedItem};
 pub(super) use cost::Extent;
 pub use events::EVENTS;
 pub use facts::facts;

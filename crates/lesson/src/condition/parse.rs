@@ -105,6 +105,7 @@ fn offset_after_before(words: &[&str], kind: Kind) -> Option<String> {
 fn before_term(left: &Query, offset: i64) -> Result<Term, String> {
     match left {
         Query::Of(..) if offset == 0 || left.kind() == Kind::Number => Ok(Term::Before(offset)),
+        Query::Result(_) => Ok(Term::Before(offset)),
         Query::Of(..) => Err(format!("{left} is {}: write before alone", left.kind().name())),
         _ => Err(format!("{left} counts from the beginning: compare it with a value")),
     }
@@ -118,7 +119,10 @@ fn check_comparable(left: &Query, operator: Operator, right: &Term) -> Result<()
         Term::Query(query) => Some(query.kind()),
         Term::Before(_) => Some(kind),
     };
-    if operator.is_ordered() && !matches!(kind, Kind::Number | Kind::Span) {
+    // The value of a key or of an app's setting is a text, which often holds a number or a duration.
+    let may_be_quantity = matches!(left, Query::Of(_, it) if matches!(it.attribute.name, "value" | "setting"))
+        && !matches!(right, Term::Literal(value) if value.as_quantity().is_none());
+    if operator.is_ordered() && !matches!(kind, Kind::Number | Kind::Span) && !may_be_quantity {
         return Err(format!("{left} is {}: it can only be == or !=", kind.name()));
     }
     match other {

@@ -3,10 +3,12 @@
 use std::fmt;
 
 use crate::error::{find_named, unknown};
+use windtunnel_engine::kernel::EventId;
 use windtunnel_engine::world::results::Count;
 use windtunnel_engine::world::{Event, World};
 
 use super::attributes::SelectorKind;
+use super::context::CountedEvents;
 use super::events::{self, EVENTS};
 use super::selector::{Property, Selector};
 use super::viewed;
@@ -94,7 +96,10 @@ impl Query {
                 thing.located(world).map_or(Value::None, |thing| thing.answer(world, property))
             }
             Self::Event { kind, words } => {
-                Value::Number(events::count(world, kind, words, context.event))
+                let earlier =
+                    context.counted.iter().find(|it| it.kind == *kind && it.words == *words);
+                let since = events::count(world, kind, words, context.event);
+                Value::Number(earlier.map_or(0, |it| it.count) + since)
             }
             Self::Result(count) => {
                 let before =
@@ -160,8 +165,25 @@ impl Query {
     }
 
     /// Returns whether the query has no wildcard: only then does it have a single answer.
-    pub(super) fn is_single(&self) -> bool {
+    pub(crate) fn is_single(&self) -> bool {
         !matches!(self, Self::Of(thing, _) if thing.has_wildcard())
+    }
+}
+
+impl Context {
+    /// Counts the events that these queries ask for, up to now. Later answers then read only the newer events,
+    /// and stay right when the trace forgets the older ones. Every call needs the same queries.
+    pub fn count_events<'a>(&mut self, world: &World, queries: impl Iterator<Item = &'a Query>) {
+        let mut counted = Vec::new();
+        for query in queries {
+            if let Query::Event { kind, words } = query
+                && let Value::Number(count) = query.answer(world, self)
+            {
+                counted.push(CountedEvents { kind, words: words.clone(), count });
+            }
+        }
+        self.counted = counted;
+        self.event = EventId(world.sim().trace().len());
     }
 }
 

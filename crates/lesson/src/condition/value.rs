@@ -82,6 +82,12 @@ impl Value {
         }
     }
 
+    /// Returns it as a number or a duration, if it is one or is a text that reads as one.
+    pub(super) fn as_quantity(&self) -> Option<Self> {
+        let value = if let Self::Text(text) = self { Self::parse(text) } else { self.clone() };
+        matches!(value, Self::Number(_) | Self::Span(_)).then_some(value)
+    }
+
     /// Returns its kind; nothing for `none`.
     pub fn kind(&self) -> Option<Kind> {
         match self {
@@ -124,9 +130,9 @@ impl Operator {
     }
 
     pub(super) fn compare(self, left: &Value, right: &Value) -> bool {
-        let order = match (left, right) {
-            (Value::Number(a), Value::Number(b)) => Some(a.cmp(b)),
-            (Value::Span(a), Value::Span(b)) => Some(a.cmp(b)),
+        let order = match (left.as_quantity(), right.as_quantity()) {
+            (Some(Value::Number(a)), Some(Value::Number(b))) => Some(a.cmp(&b)),
+            (Some(Value::Span(a)), Some(Value::Span(b))) => Some(a.cmp(&b)),
             _ => None,
         };
         match self {

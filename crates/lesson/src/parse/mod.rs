@@ -3,12 +3,14 @@
 pub(super) mod action;
 mod app;
 mod block;
+mod captions;
 mod choices;
 mod controls;
 mod exercise;
 mod front_matter;
 mod markdown;
 mod outline;
+mod sentence;
 mod snippet;
 mod status_table;
 mod steps;

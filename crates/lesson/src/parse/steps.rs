@@ -40,15 +40,17 @@ fn playground_errors(step: &LessonStep) -> Vec<Diagnostic> {
     let mut errors = Vec::new();
     let mut has_controls = false;
     let mut has_status = false;
+    let mut has_captions = false;
     for item in &step.items {
         match item.part {
             Part::Prose(_) => {}
             Part::Controls(_) if !has_controls => has_controls = true,
             Part::Status(_) if !has_status => has_status = true,
+            Part::Captions(_) if !has_captions => has_captions = true,
             _ => errors.push(Diagnostic::new(
                 item.line,
-                "a playground has text, one controls block and at most one status block; for other blocks, \
-                 begin a step with ##",
+                "a playground has text, one controls block, and at most one block each of captions and status; \
+                 for other blocks, begin a step with ##",
             )),
         }
     }
@@ -96,6 +98,11 @@ pub(super) fn read(
                     let is_program = last.part.exercise().is_some();
                     let block = if is_program { "a program block" } else { "a goal with tests" };
                     let what = format!("{block} ends its step; begin another with ##");
+                    errors.push(Diagnostic::new(line, what));
+                }
+                Ok(Some(Part::Captions(_))) if !is_playground => {
+                    let what =
+                        "only a figure or playground has captions; in a lesson, write a paragraph";
                     errors.push(Diagnostic::new(line, what));
                 }
                 Ok(part) => step.items.extend(part.map(|part| Item { line, part })),

@@ -2,14 +2,12 @@
 
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::nats::time::parse_duration;
-use windtunnel_engine::world::results::Count;
 
-use super::{Line, action};
+use super::{Line, action, sentence};
 use crate::condition::Condition;
 use crate::controls::ControlAction;
-use crate::error::{AtLine, Diagnostic, ParseResult, bail, unknown};
-use crate::model::{ActionKind, Criterion, DEFAULT_TIMEOUT, LessonAction, Phrase, Test};
-use crate::prose::{self, StyledText};
+use crate::error::{AtLine, Diagnostic, ParseResult, bail};
+use crate::model::{ActionKind, Criterion, DEFAULT_TIMEOUT, LessonAction, Test};
 
 /// The keys of the lines of a test.
 pub(super) const KEYS: [&str; 6] = ["for", "do", "when", "at", "else", "pass"];
@@ -34,9 +32,9 @@ pub(super) fn read(name: &str, first_line: u32, lines: &[Line<'_>]) -> ParseResu
             }
             "else" => {
                 let last = test.criteria.last_mut().filter(|last| last.otherwise.is_empty());
-                last.ok_or_else(misplaced)?.otherwise = parse_sentence(line, value)?;
+                last.ok_or_else(misplaced)?.otherwise = sentence::read(line, value)?;
             }
-            "pass" => test.pass = parse_sentence(line, value)?,
+            "pass" => test.pass = sentence::read(line, value)?,
             _ => {
                 let keys = KEYS.join(": ");
                 bail!(line, "in a test, {text:?} is none of {keys}:");
@@ -76,25 +74,4 @@ fn parse_span(line: u32, key: &str, text: &str) -> ParseResult<Span> {
             format!("{key} needs a duration such as 10s, at most {DEFAULT_TIMEOUT}, not {text:?}");
         Diagnostic::new(line, what)
     })
-}
-
-/// Parses a sentence in which code in braces is a query, or `which COUNT`.
-fn parse_sentence(line: u32, text: &str) -> ParseResult<Vec<Phrase>> {
-    let phrase = |words: StyledText| {
-        if !words.code {
-            return Ok(Phrase::Words(words));
-        }
-        let query = words.text.strip_prefix('{').and_then(|rest| rest.strip_suffix('}'));
-        let Some(query) = query else { return Ok(Phrase::Words(words)) };
-        if let Some(name) = query.strip_prefix("which ") {
-            let name = name.strip_prefix("results ").unwrap_or(name);
-            let wrong =
-                || Diagnostic::new(line, unknown("result", name, Count::ALL.map(Count::name)));
-            return Count::from_name(name).map(Phrase::Messages).ok_or_else(wrong);
-        }
-        let query = Condition::parse(query, line).at_line(line)?.into_query();
-        let wrong = "braces must name one value of one thing, without 'not', a comparison or *";
-        query.map(Phrase::Value).ok_or_else(|| Diagnostic::new(line, wrong))
-    };
-    prose::parse_inline(text, line)?.into_iter().map(phrase).collect()
 }

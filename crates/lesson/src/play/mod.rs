@@ -248,9 +248,11 @@ impl Playthrough {
     /// Starts or continues an item; returns the reason if it must wait.
     fn play_item(&mut self, world: &World, at: ItemId, part: &Part) -> Option<WaitReason> {
         match part {
-            Part::Prose(_) | Part::Code(_) | Part::Controls(_) | Part::Status(_) => {
-                self.pass(world, at)
-            }
+            Part::Prose(_)
+            | Part::Code(_)
+            | Part::Controls(_)
+            | Part::Status(_)
+            | Part::Captions(_) => self.pass(world, at),
             Part::Do(actions) => {
                 if self.are_actions_done(at) {
                     self.pass(world, at);
@@ -486,6 +488,7 @@ fn settles_at<'a>(items: impl Iterator<Item = &'a Part>, ask: usize) -> usize {
             | Part::Check(_)
             | Part::Code(_)
             | Part::Controls(_)
+            | Part::Captions(_)
             | Part::Status(_) => {}
         }
     }

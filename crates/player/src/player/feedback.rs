@@ -94,6 +94,11 @@ impl Feedback {
         self.caption_ms += ms;
     }
 
+    /// Returns the screen time so far, in milliseconds.
+    pub(super) const fn screen_ms(&self) -> f64 {
+        self.screen_ms
+    }
+
     /// Returns the screen time since the caption appeared, in milliseconds.
     pub(super) const fn caption_ms(&self) -> f64 {
         self.caption_ms

@@ -17,6 +17,7 @@
 //! An [`Opening`] makes a player of a world, a link, saved work or a lesson, in slices too.
 
 mod action_state;
+mod author_captions;
 pub(crate) mod command;
 mod design;
 mod feedback;
@@ -316,6 +317,7 @@ impl Player {
             _ = self.playback.pending();
         }
         self.playback.feedback.fade();
+        self.playback.update_author_caption(self.runner.is_showing());
         self.is_active()
     }
 
@@ -389,6 +391,7 @@ impl Player {
 
     /// Returns the picture of the world at the cursor. `is_playing` is true if it moves, or is about to.
     fn picture(&mut self, is_playing: bool) -> ViewModel {
+        self.playback.update_author_caption(self.runner.is_showing());
         let mut model = self.view.view_model(&mut self.playback, &self.runner, is_playing);
         if let Some(caption) = self.question_caption() {
             model.caption = caption;

@@ -16,6 +16,7 @@ use windtunnel_view::events::step_index::Hop;
 use windtunnel_view::query::busy::is_busy;
 
 use super::action_state::{ActionState, ForecastCache};
+use super::author_captions::AuthorCaptions;
 use super::feedback::Feedback;
 use super::lesson_runner::LessonRunner;
 use super::moments::Moment;
@@ -37,6 +38,7 @@ pub struct Playback {
     pub(super) feedback: Feedback,
     pub(super) undo: UndoStack,
     pub(super) presses: Presses,
+    pub(super) author_captions: AuthorCaptions,
     pub(super) preferences: Preferences,
     /// The playground, if one is played.
     pub(super) playground: Option<Arc<Lesson>>,
@@ -58,6 +60,7 @@ impl Playback {
             feedback: Feedback::default(),
             undo: UndoStack::default(),
             presses: Presses::default(),
+            author_captions: AuthorCaptions::default(),
             preferences: Preferences::default(),
             playground: None,
             choices: Values::new(),

@@ -9,6 +9,7 @@ use windtunnel_view::Pace;
 use windtunnel_view::query::pending::Pending;
 
 use super::Player;
+use super::author_captions::ShownCaption;
 use super::input::Action;
 use super::modes::Mode;
 use super::playback::Playback;
@@ -55,6 +56,51 @@ impl Playback {
             Some(controls) if !chosen.is_empty() => controls.choices(chosen),
             _ => Values::new(),
         };
+    }
+}
+
+/// The author's captions.
+impl Playback {
+    /// Lets their conditions count from this moment, at which the user acts.
+    pub(super) fn note_press(&mut self) {
+        if self.playground().is_some_and(|it| it.captions().is_some()) {
+            self.author_captions.count_from_now(&self.timeline);
+        }
+    }
+
+    /// Checks the conditions of the author's captions, if that is due. `is_moving` is true if time passes.
+    pub(super) fn update_author_caption(&mut self, is_moving: bool) {
+        if let Some(captions) = self.playground.as_ref().and_then(|it| it.captions()) {
+            let screen_ms = self.feedback.screen_ms();
+            self.author_captions.update(captions, &self.timeline, screen_ms, is_moving);
+        }
+    }
+
+    /// Returns the author's caption, unless something comes first that its conditions do not mention: a failed
+    /// press, or new harm.
+    pub(super) fn author_caption(&self) -> Option<&ShownCaption> {
+        let shown = self.author_captions.shown.as_ref()?;
+        if self.policy().tells_hops() || self.timeline.is_following() {
+            return None;
+        }
+        if let Some(failure) = self.failed_press()
+            && (failure.error.is_none() || !shown.explains_failure)
+        {
+            return None;
+        }
+        let written = self.playground()?.captions()?.all.get(shown.index)?;
+        if let Some(harm) = self.harm_news()
+            && !harm.counts.iter().all(|count| written.mentions(*count))
+        {
+            return None;
+        }
+        Some(shown)
+    }
+
+    /// Returns the line of the author's caption that is shown; none if the caption is an automatic one.
+    pub fn author_caption_line(&self) -> Option<u32> {
+        let captions = self.playground()?.captions()?;
+        Some(captions.all.get(self.author_caption()?.index)?.line)
     }
 }
 

@@ -2,6 +2,7 @@
 
 mod actions;
 mod apps;
+mod author_captions;
 mod buckets;
 mod choices;
 mod consumer_lanes;

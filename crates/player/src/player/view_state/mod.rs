@@ -276,6 +276,9 @@ impl ViewState {
             caption = Caption::default();
             bar.outlook = None;
         }
+        if let Some(own) = playback.author_caption() {
+            caption.clone_from(&own.caption);
+        }
         (caption, bar)
     }
 

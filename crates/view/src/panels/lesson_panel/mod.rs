@@ -181,7 +181,11 @@ impl PanelContext<'_> {
                 view.code.extend(code);
                 return;
             }
-            Part::Until(_) | Part::Check(_) | Part::Controls(_) | Part::Status(_) => return,
+            Part::Until(_)
+            | Part::Check(_)
+            | Part::Controls(_)
+            | Part::Status(_)
+            | Part::Captions(_) => return,
         };
         view.items.push(item);
     }

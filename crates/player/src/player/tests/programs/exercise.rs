@@ -26,8 +26,8 @@ do: until event stored ORDERS
 do: fault crash till
 do: fault restart till
 when: stream ORDERS messages == 2
-else: It holds `{stream ORDERS messages}`, not 2.
-pass: Crashes: `{event crashed}`.
+else: It holds {stream ORDERS messages}, not 2.
+pass: Crashes: {event crashed}.
 --- start
 connect
 order

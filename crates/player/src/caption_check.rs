@@ -1,0 +1,99 @@
+//! Finds the captions of a playground that no reader is likely to see: uses its controls in a seeded random
+//! order, on the page's clock, and notes each caption that appears.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use windtunnel_engine::kernel::Rng;
+use windtunnel_lesson::controls::{Control, ControlKind, Values};
+use windtunnel_lesson::{Diagnostic, Lesson};
+
+use crate::player::command::PlayerCommand;
+use crate::player::{OpenError, Player};
+
+/// The number of visits, each of which begins with the starting world.
+const VISITS: u64 = 10;
+/// The number of presses in a visit.
+const PRESSES_PER_VISIT: u64 = 10;
+/// The number of presses in a check.
+const CHECK_PRESSES: u64 = VISITS * PRESSES_PER_VISIT;
+/// The times for which a visitor may watch before the next press, in seconds.
+const WATCH_SECONDS: [u64; 5] = [1, 2, 4, 8, 30];
+/// The number of pictures in a second.
+const TICKS_PER_SECOND: u32 = 10;
+
+/// Returns a warning for each caption that a fixed number of random presses do not bring to the screen.
+///
+/// # Errors
+/// If the playground's world is invalid.
+pub fn unseen_captions(playground: &Arc<Lesson>) -> Result<Vec<Diagnostic>, OpenError> {
+    let Some(captions) = playground.captions() else { return Ok(Vec::new()) };
+    let mut unseen: BTreeSet<u32> = captions.all.iter().map(|caption| caption.line).collect();
+    for seed in 0..VISITS {
+        let mut player = Player::for_lesson(Arc::clone(playground))?;
+        let mut rng = Rng::new(seed);
+        player.dispatch(PlayerCommand::Resume);
+        watch(&mut player, &mut rng, &mut unseen);
+        for _ in 0..PRESSES_PER_VISIT {
+            if unseen.is_empty() {
+                return Ok(Vec::new());
+            }
+            press(&mut player, &mut rng);
+            watch(&mut player, &mut rng, &mut unseen);
+        }
+    }
+    let what = format!(
+        "this caption never appeared in {CHECK_PRESSES} random presses; its conditions may never hold \
+         together, or a caption above it may always come first"
+    );
+    Ok(unseen.into_iter().map(|line| Diagnostic { line, what: what.clone() }).collect())
+}
+
+/// Uses one of the controls that are shown. A slider moves to any of its steps, and a field keeps its text.
+fn press(player: &mut Player, rng: &mut Rng) {
+    let Some(view) = player.view_model().controls else { return };
+    let is_usable = |(_, control): &(usize, &Control)| match control.kind {
+        ControlKind::Button | ControlKind::Slider(_) | ControlKind::Switch(_) => true,
+        ControlKind::Field => !control.actions.is_empty(),
+        ControlKind::Heading | ControlKind::File | ControlKind::Show(_) => false,
+    };
+    let usable: Vec<(usize, &Control)> = view.shown().filter(is_usable).collect();
+    let Some(&(index, _)) = pick(rng, &usable) else { return };
+    let mut values = Values::new();
+    for &(other, control) in &usable {
+        // A slider that only holds a value matters to the commands of other controls.
+        if let ControlKind::Slider(steps) = &control.kind
+            && (other == index
+                || control.query.is_none() && !view.choices.contains_key(&control.name))
+            && let Some(step) = pick(rng, steps.all())
+        {
+            values.insert(control.name.clone(), step.value.clone());
+        }
+    }
+    let mut all_values = view.choices.clone();
+    all_values.extend(values);
+    for (name, value) in all_values.clone() {
+        player.dispatch(PlayerCommand::Choose { name, value });
+    }
+    if usable.iter().any(|(other, control)| *other == index && !control.actions.is_empty()) {
+        player.dispatch(PlayerCommand::UseControl { index, values: all_values });
+    }
+}
+
+/// Lets some time pass, and removes the lines of the captions that appear from `unseen`.
+fn watch(player: &mut Player, rng: &mut Rng, unseen: &mut BTreeSet<u32>) {
+    let seconds = pick(rng, &WATCH_SECONDS).copied().unwrap_or(1);
+    for _ in 0..seconds * u64::from(TICKS_PER_SECOND) {
+        let goes_on = player.tick(1_000.0 / f64::from(TICKS_PER_SECOND));
+        if let Some(line) = player.playback().author_caption_line() {
+            unseen.remove(&line);
+        }
+        if !goes_on {
+            return;
+        }
+    }
+}
+
+fn pick<'a, T>(rng: &mut Rng, items: &'a [T]) -> Option<&'a T> {
+    items.get(rng.below(items.len().max(1) as u64) as usize)
+}

@@ -1,0 +1,203 @@
+//! The author's own captions: which one is shown, from when its conditions count, and what comes before it.
+
+use std::collections::BTreeSet;
+
+use windtunnel_lesson::condition::{Condition, Context};
+use windtunnel_lesson::controls::Values;
+
+use super::*;
+use crate::unseen_captions;
+
+const WORLD: &str = "---
+title: T
+summary: The summary.
+topology:
+  us-east: n1
+apps:
+  shop: us-east client
+  ticker: us-east publisher subject=order every=1s running=no
+  packer: us-east worker stream=ORDERS consumer=packing create=no processing=100ms running=no
+setup:
+  nats stream add ORDERS --subjects order --max-msgs 2 --defaults
+  nats consumer add ORDERS packing --pull --ack explicit --defaults
+---
+
+```controls
+button: Publish
+do: shop> nats pub -J order hello
+button: Miss
+do: shop> nats pub -J nowhere hello
+button: Start
+do: app set packer running yes
+do: app set ticker running yes
+button: Revive
+do: fault restart {each server * state == down}
+else: No server is down.
+```
+";
+
+fn with_captions(captions: &str) -> Arc<Lesson> {
+    parse_lesson(&format!("{WORLD}\n```captions\n{}\n```\n", captions.replace('|', "\n")))
+}
+
+fn open(captions: &str) -> Player {
+    open_lesson(&with_captions(captions))
+}
+
+fn start_press(player: &mut Player, label: &str) {
+    let controls = player.playback.controls().unwrap();
+    let index = controls.all.iter().position(|it| it.label == label).unwrap();
+    player.dispatch(PlayerCommand::UseControl { index, values: Values::new() });
+}
+
+/// Presses a button, and returns the caption once playback rests.
+fn press(player: &mut Player, label: &str) -> String {
+    start_press(player, label);
+    player.watch();
+    player.caption()
+}
+
+#[test]
+fn the_first_true_caption_is_shown_with_its_values_and_otherwise_the_automatic_one() {
+    let mut player = open(
+        "caption: Full, with `{x}` and {stream ORDERS messages} on {stream ORDERS leader}.|\
+         when: stream ORDERS messages == 2|\
+         caption: Two or more.|when: stream ORDERS messages >= 2|\
+         caption: Never, without {message ORDERS 9 text}.",
+    );
+    assert_eq!(player.caption(), "The summary.");
+    assert_contains(&press(&mut player, "Publish"), "gets the ack");
+    assert_eq!(press(&mut player, "Publish"), "Full, with {x} and 2 on n1.");
+}
+
+#[test]
+fn events_and_before_count_from_the_last_press() {
+    let mut player = open(
+        "caption: {event stored} new.|when: stream ORDERS last == before + 1|caption: Nothing new.",
+    );
+    assert_eq!(player.caption(), "Nothing new.");
+    for _ in 0..2 {
+        start_press(&mut player, "Publish");
+        assert_eq!(player.caption(), "Nothing new.");
+        player.watch();
+        assert_eq!(player.caption(), "1 new.");
+    }
+}
+
+#[test]
+fn events_are_still_counted_when_the_trace_has_forgotten_them() {
+    let playground = with_captions("caption: {event stored}");
+    let mut player = Player::new(playground.initial_world().unwrap());
+    player.playback.timeline = Timeline::with_interval(player.world().clone(), 20);
+    player.set_playground(playground);
+    start_press(&mut player, "Start");
+    let first = player.world().sim().trace().len();
+    for _ in 0..10_000 {
+        if player.world().sim().trace().first().0 > first + 200 {
+            break;
+        }
+        player.tick(100.0);
+    }
+    assert!(player.world().sim().trace().first().0 > first + 200);
+    player.complete(PlayerCommand::Pause);
+    assert_eq!(player.caption(), store_of(player.world(), US, "ORDERS").last_seq().to_string());
+}
+
+#[test]
+fn a_state_that_comes_and_goes_does_not_make_the_caption_flicker() {
+    let mut player =
+        open("caption: Busy.|when: consumer ORDERS/packing ack-pending > 0|caption: Idle.");
+    start_press(&mut player, "Start");
+    let mut captions = Vec::new();
+    for _ in 0..100 {
+        player.tick(100.0);
+        captions.push(player.caption());
+    }
+    captions.dedup();
+    assert!(captions.len() <= 3, "{captions:#?}");
+    // A picture that stands still has the right caption at once.
+    let mut seen = BTreeSet::new();
+    for _ in 0..10 {
+        player.dispatch(PlayerCommand::Play);
+        player.tick(100.0);
+        player.complete(PlayerCommand::Pause);
+        let world = player.world();
+        let pending = Condition::parse("consumer ORDERS/packing ack-pending", 1);
+        let is_busy = pending.unwrap().holds(world, &Context::now(world));
+        assert_eq!(player.caption(), if is_busy { "Busy." } else { "Idle." });
+        seen.insert(is_busy);
+    }
+    assert_eq!(seen.len(), 2);
+}
+
+#[test]
+fn a_failed_press_comes_first_unless_the_conditions_have_found_it() {
+    let mut player = open("caption: All is well.|when: not event no-responders other");
+    assert_contains(&press(&mut player, "Miss"), "no responders");
+    assert_eq!(press(&mut player, "Publish"), "All is well.");
+
+    let mut player = open("caption: No stream wants it.|when: event no-responders");
+    assert_eq!(press(&mut player, "Miss"), "No stream wants it.");
+    assert_eq!(press(&mut player, "Revive"), "No server is down.");
+}
+
+#[test]
+fn new_harm_comes_first_unless_the_conditions_mention_it() {
+    let third_caption = |captions: &str| {
+        let mut player = open(captions);
+        press(&mut player, "Publish");
+        assert_eq!(press(&mut player, "Publish"), "All is well.");
+        start_press(&mut player, "Publish");
+        let mut seen = BTreeSet::new();
+        while player.tick(16.0) {
+            seen.insert(player.caption());
+        }
+        seen.remove("All is well.");
+        Vec::from_iter(seen)
+    };
+    let automatic = third_caption("caption: All is well.");
+    assert!(automatic.len() == 1 && automatic[0].contains("removed"), "{automatic:?}");
+    let own = "caption: Gone: {which removed-unread}.|when: results removed-unread > before";
+    assert_eq!(third_caption(&format!("{own}|caption: All is well.")), ["Gone: hello."]);
+}
+
+#[test]
+fn the_past_and_a_link_show_no_caption_that_would_need_a_guess() {
+    let playground = with_captions(
+        "caption: One.|when: stream ORDERS messages == 1|\
+         caption: New.|when: event stored|caption: Nothing new.",
+    );
+    let mut player = open_lesson(&playground);
+    let reopened = |player: &Player| {
+        let link = SavedRun::decode(&player.playback.link().shareable().unwrap()).unwrap();
+        Player::open(Source::Lesson(Arc::clone(&playground), LessonStart::Link(link))).unwrap()
+    };
+    press(&mut player, "Publish");
+    assert_eq!(reopened(&player).caption(), "One.");
+    assert_eq!(press(&mut player, "Publish"), "New.");
+    assert_contains(&reopened(&player).caption(), "gets the ack");
+
+    player.play_out(PlayerCommand::StepBack);
+    assert_eq!(player.playback.author_caption_line(), None);
+    player.play_out(PlayerCommand::Last);
+    assert_eq!(player.caption(), "New.");
+}
+
+#[test]
+fn the_check_finds_the_captions_that_never_appear() {
+    let playground = with_captions(
+        "caption: Some.|when: stream ORDERS messages > 0|\
+         caption: Hidden by the first.|when: stream ORDERS messages == 2|\
+         caption: Empty.",
+    );
+    let lines: Vec<u32> = unseen_captions(&playground).unwrap().iter().map(|it| it.line).collect();
+    assert_eq!(lines, [playground.captions().unwrap().all[1].line]);
+}
+
+#[test]
+fn every_caption_of_our_own_figures_appears() {
+    for published in windtunnel_lesson::playground::published() {
+        let unseen = unseen_captions(&read_lesson(published.file)).unwrap();
+        assert!(unseen.is_empty(), "{}: {unseen:?}", published.file);
+    }
+}
