@@ -52,6 +52,7 @@ pub(crate) const FIRST: &[Guide] = &[
 
 /// One guide for each thing that an author can write.
 pub(crate) const AUTHORS: &[Guide] = &[
+    guide!("figures", "one idea in your own page, with your own captions"),
     guide!("write-a-lesson", "steps, questions and tasks, from a template or a copy"),
     guide!("write-a-playground", "a simulation with your own buttons and sliders"),
     guide!("write-homework", "a design task with your own tests"),

@@ -37,11 +37,13 @@ fn the_outline_for_a_class_and_the_tour_link_to_pages_that_exist() {
 }
 
 #[test]
-fn each_section_of_the_tour_names_only_controls_that_its_figure_has() {
+fn each_instruction_of_the_tour_names_only_controls_that_its_figure_has() {
     let html = guides::TOUR.page().body.0;
-    let sections: Vec<_> = html.split("<h2").filter(|it| it.contains("<wind-tunnel")).collect();
+    let sections: Vec<_> =
+        html.split("</wind-tunnel>").filter(|it| it.contains("<wind-tunnel")).collect();
     assert_eq!(sections.len(), playground::TOUR.len());
-    for (section, figure) in sections.into_iter().zip(playground::TOUR) {
+    for (text_above, figure) in sections.into_iter().zip(playground::TOUR) {
+        let section = text_above.rsplit("<blockquote").next().unwrap();
         let name = figure.file.trim_start_matches(playground::FOLDER).trim_end_matches(".md");
         assert!(section.contains(&format!("playground=\"{name}\"")), "{name}");
         let lesson = Lesson::parse(figure.file, figure.text).unwrap();

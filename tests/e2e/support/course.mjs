@@ -24,7 +24,7 @@ export const fragment = (text) => `#md=1.${deflateRawSync(text).toString("base64
 
 /** The blocks of code in the guides, each with the name that follows its language. */
 export const EXAMPLES = Array.from(
-  (read("docs/course.md") + read("docs/embedding.md")).matchAll(/^ *(`{3,})\w* ?(.*)\n([\s\S]*?)^ *\1$/gm),
+  (read("docs/figures.md") + read("docs/embedding.md")).matchAll(/^ *(`{3,})\w* ?(.*)\n([\s\S]*?)^ *\1$/gm),
   ([, , name, code]) => ({ name, code }),
 );
 
