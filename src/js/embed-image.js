@@ -66,9 +66,12 @@ function sentenceIn(element) {
  * @param {Element} element The figure.
  */
 function captioned(className, element) {
+  const source = element.querySelector("img");
   const image = document.createElement("img");
-  image.alt = element.querySelector("img")?.alt ?? element.getAttribute("title") ?? "";
-  const caption = Object.assign(document.createElement("div"), { textContent: sentenceIn(element) });
+  image.alt = source?.alt ?? element.getAttribute("title") ?? "";
+  const caption = document.createElement("div");
+  // A sentence that was not written for an image may be about a later moment.
+  if (source) caption.append(sentenceIn(element));
   const box = Object.assign(document.createElement("div"), { className });
   box.append(image, caption);
   return { box, image };

@@ -32,6 +32,8 @@ import { colorsOf, fontOf, isOnCurrentSlide, nameOf, selfAndAncestors, themeArou
   const READY_TIMEOUT_MS = 3000;
   /** The heights in pixels until the frame has sent its own. */
   const INITIAL_HEIGHT = { figure: 350, other: 520 };
+  /** Below this width, a figure usually has another line of caption and another row of controls. */
+  const PHONE = { width: 460, moreHeight: 70 };
   // The browser resolves a figure's colours and drops whatever is no colour. The transition reports a change.
   const STYLE = `
     :host { display: block; width: 100% }
@@ -301,8 +303,7 @@ import { colorsOf, fontOf, isOnCurrentSlide, nameOf, selfAndAncestors, themeArou
         );
       };
       frame.addEventListener("load", () => setTimeout(check, READY_TIMEOUT_MS));
-      const usualHeight = this.hasAttribute("figure") ? INITIAL_HEIGHT.figure : INITIAL_HEIGHT.other;
-      this.#setHeight(Number(this.getAttribute("initial-height")) || usualHeight);
+      this.#setHeight(this.#initialHeight());
       this.#root.replaceChildren();
       if (this.hasAttribute("tick")) this.#addTick();
       if (!this.hasAttribute("figure")) return this.#load();
@@ -310,6 +311,11 @@ import { colorsOf, fontOf, isOnCurrentSlide, nameOf, selfAndAncestors, themeArou
       // The parser has yet to read what is between the tags.
       if (document.readyState === "loading") document.addEventListener("DOMContentLoaded", show);
       else show();
+    }
+
+    #initialHeight() {
+      const usualHeight = this.hasAttribute("figure") ? INITIAL_HEIGHT.figure : INITIAL_HEIGHT.other;
+      return Number(this.getAttribute("initial-height")) || usualHeight;
     }
 
     /** Shows a figure's frame, or its author's image until the reader starts it. */
@@ -328,6 +334,7 @@ import { colorsOf, fontOf, isOnCurrentSlide, nameOf, selfAndAncestors, themeArou
         this.#uncover();
         this.#load();
       };
+      if (this.clientWidth < PHONE.width) this.#setHeight(this.#initialHeight() + PHONE.moreHeight);
       this.#cover = new Cover(this.#root, image, { onStart, onError });
       this.#sendLook();
       const allowsMotion = !matchMedia("(prefers-reduced-motion: reduce)").matches;

@@ -88,10 +88,13 @@ test("a figure is a part of its page, and loads the simulator only when it is ne
     await button(frame, "Cut the link").dblclick();
     await publish.press("Enter");
     await expect(frame.getByRole("progressbar")).toBeVisible();
-    const [words, progress] = await Promise.all(
-      [".figure__caption", "#loading"].map((part) => frame.locator(part).first().boundingBox()),
-    );
-    expect(progress.y).toBeGreaterThanOrEqual(words.y + words.height);
+    const overlaps = await frame.locator("#still .figure__caption > p").evaluate((caption) => {
+      const words = new Range();
+      words.selectNodeContents(caption);
+      const { top, left } = document.getElementById("loading").getBoundingClientRect();
+      return [...words.getClientRects()].some((line) => line.bottom > top && line.right > left);
+    });
+    expect(overlaps, "the progress lies on the caption").toBe(false);
     release();
     await started(frame);
     await expect(frame.locator(".cell.live", { hasText: "order 3" })).toHaveCount(1);

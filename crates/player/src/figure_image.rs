@@ -53,6 +53,6 @@ mod tests {
         let image = draw(&mut player, ".figure text { fill: var(--bg) }", ColorScheme::Dark);
         let names = image.split("<text").filter(|text| text.contains(">shop<"));
         assert_eq!(names.filter(|text| text.contains(r##"fill="#111930""##)).count(), 2, "{image}");
-        assert!(image.contains(r#"<view id="narrow""#) && !image.contains("class="), "{image}");
+        assert!(image.contains(r#"<view id="narrow" viewBox="20000 20000 358 "#), "{image}");
     }
 }

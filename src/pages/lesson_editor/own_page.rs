@@ -20,6 +20,9 @@ use crate::widgets::embed_preview::AS_FIGURE;
 use crate::widgets::toggles::checkbox;
 use crate::widgets::translation::phrase;
 
+const INLINE: &str = "Include the file in the HTML";
+const INLINE_WITHOUT_SERVER: &str = "Include the file in the HTML, so no server is needed";
+
 /// The choices that shape the HTML. They stay while the author looks at another tab.
 #[derive(Clone, Copy, Default)]
 pub(super) struct PageOptions {
@@ -88,7 +91,7 @@ pub(super) fn OwnPage(
                 {checkbox(options.has_own_copy, "Serve the simulator from my own site")}
                 <Show when=has_own_copy><FigureFilesForm/></Show>
             </Show>
-            {checkbox(is_inline, "Include the file in the HTML, so no server is needed")}
+            {move || checkbox(is_inline, if has_own_copy() { INLINE } else { INLINE_WITHOUT_SERVER })}
         </section>
     }
     .into_any()

@@ -59,20 +59,19 @@ pub fn figure_file(wide: &ViewModel, narrow: &ViewModel, painter: &Painter<'_>) 
     let shapes = |model| painter.paint(&still(model).attr("class", "figure")).children;
     let shift = |places: f64| format!("translate({0} {0})", places * DISTANCE);
     let view = |id: &'static str, bounds: Rect, places: f64| {
-        let (x, y) = (bounds.x + places * DISTANCE, bounds.y + places * DISTANCE);
-        let view = Shape::new("view").attr("id", id);
-        view.attr("viewBox", view_box(Rect { x, y, ..bounds }))
-            .attr("preserveAspectRatio", "xMidYMin")
+        let corner = places * DISTANCE;
+        let area = format!("{corner} {corner} {} {}", rounded(bounds.w, 1), rounded(bounds.h, 1));
+        let view = Shape::new("view").attr("id", id).attr("viewBox", area);
+        view.attr("preserveAspectRatio", "xMidYMin")
     };
     let bounds = wide.stage.bounds;
     let sized = |tag| Shape::new(tag).px_attr("width", bounds.w).px_attr("height", bounds.h);
-    let backdrop = sized("rect").px_attr("x", bounds.x).px_attr("y", bounds.y);
     let picture = sized("svg")
         .attr("xmlns", "http://www.w3.org/2000/svg")
         .attr("viewBox", view_box(bounds))
         .attr("role", "img")
         .attr("aria-label", wide.stage.summary.clone())
-        .child(backdrop.attr("fill", painter.colour(Token::Panel)))
+        .child(sized("rect").attr("fill", painter.colour(Token::Panel)))
         .child(Shape::new("g").attr("id", "picture").children(shapes(wide)))
         .child(Shape::new("use").attr("href", "#picture").attr("transform", shift(1.0)))
         .child(view("wide", bounds, 1.0))
