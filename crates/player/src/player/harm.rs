@@ -11,7 +11,7 @@ use windtunnel_engine::world::results::{Count, Harm, HarmKind};
 use windtunnel_view::model::{Caption, CaptionSpan};
 use windtunnel_view::query::busy::is_busy;
 use windtunnel_view::query::shown::Shown;
-use windtunnel_view::text::caption::{MIN_NEWS_WEIGHT, Story, harmed_stream};
+use windtunnel_view::text::caption::{MIN_NEWS_WEIGHT, Story, Topic, harmed_stream};
 
 use super::feedback::HarmReading;
 use super::moments::{Moment, Reason};
@@ -81,7 +81,8 @@ impl Playback {
     fn news_after(&self, harms: &[&Harm]) -> Option<&Caption> {
         let moment = self.current_moment()?;
         let is_later = harms.iter().all(|harm| harm.grew.position < moment.cursor.position);
-        let is_news = !moment.is_harm() && moment.weight() >= MIN_NEWS_WEIGHT;
+        let repeats_it = moment.is_harm() || moment.topic() == Some(Topic::DoneTwice);
+        let is_news = !repeats_it && moment.weight() >= MIN_NEWS_WEIGHT;
         if !is_later || !is_news || is_busy(self.world()) {
             return None;
         }
@@ -97,7 +98,8 @@ impl Playback {
             return Vec::new();
         }
         // Several harms that go on would take turns with each message.
-        let window = if is_busy(self.world()) { MAX_GAP } else { Span::ZERO };
+        let runs_by_itself = is_busy(self.world()) || self.policy().is_guided;
+        let window = if runs_by_itself { MAX_GAP } else { Span::ZERO };
         harms.retain(|harm| self.is_unread(harm) || latest.grew.at <= harm.grew.at + window);
         harms
     }

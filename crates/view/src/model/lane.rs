@@ -128,7 +128,7 @@ impl MarkState {
             Self::Delivered => ("delivered", "sent", "✓", Token::Ack, Filled),
             Self::Terminated => ("terminated", "term", "×", Token::Deliver, Filled),
             Self::FilteredOut => ("filtered out", "filtered", "–", Token::Faint, Skipped),
-            Self::BeforeStart => ("before the start", "skipped", "·", Token::Faint, Skipped),
+            Self::BeforeStart => ("before the start", "earlier", "·", Token::Faint, Skipped),
             Self::Passed => ("passed", "passed", "›", Token::Muted, Skipped),
             Self::GivenUp => ("reached max deliver", "max deliver", "!", Token::Fault, Filled),
             Self::Missed => ("missed", "missed", "!", Token::Fault, Filled),

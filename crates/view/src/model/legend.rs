@@ -39,7 +39,7 @@ pub enum Sign {
     Cut,
     /// A red, dashed message: it is gone, and should not be.
     LostMessage,
-    /// A solid red message: it was stored twice, done twice, given up or left behind.
+    /// A solid red message: it was stored twice, done twice, repeated, skipped, given up or left behind.
     HarmedMessage,
     /// The sign ≠ on a message: a promoted mirror and its former origin have different ones there.
     Differs,

@@ -34,11 +34,13 @@ impl Retry {
     /// Returns the state of a mirror or source; none if it has contact, or if something still blocks it.
     pub fn for_copy(world: &World, view: &SourcingView<'_>) -> Option<Self> {
         let sourcing = view.sourcing;
-        if sourcing.fails() == 0 && !view.is_silent(world) {
+        if !may_lack_contact(world, sourcing) {
             return None;
         }
         let route = world.route(view.cluster, view.origin_cluster?)?;
-        if has_fault(world, &route) {
+        let is_only_slow =
+            sourcing.fails() == 0 && !view.is_silent(world) && is_connected(world, &route);
+        if is_only_slow || has_fault(world, &route) {
             return None;
         }
         let origin = working_origin(world, view)?;
@@ -232,9 +234,13 @@ fn may_deliver(world: &World, view: &SourcingView<'_>, origin: &StreamView<'_>) 
     })
 }
 
+fn is_connected(world: &World, route: &[ClusterId]) -> bool {
+    route.array_windows().flat_map(|ends| diallers(world, *ends)).all(|it| it.is_connected)
+}
+
 /// Returns whether a link on the route lacks a connection, or has yet to pass on the origin's interest.
 fn is_connecting(world: &World, sourcing: &Sourcing, route: &[ClusterId]) -> bool {
-    if route.array_windows().flat_map(|ends| diallers(world, *ends)).any(|it| !it.is_connected) {
+    if !is_connected(world, route) {
         return true;
     }
     let request = request_subject(sourcing);

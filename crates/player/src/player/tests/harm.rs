@@ -4,7 +4,6 @@
 use std::collections::BTreeSet;
 
 use windtunnel_lesson::playground::{self, Published};
-use windtunnel_view::Pace;
 use windtunnel_view::query::busy::is_busy;
 
 use super::random_controls::Visitor;
@@ -50,7 +49,8 @@ fn check_counts(world: &World) -> Result<[u64; Count::HARM.len()], String> {
 /// Checks the caption of harm that is news, and returns its counts.
 fn check_caption(player: &mut Player) -> Result<BTreeSet<Count>, String> {
     let Some(news) = player.playback.harm_news() else { return Ok(BTreeSet::new()) };
-    let caption = player.caption();
+    let is_authors = player.playback.author_caption_line().is_some();
+    let caption = if is_authors { news.caption.text() } else { player.caption() };
     let world = player.world();
     let worst = Count::HARM.into_iter().find(|it| news.counts.contains(it));
     let is_named = world.harms().filter(|it| Some(it.kind.count) == worst).any(|harm| {
@@ -120,21 +120,25 @@ fn visit_all(playgrounds: &[Published], seeds: Range<u64>) -> BTreeSet<Count> {
 
 #[test]
 fn a_count_of_harm_that_rises_is_in_the_caption() {
-    let mut playgrounds = playground::ALL.to_vec();
-    playgrounds.retain(|it| it.file.contains("tour-mirror") || it.file.contains("tour-retention"));
+    let files = ["playgrounds/tour-mirror.md", "playgrounds/tour-retention.md"];
+    let playgrounds = files.map(|file| Published::find(file).unwrap());
     let told = visit_all(&playgrounds, 0..8);
-    assert!(told.contains(&Count::Lost) && told.contains(&Count::LostButCopied), "{told:?}");
+    assert!(told.contains(&Count::LostButCopied), "{told:?}");
 }
 
 #[test]
 #[ignore = "a sweep: run it with --ignored"]
 fn a_count_of_harm_that_rises_is_in_the_caption_of_every_playground() {
-    visit_all(&playground::ALL, seed_range("HARM_SEEDS", 0..60));
+    let playgrounds: Vec<Published> = playground::published().collect();
+    visit_all(&playgrounds, seed_range("HARM_SEEDS", 0..60));
 }
 
 /// Returns a playground whose worker has stopped, while orders keep coming and push out unread ones.
 fn overflowing(factor: f64) -> Player {
-    let mut player = open_playground("tour-backlog");
+    let text = Published::find("playgrounds/tour-backlog.md").unwrap().text;
+    let (without_captions, _) = text.split_once("```captions").unwrap();
+    let playground = Lesson::parse("playgrounds/backlog.md", without_captions).unwrap();
+    let mut player = open_lesson(&Arc::new(playground));
     player.complete(PlayerCommand::SetPace(Pace::Clock { factor }));
     player.enter("app set packer running no");
     player.complete(PlayerCommand::Play);

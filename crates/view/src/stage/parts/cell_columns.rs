@@ -5,7 +5,7 @@ use std::ops::RangeInclusive;
 
 use windtunnel_engine::nats::api::Retention;
 
-use super::cell_ranges::{self, HARM_RANGE_WIDTH, RANGE_WIDTH, numbers};
+use super::cell_ranges::{self, RANGE_WIDTH, numbers};
 use super::cell_row::{CELL_GAP, Piece, Room, Widths, fill, pieces, widen};
 use super::cell_text::CellWords;
 use super::context::StageContext;
@@ -223,7 +223,10 @@ fn columns(
         Piece::Range { range, .. } => family.iter().any(|it| !it.harm_within(range).is_empty()),
         Piece::Cell { .. } => false,
     };
-    if row.iter().any(folds_harm) { divide(HARM_RANGE_WIDTH.min(room / 3.0)) } else { row }
+    if !row.iter().any(folds_harm) {
+        return row;
+    }
+    divide(cell_ranges::harm_width(family, &seqs).min(room / 3.0))
 }
 
 /// Returns the sequences before `first`, unless the stream may never have had them.

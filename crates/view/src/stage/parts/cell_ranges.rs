@@ -19,7 +19,9 @@ const MAX_REASONS_LOOKED_UP: u64 = 20;
 /// The width of the words for a range of removed messages.
 pub(super) const RANGE_WIDTH: f64 = 62.0;
 /// The width of a range with harm, at which its longest words fit.
-pub(super) const HARM_RANGE_WIDTH: f64 = 150.0;
+const HARM_RANGE_WIDTH: f64 = 150.0;
+/// The least width of such a range, at which the words for a mixture of harm fit.
+const MIN_HARM_RANGE_WIDTH: f64 = 84.0;
 /// The width of the plate for lost messages whose sequences are used again.
 pub(super) const REUSED_WIDTH: f64 = 96.0;
 /// The most harmed messages that keep a cell each after their removal. More become a range.
@@ -71,6 +73,21 @@ pub(super) fn removed_harm(
     vec![Piece::Range { range: start..=*removed.end(), width }]
 }
 
+/// Returns the width that a range among some sequences needs for the words of their harm.
+pub(super) fn harm_width(family: &[&Sequences<'_>], seqs: &RangeInclusive<u64>) -> f64 {
+    let tallies = family.iter().flat_map(|it| it.harm_within(seqs));
+    let widths = tallies.map(|tally| TextStyle::Strong.width(&describe(&tally)) + 12.0);
+    widths.fold(MIN_HARM_RANGE_WIDTH, f64::max).min(HARM_RANGE_WIDTH)
+}
+
+fn describe(tally: &Tally) -> String {
+    match tally.count {
+        // Each copy has a mark, so their number would contradict the badge, which counts a message once.
+        Count::StoredTwice => format!("some {}", tally.count.state()),
+        _ => tally.text(),
+    }
+}
+
 /// Returns the words for a range that has harm, in as many lines as fit; none if it has no harm.
 pub(super) fn harm_labels(
     sequences: &Sequences<'_>,
@@ -86,11 +103,6 @@ pub(super) fn harm_labels(
     let room_for_lines = ((rect.h / LINE_HEIGHT) as usize).max(1);
     let fits = |lines: &Vec<String>| {
         lines.len() <= room_for_lines && lines.iter().all(|it| style.width(it) + 4.0 <= rect.w)
-    };
-    let describe = |tally: &Tally| match tally.count {
-        // Each copy has a mark, so their number would contradict the badge, which counts a message once.
-        Count::StoredTwice => format!("some {}", tally.count.state()),
-        _ => tally.text(),
     };
     let kinds: Vec<String> = tallies.iter().map(describe).collect();
     let harmed = vec![format!("{} affected", grouped(total))];

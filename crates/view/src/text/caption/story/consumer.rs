@@ -276,11 +276,10 @@ pub(super) fn sourcing<'a>(
         SourcingNote::Lost if let Some(later) = cx.arrived().and_then(Delivery::from_message) => {
             tell!(
                 Topic::DeliveryGap,
-                "{} gets message {}, but discards it: an earlier one was lost on the way. It asks {} \
-                 to send again from the gap",
+                "{} gets message {} but discards it, because an earlier one was lost on the way. It asks for a \
+                 new consumer that starts at the gap",
                 name,
-                Word::Number(later.stream_seq),
-                from
+                Word::Number(later.stream_seq)
             )
         }
         SourcingNote::Asked | SourcingNote::Lost | SourcingNote::Ended => None,

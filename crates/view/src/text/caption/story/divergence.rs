@@ -13,7 +13,7 @@ use crate::query::fence::are_fenced;
 use crate::query::promotion::Promoted;
 
 /// Returns the story of a publisher that moves to the region of a promoted mirror. That completes a failover,
-/// so the story says what it has cost.
+/// so the story says if it has cost nothing.
 pub(super) fn publisher_follows<'a>(cx: &Context<'a>, home: ClusterId) -> Option<Template<'a>> {
     let world = cx.world();
     if world.client_spec(cx.event.place)?.shown_role() != Role::Publisher {
@@ -28,16 +28,20 @@ pub(super) fn publisher_follows<'a>(cx: &Context<'a>, home: ClusterId) -> Option
         return None;
     }
     let origin = world.stream(failover.origin.cluster, failover.origin.name)?;
-    let left_behind = match world.harm_in(&origin.key()).count(Count::LeftBehind) {
-        0 => Word::Said("no acknowledged messages"),
-        messages => Word::Some(subjects.first()?, messages),
-    };
+    let (home, promoted) = (Word::Cluster(home), Word::Plain(home, failover.promoted.name));
+    if world.harm_in(&origin.key()).count(Count::LeftBehind) > 0 {
+        return tell!(
+            Topic::AppMoves,
+            "{me} moves to {}, where {} has been promoted",
+            home,
+            promoted
+        );
+    }
     tell!(
         Topic::AppMoves,
-        "{me} moves to {}, where {} has been promoted. That leaves {} behind in {}",
-        Word::Cluster(home),
-        Word::Plain(home, failover.promoted.name),
-        left_behind,
+        "{me} moves to {}, where {} has been promoted. That leaves no acknowledged messages behind in {}",
+        home,
+        promoted,
         Word::Cluster(origin.cluster)
     )
 }

@@ -7,6 +7,7 @@ use windtunnel_console::capitalized;
 use windtunnel_diagnosis::Tense;
 use windtunnel_diagnosis::cause::removal;
 use windtunnel_engine::kernel::{ProcId, Time};
+use windtunnel_engine::nats::api::Storage;
 use windtunnel_engine::world::results::{
     Count, Eraser, Harm, HarmCause, Miss, RemovalCause, StreamKey,
 };
@@ -17,7 +18,7 @@ use super::removed::foreign_acker;
 use super::topic::Role;
 use super::{Story, Topic};
 use crate::base::entity::Entity;
-use crate::base::format::{grouped, spelled};
+use crate::base::format::spelled;
 use crate::base::names::stream_name;
 use crate::model::caption_builder::CaptionBuilder;
 
@@ -34,11 +35,16 @@ impl Story {
         harms.dedup_by_key(|it| (it.kind.count, it.kind.stream.clone()));
         let (worst, others) = harms.split_first()?;
         let mut out = Sentence { world, harm: worst }.write();
-        let others = others.iter().filter(|it| !is_same_loss(worst, it)).take(MAX_FURTHER_KINDS);
+        let others = others.iter().filter(|it| !covers(worst, it)).take(MAX_FURTHER_KINDS);
         for (n, Harm { kind, .. }) in others.copied().enumerate() {
-            let number = grouped(world.harm_total(kind.count, &kind.stream));
-            out = out.text(if n == 0 { ". Also " } else { ", and " });
-            out = out.text(&format!("{number} {}", kind.count.state()));
+            let number = world.harm_total(kind.count, &kind.stream);
+            let verb = match kind.count {
+                Count::GivenUp => "",
+                _ if number == 1 => "was ",
+                _ => "were ",
+            };
+            out = out.text(if n == 0 { ". Also, " } else { ", and " });
+            out = out.text(&format!("{} {verb}{}", spelled(number), kind.count.state()));
             if kind.stream != worst.kind.stream {
                 out = add_stream(out.text(" in "), world, &kind.stream);
             }
@@ -78,6 +84,22 @@ const fn label(count: Count) -> &'static str {
     }
 }
 
+/// Returns a fault as the subject of a sentence; none for the end of a server, which may have been graceful.
+const fn fault_name(by: Eraser) -> Option<&'static str> {
+    match by {
+        Eraser::Crash => None,
+        Eraser::PowerCut => Some("The power cut"),
+        Eraser::LostDisk => Some("The loss of a disk"),
+        Eraser::DamagedDisk => Some("The damage to a disk"),
+    }
+}
+
+/// Returns whether the sentence for one harm tells of another too.
+fn covers(told: &Harm, other: &Harm) -> bool {
+    is_same_loss(told, other)
+        || (told.kind.cause == HarmCause::StoredTwice && other.kind.count == Count::StoredTwice)
+}
+
 /// Returns whether both are losses of one stream in one fault, which share a sentence.
 fn is_same_loss(one: &Harm, other: &Harm) -> bool {
     [one, other].iter().all(|it| matches!(it.kind.count, Count::Lost | Count::LostButCopied))
@@ -99,9 +121,7 @@ impl Sentence<'_> {
             (Count::RemovedUnread, HarmCause::Removed(cause)) => self.removed_unread(*cause),
             (Count::Undone, HarmCause::Removed(cause)) => self.removed_undone(*cause),
             (_, HarmCause::Missed { copy, why }) => self.missed(copy, *why),
-            (Count::LeftBehind, _) => self
-                .stream(start(&format!("The failover has left {} behind in ", self.acknowledged())))
-                .text(&format!(". The promoted mirror does not have {}", self.them())),
+            (Count::LeftBehind, _) => self.left_behind(),
             (Count::StoredTwice, _) => self.stored_twice(),
             (Count::DoneTwice, cause) => {
                 let why =
@@ -109,7 +129,7 @@ impl Sentence<'_> {
                 let they_were = self.pick("it was", "they were");
                 self.passive(&format!("been processed twice, because {they_were} {why}"))
             }
-            (Count::GivenUp, _) => self.passive("reached max deliver without being processed"),
+            (Count::GivenUp, _) => self.given_up(),
             (Count::Repeated, _) => self.passive(
                 "been processed again, because the new consumer does not know the old one's acks",
             ),
@@ -140,17 +160,14 @@ impl Sentence<'_> {
                     .stream(start(&format!("No copy is left of {what} that ")))
                     .text(" had lost");
             }
-            HarmCause::Erased { by, .. } => {
-                let fault = match by {
-                    Eraser::Crash => "The crash",
-                    Eraser::PowerCut => "The power cut",
-                    Eraser::LostDisk => "The loss of a disk",
-                    Eraser::DamagedDisk => "The damage to a disk",
-                };
+            HarmCause::Erased { by, .. } if let Some(fault) = fault_name(by) => {
                 let out = start(&format!("{fault} erased {what}"));
                 let has_others = world.streams().iter().any(|it| it.key() != harm.kind.stream);
                 if has_others { self.stream(out.text(" from ")) } else { out }
             }
+            HarmCause::Erased { .. } if self.is_in_memory() => self
+                .stream(start(""))
+                .text(&format!(" has lost {what} that it kept only in memory")),
             _ => self.stream(start("")).text(&format!(" has lost {what}")),
         };
         match copied.map(|it| it.messages) {
@@ -201,8 +218,11 @@ impl Sentence<'_> {
         let out = out.text(&format!(" has missed {}", self.messages()));
         let them = self.them();
         let origin_has = match why {
-            Miss::Removed => format!(" removed {them} too soon"),
-            Miss::Lost => format!(" lost {them}"),
+            Miss::Removed => format!(
+                " has removed {them}, so {} no longer be copied",
+                self.pick("it can", "they can")
+            ),
+            Miss::Lost => format!(" has lost {them}"),
             Miss::SequenceReused => {
                 format!(" reused {}", self.pick("its sequence number", "their sequence numbers"))
             }
@@ -212,7 +232,40 @@ impl Sentence<'_> {
             }
             Miss::Passed => return self.stream(out.text(" from ")),
         };
-        self.stream(out.text(", because ")).text(&origin_has)
+        self.stream(out.text(if why == Miss::SequenceReused { ", because " } else { ": " }))
+            .text(&origin_has)
+    }
+
+    fn left_behind(&self) -> CaptionBuilder {
+        let Self { world, harm } = *self;
+        let origin = cluster_of(world, &harm.kind.stream);
+        let mut promoted = world.divergences();
+        promoted
+            .retain(|it| it.origin.cluster == origin && *it.origin.name == harm.kind.stream.name);
+        // A publish that both streams take may still be on its way.
+        if promoted.iter().any(|it| world.are_joined(origin, it.promoted.cluster)) {
+            let out = start(&format!("The promoted mirror lacks {} that ", self.messages()));
+            return self.stream(out).text(" has acknowledged");
+        }
+        let what = self.counted(harm.messages, "acknowledged ");
+        let out = start(&format!("The failover has left {what} behind in "));
+        match world.past().region(origin) {
+            Some(region) => out.text(region),
+            None => self.stream(out),
+        }
+    }
+
+    fn given_up(&self) -> CaptionBuilder {
+        let out = self.passive("reached max deliver");
+        let Some(consumer) = &self.harm.consumer else { return out };
+        out.text(", so the consumer ")
+            .code(consumer)
+            .text(&format!(" has given up on {}", self.them()))
+    }
+
+    fn is_in_memory(&self) -> bool {
+        let config = self.world.stream_by_key(&self.harm.kind.stream).and_then(|it| it.config());
+        config.is_some_and(|it| it.storage == Storage::Memory)
     }
 
     fn stored_twice(&self) -> CaptionBuilder {
@@ -248,10 +301,6 @@ impl Sentence<'_> {
 
     fn messages(&self) -> String {
         self.counted(self.harm.messages, "")
-    }
-
-    fn acknowledged(&self) -> String {
-        self.counted(self.harm.messages, "acknowledged ")
     }
 
     /// Returns a number of the messages in words: "three unread orders". They are plain messages if the
