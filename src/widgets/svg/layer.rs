@@ -1,9 +1,10 @@
 //! Updates the elements of the page to match the shapes.
 
 use leptos::prelude::document;
-use web_sys::{Element, Node};
+use wasm_bindgen::JsCast;
+use web_sys::{Element, HtmlElement, Node};
 
-use windtunnel_view::shapes::Shape;
+use windtunnel_view::shapes::{SLIDE_ATTRIBUTE, Shape};
 
 /// An element of the page, and the shape it shows.
 struct Drawn {
@@ -106,7 +107,14 @@ impl Drawn {
     fn update_attributes(&self, shape: &Shape) {
         for (name, value) in &shape.attributes {
             let had = self.shape.attributes.iter().find(|(other, _)| other == name);
-            if had.is_none_or(|(_, old)| old != value) {
+            if had.is_some_and(|(_, old)| old == value) {
+                continue;
+            }
+            if *name == SLIDE_ATTRIBUTE {
+                // An SVG element has the same property `style`.
+                let style = self.element.unchecked_ref::<HtmlElement>().style();
+                let _ = style.set_property("transform", value);
+            } else {
                 let _ = self.element.set_attribute(name, value);
             }
         }

@@ -43,6 +43,8 @@ pub struct AppPill {
     pub chips: Vec<Chip>,
     /// The progress bar of the task that it is working on.
     pub timer: Option<Timer>,
+    /// True if it follows its message along a row of tokens.
+    pub slides: bool,
     /// The number of messages it received, if it subscribes to something.
     pub received: Option<u64>,
     /// True if it is selected.

@@ -50,6 +50,8 @@ pub struct AppArrow {
     pub path: Path,
     /// The full path of a message from the app to the stream.
     pub message_path: Path,
+    /// True if it follows a message along a row of tokens.
+    pub slides: bool,
     /// True if the app is down, cut off, switched off or without its consumer, or if its last write has
     /// failed: the arrow is dotted.
     pub is_idle: bool,

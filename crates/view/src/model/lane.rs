@@ -16,6 +16,8 @@ pub struct ConsumerLane {
     pub marks: Vec<LaneMark>,
     /// The sequence that the consumer delivers next. Its mark has the pointer.
     pub next: Option<u64>,
+    /// The place of the pointer, a box without width. Below tokens, it is there even if nothing is next.
+    pub pointer: Option<Rect>,
 }
 
 /// The state of one message for a consumer, or of several messages.
@@ -31,6 +33,8 @@ pub struct LaneMark {
     pub count: Option<MarkCount>,
     /// Its words, or its sign. None if it is empty, or if a timer has its words.
     pub label: Option<Label>,
+    /// True if it is a sign without a plate, as below a token.
+    pub is_token: bool,
 }
 
 /// A number of messages in a range.

@@ -3,7 +3,10 @@
 
 use crate::base::palette::Token;
 
-use super::{Cell, CellKind, LinkKind, LinkState, ServerHex, Stage, StreamRow, TimerKind};
+use super::{
+    Cell, CellKind, LinkKind, LinkState, MarkState, ServerHex, Stage, StreamRow, TimerKind,
+    TimerLook,
+};
 use strum::VariantArray;
 use windtunnel_engine::kernel::ProcState;
 
@@ -33,6 +36,12 @@ pub enum Sign {
     Solid,
     /// The bar below a message with a pending ack.
     AckPending,
+    /// The ring below a token with a pending ack.
+    AckRing,
+    /// The dot below a token.
+    Waiting,
+    /// The cross below a token.
+    Missed,
     /// The pointer in a lane.
     Next,
     /// The gap in a link.
@@ -89,6 +98,9 @@ impl Sign {
             Self::Solid => ("solid message", "the selected message, or the message in the caption"),
             Self::Next => ("next", "the consumer delivers this message next"),
             Self::AckPending => ("ack pending", "the bar shows the remaining ack wait"),
+            Self::AckRing => ("ack pending", "the ring shows the remaining ack wait"),
+            Self::Waiting => ("waiting", "the consumer has yet to deliver this message"),
+            Self::Missed => ("missed", "removed before the consumer delivered it"),
             Self::Cut => ("cut link", ""),
             Self::Flow => ("mirror or source", "copies messages to another stream"),
             Self::Damaged => ("damaged", "a server cannot read this message from its disk"),
@@ -120,6 +132,12 @@ impl Sign {
         let has_link = |kind: LinkKind| stage.links.iter().any(|link| link.kind == kind);
         let mut cells = stage.stream_rows.iter().flat_map(StreamRow::message_cells);
         let mut servers = stage.servers.iter();
+        let lanes =
+            || stage.stream_rows.iter().flat_map(|row| &row.consumers).flat_map(|it| &it.lane);
+        let has_token_mark = |state: MarkState| {
+            lanes().flat_map(|lane| &lane.marks).any(|mark| mark.is_token && mark.state == state)
+        };
+        let mut timers = stage.stream_rows.iter().flat_map(|row| &row.timers);
         match self {
             Self::Leader => servers.any(|server| server.crowned),
             Self::MetaLeader => servers.any(ServerHex::has_star),
@@ -131,11 +149,12 @@ impl Sign {
             Self::ElectionTimer => servers.any(|server| server.election.is_some()),
             Self::Current => has_cell(CellKind::Current),
             Self::AckPending => {
-                rows.flat_map(|row| &row.timers).any(|timer| timer.kind != TimerKind::Expiry)
+                timers.any(|timer| timer.kind != TimerKind::Expiry && timer.look == TimerLook::Bar)
             }
-            Self::Next => rows
-                .flat_map(|row| &row.consumers)
-                .any(|consumer| consumer.lane.as_ref().is_some_and(|lane| lane.next.is_some())),
+            Self::AckRing => timers.any(|timer| timer.look == TimerLook::Ring),
+            Self::Waiting => has_token_mark(MarkState::Undelivered),
+            Self::Missed => has_token_mark(MarkState::Missed),
+            Self::Next => lanes().any(|lane| lane.next.is_some() || lane.pointer.is_some()),
             Self::Cut => stage.links.iter().any(|link| link.state == LinkState::Cut),
             Self::Flow => !stage.flows.is_empty(),
             Self::Solid => all_cells().any(|cell| cell.is_lit),

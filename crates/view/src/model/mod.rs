@@ -71,7 +71,7 @@ pub use playback::{BranchInfo, Busy, Pace, PlaybackView, TimelineEvent, Timeline
 pub use program::{ProgramState, ProgramView, Programs};
 pub use stage::{ClusterPanel, ServerHex, Stage};
 pub use stream_row::{Column, ReplicaRow, StreamRow};
-pub use timer::{Countdown, Timer, TimerKind};
+pub use timer::{Countdown, Timer, TimerKind, TimerLook};
 
 /// Everything the page shows at one moment.
 #[derive(Debug, Clone, PartialEq)]

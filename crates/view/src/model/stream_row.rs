@@ -28,6 +28,8 @@ pub struct StreamRow {
     pub is_offline: bool,
     /// The newest cells that fit; none if its replicas are shown.
     pub cells: Vec<Cell>,
+    /// The width and height of its cells, if they are tokens.
+    pub token_side: Option<f64>,
     /// A row for each server of an unfolded region.
     pub replicas: Vec<ReplicaRow>,
     /// A bar on its frame that shows how full it is, if it has a limit of messages or bytes.

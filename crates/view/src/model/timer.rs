@@ -16,10 +16,21 @@ pub enum TimerKind {
     AckWait,
     /// An ack wait that will expire: the app has crashed, or the message is queued for redelivery.
     Overdue,
-    /// The time until a server asks for votes. It is a ring within the square of the bar.
+    /// The time until a server asks for votes.
     Election,
     /// The work on a task. Unlike the others, this bar grows.
     Work,
+}
+
+/// The way in which a timer is drawn.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum TimerLook {
+    /// A bar.
+    Bar,
+    /// A bar on a card that slides.
+    SlidingBar,
+    /// A ring: around a server, or below a token, with which it slides.
+    Ring,
 }
 
 /// A progress bar: its place, and the span of virtual time that it shows.
@@ -29,7 +40,9 @@ pub struct Timer {
     pub owner: Entity,
     /// The kind of time that it measures.
     pub kind: TimerKind,
-    /// The whole bar.
+    /// The way in which it is drawn.
+    pub look: TimerLook,
+    /// The whole bar, or the box of the ring.
     pub bar: Rect,
     /// Its start and its end.
     pub during: Range<Time>,
@@ -44,7 +57,9 @@ pub struct Countdown {
     pub owner: Entity,
     /// The kind of time that it measures.
     pub kind: TimerKind,
-    /// The whole bar.
+    /// The way in which it is drawn.
+    pub look: TimerLook,
+    /// The whole bar, or the box of the ring.
     pub bar: Rect,
     /// The part of the bar that is filled, 0 to 1.
     pub filled: f64,

@@ -21,14 +21,15 @@ pub(super) fn app(app: &AppPill, focusable: impl Fn(Shape) -> Shape) -> Shape {
         ("leads", app.leads),
         ("idle", app.is_off),
     ];
-    Shape::entity(&app.entity, classes(state, &flags))
+    let card = Shape::entity(&app.entity, classes(state, &flags))
         .child(focusable(Shape::rect("app__pill", rect, 10.0)))
         .children(icon)
         .child(Shape::label(&app.name))
         .children(app.activity.iter().chain(&app.words).map(Shape::label))
         .children(app.chips.iter().map(Shape::chip))
         .children(app_button(app))
-        .children(app.mark.as_ref().map(|mark| Shape::pill("wrong", mark)))
+        .children(app.mark.as_ref().map(|mark| Shape::pill("wrong", mark)));
+    if app.slides { card.sliding(format!("sliding {}", app.entity.id()), rect.x) } else { card }
 }
 
 fn icon(class: &'static str, icon: Icon, centre: Point) -> Shape {

@@ -2,8 +2,9 @@
 
 use super::shape::{Shape, classes};
 use super::signs::LANE_SIGNS;
+use super::tokens::token_mark;
 use crate::base::format::px;
-use crate::model::{ConsumerMark, LaneMark, MarkLook, Point, Rect, Sign};
+use crate::model::{ConsumerLane, ConsumerMark, LaneMark, MarkLook, Point, Sign};
 
 /// The space between the words of a mark and the dots beside them.
 const DOTS_GAP: f64 = 8.0;
@@ -24,7 +25,7 @@ pub(super) fn consumer(consumer: &ConsumerMark, focusable: impl Fn(Shape) -> Sha
             .child(focusable(Shape::rect("consumer__lane", lane.rect, 6.0)))
             .children(consumer.labels.iter().map(Shape::label))
             .child(Shape::group("consumer__marks").children(lane.marks.iter().map(mark)))
-            .children(lane.next.and_then(|seq| lane.mark(seq)).map(|it| pointer(it.rect))),
+            .children(pointer(lane)),
         None => group
             .child(focusable(Shape::circle(consumer.at, 12.0).attr("class", "consumer__touch")))
             .child(Shape::circle(consumer.at, 3.5).attr("class", "consumer__dot")),
@@ -32,6 +33,9 @@ pub(super) fn consumer(consumer: &ConsumerMark, focusable: impl Fn(Shape) -> Sha
 }
 
 fn mark(mark: &LaneMark) -> Shape {
+    if mark.is_token {
+        return token_mark(mark);
+    }
     let style = mark.state.style();
     let plate = |class| Shape::rect(class, mark.rect, 5.0);
     let ground = match style.look {
@@ -58,9 +62,12 @@ fn dots(mark: &LaneMark) -> Option<Shape> {
 }
 
 /// Draws the pointer at the left edge of the mark that is delivered next.
-fn pointer(mark: Rect) -> Shape {
+fn pointer(lane: &ConsumerLane) -> Option<Shape> {
+    let mark = lane.pointer?;
     let top = Point::new(mark.x, mark.y - 1.0);
     let [x, y, h, middle] = [top.x, top.y, mark.h + 2.0, mark.centre().y].map(px);
-    Shape::path("consumer__pointer", format!("M{x} {y}v{h}M{x} {middle}v-4.5l6 4.5l-6 4.5z"))
-        .sign(Sign::Next)
+    let d = format!("M{x} {y}v{h}M{x} {middle}v-4.5l6 4.5l-6 4.5z");
+    let pointer = Shape::path("consumer__pointer", d).sign(Sign::Next);
+    let slides = lane.marks.is_empty() || lane.marks.iter().any(|it| it.is_token);
+    Some(if slides { pointer.sliding("pointer".to_owned(), mark.x) } else { pointer })
 }

@@ -81,9 +81,14 @@ pub(super) fn flow(flow: &FlowLine, focusable: impl Fn(Shape) -> Shape) -> Shape
 
 /// Draws the arrow between an app and a stream.
 pub(super) fn arrow(arrow: &AppArrow) -> Shape {
-    Shape::group(if arrow.is_idle { "app-arrow idle" } else { "app-arrow" })
+    let shape = Shape::group(if arrow.is_idle { "app-arrow idle" } else { "app-arrow" })
         .child(Shape::path("app-arrow__line", arrow.path.svg_data()))
-        .child(Shape::path("app-arrow__tip", arrow.path.tip()))
+        .child(Shape::path("app-arrow__tip", arrow.path.tip()));
+    if arrow.slides {
+        shape.sliding(format!("arrow {}", arrow.app.0), arrow.path.point(0.0).x)
+    } else {
+        shape
+    }
 }
 
 const fn is_blocked(state: LinkState) -> bool {

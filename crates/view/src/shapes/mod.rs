@@ -17,6 +17,7 @@ mod stage;
 mod streams;
 pub mod svg;
 mod symbols;
+mod tokens;
 
 pub use crate::model::Icon;
 pub use diagram::diagram;
@@ -24,3 +25,4 @@ pub use motion::motion;
 pub use shape::{LOGO, Shape, view_box};
 pub use stage::{background, topology};
 pub use symbols::{sign_path, symbol_path};
+pub use tokens::SLIDE_ATTRIBUTE;

@@ -1,7 +1,7 @@
 //! Moving things: frames in flight, and arrivals that just happened.
 
 use crate::base::format::{px, rounded};
-use crate::model::{Countdown, Motion, Packet, Point, Pulse, Rect, TimerKind};
+use crate::model::{Countdown, Motion, Packet, Point, Pulse, Rect, TimerKind, TimerLook};
 use crate::{Entity, Symbol};
 
 use super::shape::{Shape, classes};
@@ -31,32 +31,44 @@ fn arrows(packet: &Packet) -> impl Iterator<Item = Shape> {
     })
 }
 
-/// Draws a bar that shrinks or grows, and the time left.
+/// Draws a bar or a ring that shrinks or grows, and the time left.
 fn countdown(running: &Countdown) -> Shape {
     let class = match running.kind {
         TimerKind::Expiry => "countdown expiry",
         TimerKind::AckWait => "countdown ack-wait",
         TimerKind::Overdue => "countdown ack-wait overdue",
         TimerKind::Work => "countdown work",
-        TimerKind::Election => return election_ring(running),
+        TimerKind::Election => {
+            let parts = ring(running, ["election-timer__whole", "election-timer__left"]);
+            return Shape::group("election-timer").children(parts);
+        }
     };
-    let filled = Rect { w: running.bar.w * running.filled, ..running.bar };
-    Shape::group(class)
-        .child(Shape::rect("countdown__whole", running.bar, 1.5))
-        .child(Shape::rect("countdown__filled", filled, 1.5))
-        .children(running.label.as_ref().map(Shape::label))
+    let Countdown { bar, filled, look, .. } = *running;
+    let parts = if look == TimerLook::Ring {
+        ring(running, ["ring__whole", "ring__filled"])
+    } else {
+        let filled = Rect { w: bar.w * filled, ..bar };
+        [Shape::rect("countdown__whole", bar, 1.5), Shape::rect("countdown__filled", filled, 1.5)]
+    };
+    let shape =
+        Shape::group(class).children(parts).children(running.label.as_ref().map(Shape::label));
+    if look == TimerLook::Bar {
+        return shape;
+    }
+    // A message has a ring in each lane.
+    shape.sliding(format!("{} {}", running.owner.id(), px(bar.y)), bar.x)
 }
 
-/// Draws a server's election timer: a ring that runs out towards its top.
-fn election_ring(running: &Countdown) -> Shape {
-    let centre = running.bar.centre();
-    let radius = running.bar.w / 2.0;
-    let circle = |class: &'static str| Shape::circle(centre, radius).attr("class", class);
-    let length = std::f64::consts::TAU * radius;
-    let left = circle("election-timer__left")
-        .attr("stroke-dasharray", format!("{} {}", px(running.filled * length), px(length)))
+/// Draws a whole ring, and over it the part that is filled, clockwise from its top.
+fn ring(running: &Countdown, [whole, part]: [&'static str; 2]) -> [Shape; 2] {
+    let Countdown { bar: square, filled, .. } = *running;
+    let centre = square.centre();
+    let circle = |class: &'static str| Shape::circle(centre, square.w / 2.0).attr("class", class);
+    let length = std::f64::consts::PI * square.w;
+    let part = circle(part)
+        .attr("stroke-dasharray", format!("{} {}", px(filled * length), px(length)))
         .attr("transform", format!("rotate(-90 {} {})", px(centre.x), px(centre.y)));
-    Shape::group("election-timer").child(circle("election-timer__whole")).child(left)
+    [circle(whole), part]
 }
 
 fn pulse(pulse: &Pulse) -> Shape {

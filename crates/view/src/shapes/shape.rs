@@ -58,7 +58,7 @@ impl Shape {
             ChipLook::Solid => "chip solid",
             ChipLook::Dashed => "chip dashed",
         };
-        let corner = 5.0_f64.min(chip.rect.w / 3.0);
+        let corner = 5.0_f64.min(chip.rect.w / 4.5);
         let plate = Self::rect("chip__plate", chip.rect, corner);
         Self::group(class)
             .child(Self::rect("chip__ground", chip.rect, corner))

@@ -28,6 +28,7 @@ pub(super) const fn entry_id(sign: Sign) -> &'static str {
         Sign::Current => "solid-revision",
         Sign::Solid => "solid-message",
         Sign::AckPending => "shrinking-bar-below-a-message",
+        Sign::AckRing | Sign::Waiting | Sign::Missed => "marks-below-tokens",
         Sign::Next => "pointer-in-a-lane",
         Sign::Cut => "gap-in-a-line",
         Sign::Flow => "arrow-between-streams",

@@ -17,12 +17,14 @@ pub(super) fn stream_row(
     focusable: impl Fn(Shape) -> Shape,
 ) -> Shape {
     let is_drop_target = stream_row.drop_hint.is_some() && stream_row.entity.id() == drop_target;
+    let has_tokens = stream_row.token_side.is_some();
     let flags = [
         ("selected", stream_row.selected),
         ("hot", stream_row.highlighted),
         ("over", is_drop_target),
         ("slim", stream_row.is_collapsed()),
         ("with-lanes", !stream_row.lane_places.is_empty()),
+        ("with-tokens", has_tokens),
         ("in-rows", !stream_row.replicas.is_empty()),
     ];
     let frame =
@@ -35,11 +37,11 @@ pub(super) fn stream_row(
     if stream_row.stream_name() != stream_row.name.text {
         group = group.title(stream_row.stream_name());
     }
-    let ruled_lanes =
-        stream_row.lane_places.iter().skip(usize::from(!stream_row.replicas.is_empty()));
+    let is_first_ruled = stream_row.replicas.is_empty() && !has_tokens;
+    let ruled_lanes = stream_row.lane_places.iter().skip(usize::from(!is_first_ruled));
     group
         .child(focusable(frame))
-        .children(stream_row.replicas.iter().map(replica))
+        .children(stream_row.replicas.iter().map(|row| replica(row, has_tokens)))
         .children(below_replicas(stream_row))
         .children(stream_row.level.map(|level| Shape::rect("stream-row__level", level, 1.0)))
         .child(Shape::label(&stream_row.name))
@@ -49,7 +51,7 @@ pub(super) fn stream_row(
         .children(stream_row.harm_ranges.iter().map(harm_range))
         .children(stream_row.range_labels.iter().map(Shape::label))
         .children(stream_row.badge.as_ref().map(badge))
-        .children(stream_row.cells.iter().map(|part| cell(part, stream_row.is_unreachable(part))))
+        .children(cells(&stream_row.cells, has_tokens, |it| stream_row.is_unreachable(it)))
         .children(stream_row.remark.as_ref().map(Shape::label))
         .children(stream_row.line.iter().flatten().map(Shape::label))
         .children(stream_row.card.iter().map(|part| card(part, stream_row)))
@@ -72,15 +74,13 @@ fn badge(badge: &Pill) -> Shape {
 }
 
 /// Draws the row of a server with its messages.
-fn replica(row: &ReplicaRow) -> Shape {
+fn replica(row: &ReplicaRow, has_tokens: bool) -> Shape {
     Shape::new("g")
         .attr("class", classes("replica", &[("absent", !row.exists)]))
         .child(Shape::rect("replica__box", row.rect, corner_radius(row.rect) + 3.0))
         .children(row.harm_ranges.iter().map(harm_range))
         .children(row.range_labels.iter().chain(&row.remark).map(Shape::label))
-        .child(
-            Shape::new("g").children(row.cells.iter().map(|it| cell(it, row.is_unreachable(it)))),
-        )
+        .child(Shape::new("g").children(cells(&row.cells, has_tokens, |it| row.is_unreachable(it))))
 }
 
 /// Draws the frame of the lanes or keys below the rows of replicas.
@@ -99,6 +99,16 @@ fn lane_rule(lane: &Rect) -> Shape {
 
 fn harm_range(range: &Rect) -> Shape {
     Shape::rect("harm-range", *range, corner_radius(*range))
+}
+
+/// Draws the cells of a row. Tokens are a group, and slide.
+fn cells(all: &[Cell], are_tokens: bool, is_unreachable: impl Fn(&Cell) -> bool) -> Vec<Shape> {
+    let shapes = all.iter().map(|it| cell(it, is_unreachable(it)));
+    if !are_tokens {
+        return shapes.collect();
+    }
+    let tokens = shapes.zip(all).map(|(shape, it)| shape.sliding(it.seq.to_string(), it.rect.x));
+    vec![Shape::group("tokens").key("tokens").children(tokens)]
 }
 
 fn cell(cell: &Cell, unreachable: bool) -> Shape {
@@ -142,7 +152,10 @@ fn cell(cell: &Cell, unreachable: bool) -> Shape {
         Shape::path("cell__crack", format!("M{x} {y}l-3.5 {h}h3.5l-3.5 {h}h3.5l-3.5 {h}"))
     });
     let ring = (cell.kind == CellKind::Unflushed).then(|| {
-        let at = Point::new(cell.rect.right() - 6.0, cell.rect.y + (cell.rect.h / 8.0).min(6.0));
+        // The number fills a token, so the ring is on its edge.
+        let is_token = cell.rect.w <= cell.rect.h + 0.1 && cell.rect.h < 24.0;
+        let inset = if is_token { 0.0 } else { (cell.rect.h / 8.0).min(6.0) };
+        let at = Point::new(cell.rect.right() - 6.0, cell.rect.y + inset);
         Shape::circle(at, 2.4).attr("class", "cell__ring")
     });
     Shape::entity(&cell.entity, classes(kind, &flags))

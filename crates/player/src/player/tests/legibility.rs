@@ -239,6 +239,19 @@ fn every_step_of_every_lesson_is_legible() {
 }
 
 #[test]
+#[ignore = "a sweep: run it with --ignored"]
+fn every_step_of_every_lesson_is_legible_with_tokens() {
+    let mut found = Vec::new();
+    for file in lesson_files() {
+        play(&file, |player| {
+            player.draw_tokens();
+            found.extend(findings(player, &LESSON_STAGE_SIZES[2..7], &file));
+        });
+    }
+    assert_no_findings(found);
+}
+
+#[test]
 fn every_playground_is_legible_whichever_stream_is_selected() {
     let mut found = Vec::new();
     for (file, mut player) in open_listed_playgrounds() {
@@ -254,6 +267,9 @@ fn every_playground_is_legible_whichever_stream_is_selected() {
             player.dispatch(PlayerCommand::Select(selection));
             found.extend(findings(&mut player, &SANDBOX_STAGE_SIZES, file));
         }
+        player.draw_tokens();
+        let [_, wide, .., phone] = SANDBOX_STAGE_SIZES;
+        found.extend(findings(&mut player, &[wide, phone], &format!("{file} with tokens")));
     }
     assert_no_findings(found);
 }
@@ -264,6 +280,9 @@ fn grown_worlds_are_legible() {
     for seed in 1..=6 {
         let mut rng = Rng::new(seed);
         let mut player = open_playground("replicas");
+        if seed % 3 == 0 {
+            player.draw_tokens();
+        }
         // On the clock, each line would take many more frames.
         player.dispatch(PlayerCommand::SetPace(Pace::default()));
         let mut consoles = vec!["cli".to_owned()];

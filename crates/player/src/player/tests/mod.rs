@@ -40,6 +40,7 @@ mod sandbox;
 mod steps;
 pub(crate) mod support;
 mod terminal;
+mod tokens;
 mod tracing;
 mod true_counts;
 mod true_lanes;

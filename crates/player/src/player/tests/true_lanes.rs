@@ -97,6 +97,21 @@ impl Truth<'_> {
     }
 }
 
+/// Returns whether a lane below tokens has its pointer: right before the next message, or else after all that
+/// the consumer has delivered.
+fn has_true_bookmark(lane: &ConsumerLane, row: &StreamRow) -> bool {
+    let Some(pointer) = lane.pointer.filter(|it| lane.rect.contains(it)) else { return false };
+    let mut later = row.columns.iter().filter(|column| column.rect.x > pointer.x);
+    match lane.next {
+        Some(next) => later.next().is_some_and(|column| column.seqs.contains(&next)),
+        None => {
+            let mut done =
+                lane.marks.iter().filter(|it| it.is_token && it.state == MarkState::Done);
+            done.all(|mark| mark.rect.x < pointer.x)
+        }
+    }
+}
+
 /// Checks the lanes of a stream, and that no durable consumer is left out silently.
 pub(super) fn check_lanes(
     world: &World,
@@ -125,6 +140,9 @@ pub(super) fn check_lanes(
         }
         if view.leader().is_some() && !truth.has_true_pointer(lane) {
             return Err(format!("{} points at {:?}", view.name, lane.next));
+        }
+        if row.token_side.is_some() && !has_true_bookmark(lane, row) {
+            return Err(format!("{} has its bookmark at {:?}", view.name, lane.pointer));
         }
         let store = stream.best().unwrap().stream.store();
         for cell in row.message_cells().filter(|cell| store.get(cell.seq).is_some()) {

@@ -1,5 +1,5 @@
 //! Compares the stage with what replicas and consumers hold, and its harm with the results, at a large and a
-//! small size.
+//! small size, with cells and with tokens.
 
 use windtunnel_engine::world::{Replica, StreamView};
 use windtunnel_lesson::playground;
@@ -31,6 +31,9 @@ pub(super) const HARMS: [&str; 10] = [
 
 /// Returns the numbers of a text such as "#3–12", or "3–12".
 fn parse_range(text: &str) -> Option<std::ops::RangeInclusive<u64>> {
+    if text.starts_with('+') {
+        return None;
+    }
     let text = text.trim_start_matches('#');
     let (first, last) = text.split_once('–').unwrap_or((text, text));
     Some(first.parse().ok()?..=last.parse().ok()?)
@@ -106,6 +109,16 @@ fn check_replica(
             return Err(format!("{name} says {} {}, and holds {held}", numbers.text, word.text));
         }
     }
+    // Red tokens and the "+12" before them add up to the removed messages with harm.
+    if let Some(folded) = range_labels.iter().find_map(|it| it.text.strip_prefix('+')) {
+        let removed = 1..=store.first_seq() - 1;
+        let with_cells = cells.iter().filter(|it| it.harm.is_some() && removed.contains(&it.seq));
+        let shown = folded.parse::<usize>().unwrap() + with_cells.count();
+        let harmed = harm.first_within(&removed, usize::MAX).len();
+        if shown > harmed || (shown < harmed && harm_ranges.len() == 1) {
+            return Err(format!("{name} shows {shown} of {harmed} removed messages with harm"));
+        }
+    }
     // A range with harm, or without room, need not give its numbers.
     let has_open_range = !harm_ranges.is_empty() || range_labels.iter().any(|it| it.text == "…");
     let ranges: Vec<_> = range_labels.iter().filter_map(|it| parse_range(&it.text)).collect();
@@ -174,6 +187,10 @@ pub(super) fn check_cells_and_badges(world: &World, stage: &Stage) -> Result<Vec
 
 fn visit(seed: u64) -> Result<Vec<Count>, String> {
     let mut visitor = Visitor::new(playground::ALL[seed as usize % playground::ALL.len()], seed);
+    if seed as usize / playground::ALL.len() % 2 == 1 {
+        visitor.player.draw_tokens();
+        visitor.log.push("draw tokens".to_owned());
+    }
     let mut shown = Vec::new();
     for _ in 0..ACTIONS {
         let line = match visitor.below(4) {

@@ -57,7 +57,8 @@ impl CardGroup {
         let sizes: Vec<Rect> = apps.iter().map(size).collect();
         let max_width = max_card_width(&sizes, width);
         // A full card has its task below its name.
-        let has_tasks = !is_figure && apps.iter().all(|app| app.body == CardBody::Tasks);
+        let has_tasks =
+            !is_figure && apps.iter().all(|app| app.body == CardBody::Tasks && !app.has_tokens);
         let min_width =
             widest - if has_tasks && form.cards == CardSize::Full { TASK_WIDTH } else { 0.0 };
         if form.cards != CardSize::Low && max_width >= min_width.max(MIN_CARD_WIDTH) {
@@ -170,6 +171,7 @@ pub(super) fn min_card_width(app: &AppSlot) -> f64 {
 /// Returns the size that a card has if there is room.
 pub(super) fn preferred_size(app: &AppSlot, cards: CardSize) -> Rect {
     let (w, h) = match app.body {
+        CardBody::Tasks if app.has_tokens => (150.0, TWO_LINE_CARD_HEIGHT),
         // A console has only a short text.
         CardBody::Text if app.side == Side::Any => (96.0, TWO_LINE_CARD_HEIGHT),
         CardBody::Text => (200.0, TWO_LINE_CARD_HEIGHT),

@@ -8,7 +8,9 @@ use super::cards::{self, CardGroup, name_order};
 use super::columns::{Column, ColumnRow, column_rows};
 use super::form::{Form, Stretch};
 use super::slots::{AppSlot, ClusterSlots, Framing, Side, StreamSlot};
-use super::streams::{LINE_GAP, StreamRowPlace, USUAL_KEYS, key_rows, name_room, with_keys_alone};
+use super::streams::{
+    LINE_GAP, MAX_TOKEN_PITCH, StreamRowPlace, USUAL_KEYS, key_rows, name_room, with_keys_alone,
+};
 use super::{
     ClusterLayout, FOOTER_HEIGHT, Point, Position, REGION_PADDING, Rect, TIGHT_PADDING, app_column,
     readers,
@@ -415,7 +417,14 @@ impl<'a> Folded<'a> {
         }
         match rows.iter().flatten().find(|column| Some(column.slot) == stream) {
             Some(column) if x_between_arrows.is_none() || column.x > 0.0 => {
-                padding + column.x + column.w / 2.0
+                let stream = &cluster.streams[column.slot];
+                // Tokens land at the right end of their row.
+                let inlet = if stream.has_tokens {
+                    readers::frame_width(cluster, stream, column.w) - MAX_TOKEN_PITCH
+                } else {
+                    column.w / 2.0
+                };
+                padding + column.x + inlet
             }
             // The arrow from above turns left, and must not seem to come from this app.
             None if regions_above == 1 => width,

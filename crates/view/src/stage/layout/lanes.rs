@@ -10,6 +10,8 @@ use crate::model::{Rect, TextStyle};
 /// The limits of the width of the names at the left of the marks.
 const MIN_NAMES_WIDTH: f64 = 112.0;
 const MAX_NAMES_WIDTH: f64 = 150.0;
+/// The minimum beside tokens in a single lane, where each column counts.
+const MIN_NAMES_WIDTH_BESIDE_TOKENS: f64 = 66.0;
 /// The space around such a name.
 const NAME_PADDING: f64 = 12.0;
 /// The height of a line with a name: above the marks, or without marks.
@@ -33,7 +35,9 @@ impl LaneNames {
     pub(super) fn beside(stream: &StreamSlot) -> Self {
         let widths =
             stream.lanes.named.iter().map(|it| TextStyle::Name.width(&it.name) + NAME_PADDING);
-        Self::Beside(widths.fold(MIN_NAMES_WIDTH, f64::max).min(MAX_NAMES_WIDTH))
+        let is_narrow = stream.has_tokens && stream.lanes.named.len() == 1;
+        let least = if is_narrow { MIN_NAMES_WIDTH_BESIDE_TOKENS } else { MIN_NAMES_WIDTH };
+        Self::Beside(widths.fold(least, f64::max).min(MAX_NAMES_WIDTH))
     }
 }
 

@@ -45,7 +45,9 @@ pub(crate) use ranks::CopyEdge;
 pub(crate) use slots::{CardBody, Row, StreamNeeds};
 pub use slots::{Framing, Side, Slots, Unfolding};
 pub use streams::StreamRowPlace;
-pub(crate) use streams::{KEYS_HEADING_HEIGHT, KEYS_PAD, STATUS_ROW_HEIGHT, cells_height};
+pub(crate) use streams::{
+    KEYS_HEADING_HEIGHT, KEYS_PAD, MAX_TOKEN_PITCH, STATUS_ROW_HEIGHT, cells_height,
+};
 
 /// A stage is small if it is below this width.
 const SMALL_STAGE_WIDTH: f64 = 520.0;

@@ -87,11 +87,9 @@ pub(super) fn place(
         _ if is_compared => LaneNames::Beside(TITLE_WIDTH),
         _ => LaneNames::beside(stream),
     };
-    let for_apps =
-        if lane_apps == LaneApps::AtEnd { END_ARROW_LENGTH + END_CARD_WIDTH } else { 0.0 };
     // A name inside the frame needs two lines, and a third would only push the streams apart.
     let form = &Form { cell_lines: if is_compared { 2 } else { form.cell_lines }, ..*form };
-    let mut place = StreamRowPlace::new(stream, corner, width - for_apps, form);
+    let mut place = StreamRowPlace::new(stream, corner, frame_width(cluster, stream, width), form);
     place.is_compared = is_compared;
     if let LaneNames::Beside(names_width) = names
         && stream.has_lanes()
@@ -130,6 +128,15 @@ pub(super) fn place(
     let y = frame.bottom() + form.arrow + APP_ARROW_STRETCH * stretch.below;
     groups.push(CardGroup::new(cluster, apps, share * frame.w, form).moved(Point::new(frame.x, y)));
     StreamWithReaders { stream: place, groups }
+}
+
+/// Returns the part of a width that the frame of a stream gets, beside the apps at the ends of its lanes.
+pub(super) fn frame_width(cluster: &ClusterSlots, stream: &StreamSlot, width: f64) -> f64 {
+    if LaneApps::new(cluster, stream, width) == LaneApps::AtEnd {
+        width - END_ARROW_LENGTH - END_CARD_WIDTH
+    } else {
+        width
+    }
 }
 
 /// Returns the slots of the apps that only read a stream, in the order of their names.

@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
-use windtunnel_engine::kernel::Time;
+use windtunnel_engine::kernel::{ProcId, Time};
 use windtunnel_engine::world::bucket::BucketKind;
 use windtunnel_engine::world::results::StreamKey;
 use windtunnel_engine::world::{ClusterId, Topology};
@@ -85,6 +85,8 @@ pub(crate) struct AppSlot {
     pub(crate) is_below: bool,
     pub(crate) has_button: bool,
     pub(crate) body: CardBody,
+    /// True if its tasks are tokens, which stand beside its name.
+    pub(crate) has_tokens: bool,
     /// The index of the server that it was first connected to, beside which it stands in an unfolded region.
     pub(crate) server: Option<usize>,
     /// True for a console that has not been used, which is left out.
@@ -130,6 +132,8 @@ pub(crate) struct StreamSlot {
     rows: Vec<Row>,
     /// The most room that it has needed so far, so that the layout does not shrink and grow repeatedly.
     pub(super) needs: StreamNeeds,
+    /// True if its messages are tokens.
+    pub(crate) has_tokens: bool,
     /// The time of its creation.
     pub(crate) created: Time,
     /// Its consumers that can have a lane.
@@ -189,6 +193,8 @@ pub struct Slots {
     /// The ranks of the regions, keyed by the number of regions, and fixed when that number first occurs.
     region_ranks: BTreeMap<usize, Vec<usize>>,
     pub(crate) tints: Tints,
+    /// The x of the card of each worker that follows its message.
+    pub(crate) follower_xs: BTreeMap<ProcId, f64>,
     pub(super) last_layout: Option<Box<super::LastLayout>>,
 }
 

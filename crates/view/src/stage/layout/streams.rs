@@ -15,6 +15,10 @@ pub(crate) const STATUS_ROW_HEIGHT: f64 = 19.0;
 pub(crate) const KEYS_HEADING_HEIGHT: f64 = 19.0;
 /// The space above the first row of keys and below the last.
 pub(crate) const KEYS_PAD: f64 = 3.0;
+/// The height of a row of tokens, with their margins.
+const TOKENS_HEIGHT: f64 = 36.0;
+/// The distance between two tokens, if there is room.
+pub(crate) const MAX_TOKEN_PITCH: f64 = 25.0;
 /// The number of keys that a bucket is expected to have.
 pub(super) const USUAL_KEYS: usize = 3;
 /// The height of a stream that is collapsed to a line.
@@ -37,6 +41,8 @@ pub struct StreamRowPlace {
     pub beside: f64,
     /// The height of its row of cells, with their margins; 0 if a bucket has room only for its keys.
     pub cells_height: f64,
+    /// True if its cells are tokens.
+    pub has_tokens: bool,
     /// True if a bucket has a switch between its keys and its cells.
     pub has_switch: bool,
     /// The number of rows below the cells that show their status.
@@ -62,7 +68,11 @@ pub struct StreamRowPlace {
 impl StreamRowPlace {
     /// Places a stream of this width. `corner` is the upper left corner of its title line.
     pub(super) fn new(stream: &StreamSlot, corner: Point, width: f64, form: &Form) -> Self {
-        let mut place = Self { cells_height: cells_height(form.cell_lines), ..Self::default() };
+        let mut place = Self {
+            cells_height: row_height(stream, form),
+            has_tokens: stream.has_tokens,
+            ..Self::default()
+        };
         let height = if stream.bucket().is_some() {
             place.key_rows = key_rows(stream, form);
             place.key_row = form.key_row;
@@ -145,6 +155,11 @@ pub(super) fn with_keys_alone(stream: &StreamSlot, form: &Form) -> Form {
     // A form with low cards is short of height.
     let key_row = if form.cards == CardSize::Low { form.key_row } else { factor * form.key_row };
     Form { bucket: BucketView::KeysOnly, key_row, ..*form }
+}
+
+/// Returns the height of a stream's row of cells or tokens.
+pub(super) const fn row_height(stream: &StreamSlot, form: &Form) -> f64 {
+    if stream.has_tokens { TOKENS_HEIGHT } else { cells_height(form.cell_lines) }
 }
 
 /// Returns the number of rows that a bucket or store has for its keys or objects.

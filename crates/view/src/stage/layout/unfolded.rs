@@ -5,7 +5,7 @@ use super::cards::CARD_GAP;
 use super::form::{Form, Stretch};
 use super::lanes::{LaneNames, LanePlaces, NAME_LINE_HEIGHT};
 use super::slots::ClusterSlots;
-use super::streams::{LINE_GAP, StreamRowPlace, TITLE_HEIGHT, cells_height, name_room};
+use super::streams::{LINE_GAP, StreamRowPlace, TITLE_HEIGHT, cells_height, name_room, row_height};
 use super::{ClusterLayout, FOOTER_HEIGHT, Point, Position, REGION_PADDING, Rect, app_column};
 
 /// The height of a panel's first line.
@@ -57,7 +57,9 @@ pub(super) fn place(
     form: &Form,
     stretch: Stretch,
 ) -> ClusterLayout {
-    let row_height = cells_height(form.cell_lines);
+    let in_rows = cluster.stream_in_rows();
+    let row_height = in_rows
+        .map_or(cells_height(form.cell_lines), |slot| row_height(&cluster.streams[slot], form));
     let max_radius = if cell.w < NARROW_PANEL_WIDTH { MIN_RADIUS + 2.0 } else { MAX_RADIUS };
     let radius = (0.36 * row_height).clamp(MIN_RADIUS, max_radius);
     let columns = Columns::new(cluster, cell, radius);
@@ -69,7 +71,6 @@ pub(super) fn place(
     let mut bottom = rows.last().map_or(top, Rect::bottom);
 
     let mut stream_rows = vec![StreamRowPlace::default(); cluster.streams.len()];
-    let in_rows = cluster.stream_in_rows();
     if let Some(slot) = in_rows {
         let stream = &cluster.streams[slot];
         let mut place = StreamRowPlace::with_replicas(stream, rows.clone(), form);

@@ -63,6 +63,10 @@ pub(super) fn draw(
             let writes_elsewhere = stage.has_hub && reads.is_none() && stream.mirror().is_some();
             let paths = if frame.contains(&card.rect) || writes_elsewhere {
                 None
+            } else if let Some(follower) = cx.followers.iter().find(|it| it.process == app.process)
+            {
+                let ends = [frame.bottom(), card.rect.y].map(|y| Point::new(follower.arrow_x, y));
+                Some(to_reader(router.add(&ends)))
             } else if lane.is_some_and(|lane| is_at_end(lane.rect, card.rect)) {
                 let ends =
                     [frame.right(), card.rect.x].map(|x| Point::new(x, card.rect.centre().y));
@@ -100,6 +104,7 @@ pub(super) fn draw(
                 app: app.process,
                 path,
                 message_path,
+                slides: card.slides,
                 is_idle: card.is_off
                     || lacks_consumer
                     || (writes && has_failed_to_write(cx, app.process))
@@ -200,8 +205,11 @@ fn arrow_from_above(
             (stream_row.title_end() + BUCKET_WORDS_WIDTH).min(card.right() - 2.0 * CORNER_WIDTH),
         );
     }
-    let ports = ports_at(place, stream_row, x);
-    let x = if (ports[0].at.x - x).abs() < card.w / 2.0 - CORNER_WIDTH { ports[0].at.x } else { x };
+    // Tokens land in one column, which is always free.
+    let (end_x, corner) =
+        if place.has_tokens { (stream_row.inlet_x, CORNER_WIDTH / 2.0) } else { (x, CORNER_WIDTH) };
+    let ports = ports_at(place, stream_row, end_x);
+    let x = if (ports[0].at.x - x).abs() < card.w / 2.0 - corner { ports[0].at.x } else { x };
     router.down(card, x, ports[0], &[]).unwrap_or_else(|| {
         let [left, right] = Port::at_sides(card, SIDE_EXIT_COST);
         router.around(&[Port::below(card, x, 0.0), left, right], &ports, &[])

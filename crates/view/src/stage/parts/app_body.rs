@@ -16,12 +16,12 @@ use super::cell_row::range_text;
 use super::chunk_bar::runs;
 use super::context::StageContext;
 use super::places::AppPlace;
-use super::plain;
+use super::{plain, token_workers};
 use crate::base::entity::Entity;
 use crate::base::format::{count, escaped, grouped, size};
 use crate::base::palette::Token;
 use crate::model::{
-    Anchor, AppPill, Chip, ChipLook, Label, Point, Rect, TextStyle, Timer, TimerKind,
+    Anchor, AppPill, Chip, ChipLook, Label, Point, Rect, TextStyle, Timer, TimerKind, TimerLook,
 };
 use crate::query::holding::{Holding, Progress, Transfer};
 use crate::query::stream_content::get;
@@ -140,7 +140,17 @@ fn add_tasks(
     let inner = Rect { x: rect.x + PAD, w: rect.w - 2.0 * PAD, ..rect };
     let bar = Rect { y: rect.bottom() - (rect.h / 8.0).min(5.0), h: 2.5, ..inner };
     let owner = card.entity.clone();
-    card.timer = work.map(|during| Timer { owner, kind: TimerKind::Work, bar, during, text: None });
+    card.timer = work.map(|during| Timer {
+        owner,
+        kind: TimerKind::Work,
+        look: TimerLook::Bar,
+        bar,
+        during,
+        text: None,
+    });
+    if let Some(size) = cx.tokens {
+        return token_workers::add_tasks(cx, place, tasks, size, card);
+    }
     let finished = client.and_then(Client::app).map_or(0, |app| app.counters().finished);
     if rect.h <= TWO_LINE_CARD_HEIGHT {
         // A card without a body shows its first few tasks beside its name, and those that it did below them.

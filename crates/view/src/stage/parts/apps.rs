@@ -136,6 +136,7 @@ fn app(cx: StageContext<'_>, placer: &mut LabelPlacer, place: &AppPlace, rect: R
         words: Vec::new(),
         chips: Vec::new(),
         timer: None,
+        slides: cx.followers.iter().any(|it| it.process == process),
         state,
         is_off: client.is_some_and(activity::is_off),
         connected_to: world.connected_to(process),

@@ -3,6 +3,7 @@
 
 use std::ops::RangeInclusive;
 
+use windtunnel_engine::client::Behaviour;
 use windtunnel_engine::nats::api::Retention;
 
 use super::cell_ranges::{self, RANGE_WIDTH, numbers};
@@ -10,6 +11,7 @@ use super::cell_row::{CELL_GAP, Piece, Room, Widths, fill, pieces, widen};
 use super::cell_text::CellWords;
 use super::context::StageContext;
 use super::divergence;
+use super::equal_columns::{Grid, HARM_COLUMNS};
 use super::sequences::Sequences;
 use super::single_cell::last_flushed_seq;
 use crate::model::{Rect, TextStyle};
@@ -39,6 +41,9 @@ const MAX_QUEUE_OUTLINES: u64 = 2;
 const PITCH_WITH_OUTLINES: f64 = 106.0;
 /// The width below which a cell has no room for its words.
 pub(super) const MIN_DETAILED_WIDTH: f64 = 80.0;
+/// The limits of the distance between two cells under steady traffic.
+const MIN_STEADY_PITCH: f64 = 34.0;
+const MAX_STEADY_PITCH: f64 = 100.0;
 
 /// Divides a box among the sequences `seqs`, and the removed ones before them. `height` is that of a cell.
 pub(super) fn divide(
@@ -48,6 +53,9 @@ pub(super) fn divide(
     rect: Rect,
     height: f64,
 ) -> Vec<Piece> {
+    if rect.h >= cells_height(1) && has_steady_traffic(cx, family[0]) {
+        return steady_row(cx, family, seqs, rect, height);
+    }
     let (first, end) = (*seqs.start(), *seqs.end());
     let harm_share = if seqs.is_empty() {
         1.0
@@ -83,6 +91,41 @@ pub(super) fn divide(
         }
     }
     row_from(first, Gaps::Bare)
+}
+
+/// Returns whether a plain stream is in a figure in which an app publishes by itself, or can be told to.
+fn has_steady_traffic(cx: StageContext<'_>, sequences: &Sequences<'_>) -> bool {
+    let mut apps = cx.world().clients().filter_map(|(_, _, client)| client.app());
+    cx.is_figure
+        && !cx.follows_one_flow()
+        && !sequences.is_bucket()
+        && apps
+            .any(|app| matches!(&**app.behaviour(), Behaviour::Publisher(it) if it.limit.is_none()))
+}
+
+/// Returns cells of one width, which depends only on the stream's limit. Each has its words if they fit.
+fn steady_row(
+    cx: StageContext<'_>,
+    family: &[&Sequences<'_>],
+    seqs: RangeInclusive<u64>,
+    rect: Rect,
+    height: f64,
+) -> Vec<Piece> {
+    let room = rect.w - CELL_GAP;
+    let limit = family.iter().map(|it| it.stream.config().max_msgs).max().unwrap_or(0);
+    let when_full = room / (limit as f64 + HARM_COLUMNS as f64);
+    let usual = MIN_DETAILED_WIDTH.min(room / 4.0);
+    let pitch = if limit > 0 && when_full >= MIN_STEADY_PITCH { when_full } else { usual };
+    let mut row = Grid::new(room, pitch.min(MAX_STEADY_PITCH)).divide(cx, family, seqs);
+    for piece in &mut row {
+        if let Piece::Cell { seq, width, is_detailed, .. } = piece {
+            let has_room_for_notes = true;
+            let mut words = family.iter().filter_map(|it| it.words(*seq, has_room_for_notes));
+            *is_detailed = *width >= MIN_DETAILED_WIDTH - CELL_GAP
+                || words.all(|words| words.width(height) <= *width);
+        }
+    }
+    row
 }
 
 /// The room that removed messages get.
@@ -196,21 +239,7 @@ fn columns(
         (false, true) => room * NUMBERS_SHARE / 2.0,
         (false, false) => room * NUMBERS_SHARE,
     };
-    let mut kept: Vec<u64> = Vec::new();
-    if is_tall {
-        kept.extend(family.iter().flat_map(|it| it.few_harmed(*seqs.start())));
-        // A spoke has room for one detailed cell, which goes to the message that is on its way.
-        if cx.layout.hub().is_none() {
-            kept.extend(family.iter().flat_map(|it| it.before_lag()));
-        }
-        kept.extend(family.iter().flat_map(|it| divergence::first_differing(cx, it.owner)));
-        // Relatives show their newest messages side by side instead.
-        if family.len() == 1 || are_replicas || family[0].is_compared {
-            kept.extend(family.iter().flat_map(|it| it.in_progress()));
-        }
-    }
-    kept.sort_unstable();
-    kept.dedup();
+    let kept = if is_tall { kept_in_view(cx, family, *seqs.start()) } else { Vec::new() };
     let pinned = family.iter().find_map(|it| cx.pinned_in(it.owner));
     let divide = |range: f64| {
         let mut row =
@@ -227,6 +256,27 @@ fn columns(
         return row;
     }
     divide(cell_ranges::harm_width(family, &seqs).min(room / 3.0))
+}
+
+/// Returns the sequences from `first` on that keep a cell among newer ones if they can, in order.
+pub(super) fn kept_in_view(
+    cx: StageContext<'_>,
+    family: &[&Sequences<'_>],
+    first: u64,
+) -> Vec<u64> {
+    let mut kept: Vec<u64> = family.iter().flat_map(|it| it.few_harmed(first)).collect();
+    // A spoke has room for one detailed cell, which goes to the message that is on its way.
+    if cx.layout.hub().is_none() {
+        kept.extend(family.iter().flat_map(|it| it.before_lag()));
+    }
+    kept.extend(family.iter().flat_map(|it| divergence::first_differing(cx, it.owner)));
+    // Relatives show their newest messages side by side instead.
+    if family.len() == 1 || family.iter().any(|it| it.replica.is_some()) || family[0].is_compared {
+        kept.extend(family.iter().flat_map(|it| it.in_progress()));
+    }
+    kept.sort_unstable();
+    kept.dedup();
+    kept
 }
 
 /// Returns the sequences before `first`, unless the stream may never have had them.

@@ -110,6 +110,11 @@ impl CellWords {
         (lines.into_iter().fold(0.0, f64::max) - TEXT_GAP + 2.0 * PAD).max(self.min_width)
     }
 
+    /// Returns whether the number fits at the start of a line, on a cell of this width.
+    pub(super) fn has_room_for_number(&self, width: f64) -> bool {
+        PAD + self.style(Role::Number).width(&self.number) < width
+    }
+
     /// Writes the texts on a cell, as far as they fit.
     pub(super) fn write(&self, cell: &mut Cell) {
         let rect = cell.rect;

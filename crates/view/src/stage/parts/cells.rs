@@ -10,7 +10,7 @@ use super::cell_text::CellWords;
 use super::context::StageContext;
 use super::sequences::Sequences;
 use super::single_cell::{add_signs, cell, last_flushed_seq};
-use super::{cell_ranges, flow_status};
+use super::{cell_ranges, flow_status, token_row};
 use crate::base::format::count;
 use crate::base::palette::Token;
 use crate::model::{Cell, CellKind, Column, Label, Point, Rect, StreamRow, TextStyle};
@@ -28,6 +28,8 @@ pub(super) struct CellRow {
     pub(super) harm_ranges: Vec<Rect>,
     /// The place of the range of older messages.
     pub(super) range: Option<Rect>,
+    /// True if its cells are tokens, which stand at the right end of their room.
+    pub(super) has_tokens: bool,
     /// The x at which the room for its cells begins.
     pub(super) start_x: f64,
     /// The x of the middle of the cell that is being written, or else of the newest.
@@ -75,6 +77,11 @@ pub(super) fn draw(
     let left = place.x - CELL_GAP;
     let room = Rect { x: left, w: rect.right() - left, ..rect };
     row.start_x = left;
+    if let Some(size) = cx.tokens_in(sequences.owner) {
+        token_row::fill(cx, sequences, &family, room, size, &mut row);
+        row.has_tokens = true;
+        return row;
+    }
     let origins = flow_status::origins(cx, sequences.owner);
     let flushed = last_flushed_seq(cx, sequences);
     let mut next = Rect { w: ROOMY_CELL_WIDTH, ..place };
@@ -107,7 +114,9 @@ pub(super) fn draw(
                     } else {
                         sequences.trouble_words(seq)
                     };
-                    if let Some(words) = words.or_else(|| gap_words(sequences, &cell)) {
+                    if let Some(words) = words.or_else(|| gap_words(sequences, &cell))
+                        && words.has_room_for_number(place.w)
+                    {
                         words.write(&mut cell);
                     }
                     cell.a11y.extend(cell.note.iter().map(|note| format!(", {}", note.text)));
@@ -160,7 +169,7 @@ fn gap_words(sequences: &Sequences<'_>, cell: &Cell) -> Option<CellWords> {
     with_reason.or_else(|| (width(&bare) <= cell.rect.w).then_some(bare))
 }
 
-/// Returns the remark after the last cell. In order of priority, it names the messages that differ from
+/// Returns the remark beside the cells. In order of priority, it names the messages that differ from
 /// another stream, are not yet on disk, or were removed before the first cell.
 pub(super) fn remark(
     sequences: &Sequences<'_>,
@@ -192,8 +201,13 @@ pub(super) fn remark(
         .map(|cell| cell.rect)
         .chain(row.harm_ranges.iter().copied())
         .chain(row.range_labels.iter().map(Label::rect));
-    let x = taken.map(|it| it.right()).fold(row.start_x, f64::max) + 8.0;
-    let at = Point::new(x, rect.centre().y + 4.0);
+    let (x, end) = if row.has_tokens {
+        let end = row.columns.first().map_or(rect.right(), |column| column.rect.x);
+        (taken.filter(|it| it.x < end).map(|it| it.right()).fold(row.start_x, f64::max), end)
+    } else {
+        (taken.map(|it| it.right()).fold(row.start_x, f64::max), rect.right())
+    };
+    let at = Point::new(x + 8.0, rect.centre().y + 4.0);
     let label = |text| Label::new(text, at, TextStyle::Small, tone);
-    texts.into_iter().map(label).find(|label| label.rect().right() <= rect.right() - CELL_GAP)
+    texts.into_iter().map(label).find(|label| label.rect().right() <= end - CELL_GAP)
 }

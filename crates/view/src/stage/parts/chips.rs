@@ -9,6 +9,7 @@ use windtunnel_engine::world::bucket::SubjectKind;
 use windtunnel_engine::world::results::StreamKey;
 
 use super::cell_text::payload;
+use super::token_row;
 use crate::base::entity::Entity;
 use crate::base::format::short;
 use crate::model::{Chip, ChipLook, Point, Stage, StreamRow};
@@ -41,6 +42,12 @@ pub(super) fn message_chip(
     let subject = of_get("Nats-Subject").unwrap_or(&message.subject);
     let topic = stage.tints.topic(world, &stream, seq, subject, &message.payload);
     let tone = stage.tints.get(&topic);
+    // A token has no room for the condition of a write.
+    if let Some(side) = stream_row.token_side
+        && !(is_publish && condition(message).is_some())
+    {
+        return Some(token_row::chip(at, side, seq, tone, ChipLook::Solid));
+    }
     let content = match SubjectKind::parse(subject) {
         Some(SubjectKind::Key { key, .. }) if message.payload.is_empty() => key.to_owned(),
         Some(SubjectKind::Key { key, .. }) => format!("{key} = {}", payload(&message.payload)),

@@ -10,6 +10,9 @@ use crate::base::format::grouped;
 use crate::base::palette::Token;
 use crate::query::bucket::Watcher;
 
+/// The note on a consumer about which there is nothing else to say.
+pub(super) const PLAIN_NOTE: &str = "consumer";
+
 /// Returns the consumers of a stream, without those that a mirror or source has replaced. After an outage, a
 /// mirror or source creates a new consumer. The old one stays until it expires, and would look like a second
 /// mirror.
@@ -137,7 +140,7 @@ pub(super) fn settings(stream: &StreamView<'_>, consumer: &ConsumerView<'_>) -> 
         });
     }
     if words.is_empty() {
-        words.push("consumer".to_owned());
+        words.push(PLAIN_NOTE.to_owned());
     }
     let texts = shortened(&words).chain(shortest.into_iter().flatten()).collect();
     Note { texts, tone: Token::Muted }

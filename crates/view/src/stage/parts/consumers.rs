@@ -45,7 +45,7 @@ pub(super) fn add_lanes<'a>(
     }
     let small =
         |text: String, row: Rect| in_row(text, row, row.x + PAD, TextStyle::Small, Token::Muted);
-    if place.indent > 0.0 && !place.has_title_inside() {
+    if place.indent > 0.0 && !place.has_title_inside() && !place.has_tokens {
         stream_row
             .lane_notes
             .push(small("Messages".to_owned(), Rect { h: place.cells_height, ..place.rect }));
@@ -94,7 +94,8 @@ fn add_lane<'a>(
     app_count: usize,
     stream_row: &mut StreamRow,
 ) {
-    let mut lane = ConsumerLane { rect: place.rect, marks: Vec::new(), next: None };
+    let tokens = cx.tokens_in(stream);
+    let mut lane = ConsumerLane { rect: place.rect, marks: Vec::new(), next: None, pointer: None };
     if let Some(strip) = place.marks
         && let Some(state) = LaneState::new(cx.world(), cx.statuses, stream, consumer)
     {
@@ -105,7 +106,7 @@ fn add_lane<'a>(
         let columns = if has_only_keys { &whole } else { &stream_row.columns[..] };
         let has_leader = consumer.leader().is_some();
         let painter =
-            MarkPainter { cx, stream, state, strip, names_apps: app_count > 1, has_leader };
+            MarkPainter { cx, stream, state, strip, names_apps: app_count > 1, has_leader, tokens };
         stream_row.timers.extend(painter.fill(columns, &mut lane));
     }
     let marks_in_words = lane_marks::describe(&lane);
@@ -116,7 +117,7 @@ fn add_lane<'a>(
         fit(&consumer_words::name(cx, consumer), TextStyle::Name, place.heading.w - PAD)
     };
     let backlog = || if app_count > 1 { consumer_words::backlog(cx, consumer) } else { None };
-    let note = consumer_words::hold(cx, consumer)
+    let mut note = consumer_words::hold(cx, consumer)
         .or_else(backlog)
         .unwrap_or_else(|| consumer_words::settings(stream, consumer));
     if let Some(text) = note.texts.first()
@@ -125,6 +126,11 @@ fn add_lane<'a>(
         mark.a11y.push_str(&format!(", {text}"));
     }
     mark.a11y.push_str(&marks_in_words);
+    // Beside tokens, a lane has a second line only for news.
+    if tokens.is_some() {
+        let fits = |text: &str| PAD + TextStyle::Small.width(text) <= place.heading.w;
+        note.texts.retain(|text| text != consumer_words::PLAIN_NOTE && fits(text));
+    }
     mark.labels = heading(&name, Token::Text, note, place.heading);
     stream_row.consumers.push(mark);
 }
@@ -150,7 +156,7 @@ fn vacant_lane(
 /// Returns a name, and its note below or after it if that fits. A warning shortens the name if it must.
 fn heading(name: &str, tone: Token, note: Note, room: Rect) -> Vec<Label> {
     let style = TextStyle::Small;
-    let has_two_lines = room.h > 2.0 * LINE_HEIGHT;
+    let has_two_lines = room.h > 2.0 * LINE_HEIGHT && !note.texts.is_empty();
     let shift = if has_two_lines { LINE_HEIGHT / 2.0 } else { 0.0 };
     let line = |by: f64| room.moved(Point::new(0.0, by));
     let for_warning = match note.texts.last() {

@@ -10,6 +10,8 @@ use windtunnel_engine::world::{
 };
 use windtunnel_lesson::DrawOptions;
 
+use super::token_row::TokenSize;
+use super::token_workers::Follower;
 use crate::base::entity::Entity;
 use crate::base::names::Names;
 use crate::base::palette::Token;
@@ -71,6 +73,10 @@ pub(super) struct StageContext<'a> {
     pub(super) is_figure: bool,
     /// What the file asks to be drawn.
     pub(super) draw: DrawOptions,
+    /// The size of tokens; none if no stream has any.
+    pub(super) tokens: Option<TokenSize>,
+    /// The workers that stand below their messages.
+    pub(super) followers: &'a [Follower],
     /// The selected thing, and what is related to it.
     pub(super) selected: &'a Related,
     /// The thing under the pointer, and what is related to it.
@@ -160,6 +166,12 @@ impl<'a> StageContext<'a> {
             |it: &&StreamPlace<'_>| it.stream.cluster == cluster && **it.stream.name == *name;
         let StreamPlace { stream, slot } = self.placed.iter().find(is_wanted)?;
         Some((stream, self.layout.cluster(cluster)?.stream_rows.get(*slot)?))
+    }
+
+    /// Returns the size of a stream's tokens; none if it has cells.
+    pub(super) fn tokens_in(&self, stream: &StreamView<'_>) -> Option<TokenSize> {
+        let size = self.tokens?;
+        self.stream_row(stream.cluster, stream.name)?.1.has_tokens.then_some(size)
     }
 
     /// Returns the stream whose replicas the rows of an unfolded region show.

@@ -7,7 +7,7 @@ use crate::base::palette::Token;
 use crate::model::{Rect, StreamRow, TextStyle};
 use crate::query::flow::Flow;
 use crate::query::stream_content::get;
-use crate::stage::layout::labels::{fit, fit_name, in_row};
+use crate::stage::layout::labels::{centred, fit, fit_name, in_row};
 use crate::stage::layout::{STATUS_ROW_HEIGHT, StreamRowPlace};
 
 /// The minimum width of a cell that has its status in words.
@@ -59,17 +59,31 @@ pub(super) fn add(
         }
         let flows = cx.flows.iter().filter(|it| it.has_origin(owner) && it.has_destination(copy));
         let sources = flows.map(|flow| StreamReader::Copy { stream: copy, source: flow.source });
-        for cell in cells.iter().filter(|cell| cell.rect.w >= MIN_WIDTH_FOR_WORDS) {
+        for cell in cells {
             let Some(message) = get(best.stream, cell.seq) else { continue };
             let mut statuses = sources.clone().map(|it| cx.statuses.status(message.into(), it));
-            let (words, tone) = match statuses.find(|it| *it != MessageStatus::FilteredOut) {
-                None => ("filtered out", Token::Faint),
-                Some(MessageStatus::BeforeStart) => ("before the start", Token::Faint),
-                Some(MessageStatus::Copied(_)) => ("copied", Token::Ack),
-                Some(MessageStatus::Duplicate) => ("duplicate", Token::Muted),
-                Some(MessageStatus::Missed(_)) => ("missed", Token::Fault),
-                Some(_) => ("not copied yet", Token::Muted),
+            let (words, sign, tone) = match statuses.find(|it| *it != MessageStatus::FilteredOut) {
+                None => ("filtered out", "–", Token::Faint),
+                Some(MessageStatus::BeforeStart) => ("before the start", "·", Token::Faint),
+                Some(MessageStatus::Copied(_)) => ("copied", "✓", Token::Ack),
+                Some(MessageStatus::Duplicate) => ("duplicate", "=", Token::Muted),
+                Some(MessageStatus::Missed(_)) => ("missed", "!", Token::Fault),
+                Some(_) => ("not copied yet", "", Token::Muted),
             };
+            if cell.rect.w < MIN_WIDTH_FOR_WORDS {
+                // A sign cannot say which of several copies it is about.
+                if place.has_tokens && !sign.is_empty() && (copies.len() == 1 || names_width > 0.0)
+                {
+                    let room = Rect { x: cell.rect.x, w: cell.rect.w, ..row };
+                    stream_row.statuses.push(centred(
+                        sign.to_owned(),
+                        room,
+                        TextStyle::Strong,
+                        tone,
+                    ));
+                }
+                continue;
+            }
             let style = TextStyle::Small;
             let text = if copies.len() > 1 && names_width == 0.0 {
                 format!("{}: {words}", fit_name(copy.name, style, cell.rect.w / 2.0))

@@ -31,6 +31,7 @@ fn countdown(timer: &Timer, now: Time, reduced_motion: bool) -> Countdown {
     Countdown {
         owner: timer.owner.clone(),
         kind: timer.kind,
+        look: timer.look,
         bar: timer.bar,
         filled: if timer.kind == TimerKind::Work { passed } else { 1.0 - passed },
         label,

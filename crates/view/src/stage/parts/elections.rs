@@ -7,7 +7,7 @@ use windtunnel_engine::server::{META, Server};
 use windtunnel_engine::world::{Replica, StreamView, World};
 
 use crate::base::names::{Names, SentFrame};
-use crate::model::{Rect, ServerHex, Stage, Timer, TimerKind};
+use crate::model::{Rect, ServerHex, Stage, Timer, TimerKind, TimerLook};
 
 /// The distance of the ring from the corners of its server.
 const RING_DISTANCE: f64 = 2.0;
@@ -32,6 +32,7 @@ pub(super) fn timer(
     Some(Timer {
         owner: hex.entity.clone(),
         kind: TimerKind::Election,
+        look: TimerLook::Ring,
         bar: Rect::around(hex.centre, hex.radius + RING_DISTANCE),
         during: replica.raft?.election_timer()?,
         text: None,

@@ -103,7 +103,12 @@ fn route(cx: StageContext<'_>, router: &mut Router, from: End<'_>, to: End<'_>) 
     let origin = from.place.rect;
     let copy = to.place.rect;
     let overlap = origin.x.max(copy.x)..origin.right().min(copy.right());
-    let x = f64::midpoint(overlap.start, overlap.end);
+    // A few tokens stand at the right, far from the middle.
+    let x = if to.place.has_tokens && overlap.contains(&to.stream_row.inlet_x) {
+        to.stream_row.inlet_x
+    } else {
+        f64::midpoint(overlap.start, overlap.end)
+    };
     let mut ports = entry_ports(to.place, to.stream_row, x);
     if !from.place.is_line && !to.place.is_line {
         // A figure is tight, so its arrows avoid a bend, or else make it well above the badges.

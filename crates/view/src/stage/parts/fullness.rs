@@ -14,6 +14,8 @@ pub(super) struct Usage {
     pub(super) long: String,
     /// The same for little room: "2 of 3".
     pub(super) short: String,
+    /// The short form that keeps its numbers when the stream is full.
+    pub(super) numbers: String,
 }
 
 impl Usage {
@@ -36,9 +38,10 @@ impl Usage {
     }
 
     fn new(used: u64, max: u64, [long, short]: [String; 2]) -> Self {
+        let numbers = short.clone();
         let [long, short] =
             if used < max { [long, short] } else { [format!("full: {long}"), "full".to_owned()] };
-        Self { fraction: (used as f64 / max as f64).min(1.0), long, short }
+        Self { fraction: (used as f64 / max as f64).min(1.0), long, short, numbers }
     }
 
     /// Returns whether the limit is reached.

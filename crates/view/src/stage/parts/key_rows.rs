@@ -15,7 +15,7 @@ use super::single_cell::plain_cell;
 use crate::base::format::escaped;
 use crate::base::palette::Token;
 use crate::model::{
-    Anchor, CardRow, Cell, CellKind, Label, Point, Rect, TextStyle, Timer, TimerKind,
+    Anchor, CardRow, Cell, CellKind, Label, Point, Rect, TextStyle, Timer, TimerKind, TimerLook,
 };
 use crate::query::bucket;
 use crate::query::stream_content::Stream;
@@ -163,6 +163,7 @@ impl KeyColumns {
         let x = self.expiry + EXPIRY_BAR_WIDTH + 4.0;
         let label = in_row(String::new(), row, x, TextStyle::Small, Token::Muted);
         Some(Timer {
+            look: TimerLook::Bar,
             owner: message_entity(sequences.owner, last.number()),
             kind: TimerKind::Expiry,
             bar: Rect::new(self.expiry, row.centre().y - 1.5, EXPIRY_BAR_WIDTH, 3.0),

@@ -7,10 +7,11 @@ use windtunnel_engine::world::{Holder, MessageStatus, StreamView};
 use super::cell_row::range_text;
 use super::context::{StageContext, message_entity};
 use super::lane_state::{LaneState, MessageState, RangeState};
+use super::token_row::TokenSize;
 use crate::base::palette::Token;
 use crate::model::{
     Column, ConsumerLane, Label, LaneMark, MarkLook, MarkState, Point, Rect, TextStyle, Timer,
-    TimerKind,
+    TimerKind, TimerLook,
 };
 use crate::stage::layout::labels::centred;
 
@@ -32,6 +33,8 @@ pub(super) struct MarkPainter<'a> {
     pub(super) names_apps: bool,
     /// True if the consumer has a leader. Without one, no ack wait can end.
     pub(super) has_leader: bool,
+    /// The size of the stream's tokens; none if it has cells.
+    pub(super) tokens: Option<TokenSize>,
 }
 
 impl MarkPainter<'_> {
@@ -48,8 +51,13 @@ impl MarkPainter<'_> {
                 continue;
             };
             let rect = Rect { x: rect.x, w: rect.w, ..self.strip };
-            let mut mark = LaneMark { seqs: seqs.clone(), rect, state, count, label: None };
+            // The range of missed messages has their number already.
+            let is_token =
+                self.tokens.is_some() && (seqs.start() == seqs.end() || state == MarkState::Missed);
+            let mut mark =
+                LaneMark { seqs: seqs.clone(), rect, state, count, label: None, is_token };
             if state.style().look == MarkLook::Skipped
+                && self.tokens.is_none()
                 && let Some(previous) = lane.marks.pop_if(|previous| is_same_run(previous, &mark))
             {
                 mark.seqs = *previous.seqs.start()..=*seqs.end();
@@ -59,7 +67,23 @@ impl MarkPainter<'_> {
             timers.extend(message.and_then(|message| self.add_ack_wait(message, &mut mark)));
             lane.marks.push(mark);
         }
+        lane.pointer = match self.tokens {
+            Some(size) => Some(self.bookmark(columns, size)),
+            None => {
+                lane.next.and_then(|seq| lane.mark(seq)).map(|mark| Rect { w: 0.0, ..mark.rect })
+            }
+        };
         timers
+    }
+
+    /// Returns the place of the pointer between two tokens, which a lane always has.
+    fn bookmark(&self, columns: &[Column], size: TokenSize) -> Rect {
+        let bookmark = self.state.bookmark();
+        let x = match columns.iter().find(|column| *column.seqs.end() >= bookmark) {
+            Some(column) => column.rect.x - (size.pitch - size.side()) / 2.0,
+            None => size.landing_x(self.strip),
+        };
+        Rect { x, w: 0.0, ..self.strip }
     }
 
     /// Returns the timer of a message's ack wait or nak delay, if one runs, and gives its mark other words.
@@ -77,10 +101,16 @@ impl MarkPainter<'_> {
         let mut timer = Timer {
             owner: message_entity(self.stream, wait.sseq),
             kind: if is_hopeless { TimerKind::Overdue } else { TimerKind::AckWait },
+            look: TimerLook::Bar,
             bar: Rect::new(rect.x + 4.0, rect.bottom() - 4.0, (rect.w - 8.0).max(0.0), 2.0),
             during: wait.since..end,
             text: None,
         };
+        if mark.is_token {
+            mark.label = None;
+            let ring = Rect::around(rect.centre(), (rect.w.min(rect.h) / 2.0 - 3.0).max(4.0));
+            return Some(Timer { look: TimerLook::Ring, bar: ring, ..timer });
+        }
         let above_bar = rect.moved(Point::new(0.0, -2.0));
         let style = TextStyle::Small;
         if let Some(holder @ (Holder::Receiving(app) | Holder::Holding(app))) = holder
@@ -120,6 +150,14 @@ fn is_same_run(left: &LaneMark, right: &LaneMark) -> bool {
 /// Returns the longest words that fit on a mark.
 fn label(mark: &LaneMark, has_pointer: bool) -> Option<Label> {
     let style = mark.state.style();
+    if mark.is_token {
+        // Dots and crosses are drawn as shapes.
+        if matches!(mark.state, MarkState::Undelivered | MarkState::Missed) {
+            return None;
+        }
+        let sign = centred(style.sign.to_owned(), mark.rect, TextStyle::Strong, style.tone);
+        return (sign.rect().w <= mark.rect.w).then_some(sign);
+    }
     let names = [style.words, style.short, style.sign];
     let mut tone = style.tone;
     let texts: Vec<String> = match (mark.count, mark.state) {

@@ -75,6 +75,14 @@ impl<'a> LaneState<'a> {
         self.consumer.next_delivery(self.store)
     }
 
+    /// Returns the sequence before which the consumer stands, also if it has nothing to deliver or no leader.
+    pub(super) fn bookmark(&self) -> u64 {
+        if self.view.leader().is_none() {
+            return self.consumer.next_sequence().max(self.store.first_seq());
+        }
+        self.next().unwrap_or(self.store.last_seq().saturating_add(1))
+    }
+
     /// Returns whether the consumer has given a message up, or has a part in the first harm of its stream.
     pub(super) fn has_harm(&self) -> bool {
         self.consumer.given_up().next().is_some()

@@ -24,6 +24,7 @@ mod copy_status;
 pub mod countdowns;
 mod divergence;
 mod elections;
+mod equal_columns;
 mod fault_mark;
 mod flow_status;
 mod flows;
@@ -51,6 +52,8 @@ mod stream_health;
 mod stream_line;
 mod stream_rows;
 mod stream_title;
+mod token_row;
+mod token_workers;
 
 use std::cell::RefCell;
 use std::sync::Arc;
@@ -128,6 +131,8 @@ pub fn build(
         is_presented: hints.is_presented,
         is_figure: hints.is_figure,
         draw: slots.draw,
+        tokens: token_row::TokenSize::new(&layout, &placed),
+        followers: &[],
         selected: &selected,
         hovered: &hovered,
         attention,
@@ -158,6 +163,10 @@ pub fn build(
     stage.servers = servers::draw(cx, &mut placer, selection.as_ref());
     stage.stream_rows = stream_rows::draw(cx, &mut placer, &contents, &app_places);
     stage.lost_streams = harm::lost_streams(cx, slots, &mut placer);
+    let (followers, moved) =
+        token_workers::follow(cx, &app_places, &stage.stream_rows, &mut slots.follower_xs);
+    let cx =
+        StageContext { followers: &followers, layout: moved.as_ref().unwrap_or(&layout), ..cx };
     apps::draw(cx, &mut placer, &app_places, &mut stage);
     // Labels are placed after the arrows, so that they can avoid them.
     arrows::draw(cx, &mut placer, &app_places, &mut stage);

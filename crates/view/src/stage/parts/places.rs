@@ -69,6 +69,7 @@ impl<'a> SlotAssigner<'a> {
             let app = world.process(name).or_else(|| all.find(|it| world.name(*it) == name));
             app.is_some_and(|app| world.is_removed(app) || world.cluster_of(app) != Some(cluster))
         });
+        let has_tokens = slots.draw.tokens;
         let is_only_app = world.apps().nth(1).is_none();
         let place = |process: ProcId| {
             let cluster = world.cluster_of(process)?;
@@ -112,6 +113,7 @@ impl<'a> SlotAssigner<'a> {
             place.holding = Holding::from_app(world, process);
             let publishes = spec.is_some_and(|spec| spec.publishes.is_some());
             slot.has_button = publishes && !self.is_figure;
+            slot.has_tokens = has_tokens;
             slot.body = slot.body.max(body(place.holding.as_ref()));
             // A figure cannot grow, so it keeps room for the next download.
             if self.is_figure
@@ -162,6 +164,7 @@ impl<'a> SlotAssigner<'a> {
             let topics = if self.streams.len() > 1 { self.topics(attention) } else { Vec::new() };
             self.choose_streams_in_rows(slots, &topics, attention);
         }
+        let has_tokens = slots.draw.tokens;
         let mut placed = Vec::new();
         for stream in self.streams {
             let Some((index, slot)) = slots.stream(stream.cluster, stream.name) else { continue };
@@ -173,6 +176,8 @@ impl<'a> SlotAssigner<'a> {
                     consumers.iter().filter(|it| !has_lane(it) && !self.is_of_ended_watch(it));
                 slot.lanes.set_internal(shown.map(|it| Arc::clone(it.name)).collect());
             }
+            // The point of a bucket is its keys and values, for which a token has no room.
+            slot.has_tokens = has_tokens && BucketKind::from_stream_name(stream.name).is_none();
             let store = stream.best().map(|best| best.stream.store());
             slot.reserve(StreamNeeds {
                 is_copy: entering.clone().next().is_some(),

@@ -9,12 +9,12 @@ use windtunnel_engine::kernel::{ProcId, Time};
 use windtunnel_engine::nats::Message;
 use windtunnel_engine::nats::api::Retention;
 use windtunnel_engine::world::results::{Count, LostMessage, StreamHarm};
-use windtunnel_engine::world::{MessageStatus, Replica, StreamReader, StreamView};
+use windtunnel_engine::world::{ConsumerView, MessageStatus, Replica, StreamReader, StreamView};
 
 use super::bucket_rows::Contents;
 use super::cell_notes;
 use super::cell_text::{CellWords, describe, describe_plainly, payload};
-use super::consumer_words::consumers_in_use;
+use super::consumer_words::{consumers_in_use, has_lane};
 use super::context::StageContext;
 use super::harm::Tally;
 use super::stream_health::rivals;
@@ -210,6 +210,19 @@ impl<'a> Sequences<'a> {
         seqs
     }
 
+    /// Returns the sequences on both sides of the bookmark of each consumer with a lane.
+    pub(super) fn around_bookmarks(&self) -> Vec<u64> {
+        let consumers = consumers_in_use(self.cx.consumers, self.owner);
+        let with_lanes = consumers.iter().filter(|it| has_lane(it)).filter_map(|it| it.best());
+        let bookmarks = with_lanes.filter_map(|it| it.consumer.next_delivery(self.stream.store()));
+        bookmarks.flat_map(|next| [next.saturating_sub(1), next]).collect()
+    }
+
+    /// Returns whether it is shown as a bucket or store.
+    pub(super) const fn is_bucket(&self) -> bool {
+        self.contents.is_some()
+    }
+
     /// Returns the last messages of a mirror or a replica that lacks later ones. The first entry of that
     /// replica's log follows them.
     pub(super) fn before_lag(&self) -> Vec<u64> {
@@ -367,13 +380,30 @@ impl<'a> Sequences<'a> {
         // One subject is enough to show what a source's transform or filter does.
         let is_example =
             seq == self.stream.store().last_seq() && !self.stream.config().sources.is_empty();
-        if (cx.is_presented || is_implied || (is_brief && !is_example))
+        let is_needless = (cx.is_presented || is_implied) && !self.is_subject_decisive();
+        if (is_needless || (is_brief && !is_example))
             && self.contents.is_none()
             && !message.payload.is_empty()
         {
             words.title.clear();
         }
         words
+    }
+
+    /// Returns whether a filter or a transform looks at the subjects of the stream's messages.
+    fn is_subject_decisive(&self) -> bool {
+        let Self { cx, owner, .. } = *self;
+        let config = self.stream.config();
+        let mut flows =
+            cx.flows.iter().filter(|it| it.has_origin(owner) || it.has_destination(owner));
+        let has_filter = |consumer: &&ConsumerView<'_>| {
+            let filters = consumer.config().into_iter().flat_map(|it| it.filters());
+            let filters: Vec<&str> = filters.collect();
+            has_lane(consumer) && !filters.is_empty() && config.subjects != filters
+        };
+        config.subject_transform.is_some()
+            || flows.any(|flow| flow.describe_filter().is_some())
+            || consumers_in_use(cx.consumers, owner).iter().any(has_filter)
     }
 
     /// Returns the words for a harmed message that is no longer stored.

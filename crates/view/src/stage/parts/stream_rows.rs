@@ -12,6 +12,7 @@ use super::fullness::Usage;
 use super::places::AppPlace;
 use super::sequences::Sequences;
 use super::stream_health::is_offline;
+use super::token_row::TokenSize;
 use super::{cards, cells, consumers, copy_status, divergence, replica_rows, stream_line};
 use crate::base::palette::Token;
 use crate::model::{CellKind, Label, Pill, Point, Rect, StreamRow, TextStyle};
@@ -171,7 +172,9 @@ fn frame(cx: StageContext<'_>, stream: &StreamView<'_>, place: &StreamRowPlace) 
         Label::new(text, Point::new(rect.x, rect.y - 6.0), style, Token::Text)
     };
     // Shared columns begin with the messages of other streams, so a bar would mislead there.
-    let usage = if place.is_compared { None } else { Usage::from_stream(stream) };
+    // Among tokens, the length of their row says the same.
+    let usage =
+        if place.is_compared || place.has_tokens { None } else { Usage::from_stream(stream) };
     StreamRow {
         selected: cx.selected.is_focus(&entity),
         highlighted: cx.hovered.stream(stream.cluster, stream.name),
@@ -183,6 +186,7 @@ fn frame(cx: StageContext<'_>, stream: &StreamView<'_>, place: &StreamRowPlace) 
         is_offline: is_offline(stream),
         remark: None,
         cells: Vec::new(),
+        token_side: cx.tokens_in(stream).map(TokenSize::side),
         replicas: Vec::new(),
         range_labels: Vec::new(),
         harm_ranges: Vec::new(),
@@ -254,7 +258,8 @@ fn compared<'a>(
         all.filter_map(|it| Sequences::new(cx, it.stream, None)).collect();
     let first = all.iter().map(|it| it.first).min().unwrap_or(1);
     let end = all.iter().map(Sequences::end).max().unwrap_or(0);
-    let capacity = ((place.rect.w - place.indent) / MIN_DETAILED_WIDTH) as u64;
+    let pitch = cx.tokens_in(own).map_or(MIN_DETAILED_WIDTH, |size| size.pitch);
+    let capacity = ((place.rect.w - place.indent) / pitch) as u64;
     if end.saturating_sub(first) >= capacity
         && all.iter().any(|it| it.end().saturating_add(1) < end)
     {

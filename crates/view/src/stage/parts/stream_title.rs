@@ -70,8 +70,14 @@ fn settings_label(
     let widest = free.iter().map(|room| room.end - room.start).fold(0.0, f64::max);
     let usage = Usage::from_stream(stream);
     let is_full = usage.as_ref().is_some_and(Usage::is_full);
-    let at_limit = is_full.then(|| discard_words(config).to_owned());
-    let usage = usage.map(|Usage { long, short, .. }| {
+    // Tokens can be counted, and the oldest is seen to go.
+    let is_evident = cx.is_figure && stream_row.token_side.is_some();
+    let tells_policy = is_full && !(is_evident && config.discard == Discard::Old);
+    let at_limit = tells_policy.then(|| discard_words(config).to_owned());
+    let usage = usage.map(|Usage { long, short, numbers, .. }| {
+        if is_evident {
+            return numbers;
+        }
         let with_policy = at_limit.as_ref().map_or(0.0, |it| style.width(&format!(" · {it}")));
         if style.width(&long) + with_policy <= widest { long } else { short }
     });
