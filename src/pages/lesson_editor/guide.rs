@@ -7,10 +7,13 @@ use windtunnel_player::lesson_editor::guide::{self, Node};
 use crate::widgets::translation::replaced;
 
 #[component]
-pub(super) fn Guide(is_playground: Memo<bool>) -> impl IntoView {
-    let [playground, lesson, full] = guide::parts();
+pub(super) fn Guide(is_figure: Memo<bool>, is_playground: Memo<bool>) -> impl IntoView {
+    let [figure, playground, lesson, full] = guide::parts();
     // The reference for what is being written comes first.
     let short = move || {
+        if is_figure.get() {
+            return draw(figure.clone());
+        }
         let order =
             if is_playground.get() { [&playground, &lesson] } else { [&lesson, &playground] };
         draw(order.into_iter().flatten().cloned().collect())

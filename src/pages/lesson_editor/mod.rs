@@ -124,7 +124,7 @@ pub(super) fn WritePage(theme: RwSignal<Theme>) -> impl IntoView {
                         {preview}
                     </div>
                     <div class="guide" role="tabpanel" tabindex="0" aria-labelledby=tab_id(FORMAT) hidden=is_hidden(FORMAT)>
-                        <Guide is_playground/>
+                        <Guide is_figure=store.is_figure is_playground/>
                     </div>
                     <div class="guide" role="tabpanel" aria-labelledby=tab_id(PUBLISH) hidden=is_hidden(PUBLISH)>
                         {move || (tab.get() == PUBLISH).then(|| view! { <Publish store verdict options figure_height/> })}

@@ -2,11 +2,13 @@
 
 use pulldown_cmark::{Event, HeadingLevel, Options, Parser, Tag};
 
+const FIGURE: &str = include_str!("../../../../docs/figures.md");
 const PLAYGROUND: &str = include_str!("../../../../docs/write-a-playground.md");
 const LESSON: &str = include_str!("../../../../docs/write-a-lesson.md");
 const REFERENCE: &str = include_str!("../../../../docs/lessons.md");
-/// The headings with which the short references of playgrounds and of lessons begin, and the full one.
-const PARTS: [&str; 3] = ["## A playground in short", "## In short", "## Front matter"];
+/// The headings with which the short references of figures, playgrounds and lessons begin, and the full one.
+const PARTS: [&str; 4] =
+    ["## The file", "## A playground in short", "## In short", "## Front matter"];
 /// The heading that ends the short reference of lessons. The rest of that guide follows the full one.
 const ADVICE: &str = "## Goals for every learner";
 
@@ -19,11 +21,11 @@ pub enum Node {
     Text(String),
 }
 
-/// Returns the short references of playgrounds and of lessons, and the full one.
-pub fn parts() -> [Vec<Node>; 3] {
-    let (lesson, advice) = from_heading(LESSON, PARTS[1]).split_once(ADVICE).unwrap_or_default();
-    let full = [from_heading(REFERENCE, PARTS[2]), "\n", ADVICE, advice].concat();
-    [from_heading(PLAYGROUND, PARTS[0]), lesson, full.as_str()]
+/// Returns the short references of figures, playgrounds and lessons, and the full one.
+pub fn parts() -> [Vec<Node>; 4] {
+    let (lesson, advice) = from_heading(LESSON, PARTS[2]).split_once(ADVICE).unwrap_or_default();
+    let full = [from_heading(REFERENCE, PARTS[3]), "\n", ADVICE, advice].concat();
+    [from_heading(FIGURE, PARTS[0]), from_heading(PLAYGROUND, PARTS[1]), lesson, full.as_str()]
         .map(|part| children(&mut Parser::new_ext(part, Options::ENABLE_TABLES), "td"))
 }
 
@@ -84,7 +86,7 @@ mod tests {
 
     #[test]
     fn the_examples_of_the_short_reference_can_be_used() {
-        let (short, _) = from_heading(LESSON, PARTS[1]).split_once(ADVICE).unwrap();
+        let (short, _) = from_heading(LESSON, PARTS[2]).split_once(ADVICE).unwrap();
         let mut count = 0;
         for row in short.lines().filter(|line| line.starts_with("| `")) {
             let code: Vec<&str> = row.split('`').skip(1).step_by(2).collect();
