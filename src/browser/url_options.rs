@@ -20,6 +20,8 @@ pub(crate) struct UrlOptions {
     pub(crate) embed: bool,
     /// True if a playground is shown as a figure, which is a kind of embed.
     pub(crate) figure: bool,
+    /// True if a figure with steady traffic runs without a press: `?start=auto`.
+    pub(crate) starts_by_itself: bool,
     /// True if it opens in presentation mode.
     pub(crate) present: bool,
     /// True if failed conditions of a lesson are shown, for its author.
@@ -70,6 +72,7 @@ impl UrlOptions {
         let mut options = Self {
             embed: is_on("embed") || is_on("figure"),
             figure: is_on("figure"),
+            starts_by_itself: get("start").is_some_and(|value| value == "auto"),
             present: is_on("present"),
             author: get("author").is_some(),
             write: get("write").is_some(),

@@ -2,6 +2,7 @@
 //! own.
 
 mod buttons;
+mod chart;
 mod inputs;
 mod last_call;
 mod status_table;
@@ -20,6 +21,7 @@ use crate::state::handle::PlayerHandle;
 use crate::widgets::definition;
 use crate::widgets::translation::replaced;
 
+pub(crate) use chart::LiveChart;
 use last_call::AnswerLine;
 pub(crate) use last_call::{LastCallCard, answer_line};
 pub(crate) use status_table::StatusTable;

@@ -372,9 +372,10 @@
       showsAllControls = !showsAllControls;
       return arrangeControls();
     }
-    // A click on the picture of a page means its start button.
-    const isPicture = target.closest(".still__picture:not(.stage)");
-    const button = isPicture ? byId("start") : target.closest("button[id], .control button, .check input");
+    // A click on the picture of a page or a figure means its start button.
+    const isPicture = target.closest(".still__picture:not(.stage), .figure__stage");
+    const start = firstOf(["#start", "#still #figure-play.waiting"]);
+    const button = isPicture ? start : target.closest("button[id], .control button, .check input");
     if (button) keepPress(button);
     else if (target.closest(".figure__stage")) load();
   }
@@ -460,7 +461,9 @@
     // An embed opens another third-party lesson in place, as the author's preview needs.
     const needsReload = isEmbed ? /^#s=/ : /^#(s|md)=/;
     addEventListener("hashchange", () => needsReload.test(location.hash) && location.reload());
-    // A presentation has to be ready when its slide appears.
-    if (!isEmbed || options.get("start") === "auto" || isOn("present")) load();
+    // A presentation has to be ready when its slide appears, and a preview has to tell its height. A figure
+    // that starts by itself waits until it is in view: see figure.js.
+    const isEager = isOn("present") || options.get("loading") === "eager";
+    if (!isEmbed || isEager || (options.get("start") === "auto" && !isOn("figure"))) load();
   }
 }

@@ -187,7 +187,7 @@
 
   // The still
 
-  /** Shows the still of our playground. Any other content needs the engine, once it comes into view. */
+  /** Shows the still of our playground. Other content and `start=auto` need the engine, once in view. */
   function showStill() {
     const template = document.getElementById("figure");
     const isOtherContent = /^#(s|md)=/.test(location.hash) || options.has("s");
@@ -197,7 +197,9 @@
       // The room for Skip ahead is free in the still, and in the live figure that shows through it.
       document.querySelector(".figure__skip")?.append(document.getElementById("loading") ?? "");
       document.querySelector("#loading label")?.replaceChildren("Loading…");
-      return;
+      if (options.get("start") !== "auto") return;
+      const willRun = !matchMedia("(prefers-reduced-motion: reduce)").matches;
+      if (willRun) document.getElementById("figure-play")?.classList.remove("waiting");
     }
     new IntersectionObserver((entries) => {
       if (entries.some((entry) => entry.isIntersecting)) dispatchEvent(new Event("windtunnel:load"));

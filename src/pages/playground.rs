@@ -10,7 +10,7 @@ use super::lesson_cards::lesson_links;
 use super::tab_list::{TabList, offered_tabs, tab_id};
 use crate::browser::screen::Screen;
 use crate::browser::url_options::UrlOptions;
-use crate::controls::{self, ControlList, LastCallCard, StatusTable};
+use crate::controls::{self, ControlList, LastCallCard, LiveChart, StatusTable};
 use crate::panels::console::Console;
 use crate::panels::program::ProgramTab;
 use crate::state::catalog;
@@ -62,6 +62,7 @@ pub(super) fn PlaygroundColumn(
                     <ThirdPartyNotes/>{replaced(text)}
                 </div>
                 <ControlList/>
+                <LiveChart/>
                 <StatusTable/>
             </div>
             <div class="playground__foot" hidden=is_typing><LastCallCard/></div>

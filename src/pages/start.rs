@@ -142,8 +142,7 @@ fn show_figure(player: PlayerHandle, page: Element) {
     let reset = move || {
         spawn_local(async move {
             let Ok(opened) = open_world(player.opener).await else { return };
-            player.replace_player(opened);
-            player.dispatch(PlayerCommand::Resume);
+            player.reset_to(opened);
         });
     };
     // No published playground has this world, so the link must not name one.

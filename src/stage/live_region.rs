@@ -15,6 +15,9 @@ use crate::widgets::translation::phrase;
 /// The time after a press for which captions are announced during playback, in milliseconds. An app that
 /// runs by itself never stops causing new ones.
 const ATTENTION_MS: f64 = 15_000.0;
+/// The same time in a figure with steady traffic, where only the answer to the press is announced. It counts
+/// from the end of the press's commands.
+const FIGURE_ATTENTION_MS: f64 = 3_000.0;
 /// The number of live regions, which take turns. When Orca is busy, it skips all but a region's last change.
 const REGIONS: usize = 8;
 
@@ -56,10 +59,13 @@ pub(crate) fn LiveRegion() -> impl IntoView {
 /// Announces the caption and the line below it, once the user has pressed something.
 fn announce_captions(player: PlayerHandle) {
     let pressed_ms = StoredValue::new(None);
+    // The last caption that was announced since that press: its event, and its text without numbers.
+    let announced = StoredValue::new(None);
     let note_press = move |event: web_sys::Event| {
         let key = event.dyn_ref().map(web_sys::KeyboardEvent::key);
         if !matches!(key.as_deref(), Some("Tab" | "Shift" | "Control")) {
             pressed_ms.set_value(Some(now_ms()));
+            announced.set_value(None);
         }
     };
     for name in ["click", "change", "submit", "keydown"] {
@@ -69,10 +75,19 @@ fn announce_captions(player: PlayerHandle) {
             use_event_listener_with_options(window(), ev::Custom::new(name), note_press, capture);
     }
     let is_unattended = move |model: &ViewModel| {
+        let limit_ms = if model.playback.can_pause { FIGURE_ATTENTION_MS } else { ATTENTION_MS };
         model.playback.playing
             && model.lesson.is_none()
-            && pressed_ms.get_value().is_none_or(|ms| now_ms() - ms > ATTENTION_MS)
+            && pressed_ms.get_value().is_none_or(|ms| now_ms() - ms > limit_ms)
     };
+    // The answer to a press may take long, as a timeout does.
+    Effect::new(move || {
+        let model = player.model.read();
+        let is_answer_due = model.controls.as_ref().is_some_and(|controls| controls.is_running);
+        if is_answer_due && model.playback.can_pause && !is_unattended(&model) {
+            pressed_ms.set_value(Some(now_ms()));
+        }
+    });
     // The caption includes its event, so the same words about another event are announced again.
     let caption = Memo::new(move |before: Option<&Caption>| {
         let model = player.model.read();
@@ -84,7 +99,12 @@ fn announce_captions(player: PlayerHandle) {
     });
     Effect::new(move || {
         let text = caption.read().text();
-        if pressed_ms.get_value().is_some() {
+        let wording = Some((caption.read().event, text.replace(char::is_numeric, "")));
+        // A number that changes by itself in a running figure is no news.
+        let is_repeated =
+            player.model.read_untracked().playback.can_pause && announced.get_value() == wording;
+        if pressed_ms.get_value().is_some() && !is_repeated {
+            announced.set_value(wording);
             player.announcer.say(Topic::Caption, &text);
         }
     });

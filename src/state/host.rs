@@ -142,7 +142,7 @@ impl Connection {
                 reporter.set_value(restored_reporter);
                 player.replace_player(opened);
                 self.loader.error.set(None);
-                player.dispatch(PlayerCommand::Resume);
+                self.loader.resume();
             }
         }
         Ok(None)

@@ -16,6 +16,9 @@ async function expectAccessible(frame) {
 
 const frameIn = async (element) => (await element.locator("iframe").elementHandle()).contentFrame();
 
+/** Returns the pixels that a picture has beyond those that it asks for. Runs in its frame. */
+const spareHeight = (picture) => picture.clientHeight - picture.getAttribute("height");
+
 /** Returns the pairs of tokens that lack AA contrast on some background. Runs in a frame that has axe. */
 function weakPairs() {
   const { Color, getContrast } = globalThis.axe.commons.color;
@@ -64,10 +67,7 @@ test("a figure is a part of its page, and loads the simulator only when it is ne
     frame
       .locator("html, .figure__stage, .control, #figure-reset")
       .evaluateAll((all) => all.map((part) => part.getBoundingClientRect().toJSON()));
-  const expectFullHeight = (frame) =>
-    expect
-      .poll(() => frame.getByRole("img").evaluate((it) => it.clientHeight - it.getAttribute("height")))
-      .toBe(0);
+  const expectFullHeight = (frame) => expect.poll(() => frame.getByRole("img").evaluate(spareHeight)).toBe(0);
 
   const still =
     await test.step("the still has the picture, the controls and the page's colours", async () => {
@@ -163,5 +163,77 @@ test("a figure is a part of its page, and loads the simulator only when it is ne
     expect(await places(own)).toEqual(before);
     await button(own, "Skip ahead").press("Enter");
     await expect(own.locator("#stage")).toBeFocused();
+  });
+});
+
+test("with start=auto, a figure runs while it is in view, and does not keep talking", async ({
+  page,
+  serve,
+}) => {
+  const site = await serve({});
+  const html = `<script src="${site.url}embed.js"></script>
+    <body style="width: 640px; margin-block: 110vh">
+    <wind-tunnel figure playground="tour-backlog" start="auto"></wind-tunnel>`;
+  const files = { "index.html": coursePage(html), "favicon.ico": "" };
+  await page.emulateMedia({ reducedMotion: "no-preference" });
+  await page.goto((await serve({ dist: folderWith(files), prefix: "/" })).url);
+  const element = page.locator("wind-tunnel");
+  const frame = await frameIn(element);
+  const line = () => frame.locator(".chart-line").getAttribute("d");
+  const waiting = async () => Number(await frame.locator(".live-chart b").textContent());
+  const places = () =>
+    frame
+      .locator(".live-chart, .control, #figure-reset")
+      .evaluateAll((all) => all.map((part) => part.getBoundingClientRect().toJSON()));
+  const expectToRun = async () => expect.poll(line).not.toBe(await line());
+  /** Lets some frames of the host pass, because a figure out of view gets none. */
+  const passFrames = () =>
+    page.evaluate(async () => {
+      for (let count = 0; count < 20; count += 1) await new Promise(requestAnimationFrame);
+    });
+
+  await test.step("it loads and runs once it is in view, and nothing moves", async () => {
+    await expect.poll(() => frame.locator(".figure__picture:visible").evaluate(spareHeight)).toBe(0);
+    const still = await places();
+    await expect(frame.locator("html")).not.toHaveAttribute("data-loading");
+    await element.scrollIntoViewIfNeeded();
+    await started(frame);
+    await expectToRun();
+    expect(await places()).toEqual(still);
+    await expect(frame.getByTestId("live")).toBeEmpty();
+    await expectAccessible(frame);
+  });
+
+  await test.step("after the answer to a press, the screen reader is left alone", async () => {
+    await frame.getByRole("slider").press("End");
+    await expect(frame.locator(".chart-mark-label")).toHaveText("5 s");
+    await expect.poll(waiting).toBeGreaterThan(4);
+    const spoken = await frame.getByTestId("live").innerHTML();
+    await expect.poll(waiting).toBeGreaterThan(6);
+    expect(await frame.getByTestId("live").innerHTML()).toBe(spoken);
+  });
+
+  await test.step("it stands still out of view, and runs again after Reset", async () => {
+    await page.evaluate(() => scrollTo(0, 0));
+    await expect.poll(() => frame.evaluate(() => Boolean(windtunnelHost.offScreen()))).toBe(true);
+    await passFrames();
+    const before = await line();
+    await passFrames();
+    expect(await line()).toBe(before);
+    await element.scrollIntoViewIfNeeded();
+    await expectToRun();
+    await button(frame, "Reset").click();
+    await expect(frame.locator(".chart-mark")).toHaveCount(0);
+    await expectToRun();
+  });
+
+  await test.step("with reduced motion, it waits for Play", async () => {
+    await page.emulateMedia({ reducedMotion: "reduce" });
+    await page.reload();
+    await element.scrollIntoViewIfNeeded();
+    const reloaded = await frameIn(element);
+    await started(reloaded);
+    await reloaded.getByText("Play", { exact: true }).click();
+    await expect(button(reloaded, "Pause")).toBeVisible();
   });
 });

@@ -23,6 +23,7 @@ mod lame_duck;
 mod leaf_links;
 mod lessons;
 mod limits;
+mod long_figure;
 mod machine_faults;
 mod message_status;
 mod mirrors;

@@ -250,6 +250,7 @@ pub(super) fn texts(part: &Part) -> Vec<&[StyledText]> {
         | Part::Code(_)
         | Part::Controls(_)
         | Part::Captions(_)
+        | Part::Chart(_)
         | Part::Status(_) => Vec::new(),
     }
 }

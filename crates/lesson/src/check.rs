@@ -337,7 +337,7 @@ fn missing_streams(play: &Playthrough) -> Vec<Diagnostic> {
 }
 
 /// Returns an error for a name that is wrong at the moment its item is shown: a short name that fits several
-/// things, or an app of a status table that is missing.
+/// things, or a missing thing that a status table or a chart names.
 fn wrong_name(item: &Item, world: &World) -> Option<Diagnostic> {
     let link_error = |words: &StyledText| match &words.target {
         Some(Target::Entity(kind, name)) => kind.full_name(name, world).err(),
@@ -346,6 +346,7 @@ fn wrong_name(item: &Item, world: &World) -> Option<Diagnostic> {
     let ambiguous = match &item.part {
         Part::Prose(block) => block.texts().into_iter().flatten().find_map(link_error),
         Part::Code(snippets) => snippets.iter().find_map(|snippet| snippet.located(world).err()),
+        Part::Chart(chart) => return chart.missing_in(world),
         Part::Status(table) => return table.unknown_app(world),
         _ => None,
     };

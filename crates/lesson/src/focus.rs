@@ -41,6 +41,7 @@ impl Part {
             | Self::Code(_)
             | Self::Controls(_)
             | Self::Captions(_)
+            | Self::Chart(_)
             | Self::Status(_) => &[],
         }
     }

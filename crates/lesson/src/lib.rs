@@ -9,6 +9,7 @@
 //! * [`captions`]: the sentences that an author writes for a playground, with their conditions.
 //! * [`Press`]: one use of a control.
 //! * [`status_table`]: the calls of which a table shows whether they would work.
+//! * [`chart`]: the value that a playground shows over time.
 //! * [`Autoplay`]: a lesson that plays itself.
 //! * [`check`]: plays a lesson without a page and reports what differs from the author's text;
 //!   [`advice`]: warnings for authors, with [`guessing`] for their questions.
@@ -31,6 +32,7 @@ pub mod attempt;
 mod autoplay;
 mod budget;
 pub mod captions;
+pub mod chart;
 pub mod check;
 mod compare;
 pub mod condition;

@@ -9,6 +9,7 @@ use windtunnel_engine::world::{Input, Topology};
 use windtunnel_samples::Snippet;
 
 use super::captions::Captions;
+use super::chart::Chart;
 use super::condition::{Condition, Query, Value};
 use super::controls::{ControlAction, Controls};
 use super::draw::DrawOptions;
@@ -102,12 +103,17 @@ pub enum Part {
     Status(Arc<StatusTable>),
     /// The author's own captions; only a playground has them.
     Captions(Arc<Captions>),
+    /// The chart of a playground.
+    Chart(Arc<Chart>),
 }
 
 impl Part {
     /// Returns whether it is only read, so that adding or removing it changes nothing that happens.
     pub const fn is_prose(&self) -> bool {
-        matches!(self, Self::Prose(_) | Self::Code(_) | Self::Status(_) | Self::Captions(_))
+        matches!(
+            self,
+            Self::Prose(_) | Self::Code(_) | Self::Status(_) | Self::Captions(_) | Self::Chart(_)
+        )
     }
 
     /// Returns its exercise, if it is a `program` block.
@@ -191,6 +197,14 @@ impl Lesson {
     pub fn status_tables(&self) -> impl Iterator<Item = (ItemId, &Arc<StatusTable>)> {
         self.items().filter_map(|(id, item)| match &item.part {
             Part::Status(table) => Some((id, table)),
+            _ => None,
+        })
+    }
+
+    /// Returns its chart, if it is a playground that has one.
+    pub fn chart(&self) -> Option<&Arc<Chart>> {
+        self.items().find_map(|(_, item)| match &item.part {
+            Part::Chart(chart) => Some(chart),
             _ => None,
         })
     }

@@ -148,7 +148,9 @@ impl Lesson {
     pub fn playground_text(&self) -> PlaygroundText<'_> {
         let mut text = PlaygroundText { introduction: Vec::new(), suggestions: None };
         let items = self.steps.iter().flat_map(|step| &step.items);
-        let mut items = items.filter(|item| !matches!(item.part, Part::Captions(_))).peekable();
+        let mut items = items
+            .filter(|item| !matches!(item.part, Part::Captions(_) | Part::Chart(_)))
+            .peekable();
         while let Some(item) = items.next() {
             let Part::Prose(block) = &item.part else { continue };
             if matches!(block, Block::List { .. }) && items.peek().is_none() {

@@ -49,6 +49,8 @@ impl PressError {
 #[derive(Debug, Clone)]
 pub struct Press {
     control: Option<usize>,
+    /// What the user has changed, in a few words; `None` if it has no control.
+    change: Option<String>,
     script: Script,
     /// The inputs to apply after the script.
     final_inputs: Vec<Input>,
@@ -91,7 +93,9 @@ impl Controls {
             }
         }
         let script = Script::new(filled, TIMEOUTS);
-        let press = Press { control: Some(index), script, final_inputs: Vec::new(), context };
+        let change = Some(placeholders.describe_change());
+        let press =
+            Press { control: Some(index), change, script, final_inputs: Vec::new(), context };
         // The first command is tried on copies, because the console would keep its error.
         let trial = press.clone().poll(&mut console.clone(), world);
         trial.map_err(|refusal| PressError { is_answer: false, ..refusal })?;
@@ -150,6 +154,27 @@ struct Placeholders<'a> {
 }
 
 impl Placeholders<'_> {
+    /// Returns the new value of the pressed control, or the words on it if it has no value.
+    fn describe_change(&self) -> String {
+        let Control { kind, name, label, .. } = self.control;
+        let value = match kind {
+            ControlKind::Slider(steps) => steps.label(&self.value(name)),
+            ControlKind::Field => self.value(name),
+            ControlKind::Switch(switch) => {
+                return match (&switch.label_when_on, switch.is_on(self.world, self.context)) {
+                    (Some(other_label), true) => other_label.clone(),
+                    (Some(_), false) => label.clone(),
+                    (None, true) => format!("{label}: off"),
+                    (None, false) => format!("{label}: on"),
+                };
+            }
+            _ => return label.clone(),
+        };
+        // A value alone would not say which control it belongs to.
+        let setters = self.controls.all.iter().filter(|it| it.sets_value());
+        if setters.count() > 1 { format!("{label}: {value}") } else { value }
+    }
+
     /// Returns the actions that result from one with placeholders.
     fn fill(&self, action: &ControlAction) -> Result<Vec<LessonAction>, PressError> {
         let located = |kind| LessonAction { line: self.control.line, kind };
@@ -233,7 +258,13 @@ impl Press {
     /// Creates a press without a control that carries out actions, such as the solution of a task.
     pub fn from_actions(actions: Vec<LessonAction>, world: &World) -> Self {
         let script = Script::new(actions, TIMEOUTS);
-        Self { control: None, script, final_inputs: Vec::new(), context: Context::now(world) }
+        Self {
+            control: None,
+            change: None,
+            script,
+            final_inputs: Vec::new(),
+            context: Context::now(world),
+        }
     }
 
     /// Starts the next command if it is due, and returns its inputs. The caller applies them and polls again,
@@ -282,6 +313,11 @@ impl Press {
             ScriptError::NotReady => late("the servers are ready"),
         };
         PressError { control: self.control, why, is_answer: true, client }
+    }
+
+    /// Returns what the user has changed, in a few words such as "2 s"; `None` if it has no control.
+    pub fn change(&self) -> Option<&str> {
+        self.change.as_deref()
     }
 
     /// Returns whether all its actions have ended.

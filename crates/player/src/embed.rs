@@ -144,7 +144,7 @@ impl Embed {
     /// Returns the relative URL of a preview. A figure from a link has no height until it has started.
     pub fn preview_address(&self) -> String {
         let must_start = self.is_figure && matches!(self.subject, Subject::Linked { .. });
-        self.address("", if must_start { "&start=auto" } else { "" })
+        self.address("", if must_start { "&loading=eager" } else { "" })
     }
 
     fn address(&self, site: &str, more_options: &str) -> String {

@@ -133,6 +133,7 @@ fn reading_ms(lesson: &Lesson) -> f64 {
             | Part::Code(_)
             | Part::Controls(_)
             | Part::Captions(_)
+            | Part::Chart(_)
             | Part::Status(_) => {}
         }
     }

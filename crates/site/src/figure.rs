@@ -4,8 +4,8 @@ use maud::{Markup, html};
 use windtunnel_player::{FIGURE_WIDTHS, Player, figure_image};
 use windtunnel_view::shapes::Icon;
 
-use crate::controls;
 use crate::picture::{drawing, icon, patterns, still};
+use crate::{chart, controls};
 
 /// Draws a player's first moment as a figure, which links to the page with this address.
 pub(crate) fn draw(player: &mut Player, address: &str, max_picture_height: f64) -> Markup {
@@ -17,6 +17,7 @@ pub(crate) fn draw(player: &mut Player, address: &str, max_picture_height: f64) 
                 (patterns())
                 @for picture in pictures { (picture) }
             }
+            @if let Some(view) = &model.chart { (chart::draw(view)) }
             div .figure__caption { p { (model.caption.text()) } }
             div .figure__bar {
                 @if let Some(view) = &model.controls { (controls::in_figure(view)) }
@@ -25,7 +26,8 @@ pub(crate) fn draw(player: &mut Player, address: &str, max_picture_height: f64) 
                         span .btn.ghost.absent.needs-styles hidden { "Skip ahead" (icon(Icon::Skip)) }
                     }
                     button type="button" #figure-play .btn.ghost.absent[!model.playback.can_pause]
-                        aria-label="Play" { (icon(Icon::Play)) }
+                        .waiting[model.playback.is_waiting_figure()]
+                        aria-label="Play" { (icon(Icon::Play)) span { "Play" } }
                     button type="button" #figure-reset .btn.ghost { "Reset" }
                     a #figure-open .btn.ghost href=(address) target="_blank"
                         title="Open in Windtunnel, in a new tab" { "Open" (icon(Icon::Share)) }

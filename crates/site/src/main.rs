@@ -2,6 +2,7 @@
 //! sees text and picture before the engine has loaded. `cargo xtask` runs it after every build of the page.
 
 mod catalog;
+mod chart;
 mod controls;
 mod document;
 mod figure;

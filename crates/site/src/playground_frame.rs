@@ -8,7 +8,7 @@ use windtunnel_player::drawer::DrawerTab;
 use windtunnel_view::shapes::Icon;
 
 use crate::picture::{MEDIUM, NARROW, SMALL, WIDE_PLAYGROUND, brand, icon};
-use crate::{controls, status_table};
+use crate::{chart, controls, status_table};
 
 /// Returns the frame of a playground, with its `text` and its player's first moment.
 pub(crate) fn frame(playground: &Lesson, text: &Markup, player: &mut Player) -> Markup {
@@ -28,6 +28,7 @@ pub(crate) fn frame(playground: &Lesson, text: &Markup, player: &mut Player) -> 
                     div .playground__main {
                         div .playground__text { h2 .playground__title { (playground.title) } (text) }
                         (controls.unwrap_or_default())
+                        @if let Some(view) = &model.chart { (chart::draw(view)) }
                         @if let Some(view) = &model.status_table { (status_table::draw(view)) }
                     }
                     div .playground__foot {}

@@ -237,7 +237,7 @@ fn part(part: &Part) -> Markup {
                 @if !goal.tests.is_empty() { ul { @for test in &goal.tests { li { (test.name) } } } }
             },
             Part::Do(_) | Part::Until(_) | Part::Check(_) | Part::Code(_) | Part::Controls(_)
-            | Part::Captions(_)
+            | Part::Captions(_) | Part::Chart(_)
             | Part::Status(_) => {},
         }
     }

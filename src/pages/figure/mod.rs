@@ -12,7 +12,7 @@ use crate::actions::blocked::BlockedDialog;
 use crate::actions::share;
 use crate::browser::focus;
 use crate::browser::url_options::{UrlOptions, is_framed};
-use crate::controls::ControlList;
+use crate::controls::{ControlList, LiveChart};
 use crate::playback::SkipButton;
 use crate::stage::live_region::LiveRegion;
 use crate::state::handle::PlayerHandle;
@@ -74,6 +74,7 @@ pub(super) fn Figure(
     view! {
         <div class="figure">
             <Picture/>
+            <LiveChart/>
             <div class="figure__caption">
                 {replaced(move || match notice.get() {
                     Some(text) => view! { <p role="alert">{text}</p> }.into_any(),
@@ -123,10 +124,11 @@ fn sentence(caption: &Caption) -> AnyView {
     view! { <p>{caption.spans.iter().cloned().map(draw).collect_view()}</p> }.into_any()
 }
 
-/// Draws *Pause* or *Play*, while something runs by itself.
+/// Draws *Pause* or *Play*, while something runs by itself. Before the first press, *Play* stands out.
 fn play_button(player: PlayerHandle) -> impl IntoView {
     let can_pause = Memo::new(move |_| player.model.read().playback.can_pause);
     let is_playing = Memo::new(move |_| player.model.read().playback.playing);
+    let is_waiting = Memo::new(move |_| player.model.read().playback.is_waiting_figure());
     Effect::new(move || {
         if !can_pause.get() && focus::is_focused("#figure-play") {
             focus::move_to_stage();
@@ -139,11 +141,13 @@ fn play_button(player: PlayerHandle) -> impl IntoView {
             id="figure-play"
             class="btn ghost"
             class:absent=move || !can_pause.get()
+            class:waiting=is_waiting
             aria-label=label
             title=label
             on:click=move |_| player.dispatch(PlayerCommand::Toggle)
         >
             {move || if is_playing.get() { Icon::Pause.view() } else { Icon::Play.view() }}
+            <span>"Play"</span>
         </button>
     }
 }

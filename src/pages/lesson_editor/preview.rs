@@ -67,7 +67,8 @@ pub(super) fn FigurePreview(
         }
     });
     let initial_theme = theme.get_untracked();
-    let address = format!("{}?embed=1&figure=1&start=auto&theme={initial_theme}", page::EMBED);
+    let address =
+        format!("{}?embed=1&figure=1&start=auto&loading=eager&theme={initial_theme}", page::EMBED);
     Effect::new(move || send(&theme_message(&theme.get().to_string())));
     view! {
         <div class="embed-preview">

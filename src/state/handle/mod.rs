@@ -131,6 +131,17 @@ impl PlayerHandle {
         Opened { is_complete: true, ..opened }
     }
 
+    /// Shows the beginning of a playground again, and starts its clock. A figure that was paused stays so.
+    pub(crate) fn reset_to(self, beginning: Opened) {
+        let was_paused = self.model.read_untracked().playback.is_paused_figure();
+        self.replace_player(beginning);
+        if !self.query(|player| player.view().hints().is_figure) {
+            self.dispatch(PlayerCommand::Resume);
+        } else if !was_paused {
+            self.dispatch(PlayerCommand::PlayUnlessAtRest);
+        }
+    }
+
     /// Asks the player on the stage for something that the view model lacks, without subscribing to changes.
     pub(crate) fn query<T>(self, read: impl FnOnce(&Player) -> T) -> T {
         read(&self.state.read_value().player)

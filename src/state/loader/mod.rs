@@ -68,6 +68,8 @@ pub(crate) struct Loader {
     earlier: StoredValue<Vec<SavedWork>>,
     /// The playgrounds that were left, by their files.
     other_tabs: StoredValue<BTreeMap<String, OtherTab>, LocalStorage>,
+    /// True in a figure that runs only after a press.
+    waits_for_press: bool,
     player: PlayerHandle,
     panels: Panels,
     drafts: Drafts,
@@ -97,6 +99,7 @@ impl Loader {
             openings: StoredValue::new(0),
             earlier: StoredValue::new(Vec::new()),
             other_tabs: StoredValue::new_local(BTreeMap::new()),
+            waits_for_press: options.figure && !options.starts_by_itself,
             player,
             panels: expect_context(),
             drafts: expect_context(),
@@ -187,13 +190,19 @@ impl Loader {
         spawn_local(async move {
             let Ok(opened) = player.opener.open(source).await else { return };
             autosave.save();
-            player.replace_player(opened);
-            player.dispatch(PlayerCommand::Resume);
+            player.reset_to(opened);
             if let Some(session) = autosave.session() {
                 autosave.begin(Session::new(session.slot, session.label, None, true));
                 autosave.offer.set(None);
             }
         });
+    }
+
+    /// Starts the clock of a playground that was just opened, unless it has to wait for a press.
+    pub(super) fn resume(self) {
+        if !self.waits_for_press {
+            self.player.dispatch(PlayerCommand::Resume);
+        }
     }
 
     fn show_file(self, file: String, start: Start) {

@@ -163,7 +163,7 @@ impl Loader {
         }
         // The moment of a link stays in view.
         if work.is_some() || target.link().is_none() {
-            player.dispatch(PlayerCommand::Resume);
+            self.resume();
         }
         if matches!(target.start, Start::Switch) && target.address.is_some() {
             // The controls of the new playground come into view.

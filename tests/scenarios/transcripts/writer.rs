@@ -113,7 +113,8 @@ impl Writer {
         model
     }
 
-    /// Writes the words on the stage, a line for each of its parts. Parts with a single label share a line.
+    /// Writes the words on the stage, a line for each of its parts, and then the chart. Parts with a single
+    /// label share a line.
     pub(super) fn write_stage(&mut self, model: &ViewModel) {
         let mut parts = shapes::topology(&model.stage, "", "");
         parts.extend(shapes::motion(&model.motion));
@@ -125,6 +126,10 @@ impl Writer {
             let parts: Vec<String> = line.iter().map(|words| words.join(" | ")).collect();
             self.write(place, parts.join("; "));
             place = "";
+        }
+        if let Some(view) = &model.chart {
+            let label = &view.chart.label;
+            self.write("chart", format!("{label}: {}. {}", view.value_text(), view.description()));
         }
     }
 

@@ -148,7 +148,7 @@ impl Operator {
 
 impl Kind {
     /// Returns its name for messages.
-    pub(super) fn name(self) -> &'static str {
+    pub(crate) fn name(self) -> &'static str {
         match self {
             Self::Number => "a number",
             Self::Span => "a duration",

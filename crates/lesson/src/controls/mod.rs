@@ -184,6 +184,11 @@ impl Switch {
 }
 
 impl Control {
+    /// Returns whether it is a slider or a field that passes its value on to the world.
+    pub fn sets_value(&self) -> bool {
+        matches!(self.kind, ControlKind::Slider(_) | ControlKind::Field) && !self.actions.is_empty()
+    }
+
     /// Returns the choices among its requirements.
     pub fn required_choices(&self) -> impl Iterator<Item = &Choice> {
         self.shown_when.iter().filter_map(|requirement| match requirement {

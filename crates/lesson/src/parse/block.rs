@@ -12,13 +12,14 @@ use windtunnel_engine::kernel::Span;
 use windtunnel_engine::nats::time::parse_duration;
 
 use super::{
-    Line, action, captions, controls, exercise, significant_lines, snippet, status_table, test,
+    Line, action, captions, chart, controls, exercise, significant_lines, snippet, status_table,
+    test,
 };
 
 /// The names of the blocks that do something. Any other is code to show.
 pub(super) const BLOCKS: &[&str] = &[
     "run", "app", "set", "fault", "until", "check", "ask", "goal", "program", "code", "show",
-    "controls", "status", "captions",
+    "controls", "status", "captions", "chart",
 ];
 
 /// Parses what a step shows besides what its items imply: `event NAME WORDS…` and `panel NAME`.
@@ -88,6 +89,7 @@ pub(super) fn read(info: &str, line_number: u32, lines: &[Line<'_>]) -> ParseRes
         "check" => Ok(Part::Check(parse_conditions(&lines)?)),
         "ask" => parse_ask(line_number, &lines),
         "goal" => parse_goal(line_number, &lines),
+        "chart" => Ok(Part::Chart(Arc::new(chart::read(line_number, &lines)?))),
         "controls" => Ok(Part::Controls(Arc::new(controls::read(&lines)?))),
         "captions" => Ok(Part::Captions(Arc::new(captions::read(&lines)?))),
         "status" => Ok(Part::Status(Arc::new(status_table::read(line_number, &lines)?))),

@@ -4,6 +4,7 @@ pub(super) mod action;
 mod app;
 mod block;
 mod captions;
+mod chart;
 mod choices;
 mod controls;
 mod exercise;

@@ -34,7 +34,11 @@ impl Outline<'_> {
 
     fn add_part(&mut self, part: &Part) {
         match part {
-            Part::Prose(_) | Part::Code(_) | Part::Status(_) | Part::Captions(_) => {}
+            Part::Prose(_)
+            | Part::Code(_)
+            | Part::Status(_)
+            | Part::Captions(_)
+            | Part::Chart(_) => {}
             Part::Do(actions) => {
                 self.add("do");
                 self.add_actions(actions);

@@ -41,16 +41,21 @@ fn playground_errors(step: &LessonStep) -> Vec<Diagnostic> {
     let mut has_controls = false;
     let mut has_status = false;
     let mut has_captions = false;
+    let mut has_chart = false;
     for item in &step.items {
         match item.part {
             Part::Prose(_) => {}
             Part::Controls(_) if !has_controls => has_controls = true,
             Part::Status(_) if !has_status => has_status = true,
             Part::Captions(_) if !has_captions => has_captions = true,
+            Part::Chart(_) if !has_chart => has_chart = true,
+            Part::Chart(_) => {
+                errors.push(Diagnostic::new(item.line, "a playground can have only one chart"));
+            }
             _ => errors.push(Diagnostic::new(
                 item.line,
-                "a playground has text, one controls block, and at most one block each of captions and status; \
-                 for other blocks, begin a step with ##",
+                "a playground has text, one controls block, and at most one block each of captions, chart and \
+                 status; for other blocks, begin a step with ##",
             )),
         }
     }
@@ -103,6 +108,11 @@ pub(super) fn read(
                 Ok(Some(Part::Captions(_))) if !is_playground => {
                     let what =
                         "only a figure or playground has captions; in a lesson, write a paragraph";
+                    errors.push(Diagnostic::new(line, what));
+                }
+                Ok(Some(Part::Chart(_))) if !is_playground => {
+                    let what =
+                        "only a playground or figure can have a chart, not a lesson with steps";
                     errors.push(Diagnostic::new(line, what));
                 }
                 Ok(part) => step.items.extend(part.map(|part| Item { line, part })),

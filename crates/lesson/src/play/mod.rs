@@ -252,7 +252,8 @@ impl Playthrough {
             | Part::Code(_)
             | Part::Controls(_)
             | Part::Status(_)
-            | Part::Captions(_) => self.pass(world, at),
+            | Part::Captions(_)
+            | Part::Chart(_) => self.pass(world, at),
             Part::Do(actions) => {
                 if self.are_actions_done(at) {
                     self.pass(world, at);
@@ -489,6 +490,7 @@ fn settles_at<'a>(items: impl Iterator<Item = &'a Part>, ask: usize) -> usize {
             | Part::Code(_)
             | Part::Controls(_)
             | Part::Captions(_)
+            | Part::Chart(_)
             | Part::Status(_) => {}
         }
     }

@@ -112,6 +112,8 @@ pub enum PlayerCommand {
     },
     /// Starts the clock of a newly opened playground, if it has traffic or a countdown.
     Resume,
+    /// Like [`Self::Resume`], but also with reduced motion, because the user has asked for it.
+    PlayUnlessAtRest,
     /// Adds an application of this kind (see [`windtunnel_engine::client::Behaviour::KINDS`]) near the
     /// selected thing, and selects it.
     AddApp(&'static str),

@@ -23,6 +23,7 @@ mod design;
 mod feedback;
 mod figure;
 mod follow;
+mod fresh_start;
 mod harm;
 mod improvising;
 mod input;
@@ -112,6 +113,7 @@ pub struct Player {
     /// The screen time for which the player has waited for a worker's reply, in milliseconds.
     worker_wait_ms: f64,
     slide: presentation::WantedSlide,
+    fresh_start: fresh_start::FreshStart,
 }
 
 impl Player {
@@ -136,6 +138,7 @@ impl Player {
             files: Vec::new(),
             worker_wait_ms: 0.0,
             slide: presentation::WantedSlide::Index(0),
+            fresh_start: fresh_start::FreshStart::default(),
         }
     }
 
@@ -263,6 +266,7 @@ impl Player {
             }
             PlayerCommand::UseControl { index, values } => self.use_control(index, &values),
             PlayerCommand::Resume => self.resume_playground(),
+            PlayerCommand::PlayUnlessAtRest => self.play_unless_at_rest(),
             PlayerCommand::AddApp(kind) => self.add_app(kind),
             PlayerCommand::ApplyInput(input) => self.apply_input(input),
             PlayerCommand::AddFile(file) => {
@@ -313,6 +317,7 @@ impl Player {
             self.runner.then("start due work", Self::start_due_work);
         }
         self.run_slice();
+        self.start_afresh_if_due(ms);
         if self.playback.is_forecasting() {
             _ = self.playback.pending();
         }
@@ -393,7 +398,7 @@ impl Player {
     fn picture(&mut self, is_playing: bool) -> ViewModel {
         self.playback.update_author_caption(self.runner.is_showing());
         let mut model = self.view.view_model(&mut self.playback, &self.runner, is_playing);
-        if let Some(caption) = self.question_caption() {
+        if let Some(caption) = self.question_caption().or_else(|| self.fresh_start_caption()) {
             model.caption = caption;
         }
         model

@@ -263,6 +263,9 @@ impl Playback {
 
     /// Starts the press of a control, and applies its first inputs.
     pub(super) fn start_press(&mut self, press: Press) {
+        if let Some(change) = press.change() {
+            self.timeline.add_chart_mark(change);
+        }
         self.presses.start(press, &self.timeline);
         self.poll_presses();
         // An input of the press may have ended a typed command, by crashing its app.
@@ -272,7 +275,12 @@ impl Playback {
     /// Applies the inputs of the commands of controls that are due.
     fn poll_presses(&mut self) {
         while self.timeline.at_head() {
+            let had_failed = self.presses.failure().is_some();
             let inputs = self.presses.poll(&mut self.timeline);
+            if !had_failed && self.presses.failure().is_some() {
+                // The chart must not show a value that the world has refused.
+                self.timeline.remove_chart_mark();
+            }
             if inputs.is_empty() {
                 return;
             }

@@ -111,6 +111,7 @@ impl Player {
         if let Some(controls) = playground.playground_controls() {
             self.view.offered = controls.main_inputs(self.playback.timeline.history().start());
         }
+        self.playback.timeline.set_chart(playground.chart().cloned());
         self.playback.playground = Some(playground);
         self.playback.preferences.pace = Pace::Clock { factor: 1.0 };
     }
@@ -133,9 +134,14 @@ impl Player {
     /// Starts the clock of a playground that has traffic or a countdown, unless the user has gone back in
     /// it or prefers less motion.
     pub(super) fn resume_playground(&mut self) {
-        let may_autoplay =
-            self.playback.playground().is_some() && self.playback.policy().is_animated;
-        if may_autoplay && self.playback.timeline.at_head() && !self.playback.is_at_rest() {
+        if self.playback.playground().is_some() && self.playback.policy().is_animated {
+            self.play_unless_at_rest();
+        }
+    }
+
+    /// Plays if the cursor is at the end of its branch, and more is to come.
+    pub(super) fn play_unless_at_rest(&mut self) {
+        if self.playback.timeline.at_head() && !self.playback.is_at_rest() {
             self.play();
         }
     }
@@ -155,6 +161,7 @@ impl Player {
             Ok(press) => {
                 self.playback.preferences.is_by_hop = false;
                 self.notice = None;
+                self.keep_setting(index, values);
                 self.act(Action::Press(press));
             }
         }

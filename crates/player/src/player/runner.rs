@@ -106,6 +106,7 @@ impl Player {
     /// Takes a request of the user, and works for one slice.
     pub(super) fn submit(&mut self, request: Request) {
         self.playback.begin_slice();
+        self.fresh_start.note_request();
         // A file only answers a question, or is kept for later.
         if !matches!(request, Request::File(_)) {
             self.interrupt_optional_work(&request);

@@ -3,6 +3,7 @@
 mod hops;
 mod journeys;
 mod recompute;
+mod samples;
 mod turns;
 
 use std::sync::Arc;
@@ -13,6 +14,7 @@ use windtunnel_engine::kernel::{BranchId, LoggedInput, ProcId, Time};
 use windtunnel_engine::world::{
     Gate, Growth, History, Input, KEYFRAME_INTERVAL, Role, Workers, World,
 };
+use windtunnel_lesson::chart::Chart;
 use windtunnel_view::base::entity::Entity;
 use windtunnel_view::base::traffic_class::Class;
 use windtunnel_view::events::filter::Filter;
@@ -39,6 +41,7 @@ struct BranchState {
     filtered: Option<u64>,
     console: Session,
     moments: Moments,
+    samples: samples::Samples,
     /// The memory that it shares with the branch that it has left, in bytes.
     shared_memory: u64,
 }
@@ -47,7 +50,14 @@ impl BranchState {
     /// Creates the state of a branch with these hops and an empty console.
     fn new(index: StepIndex) -> Self {
         let console = Session::new(DEFAULT_CONSOLE_CLIENT);
-        Self { index, filtered: None, console, moments: Moments::default(), shared_memory: 0 }
+        Self {
+            index,
+            filtered: None,
+            console,
+            moments: Moments::default(),
+            samples: samples::Samples::default(),
+            shared_memory: 0,
+        }
     }
 
     /// Returns the state of a branch that leaves this one at a place.
@@ -56,6 +66,7 @@ impl BranchState {
         let mut fork = Self { index: self.index.fork(position), ..self.clone() };
         fork.console.forget_after(position);
         fork.moments.truncate(end);
+        fork.samples.truncate(end);
         fork
     }
 }
@@ -78,6 +89,8 @@ pub(crate) struct Timeline {
     flights: Option<Vec<Flight>>,
     /// The message that is followed, until the branch changes.
     followed: Option<journeys::Followed>,
+    /// The chart whose value is sampled as time passes.
+    chart: Option<Arc<Chart>>,
 }
 
 /// Reading.
@@ -98,6 +111,7 @@ impl Timeline {
             workers: Workers::default(),
             flights: None,
             followed: None,
+            chart: None,
         }
     }
 
@@ -227,7 +241,11 @@ impl Timeline {
 
     /// Advances by one position. Returns false if nothing is left to do, or a worker has to reply first.
     pub(super) fn advance(&mut self) -> bool {
-        match self.gate() {
+        let gate = self.gate();
+        if gate == Gate::Open {
+            self.sample_until_next();
+        }
+        match gate {
             Gate::Open if self.history.forward() => self.record(),
             Gate::Answered(input) => self.apply_input(input),
             Gate::Open | Gate::Closed => return false,
@@ -238,6 +256,7 @@ impl Timeline {
     /// Lets time pass up to `at`, but not beyond the next event or turn.
     pub(super) fn idle_until(&mut self, at: Time) {
         if !self.is_turn_due() {
+            self.sample_until(at);
             self.history.idle_until(at);
         }
     }
@@ -288,6 +307,8 @@ impl Timeline {
         let memory = self.world().memory();
         self.history.apply_input(input);
         self.copy_state(before, left, memory);
+        // More time may have passed at this position before the user went back to it.
+        self.state_mut().samples.forget_values_after(left.at);
         self.record()
     }
 

@@ -8,6 +8,7 @@ mod app;
 pub(crate) mod caption_builder;
 mod card;
 mod cell;
+mod chart;
 mod chip;
 mod consumer;
 pub mod controls;
@@ -45,6 +46,7 @@ use lesson::LessonView;
 pub use app::{AppButton, AppPill};
 pub use card::{Card, CardRow, ViewSwitch};
 pub use cell::{Cell, CellKind};
+pub use chart::{ChartMark, ChartView};
 pub use chip::{Chip, ChipLook};
 pub use consumer::ConsumerMark;
 pub use diagram::{Arrow, ArrowState, Diagram, FoldHead, IdleGap, Lane, Mark, MarkKind};
@@ -124,6 +126,8 @@ pub struct ViewModel {
     pub controls: Option<Arc<controls::ControlsView>>,
     /// The status table of the playground or the lesson.
     pub status_table: Option<Arc<crate::query::availability::StatusTableView>>,
+    /// The chart of the playground.
+    pub chart: Option<Arc<ChartView>>,
     /// The user's programs.
     pub programs: Arc<Programs>,
     /// The seed and the digest of the run.

@@ -58,6 +58,16 @@ pub struct PlaybackView {
 }
 
 impl PlaybackView {
+    /// Returns whether it is that of a figure that stands still, although more would happen.
+    pub const fn is_paused_figure(&self) -> bool {
+        self.can_pause && !self.playing
+    }
+
+    /// Returns whether it is that of a figure that has yet to be started.
+    pub const fn is_waiting_figure(&self) -> bool {
+        self.is_paused_figure() && !self.can_back && !self.can_skip
+    }
+
     /// Returns whether *Play* has anything to show.
     pub fn can_play(&self) -> bool {
         !self.at_rest || !self.events.is_empty() || matches!(self.pace, Pace::Clock { .. })

@@ -5,11 +5,13 @@
 //! from the style sheets, by class.
 
 mod apps;
+mod chart;
 mod clusters;
 mod consumers;
 mod diagram;
 mod links;
 mod motion;
+pub(crate) mod plot;
 mod servers;
 mod shape;
 mod signs;
@@ -20,6 +22,7 @@ mod symbols;
 mod tokens;
 
 pub use crate::model::Icon;
+pub use chart::chart;
 pub use diagram::diagram;
 pub use motion::motion;
 pub use shape::{LOGO, Shape, view_box};

@@ -4,6 +4,7 @@ mod actions;
 mod apps;
 mod author_captions;
 mod buckets;
+mod chart;
 mod choices;
 mod consumer_lanes;
 mod diagnoses;

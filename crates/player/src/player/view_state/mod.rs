@@ -2,6 +2,7 @@
 
 mod bar;
 mod cache;
+mod chart;
 mod controls;
 mod inspector;
 mod stage;
@@ -20,8 +21,8 @@ use windtunnel_view::events::related::Related;
 use windtunnel_view::model::controls::{ControlsView, PlaygroundView};
 use windtunnel_view::model::lesson::LessonView;
 use windtunnel_view::model::{
-    Caption, CaptionSpan, Following, LayoutHints, LinkSliders, Motion, PlaybackView, Programs,
-    Stage, Status, ViewModel,
+    Caption, CaptionSpan, ChartView, Following, LayoutHints, LinkSliders, Motion, PlaybackView,
+    Programs, Stage, Status, ViewModel,
 };
 use windtunnel_view::panels::diagram::lanes::Folds;
 use windtunnel_view::panels::inspect::DEFAULT_ROWS;
@@ -72,6 +73,7 @@ pub struct ViewState {
     traffic: traffic::TrafficCache,
     controls: Cached<controls::ControlsKey, Arc<ControlsView>>,
     status_table: status_table::StatusTableCache,
+    chart: Cached<chart::ChartKey, Option<Arc<ChartView>>>,
     shown: Cached<(WorldKey, Option<ShownNames>), Vec<Entity>>,
     hides_caption: Cached<(Vec<Entity>, Caption), bool>,
     playground: Option<Arc<PlaygroundView>>,
@@ -161,6 +163,12 @@ impl ViewState {
         self.stage = Cached::default();
     }
 
+    /// Takes over the size and the options that the page has set in another view.
+    pub(super) const fn take_options_of(&mut self, other: &Self) {
+        self.hints = other.hints;
+        self.hides_wire = other.hides_wire;
+    }
+
     /// Folds the same regions as another view, so that their runs are easy to compare.
     pub(crate) fn fold_like(&mut self, other: &Self) {
         self.unfolding = other.unfolding;
@@ -235,6 +243,7 @@ impl ViewState {
             playground: self.playground(playback),
             controls: self.controls(playback),
             status_table: self.status_table(playback),
+            chart: self.chart(timeline, is_playing),
             sliders: self.sliders(timeline, &stage),
             playback: bar,
             classes: self.classes(timeline),

@@ -185,7 +185,8 @@ impl PanelContext<'_> {
             | Part::Check(_)
             | Part::Controls(_)
             | Part::Status(_)
-            | Part::Captions(_) => return,
+            | Part::Captions(_)
+            | Part::Chart(_) => return,
         };
         view.items.push(item);
     }

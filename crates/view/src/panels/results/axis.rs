@@ -3,6 +3,7 @@
 use windtunnel_engine::kernel::{Span, Time};
 
 use crate::base::format::rounded;
+use crate::shapes::plot::round_up;
 
 /// The number of intervals between the ticks of the time axis, at most.
 const MAX_TICK_INTERVALS: f64 = 4.0;
@@ -19,19 +20,6 @@ pub struct TimeAxis {
     unit: Span,
     /// The symbol of that unit.
     symbol: &'static str,
-}
-
-/// Returns the least of 1, 2 or 5 times a power of ten that is not below a value; 1 for zero.
-pub(super) fn round_up(value: f64) -> f64 {
-    if value <= 0.0 {
-        return 1.0;
-    }
-    let power = 10f64.powf(value.log10().floor());
-    [1.0, 2.0, 5.0]
-        .into_iter()
-        .map(|digit| digit * power)
-        .find(|round| *round >= value)
-        .unwrap_or(10.0 * power)
 }
 
 impl TimeAxis {

@@ -10,15 +10,14 @@ use windtunnel_engine::kernel::{Span, Time};
 use windtunnel_engine::world::results::Measure;
 
 use super::Runs;
-use super::axis::{TimeAxis, round_up};
+use super::axis::TimeAxis;
 use crate::base::format::rounded;
 use crate::model::Point;
 use crate::shapes::Shape;
+use crate::shapes::plot::{Steps, percent, round_up, rule, stretched_box, text};
 
 /// The number of intervals of a chart, at most: about one for each two pixels.
 const MAX_INTERVALS: u64 = 160;
-/// The width and the height of the box in which the lines are drawn; it is stretched to fit.
-const BOX: f64 = 1000.0;
 /// The part of the chart's width within which faults share one label.
 const SHARED_LABEL_WIDTH: f64 = 0.1;
 
@@ -218,9 +217,6 @@ impl Chart {
             let class = format!("chart-line run-{} measure-{}", line.run, line.measure);
             Shape::new("path").attr("class", class).attr("d", self.path(line, top))
         });
-        let plot = Shape::new("svg")
-            .attr("viewBox", format!("0 0 {BOX} {BOX}"))
-            .attr("preserveAspectRatio", "none");
         let values = [(0.0, 1.0), (top, 0.0)].into_iter().flat_map(|(value, y)| {
             let label = text("chart-value", Point::new(0.0, y), rounded(value, 3).to_string());
             [
@@ -236,7 +232,7 @@ impl Chart {
         vec![
             Shape::group("chart-faults").children(self.fault_marks()),
             Shape::group("chart-axes").children(values).children(times),
-            plot.children(lines),
+            stretched_box().children(lines),
             Shape::group("chart-fault-labels").children(self.fault_labels()),
             rule("chart-cursor", Point::new(cursor, 0.0), Point::new(cursor, 1.0)),
         ]
@@ -245,28 +241,8 @@ impl Chart {
     /// Returns a line as steps, with gaps where it has no value.
     fn path(&self, line: &Line, top: f64) -> String {
         let (start, end) = line.times;
-        let x = |number: usize| {
-            (BOX * self.axis.place(end.min(start + self.interval * number as u64))).round()
-        };
-        let mut path = String::new();
-        let mut number = 0;
-        let mut is_joined = false;
-        for same_values in line.values.chunk_by(|a, b| a == b) {
-            let from = x(number);
-            let to = x(number + same_values.len());
-            let y = same_values
-                .first()
-                .copied()
-                .flatten()
-                .map(|value| (BOX * (1.0 - value / top)).round());
-            let _ = match y {
-                Some(y) if is_joined => write!(path, "V{y}H{to}"),
-                Some(y) => write!(path, "M{from} {y}H{to}"),
-                None => Ok(()),
-            };
-            (number, is_joined) = (number + same_values.len(), y.is_some());
-        }
-        path
+        let place = |index: usize| self.axis.place(end.min(start + self.interval * index as u64));
+        Steps::new(&line.values, top, place).line()
     }
 
     fn fault_marks(&self) -> impl Iterator<Item = Shape> {
@@ -304,20 +280,4 @@ impl Chart {
         }
         labels
     }
-}
-
-fn percent(place: f64) -> String {
-    format!("{}%", rounded(100.0 * place, 1))
-}
-
-fn rule(class: &'static str, from: Point, to: Point) -> Shape {
-    let line = Shape::new("line")
-        .attr("class", class)
-        .attr("x1", percent(from.x))
-        .attr("y1", percent(from.y));
-    line.attr("x2", percent(to.x)).attr("y2", percent(to.y))
-}
-
-fn text(class: &'static str, Point { x, y }: Point, words: String) -> Shape {
-    Shape::new("text").attr("class", class).attr("x", percent(x)).attr("y", percent(y)).text(words)
 }
