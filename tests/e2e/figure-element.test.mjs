@@ -179,9 +179,9 @@ test("our figures follow their page's colours and width without the engine", { t
   await page.addStyleTag({ content: "wind-tunnel { --windtunnel-background: url(/no-colour.png) }" });
   await hasColor(element.locator("body"), "rgb(255, 255, 255)");
 
-  const wide = await heightOf(element.locator("body"));
   await page.setViewportSize({ width: 374, height: 1400 });
-  await expect.poll(() => heightOf(element.locator("body"))).toBeGreaterThan(wide);
+  const narrow = element.locator('.figure__picture[data-width="358"]');
+  await expect.poll(() => narrow.evaluate((it) => it.clientHeight - it.getAttribute("height"))).toBe(0);
   for (const frame of [element, sandboxed]) await expect(button(frame, "Reset")).toBeInViewport({ ratio: 1 });
   expect(downloads(site)).toBe(0);
 });
