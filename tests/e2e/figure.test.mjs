@@ -62,7 +62,7 @@ test("a figure is a part of its page, and loads the simulator only when it is ne
   await page.goto((await serve({ dist: folderWith(files), prefix: "/" })).url);
   const frame = await frameIn(page.locator("#ours"));
   const publish = button(frame, "Publish an order");
-  const secondOrder = frame.locator(".cell.live", { hasText: "order 2" });
+  const secondOrder = frame.locator(".cell.live", { hasText: "sequence 2," });
   const places = (frame) =>
     frame
       .locator("html, .figure__stage, .control, #figure-reset")
@@ -97,7 +97,7 @@ test("a figure is a part of its page, and loads the simulator only when it is ne
     expect(overlaps, "the progress lies on the caption").toBe(false);
     release();
     await started(frame);
-    await expect(frame.locator(".cell.live", { hasText: "order 3" })).toHaveCount(1);
+    await expect(frame.locator(".cell.live", { hasText: "sequence 3," })).toHaveCount(1);
     await expect(frame.getByRole("img")).toContainText("not copied");
     await expect(publish).toBeFocused();
     await expect(async () => {

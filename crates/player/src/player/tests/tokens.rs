@@ -129,9 +129,7 @@ fn a_token_stays_the_same_element_when_the_stream_moves_on() {
 
 #[test]
 fn a_lag_and_a_gap_keep_their_columns_in_a_mirror() {
-    let mut player = open_playground("tour-mirror");
-    player.draw_tokens();
-    let mut player = as_figure(player, 360.0);
+    let mut player = as_figure(open_playground("tour-mirror"), 360.0);
     player.run(&[
         "fault cut us-east head-office",
         "shop> nats pub -J order tea --count 5",

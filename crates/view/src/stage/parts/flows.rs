@@ -105,7 +105,8 @@ fn route(cx: StageContext<'_>, router: &mut Router, from: End<'_>, to: End<'_>) 
     let overlap = origin.x.max(copy.x)..origin.right().min(copy.right());
     // A few tokens stand at the right, far from the middle.
     let x = if to.place.has_tokens && overlap.contains(&to.stream_row.inlet_x) {
-        to.stream_row.inlet_x
+        let inlet_x = to.stream_row.inlet_x;
+        router.straight(origin, to.place.with_title().y, inlet_x, &walls).unwrap_or(inlet_x)
     } else {
         f64::midpoint(overlap.start, overlap.end)
     };

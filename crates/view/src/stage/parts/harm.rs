@@ -9,8 +9,8 @@ use super::context::{StageContext, stream_entity};
 use crate::base::format::{count, grouped};
 use crate::base::palette::Token;
 use crate::model::{ClusterPanel, HarmBadge, Pill, Point, Rect, TextStyle};
-use crate::stage::layout::Slots;
 use crate::stage::layout::labels::{LabelPlacer, centred, fit};
+use crate::stage::layout::{Framing, Slots};
 
 /// The usual size of a badge.
 const LARGE: BadgeSize = BadgeSize { style: TextStyle::Name, height: 22.0, pad: 10.0 };
@@ -20,6 +20,8 @@ const SMALL: BadgeSize = BadgeSize { style: TextStyle::Strong, height: 16.0, pad
 const BADGE_GAP: f64 = 6.0;
 /// The distance between the places that are tried for the badges.
 const SEARCH_STEP: f64 = 6.0;
+/// The width at the end of a row of tokens in which messages and their acks travel.
+const ROOM_FOR_INLET: f64 = 84.0;
 
 #[derive(Clone, Copy)]
 struct BadgeSize {
@@ -133,6 +135,18 @@ impl BadgeSize {
     }
 }
 
+/// Returns the area and the best line for the badges of a figure with one row of tokens: right above that
+/// row, and clear of the messages on their way into it.
+fn above_tokens(cx: StageContext<'_>, cluster: ClusterId) -> Option<(Rect, f64)> {
+    let region = &cx.layout.clusters[cluster];
+    let [only] = region.stream_rows.as_slice() else { return None };
+    if region.framing != Framing::Frameless || !only.has_tokens {
+        return None;
+    }
+    let area = Rect { w: only.rect.w - ROOM_FOR_INLET, ..region.panel };
+    Some((area, only.rect.y - BADGE_GAP - LARGE.height / 2.0))
+}
+
 /// Adds a badge for each kind of harm in a region. Each goes as far right as it can in the region's first
 /// line, or else, smaller, into the highest free place.
 pub(super) fn add_badges(
@@ -141,14 +155,14 @@ pub(super) fn add_badges(
     panel: &mut ClusterPanel,
     placer: &mut LabelPlacer,
 ) {
-    let area = panel.rect;
     let first_line = panel.fold.rect.centre().y;
+    let (area, best_line) = above_tokens(cx, cluster).unwrap_or((panel.rect, first_line));
     for tally in in_region(cx, cluster).into_iter().rev() {
         let text = tally.text();
         let lines = std::iter::successors(Some(first_line), |y| Some(y + SEARCH_STEP));
         let mut lines = lines.take_while(|y| *y <= area.bottom()).chain([area.y]);
         let free = LARGE
-            .in_line(&text, area, first_line, placer)
+            .in_line(&text, area, best_line, placer)
             .or_else(|| lines.find_map(|y| SMALL.in_line(&text, area, y, placer)));
         // A figure with one stream has no header for the badge, and its cells show the same harm.
         if free.is_none() && cx.is_figure && cx.has_one_server() && cx.placed.len() == 1 {
