@@ -22,7 +22,7 @@ impl Shape {
     }
 }
 
-/// Draws the mark below a token: a dot, a cross, or the sign of its state. The ring of an ack wait is a timer.
+/// Draws the mark below a token: a dot, a cross, or the sign of its state. A ring is a timer.
 pub(super) fn token_mark(mark: &LaneMark) -> Shape {
     let centre = mark.rect.centre();
     let shape = match (mark.state, &mark.label) {

@@ -57,7 +57,7 @@ impl Grid {
         Self { pitch, columns, range_columns }
     }
 
-    /// Divides the columns among the sequences `seqs` of streams that share them, and the removed ones before.
+    /// Divides the columns among `seqs` and the removed sequences before them, for streams that share them.
     pub(super) fn divide(
         self,
         cx: StageContext<'_>,

@@ -1,5 +1,5 @@
-//! Messages as tokens: small squares of one size. The next one always lands in the last column of its row, and
-//! the others move left for it, so that the arrows into a stream keep their places.
+//! Messages as tokens: small squares of one size. The next one always lands in the last column of its row,
+//! and the others move left for it, so that the arrows into a stream keep their places.
 
 use std::ops::RangeInclusive;
 

@@ -1,5 +1,5 @@
-//! Workers on a stage with tokens: a low card with the tokens that it holds. The only worker of a region stands
-//! below its message, so that its distance from the newest one shows how far it is behind.
+//! Workers on a stage with tokens: a low card with the tokens that it holds. The only worker of a region
+//! stands below its message, so that its distance from the newest one shows how far it is behind.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -75,8 +75,8 @@ pub(super) fn follow(
     (followers, moved)
 }
 
-/// Returns the x of a card that an arrow is to meet. If the card has to move, it moves a column further than it
-/// must.
+/// Returns the x of a card that an arrow is to meet. If the card has to move, it moves a column further than
+/// it must.
 fn card_x(last_x: Option<f64>, width: f64, arrow_x: f64, size: TokenSize) -> f64 {
     let leftmost = arrow_x + ARROW_MARGIN - width;
     let rightmost = arrow_x - ARROW_MARGIN;
