@@ -54,8 +54,8 @@ fn playground_errors(step: &LessonStep) -> Vec<Diagnostic> {
             }
             _ => errors.push(Diagnostic::new(
                 item.line,
-                "a playground has text, one controls block, and at most one block each of captions, chart and \
-                 status; for other blocks, begin a step with ##",
+                "a playground has text, one controls block, and at most one block each of captions, chart \
+                 and status; for other blocks, begin a step with ##",
             )),
         }
     }

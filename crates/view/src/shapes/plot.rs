@@ -1,6 +1,7 @@
 //! The parts that all charts share: a line of steps, rules and labels.
 //!
-//! Places go from 0 to 1 and are written in percent of the plot, so a chart fits any size without scaling text.
+//! Places go from 0 to 1 and are written in percent of the plot, so a chart fits any size without scaling
+//! text.
 
 use std::fmt::Write;
 

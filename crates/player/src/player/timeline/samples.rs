@@ -1,5 +1,5 @@
-//! The samples of a playground's chart. They are taken at fixed virtual times, whenever the cursor passes one,
-//! so they do not depend on the frame rate, and a skip or a replay gives the same ones as the clock.
+//! The samples of a playground's chart. They are taken at fixed virtual times, whenever the cursor passes
+//! one, so they do not depend on the frame rate, and a skip or a replay gives the same ones as the clock.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
