@@ -351,7 +351,10 @@ import { colorsOf, fontOf, isOnCurrentSlide, nameOf, selfAndAncestors, themeArou
       const frame = this.#frame;
       if (!frame || frame.isConnected) return;
       const address = this.#address();
-      if (isPressed) address.searchParams.set("start", "auto");
+      if (isPressed) {
+        address.searchParams.set("start", "auto");
+        address.searchParams.set("pressed", "1");
+      }
       frame.src = address.href;
       this.#root.prepend(frame);
       const src = this.getAttribute("src");

@@ -215,4 +215,9 @@
   // By then, host.js listens.
   addEventListener("DOMContentLoaded", watchHeight);
   addEventListener("windtunnel:started", watchHeight);
+  // With reduced motion, a figure waits for a press, which the element's button Start has already had.
+  addEventListener("windtunnel:started", () => {
+    const play = document.getElementById("figure-play");
+    if (options.has("pressed") && play?.matches(".waiting")) play.click();
+  });
 })();
