@@ -36,6 +36,11 @@ test("the guide's figure joins its page, and shares a download with one that nam
   const site = await serve({ headers: { "Cache-Control": "no-store" } });
   await openCourse(`<body style="background: ${CREAM}">${example("figure", site.url)}`, {
     "/typo.txt": FILE.replace("--subjects", "--subject"),
+    "/more.txt":
+      FILE.replace("```controls\n", `$&${example("figure-controls")}`).replace(
+        "```captions\n",
+        `$&${example("figure-caption")}`,
+      ) + example("figure-chart"),
   });
   const frame = await frameOf(page);
   await started(frame);
@@ -49,12 +54,26 @@ test("the guide's figure joins its page, and shares a download with one that nam
   await hasColor(button(frame, "Publish with an ID"), GREEN);
 
   const height = await heightOf(frame);
-  expect(height).toBeLessThanOrEqual(350);
+  expect(height).toBeLessThanOrEqual(460);
   await button(frame, "Publish with an ID").click();
   await expect(frame.locator("svg").getByText("order 1").first()).toBeVisible();
   await page.locator("body").evaluate((body, color) => (body.style.background = color), BROWN);
   await hasColor(frame.locator("body"), BROWN);
+  await button(frame, "Publish with an ID").click();
+  await expect(frame.getByText("has seen this ID before").first()).toBeVisible();
   expect(await heightOf(frame)).toBe(height);
+
+  await test.step("the guide's other controls, caption and chart fit into that file", async () => {
+    await page.evaluate(() => {
+      document.body.innerHTML = '<wind-tunnel figure src="more.txt"></wind-tunnel>';
+    });
+    const more = page.frameLocator("iframe");
+    await button(more, "Crash biller").click();
+    await expect(more.getByRole("slider", { name: "Billing time" })).toBeVisible();
+    await expect(more.getByText("Orders waiting").first()).toBeVisible();
+    for (let n = 0; n < 3; n++) await button(more, "Publish without an ID").click();
+    await expect(more.getByText("orders are waiting").first()).toBeVisible();
+  });
 
   const warnings = [];
   page.on("dialog", (dialog) => warnings.push(dialog.accept()));

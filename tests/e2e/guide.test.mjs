@@ -21,6 +21,9 @@ import { DIST } from "./support/host.mjs";
 const ELSEWHERE = {
   figure: "figure-element",
   "figure-file": "figure-element",
+  "figure-controls": "figure-element",
+  "figure-caption": "figure-element",
+  "figure-chart": "figure-element",
   figures: "figure-element",
   "figure-image": "figure-element",
   "mkdocs-config": "mkdocs",

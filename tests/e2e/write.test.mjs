@@ -206,7 +206,7 @@ test("the tab Embed gives the HTML of what its preview shows", async ({ page }) 
   const dialog = page.getByRole("dialog", { name: "Share" });
   await dialog.getByRole("tab", { name: "Embed" }).click();
   const html = () => dialog.getByRole("textbox", { name: "The HTML for your page" }).inputValue();
-  await expect.poll(html).toMatch(/figure=1" .* height="(?!350)\d+"/);
+  await expect.poll(html).toMatch(/figure=1" .* height="(?!450)\d+"/);
   const height = await dialog.locator("iframe").getAttribute("height");
   expect(await html()).toContain(`height="${height}"`);
   await dialog.getByRole("checkbox", { name: /^Figure/ }).uncheck();

@@ -69,6 +69,11 @@ impl AuthorCaption {
         sentence::fill(&self.sentence, world, press)
     }
 
+    /// Returns whether its sentence has a placeholder.
+    pub fn has_values(&self) -> bool {
+        self.sentence.iter().any(|phrase| !matches!(phrase, Phrase::Words(_)))
+    }
+
     /// Returns whether its conditions ask for a count of *Results*.
     pub fn mentions(&self, count: Count) -> bool {
         self.condition_queries().any(|query| *query == Query::Result(count))

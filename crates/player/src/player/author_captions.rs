@@ -84,9 +84,14 @@ impl AuthorCaptions {
         }
         let cursor = timeline.cursor();
         let harm = timeline.world().harms().map(|harm| harm.step).max();
+        let has_values = self.shown.as_ref().is_some_and(|it| captions.all[it.index].has_values());
         let is_current = |last: Check| {
             if is_moving {
-                return screen_ms < last.screen_ms + CHECK_INTERVAL_MS && last.harm == harm;
+                // A number in the caption must change together with the picture.
+                let is_outdated = has_values && last.cursor.position != cursor.position;
+                return screen_ms < last.screen_ms + CHECK_INTERVAL_MS
+                    && last.harm == harm
+                    && !is_outdated;
             }
             last.cursor == cursor && self.outdated_since_ms.is_none()
         };
