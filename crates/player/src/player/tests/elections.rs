@@ -81,3 +81,28 @@ fn every_vote_for_the_stream_has_words() {
         assert!(words.iter().any(|it| it.ends_with("yes")), "{words:?}");
     }
 }
+
+#[test]
+fn an_unfolded_region_among_others_shows_its_election() {
+    let mut player = open_playground("mirror");
+    player.resize(1_060.0, 660.0);
+    player.dispatch(PlayerCommand::Fold(ClusterId::FIRST));
+    let leader = player.world().stream(ClusterId::FIRST, "ORDERS").unwrap().leader().unwrap();
+    let others: Vec<String> = player
+        .world()
+        .processes_of(ClusterId::FIRST)
+        .filter(|server| *server != leader)
+        .map(|server| player.world().name(server).to_owned())
+        .collect();
+    player.enter(&format!("link {} --latency 200ms", others.join(" ")));
+    let line = format!("fault crash {}", player.world().name(leader));
+    player.enter(&line);
+    player.finish_work();
+    assert_eq!(rings(&player.stage()).len(), 2);
+    let has_vote = (0..120).any(|_| {
+        player.tick(100.0);
+        let packets = player.view_model().motion.packets;
+        packets.iter().any(|it| it.class == Class::Vote && it.tag.is_some())
+    });
+    assert!(has_vote);
+}

@@ -17,6 +17,7 @@ use windtunnel_lesson::{DrawOptions, Lesson, ShownNames};
 use windtunnel_view::actions::link_sliders;
 use windtunnel_view::base::entity::Entity;
 use windtunnel_view::base::names::Names;
+use windtunnel_view::base::traffic_class::Class;
 use windtunnel_view::events::related::Related;
 use windtunnel_view::model::controls::{ControlsView, PlaygroundView};
 use windtunnel_view::model::lesson::LessonView;
@@ -326,6 +327,10 @@ impl ViewState {
 
     fn motion(&self, playback: &mut Playback, stage: &Stage, is_playing: bool) -> Motion {
         let mut flights = playback.timeline.flights().to_vec();
+        // With several regions, Raft's traffic is hidden by default, but an election needs its votes.
+        if stage.clusters.len() > 1 && !playback.timeline.filter().shows(Class::Vote) {
+            flights.extend(motion::votes(playback.timeline.world(), stage));
+        }
         let policy = playback.policy();
         let is_over = playback.timeline.at_head() || policy.rest == Rest::ForLearner;
         if is_over && !is_playing && !policy.shows_leftover_frames {

@@ -24,8 +24,8 @@ const START_OFFSET: f64 = 8.0;
 const LANDING_DEPTH: f64 = 14.0;
 /// The distance from the cell that is being written within which a message does not move sideways to it.
 const LANDING_REACH: f64 = 24.0;
-/// The room that an arrow leaves after the name of a bucket for its limits, if it can.
-const BUCKET_WORDS_WIDTH: f64 = 260.0;
+/// The width below which the title of a bucket needs more than half of its line.
+const NARROW_BUCKET_WIDTH: f64 = 560.0;
 /// The distances from the streams of an arrow that passes above them, and at their left.
 const MARGIN_ABOVE: f64 = 5.0;
 const MARGIN_LEFT: f64 = 11.0;
@@ -199,15 +199,16 @@ fn arrow_from_above(
     place: &StreamRowPlace,
     stream_row: &StreamRow,
 ) -> Path {
-    let mut x = card.centre().x;
-    if stream_row.card.is_some() && !cx.is_figure {
-        x = x.max(
-            (stream_row.title_end() + BUCKET_WORDS_WIDTH).min(card.right() - 2.0 * CORNER_WIDTH),
-        );
-    }
-    // Tokens land in one column, which is always free.
-    let (end_x, corner) =
-        if place.has_tokens { (stream_row.inlet_x, CORNER_WIDTH / 2.0) } else { (x, CORNER_WIDTH) };
+    let x = card.centre().x;
+    let (end_x, corner) = if place.has_tokens {
+        // Tokens land in one column, which is always free.
+        (stream_row.inlet_x, CORNER_WIDTH / 2.0)
+    } else if stream_row.card.is_some() && place.rect.w < NARROW_BUCKET_WIDTH && !cx.is_figure {
+        // The title of a bucket names its limits, which an arrow in the middle would cut short.
+        (place.rect.right() - 2.0 * CORNER_WIDTH, CORNER_WIDTH)
+    } else {
+        (x, CORNER_WIDTH)
+    };
     let ports = ports_at(place, stream_row, end_x);
     let x = if (ports[0].at.x - x).abs() < card.w / 2.0 - corner { ports[0].at.x } else { x };
     router.down(card, x, ports[0], &[]).unwrap_or_else(|| {

@@ -235,7 +235,10 @@ fn sides(place: &StreamRowPlace) -> Vec<Port> {
 
 /// Returns the place nearest to `x` at which an arrow can come down into a stream.
 fn beside_title(place: &StreamRowPlace, stream_row: &StreamRow, x: f64) -> f64 {
-    x.max(stream_row.title_end() + 10.0).min(place.rect.right() - 8.0)
+    let name_end = stream_row.title_end();
+    // After a name that fills the line, the arrow comes down at the very corner.
+    let rightmost = (place.rect.right() - 8.0).max(name_end + 3.0).min(place.rect.right() - 2.0);
+    x.max(name_end + 10.0).min(rightmost)
 }
 
 /// Labels arrows with their filters and transforms, each beside a stretch that it shares with no other arrow.

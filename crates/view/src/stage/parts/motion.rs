@@ -71,6 +71,25 @@ pub fn flights(world: &World, filter: &Filter) -> Vec<Flight> {
     world.sim().in_flight().into_iter().filter_map(flight).collect()
 }
 
+/// Returns the votes in flight in the elections whose timers a stage shows.
+pub fn votes(world: &World, stage: &Stage) -> Vec<Flight> {
+    if stage.servers.iter().all(|server| server.election.is_none()) {
+        return Vec::new();
+    }
+    let names = Names::new(world);
+    let mut filter = Filter::for_clusters(1);
+    for class in Class::ALL {
+        filter.set(*class, *class == Class::Vote);
+    }
+    let mut votes = flights(world, &filter);
+    votes.retain(|vote| {
+        names
+            .sent(vote.sent)
+            .is_some_and(|sent| elections::is_for_stream_in_rows(names, stage, &sent))
+    });
+    votes
+}
+
 /// Returns the subjects of the first publishes that are in flight.
 pub(super) fn publishes(names: Names<'_>) -> Vec<&str> {
     let flights = names.world().sim().in_flight().into_iter().take(MAX_PACKETS);
