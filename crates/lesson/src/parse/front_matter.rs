@@ -21,6 +21,9 @@ struct Setting<'a> {
     below: Vec<Line<'a>>,
 }
 
+/// The highest latency between an app and its server. A client gives up connecting after 2 s.
+const MAX_APP_LATENCY: Span = Span::millis(900);
+
 const KEYS: &[&str] = &[
     "title", "summary", "takeaway", "docs", "lessons", "minutes", "draw", "seed", "topology",
     "links", "latency", "apps", "setup", "lang",
@@ -253,6 +256,13 @@ fn set_latencies(entry: &Setting<'_>, topology: &mut Topology) -> ParseResult<()
             Some(name) => (name, true),
             None => (target, false),
         };
+        if is_for_apps && span > MAX_APP_LATENCY {
+            bail!(
+                line_number,
+                "the latency of apps can be at most {MAX_APP_LATENCY}; on a slower link, they time out \
+                 while they connect"
+            );
+        }
         let ids = topology.clusters.iter().zip(0_usize..).map(|(it, id)| (it.name.as_str(), id));
         let id = find_named("cluster", name, ids).at_line(line_number)?;
         let cluster = &mut topology.clusters[id];

@@ -244,3 +244,14 @@ fn each_paragraph_and_block_has_its_own_error() {
     assert_eq!(lines(&GOOD.replace("## First", "First")), [19], "one mistake is one error");
     assert_eq!(lines(&format!("{GOOD}{}", "\n<hr>\n".repeat(99))).len(), MAX_ERRORS);
 }
+
+#[test]
+fn apps_can_connect_at_the_highest_latency_that_a_file_may_have() {
+    let with_latency = |latency: &str| {
+        let front = format!("latency:\n  us-east apps: {latency}\napps:");
+        Lesson::parse("a.md", &crate::playground::FIGURE_TEMPLATE.replacen("apps:", &front, 1))
+    };
+    let world = with_latency("900ms").unwrap().initial_world().unwrap();
+    assert_eq!(world.streams()[0].best().unwrap().stream.store().len(), 2);
+    assert!(with_latency("1s").unwrap_err().to_string().contains("at most 900"));
+}

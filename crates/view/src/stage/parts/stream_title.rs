@@ -7,7 +7,6 @@ use windtunnel_engine::nats::api::{Discard, Retention, Storage, StreamConfig};
 use windtunnel_engine::world::StreamView;
 use windtunnel_engine::world::bucket::BucketKind;
 
-use super::consumer_words::shortened;
 use super::context::StageContext;
 use super::fullness::Usage;
 use super::{flow_status, plain};
@@ -54,20 +53,67 @@ pub(super) fn add(
         };
         placer.take_pills(&stream_row.badge);
     }
-    let settings = settings_label(cx, stream, &free, stream_row);
-    stream_row.kind.extend(settings.and_then(|label| placer.label(label)));
+    let widest = free.iter().map(width_of).fold(0.0, f64::max);
+    let words = settings(cx, stream, widest, stream_row);
+    for (room, text) in share_out(&words, &free) {
+        // Behind an arrow they keep away from it, so that it does not seem to run through the heading.
+        let (x, anchor) = if room.start > name_end + TEXT_GAP {
+            (room.end, Anchor::End)
+        } else {
+            (room.start, Anchor::Start)
+        };
+        let at = Point::new(x, stream_row.name.at.y);
+        let label = Label { text, at, anchor, style: TextStyle::Small, tone: Token::Muted };
+        stream_row.kind.extend(placer.label(label));
+    }
 }
 
-/// Returns as many of a stream's settings as fit into one of the `free` stretches of its title line.
-fn settings_label(
+fn width_of(room: &Range<f64>) -> f64 {
+    room.end - room.start
+}
+
+/// Returns as many of the words as fit into the `free` stretches of a title line, each text with its stretch.
+/// They stay in one piece, unless more of them fit on both sides of an arrow.
+fn share_out<'a>(words: &[String], free: &'a [Range<f64>]) -> Vec<(&'a Range<f64>, String)> {
+    let style = TextStyle::Small;
+    let fitting = |words: &[String], room: &Range<f64>| {
+        let fits = |count: &usize| style.width(&words[..*count].join(" · ")) <= width_of(room);
+        (1..=words.len()).rev().find(fits).unwrap_or(0)
+    };
+    let widest = free.iter().map(width_of).fold(0.0, f64::max);
+    let after_name = free.first().filter(|room| fitting(words, room) == words.len());
+    let Some(room) = after_name.or(free.iter().find(|room| width_of(room) >= widest)) else {
+        return Vec::new();
+    };
+    let in_one_piece = fitting(words, room);
+    let mut pieces = Vec::new();
+    let mut rest = words;
+    for room in free {
+        let (piece, later) = rest.split_at(fitting(rest, room));
+        if !piece.is_empty() {
+            pieces.push((room, piece.join(" · ")));
+        }
+        rest = later;
+    }
+    if words.len() - rest.len() > in_one_piece {
+        return pieces;
+    }
+    match words.first() {
+        Some(_) if in_one_piece > 0 => vec![(room, words[..in_one_piece].join(" · "))],
+        Some(first) if widest >= MIN_TRUNCATED_WIDTH => vec![(room, fit(first, style, widest))],
+        _ => Vec::new(),
+    }
+}
+
+/// Describes a stream's settings, the most important first. `widest` is the most room for one text.
+fn settings(
     cx: StageContext<'_>,
     stream: &StreamView<'_>,
-    free: &[Range<f64>],
+    widest: f64,
     stream_row: &StreamRow,
-) -> Option<Label> {
-    let config = stream.config()?;
+) -> Vec<String> {
+    let Some(config) = stream.config() else { return Vec::new() };
     let style = TextStyle::Small;
-    let widest = free.iter().map(|room| room.end - room.start).fold(0.0, f64::max);
     let usage = Usage::from_stream(stream);
     let is_full = usage.as_ref().is_some_and(Usage::is_full);
     // Tokens can be counted, and the oldest is seen to go.
@@ -101,23 +147,7 @@ fn settings_label(
     if cx.layout.hub().is_some() {
         words.truncate(1);
     }
-    // The words stay in one piece: after the name if they fit there, and otherwise in the widest gap.
-    let whole = style.width(&words.join(" · "));
-    let first = free.first().filter(|room| room.end - room.start >= whole);
-    let room = first.or(free.iter().find(|room| room.end - room.start >= widest))?;
-    let width = room.end - room.start;
-    let mut text = shortened(&words).find(|text| style.width(text) <= width);
-    if text.is_none() && width >= MIN_TRUNCATED_WIDTH {
-        text = words.first().map(|first| fit(first, style, width));
-    }
-    // Behind an arrow they keep away from it, so that it does not seem to run through the heading.
-    let (x, anchor) = if room.start > stream_row.title_end() + TEXT_GAP {
-        (room.end, Anchor::End)
-    } else {
-        (room.start, Anchor::Start)
-    };
-    let at = Point::new(x, stream_row.name.at.y);
-    Some(Label { text: text?, at, anchor, style, tone: Token::Muted })
+    words
 }
 
 /// Adds the usage after a name that stands inside the frame, and below it the stream's state or its rule.
