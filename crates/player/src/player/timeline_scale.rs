@@ -108,8 +108,10 @@ impl<'a> Scale<'a> {
         let (earlier, latest) = indexes.split_at(indexes.len().saturating_sub(LATEST_MOMENTS));
         let earlier = earlier.chunks(earlier.len().div_ceil(MAX_EARLIER_MARKS).max(1));
         // The user's own actions keep their marks, however much the applications do afterwards.
-        let rank_in_chunk =
-            |index: &usize| (index + 1 == passed, self.moments[*index].wanted, rank(index));
+        let rank_in_chunk = |index: &usize| {
+            let moment = &self.moments[*index];
+            (index + 1 == passed, moment.wanted && !moment.is_harm(), rank(index))
+        };
         let earlier = earlier.filter_map(|chunk| chunk.iter().copied().max_by_key(rank_in_chunk));
         let mut marked: Vec<usize> = earlier.chain(latest.iter().copied()).collect();
         marked.sort_by_key(|index| Reverse(rank(index)));
