@@ -109,8 +109,7 @@ impl Highlights {
         for (n, moment) in moments.iter().enumerate() {
             new.lead_to(moment, if moment.story.is_some() { read_until_ms } else { 0.0 });
             if let Some(story) = &moment.story {
-                let is_read_whole = moment.is_harm() || (timing.is_unhurried && moment.is_fault());
-                let share = if is_read_whole { 1.0 } else { share };
+                let share = if timing.is_unhurried && story.caption.fault { 1.0 } else { share };
                 read_until_ms = new.last_keyframe().ms
                     + MIN_READ_MS
                     + (reading_ms(story) - MIN_READ_MS) * share;
