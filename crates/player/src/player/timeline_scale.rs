@@ -102,16 +102,14 @@ impl<'a> Scale<'a> {
         let rank = |index: &usize| {
             let is_latest = index + LATEST_MOMENTS >= self.moments.len();
             let moment = &self.moments[*index];
-            (index + 1 == passed, is_latest, moment.is_fault(), moment.wanted, moment.weight())
+            (index + 1 == passed, is_latest, moment.is_fault(), keeps_mark(moment), moment.weight())
         };
         let indexes: Vec<usize> = (0..self.moments.len()).collect();
         let (earlier, latest) = indexes.split_at(indexes.len().saturating_sub(LATEST_MOMENTS));
         let earlier = earlier.chunks(earlier.len().div_ceil(MAX_EARLIER_MARKS).max(1));
         // The user's own actions keep their marks, however much the applications do afterwards.
-        let rank_in_chunk = |index: &usize| {
-            let moment = &self.moments[*index];
-            (index + 1 == passed, moment.wanted && !moment.is_harm(), rank(index))
-        };
+        let rank_in_chunk =
+            |index: &usize| (index + 1 == passed, keeps_mark(&self.moments[*index]), rank(index));
         let earlier = earlier.filter_map(|chunk| chunk.iter().copied().max_by_key(rank_in_chunk));
         let mut marked: Vec<usize> = earlier.chain(latest.iter().copied()).collect();
         marked.sort_by_key(|index| Reverse(rank(index)));
@@ -153,12 +151,18 @@ impl<'a> Scale<'a> {
     }
 }
 
+/// Returns whether a moment's mark is kept before others. Harm is always told, but the user's actions are
+/// what they look for.
+fn keeps_mark(moment: &Moment) -> bool {
+    moment.wanted && !moment.is_harm()
+}
+
 /// Returns the place for a moment's mark, at least `distance` from the other marks; none if there is no room.
 /// The mark of a user's action moves aside rather than being left out.
 fn free_place(marks: &[TimelineEvent], moment: &Moment, place: f64, distance: f64) -> Option<f64> {
     let mark_near = |place: f64| marks.iter().find(|mark| (mark.place - place).abs() < distance);
     let Some(near) = mark_near(place) else { return Some(place) };
-    if !moment.wanted {
+    if !keeps_mark(moment) {
         return None;
     }
     let side = if moment.cursor.position < near.position { -1.0 } else { 1.0 };
