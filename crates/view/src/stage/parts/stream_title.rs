@@ -54,8 +54,13 @@ pub(super) fn add(
         placer.take_pills(&stream_row.badge);
     }
     let widest = free.iter().map(width_of).fold(0.0, f64::max);
-    let words = settings(cx, stream, widest, stream_row);
-    for (room, text) in share_out(&words, &free) {
+    let mut words = settings(cx, stream, widest, Wording::Full, stream_row);
+    let placed: usize = share_out(&words, &free).iter().map(|piece| piece.words.len()).sum();
+    if placed < words.len() {
+        words = settings(cx, stream, widest, Wording::Brief, stream_row);
+    }
+    for Piece { room, words } in share_out(&words, &free) {
+        let text = fit(&words.join(" · "), TextStyle::Small, width_of(room));
         // Behind an arrow they keep away from it, so that it does not seem to run through the heading.
         let (x, anchor) = if room.start > name_end + TEXT_GAP {
             (room.end, Anchor::End)
@@ -68,13 +73,26 @@ pub(super) fn add(
     }
 }
 
+/// The length of the words for a setting.
+#[derive(Clone, Copy, PartialEq)]
+enum Wording {
+    Full,
+    Brief,
+}
+
+/// Some words of a title, and the free stretch of its line in which they stand.
+struct Piece<'a> {
+    room: &'a Range<f64>,
+    words: &'a [String],
+}
+
 fn width_of(room: &Range<f64>) -> f64 {
     room.end - room.start
 }
 
-/// Returns as many of the words as fit into the `free` stretches of a title line, each text with its stretch.
-/// They stay in one piece, unless more of them fit on both sides of an arrow.
-fn share_out<'a>(words: &[String], free: &'a [Range<f64>]) -> Vec<(&'a Range<f64>, String)> {
+/// Returns as many of the words as fit into the `free` stretches of a title line. They stay in one piece,
+/// unless more of them fit on both sides of an arrow. A single word may have to be cut short.
+fn share_out<'a>(words: &'a [String], free: &'a [Range<f64>]) -> Vec<Piece<'a>> {
     let style = TextStyle::Small;
     let fitting = |words: &[String], room: &Range<f64>| {
         let fits = |count: &usize| style.width(&words[..*count].join(" · ")) <= width_of(room);
@@ -91,18 +109,17 @@ fn share_out<'a>(words: &[String], free: &'a [Range<f64>]) -> Vec<(&'a Range<f64
     for room in free {
         let (piece, later) = rest.split_at(fitting(rest, room));
         if !piece.is_empty() {
-            pieces.push((room, piece.join(" · ")));
+            pieces.push(Piece { room, words: piece });
         }
         rest = later;
     }
     if words.len() - rest.len() > in_one_piece {
         return pieces;
     }
-    match words.first() {
-        Some(_) if in_one_piece > 0 => vec![(room, words[..in_one_piece].join(" · "))],
-        Some(first) if widest >= MIN_TRUNCATED_WIDTH => vec![(room, fit(first, style, widest))],
-        _ => Vec::new(),
+    if words.is_empty() || (in_one_piece == 0 && widest < MIN_TRUNCATED_WIDTH) {
+        return Vec::new();
     }
+    vec![Piece { room, words: &words[..in_one_piece.max(1)] }]
 }
 
 /// Describes a stream's settings, the most important first. `widest` is the most room for one text.
@@ -110,6 +127,7 @@ fn settings(
     cx: StageContext<'_>,
     stream: &StreamView<'_>,
     widest: f64,
+    wording: Wording,
     stream_row: &StreamRow,
 ) -> Vec<String> {
     let Some(config) = stream.config() else { return Vec::new() };
@@ -129,7 +147,7 @@ fn settings(
     });
     let mut words = match BucketKind::from_config(config) {
         Some(kind) if stream_row.card.is_some() => {
-            bucket_words(cx, kind, config, usage, stream_row, replicas(cx, stream))
+            bucket_words(cx, kind, config, usage, wording, stream_row, replicas(cx, stream))
         }
         _ if cx.stream_row(stream.cluster, stream.name).is_some_and(|(_, it)| it.is_compared) => {
             std::iter::once(retention_rule(config).to_owned())
@@ -273,6 +291,7 @@ fn bucket_words(
     kind: BucketKind<'_>,
     config: &StreamConfig,
     usage: Option<String>,
+    wording: Wording,
     stream_row: &StreamRow,
     replicas: Option<String>,
 ) -> Vec<String> {
@@ -287,7 +306,8 @@ fn bucket_words(
             words.push(format!("{} per key", count(history, "value")));
         }
         (BucketKind::Store(_), _) if stream_row.switch.is_none() => {
-            words.push(format!("stored as the stream {}", config.name));
+            let lead = if wording == Wording::Full { "stored as the stream" } else { "stream" };
+            words.push(format!("{lead} {}", config.name));
         }
         _ => {}
     }
