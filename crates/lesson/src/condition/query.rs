@@ -171,8 +171,8 @@ impl Query {
 }
 
 impl Context {
-    /// Counts the events that these queries ask for, up to now. Later answers then read only the newer events,
-    /// and stay right when the trace forgets the older ones. Every call needs the same queries.
+    /// Counts the events that these queries ask for, up to now. Later answers then read only the newer
+    /// events, and stay right when the trace forgets the older ones. Every call needs the same queries.
     pub fn count_events<'a>(&mut self, world: &World, queries: impl Iterator<Item = &'a Query>) {
         let mut counted = Vec::new();
         for query in queries {

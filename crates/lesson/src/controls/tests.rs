@@ -93,7 +93,7 @@ fn each_mistake_is_named_at_its_line() {
         (
             "button: Go\ndo: nats kv update config k v --last 1",
             2,
-            "'--last' (usage: nats kv update [<flags>] <bucket> <key>",
+            "'--last'; usage: nats kv update <bucket> <key> <value> <revision> (For help",
         ),
         ("button: Go\ndo: nats pubb x y", 2, "pub"),
         ("field a: A\nbutton: Go\ndo: nats {a} x", 3, "can only be an argument"),

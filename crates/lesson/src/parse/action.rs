@@ -83,21 +83,17 @@ pub(super) fn typed(
 /// Returns the error of a console line for an author. The error's hint is meant for someone at a console, so
 /// it is reworded.
 pub(super) fn usage_error(why: &console::UsageError) -> String {
-    // The author has no console at hand, in which to ask for help.
-    if let Some(usage) = why.usage() {
-        return match why.hint() {
-            Some(Hint::Text(hint)) => {
-                format!("{why}. {hint} ({usage})")
-            }
-            _ => format!("{why} ({usage})"),
-        };
-    }
+    // The author has no console at hand, so the usage comes with the error.
+    let error = match why.usage() {
+        Some(usage) => format!("{why}; {usage}"),
+        None => why.to_string(),
+    };
     match why.hint() {
         Some(Hint::Help(command)) => {
-            format!("{why} (For help, open a playground's Console and type '{command}'.)")
+            format!("{error} (For help, open a playground's Console and type '{command}'.)")
         }
-        Some(Hint::Text(hint)) => format!("{why} ({hint})"),
-        None => why.to_string(),
+        Some(Hint::Text(hint)) => format!("{error} ({hint})"),
+        None => error,
     }
 }
 

@@ -76,8 +76,8 @@ impl Playback {
         }
     }
 
-    /// Returns the author's caption, unless something comes first that its conditions do not mention: a failed
-    /// press, or new harm.
+    /// Returns the author's caption, unless something comes first that its conditions do not mention: a
+    /// failed press, or new harm.
     pub(super) fn author_caption(&self) -> Option<&ShownCaption> {
         let shown = self.author_captions.shown.as_ref()?;
         if self.policy().tells_hops() || self.timeline.is_following() {

@@ -79,7 +79,8 @@ impl Uses {
         uses
     }
 
-    /// Returns the streams that an application uses when those of these inputs are applied that are its calls.
+    /// Returns the streams that an application uses when those of these inputs are applied that are its
+    /// calls.
     pub(crate) fn offered(
         names: Names<'_>,
         app: ProcId,

@@ -12,8 +12,9 @@ use crate::model::{Rect, ServerHex, Stage, Timer, TimerKind, TimerLook};
 /// The distance of the ring from the corners of its server.
 const RING_DISTANCE: f64 = 2.0;
 
-/// Returns the election timer of a server's replica, unless a leader's heartbeats keep resetting it. The timer
-/// is shown from the moment at which the leader fails, although the server still believes in that leader.
+/// Returns the election timer of a server's replica, unless a leader's heartbeats keep resetting it. The
+/// timer is shown from the moment at which the leader fails, although the server still believes in that
+/// leader.
 pub(super) fn timer(
     world: &World,
     stream: &StreamView<'_>,
