@@ -73,6 +73,14 @@ fn check_cells(
     Ok(())
 }
 
+/// Returns whether any replica of a mirror's origin has a message.
+fn origin_has(world: &World, mirror: &StreamView<'_>, seq: u64) -> bool {
+    let name = &mirror.config().unwrap().mirror.as_ref().unwrap().name;
+    let streams = world.streams();
+    let origins = streams.iter().filter(|it| **it.name == **name && it.key() != mirror.key());
+    origins.flat_map(|it| &it.replicas).any(|it| it.stream.store().get(seq).is_some())
+}
+
 fn check_replica(
     world: &World,
     view: &StreamView<'_>,
@@ -90,7 +98,9 @@ fn check_replica(
         let held = store.iter_from(*range.start()).take_while(|it| range.contains(&it.seq)).count();
         let is_true = match word.text.as_str() {
             "removed" => held == 0 && *range.end() <= store.last_seq(),
-            "to copy" | "missing" => held == 0,
+            "to copy" => held == 0 && origin_has(world, view, *range.start()),
+            "not copied" | "missing" => held == 0,
+            "with gaps" => held > 0 && held < range.clone().count(),
             "older" | "more" | "newer" => held > 0 && *range.end() <= store.last_seq(),
             "not here" => held == 0,
             "not all here" => *range.end() > store.last_seq(),
@@ -232,4 +242,24 @@ fn cells_ranges_and_badges_are_true_of_the_streams() {
     for count in [Count::RemovedUnread, Count::DoneTwice] {
         assert!(shown.contains(&count), "no visitor has seen {count:?}");
     }
+}
+
+#[test]
+fn a_folded_range_tells_what_a_mirror_will_never_get_from_what_is_still_stored() {
+    let mut player = open_still_playground("mirror");
+    player.resize(360.0, 560.0);
+    let words = |player: &mut Player| {
+        let stage = player.stage();
+        check_stage(player.world(), &stage).unwrap();
+        let labels = stage.stream_rows.iter().flat_map(|row| &row.range_labels);
+        labels.map(|label| label.text.as_str()).collect::<Vec<_>>().join(" | ")
+    };
+    player.run_ok("nats stream edit ORDERS --max-msgs 8 -f");
+    player.run_ok("fault cut us-east eu-west");
+    player.run_ok("nats pub -J orders.new tea --count 20");
+    let while_cut = words(&mut player);
+    assert!(while_cut.contains("not copied") && while_cut.contains(" kept"), "{while_cut}");
+    player.run_ok("fault heal us-east eu-west");
+    player.wait(90);
+    assert_contains(&words(&mut player), "with gaps");
 }

@@ -100,7 +100,7 @@ fn add_values(
     card.activity = activity
         .map(|activity| body_line(card, &activity.text, y(0), activity.style, activity.tone));
     let what = if pattern == ">" { "all keys" } else { pattern };
-    add_summary([format!("watches {what}"), "watches".to_owned()], card);
+    add_summary([format!("watches {what}"), what.to_owned(), "watches".to_owned()], card);
     let shown = if values.len() > lines { lines - 1 } else { lines };
     for (n, (key, value)) in values.iter().take(shown).enumerate() {
         let text = format!("{key} = {}", escaped(value.as_bytes(), 60));

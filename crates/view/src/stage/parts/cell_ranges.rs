@@ -7,7 +7,7 @@ use windtunnel_engine::world::results::Count;
 
 use super::cell_row::{CELL_GAP, Piece, range_text};
 use super::harm::Tally;
-use super::sequences::{Content, Sequences};
+use super::sequences::{Content, MAX_SCANNED, Sequences};
 use crate::base::format::grouped;
 use crate::base::palette::Token;
 use crate::model::{Anchor, Label, Point, Rect, TextStyle};
@@ -106,7 +106,13 @@ pub(super) fn harm_labels(
     };
     let kinds: Vec<String> = tallies.iter().map(describe).collect();
     let harmed = vec![format!("{} affected", grouped(total))];
-    let with_numbers = |lines: &[String]| [&[numbers(range)], lines].concat();
+    // A dashed box would otherwise say that the stored messages in it are gone too.
+    let heading = match sequences.stored_among_removed(range) {
+        0 => numbers(range),
+        MAX_SCANNED.. => format!("{} · many kept", numbers(range)),
+        stored => format!("{} · {stored} kept", numbers(range)),
+    };
+    let with_numbers = |lines: &[String]| [std::slice::from_ref(&heading), lines].concat();
     // "2 removed", "unread"
     let wrapped = match kinds.as_slice() {
         [only] if let Some((first, last)) = only.rsplit_once(' ') => {
@@ -176,11 +182,16 @@ pub(super) fn labels(
     }
     let word = match sequences.at(*range.end()) {
         Content::Missing if is_ahead => "missing",
-        Content::Expected { .. } if is_ahead => "to copy",
+        // The origin may have removed the first ones, which are then never copied.
+        Content::Expected { .. } if is_ahead => match sequences.at(*range.start()) {
+            Content::Expected { .. } => "to copy",
+            _ => "not copied",
+        },
         Content::Removed if !sequences.has_any(range) => sequences.gap_word(),
         // Only a relative has these sequences.
         Content::Nothing if !sequences.has_any(range) => return Vec::new(),
         _ if *range.end() > last_seq(sequences.stream) && !is_ahead => "not all here",
+        _ if sequences.is_mirror_with_gap(range) => "with gaps",
         _ if *range.end() == end => "newer",
         _ if follows_cell => "more",
         _ => "older",

@@ -26,6 +26,9 @@ use crate::query::stream_content::{self, StoredMessage, Stream, last_seq};
 /// in a row.
 const MAX_UNACKED: usize = 16;
 
+/// The most messages of a range that are read for its words.
+pub(super) const MAX_SCANNED: usize = 100;
+
 /// The most harmed messages that are kept in view among newer ones. More are folded into a red range.
 const MAX_KEPT_HARM: usize = 3;
 /// The number of messages that are kept in view at the edge of a long queue, or of a copy that is far behind.
@@ -172,6 +175,24 @@ impl<'a> Sequences<'a> {
     pub(super) fn has_any(&self, range: &RangeInclusive<u64>) -> bool {
         let next = self.stream.store().iter_from(*range.start()).next();
         next.is_some_and(|message| range.contains(&message.seq))
+    }
+
+    /// Returns the number of stored messages in a range that begins with removed ones, up to [`MAX_SCANNED`].
+    pub(super) fn stored_among_removed(&self, range: &RangeInclusive<u64>) -> usize {
+        if *range.start() >= self.first {
+            return 0;
+        }
+        let stored = self.stream.store().iter_from(self.first).take(MAX_SCANNED);
+        stored.take_while(|message| range.contains(&message.seq)).count()
+    }
+
+    /// Returns whether it is a mirror that lacks a message among the first [`MAX_SCANNED`] of a range, although
+    /// it has earlier and later ones.
+    pub(super) fn is_mirror_with_gap(&self, range: &RangeInclusive<u64>) -> bool {
+        let start = self.first.max(*range.start());
+        let stored = self.stream.store().iter_from(start).take(MAX_SCANNED);
+        self.origin.is_some()
+            && stored.zip(start..=*range.end()).any(|(message, seq)| message.seq != seq)
     }
 
     /// Returns whether the stream has had every sequence from 1 on.
