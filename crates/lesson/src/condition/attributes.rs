@@ -41,11 +41,13 @@ pub struct Attribute {
     /// True for a count that grows with activity, so that a learner who does more than the lesson says
     /// changes it.
     pub counts: bool,
+    /// The words that its value can be; empty if it can be any.
+    pub words: &'static [&'static str],
 }
 
 impl Attribute {
     const fn new(name: &'static str, kind: Kind) -> Self {
-        Self { name, kind, argument: "", counts: false }
+        Self { name, kind, argument: "", counts: false, words: &[] }
     }
 
     const fn with_argument(self, argument: &'static str) -> Self {
@@ -60,6 +62,13 @@ const fn flag(name: &'static str) -> Attribute {
 const fn text(name: &'static str) -> Attribute {
     Attribute::new(name, Kind::Text)
 }
+
+/// Creates an attribute whose value is one of these words.
+const fn one_of(name: &'static str, words: &'static [&'static str]) -> Attribute {
+    Attribute { words, ..text(name) }
+}
+
+const PROCESS_STATE: Attribute = one_of("state", &["up", "down", "paused"]);
 
 const fn span(name: &'static str) -> Attribute {
     Attribute::new(name, Kind::Span)
@@ -99,8 +108,8 @@ const STREAM: &[Attribute] = &[
     flag("sources").with_argument("CLUSTER/STREAM"),
     text("filter").with_argument("ORIGIN"),
     text("transform").with_argument("ORIGIN"),
-    text("retention"),
-    text("discard"),
+    one_of("retention", &["limits", "interest", "workqueue"]),
+    one_of("discard", &["old", "new"]),
     number("num-replicas"),
     number("max-messages"),
     number("max-bytes"),
@@ -108,7 +117,7 @@ const STREAM: &[Attribute] = &[
     span("max-age"),
     span("duplicate-window"),
     span("marker-ttl"),
-    text("storage"),
+    one_of("storage", &["file", "memory"]),
 ];
 
 const MESSAGE: &[Attribute] = &[flag("exists"), text("subject"), text("text"), count("sequence")];
@@ -133,11 +142,11 @@ const CONSUMER: &[Attribute] = &[
     number("max-ack-pending"),
 ];
 
-const SERVER: &[Attribute] = &[text("state"), text("meta-leader")];
+const SERVER: &[Attribute] = &[PROCESS_STATE, text("meta-leader")];
 
 const APP: &[Attribute] = &[
     flag("exists"),
-    text("state"),
+    PROCESS_STATE,
     text("server"),
     text("cluster"),
     count("open"),
@@ -159,7 +168,7 @@ const KEY: &[Attribute] = &[
     flag("exists"),
     text("value"),
     count("revision"),
-    text("operation"),
+    one_of("operation", &["put", "del", "purge", "expired"]),
     flag("updated"),
     count("history"),
     count("puts"),
@@ -178,7 +187,7 @@ const OBJECT: &[Attribute] = &[
     text("description"),
 ];
 
-const LINK: &[Attribute] = &[span("latency"), text("state")];
+const LINK: &[Attribute] = &[span("latency"), one_of("state", &["up", "cut"])];
 
 impl SelectorKind {
     /// All kinds: the keyword, the kind, and the form of the names after the keyword.

@@ -125,6 +125,12 @@ fn check_comparable(left: &Query, operator: Operator, right: &Term) -> Result<()
     if operator.is_ordered() && !matches!(kind, Kind::Number | Kind::Span) && !may_be_quantity {
         return Err(format!("{left} is {}: it can only be == or !=", kind.name()));
     }
+    if let (Query::Of(_, property), Term::Literal(Value::Text(word))) = (left, right)
+        && let words @ [_, ..] = property.attribute.words
+        && !words.contains(&word.as_str())
+    {
+        return Err(format!("{left} is never {word:?}; it is one of: {}", words.join(", ")));
+    }
     match other {
         Some(other) if other != kind => {
             Err(format!("{left} is {}, not {}", kind.name(), other.name()))

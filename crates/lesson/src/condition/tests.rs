@@ -221,6 +221,7 @@ fn wrong_conditions_say_what_would_be_right() {
         ("stream us-east/X messages = 1", "write == for equality"),
         ("stream us-east/X messages == two", "is a number, not a text"),
         ("stream us-east/X leader > 3", "can only be == or !="),
+        ("link a b state == down", "it is one of: up, cut"),
         ("key prices mug value > cheap", "can only be == or !="),
         ("stream us-east/X messages > none", "none can only be compared"),
         ("stream us-east/X messages ==", "nothing after the comparison"),
