@@ -94,7 +94,7 @@ pub fn summary(verdict: &Verdict) -> String {
     match verdict.lesson {
         Ok(_) => format!("{errors}. Learners will see a warning."),
         Err(_) => {
-            format!("{errors}. The lesson cannot be played, so the preview is not up to date.")
+            format!("{errors}. The file cannot be played, so the preview is not up to date.")
         }
     }
 }

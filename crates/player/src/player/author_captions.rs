@@ -69,6 +69,13 @@ impl AuthorCaptions {
         *self = Self { last_press, ..Self::default() };
     }
 
+    /// Returns whether all harm is older than the last press, to which the caption now belongs.
+    pub(super) fn is_past_all_harm(&self, world: &World) -> bool {
+        self.last_press.as_ref().is_some_and(|press| {
+            world.harms().all(|harm| harm.grew.position <= press.context.before.position())
+        })
+    }
+
     /// Checks the conditions, if that is due. `is_moving` is true if time passes.
     pub(super) fn update(
         &mut self,

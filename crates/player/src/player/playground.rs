@@ -89,7 +89,8 @@ impl Playback {
             return None;
         }
         let written = self.playground()?.captions()?.all.get(shown.index)?;
-        if let Some(harm) = self.harm_news()
+        if !self.author_captions.is_past_all_harm(self.world())
+            && let Some(harm) = self.harm_news()
             && !harm.counts.iter().all(|count| written.mentions(*count))
         {
             return None;

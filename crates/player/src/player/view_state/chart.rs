@@ -31,11 +31,15 @@ impl ViewState {
         is_playing: bool,
     ) -> Option<Arc<ChartView>> {
         let is_quick = timeline.chart()?.is_quick();
+        // The badge and the caption have the new count of harm at once, and the chart must agree.
+        let now = timeline.world().now();
+        let has_new_harm =
+            timeline.world().harms().any(|it| now < it.grew.at + ChartView::INTERVAL);
         let key = ChartKey {
             world: WorldKey::exact(timeline),
-            now: Time(timeline.world().now().0 / STEP.0 * STEP.0),
+            now: Time(now.0 / STEP.0 * STEP.0),
             width: if self.hints.is_figure { self.hints.width } else { COLUMN_WIDTH },
-            is_exact: is_quick || !is_playing,
+            is_exact: is_quick || has_new_harm || !is_playing,
         };
         self.chart.get(key, timeline, |key, timeline| {
             timeline.chart_view(key.now, key.width, key.is_exact).map(Arc::new)
