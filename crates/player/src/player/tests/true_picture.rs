@@ -246,20 +246,24 @@ fn cells_ranges_and_badges_are_true_of_the_streams() {
 
 #[test]
 fn a_folded_range_tells_what_a_mirror_will_never_get_from_what_is_still_stored() {
-    let mut player = open_still_playground("mirror");
-    player.resize(360.0, 560.0);
+    let text = windtunnel_testing::read_content("playgrounds/tour-mirror.md");
+    let mut player = open_lesson(&parse_lesson(&text.replace("draw: tokens\n", "")));
+    player.dispatch(PlayerCommand::SetReducedMotion(true));
+    let (width, height) = (343.0, player.figure_height(343.0));
+    let hints = LayoutHints { width, height, is_figure: true, ..LayoutHints::default() };
+    player.dispatch(PlayerCommand::SetHints(hints));
     let words = |player: &mut Player| {
         let stage = player.stage();
         check_stage(player.world(), &stage).unwrap();
         let labels = stage.stream_rows.iter().flat_map(|row| &row.range_labels);
         labels.map(|label| label.text.as_str()).collect::<Vec<_>>().join(" | ")
     };
-    player.run_ok("nats stream edit ORDERS --max-msgs 8 -f");
-    player.run_ok("fault cut us-east eu-west");
-    player.run_ok("nats pub -J orders.new tea --count 20");
+    player.run_ok("nats stream edit ORDERS --max-msgs 4 -f");
+    player.run_ok("fault cut us-east head-office");
+    player.run_ok("nats pub -J order tea --count 12");
     let while_cut = words(&mut player);
     assert!(while_cut.contains("not copied") && while_cut.contains(" kept"), "{while_cut}");
-    player.run_ok("fault heal us-east eu-west");
+    player.run_ok("fault heal us-east head-office");
     player.wait(90);
     assert_contains(&words(&mut player), "with gaps");
 }
