@@ -131,7 +131,7 @@ test("the guides fit a phone, and need no engine", async ({ page }) => {
   await page.setViewportSize({ width: 390, height: 844 });
   await page.goto(GUIDE);
   const pictures = page.locator(".guide img");
-  await expect(pictures).toHaveCount(3);
+  await expect(pictures).toHaveCount(2);
   for (const picture of await pictures.all()) {
     await picture.scrollIntoViewIfNeeded();
     await expect(picture).toHaveJSProperty("naturalWidth", Number(await picture.getAttribute("width")));

@@ -50,9 +50,13 @@ pub(crate) const FIRST: &[Guide] = &[
     guide!("glossary", "JetStream terms and the symbols on the stage"),
 ];
 
+/// The guide that most authors need.
+pub(crate) const FIGURES: Guide =
+    guide!("figures", "one idea in your own page, with your own captions");
+
 /// One guide for each thing that an author can write.
-pub(crate) const AUTHORS: &[Guide] = &[
-    guide!("figures", "one idea in your own page, with your own captions"),
+const AUTHORS: &[Guide] = &[
+    FIGURES,
     guide!("write-a-lesson", "steps, questions and tasks, from a template or a copy"),
     guide!("write-a-playground", "a simulation with your own buttons and sliders"),
     guide!("write-homework", "a design task with your own tests"),
