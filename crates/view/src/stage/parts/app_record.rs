@@ -39,9 +39,12 @@ pub(super) fn add_failed_publishes(cx: StageContext<'_>, card: &mut AppPill) {
     }
     let text = parts.join(", ");
     card.a11y.push_str(&format!(", {text}"));
-    // The cards of one flow are narrow, and the answer to a put or a get says more than this count.
+    // The answer to a call of a bucket says more than this count, which includes the first try of a create
+    // that succeeds after a delete. So figures and the narrow cards of one flow leave it out.
     let call = world.client(card.process).and_then(last_call);
-    if cx.follows_one_flow() && call.is_some_and(|op| !op.own && matches!(*op.call, Call::Kv(_))) {
+    if (cx.is_figure || cx.follows_one_flow())
+        && call.is_some_and(|op| !op.own && matches!(*op.call, Call::Kv(_)))
+    {
         return;
     }
     let right = card.button.as_ref().map_or(card.rect.right() - PAD, |button| button.rect.x - GAP);
