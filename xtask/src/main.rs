@@ -111,6 +111,9 @@ enum LessonTask {
         /// Also try destructive and lazy answers to every task
         #[arg(long)]
         wrong_answers: bool,
+        /// Also use a playground's controls at random, and warn of captions that never appear
+        #[arg(long)]
+        captions: bool,
     },
 }
 
@@ -141,11 +144,13 @@ fn run(task: Task) -> Result<()> {
         Task::Fuzz { target, minutes, seed } => fuzz(sh, &target, minutes, seed),
         Task::Versus { args } => conformance::versus(sh, &args),
         Task::Bench(args) => bench::run(sh, &args),
-        Task::Lesson(LessonTask::Check { files, wrong_answers }) => {
+        Task::Lesson(LessonTask::Check { files, wrong_answers, captions }) => {
             let files = files.iter().map(path::absolute).collect::<Result<Vec<_>, _>>()?;
             let lesson = util::build_binary(sh, "lesson", util::TEST_PROFILE)?;
-            let flag = wrong_answers.then_some("--wrong-answers");
-            Ok(cmd!(sh, "{lesson} check {flag...} {files...}").quiet().run()?)
+            let flags =
+                [wrong_answers.then_some("--wrong-answers"), captions.then_some("--captions")];
+            let flags = flags.into_iter().flatten();
+            Ok(cmd!(sh, "{lesson} check {flags...} {files...}").quiet().run()?)
         }
         Task::Step { name } => steps::named(&[name]).iter().try_for_each(|step| (step.run)(sh)),
         Task::FinishSite => util::phase("write the site", || hook::finish_site(sh)),
