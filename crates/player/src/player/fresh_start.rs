@@ -1,5 +1,5 @@
 //! Starts a figure afresh when it has run for long. A run remembers its moments and all its messages, so that
-//! the user can go back in it. A figure may be left running for hours, and nobody goes back there.
+//! the user can go back in it. A figure may be left running for hours, and no one goes back there.
 
 use windtunnel_lesson::controls::{ControlKind, ControlState, Values};
 use windtunnel_view::model::{Caption, CaptionSpan};

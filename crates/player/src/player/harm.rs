@@ -1,7 +1,7 @@
 //! Harm comes first in the caption. This decides when: from the step at which it grows until it has been
 //! read, for as long as it goes on, and again as the outcome of the action that has caused it.
 //!
-//! The sentence is written anew from the world on the screen, so its number is never out of date.
+//! The sentence is written again from the world on the screen, so its number is never out of date.
 
 use std::collections::{BTreeMap, BTreeSet};
 
