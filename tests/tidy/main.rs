@@ -185,6 +185,13 @@ fn nothing_is_left_to_do(file: &File) -> Vec<String> {
     })
 }
 
+/// Checks that no merge has left its markers behind. In Markdown, nothing else would notice.
+fn conflicts_are_resolved(file: &File) -> Vec<String> {
+    file.lines_where("is the marker of a merge conflict", |line| {
+        line.starts_with("<<<<<<< ") || line.starts_with(">>>>>>> ")
+    })
+}
+
 /// Checks that lines fit on a screen. A line with a text or markup in it may be longer: neither is better for
 /// being broken.
 fn lines_are_short(file: &File) -> Vec<String> {
@@ -257,6 +264,7 @@ const RULES: &[Rule] = &[
     files_are_short,
     whitespace_is_clean,
     nothing_is_left_to_do,
+    conflicts_are_resolved,
     lines_are_short,
     nothing_names_a_machine,
     the_page_never_blocks,
@@ -389,6 +397,11 @@ fn a_file_without_a_reason_is_noticed() {
     assert_eq!(found(files_say_why_they_exist, "src/kernel/id.rs", "use std::fmt;\n"), 1);
     assert_eq!(found(files_say_why_they_exist, "src/kernel/id.rs", "//! Names of processes.\n"), 0);
     assert_eq!(found(files_say_why_they_exist, "style/base.css", "body {}\n"), 0);
+}
+
+#[test]
+fn a_merge_conflict_is_noticed() {
+    assert_eq!(found(conflicts_are_resolved, "a.md", "<<<<<<< HEAD\na\n=======\n>>>>>>> b\n"), 2);
 }
 
 #[test]
