@@ -89,6 +89,10 @@ fn check_file(file: &str, extras: Extras) -> Result<()> {
     for (n, (step, time)) in (1..).zip(lesson.steps.iter().zip(&report.step_times)) {
         println!("  {file}:{}: step {n}, {}: {time}", step.line, step.title);
     }
+    let setup_failures = lesson.setup_failures()?;
+    for Diagnostic { line, what } in &setup_failures {
+        println!("  {file}:{line}: WRONG {what}");
+    }
     for outcome in &report.outcomes {
         let mark = if outcome.is_ok { "ok    " } else { "WRONG " };
         println!("  {file}:{}: {mark}{}", outcome.line, outcome.what);
@@ -104,7 +108,8 @@ fn check_file(file: &str, extras: Extras) -> Result<()> {
         print_unseen_captions(file, &lesson)?;
     }
     let is_strict = !extras.wrong_answers || print_wrong_answers(file, &played.play);
-    ensure!(report.is_ok() && is_well_paced && is_strict, "{file} does not pass");
+    let is_true = report.is_ok() && setup_failures.is_empty();
+    ensure!(is_true && is_well_paced && is_strict, "{file} does not pass");
     Ok(())
 }
 

@@ -182,7 +182,10 @@ impl Placeholders<'_> {
             ControlAction::Until(condition) => {
                 return Ok(vec![located(ActionKind::Await(condition.clone()))]);
             }
-            ControlAction::Command { template, arguments, is_background, .. } => {
+            ControlAction::Command { template, arguments, is_background, only_for, .. } => {
+                if !only_for.is_empty() && !only_for.contains(&self.value(&self.control.name)) {
+                    return Ok(Vec::new());
+                }
                 (template, arguments, *is_background)
             }
         };

@@ -64,6 +64,17 @@ impl Lesson {
         block_on(async |meter| self.build_world(meter).await)
     }
 
+    /// Returns the lines of its setup that fail. The world is built without them.
+    ///
+    /// # Errors
+    /// Why the topology is invalid.
+    pub fn setup_failures(&self) -> Result<Vec<Diagnostic>, TopologyError> {
+        block_on(async |meter| {
+            let bare = World::build(self.topology.clone(), meter, World::MAX_SETUP).await?;
+            Ok(self.run_setup(bare, &mut Budget::generous()).await.failures)
+        })
+    }
+
     /// Types the lines of the setup once, in a temporary world; the calls that they cause are plain data.
     pub(super) async fn run_setup(&self, mut world: World, budget: &mut Budget) -> SetupRun {
         let mut run =

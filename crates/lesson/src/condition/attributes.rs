@@ -97,6 +97,7 @@ const STREAM: &[Attribute] = &[
     text("cluster"),
     number("replicas"),
     number("complete"),
+    number("offline"),
     number("follows"),
     number("lag"),
     number("behind"),

@@ -63,6 +63,9 @@ fn stream_attribute(world: &World, view: &StreamView<'_>, property: &Property) -
         "outage" => return Some(Value::Span(world.longest_outage(view.name))),
         "cluster" => return Some(Value::Text(cluster(world, view.cluster))),
         "replicas" => view.replicas.len() as u64,
+        "offline" => {
+            view.replicas.iter().filter(|copy| copy.state == ProcState::Down).count() as u64
+        }
         "complete" => {
             let running = view.replicas.iter().filter(|copy| copy.state != ProcState::Down);
             running.filter(|copy| copy.stream.store().last_seq() == state.last_seq).count() as u64

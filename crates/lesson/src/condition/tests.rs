@@ -48,6 +48,7 @@ fn conditions_read_the_world() {
         "stream us-east/ORDERS bytes > 10",
         "stream us-east/ORDERS replicas == 3",
         "stream us-east/ORDERS complete == 3",
+        "stream us-east/ORDERS offline == 0",
         "stream us-east/ORDERS subjects == 1",
         "stream us-east/ORDERS deleted == 0",
         "stream us-east/ORDERS consumers == 0",

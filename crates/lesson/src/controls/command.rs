@@ -18,6 +18,8 @@ pub enum ControlAction {
         arguments: Vec<Argument>,
         /// True if the next action does not wait for its end, because it ends with `&`.
         is_background: bool,
+        /// The values of its slider for which it runs, as in `do 2|3:`; empty if it always runs.
+        only_for: Vec<String>,
     },
     /// A condition for which the next action waits.
     Until(Condition),
@@ -51,7 +53,8 @@ impl ControlAction {
         if arguments.iter().filter(|it| matches!(it, Argument::Each(_))).count() > 1 {
             return Err("a command can have only one argument that uses the word 'each'".to_owned());
         }
-        Ok(Self::Command { line, template, arguments, is_background: command.is_some() })
+        let is_background = command.is_some();
+        Ok(Self::Command { line, template, arguments, is_background, only_for: Vec::new() })
     }
 
     /// Returns the lines that it stands for in a world, if it belongs to no control.

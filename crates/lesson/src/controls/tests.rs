@@ -84,6 +84,8 @@ fn each_mistake_is_named_at_its_line() {
         ("slider a: A, x y\nbutton: Go\nfor: a\ndo: nats pub {p|q|r} 1", 4, "needs 2 words"),
         ("slider a: A, x y\nbutton: Go\nfor: a\nwhen: a == z\ndo: nats rtt", 2, "available: x, y"),
         ("button: Go", 1, "does nothing"),
+        ("button: Go\ndo 1: nats rtt", 2, "only a slider has values"),
+        ("slider a: A, 0 1\nvalue: stream ORDERS last\ndo 1|2: nats rtt", 3, "available: 0, 1"),
         ("button: Go\nvalue: stream ORDERS messages", 2, "has no value line"),
         ("button go: Go\ndo: nats rtt", 1, "has no name"),
         ("field: Key", 1, "field NAME: LABEL"),
@@ -201,6 +203,18 @@ fn each_wait_of_a_press_has_its_own_thirty_seconds() {
     assert_eq!(fixture.press(0, &[]), Ok(()));
     let mut fixture = Fixture::new("button: Go\ndo: until elapsed >= 35s");
     assert!(fixture.press(0, &[]).is_err());
+}
+
+#[test]
+fn a_command_can_belong_to_some_steps_of_its_slider() {
+    let mut fixture = Fixture::new(
+        "slider down: Down, 0 1\nvalue: stream ORDERS offline\n\
+         do 0: fault restart n1\ndo 1: fault crash n1",
+    );
+    for down in ["1", "0"] {
+        fixture.press(0, &[("down", down)]).unwrap();
+        assert_eq!(fixture.state(0), ControlState::Value(down.to_owned()));
+    }
 }
 
 #[test]

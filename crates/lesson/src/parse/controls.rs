@@ -215,6 +215,7 @@ fn parse_control(entries: &[Entry<'_>]) -> ParseResult<Control> {
         );
     }
     check_complete(&control).at_line(head.line)?;
+    check_steps(&control)?;
     Ok(control)
 }
 
@@ -260,7 +261,31 @@ fn parse_each<T>(
 }
 
 fn parse_action(entry: Entry<'_>) -> ParseResult<ControlAction> {
-    ControlAction::parse(entry.text, entry.line).at_line(entry.line)
+    let mut action = ControlAction::parse(entry.text, entry.line).at_line(entry.line)?;
+    if !entry.name.is_empty() {
+        let ControlAction::Command { only_for, .. } = &mut action else {
+            bail!(entry.line, "only a command can depend on a slider's value; write do: until");
+        };
+        *only_for = entry.name.split('|').map(str::to_owned).collect();
+    }
+    Ok(action)
+}
+
+/// Checks that the values in lines such as `do 2|3:` are steps of the control.
+fn check_steps(control: &Control) -> ParseResult<()> {
+    for action in control.all_actions() {
+        let ControlAction::Command { line, only_for, .. } = action else { continue };
+        for value in only_for {
+            let ControlKind::Slider(steps) = &control.kind else {
+                bail!(*line, "only a slider has values; remove {value} before the colon");
+            };
+            let values = || steps.all().iter().map(|step| step.value.as_str());
+            if !values().any(|step| step == value) {
+                return Err(Diagnostic::new(*line, unknown("step", value, values())));
+            }
+        }
+    }
+    Ok(())
 }
 
 /// Parses `Latency, 0ms to 2s`. Returns the slider and its label.
