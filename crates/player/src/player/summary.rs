@@ -61,6 +61,9 @@ impl Cause {
         let caused: Vec<&Moment> =
             moments.iter().filter(|it| it.story.is_some() && self.causes(it)).collect();
         let answer = self.answer(&caused, moments)?;
+        if let Some(both) = crash_and_restart(answer, &caused) {
+            return Some(both);
+        }
         if answer.is_fault() {
             return Some(answer.clone());
         }
@@ -188,6 +191,22 @@ pub(super) fn origin(world: &World, event: EventId) -> Option<EventId> {
         effect = root.cause?;
     }
     None
+}
+
+/// Tells of a crash together with a restart that follows it in the same action. The outage that the crash has
+/// caused is left out, because the restart may have ended it.
+fn crash_and_restart(crash: &Moment, caused: &[&Moment]) -> Option<Moment> {
+    if crash.topic() != Some(Topic::CrashCausesOutage) {
+        return None;
+    }
+    let restart = caused.iter().rfind(|it| {
+        it.cursor.position > crash.cursor.position
+            && matches!(it.topic(), Some(Topic::Starts | Topic::SeveralBack | Topic::ClusterBack))
+    })?;
+    let mut crash = crash.clone();
+    let story = crash.story.as_mut()?;
+    story.caption.spans = vec![CaptionSpan::Text(format!("{}.", story.label))];
+    Some(joined(&crash, restart))
 }
 
 /// Returns whether a moment tells that a stream keeps or removes a message.

@@ -24,7 +24,7 @@ pub struct ChartView {
     pub chart: Arc<Chart>,
     /// The current value.
     pub value: Option<u64>,
-    /// The virtual time at its right edge.
+    /// The virtual time at the end of its line.
     pub now: Time,
     /// The virtual time of the first sample.
     pub first_at: Time,
@@ -37,8 +37,10 @@ pub struct ChartView {
 }
 
 impl ChartView {
-    /// The virtual time that a chart shows.
+    /// The most virtual time that a chart shows.
     pub const WINDOW: Span = Span::secs(60);
+    /// The virtual time for which it has room at first.
+    const MIN_WINDOW: Span = Span::secs(20);
     /// The virtual time between two samples.
     pub const INTERVAL: Span = Span::millis(250);
 
@@ -69,10 +71,13 @@ impl ChartView {
         self.chart.query.kind() == Kind::Span
     }
 
-    /// Returns the place of a time: 0 for a minute ago, and 1 for now.
+    /// Returns the place of a time, from 0 to 1. A young chart grows from the left, so that its first seconds
+    /// can be seen.
     pub(crate) fn place(&self, at: Time) -> f64 {
-        let age = self.now.since(at).min(Self::WINDOW);
-        1.0 - age.as_nanos() as f64 / Self::WINDOW.as_nanos() as f64
+        let shown = self.now.since(self.first_at).min(Self::WINDOW);
+        let age = self.now.since(at).min(shown);
+        let whole = shown.max(Self::MIN_WINDOW);
+        (shown.as_nanos() - age.as_nanos()) as f64 / whole.as_nanos() as f64
     }
 
     fn format(&self, value: u64) -> String {

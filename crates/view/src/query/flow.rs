@@ -319,10 +319,18 @@ impl<'a> Flow<'a> {
 
     /// Describes the state with the lag, in texts of several lengths, the longest first.
     pub(crate) fn lag(&self) -> Vec<String> {
-        match self.retry {
-            Some(retry) => lag_while_waiting(retry, self.behind()),
-            None => lag(self.state, self.behind()),
+        let behind = self.behind();
+        if let Some(retry) = self.retry {
+            return lag_while_waiting(retry, behind);
         }
+        let mut texts = lag(self.state, behind);
+        // Without contact, the true lag is known only to the simulator. A client would be told another.
+        let reported = self.view.map_or(behind, |view| view.sourcing.lag());
+        if matches!(self.state, FlowState::Stalled | FlowState::Unreachable) && reported < behind {
+            let both = format!("{} behind, but reports {}", grouped(behind), grouped(reported));
+            texts.splice(..0, [format!("{} · {both}", self.state.word()), both]);
+        }
+        texts
     }
 
     /// Describes the flow for screen readers.

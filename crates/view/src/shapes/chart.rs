@@ -1,4 +1,4 @@
-//! Draws the chart of a playground: a filled line that moves to the left, and a dashed mark for each use of a
+//! Draws the chart of a playground: a filled line of the last minute, and a dashed mark for each use of a
 //! control. The labels of the marks stand above the plot, where no line crosses them.
 
 use std::ops::Range;

@@ -96,7 +96,8 @@ impl Timeline {
         let chart = Arc::clone(self.chart.as_ref()?);
         let Samples { values, marks } = &self.branches[self.branch().0].samples;
         let last = interval_of(now);
-        let first = last.saturating_sub(SHOWN_INTERVALS);
+        let oldest = values.range(..=last).next().map_or(last, |(number, _)| *number);
+        let first = last.saturating_sub(SHOWN_INTERVALS).max(oldest);
         let mut samples = vec![None; (last - first + 1) as usize];
         for (number, value) in values.range(first..=last) {
             samples[(number - first) as usize] = *value;

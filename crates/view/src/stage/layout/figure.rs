@@ -162,7 +162,7 @@ fn height_in_rows(slots: &Slots, width: f64) -> f64 {
             break;
         }
     }
-    let empty_regions = slots.clusters.iter().filter(|cluster| !cluster.has_streams()).count();
+    let empty_regions = slots.clusters.iter().filter(|cluster| cluster.awaits_stream()).count();
     height += ROOM_FOR_STREAM * empty_regions as f64;
     let mut streams = slots.clusters.iter().flat_map(|cluster| &cluster.streams);
     if !slots.draw.keys && streams.any(|stream| stream.bucket().is_some()) {

@@ -240,7 +240,8 @@ impl<'a> Folded<'a> {
             }));
         }
         let inner_width = self.width - 2.0 * self.padding;
-        let vacant = (!cluster.has_streams())
+        let vacant = cluster
+            .awaits_stream()
             .then(|| Rect::new(left, y, inner_width, cards::LOW_CARD_HEIGHT));
         y = vacant.map_or(y, |vacant| vacant.bottom());
         // Readers whose stream is not here go to the bottom.

@@ -66,7 +66,7 @@ pub(super) fn layout(slots: &Slots, stage: Rect, forms: &'static [Form]) -> Opti
     // In plain rows, these might need a third row, which makes a figure too tall.
     let is_crowded_figure =
         slots.is_figure() && (is_slim || spokes.len() > 2 || slots.tiers().len() > 2);
-    if !hides_streams && !is_small_on_phone && !is_crowded_figure {
+    if !hides_streams && !is_small_on_phone && !is_crowded_figure && !shows_relay(slots) {
         return None;
     }
 
@@ -110,10 +110,22 @@ pub(super) fn layout(slots: &Slots, stage: Rect, forms: &'static [Form]) -> Opti
     Some(Layout::around(placed, window))
 }
 
+/// Returns whether a copy is to be seen passing the hub. Other pictures would lose too many details for that.
+fn shows_relay(slots: &Slots) -> bool {
+    let is_small = slots.clusters.iter().all(|cluster| cluster.streams.len() < 2);
+    slots.has_relayed_copy && (slots.is_figure() || (slots.draw.tokens && is_small))
+}
+
 /// Returns the region that is alone in the lower of two ranks, and the others, if those are linked only to it
-/// and fit into one row. In a figure, the others may have several ranks.
+/// and fit into one row. In a figure, the others may have several ranks. A hub that relays a copy may have
+/// any rank.
 fn hub_and_spokes(slots: &Slots) -> Option<(ClusterId, Vec<ClusterId>)> {
     let mut tiers = slots.tiers();
+    if shows_relay(slots) {
+        let is_spoke = |id: &ClusterId| slots.clusters[*id].links.len() < 2;
+        let (spokes, hubs) = tiers.concat().into_iter().partition(is_spoke);
+        tiers = vec![spokes, hubs];
+    }
     let [hub] = tiers.pop()?[..] else { return None };
     if tiers.len() > 1 && !slots.is_figure() {
         return None;

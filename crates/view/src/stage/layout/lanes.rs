@@ -10,8 +10,8 @@ use crate::model::{Rect, TextStyle};
 /// The limits of the width of the names at the left of the marks.
 const MIN_NAMES_WIDTH: f64 = 112.0;
 const MAX_NAMES_WIDTH: f64 = 150.0;
-/// The minimum beside tokens in a single lane, where each column counts.
-const MIN_NAMES_WIDTH_BESIDE_TOKENS: f64 = 66.0;
+/// The minimum beside tokens in a single lane, where each column counts. It fits "12 to deliver".
+const MIN_NAMES_WIDTH_BESIDE_TOKENS: f64 = 84.0;
 /// The space around such a name.
 const NAME_PADDING: f64 = 12.0;
 /// The height of a line with a name: above the marks, or without marks.

@@ -1,6 +1,7 @@
 //! What the stage remembers from picture to picture, so that things keep their places: the rows of regions,
 //! the streams and apps that it has seen with the room that they need, and the colours of messages.
 
+use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
@@ -192,6 +193,8 @@ pub struct Slots {
     pub(crate) topic_region: Option<ClusterId>,
     /// The ranks of the regions, keyed by the number of regions, and fixed when that number first occurs.
     region_ranks: BTreeMap<usize, Vec<usize>>,
+    /// True if a region copied from one to which it has no link, when the ranks were last fixed.
+    pub(super) has_relayed_copy: bool,
     pub(crate) tints: Tints,
     /// The x of the card of each worker that follows its message.
     pub(crate) follower_xs: BTreeMap<ProcId, f64>,
@@ -275,6 +278,11 @@ impl ClusterSlots {
         !self.streams.is_empty() || self.hidden_streams > 0
     }
 
+    /// Returns whether it keeps room for its first stream. The hub of a figure may only pass messages on.
+    pub(super) fn awaits_stream(&self) -> bool {
+        !self.has_streams() && (self.framing == Framing::Foldable || self.links.len() < 2)
+    }
+
     /// Returns the index of a stream's slot.
     pub(super) fn stream_named(&self, name: &str) -> Option<usize> {
         self.streams.iter().position(|stream| *stream.name == *name)
@@ -345,6 +353,7 @@ impl Slots {
     /// Copies the ranks of the regions, and which of them the user has folded, from `other`.
     pub fn fold_like(&mut self, other: &Self) {
         self.region_ranks.clone_from(&other.region_ranks);
+        self.has_relayed_copy = other.has_relayed_copy;
         self.last_unfolded = other.last_unfolded;
         self.is_guided = other.is_guided;
         for (own, other) in self.clusters.iter_mut().zip(&other.clusters) {
@@ -448,9 +457,12 @@ impl Slots {
             }
         }
         let clusters = &self.clusters;
-        self.region_ranks
-            .entry(clusters.len())
-            .or_insert_with(|| region_ranks(clusters, between_regions));
+        if let Entry::Vacant(entry) = self.region_ranks.entry(clusters.len()) {
+            entry.insert(region_ranks(clusters, between_regions));
+            self.has_relayed_copy = between_regions
+                .iter()
+                .any(|it| !clusters[it.from].links.contains(&ClusterId(it.to)));
+        }
     }
 
     /// Returns the regions of each rank, from top to bottom.

@@ -18,7 +18,7 @@ const GAP: f64 = 4.0;
 /// The height of the chip of a finished task.
 const CHIP_HEIGHT: f64 = 16.0;
 
-/// Adds the number of an app's publishes that were rejected or got no answer: beside its name, or else in
+/// Adds the number of an app's publishes that failed or got no answer: beside its name, or else in
 /// place of its activity, and to its description.
 pub(super) fn add_failed_publishes(cx: StageContext<'_>, card: &mut AppPill) {
     let world = cx.world();
@@ -27,10 +27,11 @@ pub(super) fn add_failed_publishes(cx: StageContext<'_>, card: &mut AppPill) {
     let expects_rejections = app.is_some_and(|app| matches!(**app.behaviour(), Behaviour::Kv(_)));
     let mut parts = Vec::new();
     let mut total = 0;
-    for count in [Count::Rejected, Count::Unanswered] {
+    // The first count includes the errors that no stream has sent, such as no responders.
+    for (count, word) in [(Count::Rejected, "failed"), (Count::Unanswered, "unanswered")] {
         let messages = world.count_of(card.process, count);
         if messages > 0 && !(count == Count::Rejected && expects_rejections) {
-            parts.push(format!("{} {}", grouped(messages), count.state()));
+            parts.push(format!("{} {word}", grouped(messages)));
             total += messages;
         }
     }

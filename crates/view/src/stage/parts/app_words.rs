@@ -2,12 +2,13 @@
 
 use windtunnel_engine::client::app_config::Job;
 use windtunnel_engine::client::kv::{KvError, KvResult, OpKind};
+use windtunnel_engine::client::object::{self, ObjectResult};
 use windtunnel_engine::client::{Activity, Behaviour, Call, CallOutcome, Client, OpRecord};
 use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::world::bucket::SubjectKind;
 use windtunnel_engine::world::{ClientSpec, Role, World};
 
-use crate::base::format::{count, escaped};
+use crate::base::format::{count, escaped, size};
 use crate::base::names::Names;
 use crate::base::palette::Token;
 use crate::model::caption_builder::inbox_owner;
@@ -263,6 +264,7 @@ fn last_call_text(client: &Client) -> Option<String> {
         Call::JsPublish { .. } => "ack",
         Call::Request { .. } => "reply",
         Call::Kv(call) if !call.runs_until_cancelled() => "reply",
+        Call::Object(call) if call.act == object::OpKind::Info => "reply",
         _ => return None,
     };
     Some(match op.outcome.as_deref() {
@@ -276,7 +278,10 @@ fn last_call_text(client: &Client) -> Option<String> {
         Some(CallOutcome::Kv(Ok(KvResult::Entries(entries)))) => {
             format!("got {}", count(entries.len() as u64, "revision"))
         }
-        Some(CallOutcome::Kv(Err(_))) => "failed".to_owned(),
+        Some(CallOutcome::Object(Ok(ObjectResult::Info(info, _)))) => {
+            format!("{} in {}", size(info.size), count(info.chunks, "chunk"))
+        }
+        Some(CallOutcome::Kv(Err(_)) | CallOutcome::Object(Err(_))) => "failed".to_owned(),
         Some(CallOutcome::Replies(replies)) => format!("got {}", replies.first()?.text()),
         Some(CallOutcome::TimedOut { .. }) => format!("no {asks_for}"),
         Some(CallOutcome::NoResponders) => "no responders".to_owned(),

@@ -44,6 +44,8 @@ pub(super) const MIN_DETAILED_WIDTH: f64 = 80.0;
 /// The limits of the distance between two cells under steady traffic.
 const MIN_STEADY_PITCH: f64 = 34.0;
 const MAX_STEADY_PITCH: f64 = 100.0;
+/// The distance at which such a cell has room for the words of its harm.
+const USUAL_STEADY_PITCH: f64 = 88.0;
 
 /// Divides a box among the sequences `seqs`, and the removed ones before them. `height` is that of a cell.
 pub(super) fn divide(
@@ -66,11 +68,25 @@ pub(super) fn divide(
     };
     let row_from = |start: u64, gaps: Gaps| {
         let mut row = removed_harm(family, start, rect, harm_share);
-        if row.is_empty() {
-            row.extend(removed_range(family, start..=end, rect));
-        }
-        let room = Rect { w: rect.w - row.iter().map(Piece::span).sum::<f64>(), ..rect };
+        let mut removed = if row.is_empty() { removed_range(family, start, rect) } else { None };
+        // Outlines alone would look like all that the stream has had.
+        let has_only_outlines = seqs.is_empty() && start < first;
+        // With a message limit, the cells get the whole row, so that a full stream looks full.
+        let has_limit = family.iter().any(|it| it.stream.config().max_msgs > 0);
+        row.extend(removed.take_if(|range| {
+            let has_room = seqs.is_empty() || rect.w >= 6.0 * (range.span() - CELL_GAP);
+            has_only_outlines || (has_room && !has_limit)
+        }));
+        let free = |row: &[Piece]| rect.w - row.iter().map(Piece::span).sum::<f64>();
+        let room = Rect { w: free(&row), ..rect };
         row.extend(columns(cx, family, start..=end, room, height, gaps));
+        // Otherwise a remark after the newest cell names them, where a reader looks for the next message.
+        if cx.is_figure
+            && !row.is_empty()
+            && let Some(range) = removed.filter(|it| it.span() + CELL_GAP <= free(&row))
+        {
+            row.insert(0, range);
+        }
         row
     };
     let stored = end.saturating_add(1).saturating_sub(first);
@@ -114,7 +130,7 @@ fn steady_row(
     let room = rect.w - CELL_GAP;
     let limit = family.iter().map(|it| it.stream.config().max_msgs).max().unwrap_or(0);
     let when_full = room / (limit as f64 + HARM_COLUMNS as f64);
-    let usual = MIN_DETAILED_WIDTH.min(room / 4.0);
+    let usual = room / (room / USUAL_STEADY_PITCH).floor().max(4.0);
     let pitch = if limit > 0 && when_full >= MIN_STEADY_PITCH { when_full } else { usual };
     let mut row = Grid::new(room, pitch.min(MAX_STEADY_PITCH)).divide(cx, family, seqs);
     for piece in &mut row {
@@ -137,18 +153,11 @@ enum Gaps {
     Bare,
 }
 
-/// Returns the range for the removed messages before the sequences of a row, if it has room for that.
-fn removed_range(
-    family: &[&Sequences<'_>],
-    seqs: RangeInclusive<u64>,
-    rect: Rect,
-) -> Option<Piece> {
-    let range = family.iter().find_map(|it| removed_before(it, *seqs.start()))?;
+/// Returns the range for the removed messages before `first`, if a row is high enough for its words.
+fn removed_range(family: &[&Sequences<'_>], first: u64, rect: Rect) -> Option<Piece> {
+    let range = family.iter().find_map(|it| removed_before(it, first))?;
     let width = RANGE_WIDTH.max(TextStyle::Name.width(&numbers(&range)) + 12.0);
-    // With a message limit, the cells get the whole row, so that a full stream looks full.
-    let has_limit = family.iter().any(|it| it.stream.config().max_msgs > 0);
-    let has_room = rect.h >= cells_height(2) && (rect.w >= 6.0 * width || seqs.is_empty());
-    (has_room && !has_limit).then_some(Piece::Range { range, width })
+    (rect.h >= cells_height(2)).then_some(Piece::Range { range, width })
 }
 
 /// Returns the pieces for harmed messages before `first`, in a share of a box. A collapsed stream has none.

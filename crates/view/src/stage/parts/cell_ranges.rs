@@ -187,7 +187,8 @@ pub(super) fn labels(
             Content::Expected { .. } => "to copy",
             _ => "not copied",
         },
-        Content::Removed if !sequences.has_any(range) => sequences.gap_word(),
+        Content::Missed if is_ahead => "not copied",
+        Content::Removed | Content::Missed if !sequences.has_any(range) => sequences.gap_word(),
         // Only a relative has these sequences.
         Content::Nothing if !sequences.has_any(range) => return Vec::new(),
         _ if *range.end() > last_seq(sequences.stream) && !is_ahead => "not all here",

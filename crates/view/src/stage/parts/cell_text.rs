@@ -125,7 +125,12 @@ impl CellWords {
             let style = self.style(role);
             let at = Point::new(ends[line], top + line as f64 * LINE_HEIGHT);
             let room = rect.right() - at.x - 1.0;
-            if role != Role::Number && room < MIN_TEXT_WIDTH.min(style.width(text)) {
+            let least = match role {
+                // Beside the words for the harm, half a note adds nothing.
+                Role::Note if self.harm.is_some() => style.width(text),
+                _ => MIN_TEXT_WIDTH.min(style.width(text)),
+            };
+            if role != Role::Number && room < least {
                 continue;
             }
             let text = fit(text, style, room);

@@ -271,8 +271,7 @@ fn region_status(cx: StageContext<'_>, cluster: ClusterId) -> RegionStatus {
         words.push("waiting to retry".to_owned());
     }
     let has_fault = leaderless + orphaned > 0;
-    // In one flow, the copies' badges say this, and a region that works should look like it.
-    let lacks_contact = (is_waiting || !silent.is_empty()) && !cx.follows_one_flow();
+    let lacks_contact = is_waiting || !silent.is_empty();
     let problem_tone = if has_fault { Token::Fault } else { Token::Deliver };
     let health = if up == 0 {
         Health::Dark

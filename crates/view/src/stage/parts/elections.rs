@@ -14,7 +14,7 @@ const RING_DISTANCE: f64 = 2.0;
 
 /// Returns the election timer of a server's replica, unless a leader's heartbeats keep resetting it. The
 /// timer is shown from the moment at which the leader fails, although the server still believes in that
-/// leader.
+/// leader. It is left out if no majority could vote: playback then rests, and the ring would stand still.
 pub(super) fn timer(
     world: &World,
     stream: &StreamView<'_>,
@@ -25,9 +25,12 @@ pub(super) fn timer(
         it.state == ProcState::Up
             && !world.server(it.server).is_some_and(Server::has_stopped_jetstream)
     };
-    let is_its_leader =
-        |it: &Replica<'_>| it.is_leader && runs(it) && !world.is_cut_off(it.server, replica.server);
-    if !runs(replica) || stream.replicas.iter().any(is_its_leader) {
+    let mut voters = stream
+        .replicas
+        .iter()
+        .filter(|it| runs(it) && !world.is_cut_off(it.server, replica.server));
+    let has_majority = voters.clone().count() * 2 > stream.replicas.len();
+    if !runs(replica) || !has_majority || voters.any(|it| it.is_leader) {
         return None;
     }
     Some(Timer {

@@ -10,6 +10,8 @@ use super::sequences::Sequences;
 
 /// The fewest columns of a row: for removed harm, for older messages, and for the newest one.
 const MIN_COLUMNS: u64 = 3;
+/// The columns that the newest messages keep, if the row has that many beyond [`MIN_COLUMNS`].
+const NEWEST_COLUMNS: u64 = 3;
 /// The most columns that the range of removed, harmed messages takes.
 pub(super) const HARM_COLUMNS: u64 = 2;
 /// The width at which the words of a range fit.
@@ -90,7 +92,8 @@ impl Grid {
             let with_cells = self.columns.saturating_sub(to_end(first).saturating_add(columns));
             row.add(first - 1 - with_cells, columns);
         }
-        let for_newest = self.range_columns + (self.columns / 4).max(1);
+        let newest = (self.columns - MIN_COLUMNS).clamp(1, NEWEST_COLUMNS).max(self.columns / 4);
+        let for_newest = self.range_columns + newest;
         for &seq in &wanted.kept {
             if seq < row.next {
                 continue;
@@ -157,6 +160,9 @@ mod tests {
             let has_cell = |seq: u64| row.iter().any(|piece| piece.seqs() == (seq..=seq));
             if stored + HARM_COLUMNS <= u64::from(columns) {
                 prop_assert!((first..=end).all(has_cell));
+            }
+            if columns >= 9 && stored >= NEWEST_COLUMNS {
+                prop_assert!((end + 1 - NEWEST_COLUMNS..=end).all(has_cell));
             }
             let first_kept = wanted.kept.iter().find(|seq| wanted.seqs.contains(seq));
             prop_assert!(columns < 12 || first_kept.is_none_or(|seq| has_cell(*seq)));

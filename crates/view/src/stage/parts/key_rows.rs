@@ -122,7 +122,11 @@ impl KeyColumns {
         let places = match above {
             Some(strip) => below_messages(key, strip, room),
             None if self.is_alone => {
-                let room = Rect { w: room.w - REFUSAL_SIGN_WIDTH, ..room };
+                // The room for a sign is kept free in advance, unless a revision would fold for it.
+                let with_sign = room.w - REFUSAL_SIGN_WIDTH;
+                let is_tight = key.revisions.len() as f64 * MIN_ALONE_WIDTH > with_sign;
+                let w = if is_tight && too_late.is_empty() { room.w } else { with_sign };
+                let room = Rect { w, ..room };
                 side_by_side(
                     key,
                     room,

@@ -5,8 +5,9 @@ use std::sync::Arc;
 use windtunnel_engine::client::Client;
 use windtunnel_engine::kernel::{ProcId, Time};
 use windtunnel_engine::world::bucket::BucketKind;
-use windtunnel_engine::world::{ClientSpec, ClusterId, ConsumerView, Role, StreamView};
+use windtunnel_engine::world::{ClusterId, ConsumerView, Role, StreamView};
 
+use super::app_words::role;
 use super::consumer_words::{consumers_in_use, has_lane};
 use super::context::{Attention, StreamPlace, stream_entity};
 use super::copy_status::filtered_copies;
@@ -71,10 +72,14 @@ impl<'a> SlotAssigner<'a> {
         });
         let has_tokens = slots.draw.tokens;
         let is_only_app = world.apps().nth(1).is_none();
+        // In a plain figure, a console only carries out the controls, unless no other app could.
+        let hides_consoles = self.is_figure
+            && !slots.draw.api
+            && world.apps().any(|app| role(self.names, app) != Role::Console);
         let place = |process: ProcId| {
             let cluster = world.cluster_of(process)?;
             let spec = self.names.spec(process);
-            let role = spec.map_or(Role::Publisher, ClientSpec::shown_role);
+            let role = role(self.names, process);
             let side = match role {
                 Role::Publisher | Role::Program => Side::Writer,
                 Role::Subscriber | Role::Worker => Side::Reader,
@@ -82,11 +87,11 @@ impl<'a> SlotAssigner<'a> {
             };
             let (index, slot) = slots.app(cluster, world.name(process), side)?;
             let has_open_ops = |client: &Client| client.open_ops() > 0;
-            slot.is_unused &= role == Role::Console
-                && !is_only_app
-                && attention.actor != Some(process)
-                && world.is_up(process)
-                && !world.client(process).is_some_and(has_open_ops);
+            let is_in_use = is_only_app
+                || attention.actor == Some(process)
+                || world.client(process).is_some_and(has_open_ops);
+            slot.is_unused &=
+                role == Role::Console && world.is_up(process) && (hides_consoles || !is_in_use);
             let mut place =
                 AppPlace { process, cluster, slot: index, uses: Uses::default(), holding: None };
             if slot.is_unused {

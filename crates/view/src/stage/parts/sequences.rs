@@ -8,7 +8,7 @@ use windtunnel_diagnosis::cause::removal;
 use windtunnel_engine::kernel::{ProcId, Time};
 use windtunnel_engine::nats::Message;
 use windtunnel_engine::nats::api::Retention;
-use windtunnel_engine::world::results::{Count, LostMessage, StreamHarm};
+use windtunnel_engine::world::results::{Count, LostMessage, StreamHarm, StreamKey};
 use windtunnel_engine::world::{ConsumerView, MessageStatus, Replica, StreamReader, StreamView};
 
 use super::bucket_rows::Contents;
@@ -47,6 +47,8 @@ pub(super) enum Content<'a> {
     Missing,
     /// A message that was acknowledged, and that no replica of the stream has.
     Lost,
+    /// A message of its origin that a mirror will never get.
+    Missed,
     /// A message that the origin of a mirror has, and the mirror has yet to copy.
     Expected {
         is_in_flight: bool,
@@ -80,6 +82,8 @@ pub(super) struct Sequences<'a> {
     rivals: Vec<&'a Replica<'a>>,
     /// The flow and the origin, if it is a mirror.
     origin: Option<(&'a Flow<'a>, &'a Stream)>,
+    /// The key of that origin.
+    origin_key: Option<StreamKey>,
     /// The number of deliveries of each message that was redelivered and is not acknowledged.
     deliveries: BTreeMap<u64, u64>,
 }
@@ -109,6 +113,7 @@ impl<'a> Sequences<'a> {
         let last_lost = lost.keys().copied().fold(last_in_log, u64::max);
         let mirror = cx.flows_into(owner).find(|flow| flow.is_mirror());
         let origin = mirror.and_then(|flow| Some((flow, flow.origin_content(cx.streams)?)));
+        let origin_view = mirror.and_then(|flow| cx.streams.iter().find(|it| flow.has_origin(it)));
         Some(Self {
             cx,
             owner,
@@ -125,6 +130,7 @@ impl<'a> Sequences<'a> {
             harm: world.harm_in(&owner.key()),
             rivals: without_majority,
             origin,
+            origin_key: origin_view.map(StreamView::key),
             deliveries: cell_notes::deliveries(cx, owner),
         })
     }
@@ -260,8 +266,28 @@ impl<'a> Sequences<'a> {
         last.map(|message| message.seq).chain(in_log).collect()
     }
 
+    /// Returns whether it is a mirror that will never get a sequence. That harm counts in the origin, and
+    /// may concern only another copy.
+    fn has_missed(&self, seq: u64) -> bool {
+        let world = self.cx.world();
+        let Some(origin) = &self.origin_key else { return false };
+        if world.harm_in(origin).at(seq).is_none()
+            || self.harm.at(seq).is_some()
+            || stream_content::get(self.stream, seq).is_some()
+        {
+            return false;
+        }
+        let Some((_, message)) = world.tracked_at(origin, seq, Time::MAX) else { return false };
+        let own = self.owner.key();
+        let created = world.stream_log(&own).map(|log| log.created);
+        message.missed.iter().any(|it| it.copy == own && Some(it.copy_created) == created)
+    }
+
     /// Returns the worst harm at a sequence.
     pub(super) fn harm_at(&self, seq: u64) -> Option<Count> {
+        if self.has_missed(seq) {
+            return Some(Count::Missed);
+        }
         if seq > last_seq(self.stream) {
             return self.lost.get(&seq).filter(|_| seq > self.last_in_log).map(|it| it.count);
         }
@@ -294,6 +320,8 @@ impl<'a> Sequences<'a> {
     pub(super) fn at(&self, seq: u64) -> Content<'a> {
         if let Some(message) = stream_content::get(self.stream, seq) {
             Content::Stored(message)
+        } else if self.has_missed(seq) {
+            Content::Missed
         } else if seq < self.first && self.origin.is_some() && self.harm.at(seq).is_none() {
             // A mirror may never have had it.
             Content::Nothing
@@ -365,6 +393,7 @@ impl<'a> Sequences<'a> {
                 self.without_sequence(format!("only in {server}'s log"), message)
             }
             Content::Missing => with_title("missing"),
+            Content::Missed => CellWords::numbered(seq),
             Content::InLog(message) => {
                 let words = message.map(|it| self.describe(seq, &it.subject, &it.payload));
                 CellWords {

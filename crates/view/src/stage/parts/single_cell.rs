@@ -27,6 +27,7 @@ pub(super) fn cell(
             (kind, format!("{}, {}", message.subject, count(message.payload.len() as u64, "byte")))
         }
         Content::Removed => (CellKind::Gap, "removed".to_owned()),
+        Content::Missed => (CellKind::Gap, "never copied".to_owned()),
         Content::InLog(_) => (CellKind::Appended, "not stored yet".to_owned()),
         Content::WithRival(..) => (CellKind::Appended, String::new()),
         Content::Missing => (CellKind::Missing, "missing".to_owned()),
@@ -112,13 +113,15 @@ pub(super) fn add_signs(
     cell: &mut Cell,
 ) {
     let Content::Stored(message) = sequences.at(cell.seq) else { return };
+    // A figure has no legend, without which a cut corner looks like a glitch.
+    let is_retained = || !cx.is_figure && flow_status::is_retained(origins, message);
     let replicas = sequences.replica.map_or(&*sequences.owner.replicas, std::slice::from_ref);
     let mut damaged = replicas.iter().filter(|it| stream_content::is_damaged(it.stream, cell.seq));
     if let Some(replica) = damaged.next() {
         cell.kind = CellKind::Damaged;
         let server = cx.names.name(replica.server);
         cell.a11y.push_str(&format!(", which {server} cannot read from its disk"));
-    } else if cell.kind == CellKind::Live && flow_status::is_retained(origins, message) {
+    } else if cell.kind == CellKind::Live && is_retained() {
         cell.kind = CellKind::Retained;
         cell.a11y.push_str(", which its origin no longer has");
     } else if cell.kind == CellKind::Live && flushed.is_some_and(|flushed| cell.seq > flushed) {

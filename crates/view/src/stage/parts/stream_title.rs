@@ -158,6 +158,7 @@ fn settings(
         _ => usage
             .into_iter()
             .chain(at_limit)
+            .chain(sources(cx, stream, widest))
             .chain(stream_words(cx, config, replicas(cx, stream)))
             .collect(),
     };
@@ -251,6 +252,23 @@ const fn discard_words(config: &StreamConfig) -> &'static str {
     }
 }
 
+/// Counts a stream's sources. A source whose origin is hidden has no arrow, so the words allow for that.
+fn sources(cx: StageContext<'_>, stream: &StreamView<'_>, widest: f64) -> Option<String> {
+    let total = stream.config()?.sources.len();
+    if total == 0 {
+        return None;
+    }
+    let all = count(total as u64, "source");
+    let flows = cx.flows_into(stream);
+    let hidden = flows.filter(|flow| cx.hidden_streams().any(|it| flow.has_origin(it))).count();
+    if hidden == 0 {
+        return Some(all);
+    }
+    let short = format!("{} of {all}", total.saturating_sub(hidden));
+    let long = format!("{short} shown");
+    Some(if TextStyle::Small.width(&long) <= widest { long } else { short })
+}
+
 /// Describes a stream, the most important first: "work queue", "tasks.>", "3 replicas". A presentation shows
 /// no subjects, and a figure no single literal one. Both show those of a fence, which has no other sign.
 fn stream_words(
@@ -259,13 +277,9 @@ fn stream_words(
     replicas: Option<String>,
 ) -> Vec<String> {
     let mut words = Vec::new();
-    match (&config.mirror, config.sources.len()) {
-        (Some(_), _) if cx.is_figure || cx.layout.hub().is_some() => {
-            words.push("mirror".to_owned())
-        }
-        (Some(_), _) => words.push("mirror, read-only".to_owned()),
-        (None, 0) => {}
-        (None, sources) => words.push(count(sources as u64, "source")),
+    if config.mirror.is_some() {
+        let is_brief = cx.is_figure || cx.layout.hub().is_some();
+        words.push(if is_brief { "mirror" } else { "mirror, read-only" }.to_owned());
     }
     match config.retention {
         Retention::Limits => {}
@@ -290,7 +304,7 @@ fn bucket_words(
     cx: StageContext<'_>,
     kind: BucketKind<'_>,
     config: &StreamConfig,
-    usage: Option<String>,
+    mut usage: Option<String>,
     wording: Wording,
     stream_row: &StreamRow,
     replicas: Option<String>,
@@ -306,6 +320,8 @@ fn bucket_words(
             words.push(format!("{} per key", count(history, "value")));
         }
         (BucketKind::Store(_), _) if stream_row.switch.is_none() => {
+            // Its room matters more than the name of its stream.
+            words.extend(usage.take());
             let lead = if wording == Wording::Full { "stored as the stream" } else { "stream" };
             words.push(format!("{lead} {}", config.name));
         }

@@ -17,7 +17,7 @@ use crate::stage::layout::labels::centred;
 use crate::stage::layout::{Layout, MAX_TOKEN_PITCH};
 
 /// The least distance between two tokens: if they have numbers of two digits, and if they have none.
-const MIN_NUMBERED_PITCH: f64 = 17.0;
+const MIN_NUMBERED_PITCH: f64 = 21.0;
 const MIN_PITCH: f64 = 12.0;
 /// The columns that a full stream needs beyond its messages: for two removed ones, their range, and the next.
 const EXTRA_COLUMNS: u64 = 2 + HARM_COLUMNS + 1;

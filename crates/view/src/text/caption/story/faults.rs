@@ -217,7 +217,11 @@ fn server_crashes<'a>(cx: &Context<'a>, loss: Loss) -> Option<Template<'a>> {
     }
     if affects_all_servers(cx) && links::spokes(cx.world(), cx.cluster()).is_some() {
         let hub = Word::Cluster(cx.cluster());
-        return tell!(Topic::Crashes, "The only server in {} crashes, so the hub is down", hub);
+        return tell!(
+            Topic::CrashCausesOutage,
+            "The only server in {} crashes, so the hub is down",
+            hub
+        );
     }
     let streams = cx.world().streams();
     let leaderless = streams.iter().find(|view| {
@@ -232,13 +236,13 @@ fn server_crashes<'a>(cx: &Context<'a>, loss: Loss) -> Option<Template<'a>> {
         tell!(Topic::Crashes, "{me} crashes, leaving {} without a leader", stream)
     } else if leaderless.replicas.len() == 1 {
         tell!(
-            Topic::Crashes,
+            Topic::CrashCausesOutage,
             "{me} crashes. It holds the only replica of {}, so the stream is offline",
             stream
         )
     } else {
         tell!(
-            Topic::Crashes,
+            Topic::CrashCausesOutage,
             "{me} crashes, leaving {} with no leader and no majority to elect one",
             stream
         )

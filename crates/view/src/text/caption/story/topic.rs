@@ -121,6 +121,7 @@ topics! {
     NewLink => normal(94, Fixed("new link")),
     DeniedSubjects => normal(94, Fixed("denied subjects")),
     Crashes => fault(93, OfProcess("crashes")),
+    CrashCausesOutage => fault(93, OfProcess("crashes")).repeats(Topic::Crashes),
     LosesPower => fault(93, OfProcess("loses power")),
     ProgramFails => fault(92, OfProcess("fails")),
     UpdateLost => fault(92, Fixed("update lost")),
