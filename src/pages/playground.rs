@@ -1,7 +1,8 @@
 //! The parts of the page that hold controls: the column of a playground, and the bar of a lesson's step.
 
 use leptos::prelude::*;
-use windtunnel_lesson::course;
+use windtunnel_lesson::course::Topic;
+use windtunnel_lesson::page;
 use windtunnel_player::drawer::DrawerTab;
 use windtunnel_view::model::controls::PlaygroundView;
 
@@ -17,7 +18,6 @@ use crate::state::catalog;
 use crate::state::handle::PlayerHandle;
 use crate::state::loader::Loader;
 use crate::state::panels::Panels;
-use crate::widgets::popover::Popover;
 use crate::widgets::translation::{phrase, replaced};
 
 /// The text, the controls and the last call of a playground. In a small window, only the main controls stand
@@ -40,6 +40,7 @@ pub(super) fn PlaygroundColumn(
     });
     let shows_tabs = move || has_tabs.get() && tabs.read().len() > 1;
     let shows_all = RwSignal::new(false);
+    let shows_ideas = RwSignal::new(false);
     let text = move || {
         let playground = playground.get()?;
         let blocks = playground.text.iter().map(|block| prose::block(player, block.clone()));
@@ -66,7 +67,7 @@ pub(super) fn PlaygroundColumn(
                 <StatusTable/>
             </div>
             <div class="playground__foot" hidden=is_typing><LastCallCard/></div>
-            {replaced(move || way_on(player, playground.get()?.as_ref()))}
+            {replaced(move || way_on(player, playground.get()?.as_ref(), shows_ideas))}
             <button
                 type="button"
                 class="btn playground__more"
@@ -101,35 +102,61 @@ fn panel(tab: DrawerTab) -> impl IntoView {
     }
 }
 
-/// Draws the things to try with the topic's lessons, and the link to its challenge. The lists are in a
-/// popover, so that they take no room from the controls.
-fn way_on(player: PlayerHandle, playground: &PlaygroundView) -> Option<AnyView> {
+/// Draws the things to try with the links to more about them, and the link to the topic's challenge. They
+/// open within the column, so that the learner sees them and the stage while using the controls.
+fn way_on(
+    player: PlayerHandle,
+    playground: &PlaygroundView,
+    is_open: RwSignal<bool>,
+) -> Option<AnyView> {
     let suggestions = playground.suggestions.clone().map(|list| prose::block(player, list));
     // An embed stays on what its author chose, which includes the lessons named in their own playground.
     let is_embed = UrlOptions::read().embed;
-    let hides_lessons = is_embed && !playground.is_third_party;
-    let lessons =
-        if hides_lessons { None } else { lesson_links("Step by step", playground.lessons.clone()) };
-    let label = match (&suggestions, &lessons) {
+    let is_on_path = !is_embed && !playground.is_third_party;
+    let topic = if is_on_path { Topic::of(&playground.file) } else { None };
+    let links = match topic {
+        Some(topic) => Some(chapter_link(topic)),
+        None if is_embed && !playground.is_third_party => None,
+        None => lesson_links("Step by step", playground.lessons.clone()),
+    };
+    let label = match (&suggestions, &links) {
         (Some(_), _) => "Things to try",
-        (None, Some(_)) => "Learn more →",
+        (None, Some(_)) => "Learn more",
         (None, None) => return None,
     };
-    let is_on_path = !is_embed && !playground.is_third_party;
-    let challenge = if is_on_path { course::challenge(&playground.file) } else { None };
-    let next = challenge.map(|name| {
+    let next = topic.and_then(Topic::challenge).map(|name| {
         view! { <a class="playground__next" href=catalog::address(name)>"Next: Challenge →"</a> }
     });
     let row = view! {
         <div class="playground__way">
-            <Popover class="playground__ideas" button=label.into_any()>
+            <button
+                type="button"
+                class="playground__try"
+                aria-expanded=move || is_open.get().to_string()
+                on:click=move |_| is_open.update(|open| *open = !*open)
+            >
+                {label}
+            </button>
+            <div
+                class="playground__ideas"
+                role="group"
+                aria-label=label
+                tabindex="0"
+                hidden=move || !is_open.get()
+            >
                 <div lang=player.lesson_lang()>{suggestions}</div>
-                {lessons}
-            </Popover>
+                {links}
+            </div>
             {next}
         </div>
     };
     Some(row.into_any())
+}
+
+fn chapter_link(topic: Topic) -> AnyView {
+    let text = format!("Read the chapter: {}", topic.title);
+    view! { <a class="playground__chapter" href=page::for_chapter(topic.name)>{text}</a> }
+        .into_any()
 }
 
 /// The controls of a lesson's step, while it has any, with the answer to the last call.

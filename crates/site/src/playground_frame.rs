@@ -2,7 +2,8 @@
 //! so the same style sheets lay it out, and nothing moves when the engine takes over.
 
 use maud::{Markup, html};
-use windtunnel_lesson::{Lesson, course, page, playground};
+use windtunnel_lesson::course::Topic;
+use windtunnel_lesson::{Lesson, page, playground};
 use windtunnel_player::Player;
 use windtunnel_player::drawer::DrawerTab;
 use windtunnel_view::shapes::Icon;
@@ -32,9 +33,9 @@ pub(crate) fn frame(playground: &Lesson, text: &Markup, player: &mut Player) -> 
                         @if let Some(view) = &model.status_table { (status_table::draw(view)) }
                     }
                     div .playground__foot {}
-                    @if let Some(challenge) = course::challenge(&playground.file) {
+                    @if let Some(challenge) = Topic::of(&playground.file).and_then(Topic::challenge) {
                         div .playground__way {
-                            span .popover.playground__ideas inert { span .popover__button { "Things to try" } }
+                            button type="button" .playground__try inert { "Things to try" }
                             a .playground__next href=(page::for_lesson(challenge)) { "Next: Challenge →" }
                         }
                     }

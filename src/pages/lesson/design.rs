@@ -7,6 +7,7 @@ use windtunnel_view::model::lesson::{ActionText, DesignView, GoalView, TestState
 use super::hint::Hint;
 use super::inline::words;
 use super::speech::text_of;
+use super::text::show_failed_test;
 use crate::actions::command_link::command_words;
 use crate::controls::ControlList;
 use crate::state::announcer::Topic;
@@ -35,8 +36,9 @@ pub(super) fn design(player: PlayerHandle, goal: GoalView) -> AnyView {
     player.announcer.watch(Topic::Task, spoken);
     let run_tests = move |_| {
         send(LessonCommand::RunTests);
-        // An unchanged design gets the same verdict, which would not be announced again.
+        // An unchanged design gets the same verdict, which would not be announced or scrolled to again.
         player.announcer.say(Topic::Task, &untrack(spoken).unwrap_or_default());
+        request_animation_frame(show_failed_test);
     };
     let count = Memo::new(move |_| design.read().as_ref().map_or(0, |it| it.tests.len()));
     let rows = move || (0..count.get()).map(|index| test_row(player, design, index)).collect_view();

@@ -228,11 +228,8 @@ impl ScrollState {
         let Some(before) = same_step else {
             return column.set_scroll_top(0);
         };
-        if self.has_failed_test
-            && !before.has_failed_test
-            && let Ok(Some(failed)) = column.query_selector(".design__tests .failed")
-        {
-            return scroll_to(column, &failed, &failed);
+        if self.has_failed_test && !before.has_failed_test {
+            return show_failed_test();
         }
         let (first, last) = if self.items > before.items || self.is_end != before.is_end {
             (self.unread, self.item_to_scroll_to.unwrap_or(self.items))
@@ -329,6 +326,16 @@ fn scroll_page_down(column: &web_sys::HtmlElement) {
     let distance =
         to_task.filter(|distance| *distance > MARGIN).map_or(page, |distance| distance.min(page));
     column.set_scroll_top(column.scroll_top() + distance as i32);
+}
+
+/// Scrolls to the first test that has failed, and to as many of the later ones as fit.
+pub(super) fn show_failed_test() {
+    if let Some(column) = query(".read")
+        && let Some(failed) = query(".design__tests:not(.outdated) .failed")
+        && let Some(last) = query(".design__tests > :last-child")
+    {
+        scroll_to(&column, &failed, &last);
+    }
 }
 
 /// Scrolls to the open question or task, and returns it.

@@ -8,15 +8,23 @@ use super::modes::{Mode, Testing};
 use super::timeline::Destination;
 
 impl Player {
-    /// Tests the design that the learner sees.
+    /// Tests the design that the learner sees, and plays the first test that fails.
     pub(super) fn run_tests(&mut self) {
         self.go_to_design();
         self.runner.then("run the tests", |player| {
             if let Some(testing) = Testing::new(&player.playback) {
                 player.playback.lesson.set_tested_design(None);
                 player.set_mode(Mode::Test(Box::new(testing)));
+                player.runner.then("watch the first failure", Self::watch_first_failure);
             }
         });
+    }
+
+    fn watch_first_failure(&mut self) {
+        let Some(design) = self.playback.lesson.tested_design() else { return };
+        if let Some(test) = design.results.iter().position(|it| !it.judgement.has_passed) {
+            self.watch_test(test);
+        }
     }
 
     /// Plays the run of a test on a new branch, from its design's origin.
