@@ -24,22 +24,25 @@ fn stat(learner: &mut Learner, name: &str) -> Option<String> {
 /// The followers apply a deletion a moment after the leader, and the lesson stops the clock.
 #[test]
 fn a_deleted_message_is_gone_from_every_server() {
-    let mut learner = at_task("metadata-overwrite-interrupted", 1);
-    for seq in [8, 9] {
-        solutions::perform(&mut learner, &format!("select message us-east/OBJ_assets {seq}"));
+    for (name, message) in [
+        ("chunks-and-a-digest", "us-east/OBJ_media 2"),
+        ("a-mirror-across-the-ocean", "eu-west/ORDERS 1"),
+    ] {
+        let mut learner = at_task(name, 1);
+        solutions::perform(&mut learner, &format!("select message {message}"));
         assert_eq!(stat(&mut learner, "replicas").as_deref(), Some("3 of 3"));
         let inspection = learner.player.view_model().inspection.unwrap();
         let delete = inspection.actions.iter().find(|action| action.label.starts_with("Delete"));
         learner.dispatch(PlayerCommand::ApplyInput(delete.unwrap().input.clone()));
-        assert_eq!(stat(&mut learner, "replicas").as_deref(), Some("0 of 3"), "message {seq}");
+        assert_eq!(stat(&mut learner, "replicas").as_deref(), Some("0 of 3"), "{message}");
+        assert_ne!(learner.panel().next, NextStep::Do, "{name}");
     }
-    assert_eq!(learner.panel().next, NextStep::End);
 }
 
 /// Without a server, a publish waits indefinitely. The learner must not have to wait for it.
 #[test]
 fn a_publish_in_a_dead_region_is_explained_within_seconds() {
-    let mut learner = at_task("putting-it-all-together", 2);
+    let mut learner = at_task("putting-it-all-together", 1);
     let before = learner.player.world().now();
     solutions::perform(&mut learner, "press shop-us");
     let said = learner.player.view_model().caption.text();
@@ -69,11 +72,19 @@ fn a_question_is_asked_in_a_world_where_its_choices_fit() {
 
 #[test]
 fn a_selected_mirror_shows_when_it_last_heard_from_its_origin() {
-    let mut learner = at_task("a-region-goes-dark", 1);
-    assert_eq!(learner.panel().line.as_deref(), Some("Last Seen:"), "marked at the console");
+    let mut learner = Learner::new(&named("a-mirror-across-the-ocean"));
+    // To the end of the step in which the link is cut.
+    while (learner.panel().step, learner.panel().next) != (3, NextStep::Next) {
+        assert!(learner.go_on());
+    }
     solutions::perform(&mut learner, "select stream eu-west/ORDERS");
     assert!(stat(&mut learner, "last heard").is_some_and(|value| value.ends_with(" s")));
     let panel = learner.panel();
     let python = panel.code.last().unwrap().text(Language::Python);
     assert!(python.contains("mirror.active"), "{python}");
+}
+
+#[test]
+fn a_step_marks_its_line_at_the_console() {
+    assert_eq!(at_task("dead-letters", 1).panel().line.as_deref(), Some("stream_seq"));
 }

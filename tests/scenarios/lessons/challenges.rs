@@ -36,9 +36,12 @@ pub(super) fn design_of(learner: &mut Learner) -> DesignView {
     learner.panel().design.unwrap()
 }
 
-/// Runs the tests, and returns which of them pass.
+/// Runs the tests, and returns which of them pass. The run of a failed one may still be playing.
 pub(super) fn run_tests(learner: &mut Learner) -> Vec<bool> {
-    learner.lesson(LessonCommand::RunTests);
+    learner.player.dispatch(PlayerCommand::Lesson(LessonCommand::RunTests));
+    while learner.player.runner().is_working() {
+        learner.player.tick(0.0);
+    }
     let tests = design_of(learner).tests;
     tests.iter().map(|test| matches!(test.state, TestState::Passed(_))).collect()
 }
@@ -78,13 +81,17 @@ fn each_challenge_fails_at_first_and_leads_on_only_when_all_tests_pass() {
         let mut learner = Learner::new(&lesson);
         assert!(design_of(&mut learner).tests.iter().all(|test| test.state == TestState::None));
         let before = learner.player.world().digest();
-        assert!(run_tests(&mut learner).contains(&false), "{}", lesson.file);
+        let first_failure = run_tests(&mut learner).iter().position(|has_passed| !has_passed);
+        assert!(first_failure.is_some(), "{}", lesson.file);
+        assert_eq!(design_of(&mut learner).watched, first_failure, "{}", lesson.file);
+        learner.lesson(LessonCommand::Return);
         assert_eq!(learner.player.world().digest(), before, "tests leave the design alone");
         assert_eq!(learner.panel().next, NextStep::Do);
         learner.lesson(LessonCommand::ShowSolution);
         assert!(design_of(&mut learner).is_outdated);
         assert_eq!(learner.panel().next, NextStep::Do, "the solution is tested too");
         assert!(!run_tests(&mut learner).contains(&false), "{}", lesson.file);
+        assert_eq!(design_of(&mut learner).watched, None);
         learner.finish();
     }
 }

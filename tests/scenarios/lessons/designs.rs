@@ -76,6 +76,7 @@ fn a_dead_worker_is_no_limit_and_a_command_that_has_failed_is_no_change() {
     learner.type_line("nats consumer edit ORDERS billing --wait 15s --max-deliver 3 -f");
     learner.type_line("fault crash worker-3");
     assert_eq!(run_tests(&mut learner), [true, true, true, false, true]);
+    learner.lesson(LessonCommand::Return);
 
     let before = tested_world(&learner);
     learner.type_line("fault pause us-east/n1");

@@ -13,35 +13,21 @@ use super::{named, play, published, solutions};
 /// of the answer.
 const ACCEPTED_ANSWERS: &[(&str, usize, &str)] = &[
     ("a-first-stream", 1, "pub orders.other other"),
-    ("two-consumers-one-stream", 1, "consumer add ORDERS other --pull --defaults"),
     ("everything-is-a-stream", 1, "pub orders.other other"),
-    ("everything-is-a-stream", 2, "pub orders.other other"),
-    ("work-queue", 1, "pub tasks.other other"),
+    ("everything-is-a-stream", 2, "fault heal all"),
     ("a-worker-dies", 1, "pub tasks.other other"),
     // The photo is the only message.
     ("a-poison-task", 1, "stream purge TASKS -f"),
     ("a-poison-task", 1, "stream rmm TASKS 1 -f"),
-    ("put-get-revision", 2, "fault heal all"),
-    ("delete-is-not-purge", 1, "kv put config db.host other"),
-    ("delete-is-not-purge", 2, "kv purge config db.password -f"),
-    ("watch-configuration-reload", 1, "kv put config db.host other"),
     ("ttl-and-service-discovery", 1, "fault crash web-2"),
     ("electing-a-leader", 1, "set billing-3 running=no"),
-    ("chunks-and-a-digest", 1, "stream rmm OBJ_assets 1 -f"),
-    ("chunks-and-a-digest", 2, "object put assets logo.png --text other -f"),
-    ("a-mirror-across-the-ocean", 1, "fault heal all"),
-    ("writing-to-a-mirror", 1, "cli-eu-west> nats pub orders.other other"),
-    // These commands ask for the mirror's state first, which counts as a look at it.
-    ("a-region-goes-dark", 1, "cli-eu-west> nats consumer add ORDERS other --pull --defaults"),
-    ("a-region-goes-dark", 1, "cli-eu-west> nats stream purge ORDERS -f"),
-    ("a-region-goes-dark", 1, "cli-eu-west> nats stream purge ORDERS --keep 1 -f"),
-    ("a-region-goes-dark", 1, "cli-eu-west> nats stream rmm ORDERS 1 -f"),
-    ("a-region-goes-dark", 1, "cli-eu-west> nats stream rmm ORDERS 3 -f"),
-    ("putting-it-all-together", 1, "config db.host -f"),
-    ("putting-it-all-together", 1, "kv put config db.host other"),
-    ("putting-it-all-together", 2, "cli-eu-west> nats pub orders.other other"),
-    ("putting-it-all-together", 2, "cli-ap-south> nats pub orders.other other"),
-    ("putting-it-all-together", 3, "kv put config db.host other"),
+    ("chunks-and-a-digest", 1, "stream rmm OBJ_media 1 -f"),
+    ("chunks-and-a-digest", 2, "object put media logo.png --text other -f"),
+    ("a-mirror-across-the-ocean", 1, "cli-eu-west> nats stream rmm ORDERS 1 -f"),
+    ("a-mirror-across-the-ocean", 1, "cli-eu-west> nats stream purge ORDERS --keep 1 -f"),
+    ("putting-it-all-together", 1, "cli-eu-west> nats pub orders.other other"),
+    ("putting-it-all-together", 1, "cli-ap-south> nats pub orders.other other"),
+    ("putting-it-all-together", 2, "kv put config db.host other"),
     ("talks/leaf-links-or-gateways", 1, "fault heal all"),
     ("talks/a-rolling-upgrade", 1, "fault heal all"),
     ("two-replicas", 1, "fault heal all"),
@@ -110,19 +96,13 @@ fn no_destructive_or_lazy_way_gets_a_tick() {
 fn the_page_says_why_and_leads_out_of_a_dead_end() {
     for (name, task, solution, expected, is_dead_end) in [
         ("a-poison-task", 1, "> nats stream rm TASKS -f", "the whole queue", true),
-        (
-            "delete-is-not-purge",
-            2,
-            "> nats stream purge KV_config -f",
-            "erased other settings",
-            true,
-        ),
+        ("chunks-and-a-digest", 1, "> nats stream rmm OBJ_media 4 -f", "the metadata", true),
         ("electing-a-leader", 1, "kill billing-3", "can't delete its key", false),
         (
-            "collision-and-transform",
-            1,
-            "> nats consumer add GLOBAL a --filter 'us.*' --defaults",
-            "exactly one token",
+            "a-worker-dies",
+            2,
+            "> nats consumer edit TASKS task-consumer --wait 15s -f",
+            "no time",
             false,
         ),
     ] {
@@ -150,9 +130,9 @@ fn a_short_name_is_accepted_unless_it_is_ambiguous() {
     for line in
         ["fault stop n1", "fault cut n2 n1", "fault partition n2,n1 n3", "link n1 n2 --loss 1%"]
     {
-        assert!(typed("work-queue", line).0.contains("us-east/n1"), "{line}");
-        assert!(typed("writing-to-a-mirror", line).1.contains("Type us-east/n"), "{line}");
+        assert!(typed("a-worker-dies", line).0.contains("us-east/n1"), "{line}");
+        assert!(typed("putting-it-all-together", line).1.contains("Type us-east/n"), "{line}");
     }
-    let (_, printed) = typed("writing-to-a-mirror", "until stream ORDERS messages > 0");
+    let (_, printed) = typed("putting-it-all-together", "until stream ORDERS messages > 0");
     assert!(printed.contains("Type us-east/ORDERS or eu-west/ORDERS"), "{printed}");
 }

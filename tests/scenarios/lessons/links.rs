@@ -68,8 +68,8 @@ fn a_link_keeps_its_step_after_a_command_that_outlasts_its_task() {
     let mut learner = Learner::new(&lesson);
     learner.go_on();
     learner.go_on();
-    learner.type_line("web> nats kv get config motd");
-    learner.type_line("web> nats kv put config motd hello");
+    learner.type_line("shop> nats kv get prices mug.green");
+    learner.type_line("shop> nats kv put prices mug.green 15");
     check_link_and_reload(&lesson, &mut learner);
     learner.finish();
     check_link_and_reload(&lesson, &mut learner);

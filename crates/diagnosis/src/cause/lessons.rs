@@ -14,7 +14,7 @@ use super::sourcing::SourcingCause;
 use super::subscription::SubscriptionCause;
 
 impl Cause {
-    /// Returns the name of the lesson or talk that explains this cause, such as `work-queue` or
+    /// Returns the name of the lesson or talk that explains this cause, such as `two-replicas` or
     /// `talks/quorum-lost`.
     pub fn lesson(&self) -> Option<&'static str> {
         Some(match self {
@@ -24,7 +24,7 @@ impl Cause {
             Self::Publish(PublishCause::StreamAnsweredFirst { .. })
             | Self::Subscription(SubscriptionCause::CameLater { .. }) => "a-stream-answers",
             Self::Publish(PublishCause::NoInterest { .. }) => "limits-interest-work-queue",
-            Self::Publish(PublishCause::WrongLastSubjectSequence { .. }) => "update-and-who-loses",
+            Self::Publish(PublishCause::WrongLastSubjectSequence { .. }) => "repair-a-counter",
             Self::Publish(PublishCause::Duplicate { .. })
             | Self::Absence(AbsenceCause::KnownId { .. }) => "repair-a-worker",
             Self::Absence(AbsenceCause::NoMarker { .. }) => "ttl-and-service-discovery",
@@ -41,7 +41,7 @@ const fn lesson_for_outage(outage: &Outage) -> Option<&'static str> {
         Outage::NoQuorum { group: Group::Meta, .. } => "talks/leaf-links-or-gateways",
         Outage::NoQuorum { .. } => "two-replicas",
         Outage::Electing { .. } | Outage::LeaderPaused { .. } => "everything-is-a-stream",
-        Outage::RegionDown { .. } => "a-region-goes-dark",
+        Outage::RegionDown { .. } => "putting-it-all-together",
         _ => return None,
     })
 }
@@ -49,9 +49,10 @@ const fn lesson_for_outage(outage: &Outage) -> Option<&'static str> {
 fn lesson_for_consumer(reason: &ConsumerReason) -> Option<&'static str> {
     let status = match reason {
         ConsumerReason::Expired { .. } => return Some("a-consumer-vanishes"),
-        ConsumerReason::WorkQueueOverlap { .. } => return Some("work-queue"),
         ConsumerReason::Held { hold } => MessageStatus::Waiting(Some(*hold)),
-        ConsumerReason::NotDueYet { .. } => return Some("a-worker-dies"),
+        ConsumerReason::WorkQueueOverlap { .. } | ConsumerReason::NotDueYet { .. } => {
+            return Some("a-worker-dies");
+        }
         ConsumerReason::Counted { tally, .. } | ConsumerReason::NothingLeft { tally, .. } => {
             tally.notable.as_ref()?.status
         }
@@ -77,8 +78,7 @@ const fn lesson_for_message(fate: &Fate) -> Option<&'static str> {
             ..
         }) => "limits-interest-work-queue",
         Fate::Marked { marker: Marker::Expiry, .. } => "ttl-and-service-discovery",
-        Fate::Marked { .. } => "delete-is-not-purge",
-        Fate::OfKey { .. } => "put-get-revision",
+        Fate::Marked { .. } | Fate::OfKey { .. } => "put-get-revision",
         Fate::SentAgain { .. } => "repair-a-worker",
         _ => return None,
     })
