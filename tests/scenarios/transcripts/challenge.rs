@@ -24,7 +24,14 @@ pub(super) fn transcribe(lesson: Lesson) -> String {
         if is_solved {
             press(&mut writer, "show a solution", LessonCommand::ShowSolution);
         }
-        let model = press(&mut writer, "run the tests", LessonCommand::RunTests);
+        // The first failure plays by itself. Its run is written below, with the others.
+        writeln!(writer.text, "> run the tests").unwrap();
+        writer.player.dispatch(PlayerCommand::Lesson(LessonCommand::RunTests));
+        writer.player.dispatch(PlayerCommand::Lesson(LessonCommand::Return));
+        while writer.player.runner().is_working() {
+            writer.player.tick(0.0);
+        }
+        let model = writer.watch(MAX_RUN_SECONDS);
         let tests = model.lesson.unwrap().design.clone().unwrap().tests;
         for (index, test) in tests.iter().enumerate() {
             writeln!(writer.text).unwrap();

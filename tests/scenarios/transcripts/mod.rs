@@ -4,6 +4,7 @@
 //! `SNAPSHOTS=overwrite cargo test --test scenarios transcripts` renews them.
 
 mod challenge;
+mod figures;
 mod lesson;
 mod script;
 mod what_if;
@@ -14,7 +15,7 @@ use std::path::PathBuf;
 
 use snapbox::{Data, assert_data_eq};
 use windtunnel_lesson::Lesson;
-use windtunnel_lesson::playground::{self, Published};
+use windtunnel_lesson::playground;
 use windtunnel_testing::{files_in, in_repository, read_content, read_text};
 
 /// Returns the names of the files with this extension in a folder of the repository, without it.
@@ -50,6 +51,16 @@ fn check_script(name: &str) -> BTreeSet<String> {
     played.used_controls
 }
 
+/// Compares the transcript of a playground or a figure, which must use all its controls.
+fn check_playground(file: &str) {
+    let used = check_script(file.trim_end_matches(".md"));
+    let playground = Lesson::parse(file, &read_content(file)).unwrap();
+    for control in &playground.playground_controls().unwrap().all {
+        let is_covered = control.actions.is_empty() || used.contains(&control.label);
+        assert!(is_covered, "the transcript of {file} does not use {:?}", control.label);
+    }
+}
+
 /// Compares the transcript of the what-ifs of a folder, which must open each of these files.
 fn check_what_ifs(folder: &str, files: impl IntoIterator<Item = String>) {
     let transcript = format!("what-ifs/{folder}");
@@ -77,13 +88,8 @@ fn each_challenge_matches_its_transcript() {
 
 #[test]
 fn each_playground_matches_a_transcript_that_uses_all_its_controls() {
-    for Published { file, text } in playground::published() {
-        let used = check_script(file.trim_end_matches(".md"));
-        let playground = Lesson::parse(file, text).unwrap();
-        for control in &playground.playground_controls().unwrap().all {
-            let is_covered = control.actions.is_empty() || used.contains(&control.label);
-            assert!(is_covered, "the transcript of {file} does not use {:?}", control.label);
-        }
+    for published in playground::ALL {
+        check_playground(published.file);
     }
 }
 

@@ -10,6 +10,7 @@ use windtunnel_engine::kernel::Span;
 use windtunnel_engine::world::World;
 use windtunnel_lesson::Lesson;
 use windtunnel_lesson::controls::{ControlKind, ControlState, Values};
+use windtunnel_lesson::playground::FIGURE_FOLDER;
 use windtunnel_player::{Player, PlayerCommand, Source};
 use windtunnel_testing::{read_content, worlds};
 use windtunnel_view::{Entity, LayoutHints};
@@ -20,34 +21,53 @@ use super::writer::Writer;
 const DEFAULT_SECONDS: u32 = 30;
 /// The size of the file that a file picker gets, in bytes.
 const FILE_SIZE: usize = 200_000;
+const NOT_OPEN: &str = "a script begins with: > open NAME";
 
-/// The result of a script.
+/// A script that is being played.
 #[derive(Default)]
-pub(super) struct Played {
+pub(super) struct Script {
     /// The new transcript.
     pub(super) text: String,
     /// The labels of the controls that were used.
     pub(super) used_controls: BTreeSet<String>,
+    writer: Option<Writer>,
 }
 
 /// Repeats the actions of a transcript.
-pub(super) fn play(transcript: &str) -> Played {
-    let mut played = Played::default();
-    let mut writer = None;
+pub(super) fn play(transcript: &str) -> Script {
+    let mut script = Script::default();
     for line in transcript.lines().filter(|line| !line.starts_with(' ')) {
-        played.text.extend([line, "\n"]);
-        let Some(action) = line.strip_prefix("> ") else { continue };
+        script.add(line);
+    }
+    script
+}
+
+impl Script {
+    /// Returns the player of what was opened last.
+    pub(super) fn player(&mut self) -> &mut Player {
+        &mut self.writer.as_mut().expect(NOT_OPEN).player
+    }
+
+    /// Adds a comment, or an action with all that the page says then.
+    pub(super) fn add(&mut self, line: &str) {
+        self.text.extend([line, "\n"]);
+        let Some(action) = line.strip_prefix("> ") else { return };
         let (action, seconds) = split_seconds(action);
         let (verb, rest) = action.split_once(' ').unwrap_or((action, ""));
         if verb == "open" {
-            writer = Some(Writer::new(open(rest)));
+            self.writer = Some(Writer::new(open(rest)));
         }
-        let writer = writer.as_mut().expect("a script begins with: > open NAME");
+        let writer = self.writer.as_mut().expect(NOT_OPEN);
         match verb {
-            "open" => writer.player.dispatch(PlayerCommand::Resume),
+            "open" => {
+                if rest.starts_with(FIGURE_FOLDER) {
+                    show_as_figure(&mut writer.player);
+                }
+                writer.player.dispatch(PlayerCommand::Resume);
+            }
             "present" => present(&mut writer.player),
             "figure" => show_as_figure(&mut writer.player),
-            "look" | "results" => {}
+            "look" | "watch" | "results" => {}
             "choose" => _ = choose(&mut writer.player, rest),
             "controls" => write_controls(writer),
             "hop" => writer.hop_to_end(),
@@ -57,7 +77,7 @@ pub(super) fn play(transcript: &str) -> Played {
             }
             "what" => super::what_if::write_scoreboards(writer),
             "remedy" => apply_remedy(&mut writer.player),
-            "use" => _ = played.used_controls.insert(use_control(&mut writer.player, rest)),
+            "use" => _ = self.used_controls.insert(use_control(&mut writer.player, rest)),
             _ => {
                 let command = command(writer.player.world(), verb, rest);
                 writer.player.dispatch(command);
@@ -67,16 +87,15 @@ pub(super) fn play(transcript: &str) -> Played {
             ["look", "figure", "controls", "choose", "results", "select", "inspect", "what"];
         let model = writer.watch(if immediate.contains(&verb) { 0 } else { seconds });
         match verb {
-            "look" | "use" | "choose" => writer.write_stage(&model),
+            "look" | "watch" | "use" | "choose" => writer.write_stage(&model),
             "type" | "remedy" => write_console_errors(writer),
             "select" => writer.write_status(&model),
             "inspect" => writer.write_inspector(&model),
             "results" => writer.write_results(),
             _ => {}
         }
-        played.text.push_str(&std::mem::take(&mut writer.text));
+        self.text.push_str(&std::mem::take(&mut writer.text));
     }
-    played
 }
 
 /// Splits `press Play (5 s)` into the action and its seconds.
