@@ -82,7 +82,7 @@ pub(super) fn EmbedTab() -> impl IntoView {
     let wants_figure = RwSignal::new(!loader.shows(playground::EMPTY));
     let figure_height = RwSignal::new(USUAL_FIGURE_HEIGHT);
     let is_playground = Memo::new(move |_| match &*subject.read() {
-        Subject::Lesson(file) => file.starts_with(playground::FOLDER),
+        Subject::Lesson(file) => playground::is_playground_file(file),
         Subject::Linked { .. } => is_in_playground,
     });
     let embed = Memo::new(move |_| {

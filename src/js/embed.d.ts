@@ -89,8 +89,11 @@ export interface WindTunnelAttributes {
   link?: string;
   /** The address of your own file. */
   src?: string;
-  /** Shows a playground as a figure, in the colours `--windtunnel-background` and `--windtunnel-accent`. */
-  figure?: Flag;
+  /**
+   * Shows a playground as a figure, in the colours `--windtunnel-background` and `--windtunnel-accent`. A value
+   * names a figure of our chapters.
+   */
+  figure?: Flag | string;
   /** The pixels to reserve until the element knows its height. */
   "initial-height"?: number | `${number}`;
   /** Without it, the frame follows the page. */

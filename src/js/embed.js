@@ -321,8 +321,9 @@ import { colorsOf, fontOf, isOnCurrentSlide, nameOf, selfAndAncestors, themeArou
     /** Shows a figure's frame, or its author's image until the reader starts it. */
     #showFigure() {
       const image = this.querySelector("img");
-      const name = this.getAttribute("playground")?.replace(/\.md$/, "");
-      const ours = name && new URL(`figures/${encodeURIComponent(name)}.svg`, SITE).href;
+      const { kind, name } = this.#named() ?? {};
+      const hasImage = kind === "playground" || kind === "figure";
+      const ours = hasImage && new URL(`figures/${encodeURIComponent(name ?? "")}.svg`, SITE).href;
       const printed = image?.src || ours;
       if (printed) addPaper(this.#root, this.#imageStyle, printed);
       if (!image || this.#frame?.isConnected || this.#outbox.length > 0) return this.#load();
@@ -418,13 +419,22 @@ import { colorsOf, fontOf, isOnCurrentSlide, nameOf, selfAndAncestors, themeArou
       this.#fire({ windtunnel: 1, type: "error", message });
     }
 
+    /** Returns which of our files the attributes name. Beside other content, `figure` is only a switch. */
+    #named() {
+      const kinds = ["lesson", "talk", "challenge", "playground"];
+      if (this.getAttribute("figure") && !this.hasAttribute("src") && !this.hasAttribute("link")) {
+        kinds.push("figure");
+      }
+      const kind = kinds.find((kind) => this.hasAttribute(kind));
+      return kind ? { kind, name: this.getAttribute(kind)?.replace(/\.md$/, "") ?? "" } : undefined;
+    }
+
     #address() {
       // A link is a whole address from Share, or only what follows its "s=".
       const link = this.getAttribute("link") ?? "";
-      const kind = ["lesson", "talk", "challenge", "playground"].find((kind) => this.hasAttribute(kind));
-      const name = kind && encodeURIComponent(this.getAttribute(kind)?.replace(/\.md$/, "") ?? "");
-      const linked = /\b(lesson|talk|challenge|playground)-[\w-]+\.html/.exec(link)?.[0];
-      const page = kind ? `${kind}-${name}.html` : (linked ?? "embed.html");
+      const named = this.#named();
+      const linked = /\b(lesson|talk|challenge|playground|figure)-[\w-]+\.html/.exec(link)?.[0];
+      const page = named ? `${named.kind}-${encodeURIComponent(named.name)}.html` : (linked ?? "embed.html");
       const url = new URL(this.hasAttribute("src") ? "embed.html" : page, SITE);
       url.search = `embed=1&theme=${this.#wantedTheme()}`;
       for (const option of ["panels", "start", "present"]) {
@@ -440,9 +450,7 @@ import { colorsOf, fontOf, isOnCurrentSlide, nameOf, selfAndAncestors, themeArou
     }
 
     #title() {
-      const name = ["lesson", "talk", "challenge", "playground", "src"]
-        .map((kind) => this.getAttribute(kind))
-        .find(Boolean);
+      const name = this.#named()?.name || this.getAttribute("src");
       const words = name?.replace(/^.*\/|\.\w+$/g, "").replaceAll("-", " ");
       return this.title || `Windtunnel: ${words ?? "NATS JetStream"}`;
     }

@@ -187,7 +187,7 @@
 
   // The still
 
-  /** Shows the still of our playground. Other content and `start=auto` need the engine, once in view. */
+  /** Shows the still of our playground. Other content and `start=auto` need the engine, once nearly in view. */
   function showStill() {
     const template = document.getElementById("figure");
     const isOtherContent = /^#(s|md)=/.test(location.hash) || options.has("s");
@@ -201,9 +201,12 @@
       const willRun = !matchMedia("(prefers-reduced-motion: reduce)").matches;
       if (willRun) document.getElementById("figure-play")?.classList.remove("waiting");
     }
-    new IntersectionObserver((entries) => {
+    /** @type {IntersectionObserverCallback} */
+    const loadIfNear = (entries) => {
       if (entries.some((entry) => entry.isIntersecting)) dispatchEvent(new Event("windtunnel:load"));
-    }).observe(root);
+    };
+    // So that it is there when the reader arrives. Browsers ignore the margin in a page of another origin.
+    new IntersectionObserver(loadIfNear, { rootMargin: "150% 0px" }).observe(root);
   }
 
   showColors(Object.fromEntries(options));

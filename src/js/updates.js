@@ -93,7 +93,7 @@
   const register = () =>
     workers?.register(worker).catch((error) => console.info("Not cached for offline use:", error));
 
-  // The tour runs the simulator only in its figures.
+  // An article runs the simulator only in its figures.
   addEventListener("windtunnel-ready", (event) => {
     if (isOwnPage && event instanceof CustomEvent && event.detail.started) register();
   });

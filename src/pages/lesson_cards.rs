@@ -69,14 +69,13 @@ fn card(entry: &LessonSummary, progress: Option<LessonProgress>) -> impl IntoVie
     });
     let stream_rows = stream_rows.collect_view();
     let is_done = progress == Some(LessonProgress::Done);
-    let optional = if course::is_optional(&entry.file) { " · optional" } else { "" };
     view! {
         <li>
             <a class="card" class:done=is_done href=page::for_lesson(&entry.file)>
                 <span class="card__stream-rows" aria-hidden="true">{stream_rows}</span>
                 <b>{entry.label()}</b>
                 <span>{entry.summary.clone()}</span>
-                <small>{format!("{}{} min{optional}", progress_text(progress), entry.minutes)}</small>
+                <small>{format!("{}{} min", progress_text(progress), entry.minutes)}</small>
             </a>
         </li>
     }

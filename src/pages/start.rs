@@ -99,33 +99,32 @@ fn fill<V: IntoView + 'static>(selector: &str, view: impl FnOnce() -> V + 'stati
     }
 }
 
-/// Shows the learner's progress beside the lessons, and lets the course continue where they stopped.
+/// Shows the learner's progress beside the lessons and challenges.
 fn show_progress() {
     let progress = expect_context::<ProgressStore>().progress;
     let cards = query_all(".topic__lesson");
-    let files: Vec<String> =
-        cards.iter().filter_map(|card| card.get_attribute("data-file")).collect();
-    let find_in = |card: &Element, selector: &str| card.query_selector(selector).ok().flatten();
-    let Some(button) = query::<Element>("#next-lesson") else { return };
-    let initial_link = (button.text_content(), button.get_attribute("href"));
     Effect::new(move || {
-        let progress = progress.read();
-        for (file, card) in files.iter().zip(&cards) {
-            let is_done = progress.get(file) == Some(LessonProgress::Done);
+        for card in &cards {
+            let progress = card.get_attribute("data-file").and_then(|it| progress.read().get(&it));
+            let is_done = progress == Some(LessonProgress::Done);
             card.set_class_name(if is_done { "topic__lesson done" } else { "topic__lesson" });
-            if let Some(progress_label) = find_in(card, ".card__progress") {
-                progress_label.set_text_content(Some(&progress_text(progress.get(file))));
+            if let Ok(Some(label)) = card.query_selector(".card__progress") {
+                label.set_text_content(Some(&progress_text(progress)));
             }
         }
-        let next = progress.next_lesson().and_then(|name| {
-            let card = cards.get(files.iter().position(|file| page::name(file) == name)?)?;
-            let title = find_in(card, "b")?.text_content()?;
-            Some((Some(format!("Continue: {title}")), Some(page::for_lesson(name))))
-        });
-        let (text, address) = next.unwrap_or_else(|| initial_link.clone());
-        button.set_text_content(text.as_deref());
-        let _ = button.set_attribute("href", &address.unwrap_or_default());
+        for topic in query_all(".topic") {
+            show_done_count(&topic);
+        }
     });
+}
+
+/// Says on a topic's card how many of its folded lessons and challenges are done.
+fn show_done_count(topic: &Element) {
+    let done = topic.query_selector_all(".done").map_or(0, |found| found.length());
+    if let Ok(Some(label)) = topic.query_selector(".topic__done") {
+        let text = if done == 0 { String::new() } else { format!(" ✓ {done} done") };
+        label.set_text_content(Some(&text));
+    }
 }
 
 /// Opens the world of the figure: a stream and its mirror.

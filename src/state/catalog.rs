@@ -2,11 +2,10 @@
 
 use leptos::prelude::*;
 
-use windtunnel_lesson::course;
+use windtunnel_lesson::course::{self, Next};
 use windtunnel_lesson::index::{self, LessonSummary};
 use windtunnel_lesson::playground::Published;
 use windtunnel_lesson::{Lesson, page};
-use windtunnel_player::saved::Progress;
 
 use crate::browser::fetch::fetch_text;
 
@@ -15,7 +14,7 @@ async fn fetch(file: &str) -> Result<String, String> {
     fetch_text(&index::served_path(file)).await
 }
 
-/// Fetches the text of a lesson, a challenge or a talk, or returns that of a playground.
+/// Fetches the text of a lesson, a challenge, a talk or a figure, or returns that of a playground.
 pub(crate) async fn text(file: &str) -> Result<String, String> {
     if let Some(playground) = Published::find(file) {
         return Ok(playground.text.to_owned());
@@ -58,25 +57,28 @@ pub(crate) async fn course() -> Result<Vec<LessonSummary>, String> {
 /// The page to which *Next* leads.
 #[derive(Clone)]
 pub(crate) struct NextPage {
-    pub(crate) file: String,
+    /// Its lesson, challenge or talk; none for a chapter.
+    pub(crate) file: Option<String>,
+    pub(crate) address: String,
     pub(crate) label: String,
 }
 
-/// Returns the lesson, playground, challenge or talk after the one with this file.
-pub(crate) async fn page_after(file: &str, progress: &Progress) -> Option<NextPage> {
+/// Returns the lesson, challenge, chapter or talk after the one with this file.
+pub(crate) async fn page_after(file: &str) -> Option<NextPage> {
     let entry = if file.starts_with(index::TALK_FOLDER) {
         talks().await.ok()?.into_iter().skip_while(|entry| entry.file != file).nth(1)?
     } else {
-        let next = format!("{}.md", progress.after(file)?);
-        if let Some(playground) = Published::find(&next) {
-            return Some(NextPage {
-                file: next,
-                label: format!("{} playground", playground.title()),
-            });
+        match course::after(file)? {
+            Next::Lesson(name) => {
+                course().await.ok()?.into_iter().find(|entry| page::name(&entry.file) == name)?
+            }
+            Next::Chapter(topic) => {
+                let address = page::for_chapter(topic.name);
+                return Some(NextPage { file: None, address, label: topic.title.to_owned() });
+            }
         }
-        course().await.ok()?.into_iter().find(|entry| entry.file == next)?
     };
-    Some(NextPage { label: entry.label(), file: entry.file })
+    Some(NextPage { label: entry.label(), address: address(&entry.file), file: Some(entry.file) })
 }
 
 /// Returns the address of a lesson, with the other options of this page: in a frame, the next lesson should

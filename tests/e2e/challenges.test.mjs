@@ -30,12 +30,22 @@ test("a challenge fails, shows its harm, and is solved with its controls", { tag
   await expect(page.getByTestId("goal")).toContainText("Order 1 was billed more than once");
   await expect(announced(page)).toContainText(/2 of 5 tests pass\. Failed: .*billed more than once/);
 
-  await button(page, "Watch: A payment takes 8 s").click();
+  // The first test that fails plays by itself.
+  await expect(page.locator(".design__tests .watched")).toContainText("A payment takes 8 s");
   await expect(page.locator(".harm-badge")).toContainText("1 processed twice");
   expect(await accessibilityFindings(page)).toEqual([]);
   await button(page, "Return to the design").click();
   await expect(page.locator(".harm-badge")).toHaveCount(0);
+  await button(page, "Watch: A payment takes 8 s").click();
+  await expect(page.locator(".harm-badge")).toContainText("1 processed twice");
 
+  // The same verdict is scrolled to again.
+  await page.getByTestId("beat").evaluate((column) => column.scrollTo({ top: 0, behavior: "instant" }));
+  await button(page, "Run the tests").dispatchEvent("click");
+  await expect(page.getByTestId("beat").getByText("was billed more than once")).toBeInViewport({ ratio: 1 });
+  await rest(page);
+
+  // A control changes the design, and not the run on the stage.
   await slide(page, "Ack wait", "ArrowRight", 2);
   await expect(result(page)).toHaveText("Before your last action, 2 of 5 passed");
   await slide(page, "Max deliver", "ArrowLeft", 1);
@@ -52,14 +62,9 @@ test("a challenge fails, shows its harm, and is solved with its controls", { tag
   await button(page, "Next").click();
   await expect(page.getByRole("heading", { name: "Why it works" })).toBeVisible();
 
-  await test.step("its end offers the optional lessons, and Next leads to the next topic", async () => {
+  await test.step("Next leads to the next chapter", async () => {
     await learn(page);
-    const optional = page.getByRole("navigation", { name: "Optional lessons" }).getByRole("link");
-    await expect(optional.first()).toHaveAttribute("href", "lesson-acknowledged-too-late.html");
-    await expect(page.getByTestId("next-lesson")).toHaveAttribute(
-      "href",
-      "lesson-a-mirror-across-the-ocean.html",
-    );
+    await expect(page.getByTestId("next-lesson")).toHaveAttribute("href", "chapter-key-value.html");
   });
 });
 

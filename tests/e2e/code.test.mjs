@@ -59,8 +59,8 @@ test("what is typed or selected is shown as code", async ({ page }) => {
     expect(copied).toMatch(/^\/\/ cargo add async-nats[\s\S]*async fn main\(\)[\s\S]*"ORDERS"/);
 
     // The choice is remembered, and applies to lessons.
-    await visit(page, "lesson-work-queue.html");
-    await page.locator(".ask.open .choice").first().click();
+    await visit(page, "lesson-a-worker-dies.html");
+    await page.getByRole("button", { name: "Do it for me" }).click();
     await expect(
       page.getByTestId("code").locator("pre", { hasText: "stream.create_consumer(" }),
     ).toBeVisible();

@@ -118,7 +118,7 @@ async function start(page, id) {
 const TEN = [
   `lesson="${LESSON}" title="Who finishes it?"`,
   `lesson="${LESSON}"`,
-  'lesson="work-queue" theme="dark"',
+  'lesson="a-poison-task" theme="dark"',
   'lesson="put-get-revision"',
   'playground="replicas" panels="none"',
   'playground="mirror"',
@@ -205,8 +205,8 @@ test("an embed keeps to itself, and survives navigation", async ({ page, site, o
   expect((await hear(page, { type: "completed", from: "a" }, "fired")).score).toEqual(score);
   expect(await page.locator("#a").evaluate((embed) => embed.getState())).toMatch(/^6\.[\w-]{20,4094}$/);
   expect(await page.locator("#b").evaluate((embed) => embed.getState())).toBe("");
-  await page.locator("#b").evaluate((embed) => embed.setAttribute("lesson", "work-queue"));
-  await expect(page.frameLocator("#b iframe").getByRole("heading", { name: /^Work queue/ })).toBeVisible();
+  await page.locator("#b").evaluate((embed) => embed.setAttribute("lesson", "dead-letters"));
+  await expect(page.frameLocator("#b iframe").getByRole("heading", { name: /^Dead letters/ })).toBeVisible();
   expect(await page.evaluate(() => history.length)).toBe(entries);
 });
 

@@ -56,7 +56,7 @@ test("a figure is a part of its page, and loads the simulator only when it is ne
   const site = await serve({ halfway: () => released });
   const html = `<script src="${site.url}embed.js"></script>
     <body style="width: 640px; background: #fbf7ee; --windtunnel-accent: #2f5d3a; font: 17px 'A Web Font', serif">
-    <wind-tunnel id="ours" figure playground="tour-mirror"></wind-tunnel>
+    <wind-tunnel id="ours" figure="mirror-link"></wind-tunnel>
     <wind-tunnel id="own" figure src="own.txt" style="margin-top: 110vh"></wind-tunnel>`;
   const files = { "index.html": coursePage(html), "own.txt": PLAYGROUND, "favicon.ico": "" };
   await page.goto((await serve({ dist: folderWith(files), prefix: "/" })).url);
@@ -117,7 +117,7 @@ test("a figure is a part of its page, and loads the simulator only when it is ne
   await test.step("Open leads to this moment, and Reset to the first", async () => {
     const open = frame.getByRole("link", { name: "Open" });
     await open.focus();
-    await expect(open).toHaveAttribute("href", /playground-tour-mirror\.html#s=/);
+    await expect(open).toHaveAttribute("href", /figure-mirror-link\.html#s=/);
     await button(frame, "Reset").click();
     await expect(secondOrder).toHaveCount(0);
     await expect(frame.getByRole("button")).toHaveCount(3);
@@ -173,7 +173,7 @@ test("with start=auto, a figure runs while it is in view, and does not keep talk
   const site = await serve({});
   const html = `<script src="${site.url}embed.js"></script>
     <body style="width: 640px; margin-block: 110vh">
-    <wind-tunnel figure playground="tour-backlog" start="auto"></wind-tunnel>`;
+    <wind-tunnel figure="retention-backlog" start="auto"></wind-tunnel>`;
   const files = { "index.html": coursePage(html), "favicon.ico": "" };
   await page.emulateMedia({ reducedMotion: "no-preference" });
   await page.goto((await serve({ dist: folderWith(files), prefix: "/" })).url);

@@ -12,7 +12,7 @@ test.beforeEach(async ({ firefoxPage, problems }) => {
 });
 
 test("a lesson is taken to its end in Firefox", { tag: "@full" }, async ({ firefoxPage: page, site }) => {
-  await page.goto(`${site.url}lesson-work-queue.html`);
+  await page.goto(`${site.url}lesson-a-worker-dies.html`);
   await page.waitForSelector("html[data-started]");
   await page.waitForSelector(".stage__svg .server", { visible: true });
   await learn(page);

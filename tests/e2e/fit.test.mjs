@@ -169,7 +169,7 @@ test("the task and Next stay in view with the console, the inspector and a form"
   await openTab(page, "Console");
   await expectFits(page, "the console", WAY, "#console-input");
   expect(await accessibilityFindings(page)).toEqual([]);
-  await select(page, '.stage__svg [aria-label^="stream KV_config,"]', "config");
+  await select(page, '.stage__svg [aria-label^="stream KV_prices,"]', "prices");
   await expectFits(page, "the inspector", WAY, ".inspector__close", ".side__task");
   await button(inspector(page), "Put").click();
   await expectFits(page, "a form", WAY, ".form[open] .btn.pri", ".side__task");

@@ -37,12 +37,12 @@ test("a frame on the same site neither reads the visitor's draft nor changes the
 }, async ({ page, serve }) => {
   await visit(page, "?write");
   await page.getByRole("textbox").first().fill("secret");
-  const [editor, lesson] = await frameAll(page, serve, ["./?write", "lesson-work-queue.html"]);
+  const [editor, lesson] = await frameAll(page, serve, ["./?write", "lesson-a-worker-dies.html"]);
   await expect(editor.getByRole("textbox").first()).toHaveValue(TEMPLATE);
   await page.evaluate(() => window[1].postMessage({ windtunnel: 1, type: "step", step: 3 }, "*"));
   await expect(lesson.locator('.step.here[aria-label^="Step 3:"]')).toBeAttached();
   await visit(page, "./");
-  await expect(page.locator("#next-lesson")).toHaveText("Start the course");
+  await expect(page.locator('[href="lesson-a-worker-dies.html"] .card__progress')).toBeEmpty();
 });
 
 test("the element hears only its own content, and only scores that are in range", async ({
@@ -50,7 +50,7 @@ test("the element hears only its own content, and only scores that are in range"
   serve,
   baseURL,
 }) => {
-  const course = `${ICON}<script src="${baseURL}embed.js"></script><wind-tunnel lesson="work-queue"></wind-tunnel>
+  const course = `${ICON}<script src="${baseURL}embed.js"></script><wind-tunnel lesson="a-worker-dies"></wind-tunnel>
     <script>
       arrived = 0;
       scores = [];
@@ -86,7 +86,7 @@ test("the element hears only its own content, and only scores that are in range"
   await frame.goto(frame.url().split("#")[0]);
   await frame.goto(`${host.origin}/other`);
   await complete(2);
-  await frame.goto(`${baseURL}lesson-work-queue.html?embed=1${fragment(TEMPLATE)}`);
+  await frame.goto(`${baseURL}lesson-a-worker-dies.html?embed=1${fragment(TEMPLATE)}`);
   // Taking the link out of the address again wins no trust back.
   await frame.evaluate(() => {
     location.replace("#");

@@ -31,8 +31,8 @@ function findings(stage) {
 }
 
 for (const [address, width, height] of [
-  ["lesson-collision-and-transform.html", 1280, 720],
-  ["lesson-filters.html?embed=1&start=auto", 700, 520],
+  ["lesson-sources.html", 1280, 720],
+  ["lesson-sources.html?embed=1&start=auto", 700, 520],
   ["lesson-a-mirror-across-the-ocean.html?embed=1&start=auto", 358, 640],
 ]) {
   test(

@@ -140,6 +140,8 @@ test("a lesson is taken from beginning to end with the keyboard alone", { tag: "
       await tabTo(page, () => document.activeElement.textContent === "Skip to the controls", "a task");
       await page.keyboard.press("Enter");
       await expect(page.getByRole("textbox", { name: "Subject" })).toBeFocused();
+      await page.keyboard.press("ControlOrMeta+a");
+      await page.keyboard.type("orders.new");
       await page.keyboard.press("Tab");
     } else {
       await tabTo(page, () => document.activeElement.matches('[data-testid="lesson-next"]'), "the way on");
@@ -156,29 +158,29 @@ test("a lesson is taken from beginning to end with the keyboard alone", { tag: "
   }
   const count = await page.locator(".step").count();
   expect(headings.size, "every step was read").toBe(count);
-  expect(answered, "every question was answered").toBe(3);
+  expect(answered, "every question was answered").toBe(4);
   await expect(page.locator(".step.over")).toHaveCount(count);
-  await expect(end(page)).toHaveText(/^Next: Two consumers, one stream/, AS_SHOWN);
-  await expect(announced(page)).toContainText("Next: Two consumers");
+  await expect(end(page)).toHaveText(/^Next: Why did my consumer vanish\?/, AS_SHOWN);
+  await expect(announced(page)).toContainText("Next: Why did my consumer");
   await expect(page.locator(".column:focus-within"), "Tab leads to that link").toBeAttached();
   await expect(page.getByRole("link", { name: "Read more at docs.nats.io" })).toBeVisible();
   await expect(page.locator(".ending"), "what was learnt is in view").toBeVisible();
-  await expect(page.getByTestId("code")).toHaveText(/await js\.publish\(/, AS_SHOWN);
+  await expect(page.getByTestId("code")).toHaveText(/await js\.add_consumer\(/, AS_SHOWN);
   expect(await accessibilityFindings(page)).toEqual([]);
   await end(page).press("Enter");
-  await page.waitForURL(/lesson-two-consumers-one-stream/);
+  await page.waitForURL(/lesson-a-consumer-vanishes/);
   await started(page);
   await page.locator(".step").last().click();
   for (let what = await asked(page); what !== "end"; what = await asked(page)) await goOn(page, what);
-  await expect(end(page)).toHaveAttribute("href", "playground-streams.html");
+  await expect(end(page)).toHaveAttribute("href", "lesson-a-stream-answers.html");
   await page.locator("a.brand").click();
-  await expect(page.locator(".topic__lesson.done", { hasText: "done" }).first()).toBeVisible();
+  await expect(page.getByText("✓ 2 done")).toBeVisible();
   await started(page);
   await expect(page.locator(".topic__lesson.done")).toHaveCount(2);
 });
 
 test("a learner looks back in a step, tries something out, and shares it", async ({ page, newVisitor }) => {
-  await open(page, "lesson-work-queue.html");
+  await open(page, "lesson-a-worker-dies.html");
 
   await test.step("menus, tabs, zoom and the clock are behind Tools", async () => {
     const tools = page.locator(
@@ -243,7 +245,7 @@ test("a learner looks back in a step, tries something out, and shares it", async
 });
 
 test("each link opens its own moment, also in a tab with another one", { tag: "@full" }, async ({ page }) => {
-  await open(page, "lesson-work-queue.html");
+  await open(page, "lesson-a-worker-dies.html");
   const shared = new Map();
   for (let n = 0; n < 20 && shared.size < 3; n += 1) {
     const what = await asked(page);
@@ -262,7 +264,7 @@ test("each link opens its own moment, also in a tab with another one", { tag: "@
 });
 
 test("a lesson is the same after a reload at every stop", { tag: "@full" }, async ({ page }) => {
-  await open(page, "lesson-work-queue.html");
+  await open(page, "lesson-a-worker-dies.html");
   for (let n = 0; n < 40; n += 1) {
     const what = await asked(page);
     await expectSameAfterReload(page, `after ${n} steps, at the ${what}`);
@@ -273,25 +275,26 @@ test("a lesson is the same after a reload at every stop", { tag: "@full" }, asyn
   // The browser's way back from the next lesson leads to the end of this one.
   const last = await seen(page);
   await end(page).click();
-  await page.waitForURL(/lesson-a-worker-dies/);
+  await page.waitForURL(/lesson-acknowledged-too-late/);
   await started(page);
   await page.goBack();
   await started(page);
   await expect(end(page)).toBeVisible();
   expect(await seen(page)).toEqual(last);
   // A link to a finished lesson leads to its beginning.
-  await visit(page, "lesson-work-queue.html");
+  await visit(page, "lesson-a-worker-dies.html");
   await expect(page.locator(".step.here[aria-label^='Step 1:']")).toBeVisible();
 });
 
 test("words light up what they stand for, and keep the focus while the text grows", async ({ page }) => {
   await page.emulateMedia({ reducedMotion: "no-preference" });
   await open(page, "lesson-a-worker-dies.html");
+  await page.getByRole("textbox", { name: "Subject" }).fill("tasks.mail");
   await page.locator(".word", { hasText: "TASKS" }).first().focus();
   await expect(page.locator(".stream-row.hot").first()).toBeVisible();
   await expect(page.locator(".goal.open", { hasText: "Publish a task." })).toBeVisible();
   // Not a real click, which would move the focus.
-  await page.locator("[data-press]").first().dispatchEvent("click");
+  await page.locator(".controls .btn.pri").dispatchEvent("click");
   await expect(page.locator(".part", { hasText: "That limit is called" })).toBeVisible();
   await expect(page.locator(".word:focus")).toHaveText("TASKS", AS_SHOWN);
 });
@@ -300,7 +303,7 @@ test("in an embed, the last lesson names other lessons without links", { tag: "@
   const table = page.getByTestId("beat").getByRole("table");
   await open(page, "lesson-putting-it-all-together.html?embed=1&start=auto");
   await page.getByRole("button", { name: /^Step 7:/ }).click();
-  await expect(table).toContainText("Delete is not purge");
+  await expect(table).toContainText("Electing a leader");
   await expect(table).not.toContainText("cannot be opened");
   await expect(table.getByRole("link")).toHaveCount(0);
 });
@@ -323,23 +326,23 @@ test("the last lesson and the list of lessons link to other lessons", async ({ p
   await expect(cards).toHaveCount(LESSONS.length + CHALLENGES);
   expect(await accessibilityFindings(page)).toEqual([]);
   await expect(cards.nth(1)).toContainText(LESSONS[1].title);
-  await expect(cards.nth(1)).toHaveAttribute("href", "lesson-two-consumers-one-stream.html");
+  await expect(cards.nth(1)).toHaveAttribute("href", "lesson-a-consumer-vanishes.html");
 });
 
 test("a lesson that is missing says so, and shows no other world", async ({ page, problems }) => {
   problems.allow(/404/);
-  await page.route("**/lessons/work-queue.txt", (route) => route.fulfill({ status: 404 }));
-  await visit(page, "lesson-work-queue.html");
+  await page.route("**/lessons/a-worker-dies.txt", (route) => route.fulfill({ status: 404 }));
+  await visit(page, "lesson-a-worker-dies.html");
   await expect(page.getByRole("alert")).toContainText(
-    "work-queue.txt cannot be loaded: the host returned 404",
+    "a-worker-dies.txt cannot be loaded: the host returned 404",
   );
   await expect(page.locator("#stage")).toBeHidden();
 });
 
 test("a lesson that is wrong names the line", { tag: "@full" }, async ({ page }) => {
-  await page.route("**/lessons/work-queue.txt", (route) => route.fulfill({ body: BROKEN }));
-  await visit(page, "lesson-work-queue.html");
-  await expect(page.getByRole("alert")).toHaveText(/work-queue\.md:12: .*massages/);
+  await page.route("**/lessons/a-worker-dies.txt", (route) => route.fulfill({ body: BROKEN }));
+  await visit(page, "lesson-a-worker-dies.html");
+  await expect(page.getByRole("alert")).toHaveText(/a-worker-dies\.md:12: .*massages/);
 });
 
 /** Whether all of a part of the lesson's text is to be seen in its column. */
@@ -349,10 +352,10 @@ async function isInView(page, part) {
 }
 
 for (const [query, viewport] of [
-  ["lesson-work-queue.html", { width: 1440, height: 900 }],
-  ["lesson-work-queue.html", { width: 1280, height: 720 }],
-  ["lesson-work-queue.html", { width: 390, height: 844 }],
-  ["lesson-work-queue.html?embed=1&start=auto", { width: 820, height: 560 }],
+  ["lesson-a-worker-dies.html", { width: 1440, height: 900 }],
+  ["lesson-a-worker-dies.html", { width: 1280, height: 720 }],
+  ["lesson-a-worker-dies.html", { width: 390, height: 844 }],
+  ["lesson-a-worker-dies.html?embed=1&start=auto", { width: 820, height: 560 }],
 ]) {
   test(
     `what is to be done is in view at ${viewport.width} px`,

@@ -60,7 +60,7 @@ test("a reload brings back a burst and a large message", async ({ page }) => {
 
 test("a program that floods can be stopped", { tag: "@full" }, async ({ page }) => {
   // On a playground's slow links, most of the flood would still be on its way.
-  await open(page, "lesson-publishing-twice.html");
+  await open(page, "lesson-a-consumer-vanishes.html");
   await openTab(page, "Program");
   await runCode(page, 'for i in range(100000):\n    await nc.publish("orders.new", b"x")');
   await expect(page.locator(".busy")).toContainText("publishes many messages");

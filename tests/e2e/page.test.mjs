@@ -54,10 +54,9 @@ test("the start page is accessible, and keeps its policy", async ({ page, proble
   await test.step("with reduced motion its mirror waits, and every lesson is a key away", async () => {
     await expect(page.locator("#figure-play")).toHaveAccessibleName("Play");
     await expect(page.locator(".topic__lesson")).toHaveCount(LESSONS.length + CHALLENGES);
-    await expect(page.getByRole("link", { name: /^Whose update wins\?/ })).toBeVisible();
     await page.locator(".topic", { hasText: "Work queue" }).locator("summary").press("Enter");
     await page.keyboard.press("Tab");
-    await expect(page.locator("a:focus")).toHaveAttribute("href", "lesson-acknowledged-too-late.html");
+    await expect(page.locator("a:focus")).toHaveAttribute("href", "lesson-a-worker-dies.html");
   });
 
   await test.step("the policy is in force: an inline script does not run, a foreign request does not leave", async () => {
@@ -88,9 +87,9 @@ test.describe(() => {
 // A playground, a lesson, and both as a frame shows them.
 const HEADINGS = [
   ["playground-replicas.html", /Replicas/],
-  ["lesson-work-queue.html", /Work queue/],
+  ["lesson-a-worker-dies.html", /A worker dies/],
   ["playground-replicas.html?embed=1&start=auto", /^Replicas$/],
-  ["lesson-work-queue.html?embed=1&start=auto", /^Work queue/],
+  ["lesson-a-worker-dies.html?embed=1&start=auto", /^A worker dies/],
 ];
 for (const [query, heading] of HEADINGS) {
   test(`axe accepts /${query} in both themes`, { tag: "@full" }, async ({ page }) => {

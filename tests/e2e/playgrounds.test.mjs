@@ -238,13 +238,27 @@ test("each tab keeps its world through other tabs and a reload, until Reset", as
 
   await button(page, "Reset").click();
   await expect(answer(page)).toHaveCount(0);
-  await page.getByText("Things to try").click();
-  await expect(page.locator(".playground").getByRole("listitem")).toHaveCount(3);
-  await expect(page.getByRole("link", { name: "Delete is not purge" })).toBeVisible();
-  for (const link of await page.locator(".playground__ideas").getByRole("link").all()) {
-    // This fails if something covers the link.
-    await link.click({ trial: true });
-  }
+
+  await test.step("the things to try stay open beside the stage while the controls are used", async () => {
+    await button(page, "Things to try").click();
+    const ideas = page.getByRole("group", { name: "Things to try" });
+    await expect(ideas.getByRole("listitem")).toHaveCount(3);
+    await expect(ideas.getByRole("link")).toHaveAttribute("href", "chapter-key-value.html");
+    for (const size of [LAPTOP, { width: 390, height: 844 }]) {
+      await page.setViewportSize(size);
+      await button(controls(page), "Get").click();
+      await expect(ideas).toBeInViewport({ ratio: 1 });
+      const box = await ideas.boundingBox();
+      for (const part of [page.locator(".workspace > .stage"), caption(page)]) {
+        const other = await part.boundingBox();
+        const isAboveOrBelow = box.y >= other.y + other.height || box.y + box.height <= other.y;
+        expect(box.x + box.width <= other.x || isAboveOrBelow).toBe(true);
+      }
+    }
+    expect(await accessibilityFindings(page)).toEqual([]);
+    await button(page, "Things to try").click();
+    await expect(ideas).toBeHidden();
+  });
 
   await test.step("Next leads to the challenge, even on a phone", async () => {
     await page.setViewportSize({ width: 390, height: 844 });

@@ -238,16 +238,16 @@ test("a lesson with a program brings Python, and runs it", { tag: "@full" }, asy
   await page.goto("./");
   const lesson = { course: "repair", href: "launch-1.html" };
   const frame = await begin(page, lesson, { core: { lesson_location: "3" } });
-  await expect(editor(frame).getByText("print the ticket")).toBeVisible();
+  await expect(editor(frame).getByText("wrap the mug")).toBeVisible();
   await control(frame, "Run").click();
-  await expect(frame.getByTestId("test-result").getByText("The sellers sold 20 tickets")).toBeVisible();
+  await expect(frame.getByTestId("test-result").getByText("The sellers sold 20 mugs")).toBeVisible();
 
   await paste(frame, "my_own_code");
   const record = kept(await leave(page));
   await expect(editor(await begin(page, lesson, record))).toContainText("my_own_code");
   await leave(page);
   const other = await begin(page, lesson, { core: { lesson_location: "3", student_id: "other" } });
-  await expect(editor(other), "the next learner in this tab").toContainText("print the ticket");
+  await expect(editor(other), "the next learner in this tab").toContainText("wrap the mug");
 });
 
 test("an edited draft becomes a package that is completed", { tag: "@main" }, async ({ page, serve }) => {

@@ -56,12 +56,11 @@ test("the start page stays in its place, and gets the learner's progress", async
   await started(page);
   expect(await places()).toEqual(still);
   await expect(page.locator("#theme")).toBeFocused();
+  await page.getByText("✓ 1 done").click();
   await expect(page.getByRole("link", { name: /^Put, get, revision.*✓ done/ })).toBeVisible();
   expect(await accessibilityFindings(page)).toEqual([]);
-  const next = page.getByRole("link", { name: "Continue: Whose update wins?" });
-  await expect(next).toHaveAttribute("href", "lesson-update-and-who-loses.html");
   await page.getByRole("button", { name: "Clear my progress" }).click();
-  await expect(page.getByRole("link", { name: "Start the course" })).toBeVisible();
+  await expect(page.getByText("✓ 1 done")).toHaveCount(0);
 });
 
 test("a running lesson prints all its steps, and goes on afterwards", async ({ page }) => {

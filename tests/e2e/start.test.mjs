@@ -1,14 +1,9 @@
 // The start page for a first visitor: its live mirror, and its links to everything else.
 
-import { readFileSync } from "node:fs";
 import { AS_SHOWN, expect, test } from "./support/fixtures.mjs";
 import { button, rest, visit } from "./support/page.mjs";
 import { editor } from "./support/program.mjs";
 import { drawn, started } from "./support/wait.mjs";
-
-const LESSONS = JSON.parse(
-  readFileSync(new URL("../../content/lessons/index.json", import.meta.url), "utf8"),
-);
 
 const play = (page) => page.locator("#figure-play");
 
@@ -140,7 +135,7 @@ test("each kind of link on the start page gives what its label promises", { tag:
   await tryFirst("Skip to the topics", ".skip", async (link) => {
     await link.press("Enter");
     await page.keyboard.press("Tab");
-    await expect(page.getByRole("link", { name: /^Play: / }).first()).toBeFocused();
+    await expect(page.getByRole("link", { name: "Streams", exact: true })).toBeFocused();
   });
   await tryFirst("a section", '.start__nav a[href^="#"]', async (link) => {
     await link.click();
@@ -151,16 +146,16 @@ test("each kind of link on the start page gives what its label promises", { tag:
   await openDialog("Download lessons", "#package-button", "Download the zip");
   await openDialog("Download this site", "#site-button", "Download the zip");
 
-  const playgrounds = ':is(.topic, .start__more) a[href^="playground-"][href$=".html"]';
-  await follow("a playground", playgrounds, (tab, label) =>
-    opensPlayground(tab, label.replace("Play: ", "")),
+  await follow("a chapter", '.topic h3 a[href^="chapter-"]', (tab, label) =>
+    expect(tab.getByRole("heading", { level: 1 })).toContainText(label),
   );
+  await follow("a playground", '.start__more a[href^="playground-"][href$=".html"]', opensPlayground);
   await follow("Open", "#figure-open", async (tab) => {
     await started(tab);
     await expect(tab.locator(".stage__svg .stream-row")).toHaveCount(2);
     await expect(tab.getByTestId("notice")).toBeEmpty();
   });
-  await follow("Start the course", "#next-lesson", (tab) => opensLesson(tab, LESSONS[0].title));
+  await page.locator(".topic summary").first().click();
   await follow("a lesson", '.topic__lesson[href^="lesson-"][href$=".html"]', opensLesson);
   await follow("a challenge", '.topic__lesson[href^="challenge-"][href$=".html"]', async (tab, label) => {
     await opens(tab, label);

@@ -34,12 +34,12 @@ test("progress, theme and language of an earlier visit are taken over, and chang
 }) => {
   await store(page, {
     "windtunnel.v2.progress": JSON.stringify({
-      lessons: { "put-get-revision.md": "done", "work-queue.md": { reached: { step: 2, of: 5 } } },
+      lessons: { "put-get-revision.md": "done", "a-worker-dies.md": { reached: { step: 2, of: 5 } } },
     }),
     "windtunnel.v2.theme": "dark",
     "windtunnel.v2.language": "Go",
   });
-  await visit(page, "lesson-work-queue.html?theme=light");
+  await visit(page, "lesson-a-worker-dies.html?theme=light");
   await expect(page.locator(".step.here")).toBeVisible();
   await expect(page.locator("html")).toHaveAttribute("data-theme", "light");
   await select(page, ".stream-row [data-stop]");
@@ -49,7 +49,8 @@ test("progress, theme and language of an earlier visit are taken over, and chang
     "data-theme",
     "dark",
   );
-  await expect(page.getByRole("link", { name: "Continue: Work queue" })).toBeVisible();
+  await expect(page.locator(".topic", { hasText: "Key-value" }).getByText("✓ 1 done")).toBeVisible();
+  for (const topic of ["Key-value", "Work queue"]) await page.locator("summary", { hasText: topic }).click();
   await expect(page.locator(".topic__lesson.done", { hasText: "Put, get" })).toBeVisible();
   await expect(page.locator(".topic__lesson", { hasText: "step 2 of 5" })).toBeVisible();
 
@@ -59,7 +60,7 @@ test("progress, theme and language of an earlier visit are taken over, and chang
   await expect(page.getByRole("button", { name: /^Theme: light/ })).toBeVisible();
   await visit(page, "./");
   await expect(page.locator("html")).toHaveAttribute("data-theme", "light");
-  await expect(page.locator(".topic__lesson").first()).toBeVisible();
+  await expect(page.locator(".topic__lesson").first()).toBeAttached();
   await expect(page.locator(".topic__lesson.done"), "the old progress does not come back").toHaveCount(0);
 });
 
@@ -142,13 +143,13 @@ test("an unknown format gets one clear message, and unknown keys are left alone"
 test("progress in one tab does not overwrite that of another", { tag: "@full" }, async ({ page }) => {
   const tabs = [page, await page.context().newPage()];
   await visit(tabs[0], "lesson-everything-is-a-stream.html");
-  await visit(tabs[1], "lesson-work-queue.html");
+  await visit(tabs[1], "lesson-a-worker-dies.html");
   for (const tab of tabs) {
     await tab.getByRole("button", { name: /^Step 2:/ }).click();
     await expect(tab.locator('.step.here[aria-label^="Step 2:"]')).toBeVisible();
   }
   await visit(page, "./");
-  await expect(page.locator(".topic__lesson", { hasText: "step 2 of" }).nth(1)).toBeVisible();
+  await expect(page.locator(".topic__lesson", { hasText: "step 2 of" })).toHaveCount(2);
 });
 
 test("a reload keeps the session, and another day it can be continued", { tag: "@full" }, async ({

@@ -71,7 +71,7 @@ test("a talk with Results open", async ({ page, newVisitor, site }) => {
 });
 
 test("a lesson on the path", { tag: "@full" }, async ({ page, newVisitor, site }) => {
-  const both = await openPair(page, await newVisitor(), `${site.url}lesson-work-queue.html`);
+  const both = await openPair(page, await newVisitor(), `${site.url}lesson-a-worker-dies.html`);
   await playLesson(page, both);
   await both(click(".steps-bar .step"));
 });

@@ -7,7 +7,7 @@ import { expect, test } from "./support/fixtures.mjs";
 import { statusIn } from "./support/program.mjs";
 
 test("a lesson is taken to its end", { tag: "@full" }, async ({ webkit, site }) => {
-  await webkit.goto(`${site.url}lesson-work-queue.html`);
+  await webkit.goto(`${site.url}lesson-a-worker-dies.html`);
   await started(webkit);
   await webkit.waitForSelector(".stage__svg .server");
   await learn(webkit);

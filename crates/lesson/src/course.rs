@@ -1,42 +1,90 @@
-//! The order of the published lessons and challenges. It is defined once: by the order of the playgrounds,
-//! and by the line `lessons:` of each. Cards, tabs, menus and *Next* all follow it.
+//! The order of the course. It is defined once: by the order of the playgrounds, and by the line `lessons:`
+//! of each. Cards, tabs, the tour and *Next* all follow it.
 //!
-//! In that line, the lessons before the challenge are on the path, and those after it are optional.
+//! The path leads from a chapter to its challenge, and on to the next chapter. The lessons of a topic are
+//! another way to its challenge.
 
 use crate::index::{CHALLENGE_FOLDER, LessonSummary, TALK_FOLDER};
 use crate::page;
 use crate::playground::{self, Published};
 
-/// The lesson that ends the path.
-const FINALE: &str = "putting-it-all-together";
-/// The heading of the lessons that belong to no topic.
-const NO_TOPIC: &str = "More";
+/// A topic of the course: a chapter, with a playground that names its lessons, challenge and talks.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Topic {
+    /// The name of its chapter: `work-queue`.
+    pub name: &'static str,
+    /// Its title on cards and links.
+    pub title: &'static str,
+    /// Its playground.
+    pub playground: Published,
+}
 
-/// Returns the names on the path: each topic's first lessons, playground and challenge, and then the finale.
-pub fn path() -> Vec<&'static str> {
-    let mut names = Vec::new();
-    for topic in playground::tabs() {
-        names.extend(topic.lessons().take_while(|name| !is_challenge(name)));
-        names.push(page::name(topic.file));
-        names.extend(challenge(topic.file));
+/// A place to which *Next* leads.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Next {
+    /// The chapter of a topic.
+    Chapter(Topic),
+    /// The lesson or challenge with this name.
+    Lesson(&'static str),
+}
+
+/// Returns the topics in order: one for each tab, and then the one that combines them.
+pub fn topics() -> impl Iterator<Item = Topic> {
+    let with_tabs = playground::tabs().iter().map(|playground| Topic {
+        name: page::name(playground.file).trim_start_matches(playground::FOLDER),
+        title: playground.title(),
+        playground: *playground,
+    });
+    let whole_picture = playground::more()[0];
+    with_tabs.chain([Topic { name: "regions", title: "Regions", playground: whole_picture }])
+}
+
+impl Topic {
+    /// Returns the topic of a playground, lesson or challenge.
+    pub fn of(file: &str) -> Option<Self> {
+        let name = page::name(file);
+        topics().find(|topic| {
+            page::name(topic.playground.file) == name
+                || topic.lessons().chain(topic.challenge()).any(|it| it == name)
+        })
     }
-    names.push(FINALE);
-    names
+
+    /// Returns the names of its lessons. The first teaches the basics without the chapter.
+    pub fn lessons(self) -> impl Iterator<Item = &'static str> {
+        let is_lesson =
+            |name: &&str| !name.starts_with(CHALLENGE_FOLDER) && !name.starts_with(TALK_FOLDER);
+        self.playground.lessons().filter(is_lesson)
+    }
+
+    /// Returns the name of its challenge. The last topic has none.
+    pub fn challenge(self) -> Option<&'static str> {
+        self.playground.lessons().find(|name| name.starts_with(CHALLENGE_FOLDER))
+    }
+
+    /// Returns the names of its talks.
+    pub fn talks(self) -> impl Iterator<Item = &'static str> {
+        self.playground.lessons().filter(|name| name.starts_with(TALK_FOLDER))
+    }
+
+    /// Returns the topic after it.
+    pub fn next(self) -> Option<Self> {
+        topics().skip_while(|topic| topic.name != self.name).nth(1)
+    }
 }
 
-/// Returns the name of what follows a file on the path. An optional lesson leads to the next topic.
-pub fn after(file: &str) -> Option<&'static str> {
-    let from = if is_optional(file) { challenge(file)? } else { page::name(file) };
-    path().into_iter().skip_while(|name| *name != from).nth(1)
+/// Returns what follows a lesson or a challenge.
+pub fn after(file: &str) -> Option<Next> {
+    let topic = Topic::of(file)?;
+    let names = topic.lessons().chain(topic.challenge());
+    match names.skip_while(|name| *name != page::name(file)).nth(1) {
+        Some(name) => Some(Next::Lesson(name)),
+        None => topic.next().map(Next::Chapter),
+    }
 }
 
-/// Returns the names of all lessons and challenges, including the optional ones, in order. A playground may
-/// also link to talks, which are not part of the course.
+/// Returns the names of all lessons and challenges, in order.
 pub fn names() -> impl Iterator<Item = &'static str> {
-    playground::ALL
-        .into_iter()
-        .flat_map(Published::lessons)
-        .filter(|name| !name.starts_with(TALK_FOLDER))
+    topics().flat_map(|topic| topic.lessons().chain(topic.challenge()))
 }
 
 /// Returns the index of a file in [`names`].
@@ -44,49 +92,10 @@ pub fn position(file: &str) -> Option<usize> {
     names().position(|name| name == page::name(file))
 }
 
-/// Returns whether a file is a published lesson that is not on the path.
-pub fn is_optional(file: &str) -> bool {
-    position(file).is_some() && !path().contains(&page::name(file))
-}
-
-/// Returns the optional lessons to offer at the end of a file: none until the path has finished its topic.
-pub fn optional_after(file: &str) -> Vec<&'static str> {
-    let current = page::name(file);
-    let ends_topic = is_challenge(current) || is_optional(current);
-    if !ends_topic {
-        return Vec::new();
-    }
-    names()
-        .filter(|name| *name != current && topic(name) == topic(file) && is_optional(name))
-        .collect()
-}
-
-/// Returns the name of the challenge in a file's topic.
-pub fn challenge(file: &str) -> Option<&'static str> {
-    topic_playground(file)?.lessons().find(|name| is_challenge(name))
-}
-
-fn is_challenge(name: &str) -> bool {
-    name.starts_with(CHALLENGE_FOLDER)
-}
-
-fn topic_playground(file: &str) -> Option<&'static Published> {
-    let name = page::name(file);
-    playground::tabs()
-        .iter()
-        .find(|topic| page::name(topic.file) == name || topic.lessons().any(|it| it == name))
-}
-
-/// Returns the heading under which a lesson or a challenge is listed.
-pub fn topic(file: &str) -> &'static str {
-    topic_playground(file).map_or(NO_TOPIC, |topic| topic.title())
-}
-
-/// Returns each topic with its lessons, which follow each other in the list.
+/// Returns the title of each topic with its entries, which follow each other in the list.
 pub fn by_topic(entries: &[LessonSummary]) -> impl Iterator<Item = (&str, &[LessonSummary])> {
-    entries
-        .chunk_by(|a, b| topic(&a.file) == topic(&b.file))
-        .map(|group| (topic(&group[0].file), group))
+    let title = |entry: &LessonSummary| Topic::of(&entry.file).map_or("", |topic| topic.title);
+    entries.chunk_by(move |a, b| title(a) == title(b)).map(move |group| (title(&group[0]), group))
 }
 
 #[cfg(test)]
@@ -94,28 +103,21 @@ mod tests {
     use super::*;
 
     #[test]
-    fn each_topic_leads_through_two_lessons_at_most_to_its_playground_and_challenge() {
-        let after = |name| after(name).unwrap();
-        let mut name = "a-first-stream";
-        for topic in playground::tabs() {
-            assert_eq!(Some(name), topic.lessons().next());
-            let playground = page::name(topic.file);
-            assert!([after(name), after(after(name))].contains(&playground), "{playground}");
-            assert!(is_challenge(after(playground)), "{playground}");
-            name = after(after(playground));
+    fn each_challenge_leads_to_the_next_chapter() {
+        let topics: Vec<Topic> = topics().collect();
+        for pair in topics.windows(2) {
+            let challenge = pair[0].challenge().unwrap();
+            assert_eq!(after(challenge), Some(Next::Chapter(pair[1])), "{challenge}");
         }
-        assert_eq!((name, super::after(name)), (FINALE, None));
+        assert_eq!(topics.last().unwrap().playground.title(), "The whole picture");
     }
 
     #[test]
-    fn the_path_offers_each_optional_lesson_once() {
-        let offered: Vec<_> = path().into_iter().flat_map(optional_after).collect();
-        assert_eq!(offered, names().filter(|name| is_optional(name)).collect::<Vec<_>>());
-        assert!(optional_after(FINALE).is_empty());
-    }
-
-    #[test]
-    fn an_optional_lesson_leads_to_the_next_topic() {
-        assert_eq!(after("a-poison-task.md"), Some("a-mirror-across-the-ocean"));
+    fn the_lessons_of_each_topic_lead_to_its_challenge() {
+        for topic in topics() {
+            let last = topic.lessons().last().unwrap();
+            assert_eq!(after(last), topic.challenge().map(Next::Lesson), "{last}");
+        }
+        assert_eq!(after("a-first-stream.md"), names().nth(1).map(Next::Lesson));
     }
 }

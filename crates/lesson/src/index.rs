@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 use windtunnel_engine::nats::api::{Retention, StreamConfig};
 use windtunnel_engine::world::{StreamView, TopologyError};
 
+use super::playground::{self, FIGURE_FOLDER};
 use super::{Lesson, check};
 
 /// The maximum number of cells of a stream row on a card.
@@ -120,9 +121,9 @@ pub const TALK_FOLDER: &str = "talks/";
 /// The folder of the challenges, likewise.
 pub const CHALLENGE_FOLDER: &str = "challenges/";
 
-/// Returns the source path of a lesson, a talk, a challenge, a playground or a list of them.
+/// Returns the source path of a lesson, a talk, a challenge, a playground, a figure or a list of them.
 pub fn path(file: &str) -> String {
-    let folders = [TALK_FOLDER, CHALLENGE_FOLDER, crate::playground::FOLDER];
+    let folders = [TALK_FOLDER, CHALLENGE_FOLDER, playground::FOLDER, FIGURE_FOLDER];
     if folders.iter().any(|folder| file.starts_with(folder)) {
         file.to_owned()
     } else {
@@ -138,10 +139,10 @@ pub fn served_path(file: &str) -> String {
     }
 }
 
-/// Returns whether a name can be a lesson's file, or that of a talk or a challenge.
+/// Returns whether a name can be a lesson's file, or that of a talk, a challenge or a figure.
 pub fn is_file_name(name: &str) -> bool {
-    let name =
-        name.strip_prefix(TALK_FOLDER).or(name.strip_prefix(CHALLENGE_FOLDER)).unwrap_or(name);
+    let folders = [TALK_FOLDER, CHALLENGE_FOLDER, FIGURE_FOLDER];
+    let name = folders.iter().find_map(|folder| name.strip_prefix(folder)).unwrap_or(name);
     let is_allowed = |c: char| c.is_ascii_alphanumeric() || matches!(c, '-' | '_');
     name.strip_suffix(".md").is_some_and(|stem| !stem.is_empty() && stem.chars().all(is_allowed))
 }

@@ -72,7 +72,7 @@ pub use compare::first_difference;
 pub use draw::DrawOptions;
 pub use error::{Diagnostic, LessonError};
 pub use model::{Item, ItemId, Lesson, LessonStep, Part};
-pub use parse::unquoted;
+pub use parse::{parse_snippet, unquoted};
 pub use play::{
     EngineAnswer, ItemState, Judgement, LessonEvent, LogEntry, MissReason, Playthrough, PollResult,
     PredictionState, TestRun, WaitReason,

@@ -11,12 +11,15 @@ pub fn name(file: &str) -> &str {
     file.strip_suffix(".md").unwrap_or(file)
 }
 
-/// Returns the page of a published lesson, talk, challenge or playground, given its file with or
+/// Returns the page of a published lesson, talk, challenge, playground or figure, given its file with or
 /// without `.md`.
 pub fn for_lesson(file: &str) -> String {
     let stem = name(file);
     if let Some(name) = stem.strip_prefix(playground::FOLDER) {
         return format!("playground-{name}.html");
+    }
+    if let Some(name) = stem.strip_prefix(playground::FIGURE_FOLDER) {
+        return format!("figure-{name}.html");
     }
     if let Some(name) = stem.strip_prefix(CHALLENGE_FOLDER) {
         return format!("challenge-{name}.html");
@@ -31,6 +34,11 @@ pub fn for_lesson(file: &str) -> String {
 /// lesson's page or to its file, which is one folder deeper.
 pub fn for_link(link: &str) -> &str {
     link.strip_prefix("../").unwrap_or(link)
+}
+
+/// Returns the page of the chapter with this name.
+pub fn for_chapter(name: &str) -> String {
+    format!("chapter-{name}.html")
 }
 
 /// Returns the page of a guide, given the name of its file in `docs/`.

@@ -17,6 +17,9 @@ use crate::prose::Block;
 /// The folder of the published playgrounds. The names of their files begin with it.
 pub const FOLDER: &str = "playgrounds/";
 
+/// The folder of the figures of our chapters: small playgrounds that the page fetches.
+pub const FIGURE_FOLDER: &str = "figures/";
+
 /// The file of the playground for tutorials, which opens on its console.
 pub const EMPTY: &str = "playgrounds/empty.md";
 
@@ -47,37 +50,17 @@ macro_rules! published {
 pub const ALL: [Published; 12] = [
     published!("streams"),
     published!("retention"),
+    published!("work-queue"),
     published!("key-value"),
     published!("objects"),
-    published!("work-queue"),
+    published!("replicas"),
     published!("mirror"),
     published!("sources"),
-    published!("replicas"),
     published!("whole-picture"),
     published!("super-cluster"),
     published!("empty"),
     published!("empty-regions"),
 ];
-
-/// The figures of `content/articles/tour.md`, in its order. They have pages, but no menu lists them.
-pub const TOUR: [Published; 11] = [
-    published!("tour-streams"),
-    published!("tour-retention"),
-    published!("tour-backlog"),
-    published!("tour-work-queue"),
-    published!("tour-key-value"),
-    published!("tour-race"),
-    published!("tour-objects"),
-    published!("tour-replicas"),
-    published!("tour-mirror"),
-    published!("tour-sources"),
-    published!("tour-regions"),
-];
-
-/// Returns the listed playgrounds, and then those of the tour.
-pub fn published() -> impl Iterator<Item = Published> {
-    ALL.into_iter().chain(TOUR)
-}
 
 /// The number of playgrounds that have a tab.
 const TAB_COUNT: usize = 8;
@@ -104,10 +87,15 @@ pub fn is_playground(text: &str) -> bool {
         && text.lines().all(|line| !line.starts_with("## "))
 }
 
+/// Returns whether a published file is a playground, which includes the figures.
+pub fn is_playground_file(file: &str) -> bool {
+    file.starts_with(FOLDER) || file.starts_with(FIGURE_FOLDER)
+}
+
 impl Published {
     /// Returns the playground with this file.
     pub fn find(file: &str) -> Option<Self> {
-        published().find(|playground| playground.file == file)
+        ALL.into_iter().find(|playground| playground.file == file)
     }
 
     /// Returns the names in the line `lessons` of its front matter, without parsing the rest.

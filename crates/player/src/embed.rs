@@ -18,7 +18,7 @@ const FRAME_HEIGHT: u32 = 520;
 /// The content of an embed.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Subject {
-    /// A published lesson, talk or playground, by its file.
+    /// A published lesson, talk, playground or figure, by its file.
     Lesson(String),
     /// The content of a URL fragment, on the page whose picture suits it.
     Linked {
@@ -47,7 +47,7 @@ impl Subject {
     pub fn default_for(link: &str) -> Self {
         let is_untouched = SavedRun::decode(link).is_ok_and(|link| link.inputs().is_empty());
         let is_lesson = |origin: &Self| match origin {
-            Self::Lesson(file) => !file.starts_with(playground::FOLDER),
+            Self::Lesson(file) => !playground::is_playground_file(file),
             Self::Linked { .. } => false,
         };
         let origin = Self::origin(link).filter(|origin| is_untouched || is_lesson(origin));
@@ -77,6 +77,9 @@ impl Subject {
                 let name = page::name(file);
                 if let Some(playground_name) = name.strip_prefix(playground::FOLDER) {
                     return ("playground", playground_name.to_owned());
+                }
+                if let Some(figure) = name.strip_prefix(playground::FIGURE_FOLDER) {
+                    return ("figure", figure.to_owned());
                 }
                 if let Some(challenge) = name.strip_prefix(CHALLENGE_FOLDER) {
                     return ("challenge", challenge.to_owned());
@@ -170,9 +173,12 @@ impl Embed {
     pub fn element(&self, site: &str, figure_height: u32) -> String {
         let content =
             self.file.clone().map_or_else(|| self.subject.attribute(), |file| ("src", file));
+        let names_figure = content.0 == "figure";
         let mut pairs = vec![content];
-        if self.is_figure {
+        if self.is_figure && !names_figure {
             pairs.insert(0, ("figure", String::new()));
+        }
+        if self.is_figure {
             pairs.push(("initial-height", figure_height.to_string()));
         }
         if self.has_tick {

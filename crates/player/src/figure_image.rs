@@ -12,11 +12,20 @@ const PHONE_WIDTH: f64 = 358.0;
 
 /// Returns the player's moment as an SVG file. `css` is the page's style sheet.
 pub fn draw(player: &mut Player, css: &str, scheme: ColorScheme) -> String {
+    paint(player, &Painter::new(&resolve(css, scheme), scheme))
+}
+
+/// Returns the page's style sheet with the colours of a figure, for a [`Painter`].
+pub fn resolve(css: &str, scheme: ColorScheme) -> String {
     // A figure stands on the colour of a panel, as `style/figure.css` says.
-    let css = scheme.resolve(&css.replace("var(--bg)", "var(--panel)"));
+    scheme.resolve(&css.replace("var(--bg)", "var(--panel)"))
+}
+
+/// Does what [`draw`] does, with a painter that many figures can share. Creating one takes most of the time.
+pub fn paint(player: &mut Player, painter: &Painter<'_>) -> String {
     let wide = lay_out(player, COLUMN_WIDTH, f64::INFINITY);
     let narrow = lay_out(player, PHONE_WIDTH, f64::INFINITY);
-    svg::figure_file(&wide, &narrow, &Painter::new(&css, scheme))
+    svg::figure_file(&wide, &narrow, painter)
 }
 
 /// Returns the player's moment as a figure of this width, in pixels.

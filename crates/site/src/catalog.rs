@@ -1,4 +1,4 @@
-//! The lessons, challenges, talks and playgrounds that are published with the site.
+//! The lessons, challenges, talks, playgrounds and figures that are published with the site.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -6,16 +6,17 @@ use std::sync::Arc;
 
 use anyhow::{Context, Result, anyhow};
 use windtunnel_lesson::index::{self, CHALLENGE_FOLDER, LessonSummary, TALK_FOLDER};
-use windtunnel_lesson::playground::{self, Published};
+use windtunnel_lesson::playground::{self, FIGURE_FOLDER, Published};
 use windtunnel_lesson::{Lesson, page};
 
-/// The four lists, each in its order.
+/// The five lists, each in its order.
 pub(crate) struct Catalog {
     folder: PathBuf,
     pub(crate) lessons: Vec<LessonSummary>,
     pub(crate) challenges: Vec<LessonSummary>,
     pub(crate) talks: Vec<LessonSummary>,
     pub(crate) playgrounds: Vec<Arc<Lesson>>,
+    pub(crate) figures: Vec<Arc<Lesson>>,
 }
 
 impl Catalog {
@@ -28,23 +29,50 @@ impl Catalog {
         let challenges = list(&format!("{CHALLENGE_FOLDER}index.json"))?;
         let talks = list(&format!("{TALK_FOLDER}index.json"))?;
         let parse = |it: Published| Lesson::parse(it.file, it.text).map(Arc::new);
-        let playgrounds = playground::published().map(parse).collect::<Result<_, _>>()?;
-        Ok(Self { folder: folder.to_owned(), lessons, challenges, talks, playgrounds })
+        let playgrounds = playground::ALL.into_iter().map(parse).collect::<Result<_, _>>()?;
+        let figures = read_figures(folder)?;
+        Ok(Self { folder: folder.to_owned(), lessons, challenges, talks, playgrounds, figures })
     }
 
-    /// Returns the lessons and challenges to which a playground links, in its order.
-    pub(crate) fn linked_by(&self, playground: &Lesson) -> impl Iterator<Item = &LessonSummary> {
-        let all = || self.lessons.iter().chain(&self.challenges);
-        playground
-            .lessons
-            .iter()
-            .filter_map(move |name| all().find(|it| page::name(&it.file) == name))
+    /// Returns the lesson, challenge or talk with this name.
+    pub(crate) fn entry(&self, name: &str) -> Option<&LessonSummary> {
+        let mut all = self.lessons.iter().chain(&self.challenges).chain(&self.talks);
+        all.find(|entry| page::name(&entry.file) == name)
+    }
+
+    /// Returns the figure with this file.
+    pub(crate) fn figure(&self, file: &str) -> Result<&Arc<Lesson>> {
+        self.figures.iter().find(|it| *it.file == *file).context("there is no such figure")
+    }
+
+    /// Reads the text of a lesson, a talk or a figure.
+    pub(crate) fn text(&self, file: &str) -> Result<String> {
+        text(&self.folder, file)
+    }
+
+    /// Reads the Markdown of a chapter or of the tour.
+    pub(crate) fn article(&self, name: &str) -> Result<String> {
+        let path = format!("chapters/{name}.md");
+        fs::read_to_string(self.folder.join(&path)).with_context(|| format!("cannot read {path}"))
     }
 
     /// Reads a lesson or a talk.
     pub(crate) fn lesson(&self, entry: &LessonSummary) -> Result<Arc<Lesson>> {
         Ok(Arc::new(Lesson::parse(&entry.file, &text(&self.folder, &entry.file)?)?))
     }
+}
+
+/// Reads all figures, in the order of their names.
+fn read_figures(folder: &Path) -> Result<Vec<Arc<Lesson>>> {
+    let mut files = Vec::new();
+    for entry in fs::read_dir(folder.join(FIGURE_FOLDER))? {
+        let name = entry?.file_name().to_string_lossy().into_owned();
+        if name.ends_with(".md") {
+            files.push(format!("{FIGURE_FOLDER}{name}"));
+        }
+    }
+    files.sort();
+    files.iter().map(|file| Ok(Arc::new(Lesson::parse(file, &text(folder, file)?)?))).collect()
 }
 
 fn text(folder: &Path, file: &str) -> Result<String> {

@@ -52,8 +52,9 @@ impl Page {
         Ok(html)
     }
 
+    /// Returns whether it is a text that needs no engine of its own.
     fn is_guide(&self) -> bool {
-        self.file.starts_with("guide-")
+        self.file.starts_with("guide-") || self.file.starts_with("chapter-")
     }
 
     /// Returns the tags for search engines and link previews.

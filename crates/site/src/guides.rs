@@ -1,12 +1,11 @@
 //! The guides in `docs/` as pages of the site, from the same Markdown. They need no engine.
 
 use maud::{Markup, PreEscaped, html};
-use pulldown_cmark::{Event, Options, Parser, Tag, TagEnd};
 use windtunnel_lesson::page;
 
 use crate::document::Page;
-use crate::guide_pictures;
 use crate::picture::brand;
+use crate::{guide_pictures, markdown};
 
 pub(crate) struct Guide {
     /// The name of its file, in small letters and without `.md`.
@@ -34,13 +33,6 @@ pub(crate) const GROUPS: &[(Option<&str>, &[Guide])] = &[
     (Some("Reference"), REFERENCE),
     (Some("About Windtunnel"), ABOUT),
 ];
-
-/// The article for newcomers. It stands alone, without the list of guides.
-pub(crate) const TOUR: Guide = Guide {
-    name: "tour",
-    about: "NATS JetStream in ten minutes, with figures to try",
-    text: include_str!("../../../content/articles/tour.md"),
-};
 
 /// What a new user reads.
 pub(crate) const FIRST: &[Guide] = &[
@@ -94,9 +86,20 @@ const ABOUT: &[Guide] = &[
     },
 ];
 
-/// Returns the guides of all groups, and the tour.
+/// Returns the guides of all groups.
 pub(crate) fn all() -> impl Iterator<Item = &'static Guide> {
-    GROUPS.iter().flat_map(|(_, guides)| *guides).chain([&TOUR])
+    GROUPS.iter().flat_map(|(_, guides)| *guides)
+}
+
+/// Returns the page to which a link from a guide leads; none for a file that only the repository has.
+pub(crate) fn address(link: &str) -> Option<String> {
+    let (path, fragment) = link.split_at(link.find('#').unwrap_or(link.len()));
+    let path = path.trim_start_matches("../").trim_start_matches("docs/");
+    if let Some(path) = path.strip_prefix("content/") {
+        return Some(markdown::content_address(path)? + fragment);
+    }
+    let name = page::name(path).to_lowercase();
+    all().any(|guide| guide.name == name).then(|| page::for_guide(&name) + fragment)
 }
 
 impl Guide {
@@ -105,9 +108,6 @@ impl Guide {
     }
 
     fn body(&self) -> Markup {
-        if self.name == TOUR.name {
-            return html! { div .tour { header { (brand()) } main { (self.html()) } } };
-        }
         html! {
             div .start {
                 header .header { (brand()) }
@@ -140,59 +140,11 @@ impl Guide {
     }
 
     fn html(&self) -> Markup {
-        let mut is_linked = false;
-        let events = Parser::new_ext(self.text, Options::ENABLE_TABLES).into_offset_iter();
-        let events = events.filter_map(|(mut event, range)| {
-            match &mut event {
-                Event::Start(Tag::Heading { id, .. }) => {
-                    *id = Some(page::anchor(&self.text[range]).into())
-                }
-                Event::Start(Tag::Link { dest_url, .. }) => {
-                    let address = address(dest_url);
-                    is_linked = address.is_some();
-                    *dest_url = address?.into();
-                }
-                Event::End(TagEnd::Link) if !is_linked => return None,
-                _ => {}
-            }
-            Some(event)
-        });
-        let mut html = String::new();
-        pulldown_cmark::html::push_html(&mut html, events);
+        let html = markdown::to_html(markdown::parse(self.text, address));
         let html = guide_pictures::with_sizes(html);
         // The content security policy allows no inline style.
         PreEscaped(html.replace(r#"style="text-align: right""#, r#"class="number""#))
     }
-}
-
-/// Returns where a link of a guide leads on the site; none for a file that only the repository has.
-fn address(link: &str) -> Option<String> {
-    if link.starts_with('#') || link.contains("://") {
-        return Some(link.to_owned());
-    }
-    let (path, fragment) = link.split_at(link.find('#').unwrap_or(link.len()));
-    let folders = ["../", "docs/", "content/", "articles/"];
-    let path = folders.iter().fold(path, |path, folder| path.trim_start_matches(folder));
-    let name = page::name(path).to_lowercase();
-    match name.as_str() {
-        "templates/lesson" => Some("./?write".to_owned()),
-        "templates/figure" => Some("./?write=figure".to_owned()),
-        "templates/playground" => Some("./?write=playground".to_owned()),
-        _ if all().any(|guide| guide.name == name) => Some(page::for_guide(&name) + fragment),
-        _ => lesson_address(&name),
-    }
-}
-
-/// Returns the page of a lesson, talk, challenge or playground, given its path in the repository. The path
-/// may end in options, such as `?present=1`.
-fn lesson_address(path: &str) -> Option<String> {
-    let (path, options) = path.split_at(path.find('?').unwrap_or(path.len()));
-    let file = match path.split_once('/')? {
-        ("lessons", file) => file,
-        ("talks" | "challenges" | "playgrounds", _) => path,
-        _ => return None,
-    };
-    Some(page::for_lesson(file) + options)
 }
 
 #[cfg(test)]

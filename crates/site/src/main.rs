@@ -1,6 +1,8 @@
 //! Writes the site's static pages and their pictures into the folder that Trunk has built, so that a reader
 //! sees text and picture before the engine has loaded. `cargo xtask` runs it after every build of the page.
 
+mod article;
+mod article_figure;
 mod catalog;
 mod chart;
 mod controls;
@@ -8,6 +10,7 @@ mod document;
 mod figure;
 mod guide_pictures;
 mod guides;
+mod markdown;
 mod picture;
 mod playground_frame;
 #[cfg(feature = "previews")]
@@ -25,7 +28,7 @@ use std::sync::Arc;
 
 use anyhow::{Context, Result};
 use clap::Parser;
-use windtunnel_lesson::{page, playground};
+use windtunnel_lesson::{course, page};
 use windtunnel_player::{Player, figure_image};
 use windtunnel_view::shapes::svg::{self, ColorScheme, Painter};
 
@@ -35,7 +38,7 @@ use document::Page;
 /// The folder of the images with which `src/js/embed.js` prints our figures.
 const FIGURES: &str = "figures";
 
-/// Writes the start page, and a page for each playground, lesson, talk and guide.
+/// Writes the start page, and a page for each chapter, figure, playground, lesson, talk and guide.
 #[derive(Parser)]
 struct Options {
     /// The built site, with index.html as Trunk wrote it, its CSS, lessons and talks
@@ -78,14 +81,15 @@ fn main() -> Result<()> {
     Ok(())
 }
 
-/// Writes an image of each playground as a figure.
+/// Writes an image of each figure, and of each playground as a figure.
 fn write_figures(catalog: &Catalog, css: &str, folder: &Path) -> Result<()> {
     fs::create_dir_all(folder)?;
-    for figure in &catalog.playgrounds {
+    let css = figure_image::resolve(css, ColorScheme::Light);
+    let painter = Painter::new(&css, ColorScheme::Light);
+    for figure in catalog.playgrounds.iter().chain(&catalog.figures) {
         let mut player = Player::for_lesson(Arc::clone(figure))?;
-        let name = page::name(&figure.file).trim_start_matches(playground::FOLDER);
-        let image = figure_image::draw(&mut player, css, ColorScheme::Light);
-        fs::write(folder.join(format!("{name}.svg")), image)?;
+        let name = page::name(&figure.file).rsplit('/').next().unwrap_or_default();
+        fs::write(folder.join(format!("{name}.svg")), figure_image::paint(&mut player, &painter))?;
     }
     Ok(())
 }
@@ -99,6 +103,13 @@ fn pages(catalog: &Catalog, is_draft: bool) -> Result<Vec<Page>> {
     for playground in &catalog.playgrounds {
         pages.push(still::playground(playground, is_draft)?);
     }
+    for figure in &catalog.figures {
+        pages.push(still::figure(figure, is_draft)?);
+    }
+    for topic in course::topics() {
+        pages.push(article::chapter(topic, catalog, is_draft)?);
+    }
+    pages.push(article::tour(catalog, is_draft)?);
     pages.extend(guides::all().map(guides::Guide::page));
     Ok(pages)
 }

@@ -5,9 +5,9 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use anyhow::{Context, Result, ensure};
+use anyhow::{Result, ensure};
 use maud::{Markup, html};
-use windtunnel_lesson::course;
+use windtunnel_lesson::course::{self, Topic};
 use windtunnel_lesson::index::{CHALLENGE_FOLDER, LessonSummary, TALK_FOLDER};
 use windtunnel_lesson::{Lesson, page, playground};
 use windtunnel_player::{Player, start_page};
@@ -16,6 +16,7 @@ use windtunnel_view::shapes::Icon;
 
 use crate::catalog::Catalog;
 use crate::document::{Page, START};
+use crate::markdown::TOUR;
 use crate::picture::{MEDIUM, brand, icon};
 use crate::{figure, guides, topic_pictures};
 
@@ -63,18 +64,20 @@ const TALK_GROUPS: [TalkGroup; 4] = [
 /// Returns the start page.
 pub(crate) fn page(catalog: &Catalog) -> Result<Page> {
     let mut player = Player::for_lesson(start_page::playground()?)?;
-    let (topics, others) =
-        catalog.playgrounds[..playground::ALL.len()].split_at(playground::tabs().len());
-    let first_lesson = catalog.lessons.first().context("there are no lessons")?;
+    let (with_topics, others) = catalog.playgrounds.split_at(course::topics().count());
     let body = html! {
         div #still .start {
             a .skip href="#learn" { "Skip to the topics" }
             (header())
             main .start__main {
-                (hero(first_lesson, &mut player))
-                (section("learn", "Learn", "Take the topics in order, or begin at Key-value", &html! {
-                    ul .topics { @for it in topics { (topic(catalog, it)) } }
-                    (more(catalog, others))
+                (hero(&mut player))
+                (section("learn", "Learn", "Nine chapters of five minutes. Read them in order, or pick one", &html! {
+                    ul .topics {
+                        @for (topic, playground) in course::topics().zip(with_topics) {
+                            (card(topic, playground, catalog))
+                        }
+                    }
+                    (more(others))
                     div #clear-progress {}
                 }))
                 (section("talks", "Teach", "Failures to show in class", &talks(catalog)?))
@@ -120,7 +123,7 @@ fn header() -> Markup {
     }
 }
 
-fn hero(first_lesson: &LessonSummary, player: &mut Player) -> Markup {
+fn hero(player: &mut Player) -> Markup {
     html! {
         section .hero aria-labelledby="hero-title" {
             div .hero__words {
@@ -135,9 +138,8 @@ fn hero(first_lesson: &LessonSummary, player: &mut Player) -> Markup {
             }
             div .hero__next {
                 p .hero__ways {
-                    a #tour .btn.pri href=(page::for_guide(guides::TOUR.name)) { "Take the tour" }
+                    a #tour .btn.pri href=(page::for_guide(TOUR)) { "Take the tour" }
                     a .btn href=(page::for_lesson(playground::ALL[0].file)) { "Open the playgrounds" }
-                    a #next-lesson .btn href=(page::for_lesson(&first_lesson.file)) { "Start the course" }
                 }
                 p .hero__saved hidden {
                     a #resume href="?resume" { "Continue your last session" }
@@ -159,25 +161,24 @@ fn section(id: &str, title: &str, remark: &str, content: &Markup) -> Markup {
     }
 }
 
-/// Draws a playground with its lessons and its challenge.
-fn topic(catalog: &Catalog, playground: &Lesson) -> Markup {
-    let (optional, on_path): (Vec<_>, Vec<_>) =
-        catalog.linked_by(playground).partition(|entry| course::is_optional(&entry.file));
-    let name = page::name(&playground.file).trim_start_matches(playground::FOLDER);
+/// Draws the card that leads to a topic's chapter. Its lessons and its challenge are folded.
+fn card(topic: Topic, playground: &Lesson, catalog: &Catalog) -> Markup {
+    let entries = topic.lessons().chain(topic.challenge()).filter_map(|name| catalog.entry(name));
+    let lessons = count(topic.lessons().count() as u64, "lesson");
     html! {
         li .topic {
-            (topic_pictures::picture(name))
-            div .topic__head {
-                h3 { (playground.title) }
-                a .btn.pri href=(page::for_lesson(&playground.file)) aria-label={ "Play: " (playground.title) } { "Play" }
+            div .topic__chapter {
+                (topic_pictures::picture(topic.name))
+                h3 { a href=(page::for_chapter(topic.name)) { (topic.title) } }
+                p { (playground.takeaway) }
             }
-            p { (playground.takeaway) }
-            ul { @for entry in on_path { li { (lesson_link(entry)) } } }
-            @if !optional.is_empty() {
-                details {
-                    summary { (count(optional.len() as u64, "optional lesson")) }
-                    ul { @for entry in optional { li { (lesson_link(entry)) } } }
+            details {
+                summary {
+                    span .unseen { (topic.title) ": " }
+                    (lessons) @if topic.challenge().is_some() { " and a challenge" }
+                    span .topic__done {}
                 }
+                ul { @for entry in entries { li { (lesson_link(entry)) } } }
             }
         }
     }
@@ -196,20 +197,13 @@ fn lesson_link(entry: &LessonSummary) -> Markup {
     }
 }
 
-/// Draws the playgrounds that have no tab, and their lessons.
-fn more(catalog: &Catalog, playgrounds: &[Arc<Lesson>]) -> Markup {
+/// Draws the playgrounds that have no chapter.
+fn more(playgrounds: &[Arc<Lesson>]) -> Markup {
     html! {
-        div .start__card.start__more {
-            h3 { "More" }
-            p {
-                @for it in playgrounds {
-                    a .btn href=(page::for_lesson(&it.file)) title=(it.summary) { (it.title) }
-                }
-                a .btn href="playground-empty.html?tab=program" { "Run Python or JavaScript" }
-            }
-            ul {
-                @for it in playgrounds { @for entry in catalog.linked_by(it) { li { (lesson_link(entry)) } } }
-            }
+        p .start__more {
+            "More playgrounds:"
+            @for it in playgrounds { a href=(page::for_lesson(&it.file)) title=(it.summary) { (it.title) } }
+            a href="playground-empty.html?tab=program" { "Run Python or JavaScript" }
         }
     }
 }

@@ -103,6 +103,25 @@ pub(crate) fn playground(playground: &Arc<Lesson>, is_draft: bool) -> Result<Pag
     })
 }
 
+/// Returns the page of a chapter's figure. It is nearly always embedded, so it has only that still, and a
+/// draft has none.
+pub(crate) fn figure(lesson: &Arc<Lesson>, is_draft: bool) -> Result<Page> {
+    let file = page::for_lesson(&lesson.file);
+    let mut pictures = Pictures::logo();
+    if !is_draft {
+        let mut player = Player::for_lesson(Arc::clone(lesson))?;
+        pictures.figure = Some(figure::draw(&mut player, &file, f64::INFINITY));
+    }
+    Ok(Page {
+        file,
+        opens: Some(page::name(&lesson.file).to_owned()),
+        title: title(&lesson.title),
+        description: lesson.summary.clone(),
+        body: body(&lesson.title, None, &pictures, "Start", &html! { p { (lesson.summary) } }),
+        picture: None,
+    })
+}
+
 /// Returns the page for embeds whose content is not known here.
 pub(crate) fn neutral() -> Page {
     let about = "A NATS JetStream cluster, simulated in your browser, with every message visible.";

@@ -3,8 +3,10 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use windtunnel_lesson::{Lesson, playground};
+use windtunnel_lesson::Lesson;
+use windtunnel_player::lesson_editor;
 
+use super::article::{Article, Section};
 use super::picture::{MEDIUM, NARROW, SMALL};
 use super::*;
 
@@ -13,6 +15,10 @@ const URL: &str = "https://example.org/nats/";
 
 fn root() -> &'static Path {
     Path::new(env!("CARGO_WORKSPACE_DIR"))
+}
+
+fn catalog() -> Catalog {
+    Catalog::read(&root().join("content")).unwrap()
 }
 
 /// Asserts that no picture of a page must be scaled down to be as narrow as its size.
@@ -25,52 +31,102 @@ fn assert_pictures_fit(page: &Page) {
 }
 
 #[test]
-fn the_outline_for_a_class_and_the_tour_link_to_pages_that_exist() {
-    let pages = pages(&Catalog::read(&root().join("content")).unwrap(), true).unwrap();
-    let body = |file| pages.iter().find(|it| it.file == file).unwrap().body.0.as_str();
-    let html = ["guide-class.html", "guide-tour.html"].map(body).concat();
-    assert!(html.contains("href=\"talk-worker-dies.html?present=1\""));
-    let files = html.split("<a href=\"").skip(1).filter_map(|it| it.split(['"', '?', '#']).next());
-    for file in files.filter(|file| file.contains(".html")) {
-        assert!(pages.iter().any(|page| page.file == file), "{file}");
+fn guides_and_articles_link_to_pages_that_exist() {
+    let pages = pages(&catalog(), true).unwrap();
+    let class = pages.iter().find(|it| it.file == "guide-class.html").unwrap();
+    assert!(class.body.0.contains("href=\"talk-worker-dies.html?present=1\""));
+    for page in &pages {
+        let links = page.body.0.split(" href=\"").skip(1);
+        let files = links.filter_map(|it| it.split(['"', '?', '#']).next());
+        for file in files.filter(|file| file.ends_with(".html") && !file.contains("://")) {
+            assert!(pages.iter().any(|page| page.file == file), "{}: {file}", page.file);
+        }
+    }
+}
+
+/// Returns each figure of an article, after the HTML of the text above it.
+fn figures_in(catalog: &Catalog, name: &str) -> Vec<(String, Arc<Lesson>)> {
+    let sections = Article::parse(&catalog.article(name).unwrap()).sections;
+    let with_text = |pair: &[Section]| match pair {
+        [Section::Text(html), Section::Figure(placed)] => {
+            Some((html.clone(), Arc::clone(catalog.figure(&placed.file).expect(&placed.file))))
+        }
+        _ => None,
+    };
+    sections.windows(2).filter_map(with_text).collect()
+}
+
+#[test]
+fn each_chapter_has_three_to_five_figures_and_each_figure_has_one_chapter() {
+    let catalog = catalog();
+    let mut shown = Vec::new();
+    for topic in course::topics() {
+        let figures = figures_in(&catalog, topic.name);
+        assert!((3..=5).contains(&figures.len()), "{}", topic.name);
+        shown.extend(figures.iter().map(|(_, figure)| figure.file.clone()));
+    }
+    shown.sort();
+    assert_eq!(shown, catalog.figures.iter().map(|it| it.file.clone()).collect::<Vec<_>>());
+}
+
+#[test]
+fn the_tour_begins_with_a_figure_that_moves_and_follows_the_order_of_the_chapters() {
+    let catalog = catalog();
+    let figures = figures_in(&catalog, markdown::TOUR);
+    assert!(lesson_editor::has_steady_traffic(&figures[0].1));
+    let topic_of = |(_, figure): &(String, Arc<Lesson>)| {
+        course::topics().find(|it| figure.file.starts_with(&format!("figures/{}-", it.name)))
+    };
+    let mut topics: Vec<_> = figures.iter().filter_map(topic_of).collect();
+    topics.dedup();
+    assert_eq!(topics, course::topics().collect::<Vec<_>>());
+    let html = article::tour(&catalog, true).unwrap().body.0;
+    for topic in topics {
+        assert!(html.contains(&page::for_chapter(topic.name)), "{}", topic.name);
     }
 }
 
 #[test]
-fn each_instruction_of_the_tour_names_only_controls_that_its_figure_has() {
-    let html = guides::TOUR.page().body.0;
-    let sections: Vec<_> =
-        html.split("</wind-tunnel>").filter(|it| it.contains("<wind-tunnel")).collect();
-    assert_eq!(sections.len(), playground::TOUR.len());
-    for (text_above, figure) in sections.into_iter().zip(playground::TOUR) {
-        let section = text_above.rsplit("<blockquote").next().unwrap();
-        let name = figure.file.trim_start_matches(playground::FOLDER).trim_end_matches(".md");
-        assert!(section.contains(&format!("playground=\"{name}\"")), "{name}");
-        let lesson = Lesson::parse(figure.file, figure.text).unwrap();
-        assert!(lesson.playground_controls().unwrap().all.len() <= 3, "{name}");
-        let (_, controls) = figure.text.split_once("```controls").unwrap();
-        for label in section.split("<em>").skip(1).filter_map(|it| it.split('<').next()) {
-            let is_built_in = ["Reset", "Skip ahead"].contains(&label);
-            assert!(is_built_in || controls.contains(label), "{name}: {label}");
+fn each_instruction_names_only_controls_that_its_figure_has() {
+    let catalog = catalog();
+    for name in course::topics().map(|topic| topic.name).chain([markdown::TOUR]) {
+        for (text_above, figure) in figures_in(&catalog, name) {
+            let (_, instruction) = text_above.rsplit_once("<blockquote").expect(&figure.file);
+            let source = catalog.text(&figure.file).unwrap();
+            let (_, controls) = source.split_once("```controls").unwrap();
+            for label in instruction.split("<em>").skip(1).filter_map(|it| it.split('<').next()) {
+                let label = label.replace('\n', " ");
+                let is_built_in = ["Reset", "Skip ahead"].contains(&label.as_str());
+                assert!(is_built_in || controls.contains(&label), "{}: {label}", figure.file);
+            }
         }
     }
 }
 
 #[test]
+fn no_figure_is_empty_at_rest() {
+    for figure in catalog().figures {
+        let mut player = Player::for_lesson(Arc::clone(&figure)).unwrap();
+        assert!(still::shows_messages(&MEDIUM.lay_out(&mut player)), "{}", figure.file);
+    }
+}
+
+#[test]
 fn every_page_is_linked_and_has_a_picture_that_needs_no_browser() {
-    let pages = pages(&Catalog::read(&root().join("content")).unwrap(), false).unwrap();
+    let pages = pages(&catalog(), false).unwrap();
     let sheets = fs::read_dir(root().join("style")).unwrap().map(|file| file.unwrap().path());
     let sheets: BTreeSet<_> = sheets.filter(|path| path.is_file()).collect();
     let css: String = sheets.iter().map(|sheet| read(sheet).unwrap()).collect();
     let css = ColorScheme::Light.resolve(&css);
     let painter = Painter::new(&css, ColorScheme::Light);
+    let is_entrance = |it: &&Page| it.file == document::START || it.file.starts_with("chapter-");
+    let entrances: String = pages.iter().filter(is_entrance).map(|it| it.body.0.as_str()).collect();
     for page in &pages {
         let (Some(model), file) = (&page.picture, &page.file) else { continue };
         let html = page.html(TEMPLATE, Some(URL)).unwrap();
         assert!(html.contains(&format!("\"og:image\" content=\"{URL}stills/")), "{file}");
-        let is_linked = pages[0].body.0.contains(&format!("href=\"{file}"));
-        let is_unlisted = file.starts_with("playground-tour-");
-        assert_eq!(is_linked, !is_unlisted && file != document::START, "{file}");
+        let is_linked = entrances.contains(&format!("href=\"{file}"));
+        assert_eq!(is_linked, file != document::START, "{file}");
 
         if file != document::START {
             assert_pictures_fit(page);
@@ -131,7 +187,7 @@ fn a_lesson_has_its_code_in_its_step() {
 
 #[test]
 fn the_static_page_of_a_challenge_has_its_task_but_not_its_solution() {
-    let catalog = Catalog::read(&root().join("content")).unwrap();
+    let catalog = catalog();
     for entry in &catalog.challenges {
         let html = still::lesson(&catalog.lesson(entry).unwrap(), true).unwrap().body.0;
         let (_, after_task) = html.split_once("Your turn").unwrap();

@@ -7,7 +7,7 @@ const CELL_WIDTH: u32 = 44;
 const CELL_HEIGHT: u32 = 24;
 const CELL_PITCH: u32 = 48;
 
-/// Returns the picture for the playground with this name; an empty one if there is none.
+/// Returns the picture for the topic with this name; an empty one if there is none.
 pub(crate) fn picture(name: &str) -> Markup {
     let parts = match name {
         "streams" => streams(),
@@ -18,6 +18,7 @@ pub(crate) fn picture(name: &str) -> Markup {
         "mirror" => mirror(),
         "sources" => sources(),
         "replicas" => replicas(),
+        "regions" => regions(),
         _ => html! {},
     };
     html! { svg .topic__picture viewBox="0 0 340 100" aria-hidden="true" translate="no" { (parts) } }
@@ -26,7 +27,7 @@ pub(crate) fn picture(name: &str) -> Markup {
 fn streams() -> Markup {
     html! {
         (cells(84, 8, &["blue"; 5]))
-        @for (y, consumer, done) in [(38, "billing", 4), (68, "audit", 1)] {
+        @for (y, consumer, done) in [(38, "billing", 4), (68, "packing", 1)] {
             text .name x="10" y=(y + 16) { (consumer) }
             @for n in 0..done { (plate(84 + n * CELL_PITCH, y, CELL_WIDTH, "teal", "✓")) }
             (plate(84 + done * CELL_PITCH, y, CELL_WIDTH, "plain", "next"))
@@ -45,7 +46,7 @@ fn retention() -> Markup {
 
 fn key_value() -> Markup {
     html! {
-        @for (y, key) in [(8, "db.host"), (38, "db.port"), (68, "debug")] {
+        @for (y, key) in [(8, "mug"), (38, "teapot"), (68, "saucer")] {
             text .name x="10" y=(y + 16) { (key) }
         }
         (plate(90, 8, 54, "blue", "rev 1"))
@@ -57,7 +58,7 @@ fn key_value() -> Markup {
 
 fn objects() -> Markup {
     html! {
-        (plate(28, 10, 284, "teal", "model.pkl, 768 KiB"))
+        (plate(28, 10, 284, "teal", "mug.mp4, 768 KiB"))
         (arrow(170, 34, 64))
         (cells(28, 66, &["teal"; 6]))
     }
@@ -68,8 +69,8 @@ fn work_queue() -> Markup {
         (cells(52, 10, &["blue"; 5]))
         (arrow(74, 34, 64))
         (arrow(218, 34, 64))
-        (plate(52, 66, 110, "plain", "worker-1"))
-        (plate(178, 66, 110, "red", "✕ worker-2"))
+        (plate(52, 66, 110, "plain", "packer-1"))
+        (plate(178, 66, 110, "red", "✕ packer-2"))
     }
 }
 
@@ -98,6 +99,16 @@ fn replicas() -> Markup {
             (cells(62, y, &["blue"; 5][..held]))
         }
         text .down x="166" y="84" { "✕ down" }
+    }
+}
+
+fn regions() -> Markup {
+    html! {
+        (plate(28, 10, 130, "red", "✕ us-east"))
+        (plate(182, 10, 130, "teal", "eu-west"))
+        (arrow(120, 34, 64))
+        (arrow(220, 34, 64))
+        (plate(90, 66, 160, "violet", "head-office"))
     }
 }
 

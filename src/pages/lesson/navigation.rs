@@ -1,7 +1,6 @@
 //! The buttons that lead through a lesson: back, next, again, and from its end to the next lesson.
 
 use leptos::prelude::*;
-use windtunnel_lesson::course;
 use windtunnel_player::drawer::DrawerTab;
 use windtunnel_player::saved::LessonProgress;
 use windtunnel_player::{LessonCommand, PlayerCommand};
@@ -11,7 +10,6 @@ use super::CurrentLesson;
 use super::text::go_to_open_part;
 use crate::browser::dom::query;
 use crate::browser::url_options::{UrlOptions, is_framed};
-use crate::pages::lesson_cards::lesson_links;
 use crate::state::announcer::Topic;
 use crate::state::autosave::Autosave;
 use crate::state::catalog::{self, NextPage};
@@ -66,9 +64,8 @@ pub(super) fn Navigation(
         let Some(file) = built_in.map(|view| view.file.clone()) else {
             return following.set(Some(None));
         };
-        let progress = store.progress.get_untracked();
         leptos::task::spawn_local(async move {
-            let _ = following.try_set(Some(catalog::page_after(&file, &progress).await));
+            let _ = following.try_set(Some(catalog::page_after(&file).await));
         });
     });
     let tab_button = move || {
@@ -195,11 +192,13 @@ fn next_lesson_link(following: Option<Option<NextPage>>) -> AnyView {
             let player = expect_context::<PlayerHandle>();
             player.announcer.say(Topic::NextLesson, &name);
             let loader = expect_context::<Loader>();
-            let address = catalog::address(&next.file);
+            let NextPage { file, address, .. } = next;
             let follow = move |event: web_sys::MouseEvent| {
-                if player.presenting.get_untracked() {
+                if let Some(file) = &file
+                    && player.presenting.get_untracked()
+                {
                     event.prevent_default();
-                    loader.open_next_talk(next.file.clone());
+                    loader.open_next_talk(file.clone());
                 }
             };
             view! {
@@ -209,7 +208,7 @@ fn next_lesson_link(following: Option<Option<NextPage>>) -> AnyView {
         // In a frame, the host page decides what comes next.
         Some(None) if is_framed() => ().into_any(),
         Some(None) => {
-            view! { <a class="btn pri" href="./#learn">{phrase("All lessons")}</a> }.into_any()
+            view! { <a class="btn pri" href="./#learn">{phrase("All topics")}</a> }.into_any()
         }
     }
 }
@@ -233,23 +232,12 @@ pub(super) fn Ending(lesson: CurrentLesson) -> impl IntoView {
                 <div class="sheet ending">
                     <p class="your-turn">{phrase(heading)}</p>
                     <p lang=player.lesson_lang()>{phrase(takeaway)}</p>
-                    {optional_lessons(lesson)}
                     {move || docs.get().map(further_reading_link)}
                     {button(player, "Restart this step", "btn ghost", LessonCommand::Again)}
                 </div>
             }
         })
     }
-}
-
-/// Returns the links to the optional lessons at the end of a topic. An embed stays on its own lesson.
-fn optional_lessons(lesson: CurrentLesson) -> Option<AnyView> {
-    let view = lesson.get_untracked()?;
-    if view.is_third_party || UrlOptions::read().embed {
-        return None;
-    }
-    let names = course::optional_after(&view.file).into_iter().map(str::to_owned).collect();
-    lesson_links("Optional lessons", names)
 }
 
 /// Returns the link to a page to read after the lesson. It names the site, which any author can choose.

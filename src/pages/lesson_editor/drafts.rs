@@ -65,7 +65,7 @@ impl DraftStore {
     pub(super) fn open_linked(self) {
         let options = UrlOptions::read();
         let (text, what) = match options.markdown.map(|fragment| link::decode(&fragment)) {
-            Some(Ok((text, _))) => (text, "the lesson from the link"),
+            Some(Ok((text, _))) => (text, "the text from the link"),
             Some(Err(why)) => return self.note.set(why),
             None => match options.template.as_deref() {
                 Some("figure") => (playground::FIGURE_TEMPLATE.to_owned(), "the figure template"),

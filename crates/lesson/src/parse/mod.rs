@@ -21,6 +21,7 @@ use crate::error::{Diagnostic, LessonError};
 use crate::model::Lesson;
 
 pub use front_matter::unquoted;
+pub use snippet::read as parse_snippet;
 
 /// A line and its number.
 pub(super) type Line<'a> = (u32, &'a str);

@@ -18,8 +18,11 @@ const SNIPPETS: &[&str] = &[
     "object",
 ];
 
-/// Parses one call.
-pub(super) fn read(line: &str) -> Result<Snippet, String> {
+/// Parses a line of a `code` block, such as `key prices mug put`.
+///
+/// # Errors
+/// What is wrong with it, and what would be right.
+pub fn read(line: &str) -> Result<Snippet, String> {
     let words: Vec<&str> = line.split_whitespace().collect();
     // A cluster that is left out is empty.
     let path = |path: &str| match path.split('/').collect::<Vec<_>>()[..] {

@@ -104,9 +104,12 @@ pub fn has_design_task(lesson: &Lesson) -> bool {
     lesson.goals().any(|(_, goal)| !goal.tests.is_empty())
 }
 
-/// Returns whether a lesson begins with an app that writes without being asked.
+/// Returns whether a lesson begins with an app that writes without being asked, or has a chart, which needs
+/// time to pass.
 pub fn has_steady_traffic(lesson: &Lesson) -> bool {
-    lesson.topology.clients.iter().any(|app| app.role == Role::Publisher && app.behaviour.is_some())
+    let mut apps = lesson.topology.clients.iter();
+    lesson.chart().is_some()
+        || apps.any(|app| app.role == Role::Publisher && app.behaviour.is_some())
 }
 
 fn has_exercise(lesson: &Lesson) -> bool {

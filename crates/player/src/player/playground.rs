@@ -129,7 +129,12 @@ impl Player {
     pub(super) fn choose(&mut self, name: String, value: String) {
         let mut chosen = self.playback.choices.clone();
         chosen.insert(name, value);
+        let shown_before = self.playback.shown_names().cloned();
         self.playback.set_choices(&chosen);
+        // The caption of the last press would be about a flow that is no longer in the picture.
+        if self.playback.shown_names() != shown_before.as_ref() {
+            self.playback.note_press();
+        }
     }
 
     /// Starts the clock of a playground that has traffic or a countdown, unless the user has gone back in

@@ -206,7 +206,7 @@ fn a_mirror_has_one_mark_at_its_origin_and_the_latency_is_between_the_regions() 
 #[test]
 fn a_transform_is_named_however_low_the_stage_is() {
     let mut named = [0, 0];
-    play("lessons/collision-and-transform.md", |world| {
+    play("lessons/sources.md", |world| {
         for (height, named) in [470.0, 240.0].into_iter().zip(&mut named) {
             let marks =
                 drawn(world, (845.0, height)).flows.into_iter().filter_map(|flow| flow.plate);

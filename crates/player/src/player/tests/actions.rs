@@ -145,7 +145,7 @@ fn a_lesson_stays_in_the_learners_world_while_it_can_and_says_why_it_leaves() {
     let mut player = Player::open(Source::Lesson(lesson, LessonStart::Step(1))).unwrap();
     player.watch();
     player.run(&["fault crash us-east/n3"]);
-    player.publish("checkout");
+    player.enter("shop> nats pub -J orders.new 'blue mug'");
     assert_captions_end_with(
         &player.watch(),
         &["publishes an order", "Two of three servers", "gets the ack"],

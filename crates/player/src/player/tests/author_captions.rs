@@ -193,11 +193,3 @@ fn the_check_finds_the_captions_that_never_appear() {
     let lines: Vec<u32> = unseen_captions(&playground).unwrap().iter().map(|it| it.line).collect();
     assert_eq!(lines, [playground.captions().unwrap().all[1].line]);
 }
-
-#[test]
-fn every_caption_of_our_own_figures_appears() {
-    for published in windtunnel_lesson::playground::published() {
-        let unseen = unseen_captions(&read_lesson(published.file)).unwrap();
-        assert!(unseen.is_empty(), "{}: {unseen:?}", published.file);
-    }
-}

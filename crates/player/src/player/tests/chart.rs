@@ -16,7 +16,7 @@ fn marks(player: &mut Player) -> Vec<String> {
 
 /// Returns the backlog's playground just after its packer was slowed down.
 fn slowed_down() -> Player {
-    let mut player = open_playground("tour-backlog");
+    let mut player = open_figure("retention-backlog");
     player.wait(3);
     press(&mut player, "Packing time", &[("time", "2s")]);
     player
@@ -111,7 +111,10 @@ fn a_duration_has_its_unit_and_a_missing_thing_leaves_a_gap() {
 
 #[test]
 fn of_two_close_marks_at_the_right_edge_only_the_later_has_a_label() {
-    let mut player = slowed_down();
+    let mut player = open_figure("retention-backlog");
+    // By then, the line has reached that edge.
+    player.wait(30);
+    press(&mut player, "Packing time", &[("time", "2s")]);
     player.wait(1);
     press(&mut player, "Packing time", &[("time", "3s")]);
     let drawn = shapes::chart(&chart(&mut player)).pop().unwrap().children;

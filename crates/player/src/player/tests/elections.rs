@@ -11,6 +11,37 @@ use super::legibility::illegible;
 use super::playgrounds::press;
 use super::*;
 
+/// A stream with three replicas, whose votes take a while.
+const REPLICAS: &str = "---
+title: T
+summary: S
+draw: servers
+topology:
+  us-east: n1 n2 n3
+latency:
+  us-east: 400ms
+setup:
+  nats stream add ORDERS --subjects order --replicas 3 --defaults
+---
+
+```controls
+button: Crash n3
+do: fault crash n3
+button: Crash the leader
+do: fault crash {stream ORDERS leader}
+button: Swap
+do: fault crash {stream ORDERS leader}
+do: fault restart n3
+```
+";
+
+fn with_n3_down() -> Player {
+    let mut player = open_lesson(&parse_lesson(REPLICAS));
+    press(&mut player, "Crash n3", &[]);
+    player.watch();
+    player
+}
+
 /// Returns the time at which each ring runs out, with its server, the earliest first.
 fn rings(stage: &Stage) -> Vec<(Time, ProcId)> {
     let ring = |it: &ServerHex| Some((it.election.as_ref()?.during.end, it.process));
@@ -28,7 +59,7 @@ fn candidates(world: &World) -> Vec<ProcId> {
 #[test]
 fn the_server_whose_ring_runs_out_first_campaigns_at_that_moment() {
     for fault in ["crash", "pause"] {
-        let mut player = figure("tour-replicas");
+        let mut player = figure("replicas-election");
         assert_eq!(rings(&player.stage()), [], "the leader's heartbeats reset them");
         let leader = player.stream_row("ORDERS").leader.unwrap();
         let line = format!("fault {fault} {}", player.world().name(leader));
@@ -64,7 +95,7 @@ fn the_server_whose_ring_runs_out_first_campaigns_at_that_moment() {
 #[test]
 fn every_vote_for_the_stream_has_words() {
     for width in [358.0, 680.0] {
-        let mut player = figure("tour-replicas");
+        let mut player = figure("replicas-election");
         let height = player.figure_height(width);
         draw(&mut player, width, height);
         press(&mut player, "Kill the leader", &[]);
@@ -105,4 +136,27 @@ fn an_unfolded_region_among_others_shows_its_election() {
         packets.iter().any(|it| it.class == Class::Vote && it.tag.is_some())
     });
     assert!(has_vote);
+}
+
+#[test]
+fn no_ring_stands_still_where_no_majority_can_vote() {
+    let mut player = with_n3_down();
+    press(&mut player, "Crash the leader", &[]);
+    player.watch();
+    assert_eq!(rings(&player.stage()), []);
+    player.enter("fault restart n3");
+    player.finish_work();
+    assert!(!rings(&player.stage()).is_empty());
+}
+
+#[test]
+fn the_caption_claims_no_outage_that_the_same_press_has_ended() {
+    let mut player = with_n3_down();
+    let leader = player.world().stream(ClusterId::FIRST, "ORDERS").unwrap().leader().unwrap();
+    let both = format!("{} crashes. n3 restarts.", player.world().short_name(leader));
+    press(&mut player, "Swap", &[]);
+    player.tick(100.0);
+    assert_eq!(player.caption(), both);
+    let captions = player.watch();
+    assert!(captions.iter().all(|it| !it.0.contains("no majority")), "{captions:#?}");
 }

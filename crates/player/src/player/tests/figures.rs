@@ -1,6 +1,5 @@
 //! Playgrounds as figures: the picture stays in its box, and only the controls that apply are offered.
 
-use windtunnel_lesson::playground;
 use windtunnel_view::shapes::topology;
 
 use super::legibility::{assert_no_findings, crossings, illegible, resized};
@@ -19,8 +18,12 @@ pub(super) fn draw(player: &mut Player, width: f64, height: f64) -> ViewModel {
     resized(player, (width, height))
 }
 
+/// Opens a figure of a chapter, in its usual column.
 pub(super) fn figure(name: &str) -> Player {
-    let mut player = open_playground(name);
+    in_column(open_figure(name))
+}
+
+fn in_column(mut player: Player) -> Player {
     let height = player.figure_height(640.0);
     draw(&mut player, 640.0, height);
     player
@@ -54,8 +57,8 @@ pub(super) fn findings(player: &mut Player, width: f64, height: f64) -> Vec<Stri
 
 fn visit(seed: u64, widths: &[f64]) -> Vec<String> {
     let mut found = Vec::new();
-    for published in playground::published() {
-        let mut visitor = Visitor::new(published, seed);
+    for file in playground_and_figure_files() {
+        let mut visitor = Visitor::in_file(&file, seed);
         let offered = visitor.player.playback.controls().unwrap().in_figure();
         let heights: Vec<f64> = widths.iter().map(|it| visitor.player.figure_height(*it)).collect();
         for _ in 0..=PRESSES {
@@ -144,21 +147,21 @@ fn main_controls_bring_their_fields_and_choices_and_alternatives_share_a_place()
         places("whole-picture"),
         ["Show", "From", "Publish an order", "Region", "Kill us-east"]
     );
-    let mut player = figure("whole-picture");
+    let mut player = in_column(open_playground("whole-picture"));
     choose(&mut player, "flow", "Config");
     assert_eq!(player.view_model().controls.unwrap().shown().count(), 5);
 }
 
 #[test]
 fn pause_is_offered_only_while_an_app_runs_by_itself() {
-    let mut player = figure("key-value");
+    let mut player = in_column(open_playground("key-value"));
     press(&mut player, "Put", &[]);
     for _ in 0..50 {
         let bar = player.view_model().playback;
         assert!(!bar.can_pause && !bar.can_skip);
         player.tick(100.0);
     }
-    let mut player = figure("work-queue");
+    let mut player = in_column(open_playground("work-queue"));
     assert!(player.view_model().playback.can_pause);
     player.dispatch(PlayerCommand::Toggle);
     assert!(player.view_model().playback.can_pause, "it has become Play");

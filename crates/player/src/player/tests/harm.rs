@@ -3,7 +3,6 @@
 
 use std::collections::BTreeSet;
 
-use windtunnel_lesson::playground::{self, Published};
 use windtunnel_view::query::busy::is_busy;
 
 use super::random_controls::Visitor;
@@ -104,11 +103,11 @@ fn visit(visitor: &mut Visitor) -> Result<BTreeSet<Count>, String> {
     Ok(told)
 }
 
-fn visit_all(playgrounds: &[Published], seeds: Range<u64>) -> BTreeSet<Count> {
+fn visit_all(files: &[String], seeds: Range<u64>) -> BTreeSet<Count> {
     let mut told = BTreeSet::new();
     let mut failures = Vec::new();
     for seed in seeds {
-        let mut visitor = Visitor::new(playgrounds[seed as usize % playgrounds.len()], seed);
+        let mut visitor = Visitor::in_file(&files[seed as usize % files.len()], seed);
         match visit(&mut visitor) {
             Ok(counts) => told.extend(counts),
             Err(why) => failures.push(format!("{why}\n  {}", visitor.log.join("; "))),
@@ -120,22 +119,20 @@ fn visit_all(playgrounds: &[Published], seeds: Range<u64>) -> BTreeSet<Count> {
 
 #[test]
 fn a_count_of_harm_that_rises_is_in_the_caption() {
-    let files = ["playgrounds/tour-mirror.md", "playgrounds/tour-retention.md"];
-    let playgrounds = files.map(|file| Published::find(file).unwrap());
-    let told = visit_all(&playgrounds, 0..8);
+    let files = ["figures/mirror-link.md", "figures/retention-discard.md"];
+    let told = visit_all(&files.map(str::to_owned), 0..8);
     assert!(told.contains(&Count::LostButCopied), "{told:?}");
 }
 
 #[test]
 #[ignore = "a sweep: run it with --ignored"]
 fn a_count_of_harm_that_rises_is_in_the_caption_of_every_playground() {
-    let playgrounds: Vec<Published> = playground::published().collect();
-    visit_all(&playgrounds, seed_range("HARM_SEEDS", 0..60));
+    visit_all(&playground_and_figure_files(), seed_range("HARM_SEEDS", 0..60));
 }
 
 /// Returns a playground whose worker has stopped, while orders keep coming and push out unread ones.
 fn overflowing(factor: f64) -> Player {
-    let text = Published::find("playgrounds/tour-backlog.md").unwrap().text;
+    let text = windtunnel_testing::read_content("figures/retention-backlog.md");
     let (without_captions, _) = text.split_once("```captions").unwrap();
     let playground = Lesson::parse("playgrounds/backlog.md", without_captions).unwrap();
     let mut player = open_lesson(&Arc::new(playground));

@@ -44,6 +44,7 @@ mod terminal;
 mod tokens;
 mod tracing;
 mod true_counts;
+mod true_figures;
 mod true_lanes;
 mod true_picture;
 mod true_status_table;

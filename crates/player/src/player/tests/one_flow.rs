@@ -211,3 +211,20 @@ fn no_line_crosses_a_label_in_the_flows_of_the_lesson() {
     });
     assert!(pictures > 0);
 }
+
+#[test]
+fn the_state_of_a_region_does_not_depend_on_what_is_shown() {
+    for fault in ["fault dark analytics", "fault dark us-east", "fault cut eu-west analytics"] {
+        let mut player = open_playground("whole-picture");
+        player.enter(fault);
+        player.watch_seconds(20);
+        let mut states_in = |flow| {
+            choose(&mut player, "flow", flow);
+            Vec::from_iter(player.stage().clusters.iter().map(|it| it.health))
+        };
+        let in_overview = states_in("All");
+        for (flow, _) in FLOWS {
+            assert_eq!(states_in(flow), in_overview, "{flow} after {fault}");
+        }
+    }
+}

@@ -1,7 +1,6 @@
 //! The plain picture of a figure: what it leaves out until the file or a fault asks for it, its arrows, and a
 //! bucket by its keys alone.
 
-use windtunnel_lesson::playground;
 use windtunnel_view::base::traffic_class::Class;
 use windtunnel_view::model::{CellKind, Packet, Path};
 use windtunnel_view::shapes::topology;
@@ -112,9 +111,9 @@ fn writer_arrows(stage: &Stage) -> Vec<Path> {
 #[test]
 fn the_arrow_of_a_writer_is_there_from_the_start_and_stays_in_place() {
     let cases = [
-        (figure("tour-streams"), "Publish an order", 1),
-        (figure("tour-race"), "Both change the price", 2),
-        (figure("tour-sources"), "Publish in Europe", 2),
+        (figure("streams-store"), "Publish an order", 1),
+        (figure("key-value-race"), "Both change the price", 2),
+        (figure("sources-order"), "Publish in Europe", 2),
         (open_playground("mirror"), "Publish an order", 1),
     ];
     for (mut player, button, writers) in cases {
@@ -129,25 +128,34 @@ fn the_arrow_of_a_writer_is_there_from_the_start_and_stays_in_place() {
 }
 
 #[test]
-fn the_arrows_of_writers_in_the_tour_are_long() {
-    for published in playground::TOUR {
-        let mut player = open_lesson(&parse_lesson(published.text));
+fn the_arrows_of_writers_in_our_figures_are_long() {
+    // In these, no app writes to a stream of its own region.
+    let without_writer = ["figures/mirror-read-only.md", "figures/objects-info.md"];
+    let mut found = Vec::new();
+    for file in figure_files() {
+        let has_writer = !without_writer.contains(&file.as_str());
+        let mut player = open_lesson(&read_lesson(&file));
         for width in [358.0, 680.0] {
             let height = player.figure_height(width);
             let stage = draw(&mut player, width, height).stage;
             let arrows = writer_arrows(&stage);
-            assert!(!arrows.is_empty() || !stage.clusters[0].fold.folded, "{}", published.file);
+            if has_writer && arrows.is_empty() && stage.clusters[0].fold.folded {
+                found.push(format!("{file} at {width}: no arrow"));
+            }
             for arrow in arrows {
                 let length = arrow.point(1.0).y - arrow.point(0.0).y;
-                assert!(length >= 50.0, "{} at {width}: {length}", published.file);
+                if length < 50.0 {
+                    found.push(format!("{file} at {width}: {length}"));
+                }
             }
         }
     }
+    assert_no_findings(found);
 }
 
 #[test]
 fn a_race_shows_conditions_in_flight_and_results_on_the_cards() {
-    let mut player = figure("tour-race");
+    let mut player = figure("key-value-race");
     let results = |player: &mut Player| -> Vec<String> {
         player.stage().apps.iter().map(|app| app.activity.clone().unwrap().text).collect()
     };
@@ -168,7 +176,7 @@ fn a_race_shows_conditions_in_flight_and_results_on_the_cards() {
 
 #[test]
 fn a_press_that_waits_for_a_time_goes_on_without_an_event() {
-    let mut player = figure("tour-race");
+    let mut player = figure("key-value-race");
     press(&mut player, "Both change the price", &[]);
     let began = player.world().now();
     packets_during(&mut player, 2);
@@ -180,7 +188,7 @@ fn a_press_that_waits_for_a_time_goes_on_without_an_event() {
 
 #[test]
 fn a_bucket_shows_its_keys_alone_in_a_figure_and_on_a_full_page() {
-    for mut player in [figure("tour-race"), open_playground("tour-race")] {
+    for mut player in [figure("key-value-race"), open_figure("key-value-race")] {
         press(&mut player, "Both change the price", &[]);
         player.watch_seconds(5);
         let row = player.stage().stream_rows[0].clone();

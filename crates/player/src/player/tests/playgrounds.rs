@@ -1,6 +1,7 @@
-//! The playgrounds as a visitor uses them, and the controls in the tasks of the first lessons.
+//! The playgrounds as a visitor uses them, and the controls in the tasks of lessons.
 
-use windtunnel_lesson::controls::{ControlKind, ControlState, Values};
+use windtunnel_lesson::controls::{ControlState, Values};
+use windtunnel_lesson::course::{self, Topic};
 use windtunnel_lesson::playground::{self, Published};
 use windtunnel_view::model::controls::ControlsView;
 use windtunnel_view::query::last_call::Answer;
@@ -184,28 +185,54 @@ fn each_playground_is_legible_beside_its_controls() {
     }
 }
 
+/// Returns the index of the first control that runs a command, if any is shown.
+fn first_button(player: &mut Player) -> Option<usize> {
+    let controls = player.view_model().controls?;
+    let first = controls.shown().find(|(_, control)| !control.actions.is_empty());
+    first.map(|(index, _)| index)
+}
+
+/// Plays a lesson with reduced motion, and calls `check` wherever it waits. `check` is told whether it waits
+/// for a task.
+fn at_each_stop(name: &str, mut check: impl FnMut(&mut Player, bool)) {
+    let mut player = open_lesson(&read_lesson(&format!("lessons/{name}.md")));
+    player.dispatch(PlayerCommand::SetReducedMotion(true));
+    loop {
+        player.watch();
+        let command = legibility::next_command(&player);
+        check(&mut player, command == Some(LessonCommand::DoIt));
+        let Some(command) = command else { return };
+        player.play_lesson(command);
+    }
+}
+
 #[test]
-fn every_task_of_a_first_lesson_or_the_finale_is_done_by_its_first_button_without_the_console() {
-    let first_lessons = playground::tabs().iter().filter_map(|topic| topic.lessons().next());
-    for name in first_lessons.chain(["putting-it-all-together"]) {
-        let file = format!("lessons/{name}.md");
-        let mut player = open_lesson(&read_lesson(&file));
-        player.dispatch(PlayerCommand::SetReducedMotion(true));
-        loop {
-            player.watch();
-            let view = player.panel();
-            assert!(!view.panels.console && view.changed_world.is_none(), "{file}");
-            let Some(command) = legibility::next_command(&player) else { break };
-            if command != LessonCommand::DoIt {
-                player.play_lesson(command);
-                continue;
+fn no_task_is_done_by_its_first_button_with_the_initial_values() {
+    let mut pressed = 0;
+    for name in course::topics().flat_map(Topic::lessons) {
+        at_each_stop(name, |player, is_task| {
+            if is_task && let Some(index) = first_button(player) {
+                let place = player.playback.playthrough().unwrap().place();
+                let mut copy = player.reloaded();
+                assert_eq!(first_button(&mut copy), Some(index), "{name}");
+                copy.play_out(PlayerCommand::UseControl { index, values: Values::new() });
+                assert_eq!(copy.playback.playthrough().unwrap().place(), place, "{name}");
+                pressed += 1;
             }
-            let place = player.playback.playthrough().unwrap().place();
-            let all = &controls(&mut player).controls.all.clone();
-            let index = all.iter().position(|it| it.kind != ControlKind::Field).unwrap();
-            player.play_out(PlayerCommand::UseControl { index, values: Values::new() });
-            assert_ne!(player.playback.playthrough().unwrap().place(), place, "{file}");
-        }
+        });
+    }
+    assert!(pressed >= course::topics().count(), "only {pressed} tasks have controls");
+}
+
+#[test]
+fn the_first_lesson_of_each_topic_has_controls_for_its_tasks_and_needs_no_console() {
+    for topic in course::topics() {
+        let name = topic.lessons().next().unwrap();
+        at_each_stop(name, |player, is_task| {
+            let view = player.panel();
+            assert!(!view.panels.console && view.changed_world.is_none(), "{name}");
+            assert!(!is_task || first_button(player).is_some(), "{name}");
+        });
     }
 }
 

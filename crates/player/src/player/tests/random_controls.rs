@@ -53,13 +53,17 @@ pub(super) struct Visitor {
 
 impl Visitor {
     pub(super) fn new(published: Published, seed: u64) -> Self {
-        let playground = Arc::new(Lesson::parse(published.file, published.text).unwrap());
+        Self::in_file(published.file, seed)
+    }
+
+    pub(super) fn in_file(file: &str, seed: u64) -> Self {
+        let playground = read_lesson(file);
         Self {
             player: open_lesson(&playground),
             controls: Arc::clone(playground.playground_controls().unwrap()),
             playground,
             rng: Rng::new(seed),
-            log: vec![format!("{} with seed {seed}", published.file)],
+            log: vec![format!("{file} with seed {seed}")],
         }
     }
 

@@ -39,7 +39,8 @@ pub(crate) type ShownCaptions = Vec<(String, f64)>;
 const FRAME_MS: u32 = 50;
 
 /// The topics of a crash.
-pub(crate) const CRASHES: &[Topic] = &[Topic::Crashes, Topic::SeveralCrash, Topic::ClusterCrashes];
+pub(crate) const CRASHES: &[Topic] =
+    &[Topic::Crashes, Topic::CrashCausesOutage, Topic::SeveralCrash, Topic::ClusterCrashes];
 
 /// Opens a test world without a playground, as the link of a third party's playground does.
 pub(crate) fn open_world(name: &str) -> Player {
@@ -57,6 +58,25 @@ pub(crate) fn open_playground(name: &str) -> Player {
     let mut player = open_paused(&format!("playgrounds/{name}.md"));
     player.dispatch(PlayerCommand::Resume);
     player
+}
+
+/// Opens a figure of a chapter, with its clock running.
+pub(crate) fn open_figure(name: &str) -> Player {
+    let mut player = open_paused(&format!("figures/{name}.md"));
+    player.dispatch(PlayerCommand::Resume);
+    player
+}
+
+/// Returns the files of all figures of the chapters.
+pub(crate) fn figure_files() -> Vec<String> {
+    let paths = windtunnel_testing::files_in("content/figures", ".md");
+    paths.iter().map(|path| format!("figures/{}", path.file_name().unwrap().display())).collect()
+}
+
+/// Returns the files of all listed playgrounds, and then those of all figures.
+pub(crate) fn playground_and_figure_files() -> Vec<String> {
+    let listed = windtunnel_lesson::playground::ALL.map(|it| it.file.to_owned());
+    listed.into_iter().chain(figure_files()).collect()
 }
 
 /// Opens a playground with reduced motion, so that an action goes straight to its outcome.

@@ -43,16 +43,19 @@ fn pictures(player: &mut Player, seconds: u32) -> Vec<ViewModel> {
     (0..seconds * 10 / TICKS_PER_PICTURE).map(picture).collect()
 }
 
-fn slow_packer(width: f64) -> Vec<ViewModel> {
-    let mut player = as_figure(open_playground("tour-backlog"), width);
+/// Returns the pictures of a packer that falls behind, in a stream with room for `limit` orders.
+fn slow_packer(width: f64, limit: u32) -> Vec<ViewModel> {
+    let text = windtunnel_testing::read_content("figures/retention-backlog.md");
+    let text = text.replace("--max-msgs 8", &format!("--max-msgs {limit}"));
+    let mut player = as_figure(open_lesson(&parse_lesson(&text)), width);
     press(&mut player, "Packing time", &[("time", "5s")]);
     pictures(&mut player, 40)
 }
 
 #[test]
 fn a_backlog_is_a_row_of_equal_tokens_even_on_a_phone() {
-    for width in [680.0, 360.0] {
-        let all = slow_packer(width);
+    for (width, limit) in [(680.0, 16), (360.0, 16), (360.0, 8)] {
+        let all = slow_packer(width, limit);
         let side = all[0].stage.stream_rows[0].token_side.unwrap();
         for model in &all {
             let orders = &model.stage.stream_rows[0];
@@ -76,7 +79,7 @@ fn a_backlog_is_a_row_of_equal_tokens_even_on_a_phone() {
 
 #[test]
 fn a_worker_stands_below_its_message_and_its_ring() {
-    let all = slow_packer(680.0);
+    let all = slow_packer(680.0, 16);
     let mut places = Vec::new();
     let mut rings = 0;
     for model in &all {
@@ -116,7 +119,7 @@ fn a_token_stays_the_same_element_when_the_stream_moves_on() {
             _ => position(&shape.children, key),
         })
     }
-    let mut player = as_figure(open_playground("tour-backlog"), 680.0);
+    let mut player = as_figure(open_figure("retention-backlog"), 680.0);
     let mut after = |seconds| {
         let stage = pictures(&mut player, seconds).pop().unwrap().stage;
         let newest = stage.stream_rows[0].last_seq;
@@ -129,7 +132,7 @@ fn a_token_stays_the_same_element_when_the_stream_moves_on() {
 
 #[test]
 fn a_lag_and_a_gap_keep_their_columns_in_a_mirror() {
-    let mut player = as_figure(open_playground("tour-mirror"), 360.0);
+    let mut player = as_figure(open_figure("mirror-link"), 360.0);
     player.run(&[
         "fault cut us-east head-office",
         "shop> nats pub -J order tea --count 5",

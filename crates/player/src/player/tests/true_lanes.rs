@@ -5,7 +5,7 @@ use windtunnel_engine::jetstream::consumer::Consumer;
 use windtunnel_engine::kernel::Time;
 use windtunnel_engine::nats::api::AckPolicy;
 use windtunnel_engine::world::StreamView;
-use windtunnel_engine::world::results::ConsumerLog;
+use windtunnel_engine::world::results::{ConsumerLog, RemovalCause};
 use windtunnel_view::model::{ConsumerLane, LaneMark, MarkCount, MarkState};
 
 use super::*;
@@ -41,6 +41,11 @@ impl Truth<'_> {
             .is_some_and(|it| it.given_up_at.is_some() && it.end.is_none())
             && !consumer.has_given_up(seq)
             && tracked.is_some_and(|it| it.times_done(&key, &log.name) > 0);
+        let was_answered_in_time = answer.is_some()
+            && deliveries.zip(removal).is_some_and(|(last, removal)| {
+                last.event < removal.event
+                    || matches!(removal.cause, RemovalCause::Dequeued | RemovalCause::Unneeded)
+            });
         match state {
             MarkState::Undelivered => is_ahead,
             MarkState::AckPending => wait.is_some() && !is_queued && !comes_again,
@@ -60,7 +65,9 @@ impl Truth<'_> {
             MarkState::DoneTwice => world.harm_in(&key).has(Count::DoneTwice, seq),
             MarkState::Repeated => world.harm_in(&key).has(Count::Repeated, seq),
             MarkState::Skipped => world.harm_in(&key).has(Count::Skipped, seq),
-            MarkState::RemovedUnacked => deliveries.is_some() && stored.is_none(),
+            MarkState::RemovedUnacked => {
+                deliveries.is_some() && stored.is_none() && !was_answered_in_time
+            }
             MarkState::Passed => consumer.has_passed(seq) || stored.is_none(),
             _ if deliveries.is_some() => false,
             MarkState::FilteredOut => !matches,

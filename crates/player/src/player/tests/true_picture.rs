@@ -1,6 +1,7 @@
 //! Compares the stage with what replicas and consumers hold, and its harm with the results, at a large and a
 //! small size, with cells and with tokens.
 
+use windtunnel_engine::kernel::Time;
 use windtunnel_engine::world::{Replica, StreamView};
 use windtunnel_lesson::playground;
 use windtunnel_view::Token;
@@ -55,6 +56,9 @@ fn check_cells(
                 Some(lost.iter().rfind(|it| it.seq == cell.seq).map_or(Count::Lost, |it| it.count))
             }
             CellKind::Expected | CellKind::Appended | CellKind::Missing => None,
+            CellKind::Gap if is_missed_by(world, view, cell.seq) => {
+                harm.at(cell.seq).or(Some(Count::Missed))
+            }
             _ => harm.at(cell.seq),
         };
         let is_elsewhere = view.replicas.iter().any(|it| it.stream.store().get(cell.seq).is_some());
@@ -71,6 +75,19 @@ fn check_cells(
         }
     }
     Ok(())
+}
+
+/// Returns whether a stream is a mirror that has missed a harmed message of its origin.
+fn is_missed_by(world: &World, view: &StreamView<'_>, seq: u64) -> bool {
+    let Some(mirror) = view.mirror() else { return false };
+    let created = world.stream_log(&view.key()).map(|log| log.created);
+    world.streams().iter().any(|origin| {
+        let message = world.tracked_at(&origin.key(), seq, Time::MAX);
+        let mut misses = message.into_iter().flat_map(|(_, message)| &message.missed);
+        **origin.name == *mirror.name
+            && world.harm_in(&origin.key()).at(seq).is_some()
+            && misses.any(|it| it.copy == view.key() && Some(it.copy_created) == created)
+    })
 }
 
 /// Returns whether any replica of a mirror's origin has a message.
@@ -246,7 +263,7 @@ fn cells_ranges_and_badges_are_true_of_the_streams() {
 
 #[test]
 fn a_folded_range_tells_what_a_mirror_will_never_get_from_what_is_still_stored() {
-    let text = windtunnel_testing::read_content("playgrounds/tour-mirror.md");
+    let text = windtunnel_testing::read_content("figures/mirror-link.md");
     let mut player = open_lesson(&parse_lesson(&text.replace("draw: tokens\n", "")));
     player.dispatch(PlayerCommand::SetReducedMotion(true));
     let (width, height) = (343.0, player.figure_height(343.0));

@@ -11,6 +11,7 @@ use windtunnel_lesson::{ShownNames, WaitReason};
 use windtunnel_view::base::format::{brief, clock};
 use windtunnel_view::model::{BranchInfo, Pace, PlaybackView, TimelineEvent};
 use windtunnel_view::panels::journey::MessageKey;
+use windtunnel_view::query::busy::is_busy;
 use windtunnel_view::query::diagnosis;
 use windtunnel_view::query::pending::{Awaited, Due};
 use windtunnel_view::query::retry::long_waits;
@@ -107,6 +108,9 @@ impl ViewState {
                 .get(key, timeline.world(), |_, it| !long_waits(it).is_empty());
         if !runner.mode.is_paused() || is_playing {
             let mut bar = build(playback, runner, marks, PausedStatus::default(), skips_to_retry);
+            if self.hints.is_figure && !skips_to_retry && awaits_routine_expiry(playback, runner) {
+                bar.can_skip = false;
+            }
             if self.slice.is_some() {
                 bar.clock =
                     self.bar.clock.get(key, timeline.world(), |_, world| clock(world.now()));
@@ -242,6 +246,14 @@ fn diagnosis_line(timeline: &Timeline, current: &Moment) -> Option<String> {
         diagnosis::diagnose_event(timeline.world(), timeline.facts(), event, ending)
     })?;
     Some(format!("{}: {}", found.label(), found.plain_text()))
+}
+
+/// Returns whether the clock only waits for a message to expire, as some always will under steady traffic.
+fn awaits_routine_expiry(playback: &Playback, runner: &Runner) -> bool {
+    let Mode::Clock(clock) = &runner.mode else { return false };
+    clock.wait().is_some_and(|wait| matches!(wait.awaited, Awaited::Expiry { .. }))
+        && is_busy(playback.world())
+        && playback.world().faults().is_empty()
 }
 
 /// Returns the state of the playback bar, without the work under way.

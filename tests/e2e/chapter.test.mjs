@@ -1,0 +1,86 @@
+// One chapter as a reader meets it. What the figures say is in their transcripts.
+
+import { accessibilityFindings } from "./support/accessibility.mjs";
+import { expect, test } from "./support/fixtures.mjs";
+import { button } from "./support/page.mjs";
+import { started } from "./support/wait.mjs";
+
+const CHAPTER = "chapter-key-value.html";
+
+test.use({ hasServiceWorker: true, viewport: { width: 390, height: 844 } });
+
+test("a chapter fits a phone, shows its code and its HTML, and works offline", async ({ page, serve }) => {
+  const host = await serve();
+  async function scrollTo(name) {
+    const element = page.locator(`wind-tunnel[figure="key-value-${name}"]`);
+    await element.scrollIntoViewIfNeeded();
+    return element.frameLocator("iframe");
+  }
+  const expectToFit = async () =>
+    expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBeLessThanOrEqual(390);
+  await page.emulateMedia({ reducedMotion: "no-preference" });
+  await page.goto(host.url + CHAPTER);
+
+  const raise = button(await scrollTo("history"), "Raise the mug price");
+  await expect(raise).toBeVisible();
+  await expectToFit();
+  expect(host.served.filter(({ file }) => file.endsWith(".wasm"))).toEqual([]);
+
+  await test.step("every figure prints, also those that were never in view", async () => {
+    await page.emulateMedia({ media: "print" });
+    const images = page.locator("wind-tunnel img:visible");
+    await expect(images).toHaveCount(await page.locator("wind-tunnel").count());
+    await expect(page.locator("iframe:visible")).toHaveCount(0);
+    await page.emulateMedia({ media: "screen" });
+  });
+
+  const first = page.locator("figure").first();
+  await test.step("an answer is veiled until the reader has scrolled past its figure", async () => {
+    const answer = page.locator("figure + p").first();
+    await expect(answer).toHaveClass("veiled");
+    await answer.evaluate((it) => it.scrollIntoView());
+    await expect(answer).not.toHaveClass("veiled");
+  });
+
+  await test.step("the code is folded, and one choice of a language applies to all of it", async () => {
+    const put = first.locator("pre", { hasText: "await kv.put(" }).first();
+    await expect(put).toBeHidden();
+    await first.getByText("Code").click();
+    await expect(put).toBeVisible();
+    await first.getByRole("combobox", { name: "Language" }).selectOption("Go");
+    await expect(put).toBeHidden();
+    await expectToFit();
+    expect(await accessibilityFindings(page)).toEqual([]);
+    await page.reload();
+    const last = page.locator("figure").last();
+    await last.getByText("Code").click();
+    await expect(last.locator('[data-language="Go"]')).toBeVisible();
+  });
+
+  await test.step("Embed has HTML for this site, and opens a copy in the editor", async () => {
+    await first.locator("summary", { hasText: "Embed" }).click();
+    await expect(first.locator("pre[data-site]")).toContainText(`<script src="${host.url}embed.js">`);
+    await expect(first.locator("pre[data-site]")).toContainText('<wind-tunnel figure="key-value-history"');
+    await expectToFit();
+    const source = await first.locator("pre").last().textContent();
+    await first.getByRole("link", { name: "open a copy in the editor" }).click();
+    await started(page);
+    await expect(page.getByRole("textbox", { name: "Your lesson, in Markdown" })).toHaveValue(source);
+  });
+
+  await test.step("offline, a press has its effect, and the experiment runs untouched", async () => {
+    await page.waitForFunction(() => navigator.serviceWorker.controller?.state === "activated");
+    await host.stop();
+    await page.goto(host.url + CHAPTER);
+    const race = await scrollTo("race");
+    await button(race, "Both change the price").click();
+    await expect(race.locator(".figure__caption")).toContainText("14");
+    await expect(page.locator("#key-value-race + p")).not.toHaveClass("veiled");
+    await expect(button(await scrollTo("ttl"), "Pause")).toBeVisible();
+  });
+
+  await test.step("Next leads to the challenge", async () => {
+    await page.getByRole("link", { name: /^Next: a challenge/ }).click();
+    await expect(button(page, "Run the tests")).toBeVisible();
+  });
+});
