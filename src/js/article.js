@@ -62,11 +62,19 @@
         reveal();
     };
     new IntersectionObserver(revealIfPassed, { threshold: [0, PASSED_RATIO] }).observe(figure);
-    figure.addEventListener("windtunnel-ready", () => {
+    let isRunning = false;
+    let isUsed = false;
+    const revealSoon = () => isRunning && isUsed && setTimeout(reveal, WATCH_MS);
+    const onUse = () => {
+      isUsed = true;
+      revealSoon();
+    };
+    figure.addEventListener("windtunnel-ready", (event) => {
+      isRunning = event instanceof CustomEvent && event.detail.started;
+      revealSoon();
       // The frame is of our own origin, unless the article itself is in a sandbox.
-      const frame = figure.querySelector("wind-tunnel")?.shadowRoot?.querySelector("iframe")?.contentDocument;
-      for (const type of ["click", "change"])
-        frame?.addEventListener(type, () => setTimeout(reveal, WATCH_MS));
+      const frame = figure.querySelector("wind-tunnel")?.shadowRoot?.querySelector("iframe");
+      for (const type of ["click", "change"]) frame?.contentDocument?.addEventListener(type, onUse);
     });
   }
 

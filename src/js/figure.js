@@ -100,18 +100,26 @@
     };
   }
 
+  /** @param {Color} ground Returns whether our own tokens were made for it. Derived ones would be greyer. */
+  function isOurPanel(ground) {
+    root.style.color = "var(--panel)";
+    const panel = parseColor(getComputedStyle(root).color);
+    root.style.removeProperty("color");
+    return String(panel) === String(ground);
+  }
+
   /** @param {{ background?: unknown, accent?: unknown }} wanted */
   function showColors(wanted) {
     const ground = parseColor(wanted.background);
     const accent = parseColor(wanted.accent);
-    const neutrals = ground && tokensFor(ground);
     const accents = accent && { accent, "on-accent": isLight(accent) ? BLACK : WHITE };
     root.removeAttribute("style");
+    if (ground) root.style.colorScheme = isLight(ground) ? "light" : "dark";
+    const neutrals = ground && !isOurPanel(ground) ? tokensFor(ground) : undefined;
     for (const [name, color] of Object.entries({ ...neutrals, ...accents })) {
       root.style.setProperty(`--${name}`, `rgb(${color})`);
     }
-    if (ground) root.style.colorScheme = isLight(ground) ? "light" : "dark";
-    root.toggleAttribute("data-mid-tone", String(neutrals?.bg) !== String(ground));
+    root.toggleAttribute("data-mid-tone", String(neutrals?.bg) !== String(neutrals?.ground));
   }
 
   // The font

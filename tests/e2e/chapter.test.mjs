@@ -45,7 +45,7 @@ test("a chapter fits a phone, shows its code and its HTML, and works offline", a
   await test.step("the code is folded, and one choice of a language applies to all of it", async () => {
     const put = first.locator("pre", { hasText: "await kv.put(" }).first();
     await expect(put).toBeHidden();
-    await first.getByText("Code").click();
+    await first.locator("summary", { hasText: "Code" }).click();
     await expect(put).toBeVisible();
     await first.getByRole("combobox", { name: "Language" }).selectOption("Go");
     await expect(put).toBeHidden();
@@ -53,7 +53,7 @@ test("a chapter fits a phone, shows its code and its HTML, and works offline", a
     expect(await accessibilityFindings(page)).toEqual([]);
     await page.reload();
     const last = page.locator("figure").last();
-    await last.getByText("Code").click();
+    await last.locator("summary", { hasText: "Code" }).click();
     await expect(last.locator('[data-language="Go"]')).toBeVisible();
   });
 

@@ -102,7 +102,7 @@ test("a figure is a part of its page, and loads the simulator only when it is ne
     await expect(publish).toBeFocused();
     await expect(async () => {
       const caption = await frame.locator(".figure__caption > p").first().textContent();
-      expect(caption).toContain("The order is stored");
+      expect(caption).toContain("the shop keeps selling");
       expect(await frame.getByTestId("live").textContent()).toContain(caption);
     }).toPass();
     await expectAccessible(frame);

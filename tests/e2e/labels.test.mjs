@@ -1,7 +1,7 @@
 // A sample of the native walk through all lessons (`player/tests/legibility.rs`), with real fonts.
 
 import { expect, fullUnless, test } from "./support/fixtures.mjs";
-import { open, rest } from "./support/page.mjs";
+import { button, open, rest } from "./support/page.mjs";
 
 /** Returns the texts that overlap, leave their cell or are too small, and says if no stream is seen. */
 function findings(stage) {
@@ -31,7 +31,7 @@ function findings(stage) {
 }
 
 for (const [address, width, height] of [
-  ["lesson-sources.html", 1280, 720],
+  ["lesson-putting-it-all-together.html", 1280, 720],
   ["lesson-sources.html?embed=1&start=auto", 700, 520],
   ["lesson-a-mirror-across-the-ocean.html?embed=1&start=auto", 358, 640],
 ]) {
@@ -44,7 +44,8 @@ for (const [address, width, height] of [
       await page.evaluate(() => document.fonts.ready);
       for (let stop = 0; stop < 3; stop++) {
         await rest(page);
-        await page.locator('.ask.open .choice, .way__next[aria-disabled="false"]').first().click();
+        const answerOrNext = page.locator('.ask.open .choice, .way__next[aria-disabled="false"]');
+        await answerOrNext.or(button(page, "Do it for me")).first().click();
         await rest(page);
         expect(await page.locator(".stage__window").evaluate(findings)).toEqual([]);
       }

@@ -202,7 +202,7 @@ test("a learner looks back in a step, tries something out, and shares it", async
     await drawn(page);
     await expect(page.locator(".part"), "what was read stays").toHaveCount(parts);
     await expect(page.locator(".part.here"), "the part of this moment is marked").toHaveCount(1);
-    await labels.last().click();
+    await toEnd(page);
     await expect(page.locator(".timeline__mark:not(.past, .now)")).toHaveCount(0);
     await expect(caption(page)).toHaveText(told, AS_SHOWN);
     await openMenu(page, "Playback");

@@ -54,7 +54,7 @@ test("the start page is accessible, and keeps its policy", async ({ page, proble
   await test.step("with reduced motion its mirror waits, and every lesson is a key away", async () => {
     await expect(page.locator("#figure-play")).toHaveAccessibleName("Play");
     await expect(page.locator(".topic__lesson")).toHaveCount(LESSONS.length + CHALLENGES);
-    await page.locator(".topic", { hasText: "Work queue" }).locator("summary").press("Enter");
+    await page.locator("summary", { hasText: "Work queue" }).press("Enter");
     await page.keyboard.press("Tab");
     await expect(page.locator("a:focus")).toHaveAttribute("href", "lesson-a-worker-dies.html");
   });

@@ -21,6 +21,7 @@ test.describe(() => {
     expect(await licences.text()).toMatch(/===== serde v1[\s\S]+Permission is hereby granted/);
     const guide = page.locator("#guides").getByRole("link", { name: "Put it in your course" });
     await expect(guide).toHaveAttribute("href", GUIDE);
+    await page.locator("summary", { hasText: "Work queue" }).click();
     await page.getByRole("link", { name: /^A worker dies before/ }).click();
     await expect(page.getByRole("heading", { name: "The worker dies" })).toBeVisible();
     await expect(page.getByRole("img", { name: /TASKS/ })).toHaveCount(1);

@@ -125,7 +125,7 @@ test("a third-party lesson is only text, and no progress in ours", async ({ page
   await visit(page, fragment(HOSTILE));
   await expect(page.getByText("Third-party lesson")).toBeVisible();
   await expect(heading(page, "<script>alert(1)</script>")).toBeVisible();
-  await expect(page.getByRole("link", { name: "All lessons" })).toBeVisible();
+  await expect(page.getByRole("link", { name: "All topics" })).toBeVisible();
   await expect(page.locator("img")).toHaveCount(0);
   await expect(page.getByRole("link", { name: "a link" })).toHaveAttribute("target", "_blank");
   await expect(page.getByTestId("beat"), "a link shows its real host").toContainText("a link (example.org)");

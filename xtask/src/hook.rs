@@ -26,6 +26,8 @@ pub(crate) fn finish_site(sh: &Shell) -> Result<()> {
     fill_in_attribute(sh, folder, "data-size", &read_module(sh, folder)?.len().to_string())?;
     let is_complete_site = is_release(sh) || sh.var_os(COMPLETE_SITE).is_some();
     write_pages(sh, folder, is_complete_site)?;
+    // The chapters are pages now, and nothing fetches their Markdown.
+    sh.remove_path(folder.join("chapters"))?;
     if let Err(error) = bundle_programs(sh, Some(folder)) {
         if is_complete_site {
             return Err(error);

@@ -55,28 +55,37 @@ fn main() -> Result<()> {
     let Options { folder, url, draft } = Options::parse();
     let url = url.map(|url| format!("{}/", url.trim_end_matches('/')));
     let template = read(&folder.join("index.html"))?;
-    let sheets = style_sheets(&folder, &template)?;
-    let css = ColorScheme::Light.resolve(&sheets);
-    let painter = Painter::new(&css, ColorScheme::Light);
-    fs::create_dir_all(folder.join(document::STILLS))?;
-    #[cfg(feature = "previews")]
-    let fonts = preview::fonts();
     let catalog = Catalog::read(&folder)?;
-    if !draft {
-        write_figures(&catalog, &sheets, &folder.join(FIGURES))?;
-    }
-    for page in pages(&catalog, draft)? {
+    let pages = pages(&catalog, draft)?;
+    for page in &pages {
         fs::write(folder.join(&page.file), page.html(&template, url.as_deref())?)?;
-        let Some(model) = &page.picture else { continue };
-        let still = svg::file(model, &painter);
-        fs::write(folder.join(page.still("svg")), &still)?;
-        #[cfg(feature = "previews")]
-        fs::write(folder.join(page.still("png")), preview::png(&still, &fonts)?)?;
+    }
+    if !draft {
+        let css = style_sheets(&folder, &template)?;
+        write_stills(&pages, &css, &folder)?;
+        write_figures(&catalog, &css, &folder.join(FIGURES))?;
     }
     let pictures = folder.join(guide_pictures::FOLDER);
     fs::create_dir_all(&pictures)?;
     for (name, png) in guide_pictures::ALL {
         fs::write(pictures.join(name), png)?;
+    }
+    Ok(())
+}
+
+/// Writes the picture of each page that has one, as a file of its own.
+fn write_stills(pages: &[Page], css: &str, folder: &Path) -> Result<()> {
+    fs::create_dir_all(folder.join(document::STILLS))?;
+    let css = ColorScheme::Light.resolve(css);
+    let painter = Painter::new(&css, ColorScheme::Light);
+    #[cfg(feature = "previews")]
+    let fonts = preview::fonts();
+    for page in pages {
+        let Some(model) = &page.picture else { continue };
+        let still = svg::file(model, &painter);
+        fs::write(folder.join(page.still("svg")), &still)?;
+        #[cfg(feature = "previews")]
+        fs::write(folder.join(page.still("png")), preview::png(&still, &fonts)?)?;
     }
     Ok(())
 }

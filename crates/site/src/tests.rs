@@ -87,18 +87,24 @@ fn the_tour_begins_with_a_figure_that_moves_and_follows_the_order_of_the_chapter
 }
 
 #[test]
-fn each_instruction_names_only_controls_that_its_figure_has() {
+fn each_instruction_names_controls_of_its_figure_and_begins_with_the_highlighted_one() {
     let catalog = catalog();
     for name in course::topics().map(|topic| topic.name).chain([markdown::TOUR]) {
         for (text_above, figure) in figures_in(&catalog, name) {
             let (_, instruction) = text_above.rsplit_once("<blockquote").expect(&figure.file);
             let source = catalog.text(&figure.file).unwrap();
             let (_, controls) = source.split_once("```controls").unwrap();
-            for label in instruction.split("<em>").skip(1).filter_map(|it| it.split('<').next()) {
-                let label = label.replace('\n', " ");
-                let is_built_in = ["Reset", "Skip ahead"].contains(&label.as_str());
-                assert!(is_built_in || controls.contains(&label), "{}: {label}", figure.file);
+            let instruction = instruction.replace('\n', " ");
+            let labels: Vec<&str> =
+                instruction.split("<em>").skip(1).filter_map(|it| it.split('<').next()).collect();
+            for label in &labels {
+                assert!(controls.contains(label), "{}: {label}", figure.file);
             }
+            // The first button is highlighted, so it must not mislead.
+            let is_button =
+                |line: &&str| line.starts_with("button:") || line.starts_with("switch:");
+            let asked = controls.lines().filter(is_button).position(|it| it.contains(labels[0]));
+            assert!(asked.is_none_or(|index| index == 0), "{}", figure.file);
         }
     }
 }
