@@ -47,8 +47,8 @@
   }
 
   /**
-   * Veils the paragraph below a figure until the reader has used the figure, scrolled past it, or asked for
-   * the answer. Only its look changes, so screen readers, search and print are not affected.
+   * Veils the paragraph below a figure until the reader has followed its instruction, scrolled past it, or
+   * asked for the answer. Only its look changes, so screen readers, search and print are not affected.
    * @param {Element} figure
    * @param {Element} answer
    */
@@ -62,11 +62,15 @@
         reveal();
     };
     new IntersectionObserver(revealIfPassed, { threshold: [0, PASSED_RATIO] }).observe(figure);
+    // The instruction above the figure names each control that it asks for, in italics.
+    let missingUses = Math.max(1, figure.previousElementSibling?.querySelectorAll("em").length ?? 0);
     let isRunning = false;
-    let isUsed = false;
-    const revealSoon = () => isRunning && isUsed && setTimeout(reveal, WATCH_MS);
-    const onUse = () => {
-      isUsed = true;
+    const revealSoon = () => isRunning && missingUses <= 0 && setTimeout(reveal, WATCH_MS);
+    /** @param {Event} event */
+    const onUse = (event) => {
+      const target = /** @type {Element} */ (event.target);
+      if (event.type === "click" && !target.closest("button")) return;
+      missingUses -= 1;
       revealSoon();
     };
     figure.addEventListener("windtunnel-ready", (event) => {
