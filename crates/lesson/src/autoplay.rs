@@ -4,8 +4,8 @@
 
 use std::sync::Arc;
 
-use windtunnel_engine::world::what_if::Run;
 use windtunnel_engine::world::{History, KEYFRAME_INTERVAL, TopologyError, World};
+use windtunnel_what_if::Run;
 
 use super::model::{ItemId, Lesson, Part};
 use super::play::{Playthrough, PollResult, WaitReason};

@@ -4,8 +4,8 @@ use serde_json::{Value, json};
 use windtunnel_engine::kernel::{Machine, Span};
 use windtunnel_engine::world::Input;
 use windtunnel_engine::world::faults::{CRASH, PAUSE, partition};
-use windtunnel_engine::world::what_if::{Change, ChangeKind, kinds};
 use windtunnel_lesson::saved_run::LinkedWhatIf;
+use windtunnel_what_if::{Change, ChangeKind, kinds};
 
 use super::hostile_links::{call, consumer, link, many, stream};
 use super::what_if::{Page, rows};

@@ -14,11 +14,11 @@ use windtunnel_engine::world::faults::{
     CLOCK, CORRUPT_LOG, CORRUPT_MESSAGE, CRASH, DUPLICATE, LOSE_ACK, LOSE_DISK, SLOW_DISK, STOP,
     WIN, partition,
 };
-use windtunnel_engine::world::what_if::CHANGES;
 use windtunnel_engine::world::{Input, World};
 use windtunnel_lesson::saved_run::{LinkedWhatIf, SavedRun};
 use windtunnel_testing::files_in;
 use windtunnel_testing::worlds;
+use windtunnel_what_if::CHANGES;
 
 use super::client::run_for;
 

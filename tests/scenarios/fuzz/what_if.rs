@@ -1,10 +1,10 @@
 //! Uses *What if…* like the page does: opens its menu, and compares two runs slice by slice.
 
-use windtunnel_engine::world::what_if::Change;
 use windtunnel_lesson::saved_run::SavedRun;
 use windtunnel_player::what_if::{MenuRow, OnStage, WhatIf, WhatIfMenu};
 use windtunnel_player::{Opened, Player, PlayerCommand};
 use windtunnel_view::LayoutHints;
+use windtunnel_what_if::Change;
 
 use super::look::open_in_slices;
 use super::work::bounded;

@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use windtunnel_engine::world::what_if::{Repeat, Script};
 use windtunnel_lesson::Autoplay;
+use windtunnel_what_if::{Repeat, Script};
 
 use super::published;
 

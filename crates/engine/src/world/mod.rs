@@ -25,7 +25,6 @@ mod short_names;
 mod sourcing_view;
 mod topology;
 mod view;
-pub mod what_if;
 mod workers;
 
 use std::collections::BTreeMap;
@@ -47,8 +46,8 @@ pub use outage::{Absent, Group, Outage, StreamName};
 pub use short_names::AmbiguousName;
 pub use sourcing_view::{MAX_NORMAL_SILENCE, SourcingView};
 pub use topology::{
-    ClientSpec, Cluster, ClusterId, ClusterLink, Growth, JetStreamId, LinkKind, Role, Setup,
-    Topology, TopologyError,
+    ClientSpec, Cluster, ClusterId, ClusterLink, Growth, JetStreamId, LinkKind, MAX_CLUSTERS,
+    MAX_SERVERS, Role, Setup, Topology, TopologyError,
 };
 pub use view::{Replica, StreamView};
 pub use workers::{Awaited, Gate, WorkerCommand, WorkerId, Workers};
@@ -304,7 +303,7 @@ impl World {
     }
 
     /// Returns whether the input at a position of its history was invalid, and so did nothing.
-    fn has_rejected(&self, position: u64) -> bool {
+    pub fn has_rejected(&self, position: u64) -> bool {
         self.rejected.binary_search(&position).is_ok()
     }
 

@@ -177,7 +177,7 @@ impl Workers {
     }
 
     /// Returns what must happen next in the world of a what-if, which has workers of its own.
-    pub(super) fn gate_of_repeat(&mut self, world: &World) -> Gate {
+    pub fn gate_of_repeat(&mut self, world: &World) -> Gate {
         self.gate_of(Side::Repeated, world)
     }
 

@@ -8,8 +8,8 @@ use windtunnel_engine::client::app_config::Source;
 use windtunnel_engine::client::object::Content;
 use windtunnel_engine::client::{Answer, Behaviour, Call, kv, object};
 use windtunnel_engine::world::faults::FAULTS;
-use windtunnel_engine::world::what_if::{Repeat, Script};
 use windtunnel_engine::world::{History, Input, World};
+use windtunnel_what_if::{Repeat, Script};
 
 /// Opens a link as the page does: gives the inputs at their positions, then advances to the link's position.
 pub(super) fn open(link: &SavedRun) -> World {

@@ -11,8 +11,8 @@ use windtunnel_engine::client::user_program::ProgramInput;
 use windtunnel_engine::kernel::{LoggedInput, Time};
 use windtunnel_engine::nats::go_json::is_default;
 use windtunnel_engine::nats::limits::{LimitError, check_count};
-use windtunnel_engine::world::what_if::{Change, Run};
 use windtunnel_engine::world::{Input, JetStreamId, Role, Topology, World};
+use windtunnel_what_if::{Change, Run};
 
 use super::controls::Values;
 use super::limits::{Limits, MAX_ADDED_CLIENTS, MAX_WIRE_BYTES, PackError, pack};

@@ -2,13 +2,13 @@
 //! and an edited setting is offered as a what-if.
 
 use windtunnel_engine::kernel::LoggedInput;
-use windtunnel_engine::world::what_if::{CHANGES, Change, Run, Survey};
 use windtunnel_engine::world::{Input, World};
 use windtunnel_lesson::Autoplay;
 use windtunnel_lesson::index::TALK_FOLDER;
 use windtunnel_view::base::format::count;
 use windtunnel_view::query::calls::only_reads;
 use windtunnel_view::text::caption::describe_input;
+use windtunnel_what_if::{CHANGES, Change, Run, Survey};
 
 use super::Player;
 use super::lesson_runner::PrepareUntil;

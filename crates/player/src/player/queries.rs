@@ -5,7 +5,6 @@ use windtunnel_console::{Completion, ConsoleEntry, Form, Output, abridged};
 use windtunnel_diagnosis::{Diagnosis, diagnose_session};
 use windtunnel_engine::client::object::Download;
 use windtunnel_engine::kernel::{LoggedInput, Time};
-use windtunnel_engine::world::what_if::Run;
 use windtunnel_engine::world::{Input, World};
 use windtunnel_lesson::Playthrough;
 use windtunnel_view::actions::run_until::{Suggestion, suggestions};
@@ -13,6 +12,7 @@ use windtunnel_view::actions::table::{self, MenuAction};
 use windtunnel_view::base::entity::Entity;
 use windtunnel_view::query::calls::{Calls, calls};
 use windtunnel_view::query::files::{self, FilePanel};
+use windtunnel_what_if::Run;
 
 use super::Player;
 use super::playback::Playback;

@@ -5,8 +5,8 @@ use windtunnel_engine::nats::api::{DeliverPolicy, Discard, Limit};
 use windtunnel_engine::world::results::{
     ConsumerLog, Count, Downtime, RemovalCause, Results, StreamKey,
 };
-use windtunnel_engine::world::what_if::{ChangeKind, Target, kinds};
 use windtunnel_engine::world::{StreamView, World};
+use windtunnel_what_if::{ChangeKind, Target, kinds};
 
 /// The reason why a setting leads, the strongest first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

@@ -1,10 +1,8 @@
 //! The menu *What if…*: the changes that apply to a run, with ready values.
 
 use windtunnel_engine::world::World;
-use windtunnel_engine::world::what_if::{
-    CHANGES, Change, ChangeKind, Offer, Offers, Survey, Value,
-};
 use windtunnel_view::base::format::short;
+use windtunnel_what_if::{CHANGES, Change, ChangeKind, Offer, Offers, Survey, Value};
 
 use super::leads::Leads;
 use super::source::Source;

@@ -18,8 +18,8 @@ mod side_by_side;
 mod source;
 
 use windtunnel_engine::world::results::Results;
-use windtunnel_engine::world::what_if::{CHANGES, Change};
 use windtunnel_lesson::saved_run::{LinkedWhatIf, SavedRun};
+use windtunnel_what_if::{CHANGES, Change};
 
 use super::player::Player;
 use super::player::command::PlayerCommand;

@@ -9,8 +9,8 @@ use std::task::Poll;
 
 use windtunnel_engine::kernel::{Job, Meter};
 use windtunnel_engine::world::Workers;
-use windtunnel_engine::world::what_if::{Repeat, Repeated, Run, Script};
 use windtunnel_lesson::saved_run::{LinkedWhatIf, SavedRun};
+use windtunnel_what_if::{Repeat, Repeated, Run, Script};
 
 use super::model::Progress;
 use super::pair::{Pair, Session};

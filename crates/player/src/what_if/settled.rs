@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use windtunnel_engine::kernel::{LoggedInput, Meter, ProcId};
 use windtunnel_engine::world::results::{Count, Results, StreamKey, TrackedMessage};
-use windtunnel_engine::world::what_if::Run;
 use windtunnel_engine::world::{Input, World};
+use windtunnel_what_if::Run;
 
 use super::source::Source;
 

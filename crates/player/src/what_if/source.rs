@@ -3,9 +3,9 @@
 use std::sync::Arc;
 
 use windtunnel_engine::client::user_program::ProgramInput;
-use windtunnel_engine::world::what_if::Run;
 use windtunnel_engine::world::{Input, Workers};
 use windtunnel_lesson::saved_run::SavedRun;
+use windtunnel_what_if::Run;
 
 use crate::player::Player;
 

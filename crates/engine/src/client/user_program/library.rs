@@ -39,7 +39,7 @@ pub struct LibraryChange {
 
 impl LibraryChange {
     /// Returns the change from one library to another; none if they are the same.
-    pub(crate) fn between(recorded: &Library, current: &Library) -> Option<Self> {
+    pub fn between(recorded: &Library, current: &Library) -> Option<Self> {
         if recorded == current {
             return None;
         }
@@ -97,7 +97,7 @@ fn word(value: &Value) -> Option<String> {
 
 impl Reply {
     /// Returns the library with which the program connects in this turn, if it does.
-    pub(crate) fn library(&self) -> Option<Library> {
+    pub fn library(&self) -> Option<Library> {
         let connect = self.effects.iter().find_map(|effect| Connect::parse(&effect.kind))?;
         Some(connect.library)
     }

@@ -158,7 +158,7 @@ pub struct Router {
     /// Traces of messages that wait for streams.
     pub(super) traces: stream_traces::Traces,
     /// True if the server shuts down, and dials no longer.
-    pub(crate) is_stopping: bool,
+    pub is_stopping: bool,
     /// True if it has left its Raft groups, and no longer responds to other servers.
     pub(super) has_left: bool,
     /// True if it shuts down in lame duck mode.

@@ -105,7 +105,7 @@ impl World {
     }
 
     /// Returns the process of this name, or all servers of the cluster of this name.
-    pub(in crate::world) fn find_all(&self, name: &str) -> Result<Vec<ProcId>, InputError> {
+    pub fn find_all(&self, name: &str) -> Result<Vec<ProcId>, InputError> {
         if self.process(name).is_none()
             && let Some(cluster) = self.cluster_id(name)
         {

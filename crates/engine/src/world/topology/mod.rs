@@ -23,9 +23,9 @@ pub use growth::Growth;
 pub use id::{ClusterId, JetStreamId};
 
 /// The maximum number of servers in a cluster.
-pub(super) const MAX_SERVERS: usize = 5;
+pub const MAX_SERVERS: usize = 5;
 /// The maximum number of clusters in a topology.
-pub(super) const MAX_CLUSTERS: usize = 8;
+pub const MAX_CLUSTERS: usize = 8;
 /// The maximum length of the name of a cluster, server or client, in bytes.
 const MAX_NAME_LEN: usize = 64;
 
@@ -260,7 +260,8 @@ const fn default_access() -> LinkSpec {
 }
 
 impl Cluster {
-    pub(super) const fn new(name: String, servers: Vec<String>) -> Self {
+    /// Creates a cluster with these servers, and the default links and settings.
+    pub const fn new(name: String, servers: Vec<String>) -> Self {
         Self {
             name,
             domain: None,

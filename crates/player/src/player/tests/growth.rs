@@ -1,7 +1,7 @@
 //! A world that grows as the page sees it: by pointing, with its captions, in links, undo and what-ifs.
 
 use windtunnel_console::consequences;
-use windtunnel_engine::world::what_if::{CHANGES, Change, RemarkKind, Repeat, Script};
+use windtunnel_what_if::{CHANGES, Change, RemarkKind, Repeat, Script};
 
 use super::*;
 

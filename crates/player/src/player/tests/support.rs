@@ -25,7 +25,7 @@ use windtunnel_console::{Form, Output, Session};
 use windtunnel_engine::client::{Call, Draft};
 use windtunnel_engine::jetstream::store::MessageStore;
 use windtunnel_engine::world::Topology;
-use windtunnel_engine::world::what_if::{Change, Value, kinds};
+use windtunnel_what_if::{Change, Value, kinds};
 
 /// The first three regions of a world.
 pub(crate) const US: ClusterId = ClusterId(0);

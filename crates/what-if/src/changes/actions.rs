@@ -1,0 +1,115 @@
+//! One action comes at another time, or is left out. The target is the index of its input.
+
+use windtunnel_engine::client::{Answer, Call, kv, object};
+use windtunnel_engine::kernel::Span;
+use windtunnel_engine::world::Input;
+
+use super::kind::{ChangeKind, Label, Scope, Visitor};
+use super::outline::Outline;
+use super::plan::Plan;
+use super::value::{Value, ValueType};
+
+/// The word for an action that does not wait.
+const NO_WAIT: &str = "no wait";
+/// The number of the latest actions that the menu offers.
+const MAX_OFFERED: usize = 30;
+
+/// Sets the time between an action and the one before it.
+pub static ACTION_GAP: ChangeKind = ChangeKind {
+    name: "action_gap",
+    title: "Wait before a step",
+    value_type: ValueType::Time { range: Span::millis(1)..=Span::secs(600), zero: Some(NO_WAIT) },
+    ready: &[NO_WAIT, "30 s", "3 min"],
+    label: Label::Text("with {} before that step"),
+    note: "",
+    scope: Scope::Run { subject, visit: set_gap },
+};
+
+/// Leaves out an action that is not a fault.
+pub static ACTION: ChangeKind = ChangeKind {
+    name: "action",
+    title: "Step",
+    value_type: ValueType::Choice(&["left out"]),
+    ready: &["left out"],
+    label: Label::Text("without that step"),
+    note: "",
+    scope: Scope::Run { subject, visit: leave_out },
+};
+
+fn set_gap(plan: &mut Plan, visitor: &mut Visitor<'_>) {
+    for action in offered(plan) {
+        let current = match plan.original_gap(action).map(Span::as_millis) {
+            Some(millis) if millis > 0 => Value::Number(Span::millis(millis).0),
+            _ => Value::AsRecorded,
+        };
+        if let Some(Value::Number(nanos)) = visitor.visit_value(&action.to_string(), None, &current)
+        {
+            plan.gaps.insert(action, Span(*nanos));
+        }
+    }
+}
+
+fn leave_out(plan: &mut Plan, visitor: &mut Visitor<'_>) {
+    for action in offered(plan) {
+        let is_fault = matches!(plan.inputs[action][..], [Input::Fault(_)]);
+        if !is_fault && visitor.visit_value(&action.to_string(), None, &Value::AsRecorded).is_some()
+        {
+            plan.inputs[action].clear();
+        }
+    }
+}
+
+/// Returns the indexes of the actions that the menu offers, in order.
+fn offered(plan: &Plan) -> Vec<usize> {
+    let has_words = |action: &usize| plan.inputs[*action].first().and_then(describe).is_some();
+    let mut latest: Vec<usize> =
+        (0..plan.inputs.len()).rev().filter(has_words).take(MAX_OFFERED).collect();
+    latest.reverse();
+    latest
+}
+
+fn subject(outline: &Outline<'_>, target: &str) -> String {
+    outline.action_label(target)
+}
+
+/// Returns an action in a few words. Returns none for one that a viewer would not take for a step of the
+/// story, such as the lookup with which a command begins.
+pub(super) fn describe(input: &Input) -> Option<String> {
+    let switched = |client: &str, is_on: bool| {
+        format!("{client} {}", if is_on { "is set to run" } else { "is switched off" })
+    };
+    Some(match input {
+        Input::Call { client, call } => format!("{client} {}", describe_call(call)?),
+        Input::SetBehaviour { client, behaviour } => switched(client, behaviour.is_running()),
+        Input::ChangeSetting { client, setting, value } => {
+            format!("{client} gets {setting}={value}")
+        }
+        Input::Fault(fault) => fault.sentence(),
+        Input::Restart { process } => format!("{process} restarts"),
+        Input::Resume { process } => format!("{process} resumes"),
+        Input::Heal { a, b } => format!("the link {a} – {b} is healed"),
+        Input::HealAll => "all faults are healed".to_owned(),
+        _ => return None,
+    })
+}
+
+fn describe_call(call: &Call) -> Option<String> {
+    Some(match call {
+        Call::Publish { message, .. } | Call::JsPublish { message, .. } => {
+            format!("publishes to {}", message.subject)
+        }
+        Call::Next { consumer, .. } => format!("fetches from {consumer}"),
+        Call::Answer { answer: Answer::Ack, .. } => "sends an ack".to_owned(),
+        Call::Answer { answer: Answer::Nak { .. }, .. } => "sends a nak".to_owned(),
+        Call::Kv(op) => match op.act {
+            kv::OpKind::Put | kv::OpKind::Create | kv::OpKind::Update => {
+                format!("writes {}", op.key)
+            }
+            kv::OpKind::Get | kv::OpKind::History => format!("reads {}", op.key),
+            kv::OpKind::Delete | kv::OpKind::Purge => format!("deletes {}", op.key),
+            _ => return None,
+        },
+        Call::Object(op) if op.act == object::OpKind::Get => format!("reads {}", op.name),
+        _ => return None,
+    })
+}

@@ -1,0 +1,295 @@
+//! One fault is left out, or has another length, kind or victim. The target is the index of its input.
+
+use std::ops::Range;
+
+use windtunnel_engine::kernel::Span;
+use windtunnel_engine::world::faults::{
+    CRASH, FaultKind, LOSE_DISK, PAUSE, POWER_CUT, STOP, Target, WIN,
+};
+use windtunnel_engine::world::{Cluster, Fault, Input, Topology};
+
+use super::kind::{ChangeKind, Label, Scope, Visitor};
+use super::outline::Outline;
+use super::plan::{Plan, TimedFault};
+use super::value::{Value, ValueType};
+use crate::roles::{Victim, is_heal};
+
+const LENGTH: ValueType = ValueType::Time { range: Span::millis(10)..=Span::secs(600), zero: None };
+
+/// Leaves out a fault.
+pub static FAULT: ChangeKind = ChangeKind {
+    name: "fault",
+    title: "Fault",
+    value_type: ValueType::Choice(&["left out"]),
+    ready: &["left out"],
+    label: Label::Text("without that fault"),
+    note: "",
+    scope: Scope::Run { subject, visit: leave_out },
+};
+
+/// Heals a crash, a pause or a broken link after a time.
+pub static FAULT_LENGTH: ChangeKind = ChangeKind {
+    name: "fault_length",
+    title: "Fault duration",
+    value_type: LENGTH,
+    ready: &["1 s", "10 s", "3 min"],
+    label: Label::Text("with the fault healed after {}"),
+    note: "The other actions keep their times, so the fault may now overlap different ones.",
+    scope: Scope::Run { subject, visit: set_length },
+};
+
+/// Pauses a process for a time, in the place of its crash.
+pub static FREEZE: ChangeKind = ChangeKind {
+    name: "freeze",
+    title: "Freeze instead of crash",
+    value_type: LENGTH,
+    ready: &["1 s", "10 s", "1 min"],
+    label: Label::Text("with a freeze of {} instead"),
+    note: "A frozen process keeps its memory. By the time it resumes, the others may have moved on.",
+    scope: Scope::Run { subject, visit: freeze },
+};
+
+/// Lets a server go down in another way.
+pub static FAULT_KIND: ChangeKind = ChangeKind {
+    name: "fault_kind",
+    title: "Kind of failure",
+    value_type: ValueType::Choice(&["crash", "shutdown", "power cut", "disk loss"]),
+    ready: &["crash", "shutdown", "power cut", "disk loss"],
+    label: Label::Text("with a {} instead"),
+    note: "Data written to files survives a crash. A power cut loses unflushed data, and losing the \
+        disk erases everything. Only a shutdown lets a leader hand over.",
+    scope: Scope::Run { subject, visit: set_kind },
+};
+
+/// Lets other servers go down. Their roles are those in the cluster's fullest stream.
+pub static FAULT_VICTIM: ChangeKind = ChangeKind {
+    name: "fault_victim",
+    title: "Fault target",
+    value_type: ValueType::Choice(&[
+        "the leader",
+        "a follower",
+        "all servers",
+        "the leader and a follower",
+        "two followers",
+    ]),
+    ready: &[
+        "the leader",
+        "a follower",
+        "the leader and a follower",
+        "two followers",
+        "all servers",
+    ],
+    label: Label::Text("with the fault on {}"),
+    note: "If one of three replicas loses data, the other two normally restore it. If two lose data, the \
+        election decides whether acknowledged messages survive. Another run can end differently.",
+    scope: Scope::Run { subject, visit: set_victim },
+};
+
+/// Lets the server of an app crash with it, as if they shared a machine.
+pub static SHARED_CRASH: ChangeKind = ChangeKind {
+    name: "shared_crash",
+    title: "Also crash",
+    value_type: ValueType::Choice(&["its server"]),
+    ready: &["its server"],
+    label: Label::Text("with its server crashing too"),
+    note: "This change does not restart that server.",
+    scope: Scope::Run { subject, visit: crash_server_too },
+};
+
+/// The victims, in the order of [`FAULT_VICTIM`]'s words. The leader comes last, because it is needed to find
+/// a follower.
+const VICTIMS: [&[Victim]; 5] = [
+    &[Victim::Leader],
+    &[Victim::Follower],
+    &[Victim::All],
+    &[Victim::Follower, Victim::Leader],
+    &[Victim::Follower, Victim::Follower],
+];
+
+/// Visits each fault for which `value` returns its current value. Returns the inputs of the one to change,
+/// and its new value.
+fn visit(
+    plan: &Plan,
+    visitor: &mut Visitor<'_>,
+    value: impl Fn(&Input) -> Option<Value>,
+) -> Option<(Range<usize>, u64)> {
+    let mut faults: Vec<(Range<usize>, &Input)> = (plan.faults.iter())
+        .filter_map(|range| Some((range.clone(), plan.inputs[range.start].first()?)))
+        .collect();
+    // The choice of an election's winner only prepares the fault that a story is about.
+    faults.sort_by_key(|(_, first)| matches!(first, Input::Fault(it) if *it.kind == WIN));
+    faults.into_iter().find_map(|(range, first)| {
+        let current = value(first)?;
+        match visitor.visit_value(&range.start.to_string(), Some(range.start), &current)? {
+            Value::Number(wanted) => Some((range, *wanted)),
+            _ => None,
+        }
+    })
+}
+
+/// Visits the faults that meet a condition, as [`visit`] does.
+fn visit_if(
+    plan: &Plan,
+    visitor: &mut Visitor<'_>,
+    applies: impl Fn(&Fault) -> bool,
+) -> Option<(Range<usize>, u64)> {
+    visit(plan, visitor, |input| {
+        matches!(input, Input::Fault(it) if applies(it)).then_some(Value::AsRecorded)
+    })
+}
+
+fn leave_out(plan: &mut Plan, visitor: &mut Visitor<'_>) {
+    if let Some((actions, _)) = visit(plan, visitor, |_| Some(Value::AsRecorded)) {
+        plan.inputs[actions].fill(Vec::new());
+    }
+}
+
+fn set_length(plan: &mut Plan, visitor: &mut Visitor<'_>) {
+    let lasts =
+        |fault: &Fault| [&CRASH, &POWER_CUT, &PAUSE].contains(&fault.kind) || breaks_links(fault);
+    if let Some((actions, nanos)) = visit_if(plan, visitor, lasts) {
+        plan.timed_fault = Some(TimedFault { actions, length: Span(nanos) });
+    }
+}
+
+fn freeze(plan: &mut Plan, visitor: &mut Visitor<'_>) {
+    if let Some((actions, nanos)) = visit_if(plan, visitor, |fault| *fault.kind == CRASH) {
+        replace(plan, actions.clone(), &PAUSE.fault(Vec::new(), Fault::NO_VALUE));
+        plan.timed_fault = Some(TimedFault { actions, length: Span(nanos) });
+    }
+}
+
+/// Returns the ways in which a server goes down, in the order of [`FAULT_KIND`]'s words.
+fn ways_down() -> [Fault; 4] {
+    let plain = |kind: &'static FaultKind| kind.fault(Vec::new(), Fault::NO_VALUE);
+    [plain(&CRASH), plain(&STOP), plain(&POWER_CUT), CRASH.fault(Vec::new(), LOSE_DISK)]
+}
+
+fn way_down(fault: &Fault) -> Option<usize> {
+    ways_down().iter().position(|way| way.kind == fault.kind && way.value == fault.value)
+}
+
+/// Returns the cluster whose servers a fault hits; none if it hits an app.
+fn hit_cluster<'a>(topology: &'a Topology, fault: &Fault) -> Option<&'a Cluster> {
+    let name = fault.target_name().split('/').next()?;
+    topology.clusters.iter().find(|cluster| cluster.name == name)
+}
+
+fn set_kind(plan: &mut Plan, visitor: &mut Visitor<'_>) {
+    let current = |input: &Input| {
+        let Input::Fault(fault) = input else { return None };
+        hit_cluster(&plan.topology, fault)?;
+        Some(Value::Number(way_down(fault)? as u64))
+    };
+    if let Some((actions, index)) = visit(plan, visitor, current)
+        && let Some(way) = ways_down().get(index as usize)
+    {
+        replace(plan, actions, way);
+    }
+}
+
+fn set_victim(plan: &mut Plan, visitor: &mut Visitor<'_>) {
+    let has_others = |fault: &Fault| {
+        way_down(fault).is_some()
+            && hit_cluster(&plan.topology, fault).is_some_and(|it| it.servers.len() > 1)
+    };
+    if let Some((actions, index)) = visit_if(plan, visitor, has_others)
+        && let Some(victims) = VICTIMS.get(index as usize)
+    {
+        plan.victims.insert(actions.start, victims);
+        let fault = &mut plan.inputs[actions.start];
+        *fault = fault.iter().cycle().take(victims.len()).cloned().collect();
+        plan.inputs[actions.start + 1..actions.end].fill(Vec::new());
+    }
+}
+
+fn crash_server_too(plan: &mut Plan, visitor: &mut Visitor<'_>) {
+    let crashes_app =
+        |fault: &Fault| *fault.kind == CRASH && hit_cluster(&plan.topology, fault).is_none();
+    if let Some((actions, _)) = visit_if(plan, visitor, crashes_app) {
+        // The first of the two crashes goes to the server, while the app's connection still names it.
+        plan.victims.insert(actions.start, &[Victim::AppServer]);
+        plan.inputs[actions.start].extend_from_within(..);
+    }
+}
+
+/// Gives some faults the kind and the value of another.
+fn replace(plan: &mut Plan, actions: Range<usize>, model: &Fault) {
+    for input in plan.inputs[actions].iter_mut().flatten() {
+        if let Input::Fault(fault) = input {
+            *fault = Fault { at: std::mem::take(&mut fault.at), ..model.clone() };
+        }
+    }
+}
+
+const fn breaks_links(fault: &Fault) -> bool {
+    matches!(fault.kind.target, Target::Link | Target::Direction | Target::Sides)
+}
+
+/// Returns whether a run would mean the same with more servers. A new server would escape a fault that names
+/// all servers, or the links between them.
+pub(super) fn allows_more_servers(inputs: &[Option<&Input>], faults: &[Range<usize>]) -> bool {
+    let depends_on_servers = |input: &&Input| match input {
+        Input::Fault(fault) => breaks_links(fault) && fault.at.iter().any(|end| end.contains('/')),
+        Input::Grow(_) | Input::Link { .. } => true,
+        _ => false,
+    };
+    !inputs.iter().flatten().any(depends_on_servers) && faults.iter().all(|it| it.len() == 1)
+}
+
+fn subject(outline: &Outline<'_>, target: &str) -> String {
+    outline.fault_label(target)
+}
+
+/// Returns the faults among inputs, each as the indexes of its inputs.
+pub(super) fn find(topology: &Topology, inputs: &[Option<&Input>]) -> Vec<Range<usize>> {
+    let mut found = Vec::new();
+    let mut next = 0;
+    while let Some(rest @ [first, ..]) = inputs.get(next..) {
+        let count = match first {
+            Some(Input::Fault(fault)) if !is_heal(fault) => {
+                whole_cluster_fault(topology, fault, rest).unwrap_or(1)
+            }
+            Some(Input::Link { .. }) => 1,
+            _ => {
+                next += 1;
+                continue;
+            }
+        };
+        found.push(next..next + count);
+        next += count;
+    }
+    found
+}
+
+/// Returns a fault in words, given its inputs.
+pub(super) fn describe(inputs: &[Option<&Input>]) -> Option<String> {
+    match inputs {
+        [Some(Input::Link { a, b, .. })] => Some(format!("the link {a} – {b} changes")),
+        [Some(Input::Fault(fault))] => Some(fault.sentence()),
+        [Some(Input::Fault(first)), ..] => {
+            let (cluster, _) = first.target_name().split_once('/')?;
+            Some(Fault { at: vec![format!("all of {cluster}")], ..first.clone() }.sentence())
+        }
+        _ => None,
+    }
+}
+
+/// Returns the number of inputs at the front, if they give each server of a cluster the same fault as the
+/// first: a region that goes dark is one fault.
+fn whole_cluster_fault(
+    topology: &Topology,
+    first: &Fault,
+    inputs: &[Option<&Input>],
+) -> Option<usize> {
+    let (name, _) = first.target_name().split_once('/')?;
+    let servers = &topology.clusters.iter().find(|cluster| cluster.name == name)?.servers;
+    let front = inputs.get(..servers.len())?;
+    let hits = |input: &Input, server: &str| {
+        let Input::Fault(Fault { kind, at, value, stream }) = input else { return false };
+        (*kind, *value, stream) == (first.kind, first.value, &first.stream)
+            && matches!(&at[..], [only] if only.split_once('/') == Some((name, server)))
+    };
+    let is_hit = |server: &String| front.iter().flatten().any(|input| hits(input, server));
+    if servers.iter().all(is_hit) { Some(front.len().max(1)) } else { None }
+}

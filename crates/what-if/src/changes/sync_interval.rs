@@ -1,0 +1,49 @@
+//! The change of how often the servers flush their files.
+
+use std::collections::BTreeSet;
+
+use windtunnel_engine::kernel::Span;
+
+use super::configs::{RecordedConfig, recorded_configs};
+use super::field::Target;
+use super::kind::{ChangeKind, Label, Scope, Visitor};
+use super::plan::Plan;
+use super::value::ValueType;
+
+/// Sets the `sync_interval` of a cluster, in nanoseconds; zero is `always`.
+pub static SYNC_INTERVAL: ChangeKind = ChangeKind {
+    name: "sync_interval",
+    title: "Sync interval (sync_interval)",
+    value_type: ValueType::Time {
+        range: Span::millis(10)..=Span::secs(3_600),
+        zero: Some("always"),
+    },
+    ready: &["always", "1 s", "2 min"],
+    label: Label::Text("with sync_interval {}"),
+    note: "A power cut loses what a server has not flushed. Here a flush takes no time; on a real disk, \
+        frequent flushes slow publishers down.",
+    scope: Scope::Run { subject: |_, cluster| cluster.to_owned(), visit: visit_sync_interval },
+};
+
+/// Visits the servers of the clusters that have a stream in files.
+fn visit_sync_interval(plan: &mut Plan, visitor: &mut Visitor<'_>) {
+    let mut with_files = BTreeSet::new();
+    for RecordedConfig { target, config, .. } in recorded_configs(plan) {
+        if let Some(Target { cluster, consumer: None, .. }) = Target::parse(target)
+            && config.get("storage").is_none_or(|storage| storage != "memory")
+        {
+            with_files.insert(cluster.to_owned());
+        }
+    }
+    for cluster in plan.topology.clusters.iter_mut().filter(|one| with_files.contains(&one.name)) {
+        for server in &cluster.servers {
+            let mut settings = cluster.settings.get(server).cloned().unwrap_or_default();
+            if let Some(jetstream) = &mut settings.jetstream
+                && let Some(value) = visitor.visit(&cluster.name, None, jetstream.sync_interval.0)
+            {
+                jetstream.sync_interval = Span(value);
+                cluster.settings.insert(server.clone(), settings);
+            }
+        }
+    }
+}

@@ -1,0 +1,29 @@
+//! Repeats a run with one thing changed.
+//!
+//! A run holds only inputs and their positions, and positions mean nothing in a world that develops
+//! differently. So a run is repeated in two passes, both in slices:
+//!
+//! 1. [`Script::analyse`] replays it, and notes for each input what it waited for (`trigger`) and which roles
+//!    its servers had at that moment (`roles`). That needs only the run, so it works from any share link.
+//! 2. A [`Repeat`] replays the script in a world with a [`Change`]. Without one, it gives the same digest.
+
+mod busy_worker;
+mod changes;
+mod remark;
+mod repeat;
+mod roles;
+mod run;
+mod runner;
+mod script;
+mod trigger;
+
+pub use changes::{
+    CHANGES, Change, ChangeKind, Configured, Offer, Offers, Survey, Target, Value, kinds,
+};
+pub use remark::{Remark, RemarkKind};
+pub use repeat::{OtherLeader, Repeat, Repeated};
+pub use run::{Run, TooLarge};
+pub use script::Script;
+
+#[cfg(test)]
+mod tests;

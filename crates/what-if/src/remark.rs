@@ -1,0 +1,53 @@
+//! The ways in which an action of a repeated run can go differently than in the original.
+
+use windtunnel_engine::client::user_program::LibraryChange;
+use windtunnel_engine::world::Input;
+
+use super::changes::Configured;
+use super::runner::CallFailure;
+use super::script::FailedCall;
+
+/// An action that went differently than in the original run.
+#[derive(Debug, Clone, PartialEq)]
+pub struct Remark {
+    /// The index of the input in the original run; `None` for the setup and for a program's library.
+    pub action: Option<usize>,
+    /// The difference.
+    pub kind: RemarkKind,
+}
+
+/// The way in which an action differs.
+#[derive(Debug, Clone, PartialEq)]
+pub enum RemarkKind {
+    /// It hit other processes, which had the same roles. This is the input that was applied instead.
+    Moved(Input),
+    /// The change has let it hit the server or cluster with this full name.
+    Redirected(String),
+    /// It no longer applies, for this reason.
+    Skipped(String),
+    /// It was done, but failed for this reason.
+    Failed(String),
+    /// The server refused a configuration.
+    Refused {
+        /// The stream or consumer.
+        configured: Configured,
+        /// The server's error text.
+        why: String,
+    },
+    /// It was the retry of a publish, and is left out because an earlier try now gets its ack.
+    NeedlessRetry,
+    /// It set another value for the thing that is changed, which now keeps its value.
+    Overridden,
+    /// A program ran with another version of its client library, which may explain a difference too.
+    OtherLibrary(LibraryChange),
+}
+
+impl From<FailedCall> for RemarkKind {
+    fn from(FailedCall { configured, failure }: FailedCall) -> Self {
+        let why = failure.to_string();
+        match (configured, failure) {
+            (Some(configured), CallFailure::Api(_)) => Self::Refused { configured, why },
+            _ => Self::Failed(why),
+        }
+    }
+}

@@ -1,0 +1,262 @@
+//! Analyses a run: replays it, and notes what each of its inputs meant.
+
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+
+use windtunnel_engine::client::user_program::Library;
+use windtunnel_engine::client::{Call, OpId};
+use windtunnel_engine::kernel::{Link, LoggedInput, Machine, Meter, ProcState, Span, block_on};
+use windtunnel_engine::world::faults::CRASH;
+use windtunnel_engine::world::results::{Count, HistoryPoint, StreamKey};
+use windtunnel_engine::world::{Input, TopologyError, World};
+
+use super::changes::Configured;
+use super::roles::Roles;
+use super::run::Run;
+use super::runner::{CallFailure, EndedCall, Leaders, Runner};
+use super::trigger::{Trigger, TriggerFinder};
+
+/// The intent of an input.
+#[derive(Debug)]
+pub(crate) struct Action {
+    pub(crate) trigger: Trigger,
+    pub(crate) roles: Roles,
+    /// True if it was possible, and changed something.
+    pub(crate) applied: bool,
+    /// True if it healed the last broken link.
+    pub(crate) heals_last_link: bool,
+    /// The earlier action whose call it cancels or answers.
+    pub(crate) refers_to: Option<usize>,
+}
+
+/// A call that has failed.
+#[derive(Debug, PartialEq, Eq)]
+pub(crate) struct FailedCall {
+    /// The stream or consumer that it was to create or update.
+    pub(crate) configured: Option<Configured>,
+    pub(crate) failure: CallFailure,
+}
+
+/// A run, with the intent of each input.
+#[derive(Debug)]
+pub struct Script {
+    /// The run, without the replies of programs.
+    pub run: Run,
+    /// The world at its end.
+    pub world: World,
+    /// The time from its beginning to its end.
+    pub duration: Span,
+    /// The streams that had no running majority at some time.
+    pub lost_majorities: BTreeSet<StreamKey>,
+    /// The intent of each input.
+    pub(crate) actions: Vec<Action>,
+    /// What happened between the last input and the end.
+    pub(crate) ending: Trigger,
+    /// The calls that have ended, by the index of their action.
+    pub(crate) calls: BTreeMap<usize, EndedCall>,
+    pub(crate) setup_failures: Vec<FailedCall>,
+    pub(crate) first_leaders: Leaders,
+    /// For each input that was the retry of a publish, the index of its first try.
+    pub(crate) first_tries: BTreeMap<usize, usize>,
+    /// The client library with which each program was recorded.
+    pub(crate) libraries: BTreeMap<String, Library>,
+}
+
+impl Script {
+    /// Replays and analyses a run, and reports the part that is done, in percent.
+    ///
+    /// # Errors
+    /// Why its world is invalid.
+    pub async fn analyse(
+        run: Run,
+        meter: &Meter,
+        report: impl Fn(u64),
+    ) -> Result<Self, TopologyError> {
+        let world = World::build(run.topology.clone(), meter, World::MAX_SETUP).await?;
+        let mut analysis = Analysis::new(run, world);
+        while analysis.advance() {
+            report(analysis.percent());
+            meter.pause().await;
+        }
+        Ok(analysis.finish())
+    }
+
+    /// Analyses a run like [`Self::analyse`], but without yielding.
+    ///
+    /// # Errors
+    /// Why its world is invalid.
+    pub fn from_run(run: Run) -> Result<Self, TopologyError> {
+        block_on(async |meter| Self::analyse(run, meter, |_| {}).await)
+    }
+}
+
+/// A run that is being analysed.
+#[derive(Debug)]
+struct Analysis {
+    run: Run,
+    /// The replies of programs that are still to come.
+    replies: VecDeque<LoggedInput<Input>>,
+    runner: Runner,
+    start: HistoryPoint,
+    finder: TriggerFinder,
+    actions: Vec<Action>,
+    calls: BTreeMap<usize, EndedCall>,
+    /// For each client and operation, the last action that has begun it.
+    operations: BTreeMap<(String, OpId), usize>,
+    setup_failures: Vec<FailedCall>,
+    libraries: BTreeMap<String, Library>,
+}
+
+impl Analysis {
+    /// Begins to analyse a run in its first world.
+    fn new(run: Run, world: World) -> Self {
+        let runner = Runner::new(world);
+        Self {
+            start: HistoryPoint::now(&runner.world),
+            finder: TriggerFinder::new(&runner),
+            actions: Vec::new(),
+            calls: BTreeMap::new(),
+            operations: BTreeMap::new(),
+            setup_failures: setup_failures(&runner.world),
+            libraries: run.libraries(),
+            run: run.without_replies(),
+            replies: run.inputs.into_iter().filter(|logged| logged.input.is_reply()).collect(),
+            runner,
+        }
+    }
+
+    /// Replays a step or an input. Returns false at the end of the run.
+    fn advance(&mut self) -> bool {
+        let next = self.run.inputs.get(self.actions.len());
+        let until = next.map_or(self.run.end, |logged| logged.position);
+        let position = self.runner.world.position();
+        if let Some(reply) =
+            self.replies.pop_front_if(|reply| reply.position <= position && position < until)
+        {
+            self.runner.world.idle_until(reply.at);
+            self.runner.answer = Some(reply.input);
+        }
+        if position < until && self.runner.step() {
+            self.finder.watch(&self.runner);
+            return true;
+        }
+        let Some(logged) = next.cloned() else { return false };
+        self.runner.world.idle_until(logged.at);
+        self.analyse(&logged.input);
+        true
+    }
+
+    /// Returns the part of the run that is done, in percent.
+    fn percent(&self) -> u64 {
+        let done = self.runner.world.position().saturating_sub(self.start.position);
+        (done * 100 / self.run.end.saturating_sub(self.start.position).max(1)).min(100)
+    }
+
+    fn finish(mut self) -> Script {
+        let ending = self.finder.finish(&self.runner);
+        self.calls.extend(std::mem::take(&mut self.runner.ended));
+        Script {
+            ending,
+            duration: self.runner.world.now().since(self.start.at),
+            first_leaders: self.runner.first_leaders(),
+            first_tries: first_tries(&self.run, &self.runner.world),
+            run: self.run,
+            world: self.runner.world,
+            actions: self.actions,
+            calls: self.calls,
+            lost_majorities: self.runner.lost_majorities,
+            setup_failures: self.setup_failures,
+            libraries: self.libraries,
+        }
+    }
+
+    fn analyse(&mut self, input: &Input) {
+        let finder = std::mem::replace(&mut self.finder, TriggerFinder::new(&self.runner));
+        let trigger = finder.finish(&self.runner);
+        let world = &self.runner.world;
+        let action = self.actions.len();
+        // A link may claim a position that the run has passed.
+        self.run.inputs[action].position = world.position();
+        let roles =
+            if world.check(input).is_ok() { Roles::new(world, input) } else { Roles::default() };
+        let applied = check_applies(world, input).is_ok();
+        let refers_to = match input {
+            Input::Call { client, call: Call::Cancel { op } | Call::Answer { op, .. } } => {
+                self.operations.get(&(client.clone(), *op)).copied()
+            }
+            _ => None,
+        };
+        if let Some(op) = self.runner.apply(action, input)
+            && let Input::Call { client, .. } = input
+        {
+            self.operations.insert((client.clone(), op), action);
+        }
+        self.calls.extend(std::mem::take(&mut self.runner.ended));
+        self.runner.end_action();
+        let heals_last_link = matches!(input, Input::Heal { .. })
+            && !self.runner.world.sim().links().any(|(_, link)| link.is_faulty());
+        self.actions.push(Action { trigger, roles, applied, heals_last_link, refers_to });
+        self.finder = TriggerFinder::new(&self.runner);
+    }
+}
+
+/// Returns, for each input that the results count as the retry of a publish, the index of its first try.
+/// `world` is the one at the end of the run.
+fn first_tries(run: &Run, world: &World) -> BTreeMap<usize, usize> {
+    let results = world.results();
+    let messages = results.entries(Count::Published);
+    let tries: BTreeMap<_, _> = messages.map(|it| (it.moment.position, it.message.tries)).collect();
+    let mut retried = BTreeMap::new();
+    let mut first_tries = BTreeMap::new();
+    for (action, logged) in run.inputs.iter().enumerate() {
+        let Input::Call { client, call: Call::JsPublish { message, .. } } = &logged.input else {
+            continue;
+        };
+        match tries.get(&(logged.position + 1)) {
+            Some(2..) => _ = retried.insert((client, message), action),
+            Some(_) => {}
+            // It has begun no new message.
+            None => {
+                first_tries.extend(retried.get(&(client, message)).map(|first| (action, *first)))
+            }
+        }
+    }
+    first_tries
+}
+
+/// Checks that an input is possible, and would have an effect.
+pub(crate) fn check_applies(world: &World, input: &Input) -> Result<(), String> {
+    world.check(input).map_err(|why| why.to_string())?;
+    let state = |process| world.sim().state(process);
+    let processes = |name: &str| world.find_all(name).into_iter().flatten();
+    let is_stopping = |id| world.server(id).is_some_and(|server| server.router().is_stopping);
+    let is_broken = |(a, b)| world.sim().link(a, b).is_some_and(Link::is_faulty);
+    let has_effect = match input {
+        Input::Fault(fault) if *fault.kind == CRASH && fault.value == 0 => {
+            let name = fault.target_name();
+            let is_down = processes(name).all(|id| state(id) == Some(ProcState::Down));
+            return if is_down { Err(format!("{name} is already down")) } else { Ok(()) };
+        }
+        Input::Restart { process } => {
+            processes(process).any(|id| state(id) != Some(ProcState::Up) || is_stopping(id))
+        }
+        Input::Resume { process } => {
+            processes(process).any(|id| state(id) == Some(ProcState::Paused))
+        }
+        Input::Heal { a, b } => world.between(a, b).into_iter().flatten().any(is_broken),
+        Input::HealAll => !world.faults().is_empty(),
+        _ => true,
+    };
+    if has_effect { Ok(()) } else { Err("there is nothing to heal".to_owned()) }
+}
+
+/// Returns the calls that failed while a new world was set up.
+pub(crate) fn setup_failures(world: &World) -> Vec<FailedCall> {
+    let ops = world.clients().flat_map(|(_, _, client)| client.ops());
+    let setup_calls = ops.filter(|(_, record)| !record.own && record.part_of.is_none());
+    setup_calls
+        .filter_map(|(_, record)| {
+            let failure = CallFailure::from_outcome(record.outcome.as_deref()?)?;
+            Some(FailedCall { configured: Configured::from_call(&record.call), failure })
+        })
+        .collect()
+}
