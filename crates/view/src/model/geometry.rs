@@ -40,7 +40,7 @@ pub enum Anchor {
 /// The type style of a label.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum TextStyle {
-    /// A cluster's name: 13 px, bold.
+    /// A cluster's name, or the number of a large token: 13 px, bold.
     Title,
     /// The name of an app, a stream or a consumer: 12 px, semi-bold.
     Name,

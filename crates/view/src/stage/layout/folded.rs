@@ -419,8 +419,7 @@ impl<'a> Folded<'a> {
         match rows.iter().flatten().find(|column| Some(column.slot) == stream) {
             Some(column) if x_between_arrows.is_none() || column.x > 0.0 => {
                 let stream = &cluster.streams[column.slot];
-                // Tokens land at the right end of their row.
-                let inlet = if stream.has_tokens {
+                let inlet = if stream.lands_at_right {
                     readers::frame_width(cluster, stream, column.w) - MAX_TOKEN_PITCH
                 } else {
                     column.w / 2.0

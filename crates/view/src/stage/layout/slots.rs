@@ -135,6 +135,8 @@ pub(crate) struct StreamSlot {
     pub(super) needs: StreamNeeds,
     /// True if its messages are tokens.
     pub(crate) has_tokens: bool,
+    /// True if each new token lands at the right end of its row.
+    pub(crate) lands_at_right: bool,
     /// The time of its creation.
     pub(crate) created: Time,
     /// Its consumers that can have a lane.

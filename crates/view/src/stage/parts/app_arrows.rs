@@ -1,7 +1,9 @@
 //! The arrows of a folded region: from writers to a stream, and from a stream or a lane to its readers.
 //! Collapsed streams have no room for them.
 
+use windtunnel_engine::client::Call;
 use windtunnel_engine::kernel::{ProcId, ProcState};
+use windtunnel_engine::nats::subject::matches;
 use windtunnel_engine::world::StreamView;
 
 use super::app_words::{failed_write, last_call};
@@ -107,7 +109,7 @@ pub(super) fn draw(
                 slides: card.slides,
                 is_idle: card.is_off
                     || lacks_consumer
-                    || (writes && has_failed_to_write(cx, app.process))
+                    || (writes && has_failed_to_write(cx, app.process, stream))
                     || card.state != ProcState::Up
                     || is_cut_off(cx, app.process),
             }));
@@ -115,9 +117,20 @@ pub(super) fn draw(
     }
 }
 
-/// Returns whether an app's last write has failed. A solid arrow would tie that to the last stored message.
-fn has_failed_to_write(cx: StageContext<'_>, app: ProcId) -> bool {
-    cx.world().client(app).and_then(last_call).and_then(failed_write).is_some()
+/// Returns whether an app's last write has failed, unless that was a publish to another stream. A solid arrow
+/// would tie it to the last stored message.
+fn has_failed_to_write(cx: StageContext<'_>, app: ProcId, stream: &StreamView<'_>) -> bool {
+    let Some(op) = cx.world().client(app).and_then(last_call) else { return false };
+    if let Call::JsPublish { message, .. } = &*op.call {
+        let takes_subject = |stream: &StreamView<'_>| {
+            let mut subjects = stream.config().into_iter().flat_map(|config| &config.subjects);
+            subjects.any(|filter| matches(filter, &message.subject))
+        };
+        if !takes_subject(stream) && cx.streams.iter().any(takes_subject) {
+            return false;
+        }
+    }
+    failed_write(op).is_some()
 }
 
 /// Returns whether the link between an app and the server of its last connection is broken.

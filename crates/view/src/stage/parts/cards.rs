@@ -104,7 +104,7 @@ pub(super) fn fill<'a>(
         card.rows.push(drawn);
     }
     let more = match hidden {
-        0 if shown.is_empty() => Some(format!("no {noun}s yet")),
+        0 if shown.is_empty() => Some(format!("no {noun}s")),
         0 => None,
         _ => Some(format!("+{}", count(hidden as u64, &format!("more {noun}")))),
     };

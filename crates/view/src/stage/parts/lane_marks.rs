@@ -4,6 +4,7 @@
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::world::{Holder, MessageStatus, StreamView};
 
+use super::cell_row::CELL_GAP;
 use super::cell_row::range_text;
 use super::context::{StageContext, message_entity};
 use super::lane_state::{LaneState, MessageState, RangeState};
@@ -79,9 +80,13 @@ impl MarkPainter<'_> {
     /// Returns the place of the pointer between two tokens, which a lane always has.
     fn bookmark(&self, columns: &[Column], size: TokenSize) -> Rect {
         let bookmark = self.state.bookmark();
+        let half_gap = (size.pitch - size.side()) / 2.0;
         let x = match columns.iter().find(|column| *column.seqs.end() >= bookmark) {
-            Some(column) => column.rect.x - (size.pitch - size.side()) / 2.0,
-            None => size.landing_x(self.strip),
+            Some(column) => column.rect.x - half_gap,
+            None if size.begins_at_left => {
+                columns.last().map_or(self.strip.x + CELL_GAP, |last| last.rect.right() + half_gap)
+            }
+            None => size.last_column_x(self.strip),
         };
         Rect { x, w: 0.0, ..self.strip }
     }

@@ -131,7 +131,7 @@ pub fn build(
         is_presented: hints.is_presented,
         is_figure: hints.is_figure,
         draw: slots.draw,
-        tokens: token_row::TokenSize::new(&layout, &placed),
+        tokens: token_row::TokenSize::new(&layout, &placed, slots.is_guided),
         followers: &[],
         selected: &selected,
         hovered: &hovered,

@@ -170,6 +170,7 @@ impl<'a> SlotAssigner<'a> {
             self.choose_streams_in_rows(slots, &topics, attention);
         }
         let has_tokens = slots.draw.tokens;
+        let is_guided = slots.is_guided;
         let mut placed = Vec::new();
         for stream in self.streams {
             let Some((index, slot)) = slots.stream(stream.cluster, stream.name) else { continue };
@@ -183,6 +184,7 @@ impl<'a> SlotAssigner<'a> {
             }
             // The point of a bucket is its keys and values, for which a token has no room.
             slot.has_tokens = has_tokens && BucketKind::from_stream_name(stream.name).is_none();
+            slot.lands_at_right = slot.has_tokens && !is_guided;
             let store = stream.best().map(|best| best.stream.store());
             slot.reserve(StreamNeeds {
                 is_copy: entering.clone().next().is_some(),

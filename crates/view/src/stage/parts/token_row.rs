@@ -1,5 +1,8 @@
 //! Messages as tokens: small squares of one size. The next one always lands in the last column of its row,
 //! and the others move left for it, so that the arrows into a stream keep their places.
+//!
+//! A lesson or talk has few messages and speaks about each. There, tokens are larger, and fill their row from
+//! the left.
 
 use std::ops::RangeInclusive;
 
@@ -23,6 +26,11 @@ const MIN_PITCH: f64 = 12.0;
 const EXTRA_COLUMNS: u64 = 2 + HARM_COLUMNS + 1;
 /// The number of columns that a stream without a small limit should have.
 const USUAL_COLUMNS: f64 = 21.0;
+/// The same number in a lesson or talk, and the largest distance between two tokens there.
+const GUIDED_COLUMNS: f64 = 10.0;
+const MAX_GUIDED_PITCH: f64 = 33.0;
+/// The least side of a token whose number is in larger type.
+const LARGE_SIDE: f64 = 27.0;
 /// The least height of the plate of a range, which has a line of text.
 const MIN_PLATE_HEIGHT: f64 = 18.0;
 
@@ -31,11 +39,19 @@ const MIN_PLATE_HEIGHT: f64 = 18.0;
 pub(super) struct TokenSize {
     /// The distance between two tokens.
     pub(super) pitch: f64,
+    /// True if tokens begin at the left of their row, and move only once that is full.
+    pub(super) begins_at_left: bool,
 }
 
 impl TokenSize {
     /// Returns the largest size that suits all streams with tokens; none if there is no such stream.
-    pub(super) fn new(layout: &Layout, placed: &[StreamPlace<'_>]) -> Option<Self> {
+    pub(super) fn new(
+        layout: &Layout,
+        placed: &[StreamPlace<'_>],
+        is_guided: bool,
+    ) -> Option<Self> {
+        let columns = if is_guided { GUIDED_COLUMNS } else { USUAL_COLUMNS };
+        let max_pitch = if is_guided { MAX_GUIDED_PITCH } else { MAX_TOKEN_PITCH };
         let pitch = |&StreamPlace { stream, slot }: &StreamPlace<'_>| {
             let place = layout.cluster(stream.cluster)?.stream_rows.get(slot)?;
             if !place.has_tokens {
@@ -44,11 +60,11 @@ impl TokenSize {
             let width = place.rect.w - place.indent - 2.0 * CELL_GAP;
             let limit = stream.config().map_or(0, |config| config.max_msgs);
             let when_full = width / (limit as f64 + EXTRA_COLUMNS as f64);
-            let usual = (width / USUAL_COLUMNS).max(MIN_NUMBERED_PITCH);
+            let usual = (width / columns).max(MIN_NUMBERED_PITCH);
             Some(if limit > 0 && when_full >= MIN_PITCH { when_full } else { usual })
         };
         let pitch = placed.iter().filter_map(pitch).reduce(f64::min)?;
-        Some(Self { pitch: pitch.min(MAX_TOKEN_PITCH) })
+        Some(Self { pitch: pitch.min(max_pitch), begins_at_left: is_guided })
     }
 
     /// Returns the width and the height of a token.
@@ -56,8 +72,8 @@ impl TokenSize {
         self.pitch - if self.pitch > 20.0 { 3.0 } else { 2.0 }
     }
 
-    /// Returns the x at which the column for the next message begins, in a row or a lane.
-    pub(super) fn landing_x(self, row: Rect) -> f64 {
+    /// Returns the x at which the last column of a row or a lane begins.
+    pub(super) fn last_column_x(self, row: Rect) -> f64 {
         row.right() - CELL_GAP - self.pitch
     }
 }
@@ -90,16 +106,18 @@ pub(super) fn fill(
 ) {
     let first = family.iter().map(|it| it.first).min().unwrap_or(1);
     let end = family.iter().map(|it| it.end()).max().unwrap_or(0);
-    let landing_x = size.landing_x(room);
-    let grid = Grid::new(landing_x - room.x - CELL_GAP, size.pitch);
+    let left = room.x + CELL_GAP;
+    let grid = Grid::new(size.last_column_x(room) - left, size.pitch);
     let pieces = grid.divide(cx, family, first..=end);
+    let filled: f64 = pieces.iter().map(Piece::span).sum();
+    let landing_x = if size.begins_at_left { left + filled } else { size.last_column_x(room) };
     let origins = flow_status::origins(cx, sequences.owner);
     // Disks are no topic of a figure without servers.
     let has_disks = !cx.is_figure || sequences.replica.is_some();
     let flushed = if has_disks { last_flushed_seq(cx, sequences) } else { None };
     let side = size.side();
     let gap = size.pitch - side;
-    let mut x = landing_x - pieces.iter().map(Piece::span).sum::<f64>();
+    let mut x = landing_x - filled;
     for piece in pieces {
         let rect = Rect::new(x + gap / 2.0, room.centre().y - side / 2.0, piece.span() - gap, side);
         x += piece.span();
@@ -110,6 +128,10 @@ pub(super) fn fill(
                 add_signs(cx, sequences, &origins, flushed, &mut token);
                 if token.label.text == seq.to_string() {
                     token.label.text = number(seq, side);
+                    if side >= LARGE_SIDE && seq < 100 {
+                        let tone = token.label.tone;
+                        token.label = centred(seq.to_string(), rect, TextStyle::Title, tone);
+                    }
                 } else if !fits(&token.label.text, side) {
                     token.label.text.clear();
                 }
@@ -139,7 +161,7 @@ pub(super) fn fill(
     }
     // A mirror's next message has its column as soon as the origin has stored it.
     let inlet_column = if sequences.owner.mirror().is_some() { -0.5 } else { 0.5 };
-    row.inlet_x = landing_x + inlet_column * size.pitch;
+    row.inlet_x = (landing_x + inlet_column * size.pitch).max(left + size.pitch / 2.0);
 }
 
 /// Returns the number of red tokens that a range of removed messages stands for, if it fits: "+12".
