@@ -6,6 +6,8 @@
 //! 1. [`Script::analyse`] replays it, and notes for each input what it waited for (`trigger`) and which roles
 //!    its servers had at that moment (`roles`). That needs only the run, so it works from any share link.
 //! 2. A [`Repeat`] replays the script in a world with a [`Change`]. Without one, it gives the same digest.
+//!
+//! This crate knows only the engine. It draws no conclusion from the two runs.
 
 mod busy_worker;
 mod changes;
@@ -18,7 +20,8 @@ mod script;
 mod trigger;
 
 pub use changes::{
-    CHANGES, Change, ChangeKind, Configured, Offer, Offers, Survey, Target, Value, kinds,
+    CHANGES, Change, ChangeKind, ChangeLine, Configured, Offer, Offers, Survey, Target, Value,
+    kinds,
 };
 pub use remark::{Remark, RemarkKind};
 pub use repeat::{OtherLeader, Repeat, Repeated};

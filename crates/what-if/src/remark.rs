@@ -1,11 +1,16 @@
 //! The ways in which an action of a repeated run can go differently than in the original.
 
+use std::sync::Arc;
+
 use windtunnel_engine::client::user_program::LibraryChange;
 use windtunnel_engine::world::Input;
 
 use super::changes::Configured;
 use super::runner::CallFailure;
 use super::script::FailedCall;
+
+/// The code of an API error that says nothing about the request: JetStream cannot answer now.
+const UNAVAILABLE: u16 = 503;
 
 /// An action that went differently than in the original run.
 #[derive(Debug, Clone, PartialEq)]
@@ -23,9 +28,16 @@ pub enum RemarkKind {
     Moved(Input),
     /// The change has let it hit the server or cluster with this full name.
     Redirected(String),
+    /// It is a fault that hit a replica of the changed stream in the original, and hits none now.
+    MissesReplicas {
+        /// The short name of the server that it hits.
+        server: String,
+        /// The name of the stream.
+        stream: Arc<str>,
+    },
     /// It no longer applies, for this reason.
     Skipped(String),
-    /// It was done, but failed for this reason.
+    /// It was done, but failed with this error.
     Failed(String),
     /// The server refused a configuration.
     Refused {
@@ -42,11 +54,30 @@ pub enum RemarkKind {
     OtherLibrary(LibraryChange),
 }
 
+impl RemarkKind {
+    /// Returns whether the action is left out, fails, or has lost its effect.
+    pub const fn no_longer_applies(&self) -> bool {
+        match self {
+            Self::Skipped(_)
+            | Self::Failed(_)
+            | Self::Refused { .. }
+            | Self::NeedlessRetry
+            | Self::Overridden => true,
+            Self::Moved(_)
+            | Self::Redirected(_)
+            | Self::MissesReplicas { .. }
+            | Self::OtherLibrary(_) => false,
+        }
+    }
+}
+
 impl From<FailedCall> for RemarkKind {
     fn from(FailedCall { configured, failure }: FailedCall) -> Self {
         let why = failure.to_string();
         match (configured, failure) {
-            (Some(configured), CallFailure::Api(_)) => Self::Refused { configured, why },
+            (Some(configured), CallFailure::Api(error)) if error.code != UNAVAILABLE => {
+                Self::Refused { configured, why }
+            }
             _ => Self::Failed(why),
         }
     }

@@ -18,7 +18,7 @@ use super::remark::{Remark, RemarkKind};
 use super::roles::ServerMapping;
 use super::run::Run;
 use super::runner::{EndedCall, Runner};
-use super::script::{FailedCall, Script, check_applies, setup_failures};
+use super::script::{FailedCall, Script, check_applies, hit_server, setup_failures, streams_on};
 use super::trigger::{Awaited, KeyEvent, Trigger, is_election};
 
 /// How much longer than in the original a trigger may take: enough for a few elections or ack waits.
@@ -37,12 +37,16 @@ const HOPS_AFTER_ELECTION: u64 = 6;
 pub struct Repeated {
     /// The new run.
     pub run: Run,
+    /// The world at its beginning.
+    pub start: World,
     /// The world at its end.
     pub world: World,
     /// The streams that had no running majority at some time.
     pub lost_majorities: BTreeSet<StreamKey>,
     /// The actions that went another way, in order.
     pub remarks: Vec<Remark>,
+    /// The operation that each action has begun, by the index of its input in the original run.
+    pub operations: BTreeMap<usize, OpId>,
     /// The streams that began with another leader than in the original.
     pub other_leaders: Vec<OtherLeader>,
 }
@@ -74,13 +78,15 @@ pub struct Repeat {
     script: Arc<Script>,
     plan: Plan,
     runner: Runner,
-    start: Time,
+    start: World,
     server_mapping: ServerMapping,
     inputs: Vec<LoggedInput<Input>>,
     /// The operation that each action has begun.
     operations: BTreeMap<usize, OpId>,
     /// The calls that have ended, by the index of their action. The runner has the latest.
     calls: BTreeMap<usize, EndedCall>,
+    /// The first tries of the publishes of which some try has an ack that it lacked in the original.
+    newly_acknowledged: BTreeSet<usize>,
     /// The inputs that the current action still needs to heal all links. There can be thousands.
     heals: VecDeque<Input>,
     remarks: Vec<Remark>,
@@ -95,6 +101,8 @@ pub struct Repeat {
     lookahead: Option<Lookahead>,
     is_waiting: bool,
     has_change: bool,
+    /// The stream that the change may have placed on other servers, until a fault hits one of them.
+    placed_stream: Option<StreamKey>,
 }
 
 impl Repeat {
@@ -109,11 +117,11 @@ impl Repeat {
     ) -> Result<Self, String> {
         let mut plan =
             changes::plan(&script.run, &script.world, script.first_tries.clone(), change)?;
-        if let Some(change) = change
-            && change.affects_placement()
-            && let Some(stream) = change.stream(&script.world)
-        {
-            keep_leader(&script, &stream, &mut plan);
+        let placed_stream = change
+            .filter(|change| change.affects_placement())
+            .and_then(|change| change.stream(&script.world));
+        if let Some(stream) = &placed_stream {
+            keep_leader(&script, stream, &mut plan);
         }
         let world = World::build(plan.topology.clone(), meter, World::MAX_SETUP).await;
         let world = world.map_err(|why| why.to_string())?;
@@ -129,12 +137,13 @@ impl Repeat {
         let mut repeat = Self {
             script,
             plan,
+            start: world.clone(),
             runner: Runner::new(world),
-            start,
             server_mapping: ServerMapping::default(),
             inputs: Vec::new(),
             operations: BTreeMap::new(),
             calls: BTreeMap::new(),
+            newly_acknowledged: BTreeSet::new(),
             heals: VecDeque::new(),
             remarks: failed
                 .chain(overridden)
@@ -147,6 +156,7 @@ impl Repeat {
             lookahead: None,
             is_waiting: false,
             has_change: change.is_some(),
+            placed_stream,
         };
         for input in opening {
             repeat.apply(input);
@@ -225,7 +235,7 @@ impl Repeat {
 
     /// Returns the part of the run that is done, in percent; an estimate, since its length is unknown.
     pub fn percent(&self) -> u64 {
-        let done = self.runner.world.now().since(self.start).as_millis();
+        let done = self.runner.world.now().since(self.start.now()).as_millis();
         (done * 100 / self.script.duration.as_millis().max(1)).min(99)
     }
 
@@ -267,9 +277,11 @@ impl Repeat {
             self.runner.first_leaders().into_iter().filter_map(other_leader).collect();
         Repeated {
             run,
+            start: self.start.clone(),
             world,
             lost_majorities: self.runner.lost_majorities.clone(),
             remarks,
+            operations: self.operations.clone(),
             other_leaders,
         }
     }
@@ -381,7 +393,7 @@ impl Repeat {
 
     /// Does the next action, as far as it applies.
     fn execute_action(&mut self) {
-        self.calls.extend(std::mem::take(&mut self.runner.ended));
+        self.collect_ended_calls();
         self.inputs.append(&mut self.runner.answers);
         let script = Arc::clone(&self.script);
         let planned = self.plan.inputs.get_mut(self.next).map(std::mem::take).unwrap_or_default();
@@ -420,6 +432,7 @@ impl Repeat {
                         } else if translated != input {
                             self.remark(RemarkKind::Moved(translated.clone()));
                         }
+                        self.remark_on_missed_replicas(&translated, &action.hit_streams);
                         self.apply(self.with_translated_op(translated, action.refers_to));
                     }
                     Err(why) => self.remark(RemarkKind::Skipped(why)),
@@ -443,10 +456,20 @@ impl Repeat {
 
     /// Returns whether the next action repeats a publish that had no ack in the original, but has one now.
     fn is_needless_retry(&self) -> bool {
-        let Some(first_try) = self.script.first_tries.get(&self.next) else { return false };
-        let [had_ack, has_ack] = [&self.script.calls, &self.calls]
-            .map(|calls| calls.get(first_try).is_some_and(|call| call.is_acknowledged));
-        has_ack && !had_ack
+        let first_try = self.script.first_tries.get(&self.next);
+        first_try.is_some_and(|first_try| self.newly_acknowledged.contains(first_try))
+    }
+
+    /// Takes the calls that have ended from the runner.
+    fn collect_ended_calls(&mut self) {
+        for (action, call) in std::mem::take(&mut self.runner.ended) {
+            let had_ack = self.script.calls.get(&action).is_some_and(|it| it.is_acknowledged);
+            if call.is_acknowledged && !had_ack {
+                let first_try = self.script.first_tries.get(&action).unwrap_or(&action);
+                self.newly_acknowledged.insert(*first_try);
+            }
+            self.calls.insert(action, call);
+        }
     }
 
     /// Translates the `OpId` in an input that refers to the call of an earlier action into that call's ID in
@@ -473,6 +496,23 @@ impl Repeat {
             self.earliest_end = at + timed.length + TIME_AFTER_HEAL;
         }
         self.inputs.push(LoggedInput { position, at, input });
+    }
+
+    /// Notes a fault that spares the changed stream only because of where its replicas happen to be.
+    fn remark_on_missed_replicas(&mut self, input: &Input, hit_in_original: &[StreamKey]) {
+        let world = &self.runner.world;
+        let Some((stream, server)) = self.placed_stream.as_ref().zip(hit_server(world, input))
+        else {
+            return;
+        };
+        if streams_on(world, server).contains(stream) {
+            // This run does show what a fault costs the stream.
+            self.placed_stream = None;
+            self.remarks.retain(|it| !matches!(it.kind, RemarkKind::MissesReplicas { .. }));
+        } else if hit_in_original.contains(stream) {
+            let server = world.short_name(server).to_owned();
+            self.remark(RemarkKind::MissesReplicas { server, stream: Arc::clone(&stream.name) });
+        }
     }
 
     fn remark(&mut self, kind: RemarkKind) {

@@ -20,6 +20,8 @@ const FORGET_INTERVAL: u64 = 100 * KEYFRAME_INTERVAL;
 pub(crate) struct EndedCall {
     /// True if it was a publish, and all its messages got their acks.
     pub(crate) is_acknowledged: bool,
+    /// True if it was a publish that a stream answered with an error.
+    pub(crate) is_rejected: bool,
     /// The reason why it failed. A publish has none: the results count those.
     pub(crate) failure: Option<CallFailure>,
 }
@@ -225,8 +227,9 @@ impl Runner {
                 let is_acknowledged =
                     matches!(**outcome, CallOutcome::Acked { .. }) && outcome.error().is_none();
                 let failure = if is_publish { None } else { CallFailure::from_outcome(outcome) };
+                let is_rejected = is_publish && outcome.error().is_some();
                 self.open_actions.remove(&action);
-                self.ended.insert(action, EndedCall { is_acknowledged, failure });
+                self.ended.insert(action, EndedCall { is_acknowledged, is_rejected, failure });
             }
         }
     }

@@ -4,10 +4,12 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use windtunnel_engine::client::user_program::Library;
 use windtunnel_engine::client::{Call, OpId};
-use windtunnel_engine::kernel::{Link, LoggedInput, Machine, Meter, ProcState, Span, block_on};
+use windtunnel_engine::kernel::{
+    Link, LoggedInput, Machine, Meter, ProcId, ProcState, Span, Time, block_on,
+};
 use windtunnel_engine::world::faults::CRASH;
-use windtunnel_engine::world::results::{Count, HistoryPoint, StreamKey};
-use windtunnel_engine::world::{Input, TopologyError, World};
+use windtunnel_engine::world::results::{Count, StreamKey};
+use windtunnel_engine::world::{Input, StreamView, TopologyError, World};
 
 use super::changes::Configured;
 use super::roles::Roles;
@@ -20,6 +22,8 @@ use super::trigger::{Trigger, TriggerFinder};
 pub(crate) struct Action {
     pub(crate) trigger: Trigger,
     pub(crate) roles: Roles,
+    /// The streams that have a replica on the one server that it hits, if it is such a fault.
+    pub(crate) hit_streams: Vec<StreamKey>,
     /// True if it was possible, and changed something.
     pub(crate) applied: bool,
     /// True if it healed the last broken link.
@@ -41,6 +45,8 @@ pub(crate) struct FailedCall {
 pub struct Script {
     /// The run, without the replies of programs.
     pub run: Run,
+    /// The world at its beginning.
+    pub start: World,
     /// The world at its end.
     pub world: World,
     /// The time from its beginning to its end.
@@ -80,6 +86,16 @@ impl Script {
         Ok(analysis.finish())
     }
 
+    /// Lets the run last until a time after its last step. A position cannot say that, and a changed run may
+    /// have more to do by then.
+    pub fn idle_until(&mut self, end: Time) {
+        let last_step_at = self.world.now();
+        self.world.idle_until(end);
+        let idle = self.world.now().since(last_step_at);
+        self.duration = self.duration + idle;
+        self.ending.gap = self.ending.gap + idle;
+    }
+
     /// Analyses a run like [`Self::analyse`], but without yielding.
     ///
     /// # Errors
@@ -96,7 +112,7 @@ struct Analysis {
     /// The replies of programs that are still to come.
     replies: VecDeque<LoggedInput<Input>>,
     runner: Runner,
-    start: HistoryPoint,
+    start: World,
     finder: TriggerFinder,
     actions: Vec<Action>,
     calls: BTreeMap<usize, EndedCall>,
@@ -111,7 +127,7 @@ impl Analysis {
     fn new(run: Run, world: World) -> Self {
         let runner = Runner::new(world);
         Self {
-            start: HistoryPoint::now(&runner.world),
+            start: runner.world.clone(),
             finder: TriggerFinder::new(&runner),
             actions: Vec::new(),
             calls: BTreeMap::new(),
@@ -147,8 +163,8 @@ impl Analysis {
 
     /// Returns the part of the run that is done, in percent.
     fn percent(&self) -> u64 {
-        let done = self.runner.world.position().saturating_sub(self.start.position);
-        (done * 100 / self.run.end.saturating_sub(self.start.position).max(1)).min(100)
+        let done = self.runner.world.position().saturating_sub(self.start.position());
+        (done * 100 / self.run.end.saturating_sub(self.start.position()).max(1)).min(100)
     }
 
     fn finish(mut self) -> Script {
@@ -156,9 +172,10 @@ impl Analysis {
         self.calls.extend(std::mem::take(&mut self.runner.ended));
         Script {
             ending,
-            duration: self.runner.world.now().since(self.start.at),
+            duration: self.runner.world.now().since(self.start.now()),
+            start: self.start,
             first_leaders: self.runner.first_leaders(),
-            first_tries: first_tries(&self.run, &self.runner.world),
+            first_tries: first_tries(&self.run, &self.runner.world, &self.calls),
             run: self.run,
             world: self.runner.world,
             actions: self.actions,
@@ -179,6 +196,7 @@ impl Analysis {
         let roles =
             if world.check(input).is_ok() { Roles::new(world, input) } else { Roles::default() };
         let applied = check_applies(world, input).is_ok();
+        let hit_streams = hit_server(world, input).map(|it| streams_on(world, it));
         let refers_to = match input {
             Input::Call { client, call: Call::Cancel { op } | Call::Answer { op, .. } } => {
                 self.operations.get(&(client.clone(), *op)).copied()
@@ -194,33 +212,65 @@ impl Analysis {
         self.runner.end_action();
         let heals_last_link = matches!(input, Input::Heal { .. })
             && !self.runner.world.sim().links().any(|(_, link)| link.is_faulty());
-        self.actions.push(Action { trigger, roles, applied, heals_last_link, refers_to });
+        self.actions.push(Action {
+            trigger,
+            roles,
+            hit_streams: hit_streams.unwrap_or_default(),
+            applied,
+            heals_last_link,
+            refers_to,
+        });
         self.finder = TriggerFinder::new(&self.runner);
     }
 }
 
-/// Returns, for each input that the results count as the retry of a publish, the index of its first try.
-/// `world` is the one at the end of the run.
-fn first_tries(run: &Run, world: &World) -> BTreeMap<usize, usize> {
+/// Returns, for each input that is the retry of a publish, the index of its first try. That is what the
+/// results count as a retry, and the same single message again after a stream has rejected it. `world` is the
+/// one at the end of the run.
+fn first_tries(
+    run: &Run,
+    world: &World,
+    calls: &BTreeMap<usize, EndedCall>,
+) -> BTreeMap<usize, usize> {
     let results = world.results();
     let messages = results.entries(Count::Published);
     let tries: BTreeMap<_, _> = messages.map(|it| (it.moment.position, it.message.tries)).collect();
     let mut retried = BTreeMap::new();
+    let mut rejected = BTreeMap::new();
     let mut first_tries = BTreeMap::new();
     for (action, logged) in run.inputs.iter().enumerate() {
-        let Input::Call { client, call: Call::JsPublish { message, .. } } = &logged.input else {
+        let Input::Call { client, call: Call::JsPublish { message, count, .. } } = &logged.input
+        else {
             continue;
         };
-        match tries.get(&(logged.position + 1)) {
-            Some(2..) => _ = retried.insert((client, message), action),
-            Some(_) => {}
+        let key = (client, message);
+        let first_try = match tries.get(&(logged.position + 1)) {
             // It has begun no new message.
-            None => {
-                first_tries.extend(retried.get(&(client, message)).map(|first| (action, *first)))
-            }
+            None => retried.get(&key).copied(),
+            Some(_) => rejected.remove(&key),
+        };
+        first_tries.extend(first_try.map(|first| (action, first)));
+        let first_try = first_try.unwrap_or(action);
+        retried.insert(key, first_try);
+        if *count == 1 && calls.get(&action).is_some_and(|call| call.is_rejected) {
+            rejected.insert(key, first_try);
         }
     }
     first_tries
+}
+
+/// Returns the server that an input hits, if it is a fault of exactly one server.
+pub(crate) fn hit_server(world: &World, input: &Input) -> Option<ProcId> {
+    let Input::Fault(fault) = input else { return None };
+    let [name] = &fault.at[..] else { return None };
+    world.process(name).filter(|process| world.server(*process).is_some())
+}
+
+/// Returns the streams that have a replica on a server.
+pub(crate) fn streams_on(world: &World, server: ProcId) -> Vec<StreamKey> {
+    let mut streams = world.streams();
+    streams.retain(|stream| stream.replicas.iter().any(|replica| replica.server == server));
+    streams.iter().map(StreamView::key).collect()
 }
 
 /// Checks that an input is possible, and would have an effect.

@@ -25,6 +25,8 @@ const MAX_CAUSES: usize = 200;
 pub(crate) enum KeyEvent {
     /// An event of the app with this name.
     App(String, Discriminant<client::Note>),
+    /// The election of the meta leader of this JetStream.
+    MetaElected(JetStreamId),
     /// An event of a stream in this JetStream.
     Stream(JetStreamId, Arc<str>, StreamEvent),
 }
@@ -52,6 +54,11 @@ impl KeyEvent {
             ))) => None,
             EventKind::Note(Note::Client(note)) => {
                 Some(Self::App(world.name(event.place).to_owned(), discriminant(note)))
+            }
+            EventKind::Note(Note::Server(server::Note::Elected { group, .. }))
+                if **group == *server::META =>
+            {
+                Some(Self::MetaElected(world.jetstream_of(event.place)))
             }
             EventKind::Note(Note::Server(note)) => {
                 let (stream, what) = stream_event(world.server(event.place)?, note)?;
@@ -226,5 +233,5 @@ impl TriggerFinder {
 }
 
 pub(crate) const fn is_election(key_event: &KeyEvent) -> bool {
-    matches!(key_event, KeyEvent::Stream(_, _, StreamEvent::Elected))
+    matches!(key_event, KeyEvent::MetaElected(_) | KeyEvent::Stream(_, _, StreamEvent::Elected))
 }

@@ -1,12 +1,13 @@
 //! One action comes at another time, or is left out. The target is the index of its input.
 
-use windtunnel_engine::client::{Answer, Call, kv, object};
+use serde::Deserialize;
+use windtunnel_engine::client::{Answer, Call, Draft, kv, object};
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::world::Input;
 
 use super::kind::{ChangeKind, Label, Scope, Visitor};
-use super::outline::Outline;
-use super::plan::Plan;
+use super::plan::{Plan, api_subject};
+use super::thing::Thing;
 use super::value::{Value, ValueType};
 
 /// The word for an action that does not wait.
@@ -17,36 +18,50 @@ const MAX_OFFERED: usize = 30;
 /// Sets the time between an action and the one before it.
 pub static ACTION_GAP: ChangeKind = ChangeKind {
     name: "action_gap",
-    title: "Wait before a step",
+    title: "Wait before an action",
     value_type: ValueType::Time { range: Span::millis(1)..=Span::secs(600), zero: Some(NO_WAIT) },
     ready: &[NO_WAIT, "30 s", "3 min"],
-    label: Label::Text("with {} before that step"),
+    label: Label::Text("with {} before that action"),
     note: "",
-    scope: Scope::Run { subject, visit: set_gap },
+    scope: Scope::Run { thing: Thing::Action, visit: set_gap },
 };
 
 /// Leaves out an action that is not a fault.
 pub static ACTION: ChangeKind = ChangeKind {
     name: "action",
-    title: "Step",
+    title: "Action",
     value_type: ValueType::Choice(&["left out"]),
     ready: &["left out"],
-    label: Label::Text("without that step"),
-    note: "",
-    scope: Scope::Run { subject, visit: leave_out },
+    label: Label::Text("without that action"),
+    note: "Only the run's own actions are repeated. If this one guards against something that does not \
+        happen in this run, the numbers cannot show why it is needed.",
+    scope: Scope::Run { thing: Thing::Action, visit: leave_out },
 };
 
 fn set_gap(plan: &mut Plan, visitor: &mut Visitor<'_>) {
     for action in offered(plan) {
-        let current = match plan.original_gap(action).map(Span::as_millis) {
+        let first = first_input(plan, action);
+        let current = match plan.original_gap(first).map(Span::as_millis) {
             Some(millis) if millis > 0 => Value::Number(Span::millis(millis).0),
             _ => Value::AsRecorded,
         };
         if let Some(Value::Number(nanos)) = visitor.visit_value(&action.to_string(), None, &current)
         {
-            plan.gaps.insert(action, Span(*nanos));
+            plan.gaps.insert(first, Span(*nanos));
         }
     }
+}
+
+/// Returns the input with which an action begins. A command may look things up before it acts, and then the
+/// first lookup is what waits.
+fn first_input(plan: &Plan, action: usize) -> usize {
+    let [Input::Call { client: actor, .. }] = &plan.inputs[action][..] else { return action };
+    let is_lookup = |inputs: &&Vec<Input>| {
+        let [Input::Call { client, call }] = &inputs[..] else { return false };
+        client == actor
+            && api_subject(call).is_some_and(|(_, endpoint)| endpoint.contains(".INFO."))
+    };
+    action - plan.inputs[..action].iter().rev().take_while(is_lookup).count()
 }
 
 fn leave_out(plan: &mut Plan, visitor: &mut Visitor<'_>) {
@@ -66,10 +81,6 @@ fn offered(plan: &Plan) -> Vec<usize> {
         (0..plan.inputs.len()).rev().filter(has_words).take(MAX_OFFERED).collect();
     latest.reverse();
     latest
-}
-
-fn subject(outline: &Outline<'_>, target: &str) -> String {
-    outline.action_label(target)
 }
 
 /// Returns an action in a few words. Returns none for one that a viewer would not take for a step of the
@@ -110,6 +121,31 @@ fn describe_call(call: &Call) -> Option<String> {
             _ => return None,
         },
         Call::Object(op) if op.act == object::OpKind::Get => format!("reads {}", op.name),
-        _ => return None,
+        _ => match api_subject(call)?.1.split('.').collect::<Vec<_>>()[..] {
+            ["STREAM", "UPDATE", stream] => match subjects_in(call) {
+                Some(subjects) => format!("edits {stream}, with the subjects {subjects}"),
+                None => format!("edits {stream}"),
+            },
+            ["STREAM", "PURGE", stream] => format!("purges {stream}"),
+            ["STREAM", "DELETE", name] | ["CONSUMER", "DELETE", _, name] => {
+                format!("deletes {name}")
+            }
+            _ => return None,
+        },
     })
+}
+
+/// Returns the subjects of the stream that a request configures, if it has any. They tell a fence from a
+/// promotion.
+fn subjects_in(call: &Call) -> Option<String> {
+    #[derive(Deserialize)]
+    struct Config {
+        subjects: Vec<String>,
+    }
+    let (Call::Api { body, .. } | Call::Request { message: Draft { text: body, .. }, .. }) = call
+    else {
+        return None;
+    };
+    let Config { subjects } = serde_json::from_str(body).ok()?;
+    if subjects.is_empty() { None } else { Some(subjects.join(" ")) }
 }

@@ -6,6 +6,7 @@ use windtunnel_engine::world::Topology;
 
 use super::kind::{ChangeKind, Label, Scope, Visitor};
 use super::plan::Plan;
+use super::thing::Thing;
 use super::value::{NONE, Value, ValueType};
 
 /// The number of times that a publisher repeats a publish without an answer. The target is its name.
@@ -21,7 +22,7 @@ pub static RETRIES: ChangeKind = ChangeKind {
     }),
     note: "A retry can recover from a missing ack. Without a message ID, it can also store the message \
         twice.",
-    scope: Scope::Run { subject: |_, app| app.to_owned(), visit: visit_retries },
+    scope: Scope::Run { thing: Thing::App, visit: visit_retries },
 };
 
 /// The time for which a publish waits for its ack. The only target is the empty string.
@@ -33,7 +34,7 @@ pub static TIMEOUT: ChangeKind = ChangeKind {
     label: Label::Text("with a timeout of {}"),
     note: "A long timeout tolerates longer delays but blocks the publisher for longer if no answer \
         comes. After a timeout, the message may or may not be stored.",
-    scope: Scope::Run { subject: |_, _| "all publishers".to_owned(), visit: visit_timeout },
+    scope: Scope::Run { thing: Thing::All("publishers"), visit: visit_timeout },
 };
 
 /// The time that a worker needs for a message. The target is its name.
@@ -45,7 +46,7 @@ pub static PROCESSING: ChangeKind = ChangeKind {
     label: Label::Text("with {} per task"),
     note: "A task that takes longer than the ack wait can be redelivered unless its worker reports \
         progress.",
-    scope: Scope::Run { subject: |_, app| app.to_owned(), visit: visit_processing },
+    scope: Scope::Run { thing: Thing::App, visit: visit_processing },
 };
 
 /// The interval at which workers report that they are still working. The only target is the empty string.
@@ -57,7 +58,7 @@ pub static IN_PROGRESS: ChangeKind = ChangeKind {
     label: Label::OrNone("with a progress report every {}", "without progress reports"),
     note: "A progress report restarts the ack wait, so it helps only if it arrives before the wait \
         expires. A stuck worker that keeps reporting never gives its task back.",
-    scope: Scope::Run { subject: |_, _| "all workers".to_owned(), visit: visit_in_progress },
+    scope: Scope::Run { thing: Thing::All("workers"), visit: visit_in_progress },
 };
 
 /// The delay that every nak asks for. The only target is the empty string.
@@ -69,7 +70,7 @@ pub static NAK_DELAY: ChangeKind = ChangeKind {
     label: Label::OrNone("with naks delayed by {}", "without a nak delay"),
     note: "A delay gives a failing service time to recover, but later messages can overtake the delayed \
         one.",
-    scope: Scope::Run { subject: |_, _| "all naks".to_owned(), visit: visit_nak_delay },
+    scope: Scope::Run { thing: Thing::All("naks"), visit: visit_nak_delay },
 };
 
 /// The number of messages that workers fetch and hold at once. The only target is the empty string.
@@ -81,7 +82,7 @@ pub static BATCH: ChangeKind = ChangeKind {
     label: Label::Text("with batches of {}"),
     note: "A larger batch saves requests, but the ack wait keeps running while messages queue at the \
         worker.",
-    scope: Scope::Run { subject: |_, _| "all workers".to_owned(), visit: visit_batch },
+    scope: Scope::Run { thing: Thing::All("workers"), visit: visit_batch },
 };
 
 /// The way in which workers end a task that fails by chance. The only target is the empty string.
@@ -93,7 +94,7 @@ pub static FAILURE: ChangeKind = ChangeKind {
     label: Label::Text("with a {} for a failed task"),
     note: "After a crash, the task is not redelivered until the ack wait expires. A nak requests \
         redelivery. A term drops the task for good, even if another attempt would have succeeded.",
-    scope: Scope::Run { subject: |_, _| "all workers".to_owned(), visit: visit_failure },
+    scope: Scope::Run { thing: Thing::All("workers"), visit: visit_failure },
 };
 
 /// The server to which an app connects first. The target is the app's name.
@@ -104,7 +105,7 @@ pub static SERVER: ChangeKind = ChangeKind {
     ready: &["n1", "n2", "n3"],
     label: Label::Text("with the app on {}"),
     note: "Any server can fail or be cut off, so none is guaranteed to be safe.",
-    scope: Scope::Run { subject: |_, app| app.to_owned(), visit: visit_server },
+    scope: Scope::Run { thing: Thing::App, visit: visit_server },
 };
 
 /// The usual names of the first servers of a cluster.

@@ -9,7 +9,7 @@ use serde_json::{Map, Value};
 use windtunnel_engine::client::{Behaviour, Call, ConsumerDraft, Draft, kv, object};
 use windtunnel_engine::world::bucket::BucketKind;
 
-use super::plan::{Place, Plan, api_subject, edit_body};
+use super::plan::{Plan, api_subject, edit_body};
 
 /// A configuration, with the field names of the JetStream API.
 pub(super) type Config = Map<String, Value>;
@@ -140,10 +140,10 @@ pub(super) fn recorded_configs(plan: &mut Plan) -> &[RecordedConfig] {
 pub(super) fn for_each_config(plan: &mut Plan, mut edit: impl FnMut(ConfigPlace<'_>, &mut Config)) {
     let regions = plan.regions.clone();
     let mut targets: BTreeMap<String, String> = BTreeMap::new();
-    let mut find_target = |place: Place<'_>, path: &str, placed: Option<&str>| {
-        let jetstream = regions.jetstream_name(place.cluster);
+    let mut find_target = |home: &str, path: &str, placed: Option<&str>| {
+        let jetstream = regions.jetstream_name(home);
         let placed = placed.filter(|cluster| regions.jetstream_name(cluster) == jetstream);
-        let first = || format!("{}/{path}", placed.unwrap_or(place.cluster));
+        let first = || format!("{}/{path}", placed.unwrap_or(home));
         targets.entry(format!("{jetstream}/{path}")).or_insert_with(first).clone()
     };
     let mut created = BTreeSet::new();
@@ -160,16 +160,24 @@ pub(super) fn for_each_config(plan: &mut Plan, mut edit: impl FnMut(ConfigPlace<
             }
             let Some(path) = named.path() else { return };
             let placed = config.get("placement").and_then(|it| it.get("cluster")?.as_str());
-            let target = find_target(place, &path, placed);
+            let target = find_target(place.cluster, &path, placed);
             edit(ConfigPlace { owner, target: &target, action: place.action }, config);
             created.insert(target);
         });
     });
+    let homes = plan.homes.clone();
     plan.for_each_behaviour(|place, behaviour| {
         let Behaviour::Worker(worker) = behaviour else { return };
-        let target = find_target(place, &format!("{}/{}", worker.stream, worker.consumer), None);
-        // A worker creates its consumer only if it is not there.
-        if !created.contains(&target) && worker.create.is_some() {
+        let path = format!("{}/{}", worker.stream, worker.consumer);
+        let in_home = |cluster| find_target(cluster, &path, None);
+        let mut targets: BTreeSet<String> = homes.all_of(place.client).map(in_home).collect();
+        // A worker creates its consumer only where it is not there.
+        targets.retain(|target| !created.contains(target));
+        // If it does so in several regions, it gives them one configuration, and none can change alone.
+        if let Some(target) = targets.pop_first()
+            && targets.is_empty()
+            && worker.create.is_some()
+        {
             let place = ConfigPlace { owner: Owner::Consumer, target: &target, action: None };
             edit_draft(&mut worker.create, |config| edit(place, config));
         }

@@ -6,21 +6,22 @@ use std::collections::{BTreeMap, BTreeSet};
 use windtunnel_engine::client::{Behaviour, Call, Draft};
 
 use super::configs::{Owner, for_each_config, recorded_configs};
-use super::field::{Target, subject};
+use super::field::Target;
 use super::kind::{ChangeKind, Label, Scope, Visitor};
 use super::plan::Plan;
+use super::thing::Thing;
 use super::value::{Value, ValueType};
 
 /// Appends the name of its cluster to the name of a consumer. The target is `cluster/STREAM/consumer`.
 pub static CONSUMER_NAME: ChangeKind = ChangeKind {
     name: "consumer_name",
     title: "Consumer name",
-    value_type: ValueType::Choice(&["a name of its own"]),
-    ready: &["a name of its own"],
+    value_type: ValueType::Choice(&["unique"]),
+    ready: &["unique"],
     label: Label::Text("with different consumer names"),
     note: "If a stream and its consumer have the same names in two domains, an ack for one consumer can \
         also reach the other.",
-    scope: Scope::Run { subject, visit },
+    scope: Scope::Run { thing: Thing::Configured(&[Owner::Consumer]), visit },
 };
 
 fn visit(plan: &mut Plan, visitor: &mut Visitor<'_>) {

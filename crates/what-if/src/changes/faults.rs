@@ -9,8 +9,8 @@ use windtunnel_engine::world::faults::{
 use windtunnel_engine::world::{Cluster, Fault, Input, Topology};
 
 use super::kind::{ChangeKind, Label, Scope, Visitor};
-use super::outline::Outline;
 use super::plan::{Plan, TimedFault};
+use super::thing::Thing;
 use super::value::{Value, ValueType};
 use crate::roles::{Victim, is_heal};
 
@@ -23,8 +23,8 @@ pub static FAULT: ChangeKind = ChangeKind {
     value_type: ValueType::Choice(&["left out"]),
     ready: &["left out"],
     label: Label::Text("without that fault"),
-    note: "",
-    scope: Scope::Run { subject, visit: leave_out },
+    note: "All other actions stay the same, even those that only made sense after this fault.",
+    scope: Scope::Run { thing: Thing::Fault, visit: leave_out },
 };
 
 /// Heals a crash, a pause or a broken link after a time.
@@ -35,7 +35,7 @@ pub static FAULT_LENGTH: ChangeKind = ChangeKind {
     ready: &["1 s", "10 s", "3 min"],
     label: Label::Text("with the fault healed after {}"),
     note: "The other actions keep their times, so the fault may now overlap different ones.",
-    scope: Scope::Run { subject, visit: set_length },
+    scope: Scope::Run { thing: Thing::Fault, visit: set_length },
 };
 
 /// Pauses a process for a time, in the place of its crash.
@@ -46,7 +46,7 @@ pub static FREEZE: ChangeKind = ChangeKind {
     ready: &["1 s", "10 s", "1 min"],
     label: Label::Text("with a freeze of {} instead"),
     note: "A frozen process keeps its memory. By the time it resumes, the others may have moved on.",
-    scope: Scope::Run { subject, visit: freeze },
+    scope: Scope::Run { thing: Thing::Fault, visit: freeze },
 };
 
 /// Lets a server go down in another way.
@@ -58,7 +58,7 @@ pub static FAULT_KIND: ChangeKind = ChangeKind {
     label: Label::Text("with a {} instead"),
     note: "Data written to files survives a crash. A power cut loses unflushed data, and losing the \
         disk erases everything. Only a shutdown lets a leader hand over.",
-    scope: Scope::Run { subject, visit: set_kind },
+    scope: Scope::Run { thing: Thing::Fault, visit: set_kind },
 };
 
 /// Lets other servers go down. Their roles are those in the cluster's fullest stream.
@@ -80,9 +80,9 @@ pub static FAULT_VICTIM: ChangeKind = ChangeKind {
         "all servers",
     ],
     label: Label::Text("with the fault on {}"),
-    note: "If one of three replicas loses data, the other two normally restore it. If two lose data, the \
-        election decides whether acknowledged messages survive. Another run can end differently.",
-    scope: Scope::Run { subject, visit: set_victim },
+    note: "A stream needs an election only if its leader fails, and stops without a majority. Chance \
+        decides who wins an election, so another run can end differently.",
+    scope: Scope::Run { thing: Thing::Fault, visit: set_victim },
 };
 
 /// Lets the server of an app crash with it, as if they shared a machine.
@@ -93,7 +93,7 @@ pub static SHARED_CRASH: ChangeKind = ChangeKind {
     ready: &["its server"],
     label: Label::Text("with its server crashing too"),
     note: "This change does not restart that server.",
-    scope: Scope::Run { subject, visit: crash_server_too },
+    scope: Scope::Run { thing: Thing::Fault, visit: crash_server_too },
 };
 
 /// The victims, in the order of [`FAULT_VICTIM`]'s words. The leader comes last, because it is needed to find
@@ -235,10 +235,6 @@ pub(super) fn allows_more_servers(inputs: &[Option<&Input>], faults: &[Range<usi
         _ => false,
     };
     !inputs.iter().flatten().any(depends_on_servers) && faults.iter().all(|it| it.len() == 1)
-}
-
-fn subject(outline: &Outline<'_>, target: &str) -> String {
-    outline.fault_label(target)
 }
 
 /// Returns the faults among inputs, each as the indexes of its inputs.

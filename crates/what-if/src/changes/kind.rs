@@ -1,14 +1,14 @@
 //! The rows of the table of changes.
 
 use super::configs::Owner;
-use super::outline::Outline;
 use super::plan::Plan;
+use super::thing::Thing;
 use super::value::{Value, ValueType};
 
 /// A kind of change: a row of the table.
 #[derive(Debug)]
 pub struct ChangeKind {
-    /// Its name in share links.
+    /// Its name in share links and in lines.
     pub name: &'static str,
     /// Its title in the menu.
     pub title: &'static str,
@@ -38,8 +38,7 @@ pub(super) enum Scope {
     Config(Field),
     /// Anything else.
     Run {
-        /// Returns a target in words: "between the servers of us-east".
-        subject: fn(&Outline<'_>, &str) -> String,
+        thing: Thing,
         /// Passes each place that sets a value to the visitor, in the order of time, and stores any new
         /// value.
         visit: fn(&mut Plan, &mut Visitor<'_>),

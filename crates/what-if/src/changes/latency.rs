@@ -7,9 +7,9 @@ use windtunnel_engine::kernel::{LinkSpec, Span};
 use windtunnel_engine::world::{ClientSpec, Growth, Input, Role};
 
 use super::kind::{ChangeKind, Label, Scope, Visitor};
-use super::outline::Outline;
 use super::plan::Plan;
 use super::regions::Regions;
+use super::thing::Thing;
 use super::value::ValueType;
 
 /// Its target is the names of the two ends, with a space between; its value is in nanoseconds.
@@ -20,10 +20,11 @@ pub static LATENCY: ChangeKind = ChangeKind {
     ready: &["5 ms", "50 ms", "500 ms"],
     label: Label::Text("with a latency of {}"),
     note: "",
-    scope: Scope::Run { subject, visit },
+    scope: Scope::Run { thing: Thing::Link, visit },
 };
 
-fn subject(_: &Outline<'_>, target: &str) -> String {
+/// Returns a link in words, given its ends.
+pub(super) fn subject(target: &str) -> String {
     match target.split_once(' ') {
         Some((a, b)) if a == b => format!("between the servers of {a}"),
         Some((a, b)) => format!("between {a} and {b}"),

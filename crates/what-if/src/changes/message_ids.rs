@@ -10,6 +10,7 @@ use windtunnel_engine::world::results::APP_MSG_ID;
 
 use super::kind::{ChangeKind, Label, Scope, Visitor};
 use super::plan::Plan;
+use super::thing::Thing;
 use super::value::ValueType;
 
 /// Switches message IDs on (value 1) or off (value 0). The only target is the empty string.
@@ -23,7 +24,7 @@ pub static MESSAGE_IDS: ChangeKind = ChangeKind {
     }),
     note: "With an ID, a stream recognises a retry within its duplicate window. An ID neither triggers \
         retries nor prevents redelivery.",
-    scope: Scope::Run { subject: |_, _| "all publishers".to_owned(), visit },
+    scope: Scope::Run { thing: Thing::All("publishers"), visit },
 };
 
 fn visit(plan: &mut Plan, visitor: &mut Visitor<'_>) {

@@ -12,6 +12,7 @@ mod faults;
 mod field;
 mod kind;
 mod latency;
+mod line;
 mod message_ids;
 mod outline;
 mod plan;
@@ -19,6 +20,7 @@ mod regions;
 mod settings;
 mod survey;
 mod sync_interval;
+mod thing;
 mod value;
 
 use std::collections::BTreeMap;
@@ -30,11 +32,13 @@ use windtunnel_engine::world::results::StreamKey;
 use super::run::Run;
 use kind::{Label, Scope, Visitor};
 use outline::Outline;
+use thing::Thing;
 use value::ValueType;
 
 pub use configs::Configured;
 pub use field::Target;
 pub use kind::ChangeKind;
+pub use line::ChangeLine;
 pub(super) use plan::Plan;
 pub use survey::{Offer, Offers, Survey};
 pub use value::Value;
@@ -74,6 +78,7 @@ pub static CHANGES: &[&ChangeKind] = &[
     &kinds::MAX_DELIVER,
     &kinds::MAX_ACK_PENDING,
     &kinds::BACKOFF,
+    &kinds::INACTIVE_THRESHOLD,
     &kinds::CONSUMER_NAME,
     &kinds::MESSAGE_IDS,
     &kinds::TIMEOUT,
@@ -155,9 +160,18 @@ impl ChangeKind {
     }
 
     fn subject_in(&self, outline: &Outline<'_>, target: &str) -> String {
+        self.thing().subject(outline, target)
+    }
+
+    /// Returns whether it changes a fault or another action of the run, and not a setting.
+    pub const fn changes_action(&self) -> bool {
+        matches!(self.thing(), Thing::Fault | Thing::Action)
+    }
+
+    const fn thing(&self) -> Thing {
         match &self.scope {
-            Scope::Config(_) => field::subject(outline, target),
-            Scope::Run { subject, .. } => subject(outline, target),
+            Scope::Config(field) => Thing::Configured(field.owners),
+            Scope::Run { thing, .. } => *thing,
         }
     }
 

@@ -57,9 +57,25 @@ impl<'a> Outline<'a> {
 
     /// Returns an action in words, given the index of its input as a target.
     pub(super) fn action_label(&self, target: &str) -> String {
+        self.action_labels().get(target)
+    }
+
+    fn action_labels(&self) -> &Labels {
         let describe = |action: usize| Some((action, actions::describe(self.inputs[action]?)?));
         let find_all = || Labels::new((0..self.inputs.len()).filter_map(describe));
-        self.action_labels.get_or_init(find_all).get(target)
+        self.action_labels.get_or_init(find_all)
+    }
+
+    /// Returns the place of a fault among those of the run, counted from 1.
+    pub(super) fn fault_number(&self, target: &str) -> Option<usize> {
+        let first_input: usize = target.parse().ok()?;
+        Some(self.faults.binary_search_by_key(&first_input, |fault| fault.start).ok()? + 1)
+    }
+
+    /// Returns the place of an action among those that have words, counted from 1.
+    pub(super) fn action_number(&self, target: &str) -> Option<usize> {
+        let input: usize = target.parse().ok()?;
+        Some(self.action_labels().0.keys().position(|action| *action == input)? + 1)
     }
 }
 

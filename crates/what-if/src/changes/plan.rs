@@ -40,7 +40,7 @@ pub(crate) struct Plan {
     pub(super) configs: Option<Vec<RecordedConfig>>,
     /// For each input that sets a single setting of an app, the behaviour that results.
     behaviours: BTreeMap<usize, Behaviour>,
-    homes: Homes,
+    pub(super) homes: Homes,
     /// The time of each input in the original run.
     original_times: Vec<Time>,
 }
@@ -212,11 +212,11 @@ fn resulting_behaviours(outline: &Outline<'_>) -> BTreeMap<usize, Behaviour> {
 }
 
 /// For each client, the clusters that it is in, in the order in which it gets there.
-#[derive(Debug, Default)]
-struct Homes(BTreeMap<String, Vec<Home>>);
+#[derive(Debug, Clone, Default)]
+pub(super) struct Homes(BTreeMap<String, Vec<Home>>);
 
 /// A cluster that a client is in from some input on.
-#[derive(Debug)]
+#[derive(Debug, Clone)]
 struct Home {
     /// The index of the input that moves the client there; `None` if it starts there.
     since: Option<usize>,
@@ -249,6 +249,11 @@ impl Homes {
 
     fn add_client(&mut self, spec: &ClientSpec) {
         self.0.insert(spec.name.clone(), vec![Home { since: None, cluster: spec.cluster.clone() }]);
+    }
+
+    /// Returns the clusters that a client is in at some time.
+    pub(super) fn all_of(&self, client: &str) -> impl Iterator<Item = &str> {
+        self.0.get(client).into_iter().flatten().map(|home| home.cluster.as_str())
     }
 
     /// Returns the cluster that a client is in at an input.

@@ -30,7 +30,7 @@ pub static REPLICAS: ChangeKind = ChangeKind {
     label: Label::Text("with {}"),
     note: "A stream acknowledges a publish only once a majority of its replicas have it: R3 can lose one \
         replica and R5 two, but R1 and R2 cannot lose any. More replicas cost storage and traffic, and \
-        do not help if all fail together. Election times vary.",
+        do not help if all fail together. How long an election takes is mostly chance.",
     scope: field("num_replicas", ALL_STREAMS, 1),
 };
 
@@ -246,4 +246,16 @@ pub static BACKOFF: ChangeKind = ChangeKind {
     note: "A backoff replaces the ack wait. Longer steps give a failing service more time to recover, \
         but delay the message.",
     scope: field("backoff", &[Consumer], 0),
+};
+
+/// The time after which the server deletes a consumer that no app reads from.
+pub static INACTIVE_THRESHOLD: ChangeKind = ChangeKind {
+    name: "inactive_threshold",
+    title: "Inactive threshold",
+    value_type: AGE,
+    ready: &["5 s", "1 min", "none"],
+    label: Label::OrNone("with an inactive threshold of {}", "without an inactive threshold"),
+    note: "The server deletes a consumer that has been idle for this long, even if its app is only down \
+        for a while. Its position is lost with it. A run can end before the threshold is reached.",
+    scope: field("inactive_threshold", &[Consumer], 0),
 };

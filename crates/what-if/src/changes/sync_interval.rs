@@ -8,6 +8,7 @@ use super::configs::{RecordedConfig, recorded_configs};
 use super::field::Target;
 use super::kind::{ChangeKind, Label, Scope, Visitor};
 use super::plan::Plan;
+use super::thing::Thing;
 use super::value::ValueType;
 
 /// Sets the `sync_interval` of a cluster, in nanoseconds; zero is `always`.
@@ -22,7 +23,7 @@ pub static SYNC_INTERVAL: ChangeKind = ChangeKind {
     label: Label::Text("with sync_interval {}"),
     note: "A power cut loses what a server has not flushed. Here a flush takes no time; on a real disk, \
         frequent flushes slow publishers down.",
-    scope: Scope::Run { subject: |_, cluster| cluster.to_owned(), visit: visit_sync_interval },
+    scope: Scope::Run { thing: Thing::Cluster, visit: visit_sync_interval },
 };
 
 /// Visits the servers of the clusters that have a stream in files.

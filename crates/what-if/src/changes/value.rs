@@ -98,7 +98,7 @@ impl ValueType {
             Self::Choice(words) => {
                 Value::Number(words.iter().position(|word| *word == text)? as u64)
             }
-            Self::Replicas => Value::Number(text.strip_prefix('R')?.parse().ok()?),
+            Self::Replicas => Value::Number(text.trim_start_matches('R').parse().ok()?),
             Self::Delays if is_none => Value::Delays(Vec::new()),
             Self::Delays => Value::Delays(text.split(',').map(parse_time).collect::<Option<_>>()?),
             Self::Subjects if text == NONE => Value::Text(String::new()),
@@ -141,7 +141,8 @@ impl ValueType {
             format!("from {} to {}", format_time(range.start().0), format_time(range.end().0))
         };
         match self {
-            Self::Choice(_) | Self::Replicas => "Choose one of the values.".to_owned(),
+            Self::Choice(words) => format!("Choose one of: {}.", words.join(", ")),
+            Self::Replicas => format!("Enter a number from 1 to {MAX_SERVERS}."),
             Self::Count(range) => format!("Enter a number from 1 to {}.", range.end()),
             Self::Size => "Enter a size of up to 1 GiB, such as 500 B or 64 KiB.".to_owned(),
             Self::Time { range, .. } => {

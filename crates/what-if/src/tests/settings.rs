@@ -66,7 +66,7 @@ fn a_setting_that_another_overrides_is_not_offered() {
     };
     assert_eq!(
         offered(serde_json::json!({ "ack_policy": "none" })),
-        ["ack_policy", "deliver_policy", "filter"].into()
+        ["ack_policy", "deliver_policy", "filter", "inactive_threshold"].into()
     );
     let with_backoff =
         offered(serde_json::json!({ "ack_policy": "all", "backoff": [Span::secs(1)] }));
