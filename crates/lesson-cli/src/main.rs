@@ -16,7 +16,8 @@ use clap::Parser;
 use windtunnel_engine::kernel::block_on;
 use windtunnel_lesson::attempt::{self, Attempt};
 use windtunnel_lesson::{
-    Diagnostic, Lesson, Playthrough, advice, check, design_check, prose, wrong_answers,
+    Autoplay, Diagnostic, Lesson, Playthrough, advice, check, design_check, prose, what_if_check,
+    wrong_answers,
 };
 use windtunnel_player::{MAX_READER_WAIT_MS, pacing, unseen_captions};
 
@@ -24,7 +25,7 @@ use windtunnel_player::{MAX_READER_WAIT_MS, pacing, unseen_captions};
 #[derive(Parser)]
 #[command(name = "lesson")]
 enum Cli {
-    /// Play lessons to their end and their designs through the tests, and print what fails
+    /// Play lessons to their end, with the tests of their designs and their what-ifs, and print what fails
     Check {
         /// The lessons' Markdown files
         #[arg(required = true)]
@@ -83,6 +84,12 @@ fn check_file(file: &str, extras: Extras) -> Result<()> {
     played.report.outcomes.extend(block_on(async |meter| {
         design_check::check(&played.play, design_check::MAX_COMBINATIONS, &progress, meter).await
     }));
+    if played.report.is_ok() && !lesson.what_ifs.is_empty() {
+        let mut talk = Autoplay::new(&lesson)?;
+        while talk.advance(&mut |_| {}) {}
+        let what_ifs = block_on(async |meter| what_if_check::check(&talk, meter).await);
+        played.report.outcomes.extend(what_ifs);
+    }
     played.report.outcomes.sort();
     let report = &played.report;
     println!("{} ({} min)", lesson.title, lesson.minutes);

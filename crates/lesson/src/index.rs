@@ -118,6 +118,13 @@ fn kind(config: &StreamConfig) -> &'static str {
 
 /// The folder of the talks. The names of their files begin with it.
 pub const TALK_FOLDER: &str = "talks/";
+
+impl Lesson {
+    /// Returns whether it is a talk: one of ours, or any file with prepared what-ifs.
+    pub fn is_talk(&self) -> bool {
+        self.file.starts_with(TALK_FOLDER) || !self.what_ifs.is_empty()
+    }
+}
 /// The folder of the challenges, likewise.
 pub const CHALLENGE_FOLDER: &str = "challenges/";
 

@@ -10,6 +10,7 @@
 //! * [`Press`]: one use of a control.
 //! * [`status_table`]: the calls of which a table shows whether they would work.
 //! * [`chart`]: the value that a playground shows over time.
+//! * [`what_if`]: the what-ifs that a talk has prepared; [`what_if_check`] runs and judges them.
 //! * [`Autoplay`]: a lesson that plays itself.
 //! * [`check`]: plays a lesson without a page and reports what differs from the author's text;
 //!   [`advice`]: warnings for authors, with [`guessing`] for their questions.
@@ -22,8 +23,8 @@
 //! * `script`: runs the actions of lessons, setups and controls in order.
 //! * `focus`: the events a step is about, and the panels it needs.
 //!
-//! This crate knows the engine and the console: nothing of drawing, playback or the browser. It gets texts
-//! from its caller, and opens no files.
+//! This crate knows the engine, what-ifs and the console: nothing of drawing, playback or the browser. It
+//! gets texts from its caller, and opens no files.
 //!
 //! `docs/lessons.md` is the reference for authors.
 
@@ -65,6 +66,8 @@ mod shown;
 mod start;
 pub mod status_table;
 pub mod third_party;
+pub mod what_if;
+pub mod what_if_check;
 pub mod wrong_answers;
 
 pub use autoplay::Autoplay;

@@ -18,6 +18,7 @@ use super::prose::{Block, StyledText};
 use super::sentence::Phrase;
 use super::shown::ShownNames;
 use super::status_table::StatusTable;
+use super::what_if::PreparedWhatIf;
 
 /// The default time for which a lesson waits for the engine.
 pub(crate) const DEFAULT_TIMEOUT: Span = Span::secs(60);
@@ -56,6 +57,8 @@ pub struct Lesson {
     pub setup: Vec<LessonAction>,
     /// Its steps, in order; at least one.
     pub steps: Vec<LessonStep>,
+    /// The what-ifs that its author has prepared, in the order of the text.
+    pub what_ifs: Vec<PreparedWhatIf>,
 }
 
 /// A step of a lesson, from one heading to the next.

@@ -1,4 +1,4 @@
-//! The check of a draft's design tasks. It plays many tests, so it runs only on request.
+//! The check of a draft's design tasks and what-ifs. It plays many runs, so it starts only on request.
 
 use std::rc::Rc;
 use std::sync::Arc;
@@ -9,18 +9,18 @@ use windtunnel_engine::kernel::{Job, Meter};
 use windtunnel_engine::world::World;
 use windtunnel_lesson::check::CheckedLine;
 use windtunnel_lesson::third_party::Verdict;
-use windtunnel_lesson::{Autoplay, Lesson, Playthrough, design_check};
+use windtunnel_lesson::{Autoplay, Lesson, Playthrough, design_check, what_if_check};
 use windtunnel_player::lesson_editor::has_design_task;
 
 use crate::state::slices::{now_ms, work_briefly, yield_to_browser};
 use crate::widgets::translation::{phrase, replaced};
 
-/// The button that checks the tests of a lesson, with the progress and the results.
+/// The button that checks the tests and what-ifs of a lesson, with the progress and the results.
 #[component]
 pub(super) fn TestCheck(verdict: RwSignal<Option<Verdict>>) -> impl IntoView {
     let lesson = Memo::new(move |_| {
         let lesson = verdict.read().as_ref()?.lesson.clone().ok()?;
-        has_design_task(&lesson).then_some(lesson)
+        (has_design_task(&lesson) || !lesson.what_ifs.is_empty()).then_some(lesson)
     });
     // Another text gets a new check, which ends the work on the old one.
     replaced(move || lesson.get().map(check_view))
@@ -30,6 +30,7 @@ fn check_view(lesson: Arc<Lesson>) -> impl IntoView {
     let percent = RwSignal::new(None::<usize>);
     let outcomes = RwSignal::new(Vec::<CheckedLine>::new());
     let runs = StoredValue::new(0_u64);
+    let name = if has_design_task(&lesson) { "Check the tests" } else { "Check the what-ifs" };
     let toggle = move |_| {
         runs.update_value(|runs| *runs += 1);
         if percent.get_untracked().is_some() {
@@ -59,7 +60,7 @@ fn check_view(lesson: Arc<Lesson>) -> impl IntoView {
     view! {
         <div class="test-check">
             <button type="button" class="btn" on:click=toggle>
-                {move || phrase(if percent.get().is_some() { "Stop" } else { "Check the tests" })}
+                {move || phrase(if percent.get().is_some() { "Stop" } else { name })}
             </button>
             <progress max="100" value=move || percent.get() hidden=move || percent.get().is_none()
                 aria-label="Test check"></progress>
@@ -70,7 +71,8 @@ fn check_view(lesson: Arc<Lesson>) -> impl IntoView {
     }
 }
 
-/// Returns the work of playing a lesson that has passed its review, and of checking its tests.
+/// Returns the work of playing a lesson that has passed its review, and of checking its tests and
+/// what-ifs.
 fn check_job(lesson: Arc<Lesson>, progress: Rc<design_check::Progress>) -> Job<Vec<CheckedLine>> {
     let meter = Meter::default();
     meter.set_clock(|| now_ms() as u64);
@@ -83,6 +85,10 @@ fn check_job(lesson: Arc<Lesson>, progress: Rc<design_check::Progress>) -> Job<V
         while author.advance(&mut |_| {}) {
             meter.pause().await;
         }
-        design_check::check(author.play(), design_check::MAX_COMBINATIONS, &progress, meter).await
+        let mut outcomes =
+            design_check::check(author.play(), design_check::MAX_COMBINATIONS, &progress, meter)
+                .await;
+        outcomes.extend(what_if_check::check(&author, meter).await);
+        outcomes
     })
 }

@@ -61,6 +61,7 @@ pub(super) fn read(file: &str, lines: &[Line<'_>], is_playground: bool) -> Parse
         topology,
         setup,
         steps: Vec::new(),
+        what_ifs: Vec::new(),
     })
 }
 

@@ -16,6 +16,7 @@ mod snippet;
 mod status_table;
 mod steps;
 mod test;
+mod what_if;
 
 use crate::error::{Diagnostic, LessonError};
 use crate::model::Lesson;
@@ -56,11 +57,11 @@ fn read(file: &str, text: &str) -> Result<Lesson, Vec<Diagnostic>> {
     let (front, body) = (&rest[..end], &rest[end + 1..]);
     let is_playground = crate::playground::is_playground(text);
     match (front_matter::read(file, front, is_playground), steps::read(body, is_playground)) {
-        (Ok(front), Ok(mut steps)) => {
+        (Ok(front), Ok(steps::Content { mut steps, what_ifs })) => {
             if is_playground && let Some(step) = steps.first_mut() {
                 step.title.clone_from(&front.title);
             }
-            let lesson = Lesson { steps, ..front };
+            let lesson = Lesson { steps, what_ifs, ..front };
             Ok(Lesson { outline: outline::digest(&lesson, text), ..lesson })
         }
         (front, steps) => {

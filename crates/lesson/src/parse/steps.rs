@@ -5,9 +5,10 @@ use std::ops::Range;
 
 use pulldown_cmark::{CodeBlockKind, Event, HeadingLevel, Options, Parser, Tag};
 
-use super::{Line, block, markdown};
+use super::{Line, block, markdown, what_if};
 use crate::error::{Diagnostic, ParseResult, bail};
 use crate::model::{Item, LessonStep, Part, Show};
+use crate::what_if::PreparedWhatIf;
 
 /// The lines of a lesson's body as one text, for the Markdown parser.
 struct Body<'a> {
@@ -65,14 +66,18 @@ fn playground_errors(step: &LessonStep) -> Vec<Diagnostic> {
     errors
 }
 
+/// All that follows the front matter.
+pub(super) struct Content {
+    pub(super) steps: Vec<LessonStep>,
+    pub(super) what_ifs: Vec<PreparedWhatIf>,
+}
+
 /// Parses the steps of a lesson, or returns the first error of each paragraph and block.
-pub(super) fn read(
-    lines: &[Line<'_>],
-    is_playground: bool,
-) -> Result<Vec<LessonStep>, Vec<Diagnostic>> {
+pub(super) fn read(lines: &[Line<'_>], is_playground: bool) -> Result<Content, Vec<Diagnostic>> {
     let body = Body::new(lines);
     let mut events = Parser::new_ext(&body.text, Options::ENABLE_TABLES).into_offset_iter();
     let mut steps = Vec::<LessonStep>::new();
+    let mut what_if_blocks = Vec::new();
     let mut errors = Vec::new();
     let empty_step =
         |title, line| LessonStep { title, line, items: Vec::new(), show: Show::default() };
@@ -94,6 +99,8 @@ pub(super) fn read(
             }
             let title = title.unwrap_or_default().trim().to_owned();
             steps.push(empty_step(title, line));
+        } else if first == "```what-if" {
+            what_if_blocks.push(source);
         } else if let Some(step) = steps.last_mut() {
             match read_part(&body, event, inside, source, &mut step.show) {
                 Ok(Some(_))
@@ -124,6 +131,15 @@ pub(super) fn read(
             errors.push(Diagnostic::new(line, what));
         }
     }
+    // A what-if names a step, which may come after it.
+    let mut what_ifs = Vec::new();
+    for (index, source) in what_if_blocks.into_iter().enumerate() {
+        match read_what_if(source, index, &steps, is_playground) {
+            Ok(what_if) => what_ifs.push(what_if),
+            Err(why) => errors.push(why),
+        }
+    }
+    errors.sort_by_key(|error| error.line);
     if is_playground && errors.is_empty() {
         errors.extend(steps.iter().flat_map(playground_errors));
     }
@@ -137,7 +153,27 @@ pub(super) fn read(
             errors.push(Diagnostic::new(last, "a lesson needs a step: ## HEADING"));
         }
     }
-    if errors.is_empty() { Ok(steps) } else { Err(errors) }
+    if errors.is_empty() { Ok(Content { steps, what_ifs }) } else { Err(errors) }
+}
+
+/// Parses a `what-if` block from its lines, fences included. `index` is its place among those of its file.
+fn read_what_if(
+    source: &[Line<'_>],
+    index: usize,
+    steps: &[LessonStep],
+    is_playground: bool,
+) -> ParseResult<PreparedWhatIf> {
+    let (line, _) = source[0];
+    if is_playground {
+        bail!(line, "a what-if shows the end of a step, and a playground has no steps");
+    }
+    if index >= what_if::MAX_WHAT_IFS {
+        bail!(line, "the limit is {} what-ifs per file", what_if::MAX_WHAT_IFS);
+    }
+    let [_, lines @ .., (_, "```")] = source else {
+        bail!(line, "the block is not closed with ```");
+    };
+    what_if::read(line, lines, steps)
 }
 
 /// Takes the events of the element that an event begins, with its end: after an error in it, the next element
