@@ -6,7 +6,6 @@ use leptos::prelude::*;
 use leptos_use_event_listener::use_event_listener;
 use windtunnel_player::{Direction, PlayerCommand};
 
-use super::lesson::go_to_next_lesson;
 use crate::browser::dom::query;
 use crate::browser::focus;
 use crate::browser::url_options::is_framed;
@@ -17,8 +16,7 @@ use crate::state::loader::Loader;
 /// The time for which the tools stay after the pointer has stopped, in milliseconds.
 const TOOLS_MS: u32 = 2_500;
 
-/// Handles a key of the remote control. Past its ends, a presentation in a frame hands the key to its host,
-/// and a talk leads to its neighbour.
+/// Handles a key of the remote control. Past its ends, a presentation in a frame hands the key to its host.
 pub(super) fn press(player: PlayerHandle, loader: Loader, direction: Direction) {
     // The console covers the stage, and would keep the keys.
     if query::<web_sys::Element>(".console__input:focus").is_some() {
@@ -30,8 +28,8 @@ pub(super) fn press(player: PlayerHandle, loader: Loader, direction: Direction) 
     }
     match (direction, loader.in_lesson.get_untracked()) {
         _ if is_framed() => host::report_end(direction),
-        (Direction::Next, true) => go_to_next_lesson(),
-        (Direction::Previous, true) => loader.go_back(),
+        // One press too many must not take the last slide from the room.
+        (_, true) => {}
         // A playground has no slides, so the keys move through its history.
         (Direction::Next, false) => player.dispatch(PlayerCommand::NextPart),
         (Direction::Previous, false) => player.dispatch(PlayerCommand::PreviousPart),

@@ -41,6 +41,7 @@ use crate::state::opener::Opener;
 use crate::state::overlays::{Overlays, focus_stage};
 use crate::state::panels::Panels;
 use crate::state::progress::ProgressStore;
+use crate::what_if::PreparedSlide;
 use crate::widgets::definition::focus_next_word;
 use crate::widgets::popover;
 
@@ -164,6 +165,7 @@ fn Page(options: UrlOptions, theme: RwSignal<Theme>, panels: Panels) -> impl Int
             event.prevent_default();
         }
     });
+    let is_covered = Memo::new(move |_| player.what_if.read().slide.is_some());
     // Following the link would add to the history, which a frame shares with its host.
     let skip = |event: web_sys::MouseEvent| {
         event.prevent_default();
@@ -172,9 +174,10 @@ fn Page(options: UrlOptions, theme: RwSignal<Theme>, panels: Panels) -> impl Int
     view! {
         <Failure/>
         <div class="page" hidden=has_failed class:embed=embed class:in-lesson=loader.in_lesson class:present=player.presenting class:shows-tools=shows_tools class:shows-menus=panels.tools>
-            <a class="skip" href="#stage" on:click=skip>"Skip to the stage"</a>
-            <Header embed theme/>
-            <Workspace author/>
+            <a class="skip" href="#stage" inert=is_covered on:click=skip>"Skip to the stage"</a>
+            <Header embed theme attr:inert=is_covered/>
+            <Workspace author attr:inert=is_covered/>
+            <PreparedSlide/>
             {is_framed().then(|| view! { <BlockedDialog/> })}
             {(!embed).then(|| view! {
                 <HelpDialog open=panels.help characters=characters/>
@@ -199,6 +202,9 @@ impl Shortcuts {
     /// Performs the action of a key. Returns false if it does not apply, so that the browser keeps the key.
     fn perform(&self, action: KeyAction) -> bool {
         let Self { player, loader, panels, overlays, is_hosted_presentation } = *self;
+        if player.what_if.read_untracked().slide.is_some() {
+            return perform_on_slide(player, action);
+        }
         let is_presented = player.presenting.get_untracked();
         match action {
             KeyAction::Command(PlayerCommand::NextPart) if is_presented => {
@@ -252,6 +258,25 @@ impl Shortcuts {
         }
         true
     }
+}
+
+/// Performs the action of a key while a prepared what-if covers the page.
+fn perform_on_slide(player: PlayerHandle, action: KeyAction) -> bool {
+    match action {
+        KeyAction::Command(PlayerCommand::NextPart | PlayerCommand::StepForward) => {
+            player.move_presentation(Direction::Next);
+        }
+        KeyAction::Command(PlayerCommand::PreviousPart | PlayerCommand::StepBack) => {
+            player.move_presentation(Direction::Previous);
+        }
+        KeyAction::Escape => _ = player.command_what_if(WhatIf::end),
+        KeyAction::SwitchRun => {
+            player.command_what_if(WhatIf::end);
+            request_animation_frame(|| popover::toggle("what-if"));
+        }
+        _ => return false,
+    }
+    true
 }
 
 /// Returns whether a key press may be a shortcut of the page.

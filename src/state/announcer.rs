@@ -25,6 +25,8 @@ pub(crate) enum Topic {
     StatusTable,
     Console,
     Diagnosis,
+    /// The answer of a prepared what-if.
+    WhatIf,
     Scoreboard,
     /// The text that follows what has happened on the stage.
     Lesson,

@@ -57,8 +57,6 @@ pub(crate) async fn course() -> Result<Vec<LessonSummary>, String> {
 /// The page to which *Next* leads.
 #[derive(Clone)]
 pub(crate) struct NextPage {
-    /// Its lesson, challenge or talk; none for a chapter.
-    pub(crate) file: Option<String>,
     pub(crate) address: String,
     pub(crate) label: String,
 }
@@ -74,11 +72,11 @@ pub(crate) async fn page_after(file: &str) -> Option<NextPage> {
             }
             Next::Chapter(topic) => {
                 let address = page::for_chapter(topic.name);
-                return Some(NextPage { file: None, address, label: topic.title.to_owned() });
+                return Some(NextPage { address, label: topic.title.to_owned() });
             }
         }
     };
-    Some(NextPage { label: entry.label(), address: address(&entry.file), file: Some(entry.file) })
+    Some(NextPage { label: entry.label(), address: address(&entry.file) })
 }
 
 /// Returns the address of a lesson, with the other options of this page: in a frame, the next lesson should

@@ -90,7 +90,7 @@ pub(crate) fn watch(player: PlayerHandle, elements: Elements) {
 }
 
 /// Returns the factor by which the stage of a presentation is scaled in this window.
-fn presentation_zoom() -> f64 {
+pub(crate) fn presentation_zoom() -> f64 {
     let size = |size: Result<JsValue, JsValue>| size.ok().and_then(|size| size.as_f64());
     let width = size(window().inner_width()).unwrap_or(PRESENTATION_WIDTH);
     let height = size(window().inner_height()).unwrap_or(PRESENTATION_HEIGHT);

@@ -1,12 +1,14 @@
-//! The menu *What if…*: the few changes that matter in this run, and all others on request.
+//! The menu *What if…*: the questions that a talk has prepared, and all changes as one list with a search.
 
 use leptos::prelude::*;
 use windtunnel_player::what_if::{MenuChoice, MenuRow, MenuTarget};
+use windtunnel_view::model::lesson::WordsView;
 
+use super::slide::styled_words;
 use crate::actions::names::named_phrase;
+use crate::browser::dom::focus_first;
 use crate::state::handle::PlayerHandle;
 use crate::widgets::popover::Popover;
-use crate::widgets::toggles::Disclosure;
 use crate::widgets::translation::{phrase, replaced};
 
 /// The menu. Its rows are computed when it opens.
@@ -15,35 +17,83 @@ pub(crate) fn WhatIfMenu() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let open = RwSignal::new(false);
     let done = Trigger::new();
-    let quiet = |text: String| view! { <p class="quiet" tabindex="0">{text}</p> }.into_any();
     let contents = move || {
         if player.is_preparing_presentation.get() {
             return quiet("Preparing the presentation…".to_owned());
         }
         let menu = player.what_if_menu();
-        if let Some(text) = menu.refusal {
-            return quiet(text);
-        }
-        let rows = move |rows: Vec<MenuRow>| {
-            rows.into_iter().map(|row| view! { <Row row done/> }).collect_view()
+        let shows_changes = RwSignal::new(menu.questions.is_empty());
+        let page = move || match menu.refusal.clone() {
+            _ if !shows_changes.get() => questions(menu.questions.clone(), shows_changes, done),
+            Some(text) => quiet(text),
+            None => changes(menu.rows.clone(), done),
         };
-        let shows_others = RwSignal::new(menu.leading.is_empty());
-        let has_both = !menu.leading.is_empty() && !menu.others.is_empty();
-        let others = menu.others;
-        let menu = view! {
-            <p class="quiet">"Repeat the original run with one thing changed. To see what a new action does, just do it."</p>
-            {rows(menu.leading)}
-            <Disclosure open=shows_others class="btn ghost what-if__more" attr:hidden=!has_both>
-                "Other settings"
-            </Disclosure>
-            {move || shows_others.get().then(|| rows(others.clone()))}
-        };
-        menu.into_any()
+        replaced(page).into_any()
     };
     view! {
         <Popover class="menu-button what-if" button="What if…".into_any() done open>
             {replaced(move || open.get().then(contents))}
         </Popover>
+    }
+    .into_any()
+}
+
+fn quiet(text: String) -> AnyView {
+    view! { <p class="quiet" tabindex="0">{text}</p> }.into_any()
+}
+
+/// Draws the prepared questions, and the way to all other changes.
+fn questions(all: Vec<Vec<WordsView>>, shows_changes: RwSignal<bool>, done: Trigger) -> AnyView {
+    let player = expect_context::<PlayerHandle>();
+    let button = move |(index, question): (usize, Vec<WordsView>)| {
+        let ask = move |_| {
+            done.notify();
+            player.command_what_if(|what_if, stage| what_if.ask(stage, index));
+        };
+        view! {
+            <button type="button" class="btn" lang=player.lesson_lang() on:click=ask>
+                <span>{styled_words(question)}</span>
+            </button>
+        }
+    };
+    let show_changes = move |_| {
+        shows_changes.set(true);
+        request_animation_frame(|| focus_first(".what-if__search"));
+    };
+    view! {
+        <div class="what-if__questions">
+            {all.into_iter().enumerate().map(button).collect_view()}
+            <button type="button" class="btn ghost" on:click=show_changes>"Something else…"</button>
+        </div>
+    }
+    .into_any()
+}
+
+/// Draws all kinds of changes, below a field that narrows them down.
+fn changes(rows: Vec<MenuRow>, done: Trigger) -> AnyView {
+    let search = RwSignal::new(String::new());
+    let all = StoredValue::new(rows.clone());
+    let finds_nothing = move || !all.read_value().iter().any(|row| row.matches(&search.read()));
+    let row = move |(index, row): (usize, MenuRow)| {
+        let is_hidden = move || !all.read_value()[index].matches(&search.read());
+        view! { <Row row done attr:hidden=is_hidden/> }
+    };
+    view! {
+        <div class="what-if__head">
+            <input
+                type="search"
+                class="what-if__search"
+                placeholder="Search, such as ack wait"
+                autocomplete="off"
+                aria-label="Search the changes"
+                on:input=move |event| search.set(event_target_value(&event))
+            />
+            <p class="quiet">"Repeat the original run with one thing changed. To see what a new action does, just do it."</p>
+        </div>
+        {rows.into_iter().enumerate().map(row).collect_view()}
+        <p class="quiet" role="status">
+            {move || phrase(if finds_nothing() { "Nothing matches. Try the name of a setting, a stream or an app." } else { "" })}
+        </p>
     }
     .into_any()
 }

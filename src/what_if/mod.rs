@@ -1,13 +1,15 @@
-//! *What if…* on the page: the menu, both outcomes, the switch between them, and the scoreboard.
+//! *What if…* on the page: the menu, a prepared slide, both outcomes, their switch, and the scoreboard.
 
 mod menu;
 mod outcomes;
 mod scoreboard;
+mod slide;
 mod switch;
 
 pub(crate) use menu::WhatIfMenu;
 pub(crate) use outcomes::Outcomes;
 pub(crate) use scoreboard::Scoreboard;
+pub(crate) use slide::PreparedSlide;
 pub(crate) use switch::RunSwitch;
 
 /// The headings of the original and of the changed run.

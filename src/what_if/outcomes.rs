@@ -27,15 +27,13 @@ pub(crate) fn Outcomes() -> impl IntoView {
 fn outcome(player: PlayerHandle, is_changed: bool) -> AnyView {
     let index = usize::from(is_changed);
     let title = RUN_TITLES[index];
-    let picture: Memo<Option<Arc<Still>>> =
+    let still: Memo<Option<Arc<Still>>> =
         Memo::new(move |_| Some(Arc::clone(&player.outcomes.read().as_ref()?[index])));
     let setting = move || Some(player.what_if.read().pair.as_ref()?.settings[index].clone());
     let play = move |_| {
         player.command_what_if(|what_if, stage| what_if.play_one(stage, is_changed));
         focus::move_to_stage();
     };
-    let shapes = move || picture.get().map(|it| topology(&it.stage, "", "")).unwrap_or_default();
-    let countdowns = move || picture.get().map(|it| motion(&it.motion)).unwrap_or_default();
     view! {
         <section class="outcome" class=("outcome--changed", is_changed) aria-label=title>
             <header>
@@ -43,16 +41,25 @@ fn outcome(player: PlayerHandle, is_changed: bool) -> AnyView {
                 <code translate="no" title=setting>{setting}</code>
                 <button type="button" class="btn ghost" on:click=play>"Play this run"</button>
             </header>
-            <div class="outcome__picture" role="img" aria-label=move || Some(picture.get()?.stage.summary.clone())>
-                <div inert translate="no">
-                    <svg class="stage__svg" viewBox=move || Some(view_box(picture.get()?.stage.bounds))>
-                        <Drawing shapes=background/>
-                        <Drawing shapes=shapes/>
-                        <Drawing class="motion" shapes=countdowns/>
-                    </svg>
-                </div>
-            </div>
+            {picture(still)}
         </section>
     }
     .into_any()
+}
+
+/// Draws a run at one moment.
+pub(super) fn picture(still: Memo<Option<Arc<Still>>>) -> impl IntoView {
+    let shapes = move || still.get().map(|it| topology(&it.stage, "", "")).unwrap_or_default();
+    let countdowns = move || still.get().map(|it| motion(&it.motion)).unwrap_or_default();
+    view! {
+        <div class="outcome__picture" role="img" aria-label=move || Some(still.get()?.stage.summary.clone())>
+            <div inert translate="no">
+                <svg class="stage__svg" viewBox=move || Some(view_box(still.get()?.stage.bounds))>
+                    <Drawing shapes=background/>
+                    <Drawing shapes=shapes/>
+                    <Drawing class="motion" shapes=countdowns/>
+                </svg>
+            </div>
+        </div>
+    }
 }

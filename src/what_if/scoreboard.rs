@@ -32,7 +32,8 @@ pub(crate) fn Scoreboard() -> impl IntoView {
 fn spoken_summary(pair: &PairModel) -> String {
     let [original_title, changed_title] = RUN_TITLES;
     let mut lines = vec!["Scoreboard".to_owned()];
-    lines.extend(pair.refusal.clone());
+    lines.extend(pair.settings.last().cloned());
+    lines.extend(pair.warnings.iter().cloned());
     for ScoreRow { label, subject, cells: [original, changed], differs, .. } in
         &pair.scoreboard.rows
     {
@@ -45,12 +46,15 @@ fn spoken_summary(pair: &PairModel) -> String {
     if pair.is_same {
         lines.push(PairModel::NO_DIFFERENCE.to_owned());
     }
+    lines.extend(pair.remarks.iter().take(MAX_UNFOLDED_REMARKS).cloned());
     lines.push(pair.note.to_string());
     lines.join("\n")
 }
 
 fn board(player: PlayerHandle, pair: PairModel) -> AnyView {
-    let PairModel { scoreboard, settings, refusal, is_same, remarks, note, .. } = pair;
+    let PairModel {
+        scoreboard, settings, warnings, is_same, remarks, note, line, last_step, ..
+    } = pair;
     let is_unfolded = RwSignal::new(false);
     let is_folding = move || player.presenting.get() && !is_unfolded.get();
     let folded = scoreboard.rows.iter().filter(|row| row.is_folded_in_presentation).count() as u64;
@@ -65,12 +69,13 @@ fn board(player: PlayerHandle, pair: PairModel) -> AnyView {
             </tr>
         }
     };
+    let warning = |text| view! { <p><strong>{named_phrase(player, text)}</strong></p> };
     let head = |(title, setting): (&'static str, String)| {
         view! { <th scope="col">{title}{subject_view(setting)}</th> }
     };
     view! {
         <section class="scoreboard" aria-label="Scoreboard" tabindex="0" data-testid="scoreboard">
-            {refusal.map(|text| view! { <p><strong>{named_phrase(player, text)}</strong></p> })}
+            {warnings.into_iter().map(warning).collect_view()}
             // The pictures have these headings above the same columns.
             <table>
                 <thead class:unseen=move || player.shows_outcomes()>
@@ -84,6 +89,10 @@ fn board(player: PlayerHandle, pair: PairModel) -> AnyView {
             {is_same.then(|| view! { <p><strong>{PairModel::NO_DIFFERENCE}</strong></p> })}
             {(!note.is_empty()).then(|| view! { <p>{note}</p> })}
             {small_print(player, remarks)}
+            <p class="scoreboard__small">
+                {last_step}" "{PairModel::ONE_RUN}" "
+                {line.map(|line| view! { <code class="scoreboard__line" translate="no">{format!("change: {line}")}</code> })}
+            </p>
         </section>
     }
     .into_any()
@@ -97,7 +106,7 @@ fn subject_view(name: String) -> impl IntoView {
     view! { " "<small translate="no">{name}</small> }
 }
 
-/// Returns the remarks, and the last line.
+/// Draws the remarks.
 fn small_print(player: PlayerHandle, mut remarks: Vec<String>) -> impl IntoView {
     let more = remarks.split_off(remarks.len().min(MAX_UNFOLDED_REMARKS));
     let paragraph =
@@ -109,6 +118,5 @@ fn small_print(player: PlayerHandle, mut remarks: Vec<String>) -> impl IntoView 
             let more = more.into_iter().map(paragraph).collect_view();
             view! { <details><summary class="scoreboard__small">{summary}</summary>{more}</details> }
         })}
-        <p class="scoreboard__small">{PairModel::ONE_RUN}</p>
     }
 }

@@ -33,10 +33,19 @@ pub(crate) fn RunSwitch() -> impl IntoView {
             </button>
         }
     };
+    let is_prepared = move || pair.read().as_ref().is_some_and(|pair| pair.last_step.is_some());
     let runs = move || {
         let [original, changed] = names.get()?;
         Some(view! {
             <div class="run-switch__runs" role="group" aria-label="Run shown on the stage">
+                <button
+                    type="button"
+                    class="btn"
+                    hidden=move || !is_prepared()
+                    on:click=move |_| _ = player.command_what_if(WhatIf::show_answer)
+                >
+                    "answer"
+                </button>
                 <button
                     type="button"
                     class="btn"

@@ -32,7 +32,6 @@ use crate::state::panels::Panels;
 use navigation::Navigation;
 use text::Text;
 
-pub(super) use navigation::go_to_next_lesson;
 pub(super) use reminder::TaskReminder;
 pub(super) use slide::PresentationSlide;
 pub(super) use steps::Steps;

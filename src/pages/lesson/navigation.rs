@@ -8,13 +8,11 @@ use windtunnel_view::model::lesson::{NextStep, TestState};
 
 use super::CurrentLesson;
 use super::text::go_to_open_part;
-use crate::browser::dom::query;
 use crate::browser::url_options::{UrlOptions, is_framed};
 use crate::state::announcer::Topic;
 use crate::state::autosave::Autosave;
 use crate::state::catalog::{self, NextPage};
 use crate::state::handle::PlayerHandle;
-use crate::state::loader::Loader;
 use crate::state::panels::Panels;
 use crate::state::progress::ProgressStore;
 use crate::widgets::translation::phrase;
@@ -176,13 +174,6 @@ fn end_bar(player: PlayerHandle, following: Option<Option<NextPage>>) -> impl In
     }
 }
 
-/// Follows the link to the next lesson, if there is one.
-pub(crate) fn go_to_next_lesson() {
-    if let Some(link) = query::<web_sys::HtmlElement>("[data-testid=next-lesson]") {
-        link.click();
-    }
-}
-
 /// Returns the link to the next lesson, once it is known.
 fn next_lesson_link(following: Option<Option<NextPage>>) -> AnyView {
     match following {
@@ -191,19 +182,10 @@ fn next_lesson_link(following: Option<Option<NextPage>>) -> AnyView {
             let name = format!("Next: {}", next.label);
             let player = expect_context::<PlayerHandle>();
             player.announcer.say(Topic::NextLesson, &name);
-            let loader = expect_context::<Loader>();
-            let NextPage { file, address, .. } = next;
-            let follow = move |event: web_sys::MouseEvent| {
-                if let Some(file) = &file
-                    && player.presenting.get_untracked()
-                {
-                    event.prevent_default();
-                    loader.open_next_talk(file.clone());
-                }
-            };
             view! {
-                <a class="btn pri" data-testid="next-lesson" href=address on:click=follow>{phrase(name)}</a>
-            }.into_any()
+                <a class="btn pri" data-testid="next-lesson" href=next.address>{phrase(name)}</a>
+            }
+            .into_any()
         }
         // In a frame, the host page decides what comes next.
         Some(None) if is_framed() => ().into_any(),

@@ -1,8 +1,11 @@
-//! The text of a presentation, in the place of the caption: one question, one paragraph, or the takeaway.
+//! The text of a presentation, in the place of the caption: one question, one paragraph, an operator's
+//! commands, or the takeaway.
 
 use leptos::prelude::*;
 use windtunnel_player::{LessonCommand, PlayerCommand};
-use windtunnel_view::model::lesson::{AskView, ChoiceView, LessonItem, LessonView, Slide};
+use windtunnel_view::model::lesson::{
+    AskView, ChoiceView, LessonItem, LessonView, NextCommands, Slide,
+};
 
 use super::CurrentLesson;
 use super::inline::{plain, words};
@@ -17,12 +20,15 @@ use crate::widgets::translation::{phrase, replaced};
 const MAX_QUESTION_CHARS: usize = 76;
 /// The length that all choices together may have at the full size.
 const MAX_CHOICES_CHARS: usize = 84;
+/// The length of the longest command that fits into one line at the full size.
+const MAX_COMMAND_CHARS: usize = 70;
 
 /// The content of a slide.
 #[derive(Clone, PartialEq)]
 enum Content {
     Item(LessonItem),
     Heading(String),
+    Commands(NextCommands),
     Takeaway(String),
 }
 
@@ -31,6 +37,7 @@ impl Content {
         Some(match slide {
             Slide::Item(n) => Self::Item(lesson.items.get(n)?.clone()),
             Slide::Heading => Self::Heading(lesson.steps.get(lesson.step)?.title.clone()),
+            Slide::Commands => Self::Commands(lesson.commands.clone()?),
             Slide::Takeaway => Self::Takeaway(lesson.takeaway.clone()),
         })
     }
@@ -47,6 +54,9 @@ pub(in crate::pages) fn PresentationSlide(lesson: CurrentLesson) -> impl IntoVie
     let content = Memo::new(move |_| Content::new(&*lesson.get()?, slide.get()?));
     player.announcer.watch(Topic::Lesson, move || match content.get()? {
         Content::Item(item) => Some(item_text(&item)),
+        Content::Commands(NextCommands { title, lines }) => {
+            Some(format!("{title}\n{}", lines.join("\n")))
+        }
         Content::Heading(text) | Content::Takeaway(text) => Some(text),
     });
     view! {
@@ -73,9 +83,27 @@ fn draw(player: PlayerHandle, content: Content) -> AnyView {
         }
         Content::Item(LessonItem::Actions(_)) => ().into_any(),
         Content::Heading(title) => view! { <h2>{phrase(title)}</h2> }.into_any(),
+        Content::Commands(next) => commands(next).into_any(),
         Content::Takeaway(text) => {
             view! { <p class="slide__takeaway">{phrase(text)}</p> }.into_any()
         }
+    }
+}
+
+/// Draws the commands that the next press runs.
+fn commands(NextCommands { title, lines }: NextCommands) -> impl IntoView {
+    let is_long =
+        lines.len() > 1 || lines.iter().any(|line| line.chars().count() > MAX_COMMAND_CHARS);
+    let line = |line: String| {
+        // A line for another console begins with the prompt of that one.
+        let prompt = if line.starts_with("nats ") { "$ " } else { "" };
+        view! { <code translate="no">{prompt}{line}</code> }
+    };
+    view! {
+        <div class="slide__commands" class:long=is_long>
+            <h2>{phrase(title)}</h2>
+            {lines.into_iter().map(line).collect_view()}
+        </div>
     }
 }
 

@@ -188,6 +188,10 @@ impl PlayerHandle {
     /// Does what a key of a remote control does in a presentation. Returns false if there is no further step
     /// in that direction.
     pub(crate) fn move_presentation(self, direction: Direction) -> bool {
+        if self.command_what_if(|what_if, stage| what_if.move_slide(stage, direction)) == Some(true)
+        {
+            return true;
+        }
         let is_comparing = self.what_if.read_untracked().has_other_run();
         let has_step = self.state.with_value(|state| state.player.has_presentation_step(direction));
         // A remote control has no other key to end a finished comparison.

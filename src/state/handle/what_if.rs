@@ -5,7 +5,7 @@ use std::sync::Arc;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 use windtunnel_lesson::saved_run::SavedRun;
-use windtunnel_player::what_if::{OnStage, WhatIf, WhatIfMenu};
+use windtunnel_player::what_if::{OnStage, Still, WhatIf, WhatIfMenu};
 
 use super::{PlayerHandle, PlayerState};
 use crate::state::slices::{work_briefly, yield_to_browser};
@@ -33,6 +33,11 @@ impl PlayerHandle {
     /// Returns the changes that apply to the run.
     pub(crate) fn what_if_menu(self) -> WhatIfMenu {
         self.state.with_value(|state| state.what_if.menu(&state.player))
+    }
+
+    /// Returns the pictures of the answer of a prepared what-if, each for a room of this size in pixels.
+    pub(crate) fn answer_pictures(self, width: f64, height: f64) -> Option<[Still; 2]> {
+        self.state.with_value(|state| state.what_if.answer_pictures(&state.player, width, height))
     }
 
     /// Returns a link to the two runs that are compared, if any are.

@@ -64,8 +64,6 @@ pub(crate) struct Loader {
     file: StoredValue<Option<String>>,
     /// The number of openings that were begun. Only the latest reaches the stage.
     openings: StoredValue<u64>,
-    /// The talks that led here, the latest last.
-    earlier: StoredValue<Vec<SavedWork>>,
     /// The playgrounds that were left, by their files.
     other_tabs: StoredValue<BTreeMap<String, OtherTab>, LocalStorage>,
     /// True in a figure that runs only after a press.
@@ -97,7 +95,6 @@ impl Loader {
             third_party: RwSignal::new(None),
             file: StoredValue::new(None),
             openings: StoredValue::new(0),
-            earlier: StoredValue::new(Vec::new()),
             other_tabs: StoredValue::new_local(BTreeMap::new()),
             waits_for_press: options.figure && !options.starts_by_itself,
             player,
@@ -146,23 +143,6 @@ impl Loader {
             self.show_file(file.to_owned(), Start::Switch);
         }
         true
-    }
-
-    /// Goes on to another talk.
-    pub(crate) fn open_next_talk(self, file: String) {
-        // Ignores a second press while the talk is being loaded.
-        if !self.shows(&file) {
-            self.earlier.write_value().extend(self.current_work());
-            self.show_file(file, Start::Switch);
-        }
-    }
-
-    /// Returns to the talk that has led to this one, if there is one.
-    pub(crate) fn go_back(self) {
-        let Some(work) = self.earlier.write_value().pop() else { return };
-        if let Ok(PreparedContent::File(file)) = work.content() {
-            self.show_file(file, Start::Work(Box::new(work)));
-        }
     }
 
     /// Continues saved work. Work in the third-party playground that is shown gets its present text.

@@ -5,7 +5,7 @@ use windtunnel_engine::kernel::Span;
 use windtunnel_engine::nats::api::Limit;
 use windtunnel_engine::nats::subject::matches;
 use windtunnel_engine::world::ClusterId;
-use windtunnel_engine::world::bucket::SubjectKind;
+use windtunnel_engine::world::bucket::{BucketKind, SubjectKind};
 use windtunnel_engine::world::results::RemovalCause;
 
 use super::{refusal, removal};
@@ -129,6 +129,17 @@ impl PublishCause {
                 if *is_stored { "stored the message but " } else { "" }
             ))
             .clue(stream.info(), "Acknowledgments"),
+            Self::Full { stream, limit: limit @ Limit::Bytes(_) }
+                if matches!(BucketKind::from_stream_name(&stream.name), Some(BucketKind::Store(_))) =>
+            {
+                says(format!(
+                    "{} rejected the message: {}. A put removes an object's old version only at its \
+                     end, so both versions must fit.",
+                    stream.capitalized(),
+                    refusal::full(*limit),
+                ))
+                .clue(stream.info(), "Maximum Bytes")
+            }
             Self::Full { stream, limit } => says(format!(
                 "{} rejected the message: {}. With `{}`, a full stream keeps its old messages.",
                 stream.capitalized(),

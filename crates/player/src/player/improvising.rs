@@ -4,7 +4,6 @@
 use windtunnel_engine::kernel::LoggedInput;
 use windtunnel_engine::world::{Input, World};
 use windtunnel_lesson::Autoplay;
-use windtunnel_lesson::index::TALK_FOLDER;
 use windtunnel_view::base::format::count;
 use windtunnel_view::query::calls::only_reads;
 use windtunnel_view::text::caption::describe_input;
@@ -42,6 +41,11 @@ impl Player {
         self.playback.lesson.complete_run()
     }
 
+    /// Returns the talk on the stage, played to its end, whatever the speaker has done beside it.
+    pub(crate) fn complete_talk(&self) -> Option<&Autoplay> {
+        if self.is_talk() { self.playback.lesson.complete_run() } else { None }
+    }
+
     /// Returns whether a lesson is presented whose story is not known to its end yet. The player plays it
     /// ahead while it rests.
     pub fn is_preparing_presentation(&self) -> bool {
@@ -49,7 +53,7 @@ impl Player {
     }
 
     fn is_talk(&self) -> bool {
-        self.playback.playthrough().is_some_and(|play| play.lesson().file.starts_with(TALK_FOLDER))
+        self.playback.playthrough().is_some_and(|play| play.lesson().is_talk())
     }
 
     /// Returns whether the speaker has left the lesson or the recorded run that they present.

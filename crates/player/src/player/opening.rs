@@ -10,7 +10,6 @@ use std::sync::Arc;
 use windtunnel_engine::client::CallOutcome;
 use windtunnel_engine::kernel::{Job, Meter, Work, block_on};
 use windtunnel_engine::world::{Role, World};
-use windtunnel_lesson::index::TALK_FOLDER;
 use windtunnel_lesson::place::Place;
 use windtunnel_lesson::saved_run::SavedRun;
 use windtunnel_lesson::{Lesson, LessonEvent, Playthrough};
@@ -287,7 +286,7 @@ impl Opener<'_> {
                 None => self.open_at_step(new_player(), 0).await,
             },
         };
-        if lesson.file.starts_with(TALK_FOLDER) {
+        if lesson.is_talk() {
             // A what-if repeats all of a talk, and its menu opens at once.
             let Playback { lesson, timeline, .. } = &mut player.playback;
             while !lesson.play_ahead(PrepareUntil::All, timeline.filter()) {

@@ -2,9 +2,11 @@
 //! for every view model.
 
 use windtunnel_console::{Completion, ConsoleEntry, Form, Output, abridged};
-use windtunnel_diagnosis::{Diagnosis, diagnose_session};
+use windtunnel_diagnosis::{Caller, Diagnosis, Ending, diagnose_session};
+use windtunnel_engine::client::OpId;
 use windtunnel_engine::client::object::Download;
 use windtunnel_engine::kernel::{LoggedInput, Time};
+use windtunnel_engine::world::results::CallId;
 use windtunnel_engine::world::{Input, World};
 use windtunnel_lesson::Playthrough;
 use windtunnel_view::actions::run_until::{Suggestion, suggestions};
@@ -99,6 +101,13 @@ impl Playback {
         let (entry, diagnosis) =
             diagnose_session(timeline.console(), timeline.world(), timeline.facts())?;
         Some((entry.position, diagnosis))
+    }
+
+    /// Returns why a call of an app has failed, if that is known and still matters.
+    pub(crate) fn failure_diagnosis(&self, app: &str, op: OpId) -> Option<Diagnosis> {
+        let world = self.world();
+        let caller = Caller { world, facts: self.timeline.facts(), app: world.process(app)? };
+        caller.diagnose(&[CallId::Op(op)], Ending::Failed)
     }
 
     /// Returns why a line that printed no error has not stored its message, if that is so.

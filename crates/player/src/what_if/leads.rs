@@ -1,7 +1,7 @@
 //! The settings with which the menu begins: those that took effect in a run, or that bear on its harm or its
 //! open work.
 
-use windtunnel_engine::nats::api::{DeliverPolicy, Discard, Limit};
+use windtunnel_engine::nats::api::{DeliverPolicy, Discard, Limit, Retention};
 use windtunnel_engine::world::results::{
     ConsumerLog, Count, Downtime, RemovalCause, Results, StreamKey,
 };
@@ -178,6 +178,11 @@ impl Leads {
         }
         if usize::try_from(config.max_ack_pending).is_ok_and(|most| most > 0 && open >= most) {
             add(Relevance::Delay, &[&kinds::MAX_ACK_PENDING]);
+        }
+        if deliveries().next().is_none()
+            && stream.config().is_some_and(|it| it.retention == Retention::Interest)
+        {
+            add(Relevance::Delay, &[&kinds::INACTIVE_THRESHOLD]);
         }
         if !config.filter_subject.is_empty() || !config.filter_subjects.is_empty() {
             add(Relevance::Effect, &[&kinds::FILTER]);

@@ -2,6 +2,7 @@
 
 use windtunnel_engine::world::World;
 use windtunnel_view::base::format::short;
+use windtunnel_view::model::lesson::WordsView;
 use windtunnel_what_if::{CHANGES, Change, ChangeKind, Offer, Offers, Survey, Value};
 
 use super::leads::Leads;
@@ -13,13 +14,15 @@ const MAX_LEADING_ROWS: usize = 5;
 pub(super) const MAX_LABEL_CHARS: usize = 200;
 
 /// The changes with which a run can be repeated.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
+#[derive(Debug, Clone, Default, PartialEq)]
 pub struct WhatIfMenu {
-    /// The few kinds of changes that matter most in this run.
-    pub leading: Vec<MenuRow>,
-    /// All other kinds that apply.
-    pub others: Vec<MenuRow>,
-    /// The reason why the run cannot be repeated, if it cannot. Both lists are empty then.
+    /// The questions of the talk's prepared what-ifs.
+    pub questions: Vec<Vec<WordsView>>,
+    /// The kinds of changes that apply, beginning with those that matter most in this run.
+    pub rows: Vec<MenuRow>,
+    /// The number of rows that matter most.
+    pub leading: usize,
+    /// The reason why the run cannot be repeated, if it cannot. There are no rows then.
     pub refusal: Option<String>,
 }
 
@@ -38,6 +41,20 @@ pub struct MenuRow {
     pub targets: Vec<MenuTarget>,
     /// True if the run has too many such things to list them all.
     pub has_unlisted: bool,
+}
+
+impl MenuRow {
+    /// Returns whether each word of a search occurs in its names, its things or its values.
+    pub fn matches(&self, search: &str) -> bool {
+        let mut texts = vec![self.title, self.kind, self.api_name.unwrap_or_default()];
+        for target in &self.targets {
+            texts.push(&target.label);
+            texts.extend(target.choices.iter().map(|choice| choice.label.as_str()));
+        }
+        let text = texts.join(" ").to_lowercase();
+        let search = search.to_lowercase();
+        search.split([' ', '_', '-']).all(|word| text.contains(word))
+    }
 }
 
 /// A thing that can be changed.
@@ -90,11 +107,13 @@ pub(super) fn build(source: &Source, world: &World) -> WhatIfMenu {
     }
     let mut ranks: Vec<usize> = rows.iter().filter_map(|(rank, _)| *rank).collect();
     ranks.sort_unstable();
-    let mut leading = Vec::new();
+    let mut ordered = Vec::new();
     for wanted in ranks.into_iter().take(MAX_LEADING_ROWS) {
-        leading.extend(rows.extract_if(.., |(rank, _)| *rank == Some(wanted)).map(|(_, row)| row));
+        ordered.extend(rows.extract_if(.., |(rank, _)| *rank == Some(wanted)).map(|(_, row)| row));
     }
-    WhatIfMenu { leading, others: rows.into_iter().map(|(_, row)| row).collect(), refusal: None }
+    let leading = ordered.len();
+    ordered.extend(rows.into_iter().map(|(_, row)| row));
+    WhatIfMenu { rows: ordered, leading, ..WhatIfMenu::default() }
 }
 
 fn target(kind: &ChangeKind, survey: &Survey<'_>, offer: Offer) -> MenuTarget {

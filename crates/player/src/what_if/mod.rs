@@ -1,6 +1,7 @@
 //! What if…: a run beside the same run with one change.
 //!
-//! When both runs have settled, a [`Scoreboard`] shows their numbers.
+//! When both runs have settled, a [`Scoreboard`] shows their numbers. A what-if that a talk has `prepared`
+//! shows its author's answer first.
 //!
 //! The page has one player, the one on the stage. [`WhatIf`] holds the others: the second run of the pair,
 //! and the user's own session while that is neither of the two, as in a lesson. It exchanges them with the
@@ -11,6 +12,7 @@ mod menu;
 mod model;
 mod pair;
 mod preparation;
+mod prepared;
 mod remarks;
 mod scoreboard;
 mod settled;
@@ -19,16 +21,18 @@ mod source;
 
 use windtunnel_engine::world::results::Results;
 use windtunnel_lesson::saved_run::{LinkedWhatIf, SavedRun};
+use windtunnel_view::panels::lesson_panel::unlinked_words;
 use windtunnel_what_if::{CHANGES, Change};
 
 use super::player::Player;
 use super::player::command::PlayerCommand;
 use pair::{Pair, Session};
-use preparation::Preparation;
+use preparation::{Comparison, Preparation};
+use prepared::{Asked, Phase};
 use source::Source;
 
 pub use menu::{MenuChoice, MenuRow, MenuTarget, WhatIfMenu};
-pub use model::{PairModel, Progress, WhatIfModel};
+pub use model::{AnswerModel, PairModel, PreparedSlide, Progress, WhatIfModel};
 pub use pair::OnStage;
 pub use scoreboard::{ScoreCell, ScoreRow, Scoreboard};
 pub use side_by_side::Still;
@@ -47,6 +51,7 @@ const NOT_APPROVED: &str =
 pub struct WhatIf {
     preparation: Option<Preparation>,
     pair: Option<Pair>,
+    asked: Option<Asked>,
     /// The user's own session, while another one has taken its place.
     own_session: Option<Session>,
     /// True if that session was playing when the user asked.
@@ -58,13 +63,16 @@ impl WhatIf {
     /// Begins to repeat the run with a change. While two runs are compared, the change applies to the
     /// original one.
     pub fn choose(&mut self, stage: &mut OnStage<'_>, change: Change) {
+        // The runs of a prepared what-if are only a part of the talk.
+        if self.asked.is_some() {
+            self.end(stage);
+        }
         if self.pair.is_none() && self.own_session.is_none() {
             self.was_playing = stage.player.runner().is_showing();
         }
         stage.player.dispatch(PlayerCommand::Pause);
         let source = self.original(stage.player);
-        stage.player.dispatch(PlayerCommand::DismissNotice);
-        self.start(stage, source, LinkedWhatIf { change, shows_changed: true, position: None });
+        self.start_change(stage, source, change);
     }
 
     /// Begins to repeat the run with a change whose value the user has typed.
@@ -93,7 +101,9 @@ impl WhatIf {
 
     /// Stops the work.
     pub fn stop(&mut self) {
-        self.preparation = None;
+        if self.preparation.take().is_some() {
+            self.asked = None;
+        }
     }
 
     /// Works for a slice. Returns true if there is more to do.
@@ -101,10 +111,14 @@ impl WhatIf {
         let Some(mut preparation) = self.preparation.take() else { return false };
         match preparation.run_slice(stage.player.workers_mut()) {
             None => self.preparation = Some(preparation),
-            Some(Ok((pair, original))) => {
-                self.show_pair(stage, pair, original, &preparation.wanted)
+            Some(Ok(comparison)) => match &mut self.asked {
+                Some(asked) if asked.phase == Phase::Question => asked.waiting = Some(comparison),
+                _ => self.show_pair(stage, comparison),
+            },
+            Some(Err(why)) => {
+                self.asked = None;
+                show_cannot_repeat(stage, &why);
             }
-            Some(Err(why)) => show_cannot_repeat(stage, &why),
         }
         self.release_workers(stage);
         self.preparation.is_some()
@@ -130,6 +144,7 @@ impl WhatIf {
 
     /// Gives the whole stage to the changed run, or to the original.
     pub fn show_one(&mut self, stage: &mut OnStage<'_>, is_changed: bool) {
+        self.leave_slide();
         let Some(pair) = &mut self.pair else { return };
         pair.model.shows_both = false;
         if pair.model.shows_changed != is_changed {
@@ -146,6 +161,11 @@ impl WhatIf {
 
     /// Shows both outcomes side by side again.
     pub fn show_both(&mut self, stage: &mut OnStage<'_>) {
+        self.leave_slide();
+        self.rest_at_end(stage);
+    }
+
+    fn rest_at_end(&mut self, stage: &mut OnStage<'_>) {
         let Some(pair) = &mut self.pair else { return };
         pair.model.shows_both = true;
         stage.player.dispatch(PlayerCommand::SeekPosition(pair.model.end));
@@ -181,6 +201,7 @@ impl WhatIf {
             return;
         }
         self.preparation = None;
+        self.asked = None;
         if let Some(pair) = self.pair.take() {
             for input in pair.inputs_to_resume(stage.player) {
                 stage.player.dispatch(PlayerCommand::ApplyInput(input));
@@ -198,11 +219,19 @@ impl WhatIf {
 impl WhatIf {
     /// Returns the changes that apply to the run.
     pub fn menu(&self, player: &Player) -> WhatIfMenu {
-        let source = match self.original(player) {
+        let own = self.own_session.as_ref().map_or(player, |own| &own.player);
+        let prepared = own.complete_talk().into_iter().flat_map(|it| &it.play().lesson().what_ifs);
+        let questions = prepared.map(|what_if| unlinked_words(&what_if.question)).collect();
+        WhatIfMenu { questions, ..self.changes(player) }
+    }
+
+    fn changes(&self, on_stage: &Player) -> WhatIfMenu {
+        let source = match self.original(on_stage) {
             Ok(source) => source,
             Err(why) => return WhatIfMenu { refusal: Some(why), ..WhatIfMenu::default() },
         };
-        let world = match (&self.pair, player.complete_story()) {
+        let (pair, player) = self.basis(on_stage);
+        let world = match (pair, player.complete_story()) {
             (Some(pair), _) => &pair.runs[0].world,
             (None, Some(story)) => story.history().head(),
             (None, None) => player.playback().last_world(),
@@ -223,6 +252,7 @@ impl WhatIf {
         WhatIfModel {
             progress: self.preparation.as_ref().map(Preparation::progress),
             pair: self.pair.as_ref().map(|pair| pair.model.clone()),
+            slide: self.slide(),
             is_away: self.pair.is_none() && self.own_session.is_some(),
             is_unsaved: self.is_stage_unsaved(),
         }
@@ -257,14 +287,35 @@ impl WhatIf {
         self.pair.is_none() && self.parked_session().is_some()
     }
 
-    fn original(&self, player: &Player) -> Result<Source, String> {
-        let of_pair = self.pair.as_ref().map(|pair| Ok(pair.original.clone()));
-        of_pair.unwrap_or_else(|| Source::from_player(player))
+    /// Returns the run that the next change applies to.
+    fn original(&self, on_stage: &Player) -> Result<Source, String> {
+        match self.basis(on_stage) {
+            (Some(pair), _) => Ok(pair.original.clone()),
+            (None, player) => Source::from_player(player),
+        }
+    }
+
+    /// Returns the pair whose original the next change applies to, and the player that has the run otherwise.
+    fn basis<'a>(&'a self, on_stage: &'a Player) -> (Option<&'a Pair>, &'a Player) {
+        match (&self.asked, &self.own_session) {
+            (Some(_), Some(talk)) => (None, &talk.player),
+            _ => (self.pair.as_ref(), on_stage),
+        }
     }
 }
 
 /// The work.
 impl WhatIf {
+    fn start_change(
+        &mut self,
+        stage: &mut OnStage<'_>,
+        source: Result<Source, String>,
+        change: Change,
+    ) {
+        stage.player.dispatch(PlayerCommand::DismissNotice);
+        self.start(stage, source, LinkedWhatIf { change, shows_changed: true, position: None });
+    }
+
     fn start(
         &mut self,
         stage: &mut OnStage<'_>,
@@ -275,11 +326,15 @@ impl WhatIf {
         match source {
             Ok(source) if source.is_approved(stage.player.workers_mut()) => {
                 let meter = stage.player.world().meter().clone();
+                let prepared = self.asked.as_ref().map(|asked| asked.question.clone());
                 self.preparation =
-                    Some(Preparation::new(source, wanted, self.own_run(stage), meter));
+                    Some(Preparation::new(source, wanted, self.own_run(stage), prepared, meter));
             }
             Ok(_) => show_cannot_repeat(stage, NOT_APPROVED),
             Err(why) => show_cannot_repeat(stage, &why),
+        }
+        if self.preparation.is_none() {
+            self.asked = None;
         }
     }
 
@@ -303,13 +358,8 @@ impl WhatIf {
         Source::from_player(player).ok()
     }
 
-    fn show_pair(
-        &mut self,
-        stage: &mut OnStage<'_>,
-        mut pair: Pair,
-        original: Option<Session>,
-        wanted: &LinkedWhatIf,
-    ) {
+    fn show_pair(&mut self, stage: &mut OnStage<'_>, comparison: Comparison) {
+        let Comparison { mut pair, original, wanted } = comparison;
         self.end_pair(stage);
         if let Some(mut other) = original {
             other.exchange(stage);

@@ -1,14 +1,18 @@
 //! What the page shows of a what-if, as plain data.
 
+use windtunnel_view::model::lesson::WordsView;
+
 use super::Scoreboard;
 
 /// The state of what-ifs.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
+#[derive(Debug, Clone, Default, PartialEq)]
 pub struct WhatIfModel {
     /// The work under way.
     pub progress: Option<Progress>,
     /// The two runs that are compared.
     pub pair: Option<PairModel>,
+    /// The slide of a prepared what-if, which covers the page.
+    pub slide: Option<PreparedSlide>,
     /// True if the user has gone on in a run of a pair, and their own session waits.
     pub is_away: bool,
     /// True if what they do there is not saved, because their own session is.
@@ -20,6 +24,28 @@ impl WhatIfModel {
     pub const fn has_other_run(&self) -> bool {
         self.pair.is_some() || self.is_away
     }
+}
+
+/// The question of a prepared what-if, alone or with its answer.
+#[derive(Debug, Clone, PartialEq)]
+pub struct PreparedSlide {
+    /// The question.
+    pub question: Vec<WordsView>,
+    /// The answer, once the speaker has asked for it.
+    pub answer: Option<AnswerModel>,
+    /// True if the speaker has asked for the answer, and the runs are not ready yet.
+    pub is_waiting: bool,
+}
+
+/// The words around the two pictures of a prepared what-if.
+#[derive(Debug, Clone, PartialEq)]
+pub struct AnswerModel {
+    /// The moment that the pictures show: "Both runs after order 4 was sent".
+    pub moment: String,
+    /// The headings of the original and of the changed run.
+    pub labels: [String; 2],
+    /// The author's answer, or the statement of theirs that is false of these runs.
+    pub text: Result<Vec<WordsView>, String>,
 }
 
 /// The progress of work that can be stopped.
@@ -38,6 +64,10 @@ pub struct PairModel {
     pub names: [String; 2],
     /// The thing that was changed, with its value in each run: "max_msgs 3 (ORDERS)".
     pub settings: [String; 2],
+    /// The change as an author writes it: "stream ORDERS replicas 5".
+    pub line: Option<String>,
+    /// For a prepared what-if, the sentence that says where both runs leave the talk.
+    pub last_step: Option<String>,
     /// True if both outcomes are to be shown side by side, where they fit.
     pub shows_both: bool,
     /// True if the changed run is on the stage.
@@ -46,8 +76,9 @@ pub struct PairModel {
     pub end: u64,
     /// The numbers of both runs.
     pub scoreboard: Scoreboard,
-    /// The sentence about a stream or consumer that the server refuses in the changed run.
-    pub refusal: Option<String>,
+    /// The sentences without which the numbers would mislead: a configuration that the server refuses, a
+    /// call that fails, a fault that misses the stream.
+    pub warnings: Vec<String>,
     /// True if no row differs, and no action has failed.
     pub is_same: bool,
     /// The sentences about what else had to change, and about actions that failed or no longer apply.
@@ -58,7 +89,7 @@ pub struct PairModel {
 
 impl PairModel {
     /// The sentence for two runs that are [the same](Self::is_same).
-    pub const NO_DIFFERENCE: &str = "No difference in this run.";
+    pub const NO_DIFFERENCE: &str = "No difference in these numbers.";
     /// The last line of every comparison.
     pub const ONE_RUN: &str = "One run each. Different timing can give different numbers.";
 }

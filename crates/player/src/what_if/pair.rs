@@ -10,6 +10,7 @@ use windtunnel_what_if::{Change, Repeated, Run, Script};
 
 use super::menu::MAX_LABEL_CHARS;
 use super::model::PairModel;
+use super::prepared::Moment;
 use super::remarks;
 use super::scoreboard::Scoreboard;
 use super::settled::SettledRun;
@@ -63,15 +64,17 @@ pub(super) struct Pair {
     /// The session of the run that is not on the stage.
     pub(super) hidden: Session,
     pub(super) model: PairModel,
+    /// The moment that a prepared what-if shows.
+    pub(super) moment: Option<Moment>,
 }
 
 impl Pair {
     /// Settles both runs. The original counts as shown, and the changed run waits at the wanted position.
     pub(super) async fn new(
         original: Source,
-        wanted: LinkedWhatIf,
+        wanted: &LinkedWhatIf,
         script: &Script,
-        repeated: Repeated,
+        repeated: &Repeated,
         meter: &Meter,
     ) -> Result<Self, String> {
         let changed = Source::new(repeated.run.clone());
@@ -80,23 +83,25 @@ impl Pair {
             SettledRun::new(&changed, &repeated.world, &repeated.lost_majorities, meter).await,
         ];
         let sides = runs.each_ref();
-        let change = wanted.change;
+        let change = wanted.change.clone();
+        let position = if wanted.shows_changed { wanted.position } else { None };
+        let hidden = Session::open(&runs[1].source, position.unwrap_or(u64::MAX), meter).await?;
         let scoreboard = Scoreboard::new(sides);
         let model = PairModel {
             names: ["original".to_owned(), change.label()],
             settings: settings(&change, &original.run),
+            line: change.line(&original.run).map(|line| line.to_string()),
+            last_step: None,
             shows_both: wanted.position.is_none(),
             shows_changed: false,
             end: runs[0].source.run.end,
-            refusal: remarks::refusal(&repeated.remarks),
+            warnings: remarks::warnings(&original.run, repeated, &hidden.player),
             is_same: !scoreboard.has_difference() && !remarks::has_failure(&repeated.remarks),
             scoreboard,
-            remarks: remarks::all(&change, &original.run, &repeated, sides),
+            remarks: remarks::all(&change, &original.run, repeated, sides),
             note: change.row().map_or("", |kind| kind.note),
         };
-        let position = if wanted.shows_changed { wanted.position } else { None };
-        let hidden = Session::open(&runs[1].source, position.unwrap_or(u64::MAX), meter).await?;
-        Ok(Self { original, change, runs, hidden, model })
+        Ok(Self { original, change, runs, hidden, model, moment: None })
     }
 
     /// Returns the run on the stage.
@@ -104,7 +109,7 @@ impl Pair {
         &self.runs[usize::from(self.model.shows_changed)].source
     }
 
-    /// Returns the inputs that let those apps go on which were stopped to settle the run of a player.
+    /// Returns the inputs that restart the publishers stopped for settling.
     pub(super) fn inputs_to_resume(&self, player: &Player) -> Vec<Input> {
         let mut inputs = Vec::new();
         for stop in &self.runs[usize::from(self.model.shows_changed)].stops {
@@ -147,7 +152,7 @@ fn settings(change: &Change, run: &Run) -> [String; 2] {
     let before: Vec<String> =
         offer.iter().flat_map(|it| &it.values).map(|value| kind.format(value)).collect();
     let before = short(&before.join(", then "), MAX_LABEL_CHARS);
-    if before.is_empty() {
+    if before.is_empty() || kind.changes_action() {
         return [subject, change.label()];
     }
     let name =

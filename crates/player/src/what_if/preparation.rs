@@ -14,19 +14,26 @@ use windtunnel_what_if::{Repeat, Repeated, Run, Script};
 
 use super::model::Progress;
 use super::pair::{Pair, Session};
+use super::prepared::{Moment, Question};
 use super::source::Source;
 
-/// Two runs that are ready to be shown, and a session for the original unless the user has one already.
-type Prepared = Result<(Pair, Option<Session>), String>;
+/// Two runs that are ready to be shown.
+#[derive(Debug)]
+pub(super) struct Comparison {
+    pub(super) pair: Pair,
+    /// A session for the original, unless the user has one already.
+    pub(super) original: Option<Session>,
+    pub(super) wanted: LinkedWhatIf,
+}
 
 /// A comparison that is being prepared.
 #[derive(Debug)]
 pub(super) struct Preparation {
     pub(super) source: Source,
     /// The change, and what to show of the result.
-    pub(super) wanted: LinkedWhatIf,
+    wanted: LinkedWhatIf,
     shared: Rc<Shared>,
-    job: Job<Prepared>,
+    job: Job<Result<Comparison, String>>,
 }
 
 /// The state that a job shares with its owner.
@@ -45,6 +52,7 @@ impl Preparation {
         source: Source,
         wanted: LinkedWhatIf,
         own: Option<Source>,
+        prepared: Option<Question>,
         meter: Meter,
     ) -> Self {
         let shared = Rc::new(Shared::default());
@@ -55,23 +63,38 @@ impl Preparation {
             job: Job::new(meter, async move |meter| {
                 let report = |percent| shared.percent.set(percent / 3);
                 let script = Script::analyse(Run::clone(&source.with_replies), meter, report).await;
-                let script = Arc::new(script.map_err(|why| why.to_string())?);
+                let mut script = script.map_err(|why| why.to_string())?;
+                if let Some(question) = &prepared {
+                    script.idle_until(question.end);
+                }
+                let script = Arc::new(script);
                 let mut repeat =
                     Repeat::start(Arc::clone(&script), Some(&wanted.change), meter).await?;
                 let repeated = poll_fn(|_| shared.poll_repeat(&mut repeat)).await?;
                 drop(repeat);
-                let pair = Box::pin(Pair::new(source, wanted, &script, repeated, meter)).await?;
+                let mut pair =
+                    Box::pin(Pair::new(source, &wanted, &script, &repeated, meter)).await?;
+                if let Some(Question { what_if: prepared, .. }) = &prepared {
+                    pair.moment = Some(Moment::new(prepared, &script, &repeated));
+                    pair.model.last_step = Some(format!(
+                        "Both runs leave the talk {}, and then settle.",
+                        prepared.moment
+                    ));
+                }
                 if own.is_some_and(|own| own.includes(pair.shown())) {
-                    return Ok((pair, None));
+                    return Ok(Comparison { pair, original: None, wanted });
                 }
                 let original = Box::pin(Session::open(pair.shown(), u64::MAX, meter)).await?;
-                Ok((pair, Some(original)))
+                Ok(Comparison { pair, original: Some(original), wanted })
             }),
         }
     }
 
     /// Works for a slice. Returns the result at the end; after that it must not be called again.
-    pub(super) fn run_slice(&mut self, workers: &mut Workers) -> Option<Prepared> {
+    pub(super) fn run_slice(
+        &mut self,
+        workers: &mut Workers,
+    ) -> Option<Result<Comparison, String>> {
         swap(workers, &mut self.shared.workers.borrow_mut());
         let result = self.job.run_slice();
         swap(workers, &mut self.shared.workers.borrow_mut());

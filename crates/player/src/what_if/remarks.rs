@@ -1,6 +1,7 @@
 //! The sentences beside the scoreboard: the server's refusal, what else had to change, and the actions that
 //! failed or no longer apply.
 
+use windtunnel_engine::world::Input;
 use windtunnel_view::base::format;
 use windtunnel_view::text::caption::describe_input;
 use windtunnel_what_if::{
@@ -8,27 +9,73 @@ use windtunnel_what_if::{
 };
 
 use super::settled::SettledRun;
+use crate::player::Player;
 
 /// The sentence for all actions that have followed a role to another process.
 const MOVED: &str =
     "Some actions target different servers or apps because their roles differ in this run.";
 
-/// Returns the sentence about the first stream or consumer that the server refuses.
-pub(super) fn refusal(remarks: &[Remark]) -> Option<String> {
-    remarks.iter().find_map(|remark| {
-        let RemarkKind::Refused { configured, why } = &remark.kind else { return None };
-        let what = match configured {
-            Configured::Stream(name) => format!("the configuration of {name}"),
-            Configured::Consumer { name: Some(name), .. } => format!("the consumer {name}"),
-            Configured::Consumer { stream, name: None } => format!("a consumer of {stream}"),
-        };
-        Some(format!("The server rejects {what}: “{why}”."))
-    })
+/// Returns the sentences that stand above the numbers. `changed` is the player of the changed run.
+pub(super) fn warnings(original: &Run, repeated: &Repeated, changed: &Player) -> Vec<String> {
+    let mut sentences = Vec::new();
+    match first_failure(&repeated.remarks) {
+        Some(Remark { kind: RemarkKind::Refused { configured, why }, .. }) => {
+            let what = match configured {
+                Configured::Stream(name) => format!("the configuration of {name}"),
+                Configured::Consumer { name: Some(name), .. } => format!("the consumer {name}"),
+                Configured::Consumer { stream, name: None } => format!("a consumer of {stream}"),
+            };
+            sentences.push(format!("The server rejects {what}: “{why}”."));
+        }
+        Some(remark @ Remark { kind: RemarkKind::Failed(error), .. }) => {
+            let action = action_words(original, remark).unwrap_or_else(|| "the setup".to_owned());
+            let reason = failure_reason(original, repeated, remark, changed);
+            sentences.push(match reason {
+                Some(reason) => format!("In the changed run, {action} fails. {reason}"),
+                None => format!("In the changed run, {action} fails: {error}."),
+            });
+        }
+        _ => {}
+    }
+    let missed = repeated.remarks.iter().find_map(|remark| match &remark.kind {
+        RemarkKind::MissesReplicas { server, stream } => Some(format!(
+            "In the changed run, {server} happens to hold no replica of {stream}, so its fault misses \
+             the stream. It could as well have hit a server that holds one."
+        )),
+        _ => None,
+    });
+    sentences.extend(missed);
+    sentences
+}
+
+/// Returns the remark about a refused configuration, which explains all later failures, or else the one
+/// about the first call that fails.
+fn first_failure(remarks: &[Remark]) -> Option<&Remark> {
+    let refused = remarks.iter().find(|it| matches!(it.kind, RemarkKind::Refused { .. }));
+    refused.or_else(|| remarks.iter().find(|it| matches!(it.kind, RemarkKind::Failed(_))))
+}
+
+fn failure_reason(
+    original: &Run,
+    repeated: &Repeated,
+    remark: &Remark,
+    changed: &Player,
+) -> Option<String> {
+    let action = remark.action?;
+    let Input::Call { client, .. } = &original.inputs.get(action)?.input else { return None };
+    let op = *repeated.operations.get(&action)?;
+    Some(changed.playback().failure_diagnosis(client, op)?.statement.replace('`', ""))
+}
+
+/// Returns the action of a remark in quotes; none if the remark is about the setup.
+fn action_words(original: &Run, remark: &Remark) -> Option<String> {
+    let logged = original.inputs.get(remark.action?)?;
+    Some(format!("“{}”", describe_input(&logged.input)))
 }
 
 /// Returns whether a request fails only in the changed run.
 pub(super) fn has_failure(remarks: &[Remark]) -> bool {
-    remarks.iter().any(|it| matches!(it.kind, RemarkKind::Failed(_) | RemarkKind::Refused { .. }))
+    first_failure(remarks).is_some()
 }
 
 /// Returns all other sentences. `runs` are the original and the changed run, settled.
@@ -95,29 +142,21 @@ fn hit_servers(remarks: &[Remark]) -> Option<String> {
 
 /// Returns a sentence for each action that went another way, each once. Those that did not happen come first.
 fn for_actions(original: &Run, remarks: &[Remark]) -> Vec<String> {
-    let mut remarks: Vec<&Remark> = remarks.iter().collect();
+    let warned = first_failure(remarks);
+    let mut remarks: Vec<&Remark> = remarks.iter().filter(|it| Some(*it) != warned).collect();
     remarks.sort_by_key(|remark| matches!(remark.kind, RemarkKind::Moved(_)));
     let mut sentences: Vec<String> = Vec::new();
-    let mut has_refusal = false;
     for remark in remarks {
-        let input = remark.action.and_then(|action| original.inputs.get(action));
-        let action = input.map_or_else(
-            || "A setup request".to_owned(),
-            |logged| format!("“{}”", describe_input(&logged.input)),
-        );
+        let action = action_words(original, remark).unwrap_or_else(|| "A setup request".to_owned());
         let sentence = match &remark.kind {
             RemarkKind::Skipped(why) => format!("{action} no longer applies: {why}."),
-            RemarkKind::Failed(why) => format!("{action} fails: {why}."),
-            // The first has a sentence of its own.
-            RemarkKind::Refused { .. } if !has_refusal => {
-                has_refusal = true;
-                continue;
+            RemarkKind::Failed(why) | RemarkKind::Refused { why, .. } => {
+                format!("{action} fails: {why}.")
             }
-            RemarkKind::Refused { why, .. } => format!("{action} fails: {why}."),
             RemarkKind::NeedlessRetry => {
                 format!("{action} is acknowledged, so it is not retried.")
             }
-            RemarkKind::Redirected(_) => continue,
+            RemarkKind::Redirected(_) | RemarkKind::MissesReplicas { .. } => continue,
             RemarkKind::Overridden => format!("{action} no longer changes this setting."),
             RemarkKind::OtherLibrary(change) => change.to_string(),
             RemarkKind::Moved(_) => MOVED.to_owned(),

@@ -1,6 +1,7 @@
-//! The two settled outcomes of a comparison, each drawn by the ordinary stage in half of its room.
+//! The two runs of a comparison, each drawn by the ordinary stage in half of its room.
 
 use windtunnel_engine::world::World;
+use windtunnel_lesson::ShownNames;
 use windtunnel_view::LayoutHints;
 use windtunnel_view::model::{Motion, Stage};
 use windtunnel_view::stage::camera::Camera;
@@ -15,7 +16,7 @@ const MIN_ZOOM: f64 = 0.7;
 /// The height of the line above each picture, in pixels.
 const HEADING_HEIGHT: f64 = 44.0;
 
-/// The picture of a settled run.
+/// The picture of a run at one moment.
 #[derive(Debug, PartialEq)]
 pub struct Still {
     /// Its topology.
@@ -40,12 +41,20 @@ pub(super) fn pictures(worlds: [&World; 2], view: &ViewState) -> Option<[Still; 
     if half.width < MIN_WIDTH || half.height < HEADING_HEIGHT {
         return None;
     }
-    let [original, changed] = view.stills(worlds, half);
-    let fits = |picture: &Stage| {
-        Camera::FIT.viewport(picture).zoom * half.width / picture.window.w >= MIN_ZOOM
+    let pictures = draw(worlds, view, half, None);
+    let fits = |Still { stage, .. }: &Still| {
+        Camera::FIT.viewport(stage).zoom * half.width / stage.window.w >= MIN_ZOOM
     };
-    if !fits(&original) || !fits(&changed) {
-        return None;
-    }
-    Some([Still::new(original, worlds[0]), Still::new(changed, worlds[1])])
+    if pictures.iter().all(fits) { Some(pictures) } else { None }
+}
+
+/// Returns the pictures of both worlds, each laid out by `hints`.
+pub(super) fn draw(
+    worlds: [&World; 2],
+    view: &ViewState,
+    hints: LayoutHints,
+    shown: Option<&ShownNames>,
+) -> [Still; 2] {
+    let [original, changed] = view.stills(worlds, hints, shown);
+    [Still::new(original, worlds[0]), Still::new(changed, worlds[1])]
 }

@@ -2,8 +2,10 @@
 
 use windtunnel_engine::client::Behaviour;
 use windtunnel_engine::world::results::Downtime;
+use windtunnel_what_if::ChangeLine;
 
 use super::{OnStage, WhatIf, WhatIfMenu};
+use crate::Direction;
 use crate::player::tests::overload::Page;
 use crate::player::tests::support::*;
 
@@ -34,7 +36,7 @@ impl Page {
 
     fn choose(&mut self, label: &str) {
         let menu = self.what_if.menu(&self.player);
-        let rows = menu.leading.into_iter().chain(menu.others);
+        let rows = menu.rows.into_iter();
         let mut choices = rows.flat_map(|row| row.targets).flat_map(|target| target.choices);
         let change = choices.find(|choice| choice.label == label).unwrap().change;
         self.command(|what_if, stage| what_if.choose(stage, change));
@@ -48,8 +50,8 @@ impl Page {
 #[test]
 fn there_is_nothing_to_repeat_before_something_has_happened() {
     let page = Page::sandbox();
-    let WhatIfMenu { leading, others, refusal } = page.what_if.menu(&page.player);
-    assert!(leading.is_empty() && others.is_empty() && refusal.is_some());
+    let WhatIfMenu { rows, refusal, .. } = page.what_if.menu(&page.player);
+    assert!(rows.is_empty() && refusal.is_some());
 }
 
 #[test]
@@ -106,8 +108,9 @@ fn the_user_hears_that_actions_in_the_what_if_of_a_lesson_are_not_saved() {
 
 #[test]
 fn a_presented_lesson_compares_its_whole_story_from_its_first_slide() {
-    // Outside the folder of talks, this text is a lesson.
-    let lesson = parse_lesson(&windtunnel_testing::read_content("talks/a-rolling-upgrade.md"));
+    // Outside the folder of talks and without its what-ifs, this text is a lesson.
+    let text = windtunnel_testing::read_content("talks/a-rolling-upgrade.md");
+    let lesson = parse_lesson(text.split("```what-if").next().unwrap());
     let mut page = Page::open(Source::Lesson(lesson, LessonStart::Step(0)));
     assert!(page.player.complete_story().is_none(), "a learner compares the steps so far");
     page.play(PlayerCommand::SetHints(LayoutHints {
@@ -153,4 +156,62 @@ fn a_publisher_that_was_stopped_to_settle_a_run_goes_on_after_the_comparison() {
     let [before, after] =
         [page.player.world(), &later].map(|it| it.results().count(Count::Published));
     assert!(after > before, "{before}");
+}
+
+#[test]
+fn a_prepared_what_if_shows_its_question_then_its_answer_and_returns_to_the_talk() {
+    let mut page = Page::for_lesson("talks/quorum-lost.md");
+    let digest = page.player.world().digest();
+    let next = |what_if: &mut WhatIf, stage: &mut OnStage<'_>| {
+        assert!(what_if.move_slide(stage, Direction::Next));
+    };
+    page.command(|what_if, stage| what_if.ask(stage, 0));
+    let model = page.what_if.model();
+    assert_eq!((model.slide.unwrap().answer, model.pair), (None, None), "nothing gives it away");
+    page.command(next);
+    assert!(page.what_if.model().slide.unwrap().answer.unwrap().text.is_ok());
+    assert!(page.what_if.answer_pictures(&page.player, 600.0, 400.0).is_some());
+    page.command(WhatIf::show_both);
+    assert_eq!(page.what_if.model().slide, None);
+    page.command(WhatIf::show_answer);
+    page.command(next);
+    assert_eq!(page.what_if.model(), super::WhatIfModel::default());
+    assert_eq!(page.player.world().digest(), digest);
+}
+
+#[test]
+fn something_else_after_a_prepared_what_if_changes_the_whole_talk() {
+    let mut page = Page::for_lesson("talks/quorum-lost.md");
+    let menu = page.what_if.menu(&page.player);
+    page.choose("R1");
+    let direct = page.what_if.model();
+    page.command(|what_if, stage| what_if.ask(stage, 0));
+    page.command(WhatIf::show_answer);
+    assert_eq!(page.what_if.menu(&page.player), menu);
+    page.choose("R1");
+    assert_eq!(page.what_if.model(), direct);
+}
+
+#[test]
+fn a_false_answer_is_not_shown() {
+    let text = windtunnel_testing::read_content("talks/quorum-lost.md");
+    let lesson = parse_lesson(&text.replace("ORDERS replicas 5", "ORDERS replicas 2"));
+    let mut page = Page::open(Source::Lesson(lesson, LessonStart::Step(0)));
+    page.command(|what_if, stage| what_if.ask(stage, 0));
+    page.command(WhatIf::show_answer);
+    assert!(page.what_if.model().slide.unwrap().answer.unwrap().text.is_err());
+}
+
+#[test]
+fn each_change_of_a_menu_is_read_back_from_its_line() {
+    for file in ["talks/two-candidates.md", "talks/one-ack-two-queues.md", "talks/power-cut.md"] {
+        let page = Page::for_lesson(file);
+        let run = page.player.complete_story().unwrap().run();
+        let targets = page.what_if.menu(&page.player).rows.into_iter().flat_map(|row| row.targets);
+        for change in targets.flat_map(|target| target.choices).map(|choice| choice.change) {
+            let line = change.line(&run).unwrap().to_string();
+            let read = ChangeLine::parse(&line).and_then(|line| line.resolve(&run));
+            assert_eq!(read, Ok(change), "{file}: {line}");
+        }
+    }
 }

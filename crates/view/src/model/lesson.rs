@@ -41,6 +41,8 @@ pub struct LessonView {
     pub code: Vec<Code>,
     /// What has to happen for the lesson to go on.
     pub next: NextStep,
+    /// The commands of an operator that the lesson runs when it goes on from here.
+    pub commands: Option<NextCommands>,
     /// True if the learner has left the lesson to try something out.
     pub is_free: bool,
     /// A note that says why, if the lesson has just replaced the learner's world with its own.
@@ -91,8 +93,8 @@ impl LessonView {
     }
 
     /// Returns what a presentation shows, one after the other, while the lesson waits: the answer to the
-    /// question that was just settled, the last paragraph, and then the open question or task, or the
-    /// takeaway.
+    /// question that was just settled, the last paragraph, the open question or task, and then an operator's
+    /// next commands or the takeaway.
     pub fn slides(&self) -> Vec<Slide> {
         let is_open = self.open_task().is_some();
         let past = &self.items[..self.items.len() - usize::from(is_open)];
@@ -109,6 +111,9 @@ impl LessonView {
         let mut slides: Vec<Slide> = items.into_iter().flatten().map(Slide::Item).collect();
         if slides.is_empty() {
             slides.push(Slide::Heading);
+        }
+        if self.commands.is_some() {
+            slides.push(Slide::Commands);
         }
         if self.next == NextStep::End && !self.takeaway.is_empty() {
             slides.push(Slide::Takeaway);
@@ -140,8 +145,19 @@ pub enum Slide {
     Item(usize),
     /// The heading of a step that has no text.
     Heading,
+    /// The commands in [`LessonView::commands`], before they are run.
+    Commands,
     /// The lesson's takeaway.
     Takeaway,
+}
+
+/// Commands that an operator is about to run.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct NextCommands {
+    /// The heading of their step.
+    pub title: String,
+    /// The lines as the console takes them; at least one.
+    pub lines: Vec<String>,
 }
 
 /// The panels a step needs beside text and stage.

@@ -208,8 +208,12 @@ pub(super) fn next_command(player: &Player) -> Option<LessonCommand> {
 }
 
 /// Plays a lesson, and calls `check` wherever it rests.
-pub(crate) fn play(file: &str, mut check: impl FnMut(&mut Player)) {
-    let mut player = open_lesson(&read_lesson(file));
+pub(crate) fn play(file: &str, check: impl FnMut(&mut Player)) {
+    play_to_end(open_lesson(&read_lesson(file)), check);
+}
+
+/// Plays the lesson of a player, and calls `check` wherever it rests.
+fn play_to_end(mut player: Player, mut check: impl FnMut(&mut Player)) {
     loop {
         while player.tick(100.0) {}
         check(&mut player);
@@ -331,7 +335,7 @@ fn grown_worlds_are_legible() {
 #[test]
 fn the_question_about_order_104_shows_the_orders_104_and_106() {
     let mut asked = false;
-    play("talks/fail-over-and-back.md", |player| {
+    play_to_end(open_lesson(&parse_lesson(include_str!("diverged-orders.md"))), |player| {
         let model = resized(player, LESSON_STAGE_SIZES[2]);
         let task = model.lesson.as_ref().and_then(|lesson| lesson.open_task()?.first());
         if task.is_some_and(|words| words.text.starts_with("Order 104 is copied")) {

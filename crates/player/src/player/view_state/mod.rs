@@ -174,6 +174,7 @@ impl ViewState {
     pub(crate) fn fold_like(&mut self, other: &Self) {
         self.unfolding = other.unfolding;
         self.slots.fold_like(&other.slots);
+        self.slots.draw = other.slots.draw;
         self.stage = Cached::default();
     }
 

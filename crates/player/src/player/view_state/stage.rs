@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use windtunnel_engine::kernel::{EventId, ProcId};
 use windtunnel_engine::world::{Input, Role, World};
+use windtunnel_lesson::ShownNames;
 use windtunnel_view::base::entity::Entity;
 use windtunnel_view::base::names::Names;
 use windtunnel_view::model::{Caption, LayoutHints, Stage};
@@ -49,7 +50,12 @@ pub(super) struct StageKey {
 
 impl ViewState {
     /// Returns the pictures of two versions of this view's world, with the same places and colours.
-    pub(crate) fn stills(&self, [first, second]: [&World; 2], hints: LayoutHints) -> [Stage; 2] {
+    pub(crate) fn stills(
+        &self,
+        [first, second]: [&World; 2],
+        hints: LayoutHints,
+        names: Option<&ShownNames>,
+    ) -> [Stage; 2] {
         let new_slots = |world: &World| {
             let mut slots = Slots::default();
             slots.fit(world.topology());
@@ -58,14 +64,21 @@ impl ViewState {
             slots.draw = self.slots.draw;
             slots
         };
+        let draw = |world: &World, slots: &mut Slots| {
+            let shown = shown::entities(names, world);
+            let hides_idle_consoles = self.slots.is_guided;
+            let attention =
+                Attention { shown: &shown, hides_idle_consoles, ..Attention::default() };
+            parts::build(world, slots, hints, attention)
+        };
         let mut slots = new_slots(first);
-        let first_picture = parts::build(first, &mut slots, hints, Attention::default());
+        let first_picture = draw(first, &mut slots);
         // With other servers, the apps have other process IDs.
         if first.servers().count() != second.servers().count() {
             slots = new_slots(second);
         }
         parts::remove_stale_slots(&mut slots, [second, first]);
-        [first_picture, parts::build(second, &mut slots, hints, Attention::default())]
+        [first_picture, draw(second, &mut slots)]
     }
 
     /// Returns the streams and apps to which the stage is limited; none if it shows all.

@@ -4,9 +4,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use windtunnel_engine::nats::subject::matches;
-use windtunnel_engine::world::World;
-use windtunnel_engine::world::bucket::ObjectStore;
+use windtunnel_engine::world::bucket::{BucketKind, ObjectStore};
 use windtunnel_engine::world::results::{Count, RemovalCause, StreamKey, TrackedMessage};
+use windtunnel_engine::world::{StreamView, World};
 use windtunnel_view::base::format::grouped;
 
 use super::locks;
@@ -48,7 +48,7 @@ pub(super) fn by_stream(run: &SettledRun, count: Count) -> Readings {
     let parts = parts.into_iter().map(|(stream, number)| (Subject::Stream(stream), number));
     let readings = sums(parts.chain([(Subject::Run, unknown)]));
     let is_routine = matches!(count, Count::Acknowledged | Count::Rejected | Count::StillOpen);
-    if is_routine { without_locks(run, readings) } else { readings }
+    if is_routine { without_stores(without_locks(run, readings)) } else { readings }
 }
 
 /// Returns the unanswered messages, with the number of those that were stored anyway.
@@ -68,6 +68,15 @@ pub(super) fn unanswered(run: &SettledRun) -> Readings {
 fn target(world: &World, message: &TrackedMessage) -> Option<StreamKey> {
     let jetstream = world.jetstream_of(world.process(message.client.as_ref()?)?);
     let streams = world.streams();
+    let has_stored_subject = |stream: &&StreamView<'_>| {
+        let store = stream.best().map(|best| best.stream.store());
+        stream.origins().next().is_none()
+            && store.is_some_and(|it| it.count_of(&message.subject) > 0)
+    };
+    // After a failover, today's subjects do not say which stream was meant at the time.
+    if streams.iter().filter(has_stored_subject).count() > 1 {
+        return None;
+    }
     let with_subject = streams.iter().filter(|stream| {
         let mut subjects = stream.config().into_iter().flat_map(|config| &config.subjects);
         subjects.any(|filter| matches(filter, &message.subject))
@@ -82,6 +91,15 @@ fn without_locks(run: &SettledRun, mut readings: Readings) -> Readings {
     for lock in locks::find(run) {
         readings.remove(&Subject::Stream(lock.stream));
     }
+    readings
+}
+
+/// Leaves out the object stores, whose messages are chunks. Their number says nothing about the objects.
+fn without_stores(mut readings: Readings) -> Readings {
+    readings.retain(|subject, _| {
+        let Subject::Stream(stream) = subject else { return true };
+        !matches!(BucketKind::from_stream_name(&stream.name), Some(BucketKind::Store(_)))
+    });
     readings
 }
 
@@ -107,7 +125,7 @@ pub(super) fn held(run: &SettledRun) -> Readings {
     let held = streams.iter().filter_map(|stream| {
         Some((Subject::Stream(stream.key()), stream.best()?.stream.store().len()))
     });
-    without_locks(run, sums(held))
+    without_stores(without_locks(run, sums(held)))
 }
 
 /// Returns the number of chunks in each object store that belong to no object.

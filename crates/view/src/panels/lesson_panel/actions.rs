@@ -1,10 +1,11 @@
 //! The actions of a lesson, in words for its reader.
 
-use windtunnel_console::Change;
-use windtunnel_engine::world::{Fault, Input};
+use windtunnel_console::{Change, Parsed, parse};
+use windtunnel_engine::world::{Fault, Input, Role, World};
 use windtunnel_lesson::model::{ActionKind, LessonAction};
+use windtunnel_lesson::{Part, Playthrough};
 
-use crate::model::lesson::ActionText;
+use crate::model::lesson::{ActionText, NextCommands, NextStep};
 use crate::text::caption::input_sentence;
 
 /// Describes a command or a fault in a step. The lesson's text or the caption says what else changes.
@@ -48,4 +49,50 @@ fn input_text(input: &Input) -> ActionText {
         Input::Fault(_) => ActionText::Fault(text),
         _ => ActionText::Described(text),
     }
+}
+
+/// Returns the commands of an operator that the lesson runs between its present wait and its next one.
+pub(super) fn next_commands(
+    play: &Playthrough,
+    next: NextStep,
+    world: &World,
+) -> Option<NextCommands> {
+    let steps = &play.lesson().steps;
+    let (step, open_item) = match next {
+        NextStep::Next => (steps.get(play.step() + 1)?, None),
+        NextStep::Choose | NextStep::Do => (steps.get(play.step())?, Some(play.place().item)),
+        NextStep::Engine | NextStep::End => return None,
+    };
+    let mut lines = Vec::new();
+    for (index, item) in step.items.iter().enumerate().skip(open_item.unwrap_or(0)) {
+        let is_open = open_item == Some(index);
+        let actions = match &item.part {
+            Part::Ask(_) | Part::Goal(_) if !is_open => break,
+            // The solution of a task with tests is for the learner to find.
+            Part::Goal(goal) if !goal.is_tested() => &goal.actions,
+            Part::Do(actions) => actions,
+            _ => continue,
+        };
+        lines.extend(actions.iter().filter_map(|action| operator_command(action, world)));
+    }
+    if lines.is_empty() {
+        return None;
+    }
+    Some(NextCommands { title: step.title.clone(), lines })
+}
+
+/// Returns the line of an action if it is a `nats` command at a console. Apps make calls instead, and the
+/// other commands belong to the simulator.
+fn operator_command(action: &LessonAction, world: &World) -> Option<String> {
+    let ActionKind::Type { line, .. } = &action.kind else { return None };
+    let Ok(Parsed::Run(invocation)) = parse(line) else { return None };
+    let is_console = |name: &str| {
+        let spec = world.process(name).and_then(|app| world.client_spec(app));
+        spec.is_some_and(|spec| spec.role == Role::Console)
+    };
+    let mut words = line.split_whitespace().skip(usize::from(invocation.client.is_some()));
+    if words.next() != Some("nats") || !invocation.client.as_deref().is_none_or(is_console) {
+        return None;
+    }
+    Some(line.clone())
 }

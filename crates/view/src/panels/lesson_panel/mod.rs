@@ -15,7 +15,7 @@ use crate::model::lesson::{
     AskView, ChoiceView, DesignView, ExerciseView, GoalView, LessonItem, LessonView, MissView,
     NextStep, Panels, StepDot, TestState, TestView, Verdict, WordsView,
 };
-use actions::{describe, describe_scripted};
+use actions::{describe, describe_scripted, next_commands};
 pub use terms::TermMarker;
 use things::Things;
 
@@ -52,6 +52,7 @@ pub fn panel(play: &Playthrough, world: &World, is_free: bool) -> LessonView {
         steps: dots.collect(),
         step: here,
         next,
+        commands: next_commands(play, next, world),
         is_free,
         panels,
         exercise,
@@ -107,6 +108,18 @@ pub fn playground(playground: &Lesson, world: &World) -> PlaygroundView {
         lessons: playground.lessons.clone(),
         is_third_party: playground.is_third_party,
     }
+}
+
+/// Returns an author's text as the page draws it, without links to the things that it names.
+pub fn unlinked_words(words: &[StyledText]) -> Vec<WordsView> {
+    let unlinked = |words: &StyledText| WordsView {
+        text: words.text.clone(),
+        strong: words.strong,
+        emphasis: words.emphasis,
+        code: words.code,
+        ..WordsView::default()
+    };
+    words.iter().map(unlinked).collect()
 }
 
 /// Returns the tests of the step's design task, without results.
