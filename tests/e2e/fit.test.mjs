@@ -177,8 +177,8 @@ test("the task and Next stay in view with the console, the inspector and a form"
 
 test("on a phone, a step opens no panel, and one button leads to the console", async ({ page }) => {
   await page.setViewportSize(SIZES[1]);
-  await open(page, `talk-fail-over-and-back.html?${EMBED}`);
-  await page.getByRole("button", { name: /^Step 2:/ }).click();
+  await open(page, `talk-a-rolling-upgrade.html?${EMBED}`);
+  await page.getByRole("button", { name: /^Step \d+: n1 returns/ }).click();
   expect(await toPress(page)).toMatch(/goal/);
   await expect(page.getByRole("tab")).toHaveCount(0);
   await expect(page.locator(".header__menus")).toBeHidden();

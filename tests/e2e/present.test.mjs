@@ -68,13 +68,9 @@ const places = (page) =>
 for (const height of [720, 1080]) {
   test(`every short talk can be read on ${height} lines`, { tag: "@full" }, async ({ page }) => {
     await page.setViewportSize({ width: (height * 16) / 9, height });
-    await open(page, `talk-${basename(TALKS[0].file, ".md")}.html?present=1`);
     // The long talks come last. They have tasks, and `fit.test.mjs` checks them with the lessons.
     for (const talk of TALKS.filter(({ minutes }) => minutes <= 2)) {
-      if (talk !== TALKS[0]) {
-        await expect(page.getByTestId("next-lesson")).toBeAttached();
-        await page.keyboard.press("PageDown");
-      }
+      await open(page, `talk-${basename(talk.file, ".md")}.html?present=1`);
       await expect(page.locator("h1", { hasText: talk.title })).toBeAttached();
       await rest(page);
       await toTakeaway(page, (presses) => expectReadable(page, `${talk.file} after ${presses} presses`));
@@ -82,14 +78,13 @@ for (const height of [720, 1080]) {
   });
 }
 
-test("after the last moment of a talk, the same key leads to the next one", {
+test("one key leads through a talk, which then stays on its takeaway", {
   tag: "@main",
 }, async ({ page }) => {
   // With motion, it would take as long as the talk.
   await page.emulateMedia({ reducedMotion: "reduce" });
   await open(page, "talk-leader-dies-before-the-ack.html?present=1");
   await toTakeaway(page, (presses) => expectReadable(page, `after ${presses} presses`));
-  await expect(page.getByTestId("next-lesson")).toBeAttached();
   await page.setViewportSize({ width: 1100, height: 680 });
   await expect(page.locator(".drawer__tabs button").last(), "no tab wraps").toBeInViewport({ ratio: 0.9 });
   // Shown once more, the last moment is followed by nothing else.
@@ -97,19 +92,10 @@ test("after the last moment of a talk, the same key leads to the next one", {
   await expect(takeaway(page)).toHaveCount(0);
   await press(page, "PageDown");
   await expect(takeaway(page)).toBeVisible();
+  await press(page, "PageDown");
+  await press(page, "PageUp");
+  await expect(slide(page), "one press too many changes nothing").toContainText("has timed out");
   await expect(page).toHaveURL(/leader-dies/);
-  await page.keyboard.press("PageDown");
-  await page.waitForURL(/quorum-lost/);
-  await expect(page.locator(".page.present")).toHaveCount(1);
-  // The screen stays filled from one talk to the next.
-  await page.waitForFunction(() => document.fullscreenElement);
-  // One press too many is taken back with the other key.
-  await started(page);
-  await expect(slide(page)).toContainText("the same three orders");
-  await page.keyboard.press("PageUp");
-  await page.waitForURL(/leader-dies/);
-  await started(page);
-  await expect(takeaway(page)).toBeVisible();
 });
 
 /** Kills the leader from the list of faults, which one key opens. */

@@ -113,8 +113,9 @@ async function inClass(page) {
   await save(page, "pictures/class-talk.png");
 
   await page.keyboard.press("w");
-  await button(page, "R1").click();
-  await page.getByTestId("outcomes").waitFor();
+  await button(page, "What if a follower had died instead?").click();
+  await page.keyboard.press("PageDown");
+  await page.getByTestId("prepared").getByRole("img").first().waitFor();
   await rest(page);
   await save(page, "pictures/class-what-if.png");
 

@@ -15,7 +15,32 @@ async function openWhatIf(page, talk) {
   await expect(page.locator(".workspace:not(.loading)")).toBeVisible();
   await showTools(page);
   await page.getByText("What if…", { exact: true }).click();
+  await button(page, "Something else…").click();
 }
+
+test("a prepared what-if shows its question, then both runs with the answer, and leads back", async ({
+  page,
+}) => {
+  await page.setViewportSize({ width: 1280, height: 720 });
+  await open(page, "talk-quorum-lost.html?present=1");
+  await page.keyboard.press("w");
+  await button(page, "What if we had five replicas?").click();
+  const slide = page.getByTestId("prepared");
+  await expect(slide.getByRole("heading")).toBeFocused();
+  await expect(slide.getByRole("img")).toHaveCount(0);
+  await page.keyboard.press("PageDown");
+  await expect(slide.getByRole("img", { name: /ORDERS/ })).toHaveCount(2);
+  await expect(announced(page)).toContainText("three of five are still a majority");
+  expect(await accessibilityFindings(page), "the answer").toEqual([]);
+  await button(page, "Numbers").click();
+  await expect(values(page, "Stored at the end")).toHaveText(["3", "4"]);
+  await expect(page.getByTestId("scoreboard")).toContainText("change: stream ORDERS replicas 5");
+  await button(page, "answer").click();
+  await expect(slide.getByRole("img")).toHaveCount(2);
+  await page.keyboard.press("PageDown");
+  await expect(slide).toHaveCount(0);
+  await expect(page.getByTestId("slide")).toContainText("the same three orders");
+});
 
 test("a what-if compares a talk with R1; a key switches, and a reload keeps the pair", {
   tag: "@main",
@@ -50,7 +75,9 @@ test("a wrong value says what would be right, and an unsaved action in the chang
   page,
 }) => {
   await openWhatIf(page, "power-cut");
-  await button(page, "Other settings").click();
+  await expect(page.getByRole("searchbox")).toBeFocused();
+  await page.keyboard.type("laten");
+  await expect(page.locator(".what-if__row:visible")).toHaveCount(1);
   const field = page.getByRole("textbox", { name: "Latency: another value" });
   await field.fill("soon");
   await field.press("Enter");
@@ -83,6 +110,7 @@ test("a presented talk compares its whole story, and folds the rows after the fi
   await page.setViewportSize({ width: 1280, height: 720 });
   await open(page, "talk-a-rolling-upgrade.html?present=1");
   await page.keyboard.press("w");
+  await button(page, "Something else…").click();
   await button(page, "R1").click();
   await expect(row(page, "Never sent")).toBeVisible();
   const rows = page.getByTestId("scoreboard").locator("tbody").getByRole("row");

@@ -54,7 +54,8 @@ const TALK_GROUPS: [TalkGroup; 4] = [
         names: &[
             "split-brain",
             "region-goes-dark",
-            "fail-over-and-back",
+            "fail-over",
+            "fail-back",
             "leaf-links-or-gateways",
             "one-ack-two-queues",
         ],

@@ -74,5 +74,5 @@ impl Page {
 }
 
 pub(super) fn rows(menu: &WhatIfMenu) -> impl Iterator<Item = &MenuRow> {
-    menu.leading.iter().chain(&menu.others)
+    menu.rows.iter()
 }

@@ -3,13 +3,13 @@
 
 use std::sync::Arc;
 
-use windtunnel_engine::kernel::{ProcState, Span};
+use windtunnel_engine::kernel::{ProcState, Span, block_on};
 use windtunnel_engine::world::StreamView;
 use windtunnel_engine::world::faults::CRASH;
 use windtunnel_engine::world::results::{Count, Downtime, Measure};
 use windtunnel_lesson::index::TALK_FOLDER;
 use windtunnel_lesson::prose::Block;
-use windtunnel_lesson::{Autoplay, Lesson, Part};
+use windtunnel_lesson::{Autoplay, Lesson, Part, what_if_check};
 use windtunnel_player::{Direction, LessonCommand, PlayerCommand};
 use windtunnel_view::model::lesson::{LessonItem, NextStep, Slide};
 use windtunnel_view::model::{Cell, CellKind, LayoutHints};
@@ -35,7 +35,7 @@ const TALK_STAGE: LayoutHints = LayoutHints {
 const SMALLEST_TEXT: f64 = 11.0;
 
 /// The talks that show one failure, in order.
-const SHORT: [&str; 16] = [
+const SHORT: [&str; 18] = [
     "leader-dies-before-the-ack",
     "quorum-lost",
     "region-goes-dark",
@@ -52,11 +52,12 @@ const SHORT: [&str; 16] = [
     "broken-upload",
     "replace-a-server",
     "abandoned-consumer",
+    "fail-over",
+    "fail-back",
 ];
 /// The talks that take several minutes and have tasks, in order. They are checked as lessons are, and have
 /// too many slides for the limits of the short ones.
-pub(super) const LONG: [&str; 3] =
-    ["a-rolling-upgrade", "fail-over-and-back", "leaf-links-or-gateways"];
+pub(super) const LONG: [&str; 2] = ["a-rolling-upgrade", "leaf-links-or-gateways"];
 
 fn read(name: &str) -> Arc<Lesson> {
     super::open(&format!("{TALK_FOLDER}{name}.md"))
@@ -85,6 +86,8 @@ enum Shown {
     Text(String),
     Question,
     Answer,
+    Task,
+    Commands(Vec<String>),
     Takeaway,
 }
 
@@ -93,6 +96,7 @@ fn screen(learner: &mut Learner) -> Screen {
     let lesson = model.lesson.unwrap();
     let slide = match model.slide {
         Some(Slide::Takeaway) => Shown::Takeaway,
+        Some(Slide::Commands) => Shown::Commands(lesson.commands.clone().unwrap().lines),
         Some(Slide::Item(n)) => match &lesson.items[n] {
             LessonItem::Prose(Block::Paragraph(words)) => {
                 Shown::Text(words.iter().map(|words| &*words.text).collect())
@@ -101,6 +105,7 @@ fn screen(learner: &mut Learner) -> Screen {
                 Shown::Question
             }
             LessonItem::Ask(_) => Shown::Answer,
+            LessonItem::Goal(_) => Shown::Task,
             other => panic!("{}: {other:?}", lesson.file),
         },
         other => panic!("{}: {other:?} after {:#?}", lesson.file, learner.did),
@@ -127,7 +132,8 @@ fn each_short_talk_asks_before_its_event_and_ends_with_its_takeaway() {
         let checks =
             last.items.iter().any(|item| matches!(item.part, Part::Check(_) | Part::Until(_)));
         assert!(checks, "{name}: a condition must hold at the end");
-        let screens = walk(&mut Learner::new(&lesson), Direction::Next);
+        let mut screens = walk(&mut Learner::new(&lesson), Direction::Next);
+        screens.retain(|it| !matches!(it.slide, Shown::Commands(_)));
         let asked = screens.iter().position(|it| it.slide == Shown::Question).expect(name);
         let [before, question, answer] = &screens[asked - 1..=asked + 1] else { panic!() };
         assert_eq!(before.digest, question.digest, "{name}: nothing happens before the question");
@@ -139,6 +145,49 @@ fn each_short_talk_asks_before_its_event_and_ends_with_its_takeaway() {
             assert!(text.chars().count() <= MAX_READABLE_CHARS, "{name}: too long to read: {text}");
             assert!(text.matches(". ").count() < 2, "{name}: more than two sentences: {text}");
         }
+    }
+}
+
+#[test]
+fn an_operators_command_is_shown_one_press_before_its_effect() {
+    let screens = walk(&mut Learner::new(&read("abandoned-consumer")), Direction::Next);
+    let shown = |screen: &Screen| matches!(screen.slide, Shown::Commands(_));
+    assert_eq!(screens.iter().filter(|it| shown(it)).count(), 1, "the shop is no operator");
+    let at = screens.iter().position(shown).unwrap();
+    let [before, command, effect] = &screens[at - 1..=at + 1] else { panic!() };
+    let line = "nats consumer rm ORDERS old-reports -f".to_owned();
+    assert_eq!(command.slide, Shown::Commands(vec![line]));
+    assert_eq!(before.digest, command.digest);
+    assert_ne!(command.digest, effect.digest);
+}
+
+#[test]
+fn nothing_happens_in_a_talk_before_the_first_press() {
+    for name in SHORT.into_iter().chain(LONG) {
+        let lesson = read(name);
+        let start = lesson.initial_world().unwrap().digest();
+        assert_eq!(screen(&mut Learner::new(&lesson)).digest, start, "{name}");
+    }
+}
+
+#[test]
+fn each_failover_talk_takes_at_most_ten_presses() {
+    for name in ["fail-over", "fail-back"] {
+        let presses = walk(&mut Learner::new(&read(name)), Direction::Next).len() - 1;
+        assert!(presses <= 10, "{name}: {presses}");
+    }
+}
+
+#[test]
+fn each_talk_has_one_to_three_prepared_what_ifs_and_they_are_true() {
+    for name in SHORT.into_iter().chain(LONG) {
+        let lesson = read(name);
+        assert!((1..=3).contains(&lesson.what_ifs.len()), "{name}");
+        let mut talk = Autoplay::new(&lesson).unwrap();
+        while talk.advance(&mut |_| {}) {}
+        let mut outcomes = block_on(async |meter| what_if_check::check(&talk, meter).await);
+        outcomes.retain(|outcome| !outcome.is_ok);
+        assert_eq!(outcomes, [], "{name}");
     }
 }
 
@@ -361,6 +410,8 @@ fn the_results_show_the_point_of_each_short_talk() {
         &[(Published, 5), (Acknowledged, 4), (Unanswered, 1), (StoredAnyway, 1)],
         &[(Published, 4), (Acknowledged, 4)],
         &[(Published, 5), (Acknowledged, 4), (Rejected, 1)],
+        &[(Published, 4), (Acknowledged, 4), (Diverged, 1), (Repeated, 3)],
+        &[(Published, 4), (Acknowledged, 4)],
     ];
     for (name, expected) in SHORT.into_iter().zip(expected) {
         let mut play = Autoplay::new(&read(name)).unwrap();

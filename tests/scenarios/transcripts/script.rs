@@ -72,10 +72,11 @@ impl Script {
             "controls" => write_controls(writer),
             "hop" => writer.hop_to_end(),
             "type" => writer.player.enter(rest),
+            "what" if rest == "if prepared" => super::what_if::write_scoreboards(writer, false),
             "what" if let Some(question) = rest.strip_prefix("if ") => {
                 super::what_if::write_scoreboard(writer, question);
             }
-            "what" => super::what_if::write_scoreboards(writer),
+            "what" => super::what_if::write_scoreboards(writer, true),
             "remedy" => apply_remedy(&mut writer.player),
             "use" => _ = self.used_controls.insert(use_control(&mut writer.player, rest)),
             _ => {

@@ -1,20 +1,30 @@
 //! The scoreboards of *What if…*, for a transcript.
 
-use windtunnel_player::what_if::{MenuRow, OnStage, PairModel, ScoreCell, WhatIf};
+use windtunnel_player::what_if::{MenuRow, OnStage, PairModel, ScoreCell, WhatIf, WhatIfMenu};
+use windtunnel_view::model::lesson::WordsView;
 
-use super::writer::Writer;
+use super::writer::{Writer, stage_lines};
+
+/// The room for one picture of a prepared what-if, in a window of 1280 by 720.
+const PICTURE_WIDTH: f64 = 590.0;
+const PICTURE_HEIGHT: f64 = 400.0;
 
 /// A line of a transcript: its place, and its words.
 type Line = (&'static str, String);
 
-/// Writes the scoreboard for each ready value of the first thing of each leading row.
-pub(super) fn write_scoreboards(writer: &mut Writer) {
+/// Writes the prepared what-ifs. With `has_leading`, also writes the scoreboard for each ready value of the
+/// first thing of each leading row.
+pub(super) fn write_scoreboards(writer: &mut Writer, has_leading: bool) {
     let player = &mut writer.player;
     let mut what_if = WhatIf::default();
-    let rows = what_if.menu(player).leading;
+    let WhatIfMenu { mut rows, leading, questions, .. } = what_if.menu(player);
+    rows.truncate(if has_leading { leading } else { 0 });
     let digest = player.world().digest();
     let mut stage = OnStage { player, reduced_motion: true };
     let mut lines = Vec::new();
+    for index in 0..questions.len() {
+        lines.extend(describe_prepared(&mut what_if, &mut stage, index));
+    }
     for MenuRow { title, mut targets, .. } in rows {
         let target = targets.remove(0);
         lines.push(("what if", format!("{title}: {}", target.label)));
@@ -45,7 +55,7 @@ pub(super) fn write_scoreboard(writer: &mut Writer, question: &str) {
     };
     let mut what_if = WhatIf::default();
     let menu = what_if.menu(&writer.player);
-    let row = menu.leading.iter().chain(&menu.others).find(|row| row.kind == kind).expect(question);
+    let row = menu.rows.iter().find(|row| row.kind == kind).expect(question);
     let target =
         row.targets.iter().find(|it| target == "first" || it.id.ends_with(target)).expect(question);
     let mut stage = OnStage { player: &mut writer.player, reduced_motion: true };
@@ -62,6 +72,29 @@ pub(super) fn write_scoreboard(writer: &mut Writer, question: &str) {
     }
 }
 
+/// Returns the lines of a prepared what-if: its slide, the words of both pictures, and its scoreboard.
+fn describe_prepared(what_if: &mut WhatIf, stage: &mut OnStage<'_>, index: usize) -> Vec<Line> {
+    let plain = |words: &[WordsView]| words.iter().map(|it| it.text.as_str()).collect::<String>();
+    what_if.ask(stage, index);
+    while what_if.work(stage) {}
+    what_if.show_answer(stage);
+    let model = what_if.model();
+    let slide = model.slide.unwrap();
+    let answer = slide.answer.unwrap();
+    let mut lines = vec![("prepared", plain(&slide.question)), ("", answer.moment)];
+    let pictures = what_if.answer_pictures(stage.player, PICTURE_WIDTH, PICTURE_HEIGHT).unwrap();
+    for (run, picture) in pictures.iter().enumerate() {
+        lines.push(("run", answer.labels[run].clone()));
+        lines.extend(
+            stage_lines(&picture.stage, &picture.motion).into_iter().map(|line| ("", line)),
+        );
+    }
+    lines.push(("answer", plain(&answer.text.unwrap())));
+    lines.extend(describe(model.pair.unwrap()));
+    what_if.end(stage);
+    lines
+}
+
 /// Returns the lines of a comparison, without its note. Damage has a `!`.
 fn describe(pair: PairModel) -> Vec<Line> {
     let with_subject = |text: &str, subject: &Option<String>| match subject {
@@ -73,8 +106,8 @@ fn describe(pair: PairModel) -> Vec<Line> {
         with_subject(&format!("{}{mark}", cell.text), &cell.subject)
     };
     let [_, changed] = pair.names;
-    let mut lines = vec![("compare", changed)];
-    lines.extend(pair.refusal.map(|sentence| ("", sentence)));
+    let mut lines = vec![("compare", format!("{changed} [{}]", pair.line.unwrap()))];
+    lines.extend(pair.warnings.into_iter().map(|sentence| ("warning", sentence)));
     for row in &pair.scoreboard.rows {
         let [original, changed] = row.cells.each_ref().map(cell);
         let place = if row.is_folded_in_presentation { "folded" } else { "" };

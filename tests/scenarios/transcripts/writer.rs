@@ -6,7 +6,7 @@ use std::sync::Arc;
 use windtunnel_diagnosis::Diagnosis;
 use windtunnel_engine::world::results::Count;
 use windtunnel_player::{Player, PlayerCommand};
-use windtunnel_view::model::{Caption, LayoutHints, Section, ViewModel};
+use windtunnel_view::model::{Caption, LayoutHints, Motion, Section, Stage, ViewModel};
 use windtunnel_view::query::availability::StatusTableView;
 use windtunnel_view::query::last_call::Answer;
 use windtunnel_view::shapes::{self, Shape};
@@ -116,15 +116,9 @@ impl Writer {
     /// Writes the words on the stage, a line for each of its parts, and then the chart. Parts with a single
     /// label share a line.
     pub(super) fn write_stage(&mut self, model: &ViewModel) {
-        let mut parts = shapes::topology(&model.stage, "", "");
-        parts.extend(shapes::motion(&model.motion));
-        let parts: Vec<Shape> = parts.into_iter().flat_map(split_off_replicas).collect();
-        let words: Vec<Vec<&str>> =
-            parts.iter().map(words_in).filter(|words| !words.is_empty()).collect();
         let mut place = "stage";
-        for line in words.chunk_by(|a, b| a.len() == 1 && b.len() == 1) {
-            let parts: Vec<String> = line.iter().map(|words| words.join(" | ")).collect();
-            self.write(place, parts.join("; "));
+        for line in stage_lines(&model.stage, &model.motion) {
+            self.write(place, line);
             place = "";
         }
         if let Some(view) = &model.chart {
@@ -296,4 +290,17 @@ fn split_off_replicas(mut part: Shape) -> Vec<Shape> {
         .into_iter()
         .map(|row| Shape::new("g").child(Shape::new("text").text("row")).child(row));
     std::iter::once(part).chain(rows).collect()
+}
+
+/// Returns the words of a picture, with a line for each of its larger parts.
+pub(super) fn stage_lines(stage: &Stage, motion: &Motion) -> Vec<String> {
+    let mut parts = shapes::topology(stage, "", "");
+    parts.extend(shapes::motion(motion));
+    let parts: Vec<Shape> = parts.into_iter().flat_map(split_off_replicas).collect();
+    let words: Vec<Vec<&str>> =
+        parts.iter().map(words_in).filter(|words| !words.is_empty()).collect();
+    let line = |line: &[Vec<&str>]| {
+        line.iter().map(|words| words.join(" | ")).collect::<Vec<_>>().join("; ")
+    };
+    words.chunk_by(|a, b| a.len() == 1 && b.len() == 1).map(line).collect()
 }
