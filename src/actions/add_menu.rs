@@ -1,8 +1,8 @@
 //! The menu *Add*: streams, buckets, stores and regions through their forms, applications with a click.
 
 use leptos::prelude::*;
+use windtunnel_menus::add_menu::{AddMenuItem, AddTarget, GROUPS};
 use windtunnel_player::PlayerCommand;
-use windtunnel_view::actions::add_menu::{AddMenuItem, AddTarget, GROUPS};
 
 use crate::state::handle::PlayerHandle;
 use crate::state::overlays::Overlays;

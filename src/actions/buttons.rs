@@ -1,11 +1,10 @@
 //! The actions that a thing offers, as buttons: the usual ones at once, the others on request.
 
 use leptos::prelude::*;
-
 use windtunnel_engine::world::Input;
-use windtunnel_view::Entity;
-use windtunnel_view::actions::table::MenuAction;
-use windtunnel_view::model::Action;
+use windtunnel_menus::table::MenuAction;
+use windtunnel_model::Action;
+use windtunnel_query::Entity;
 
 use super::names::named_phrase;
 use crate::state::handle::PlayerHandle;

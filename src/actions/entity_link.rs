@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 use windtunnel_player::PlayerCommand;
-use windtunnel_view::Entity;
+use windtunnel_query::Entity;
 
 use crate::state::handle::PlayerHandle;
 

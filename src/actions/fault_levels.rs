@@ -5,9 +5,8 @@
 //! refused can still be pressed; the page then says why.
 
 use leptos::prelude::*;
-
 use windtunnel_engine::world::Input;
-use windtunnel_view::model::{FaultLevel, FaultLevels};
+use windtunnel_model::{FaultLevel, FaultLevels};
 
 use crate::state::handle::PlayerHandle;
 use crate::widgets::icon::{Icon, IconView};

@@ -2,12 +2,11 @@
 //! from a list or drawn over the stage.
 
 use leptos::prelude::*;
-
 use windtunnel_engine::world::Input;
 use windtunnel_engine::world::faults::partition;
-use windtunnel_view::Entity;
-use windtunnel_view::actions::quick_faults::quick_faults;
-use windtunnel_view::model::ActiveFault;
+use windtunnel_menus::quick_faults::quick_faults;
+use windtunnel_model::ActiveFault;
+use windtunnel_query::Entity;
 
 use super::buttons::input_buttons;
 use super::fault_levels::fault_levels;

@@ -2,9 +2,9 @@
 //! focus.
 
 use leptos::prelude::*;
+use windtunnel_model::Following;
 use windtunnel_player::PlayerCommand;
-use windtunnel_view::Entity;
-use windtunnel_view::model::Following;
+use windtunnel_query::Entity;
 
 use crate::state::handle::PlayerHandle;
 use crate::widgets::translation::phrase;

@@ -1,7 +1,7 @@
 //! Names in plain sentences, which a browser must not translate.
 
 use leptos::prelude::*;
-use windtunnel_view::text::names::split_names;
+use windtunnel_captions::names::split_names;
 
 use crate::state::handle::PlayerHandle;
 use crate::widgets::translation::phrase_with;

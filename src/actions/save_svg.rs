@@ -4,7 +4,7 @@ use leptos::prelude::*;
 use leptos::task::spawn_local;
 use web_sys::Element;
 use windtunnel_player::PlayerCommand;
-use windtunnel_view::shapes::svg::{self, ColorScheme, Painter};
+use windtunnel_shapes::svg::{self, ColorScheme, Painter};
 
 use crate::browser::dom::query;
 use crate::browser::download;

@@ -3,8 +3,7 @@
 use leptos::prelude::{document, window};
 use wasm_bindgen::JsCast;
 use web_sys::{Element, Event};
-
-use windtunnel_view::Entity;
+use windtunnel_query::Entity;
 
 /// Returns the first element that matches a selector, if it is of this type.
 pub(crate) fn query<T: JsCast>(selector: &str) -> Option<T> {

@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use leptos::prelude::*;
-use windtunnel_view::model::ChartView;
-use windtunnel_view::shapes;
+use windtunnel_model::ChartView;
+use windtunnel_shapes as shapes;
 
 use crate::state::handle::PlayerHandle;
 use crate::widgets::svg::Drawing;

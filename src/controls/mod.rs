@@ -11,9 +11,9 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 use windtunnel_lesson::controls::{Control, ControlKind, ControlState, Controls, Values};
+use windtunnel_model::controls::ControlsView;
+use windtunnel_panels::lesson_panel::TermMarker;
 use windtunnel_player::PlayerCommand;
-use windtunnel_view::model::controls::ControlsView;
-use windtunnel_view::panels::lesson_panel::TermMarker;
 
 use crate::actions::names::named_phrase;
 use crate::browser::focus::{is_focused, move_to_stage};

@@ -6,8 +6,8 @@
 use leptos::prelude::*;
 use leptos::tachys::dom::event_target_value;
 use windtunnel_engine::client::app_config::SettingKind;
+use windtunnel_model::{SettingRow, SettingsPanel};
 use windtunnel_player::PlayerCommand;
-use windtunnel_view::model::{SettingRow, SettingsPanel};
 
 use crate::state::handle::PlayerHandle;
 use crate::widgets::drag_number::drag_number;

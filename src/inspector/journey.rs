@@ -2,8 +2,7 @@
 //! what lights up on the stage.
 
 use leptos::prelude::*;
-
-use windtunnel_view::model::JourneyRow;
+use windtunnel_model::JourneyRow;
 
 use crate::actions::follow::follow_button;
 use crate::actions::names::named_phrase;

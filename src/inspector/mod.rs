@@ -11,12 +11,11 @@ mod status;
 use std::sync::Arc;
 
 use leptos::prelude::*;
-
 use windtunnel_engine::kernel::Time;
 use windtunnel_engine::world::Input;
-use windtunnel_view::Entity;
-use windtunnel_view::model::{Badge, Inspection, Stat};
-use windtunnel_view::query::last_call::last_call;
+use windtunnel_model::{Badge, Inspection, Stat};
+use windtunnel_query::Entity;
+use windtunnel_query::last_call::last_call;
 
 use super::actions::buttons::{action_buttons, input_buttons};
 use super::actions::diagnosis::diagnosis_view;

@@ -1,7 +1,7 @@
 //! The logs of a Raft group side by side: a row for each entry, a column for each member.
 
 use leptos::prelude::*;
-use windtunnel_view::model::{LogMark, LogRow};
+use windtunnel_model::{LogMark, LogRow};
 
 use super::entries::more_button;
 use crate::state::handle::PlayerHandle;

@@ -2,9 +2,8 @@
 
 use leptos::prelude::*;
 use leptos::task::spawn_local;
-
-use windtunnel_view::model::{Fact, Reason, Row, Section, StripCell, StripState};
-use windtunnel_view::{Entity, Token};
+use windtunnel_model::{Fact, Reason, Row, Section, StripCell, StripState, Token};
+use windtunnel_query::Entity;
 
 use super::entries::{cell_button, entries};
 use super::raft_log::raft_log;

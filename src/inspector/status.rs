@@ -2,9 +2,8 @@
 //! with them.
 
 use leptos::prelude::*;
-
-use windtunnel_view::Entity;
-use windtunnel_view::model::StatusLine;
+use windtunnel_model::StatusLine;
+use windtunnel_query::Entity;
 
 use crate::actions::command_link::with_command_links;
 use crate::actions::names::named_phrase;

@@ -2,10 +2,9 @@
 
 use leptos::prelude::*;
 use leptos_use_media_query::use_media_query;
-use windtunnel_player::saved::CUSTOM_TITLE;
-
 use windtunnel_lesson::{page, playground};
-use windtunnel_view::shapes::LOGO;
+use windtunnel_player::saved::CUSTOM_TITLE;
+use windtunnel_shapes::LOGO;
 
 use super::lesson::Steps;
 use super::playground_tabs::PlaygroundTabs;

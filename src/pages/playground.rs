@@ -3,8 +3,8 @@
 use leptos::prelude::*;
 use windtunnel_lesson::course::Topic;
 use windtunnel_lesson::page;
+use windtunnel_model::controls::PlaygroundView;
 use windtunnel_player::drawer::DrawerTab;
-use windtunnel_view::model::controls::PlaygroundView;
 
 use super::lesson::{ThirdPartyNotes, prose};
 use super::lesson_cards::lesson_links;

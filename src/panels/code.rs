@@ -5,12 +5,12 @@ use std::sync::Arc;
 use leptos::prelude::*;
 use leptos::tachys::dom::event_target_value;
 use leptos::task::spawn_local;
+use windtunnel_panels::editing::runtime_of;
 use windtunnel_player::Player;
 use windtunnel_player::drawer::DrawerTab;
+use windtunnel_query::Entity;
+use windtunnel_query::calls::Calls;
 use windtunnel_samples::{Code, Language, Note};
-use windtunnel_view::Entity;
-use windtunnel_view::panels::editing::runtime_of;
-use windtunnel_view::query::calls::Calls;
 
 use crate::browser::clipboard;
 use crate::state::drafts::Drafts;

@@ -3,11 +3,11 @@
 use std::sync::Arc;
 
 use leptos::prelude::*;
+use windtunnel_model::{Diagram as Picture, FoldHead};
 use windtunnel_player::PlayerCommand;
-use windtunnel_view::Entity;
-use windtunnel_view::base::format::rounded;
-use windtunnel_view::model::{Diagram as Picture, FoldHead};
-use windtunnel_view::shapes::{diagram, view_box};
+use windtunnel_query::Entity;
+use windtunnel_query::format::rounded;
+use windtunnel_shapes::{diagram, view_box};
 
 use crate::browser::dom::{closest, entity_of};
 use crate::state::handle::PlayerHandle;

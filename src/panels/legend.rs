@@ -1,10 +1,9 @@
 //! The legend: the meaning of shapes and colours on the stage, and the traffic that is shown.
 
 use leptos::prelude::*;
+use windtunnel_model::{Class, Legend as LegendModel, Sign};
 use windtunnel_player::PlayerCommand;
-use windtunnel_view::Class;
-use windtunnel_view::model::{Legend as LegendModel, Sign};
-use windtunnel_view::shapes::{sign_path, symbol_path};
+use windtunnel_shapes::{sign_path, symbol_path};
 
 use crate::state::handle::PlayerHandle;
 use crate::widgets::toggles::Checkbox;

@@ -5,10 +5,10 @@ use std::sync::Arc;
 use leptos::html::Div;
 use leptos::prelude::*;
 use wasm_bindgen::JsCast;
+use windtunnel_model::WireLine;
 use windtunnel_player::PlayerCommand;
-use windtunnel_view::Entity;
-use windtunnel_view::base::format::count;
-use windtunnel_view::model::WireLine;
+use windtunnel_query::Entity;
+use windtunnel_query::format::count;
 
 use crate::state::handle::PlayerHandle;
 

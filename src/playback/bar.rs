@@ -2,9 +2,8 @@
 
 use leptos::html::Div;
 use leptos::prelude::*;
+use windtunnel_model::{Pace, PlaybackView};
 use windtunnel_player::PlayerCommand;
-use windtunnel_view::Pace;
-use windtunnel_view::model::PlaybackView;
 
 use super::menu::PlaybackMenu;
 use super::timeline::Timeline;

@@ -2,11 +2,11 @@
 //! note on what is still pending. Names in it highlight the things they stand for.
 
 use leptos::prelude::*;
+use windtunnel_model::lesson::{LessonView, NextStep};
+use windtunnel_model::{Caption as CaptionModel, CaptionSpan, Following};
+use windtunnel_panels::lesson_panel::TermMarker;
 use windtunnel_player::PlayerCommand;
 use windtunnel_player::drawer::DrawerTab;
-use windtunnel_view::model::lesson::{LessonView, NextStep};
-use windtunnel_view::model::{Caption as CaptionModel, CaptionSpan, Following};
-use windtunnel_view::panels::lesson_panel::TermMarker;
 
 use crate::actions::entity_link::entity_link;
 use crate::actions::follow::follow_button;

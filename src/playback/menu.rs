@@ -1,9 +1,9 @@
 //! The menu of the playback bar: hops, *Run until*, undo, the other runs, details and the seed.
 
 use leptos::prelude::*;
+use windtunnel_model::BranchInfo;
 use windtunnel_player::{Player, PlayerCommand};
-use windtunnel_view::base::format::{grouped, seconds};
-use windtunnel_view::model::BranchInfo;
+use windtunnel_query::format::{grouped, seconds};
 
 use crate::actions::names::named_phrase;
 use crate::state::handle::PlayerHandle;

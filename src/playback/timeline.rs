@@ -3,9 +3,9 @@
 use leptos::ev::KeyboardEvent;
 use leptos::html::Div;
 use leptos::prelude::*;
+use windtunnel_model::{TimelineEvent, TimelineLabel};
 use windtunnel_player::PlayerCommand;
-use windtunnel_view::base::format::rounded;
-use windtunnel_view::model::{TimelineEvent, TimelineLabel};
+use windtunnel_query::format::rounded;
 
 use crate::state::handle::PlayerHandle;
 

@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 use leptos::svg::Svg;
 use leptos::task::spawn_local;
-use windtunnel_view::panels::results::{Chart, ChartKind, Target};
+use windtunnel_panels::results::{Chart, ChartKind, Target};
 
 use super::{Tab, sample};
 use crate::browser::download::save;

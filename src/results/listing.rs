@@ -2,7 +2,7 @@
 
 use leptos::html::Section;
 use leptos::prelude::*;
-use windtunnel_view::panels::results::{Listing, ListingRow};
+use windtunnel_panels::results::{Listing, ListingRow};
 
 use super::Tab;
 use crate::widgets::icon::{Icon, IconView};

@@ -8,9 +8,9 @@ use std::time::Duration;
 
 use leptos::prelude::*;
 use windtunnel_engine::world::results::HistoryPoint;
+use windtunnel_panels::results::{Figure, Listing, Runs, SAME_MESSAGE, Target, column_head};
 use windtunnel_player::PlayerCommand;
-use windtunnel_view::base::format::clock;
-use windtunnel_view::panels::results::{Figure, Listing, Runs, SAME_MESSAGE, Target, column_head};
+use windtunnel_query::format::clock;
 
 use crate::browser::dom::focus_first;
 use crate::state::handle::PlayerHandle;

@@ -1,11 +1,10 @@
 //! Drawing a cut over the stage, from pressing the pointer to releasing it.
 
 use leptos::prelude::*;
-
 use windtunnel_engine::world::Input;
 use windtunnel_engine::world::faults::partition;
-use windtunnel_view::actions::cut;
-use windtunnel_view::model::{Point, Stage as Picture};
+use windtunnel_menus::cut;
+use windtunnel_model::{Point, Stage as Picture};
 
 use super::zoom::Zoom;
 use crate::browser::dom::capture_pointer;

@@ -2,8 +2,8 @@
 //! and a link that is pulled sideways gets another latency.
 
 use leptos::prelude::*;
-use windtunnel_view::Entity;
-use windtunnel_view::model::Point;
+use windtunnel_model::Point;
+use windtunnel_query::Entity;
 
 use super::zoom::Zoom;
 use crate::browser::dom::entity_of;

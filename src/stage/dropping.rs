@@ -3,11 +3,11 @@
 use leptos::ev;
 use leptos::prelude::*;
 use leptos_use_event_listener::use_event_listener;
+use windtunnel_query::Entity;
 
 use crate::actions::files::FileState;
 use crate::browser::dom::closest;
 use crate::browser::read_file::{has_files, take_dropped_files};
-use windtunnel_view::Entity;
 
 /// The state of a drag.
 #[derive(Clone, Copy)]

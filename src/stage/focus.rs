@@ -1,6 +1,6 @@
 //! Moving the focus over the stage with the arrow keys: to the nearest part in that direction.
 
-use windtunnel_view::model::Point;
+use windtunnel_model::Point;
 
 use crate::browser::dom::{focus_first, query_all};
 

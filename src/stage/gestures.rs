@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 use web_sys::PointerEvent;
-use windtunnel_view::Entity;
+use windtunnel_query::Entity;
 
 use super::cut::{self, Segment};
 use super::dragging::{self, Press};

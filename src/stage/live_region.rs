@@ -4,8 +4,7 @@ use leptos::ev;
 use leptos::prelude::*;
 use leptos_use_event_listener::{UseEventListenerOptions, use_event_listener_with_options};
 use wasm_bindgen::JsCast;
-use windtunnel_view::ViewModel;
-use windtunnel_view::model::Caption;
+use windtunnel_model::{Caption, ViewModel};
 
 use crate::state::announcer::Topic;
 use crate::state::handle::PlayerHandle;

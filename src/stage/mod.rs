@@ -17,10 +17,10 @@ mod zoom;
 
 use leptos::prelude::*;
 use windtunnel_engine::world::ClusterId;
+use windtunnel_model::Stage as Picture;
 use windtunnel_player::PlayerCommand;
-use windtunnel_view::base::format::px;
-use windtunnel_view::model::Stage as Picture;
-use windtunnel_view::shapes::{background, motion, topology, view_box};
+use windtunnel_query::format::px;
+use windtunnel_shapes::{background, motion, topology, view_box};
 
 use super::actions::link_sliders::StageLinkSliders;
 use super::state::handle::PlayerHandle;

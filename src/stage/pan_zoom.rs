@@ -2,8 +2,8 @@
 
 use leptos::prelude::*;
 use web_sys::{KeyboardEvent, PointerEvent, WheelEvent};
-use windtunnel_view::model::Point;
-use windtunnel_view::stage::camera::Camera;
+use windtunnel_model::Point;
+use windtunnel_stage::camera::Camera;
 
 use super::zoom::{Motion, Zoom};
 use crate::browser::dom::{capture_pointer, closest};

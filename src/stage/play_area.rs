@@ -2,8 +2,8 @@
 
 use leptos::html::Div;
 use leptos::prelude::*;
+use windtunnel_model::Busy;
 use windtunnel_player::PlayerCommand;
-use windtunnel_view::model::Busy;
 
 use super::Stage;
 use crate::actions::context_menu::ContextMenu;

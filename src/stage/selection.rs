@@ -5,9 +5,9 @@ use web_sys::{Element, Event, FocusEvent, KeyboardEvent, MouseEvent};
 use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::world::ClusterId;
 use windtunnel_engine::world::results::Count;
+use windtunnel_model::{Point, Rect, Stage as Picture};
 use windtunnel_player::PlayerCommand;
-use windtunnel_view::Entity;
-use windtunnel_view::model::{Point, Rect, Stage as Picture};
+use windtunnel_query::Entity;
 
 use super::focus;
 use super::zoom::Zoom;

@@ -5,10 +5,10 @@ use std::sync::Arc;
 use leptos::prelude::*;
 use leptos::svg::Svg;
 use windtunnel_engine::world::ClusterId;
-use windtunnel_view::Entity;
-use windtunnel_view::base::format::{px, rounded};
-use windtunnel_view::model::{Point, Rect, Stage as Picture};
-use windtunnel_view::stage::camera::{Camera, Viewport};
+use windtunnel_model::{Point, Rect, Stage as Picture};
+use windtunnel_query::Entity;
+use windtunnel_query::format::{px, rounded};
+use windtunnel_stage::camera::{Camera, Viewport};
 
 use crate::state::handle::PlayerHandle;
 use crate::widgets::icon::{Icon, IconView};

@@ -6,10 +6,10 @@
 use leptos::prelude::*;
 use windtunnel_diagnosis::Offer;
 use windtunnel_engine::client::user_program::Language;
+use windtunnel_model::lesson::ExerciseView;
+use windtunnel_model::{ProgramState, ProgramView, Programs};
 use windtunnel_player::saved::{Draft, Label, ProgramDrafts};
 use windtunnel_player::{PlayerCommand, ProgramCommand};
-use windtunnel_view::model::lesson::ExerciseView;
-use windtunnel_view::model::{ProgramState, ProgramView, Programs};
 
 use super::handle::PlayerHandle;
 use crate::browser::storage::Area;

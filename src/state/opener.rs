@@ -3,9 +3,9 @@
 
 use js_sys::Date;
 use leptos::prelude::*;
+use windtunnel_model::Busy;
 use windtunnel_player::{OpenError, Opened, Opening, Source};
-use windtunnel_view::base::format::rounded;
-use windtunnel_view::model::Busy;
+use windtunnel_query::format::rounded;
 
 use super::slices::{now_ms, work_briefly, yield_to_browser};
 use crate::widgets::translation::phrase;

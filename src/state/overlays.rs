@@ -1,12 +1,11 @@
 //! The actions on the page that open something first: a menu, a form, or a cut over the stage.
 
 use leptos::prelude::*;
-
 use windtunnel_console::Form;
 use windtunnel_engine::world::Input;
-use windtunnel_view::Entity;
-use windtunnel_view::actions::table::MenuAction;
-use windtunnel_view::model::Point;
+use windtunnel_menus::table::MenuAction;
+use windtunnel_model::Point;
+use windtunnel_query::Entity;
 
 use super::handle::PlayerHandle;
 use crate::browser::dom::focus_first;

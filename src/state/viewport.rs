@@ -4,8 +4,8 @@ use leptos::html::Div;
 use leptos::prelude::*;
 use leptos_use_resize_observer::use_resize_observer;
 use wasm_bindgen::JsValue;
+use windtunnel_model::LayoutHints;
 use windtunnel_player::PlayerCommand;
-use windtunnel_view::LayoutHints;
 
 use super::handle::PlayerHandle;
 

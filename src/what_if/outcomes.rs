@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 use windtunnel_player::what_if::Still;
-use windtunnel_view::shapes::{background, motion, topology, view_box};
+use windtunnel_shapes::{background, motion, topology, view_box};
 
 use super::RUN_TITLES;
 use crate::browser::focus;

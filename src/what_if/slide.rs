@@ -5,8 +5,8 @@ use std::sync::Arc;
 use leptos::html::Div;
 use leptos::prelude::*;
 use leptos_use_resize_observer::use_resize_observer;
+use windtunnel_model::lesson::WordsView;
 use windtunnel_player::what_if::{AnswerModel, Still, WhatIf};
-use windtunnel_view::model::lesson::WordsView;
 
 use super::outcomes::picture;
 use crate::browser::dom::focus_first;

@@ -6,8 +6,8 @@ use leptos::prelude::*;
 use leptos::task::spawn_local;
 use wasm_bindgen::prelude::*;
 use windtunnel_engine::client::user_program::Language;
-use windtunnel_view::base::format::short;
-use windtunnel_view::panels::editing::LineMarks;
+use windtunnel_panels::editing::LineMarks;
+use windtunnel_query::format::short;
 
 use crate::browser::programs::{Editor, EditorModule, load};
 

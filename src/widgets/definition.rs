@@ -15,8 +15,8 @@ use wasm_bindgen::JsCast;
 use web_sys::{Element, FocusEvent, HtmlElement, KeyboardEvent, MouseEvent, PointerEvent};
 use windtunnel_lesson::glossary::Entry;
 use windtunnel_lesson::prose::StyledText;
-use windtunnel_view::model::lesson::WordsView;
-use windtunnel_view::panels::lesson_panel::TermMarker;
+use windtunnel_model::lesson::WordsView;
+use windtunnel_panels::lesson_panel::TermMarker;
 
 use super::translation::replaced;
 use crate::browser::dom::{closest, query, query_all};

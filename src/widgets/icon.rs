@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 
-pub(crate) use windtunnel_view::shapes::Icon;
+pub(crate) use windtunnel_shapes::Icon;
 
 /// Lets components draw an [`Icon`].
 pub(crate) trait IconView {

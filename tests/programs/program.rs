@@ -19,10 +19,10 @@ use windtunnel_engine::client::user_program::{Language, Stream};
 use windtunnel_engine::kernel::{Span, Time};
 use windtunnel_engine::world::{Input, Topology, WorkerId, World};
 use windtunnel_lesson::{Lesson, LessonStep};
+use windtunnel_model::ProgramView;
+use windtunnel_model::lesson::{TestState, WordsView};
 use windtunnel_player::{LessonStart, Player, PlayerCommand, ProgramCommand, Source};
 use windtunnel_testing::worlds;
-use windtunnel_view::model::ProgramView;
-use windtunnel_view::model::lesson::{TestState, WordsView};
 
 /// The screen time of a tick, in milliseconds.
 const TICK_MS: f64 = 100.0;

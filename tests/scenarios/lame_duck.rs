@@ -4,9 +4,9 @@ use windtunnel_engine::kernel::{ProcState, Span};
 use windtunnel_engine::nats::protocol::ServerOp;
 use windtunnel_engine::server::ServerSettings;
 use windtunnel_engine::world::Topology;
+use windtunnel_model::ActionKind;
 use windtunnel_player::{Player, PlayerCommand};
-use windtunnel_view::Entity;
-use windtunnel_view::model::ActionKind;
+use windtunnel_query::Entity;
 
 use crate::cluster::{APP, Cluster, R3, Wire};
 

@@ -5,8 +5,8 @@ use std::sync::Arc;
 use windtunnel_engine::kernel::Span;
 use windtunnel_lesson::Lesson;
 use windtunnel_lesson::controls::{ControlState, Values};
+use windtunnel_model::LayoutHints;
 use windtunnel_player::{Player, PlayerCommand};
-use windtunnel_view::LayoutHints;
 
 /// A figure with much traffic and no limit, so that it grows quickly.
 const FIGURE: &str = "---

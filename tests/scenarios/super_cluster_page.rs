@@ -3,10 +3,10 @@
 use windtunnel_engine::kernel::{LinkSpec, Span};
 use windtunnel_engine::world::{ClientSpec, ClusterId, Role, Topology, World};
 use windtunnel_lesson::Lesson;
+use windtunnel_model::{LayoutHints, LinkKind, LinkLine, LinkState, Rect, Sign, Stage};
 use windtunnel_player::{Player, PlayerCommand};
+use windtunnel_query::Entity;
 use windtunnel_testing::read_content;
-use windtunnel_view::Entity;
-use windtunnel_view::model::{LayoutHints, LinkKind, LinkLine, LinkState, Rect, Sign, Stage};
 
 /// The stage of the sandbox, of a lesson, of an embed, and of a phone.
 const SIZES: [(f64, f64); 4] = [(1280.0, 480.0), (860.0, 520.0), (700.0, 340.0), (390.0, 480.0)];
@@ -107,7 +107,7 @@ fn a_cut_gateway_and_the_lack_of_a_meta_leader_are_shown() {
     );
     let gateway = gateways(&player.view_model().stage)[0].entity.clone();
     let mut inspection =
-        windtunnel_view::panels::inspect::inspect(player.world(), &gateway, 1, &[]).unwrap();
+        windtunnel_panels::inspect::inspect(player.world(), &gateway, 1, &[]).unwrap();
     player.dispatch(PlayerCommand::ApplyInput(inspection.actions.remove(0).input));
     let captions = watch(&mut player);
     assert!(captions.contains("The gateway between"), "{captions}");

@@ -4,14 +4,13 @@ use windtunnel_engine::kernel::{EventKind, Span};
 use windtunnel_engine::server::Frame;
 use windtunnel_engine::world::faults::CUT;
 use windtunnel_engine::world::{ClusterId, History, Input, World};
+use windtunnel_events::wire;
+use windtunnel_model::{LayoutHints, LinkKind};
+use windtunnel_panels::inspect;
 use windtunnel_player::{Player, PlayerCommand};
+use windtunnel_query::Entity;
+use windtunnel_query::names::Names;
 use windtunnel_testing::worlds;
-use windtunnel_view::base::names::Names;
-use windtunnel_view::events::wire;
-use windtunnel_view::model::LinkKind;
-use windtunnel_view::panels::inspect;
-use windtunnel_view::text::caption;
-use windtunnel_view::{Entity, LayoutHints};
 
 use crate::cluster::{Cluster, store};
 
@@ -61,7 +60,7 @@ fn every_event_between_two_clusters_has_a_caption() {
     let names = Names::new(&world);
     let mut over_leafs = 0;
     for event in world.sim().trace().iter() {
-        let text = caption::event(names.into(), event).text();
+        let text = windtunnel_captions::event(names.into(), event).text();
         assert!(!text.trim_matches(['.', ' ']).is_empty(), "{:?}", event.kind);
         if let EventKind::Sent { frame: Frame::Leaf(op), .. } = &event.kind {
             over_leafs += 1;

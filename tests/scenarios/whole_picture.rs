@@ -10,10 +10,9 @@ use windtunnel_engine::kernel::Span;
 use windtunnel_engine::world::faults::CRASH;
 use windtunnel_engine::world::{ClusterId, Topology, World};
 use windtunnel_lesson::Lesson;
+use windtunnel_model::{LayoutHints, LinkKind};
 use windtunnel_player::{Player, PlayerCommand};
 use windtunnel_testing::read_content;
-use windtunnel_view::LayoutHints;
-use windtunnel_view::model::LinkKind;
 
 use crate::cluster::{Cluster, store};
 
@@ -262,7 +261,7 @@ fn a_folded_region_tells_what_is_wrong() {
         assert!(description.contains(expected), "{description}");
     };
     assert_says(&mut player, 2, "3/3 up, 6 streams, n1 leads");
-    let pace = windtunnel_view::Pace::Clock { factor: 10.0 };
+    let pace = windtunnel_model::Pace::Clock { factor: 10.0 };
     player.dispatch(PlayerCommand::SetPace(pace));
     player.dispatch(PlayerCommand::ApplyInput(CRASH.at("ap-south")));
     assert_says(&mut player, 2, "0/3 up");

@@ -9,8 +9,8 @@ use windtunnel_engine::kernel::{Rng, Span};
 use windtunnel_engine::world::results::Count;
 use windtunnel_engine::world::{ClusterId, EventKind, Note, Topology, World};
 use windtunnel_player::{Player, PlayerCommand};
+use windtunnel_query::Entity;
 use windtunnel_testing::worlds;
-use windtunnel_view::Entity;
 
 const SEEDS: u64 = 12;
 /// The number of changes in each world.

@@ -12,13 +12,11 @@ type Imports = BTreeMap<String, BTreeSet<String>>;
 const OTHER_LAYERS: &[&str] = &[
     "crates/console/src/",
     "crates/lesson/src/",
+    "crates/panels/src/",
     "crates/player/src/",
     "crates/samples/src/",
+    "crates/stage/src/",
     "crates/testing/src/conformance/",
-    "crates/view/src/",
-    "crates/view/src/panels/",
-    "crates/view/src/stage/",
-    "crates/view/src/text/",
     "src/",
 ];
 

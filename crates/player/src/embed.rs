@@ -5,7 +5,7 @@ use windtunnel_lesson::index::{CHALLENGE_FOLDER, TALK_FOLDER};
 use windtunnel_lesson::playground;
 use windtunnel_lesson::saved_run::SavedRun;
 use windtunnel_lesson::{page, third_party};
-use windtunnel_view::shapes::svg::ColorScheme;
+use windtunnel_shapes::svg::ColorScheme;
 
 use crate::{figure_image, lesson_editor};
 
@@ -269,11 +269,12 @@ fn escape(text: &str) -> String {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use windtunnel_engine::kernel::{LoggedInput, Time};
     use windtunnel_engine::world::Input;
     use windtunnel_lesson::place::Place;
     use windtunnel_testing::worlds;
+
+    use super::*;
 
     const SITE: &str = "https://example.org/wind/";
 

@@ -1,7 +1,7 @@
 //! A figure as an image file, which the element `<wind-tunnel>` shows on paper and until the figure starts.
 
-use windtunnel_view::shapes::svg::{self, ColorScheme, Painter};
-use windtunnel_view::{LayoutHints, ViewModel};
+use windtunnel_model::{LayoutHints, ViewModel};
+use windtunnel_shapes::svg::{self, ColorScheme, Painter};
 
 use crate::{Player, PlayerCommand};
 

@@ -1,7 +1,7 @@
 //! The application without its DOM: playback, what-ifs, lesson drafts, embeds and saved work.
 //!
 //! A [`Player`] owns the history of a world and decides which moment is shown. It takes [`PlayerCommand`]s,
-//! and returns that moment as a [`ViewModel`](windtunnel_view::ViewModel).
+//! and returns that moment as a [`ViewModel`](windtunnel_model::ViewModel).
 //!
 //! This crate must not know Leptos, the DOM or the wall clock: the page passes in sizes and elapsed time, so
 //! all of it is tested natively.

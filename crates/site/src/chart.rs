@@ -1,8 +1,8 @@
 //! The chart of a playground as static HTML, with the elements of the live one in `src/controls`.
 
 use maud::{Markup, html};
-use windtunnel_view::model::ChartView;
-use windtunnel_view::shapes;
+use windtunnel_model::ChartView;
+use windtunnel_shapes as shapes;
 
 use crate::picture::drawing;
 

@@ -3,7 +3,7 @@
 
 use maud::{Markup, html};
 use windtunnel_lesson::controls::{ControlKind, ControlState};
-use windtunnel_view::model::controls::ControlsView;
+use windtunnel_model::controls::ControlsView;
 
 /// Draws the controls in their states.
 pub(crate) fn list(view: &ControlsView) -> Markup {

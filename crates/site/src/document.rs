@@ -2,8 +2,8 @@
 
 use anyhow::{Context, Result};
 use maud::{Markup, html};
-use windtunnel_view::ViewModel;
-use windtunnel_view::shapes::svg::{PREVIEW_HEIGHT, PREVIEW_WIDTH};
+use windtunnel_model::ViewModel;
+use windtunnel_shapes::svg::{PREVIEW_HEIGHT, PREVIEW_WIDTH};
 
 /// The folder of the pictures.
 pub(crate) const STILLS: &str = "stills";

@@ -2,7 +2,7 @@
 
 use maud::{Markup, html};
 use windtunnel_player::{FIGURE_WIDTHS, Player, figure_image};
-use windtunnel_view::shapes::Icon;
+use windtunnel_shapes::Icon;
 
 use crate::picture::{drawing, icon, patterns, still};
 use crate::{chart, controls};

@@ -30,7 +30,7 @@ use anyhow::{Context, Result};
 use clap::Parser;
 use windtunnel_lesson::{course, page};
 use windtunnel_player::{Player, figure_image};
-use windtunnel_view::shapes::svg::{self, ColorScheme, Painter};
+use windtunnel_shapes::svg::{self, ColorScheme, Painter};
 
 use catalog::Catalog;
 use document::Page;

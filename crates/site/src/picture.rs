@@ -5,9 +5,9 @@
 //! live stage.
 
 use maud::{Markup, PreEscaped, html};
+use windtunnel_model::{LayoutHints, ViewModel};
 use windtunnel_player::{Player, PlayerCommand};
-use windtunnel_view::shapes::{Icon, Shape, background, svg};
-use windtunnel_view::{LayoutHints, ViewModel};
+use windtunnel_shapes::{Icon, Shape, background, svg};
 
 /// A stage for which a picture is laid out.
 #[derive(Clone, Copy)]

@@ -6,7 +6,7 @@ use windtunnel_lesson::course::Topic;
 use windtunnel_lesson::{Lesson, page, playground};
 use windtunnel_player::Player;
 use windtunnel_player::drawer::DrawerTab;
-use windtunnel_view::shapes::Icon;
+use windtunnel_shapes::Icon;
 
 use crate::picture::{MEDIUM, NARROW, SMALL, WIDE_PLAYGROUND, brand, icon};
 use crate::{chart, controls, status_table};

@@ -3,8 +3,8 @@
 use anyhow::{Context, Result};
 use resvg::tiny_skia::{Color, Pixmap, Transform};
 use resvg::usvg::{FontdbResolver, Options, Resolvers, Tree, fontdb};
-use windtunnel_view::Token;
-use windtunnel_view::shapes::svg::{PREVIEW_HEIGHT, PREVIEW_WIDTH};
+use windtunnel_model::Token;
+use windtunnel_shapes::svg::{PREVIEW_HEIGHT, PREVIEW_WIDTH};
 
 /// Returns the fonts. They come with this program, so the result is the same on every machine.
 pub(crate) fn fonts() -> FontdbResolver {
@@ -40,7 +40,7 @@ pub(crate) fn png(svg: &str, fonts: &FontdbResolver) -> Result<Vec<u8>> {
 mod tests {
     use std::collections::BTreeSet;
 
-    use windtunnel_view::shapes::svg::ColorScheme;
+    use windtunnel_shapes::svg::ColorScheme;
 
     use super::*;
 

@@ -7,10 +7,10 @@ use maud::{Markup, html};
 use windtunnel_lesson::index::{CHALLENGE_FOLDER, TALK_FOLDER};
 use windtunnel_lesson::prose::{Block, StyledText, Target};
 use windtunnel_lesson::{Lesson, Part, check, page};
+use windtunnel_model::ViewModel;
 use windtunnel_player::{LessonCommand, Player, PlayerCommand};
 use windtunnel_samples::{Code, Language};
-use windtunnel_view::ViewModel;
-use windtunnel_view::shapes::{Shape, svg};
+use windtunnel_shapes::{Shape, svg};
 
 use crate::document::Page;
 use crate::figure;

@@ -4,8 +4,8 @@
 mod picture;
 
 use leptos::prelude::*;
+use windtunnel_model::{Caption, CaptionSpan};
 use windtunnel_player::PlayerCommand;
-use windtunnel_view::model::{Caption, CaptionSpan};
 
 use super::lesson::ThirdPartyNotes;
 use crate::actions::blocked::BlockedDialog;

@@ -4,9 +4,9 @@ use leptos::html::Div;
 use leptos::prelude::*;
 use leptos::svg::Svg;
 use leptos_use_resize_observer::use_resize_observer;
+use windtunnel_model::LayoutHints;
 use windtunnel_player::PlayerCommand;
-use windtunnel_view::LayoutHints;
-use windtunnel_view::shapes::{background, motion, topology, view_box};
+use windtunnel_shapes::{background, motion, topology, view_box};
 
 use crate::state::handle::PlayerHandle;
 use crate::widgets::svg::Drawing;

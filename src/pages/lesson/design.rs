@@ -1,8 +1,8 @@
 //! A task in which the learner designs something: its controls, the button that tests them, and the verdicts.
 
 use leptos::prelude::*;
+use windtunnel_model::lesson::{ActionText, DesignView, GoalView, TestState, TestView};
 use windtunnel_player::{LessonCommand, PlayerCommand};
-use windtunnel_view::model::lesson::{ActionText, DesignView, GoalView, TestState, TestView};
 
 use super::hint::Hint;
 use super::inline::words;

@@ -3,9 +3,9 @@
 use std::mem::discriminant;
 
 use leptos::prelude::*;
+use windtunnel_model::lesson::{GoalView, TestState};
 use windtunnel_player::drawer::DrawerTab;
 use windtunnel_player::{LessonCommand, PlayerCommand};
-use windtunnel_view::model::lesson::{GoalView, TestState};
 
 use super::hint::Hint;
 use super::inline::words;

@@ -1,7 +1,7 @@
 //! The hint of a task, and the button that shows it.
 
 use leptos::prelude::*;
-use windtunnel_view::model::lesson::WordsView;
+use windtunnel_model::lesson::WordsView;
 
 use super::inline::words;
 use super::speech::text_of;

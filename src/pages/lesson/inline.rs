@@ -2,9 +2,8 @@
 
 use leptos::prelude::*;
 use web_sys::Url;
-
 use windtunnel_lesson::page;
-use windtunnel_view::model::lesson::WordsView;
+use windtunnel_model::lesson::WordsView;
 
 use crate::actions::command_link::command;
 use crate::actions::entity_link::entity_link;

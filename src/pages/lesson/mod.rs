@@ -20,9 +20,9 @@ mod text;
 mod third_party;
 
 use leptos::prelude::*;
+use windtunnel_model::ViewModel;
+use windtunnel_model::lesson::{NextStep, Panels as NeededPanels};
 use windtunnel_player::drawer::DrawerTab;
-use windtunnel_view::ViewModel;
-use windtunnel_view::model::lesson::{NextStep, Panels as NeededPanels};
 
 use crate::browser::screen::Screen;
 use crate::browser::url_options::UrlOptions;

@@ -1,10 +1,10 @@
 //! The buttons that lead through a lesson: back, next, again, and from its end to the next lesson.
 
 use leptos::prelude::*;
+use windtunnel_model::lesson::{NextStep, TestState};
 use windtunnel_player::drawer::DrawerTab;
 use windtunnel_player::saved::LessonProgress;
 use windtunnel_player::{LessonCommand, PlayerCommand};
-use windtunnel_view::model::lesson::{NextStep, TestState};
 
 use super::CurrentLesson;
 use super::text::go_to_open_part;

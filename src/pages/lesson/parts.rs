@@ -1,8 +1,8 @@
 //! The parts of a step: text, the lesson's own actions, questions and tasks. Finished ones take little room.
 
 use leptos::prelude::*;
+use windtunnel_model::lesson::{ActionText, AskView, ChoiceView, GoalView, LessonItem};
 use windtunnel_player::{LessonCommand, PlayerCommand};
-use windtunnel_view::model::lesson::{ActionText, AskView, ChoiceView, GoalView, LessonItem};
 
 use super::design::design;
 use super::exercise::exercise;

@@ -1,9 +1,8 @@
 //! The blocks of a lesson's Markdown as elements. Their words are always text, never HTML.
 
 use leptos::prelude::*;
-
 use windtunnel_lesson::prose::Block;
-use windtunnel_view::model::lesson::WordsView;
+use windtunnel_model::lesson::WordsView;
 
 use super::inline::words;
 use crate::state::handle::PlayerHandle;

@@ -2,10 +2,8 @@
 //! commands, or the takeaway.
 
 use leptos::prelude::*;
+use windtunnel_model::lesson::{AskView, ChoiceView, LessonItem, LessonView, NextCommands, Slide};
 use windtunnel_player::{LessonCommand, PlayerCommand};
-use windtunnel_view::model::lesson::{
-    AskView, ChoiceView, LessonItem, LessonView, NextCommands, Slide,
-};
 
 use super::CurrentLesson;
 use super::inline::{plain, words};

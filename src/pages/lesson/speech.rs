@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 use windtunnel_lesson::prose::Block;
-use windtunnel_view::model::lesson::{
+use windtunnel_model::lesson::{
     ActionText, AskView, LessonItem, LessonView, NextStep, Verdict, WordsView,
 };
 

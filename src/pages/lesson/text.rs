@@ -5,8 +5,8 @@ use leptos::html::Div;
 use leptos::prelude::*;
 use leptos_use_resize_observer::use_resize_observer;
 use wasm_bindgen::JsCast;
+use windtunnel_model::lesson::{LessonItem, LessonView, NextStep, TestState};
 use windtunnel_player::PlayerCommand;
-use windtunnel_view::model::lesson::{LessonItem, LessonView, NextStep, TestState};
 
 use super::code::CodePanel;
 use super::navigation::Ending;

@@ -7,7 +7,7 @@ use windtunnel_lesson::third_party::Verdict;
 use windtunnel_player::embed::{Embed, Subject};
 use windtunnel_player::{LessonStart, Source, figure_image, lesson_editor};
 use windtunnel_scorm::SITE_FOLDER;
-use windtunnel_view::shapes::svg::ColorScheme;
+use windtunnel_shapes::svg::ColorScheme;
 
 use super::drafts::DraftStore;
 use crate::actions::save_svg::style_sheet;

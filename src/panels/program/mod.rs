@@ -7,9 +7,9 @@ use std::sync::Arc;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 use windtunnel_engine::client::user_program::Language;
-use windtunnel_view::Entity;
-use windtunnel_view::model::ProgramState;
-use windtunnel_view::panels::editing::{LineMarks, guess_language, is_source_file};
+use windtunnel_model::ProgramState;
+use windtunnel_panels::editing::{LineMarks, guess_language, is_source_file};
+use windtunnel_query::Entity;
 
 use crate::browser::read_file::{has_files, read_file, take_dropped_files};
 use crate::state::autosave::is_kept_by_host;

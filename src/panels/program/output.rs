@@ -5,9 +5,9 @@ use leptos::prelude::*;
 use windtunnel_engine::client::user_program::{
     Fragment, Hint, Language, Output, Piece, Source, Stream,
 };
-use windtunnel_view::base::format::short;
-use windtunnel_view::model::{FragmentNumbers, ProgramState, ProgramView};
-use windtunnel_view::panels::editing::{example, line_at};
+use windtunnel_model::{FragmentNumbers, ProgramState, ProgramView};
+use windtunnel_panels::editing::{example, line_at};
+use windtunnel_query::format::short;
 
 use crate::actions::diagnosis::diagnosis_with_offers;
 use crate::state::drafts::{Drafts, NEW_DRAFT};

@@ -8,9 +8,9 @@ use windtunnel_console::{ConsoleEntry, Output, consequences};
 use windtunnel_diagnosis::Diagnosis;
 use windtunnel_engine::client::object::File;
 use windtunnel_engine::world::Consequence;
+use windtunnel_menus::table::is_query;
 use windtunnel_player::PlayerCommand;
 use windtunnel_player::drawer::DrawerTab;
-use windtunnel_view::actions::table::is_query;
 
 use super::PlayerHandle;
 

@@ -15,12 +15,12 @@ use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::world::{Input, World};
 use windtunnel_lesson::limits::Limits;
 use windtunnel_lesson::saved_run::SavedRun;
+use windtunnel_menus::table::MenuAction;
+use windtunnel_model::{Motion, ViewModel};
 use windtunnel_player::drawer::DrawerTab;
 use windtunnel_player::what_if::{Still, WhatIf, WhatIfModel};
 use windtunnel_player::{Direction, Opened, Player, PlayerCommand};
-use windtunnel_view::actions::table::MenuAction;
-use windtunnel_view::model::Motion;
-use windtunnel_view::{Entity, ViewModel};
+use windtunnel_query::Entity;
 
 use super::announcer::{Announcer, Topic};
 use super::opener::Opener;

@@ -3,8 +3,8 @@
 use leptos::prelude::*;
 use windtunnel_engine::kernel::Time;
 use windtunnel_engine::world::bucket::BucketKind;
+use windtunnel_panels::results::Runs;
 use windtunnel_player::what_if::{PairModel, WhatIf};
-use windtunnel_view::panels::results::Runs;
 
 use super::{PlayerHandle, PlayerState};
 

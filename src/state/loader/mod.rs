@@ -12,12 +12,12 @@ use leptos::prelude::*;
 use leptos::task::spawn_local;
 use leptos_use_event_listener::use_event_listener;
 use windtunnel_lesson::limits::Limits;
+use windtunnel_model::controls::PlaygroundView;
+use windtunnel_model::lesson::LessonView;
 use windtunnel_player::host::PreparedContent;
 use windtunnel_player::saved::SavedWork;
 use windtunnel_player::what_if::WhatIf;
 use windtunnel_player::{Opened, Player, PlayerCommand};
-use windtunnel_view::LessonView;
-use windtunnel_view::model::controls::PlaygroundView;
 
 use super::autosave::{Autosave, Session};
 use super::catalog;

@@ -11,7 +11,7 @@ use windtunnel_player::host::PreparedContent;
 use windtunnel_player::saved::{Label, LessonProgress, SavedWork};
 use windtunnel_player::what_if::WhatIf;
 use windtunnel_player::{OpenError, Opened, PlayerCommand, Source};
-use windtunnel_view::Entity;
+use windtunnel_query::Entity;
 
 use super::{Loader, OtherTab};
 use crate::browser::url_options::{is_framed, is_revisit, replace_address};

@@ -3,8 +3,7 @@
 use leptos::prelude::document;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement, Node};
-
-use windtunnel_view::shapes::{SLIDE_ATTRIBUTE, Shape};
+use windtunnel_shapes::{SLIDE_ATTRIBUTE, Shape};
 
 /// An element of the page, and the shape it shows.
 struct Drawn {

@@ -7,10 +7,9 @@ mod layer;
 
 use leptos::prelude::*;
 use leptos::svg::G;
+use windtunnel_shapes::Shape;
 
 use layer::Layer;
-
-use windtunnel_view::shapes::Shape;
 
 /// A group that always shows these shapes.
 #[component]

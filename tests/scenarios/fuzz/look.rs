@@ -6,9 +6,10 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use windtunnel_engine::kernel::EventId;
 use windtunnel_engine::world::{ClusterId, World};
 use windtunnel_lesson::saved_run::SavedRun;
+use windtunnel_model::ViewModel;
 use windtunnel_player::{Opened, Opening, Player, PlayerCommand, Source};
-use windtunnel_view::shapes::{self, Shape};
-use windtunnel_view::{Entity, ViewModel};
+use windtunnel_query::Entity;
+use windtunnel_shapes::{self as shapes, Shape};
 
 use super::work::bounded;
 

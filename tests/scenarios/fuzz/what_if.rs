@@ -1,9 +1,9 @@
 //! Uses *What if…* like the page does: opens its menu, and compares two runs slice by slice.
 
 use windtunnel_lesson::saved_run::SavedRun;
+use windtunnel_model::LayoutHints;
 use windtunnel_player::what_if::{MenuRow, OnStage, WhatIf, WhatIfMenu};
 use windtunnel_player::{Opened, Player, PlayerCommand};
-use windtunnel_view::LayoutHints;
 use windtunnel_what_if::Change;
 
 use super::look::open_in_slices;

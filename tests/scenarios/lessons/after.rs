@@ -1,9 +1,9 @@
 //! The page right after an action of the learner: what it says then is true, and stays true.
 
 use windtunnel_engine::kernel::Span;
+use windtunnel_model::lesson::{LessonView, NextStep};
 use windtunnel_player::PlayerCommand;
 use windtunnel_samples::Language;
-use windtunnel_view::model::lesson::{LessonView, NextStep};
 
 use super::learner::Learner;
 use super::{named, solutions};

@@ -9,10 +9,10 @@ use windtunnel_lesson::controls::{ControlKind, ControlState, Values};
 use windtunnel_lesson::course;
 use windtunnel_lesson::design::Design;
 use windtunnel_lesson::{Lesson, Part, design, design_check, wrong_answers};
+use windtunnel_model::lesson::{DesignView, NextStep, TestState};
 use windtunnel_player::host::{Report, Reporter, Solved};
 use windtunnel_player::{LessonCommand, PlayerCommand, pacing};
 use windtunnel_testing::read_text;
-use windtunnel_view::model::lesson::{DesignView, NextStep, TestState};
 
 use super::learner::Learner;
 use super::{files_in, links, parts, play, read};

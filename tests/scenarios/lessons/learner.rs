@@ -5,10 +5,10 @@ use std::sync::Arc;
 use windtunnel_lesson::limits::Limits;
 use windtunnel_lesson::saved_run::SavedRun;
 use windtunnel_lesson::{Lesson, Part};
+use windtunnel_model::lesson::{LessonItem, LessonView, NextStep, Verdict};
 use windtunnel_player::{
     LessonCommand, LessonStart, MAX_READER_WAIT_MS, Player, PlayerCommand, Source,
 };
-use windtunnel_view::model::lesson::{LessonItem, LessonView, NextStep, Verdict};
 
 /// The time between two pictures, in milliseconds.
 const TICK_MS: f64 = 50.0;

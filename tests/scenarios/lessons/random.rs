@@ -5,7 +5,7 @@ use windtunnel_engine::kernel::Rng;
 use windtunnel_engine::world::faults::{CRASH, PAUSE, STOP};
 use windtunnel_engine::world::{ClusterId, Input};
 use windtunnel_player::{LessonCommand, PlayerCommand};
-use windtunnel_view::Entity;
+use windtunnel_query::Entity;
 
 use super::Learner;
 

@@ -7,11 +7,11 @@ use windtunnel_engine::kernel::Rng;
 use windtunnel_lesson::Lesson;
 use windtunnel_lesson::limits::Limits;
 use windtunnel_lesson::saved_run::SavedRun;
+use windtunnel_model::lesson::{LessonItem, NextStep};
 use windtunnel_player::host::{Report, Reporter};
 use windtunnel_player::saved::SavedWork;
 use windtunnel_player::{LessonCommand, LessonStart, Player, PlayerCommand, Source};
 use windtunnel_testing::sweep_size;
-use windtunnel_view::model::lesson::{LessonItem, NextStep};
 
 use super::{Learner, open};
 

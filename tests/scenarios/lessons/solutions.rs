@@ -3,9 +3,9 @@
 
 use windtunnel_engine::world::faults::{CRASH, CUT, PAUSE, STOP};
 use windtunnel_engine::world::{ClusterId, Input};
+use windtunnel_model::lesson::{LessonItem, LessonView, NextStep};
 use windtunnel_player::PlayerCommand;
-use windtunnel_view::Entity;
-use windtunnel_view::model::lesson::{LessonItem, LessonView, NextStep};
+use windtunnel_query::Entity;
 
 use super::Learner;
 

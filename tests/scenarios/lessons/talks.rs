@@ -10,9 +10,9 @@ use windtunnel_engine::world::results::{Count, Downtime, Measure};
 use windtunnel_lesson::index::TALK_FOLDER;
 use windtunnel_lesson::prose::Block;
 use windtunnel_lesson::{Autoplay, Lesson, Part, what_if_check};
+use windtunnel_model::lesson::{LessonItem, NextStep, Slide};
+use windtunnel_model::{Cell, CellKind, LayoutHints};
 use windtunnel_player::{Direction, LessonCommand, PlayerCommand};
-use windtunnel_view::model::lesson::{LessonItem, NextStep, Slide};
-use windtunnel_view::model::{Cell, CellKind, LayoutHints};
 
 use super::learner::Learner;
 

@@ -4,9 +4,9 @@ use std::fmt::Write;
 use std::sync::Arc;
 
 use windtunnel_lesson::Lesson;
+use windtunnel_model::ViewModel;
+use windtunnel_model::lesson::{TestState, WordsView};
 use windtunnel_player::{LessonCommand, Player, PlayerCommand};
-use windtunnel_view::model::ViewModel;
-use windtunnel_view::model::lesson::{TestState, WordsView};
 
 use super::writer::Writer;
 

@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use windtunnel_lesson::prose::plain;
 use windtunnel_lesson::{Lesson, Part, WaitReason};
+use windtunnel_model::lesson::{ActionText, LessonItem, LessonView};
 use windtunnel_player::{LessonCommand, Player, PlayerCommand};
-use windtunnel_view::model::lesson::{ActionText, LessonItem, LessonView};
 
 use super::writer::Writer;
 

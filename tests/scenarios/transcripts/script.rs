@@ -11,9 +11,10 @@ use windtunnel_engine::world::World;
 use windtunnel_lesson::Lesson;
 use windtunnel_lesson::controls::{ControlKind, ControlState, Values};
 use windtunnel_lesson::playground::FIGURE_FOLDER;
+use windtunnel_model::LayoutHints;
 use windtunnel_player::{Player, PlayerCommand, Source};
+use windtunnel_query::Entity;
 use windtunnel_testing::{read_content, worlds};
-use windtunnel_view::{Entity, LayoutHints};
 
 use super::writer::Writer;
 

@@ -1,7 +1,7 @@
 //! The scoreboards of *What if…*, for a transcript.
 
+use windtunnel_model::lesson::WordsView;
 use windtunnel_player::what_if::{MenuRow, OnStage, PairModel, ScoreCell, WhatIf, WhatIfMenu};
-use windtunnel_view::model::lesson::WordsView;
 
 use super::writer::{Writer, stage_lines};
 

@@ -5,11 +5,11 @@ use std::sync::Arc;
 
 use windtunnel_diagnosis::Diagnosis;
 use windtunnel_engine::world::results::Count;
+use windtunnel_model::{Caption, LayoutHints, Motion, Section, Stage, ViewModel};
 use windtunnel_player::{Player, PlayerCommand};
-use windtunnel_view::model::{Caption, LayoutHints, Motion, Section, Stage, ViewModel};
-use windtunnel_view::query::availability::StatusTableView;
-use windtunnel_view::query::last_call::Answer;
-use windtunnel_view::shapes::{self, Shape};
+use windtunnel_query::availability::StatusTableView;
+use windtunnel_query::last_call::Answer;
+use windtunnel_shapes::{self as shapes, Shape};
 
 /// The number of ticks in a second of screen time.
 const TICKS_PER_SECOND: u32 = 10;

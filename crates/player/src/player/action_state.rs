@@ -7,11 +7,11 @@ use std::task::Poll;
 use windtunnel_engine::kernel::{BranchId, EventKind, LoggedInput, Span};
 use windtunnel_engine::world::Input;
 use windtunnel_engine::world::forecast::Forecast;
-use windtunnel_view::base::names::Names;
-use windtunnel_view::base::traffic_class::Class;
-use windtunnel_view::query::busy::is_busy;
-use windtunnel_view::query::causes::causes;
-use windtunnel_view::query::pending::{Due, Pending, pending};
+use windtunnel_model::traffic_class::Class;
+use windtunnel_query::busy::is_busy;
+use windtunnel_query::causes::causes;
+use windtunnel_query::names::Names;
+use windtunnel_query::pending::{Due, Pending, pending};
 
 use super::playback::Playback;
 use super::timeline::Timeline;

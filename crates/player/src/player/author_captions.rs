@@ -10,7 +10,7 @@ use windtunnel_engine::world::World;
 use windtunnel_lesson::captions::{AuthorCaption, Captions};
 use windtunnel_lesson::condition::Context;
 use windtunnel_lesson::prose::StyledText;
-use windtunnel_view::model::{Caption, CaptionSpan};
+use windtunnel_model::{Caption, CaptionSpan};
 
 use super::timeline::{Cursor, Timeline};
 

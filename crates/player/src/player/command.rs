@@ -11,9 +11,9 @@ use windtunnel_engine::client::user_program::Language;
 use windtunnel_engine::kernel::{BranchId, EventId, ProcId, Time};
 use windtunnel_engine::world::{ClusterId, Input};
 use windtunnel_lesson::controls::Values;
-use windtunnel_view::base::entity::Entity;
-use windtunnel_view::base::traffic_class::Class;
-use windtunnel_view::model::{LayoutHints, Pace};
+use windtunnel_model::traffic_class::Class;
+use windtunnel_model::{LayoutHints, Pace};
+use windtunnel_query::Entity;
 
 /// Something that the user asks of the player. Requests are executed one after the other.
 #[derive(Debug)]
@@ -101,7 +101,7 @@ pub enum PlayerCommand {
     StopFollowing,
     /// Changes the pace.
     SetPace(Pace),
-    /// Lets an application publish, as its button does (see [`windtunnel_view::model::AppButton`]).
+    /// Lets an application publish, as its button does (see [`windtunnel_model::AppButton`]).
     Publish(ProcId),
     /// Uses a control of the playground or of the lesson's step.
     UseControl {

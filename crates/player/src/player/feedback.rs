@@ -5,9 +5,9 @@ use std::collections::BTreeMap;
 use windtunnel_engine::kernel::EventId;
 use windtunnel_engine::world::World;
 use windtunnel_engine::world::results::HarmKind;
-use windtunnel_view::events::step_index::Hop;
-use windtunnel_view::model::{Pulse, Stage};
-use windtunnel_view::stage::parts::motion;
+use windtunnel_events::step_index::Hop;
+use windtunnel_model::{Pulse, Stage};
+use windtunnel_stage::parts::motion;
 
 use super::timeline::Timeline;
 

@@ -1,12 +1,12 @@
 //! A playground as a figure in an article. The text around it must not move, so its height is fixed at the
 //! start. It has no panels, so its caption also says why a press has failed.
 
+use windtunnel_captions::Topic;
 use windtunnel_diagnosis::Ending;
-use windtunnel_view::model::{Caption, CaptionSpan, LayoutHints};
-use windtunnel_view::query::diagnosis;
-use windtunnel_view::stage::layout::{Slots, Unfolding};
-use windtunnel_view::stage::parts::{self, Attention};
-use windtunnel_view::text::caption::Topic;
+use windtunnel_model::{Caption, CaptionSpan, LayoutHints};
+use windtunnel_query::diagnosis;
+use windtunnel_stage::layout::{Slots, Unfolding};
+use windtunnel_stage::parts::{self, Attention};
 
 use super::playback::Playback;
 use super::{Player, shown};

@@ -2,7 +2,7 @@
 
 use windtunnel_engine::kernel::Span;
 use windtunnel_lesson::saved_run::FollowedMessage;
-use windtunnel_view::panels::journey::MessageKey;
+use windtunnel_panels::journey::MessageKey;
 
 use super::Player;
 use super::command::PlayerCommand;

@@ -2,7 +2,7 @@
 //! the user can go back in it. A figure may be left running for hours, and no one goes back there.
 
 use windtunnel_lesson::controls::{ControlKind, ControlState, Values};
-use windtunnel_view::model::{Caption, CaptionSpan};
+use windtunnel_model::{Caption, CaptionSpan};
 
 use super::Player;
 use super::modes::Mode;

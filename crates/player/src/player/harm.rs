@@ -5,13 +5,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use windtunnel_captions::{MIN_NEWS_WEIGHT, Story, Topic, harmed_stream};
 use windtunnel_engine::kernel::{EventId, Span};
 use windtunnel_engine::world::World;
 use windtunnel_engine::world::results::{Count, Harm, HarmKind};
-use windtunnel_view::model::{Caption, CaptionSpan};
-use windtunnel_view::query::busy::is_busy;
-use windtunnel_view::query::shown::Shown;
-use windtunnel_view::text::caption::{MIN_NEWS_WEIGHT, Story, Topic, harmed_stream};
+use windtunnel_model::{Caption, CaptionSpan};
+use windtunnel_query::busy::is_busy;
+use windtunnel_query::shown::Shown;
 
 use super::feedback::HarmReading;
 use super::moments::{Moment, Reason};

@@ -1,12 +1,12 @@
 //! A speaker's actions beside a presentation. The presentation goes on without them, so a notice names them,
 //! and an edited setting is offered as a what-if.
 
+use windtunnel_captions::describe_input;
 use windtunnel_engine::kernel::LoggedInput;
 use windtunnel_engine::world::{Input, World};
 use windtunnel_lesson::Autoplay;
-use windtunnel_view::base::format::count;
-use windtunnel_view::query::calls::only_reads;
-use windtunnel_view::text::caption::describe_input;
+use windtunnel_query::calls::only_reads;
+use windtunnel_query::format::count;
 use windtunnel_what_if::{CHANGES, Change, Run, Survey};
 
 use super::Player;

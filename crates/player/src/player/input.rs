@@ -7,9 +7,9 @@ use windtunnel_engine::client::Client;
 use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::world::{Input, World};
 use windtunnel_lesson::Press;
-use windtunnel_view::actions::add_app::new_app;
-use windtunnel_view::base::entity::Entity;
-use windtunnel_view::query::busy::busy_apps;
+use windtunnel_menus::add_app::new_app;
+use windtunnel_query::Entity;
+use windtunnel_query::busy::busy_apps;
 
 use super::Player;
 use super::command::Request;

@@ -64,10 +64,10 @@ use windtunnel_engine::client::object::Content;
 use windtunnel_engine::client::{Activity, Client};
 use windtunnel_engine::kernel::Time;
 use windtunnel_engine::world::World;
-use windtunnel_view::actions::buttons;
-use windtunnel_view::base::entity::Entity;
-use windtunnel_view::model::{Motion, ViewModel};
-use windtunnel_view::query::promotion::successor;
+use windtunnel_menus::buttons;
+use windtunnel_model::{Motion, ViewModel};
+use windtunnel_query::Entity;
+use windtunnel_query::promotion::successor;
 
 use command::{PlayerCommand, ProgramCommand, Request};
 use lesson_runner::LessonRunner;

@@ -1,12 +1,12 @@
 //! Moments: the steps of a branch that have a caption. They are kept in parts, each of which tells of one
 //! action, or of a stretch in which the user only watches.
 
+use windtunnel_captions::{MIN_NOTABLE_WEIGHT, Role, Story, StoryKind, Topic};
 use windtunnel_engine::kernel::{EventId, EventKind, Span, Time};
 use windtunnel_engine::world::Event;
-use windtunnel_view::base::names::Names;
-use windtunnel_view::events::step_index::Hop;
-use windtunnel_view::query::causes::causes;
-use windtunnel_view::text::caption::{MIN_NOTABLE_WEIGHT, Role, Story, StoryKind, Topic};
+use windtunnel_events::step_index::Hop;
+use windtunnel_query::causes::causes;
+use windtunnel_query::names::Names;
 
 /// The least latency of a link whose crossing is shown although it has no caption.
 const MIN_SLOW_LINK_LATENCY: Span = Span::millis(5);

@@ -2,8 +2,8 @@
 //! known yet, the player looks ahead and shows their highlights.
 
 use windtunnel_lesson::WaitReason;
-use windtunnel_view::Pace;
-use windtunnel_view::query::busy::is_busy;
+use windtunnel_model::Pace;
+use windtunnel_query::busy::is_busy;
 
 use super::Player;
 use super::command::LessonCommand;

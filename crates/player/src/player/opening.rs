@@ -13,8 +13,8 @@ use windtunnel_engine::world::{Role, World};
 use windtunnel_lesson::place::Place;
 use windtunnel_lesson::saved_run::SavedRun;
 use windtunnel_lesson::{Lesson, LessonEvent, Playthrough};
-use windtunnel_view::model::Busy;
-use windtunnel_view::query::files;
+use windtunnel_model::Busy;
+use windtunnel_query::files;
 
 use super::command::LessonCommand;
 use super::lesson_runner::{LessonRunner, PrepareUntil};

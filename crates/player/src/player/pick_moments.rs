@@ -3,8 +3,8 @@
 
 use std::cmp::Reverse;
 
+use windtunnel_captions::MIN_SHOWN_WEIGHT;
 use windtunnel_engine::kernel::EventId;
-use windtunnel_view::text::caption::MIN_SHOWN_WEIGHT;
 
 use super::moments::{Cursor, Moment, Reason};
 

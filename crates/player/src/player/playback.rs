@@ -10,10 +10,10 @@ use windtunnel_console::TRACE_INBOX_PREFIX;
 use windtunnel_engine::client::{Call, Delivery, Note as ClientNote, OpRecord};
 use windtunnel_engine::kernel::{EventId, EventKind, Time};
 use windtunnel_engine::world::{Input, Note, World};
+use windtunnel_events::step_index::Hop;
 use windtunnel_lesson::controls::Values;
 use windtunnel_lesson::{Lesson, Playthrough, Press};
-use windtunnel_view::events::step_index::Hop;
-use windtunnel_view::query::busy::is_busy;
+use windtunnel_query::busy::is_busy;
 
 use super::action_state::{ActionState, ForecastCache};
 use super::author_captions::AuthorCaptions;

@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use windtunnel_lesson::controls::{Controls, Values};
 use windtunnel_lesson::{Lesson, Playthrough, ShownNames};
-use windtunnel_view::Pace;
-use windtunnel_view::query::pending::Pending;
+use windtunnel_model::Pace;
+use windtunnel_query::pending::Pending;
 
 use super::Player;
 use super::author_captions::ShownCaption;

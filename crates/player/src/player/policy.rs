@@ -4,7 +4,7 @@
 //! three. The modes, the recorder and the view read the result.
 
 use windtunnel_engine::kernel::Span;
-use windtunnel_view::Pace;
+use windtunnel_model::Pace;
 
 use super::timing::Timing;
 

@@ -3,7 +3,7 @@
 //! Wherever a lesson waits, it has one or more slides ([`LessonView::slides`]). The keys go through these
 //! first, and only then move the lesson.
 
-use windtunnel_view::model::lesson::{LessonItem, LessonView, NextStep, Slide};
+use windtunnel_model::lesson::{LessonItem, LessonView, NextStep, Slide};
 
 use super::Player;
 use super::command::{Direction, LessonCommand};

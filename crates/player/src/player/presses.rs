@@ -3,11 +3,11 @@
 
 use std::ops::Range;
 
+use windtunnel_captions::Role;
 use windtunnel_engine::kernel::{BranchId, EventId, ProcId, Time};
 use windtunnel_engine::world::{Input, World};
 use windtunnel_lesson::{Press, PressError};
-use windtunnel_view::model::Caption;
-use windtunnel_view::text::caption::{self, Role};
+use windtunnel_model::Caption;
 
 use super::moments::Moment;
 use super::timeline::Timeline;
@@ -46,7 +46,7 @@ impl Failure {
         Self {
             position: start.position,
             events: start.event..Start::now(world).event,
-            caption: caption::failed_press(world, app, &refusal.why),
+            caption: windtunnel_captions::failed_press(world, app, &refusal.why),
             error: app.map(|_| refusal.why.clone()),
             stranded_app: app.filter(|app| world.app_outage(*app).is_some()),
         }

@@ -14,7 +14,7 @@ use windtunnel_engine::world::{
     Awaited, ClientSpec, Input, Role, WorkerCommand, WorkerId, Workers,
 };
 use windtunnel_lesson::Press;
-use windtunnel_view::model::{Busy, ProgramState, ViewModel};
+use windtunnel_model::{Busy, ProgramState, ViewModel};
 
 use super::Player;
 use super::command::ProgramCommand;

@@ -9,11 +9,11 @@ use windtunnel_engine::kernel::{LoggedInput, Time};
 use windtunnel_engine::world::results::CallId;
 use windtunnel_engine::world::{Input, World};
 use windtunnel_lesson::Playthrough;
-use windtunnel_view::actions::run_until::{Suggestion, suggestions};
-use windtunnel_view::actions::table::{self, MenuAction};
-use windtunnel_view::base::entity::Entity;
-use windtunnel_view::query::calls::{Calls, calls};
-use windtunnel_view::query::files::{self, FilePanel};
+use windtunnel_menus::run_until::{Suggestion, suggestions};
+use windtunnel_menus::table::{self, MenuAction};
+use windtunnel_query::Entity;
+use windtunnel_query::calls::{Calls, calls};
+use windtunnel_query::files::{self, FilePanel};
 use windtunnel_what_if::Run;
 
 use super::Player;

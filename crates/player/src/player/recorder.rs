@@ -1,19 +1,19 @@
 //! Records the moments of new events, wherever they come from: a lookahead, a run, the clock, or a session
 //! that is replayed. So every stretch of a branch has its captions.
 
+use windtunnel_captions::{MIN_NEWS_WEIGHT, Story};
 use windtunnel_engine::client;
 use windtunnel_engine::client::user_program::ProgramInput;
 use windtunnel_engine::kernel::{BranchId, EventId, EventKind, LoggedInput, Span};
 use windtunnel_engine::server::{self, ConsumerNote, Removal};
 use windtunnel_engine::world::results::Harm;
 use windtunnel_engine::world::{Event, Input, Note, World};
+use windtunnel_events::routine::{is_retry, is_routine};
+use windtunnel_events::step_index::Hop;
 use windtunnel_lesson::{ShownNames, WaitReason};
-use windtunnel_view::base::names::Names;
-use windtunnel_view::events::routine::{is_retry, is_routine};
-use windtunnel_view::events::step_index::Hop;
-use windtunnel_view::query::busy::is_busy;
-use windtunnel_view::query::causes::causes;
-use windtunnel_view::text::caption::{self, MIN_NEWS_WEIGHT, Story};
+use windtunnel_query::busy::is_busy;
+use windtunnel_query::causes::causes;
+use windtunnel_query::names::Names;
 
 use super::lesson_runner::LessonRunner;
 use super::moments::{Moment, Reason, departure_time};
@@ -265,7 +265,7 @@ impl Recorder {
         if input.is_none() && harms.is_empty() {
             let wait = untold_wait(timeline, &recording.moments, names, step);
             // A step has only one caption, and its own comes first.
-            if wait.is_some() && caption::story(Names::new(world), &step).is_none() {
+            if wait.is_some() && windtunnel_captions::story(Names::new(world), &step).is_none() {
                 return recording.moments.extend(wait);
             }
         }
@@ -293,7 +293,7 @@ impl Recorder {
             Some(logged) if sums_up => Story::for_redundant_input(world, step, &logged.input),
             _ => None,
         };
-        let story = redundant.or_else(|| caption::story(Names::new(world), &step));
+        let story = redundant.or_else(|| windtunnel_captions::story(Names::new(world), &step));
         let story = match Story::for_harm(world, &harms) {
             Some(mut harm) => {
                 harm.caption.event = story.and_then(|it| it.caption.event);

@@ -2,12 +2,12 @@
 
 use std::ops::Range;
 
+use windtunnel_captions::{Story, Topic};
 use windtunnel_engine::kernel::{EventId, Span, Time};
 use windtunnel_engine::world::Input;
+use windtunnel_events::step_index::Hop;
 use windtunnel_lesson::ShownNames;
-use windtunnel_view::base::names::Names;
-use windtunnel_view::events::step_index::Hop;
-use windtunnel_view::text::caption::{Story, Topic};
+use windtunnel_query::names::Names;
 
 use super::moments::{Moment, Reason};
 use super::shown;

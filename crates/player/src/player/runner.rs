@@ -8,7 +8,7 @@ use std::collections::VecDeque;
 use std::fmt;
 
 use windtunnel_engine::world::World;
-use windtunnel_view::model::Busy;
+use windtunnel_model::Busy;
 
 use super::Player;
 use super::command::Request;

@@ -3,7 +3,7 @@
 
 use windtunnel_engine::kernel::{BranchId, Time};
 use windtunnel_lesson::condition::{Condition, Context};
-use windtunnel_view::actions::run_until::suggestions;
+use windtunnel_menus::run_until::suggestions;
 
 use super::Player;
 use super::modes::{CONDITION_LIMIT, Goal, Highlights, Mode, Run, Seek};

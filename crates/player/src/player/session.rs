@@ -8,7 +8,7 @@ use windtunnel_lesson::ItemId;
 use windtunnel_lesson::limits::Limits;
 use windtunnel_lesson::place::{LearnerRecord, Place};
 use windtunnel_lesson::saved_run::SavedRun;
-use windtunnel_view::model::Following;
+use windtunnel_model::Following;
 
 use super::place::place_after;
 use super::playback::Playback;

@@ -6,10 +6,10 @@ use windtunnel_engine::server;
 use windtunnel_engine::world::forecast::Unfinished;
 use windtunnel_engine::world::{Input, Note, Role, SourcingView, StreamName, World};
 use windtunnel_lesson::ShownNames;
-use windtunnel_view::base::entity::Entity;
-use windtunnel_view::model::Caption;
-use windtunnel_view::query::pending::{Awaited, Pending};
-use windtunnel_view::query::shown::Shown;
+use windtunnel_model::Caption;
+use windtunnel_query::Entity;
+use windtunnel_query::pending::{Awaited, Pending};
+use windtunnel_query::shown::Shown;
 
 use super::moments::{Moment, Reason};
 use super::timeline::Timeline;

@@ -2,8 +2,8 @@
 //! that the clock has named.
 
 use windtunnel_engine::kernel::{Span, Time};
-use windtunnel_view::Pace;
-use windtunnel_view::query::retry::long_waits;
+use windtunnel_model::Pace;
+use windtunnel_query::retry::long_waits;
 
 use super::Player;
 use super::modes::{Goal, Mode, Run};

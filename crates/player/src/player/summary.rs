@@ -5,12 +5,12 @@
 
 use std::collections::BTreeSet;
 
+use windtunnel_captions::{MIN_NEWS_WEIGHT, Role, Story, Topic};
 use windtunnel_engine::client;
 use windtunnel_engine::kernel::{EventId, EventKind, Time};
 use windtunnel_engine::world::{Event, Note, World};
-use windtunnel_view::model::CaptionSpan;
-use windtunnel_view::query::causes::causes;
-use windtunnel_view::text::caption::{MIN_NEWS_WEIGHT, Role, Story, Topic};
+use windtunnel_model::CaptionSpan;
+use windtunnel_query::causes::causes;
 
 use super::moments::{Moment, Reason};
 

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use windtunnel_console::Terminal;
 use windtunnel_engine::client::object::File;
-use windtunnel_view::model::{Caption, CaptionSpan};
+use windtunnel_model::{Caption, CaptionSpan};
 
 use super::Player;
 use super::command::{PlayerCommand, Request};

@@ -14,13 +14,13 @@ use windtunnel_engine::kernel::{BranchId, LoggedInput, ProcId, Time};
 use windtunnel_engine::world::{
     Gate, Growth, History, Input, KEYFRAME_INTERVAL, Role, Workers, World,
 };
+use windtunnel_events::filter::Filter;
+use windtunnel_events::step_index::{Hop, StepIndex};
 use windtunnel_lesson::chart::Chart;
-use windtunnel_view::base::entity::Entity;
-use windtunnel_view::base::traffic_class::Class;
-use windtunnel_view::events::filter::Filter;
-use windtunnel_view::events::step_index::{Hop, StepIndex};
-use windtunnel_view::query::in_use::in_use;
-use windtunnel_view::stage::parts::motion::Flight;
+use windtunnel_model::traffic_class::Class;
+use windtunnel_query::Entity;
+use windtunnel_query::in_use::in_use;
+use windtunnel_stage::parts::motion::Flight;
 
 use super::moments::Moments;
 
@@ -379,10 +379,11 @@ impl Timeline {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use windtunnel_engine::world::faults::CRASH;
+    use windtunnel_menus::buttons;
     use windtunnel_testing::worlds::one_order;
-    use windtunnel_view::actions::buttons;
+
+    use super::*;
 
     /// Returns a timeline on which a message was published and acknowledged.
     fn published() -> Timeline {

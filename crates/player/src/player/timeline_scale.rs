@@ -3,7 +3,7 @@
 
 use std::cmp::Reverse;
 
-use windtunnel_view::model::{TimelineEvent, TimelineLabel};
+use windtunnel_model::{TimelineEvent, TimelineLabel};
 
 use super::moments::Moment;
 use super::timeline::Timeline;
@@ -174,11 +174,12 @@ fn free_place(marks: &[TimelineEvent], moment: &Moment, place: f64, distance: f6
 
 #[cfg(test)]
 mod tests {
+    use windtunnel_captions::{Role, Story, Topic};
+    use windtunnel_engine::kernel::Time;
+    use windtunnel_model::Caption;
+
     use super::*;
     use crate::player::moments::Cursor;
-    use windtunnel_engine::kernel::Time;
-    use windtunnel_view::model::Caption;
-    use windtunnel_view::text::caption::{Role, Story, Topic};
 
     fn moments(count: u64) -> Vec<Moment> {
         let story = Story {

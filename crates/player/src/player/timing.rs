@@ -1,6 +1,6 @@
 //! The screen time that captions need to be read, and how much of it highlights may take.
 
-use windtunnel_view::text::caption::Story;
+use windtunnel_captions::Story;
 
 use super::moments::Moment;
 

@@ -1,8 +1,8 @@
 //! The moments to which *Undo* leads back.
 
+use windtunnel_captions::describe_input;
 use windtunnel_engine::kernel::BranchId;
-use windtunnel_view::query::calls::is_lookup;
-use windtunnel_view::text::caption::describe_input;
+use windtunnel_query::calls::is_lookup;
 
 use super::lesson_runner::ActiveLesson;
 use super::timeline::{Cursor, Timeline};
@@ -91,10 +91,11 @@ impl UndoStack {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use windtunnel_engine::world::World;
     use windtunnel_engine::world::faults::CRASH;
     use windtunnel_testing::worlds;
+
+    use super::*;
 
     #[test]
     fn undo_names_the_input_that_is_taken_back_and_forgets_the_oldest_moments() {

@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 use windtunnel_engine::client::user_program::Language;
-use windtunnel_view::model::ProgramView;
-use windtunnel_view::model::lesson::ExerciseView;
+use windtunnel_model::ProgramView;
+use windtunnel_model::lesson::ExerciseView;
 
 /// Code, and how to run it.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]

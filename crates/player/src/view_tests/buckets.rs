@@ -2,7 +2,7 @@
 
 use windtunnel_engine::client::Call;
 use windtunnel_engine::world::bucket::{BucketKind, SubjectKind};
-use windtunnel_view::model::{CellKind, Label, Section, StoredEntry};
+use windtunnel_model::{CellKind, Label, Section, StoredEntry};
 
 use super::*;
 

@@ -1,9 +1,10 @@
 //! The signs of faults on the stage.
 
 use windtunnel_engine::world::faults::CLOCK;
-use windtunnel_view::actions::faults::{build, describe_faults};
-use windtunnel_view::base::names::Names;
-use windtunnel_view::model::CellKind;
+use windtunnel_menus::faults::build;
+use windtunnel_model::CellKind;
+use windtunnel_query::faults::describe_faults;
+use windtunnel_query::names::Names;
 
 use super::*;
 

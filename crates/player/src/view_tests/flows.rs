@@ -1,9 +1,8 @@
 //! Mirrors and sources on the stage and in the inspector.
 
 use windtunnel_engine::world::faults::CUT;
-use windtunnel_view::Token;
-use windtunnel_view::model::CellKind;
-use windtunnel_view::query::flow::FlowState;
+use windtunnel_model::{CellKind, Token};
+use windtunnel_query::flow::FlowState;
 
 use super::*;
 

@@ -1,8 +1,8 @@
 //! Every kind of thing has an inspection, which marks changes.
 
 use windtunnel_engine::kernel::{EventId, ProcId};
-use windtunnel_view::model::{LogMark, MarkState, Section, StripState, Tab, TimerKind};
-use windtunnel_view::panels::inspect::{DEFAULT_ROWS, inspect};
+use windtunnel_model::{LogMark, MarkState, Section, StripState, Tab, TimerKind};
+use windtunnel_panels::inspect::{DEFAULT_ROWS, inspect};
 
 use super::*;
 

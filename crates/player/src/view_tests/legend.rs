@@ -1,6 +1,6 @@
 //! The legend explains what is on the stage.
 
-use windtunnel_view::model::Sign;
+use windtunnel_model::Sign;
 
 use super::*;
 

@@ -2,9 +2,9 @@
 
 use windtunnel_engine::world::Growth;
 use windtunnel_engine::world::faults::POWER_CUT;
-use windtunnel_view::model::{CellKind, Icon, LinkKind, Point, Sign};
-use windtunnel_view::stage::layout::{Slots, Unfolding};
-use windtunnel_view::stage::parts::{Attention, build};
+use windtunnel_model::{CellKind, Icon, LinkKind, Point, Sign};
+use windtunnel_stage::layout::{Slots, Unfolding};
+use windtunnel_stage::parts::{Attention, build};
 
 use super::*;
 use crate::player::tests::legibility;

@@ -1,6 +1,6 @@
 //! The sliders of a selected link, and the inputs that they make.
 
-use windtunnel_view::model::{LinkKind, LinkProperty, LinkSliders, SLIDERS_SIZE};
+use windtunnel_model::{LinkKind, LinkProperty, LinkSliders, SLIDERS_SIZE};
 
 use super::*;
 

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use windtunnel_view::shapes::{Shape, background, diagram, motion, topology};
+use windtunnel_shapes::{Shape, background, diagram, motion, topology};
 
 use super::*;
 

@@ -2,11 +2,10 @@
 
 use windtunnel_engine::client::{Call, Draft};
 use windtunnel_engine::kernel::ProcState;
-use windtunnel_view::actions::add_app::new_app;
-use windtunnel_view::actions::add_menu::GROUPS;
-use windtunnel_view::actions::quick_faults::quick_faults;
-use windtunnel_view::model::{Label, ServerHex};
-use windtunnel_view::{Symbol, Token};
+use windtunnel_menus::add_app::new_app;
+use windtunnel_menus::add_menu::GROUPS;
+use windtunnel_menus::quick_faults::quick_faults;
+use windtunnel_model::{Label, ServerHex, Symbol, Token};
 
 use super::*;
 

@@ -1,8 +1,8 @@
 //! The menu *What if…*: the changes that apply to a run, with ready values.
 
 use windtunnel_engine::world::World;
-use windtunnel_view::base::format::short;
-use windtunnel_view::model::lesson::WordsView;
+use windtunnel_model::lesson::WordsView;
+use windtunnel_query::format::short;
 use windtunnel_what_if::{CHANGES, Change, ChangeKind, Offer, Offers, Survey, Value};
 
 use super::leads::Leads;

@@ -21,7 +21,7 @@ mod source;
 
 use windtunnel_engine::world::results::Results;
 use windtunnel_lesson::saved_run::{LinkedWhatIf, SavedRun};
-use windtunnel_view::panels::lesson_panel::unlinked_words;
+use windtunnel_panels::lesson_panel::unlinked_words;
 use windtunnel_what_if::{CHANGES, Change};
 
 use super::player::Player;

@@ -1,6 +1,6 @@
 //! What the page shows of a what-if, as plain data.
 
-use windtunnel_view::model::lesson::WordsView;
+use windtunnel_model::lesson::WordsView;
 
 use super::Scoreboard;
 

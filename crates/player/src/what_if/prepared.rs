@@ -4,8 +4,8 @@
 use windtunnel_engine::kernel::Time;
 use windtunnel_engine::world::World;
 use windtunnel_lesson::what_if::PreparedWhatIf;
-use windtunnel_view::LayoutHints;
-use windtunnel_view::panels::lesson_panel::unlinked_words;
+use windtunnel_model::LayoutHints;
+use windtunnel_panels::lesson_panel::unlinked_words;
 use windtunnel_what_if::{Repeated, Script};
 
 use super::model::{AnswerModel, PreparedSlide};

@@ -1,9 +1,9 @@
 //! The sentences beside the scoreboard: the server's refusal, what else had to change, and the actions that
 //! failed or no longer apply.
 
+use windtunnel_captions::describe_input;
 use windtunnel_engine::world::Input;
-use windtunnel_view::base::format;
-use windtunnel_view::text::caption::describe_input;
+use windtunnel_query::format;
 use windtunnel_what_if::{
     CHANGES, Change, Configured, OtherLeader, Remark, RemarkKind, Repeated, Run,
 };

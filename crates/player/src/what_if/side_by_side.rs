@@ -2,10 +2,9 @@
 
 use windtunnel_engine::world::World;
 use windtunnel_lesson::ShownNames;
-use windtunnel_view::LayoutHints;
-use windtunnel_view::model::{Motion, Stage};
-use windtunnel_view::stage::camera::Camera;
-use windtunnel_view::stage::parts::countdowns::countdowns;
+use windtunnel_model::{LayoutHints, Motion, Stage};
+use windtunnel_stage::camera::Camera;
+use windtunnel_stage::parts::countdowns::countdowns;
 
 use crate::player::ViewState;
 

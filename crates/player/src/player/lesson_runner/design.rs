@@ -5,8 +5,8 @@ use windtunnel_engine::kernel::{BranchId, Time};
 use windtunnel_engine::world::Input;
 use windtunnel_lesson::ItemId;
 use windtunnel_lesson::design::TestResult;
-use windtunnel_view::model::lesson::{LessonView, NextStep};
-use windtunnel_view::panels::lesson_panel::test_result;
+use windtunnel_model::lesson::{LessonView, NextStep};
+use windtunnel_panels::lesson_panel::test_result;
 
 use super::LessonRunner;
 use crate::player::timeline::{Cursor, Timeline};

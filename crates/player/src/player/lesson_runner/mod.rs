@@ -14,15 +14,15 @@ use std::sync::Arc;
 
 use windtunnel_engine::kernel::{BranchId, Time};
 use windtunnel_engine::world::{Input, World};
+use windtunnel_events::step_index::Hop;
 use windtunnel_lesson::condition::ViewedItem;
 use windtunnel_lesson::place::{Help, Place};
 use windtunnel_lesson::{
     ItemId, LessonEvent, LessonStep, LogEntry, Playthrough, PollResult, WaitReason,
 };
-use windtunnel_view::base::entity::Entity;
-use windtunnel_view::events::step_index::Hop;
-use windtunnel_view::model::lesson::{LessonItem, LessonView, NextStep, TestState};
-use windtunnel_view::panels::lesson_panel::{panel, test_result};
+use windtunnel_model::lesson::{LessonItem, LessonView, NextStep, TestState};
+use windtunnel_panels::lesson_panel::{panel, test_result};
+use windtunnel_query::Entity;
 
 use super::moments::Moment;
 use super::place::place_after;

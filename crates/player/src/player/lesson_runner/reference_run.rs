@@ -5,11 +5,11 @@
 
 use windtunnel_engine::kernel::BranchId;
 use windtunnel_engine::world::World;
+use windtunnel_events::filter::Filter;
+use windtunnel_events::step_index::StepIndex;
 use windtunnel_lesson::{
     Autoplay, LessonEvent, LogEntry, Part, Playthrough, WaitReason, first_difference,
 };
-use windtunnel_view::events::filter::Filter;
-use windtunnel_view::events::step_index::StepIndex;
 
 use super::{LessonRunner, cursor_of, difference};
 use crate::player::timeline::{Cursor, Timeline};

@@ -5,7 +5,7 @@ use std::task::Poll;
 
 use windtunnel_engine::kernel::{Span, Time};
 use windtunnel_engine::world::World;
-use windtunnel_view::query::pending::{Awaited, Pending};
+use windtunnel_query::pending::{Awaited, Pending};
 
 use crate::player::action_state::ActionState;
 use crate::player::playback::Playback;

@@ -2,9 +2,9 @@
 //! passes quickly, and its length is shown.
 
 use windtunnel_engine::kernel::{Span, Time};
-use windtunnel_view::base::names::Names;
-use windtunnel_view::base::traffic_class::Class;
-use windtunnel_view::events::step_index::Hop;
+use windtunnel_events::step_index::Hop;
+use windtunnel_model::traffic_class::Class;
+use windtunnel_query::names::Names;
 
 use crate::player::moments::{Moment, departure_time};
 use crate::player::playback::Playback;

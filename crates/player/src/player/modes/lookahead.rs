@@ -8,14 +8,14 @@
 use std::collections::BTreeSet;
 use std::task::Poll;
 
+use windtunnel_captions::{MIN_SHOWN_WEIGHT, StoryKind};
 use windtunnel_engine::kernel::{Span, Time};
 use windtunnel_engine::world::{Input, World};
-use windtunnel_view::base::format::count;
-use windtunnel_view::model::{Busy, ViewModel};
-use windtunnel_view::query::busy::is_busy;
-use windtunnel_view::query::calls::only_reads;
-use windtunnel_view::query::pending::{Due, MAX_SHORT_WAIT};
-use windtunnel_view::text::caption::{MIN_SHOWN_WEIGHT, StoryKind};
+use windtunnel_model::{Busy, ViewModel};
+use windtunnel_query::busy::is_busy;
+use windtunnel_query::calls::only_reads;
+use windtunnel_query::format::count;
+use windtunnel_query::pending::{Due, MAX_SHORT_WAIT};
 
 use crate::player::action_state::ActionState;
 use crate::player::lesson_runner::{Divergence, PrepareUntil};

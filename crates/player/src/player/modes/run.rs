@@ -4,10 +4,10 @@
 use windtunnel_engine::client::OpId;
 use windtunnel_engine::kernel::{EventId, EventKind, ProcId, Span, Time};
 use windtunnel_engine::world::World;
+use windtunnel_events::step_index::Hop;
 use windtunnel_lesson::condition::{Condition, Context, Query};
-use windtunnel_view::events::step_index::Hop;
-use windtunnel_view::model::Busy;
-use windtunnel_view::query::files;
+use windtunnel_model::Busy;
+use windtunnel_query::files;
 
 use crate::player::playback::Playback;
 use crate::player::timeline::{Cursor, Timeline};

@@ -2,7 +2,7 @@
 //! the cursor stays where it is.
 
 use windtunnel_engine::kernel::BranchId;
-use windtunnel_view::model::Busy;
+use windtunnel_model::Busy;
 
 use crate::player::timeline::{Destination, Recompute, Timeline};
 

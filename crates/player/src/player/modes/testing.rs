@@ -5,7 +5,7 @@ use std::rc::Rc;
 
 use windtunnel_engine::kernel::Job;
 use windtunnel_lesson::design;
-use windtunnel_view::model::Busy;
+use windtunnel_model::Busy;
 
 use crate::player::lesson_runner::TestedDesign;
 use crate::player::playback::Playback;

@@ -1,6 +1,6 @@
 //! Applications as the page sees them: added, watched at work, their settings changed.
 
-use windtunnel_view::model::{AppPill, TimerKind};
+use windtunnel_model::{AppPill, TimerKind};
 
 use super::*;
 

@@ -1,6 +1,6 @@
 //! A newcomer loses an update and stores an object with metadata, and sees both.
 
-use windtunnel_view::model::{CardRow, Section};
+use windtunnel_model::{CardRow, Section};
 
 use super::*;
 

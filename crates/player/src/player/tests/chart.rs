@@ -1,7 +1,7 @@
 //! The chart of a playground shows the same values however a moment is reached.
 
-use windtunnel_view::model::ChartView;
-use windtunnel_view::shapes;
+use windtunnel_model::ChartView;
+use windtunnel_shapes as shapes;
 
 use super::playgrounds::press;
 use super::*;

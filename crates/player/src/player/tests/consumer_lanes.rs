@@ -1,6 +1,6 @@
 //! The lanes of consumers: their marks, the way of a delivery and its ack, and lanes that do not all fit.
 
-use windtunnel_view::model::{ConsumerLane, ConsumerMark, MarkCount, MarkState, Point};
+use windtunnel_model::{ConsumerLane, ConsumerMark, MarkCount, MarkState, Point};
 
 use super::legibility::{illegible, resized};
 use super::playgrounds::press;

@@ -2,9 +2,9 @@
 
 use windtunnel_engine::jetstream::raft::Role;
 use windtunnel_engine::kernel::{ProcId, Time};
-use windtunnel_view::base::traffic_class::Class;
-use windtunnel_view::model::{ServerHex, TimerKind};
-use windtunnel_view::stage::parts::countdowns::countdowns;
+use windtunnel_model::traffic_class::Class;
+use windtunnel_model::{ServerHex, TimerKind};
+use windtunnel_stage::parts::countdowns::countdowns;
 
 use super::figures::{draw, figure};
 use super::legibility::illegible;

@@ -1,9 +1,9 @@
 //! Applications move between regions, and the page tells what a failover has cost.
 
 use windtunnel_engine::client::{Call, Draft};
+use windtunnel_model::{Section, Sign};
+use windtunnel_panels::inspect;
 use windtunnel_testing::worlds::two_regions;
-use windtunnel_view::model::{Section, Sign};
-use windtunnel_view::panels::inspect;
 
 use super::*;
 

@@ -1,6 +1,6 @@
 //! Playgrounds as figures: the picture stays in its box, and only the controls that apply are offered.
 
-use windtunnel_view::shapes::topology;
+use windtunnel_shapes::topology;
 
 use super::legibility::{assert_no_findings, crossings, illegible, resized};
 use super::playgrounds::{choose, press};

@@ -1,6 +1,6 @@
 //! The journey of a message, and following it.
 
-use windtunnel_view::model::Following;
+use windtunnel_model::Following;
 
 use super::*;
 

@@ -2,9 +2,9 @@
 
 use windtunnel_engine::kernel::LinkSpec;
 use windtunnel_engine::world::{ClientSpec, Role, Topology};
-use windtunnel_view::base::names::Names;
-use windtunnel_view::events::wire;
-use windtunnel_view::query::flow::{Flow, FlowState};
+use windtunnel_events::wire;
+use windtunnel_query::flow::{Flow, FlowState};
+use windtunnel_query::names::Names;
 
 use super::*;
 

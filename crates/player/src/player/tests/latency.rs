@@ -1,7 +1,7 @@
 //! The link between two regions: its latency can be seen, and it is cut, healed and named as one.
 
 use windtunnel_engine::kernel::LinkSpec;
-use windtunnel_view::model::{LinkKind, LinkState};
+use windtunnel_model::{LinkKind, LinkState};
 
 use super::*;
 

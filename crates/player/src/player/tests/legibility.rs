@@ -3,8 +3,8 @@
 
 use windtunnel_engine::kernel::Rng;
 use windtunnel_lesson::WaitReason;
-use windtunnel_view::model::{Label, LinkKind, Path, Pill};
-use windtunnel_view::stage::camera::Camera;
+use windtunnel_model::{Label, LinkKind, Path, Pill};
+use windtunnel_stage::camera::Camera;
 
 use super::*;
 

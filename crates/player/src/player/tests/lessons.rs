@@ -2,8 +2,8 @@
 
 use windtunnel_engine::client::Call;
 use windtunnel_lesson::prose::Block;
+use windtunnel_model::lesson::Verdict;
 use windtunnel_samples::Language;
-use windtunnel_view::model::lesson::Verdict;
 
 use super::*;
 use crate::LessonCommand::*;

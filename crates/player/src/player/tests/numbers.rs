@@ -1,9 +1,9 @@
 //! A number that the page shows in two places is the same in both, because both read the world's record.
 
 use windtunnel_engine::world::results::{DETAILED_MESSAGES, Downtime, Measure};
-use windtunnel_view::actions::advice::advice;
-use windtunnel_view::panels::results::Runs;
-use windtunnel_view::panels::status::status_lines;
+use windtunnel_menus::advice::advice;
+use windtunnel_panels::results::Runs;
+use windtunnel_panels::status::status_lines;
 
 use super::*;
 

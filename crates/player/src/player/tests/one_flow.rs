@@ -1,6 +1,6 @@
 //! The picture of one flow, and of a hub with its spokes: at rest, in use and broken, on the usual stages.
 
-use windtunnel_view::model::LinkKind;
+use windtunnel_model::LinkKind;
 
 use super::legibility::{assert_no_findings, findings, labels, resized};
 use super::playgrounds::{choose, press};

@@ -1,10 +1,9 @@
 //! An app without a connection: the page says why, Play keeps its promise, and the results tell how long it
 //! was.
 
+use windtunnel_captions::pending::PRESS_PLAY;
 use windtunnel_engine::world::results::Downtime;
-use windtunnel_view::panels::results::Runs;
-
-use windtunnel_view::text::pending::PRESS_PLAY;
+use windtunnel_panels::results::Runs;
 
 use super::*;
 

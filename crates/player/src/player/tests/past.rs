@@ -8,10 +8,9 @@ use windtunnel_diagnosis::About;
 use windtunnel_engine::kernel::{EventId, Rng, Time};
 use windtunnel_engine::world::results::{Placement, StreamKey};
 use windtunnel_engine::world::{MessageStatus, StreamReader, StreamView, Topology};
-use windtunnel_view::model::{CellKind, MarkState};
-use windtunnel_view::panels::journey::MessageKey;
-use windtunnel_view::panels::status::status_lines;
-use windtunnel_view::text::caption;
+use windtunnel_model::{CellKind, MarkState};
+use windtunnel_panels::journey::MessageKey;
+use windtunnel_panels::status::status_lines;
 
 use super::*;
 
@@ -127,7 +126,7 @@ impl Statements {
         let past = player.world().past();
         let items = player.playback.timeline.index().items().iter();
         for event in items.filter(|it| it.event >= first).filter_map(|it| past.event(it.event)) {
-            let text = caption::event(past, event).text();
+            let text = windtunnel_captions::event(past, event).text();
             if let Some(before) = self.captions.insert(event.id, text.clone()) {
                 self.compare(Place::Diagram, before == text, &before, &text);
             }

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use windtunnel_view::model::{AppPill, CellKind, ChipLook, Label};
+use windtunnel_model::{AppPill, CellKind, ChipLook, Label};
 
 use super::*;
 

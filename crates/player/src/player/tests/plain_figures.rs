@@ -1,9 +1,9 @@
 //! The plain picture of a figure: what it leaves out until the file or a fault asks for it, its arrows, and a
 //! bucket by its keys alone.
 
-use windtunnel_view::base::traffic_class::Class;
-use windtunnel_view::model::{CellKind, Packet, Path};
-use windtunnel_view::shapes::topology;
+use windtunnel_model::traffic_class::Class;
+use windtunnel_model::{CellKind, Packet, Path};
+use windtunnel_shapes::topology;
 
 use super::figures::{draw, figure, findings};
 use super::legibility::assert_no_findings;

@@ -3,8 +3,8 @@
 use windtunnel_lesson::controls::{ControlState, Values};
 use windtunnel_lesson::course::{self, Topic};
 use windtunnel_lesson::playground::{self, Published};
-use windtunnel_view::model::controls::ControlsView;
-use windtunnel_view::query::last_call::Answer;
+use windtunnel_model::controls::ControlsView;
+use windtunnel_query::last_call::Answer;
 
 use super::legibility::illegible;
 use super::*;

@@ -1,12 +1,12 @@
 //! The controls of each playground in random order, with extreme and hostile values.
 
+use windtunnel_captions::Role;
 use windtunnel_engine::kernel::{EventId, EventKind, Rng};
 use windtunnel_engine::{client, world};
 use windtunnel_lesson::condition::Context;
 use windtunnel_lesson::controls::{Control, ControlKind, ControlState, Controls, Values};
 use windtunnel_lesson::playground::{self, Published};
-use windtunnel_view::query::last_call::Answer;
-use windtunnel_view::text::caption::Role;
+use windtunnel_query::last_call::Answer;
 
 use super::*;
 

@@ -2,9 +2,9 @@
 
 use windtunnel_engine::kernel::LinkSpec;
 use windtunnel_engine::world::{ClientSpec, Cluster, ClusterLink, Role, Topology};
+use windtunnel_model::Section;
+use windtunnel_panels::inspect::inspect;
 use windtunnel_testing::worlds::two_regions;
-use windtunnel_view::model::Section;
-use windtunnel_view::panels::inspect::inspect;
 
 use super::*;
 

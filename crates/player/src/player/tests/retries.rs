@@ -4,11 +4,11 @@ use windtunnel_engine::kernel::{EventId, EventKind, Rng};
 use windtunnel_engine::server::{self, SourcingNote};
 use windtunnel_engine::world::faults::{BLACK_HOLE, BLOCK, CUT, PAUSE};
 use windtunnel_engine::world::{Event, Note, SourcingView, Topology};
-use windtunnel_view::Token;
-use windtunnel_view::query::flow::{Flow, FlowState};
-use windtunnel_view::query::retry::Retry;
-use windtunnel_view::stage::layout::Slots;
-use windtunnel_view::stage::parts::{Attention, build};
+use windtunnel_model::Token;
+use windtunnel_query::flow::{Flow, FlowState};
+use windtunnel_query::retry::Retry;
+use windtunnel_stage::layout::Slots;
+use windtunnel_stage::parts::{Attention, build};
 
 use super::*;
 use crate::start_page;

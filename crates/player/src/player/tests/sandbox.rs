@@ -1,9 +1,9 @@
 //! The player over the first world, from end to end.
 
 use windtunnel_engine::kernel::{BranchId, EventId, EventKind, ProcState};
-use windtunnel_view::model::{ArrowState, Section};
-use windtunnel_view::panels::inspect::{DEFAULT_ROWS, inspect};
-use windtunnel_view::query::causes::causes;
+use windtunnel_model::{ArrowState, Section};
+use windtunnel_panels::inspect::{DEFAULT_ROWS, inspect};
+use windtunnel_query::causes::causes;
 
 use super::*;
 
@@ -308,10 +308,10 @@ fn every_event_has_a_sentence_a_cause_and_an_inspection() {
     player.publish("checkout");
     hop_to_end(&mut player);
     let world = player.world();
-    let names = windtunnel_view::base::names::Names::new(world);
+    let names = windtunnel_query::names::Names::new(world);
     for event in world.sim().trace().iter() {
-        let text = windtunnel_view::text::caption::event(names.into(), event).text();
-        let is_described = !text.starts_with(windtunnel_view::text::caption::UNDESCRIBED_EVENT);
+        let text = windtunnel_captions::event(names.into(), event).text();
+        let is_described = !text.starts_with(windtunnel_captions::UNDESCRIBED_EVENT);
         assert!(text.len() > 8 && is_described, "{text:?} for {event:?}");
         assert!(inspect(world, &Entity::Event(event.id), DEFAULT_ROWS, &[]).is_some());
         if !matches!(event.kind, EventKind::Input(_) | EventKind::Started | EventKind::Timer(_)) {

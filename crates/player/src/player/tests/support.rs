@@ -2,6 +2,7 @@
 
 pub(crate) use std::sync::Arc;
 
+pub(crate) use windtunnel_captions::Topic;
 pub(crate) use windtunnel_console::CommandState;
 pub(crate) use windtunnel_engine::kernel::Span;
 pub(crate) use windtunnel_engine::world::faults::CRASH;
@@ -10,11 +11,11 @@ pub(crate) use windtunnel_engine::world::{ClusterId, Input, World};
 pub(crate) use windtunnel_lesson::Lesson;
 pub(crate) use windtunnel_lesson::limits::Limits;
 pub(crate) use windtunnel_lesson::saved_run::SavedRun;
+pub(crate) use windtunnel_model::lesson::{LessonItem, LessonView, NextStep};
+pub(crate) use windtunnel_model::{Class, LayoutHints, Pace};
+pub(crate) use windtunnel_model::{Rect, Stage, StreamRow};
+pub(crate) use windtunnel_query::Entity;
 pub(crate) use windtunnel_testing::worlds;
-pub(crate) use windtunnel_view::model::lesson::{LessonItem, LessonView, NextStep};
-pub(crate) use windtunnel_view::model::{Rect, Stage, StreamRow};
-pub(crate) use windtunnel_view::text::caption::Topic;
-pub(crate) use windtunnel_view::{Class, Entity, LayoutHints, Pace};
 
 pub(crate) use crate::{LessonCommand, LessonStart, Player, PlayerCommand, Source};
 

@@ -1,8 +1,8 @@
 //! Messages as tokens, and the cells of a figure under steady traffic: a number of messages is a length, and
 //! only the messages move.
 
-use windtunnel_view::model::{CellKind, MarkState, TimerLook};
-use windtunnel_view::shapes::{SLIDE_ATTRIBUTE, Shape, topology};
+use windtunnel_model::{CellKind, MarkState, TimerLook};
+use windtunnel_shapes::{SLIDE_ATTRIBUTE, Shape, topology};
 
 use super::legibility::{assert_no_findings, crossings, illegible};
 use super::playgrounds::press;

@@ -1,7 +1,7 @@
 //! What the picture of a figure must say, even on a phone: no count is wrong, and nothing that the figure is
 //! about is left out or cut short.
 
-use windtunnel_view::model::{CellKind, Label};
+use windtunnel_model::{CellKind, Label};
 
 use super::figures::draw;
 use super::playgrounds::press;

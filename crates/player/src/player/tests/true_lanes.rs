@@ -6,7 +6,7 @@ use windtunnel_engine::kernel::Time;
 use windtunnel_engine::nats::api::AckPolicy;
 use windtunnel_engine::world::StreamView;
 use windtunnel_engine::world::results::{ConsumerLog, RemovalCause};
-use windtunnel_view::model::{ConsumerLane, LaneMark, MarkCount, MarkState};
+use windtunnel_model::{ConsumerLane, LaneMark, MarkCount, MarkState};
 
 use super::*;
 

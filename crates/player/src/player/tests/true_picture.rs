@@ -4,8 +4,7 @@
 use windtunnel_engine::kernel::Time;
 use windtunnel_engine::world::{Replica, StreamView};
 use windtunnel_lesson::playground;
-use windtunnel_view::Token;
-use windtunnel_view::model::{Cell, CellKind, Label};
+use windtunnel_model::{Cell, CellKind, Label, Token};
 
 use super::random_controls::Visitor;
 use super::rest::random_fault;

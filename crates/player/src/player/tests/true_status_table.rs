@@ -11,7 +11,7 @@ use windtunnel_engine::kernel::Rng;
 use windtunnel_engine::nats::api::{ApiError, Discard, StreamConfig};
 use windtunnel_engine::world::Addressee;
 use windtunnel_lesson::status_table::{RequestKind, StatusCell, StatusTable};
-use windtunnel_view::query::availability::{Availability, evaluate, state_digest};
+use windtunnel_query::availability::{Availability, evaluate, state_digest};
 
 use super::*;
 

@@ -4,10 +4,10 @@ use windtunnel_diagnosis::Facts;
 use windtunnel_engine::client::Note as ClientNote;
 use windtunnel_engine::kernel::BranchId;
 use windtunnel_engine::world::{EventKind, Note};
-use windtunnel_view::base::traffic_class::Class;
-use windtunnel_view::events::filter::Filter;
-use windtunnel_view::events::step_index::{Hop, StepIndex};
-use windtunnel_view::stage::parts::motion::{self, Flight};
+use windtunnel_events::filter::Filter;
+use windtunnel_events::step_index::{Hop, StepIndex};
+use windtunnel_model::traffic_class::Class;
+use windtunnel_stage::parts::motion::{self, Flight};
 
 use super::Timeline;
 

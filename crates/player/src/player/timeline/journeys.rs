@@ -6,11 +6,11 @@ use std::sync::Arc;
 use windtunnel_engine::kernel::EventId;
 use windtunnel_engine::world::Input;
 use windtunnel_engine::world::results::TrackedMessage;
-use windtunnel_view::base::entity::Entity;
-use windtunnel_view::base::names::Names;
-use windtunnel_view::model::{CaptionSpan, Following};
-use windtunnel_view::panels::journey::{Journey, MessageKey};
-use windtunnel_view::query::causes::root;
+use windtunnel_model::{CaptionSpan, Following};
+use windtunnel_panels::journey::{Journey, MessageKey};
+use windtunnel_query::Entity;
+use windtunnel_query::causes::root;
+use windtunnel_query::names::Names;
 
 use super::{Cursor, Timeline};
 use crate::player::moments::{Moment, Moments};

@@ -2,7 +2,7 @@
 
 use windtunnel_engine::kernel::{BranchId, EventId, Replay, Time};
 use windtunnel_engine::world::World;
-use windtunnel_view::events::step_index::StepIndex;
+use windtunnel_events::step_index::StepIndex;
 
 use super::{Cursor, Timeline};
 

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use windtunnel_engine::kernel::Time;
 use windtunnel_lesson::chart::Chart;
 use windtunnel_lesson::condition::Kind;
-use windtunnel_view::model::{ChartMark, ChartView};
+use windtunnel_model::{ChartMark, ChartView};
 
 use super::{Cursor, Timeline};
 

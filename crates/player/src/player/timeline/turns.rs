@@ -2,9 +2,9 @@
 
 use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::world::{Awaited, Gate, WorkerCommand, Workers};
-use windtunnel_view::Entity;
-use windtunnel_view::model::Programs;
-use windtunnel_view::panels::inspect::program::programs;
+use windtunnel_model::Programs;
+use windtunnel_panels::inspect::program::programs;
+use windtunnel_query::Entity;
 
 use super::Timeline;
 

@@ -3,20 +3,20 @@
 use std::sync::Arc;
 use std::task::Poll;
 
+use windtunnel_captions::describe_input;
+use windtunnel_captions::pending::{Invitation, describe, describe_wait, waits_for_run};
 use windtunnel_diagnosis::{Caller, Ending};
 use windtunnel_engine::kernel::{BranchId, Span};
 use windtunnel_engine::world::forecast::Unfinished;
 use windtunnel_engine::world::{Input, Role};
 use windtunnel_lesson::{ShownNames, WaitReason};
-use windtunnel_view::base::format::{brief, clock};
-use windtunnel_view::model::{BranchInfo, Pace, PlaybackView, TimelineEvent};
-use windtunnel_view::panels::journey::MessageKey;
-use windtunnel_view::query::busy::is_busy;
-use windtunnel_view::query::diagnosis;
-use windtunnel_view::query::pending::{Awaited, Due};
-use windtunnel_view::query::retry::long_waits;
-use windtunnel_view::text::caption::describe_input;
-use windtunnel_view::text::pending::{Invitation, describe, describe_wait, waits_for_run};
+use windtunnel_model::{BranchInfo, Pace, PlaybackView, TimelineEvent};
+use windtunnel_panels::journey::MessageKey;
+use windtunnel_query::busy::is_busy;
+use windtunnel_query::diagnosis;
+use windtunnel_query::format::{brief, clock};
+use windtunnel_query::pending::{Awaited, Due};
+use windtunnel_query::retry::long_waits;
 
 use super::ViewState;
 use super::cache::{Cached, WorldKey};

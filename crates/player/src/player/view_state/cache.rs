@@ -5,7 +5,7 @@
 //! the stage itself and folding change; folding empties the cache.
 
 use windtunnel_engine::kernel::BranchId;
-use windtunnel_view::base::entity::Entity;
+use windtunnel_query::Entity;
 
 use crate::player::timeline::Timeline;
 

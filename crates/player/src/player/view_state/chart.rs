@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use windtunnel_engine::kernel::{Span, Time};
-use windtunnel_view::model::ChartView;
+use windtunnel_model::ChartView;
 
 use super::ViewState;
 use super::cache::WorldKey;

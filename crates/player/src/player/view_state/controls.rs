@@ -5,9 +5,9 @@ use std::sync::Arc;
 use windtunnel_engine::kernel::Time;
 use windtunnel_lesson::PressError;
 use windtunnel_lesson::controls::{ControlKind, ControlState, Controls, Values};
-use windtunnel_view::model::controls::{ControlsView, PlaygroundView};
-use windtunnel_view::panels::lesson_panel;
-use windtunnel_view::query::last_call::{Answer, last_call};
+use windtunnel_model::controls::{ControlsView, PlaygroundView};
+use windtunnel_panels::lesson_panel;
+use windtunnel_query::last_call::{Answer, last_call};
 
 use super::ViewState;
 use super::cache::WorldKey;

@@ -13,25 +13,24 @@ use std::sync::Arc;
 
 use windtunnel_engine::kernel::Time;
 use windtunnel_engine::world::{ClusterId, Input, Topology};
+use windtunnel_events::related::Related;
 use windtunnel_lesson::{DrawOptions, Lesson, ShownNames};
-use windtunnel_view::actions::link_sliders;
-use windtunnel_view::base::entity::Entity;
-use windtunnel_view::base::names::Names;
-use windtunnel_view::base::traffic_class::Class;
-use windtunnel_view::events::related::Related;
-use windtunnel_view::model::controls::{ControlsView, PlaygroundView};
-use windtunnel_view::model::lesson::LessonView;
-use windtunnel_view::model::{
+use windtunnel_menus::link_sliders;
+use windtunnel_model::controls::{ControlsView, PlaygroundView};
+use windtunnel_model::lesson::LessonView;
+use windtunnel_model::traffic_class::Class;
+use windtunnel_model::{
     Caption, CaptionSpan, ChartView, Following, LayoutHints, LinkSliders, Motion, PlaybackView,
     Programs, Stage, Status, ViewModel,
 };
-use windtunnel_view::panels::diagram::lanes::Folds;
-use windtunnel_view::panels::inspect::DEFAULT_ROWS;
-use windtunnel_view::query::busy::is_busy;
-use windtunnel_view::query::told_message::told_message;
-use windtunnel_view::stage::layout::{Layout, Slots, Unfolding};
-use windtunnel_view::stage::parts::{countdowns, motion};
-use windtunnel_view::text::caption;
+use windtunnel_panels::diagram::lanes::Folds;
+use windtunnel_panels::inspect::DEFAULT_ROWS;
+use windtunnel_query::Entity;
+use windtunnel_query::busy::is_busy;
+use windtunnel_query::names::Names;
+use windtunnel_query::told_message::told_message;
+use windtunnel_stage::layout::{Layout, Slots, Unfolding};
+use windtunnel_stage::parts::{countdowns, motion};
 
 use super::figure;
 use super::lesson_runner::LessonVersion;
@@ -412,7 +411,7 @@ fn caption(playback: &Playback, is_playing: bool) -> Caption {
         },
         None => {
             let invites = timeline.presentation().is_none() && !is_playing;
-            caption::beginning(Names::new(timeline.world()), invites)
+            windtunnel_captions::beginning(Names::new(timeline.world()), invites)
         }
     }
 }

@@ -2,15 +2,14 @@
 
 use std::sync::Arc;
 
-use windtunnel_view::base::names::Names;
-use windtunnel_view::base::traffic_class::Class;
-use windtunnel_view::events::filter::Appearance;
-use windtunnel_view::events::related::Related;
-use windtunnel_view::events::wire;
-use windtunnel_view::model::{Caption, Diagram, LayoutHints, WireLine};
-use windtunnel_view::panels::diagram::lanes::Folds;
-use windtunnel_view::panels::diagram::{self, DiagramInput};
-use windtunnel_view::text::caption;
+use windtunnel_events::filter::Appearance;
+use windtunnel_events::related::Related;
+use windtunnel_events::wire;
+use windtunnel_model::traffic_class::Class;
+use windtunnel_model::{Caption, Diagram, LayoutHints, WireLine};
+use windtunnel_panels::diagram::lanes::Folds;
+use windtunnel_panels::diagram::{self, DiagramInput};
+use windtunnel_query::names::Names;
 
 use super::ViewState;
 use super::cache::{Cached, Focus, WorldKey};
@@ -54,7 +53,7 @@ impl ViewState {
     /// Returns the exact sentence for the latest hop.
     pub(super) fn details(&mut self, timeline: &Timeline) -> Option<Caption> {
         self.traffic.details.get(WorldKey::exact(timeline), timeline, |_, timeline| {
-            Some(caption::hop(timeline.world().past(), &timeline.hop()?))
+            Some(windtunnel_captions::hop(timeline.world().past(), &timeline.hop()?))
         })
     }
 

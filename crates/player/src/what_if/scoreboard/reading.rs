@@ -6,7 +6,7 @@ use std::sync::Arc;
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::world::ConsumerView;
 use windtunnel_engine::world::results::StreamKey;
-use windtunnel_view::base::format::{grouped, spoken};
+use windtunnel_query::format::{grouped, spoken};
 
 /// The values of a row in one run.
 pub(super) type Readings = BTreeMap<Subject, Value>;

@@ -6,7 +6,7 @@ use windtunnel_engine::client::kv::{KvEntry, KvError, KvResult, OpKind, Operatio
 use windtunnel_engine::client::object::ObjectResult;
 use windtunnel_engine::client::{Call, CallOutcome, Delivery};
 use windtunnel_engine::nats::Message;
-use windtunnel_view::base::format::{count, size};
+use windtunnel_query::format::{count, size};
 
 use super::reading::{Readings, Subject, Value};
 use crate::what_if::settled::SettledRun;

@@ -2,7 +2,7 @@
 
 use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::world::faults::{CUT, partition};
-use windtunnel_view::model::{LinkState, ProgramState};
+use windtunnel_model::{LinkState, ProgramState};
 
 use super::*;
 

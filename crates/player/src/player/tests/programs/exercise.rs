@@ -2,7 +2,7 @@
 
 use windtunnel_engine::client::user_program::Language;
 use windtunnel_lesson::check;
-use windtunnel_view::model::lesson::{TestState, WordsView};
+use windtunnel_model::lesson::{TestState, WordsView};
 
 use super::*;
 

@@ -11,7 +11,7 @@ use windtunnel_engine::client::user_program::protocol::{Effect, EffectKind, Even
 use windtunnel_engine::client::user_program::{Failure, Language, Reply, Source, Stream};
 use windtunnel_engine::kernel::{Span, Time};
 use windtunnel_engine::world::{Input, WorkerCommand, WorkerId};
-use windtunnel_view::model::ProgramView;
+use windtunnel_model::ProgramView;
 
 use crate::player::tests::support::open_world;
 use crate::{Player, PlayerCommand, ProgramCommand};

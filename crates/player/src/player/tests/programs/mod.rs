@@ -12,7 +12,7 @@ use windtunnel_engine::client::user_program::{self, Stream};
 use windtunnel_engine::kernel::Time;
 use windtunnel_engine::world::WorkerCommand;
 use windtunnel_engine::world::faults::PAUSE;
-use windtunnel_view::model::ProgramState;
+use windtunnel_model::ProgramState;
 use windtunnel_what_if::{Value, kinds};
 
 use super::support::*;

@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 use windtunnel_diagnosis::Offer;
 use windtunnel_engine::client::user_program::Failure;
-use windtunnel_view::model::{FragmentNumbers, ProgramView};
+use windtunnel_model::{FragmentNumbers, ProgramView};
 
 use super::*;
 use crate::player::tests::playgrounds;

@@ -1,0 +1,75 @@
+//! Controls and playgrounds as plain data.
+
+use std::sync::Arc;
+
+use windtunnel_lesson::PressError;
+use windtunnel_lesson::controls::{Control, ControlKind, ControlState, Controls, Values};
+use windtunnel_lesson::prose::Block;
+use windtunnel_query::last_call::LastCall;
+
+use super::lesson::WordsView;
+
+/// The text of a playground.
+#[derive(Debug, Clone, PartialEq)]
+pub struct PlaygroundView {
+    /// The name of its file.
+    pub file: Arc<str>,
+    /// The `title` of its front matter.
+    pub title: String,
+    /// The language of its text, if its front matter states one.
+    pub lang: Option<String>,
+    /// Its paragraphs.
+    pub text: Vec<Block<WordsView>>,
+    /// Its list of things to try.
+    pub suggestions: Option<Block<WordsView>>,
+    /// The names of the published lessons on its topic.
+    pub lessons: Vec<String>,
+    /// True if the playground is not one of the built-in ones.
+    pub is_third_party: bool,
+}
+
+/// The controls of a playground, or of the current step of a lesson.
+#[derive(Debug, Clone, PartialEq)]
+pub struct ControlsView {
+    /// The controls as their author wrote them.
+    pub controls: Arc<Controls>,
+    /// The current state of each control.
+    pub states: Vec<ControlState>,
+    /// The value of each slider that decides which controls or streams are shown.
+    pub choices: Values,
+    /// Why the last use of a control failed or had no effect, unless `last_call` already shows that.
+    pub refusal: Option<PressError>,
+    /// True while the commands of a control are running.
+    pub is_running: bool,
+    /// The user's last call.
+    pub last_call: Option<LastCall>,
+}
+
+impl ControlsView {
+    /// Returns the controls that are not hidden, each with its index.
+    pub fn shown(&self) -> impl Iterator<Item = (usize, &Control)> {
+        let all = self.controls.all.iter().enumerate();
+        all.filter(|(index, _)| self.states.get(*index) != Some(&ControlState::Hidden))
+    }
+
+    /// Returns the index of a control if it is shown, or else that of the copy that `for:` shows instead.
+    pub fn shown_copy(&self, index: usize) -> Option<usize> {
+        let line = self.controls.all.get(index)?.line;
+        self.shown().find(|(_, control)| control.line == line).map(|(index, _)| index)
+    }
+
+    /// Returns the index of the first button or switch, which is highlighted as the thing to do next.
+    pub fn first_button(&self) -> Option<usize> {
+        let is_button =
+            |it: &Control| matches!(it.kind, ControlKind::Button | ControlKind::Switch(_));
+        self.shown().find(|(_, control)| is_button(control)).map(|(index, _)| index)
+    }
+
+    /// Returns the reason for the refusal if the control is a button or a switch, and not one that takes a
+    /// value.
+    pub fn refusal_of_button(&self) -> Option<&str> {
+        let refusal = self.refusal.as_ref()?;
+        let kind = &self.controls.all.get(refusal.control?)?.kind;
+        matches!(kind, ControlKind::Button | ControlKind::Switch(_)).then_some(&refusal.why)
+    }
+}

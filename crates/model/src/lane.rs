@@ -1,0 +1,155 @@
+//! A consumer as a lane in the frame of its stream, with a mark below each message.
+
+use std::fmt;
+use std::ops::RangeInclusive;
+
+use windtunnel_query::format::grouped;
+
+use super::{Label, Rect};
+use crate::Token;
+
+/// The lane of a consumer.
+#[derive(Debug, Clone, PartialEq)]
+pub struct ConsumerLane {
+    /// Its whole area, with its name.
+    pub rect: Rect,
+    /// Its marks, from left to right.
+    pub marks: Vec<LaneMark>,
+    /// The sequence that the consumer delivers next. Its mark has the pointer.
+    pub next: Option<u64>,
+    /// The place of the pointer, a box without width. Below tokens, it is there even if nothing is next.
+    pub pointer: Option<Rect>,
+}
+
+/// The state of one message for a consumer, or of several messages.
+#[derive(Debug, Clone, PartialEq)]
+pub struct LaneMark {
+    /// The stream sequences below which it stands.
+    pub seqs: RangeInclusive<u64>,
+    /// Its box.
+    pub rect: Rect,
+    /// The state of its messages. Below a range, this is the most important one.
+    pub state: MarkState,
+    /// Below a range: the number of its messages in that state. None if the state is true of all.
+    pub count: Option<MarkCount>,
+    /// Its words, or its sign. None if it is empty, or if a timer has its words.
+    pub label: Option<Label>,
+    /// True if it is a sign without a plate, as below a token.
+    pub is_token: bool,
+}
+
+/// A number of messages in a range.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum MarkCount {
+    /// Exactly this many.
+    Exact(u64),
+    /// This many or more, because not all were looked up.
+    AtLeast(u64),
+}
+
+impl fmt::Display for MarkCount {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Exact(count) => write!(f, "{}", grouped(*count)),
+            Self::AtLeast(count) => write!(f, "{}+", grouped(*count)),
+        }
+    }
+}
+
+/// The state of a message in a lane. A range shows the first of these that one of its messages has.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, strum::VariantArray)]
+pub enum MarkState {
+    /// It has reached `max_deliver` without an ack.
+    GivenUp,
+    /// The consumer wanted it, and will never deliver it.
+    Missed,
+    /// The consumer's apps have finished it more than once.
+    DoneTwice,
+    /// Its apps have finished it, as they had with the consumer that it replaces.
+    Repeated,
+    /// It has replaced another consumer, and begun after this message, which no app has finished.
+    Skipped,
+    /// It has got an ack that was meant for another consumer.
+    WrongAck,
+    /// It has got a nak, or no ack in time, and is to be delivered again.
+    Redelivery,
+    /// It was delivered, and the consumer waits for its ack.
+    AckPending,
+    /// It has not been delivered yet.
+    Undelivered,
+    /// It was delivered, and removed before an ack arrived.
+    RemovedUnacked,
+    /// The consumer has its ack, or an app finished it after it had reached `max_deliver`.
+    Done,
+    /// It was delivered by a consumer that expects no acks.
+    Delivered,
+    /// The consumer has got a term for it.
+    Terminated,
+    /// Its subject matches none of the consumer's filters.
+    FilteredOut,
+    /// The consumer began after it.
+    BeforeStart,
+    /// The consumer will not deliver it, and the details are not known.
+    Passed,
+}
+
+/// The way in which a mark is drawn.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum MarkLook {
+    /// A quiet outline.
+    Empty,
+    /// An outline in the colour of its words.
+    Outlined,
+    /// A pale plate in that colour.
+    Filled,
+    /// Only words, between dots if there is room. Neighbours in the same state are joined.
+    Skipped,
+}
+
+/// The words and the look of a state.
+#[derive(Debug, Clone, Copy)]
+pub struct MarkStyle {
+    /// Its name, which can also follow a count.
+    pub words: &'static str,
+    /// A shorter name.
+    pub short: &'static str,
+    /// The character that stands for it where no word fits.
+    pub sign: &'static str,
+    /// Its colour.
+    pub tone: Token,
+    /// Its plate.
+    pub look: MarkLook,
+}
+
+impl MarkState {
+    /// Returns its words and its look.
+    pub const fn style(self) -> MarkStyle {
+        use MarkLook::{Empty, Filled, Outlined, Skipped};
+        let (words, short, sign, tone, look) = match self {
+            Self::Undelivered => ("not yet delivered", "unread", "", Token::Muted, Empty),
+            Self::AckPending => ("awaiting an ack", "no ack", "…", Token::Text, Outlined),
+            Self::Redelivery => ("to redeliver", "again", "↻", Token::Deliver, Outlined),
+            Self::Done => ("done", "done", "✓", Token::Ack, Filled),
+            Self::Delivered => ("delivered", "sent", "✓", Token::Ack, Filled),
+            Self::Terminated => ("terminated", "term", "×", Token::Deliver, Filled),
+            Self::FilteredOut => ("filtered out", "filtered", "–", Token::Faint, Skipped),
+            Self::BeforeStart => ("before the start", "earlier", "·", Token::Faint, Skipped),
+            Self::Passed => ("passed", "passed", "›", Token::Muted, Skipped),
+            Self::GivenUp => ("reached max deliver", "max deliver", "!", Token::Fault, Filled),
+            Self::Missed => ("missed", "missed", "!", Token::Fault, Filled),
+            Self::RemovedUnacked => ("removed before ack", "unacked", "!", Token::Deliver, Filled),
+            Self::DoneTwice => ("processed twice", "twice", "!", Token::Fault, Filled),
+            Self::Repeated => ("repeated", "repeated", "!", Token::Fault, Filled),
+            Self::Skipped => ("skipped", "skipped", "!", Token::Fault, Filled),
+            Self::WrongAck => ("wrong ack", "wrong ack", "!", Token::Fault, Filled),
+        };
+        MarkStyle { words, short, sign, tone, look }
+    }
+}
+
+impl ConsumerLane {
+    /// Returns the mark that stands for a sequence.
+    pub fn mark(&self, seq: u64) -> Option<&LaneMark> {
+        self.marks.iter().find(|mark| mark.seqs.contains(&seq))
+    }
+}

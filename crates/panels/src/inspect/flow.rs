@@ -1,0 +1,189 @@
+//! The flow into a stream from one of its origins: its progress, its consumer, and the messages it keeps
+//! although the origin removed them.
+
+use std::sync::Arc;
+
+use serde_json::json;
+use windtunnel_engine::jetstream::sourcing::{Kind, Phase};
+use windtunnel_engine::nats::api::to_json_text;
+use windtunnel_model::{Fact, Inspection, Row, Section, Tab, Token};
+use windtunnel_query::Entity;
+use windtunnel_query::flow::Flow;
+use windtunnel_query::format::{age, count, escaped, grouped};
+use windtunnel_query::names::Names;
+use windtunnel_query::stream_content::StoredMessage;
+
+use super::parts::{
+    MAX_DATA_CHARS, badge, fact, facts, json, linked_fact, note, one_line, or_dash, process_fact,
+    row, stat, table,
+};
+
+/// A sentence about the changes that are never copied.
+const NOT_REPLICATED: &str = "Removals are not copied. A message that is removed from the origin remains \
+    in this stream. A key's delete marker is a message, so it is copied.";
+
+pub(super) fn inspect(names: Names<'_>, entity: &Entity) -> Option<Inspection> {
+    let flow = Flow::find(names.world(), entity)?;
+    let mut badges = vec![
+        badge(flow.word(), Token::Mirror),
+        badge(flow.state.word(), Token::for_flow(flow.state)),
+    ];
+    badges.extend(flow.describe_filter().map(|takes| badge(takes, Token::Muted)));
+    let mut status_sections = vec![note(flow.state.explanation())];
+    status_sections.push(facts("", overview(names, &flow)));
+    status_sections.extend(transforms(&flow));
+    status_sections.push(facts("Internal consumer at the origin", consumer(names, &flow)));
+    status_sections.push(removed_at_origin(names, &flow));
+
+    let mut tabs = vec![Tab { name: "Status", sections: status_sections }];
+    tabs.extend(api(names, &flow));
+    let copied = or_dash(flow.view.map(|view| grouped(view.seq)));
+    let reported_lag = or_dash(flow.view.map(|view| grouped(view.sourcing.lag())));
+    Some(Inspection {
+        place: match flow.origin_place(names.world()) {
+            Some(origin) if origin != flow.cluster => {
+                format!("from {} to {}", names.cluster(origin), names.cluster(flow.cluster))
+            }
+            _ => format!("in {}", names.cluster(flow.cluster)),
+        },
+        badges,
+        stats: vec![
+            stat("last sequence", copied),
+            stat("behind", grouped(flow.behind())),
+            stat("reported lag", reported_lag),
+            stat("last heard", time_since_heard(&flow)),
+        ],
+        tabs,
+        ..Inspection::new(
+            entity.clone(),
+            "replication",
+            format!("{} → {}", flow.source.name, flow.stream),
+        )
+    })
+}
+
+/// Returns the time since the origin was last heard from.
+pub(super) fn time_since_heard(flow: &Flow<'_>) -> String {
+    flow.silent.map_or_else(|| "never".to_owned(), age)
+}
+
+fn overview(names: Names<'_>, flow: &Flow<'_>) -> Vec<Fact> {
+    let origin = flow.origin();
+    let stream = Entity::Stream { cluster: flow.cluster, name: Arc::clone(flow.stream) };
+    let mut list = vec![
+        match flow.origin_entity() {
+            Some(entity) => linked_fact("origin", origin, entity),
+            None => fact("origin", format!("{origin}: no cluster has this domain")),
+        },
+        linked_fact(flow.word(), flow.stream, stream),
+    ];
+    if let Some(view) = &flow.view {
+        list.push(process_fact(names, "copied by", view.server));
+    }
+    list.push(fact(
+        "copies",
+        match flow.source.filter_subject.as_str() {
+            "" if flow.source.subject_transforms.is_empty() => "everything",
+            "" => "subjects that its transforms match",
+            filter => filter,
+        },
+    ));
+    if flow.missed > 0 {
+        list.push(fact(
+            "missed",
+            format!("{}, which will never arrive", count(flow.missed, "message")),
+        ));
+    }
+    if flow.source.opt_start_seq > 0 {
+        list.push(fact("starts at", format!("sequence {}", flow.source.opt_start_seq)));
+    }
+    if let Some(start) = &flow.source.opt_start_time {
+        list.push(fact("starts at", one_line(&json!(start))));
+    }
+    list.push(fact(
+        "sequences",
+        match flow.kind {
+            Kind::Mirror => "the same as in the origin",
+            Kind::Source => "new ones; the original is in the Nats-Stream-Source header",
+        },
+    ));
+    list
+}
+
+/// Returns the subject transforms. The receiving stream applies them, not the origin.
+fn transforms(flow: &Flow<'_>) -> Option<Section> {
+    let rows = flow.source.subject_transforms.iter().map(|transform| {
+        let dest = if transform.dest.is_empty() { "unchanged" } else { &transform.dest };
+        row(vec![transform.src.clone(), dest.to_owned()])
+    });
+    let rows: Vec<Row> = rows.collect();
+    let title = "Subject transforms, applied on arrival";
+    (!rows.is_empty()).then(|| table(title, vec!["Original subject", "New subject"], rows, ""))
+}
+
+/// Describes the internal consumer at the origin, which is visible only here.
+fn consumer(names: Names<'_>, flow: &Flow<'_>) -> Vec<Fact> {
+    let Some(view) = &flow.view else {
+        return vec![fact("consumer", "none: the stream has no leader")];
+    };
+    let now = names.world().now();
+    let mut list = Vec::new();
+    match view.sourcing.phase() {
+        Phase::Following { consumer, deliver, check_at } => {
+            let name = Arc::clone(consumer);
+            list.push(match (flow.origin_cluster, view.origin_server) {
+                (Some(cluster), Some(_)) => {
+                    let stream = flow.source.name.as_str().into();
+                    linked_fact("consumer", consumer, Entity::Consumer { cluster, stream, name })
+                }
+                _ => fact("consumer", format!("{consumer} (no longer exists)")),
+            });
+            list.push(fact("kind", "internal push consumer, not listed by the API"));
+            list.push(fact("delivers to", deliver));
+            list.extend(view.origin_server.map(|server| process_fact(names, "on server", server)));
+            list.push(fact("next check in", age(check_at.since(now))));
+        }
+        Phase::Asking { until, .. } => {
+            list.push(fact("consumer", "being created"));
+            list.push(fact("times out in", age(until.since(now))));
+        }
+        Phase::Waiting { until } => {
+            list.push(fact("consumer", "none"));
+            list.push(fact("next attempt in", age(until.since(now))));
+        }
+    }
+    if view.sourcing.fails() > 0 {
+        list.push(fact("failed attempts", view.sourcing.fails()));
+    }
+    if let Some(error) = view.sourcing.error() {
+        list.push(fact("error", format!("{} ({})", error.description, error.err_code)));
+    }
+    list
+}
+
+/// Returns the messages that the origin has removed and the stream still has.
+pub(super) fn removed_at_origin(names: Names<'_>, flow: &Flow<'_>) -> Section {
+    let kept = flow.removed_at_origin(&names.world().streams());
+    if kept.is_empty() {
+        return note(NOT_REPLICATED);
+    }
+    let message_row = |message: &Arc<StoredMessage>| Row {
+        entity: Some(Entity::message(flow.cluster, flow.stream, message.seq)),
+        ..row(vec![
+            message.seq.to_string(),
+            message.subject.to_string(),
+            escaped(&message.payload, MAX_DATA_CHARS),
+        ])
+    };
+    let rows = kept.iter().map(|message| message_row(message)).collect();
+    let title = format!("Removed in {}, still kept here", flow.origin());
+    table(&title, vec!["Seq", "Subject", "Data"], rows, "")
+}
+
+/// Returns the flow's part of the answer to `STREAM.INFO`.
+fn api(names: Names<'_>, flow: &Flow<'_>) -> Option<Tab> {
+    let view = flow.view.as_ref()?;
+    let info = view.sourcing.info(names.world().now(), view.seq);
+    let title = format!("part of the reply to STREAM.INFO.{}", flow.stream);
+    Some(Tab { name: "API", sections: vec![json(&title, &to_json_text(&info))] })
+}

@@ -1,0 +1,285 @@
+//! The status of the selected message, stream, consumer, mirror or source: why messages are still stored or
+//! gone, and what each reader has done with them.
+
+use std::sync::Arc;
+
+use windtunnel_diagnosis::Diagnosis;
+use windtunnel_diagnosis::status::{
+    DELETED_BEFORE_ACK, Tally, describe_max_deliver, describe_removal, describe_storage,
+    describe_stream, is_left_behind, status, tally,
+};
+use windtunnel_engine::kernel::{ProcId, Time};
+use windtunnel_engine::nats::api::AckPolicy;
+use windtunnel_engine::world::results::{Acknowledgement, ConsumerLog, StreamKey};
+use windtunnel_engine::world::{
+    ConsumerView, MessageRef, MessageStatus, StreamReader, StreamView, World,
+};
+use windtunnel_model::StatusLine;
+use windtunnel_query::Entity;
+use windtunnel_query::bucket::Watcher;
+use windtunnel_query::flow::Flow;
+use windtunnel_query::names::{Names, with_region};
+
+/// The most readers of one stream that get a line.
+const MAX_READERS: usize = 8;
+const LEFT_BEHIND: &str = "The consumer has no subscriber and is not durable, so the server will delete \
+    it unless an app subscribes.";
+
+/// Returns the lines of a thing's status; none for a thing that neither has nor reads messages. They do not
+/// repeat the `diagnosis` that is shown above them.
+pub fn status_lines(
+    world: &World,
+    entity: &Entity,
+    diagnosis: Option<&Diagnosis>,
+) -> Vec<StatusLine> {
+    let names = Names::new(world);
+    let diagnosis_has_counts = diagnosis.is_some_and(|it| it.cause.has_counts());
+    let lines = match &names.with_current_cluster(entity) {
+        Entity::Consumer { .. } | Entity::App(_) if diagnosis_has_counts => None,
+        Entity::Message { cluster, stream, seq } => {
+            world.stream(*cluster, stream).map(|view| message_lines(names, &view, *seq))
+        }
+        Entity::Stream { cluster, name } => {
+            world.stream(*cluster, name).map(|view| stream_lines(names, &view))
+        }
+        Entity::Consumer { cluster, stream, name } => {
+            let both = world.stream(*cluster, stream).zip(world.consumer(*cluster, stream, name));
+            both.map(|(view, consumer)| {
+                let tally = tally(world, &view, StreamReader::Consumer(&consumer));
+                vec![tally_line(stream_title(names, &view), &tally)]
+            })
+        }
+        Entity::App(app) => Some(app_lines(names, *app)),
+        Entity::Flow { .. } => Flow::find(world, entity)
+            .and_then(|flow| origin_line(names, &flow))
+            .map(|line| vec![line]),
+        _ => None,
+    };
+    lines.unwrap_or_default()
+}
+
+fn stream_title(names: Names<'_>, view: &StreamView<'_>) -> Title {
+    Title {
+        text: with_region(names, view.cluster, view.name),
+        entity: Some(Entity::Stream { cluster: view.cluster, name: Arc::clone(view.name) }),
+    }
+}
+
+/// The thing that a line is about.
+struct Title {
+    text: String,
+    entity: Option<Entity>,
+}
+
+impl Title {
+    fn plain(text: &str) -> Self {
+        Self { text: text.to_owned(), entity: None }
+    }
+
+    /// Returns a line that reports no trouble.
+    fn neutral_line(self, text: String) -> StatusLine {
+        StatusLine { title: self.text, entity: self.entity, text, is_trouble: false }
+    }
+
+    fn line(self, text: String, is_trouble: bool) -> StatusLine {
+        StatusLine { title: self.text, entity: self.entity, text, is_trouble }
+    }
+}
+
+fn consumer_title(names: Names<'_>, consumer: &ConsumerView<'_>) -> Title {
+    // A watch is named after its app, because the name of its consumer is random.
+    let text = match Watcher::from_consumer(names, consumer).and_then(|watcher| watcher.app) {
+        Some(app) => format!("Watcher {}", names.world().name(app)),
+        None => format!("Consumer {}", consumer.name),
+    };
+    let stream = Arc::clone(consumer.stream);
+    let entity =
+        Entity::Consumer { cluster: consumer.cluster, stream, name: Arc::clone(consumer.name) };
+    Title { text, entity: Some(entity) }
+}
+
+/// Returns a line for each consumer, mirror and source that reads a stream.
+fn reader_lines(
+    names: Names<'_>,
+    view: &StreamView<'_>,
+    line: impl Fn(Title, StreamReader<'_>) -> Option<StatusLine>,
+) -> Vec<StatusLine> {
+    let world = names.world();
+    let mut consumers = world.consumers_of(view.cluster, view.name);
+    consumers.retain(|it| it.serves().is_none());
+    let mut flows = Flow::all(world);
+    flows.retain(|flow| flow.has_origin(view));
+    let mut lines = Vec::new();
+    for consumer in consumers.iter().take(MAX_READERS) {
+        let title = consumer_title(names, consumer);
+        if is_left_behind(world, consumer) {
+            lines.push(title.neutral_line(LEFT_BEHIND.to_owned()));
+        } else {
+            lines.extend(line(title, StreamReader::Consumer(consumer)));
+        }
+    }
+    for flow in flows.iter().take(MAX_READERS) {
+        let Some(copy) = world.stream(flow.cluster, flow.stream) else { continue };
+        let name = with_region(names, flow.cluster, flow.stream);
+        let text =
+            if flow.is_mirror() { format!("Mirror {name}") } else { format!("Sourced by {name}") };
+        let title = Title { text, entity: Some(flow.entity()) };
+        lines.extend(line(title, StreamReader::Copy { stream: &copy, source: flow.source }));
+    }
+    let left_out =
+        consumers.len().saturating_sub(MAX_READERS) + flows.len().saturating_sub(MAX_READERS);
+    if left_out > 0 {
+        lines.push(
+            Title::plain("Other readers").neutral_line(format!("{left_out} more, not listed.")),
+        );
+    }
+    lines
+}
+
+fn tally_line(title: Title, tally: &Tally) -> StatusLine {
+    title.line(tally.describe(), tally.notable.as_ref().is_some_and(|it| it.is_trouble))
+}
+
+/// Returns a line for each consumer that has delivered to an application lately.
+fn app_lines(names: Names<'_>, app: ProcId) -> Vec<StatusLine> {
+    let world = names.world();
+    let line = |consumer: &ConsumerView<'_>| {
+        let view = world.stream(consumer.cluster, consumer.stream)?;
+        if !world.consumer_log(view.key(), consumer.name)?.has_delivered_to(app) {
+            return None;
+        }
+        let tally = tally(world, &view, StreamReader::Consumer(consumer));
+        Some(tally_line(consumer_title(names, consumer), &tally))
+    };
+    world.consumers().iter().filter_map(line).take(MAX_READERS).collect()
+}
+
+/// Returns the line that counts the messages of an origin for its mirror or source.
+fn origin_line(names: Names<'_>, flow: &Flow<'_>) -> Option<StatusLine> {
+    let world = names.world();
+    let origin = world.stream(flow.origin_cluster?, &flow.source.name)?;
+    let copy = world.stream(flow.cluster, flow.stream)?;
+    let mut title = stream_title(names, &origin);
+    title.text.insert_str(0, "Origin ");
+    let reader = StreamReader::Copy { stream: &copy, source: flow.source };
+    Some(tally_line(title, &tally(world, &origin, reader)))
+}
+
+fn stream_lines(names: Names<'_>, view: &StreamView<'_>) -> Vec<StatusLine> {
+    let world = names.world();
+    let storage = describe_stream(world, view);
+    let mut lines = Vec::new();
+    if !storage.is_empty() {
+        lines.push(Title::plain("Storage").neutral_line(storage));
+    }
+    let flows = Flow::all(world);
+    let origins = flows.iter().filter(|flow| flow.has_destination(view)).take(MAX_READERS);
+    lines.extend(origins.filter_map(|flow| origin_line(names, flow)));
+    lines.extend(reader_lines(names, view, |title, reader| {
+        let tally = tally(world, view, reader);
+        let mut line = if tally.is_ordinary {
+            title.neutral_line(tally.summary())
+        } else {
+            tally_line(title, &tally)
+        };
+        // After the name of a copy, a bare count would read as that of its own messages.
+        if matches!(reader, StreamReader::Copy { .. }) {
+            line.text.insert_str(0, &format!("{} has ", view.name));
+        }
+        Some(line)
+    }));
+    lines
+}
+
+fn message_lines(names: Names<'_>, view: &StreamView<'_>, seq: u64) -> Vec<StatusLine> {
+    let world = names.world();
+    let key = view.key();
+    let stored = view.best().and_then(|best| best.stream.store().get(seq));
+    let placement = world
+        .tracked_at(&key, seq, Time::MAX)
+        .and_then(|(id, tracked)| tracked.placement(&key, id));
+    let (message, first) = match (stored, placement.map(MessageRef::from)) {
+        (Some(stored), _) => (
+            stored.into(),
+            Title::plain("Stored").neutral_line(describe_storage(world, view, stored)),
+        ),
+        (None, Some(message @ MessageRef { removal: Some(removal), .. })) => {
+            (message, Title::plain("Removed").neutral_line(describe_removal(world.past(), removal)))
+        }
+        (None, None) if is_forgotten(world, view, seq) => {
+            let text = "In a run this long, the details of old messages are not kept. The stream still \
+                counts how many messages were removed, and why.";
+            return vec![Title::plain("Removed").neutral_line(text.to_owned())];
+        }
+        (None, _) => return Vec::new(),
+    };
+    let mut lines = vec![first];
+    lines.extend(reader_lines(names, view, |title, reader| {
+        let status = status(world, view, message, reader);
+        Some(title.line(status.text, status.is_trouble))
+    }));
+    let has_no_readers = lines.len() == 1;
+    // Mirrors and sources that have copied a copy are left out here, because the journey lists them.
+    let places = world.tracked_as(&key, message.id).into_iter().flat_map(|it| &it.placements);
+    for place in places.filter(|it| it.stream != key && it.removal.is_none()) {
+        let Some(other) = world.stream_by_key(&place.stream) else {
+            continue;
+        };
+        let name = with_region(names, other.cluster, other.name);
+        lines.extend(reader_lines(names, &other, |mut title, reader| {
+            let status = status(world, &other, place.into(), reader);
+            title.text.push_str(&format!(", from {name}"));
+            let is_copied = matches!(status.status, MessageStatus::Copied(_));
+            (!is_copied).then(|| title.line(status.text, status.is_trouble))
+        }));
+    }
+    if has_no_readers {
+        lines.push(Title::plain("Readers").neutral_line(
+            "No consumer, mirror or source is currently reading its stream.".to_owned(),
+        ));
+    }
+    lines.extend(
+        deleted_consumers(world, view, &key).filter_map(|log| deleted_line(world, log, message)),
+    );
+    lines
+}
+
+/// Returns whether the message `seq` may have been removed so long ago that its details are no longer
+/// recorded.
+fn is_forgotten(world: &World, view: &StreamView<'_>, seq: u64) -> bool {
+    let key = view.key();
+    let removed: u64 = world.stream_log(&key).map_or(0, |log| log.removed.values().sum());
+    let known = world.placements(&key).filter(|it| it.removal.is_some()).count() as u64;
+    removed > known && view.best().is_some_and(|best| seq <= best.stream.store().last_seq())
+}
+
+/// Returns the histories of the consumers that a stream has had lately.
+fn deleted_consumers<'a>(
+    world: &'a World,
+    view: &'a StreamView<'_>,
+    key: &StreamKey,
+) -> impl Iterator<Item = &'a ConsumerLog> {
+    let logs = world.consumer_logs(key).into_iter();
+    logs.filter(|log| world.consumer(view.cluster, view.name, &log.name).is_none())
+}
+
+/// Returns the line about what a deleted consumer had done with a message, if it had delivered it and
+/// expected an ack.
+fn deleted_line(world: &World, log: &ConsumerLog, message: MessageRef<'_>) -> Option<StatusLine> {
+    if log.config.ack_policy == AckPolicy::None {
+        return None;
+    }
+    let deliveries = log.deliveries(message.id)?;
+    let text = match deliveries.end {
+        Some(Acknowledgement { is_term, by, .. }) => {
+            let by = by.map(|app| format!(" by {}", world.name(app))).unwrap_or_default();
+            let verb = if is_term { "Terminated" } else { "Acknowledged" };
+            format!(
+                "{verb}{by}. A new consumer does not know this and can deliver the message again."
+            )
+        }
+        None if let Some(max) = deliveries.given_up_at => describe_max_deliver(max),
+        None => format!("The consumer had delivered the message. {DELETED_BEFORE_ACK}"),
+    };
+    Some(Title::plain(&format!("Deleted consumer {}", log.name)).neutral_line(text))
+}

@@ -1,0 +1,425 @@
+//! The flows between streams: mirrors and sources with their origins, their state, and the messages that they
+//! keep although the origin removed them.
+
+use std::sync::Arc;
+
+use windtunnel_engine::jetstream::sourcing::{Kind, Phase, origin, parse_source_header, source_id};
+use windtunnel_engine::kernel::Span;
+use windtunnel_engine::nats::api::StreamSource;
+use windtunnel_engine::world::{ClusterId, SourcingView, StreamView, World};
+
+use super::promotion::{Promoted, origin_of};
+use super::retry::Retry;
+use super::stream_content::{self, StoredMessage};
+use crate::Entity;
+use crate::format::grouped;
+use crate::stream_content::Stream;
+
+/// The number of newest messages that are compared with the origin's.
+const MAX_COMPARED: usize = 1_000;
+
+/// The state of a flow, from best to worst.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum FlowState {
+    /// It has every message of its origin.
+    InStep,
+    /// It follows its origin, but has missed some messages for good.
+    Incomplete,
+    /// The origin has more messages.
+    CatchingUp,
+    /// It has not requested a consumer from its origin yet, or is waiting for the first answer.
+    Starting,
+    /// It has given up its consumer, and asks its origin for a new one.
+    Resuming,
+    /// It has no contact with its origin, although no fault blocks it any more.
+    Waiting,
+    /// It has every message of its origin, but a promoted mirror has taken the origin's place.
+    Superseded,
+    /// The origin has gone silent.
+    Stalled,
+    /// The origin refused to create a consumer or did not answer, and is asked again.
+    Unreachable,
+    /// The origin does not exist.
+    Orphaned,
+    /// The receiving stream has no leader.
+    Leaderless,
+}
+
+impl FlowState {
+    /// Returns the state's label, in a word or two.
+    pub const fn word(self) -> &'static str {
+        match self {
+            Self::InStep => "up to date",
+            Self::Incomplete => "missed some",
+            Self::CatchingUp => "catching up",
+            Self::Starting => "starting",
+            Self::Resuming => "asking again",
+            Self::Waiting => "waiting",
+            Self::Stalled | Self::Unreachable => "no contact",
+            Self::Superseded => "old origin",
+            Self::Orphaned => "no origin",
+            Self::Leaderless => "no leader",
+        }
+    }
+
+    /// Returns a sentence that explains the state.
+    pub const fn explanation(self) -> &'static str {
+        match self {
+            Self::InStep => "It has copied everything it needs from its origin.",
+            Self::Incomplete => {
+                "It copies from its origin, but has missed messages that will never arrive."
+            }
+            Self::CatchingUp => "More messages are on their way from its origin.",
+            Self::Starting => "It is asking its origin for a consumer to send the messages.",
+            Self::Resuming => {
+                "A delivery was lost on the way, or could not be stored. To keep the messages in order, it \
+                 replaces its consumer with one that starts after its last message."
+            }
+            Self::Waiting => {
+                "Its origin is reachable, but it has no contact yet. After a failed attempt, it backs off \
+                 for up to two minutes."
+            }
+            Self::Stalled => {
+                "It no longer hears from its origin. After 10 s of silence, it asks for a new consumer."
+            }
+            Self::Unreachable => {
+                "Its origin is not responding. It keeps trying, backing off for up to two minutes."
+            }
+            Self::Superseded => {
+                "A promoted mirror has taken over from its origin, but this stream still copies from the \
+                 old origin."
+            }
+            Self::Orphaned => {
+                "Its origin does not exist. It keeps asking for a stream of that name."
+            }
+            Self::Leaderless => "It has no leader, so it cannot store messages.",
+        }
+    }
+
+    /// Returns whether something is wrong.
+    pub const fn is_bad(self) -> bool {
+        matches!(
+            self,
+            Self::Stalled
+                | Self::Unreachable
+                | Self::Superseded
+                | Self::Orphaned
+                | Self::Leaderless
+        )
+    }
+}
+
+/// A mirror or source, with its origin.
+#[derive(Debug, Clone)]
+pub struct Flow<'a> {
+    /// The receiving stream's cluster.
+    pub cluster: ClusterId,
+    /// The receiving stream's name.
+    pub stream: &'a Arc<str>,
+    /// The index of the source; 0 for a mirror.
+    pub(crate) number: usize,
+    /// The kind: mirror or source.
+    pub kind: Kind,
+    /// The origin in the configuration.
+    pub source: &'a StreamSource,
+    /// The origin's cluster; none if no cluster has the domain.
+    pub origin_cluster: Option<ClusterId>,
+    /// The state at the receiving stream's leader, if it has one.
+    pub view: Option<SourcingView<'a>>,
+    /// How the copying is going.
+    pub state: FlowState,
+    /// The next attempt, in the state [`FlowState::Waiting`].
+    pub retry: Option<Retry>,
+    /// The number of the origin's messages that the receiving stream has missed for good.
+    pub missed: u64,
+    /// The time since the origin was last heard from.
+    pub silent: Option<Span>,
+}
+
+impl<'a> Flow<'a> {
+    /// Returns all flows, ordered by the receiving stream's cluster and name.
+    pub fn all(world: &'a World) -> Vec<Self> {
+        Self::among(world, &world.streams())
+    }
+
+    /// Returns all flows like [`Self::all`], for a caller that has the world's `streams` already.
+    pub fn among(world: &'a World, streams: &[StreamView<'a>]) -> Vec<Self> {
+        let mut flows = Vec::new();
+        if streams.iter().all(|stream| stream.origins().next().is_none()) {
+            return flows;
+        }
+        let sourcings = world.sourcings();
+        let mut promoted = Promoted::all(world, streams);
+        promoted.retain(|pair| pair.supersedes(world));
+        for stream in streams {
+            let Some(config) = stream.config() else { continue };
+            let mirror = config.mirror.iter().map(|source| (Kind::Mirror, source));
+            let sources = config.sources.iter().map(|source| (Kind::Source, source));
+            let leader = stream.leader();
+            for (number, (kind, source)) in mirror.chain(sources).enumerate() {
+                let id = source_id(source);
+                let is_this_flow = |view: &&SourcingView<'_>| {
+                    (view.cluster, view.stream) == (stream.cluster, stream.name)
+                        && Some(view.server) == leader
+                        && **view.sourcing.id() == *id
+                };
+                let view = sourcings.iter().find(is_this_flow).copied();
+                let origin = origin_of(world, streams, stream.cluster, source);
+                let missed = world.missed_from(&stream.key(), source);
+                let retry = view.and_then(|view| Retry::for_copy(world, &view));
+                // Corrects the receiver's own state with facts that it notices late, or never.
+                let state = match (state(world, view.as_ref(), leader.is_some()), origin) {
+                    (FlowState::Leaderless, _) => FlowState::Leaderless,
+                    (_, None) => FlowState::Orphaned,
+                    _ if retry.is_some() => FlowState::Waiting,
+                    (FlowState::InStep, Some(origin)) if origin.leader().is_none() => {
+                        FlowState::Stalled
+                    }
+                    (
+                        FlowState::InStep | FlowState::CatchingUp | FlowState::Resuming,
+                        Some(origin),
+                    ) if !world.are_joined(origin.cluster, stream.cluster) => FlowState::Stalled,
+                    (FlowState::InStep, Some(origin))
+                        if is_superseded(world, &promoted, stream, origin) =>
+                    {
+                        FlowState::Superseded
+                    }
+                    (FlowState::InStep, _) if missed > 0 => FlowState::Incomplete,
+                    (state, _) => state,
+                };
+                flows.push(Self {
+                    cluster: stream.cluster,
+                    stream: stream.name,
+                    number,
+                    kind,
+                    source,
+                    origin_cluster: world.origin_cluster(stream.cluster, source),
+                    state,
+                    retry,
+                    missed,
+                    silent: view.and_then(|view| view.silent_for(world)),
+                    view,
+                });
+            }
+        }
+        flows
+    }
+
+    /// Returns the flow of an entity.
+    pub fn find(world: &'a World, entity: &Entity) -> Option<Self> {
+        Self::all(world).into_iter().find(|flow| flow.entity() == *entity)
+    }
+
+    /// Returns its entity on the page.
+    pub fn entity(&self) -> Entity {
+        Entity::Flow { cluster: self.cluster, stream: Arc::clone(self.stream), source: self.number }
+    }
+
+    /// Returns the origin's entity, if a cluster has its domain.
+    pub fn origin_entity(&self) -> Option<Entity> {
+        let name = self.source.name.as_str().into();
+        self.origin_cluster.map(|cluster| Entity::Stream { cluster, name })
+    }
+
+    /// Returns the cluster to show the origin in; `None` if the origin is missing from a super-cluster, where
+    /// it could belong to any cluster.
+    pub fn origin_place(&self, world: &World) -> Option<ClusterId> {
+        self.origin_cluster.filter(|cluster| {
+            !world.is_in_super_cluster(*cluster)
+                || world.stream(*cluster, &self.source.name).is_some()
+        })
+    }
+
+    /// Describes the origin: its name, and its domain if that is another one.
+    pub fn origin(&self) -> String {
+        origin(self.source)
+    }
+
+    pub const fn is_mirror(&self) -> bool {
+        matches!(self.kind, Kind::Mirror)
+    }
+
+    /// Returns "mirror" or "source".
+    pub const fn word(&self) -> &'static str {
+        if self.is_mirror() { "mirror" } else { "source" }
+    }
+
+    /// Describes the filter and the subject transforms, if there are any: "orders.us.>", "orders.> →
+    /// us.orders.>".
+    pub fn describe_filter(&self) -> Option<String> {
+        let transforms = self.source.subject_transforms.iter().map(|transform| {
+            let src = if transform.src.is_empty() { ">" } else { &transform.src };
+            match transform.dest.as_str() {
+                "" => src.to_owned(),
+                dest => format!("{src} → {dest}"),
+            }
+        });
+        let filter = Some(self.source.filter_subject.clone()).filter(|filter| !filter.is_empty());
+        let parts: Vec<String> = filter.into_iter().chain(transforms).collect();
+        (!parts.is_empty()).then(|| parts.join(", "))
+    }
+
+    /// Returns the label of its arrow: its filter or transform, or that its origin is missing.
+    pub fn label(&self) -> Option<String> {
+        if self.state == FlowState::Orphaned {
+            return Some(format!("no stream {}", self.origin()));
+        }
+        match self.describe_filter() {
+            Some(filter) if self.has_filter() => Some(format!("only {filter}")),
+            transform => transform,
+        }
+    }
+
+    /// Returns a shorter label for a single transform, with only its destination: "→ us.orders.>".
+    pub fn brief_label(&self) -> Option<String> {
+        let [transform] = self.source.subject_transforms.as_slice() else { return None };
+        if self.state == FlowState::Orphaned || transform.dest.is_empty() {
+            return None;
+        }
+        Some(format!("→ {}", transform.dest))
+    }
+
+    /// Returns whether it takes only some subjects, and renames none.
+    pub fn has_filter(&self) -> bool {
+        let transforms = &self.source.subject_transforms;
+        (!self.source.filter_subject.is_empty() || !transforms.is_empty())
+            && transforms.iter().all(|transform| transform.dest.is_empty())
+    }
+
+    /// Returns whether `stream` is the flow's destination.
+    pub fn has_destination(&self, stream: &StreamView<'_>) -> bool {
+        (self.cluster, self.stream) == (stream.cluster, stream.name)
+    }
+
+    /// Returns whether `stream` is the flow's origin.
+    pub fn has_origin(&self, stream: &StreamView<'_>) -> bool {
+        self.origin_cluster == Some(stream.cluster) && *self.source.name == **stream.name
+    }
+
+    /// Returns the best replica of its origin, if that is among `streams`.
+    pub fn origin_content(&self, streams: &[StreamView<'a>]) -> Option<&'a Stream> {
+        Some(streams.iter().find(|it| self.has_origin(it))?.best()?.stream)
+    }
+
+    /// Returns whether no working link leads from the origin to the destination, even if the servers have not
+    /// noticed yet.
+    pub fn is_cut_off(&self, world: &World) -> bool {
+        self.origin_cluster
+            .is_some_and(|origin| origin != self.cluster && !world.are_joined(origin, self.cluster))
+    }
+
+    /// Returns the number of messages still to be copied.
+    pub fn behind(&self) -> u64 {
+        self.view.map_or(0, |view| view.behind)
+    }
+
+    /// Describes the state with the lag, in texts of several lengths, the longest first.
+    pub fn lag(&self) -> Vec<String> {
+        let behind = self.behind();
+        if let Some(retry) = self.retry {
+            return lag_while_waiting(retry, behind);
+        }
+        let mut texts = lag(self.state, behind);
+        // Without contact, the true lag is known only to the simulator. A client would be told another.
+        let reported = self.view.map_or(behind, |view| view.sourcing.lag());
+        if matches!(self.state, FlowState::Stalled | FlowState::Unreachable) && reported < behind {
+            let both = format!("{} behind, but reports {}", grouped(behind), grouped(reported));
+            texts.splice(..0, [format!("{} · {both}", self.state.word()), both]);
+        }
+        texts
+    }
+
+    /// Describes the flow for screen readers.
+    pub fn a11y(&self, world: &World) -> String {
+        let place = |cluster| world.past().region(cluster).map(|region| format!(" in {region}"));
+        let own_place = place(self.cluster).unwrap_or_default();
+        let origin_place = self.origin_place(world).and_then(place).unwrap_or_default();
+        let (stream, origin) = (self.stream, &self.source.name);
+        let mut text = match self.kind {
+            Kind::Mirror => format!("mirror {stream}{own_place} of {origin}{origin_place}"),
+            Kind::Source => format!("{stream}{own_place} copies from {origin}{origin_place}"),
+        };
+        if let Some(takes) = self.describe_filter() {
+            text.push_str(&format!(", {takes}"));
+        }
+        format!("{text}: {}", self.lag().first().map_or("", String::as_str))
+    }
+
+    /// Returns a message's sequence in the origin; none if it is not from there.
+    pub fn origin_seq(&self, message: &StoredMessage) -> Option<u64> {
+        if self.kind == Kind::Mirror {
+            return Some(message.seq);
+        }
+        let header = message.headers.as_ref()?.get("Nats-Stream-Source")?;
+        let (id, position) = parse_source_header(header)?;
+        (id == source_id(self.source)).then_some(position.seq)
+    }
+
+    /// Returns whether the origin once had a message that it has removed. `origin` is the replica to look at.
+    pub fn is_gone(&self, origin: &Stream, message: &StoredMessage) -> bool {
+        self.origin_seq(message).is_some_and(|seq| stream_content::get(origin, seq).is_none())
+    }
+
+    /// Returns the messages that the origin has removed and the stream still has, newest first: deletes,
+    /// purges and removals by limits are not replicated.
+    pub fn removed_at_origin(&self, streams: &[StreamView<'a>]) -> Vec<&'a Arc<StoredMessage>> {
+        let copy = streams.iter().find(|it| self.has_destination(it)).and_then(StreamView::best);
+        let origin = self.origin_content(streams);
+        let (Some(copy), Some(origin)) = (copy, origin) else { return Vec::new() };
+        let newest = stream_content::newest(copy.stream).take(MAX_COMPARED);
+        newest.filter(|message| self.is_gone(origin, message)).collect()
+    }
+}
+
+/// Returns whether a promoted mirror has replaced `origin`, and `stream` neither is that mirror nor sources
+/// it.
+fn is_superseded(
+    world: &World,
+    promoted: &[Promoted<'_>],
+    stream: &StreamView<'_>,
+    origin: &StreamView<'_>,
+) -> bool {
+    let mut pairs = promoted.iter().filter(|pair| pair.was_mirror_of(origin.cluster, origin.name));
+    pairs.any(|pair| !pair.feeds(world, stream))
+}
+
+fn state(world: &World, view: Option<&SourcingView<'_>>, has_leader: bool) -> FlowState {
+    let Some(view) = view else {
+        // A leader that has just been elected has not started yet.
+        return if has_leader { FlowState::Starting } else { FlowState::Leaderless };
+    };
+    let is_following = matches!(view.sourcing.phase(), Phase::Following { .. });
+    let has_had_contact = view.sourcing.heard_at().is_some();
+    match (is_following, has_had_contact && view.is_silent(world)) {
+        (false, _) if view.sourcing.fails() > 0 => FlowState::Unreachable,
+        (_, true) => FlowState::Stalled,
+        (true, false) if view.behind == 0 => FlowState::InStep,
+        (true, false) => FlowState::CatchingUp,
+        (false, false) if has_had_contact => FlowState::Resuming,
+        (false, false) => FlowState::Starting,
+    }
+}
+
+/// Describes the next attempt with the lag, in texts of several lengths, the longest first.
+pub fn lag_while_waiting(retry: Retry, behind: u64) -> Vec<String> {
+    let mut texts = retry.texts();
+    if behind > 0
+        && let Some(longest) = texts.first()
+    {
+        texts.insert(0, format!("{longest} · {} behind", grouped(behind)));
+    }
+    texts
+}
+
+/// Describes a state with the lag, in texts of several lengths, the longest first.
+pub fn lag(state: FlowState, behind: u64) -> Vec<String> {
+    let word = state.word().to_owned();
+    let lacks = format!("{} behind", grouped(behind));
+    match state {
+        FlowState::CatchingUp if behind > 0 => vec![lacks],
+        FlowState::Resuming | FlowState::Stalled | FlowState::Unreachable if behind > 0 => {
+            vec![format!("{word} · {lacks}"), word]
+        }
+        _ => vec![word],
+    }
+}

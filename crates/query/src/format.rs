@@ -1,0 +1,311 @@
+//! Numbers, times and bytes in readable form.
+
+use std::str::Utf8Error;
+
+use windtunnel_engine::kernel::{LinkSpec, Span, Time};
+
+pub use windtunnel_diagnosis::{count, list};
+
+/// Returns minutes, seconds and milliseconds: `00:04.312`. From an hour on, hours as well.
+pub fn clock(now: Time) -> String {
+    let millis = now.0 / 1_000_000;
+    let minutes = millis / 60_000;
+    let seconds = millis / 1_000 % 60;
+    let tail = format!("{seconds:02}.{:03}", millis % 1_000);
+    match minutes / 60 {
+        0 => format!("{minutes:02}:{tail}"),
+        hours => format!("{hours}:{:02}:{tail}", minutes % 60),
+    }
+}
+
+/// Returns a time in seconds: `4.312 s`, or `4.312084 s` if `with_micros` is true.
+pub fn seconds(at: Time, with_micros: bool) -> String {
+    let micros = at.0 / 1_000;
+    let seconds = micros / 1_000_000;
+    let rest = micros % 1_000_000;
+    if with_micros {
+        format!("{seconds}.{rest:06} s")
+    } else {
+        format!("{seconds}.{:03} s", rest / 1_000)
+    }
+}
+
+/// Formats a duration: `0.4 s`, `12 s`, `3 min 5 s`, or `just now` below a millisecond.
+pub fn age(span: Span) -> String {
+    let millis = span.as_millis();
+    match millis {
+        0 => "just now".to_owned(),
+        1..=99 => format!("{millis} ms"),
+        100..=9_999 => format!("{}.{} s", millis / 1_000, millis % 1_000 / 100),
+        10_000..=59_999 => format!("{} s", millis / 1_000),
+        60_000..=3_599_999 => format!("{} min {} s", millis / 60_000, millis / 1_000 % 60),
+        _ => format!("{} h {} min", millis / 3_600_000, millis / 60_000 % 60),
+    }
+}
+
+/// Returns a length of time without units that are zero: `250 µs`, `500 ms`, `30 s`, `5 min`, `2 h`.
+pub fn brief(span: Span) -> String {
+    if span < Span::secs(1) {
+        return span.to_string();
+    }
+    let seconds = span.as_millis() / 1_000;
+    let has_tenths = span.as_millis() % 1_000 >= 100;
+    match seconds {
+        0..10 if !has_tenths => format!("{seconds} s"),
+        60..3_600 if seconds.is_multiple_of(60) => format!("{} min", seconds / 60),
+        3_600.. if (seconds / 60).is_multiple_of(60) => format!("{} h", seconds / 3_600),
+        _ => age(span),
+    }
+}
+
+/// Returns a measured time, rounded as people say it: `15 ms`, `2.5 s`, `32 s`, `4 min`.
+pub fn spoken(span: Span) -> String {
+    let unit = match span.as_millis() {
+        0 => Span::micros(100),
+        1..100 => Span::millis(1),
+        100..1_000 => Span::millis(10),
+        1_000..5_000 => Span::millis(100),
+        5_000..180_000 => Span::secs(1),
+        _ => Span::secs(60),
+    };
+    brief(Span(span.0.saturating_add(unit.0 / 2) / unit.0 * unit.0))
+}
+
+/// Formats a remaining time, rounded up to whole seconds.
+pub fn time_left(span: Span) -> String {
+    brief(Span::secs(span.0.div_ceil(1_000_000_000)))
+}
+
+/// Returns a number with thousands separators: `1,284`.
+pub fn grouped(number: u64) -> String {
+    windtunnel_console::comma(number.into())
+}
+
+/// Returns a number of bytes: `12 B`, `1.5 KiB`, `128 KiB`.
+pub fn size(bytes: u64) -> String {
+    const UNITS: [(u64, &str); 3] = [(1 << 30, "GiB"), (1 << 20, "MiB"), (1 << 10, "KiB")];
+    for (unit, name) in UNITS {
+        if bytes >= unit {
+            let tenths = bytes.saturating_mul(10) / unit;
+            return match tenths % 10 {
+                0 => format!("{} {name}", tenths / 10),
+                rest => format!("{}.{rest} {name}", tenths / 10),
+            };
+        }
+    }
+    format!("{bytes} B")
+}
+
+/// Returns a coordinate or a length in a picture, rounded to a tenth.
+pub fn px(value: f64) -> f64 {
+    rounded(value, 1)
+}
+
+/// Returns a number rounded to at most this many decimals, for SVG and CSS: never `-0`, `NaN` or `inf`.
+pub fn rounded(value: f64, decimals: i32) -> f64 {
+    let unit = 10_f64.powi(decimals);
+    let rounded = (value * unit).round() / unit;
+    if rounded.is_normal() { rounded } else { 0.0 }
+}
+
+/// Returns [`rounded`] as text. A picture has thousands of numbers, and this is several times faster than
+/// formatting a float.
+pub fn decimal(value: f64, decimals: u32) -> String {
+    let scaled = (value * f64::from(10_u32.pow(decimals))).round();
+    let mut rest = if scaled.is_finite() { scaled.abs() as u64 } else { 0 };
+    let is_negative = rest > 0 && value < 0.0;
+    let mut decimals = decimals;
+    while decimals > 0 && rest.is_multiple_of(10) {
+        (rest, decimals) = (rest / 10, decimals - 1);
+    }
+    // The digits are produced in reverse order.
+    let mut text = Vec::with_capacity(8);
+    for place in 0.. {
+        if place == decimals && place > 0 {
+            text.push(b'.');
+        }
+        text.push(b'0' + (rest % 10) as u8);
+        rest /= 10;
+        if rest == 0 && place >= decimals {
+            break;
+        }
+    }
+    if is_negative {
+        text.push(b'-');
+    }
+    text.reverse();
+    String::from_utf8(text).unwrap_or_default()
+}
+
+/// The maximum number of bytes shown of data that is not UTF-8.
+const MAX_BINARY_BYTES: usize = 120;
+
+/// Returns bytes as text of at most `max_chars` characters, with control characters escaped. Data that is not
+/// UTF-8 is shown byte by byte. Only the start of a long input is examined.
+pub fn escaped(bytes: &[u8], max_chars: usize) -> String {
+    // A character has at most four bytes. One extra character shows whether the text is truncated.
+    let head = &bytes[..bytes.len().min(max_chars.saturating_mul(4).saturating_add(4))];
+    let is_cut_mid_char =
+        |error: &Utf8Error| error.error_len().is_none() && head.len() < bytes.len();
+    let text = match std::str::from_utf8(head) {
+        Err(error) if is_cut_mid_char(&error) => std::str::from_utf8(&head[..error.valid_up_to()]),
+        other => other,
+    };
+    let mut output = String::new();
+    let is_truncated = match text {
+        Ok(text) => {
+            for c in text.chars().take(max_chars) {
+                push_visible(&mut output, c);
+            }
+            text.chars().nth(max_chars).is_some()
+        }
+        Err(_) => {
+            let shown = max_chars.min(MAX_BINARY_BYTES);
+            for byte in bytes.iter().take(shown) {
+                match char::from(*byte) {
+                    c if c.is_ascii() => push_visible(&mut output, c),
+                    _ => output.push_str(&format!("\\x{byte:02x}")),
+                }
+            }
+            bytes.len() > shown
+        }
+    };
+    if is_truncated {
+        output.push('…');
+    }
+    output
+}
+
+/// Appends a character, or its escape sequence if it is a control character.
+fn push_visible(out: &mut String, c: char) {
+    match c {
+        '\r' => out.push_str("\\r"),
+        '\n' => out.push_str("\\n"),
+        '\t' => out.push_str("\\t"),
+        c if c.is_control() => out.push_str(&format!("\\x{:02x}", c as u32)),
+        c => out.push(c),
+    }
+}
+
+/// Returns a small number as a word: `two`; others in digits.
+pub fn spelled(number: u64) -> String {
+    const WORDS: [&str; 11] =
+        ["no", "one", "two", "three", "four", "five", "six", "seven", "eight", "nine", "ten"];
+    let word = usize::try_from(number).ok().and_then(|number| WORDS.get(number));
+    word.map_or_else(|| grouped(number), |word| (*word).to_owned())
+}
+
+/// Truncates a text to at most `max_chars` characters, including the ellipsis.
+pub fn short(text: &str, max_chars: usize) -> String {
+    if text.len() <= max_chars || text.chars().nth(max_chars).is_none() {
+        return text.to_owned();
+    }
+    let mut truncated: String = text.chars().take(max_chars.saturating_sub(1)).collect();
+    truncated.push('…');
+    truncated
+}
+
+/// Formats a latency or jitter. Zero is "0 ms", to match the usual values.
+pub fn format_delay(span: Span) -> String {
+    if span == Span::ZERO { "0 ms".to_owned() } else { span.to_string() }
+}
+
+/// Returns the properties of a link in a few words: "84 ms", "84 ms + 5 ms · 20 % lost".
+pub fn link_properties(spec: &LinkSpec) -> String {
+    let mut text = format_delay(spec.latency);
+    if spec.jitter.0 > 0 {
+        text.push_str(&format!(" + {}", spec.jitter));
+    }
+    if spec.loss.numerator > 0 {
+        text.push_str(&format!(" · {} lost", loss(spec)));
+    }
+    if spec.bandwidth > 0 {
+        text.push_str(&format!(" · {}/s", size(spec.bandwidth)));
+    }
+    text
+}
+
+/// Formats a link's packet loss as a percentage: "20 %", "0.5 %".
+pub fn loss(spec: &LinkSpec) -> String {
+    let percent = f64::from(spec.loss.numerator) / f64::from(spec.loss.denominator.max(1)) * 100.0;
+    if percent >= 1.0 || percent == 0.0 {
+        format!("{} %", rounded(percent, 0))
+    } else {
+        format!("{} %", px(percent))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_decimal_reads_like_the_rounded_float() {
+        let edge_cases = [f64::NAN, f64::INFINITY, -0.0, -0.004, 0.05, 1e9, 100.0, -100.04];
+        for value in (-3_000..3_000).map(|n| f64::from(n) * 0.037).chain(edge_cases) {
+            for decimals in 0..3_u8 {
+                let float = rounded(value, decimals.into()).to_string();
+                assert_eq!(decimal(value, decimals.into()), float);
+            }
+        }
+    }
+
+    #[test]
+    fn rounding_never_yields_negative_zero_or_nan() {
+        let written = |value, decimals| rounded(value, decimals).to_string();
+        let cases = [(12.54, "12.5"), (-3.04, "-3"), (-0.04, "0"), (0.05, "0.1"), (9.96, "10")];
+        for (value, text) in cases {
+            assert_eq!(px(value).to_string(), text);
+        }
+        assert_eq!((written(1.005, 3), written(0.2, 3)), ("1.005".to_owned(), "0.2".to_owned()));
+        assert_eq!((written(7.5, 0), written(f64::NAN, 1)), ("8".to_owned(), "0".to_owned()));
+    }
+
+    #[test]
+    fn times_are_written_as_on_the_playback_bar() {
+        assert_eq!(clock(Time(4_312_084_000)), "00:04.312");
+        assert_eq!(clock(Time(3_661_000_000_000)), "1:01:01.000");
+        assert_eq!(seconds(Time(4_312_084_000), false), "4.312 s");
+        assert_eq!(age(Span::millis(400)), "0.4 s");
+        assert_eq!(age(Span::secs(185)), "3 min 5 s");
+        for (span, text) in [(500, "500 ms"), (60_000, "1 min"), (3_600_000, "1 h")] {
+            assert_eq!(brief(Span::millis(span)), text);
+        }
+        assert_eq!(brief(Span::micros(500)), "500 µs");
+        let brief = [Span::secs(5), Span::secs(30), Span::secs(3_600)].map(brief);
+        assert_eq!(brief, ["5 s", "30 s", "1 h"]);
+    }
+
+    #[test]
+    fn numbers_and_sizes_are_readable() {
+        assert_eq!(grouped(1_284), "1,284");
+        assert_eq!(grouped(999), "999");
+        assert_eq!(grouped(1_000_000), "1,000,000");
+        assert_eq!(size(210), "210 B");
+        assert_eq!(size(1_536), "1.5 KiB");
+        assert_eq!(size(200 << 10), "200 KiB");
+        assert_eq!(size(64 << 20), "64 MiB");
+        assert_eq!(count(1, "message"), "1 message");
+        assert_eq!([1, 2].map(|n| count(n, "retry")), ["1 retry", "2 retries"]);
+        assert_eq!(list(&["a", "b", "c"]), "a, b and c");
+    }
+
+    #[test]
+    fn only_the_beginning_of_binary_data_is_shown() {
+        assert_eq!(escaped(b"\x89PNG\r\n\x1a\n", 99), "\\x89PNG\\r\\n\\x1a\\n");
+        assert_eq!(escaped(b"\xe2\x82", 99), "\\xe2\\x82", "half a character");
+        let chunk: Vec<u8> = (0..131_072_u32).map(|n| ((n * 167) >> 3) as u8).collect();
+        let shown = escaped(&chunk, 4_000);
+        assert!(shown.len() < 5 * MAX_BINARY_BYTES && shown.ends_with('…'), "{shown}");
+    }
+
+    #[test]
+    fn invisible_bytes_are_escaped() {
+        assert_eq!(escaped(b"PUB a 1\r\nx\x01", 99), "PUB a 1\\r\\nx\\x01");
+        assert_eq!(escaped(b"abcdef", 3), "abc…");
+        assert_eq!(escaped("äöü".as_bytes(), 3), "äöü");
+        assert_eq!(escaped("𝄞".repeat(9).as_bytes(), 3), "𝄞𝄞𝄞…");
+        assert_eq!(escaped(format!("a{}", "ä".repeat(99)).as_bytes(), 3), "aää…");
+        assert_eq!(short("abcdef", 4), "abc…");
+    }
+}

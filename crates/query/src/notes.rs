@@ -1,0 +1,13 @@
+//! The notes in events, whose patterns would otherwise be nested three deep.
+
+use windtunnel_engine::kernel::EventKind;
+use windtunnel_engine::world::{Event, Note};
+use windtunnel_engine::{client, server};
+
+pub const fn server_note(event: &Event) -> Option<&server::Note> {
+    if let EventKind::Note(Note::Server(note)) = &event.kind { Some(note) } else { None }
+}
+
+pub const fn client_note(event: &Event) -> Option<&client::Note> {
+    if let EventKind::Note(Note::Client(note)) = &event.kind { Some(note) } else { None }
+}

@@ -1,0 +1,31 @@
+//! Turns the view model into shapes: trees of SVG elements as plain data. The page puts them into the DOM;
+//! nothing here needs a browser.
+//!
+//! The stage is [`background`], [`topology`] and [`motion()`], in this order. Colours and most strokes come
+//! from the style sheets, by class.
+
+mod apps;
+mod chart;
+mod clusters;
+mod consumers;
+mod diagram;
+mod links;
+mod motion;
+pub mod plot;
+mod servers;
+mod shape;
+mod signs;
+mod stage;
+mod streams;
+pub mod svg;
+mod symbols;
+mod tokens;
+
+pub use chart::chart;
+pub use diagram::diagram;
+pub use motion::motion;
+pub use shape::{LOGO, Shape, view_box};
+pub use stage::{background, topology};
+pub use symbols::{sign_path, symbol_path};
+pub use tokens::SLIDE_ATTRIBUTE;
+pub use windtunnel_model::Icon;

@@ -1,0 +1,141 @@
+//! The stage in words, for screen readers: its parts and their state.
+
+use windtunnel_engine::kernel::{LinkSpec, ProcState};
+use windtunnel_engine::nats::api::ConsumerInfo;
+use windtunnel_engine::world::{ConsumerView, Fault, StreamView};
+use windtunnel_model::{AppPill, LinkLine, LinkState, ServerHex, Stage, StreamRow};
+use windtunnel_query::faults::faults_besides_state;
+use windtunnel_query::format::{count, link_properties, list};
+use windtunnel_query::names::Names;
+
+/// Describes the stage in a few sentences: its parts and their state.
+pub(super) fn summary(names: Names<'_>, stage: &Stage) -> String {
+    let mut sentences = Vec::new();
+    let mut add = |heading: &str, items: Vec<String>| {
+        if !items.is_empty() {
+            sentences.push(format!("{heading}: {}.", list(&items)));
+        }
+    };
+    let with = |name: &str, number, noun| format!("{name} with {}", count(number, noun));
+    let clusters = names.world().topology().clusters.iter();
+    let heading = if clusters.len() == 1 { "One cluster" } else { "Clusters" };
+    add(heading, clusters.map(|it| with(&it.name, it.servers.len() as u64, "server")).collect());
+    let streams = stage.stream_rows.iter();
+    add("Streams", streams.map(|row| with(row.stream_name(), row.messages, "message")).collect());
+    add("Apps", stage.apps.iter().map(|app| names.name(app.process)).collect());
+    let mut faults = Vec::new();
+    for server in stage.servers.iter().filter(|server| server.state != ProcState::Up) {
+        faults.push(format!("{} is {}", names.name(server.process), server.state.name()));
+    }
+    faults.extend(stage.links.iter().filter(|l| l.state != LinkState::Ok).map(|l| l.a11y.clone()));
+    faults.extend(stage.flows.iter().filter(|f| f.state.is_bad()).map(|f| f.a11y.clone()));
+    add("Faults", faults);
+    sentences.join(" ")
+}
+
+/// Describes a server and its state. `replica` has the words for its row, if it has one.
+pub(super) fn server(
+    names: Names<'_>,
+    streams: &[StreamView<'_>],
+    faults: &[Fault],
+    hex: &ServerHex,
+    replica: Vec<String>,
+) -> String {
+    let state = hex.state.name();
+    let mut parts = vec![format!("server {}", names.name(hex.process)), state.to_owned()];
+    let leads: Vec<String> = streams
+        .iter()
+        .filter(|stream| stream.leader() == Some(hex.process))
+        .map(|stream| stream.name.to_string())
+        .collect();
+    if !leads.is_empty() {
+        parts.push(format!("leader of {}", list(&leads)));
+    }
+    if hex.meta_leader {
+        let of = if hex.in_super_cluster { " of the super-cluster" } else { "" };
+        parts.push(format!("meta leader{of}"));
+    }
+    // Faults are always spelled out here, even if the server's label has room only for a symbol.
+    parts.extend(faults_besides_state(names, faults, hex.process));
+    parts.extend(replica);
+    parts.join(", ")
+}
+
+/// Describes a stream and its state.
+pub(super) fn stream(names: Names<'_>, stream: &StreamView<'_>, stream_row: &StreamRow) -> String {
+    let mut text = format!("stream {}, {}", stream.name, count(stream_row.messages, "message"));
+    if stream_row.messages > 0 {
+        text.push_str(&format!(", sequences {} to {}", stream_row.first_seq, stream_row.last_seq));
+    }
+    match stream_row.leader {
+        Some(leader) => text.push_str(&format!(", leader {}", names.name(leader))),
+        None => text.push_str(", no leader"),
+    }
+    text
+}
+
+/// Describes a consumer and its state.
+pub(super) fn consumer(
+    names: Names<'_>,
+    consumer: &ConsumerView<'_>,
+    info: Option<&ConsumerInfo>,
+) -> String {
+    let mut parts = vec![format!("consumer {} of {}", consumer.name, consumer.stream)];
+    if let Some(who) = consumer.serves() {
+        let hidden = if consumer.is_hidden() { "internal, " } else { "" };
+        parts.push(format!("{hidden}for {who}"));
+    }
+    if let Some(info) = info {
+        parts.push(format!("{} pending", count(info.num_pending, "message")));
+        parts.push(format!("{} ack pending", info.num_ack_pending));
+        if info.num_redelivered > 0 {
+            parts.push(format!("{} redelivered", info.num_redelivered));
+        }
+        if info.num_waiting > 0 {
+            parts.push(format!("{} waiting", count(info.num_waiting, "pull")));
+        }
+        parts.push(format!("ack floor {}", info.ack_floor.stream_seq));
+        if info.paused {
+            parts.push("paused".to_owned());
+        }
+    }
+    parts.push(match consumer.leader() {
+        Some(leader) => format!("leader {}", names.name(leader)),
+        None => "no leader".to_owned(),
+    });
+    parts.join(", ")
+}
+
+/// Describes an application and its state.
+pub(super) fn app(names: Names<'_>, pill: &AppPill, does: &str) -> String {
+    let mut parts = vec![format!("app {}", names.name(pill.process)), does.to_owned()];
+    if pill.state != ProcState::Up {
+        parts.push(pill.state.name().to_owned());
+    } else {
+        parts.extend(pill.mark.iter().map(|mark| mark.label.text.clone()));
+    }
+    parts.push(match pill.connected_to {
+        Some(server) => format!("connected to {}", names.name(server)),
+        None => "not connected".to_owned(),
+    });
+    if let Some(received) = pill.received {
+        parts.push(format!("{} received", count(received, "message")));
+    }
+    parts.join(", ")
+}
+
+/// Describes a link and its state.
+pub(super) fn link(names: Names<'_>, line: &LinkLine, spec: Option<LinkSpec>) -> String {
+    let [a, b] = line.ends.map(|end| names.name(end));
+    let state = match line.state {
+        LinkState::Ok | LinkState::Lossy => match spec {
+            Some(spec) => link_properties(&spec),
+            None => "working".to_owned(),
+        },
+        LinkState::Cut => "cut".to_owned(),
+        LinkState::BlockedForward => format!("blocked from {a} to {b}"),
+        LinkState::BlockedBack => format!("blocked from {b} to {a}"),
+        LinkState::BlockedBoth => "blocked both ways".to_owned(),
+    };
+    format!("link between {a} and {b}: {state}")
+}

@@ -1,0 +1,268 @@
+//! Applications: cards with their name, their activity, their contents, and a button to publish.
+
+use windtunnel_engine::client::{Activity, Client};
+use windtunnel_engine::kernel::{EventKind, ProcState};
+use windtunnel_engine::nats::subject;
+use windtunnel_engine::world::{ClientSpec, ClusterId, Role, StreamView};
+use windtunnel_model::{
+    AppButton, AppCount, AppPill, Label, Pill, Point, Rect, Stage, TextStyle, Token,
+};
+use windtunnel_query::Entity;
+use windtunnel_query::activity;
+use windtunnel_query::faults;
+use windtunnel_query::format::count;
+use windtunnel_query::holding::Holding;
+
+use super::a11y;
+use super::app_words::{activity_line, icon, is_idle, received, role, tone};
+use super::context::StageContext;
+use super::fault_mark::mark;
+use super::places::AppPlace;
+use super::{app_body, app_record, plain};
+use crate::layout::labels::{LabelPlacer, fit, pick_most_urgent, plate};
+use crate::layout::{LOW_CARD_HEIGHT, TWO_LINE_CARD_HEIGHT};
+
+/// The width and height of the button.
+const BUTTON_SIZE: f64 = 26.0;
+
+/// Adds all apps to the stage, and the counts of those without a card.
+pub(super) fn draw(
+    cx: StageContext<'_>,
+    placer: &mut LabelPlacer,
+    places: &[AppPlace],
+    stage: &mut Stage,
+) {
+    for (cluster, layout) in ClusterId::enumerate(&cx.layout.clusters) {
+        let in_slot = |slot: &usize| {
+            places.iter().find(|it| it.cluster == cluster && it.slot == *slot && !is_hidden(cx, it))
+        };
+        for group in &layout.apps {
+            let group_apps: Vec<Option<&AppPlace>> = group.slots.iter().map(in_slot).collect();
+            let shown = pick_most_urgent(&group_apps, group.cards.len(), |place| {
+                place.map(|it| urgency(cx, it))
+            });
+            for (place, rect) in shown.iter().zip(&group.cards) {
+                stage.apps.extend(place.map(|place| app(cx, placer, place, *rect)));
+            }
+            let Some(rect) = group.count else { continue };
+            let processes = group_apps.iter().flatten().map(|place| place.process);
+            let apps: Vec<_> =
+                processes.filter(|it| !stage.apps.iter().any(|app| app.process == *it)).collect();
+            if !apps.is_empty() {
+                let text = format!("+{}", count(apps.len() as u64, "app"));
+                let pill = plate(rect.centre(), &text, Token::Text);
+                placer.take(pill.rect);
+                stage.clusters[cluster].more_apps.push(AppCount { pill, apps });
+            }
+        }
+    }
+    stage.apps.sort_by_key(|app| app.process);
+}
+
+/// Returns whether an app is an idle console that gets no card. It keeps its slot, so that the other apps do
+/// not move at each command.
+fn is_hidden(cx: StageContext<'_>, place: &AppPlace) -> bool {
+    let world = cx.world();
+    let entity = Entity::App(place.process);
+    cx.attention.hides_idle_consoles
+        && role(cx.names, place.process) == Role::Console
+        && cx.attention.selection != Some(&entity)
+        && !cx.attention.topics.contains(&entity)
+        && place.holding.is_none()
+        && world.is_up(place.process)
+        && world.client(place.process).is_some_and(is_idle)
+}
+
+/// Returns an app's priority for getting a card: 2 if it does not run, 1 if it has tasks, and otherwise 0.
+fn urgency(cx: StageContext<'_>, place: &AppPlace) -> u8 {
+    if !cx.world().is_up(place.process) {
+        return 2;
+    }
+    match &place.holding {
+        Some(Holding::Tasks { tasks, .. }) if !tasks.is_empty() => 1,
+        _ => 0,
+    }
+}
+
+fn app(cx: StageContext<'_>, placer: &mut LabelPlacer, place: &AppPlace, rect: Rect) -> AppPill {
+    let world = cx.world();
+    let process = place.process;
+    let client = world.client(process);
+    let state = world.sim().state(process).unwrap_or(ProcState::Down);
+    placer.take(rect);
+    let button = match cx.names.spec(process) {
+        Some(spec) if !cx.is_figure && !cx.follows_one_flow() => {
+            button(spec, rect, state == ProcState::Up)
+        }
+        _ => None,
+    };
+    let is_low = rect.h < TWO_LINE_CARD_HEIGHT;
+    let has_body = rect.h > TWO_LINE_CARD_HEIGHT;
+    let is_worker = matches!(place.holding, Some(Holding::Tasks { .. }));
+    let is_slim = cx.is_slim(place.cluster);
+    let right = match &button {
+        Some(button) => button.rect.x - 4.0,
+        None if is_worker && is_low && !is_slim => rect.right() - app_body::LOW_CARD_TASK_WIDTH,
+        None => rect.right() - 8.0,
+    };
+    // The icon is left out if the name would have to be shortened for it.
+    let name = world.short_name(process);
+    let has_icon = TextStyle::Name.width(name) <= right - rect.x - 32.0 && rect.w >= 160.0;
+    let left = rect.x + if has_icon { 32.0 } else { 9.0 };
+    let label = |text: &str, y: f64, style: TextStyle, tone: Token| {
+        Label::new(fit(text, style, right - left), Point::new(left, rect.y + y), style, tone)
+    };
+    let (activity_text, tone) = status(cx, place, right - left);
+    let entity = Entity::App(process);
+    let leads = client.and_then(|client| client.app()?.kv_data()?.leads).is_some();
+    let others = cx.layout.clusters[place.cluster].cards();
+    let has_crashed = matches!(client.and_then(Client::activity), Some(Activity::Crashed { .. }));
+    // The card's own line says so.
+    let is_fault_told =
+        has_crashed && !is_low && faults::describe_faults(cx.names, cx.faults, process).len() == 1;
+    let name_y = if is_low { rect.h / 2.0 + 4.0 } else { 19.0 };
+    let icon_y = rect.y + if has_body { 15.0 } else { rect.h / 2.0 };
+    let fault = if is_fault_told { None } else { mark(cx.names, cx.faults, process, rect.w) };
+    let mut pill = AppPill {
+        selected: cx.selected.is_focus(&entity),
+        highlighted: cx.hovered.process(process),
+        entity,
+        process,
+        rect,
+        icon: icon(cx.names, process, client, leads),
+        icon_at: has_icon.then(|| Point::new(rect.x + 17.0, icon_y)),
+        leads,
+        name: label(name, name_y, TextStyle::Name, Token::Text),
+        activity: (!is_low).then(|| label(&activity_text, 34.0, TextStyle::Small, tone)),
+        words: Vec::new(),
+        chips: Vec::new(),
+        timer: None,
+        slides: cx.followers.iter().any(|it| it.process == process),
+        state,
+        is_off: client.is_some_and(activity::is_off),
+        connected_to: world.connected_to(process),
+        button,
+        mark: fault.map(|text| fault_plate(rect, others, &text)),
+        received: client.and_then(received),
+        a11y: String::new(),
+    };
+    app_body::add(cx, place, &mut pill);
+    if is_slim {
+        // The name comes first, because the lane also says which worker has a task.
+        let name = pill.name.rect();
+        pill.chips.retain(|chip| !chip.rect.overlaps(&name));
+    }
+    let hides_status = plain::hides_status(cx, place);
+    if hides_status && let Some(activity) = &mut pill.activity {
+        activity.text.clear();
+    }
+    app_record::add_failed_publishes(cx, &mut pill);
+    pill.activity.take_if(|label| label.text.is_empty());
+    if hides_status && !has_body {
+        centre_only_line(&mut pill);
+    }
+    if rect.h < LOW_CARD_HEIGHT {
+        move_fault_inside(&mut pill);
+    }
+    placer.take_pills(&pill.mark);
+    let spoken_activity = client.and_then(activity::describe).unwrap_or(activity_text);
+    pill.a11y = a11y::app(cx.names, &pill, &spoken_activity) + &pill.a11y;
+    pill
+}
+
+/// Moves the line with an app's name to the middle of its card, if the card has nothing else.
+fn centre_only_line(card: &mut AppPill) {
+    let is_beside_name = |label: &Label| label.at.y == card.name.at.y;
+    if card.activity.is_none() && card.chips.is_empty() && card.words.iter().all(is_beside_name) {
+        for label in card.words.iter_mut().chain([&mut card.name]) {
+            label.at.y = card.rect.centre().y + 4.0;
+        }
+    }
+}
+
+/// Returns the line below an app's name, and its colour.
+fn status(cx: StageContext<'_>, place: &AppPlace, width: f64) -> (String, Token) {
+    let world = cx.world();
+    let process = place.process;
+    let client = world.client(process);
+    let tone = client.map_or(Token::Muted, tone);
+    // A subject or an earlier result would make an app in a dead region look healthy.
+    let looks_healthy =
+        tone == Token::Ack || (tone == Token::Muted && client.is_some_and(|it| it.app().is_none()));
+    if looks_healthy && world.app_outage(process).is_some() {
+        let text =
+            if world.connected_to(process).is_some() { "no server" } else { "not connected" };
+        return (text.to_owned(), Token::Muted);
+    }
+    match remote_target(cx, place, tone) {
+        Some(text) => (text, tone),
+        None if tone == Token::Ack && has_reconnected_since_request(cx, place) => {
+            ("idle".to_owned(), Token::Muted)
+        }
+        None => (activity_line(cx.names, process, width), tone),
+    }
+}
+
+/// Returns whether an app sent its last request over an earlier connection. That ack would pass for the
+/// answer to a publish that was attempted during the outage, or in the app's new region.
+fn has_reconnected_since_request(cx: StageContext<'_>, place: &AppPlace) -> bool {
+    let world = cx.world();
+    let request = world.traffic_of(place.process).and_then(|it| it.requests.iter().next_back());
+    let Some(sent) = request.and_then(|it| cx.names.event(it.event)) else { return false };
+    let EventKind::Sent { conn, .. } = sent.kind else { return false };
+    world.sim().open_conns().all(|(open, _)| open != conn)
+}
+
+/// Moves the plate with an app's faults to the place of its tasks. The cards of a lane stand too close for a
+/// plate on their edges.
+fn move_fault_inside(card: &mut AppPill) {
+    let Some(mark) = &mut card.mark else { return };
+    let right = card.rect.right() - 1.0;
+    if right - mark.rect.w < card.name.rect().right() {
+        card.a11y.push_str(&format!(", {}", mark.label.text));
+        *mark = plate(mark.rect.centre(), "!", Token::Fault);
+    }
+    *mark = mark
+        .moved(Point::new(right - mark.rect.right(), card.rect.centre().y - mark.rect.centre().y));
+    card.chips.clear();
+    card.words.clear();
+}
+
+/// Returns a plate with an app's faults: on its lower edge or, if another app is there or the card is
+/// high, on its upper edge.
+fn fault_plate(rect: Rect, mut others: impl Iterator<Item = Rect>, text: &str) -> Pill {
+    let at = |y: f64| plate(Point::new(rect.centre().x, y), text, Token::Fault);
+    if rect.h > TWO_LINE_CARD_HEIGHT {
+        // The lower edge of a tall card is at the edge of the region, which leaves no room there.
+        let above = at(rect.y - 2.0);
+        return above.moved(Point::new((rect.w - above.rect.w) / 2.0 - 6.0, 0.0));
+    }
+    let below = at(rect.bottom() + 5.0);
+    let is_covered = others.any(|other| other != rect && other.overlaps(&below.rect));
+    if is_covered { at(rect.y - 1.0) } else { below }
+}
+
+/// Returns the words for an app whose button publishes to a stream of another region, to which it has no
+/// arrow. Returns none while a publish is open or has failed, which matters more.
+fn remote_target(cx: StageContext<'_>, place: &AppPlace, tone: Token) -> Option<String> {
+    if !place.uses.writes.is_empty() {
+        return None;
+    }
+    let (subject, _) = cx.names.spec(place.process)?.publishes.as_ref()?;
+    let stores_it = |stream: &&StreamView<'_>| {
+        stream.subjects().iter().any(|own| subject::matches(own, subject))
+    };
+    let stream = cx.streams.iter().find(stores_it)?;
+    let has_called = cx.world().client(place.process)?.ops().next().is_some();
+    (!has_called || tone == Token::Ack)
+        .then(|| format!("writes to {}", cx.names.cluster(stream.cluster)))
+}
+
+/// Returns the button of an app that publishes.
+fn button(spec: &ClientSpec, rect: Rect, enabled: bool) -> Option<AppButton> {
+    let (subject, _) = spec.publishes.as_ref()?;
+    let inset = ((rect.h.min(TWO_LINE_CARD_HEIGHT) - BUTTON_SIZE) / 2.0).max(1.0);
+    let rect =
+        Rect::new(rect.right() - BUTTON_SIZE - inset, rect.y + inset, BUTTON_SIZE, BUTTON_SIZE);
+    Some(AppButton { rect, a11y: format!("{}: publish {}", spec.name, subject), enabled })
+}

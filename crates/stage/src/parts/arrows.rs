@@ -1,0 +1,71 @@
+//! Routes all arrows around the obstacles on the stage, and then places the labels that must avoid them.
+
+use windtunnel_model::{Label, Path, Rect, Stage};
+
+use super::context::StageContext;
+use super::places::AppPlace;
+use super::{app_arrows, flows, stream_title};
+use crate::layout::labels::LabelPlacer;
+use crate::layout::routing::{OBSTACLE_DISTANCE, Router};
+
+/// The room for the health icon at the left of a region's name.
+const HEALTH_ICON_WIDTH: f64 = 18.0;
+
+/// Adds the arrows between streams and those of apps, with their labels and the words above the streams.
+pub(super) fn draw(
+    cx: StageContext<'_>,
+    placer: &mut LabelPlacer,
+    apps: &[AppPlace],
+    stage: &mut Stage,
+) {
+    let mut router = Router::new(stage.bounds, obstacles(cx, stage));
+    stage.flows = flows::draw(cx, &mut router, stage);
+    app_arrows::draw(cx, &mut router, apps, stage);
+    let paths =
+        stage.flows.iter().map(|flow| &flow.path).chain(stage.arrows.iter().map(|it| &it.path));
+    let legs: Vec<Rect> = paths.flat_map(Path::legs).map(|[a, b]| Rect::between(a, b)).collect();
+    for leg in &legs {
+        placer.take(leg.grow(1.0));
+    }
+    for (stream_row, place) in stage.stream_rows.iter_mut().zip(cx.placed) {
+        if stream_row.is_collapsed() {
+            continue;
+        }
+        let title_band =
+            Rect { x: stream_row.rect.x, w: stream_row.rect.w, ..stream_row.name.rect() };
+        let crossing_xs: Vec<f64> =
+            legs.iter().filter(|leg| leg.overlaps(&title_band)).map(|leg| leg.x).collect();
+        stream_title::add(cx, placer, place.stream, &crossing_xs, stream_row);
+    }
+    flows::add_labels(cx, placer, &mut stage.flows);
+    stage.copy_paths = flows::copy_paths(cx, stage);
+}
+
+/// Returns the things that arrows pass around. Slots count even while they are empty, so that an arrow keeps
+/// its path when something appears or disappears.
+fn obstacles(cx: StageContext<'_>, stage: &Stage) -> Vec<Rect> {
+    let mut obstacles: Vec<Rect> = Vec::new();
+    for (panel, layout) in stage.clusters.iter().zip(&cx.layout.clusters) {
+        let name = panel.name.rect();
+        obstacles.extend([
+            Rect { x: name.x - HEALTH_ICON_WIDTH, w: name.w + HEALTH_ICON_WIDTH, ..name },
+            panel.fold.rect,
+        ]);
+        obstacles.extend(layout.cards());
+        obstacles.extend(panel.more_streams.as_ref().map(Label::rect));
+        // No arrow passes between the apps, the servers and their rows.
+        let left = layout.panel.x;
+        let rows = layout.rows.iter().copied().reduce(|all, row| all.union(&row));
+        obstacles.extend(rows.map(|rows| Rect { x: left, w: rows.x - left, ..rows }));
+        // The state below a stream reaches up to the link.
+        let state_lines = layout.stream_rows.iter().filter_map(|it| it.state_line);
+        let link_x = layout.link_start().x;
+        obstacles.extend(state_lines.map(|it| Rect { w: link_x - OBSTACLE_DISTANCE - it.x, ..it }));
+        let stream_rows = layout.stream_rows.iter();
+        obstacles.extend(stream_rows.clone().map(|stream_row| stream_row.with_title()));
+        obstacles
+            .extend(stream_rows.filter(|it| it.lanes.rect.w > it.rect.w).map(|it| it.lanes.rect));
+    }
+    obstacles.extend(stage.servers.iter().map(|server| server.rect()));
+    obstacles
+}

@@ -1,0 +1,75 @@
+//! Short notes for cells: redeliveries, retries and sequences in the origin.
+
+use std::collections::BTreeMap;
+
+use windtunnel_engine::world::StreamView;
+use windtunnel_query::format::short;
+use windtunnel_query::stream_content::StoredMessage;
+
+use super::{StageContext, divergence};
+
+/// Returns the sequences that were delivered more than once and are not acknowledged, each with the highest
+/// number of deliveries by one consumer.
+pub(super) fn deliveries(cx: StageContext<'_>, owner: &StreamView<'_>) -> BTreeMap<u64, u64> {
+    let mut max_by_seq = BTreeMap::new();
+    for consumer in
+        cx.consumers.iter().filter(|it| (it.jetstream, it.stream) == (owner.jetstream, owner.name))
+    {
+        let log = cx.world().consumer_log(owner.key(), consumer.name);
+        for (seq, times) in consumer.best().iter().flat_map(|best| best.consumer.redelivered()) {
+            // The consumer reports at most its `max_deliver`, which may have been lowered since.
+            let logged = log.and_then(|log| log.deliveries_from(seq).next());
+            let times = match logged {
+                Some((id, deliveries)) if id.seq == seq => deliveries.count.max(times),
+                _ => times,
+            };
+            let known = max_by_seq.entry(seq).or_insert(times);
+            *known = times.max(*known);
+        }
+    }
+    max_by_seq
+}
+
+/// Returns a summary for a collapsed stream, which has few cells: the sequences that differ from another
+/// stream, and the highest number of deliveries.
+pub(super) fn summary(cx: StageContext<'_>, owner: &StreamView<'_>) -> Option<String> {
+    let redelivered =
+        deliveries(cx, owner).into_values().max().map(|times| format!("delivered {times}×"));
+    let notes = divergence::notes(cx, owner).into_iter().take(1).chain(redelivered);
+    notes.reduce(|words, more| format!("{words}, {more}"))
+}
+
+/// Returns how a message relates to others: it had another sequence in its origin, or it was published
+/// more than once.
+pub(super) fn relation(
+    cx: StageContext<'_>,
+    owner: &StreamView<'_>,
+    message: &StoredMessage,
+) -> Option<String> {
+    let flows = cx.flows_into(owner);
+    if let Some((flow, origin)) =
+        flows.clone().find_map(|flow| Some((flow, flow.origin_seq(message)?)))
+    {
+        let mut others =
+            flows.filter(|other| other.origin_entity() != flow.origin_entity()).peekable();
+        if others.peek().is_none() {
+            return (origin != message.seq).then(|| format!("was #{origin}"));
+        }
+        // Origins of the same name differ in their region.
+        let is_ambiguous = others.any(|other| other.source.name == flow.source.name);
+        let origin_cluster = if is_ambiguous { flow.origin_cluster } else { None };
+        let region = origin_cluster.map(|it| cx.names.cluster(it));
+        return Some(format!("from {} #{origin}", short(region.unwrap_or(&flow.source.name), 20)));
+    }
+    let (_, tracked) = cx.world().tracked_at(&owner.key(), message.seq, message.at)?;
+    if tracked.tries < 2 {
+        return None;
+    }
+    let first = tracked.placements_in(owner).map(|it| it.id.seq).min()?;
+    if first < message.seq {
+        return Some(format!("copy of #{first}"));
+    }
+    let is_stored_once = tracked.is_deduplicated && tracked.placements_in(owner).count() == 1;
+    let outcome = if is_stored_once { ", stored once" } else { "" };
+    Some(format!("sent {}×{outcome}", tracked.tries))
+}

@@ -1,0 +1,202 @@
+//! The stage: the current state of the world, in the places that the layout assigns.
+
+mod a11y;
+mod app_arrows;
+mod app_body;
+mod app_record;
+mod app_words;
+mod apps;
+mod arrows;
+mod bucket_rows;
+mod cards;
+mod cell_columns;
+mod cell_notes;
+mod cell_ranges;
+mod cell_row;
+mod cell_text;
+mod cells;
+mod chips;
+mod chunk_bar;
+mod clusters;
+mod consumer_words;
+mod consumers;
+mod context;
+mod copy_status;
+pub mod countdowns;
+mod divergence;
+mod elections;
+mod equal_columns;
+mod fault_mark;
+mod flow_status;
+mod flows;
+mod fullness;
+mod gateways;
+mod harm;
+mod hub_routes;
+mod key_rows;
+mod lane_marks;
+mod lane_state;
+mod link_bundles;
+mod links;
+pub mod motion;
+mod object_rows;
+mod packet_path;
+mod places;
+mod plain;
+mod plain_traffic;
+mod replica_rows;
+mod sequences;
+mod server_roles;
+mod servers;
+mod single_cell;
+mod stream_health;
+mod stream_line;
+mod stream_rows;
+mod stream_title;
+mod token_row;
+mod token_workers;
+
+use std::cell::RefCell;
+use std::sync::Arc;
+
+use windtunnel_engine::world::{ClusterId, World};
+use windtunnel_events::related::Related;
+use windtunnel_model::{BAND_CLEARANCE, LayoutHints, Legend, Point, Rect, Stage};
+use windtunnel_query::flow::Flow;
+use windtunnel_query::names::Names;
+use windtunnel_query::shown::Shown;
+
+use super::layout::labels::LabelPlacer;
+use super::layout::{Framing, Slots};
+
+pub use context::Attention;
+use context::StageContext;
+
+/// The place of the page's zoom buttons, relative to the lower right corner.
+const ZOOM_BUTTONS: Rect = Rect::new(-26.0, -90.0, 26.0, 90.0);
+
+/// Removes the places of streams and apps that neither of these worlds has: they belong to another branch of
+/// history.
+pub fn remove_stale_slots(slots: &mut Slots, worlds: [&World; 2]) {
+    let mut streams = Vec::new();
+    let mut apps = Vec::new();
+    for world in worlds {
+        let own = world.streams().into_iter();
+        streams.extend(own.map(|stream| (stream.cluster, Arc::clone(stream.name))));
+        let own = world.apps();
+        apps.extend(own.filter_map(|app| Some((world.cluster_of(app)?, world.name(app).into()))));
+    }
+    slots.retain(&streams, &apps);
+}
+
+/// Draws the stage, and assigns places to new streams and apps.
+pub fn build(
+    world: &World,
+    slots: &mut Slots,
+    hints: LayoutHints,
+    attention: Attention<'_>,
+) -> Stage {
+    slots.fit(world.topology());
+    slots.set_style(hints.is_figure);
+    // A solid message would draw the eyes of an audience away from what has gone wrong.
+    let attention =
+        if hints.is_presented { Attention { in_caption: &[], ..attention } } else { attention };
+    let names = Names::new(world);
+    let streams = world.streams();
+    let flows = Flow::among(world, &streams);
+    let consumers = world.consumers();
+    let selection = attention.selection.map(|entity| names.with_current_cluster(entity));
+    let shown = Shown::new(world, attention.shown).with_selection(selection.as_ref());
+    let assigner = places::SlotAssigner {
+        names,
+        streams: &streams,
+        consumers: &consumers,
+        flows: &flows,
+        shown,
+        is_figure: hints.is_figure,
+    };
+    let app_places = assigner.place_apps(slots, attention);
+    let placed = assigner.place_streams(slots, &app_places, attention);
+    let contents = bucket_rows::contents(names, &placed, slots);
+    slots.tints.set_origins(assigner.origins());
+    let layout = slots.layout(hints);
+
+    let selected = Related::new(world, &selection);
+    let mut hovered = Related::new(world, attention.hover);
+    hovered.add_traced(names);
+    let tints = RefCell::new(std::mem::take(&mut slots.tints));
+    let cx = StageContext {
+        names,
+        layout: &layout,
+        is_presented: hints.is_presented,
+        is_figure: hints.is_figure,
+        draw: slots.draw,
+        tokens: token_row::TokenSize::new(&layout, &placed, slots.is_guided),
+        followers: &[],
+        selected: &selected,
+        hovered: &hovered,
+        attention,
+        streams: &streams,
+        lost_streams: &world.lost_streams(&streams),
+        placed: &placed,
+        consumers: &consumers,
+        flows: &flows,
+        statuses: &world.statuses(),
+        tints: &tints,
+        faults: &world.faults(),
+        divergences: &world.divergences(),
+        publishes: &motion::publishes(names),
+    };
+
+    let mut placer = LabelPlacer::new(layout.bounds);
+    let mut stage = Stage { bounds: layout.bounds, window: layout.window, ..Stage::default() };
+    if !hints.is_figure {
+        placer.take(ZOOM_BUTTONS.moved(Point::new(layout.bounds.w, layout.bounds.h)));
+        stage.vacant = layout.clusters.iter().filter_map(|cluster| cluster.vacant).collect();
+    }
+    stage.is_figure = hints.is_figure;
+    stage.draw = slots.draw;
+    stage.is_frameless = layout.clusters.iter().any(|it| it.framing == Framing::Frameless);
+    stage.hidden_streams = streams.len() - placed.len();
+    stage.has_hub = layout.hub().is_some();
+    stage.clusters = clusters::draw(cx, &mut placer);
+    stage.servers = servers::draw(cx, &mut placer, selection.as_ref());
+    stage.stream_rows = stream_rows::draw(cx, &mut placer, &contents, &app_places);
+    stage.lost_streams = harm::lost_streams(cx, slots, &mut placer);
+    let (followers, moved) =
+        token_workers::follow(cx, &app_places, &stage.stream_rows, &mut slots.follower_xs);
+    let cx =
+        StageContext { followers: &followers, layout: moved.as_ref().unwrap_or(&layout), ..cx };
+    apps::draw(cx, &mut placer, &app_places, &mut stage);
+    // Labels are placed after the arrows, so that they can avoid them.
+    arrows::draw(cx, &mut placer, &app_places, &mut stage);
+    for (cluster, panel) in ClusterId::enumerate(&mut stage.clusters) {
+        gateways::add_meta_leader_warning(cx, cluster, panel, &mut placer);
+        clusters::add_note(cx, cluster, panel, &mut placer);
+        harm::add_badges(cx, cluster, panel, &mut placer);
+        plain::add_server_faults(cx, cluster, panel, &mut placer);
+    }
+    add_links(cx, &mut placer, &mut stage);
+    flows::add_counts(cx, &mut placer, &mut stage.flows);
+    links::label_selected_and_hovered(cx, &mut placer, &mut stage.links);
+    stage.summary = a11y::summary(names, &stage);
+    stage.legend = Legend::new(&stage);
+    stage.solid = attention.solid().to_vec();
+    stage.tints = tints.take();
+    slots.tints = stage.tints.clone();
+    stage
+}
+
+/// Adds the links, first those between regions, so that their labels get the best places.
+fn add_links(cx: StageContext<'_>, placer: &mut LabelPlacer, stage: &mut Stage) {
+    let joins = link_bundles::joins(cx, stage);
+    stage.links = gateways::draw(cx, placer, &joins);
+    stage.links.extend(link_bundles::draw(cx, placer, &joins));
+    let within_regions = links::draw(cx, placer, stage);
+    stage.links.extend(within_regions);
+    for link in stage.links.iter().filter(|link| link.is_band) {
+        let [from, to] = [0.0, 1.0].map(|end| link.path.point(end));
+        let middle = Rect::between(from, to);
+        placer.take(Rect { x: middle.x - BAND_CLEARANCE / 2.0, w: BAND_CLEARANCE, ..middle });
+    }
+}

@@ -1,0 +1,93 @@
+//! The traffic of a figure: messages, their acks, and the reads of apps. Requests to the JetStream API appear
+//! only if the file asks for them, and their replies also if they tell an app of an error.
+
+use windtunnel_engine::kernel::EventKind;
+use windtunnel_engine::nats::Message;
+use windtunnel_engine::nats::NO_RESPONDERS;
+use windtunnel_engine::nats::api::PubAck;
+use windtunnel_engine::nats::protocol::ClientOp;
+use windtunnel_engine::server::Frame;
+use windtunnel_engine::world::bucket::{BucketKind, SubjectKind};
+use windtunnel_model::Stage;
+use windtunnel_model::traffic_class::{Class, is_api, is_error};
+use windtunnel_query::causes::causes;
+use windtunnel_query::names::{Names, SentFrame};
+
+use super::elections::is_for_stream_in_rows;
+
+/// The number of a reply's causes among which its request is looked for.
+const MAX_CAUSES: usize = 24;
+
+/// Returns whether a stage draws a frame of this class.
+pub(super) fn is_drawn(
+    names: Names<'_>,
+    stage: &Stage,
+    sent: &SentFrame<'_>,
+    class: Class,
+) -> bool {
+    if !stage.is_figure {
+        return true;
+    }
+    match class {
+        Class::Publish | Class::Deliver | Class::Rejection | Class::Ack | Class::Mirror => true,
+        // The elections of other groups would seem to belong to the timers of this one.
+        Class::Replicate | Class::ReplicateAck | Class::Vote => {
+            stage.draw.replicas || is_for_stream_in_rows(names, stage, sent)
+        }
+        _ if stage.draw.api => true,
+        Class::Control => sent.frame.message().is_some_and(is_read),
+        Class::ControlReply => {
+            let is_failure =
+                !names.is_server(sent.to) && sent.frame.message().is_some_and(is_failure);
+            is_failure || request_of(names, sent).is_some_and(is_read)
+        }
+        Class::Heartbeat | Class::Protocol => false,
+    }
+}
+
+/// Returns whether a request asks for a stored message.
+fn is_read(request: &Message) -> bool {
+    let subject = &request.subject;
+    is_api(subject) && [".DIRECT.GET.", ".STREAM.MSG.GET."].iter().any(|it| subject.contains(it))
+}
+
+fn is_failure(reply: &Message) -> bool {
+    is_error(reply) || reply.status().is_some_and(|(code, _)| code == NO_RESPONDERS)
+}
+
+/// Returns the request of an app that a frame answers.
+fn request_of<'a>(names: Names<'a>, reply: &SentFrame<'_>) -> Option<&'a Message> {
+    causes(names, reply.event.id).take(MAX_CAUSES).find_map(|cause| match &cause.kind {
+        EventKind::Sent { frame: Frame::Client(ClientOp::Pub(request)), .. } => Some(request),
+        _ => None,
+    })
+}
+
+/// Returns the text beside a packet, if a figure has plainer words than those of the wire: "get mug".
+pub(super) fn tag(message: &Message, class: Class) -> Option<String> {
+    match class {
+        Class::Control if is_read(message) => {
+            let subject = message.subject.find("$KV.").and_then(|at| message.subject.get(at..));
+            Some(
+                subject
+                    .and_then(key_of)
+                    .map_or_else(|| "get".to_owned(), |key| format!("get {key}")),
+            )
+        }
+        Class::ControlReply if is_failure(message) => Some("error".to_owned()),
+        Class::Ack => {
+            let ack = PubAck::in_answer(message).filter(|ack| ack.seq > 0)?;
+            let is_bucket =
+                matches!(BucketKind::from_stream_name(&ack.stream), Some(BucketKind::Bucket(_)));
+            is_bucket.then(|| format!("rev {}", ack.seq))
+        }
+        _ => None,
+    }
+}
+
+fn key_of(subject: &str) -> Option<&str> {
+    match SubjectKind::parse(subject)? {
+        SubjectKind::Key { key, .. } => Some(key),
+        SubjectKind::Chunk { .. } | SubjectKind::Meta { .. } => None,
+    }
+}

@@ -1,0 +1,171 @@
+//! The words between a server and its row in an unfolded region: its role for the stream in the rows, its
+//! term if that is disputed, its faults, and how many of its messages are not on disk yet.
+
+use windtunnel_engine::jetstream::raft::Role;
+use windtunnel_engine::kernel::{ProcId, ProcState};
+use windtunnel_engine::server::Server;
+use windtunnel_engine::world::faults::WIN;
+use windtunnel_engine::world::{ClusterId, Replica, StreamView, World};
+use windtunnel_model::{Label, Point, Rect, ServerHex, TextStyle, Token};
+use windtunnel_query::Entity;
+use windtunnel_query::faults::faults_besides_state;
+use windtunnel_query::format::{count, grouped};
+use windtunnel_query::stream_content::{last_seq, last_seq_with_log, unsynced};
+
+use super::{StageContext, elections, stream_health};
+use crate::layout::labels::fit;
+
+/// The space between the words and what is beside them.
+const PAD: f64 = 7.0;
+/// The minimum room for any words.
+const MIN_WIDTH: f64 = 70.0;
+/// The distance between two lines.
+const LINE_HEIGHT: f64 = 14.0;
+/// The distance by which the band of a server that is cut off exceeds its row.
+const BAND_MARGIN: f64 = 4.0;
+
+/// The facts that [`add`] has stated about a server.
+pub(super) struct ServerRole {
+    /// True if the words name all its faults.
+    pub(super) names_faults: bool,
+    /// The state of its replica, for screen readers.
+    pub(super) a11y: Vec<String>,
+}
+
+/// A line below the role.
+struct Detail {
+    text: String,
+    tone: Token,
+}
+
+/// Adds the crown, the words and the band of the server that stands beside `row`.
+pub(super) fn add(
+    cx: StageContext<'_>,
+    cluster: ClusterId,
+    row: Rect,
+    selection: Option<&Entity>,
+    hex: &mut ServerHex,
+) -> ServerRole {
+    let world = cx.world();
+    let server = hex.process;
+    let stream = cx.stream_in_rows(cluster);
+    let replica = stream.and_then(|it| it.replicas.iter().find(|it| it.server == server));
+    let is_cut_off = is_cut_off(world, cluster, server);
+    hex.crowned = hex.state == ProcState::Up && replica.is_some_and(|it| it.is_leader);
+    if let Some((stream, replica)) = stream.zip(replica) {
+        hex.election = elections::timer(world, stream, replica, hex);
+    }
+    if is_cut_off {
+        let x = hex.centre.x - hex.radius - BAND_MARGIN;
+        hex.cut_off = Some(Rect { x, w: row.right() - x, ..row }.grow(BAND_MARGIN - 1.0));
+    }
+
+    let mut details = Vec::new();
+    let term = stream.zip(replica).and_then(|(stream, replica)| disputed_term(stream, replica));
+    let reach: Vec<String> = term.into_iter().chain(is_cut_off.then(|| "cut off".into())).collect();
+    if !reach.is_empty() {
+        let tone = if is_cut_off { Token::Fault } else { Token::Muted };
+        details.push(Detail { text: reach.join(", "), tone });
+    }
+    let has_led = replica.and_then(|it| it.raft).is_some_and(|it| it.role() == Role::Leader);
+    if hex.state == ProcState::Down && has_led {
+        details.push(Detail { text: "was the leader".to_owned(), tone: Token::Muted });
+    }
+    // In a presentation, a fixed election would give away the answer to a question.
+    let mut faults = cx.faults.to_vec();
+    faults.retain(|fault| !(cx.is_presented && fault.kind == &WIN));
+    let faults = faults_besides_state(cx.names, &faults, server);
+    details.extend(faults.iter().map(|text| Detail { text: text.clone(), tone: Token::Fault }));
+    if let Some(Entity::Consumer { cluster, stream, name }) = selection
+        && world.consumer(*cluster, stream, name).is_some_and(|it| it.leader() == Some(server))
+    {
+        details.push(Detail { text: format!("leads {name}"), tone: Token::Text });
+    }
+    // Before the first flush, all messages are alike, and their rings say enough. After it, a replica without
+    // a count would seem to have everything on disk.
+    let is_partly_flushed =
+        |it: &Replica<'_>| (1..last_seq(it.stream)).contains(&unsynced(world, it));
+    if let Some(replica) = replica
+        && let messages @ 1.. = unsynced(world, replica)
+        && stream.is_some_and(|it| it.replicas.iter().any(is_partly_flushed))
+    {
+        let text = format!("{} not on disk", grouped(messages));
+        details.push(Detail { text, tone: Token::Faint });
+    }
+
+    add_words(role(world, hex, replica), &details, row, hex);
+    let is_named = |fault: &String| hex.words.iter().any(|label| label.text == *fault);
+    let contents = stream.zip(replica).map(|(stream, replica)| describe(stream, replica));
+    ServerRole {
+        names_faults: faults.iter().all(is_named),
+        a11y: reach.into_iter().chain(contents).collect(),
+    }
+}
+
+/// Writes the role, and as many details as fit, between a server and its row.
+fn add_words(role: Option<Detail>, details: &[Detail], row: Rect, hex: &mut ServerHex) {
+    let left = hex.centre.x + hex.radius + PAD;
+    let has_words = row.x - left >= MIN_WIDTH;
+    let lines = if has_words { ((row.h / LINE_HEIGHT) as usize).max(1) } else { 1 };
+    let shown = details.len().min(lines - 1);
+    let top = row.centre().y + 4.0 - shown as f64 * LINE_HEIGHT / 2.0;
+    let line = |n: usize, x: f64, text: &str, style: TextStyle, tone: Token| {
+        let at = Point::new(x, top + n as f64 * LINE_HEIGHT);
+        Label::new(fit(text, style, row.x - 2.0 - x), at, style, tone)
+    };
+    hex.sign = Rect { x: left - 2.0, y: top - hex.sign.h + 2.0, ..hex.sign };
+    if has_words {
+        let has_sign = hex.crowned || hex.state == ProcState::Down;
+        let x = if has_sign { hex.sign.right() + 3.0 } else { left };
+        let style = if has_sign { TextStyle::Name } else { TextStyle::Small };
+        hex.words.extend(role.map(|role| line(0, x, &role.text, style, role.tone)));
+        for (n, detail) in details.iter().take(shown).enumerate() {
+            hex.words.push(line(n + 1, left, &detail.text, TextStyle::Small, detail.tone));
+        }
+    }
+}
+
+/// Returns whether a server has working links to so few others that they are no majority of its cluster.
+fn is_cut_off(world: &World, cluster: ClusterId, server: ProcId) -> bool {
+    let out_of_reach =
+        world.processes_of(cluster).filter(|it| world.is_cut_off(server, *it)).count();
+    2 * out_of_reach >= world.processes_of(cluster).count()
+}
+
+/// Returns the state of a server that does not run, or else its role for its replica, if it has one.
+fn role(world: &World, hex: &ServerHex, replica: Option<&Replica<'_>>) -> Option<Detail> {
+    let has_stopped = world.server(hex.process).is_some_and(Server::has_stopped_jetstream);
+    let (text, tone) = match hex.state {
+        ProcState::Down => ("down", Token::Fault),
+        ProcState::Paused => ("paused", Token::Deliver),
+        ProcState::Up if replica?.is_leader => ("leader", Token::Text),
+        ProcState::Up if has_stopped => ("JetStream off", Token::Fault),
+        ProcState::Up => match replica?.raft?.role() {
+            Role::Follower => ("follower", Token::Muted),
+            Role::Candidate => ("candidate", Token::Deliver),
+            Role::Leader => ("elected", Token::Text),
+        },
+    };
+    Some(Detail { text: text.to_owned(), tone })
+}
+
+/// Returns the term of a server that is one of several leaders.
+fn disputed_term(stream: &StreamView<'_>, replica: &Replica<'_>) -> Option<String> {
+    let term = replica.raft?.term();
+    stream_health::rivals(stream).contains(&replica.server).then(|| format!("term {term}"))
+}
+
+/// Describes how much of a stream a replica has.
+fn describe(stream: &StreamView<'_>, replica: &Replica<'_>) -> String {
+    let own = last_seq(replica.stream);
+    let highest = stream.replicas.iter().map(|it| last_seq(it.stream)).fold(own, u64::max);
+    let stored = if own < highest {
+        format!("has {} up to message {own} of {highest}", stream.name)
+    } else {
+        format!("has all of {}", stream.name)
+    };
+    match last_seq_with_log(replica).saturating_sub(own) {
+        0 => stored,
+        in_log => format!("{stored}, {} only in its log", count(in_log, "message")),
+    }
+}

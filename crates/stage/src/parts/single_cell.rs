@@ -1,0 +1,145 @@
+//! The cell of one sequence: its kind, its colour, and its signs. Its place and its words are decided
+//! elsewhere.
+
+use windtunnel_engine::world::{Replica, StreamView};
+use windtunnel_model::{Cell, CellKind, Rect, TextStyle, Token};
+use windtunnel_query::Entity;
+use windtunnel_query::format::count;
+use windtunnel_query::stream_content::{self, is_tombstone, last_seq, unsynced};
+
+use super::context::{StageContext, message_entity};
+use super::flow_status;
+use super::sequences::{Content, Sequences};
+use crate::layout::labels::centred;
+
+/// Returns the cell of a sequence with only its number; none if nothing is there.
+pub(super) fn cell(
+    cx: StageContext<'_>,
+    sequences: &Sequences<'_>,
+    seq: u64,
+    rect: Rect,
+) -> Option<Cell> {
+    let content = sequences.at(seq);
+    let (kind, description) = match content {
+        Content::Stored(message) => {
+            let kind = if is_tombstone(message) { CellKind::Tombstone } else { CellKind::Live };
+            (kind, format!("{}, {}", message.subject, count(message.payload.len() as u64, "byte")))
+        }
+        Content::Removed => (CellKind::Gap, "removed".to_owned()),
+        Content::Missed => (CellKind::Gap, "never copied".to_owned()),
+        Content::InLog(_) => (CellKind::Appended, "not stored yet".to_owned()),
+        Content::WithRival(..) => (CellKind::Appended, String::new()),
+        Content::Missing => (CellKind::Missing, "missing".to_owned()),
+        Content::Lost => (CellKind::Lost, "acknowledged".to_owned()),
+        Content::Expected { .. } => (CellKind::Expected, "not copied yet".to_owned()),
+        Content::Nothing => return None,
+    };
+    let mut cell = plain_cell(cx, sequences.owner, seq, kind, rect);
+    cell.a11y = format!("sequence {seq}, {description}");
+    cell.harm = sequences.harm_at(seq);
+    match content {
+        Content::Stored(it) => {
+            let (tone, topic) =
+                cx.tint(&sequences.owner.key(), Some(seq), &it.subject, &it.payload);
+            cell.tone = tone;
+            cell.topic = Some(topic);
+        }
+        Content::InLog(Some(it)) | Content::WithRival(_, Some(it)) => {
+            // A mirror's message has the colour that it has in the origin.
+            let mirror = cx.flows_into(sequences.owner).find(|flow| flow.is_mirror());
+            let origin = mirror.and_then(|flow| cx.streams.iter().find(|it| flow.has_origin(it)));
+            let key = origin.unwrap_or(sequences.owner).key();
+            (cell.tone, _) = cx.tint(&key, origin.map(|_| seq), &it.subject, &it.payload);
+        }
+        _ => {}
+    }
+    cell.label.tone = match kind {
+        _ if cell.harm.is_some() => Token::Fault,
+        CellKind::Gap | CellKind::Expected => Token::Faint,
+        CellKind::Missing => Token::Deliver,
+        _ if cell.tone == Token::Edge => Token::Text,
+        _ => cell.tone,
+    };
+    let in_log_of = match content {
+        Content::WithRival(server, _) => Some(server),
+        Content::InLog(_) => sequences.replica.map(|it| it.server),
+        _ => None,
+    };
+    if let Some(server) = in_log_of {
+        "log".clone_into(&mut cell.label.text);
+        cell.a11y = format!("a message that is only in the log of {}", cx.names.name(server));
+        // The stream may have another message under this sequence.
+        cell.is_lit = false;
+        cell.selected = false;
+        cell.entity = Entity::Server(server);
+    }
+    Some(cell)
+}
+
+/// Returns a grey cell with its number.
+pub(super) fn plain_cell(
+    cx: StageContext<'_>,
+    stream: &StreamView<'_>,
+    seq: u64,
+    kind: CellKind,
+    rect: Rect,
+) -> Cell {
+    let entity = message_entity(stream, seq);
+    Cell {
+        selected: cx.selected.is_focus(&entity),
+        is_lit: cx.attention.solid().contains(&entity),
+        entity,
+        seq,
+        rect,
+        kind,
+        harm: None,
+        label: centred(seq.to_string(), rect, TextStyle::Mono, Token::Text),
+        content: Vec::new(),
+        note: None,
+        differs: false,
+        topic: None,
+        tone: Token::Edge,
+        a11y: format!("sequence {seq}"),
+    }
+}
+
+/// Marks a stored message that its origin has removed, that is on no disk, or that a server cannot read.
+pub(super) fn add_signs(
+    cx: StageContext<'_>,
+    sequences: &Sequences<'_>,
+    origins: &flow_status::Origins<'_>,
+    flushed: Option<u64>,
+    cell: &mut Cell,
+) {
+    let Content::Stored(message) = sequences.at(cell.seq) else { return };
+    // A figure has no legend, without which a cut corner looks like a glitch.
+    let is_retained = || !cx.is_figure && flow_status::is_retained(origins, message);
+    let replicas = sequences.replica.map_or(&*sequences.owner.replicas, std::slice::from_ref);
+    let mut damaged = replicas.iter().filter(|it| stream_content::is_damaged(it.stream, cell.seq));
+    if let Some(replica) = damaged.next() {
+        cell.kind = CellKind::Damaged;
+        let server = cx.names.name(replica.server);
+        cell.a11y.push_str(&format!(", which {server} cannot read from its disk"));
+    } else if cell.kind == CellKind::Live && is_retained() {
+        cell.kind = CellKind::Retained;
+        cell.a11y.push_str(", which its origin no longer has");
+    } else if cell.kind == CellKind::Live && flushed.is_some_and(|flushed| cell.seq > flushed) {
+        cell.kind = CellKind::Unflushed;
+        cell.a11y.push_str(", not yet on disk");
+    }
+}
+
+/// Returns the last sequence that a replica has flushed to its disk. For a whole stream, it is the last that
+/// some server has flushed, and none before the first flush: all messages are alike then, and a mark on each
+/// would only distract. In a presentation or a figure, that holds for a replica too.
+pub(super) fn last_flushed_seq(cx: StageContext<'_>, sequences: &Sequences<'_>) -> Option<u64> {
+    let world = cx.world();
+    let on_disk =
+        |replica: &Replica<'_>| last_seq(replica.stream).saturating_sub(unsynced(world, replica));
+    match sequences.replica {
+        Some(replica) => {
+            Some(on_disk(replica)).filter(|seq| *seq > 0 || !(cx.is_presented || cx.is_figure))
+        }
+        None => sequences.owner.replicas.iter().map(on_disk).max().filter(|seq| *seq > 0),
+    }
+}

@@ -1,0 +1,50 @@
+//! The problems of a stream that are shown prominently: it has no leader or several, or only servers that
+//! are down have it.
+
+use windtunnel_engine::kernel::{ProcId, ProcState};
+use windtunnel_engine::server::Server;
+use windtunnel_engine::world::{Replica, StreamView};
+use windtunnel_query::format::count;
+use windtunnel_query::names::Names;
+
+/// Returns the servers that believe that they lead a stream, if there are several.
+pub(super) fn rivals(stream: &StreamView<'_>) -> Vec<ProcId> {
+    let leaders =
+        stream.replicas.iter().filter(|it| it.is_leader && it.raft.is_some() && !is_down(it));
+    if leaders.clone().count() < 2 { Vec::new() } else { leaders.map(|it| it.server).collect() }
+}
+
+fn is_down(replica: &Replica<'_>) -> bool {
+    replica.state == ProcState::Down
+}
+
+/// Returns whether only servers that are down have the stream.
+pub(super) fn is_offline(stream: &StreamView<'_>) -> bool {
+    stream.replicas.iter().all(is_down)
+}
+
+/// Returns texts for what is wrong with a stream's replicas, longest first; none if all is well.
+pub(super) fn problem(names: Names<'_>, stream: &StreamView<'_>) -> Vec<String> {
+    if is_offline(stream) {
+        let long = match stream.replicas.as_slice() {
+            [only] => format!("only on {}, which is down", names.name(only.server)),
+            _ => "all replicas down".to_owned(),
+        };
+        return vec![long, "down".to_owned()];
+    }
+    let total = stream.replicas.len();
+    let has_stopped =
+        |server| names.world().server(server).is_some_and(Server::has_stopped_jetstream);
+    let voters =
+        stream.replicas.iter().filter(|it| !is_down(it) && !has_stopped(it.server)).count();
+    match rivals(stream).len() {
+        // This comes first, because a leader that has just lost its majority still believes that it leads.
+        0 if voters * 2 <= total => {
+            let long = format!("no majority: {voters} of {}", count(total as u64, "server"));
+            vec![long, "no majority".to_owned(), "no leader".to_owned()]
+        }
+        0 if stream.leader().is_some() => Vec::new(),
+        0 => vec!["no leader".to_owned()],
+        leaders => vec![format!("{leaders} leaders")],
+    }
+}
