@@ -100,10 +100,8 @@ impl Contexts {
         if invocation.handler.is_some() {
             notes.extend(unknown_place_notes(invocation, world));
         }
-        invocation.set(
-            "@region",
-            region_of(invocation.client.as_deref().unwrap_or(current_client), world),
-        );
+        let region = region_of(invocation.client.as_deref().unwrap_or(current_client), world);
+        invocation.circumstances.region = Some(region.to_owned());
         notes
     }
 
@@ -237,8 +235,8 @@ pub(super) fn ignored_flag_notes(invocation: &Invocation) -> Vec<String> {
     let groups =
         [(CREDENTIALS, "There is no authentication or TLS here. "), (IGNORED_CONNECTION_FLAGS, "")];
     let notes = groups.into_iter().filter_map(|(flags, why)| {
-        let given = invocation.values("@ignored").iter();
-        let given = given.filter(|name| flags.iter().any(|flag| flag.name == *name));
+        let given = invocation.ignored_flags.iter();
+        let given = given.filter(|name| flags.iter().any(|flag| flag.name == **name));
         let names: Vec<String> = given.map(|name| format!("--{name}")).collect();
         (!names.is_empty()).then(|| format!("{why}Ignored: {}.", names.join(", ")))
     });

@@ -75,7 +75,7 @@ impl EntryKind {
             Self::Fixed(output) | Self::Applied(output) => {
                 output.lines.splice(..0, notes.into_iter().map(Line::hint));
             }
-            Self::Handler { invocation, .. } => _ = invocation.flags.insert("@notes", notes),
+            Self::Handler { invocation, .. } => invocation.circumstances.notes = notes,
         }
         self
     }

@@ -7,7 +7,7 @@ use windtunnel_engine::world::{ClusterId, Input, World};
 
 use super::entry::{CommandState, EntryKind, Output, Progress};
 use super::format::{clock, quoted};
-use super::handlers::Invocation;
+use super::handlers::{Invocation, MetaLeader};
 use super::line::Line;
 
 /// The number of checks for a new leader, and the pause before each, as in the CLI.
@@ -23,21 +23,24 @@ pub(super) fn step_down(mut invocation: Invocation, world: &World) -> (EntryKind
 }
 
 /// Returns the output of a line that began at this time, and the time of its next check, if it needs one.
-pub(super) fn progress(invocation: &Invocation, began: Time, world: &World) -> Progress {
-    let old_leader = invocation.text("@leader").unwrap_or_default();
-    let peers = invocation.number("@peers").unwrap_or(0);
-    let mut lines: Vec<Line> = invocation.values("@notes").iter().map(Line::hint).collect();
+pub(super) fn progress(
+    invocation: &Invocation,
+    old_leader: &MetaLeader,
+    began: Time,
+    world: &World,
+) -> Progress {
+    let peers = old_leader.group_size;
+    let mut lines: Vec<Line> = invocation.circumstances.notes.iter().map(Line::hint).collect();
     let request = format!(
         "Requesting leader step down of {} in a {peers} peer RAFT group",
-        quoted(old_leader)
+        quoted(&old_leader.short_name)
     );
     lines.push(Line::plain(format!("{} {request}", clock(began))));
     let checks = world.now().since(began).0 / CHECK_INTERVAL.0;
     let leader = world.meta_group(region(invocation, world)).and_then(|group| group.leader);
-    let state = match leader.map(|leader| world.short_name(leader)) {
-        Some(new)
-            if checks > 0 && invocation.text("@process") != leader.map(|it| world.name(it)) =>
-        {
+    let state = match leader {
+        Some(leader) if checks > 0 && world.name(leader) != old_leader.full_name => {
+            let new = world.short_name(leader);
             let at = clock(began + CHECK_INTERVAL * checks);
             lines.push(Line::plain(format!("{at} New leader elected {}", quoted(new))));
             CommandState::Done
@@ -52,7 +55,7 @@ pub(super) fn progress(invocation: &Invocation, began: Time, world: &World) -> P
     Progress { output: Output::new(lines, state), wakes_at }
 }
 
-/// Returns the input that makes a successor take over, and records the current leader in pseudo-flags.
+/// Returns the input that makes a successor take over, and records the current leader in the invocation.
 fn hand_over(invocation: &mut Invocation, world: &World) -> Result<Input, &'static str> {
     if invocation.domain().is_some() {
         return Err("step-down takes no JetStream domain; choose the region with --context");
@@ -63,14 +66,17 @@ fn hand_over(invocation: &mut Invocation, world: &World) -> Result<Input, &'stat
     let successor = successor(invocation, leader, world).ok_or(
         "no other server is up to date and fits the placement; see 'nats server report jetstream'",
     )?;
-    invocation.set("@leader", world.short_name(leader));
-    invocation.set("@process", world.name(leader));
-    invocation.set("@peers", &group.servers.to_string());
+    invocation.circumstances.old_meta_leader = Some(MetaLeader {
+        short_name: world.short_name(leader).to_owned(),
+        full_name: world.name(leader).to_owned(),
+        group_size: group.servers,
+    });
     Ok(TAKE_OVER.for_stream(world.name(successor), None))
 }
 
 fn region(invocation: &Invocation, world: &World) -> ClusterId {
-    invocation.text("@region").and_then(|name| world.cluster_id(name)).unwrap_or(ClusterId::FIRST)
+    let name = invocation.circumstances.region.as_deref();
+    name.and_then(|name| world.cluster_id(name)).unwrap_or(ClusterId::FIRST)
 }
 
 /// Returns the first follower that is up to date and fits the line's `--host`, `--cluster` and `--tags`.

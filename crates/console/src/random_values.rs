@@ -1,6 +1,6 @@
 //! Draws the random values of a line when it is typed, so that it prints the same each time.
 
-use windtunnel_engine::kernel::Rng;
+use windtunnel_engine::kernel::{Rng, Span};
 
 use super::handlers::{Invocation, Verb};
 
@@ -11,8 +11,8 @@ pub(super) fn draw(invocation: &mut Invocation, rng: &mut Rng) {
         if let Some(max_wait) =
             invocation.span("wait").map(|max_wait| max_wait.as_nanos()).filter(|n| *n > 0)
         {
-            invocation.set("@wait", &format!("{}ns", rng.below(max_wait)));
+            invocation.circumstances.answer_delay = Some(Span(rng.below(max_wait)));
         }
     }
-    invocation.set("@seed", &rng.next_u64().to_string());
+    invocation.circumstances.seed = rng.next_u64();
 }

@@ -1,14 +1,14 @@
 //! Reads the facts that the console needs from a world.
 
 use windtunnel_engine::client::object::{ObjectInfo, name};
-use windtunnel_engine::client::{CallOutcome, Client, Delivery, Dialect, OpRecord};
+use windtunnel_engine::client::{CallOutcome, Client, Delivery, Dialect, OpRecord, Unanswered};
 use windtunnel_engine::kernel::{ProcId, ProcState, Time};
 use windtunnel_engine::nats::Subject;
 use windtunnel_engine::world::{ClusterId, EventKind, Note, Role, StreamView, World};
 
 use super::entry::IssuedOp;
 use super::facts::{ConsumerFacts, Facts, StreamFacts};
-use super::handlers::{Invocation, OpView, Verb};
+use super::handlers::{ConnectedServer, Invocation, OpView, Verb};
 use super::line::Line;
 
 /// Gathers the facts about a world.
@@ -100,62 +100,50 @@ fn objects(view: &StreamView<'_>) -> Vec<(String, String)> {
     store.subjects(&meta_subjects).filter_map(|(subject, _)| live(subject)).collect()
 }
 
-/// Adds the pseudo-flags that describe the client's state: its backups, its unanswered message or its
-/// connection, depending on the command.
+/// Records the client's backups, its unanswered message or its connection, depending on the command.
 pub(super) fn add_client_state(world: &World, client: &Client, invocation: &mut Invocation) {
     match invocation.verb {
         Verb::StreamRestore => add_backups(client, invocation),
-        Verb::Answer => add_unanswered(client, invocation),
-        Verb::AccountInfo | Verb::Rtt => add_server(world, client, invocation),
+        Verb::Answer => invocation.circumstances.unanswered = message_to_answer(client, invocation),
+        Verb::AccountInfo | Verb::Rtt => {
+            invocation.circumstances.server = connected_server(world, client);
+        }
         _ => {}
     }
 }
 
-fn add_server(world: &World, client: &Client, invocation: &mut Invocation) {
-    let Some(server) = client.connection().connected_to().and_then(|process| world.server(process))
-    else {
-        return;
-    };
-    invocation.set("@server", &server.config().name);
-    invocation.set("@server-id", server.router().id());
-    invocation.set("@max-payload", &server.config().settings.max_payload.to_string());
-    invocation.set("@port", &server.config().settings.port.to_string());
-    if server.config().is_clustered() {
-        invocation.set("@cluster", &server.config().cluster);
-    }
+fn connected_server(world: &World, client: &Client) -> Option<ConnectedServer> {
+    let server = world.server(client.connection().connected_to()?)?;
+    let config = server.config();
+    Some(ConnectedServer {
+        name: config.name.to_string(),
+        id: server.router().id().to_string(),
+        port: config.settings.port,
+        max_payload: config.settings.max_payload,
+        cluster: config.is_clustered().then(|| config.cluster.to_string()),
+    })
 }
 
-/// Adds the message to answer to a line: the one it names, or the last one that has no answer yet.
-fn add_unanswered(client: &Client, invocation: &mut Invocation) {
+/// Returns the message that a line answers: the one it names, or the last one that has no answer yet.
+fn message_to_answer(client: &Client, invocation: &Invocation) -> Option<Unanswered> {
     // A sequence that cannot be parsed becomes 0, which no message has.
     let wanted = invocation.arg(1).map(|seq| seq.parse().unwrap_or(0));
     let mut newest_first = client.unanswered().into_iter().rev();
-    let found = newest_first.find(|one| {
+    newest_first.find(|one| {
         let Delivery { stream, consumer, stream_seq, .. } = &one.delivery;
         wanted.is_none_or(|seq| seq == *stream_seq)
             && invocation.text("stream").is_none_or(|name| *name == **stream)
             && invocation.text("consumer").is_none_or(|name| *name == **consumer)
-    });
-    if let Some(found) = found {
-        invocation.set("@op", &found.op.0.to_string());
-        invocation.set("@number", &found.number.to_string());
-        invocation.set("@reply", &found.reply);
-        invocation.set("@seq", &found.delivery.stream_seq.to_string());
-    }
+    })
 }
 
 /// Adds the backups that a client keeps to a line that restores one.
 fn add_backups(client: &Client, invocation: &mut Invocation) {
-    let wanted = invocation.word(0).to_owned();
-    let mut names = Vec::new();
     for (name, files) in client.backups() {
-        if **name == *wanted {
-            invocation.set("@stream", &files.stream());
+        if **name == *invocation.word(0) {
+            invocation.circumstances.stream_in_backup = Some(files.stream());
         }
-        names.push(&**name);
-    }
-    if !names.is_empty() {
-        invocation.set("@backups", &names.join(", "));
+        invocation.circumstances.backups.push(name.to_string());
     }
 }
 

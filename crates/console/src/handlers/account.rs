@@ -24,18 +24,19 @@ struct Account {
 pub(crate) fn info(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
     let response = run.try_api::<Account>("INFO", "")?;
     let mut block = Columns::new("Account Information".to_owned());
-    let pseudo_flag = |name| invocation.text(name).unwrap_or_default();
+    let server = invocation.circumstances.server.as_ref();
     block.row("User", "");
     block.row("Account", "$G");
     block.row("Expires", "never");
     block.row("Headers Supported", true);
-    let payload = invocation.unsigned("@max-payload");
-    let payload = ibytes(payload.unwrap_or(MAX_PAYLOAD as u64));
+    let payload = ibytes(server.map_or(MAX_PAYLOAD, |server| server.max_payload) as u64);
     block.row("Maximum Payload", &payload);
-    block.row_if_any("Connected Cluster", pseudo_flag("@cluster"));
-    block.row_if_any("Connected Server ID", pseudo_flag("@server-id"));
+    if let Some(server) = server {
+        block.row_if_any("Connected Cluster", server.cluster.as_deref().unwrap_or_default());
+        block.row_if_any("Connected Server ID", &server.id);
+    }
     block.row("Connected Server Version", windtunnel_engine::nats::api::SERVER_VERSION);
-    block.row_if_any("Connected Server Name", pseudo_flag("@server"));
+    block.row_if_any("Connected Server Name", server.map_or("", |server| &server.name));
     block.row("TLS Connection", "no");
     if let Ok(account) = &response {
         add_usage(&mut block, account, &payload);

@@ -1,12 +1,12 @@
 //! `answer`: acknowledges a message by hand that was received with `nats consumer next --no-ack`.
 
-use windtunnel_engine::client::{Answer, Call, OpId};
+use windtunnel_engine::client::{Answer, Call};
 
 use super::{HandlerResult, Invocation, Run};
 
 /// `answer`
 pub(crate) fn answer(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
-    let (Some(op), Some(seq)) = (invocation.unsigned("@op"), invocation.unsigned("@seq")) else {
+    let Some(message) = &invocation.circumstances.unanswered else {
         let stop = run.fail("there is no message to acknowledge");
         run.hint("Receive one without an ack: nats consumer next STREAM CONSUMER --no-ack");
         return Err(stop);
@@ -18,12 +18,9 @@ pub(crate) fn answer(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResul
         _ => Answer::Ack,
     };
     let payload = answer.payload();
-    let message = invocation.unsigned("@number");
-    run.await_op(Call::Answer { op: OpId(op), message, answer, wait: false })?;
-    run.print(format!("Responded to message {seq} with {payload}"));
-    run.hint(format!(
-        "The response is a message sent to {}",
-        invocation.text("@reply").unwrap_or_default()
-    ));
+    let number = Some(message.number);
+    run.await_op(Call::Answer { op: message.op, message: number, answer, wait: false })?;
+    run.print(format!("Responded to message {} with {payload}", message.delivery.stream_seq));
+    run.hint(format!("The response is a message sent to {}", message.reply));
     Ok(())
 }

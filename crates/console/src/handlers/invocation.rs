@@ -7,6 +7,7 @@ use windtunnel_engine::client::object::File;
 use windtunnel_engine::kernel::{Rng, Span};
 use windtunnel_engine::nats::time::parse_duration;
 
+use super::circumstances::Circumstances;
 use super::{HandlerResult, Run, Verb};
 use crate::format::parse_bytes;
 
@@ -17,28 +18,6 @@ pub(super) const DEFAULT_TIMEOUT: Span = Span::secs(5);
 pub(crate) type Handler = fn(&mut Run<'_>, &Invocation) -> HandlerResult;
 
 /// A parsed command line: the command with its arguments and flags.
-///
-/// # Pseudo-flags
-///
-/// A handler cannot read the world, and must print the same each time it runs. So when a line is entered, the
-/// console stores what the command needs to know among the flags, under names that begin with `@`. These are
-/// read like real flags. Nobody can type one, because the table of commands has no such name.
-///
-/// - `@ignored`: the connection flags that were given and have no effect. Set by the parser.
-/// - `@region`: the region in which the line runs. Set by `Contexts::apply_to`.
-/// - `@notes`: hints to print above the output. Set by `EntryKind::with_notes`.
-/// - `@terminal`: on if a person can answer questions. `@confirmed`: on if `--force` is that person's answer,
-///   and was not typed in the line. Set by `Session::begin`.
-/// - `@seed`: the seed of the handler's random numbers. `@wait`: the delay drawn for `consumer next --wait`.
-///   Set by `random_values::draw`.
-/// - `@server`, `@server-id`, `@port`, `@max-payload`, `@cluster`: the client's server, for `rtt` and
-///   `account info`. Set by `world_facts::add_client_state`, like the next two groups.
-/// - `@op`, `@number`, `@seq`, `@reply`: the message that `answer` answers: the operation that received it,
-///   its number in that operation, its stream sequence and its reply subject.
-/// - `@stream`, `@backups`: for `stream restore`, the stream in the named backup, and all backups of the
-///   client.
-/// - `@leader`, `@process`, `@peers`: for `server cluster step-down`, the short and the full name of the old
-///   meta leader, and the size of its group. Set by `meta_leader::step_down`.
 #[derive(Debug, Clone)]
 pub struct Invocation {
     /// Identifies the command for code that treats it specially; [`Verb::Other`] for all others.
@@ -47,11 +26,15 @@ pub struct Invocation {
     /// The client that runs it, if the line names one.
     pub client: Option<String>,
     pub(crate) args: Vec<String>,
-    /// The values of each given flag by its long name, and the pseudo-flags. A switch has the value `true` or
-    /// `false`. Defaults are not filled in.
+    /// The values of each given flag by its long name. A switch has the value `true` or `false`. Defaults are
+    /// not filled in.
     pub(crate) flags: BTreeMap<&'static str, Vec<String>>,
+    /// The names of the connection flags that were given and have no effect. They are not among `flags`.
+    pub(crate) ignored_flags: Vec<&'static str>,
     /// The file that the line names, if the console has it.
     pub(crate) file: Option<Arc<File>>,
+    /// What the console has recorded when the line was entered.
+    pub(crate) circumstances: Box<Circumstances>,
 }
 
 impl Invocation {
@@ -139,7 +122,7 @@ impl Invocation {
 
     /// Returns a source of random numbers that gives the same ones each time the handler runs.
     pub(crate) fn rng(&self) -> Rng {
-        Rng::new(self.text("@seed").and_then(|seed| seed.parse().ok()).unwrap_or(0))
+        Rng::new(self.circumstances.seed)
     }
 
     /// Returns the JetStream domain to use, if the line names one.

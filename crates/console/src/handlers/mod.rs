@@ -3,6 +3,7 @@
 pub(super) mod account;
 mod advisory;
 pub(super) mod answer;
+mod circumstances;
 pub(super) mod cluster;
 mod config;
 pub(super) mod consumer;
@@ -35,6 +36,7 @@ pub use invocation::Invocation;
 pub use trace::TRACE_INBOX_PREFIX;
 pub use verb::{ContextAction, Verb};
 
+pub(crate) use circumstances::{ConnectedServer, MetaLeader};
 pub(crate) use invocation::{Handler, patterns};
 pub use run::describe_failed_call;
 pub(crate) use run::{HandlerResult, OpView, Run, Stop};

@@ -28,8 +28,10 @@ pub(crate) fn rtt(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
         total_nanos += run.now().since(view.started).as_nanos();
     }
     let mean = total_nanos / times;
-    let pseudo_flag = |name| invocation.text(name).unwrap_or_default();
-    let url = format!("nats://{}:{}", pseudo_flag("@server"), pseudo_flag("@port"));
+    let url = match &invocation.circumstances.server {
+        Some(server) => format!("nats://{}:{}", server.name, server.port),
+        None => "nats://:".to_owned(),
+    };
     let lines = vec![format!("{url}:"), String::new(), format!("   {url}: {}", go_duration(mean))];
     run.print_json_or(&[Measured { url: &url, rtt: mean }], lines);
     Ok(())

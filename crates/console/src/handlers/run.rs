@@ -86,7 +86,7 @@ pub(crate) struct Run<'a> {
 impl<'a> Run<'a> {
     /// Creates a handler that began at this time, with its operations so far.
     pub(crate) fn new(invocation: &'a Invocation, ops: &'a [OpView<'a>], at: Time) -> Self {
-        let lines = invocation.values("@notes").iter().map(Line::hint).collect();
+        let lines = invocation.circumstances.notes.iter().map(Line::hint).collect();
         Self {
             invocation,
             ops,
@@ -107,7 +107,7 @@ impl<'a> Run<'a> {
 
     /// Returns whether there is someone to ask.
     pub(crate) fn has_terminal(&self) -> bool {
-        self.invocation.is_on("@terminal")
+        self.invocation.circumstances.has_terminal
     }
 
     /// Ends the handler with these questions; it runs again with the answers in its line. Without questions,
@@ -133,7 +133,7 @@ impl<'a> Run<'a> {
     pub(crate) fn confirm(&mut self, error_prefix: &str, text: &str) -> HandlerResult {
         if self.invocation.is_on("force") {
             // The output so far was already shown above the question that the user has confirmed.
-            if self.invocation.is_on("@confirmed") {
+            if self.invocation.circumstances.is_confirmed {
                 self.lines.clear();
             }
             return Ok(());

@@ -54,14 +54,14 @@ pub(crate) fn backup(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResul
 /// `nats stream restore`
 pub(crate) fn restore(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
     let directory = invocation.word(0);
-    let Some(name) = invocation.text("@stream") else {
+    let Some(name) = &invocation.circumstances.stream_in_backup else {
         let stop = run.fail(format!("path '{directory}' does not exist"));
-        run.hint(match invocation.text("@backups") {
-            Some(backups) => format!("This client has these backups: {backups}."),
-            None => {
-                "This client has no backups. To create one: nats stream backup ORDERS DIR".into()
-            }
-        });
+        let backups = &invocation.circumstances.backups;
+        if backups.is_empty() {
+            run.hint("This client has no backups. To create one: nats stream backup ORDERS DIR");
+        } else {
+            run.hint(format!("This client has these backups: {}.", backups.join(", ")));
+        }
         return Err(stop);
     };
     if info(run, name)?.is_ok() {

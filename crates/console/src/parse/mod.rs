@@ -67,6 +67,7 @@ fn read(line: &str) -> Result<Parsed, UsageError> {
         client,
         args: Vec::new(),
         flags: BTreeMap::new(),
+        ignored_flags: Vec::new(),
         help: words.len() == 1 && words[0] == "nats",
     };
     let words = if words[0] == "nats" { &words[1..] } else { words };
@@ -93,6 +94,7 @@ struct Parser {
     client: Option<String>,
     args: Vec<String>,
     flags: BTreeMap<&'static str, Vec<String>>,
+    ignored_flags: Vec<&'static str>,
     /// True if the line asks for help instead of running the command.
     help: bool,
 }
@@ -191,7 +193,7 @@ impl Parser {
         {
             self.parse_flag(flag, value, rest)?;
             self.flags.remove(flag.name);
-            self.flags.entry("@ignored").or_default().push(name.to_owned());
+            self.ignored_flags.push(flag.name);
             return Ok(());
         }
         if real::flags(&self.path()).any(|flag| flag.is_called(name)) {
@@ -314,7 +316,9 @@ impl Parser {
             client: self.client,
             args: self.args,
             flags: self.flags,
+            ignored_flags: self.ignored_flags,
             file: None,
+            circumstances: Box::default(),
         }))
     }
 

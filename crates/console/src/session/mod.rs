@@ -282,10 +282,8 @@ impl Session {
         let file = path.or_else(|| invocation.text("config")).and_then(|path| self.file(path));
         invocation.file = file.cloned();
         if let Some(earlier) = &self.earlier {
-            invocation.set("@terminal", "true");
-            if earlier.is_confirmed {
-                invocation.set("@confirmed", "true");
-            }
+            invocation.circumstances.has_terminal = true;
+            invocation.circumstances.is_confirmed = earlier.is_confirmed;
         }
         let (mut ops, call) = match self.first_call(&invocation, process, console, world) {
             Ok(found) => found,

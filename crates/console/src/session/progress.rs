@@ -231,8 +231,8 @@ impl Session {
         let EntryKind::Handler { invocation, ops, is_echo, .. } = &entry.kind else {
             return Progress { output: self.render(entry, world), wakes_at: None };
         };
-        if invocation.verb == Verb::MetaStepDown {
-            return meta_leader::progress(invocation, entry.at, world);
+        if let Some(old_leader) = &invocation.circumstances.old_meta_leader {
+            return meta_leader::progress(invocation, old_leader, entry.at, world);
         }
         // A client forgets old operations, and `pub` needs only those for which it prints a line.
         let issued = ops.partition_point(|issued| issued.position < world.position());

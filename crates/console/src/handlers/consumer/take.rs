@@ -106,7 +106,7 @@ fn pull_one(
     answer: Option<&Answer>,
 ) -> HandlerResult {
     // With --wait, the answer is sent later; the delay was chosen when the line was typed.
-    let answer_delay = invocation.span("@wait").filter(|wait| *wait > Span::ZERO);
+    let answer_delay = invocation.circumstances.answer_delay.filter(|wait| *wait > Span::ZERO);
     let at_once = if answer_delay.is_none() { answer.cloned() } else { None };
     let call = pull_request(stream, name, invocation.timeout(), at_once);
     let view = run.start_op(call)?;
