@@ -4,6 +4,7 @@ use windtunnel_engine::world::{ClusterId, World};
 
 use super::calls::core::ROUND_TRIP;
 use super::calls::{Call, Cells, optional_part_names, with_optional_parts};
+use super::imports::imports;
 use super::language::Language;
 use super::layout::{Layout, Line, Literals, WIDTH, command, parse};
 use super::notes::{NOTES, Note};
@@ -124,12 +125,12 @@ impl Code {
             body.full.push_str(&format!("{print}\n"));
         }
         let mut setup = SourceText::default();
-        for (needed_by, line) in language.setup().lines().filter_map(|line| line.split_once(' ')) {
-            if body.without_strings.contains(needed_by) {
-                self.write(&Layout { language, max_width: WIDTH }, line, "", &mut setup);
+        for line in language.setup() {
+            if body.without_strings.contains(line.trigger) {
+                self.write(&Layout { language, max_width: WIDTH }, line.code, "", &mut setup);
             }
         }
-        let imports = language.imports(&(setup.without_strings + &body.without_strings));
+        let imports = imports(language, &(setup.without_strings + &body.without_strings));
         let body = setup.full + &body.full;
         let mut program = String::new();
         for line in language.frame().lines() {

@@ -6,10 +6,13 @@
 
 use serde_json::Value as Json;
 
+use super::Language;
 use super::layout::folded;
-use super::options::{ENUMERATIONS, EXTERNAL, SOURCE, TRANSFORM, Table, UNNAMED};
+use super::options::{EXTERNAL, SOURCE, TRANSFORM, Table, UNNAMED};
+use super::row::{CliForm, ConfigOption};
 use super::shell;
-use super::value::{ConfigOption, Field, SPANS, TEXTS, Value};
+use super::value::{Field, SPANS, TEXTS, Value};
+use super::words::ENUMERATIONS;
 
 /// The default time for which a stream remembers message IDs, in nanoseconds.
 const DEFAULT_DUPLICATE_WINDOW: i64 = 120_000_000_000;
@@ -38,7 +41,7 @@ fn differs_from_default(option: &ConfigOption, config: &Json) -> bool {
                     != Some(age.unwrap_or(DEFAULT_DUPLICATE_WINDOW).min(DEFAULT_DUPLICATE_WINDOW))
         }
         _ if option.is_always_shown => !value.is_null(),
-        _ => !is_empty(value) && value.to_string().trim_matches('"') != option.default,
+        _ => !is_empty(value) && Some(value.to_string().trim_matches('"')) != option.default,
     }
 }
 
@@ -46,7 +49,7 @@ fn differs_from_default(option: &ConfigOption, config: &Json) -> bool {
 fn value_or_default(option: &ConfigOption, config: &Json) -> Json {
     let value = &config[option.key];
     match option.default {
-        default if value.is_null() && !default.is_empty() => {
+        Some(default) if value.is_null() => {
             default.parse::<i64>().map_or_else(|_| Json::from(default), Json::from)
         }
         _ => value.clone(),
@@ -80,15 +83,14 @@ pub(super) fn options(table: &Table, now: &Json, was: Option<&Json>) -> Vec<Fiel
         }
     }
     let is_known = |key: &str| {
-        table.rows.iter().any(|option| option.key == key)
-            || table.unshown_fields.split(' ').any(|name| name == key)
+        table.rows.iter().any(|option| option.key == key) || table.unshown_fields.contains(&key)
     };
     for (key, value) in now.as_object().into_iter().flatten() {
         let is_default =
             is_empty(value) || matches!(value.as_str(), Some("none" | "instant" | "default"));
         let is_new = was.is_none_or(|was| is_changed(&was[key], value));
         if !is_known(key) && !is_default && is_new {
-            fields.push(Field { option: &UNNAMED, value: Value::Text(key.clone()) });
+            fields.push(Field { option: &UNNAMED, value: Value::UnknownOption(key.clone()) });
         }
     }
     fields
@@ -106,8 +108,7 @@ pub(super) fn value(option: &ConfigOption, json: &Json) -> Value {
         Json::Bool(is_on) => Value::Flag(*is_on),
         Json::Number(number) => {
             let number = number.as_i64().unwrap_or(i64::MAX);
-            // `~` marks a duration; see `ConfigOption::names`.
-            if option.names.cli.starts_with('~') {
+            if option.is_duration {
                 Value::Span(number.max(0))
             } else {
                 // Zero means no limit, too.
@@ -125,7 +126,7 @@ pub(super) fn value(option: &ConfigOption, json: &Json) -> Value {
         }
         Json::Object(_) => {
             let fields = options(&nested.fields, json, None);
-            Value::Object(nested.object_start, fields, origin_flags(option, json))
+            Value::Object(&nested.object, fields, origin_flags(option, json))
         }
     }
 }
@@ -133,15 +134,16 @@ pub(super) fn value(option: &ConfigOption, json: &Json) -> Value {
 /// Returns a text as one of the words that an option takes, if it is one.
 fn word(option: &ConfigOption, text: &str) -> Option<Value> {
     let enumeration = ENUMERATIONS.iter().find(|it| it.key == option.key)?;
-    let word = enumeration.words.iter().find(|word| word.python == text)?;
-    Some(Value::Word { prefix: &enumeration.prefix, names: word })
+    let word = enumeration.words.iter().find(|word| word.json == text)?;
+    Some(Value::Word { prefix: &enumeration.prefix, word })
 }
 
 /// Returns the CLI's flags for a mirror or source: that of a stream as JSON, that of a bucket by its name.
 fn origin_flags(option: &ConfigOption, origin: &Json) -> String {
-    let flag = format!("--{}", option.names.cli);
-    // Only the origins of buckets lack a name in Python (`!`).
-    if let ("!", Some(name)) = (option.names.python, origin["name"].as_str()) {
+    let flag = format!("--{}", option.name(Language::Cli).unwrap_or_default());
+    if option.cli_form == CliForm::BucketName
+        && let Some(name) = origin["name"].as_str()
+    {
         let mut flags = shell::flag(&flag, name.trim_start_matches("KV_"));
         let api = origin["external"]["api"].as_str().unwrap_or_default();
         if let Some(domain) = api.split('.').nth(1) {

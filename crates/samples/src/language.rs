@@ -1,4 +1,4 @@
-//! The languages in which calls are shown: the frame of a program, and the imports of what it uses.
+//! The languages in which calls are shown: their syntax, and the frame and setup of a program.
 
 use std::fmt::{self, Display};
 use std::str::FromStr;
@@ -79,17 +79,20 @@ impl Language {
         }
     }
 
-    /// Returns the setup lines that a program may need before its call. Each begins with a trigger and a
-    /// space; the rest of the line is added if the call contains the trigger.
-    pub(super) const fn setup(self) -> &'static str {
+    /// Returns the lines that a program may need before its call.
+    pub(super) const fn setup(self) -> &'static [SetupLine] {
         match self {
-            Self::Python => "js. js = nc.jetstream()",
-            Self::Go => "js. js, err := jetstream.New(nc)?",
-            Self::JavaScript => {
-                "js. const js = jetstream(nc);\njsm. const jsm = await jetstreamManager(nc);"
-            }
-            Self::Rust => "js. let js = async_nats::jetstream::new(client.clone());",
-            Self::Cli => "",
+            Self::Python => &[SetupLine { trigger: "js.", code: "js = nc.jetstream()" }],
+            Self::Go => &[SetupLine { trigger: "js.", code: "js, err := jetstream.New(nc)?" }],
+            Self::JavaScript => &[
+                SetupLine { trigger: "js.", code: "const js = jetstream(nc);" },
+                SetupLine { trigger: "jsm.", code: "const jsm = await jetstreamManager(nc);" },
+            ],
+            Self::Rust => &[SetupLine {
+                trigger: "js.",
+                code: "let js = async_nats::jetstream::new(client.clone());",
+            }],
+            Self::Cli => &[],
         }
     }
 
@@ -103,87 +106,13 @@ impl Language {
             Self::Cli => "$body\n",
         }
     }
-
-    /// Returns the imports that this code needs. The code must be given without its string literals.
-    pub(super) fn imports(self, code: &str) -> String {
-        let mut lines = String::new();
-        for line in self.importable().lines() {
-            let mut words = line.split(' ');
-            let module = words.next().unwrap_or_default();
-            let mut names: Vec<&str> = Vec::new();
-            for word in words {
-                let (name, trigger) = word.split_once('=').unwrap_or((word, word));
-                if is_used(trigger, code) {
-                    names.push(name);
-                }
-            }
-            if names.is_empty() && !module.is_empty() {
-                continue;
-            }
-            let names = names.join(", ");
-            lines.push_str(&match self {
-                Self::Python => format!("from {module} import {names}"),
-                Self::Go if module.is_empty() => String::new(),
-                Self::Go => format!("\"{module}\""),
-                Self::JavaScript => format!("import {{ {names} }} from \"{module}\";"),
-                Self::Rust if names.contains(',') => format!("use {module}::{{{names}}};"),
-                Self::Rust => format!("use {module}::{names};"),
-                Self::Cli => String::new(),
-            });
-            lines.push('\n');
-        }
-        lines
-    }
-
-    /// Returns a line for each module: its path, then the names that can be imported from it. A name is
-    /// imported if it occurs in the code. With `name=trigger`, it is imported if the trigger occurs, and
-    /// always if the trigger is empty.
-    const fn importable(self) -> &'static str {
-        match self {
-            Self::Python => {
-                "nats.js.api ExternalStream ObjectMeta ObjectMetaOptions StreamSource SubjectTransform\n\
-                 nats.js.errors KeyWrongLastSequenceError"
-            }
-            Self::Go => {
-                "context =\n\
-                 errors errors.\n\
-                 fmt fmt.\n\
-                 log =\n\
-                 os os.\n\
-                 time time.\n\
-                 \n\
-                 github.com/nats-io/nats.go =\n\
-                 github.com/nats-io/nats.go/jetstream jetstream."
-            }
-            Self::JavaScript => {
-                "@nats-io/transport-node connect= headers=headers( nanos=nanos(\n\
-                 @nats-io/jetstream AckPolicy DeliverPolicy DiscardPolicy RetentionPolicy StorageType \
-                 StoreCompression jetstream=jetstream( jetstreamManager\n\
-                 @nats-io/kv Kvm\n\
-                 @nats-io/obj Objm\n\
-                 node:fs/promises readFile"
-            }
-            Self::Rust => {
-                "std::time Duration\n\
-                 async_nats::jetstream AckKind consumer=consumer:: kv=kv:: object_store=object_store:: \
-                 stream=stream::\n\
-                 async_nats::jetstream::consumer PullConsumer pull=pull::\n\
-                 futures_util StreamExt=.next() TryStreamExt=.try_next()"
-            }
-            Self::Cli => "",
-        }
-    }
 }
 
-/// Returns whether code contains a trigger, other than at the end of a longer name. An empty trigger always
-/// counts.
-fn is_used(trigger: &str, code: &str) -> bool {
-    // `jetstream::new` uses no module `stream`.
-    let is_inside_name = |at: usize| {
-        let before = code.get(..at).and_then(|before| before.chars().next_back());
-        !trigger.starts_with('.') && before.is_some_and(|c| c.is_ascii_alphanumeric())
-    };
-    trigger.is_empty() || code.match_indices(trigger).any(|(at, _)| !is_inside_name(at))
+/// A line that a program may need before its call.
+pub(super) struct SetupLine {
+    /// The line is added if the call contains this text.
+    pub(super) trigger: &'static str,
+    pub(super) code: &'static str,
 }
 
 const PYTHON: &str = r#"# pip install nats-py
@@ -250,28 +179,6 @@ async fn main() -> Result<(), async_nats::Error> {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn a_program_imports_what_it_uses() {
-        let imports = |language: Language, code| language.imports(code);
-        assert_eq!(imports(Language::Python, "js.publish()"), "");
-        assert_eq!(
-            imports(Language::Python, "StreamSource(external=ExternalStream())"),
-            "from nats.js.api import ExternalStream, StreamSource\n"
-        );
-        assert_eq!(
-            imports(Language::Go, "fmt.Println()"),
-            "\"context\"\n\"fmt\"\n\"log\"\n\n\"github.com/nats-io/nats.go\"\n"
-        );
-        assert_eq!(
-            imports(Language::JavaScript, "new Kvm(nc)"),
-            "import { connect } from \"@nats-io/transport-node\";\nimport { Kvm } from \"@nats-io/kv\";\n"
-        );
-        assert_eq!(
-            imports(Language::Rust, "jetstream::new(), kv::Config, Duration::ZERO"),
-            "use std::time::Duration;\nuse async_nats::jetstream::kv;\n"
-        );
-    }
 
     #[test]
     fn languages_are_found_by_their_names() {

@@ -2,9 +2,9 @@
 //! of a world. Lessons and the inspector show them.
 //!
 //! * `calls`: the table of calls by language.
-//! * `options`: the options of configurations by language; `config` finds those of a configuration, and
-//!   `value` writes them and all other values.
-//! * `language`: the program around a call; `layout`: lines that fit.
+//! * `options` and `words`: the options of configurations and their words by language, in the types of `row`.
+//!   `config` finds the options of a configuration, and `value` writes them and all other values.
+//! * `language` and `imports`: the program around a call; `layout`: lines that fit.
 //! * [`shell`]: data in command lines, also for the console.
 //! * `notes`: forms of a call that are often printed, and fail.
 //! * `build`: a [`Snippet`] of a world as [`Code`]; `action`: the same for a call that a client made.
@@ -18,15 +18,18 @@ mod build;
 mod calls;
 mod code;
 mod config;
+mod imports;
 mod language;
 mod layout;
 mod notes;
 mod options;
+mod row;
 pub mod shell;
 mod snippet;
 #[cfg(test)]
 mod tests;
 mod value;
+mod words;
 
 pub use action::{MadeCall, latest, latest_call, latest_of};
 pub use build::{code, stored};

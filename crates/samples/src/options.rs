@@ -1,122 +1,169 @@
 //! The options of streams, consumers, buckets and stores by language.
 
 use super::calls::Cells;
-use super::value::{ConfigOption, TEXTS, option, plain};
+use super::row::{CliForm, ConfigOption, Name, RustForm, option};
+use super::value::{ObjectSyntax, TEXTS};
 
 /// The options of one kind of thing.
 pub(super) struct Table {
     pub(super) rows: &'static [ConfigOption],
-    /// The JSON fields that are never shown, separated by spaces: those that the call names anyway, and those
-    /// that the clients set themselves.
-    pub(super) unshown_fields: &'static str,
+    /// The JSON fields that are never shown: those that the call names anyway, and those that the clients set
+    /// themselves.
+    pub(super) unshown_fields: &'static [&'static str],
 }
 
 const DESCRIPTION: ConfigOption =
-    plain("description", "Description", "description").rust("?description");
-const MAX_BYTES: ConfigOption = plain("max_bytes", "MaxBytes", "max-bucket-size");
-const STORAGE: ConfigOption = plain("storage", "Storage", "storage").default("file");
-const REPLICAS: ConfigOption = plain("replicas", "Replicas", "replicas")
+    option("description").go("Description").cli("description").optional_in_rust();
+const MAX_BYTES: ConfigOption = option("max_bytes").go("MaxBytes").cli("max-bucket-size");
+const STORAGE: ConfigOption = option("storage").go("Storage").cli("storage").default("file");
+const REPLICAS: ConfigOption = option("replicas")
+    .go("Replicas")
     .rust("num_replicas")
+    .cli("replicas")
     .json("num_replicas")
     .default("1");
 /// The start time, which Go, Rust and the CLI do not take as a text.
-const START_TIME: ConfigOption = plain("opt_start_time", "!", "!").rust("!");
+const START_TIME: ConfigOption = option("opt_start_time").missing_in_rust();
 
 /// The options of a stream.
 pub(super) static STREAM: Table = Table {
     rows: &[
         DESCRIPTION,
-        plain("subjects", "Subjects", "subjects"),
-        plain("mirror", "Mirror", "mirror").rust("?mirror"),
-        plain("sources", "Sources", "source").rust("?sources"),
-        plain("retention", "Retention", "retention").default("limits"),
-        plain("max_msgs", "MaxMsgs", "max-msgs").rust("max_messages"),
-        plain("max_bytes", "MaxBytes", "max-bytes"),
-        plain("max_msgs_per_subject", "MaxMsgsPerSubject", "max-msgs-per-subject")
-            .rust("max_messages_per_subject"),
-        plain("max_msg_size", "MaxMsgSize", "max-msg-size").rust("max_message_size"),
-        plain("max_age", "MaxAge", "~max-age"),
-        plain("duplicate_window", "Duplicates", "~dupe-window"),
-        plain("discard", "Discard", "discard").default("old"),
-        plain("discard_new_per_subject", "DiscardNewPerSubject", "discard-per-subject"),
+        option("subjects").go("Subjects").cli("subjects"),
+        option("mirror").go("Mirror").cli("mirror").optional_in_rust(),
+        option("sources").go("Sources").cli("source").optional_in_rust(),
+        option("retention").go("Retention").cli("retention").default("limits"),
+        option("max_msgs").go("MaxMsgs").rust("max_messages").cli("max-msgs"),
+        option("max_bytes").go("MaxBytes").cli("max-bytes"),
+        option("max_msgs_per_subject")
+            .go("MaxMsgsPerSubject")
+            .rust("max_messages_per_subject")
+            .cli("max-msgs-per-subject"),
+        option("max_msg_size").go("MaxMsgSize").rust("max_message_size").cli("max-msg-size"),
+        option("max_age").go("MaxAge").cli("max-age").duration(),
+        option("duplicate_window").go("Duplicates").cli("dupe-window").duration(),
+        option("discard").go("Discard").cli("discard").default("old"),
+        option("discard_new_per_subject").go("DiscardNewPerSubject").cli("discard-per-subject"),
         STORAGE,
-        plain("num_replicas", "Replicas", "replicas").default("1"),
-        plain("compression", "Compression", "compression").rust("?compression").default("none"),
-        plain("allow_msg_ttl", "AllowMsgTTL", "allow-msg-ttl").rust("allow_message_ttl"),
-        plain("subject_delete_marker_ttl", "SubjectDeleteMarkerTTL", "~subject-del-markers-ttl")
-            .rust("?subject_delete_marker_ttl"),
-        plain("subject_transform", "SubjectTransform", "transform-").rust("?subject_transform"),
-        plain("max_consumers", "MaxConsumers", "max-consumers"),
-        plain("first_seq", "FirstSeq", "first-sequence").rust("?first_sequence"),
-        plain("deny_delete", "DenyDelete", "deny-delete"),
-        plain("deny_purge", "DenyPurge", "deny-purge"),
-        plain("allow_rollup_hdrs", "AllowRollup", "allow-rollup").rust("allow_rollup"),
-        plain("allow_atomic", "AllowAtomicPublish", "allow-batch").rust("allow_atomic_publish"),
-        plain("allow_msg_counter", "AllowMsgCounter", "allow-counter")
-            .rust("allow_message_counter"),
-        plain("allow_msg_schedules", "AllowMsgSchedules", "allow-schedules")
-            .rust("allow_message_schedules"),
+        option("num_replicas").go("Replicas").cli("replicas").default("1"),
+        option("compression")
+            .go("Compression")
+            .cli("compression")
+            .optional_in_rust()
+            .default("none"),
+        option("allow_msg_ttl").go("AllowMsgTTL").rust("allow_message_ttl").cli("allow-msg-ttl"),
+        option("subject_delete_marker_ttl")
+            .go("SubjectDeleteMarkerTTL")
+            .cli("subject-del-markers-ttl")
+            .duration()
+            .optional_in_rust(),
+        option("subject_transform")
+            .go("SubjectTransform")
+            .cli("transform-")
+            .optional_in_rust()
+            .cli_form(CliForm::FlagPerField),
+        option("max_consumers").go("MaxConsumers").cli("max-consumers"),
+        option("first_seq")
+            .go("FirstSeq")
+            .rust("first_sequence")
+            .cli("first-sequence")
+            .optional_in_rust(),
+        option("deny_delete").go("DenyDelete").cli("deny-delete"),
+        option("deny_purge").go("DenyPurge").cli("deny-purge"),
+        option("allow_rollup_hdrs").go("AllowRollup").rust("allow_rollup").cli("allow-rollup"),
+        option("allow_atomic")
+            .go("AllowAtomicPublish")
+            .rust("allow_atomic_publish")
+            .cli("allow-batch"),
+        option("allow_msg_counter")
+            .go("AllowMsgCounter")
+            .rust("allow_message_counter")
+            .cli("allow-counter"),
+        option("allow_msg_schedules")
+            .go("AllowMsgSchedules")
+            .rust("allow_message_schedules")
+            .cli("allow-schedules"),
     ],
-    unshown_fields: "name metadata allow_direct mirror_direct",
+    unshown_fields: &["name", "metadata", "allow_direct", "mirror_direct"],
 };
 
 /// The options of a consumer.
 pub(super) static CONSUMER: Table = Table {
     rows: &[
         DESCRIPTION,
-        plain("deliver_policy", "DeliverPolicy", "deliver").default("all"),
-        plain("opt_start_seq", "OptStartSeq", "deliver").rust("#deliver_policy"),
+        option("deliver_policy").go("DeliverPolicy").cli("deliver").default("all"),
+        option("opt_start_seq")
+            .go("OptStartSeq")
+            .rust("deliver_policy")
+            .cli("deliver")
+            .rust_form(RustForm::StartSequence),
         START_TIME,
         // The clients have different defaults.
-        plain("ack_policy", "AckPolicy", "ack").always_shown(),
-        plain("ack_wait", "AckWait", "~wait"),
-        plain("max_deliver", "MaxDeliver", "max-deliver"),
-        plain("backoff", "BackOff", "~backoff"),
-        plain("filter_subject", "FilterSubject", "filter"),
-        plain("filter_subjects", "FilterSubjects", "filter"),
-        plain("max_ack_pending", "MaxAckPending", "max-pending").default("1000"),
-        plain("max_waiting", "MaxWaiting", "max-waiting").default("512"),
-        plain("headers_only", "HeadersOnly", "headers-only"),
-        plain("inactive_threshold", "InactiveThreshold", "~inactive-threshold"),
-        plain("num_replicas", "Replicas", "replicas"),
-        plain("mem_storage", "MemoryStorage", "memory").rust("memory_storage"),
-        option(["!", "MaxRequestBatch", "max_batch", "max_batch", "max-pull-batch"])
-            .json("max_batch"),
-        option(["!", "MaxRequestExpires", "max_expires", "max_expires", "~max-pull-expire"])
-            .json("max_expires"),
+        option("ack_policy").go("AckPolicy").cli("ack").always_shown(),
+        option("ack_wait").go("AckWait").cli("wait").duration(),
+        option("max_deliver").go("MaxDeliver").cli("max-deliver"),
+        option("backoff").go("BackOff").cli("backoff").duration(),
+        option("filter_subject").go("FilterSubject").cli("filter"),
+        option("filter_subjects").go("FilterSubjects").cli("filter"),
+        option("max_ack_pending").go("MaxAckPending").cli("max-pending").default("1000"),
+        option("max_waiting").go("MaxWaiting").cli("max-waiting").default("512"),
+        option("headers_only").go("HeadersOnly").cli("headers-only"),
+        option("inactive_threshold").go("InactiveThreshold").cli("inactive-threshold").duration(),
+        option("num_replicas").go("Replicas").cli("replicas"),
+        option("mem_storage").go("MemoryStorage").rust("memory_storage").cli("memory"),
+        option("max_batch").go("MaxRequestBatch").cli("max-pull-batch").missing_in_python(),
+        option("max_expires")
+            .go("MaxRequestExpires")
+            .cli("max-pull-expire")
+            .duration()
+            .missing_in_python(),
     ],
-    unshown_fields: "name durable_name metadata",
+    unshown_fields: &["name", "durable_name", "metadata"],
 };
 
 /// The options of a bucket, from the configuration of its stream.
 pub(super) static BUCKET: Table = Table {
     rows: &[
-        plain("description", "Description", "description"),
-        plain("history", "History", "history").json("max_msgs_per_subject").default("1"),
-        option(["ttl", "TTL", "@ttl", "max_age", "~ttl"]).json("max_age"),
-        option([
-            "limit_marker_ttl",
-            "LimitMarkerTTL",
-            "@markerTTL",
-            "?limit_markers",
-            "~marker-ttl",
-        ])
-        .json("subject_delete_marker_ttl"),
+        option("description").go("Description").cli("description"),
+        option("history").go("History").cli("history").json("max_msgs_per_subject").default("1"),
+        option("ttl")
+            .go("TTL")
+            .rust("max_age")
+            .cli("ttl")
+            .duration()
+            .millis_in_javascript()
+            .json("max_age"),
+        option("limit_marker_ttl")
+            .go("LimitMarkerTTL")
+            .javascript("markerTTL")
+            .rust("limit_markers")
+            .cli("marker-ttl")
+            .duration()
+            .millis_in_javascript()
+            .optional_in_rust()
+            .json("subject_delete_marker_ttl"),
         MAX_BYTES,
-        option([
-            "max_value_size",
-            "MaxValueSize",
-            "maxValueSize",
-            "max_value_size",
-            "max-value-size",
-        ])
-        .json("max_msg_size"),
+        option("max_value_size")
+            .go("MaxValueSize")
+            .javascript("maxValueSize")
+            .cli("max-value-size")
+            .json("max_msg_size"),
         STORAGE,
         REPLICAS,
         // Without this option, nats-py asks the leader for every read; the others never do.
-        option(["direct", "", "", "", ""]).json("allow_direct"),
-        option(["!", "Mirror", "mirror", "?mirror", "mirror"]).json("mirror"),
-        option(["!", "Sources", "sources", "?sources", "source"]).json("sources"),
+        option("direct").needed_only_in_python().json("allow_direct"),
+        option("mirror")
+            .go("Mirror")
+            .cli("mirror")
+            .missing_in_python()
+            .optional_in_rust()
+            .cli_form(CliForm::BucketName),
+        option("sources")
+            .go("Sources")
+            .cli("source")
+            .missing_in_python()
+            .optional_in_rust()
+            .cli_form(CliForm::BucketName),
     ],
     unshown_fields: SET_BY_CLIENTS,
 };
@@ -125,7 +172,7 @@ pub(super) static BUCKET: Table = Table {
 pub(super) static STORE: Table = Table {
     rows: &[
         DESCRIPTION,
-        plain("ttl", "TTL", "~ttl").rust("max_age").json("max_age"),
+        option("ttl").go("TTL").rust("max_age").cli("ttl").duration().json("max_age"),
         MAX_BYTES,
         STORAGE,
         REPLICAS,
@@ -134,146 +181,102 @@ pub(super) static STORE: Table = Table {
 };
 
 /// The settings that clients make themselves in the stream of a bucket or a store.
-const SET_BY_CLIENTS: &str = "name subjects retention discard deny_delete allow_rollup_hdrs allow_msg_ttl \
-                          allow_direct mirror_direct duplicate_window metadata";
+const SET_BY_CLIENTS: &[&str] = &[
+    "name",
+    "subjects",
+    "retention",
+    "discard",
+    "deny_delete",
+    "allow_rollup_hdrs",
+    "allow_msg_ttl",
+    "allow_direct",
+    "mirror_direct",
+    "duplicate_window",
+    "metadata",
+];
 
 /// How an option that is an object is written.
 pub(super) struct NestedOption {
     /// The code that opens a list of such objects.
     pub(super) list_start: &'static Cells,
-    /// The code that opens one of them.
-    pub(super) object_start: &'static Cells,
+    pub(super) object: ObjectSyntax,
     pub(super) fields: Table,
 }
 
 pub(super) static SOURCE: NestedOption = NestedOption {
-    list_start: &Cells::new(["[", "[]*jetstream.StreamSource{", "[", "vec![", ""]),
-    object_start: &Cells::new([
-        "StreamSource(",
-        "&jetstream.StreamSource{",
-        "{",
-        "stream::Source {..",
-        "",
-    ]),
+    list_start: &Cells {
+        python: "[",
+        go: "[]*jetstream.StreamSource{",
+        javascript: "[",
+        rust: "vec![",
+        cli: "",
+    },
+    object: ObjectSyntax {
+        opening: Cells {
+            python: "StreamSource(",
+            go: "&jetstream.StreamSource{",
+            javascript: "{",
+            rust: "stream::Source {",
+            cli: "",
+        },
+        needs_defaults_in_rust: true,
+    },
     fields: Table {
         rows: &[
-            plain("name", "Name", "").always_shown(),
-            plain("opt_start_seq", "OptStartSeq", "").rust("?start_sequence"),
+            option("name").go("Name").always_shown(),
+            option("opt_start_seq").go("OptStartSeq").rust("start_sequence").optional_in_rust(),
             START_TIME,
-            plain("filter_subject", "FilterSubject", "").rust("?filter_subject"),
-            plain("external", "External", "").rust("?external"),
-            plain("subject_transforms", "SubjectTransforms", ""),
+            option("filter_subject").go("FilterSubject").optional_in_rust(),
+            option("external").go("External").optional_in_rust(),
+            option("subject_transforms").go("SubjectTransforms"),
         ],
-        unshown_fields: "",
+        unshown_fields: &[],
     },
 };
 pub(super) static EXTERNAL: NestedOption = NestedOption {
     list_start: &TEXTS,
-    object_start: &Cells::new([
-        "ExternalStream(",
-        "&jetstream.ExternalStream{",
-        "{",
-        "stream::External {..",
-        "",
-    ]),
-    fields: Table { rows: &[plain("api", "APIPrefix", "").rust("api_prefix")], unshown_fields: "" },
+    object: ObjectSyntax {
+        opening: Cells {
+            python: "ExternalStream(",
+            go: "&jetstream.ExternalStream{",
+            javascript: "{",
+            rust: "stream::External {",
+            cli: "",
+        },
+        needs_defaults_in_rust: true,
+    },
+    fields: Table {
+        rows: &[option("api").go("APIPrefix").rust("api_prefix")],
+        unshown_fields: &[],
+    },
 };
 pub(super) static TRANSFORM: NestedOption = NestedOption {
-    list_start: &Cells::new(["[", "[]jetstream.SubjectTransformConfig{", "[", "vec![", ""]),
-    object_start: &Cells::new([
-        "SubjectTransform(",
-        "&jetstream.SubjectTransformConfig{",
-        "{",
-        "stream::SubjectTransform {",
-        "",
-    ]),
+    list_start: &Cells {
+        python: "[",
+        go: "[]jetstream.SubjectTransformConfig{",
+        javascript: "[",
+        rust: "vec![",
+        cli: "",
+    },
+    object: ObjectSyntax {
+        opening: Cells {
+            python: "SubjectTransform(",
+            go: "&jetstream.SubjectTransformConfig{",
+            javascript: "{",
+            rust: "stream::SubjectTransform {",
+            cli: "",
+        },
+        needs_defaults_in_rust: false,
+    },
     fields: Table {
         rows: &[
-            plain("src", "Source", "source").rust("source").always_shown(),
-            plain("dest", "Destination", "destination").rust("destination").always_shown(),
+            option("src").go("Source").rust("source").cli("source").always_shown(),
+            option("dest").go("Destination").rust("destination").cli("destination").always_shown(),
         ],
-        unshown_fields: "",
+        unshown_fields: &[],
     },
 };
 
-/// The words that an option takes.
-pub(super) struct Enumeration {
-    pub(super) key: &'static str,
-    /// The package or type that stands before each word.
-    pub(super) prefix: Cells,
-    /// Python's words are those of JSON.
-    pub(super) words: &'static [Cells],
-}
-
-pub(super) static ENUMERATIONS: &[Enumeration] = &[
-    Enumeration {
-        key: "retention",
-        prefix: Cells::new(["", "jetstream.", "RetentionPolicy.", "stream::RetentionPolicy::", ""]),
-        words: &[
-            Cells::new(["limits", "LimitsPolicy", "Limits", "Limits", "limits"]),
-            Cells::new(["interest", "InterestPolicy", "Interest", "Interest", "interest"]),
-            Cells::new(["workqueue", "WorkQueuePolicy", "Workqueue", "WorkQueue", "work"]),
-        ],
-    },
-    Enumeration {
-        key: "discard",
-        prefix: Cells::new(["", "jetstream.", "DiscardPolicy.", "stream::DiscardPolicy::", ""]),
-        words: &[
-            Cells::new(["old", "DiscardOld", "Old", "Old", "old"]),
-            Cells::new(["new", "DiscardNew", "New", "New", "new"]),
-        ],
-    },
-    Enumeration {
-        key: "storage",
-        prefix: Cells::new(["", "jetstream.", "StorageType.", "stream::StorageType::", ""]),
-        words: &[
-            Cells::new(["file", "FileStorage", "File", "File", "file"]),
-            Cells::new(["memory", "MemoryStorage", "Memory", "Memory", "memory"]),
-        ],
-    },
-    Enumeration {
-        key: "compression",
-        prefix: Cells::new(["", "jetstream.", "StoreCompression.", "stream::Compression::", ""]),
-        words: &[
-            Cells::new(["none", "NoCompression", "None", "None", "none"]),
-            Cells::new(["s2", "S2Compression", "S2", "S2", "s2"]),
-        ],
-    },
-    Enumeration {
-        key: "deliver_policy",
-        prefix: Cells::new(["", "jetstream.", "DeliverPolicy.", "consumer::DeliverPolicy::", ""]),
-        words: &[
-            Cells::new(["new", "DeliverNewPolicy", "New", "New", "new"]),
-            Cells::new(["last", "DeliverLastPolicy", "Last", "Last", "last"]),
-            Cells::new([
-                "last_per_subject",
-                "DeliverLastPerSubjectPolicy",
-                "LastPerSubject",
-                "LastPerSubject",
-                "subject",
-            ]),
-            // In Rust and for the CLI, the option for the start sequence implies this policy.
-            Cells::new([
-                "by_start_sequence",
-                "DeliverByStartSequencePolicy",
-                "StartSequence",
-                "",
-                "",
-            ]),
-            Cells::new(["by_start_time", "", "StartTime", "", ""]),
-        ],
-    },
-    Enumeration {
-        key: "ack_policy",
-        prefix: Cells::new(["", "jetstream.", "AckPolicy.", "consumer::AckPolicy::", ""]),
-        words: &[
-            Cells::new(["explicit", "AckExplicitPolicy", "Explicit", "Explicit", "explicit"]),
-            Cells::new(["all", "AckAllPolicy", "All", "All", "all"]),
-            Cells::new(["none", "AckNonePolicy", "None", "None", "none"]),
-        ],
-    },
-];
-
-/// Stands for a JSON field that has no row in its table. Its value is the field's name, for a "Not included"
-/// comment.
-pub(super) static UNNAMED: ConfigOption = option(["!"; 5]);
+/// Stands for a JSON field that has no row in its table, and so no name in any language.
+pub(super) static UNNAMED: ConfigOption =
+    ConfigOption { names: Cells::all(Name::Missing), ..option("") };

@@ -8,15 +8,13 @@ use super::Language;
 use super::calls::Cells;
 use super::calls::core::HEADER;
 use super::layout::{Line, Piece, group, parse};
+use super::row::{CliForm, ConfigOption, Name, RustForm, Word};
 use super::shell::{self, needs_escape};
 
 /// The most characters of subjects that share one flag. More would not fit on a line.
 const MAX_LIST_WIDTH: usize = 44;
 
 /// A value in a call.
-///
-/// A list or an object has the code that opens it in each language. For a Rust struct, a final `..` in that
-/// code adds `..Default::default()`.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum Value {
     Text(String),
@@ -30,14 +28,16 @@ pub(super) enum Value {
     /// One of the words for an option, after its package or type.
     Word {
         prefix: &'static Cells,
-        names: &'static Cells,
+        word: &'static Word,
     },
     /// No value: the option is removed.
     Nothing,
+    /// The name of an option that has no row in its table, for a "Not included" comment.
+    UnknownOption(String),
     /// A list, with the code that opens it.
     List(&'static Cells, Vec<Self>),
-    /// An object: the code that opens it, its fields, and its form as flags of a CLI command.
-    Object(&'static Cells, Vec<Field>, String),
+    /// An object: its syntax, its fields, and its form as flags of a CLI command.
+    Object(&'static ObjectSyntax, Vec<Field>, String),
     /// Options, each an item.
     Fields(Vec<Field>),
     /// Headers, each an item or a line.
@@ -48,51 +48,12 @@ pub(super) enum Value {
     Lists(BTreeMap<String, Vec<String>>),
 }
 
-/// An option of a configuration.
+/// The code around the fields of an object.
 #[derive(Debug, PartialEq, Eq)]
-pub(super) struct ConfigOption {
-    /// Its name in each language. The name is empty if the language does not need the option, and `!` if it
-    /// lacks it. A first character may mark the type:
-    ///
-    /// - `?` in Rust: an `Option`.
-    /// - `#` in Rust: the start sequence of a consumer, which is part of its deliver policy.
-    /// - `@` in JavaScript: a duration in milliseconds instead of nanoseconds.
-    /// - `~` for the CLI: a duration.
-    pub(super) names: Cells,
-    /// Its name in JSON.
-    pub(super) key: &'static str,
-    /// Its default, as text; empty for the zero value.
-    pub(super) default: &'static str,
-    /// True if it is shown whatever its value.
-    pub(super) is_always_shown: bool,
-}
-
-/// Creates an option from its names in the order of [`Language::ALL`]. Its name in JSON is Python's.
-pub(super) const fn option(names: [&'static str; 5]) -> ConfigOption {
-    ConfigOption { names: Cells::new(names), key: names[0], default: "", is_always_shown: false }
-}
-
-/// Creates an option that Python, JavaScript and Rust name as JSON does.
-pub(super) const fn plain(json: &'static str, go: &'static str, cli: &'static str) -> ConfigOption {
-    option([json, go, json, json, cli])
-}
-
-impl ConfigOption {
-    pub(super) const fn rust(self, rust: &'static str) -> Self {
-        Self { names: Cells { rust, ..self.names }, ..self }
-    }
-
-    pub(super) const fn json(self, key: &'static str) -> Self {
-        Self { key, ..self }
-    }
-
-    pub(super) const fn default(self, default: &'static str) -> Self {
-        Self { default, ..self }
-    }
-
-    pub(super) const fn always_shown(self) -> Self {
-        Self { is_always_shown: true, ..self }
-    }
+pub(super) struct ObjectSyntax {
+    pub(super) opening: Cells,
+    /// True if the Rust struct has further fields, so that it ends with `..Default::default()`.
+    pub(super) needs_defaults_in_rust: bool,
 }
 
 /// An option of a configuration, with its value.
@@ -114,8 +75,9 @@ pub(super) struct Assignment {
 }
 
 /// The code that opens a list of texts, and a list of durations.
-pub(super) static TEXTS: Cells = Cells::new(["[", "[]string{", "[", "vec![", ""]);
-pub(super) static SPANS: Cells = Cells::new(["[", "[]time.Duration{", "[", "vec![", ""]);
+pub(super) static TEXTS: Cells =
+    Cells { python: "[", go: "[]string{", javascript: "[", rust: "vec![", cli: "" };
+pub(super) static SPANS: Cells = Cells { go: "[]time.Duration{", ..TEXTS };
 
 fn text(text: &str) -> Line {
     vec![Piece::Text(text.to_owned())]
@@ -194,8 +156,8 @@ impl Value {
                 (_, true) => "true",
                 (_, false) => "false",
             }),
-            Self::Word { prefix, names } => {
-                let word = names.for_language(language);
+            Self::Word { prefix, word } => {
+                let word = word.names.for_language(language).unwrap_or_default();
                 if language == Language::Python {
                     vec![Piece::Literal(format!("\"{word}\""))]
                 } else {
@@ -211,16 +173,18 @@ impl Value {
                 let values = values.iter().map(|value| match value {
                     // Go knows the type from the list.
                     Self::Object(_, fields, _) if language == Language::Go => {
-                        object("{", language, fields)
+                        group("{", items(fields, language))
                     }
                     _ => value.owned_expression(language),
                 });
                 group(opening.for_language(language), values.collect())
             }
-            Self::Object(opening, fields, _) => {
-                object(opening.for_language(language), language, fields)
-            }
-            Self::Fields(_) | Self::Headers(_) | Self::Pairs(_) | Self::Lists(_) => Line::new(),
+            Self::Object(syntax, fields, _) => object(syntax, language, fields),
+            Self::UnknownOption(_)
+            | Self::Fields(_)
+            | Self::Headers(_)
+            | Self::Pairs(_)
+            | Self::Lists(_) => Line::new(),
         }
     }
 
@@ -250,8 +214,10 @@ impl Value {
             Self::Fields(fields) | Self::Object(_, fields, _) => {
                 for Field { option, value } in fields {
                     match value {
-                        Self::Text(name) if option.key == "!" => out.push(name),
-                        _ if option.names.for_language(language) == "!" => out.push(option.key),
+                        Self::UnknownOption(name) => out.push(name),
+                        _ if option.names.for_language(language) == Name::Missing => {
+                            out.push(option.key)
+                        }
                         Self::List(opening, waits)
                             if **opening == SPANS
                                 && language == Language::Cli
@@ -278,7 +244,7 @@ impl Value {
             Self::Text(text) | Self::Payload(text) => text.clone(),
             Self::Number(number) => number.to_string(),
             Self::Span(nanos) => go_duration(u64::try_from(*nanos).unwrap_or_default()),
-            Self::Word { names, .. } => names.for_language(Language::Cli).to_owned(),
+            Self::Word { word, .. } => word.names.cli.unwrap_or_default().to_owned(),
             Self::List(_, values) => {
                 values.iter().map(Self::argument).collect::<Vec<_>>().join(",")
             }
@@ -295,12 +261,12 @@ impl Value {
     }
 }
 
-fn object(opening: &str, language: Language, fields: &[Field]) -> Line {
+fn object(syntax: &ObjectSyntax, language: Language, fields: &[Field]) -> Line {
     let mut items = items(fields, language);
-    if opening.ends_with("..") {
+    if language == Language::Rust && syntax.needs_defaults_in_rust {
         items.push(text("..Default::default()"));
     }
-    group(opening.trim_end_matches('.'), items)
+    group(syntax.opening.for_language(language), items)
 }
 
 fn header(language: Language, (name, value): &(String, String)) -> Vec<Line> {
@@ -312,21 +278,17 @@ fn header(language: Language, (name, value): &(String, String)) -> Vec<Line> {
 }
 
 impl Field {
-    /// Returns its name in a language, without marks; empty if the language does not have it.
-    fn name(&self, language: Language) -> &'static str {
+    /// Returns its name in a language; `None` if the language does not have the option or its value.
+    fn name(&self, language: Language) -> Option<&'static str> {
         match &self.value {
-            Value::Word { names, .. } if names.for_language(language).is_empty() => "",
-            _ => self
-                .option
-                .names
-                .for_language(language)
-                .trim_start_matches(['?', '@', '~', '#', '!']),
+            Value::Word { word, .. } if word.names.for_language(language).is_none() => None,
+            _ => self.option.name(language),
         }
     }
 
     /// Returns the code that sets the option; `None` if the language does not have it.
     pub(super) fn set(&self, language: Language, syntax: Assignment) -> Option<Line> {
-        let name = Some(self.name(language)).filter(|name| !name.is_empty())?;
+        let name = self.name(language)?;
         let Assignment { prefix, operator, terminator } = syntax;
         let mut line = self.value(language);
         line.insert(0, Piece::Text(format!("{prefix}{name}{operator}")));
@@ -337,15 +299,16 @@ impl Field {
     }
 
     fn value(&self, language: Language) -> Line {
-        let mark = self.option.names.for_language(language).chars().next();
-        match (&self.value, mark) {
-            (Value::Span(nanos), Some('@')) => text(&(nanos / 1_000_000).to_string()),
+        let is_millis = language == Language::JavaScript && self.option.is_millis_in_javascript;
+        let rust_form = (language == Language::Rust).then_some(self.option.rust_form);
+        match (&self.value, rust_form) {
+            (Value::Span(nanos), _) if is_millis => text(&(nanos / 1_000_000).to_string()),
             (Value::Nothing, _) => self.value.owned_expression(language),
-            (Value::Number(start), Some('#')) => group(
+            (Value::Number(start), Some(RustForm::StartSequence)) => group(
                 "consumer::DeliverPolicy::ByStartSequence {",
                 vec![text(&format!("start_sequence: {start}"))],
             ),
-            (value, Some('?')) => vec![
+            (value, Some(RustForm::Optional)) => vec![
                 Piece::Text("Some".to_owned()),
                 Piece::Group('(', vec![value.owned_expression(language)], ')'),
             ],
@@ -355,19 +318,16 @@ impl Field {
 
     /// Adds it as flags of a command.
     fn add_flags(&self, words: &mut Vec<String>) {
-        let name = self.name(Language::Cli);
-        if name.is_empty() {
-            return;
-        }
+        let Some(name) = self.name(Language::Cli) else { return };
         match &self.value {
             Value::Nothing | Value::Flag(false) => {
                 words.push(format!("--no-{}", name.trim_end_matches('-')));
             }
             Value::Flag(true) => words.push(format!("--{name}")),
-            // A name such as `transform-` is the prefix of a flag for each field.
-            Value::Object(_, fields, _) if name.ends_with('-') => {
+            Value::Object(_, fields, _) if self.option.cli_form == CliForm::FlagPerField => {
                 for field in fields {
-                    words.push(field.value.flag(&[name, field.name(Language::Cli)].concat()));
+                    let suffix = field.name(Language::Cli).unwrap_or_default();
+                    words.push(field.value.flag(&[name, suffix].concat()));
                 }
             }
             Value::List(opening, values) if **opening == SPANS => {
@@ -442,23 +402,35 @@ pub(super) fn string_literal(language: Language, text: &str) -> String {
     literal + "\""
 }
 
+/// A unit of time.
+struct Unit {
+    nanos: i64,
+    /// Its constant in Go.
+    go: &'static str,
+    /// The end of the name of its constructor in Rust, if the samples use one.
+    rust: Option<&'static str>,
+}
+
+const NANOSECOND: Unit = Unit { nanos: 1, go: "time.Nanosecond", rust: Some("nanos") };
+
+/// The units, largest first.
+const UNITS: [Unit; 5] = [
+    Unit { nanos: 3_600_000_000_000, go: "time.Hour", rust: None },
+    Unit { nanos: 60_000_000_000, go: "time.Minute", rust: None },
+    Unit { nanos: 1_000_000_000, go: "time.Second", rust: Some("secs") },
+    Unit { nanos: 1_000_000, go: "time.Millisecond", rust: Some("millis") },
+    NANOSECOND,
+];
+
 /// Returns a duration as code.
 fn span(language: Language, nanos: i64) -> String {
-    const UNITS: [(i64, &str, &str); 5] = [
-        (3_600_000_000_000, "time.Hour", ""),
-        (60_000_000_000, "time.Minute", ""),
-        (1_000_000_000, "time.Second", "secs"),
-        (1_000_000, "time.Millisecond", "millis"),
-        (1, "time.Nanosecond", "nanos"),
-    ];
     let whole = nanos / 1_000_000_000;
     let rest = nanos % 1_000_000_000;
-    let fits = |(unit, _, rust): &&(i64, &str, &str)| {
-        nanos % unit == 0 && (language == Language::Go || !rust.is_empty())
-    };
-    let (unit, go, rust) = UNITS.iter().find(fits).copied().unwrap_or((1, "", "nanos"));
+    let fits =
+        |unit: &Unit| nanos % unit.nanos == 0 && (language == Language::Go || unit.rust.is_some());
+    let Unit { nanos: unit, go, rust } = UNITS.into_iter().find(fits).unwrap_or(NANOSECOND);
     match language {
-        Language::Rust => format!("Duration::from_{rust}({})", nanos / unit),
+        Language::Rust => format!("Duration::from_{}({})", rust.unwrap_or_default(), nanos / unit),
         _ if nanos == 0 => "0".to_owned(),
         Language::Go if nanos == unit => go.to_owned(),
         Language::Go => format!("{} * {go}", nanos / unit),

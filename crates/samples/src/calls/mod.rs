@@ -14,28 +14,28 @@ pub(super) mod stream;
 
 use super::Language;
 
-/// One piece of code, with a version for each language.
+/// One piece of code, or a fact about one, with a version for each language.
 #[derive(Debug, PartialEq, Eq)]
-pub(super) struct Cells {
+pub(super) struct Cells<T = &'static str> {
     /// For nats-py 2.17.
-    pub(super) python: &'static str,
+    pub(super) python: T,
     /// For the package `jetstream` of nats.go 1.53.
-    pub(super) go: &'static str,
+    pub(super) go: T,
     /// For the `@nats-io` packages 3.4.
-    pub(super) javascript: &'static str,
+    pub(super) javascript: T,
     /// For async-nats 0.51.
-    pub(super) rust: &'static str,
+    pub(super) rust: T,
     /// For natscli 0.3.
-    pub(super) cli: &'static str,
+    pub(super) cli: T,
 }
 
-impl Cells {
-    /// Creates cells from texts in the order of [`Language::ALL`], for tables of short ones.
-    pub(super) const fn new([python, go, javascript, rust, cli]: [&'static str; 5]) -> Self {
-        Self { python, go, javascript, rust, cli }
+impl<T: Copy> Cells<T> {
+    /// Creates cells that are the same in every language.
+    pub(super) const fn all(cell: T) -> Self {
+        Self { python: cell, go: cell, javascript: cell, rust: cell, cli: cell }
     }
 
-    pub(super) const fn for_language(&self, language: Language) -> &'static str {
+    pub(super) const fn for_language(&self, language: Language) -> T {
         match language {
             Language::Python => self.python,
             Language::Go => self.go,
