@@ -16,6 +16,7 @@ use windtunnel_engine::kernel::Span;
 use windtunnel_engine::world::faults::{CRASH, CUT, PAUSE};
 use windtunnel_engine::world::{ClusterId, Input};
 use windtunnel_testing::check::Violation;
+use windtunnel_testing::seeds::are_default;
 
 use crate::cluster::{one_cluster, store};
 use crate::faults::LOSSY;
@@ -316,5 +317,7 @@ fn compare_and_set_is_linearizable_whatever_breaks() {
     // Writers that get nothing through, or never conflict, would prove nothing.
     let count = seeds.len();
     let enough = done > 12 * count && refused > 4 * count && unknown > count;
-    assert!(count == 1 || enough, "{done} done, {refused} refused, {unknown} unknown");
+    if are_default() {
+        assert!(enough, "{done} done, {refused} refused, {unknown} unknown");
+    }
 }

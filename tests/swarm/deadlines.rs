@@ -6,6 +6,7 @@ use windtunnel_engine::kernel::{Rng, Span};
 use windtunnel_engine::nats::time::rfc3339;
 use windtunnel_engine::server::{Note, Removal};
 use windtunnel_engine::world::Input;
+use windtunnel_testing::seeds::are_default;
 
 use crate::cluster::one_cluster;
 use crate::plan::Plan;
@@ -89,7 +90,7 @@ fn every_world_with_deadlines_meets_them() {
     // Worlds in which nothing comes due would prove nothing.
     let scheduled: usize = counts.iter().map(|(scheduled, _)| scheduled).sum();
     let expired: usize = counts.iter().map(|(_, expired)| expired).sum();
-    if seeds.len() as u64 >= SEEDS {
+    if are_default() {
         assert!(scheduled.min(expired) > seeds.len(), "{scheduled} scheduled, {expired} expired");
     }
 }

@@ -5,6 +5,7 @@ use windtunnel_engine::kernel::{Rng, Span};
 use windtunnel_engine::nats::api::{Placement, StreamConfig};
 use windtunnel_engine::world::faults::{CUT, partition};
 use windtunnel_engine::world::{Cluster, ClusterId, ClusterLink, Input, JetStreamId, Topology};
+use windtunnel_testing::seeds::are_default;
 
 use crate::plan::{Plan, distance};
 use crate::recount;
@@ -100,8 +101,10 @@ fn every_world_with_gateways_survives_its_faults() {
     let acknowledged: usize = counts.iter().map(|(acknowledged, _)| acknowledged).sum();
     let moved: usize = counts.iter().map(|(_, moved)| moved).sum();
     let count = seeds.len();
-    assert!(count == 1 || acknowledged > 20 * count, "only {acknowledged} acknowledged");
-    assert!(4 * moved >= count || count == 1, "only {moved} streams have moved");
+    if are_default() {
+        assert!(acknowledged > 20 * count, "only {acknowledged} acknowledged");
+        assert!(4 * moved >= count, "only {moved} streams have moved");
+    }
 }
 
 #[test]

@@ -3,6 +3,7 @@
 use windtunnel_engine::kernel::{LinkSpec, ProcId};
 use windtunnel_engine::world::faults::CRASH;
 use windtunnel_engine::world::{Cluster, ClusterLink, Growth, Input};
+use windtunnel_testing::seeds::are_default;
 
 use crate::plan::Plan;
 use crate::recount;
@@ -166,8 +167,8 @@ fn every_world_that_grows_survives_its_faults() {
         let has_retired = world.servers().any(|(.., server)| !server.config().retired.is_empty());
         Ok(Grown { has_mirror, has_retired })
     });
-    // Growth that never happens would prove nothing. A run of few seeds need not cover both kinds.
-    if seeds.len() as u64 >= SEEDS {
+    // Growth that never happens would prove nothing.
+    if are_default() {
         let has_mirror = grown.iter().any(|it| it.has_mirror);
         let has_retired = grown.iter().any(|it| it.has_retired);
         assert!(has_mirror && has_retired, "{grown:?}");

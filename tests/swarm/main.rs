@@ -2,7 +2,7 @@
 //! buckets, under random load and faults. The properties that must always hold are checked all the time; the
 //! others when everything is healed. They are those of `windtunnel_testing::check`, one in each file.
 //!
-//! Every world follows from its seed. `cargo xtask swarm --seeds N --first S` runs N of them from S on; a
+//! Every world follows from its seed. `cargo xtask search swarm` runs any number of them; a
 //! seed that fails is printed, with the command that runs it again. The other modules have their own plans
 //! for a [`Storm`]: super-clusters, changing replicas, mirrors, a consumer, writers of a bucket, deadlines.
 #![allow(
@@ -48,6 +48,7 @@ use windtunnel_engine::world::Input;
 use windtunnel_engine::world::faults::{CRASH, PAUSE, POWER_CUT};
 use windtunnel_engine::world::results::Count;
 use windtunnel_testing::check::{Tasks, Violation};
+use windtunnel_testing::seeds::are_default;
 
 /// The number of seeds that the test command runs.
 const SEEDS: u64 = 50;
@@ -123,13 +124,15 @@ fn every_world_of_the_swarm_survives_its_faults() {
         "{count} worlds from seed {}: {acknowledged} acknowledged, {answered} tasks done; {faults:?}",
         seeds[0]
     );
-    // Worlds in which nothing gets through would prove nothing.
-    assert!(acknowledged > 20 * count, "only {acknowledged} acknowledged");
-    assert!(answered > 2 * count, "only {answered} tasks done");
-    // A fault that never happens would prove nothing either.
-    let never: Vec<&str> =
-        faults.iter().filter(|(_, times)| **times == 0).map(|(kind, _)| *kind).collect();
-    assert!((count as u64) < SEEDS || never.is_empty(), "in {count} worlds there was no {never:?}");
+    if are_default() {
+        // Worlds in which nothing gets through would prove nothing.
+        assert!(acknowledged > 20 * count, "only {acknowledged} acknowledged");
+        assert!(answered > 2 * count, "only {answered} tasks done");
+        // A fault that never happens would prove nothing either.
+        let never: Vec<&str> =
+            faults.iter().filter(|(_, times)| **times == 0).map(|(kind, _)| *kind).collect();
+        assert!(never.is_empty(), "in {count} worlds there was no {never:?}");
+    }
 }
 
 /// Returns the property that is violated in a world after a change that the swarm did not make. The world is

@@ -5,6 +5,7 @@ use std::ops::Range;
 
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::world::{ClientSpec, Cluster, ClusterLink, Role, Topology};
+use windtunnel_testing::seeds::are_default;
 
 use crate::cluster::api;
 use crate::plan::Plan;
@@ -99,14 +100,13 @@ fn run(usual_seeds: Range<u64>, plan: fn(u64) -> Plan, filled: &[&str]) {
         storm.run()?;
         Ok(filled.iter().map(|stream| storm.cluster.messages(stream)).collect::<Vec<u64>>())
     });
-    // Streams without messages would prove nothing, but a single seed is run to see what happens.
-    for (n, stream) in filled.iter().enumerate() {
-        let sum = copied.iter().map(|counts| counts[n]).sum::<u64>();
-        let count = seeds.len() as u64;
-        assert!(
-            count == 1 || sum > 10 * count,
-            "only {sum} messages in {stream} of {count} worlds"
-        );
+    if are_default() {
+        // Streams without messages would prove nothing.
+        for (n, stream) in filled.iter().enumerate() {
+            let sum = copied.iter().map(|counts| counts[n]).sum::<u64>();
+            let count = seeds.len() as u64;
+            assert!(sum > 10 * count, "only {sum} messages in {stream} of {count} worlds");
+        }
     }
 }
 

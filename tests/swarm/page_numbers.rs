@@ -10,7 +10,7 @@ use windtunnel_engine::world::results::Count;
 use windtunnel_engine::world::{ClusterId, EventKind, Note, Topology, World};
 use windtunnel_player::{Player, PlayerCommand};
 use windtunnel_query::Entity;
-use windtunnel_testing::worlds;
+use windtunnel_testing::{seeds, worlds};
 
 const SEEDS: u64 = 12;
 /// The number of changes in each world.
@@ -109,7 +109,7 @@ fn number(text: &str) -> u64 {
 #[test]
 fn inspector_stage_and_results_agree_with_a_recount() {
     let mut seen = BTreeSet::new();
-    for seed in 0..SEEDS {
+    for seed in seeds::chosen_or(0..SEEDS) {
         let world = play(seed);
         let results = world.results();
         seen.extend(Count::ALL.into_iter().filter(|count| results.count(*count) > 0));
@@ -152,7 +152,9 @@ fn inspector_stage_and_results_agree_with_a_recount() {
         let differing = stream_row.a11y.split(", ").find(|part| part.contains(" differ"));
         assert_count(Count::Diverged, differing.map_or(0, number), "the stage");
     }
-    let wanted =
-        [Count::Rejected, Count::Unanswered, Count::Lost, Count::LeftBehind, Count::Diverged];
-    assert!(wanted.iter().all(|count| seen.contains(count)), "only {seen:?} occurred");
+    if seeds::are_default() {
+        let wanted =
+            [Count::Rejected, Count::Unanswered, Count::Lost, Count::LeftBehind, Count::Diverged];
+        assert!(wanted.iter().all(|count| seen.contains(count)), "only {seen:?} occurred");
+    }
 }

@@ -5,6 +5,7 @@ use windtunnel_engine::kernel::{ProcState, Span};
 use windtunnel_engine::world::faults::{CRASH, CUT, PAUSE, STOP};
 use windtunnel_engine::world::{ClusterId, Input};
 use windtunnel_testing::check::{Violation, has_converged};
+use windtunnel_testing::seeds::are_default;
 
 use crate::cluster::{Wire, api, one_cluster};
 use crate::plan::Plan;
@@ -178,8 +179,10 @@ fn run(kind: Kind) {
     let settled = run_all(&seeds, |seed| Workers::new(seed, kind), Workers::run);
     let sum = settled.iter().sum::<usize>();
     let count = seeds.len();
-    // A single seed is run to see what happens.
-    assert!(count == 1 || sum > 15 * count, "only {sum} acknowledgements in {count} worlds");
+    // Workers that get nothing done would prove nothing.
+    if are_default() {
+        assert!(sum > 15 * count, "only {sum} acknowledgements in {count} worlds");
+    }
 }
 
 #[test]

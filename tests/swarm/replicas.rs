@@ -6,6 +6,7 @@ use std::ops::Range;
 
 use windtunnel_engine::kernel::{Rng, Span};
 use windtunnel_engine::world::ClusterId;
+use windtunnel_testing::seeds::are_default;
 
 use crate::cluster::{api, one_cluster};
 use crate::plan::Plan;
@@ -79,10 +80,12 @@ fn run(usual_seeds: Range<u64>, plan: impl Fn(u64) -> Plan + Sync) {
         storm.run()?;
         Ok(storm.acknowledged())
     });
-    // Clients that get nothing through would prove nothing. A single seed is run to see what happens in it.
+    // Clients that get nothing through would prove nothing.
     let sum = acknowledged.iter().sum::<usize>();
     let count = seeds.len();
-    assert!(count == 1 || sum > 20 * count, "only {sum} acknowledged in {count} worlds");
+    if are_default() {
+        assert!(sum > 20 * count, "only {sum} acknowledged in {count} worlds");
+    }
 }
 
 #[test]

@@ -7,23 +7,14 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 use windtunnel_testing::check::Violation;
+use windtunnel_testing::seeds::{are_default, chosen_or, command_prefix};
 
 use crate::storm::Storm;
 
-fn env_number(variable: &str) -> Option<u64> {
-    let text = std::env::var(variable).ok()?;
-    Some(text.parse().unwrap_or_else(|_| panic!("{variable} is a number, not {text:?}")))
-}
-
-/// Returns these seeds and those that once found a defect; or `SWARM_SEEDS` seeds from `SWARM_FIRST` on.
+/// Returns the seeds of a search, or else the usual ones and those that once found a defect.
 pub(crate) fn seeds(usual: Range<u64>, regression_seeds: &[u64]) -> Vec<u64> {
-    let first = env_number("SWARM_FIRST").unwrap_or(usual.start);
-    match env_number("SWARM_SEEDS") {
-        Some(count) => (first..first.saturating_add(count)).collect(),
-        None => (first..first + (usual.end - usual.start))
-            .chain(regression_seeds.iter().copied())
-            .collect(),
-    }
+    let regression_seeds = if are_default() { regression_seeds } else { &[] };
+    chosen_or(usual).chain(regression_seeds.iter().copied()).collect()
 }
 
 /// Runs a storm for each seed and returns the results. A storm that fails fails the test.
@@ -32,10 +23,17 @@ pub(crate) fn run_all<S: AsRef<Storm>, T: Send>(
     begin: impl Fn(u64) -> S + Sync,
     run: impl Fn(&mut S) -> Result<T, Violation> + Sync,
 ) -> Vec<T> {
+    let test = std::thread::current().name().unwrap_or_default().to_owned();
+    let run_seed = |seed: &u64| {
+        run_one(*seed, seeds.len() == 1, &begin, &run).map_err(|why| {
+            let prefix = command_prefix(*seed);
+            format!("{why}\n  {prefix} cargo test --test swarm {test} -- --include-ignored")
+        })
+    };
     let next = AtomicUsize::new(0);
     let work = || {
         let own_seeds = std::iter::from_fn(|| seeds.get(next.fetch_add(1, Ordering::Relaxed)));
-        own_seeds.map(|seed| run_one(*seed, seeds.len() == 1, &begin, &run)).collect::<Vec<_>>()
+        own_seeds.map(run_seed).collect::<Vec<_>>()
     };
     let threads = std::thread::available_parallelism().map_or(1, usize::from);
     let results: Vec<_> = std::thread::scope(|scope| {
@@ -43,15 +41,7 @@ pub(crate) fn run_all<S: AsRef<Storm>, T: Send>(
         handles.into_iter().flat_map(|handle| handle.join().unwrap()).collect()
     });
     let failed: Vec<String> = results.iter().filter_map(|it| it.as_ref().err().cloned()).collect();
-    let test = std::thread::current().name().unwrap_or_default().to_owned();
-    assert!(
-        failed.is_empty(),
-        "{} of {} fail:\n{}\nto see one again: SWARM_SEEDS=1 SWARM_FIRST=<seed> cargo test \
-        --test swarm {test}",
-        failed.len(),
-        seeds.len(),
-        failed.join("\n")
-    );
+    assert!(failed.is_empty(), "{} of {} fail:\n{}", failed.len(), seeds.len(), failed.join("\n"));
     results.into_iter().flatten().collect()
 }
 

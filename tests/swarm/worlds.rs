@@ -8,6 +8,7 @@ use windtunnel_engine::client::{Behaviour, Call, kv};
 use windtunnel_engine::world::{Input, Setup, Topology, World};
 use windtunnel_lesson::{Lesson, playground};
 use windtunnel_testing::check::Violation;
+use windtunnel_testing::seeds::are_default;
 use windtunnel_testing::worlds;
 
 use crate::plan::Plan;
@@ -112,7 +113,9 @@ fn every_world_of_the_page_survives_its_faults() {
     });
     // Worlds in which nothing gets through would prove nothing.
     let sum: usize = acknowledged.iter().sum();
-    assert!((seeds.len() as u64) < count || sum > 20 * seeds.len(), "only {sum} acknowledged");
+    if are_default() {
+        assert!(sum > 20 * seeds.len(), "only {sum} acknowledged");
+    }
 }
 
 #[test]

@@ -6,13 +6,16 @@ mod clients;
 mod conformance;
 mod hook;
 mod licenses;
+mod log;
 mod page;
 mod requirements;
 mod runner;
 mod rust_tools;
 mod samples;
+mod search;
 mod server;
 mod steps;
+mod test_count;
 mod tools;
 mod util;
 
@@ -20,14 +23,10 @@ use std::path::{self, PathBuf};
 use std::process::ExitCode;
 
 use anyhow::Result;
-use clap::{Parser, Subcommand, value_parser};
+use clap::{Parser, Subcommand};
 use xshell::{Shell, cmd};
 
 use steps::{Lane, Suite};
-
-/// The fuzz targets: the tests in `tests/scenarios/fuzz`, and `config` in the bridge.
-const FUZZ_TARGETS: [&str; 9] =
-    ["codec", "api", "config", "console", "lesson", "link", "snapshot", "what_if", "wire"];
 
 /// Builds, serves and tests Windtunnel, and installs the tools for that.
 #[derive(Parser)]
@@ -60,34 +59,8 @@ enum Task {
         #[arg(long, conflicts_with = "only")]
         lane: Option<Lane>,
     },
-    /// Run random worlds through random faults
-    Swarm {
-        /// The number of worlds of each kind
-        #[arg(long, default_value_t = 50, value_parser = value_parser!(u64).range(1..))]
-        seeds: u64,
-        /// The seed of the first world
-        #[arg(long, default_value_t = 0)]
-        first: u64,
-    },
-    /// Feed almost valid input to code that reads from outside
-    Fuzz {
-        /// The code to fuzz
-        #[arg(value_parser = FUZZ_TARGETS)]
-        target: String,
-        /// How long to run
-        #[arg(long, default_value_t = 1, value_parser = value_parser!(u64).range(1..))]
-        minutes: u64,
-        /// The first seed
-        #[arg(long, default_value_t = 0)]
-        seed: u64,
-    },
-    /// Play random histories on the real nats-server and on the engine, and compare them
-    #[command(disable_help_flag = true)]
-    Versus {
-        /// The arguments of tests/conformance/versus.py; --help lists them
-        #[arg(allow_hyphen_values = true)]
-        args: Vec<String>,
-    },
+    /// Search for bugs: run a seeded test with other seeds
+    Search(search::SearchArgs),
     /// Run the benchmarks
     Bench(bench::BenchArgs),
     /// Work with lessons
@@ -140,9 +113,7 @@ fn run(task: Task) -> Result<()> {
         Task::Test { full: true, lane, .. } => test(sh, Suite::Full, lane),
         Task::Test { extended: true, lane, .. } => test(sh, Suite::Extended, lane),
         Task::Test { lane, .. } => test(sh, Suite::Main, lane),
-        Task::Swarm { seeds, first } => swarm(sh, seeds, first),
-        Task::Fuzz { target, minutes, seed } => fuzz(sh, &target, minutes, seed),
-        Task::Versus { args } => conformance::versus(sh, &args),
+        Task::Search(args) => search::run(sh, &args),
         Task::Bench(args) => bench::run(sh, &args),
         Task::Lesson(LessonTask::Check { files, wrong_answers, captions }) => {
             let files = files.iter().map(path::absolute).collect::<Result<Vec<_>, _>>()?;
@@ -165,28 +136,6 @@ fn test(sh: &Shell, suite: Suite, lane: Option<Lane>) -> Result<()> {
     runner::run(sh, &steps, suite == Suite::Full)
 }
 
-fn swarm(sh: &Shell, seeds: u64, first: u64) -> Result<()> {
-    util::cargo(sh, "test")
-        .args(["--quiet", "--test=swarm", "every_world", "--", "--include-ignored", "--nocapture"])
-        .env("SWARM_SEEDS", seeds.to_string())
-        .env("SWARM_FIRST", first.to_string())
-        .run()?;
-    Ok(())
-}
-
-fn fuzz(sh: &Shell, target: &str, minutes: u64, seed: u64) -> Result<()> {
-    let (program, module) = match target {
-        "config" => ("--bin=bridge", "options::tests"),
-        _ => ("--test=scenarios", "fuzz"),
-    };
-    util::cargo(sh, "test")
-        .args(["--quiet", program, &format!("{module}::{target}"), "--", "--exact", "--nocapture"])
-        .env("FUZZ_SEED", seed.to_string())
-        .env("FUZZ_MINUTES", minutes.to_string())
-        .run()?;
-    Ok(())
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -197,7 +146,8 @@ mod tests {
         assert!(parses("xtask test --only lint --only native"));
         assert!(parses("xtask bench publish --sample-count 5"));
         assert!(!parses("xtask test --only nativ"));
-        assert!(!parses("xtask fuzz codex"));
-        assert!(!parses("xtask swarm --seeds 0"));
+        assert!(parses("xtask search versus --seeds 5 --first 9 -- --minutes 3"));
+        assert!(!parses("xtask search fuzz-codex"));
+        assert!(!parses("xtask search swarm --seeds 0"));
     }
 }

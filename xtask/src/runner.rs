@@ -3,18 +3,19 @@
 
 use std::collections::BTreeMap;
 use std::env::{self, consts::OS};
-use std::fs::{self, File};
-use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
+use std::path::Path;
+use std::process::Command;
 use std::thread;
 use std::time::{Duration, Instant};
 
 use anyhow::{Error, Result, ensure};
 use xshell::Shell;
 
+use crate::log::{Echo, Log};
 use crate::requirements::{self, Requirement};
+use crate::search;
 use crate::steps::{BUILD_PAGE, Lane, TestStep};
-use crate::util::root;
+use crate::test_count::TestCount;
 
 /// The result of a step.
 #[derive(Debug, PartialEq)]
@@ -31,25 +32,30 @@ impl StepResult {
         matches!(self, Self::Failed(_) | Self::NotRun(_))
     }
 
-    /// Returns the line of the summary for the step with this name.
-    fn summary(&self, name: &str) -> String {
+    fn has_run(&self) -> bool {
+        matches!(self, Self::Passed(_) | Self::Failed(_))
+    }
+
+    /// Returns the line of the summary for the step with this name and this count of tests.
+    fn summary(&self, name: &str, count: Option<TestCount>) -> String {
         let (result, details) = match self {
             Self::Passed(time) => ("ok", format!("{} s", time.as_secs())),
             Self::Failed(why) => ("FAILED", why.clone()),
             Self::NotRun(why) => ("NOT RUN", why.clone()),
             Self::NotAvailable(why) => ("skipped", format!("not available: {why}")),
         };
-        format!("{result:<8} {name:<20} {details}")
+        let count = count.map(|count| count.to_string()).unwrap_or_default();
+        format!("{result:<8} {name:<20} {count:>22}   {details}")
     }
 }
 
-/// Installs what the steps need, runs them, and prints a summary and then the output of those that failed.
+/// Installs what the steps need, runs them, and prints the output of those that failed and a summary.
 pub(crate) fn run(sh: &Shell, steps: &[&'static TestStep], is_full: bool) -> Result<()> {
     let unmet = requirements::install(sh, &required(steps, OS));
     let xtask = env::current_exe()?;
-    // The output of parallel steps would be mixed up, so it goes to files first.
-    let to_files = steps.len() > 1;
-    let execute = |step: &TestStep| run_step(&xtask, step, to_files, is_full);
+    // The output of parallel steps would be mixed up, so each is printed when it ends.
+    let echo = if steps.len() > 1 { Echo::Off } else { Echo::On };
+    let execute = |step: &TestStep| run_step(&xtask, step, echo, is_full);
     let outcomes: Vec<(&TestStep, StepResult)> = thread::scope(|scope| {
         let lanes = [Lane::Engine, Lane::Servers, Lane::Page].map(|lane| {
             let steps = steps.iter().copied().filter(move |step| step.lane == lane);
@@ -61,15 +67,17 @@ pub(crate) fn run(sh: &Shell, steps: &[&'static TestStep], is_full: bool) -> Res
             .collect()
     });
 
-    println!();
+    // The output of failed steps comes late, where people look first.
     for (step, outcome) in &outcomes {
-        println!("{}", outcome.summary(step.name));
-    }
-    // The output of failed steps comes last, where people look first.
-    for (step, outcome) in &outcomes {
-        if to_files && matches!(outcome, StepResult::Failed(_)) {
+        if echo == Echo::Off && matches!(outcome, StepResult::Failed(_)) {
             print_log(step);
         }
+    }
+    println!();
+    for (step, outcome) in &outcomes {
+        // The log of a step that has not run is that of an earlier run.
+        let count = if outcome.has_run() { Log::new(step.name).count() } else { None };
+        println!("{}", outcome.summary(step.name, count));
     }
     check_outcomes(&outcomes)
 }
@@ -121,7 +129,7 @@ fn run_lane<'a>(
 }
 
 /// Runs a step in a child process, so that the output of all its programs can go to one file.
-fn run_step(xtask: &Path, step: &TestStep, to_file: bool, is_full: bool) -> Result<()> {
+fn run_step(xtask: &Path, step: &TestStep, echo: Echo, is_full: bool) -> Result<()> {
     println!("... {}: {}", step.name, step.about);
     let mut command = Command::new(xtask);
     // Steps that start servers (all of which need Python) have timeouts, so the others get a lower priority.
@@ -129,21 +137,18 @@ fn run_step(xtask: &Path, step: &TestStep, to_file: bool, is_full: bool) -> Resu
         command = Command::new("nice");
         command.arg(xtask);
     }
-    command.args(["step", step.name]).stdin(Stdio::null());
+    command.args(["step", step.name]);
+    // With other seeds than their default ones, tests check less.
+    command.env_remove(search::COUNT_VARIABLE).env_remove(search::FIRST_VARIABLE);
     if is_full {
         command.env("FULL", "1");
     } else {
         command.env_remove("FULL");
     }
-    if to_file {
-        fs::create_dir_all(root().join("target/steps"))?;
-        let log = File::create(log_path(step))?;
-        command.stdout(log.try_clone()?).stderr(log);
-    }
-    let status = command.status()?;
-    if to_file && status.success() {
+    let status = Log::new(step.name).record(command, echo)?;
+    if echo == Echo::Off && status.success() {
         print_log(step);
-    } else if to_file {
+    } else if echo == Echo::Off {
         println!("... {} FAILED; its output comes last, and is in target/steps", step.name);
     }
     ensure!(status.success(), "{status}");
@@ -151,12 +156,7 @@ fn run_step(xtask: &Path, step: &TestStep, to_file: bool, is_full: bool) -> Resu
 }
 
 fn print_log(step: &TestStep) {
-    let log = fs::read(log_path(step)).unwrap_or_default();
-    println!("\n=== {}: {}\n{}", step.name, step.about, String::from_utf8_lossy(&log));
-}
-
-fn log_path(step: &TestStep) -> PathBuf {
-    root().join(format!("target/steps/{}.log", step.name))
+    println!("\n=== {}: {}\n{}", step.name, step.about, Log::new(step.name).text());
 }
 
 #[cfg(test)]
@@ -213,10 +213,20 @@ mod tests {
         for os in ["macos", "windows"] {
             let outcomes = run_on(os, Requirement::WebKit, &["page", "webkit"], "webkit");
             let (step, outcome) = &outcomes[1];
-            assert!(outcome.summary(step.name).contains("not available"));
+            assert!(outcome.summary(step.name, None).contains("not available"));
             assert!(check_outcomes(&outcomes).is_ok());
             assert_eq!(required(&[step], os), []);
         }
+    }
+
+    #[test]
+    fn the_summary_has_a_count_only_for_a_step_with_tests() {
+        let words = |count| {
+            let line = StepResult::Passed(Duration::from_secs(9)).summary("step", count);
+            line.split_whitespace().collect::<Vec<_>>().join(" ")
+        };
+        assert_eq!(words(Some(TestCount::passed(18))), "ok step 18 passed, 0 failed 9 s");
+        assert_eq!(words(None), "ok step 9 s");
     }
 
     #[test]

@@ -302,7 +302,7 @@ mod tests {
         assert_eq!(jetstream("limits { default_max_consumers: -1 }").default_max_consumers, -1);
     }
 
-    /// The fuzz target `config`; `cargo xtask fuzz` finds it by this name. The others are in
+    /// The fuzz target `config`; `cargo xtask search` finds it by this name. The others are in
     /// `tests/scenarios/fuzz`.
     #[test]
     fn config() {

@@ -6,6 +6,7 @@ use windtunnel_lesson::design::Design;
 use windtunnel_lesson::design_check;
 use windtunnel_player::host::{Report, Reporter, Solved};
 use windtunnel_player::{LessonCommand, PlayerCommand};
+use windtunnel_testing::seeds;
 
 use super::challenges::{BILLING, billing, challenges, design_of, run_tests};
 use super::learner::Learner;
@@ -37,12 +38,10 @@ fn tested_world(learner: &Learner) -> u64 {
         .digest()
 }
 
-/// `DESIGN_SEEDS` sets the number of seeds for each challenge.
 #[test]
 fn trial_messages_faults_and_time_make_no_difference_to_the_tested_world() {
-    let seeds = std::env::var("DESIGN_SEEDS").map_or(1, |seeds| seeds.parse().unwrap());
     for (number, lesson) in (0..).zip(challenges()) {
-        for seed in 0..seeds {
+        for seed in seeds::chosen_or(0..1) {
             let mut rng = Rng::new(100 * seed + number);
             let mut pick = |count: usize| rng.below(count as u64) as usize;
             let [mut tidy, mut playful] = [(); 2].map(|()| Learner::new(&lesson));

@@ -25,7 +25,7 @@ use windtunnel_lesson::index::LessonSummary;
 use windtunnel_lesson::{Lesson, Part};
 use windtunnel_player::{MAX_READER_WAIT_MS, pacing};
 use windtunnel_samples::{self as samples, Language};
-use windtunnel_testing::{in_repository, read_content, read_text, sweep_size};
+use windtunnel_testing::{in_repository, read_content, read_text, seeds, sweep_size};
 
 use learner::Learner;
 
@@ -113,21 +113,18 @@ fn every_lesson_is_short_and_has_predictions_something_broken_and_something_to_d
     }
 }
 
-/// The number of learners with random actions who play each lesson in `--full`; `LESSON_SEEDS` overrides it.
+/// The number of learners with random actions who play each lesson in `--full`.
 const SEEDS: u64 = 3;
 
 #[test]
 #[ignore = "a sweep: run it with --ignored"]
 fn a_lesson_comes_to_its_end_whatever_its_learner_does() {
-    let seeds = std::env::var("LESSON_SEEDS").ok().and_then(|seeds| seeds.parse().ok());
-    let first = std::env::var("LESSON_FIRST").ok().and_then(|first| first.parse().ok());
-    let first: u64 = first.unwrap_or(1);
     for (name, text) in lessons_and_long_talks() {
         if std::env::var("ONLY").is_ok_and(|o| !name.contains(&o)) {
             continue;
         }
         let lesson = read(&name, &text);
-        for seed in first..first + seeds.unwrap_or(sweep_size(SEEDS)) {
+        for seed in seeds::chosen_or(1..1 + sweep_size(SEEDS)) {
             let mut rng = Rng::new(seed);
             let mut learner = Learner::new(&lesson);
             learner.did.push(format!("{name}, seed {seed}"));

@@ -11,7 +11,7 @@ use windtunnel_model::lesson::{LessonItem, NextStep};
 use windtunnel_player::host::{Report, Reporter};
 use windtunnel_player::saved::SavedWork;
 use windtunnel_player::{LessonCommand, LessonStart, Player, PlayerCommand, Source};
-use windtunnel_testing::sweep_size;
+use windtunnel_testing::{seeds, sweep_size};
 
 use super::{Learner, open};
 
@@ -156,7 +156,7 @@ impl User {
 #[test]
 fn a_run_survives_each_round_trip_and_keeps_its_score_if_it_is_too_large_for_a_host() {
     for file in FILES {
-        for seed in 0..sweep_size(SEEDS) {
+        for seed in seeds::chosen_or(0..sweep_size(SEEDS)) {
             let mut user = User::with_seed(file, seed);
             assert!(!user.reporter.lacks_actions(), "{:#?}", user.learner.did);
             for trip in [Trip::Link, Trip::Reload, Trip::Download, Trip::HostState] {

@@ -15,6 +15,7 @@ use windtunnel_engine::nats::subject::matches;
 use windtunnel_engine::server::{self, Frame};
 use windtunnel_engine::world::results::{Count, Downtime, Results};
 use windtunnel_engine::world::{EventKind, Note, StreamView, World};
+use windtunnel_testing::seeds::are_default;
 
 use outages::{Outage, outages};
 use work::Work;
@@ -316,6 +317,8 @@ pub(crate) fn assert_occurred(recounts: &[Recount], counts: &[Count]) {
     );
     let never: Vec<_> = counts.iter().filter(|count| sum(**count) == 0).collect();
     let has_outage = recounts.iter().any(|recount| !recount.outages.is_empty());
-    assert!(recounts.len() < 50 || has_outage, "no publish failed");
-    assert!(recounts.len() < 50 || never.is_empty(), "no message was {never:?}");
+    if are_default() {
+        assert!(has_outage, "no publish failed");
+        assert!(never.is_empty(), "no message was {never:?}");
+    }
 }

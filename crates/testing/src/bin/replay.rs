@@ -1,4 +1,4 @@
-//! Replays recorded cases against the engine. `cargo xtask versus` records random histories from the real
+//! Replays recorded cases against the engine. The search `versus` records random histories from the real
 //! nats-server, and asks this program whether the engine answers the same.
 #![allow(clippy::print_stdout, reason = "this is a command-line program")]
 

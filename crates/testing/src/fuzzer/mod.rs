@@ -2,8 +2,8 @@
 //! crash the code. A failing input is shortened as far as possible and kept in a file, which every later run
 //! tries first.
 //!
-//! The test command tries a few hundred inputs of each target, always the same. `cargo xtask fuzz TARGET`
-//! runs for any time, from any seed. Odd seeds inflate the samples instead, which takes longer.
+//! The test command tries a few hundred inputs of each target, always the same. `cargo xtask search`
+//! tries as many for each of its seeds. Odd seeds inflate the samples instead, which takes longer.
 #![allow(clippy::disallowed_types, reason = "an input that does not end is noticed in real time")]
 
 mod change;
@@ -19,7 +19,7 @@ use std::time::{Duration, Instant};
 use proptest::prelude::*;
 use proptest::test_runner::{Config, RngAlgorithm, TestError, TestRng, TestRunner};
 
-use crate::{files_in, in_repository};
+use crate::{files_in, in_repository, seeds};
 
 /// The folder of inputs that once failed.
 const FAILURES: &str = "tests/scenarios/fuzz/found";
@@ -32,11 +32,11 @@ const MAX_SHRINK_BYTES: usize = 10_000_000;
 
 /// A target of fuzzing.
 pub struct Target<'a> {
-    /// Its name for `cargo xtask fuzz`.
+    /// Its name, with which the files of its failing inputs begin.
     pub name: &'static str,
     /// The recorded samples.
     pub samples: Vec<Vec<u8>>,
-    /// The number of inputs that the test command tries.
+    /// The number of inputs for each seed.
     pub cases: u32,
     /// Takes an input, and panics if that fails. Returns whether at least a part of it was valid.
     pub run: &'a dyn Fn(&[u8]) -> bool,
@@ -48,7 +48,6 @@ type CurrentInput = Arc<Mutex<Option<(Instant, Vec<u8>)>>>;
 impl Target<'_> {
     /// Tries the inputs that failed before, and then new ones.
     pub fn fuzz(mut self) {
-        let env_number = |name: &str| std::env::var(name).ok().and_then(|text| text.parse().ok());
         // If two samples fail in the same way, the shorter one should be found.
         self.samples.sort_by(|a, b| (a.len(), a).cmp(&(b.len(), b)));
         let name = self.name;
@@ -60,17 +59,15 @@ impl Target<'_> {
             let understood = self.try_input(&self.start_watchdog(), &input);
             assert!(understood.is_some(), "{name}: {} fails again", file.display());
         }
-        let first_seed = env_number("FUZZ_SEED").unwrap_or(0);
-        let minutes: Option<u64> = env_number("FUZZ_MINUTES");
-        let end = minutes.map(|minutes| Instant::now() + Duration::from_secs(60 * minutes));
-        // A failing input fails many times while it is shortened. The test command captures that output.
-        if minutes.is_some() {
-            std::panic::set_hook(Box::new(|_| {}));
-        }
-        for seed in first_seed.. {
+        let is_search = !seeds::are_default();
+        let seeds = seeds::chosen_or(0..1);
+        for seed in seeds.clone() {
+            // A failing input fails many times while it is shortened. The test command captures that output.
+            if is_search {
+                std::panic::set_hook(Box::new(|_| {}));
+            }
             let tried = self.tries(seed);
-            let is_over = end.is_none_or(|end| Instant::now() >= end);
-            if minutes.is_some() && (is_over || tried.is_err()) {
+            if is_search {
                 drop(std::panic::take_hook());
             }
             if let Err(input) = tried {
@@ -83,12 +80,8 @@ impl Target<'_> {
                 (self.run)(&input);
                 panic!("{name}: it does not fail again: something is left to chance");
             }
-            if is_over {
-                let tried = (seed - first_seed + 1) * u64::from(self.cases);
-                eprintln!("{name}: {tried} inputs from seed {first_seed} to {seed}");
-                return;
-            }
         }
+        eprintln!("{name}: {} inputs for each of the seeds {seeds:?}", self.cases);
     }
 
     /// Tries the inputs of a seed. Fails with an input that panics, as short as possible.
@@ -121,7 +114,7 @@ impl Target<'_> {
         let too_few = self.cases / if inflates { 20 } else { 8 };
         let problem = match result {
             Err(TestError::Fail(_, input)) => return Err(self.shorten(&current_input, input)),
-            Ok(()) if understood.get() > too_few => return Ok(()),
+            Ok(()) if understood.get() > too_few || !seeds::are_default() => return Ok(()),
             Ok(()) => format!("only {} inputs were understood", understood.get()),
             Err(TestError::Abort(why)) => why.to_string(),
         };
@@ -135,7 +128,7 @@ impl Target<'_> {
         let set_current =
             |value| *current_input.lock().unwrap_or_else(PoisonError::into_inner) = value;
         set_current(Some((Instant::now(), input.to_vec())));
-        if std::env::var_os("FUZZ_MINUTES").is_some() {
+        if !seeds::are_default() {
             // If the input ends the whole process, for example by endless recursion, it is found there.
             save(&in_repository("target/fuzz"), self.name, input);
         }

@@ -87,7 +87,7 @@ fn every_figure_stays_legible_and_true_in_its_box() {
 #[ignore = "a sweep: run it with --ignored"]
 fn every_figure_stays_legible_and_true_at_all_widths() {
     let widths = [FIGURE_WIDTHS.as_slice(), &[330.0, 420.0, 520.0, 600.0, 720.0, 1_000.0]].concat();
-    let seeds = seed_range("FIGURE_SEEDS", 1..2);
+    let seeds = seeds::chosen_or(1..2);
     assert_no_findings(seeds.flat_map(|seed| visit(seed, &widths)).collect());
 }
 

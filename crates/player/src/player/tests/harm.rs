@@ -127,7 +127,7 @@ fn a_count_of_harm_that_rises_is_in_the_caption() {
 #[test]
 #[ignore = "a sweep: run it with --ignored"]
 fn a_count_of_harm_that_rises_is_in_the_caption_of_every_playground() {
-    visit_all(&playground_and_figure_files(), seed_range("HARM_SEEDS", 0..60));
+    visit_all(&playground_and_figure_files(), seeds::chosen_or(0..60));
 }
 
 /// Returns a playground whose worker has stopped, while orders keep coming and push out unread ones.

@@ -52,13 +52,7 @@ mod true_status_table;
 use std::ops::Range;
 
 use windtunnel_engine::kernel::LoggedInput;
+use windtunnel_testing::seeds;
 
 use super::*;
 use support::*;
-
-/// Returns the seeds of a sweep: those that an environment variable names as `FIRST..END`, or else `default`.
-fn seed_range(variable: &str, default: Range<u64>) -> Range<u64> {
-    let Ok(seeds) = std::env::var(variable) else { return default };
-    let (first, end) = seeds.split_once("..").unwrap_or_else(|| panic!("{variable} is FIRST..END"));
-    first.parse().unwrap()..end.parse().unwrap()
-}

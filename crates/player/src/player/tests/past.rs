@@ -1,6 +1,6 @@
 //! After random later commands, edits and faults, each statement about a past event is unchanged.
 //!
-//! `PAST_SEEDS=1000..2000 cargo test -p windtunnel-player statements_about_the_past` tries other seeds.
+//! `cargo xtask search past` tries other seeds.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -318,7 +318,7 @@ fn a_new_filter_does_not_change_the_stage_words_for_a_removed_message() {
 fn statements_about_the_past_never_change() {
     let mut compared = BTreeSet::new();
     let mut failures = Vec::new();
-    for seed in seed_range("PAST_SEEDS", 0..6) {
+    for seed in seeds::chosen_or(0..6) {
         let (said, log) = play_random(seed);
         compared.extend(said.compared);
         for (place, change) in said.changes {
@@ -326,9 +326,11 @@ fn statements_about_the_past_never_change() {
         }
     }
     assert!(failures.is_empty(), "{} failures:\n{}", failures.len(), failures.join("\n"));
-    assert_eq!(
-        compared,
-        [Place::Why, Place::Status, Place::Journey, Place::Diagram, Place::Cell, Place::Lane]
-            .into()
-    );
+    if seeds::are_default() {
+        assert_eq!(
+            compared,
+            [Place::Why, Place::Status, Place::Journey, Place::Diagram, Place::Cell, Place::Lane]
+                .into()
+        );
+    }
 }

@@ -312,7 +312,7 @@ fn random_presses_lead_to_no_dead_end_and_their_link_replays_them() {
 #[test]
 #[ignore = "a sweep: run it with --ignored"]
 fn random_presses_lead_to_no_dead_end_with_many_more_seeds() {
-    visit(1..windtunnel_testing::sweep_size(20));
+    visit(seeds::chosen_or(1..windtunnel_testing::sweep_size(20)));
 }
 
 #[test]

@@ -1,6 +1,6 @@
 //! What the page says about the future is true. The judge is a clone that simply runs on for some minutes.
 //!
-//! `REST_SEEDS=1000..2000 cargo test -p windtunnel-player many_more_visitors -- --ignored` tries other seeds.
+//! `cargo xtask search future` tries other seeds.
 
 use std::task::Poll;
 
@@ -227,7 +227,7 @@ fn visitors_are_told_the_truth_about_what_is_to_come() {
 #[test]
 #[ignore = "a sweep: run it with --ignored"]
 fn many_more_visitors_are_told_the_truth() {
-    visit_all(seed_range("REST_SEEDS", 10..50));
+    visit_all(seeds::chosen_or(10..50));
 }
 
 #[test]

@@ -104,7 +104,7 @@ fn a_countdown_begins_after_the_fault_and_ends_with_the_attempt() {
     let mut checked = Checked::default();
     let super_cluster = playground_world("super-cluster");
     // With seed 427, a request times out while the link connects.
-    for seed in seed_range("RETRY_SEEDS", 0..42).chain([427]) {
+    for seed in seeds::chosen_or(0..42).chain([427]) {
         let mut rng = Rng::new(seed);
         let has_gateways = seed % 3 == 0;
         let mut topology =
@@ -127,7 +127,9 @@ fn a_countdown_begins_after_the_fault_and_ends_with_the_attempt() {
         let may_elect = matches!(fault, Input::Fault(it) if [&CRASH, &PAUSE].contains(&it.kind));
         check_recovery(&mut world, may_elect, &mut checked, &case);
     }
-    assert!(checked.copies > 0 && checked.links > 0, "{checked:?}");
+    if seeds::are_default() {
+        assert!(checked.copies > 0 && checked.links > 0, "{checked:?}");
+    }
 }
 
 fn tick_seconds(player: &mut Player, seconds: u32) {

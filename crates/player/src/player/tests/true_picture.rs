@@ -248,15 +248,17 @@ fn visit(seed: u64) -> Result<Vec<Count>, String> {
 fn cells_ranges_and_badges_are_true_of_the_streams() {
     let mut shown = Vec::new();
     let mut failures = Vec::new();
-    for seed in seed_range("PICTURE_SEEDS", 0..60) {
+    for seed in seeds::chosen_or(0..60) {
         match visit(seed) {
             Ok(counts) => shown.extend(counts),
             Err(why) => failures.push(why),
         }
     }
     assert!(failures.is_empty(), "{} failures:\n{}", failures.len(), failures.join("\n"));
-    for count in [Count::RemovedUnread, Count::DoneTwice] {
-        assert!(shown.contains(&count), "no visitor has seen {count:?}");
+    if seeds::are_default() {
+        for count in [Count::RemovedUnread, Count::DoneTwice] {
+            assert!(shown.contains(&count), "no visitor has seen {count:?}");
+        }
     }
 }
 

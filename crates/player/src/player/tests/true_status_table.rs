@@ -1,7 +1,7 @@
 //! After random faults, each cell of our status tables tells the truth. The judge is a clone of the world, in
 //! which the cell's app makes the real call.
 //!
-//! `STATUS_SEEDS=1000..2000 cargo test -p windtunnel-player each_cell_tells` tries other seeds.
+//! `cargo xtask search status` tries other seeds.
 
 use std::collections::BTreeSet;
 
@@ -220,7 +220,7 @@ fn each_cell_tells_what_the_real_call_gets() {
         let start = Run::new(text);
         let works = vec![Availability::Works; start.table.cells().count()];
         assert_eq!(start.answers(), works);
-        for seed in seed_range("STATUS_SEEDS", 0..4) {
+        for seed in seeds::chosen_or(0..4) {
             let mut rng = Rng::new(seed);
             let mut run = start.clone();
             run.log.push(format!("seed {seed}"));
@@ -240,8 +240,10 @@ fn each_cell_tells_what_the_real_call_gets() {
         }
     }
     assert!(wrong.is_empty(), "{} wrong cells:\n{}", wrong.len(), wrong.join("\n"));
-    let kinds: Vec<&str> = met.into_iter().map(Availability::name).collect();
-    assert_eq!(kinds, ["works", "stale", "unstable", "retrying", "electing", "fails"]);
+    if seeds::are_default() {
+        let kinds: Vec<&str> = met.into_iter().map(Availability::name).collect();
+        assert_eq!(kinds, ["works", "stale", "unstable", "retrying", "electing", "fails"]);
+    }
 }
 
 #[test]

@@ -1,8 +1,7 @@
 //! The counts add up: after random controls, faults and changed limits in a playground or a talk,
 //! the results agree with a recount that does not use them, and the page agrees with the results.
 //!
-//! `COUNT_SEEDS=1000..2000 cargo test -p windtunnel-player the_counts_add_up_for_many -- --ignored` tries
-//! other seeds.
+//! `cargo xtask search counts` tries other seeds.
 
 mod checks;
 mod examples;
@@ -270,10 +269,13 @@ fn a_message_is_missed_although_the_mirror_has_another_of_the_same_instant() {
 #[test]
 #[ignore = "a sweep: run it with --ignored"]
 fn the_counts_add_up_for_many_more_visitors() {
-    let seen = visit_all(seed_range("COUNT_SEEDS", 8..60));
-    // To agree on zero proves little.
-    for count in Count::OUTCOMES.into_iter().chain([Count::Lost, Count::Missed, Count::StoredTwice])
-    {
-        assert!(seen.contains(&count), "no visitor has seen {count:?}");
+    let seen = visit_all(seeds::chosen_or(8..60));
+    if seeds::are_default() {
+        // To agree on zero proves little.
+        for count in
+            Count::OUTCOMES.into_iter().chain([Count::Lost, Count::Missed, Count::StoredTwice])
+        {
+            assert!(seen.contains(&count), "no visitor has seen {count:?}");
+        }
     }
 }
