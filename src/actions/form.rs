@@ -7,7 +7,7 @@ use leptos::prelude::*;
 use leptos::tachys::dom::event_target_value;
 
 use windtunnel_console::form::{Control, Field, step};
-use windtunnel_console::{CommandState, Form, LineKind, Output};
+use windtunnel_console::{CommandState, Form, LineKind, Output, describe_consequence};
 use windtunnel_engine::world::Consequence;
 
 use super::command_link::{command_words, with_command_links};
@@ -221,7 +221,7 @@ fn consequences(player: PlayerHandle, form_state: FormState) -> impl IntoView {
     });
     let paragraph = move |it: Consequence| {
         view! {
-            <p class:loss=it.loses_data>{named_phrase(player, it.text)}</p>
+            <p class:loss=it.loses_data()>{named_phrase(player, describe_consequence(&it))}</p>
         }
     };
     view! {

@@ -1,5 +1,6 @@
 //! A world grows while it runs. The expectations are what nats-server 2.15.1 does in the same steps.
 
+use windtunnel_console::describe_consequence;
 use windtunnel_engine::kernel::{EventKind, LinkSpec, Span};
 use windtunnel_engine::world::faults::CUT;
 use windtunnel_engine::world::results::Count;
@@ -35,7 +36,7 @@ impl Cluster {
     /// Grows, and waits until that is done. Returns the consequences that were announced.
     fn grow(&mut self, growth: Growth) -> String {
         let text: Vec<String> =
-            self.world.consequences(&growth).into_iter().map(|it| it.text).collect();
+            self.world.consequences(&growth).iter().map(describe_consequence).collect();
         self.apply_input(&Input::Grow(growth));
         self.run_for(SETTLE);
         text.join(" ")

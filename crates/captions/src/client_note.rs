@@ -1,7 +1,6 @@
 //! Sentences for the notes of clients: their calls, the results, their work.
 
 use windtunnel_console::TRACE_INBOX_PREFIX;
-use windtunnel_engine::client::app_config::describe_changes;
 use windtunnel_engine::client::user_program::ProgramNote;
 use windtunnel_engine::client::{self, Answer, Behaviour, Call, CallOutcome, Task};
 use windtunnel_engine::kernel::CloseReason;
@@ -13,6 +12,7 @@ use windtunnel_model::caption_builder::CaptionBuilder;
 use windtunnel_model::traffic_class::{Class, is_error};
 use windtunnel_query::format::{brief, count, short};
 
+use super::app_settings::describe_changes;
 use super::input::describe_call;
 use super::reply::{error_text, has_or_already_has};
 

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use windtunnel_console::capitalized;
+use windtunnel_console::{capitalized, describe_growth, growth_begins_with_name};
 use windtunnel_engine::client::user_program::ProgramInput;
 use windtunnel_engine::client::{Answer, Call, Draft, Task};
 use windtunnel_engine::jetstream::api::{ConsumerCall, Endpoint};
@@ -82,8 +82,9 @@ pub(crate) fn fault_or_input(past: Past<'_>, event: &Event) -> CaptionBuilder {
         EventKind::Input(NodeInput::Servers(_)) => process(" gets a new list of servers"),
         EventKind::Input(NodeInput::LameDuck) => process(" gets SIGUSR2: lame duck mode"),
         EventKind::Input(NodeInput::Configure(new)) => {
-            let sentence = new.growth.sentence();
-            out.text(&if new.growth.begins_with_name() { sentence } else { capitalized(&sentence) })
+            let sentence = describe_growth(&new.growth);
+            let begins_with_name = growth_begins_with_name(&new.growth);
+            out.text(&if begins_with_name { sentence } else { capitalized(&sentence) })
         }
         EventKind::Input(NodeInput::Program(input)) => process(describe_program_input(input)),
         EventKind::Input(_) => process(" gets a command"),

@@ -1,11 +1,11 @@
 //! Short descriptions of inputs, for the list of branches and for the actions of a lesson.
 
-use windtunnel_console::capitalized;
-use windtunnel_engine::client::app_config::describe_changes;
+use windtunnel_console::{capitalized, describe_growth};
 use windtunnel_engine::world::Input;
 use windtunnel_model::caption_builder::CaptionBuilder;
 use windtunnel_query::format::list;
 
+use super::app_settings::describe_changes;
 use super::describe_call;
 use super::input::describe_program_input;
 
@@ -33,7 +33,7 @@ pub fn describe_input(input: &Input) -> String {
         Input::Bytes { client, .. } => format!("{client} sends bytes"),
         Input::Read { client, .. } => format!("{client} reads"),
         Input::Program { client, does } => format!("{client}{}", describe_program_input(does)),
-        Input::Grow(growth) => growth.sentence(),
+        Input::Grow(growth) => describe_growth(growth),
         Input::Fault(fault) => fault.sentence(),
         Input::Restart { process } => format!("{process} restarts"),
         Input::Resume { process } => format!("{process} resumes"),

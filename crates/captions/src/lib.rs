@@ -7,6 +7,7 @@
 //! In all files of this crate, `out` is the sentence so far, to which a function adds its words, and `me` is
 //! the process at which the event happens.
 
+mod app_settings;
 mod bucket;
 pub mod cause_chain;
 mod client_note;

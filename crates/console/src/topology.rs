@@ -10,6 +10,7 @@ use super::echo::echo;
 use super::entry::{CommandState, EntryKind, Output};
 use super::format::ibytes;
 use super::growth;
+use super::growth_words::describe_consequence;
 use super::handlers::{Invocation, Verb};
 use super::line::Line;
 use super::table::Table;
@@ -55,10 +56,10 @@ fn show(invocation: &Invocation, world: &World) -> Option<Vec<Line>> {
 /// Grows the world, and says what follows from that. A loss of data must be confirmed.
 fn grow(growth: Growth, is_confirmed: bool, world: &World) -> Result<Effects, String> {
     let consequences = world.consequences(&growth);
-    if let Some(loss) = consequences.iter().find(|one| one.loses_data && !is_confirmed) {
-        return Err(format!("{} To do it anyway, add --force.", loss.text));
+    if let Some(loss) = consequences.iter().find(|one| one.loses_data() && !is_confirmed) {
+        return Err(format!("{} To do it anyway, add --force.", describe_consequence(loss)));
     }
-    let lines = consequences.into_iter().map(|one| Line::hint(one.text)).collect();
+    let lines = consequences.iter().map(describe_consequence).map(Line::hint).collect();
     Ok((lines, vec![Input::Grow(growth)]))
 }
 

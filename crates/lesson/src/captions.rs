@@ -4,7 +4,7 @@
 use windtunnel_engine::world::World;
 use windtunnel_engine::world::results::Count;
 
-use crate::condition::{Condition, Context, Query, Term, Value};
+use crate::condition::{Condition, Context, Meaning, Query, Term, Value};
 use crate::error::Diagnostic;
 use crate::prose::StyledText;
 use crate::sentence;
@@ -89,7 +89,7 @@ impl AuthorCaption {
         let asks_for_failure = |query: &Query| match query {
             Query::Event { kind, .. } => FAILURE_EVENTS.contains(kind),
             Query::Result(count) => matches!(count, Count::Rejected | Count::Unanswered),
-            Query::Of(_, property) => property.attribute.name == "error",
+            Query::Of(_, property) => property.attribute.meaning == Some(Meaning::Failure),
             Query::Elapsed | Query::Looked(_) => false,
         };
         self.condition_queries()

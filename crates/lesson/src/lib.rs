@@ -48,6 +48,7 @@ mod focus;
 pub mod glossary;
 pub mod guessing;
 pub mod index;
+mod kv_status;
 pub mod limits;
 pub mod model;
 pub mod page;
@@ -74,6 +75,7 @@ pub use autoplay::Autoplay;
 pub use compare::first_difference;
 pub use draw::DrawOptions;
 pub use error::{Diagnostic, LessonError};
+pub use kv_status::describe_kv_status;
 pub use model::{Item, ItemId, Lesson, LessonStep, Part};
 pub use parse::{parse_snippet, unquoted};
 pub use play::{

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use windtunnel_engine::client::app_config::{Job, KvAppData, Publisher, Source};
 use windtunnel_engine::client::{Activity, App, Behaviour, Call, Client, Task};
 use windtunnel_engine::kernel::Time;
+use windtunnel_lesson::describe_kv_status;
 
 use crate::format::count;
 
@@ -22,18 +23,19 @@ pub fn short_description(client: &Client, room: usize) -> Option<String> {
         Activity::Crashed { tasks } => tasks
             .first()
             .map_or_else(|| "crashed".to_owned(), |task| format!("crashed on {}", task.seq)),
-        Activity::Says { what } => match client.app()?.kv_data() {
+        Activity::Kv(status) => match client.app()?.kv_data() {
             // The important part first: the rest may be cut off.
             Some(KvAppData { leads: Some((revision, _)), .. }) => format!("leader, rev {revision}"),
             Some(KvAppData { values, .. })
                 if values.len() > 1
-                    || (what.len() > MAX_FULL_SETTING_BYTES && !values.is_empty()) =>
+                    || (describe_kv_status(&status).len() > MAX_FULL_SETTING_BYTES
+                        && !values.is_empty()) =>
             {
                 settings_summary(values, room)
             }
             // "Follower" is a role of a server.
             _ if is_elector(client) => "not leader".to_owned(),
-            _ => what.to_string(),
+            _ => describe_kv_status(&status),
         },
         _ => return describe(client),
     })
@@ -81,7 +83,7 @@ pub fn describe(client: &Client) -> Option<String> {
         Activity::Off if !is_off(client) => "publishes by hand".to_owned(),
         Activity::Off => "switched off".to_owned(),
         Activity::Preparing { why } => why.to_string(),
-        Activity::Says { what } => what.to_string(),
+        Activity::Kv(status) => describe_kv_status(&status),
         Activity::Idle => describe_idle(program.behaviour()),
         Activity::Publishing { .. } => "waiting for its ack".to_owned(),
         Activity::Working { task, in_hand, .. } => match in_hand {

@@ -5,7 +5,7 @@ use windtunnel_engine::nats::subject::matches;
 use windtunnel_engine::server::{ClientConn, Frame};
 use windtunnel_engine::world::bucket::BucketKind;
 use windtunnel_engine::world::results::Past;
-use windtunnel_engine::world::{ClientSpec, ClusterId, Event, Node, World};
+use windtunnel_engine::world::{ClientSpec, ClusterId, Event, Node, ServedStream, World};
 
 use super::entity::Entity;
 
@@ -53,6 +53,15 @@ pub fn process_name(past: Past<'_>, process: ProcId) -> String {
     match past.region(past.cluster_of(process)) {
         Some(region) if past.is_server(process) => format!("{region} {short}"),
         _ => short.to_owned(),
+    }
+}
+
+/// Returns the name of the stream for which a consumer reads its origin: "mirror COPY in eu".
+pub fn served_stream_name(served: ServedStream<'_>) -> String {
+    let kind = if served.is_mirror { "mirror " } else { "" };
+    match served.domain {
+        Some(domain) => format!("{kind}{} in {domain}", served.name),
+        None => format!("{kind}{}", served.name),
     }
 }
 

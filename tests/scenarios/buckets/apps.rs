@@ -7,6 +7,7 @@ use windtunnel_engine::client::{
 };
 use windtunnel_engine::kernel::{EventKind, Span, Time};
 use windtunnel_engine::world::{ClientSpec, Note, Role};
+use windtunnel_lesson::describe_kv_status;
 
 use super::add;
 use crate::cluster::{Cluster, Operation, one_cluster};
@@ -45,7 +46,7 @@ fn value(cluster: &mut Cluster, key: &str) -> Option<String> {
 
 fn activity_text(cluster: &Cluster, app: &str) -> String {
     match cluster.state_of(app).activity() {
-        Some(Activity::Says { what }) => what.to_string(),
+        Some(Activity::Kv(status)) => describe_kv_status(&status),
         other => format!("{other:?}"),
     }
 }

@@ -7,6 +7,7 @@ use windtunnel_engine::world::{ClientSpec, ClusterLink, Fault, Growth, Input, Li
 use windtunnel_samples::shell;
 
 use super::line_builder::LineBuilder;
+use crate::growth_words::describe_growth;
 
 /// Returns the line for an input that changes the world from outside; `None` for other inputs, and for those
 /// that no line can express.
@@ -95,7 +96,9 @@ fn growth_line(growth: &Growth) -> String {
             words.add("deny").arg(a).arg(b).optional_arg(subjects.as_deref());
         }
         // No command tags a server; in real NATS, too, it is an edit of the configuration file.
-        Growth::Tag { .. } => return format!("# {}", shell::comment_text(&growth.sentence())),
+        Growth::Tag { .. } => {
+            return format!("# {}", shell::comment_text(&describe_growth(growth)));
+        }
         Growth::Retire { server } => {
             words = LineBuilder::new("nats server cluster peer-remove");
             words.arg(server).add("--force");

@@ -1,7 +1,6 @@
 //! A read-only view of a consumer: its replicas and their state.
 
 use std::collections::BTreeMap;
-use std::fmt;
 use std::sync::Arc;
 
 use crate::jetstream::api::{ConsumerCall, Endpoint};
@@ -44,7 +43,7 @@ pub struct ConsumerReplica<'a> {
     pub is_leader: bool,
 }
 
-/// A stream for which a consumer reads its origin. It is displayed as "mirror COPY in eu".
+/// A stream for which a consumer reads its origin.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ServedStream<'a> {
     /// Its name.
@@ -53,13 +52,6 @@ pub struct ServedStream<'a> {
     pub domain: Option<&'a str>,
     /// True for a mirror, false for a stream with sources.
     pub is_mirror: bool,
-}
-
-impl fmt::Display for ServedStream<'_> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}{}", if self.is_mirror { "mirror " } else { "" }, self.name)?;
-        self.domain.map_or(Ok(()), |domain| write!(f, " in {domain}"))
-    }
 }
 
 impl<'a> ConsumerView<'a> {

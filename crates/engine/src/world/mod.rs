@@ -37,7 +37,7 @@ use crate::server::Server;
 
 pub use burst::Burst;
 pub use consumer_view::{ConsumerReplica, ConsumerView, ServedStream};
-pub use input::{Consequence, FAULTS, Fault, FaultKind, Input, InputError, faults};
+pub use input::{Consequence, FAULTS, Fault, FaultKind, Input, InputError, RestartReason, faults};
 pub use message_status::{Holder, MessageRef, MessageStatus, Statuses, StreamReader};
 pub use meta_view::MetaView;
 pub use node::{Configure, Node, NodeInput, NodeTimer, Note};

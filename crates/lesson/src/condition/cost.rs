@@ -74,7 +74,7 @@ impl Query {
                 let cost_per_word = if *kind == "committed" { extent.lookup_cost() / 8 } else { 1 };
                 extent.events * (1 + words * cost_per_word)
             }
-            Self::Of(_, property) if property.attribute.name == "puts" => {
+            Self::Of(_, property) if property.attribute.scans_messages => {
                 extent.lookup_cost() + extent.messages
             }
             Self::Of(Selector::Message(..) | Selector::Key(..), _) => {

@@ -4,7 +4,8 @@ use std::collections::BTreeMap;
 
 use windtunnel_engine::world::World;
 
-use super::selector::{Property, Selector};
+use super::attributes::Property;
+use super::selector::Selector;
 use super::value::{Kind, Value};
 
 /// Returns all numbers and texts among the attributes of a world's streams, consumers, keys and objects, each
@@ -20,11 +21,11 @@ pub fn facts(world: &World) -> BTreeMap<String, String> {
     let mut by_name = BTreeMap::new();
     for thing in wildcards.iter().flat_map(|wildcard| wildcard.found(world)) {
         let attributes = thing.noun().attributes().iter().filter(|attribute| {
-            attribute.argument.is_empty() && matches!(attribute.kind, Kind::Number | Kind::Text)
+            attribute.argument.is_empty() && matches!(attribute.kind(), Kind::Number | Kind::Text)
         });
         for attribute in attributes {
             let property = Property { attribute, argument: String::new() };
-            let value = thing.answer(world, &property);
+            let value = property.answer(world, &thing);
             if value != Value::None {
                 by_name.insert(format!("{thing} {}", attribute.name), value.to_string());
             }

@@ -6,7 +6,6 @@
 //! `none` and is neither less nor more than anything.
 
 mod attributes;
-mod bucket;
 mod context;
 mod cost;
 mod events;
@@ -14,21 +13,22 @@ mod facts;
 mod lookup;
 mod parse;
 mod query;
+mod search;
 mod selector;
-mod settings;
 mod value;
 mod viewed;
 
 use windtunnel_engine::kernel::Time;
 use windtunnel_engine::world::{AmbiguousName, World};
 
-pub use attributes::{Attribute, SelectorKind};
+pub(crate) use attributes::Meaning;
+pub use attributes::{Attribute, Property};
 pub use context::{Context, CountedEvents, ViewedItem};
 pub(super) use cost::Extent;
 pub use events::EVENTS;
 pub use facts::facts;
 pub use query::Query;
-pub use selector::{MessagePosition, Property, Selector};
+pub use selector::{MessagePosition, Selector, SelectorKind};
 pub use value::{Kind, Operator, Value};
 
 /// The most values that an explanation names: a wildcard may match thousands of things.

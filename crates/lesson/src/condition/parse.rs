@@ -1,6 +1,6 @@
 //! Parses a condition.
 
-use super::selector::Property;
+use super::attributes::{Meaning, Property};
 use super::{Condition, Kind, Operator, Query, Term, Test, Value};
 use windtunnel_samples::shell;
 
@@ -119,8 +119,8 @@ fn check_comparable(left: &Query, operator: Operator, right: &Term) -> Result<()
         Term::Query(query) => Some(query.kind()),
         Term::Before(_) => Some(kind),
     };
-    // The value of a key or of an app's setting is a text, which often holds a number or a duration.
-    let may_be_quantity = matches!(left, Query::Of(_, it) if matches!(it.attribute.name, "value" | "setting"))
+    let meaning = if let Query::Of(_, property) = left { property.attribute.meaning } else { None };
+    let may_be_quantity = matches!(meaning, Some(Meaning::KeyValue | Meaning::Setting))
         && !matches!(right, Term::Literal(value) if value.as_quantity().is_none());
     if operator.is_ordered() && !matches!(kind, Kind::Number | Kind::Span) && !may_be_quantity {
         return Err(format!("{left} is {}: it can only be == or !=", kind.name()));

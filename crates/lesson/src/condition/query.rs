@@ -7,10 +7,10 @@ use windtunnel_engine::kernel::EventId;
 use windtunnel_engine::world::results::Count;
 use windtunnel_engine::world::{Event, World};
 
-use super::attributes::SelectorKind;
+use super::attributes::{Meaning, Property};
 use super::context::CountedEvents;
 use super::events::{self, EVENTS};
-use super::selector::{Property, Selector};
+use super::selector::{Selector, SelectorKind};
 use super::viewed;
 use super::{Context, Kind, Value};
 
@@ -82,7 +82,7 @@ impl Query {
     /// Returns the kind of its answer.
     pub const fn kind(&self) -> Kind {
         match self {
-            Self::Of(_, property) => property.attribute.kind,
+            Self::Of(_, property) => property.attribute.kind(),
             Self::Event { .. } | Self::Result(_) => Kind::Number,
             Self::Elapsed => Kind::Span,
             Self::Looked(_) => Kind::Flag,
@@ -93,7 +93,7 @@ impl Query {
     pub fn answer(&self, world: &World, context: &Context) -> Value {
         match self {
             Self::Of(thing, property) => {
-                thing.located(world).map_or(Value::None, |thing| thing.answer(world, property))
+                thing.located(world).map_or(Value::None, |thing| property.answer(world, &thing))
             }
             Self::Event { kind, words } => {
                 let earlier =
@@ -118,7 +118,7 @@ impl Query {
     /// Returns whether it asks for a server, and `short` is the name of `found` without its cluster.
     pub(crate) fn is_short_name_of(&self, short: &str, found: &Value) -> bool {
         let (Self::Of(_, property), Value::Text(full)) = (self, found) else { return false };
-        matches!(property.attribute.name, "leader" | "server")
+        property.attribute.meaning == Some(Meaning::Server)
             && full.split_once('/').is_some_and(|(_, name)| name == short)
     }
 
@@ -149,15 +149,16 @@ impl Query {
             Ok(located) => located,
             Err(why) => return Some(why.to_string()),
         };
-        if property.attribute.name == "exists" {
+        let meaning = property.attribute.meaning;
+        if meaning == Some(Meaning::Existence) {
             return None;
         }
-        let has_no_answer = located.answer(world, property) == Value::None;
+        let has_no_answer = property.answer(world, &located) == Value::None;
         match thing {
             Selector::Message(..) | Selector::Key(..) | Selector::Object(..) => None,
             _ if located.found(world).is_empty() => Some(format!("there is no {thing}")),
             Selector::Link(..) if has_no_answer => Some(format!("there is no {thing}")),
-            Selector::App(_) if has_no_answer && property.attribute.name == "setting" => {
+            Selector::App(_) if has_no_answer && meaning == Some(Meaning::Setting) => {
                 Some(format!("{thing} has no {property}"))
             }
             _ => None,

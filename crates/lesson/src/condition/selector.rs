@@ -7,11 +7,31 @@ use windtunnel_engine::nats::subject;
 use windtunnel_engine::world::{AmbiguousName, World};
 use windtunnel_samples::shell;
 
-use super::attributes::{Attribute, SelectorKind};
-use super::{Value, bucket, lookup};
-
 /// The wildcard for any name.
 const ANY: &str = "*";
+
+/// A kind of thing that has attributes.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum SelectorKind {
+    /// `stream CLUSTER/STREAM`
+    Stream,
+    /// `message CLUSTER/STREAM SEQUENCE`; for the sequence also `first` and `last`.
+    Message,
+    /// `consumer CLUSTER/STREAM/CONSUMER`
+    Consumer,
+    /// `server CLUSTER/SERVER`
+    Server,
+    /// `app NAME`
+    App,
+    /// `key CLUSTER/BUCKET KEY`
+    Key,
+    /// `store CLUSTER/STORE`
+    Store,
+    /// `object CLUSTER/STORE NAME`
+    Object,
+    /// `link A B`
+    Link,
+}
 
 /// The place of a message in its stream.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -48,15 +68,6 @@ pub enum Selector {
     Object(String, String, String),
     /// A link: the servers, apps or clusters at its ends.
     Link(String, String),
-}
-
-/// An attribute with its argument.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Property {
-    /// Its row in the table of attributes.
-    pub attribute: &'static Attribute,
-    /// Its argument, if it needs one: the subject that a consumer `takes`.
-    pub argument: String,
 }
 
 /// Returns whether a name matches the wanted one.
@@ -166,77 +177,6 @@ impl Selector {
             Self::Key(a, b, key) => a == ANY || b == ANY || !subject::is_literal(key),
         }
     }
-
-    /// Returns the things in this world that it matches.
-    pub(crate) fn found(&self, world: &World) -> Vec<Self> {
-        match self {
-            Self::Stream(cluster, name) => lookup::streams(world, cluster, name)
-                .map(|(in_cluster, view)| Self::Stream(in_cluster, view.name.to_string()))
-                .collect(),
-            Self::Message(cluster, name, MessagePosition::Any) => {
-                let mut candidates = Vec::new();
-                for (cluster, view) in lookup::streams(world, cluster, name) {
-                    let store = view.best().map(|best| best.stream.store());
-                    let messages = store.into_iter().flat_map(|store| store.iter_from(0));
-                    candidates.extend(messages.map(|message| {
-                        let place = MessagePosition::Sequence(message.seq);
-                        Self::Message(cluster.clone(), view.name.to_string(), place)
-                    }));
-                }
-                candidates
-            }
-            Self::Message(cluster, name, place) => lookup::streams(world, cluster, name)
-                .map(|(in_cluster, view)| Self::Message(in_cluster, view.name.to_string(), *place))
-                .collect(),
-            Self::Consumer(cluster, stream, name) => world
-                .consumers()
-                .iter()
-                .filter(|it| !it.is_hidden())
-                .filter(|it| name_matches(stream, it.stream) && name_matches(name, it.name))
-                .map(|it| (lookup::cluster(world, it.cluster), it))
-                .filter(|(home, _)| name_matches(cluster, home))
-                .map(|(home, it)| Self::Consumer(home, it.stream.to_string(), it.name.to_string()))
-                .collect(),
-            Self::Server(cluster, name) => world
-                .servers()
-                .map(|(id, ..)| (world.cluster_name(id), world.short_name(id)))
-                .filter(|(home, server)| name_matches(cluster, home) && name_matches(name, server))
-                .map(|(home, server)| Self::Server(home, server.to_owned()))
-                .collect(),
-            Self::App(name) => world
-                .apps()
-                .filter(|app| name_matches(name, world.name(*app)))
-                .map(|app| Self::App(world.name(app).to_owned()))
-                .collect(),
-            Self::Link(..) => vec![self.clone()],
-            Self::Key(cluster, name, key) => bucket::keys(world, cluster, name, key),
-            Self::Store(cluster, name) => bucket::stores(world, cluster, name),
-            Self::Object(cluster, store, name) => bucket::objects(world, cluster, store, name),
-        }
-    }
-
-    pub(super) fn answer(&self, world: &World, property: &Property) -> Value {
-        let attribute = property.attribute.name;
-        match self {
-            Self::Stream(cluster, name) => lookup::stream(world, cluster, name, property),
-            Self::Message(cluster, stream, place) => {
-                lookup::message(world, cluster, stream, *place, attribute)
-            }
-            Self::Consumer(cluster, stream, name) => {
-                lookup::consumer(world, cluster, stream, name, property)
-            }
-            Self::Server(cluster, name) => {
-                lookup::server(world, &format!("{cluster}/{name}"), attribute)
-            }
-            Self::App(name) => lookup::app(world, name, property),
-            Self::Link(a, b) => lookup::link(world, a, b, attribute),
-            Self::Key(cluster, name, key) => bucket::key(world, cluster, name, key, attribute),
-            Self::Store(cluster, name) => bucket::store(world, cluster, name, attribute),
-            Self::Object(cluster, store, name) => {
-                bucket::object(world, cluster, store, name, attribute)
-            }
-        }
-    }
 }
 
 impl MessagePosition {
@@ -253,21 +193,30 @@ impl MessagePosition {
     }
 }
 
-impl Property {
-    /// Parses an attribute of this kind of thing, with its argument.
-    pub(super) fn parse(noun: SelectorKind, words: &[&str]) -> Result<Self, String> {
-        let (name, rest) = words.split_first().unwrap_or((&"", &[]));
-        let attribute = noun.attribute(name)?;
-        match (attribute.argument, rest) {
-            ("", []) => Ok(Self { attribute, argument: String::new() }),
-            ("", [more, ..]) => Err(format!("{more:?} is not expected after {name}")),
-            (_, [argument]) => Ok(Self { attribute, argument: (*argument).to_owned() }),
-            (wanted, _) => Err(format!("write: {name} {wanted}")),
-        }
-    }
-}
-
 impl SelectorKind {
+    /// All kinds: the keyword, the kind, and the form of the names after the keyword.
+    pub const ALL: [(&'static str, Self, &'static str); 9] = [
+        ("stream", Self::Stream, "CLUSTER/STREAM"),
+        ("message", Self::Message, "CLUSTER/STREAM SEQUENCE"),
+        ("consumer", Self::Consumer, "CLUSTER/STREAM/CONSUMER"),
+        ("server", Self::Server, "CLUSTER/SERVER"),
+        ("app", Self::App, "NAME"),
+        ("key", Self::Key, "CLUSTER/BUCKET KEY"),
+        ("store", Self::Store, "CLUSTER/STORE"),
+        ("object", Self::Object, "CLUSTER/STORE NAME"),
+        ("link", Self::Link, "A B"),
+    ];
+
+    /// Returns its keyword.
+    pub fn name(self) -> &'static str {
+        Self::ALL.iter().find(|(_, noun, _)| *noun == self).map_or("", |(name, ..)| name)
+    }
+
+    /// Returns the form of the names after its keyword.
+    pub(super) fn usage(self) -> &'static str {
+        Self::ALL.iter().find(|(_, noun, _)| *noun == self).map_or("", |(.., usage)| usage)
+    }
+
     /// Returns the kind of thing with this keyword.
     pub(super) fn named(name: &str) -> Result<Self, String> {
         let found = Self::ALL.iter().find(|(noun, ..)| *noun == name);
@@ -307,12 +256,5 @@ impl fmt::Display for Selector {
             }
         };
         f.write_str(path.trim_start_matches('/'))
-    }
-}
-
-impl fmt::Display for Property {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(self.attribute.name)?;
-        if self.argument.is_empty() { Ok(()) } else { write!(f, " {}", self.argument) }
     }
 }

@@ -11,7 +11,7 @@ use windtunnel_engine::world::{ClusterId, ConsumerView, MessageStatus, StreamRea
 use windtunnel_model::{Badge, Inspection, Row, Section, StripCell, StripState, Tab, Token};
 use windtunnel_query::Entity;
 use windtunnel_query::format::{age, count, grouped};
-use windtunnel_query::names::Names;
+use windtunnel_query::names::{Names, served_stream_name};
 use windtunnel_query::stream_content::{self, Stream};
 
 use super::parts::{
@@ -261,7 +261,7 @@ pub(super) fn stream_section(names: Names<'_>, cluster: ClusterId, stream: &Arc<
             tone: Some(if view.leader().is_some() { Token::Deliver } else { Token::Fault }),
             ..row(vec![
                 view.name.to_string(),
-                match view.serves() {
+                match view.serves().map(served_stream_name) {
                     Some(who) if view.is_hidden() => format!("internal, for {who}"),
                     Some(who) => format!("for {who}"),
                     None => if info.config.is_push() { "push" } else { "pull" }.to_owned(),

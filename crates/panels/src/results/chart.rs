@@ -6,8 +6,9 @@
 use std::fmt::Write;
 use std::sync::Arc;
 
+use windtunnel_captions::describe_input;
 use windtunnel_engine::kernel::{Span, Time};
-use windtunnel_engine::world::results::Measure;
+use windtunnel_engine::world::results::{FaultOrigin, Measure};
 use windtunnel_model::Point;
 use windtunnel_query::format::rounded;
 use windtunnel_shapes::Shape;
@@ -139,12 +140,15 @@ impl Chart {
         let (_, original) = runs.all.first()?;
         let faults = shown.faults.iter().filter(|fault| {
             fault.to != Some(start)
-                || original.faults.iter().any(|earlier| earlier.input == fault.input)
+                || original.faults.iter().any(|earlier| earlier.input() == fault.input())
         });
         let faults = faults.map(|fault| FaultBand {
             from: fault.from,
             to: fault.to.unwrap_or(shown.end.at),
-            what: Arc::clone(&fault.text),
+            what: match &fault.origin {
+                FaultOrigin::Injected(input) => describe_input(input).into(),
+                FaultOrigin::Followed(fault) => fault.state().into(),
+            },
         });
         let faults = faults.collect();
         let cursor = runs.cursor;

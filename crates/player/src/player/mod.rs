@@ -82,6 +82,7 @@ pub use harm::HarmNews;
 pub use opening::Opening;
 pub(crate) use opening::open;
 pub use playback::Playback;
+pub(crate) use programs::describe_library_change;
 pub(crate) use replay::Status;
 pub use runner::Runner;
 pub use session::Revision;

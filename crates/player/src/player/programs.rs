@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use windtunnel_diagnosis::Offer;
 use windtunnel_engine::client::object::Content;
-use windtunnel_engine::client::user_program::{Language, ProgramInput, UserProgram};
+use windtunnel_engine::client::user_program::{Language, LibraryChange, ProgramInput, UserProgram};
 use windtunnel_engine::kernel::{ProcId, ProcState};
 use windtunnel_engine::world::faults::CRASH;
 use windtunnel_engine::world::{
@@ -84,7 +84,7 @@ impl Player {
     /// Takes the reply of a worker, and at once goes on with what has waited for it.
     pub fn worker_replied(&mut self, worker: WorkerId, json: &str) {
         if let Some(change) = self.workers_mut().replied(worker, json) {
-            self.notice = Some(change.to_string());
+            self.notice = Some(describe_library_change(&change));
         }
         self.continue_after_reply();
     }
@@ -332,4 +332,13 @@ impl Player {
         };
         vec![Input::Program { client: name.to_owned(), does }]
     }
+}
+
+/// Returns the warning that a recorded program runs again with another library.
+pub(crate) fn describe_library_change(change: &LibraryChange) -> String {
+    let LibraryChange { recorded, current } = change;
+    format!(
+        "The program was recorded with {recorded}. It runs again with {current}, which may behave \
+         differently."
+    )
 }

@@ -9,7 +9,7 @@ use windtunnel_what_if::{
 };
 
 use super::settled::SettledRun;
-use crate::player::Player;
+use crate::player::{Player, describe_library_change};
 
 /// The sentence for all actions that have followed a role to another process.
 const MOVED: &str =
@@ -158,7 +158,7 @@ fn for_actions(original: &Run, remarks: &[Remark]) -> Vec<String> {
             }
             RemarkKind::Redirected(_) | RemarkKind::MissesReplicas { .. } => continue,
             RemarkKind::Overridden => format!("{action} no longer changes this setting."),
-            RemarkKind::OtherLibrary(change) => change.to_string(),
+            RemarkKind::OtherLibrary(change) => describe_library_change(change),
             RemarkKind::Moved(_) => MOVED.to_owned(),
         };
         if sentences.contains(&sentence) {

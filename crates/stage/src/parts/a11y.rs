@@ -6,7 +6,7 @@ use windtunnel_engine::world::{ConsumerView, Fault, StreamView};
 use windtunnel_model::{AppPill, LinkLine, LinkState, ServerHex, Stage, StreamRow};
 use windtunnel_query::faults::faults_besides_state;
 use windtunnel_query::format::{count, link_properties, list};
-use windtunnel_query::names::Names;
+use windtunnel_query::names::{Names, served_stream_name};
 
 /// Describes the stage in a few sentences: its parts and their state.
 pub(super) fn summary(names: Names<'_>, stage: &Stage) -> String {
@@ -81,7 +81,7 @@ pub(super) fn consumer(
     info: Option<&ConsumerInfo>,
 ) -> String {
     let mut parts = vec![format!("consumer {} of {}", consumer.name, consumer.stream)];
-    if let Some(who) = consumer.serves() {
+    if let Some(who) = consumer.serves().map(served_stream_name) {
         let hidden = if consumer.is_hidden() { "internal, " } else { "" };
         parts.push(format!("{hidden}for {who}"));
     }

@@ -7,6 +7,7 @@ use windtunnel_engine::world::{ConsumerView, ServedStream, StreamView};
 use windtunnel_model::Token;
 use windtunnel_query::bucket::Watcher;
 use windtunnel_query::format::grouped;
+use windtunnel_query::names::served_stream_name;
 
 use super::context::StageContext;
 
@@ -71,7 +72,7 @@ fn sourcing_name(
             && *flow.source.name == **consumer.stream
             && *served.name == **flow.stream
     });
-    format!("{} {served}", if is_used { "feeds" } else { "once fed" })
+    format!("{} {}", if is_used { "feeds" } else { "once fed" }, served_stream_name(served))
 }
 
 /// The words beside or below the name of a consumer.

@@ -72,11 +72,8 @@ pub enum Activity {
         /// The number of messages it holds, including this one.
         in_hand: usize,
     },
-    /// Something else, in words.
-    Says {
-        /// The words.
-        what: Arc<str>,
-    },
+    /// It does its job with a key-value bucket.
+    Kv(KvStatus),
     /// It has reached its limit.
     Done,
     /// It has crashed while it held these messages.
@@ -84,6 +81,38 @@ pub enum Activity {
         /// The messages; the first is the one it was processing.
         tasks: Vec<Arc<Task>>,
     },
+}
+
+/// How far an application with a key-value bucket is with its job.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum KvStatus {
+    /// It watches keys, and none has a value.
+    Unconfigured,
+    /// It watches keys, and has their values.
+    Configured {
+        /// The first key in alphabetical order.
+        key: String,
+        /// The value of that key.
+        value: String,
+        /// The number of other keys.
+        others: usize,
+    },
+    /// It renews its key.
+    Renews {
+        /// Its setting `every`.
+        every: Span,
+    },
+    /// It is the leader.
+    Leads {
+        /// The revision of its key.
+        revision: u64,
+    },
+    /// It competes for a key, and is not the leader.
+    Follows,
+    /// It has read this number, and not yet written the next.
+    Read(u64),
+    /// It has written this number last.
+    Wrote(u64),
 }
 
 /// An important change for an application with a key-value bucket.

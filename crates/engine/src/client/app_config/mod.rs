@@ -18,10 +18,10 @@ use serde_json::{Map, Value};
 
 use crate::nats::limits::check_fields;
 
-pub use activity::{Activity, AppTimer, Counters, KvAppData, KvAppEvent, StepDown};
+pub use activity::{Activity, AppTimer, Counters, KvAppData, KvAppEvent, KvStatus, StepDown};
 pub use kv_app::{Job, KvApp};
 pub use publisher::Publisher;
-pub use settings::{AppSetting, SettingKind, describe_changes};
+pub use settings::{AppSetting, PER_SECOND, SettingKind};
 pub use subscriber::{Source, Subscriber};
 pub use task::Task;
 pub use worker::{Worker, WorkerMode};

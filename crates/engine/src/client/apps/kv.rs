@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::client::app_config::{
-    Activity, AppTimer, Behaviour, Counters, Job, KvApp, KvAppData, KvAppEvent, StepDown,
+    Activity, AppTimer, Behaviour, Counters, Job, KvApp, KvAppData, KvAppEvent, KvStatus, StepDown,
 };
 use crate::client::consume::RETRY_DELAY;
 use crate::client::kv::{KvEntry, KvError, KvResult, Op, OpKind, Operation};
@@ -51,25 +51,25 @@ impl KvAppState {
         if let Some(why) = &self.problem {
             return Activity::Preparing { why: Arc::clone(why) };
         }
-        let what = match settings.job {
-            Job::Config => match self.values.iter().next() {
-                None => "no configuration".to_owned(),
-                Some((key, value)) => match self.values.len() {
-                    1 => format!("{key} = {value}"),
-                    n => format!("{key} = {value}, {} more", n - 1),
+        Activity::Kv(match settings.job {
+            Job::Config => match self.values.first_key_value() {
+                None => KvStatus::Unconfigured,
+                Some((key, value)) => KvStatus::Configured {
+                    key: key.clone(),
+                    value: value.clone(),
+                    others: self.values.len() - 1,
                 },
             },
-            Job::Service => format!("every {}", settings.every),
+            Job::Service => KvStatus::Renews { every: settings.every },
             Job::Elector => match self.leads {
-                Some((revision, _)) => format!("leader, revision {revision}"),
-                None => "follower".to_owned(),
+                Some((revision, _)) => KvStatus::Leads { revision },
+                None => KvStatus::Follows,
             },
             Job::Counter => match self.seen {
-                Some((number, _)) => format!("read {number}"),
-                None => format!("wrote {}", self.wrote),
+                Some((number, _)) => KvStatus::Read(number),
+                None => KvStatus::Wrote(self.wrote),
             },
-        };
-        Activity::Says { what: what.into() }
+        })
     }
 }
 

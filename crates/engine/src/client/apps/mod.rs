@@ -170,7 +170,7 @@ impl Client {
     /// Returns its current activity, if it has a behaviour.
     pub fn activity(&self) -> Option<Activity> {
         Some(match self.app()?.activity()? {
-            Activity::Idle | Activity::Says { .. } | Activity::Preparing { .. }
+            Activity::Idle | Activity::Kv(_) | Activity::Preparing { .. }
                 if self.connection.connected_to().is_none() =>
             {
                 Activity::Preparing { why: "not connected".into() }

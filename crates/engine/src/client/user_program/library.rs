@@ -47,17 +47,6 @@ impl LibraryChange {
     }
 }
 
-impl fmt::Display for LibraryChange {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { recorded, current } = self;
-        write!(
-            f,
-            "The program was recorded with {recorded}. It runs again with {current}, which may behave \
-             differently."
-        )
-    }
-}
-
 /// A write that begins with a `CONNECT`.
 struct Connect<'a> {
     library: Library,

@@ -20,7 +20,7 @@ use super::topology::{ClientSpec, Growth};
 
 pub(super) use apply::apply;
 pub use faults::{FAULTS, Fault, FaultKind};
-pub use growth::Consequence;
+pub use growth::{Consequence, RestartReason};
 pub use validate::InputError;
 
 /// An input from outside. Servers are named `cluster/server`, clients by their name.

@@ -11,10 +11,8 @@ const MAX_SPANS: usize = 200;
 /// A fault, from its injection until nothing of it is left.
 #[derive(Debug, Clone, PartialEq)]
 pub struct FaultSpan {
-    /// What happened: "us-east/n1 is killed".
-    pub text: Arc<str>,
-    /// The input that has injected it; none if it has followed from another fault.
-    pub input: Option<Arc<Input>>,
+    /// What has begun it.
+    pub origin: FaultOrigin,
     /// Its beginning.
     pub from: Time,
     /// Its end; `None` while it lasts. A fault that is over at once ends at its beginning.
@@ -22,6 +20,25 @@ pub struct FaultSpan {
     /// The parts of the fault that are still active: a partition cuts many links, which can be healed one by
     /// one.
     active: Vec<Fault>,
+}
+
+/// The beginning of a [`FaultSpan`].
+#[derive(Debug, Clone, PartialEq)]
+pub enum FaultOrigin {
+    /// This input has injected it.
+    Injected(Arc<Input>),
+    /// This fault has followed from another.
+    Followed(Fault),
+}
+
+impl FaultSpan {
+    /// Returns the input that has injected it; none if it has followed from another fault.
+    pub fn input(&self) -> Option<&Input> {
+        match &self.origin {
+            FaultOrigin::Injected(input) => Some(input),
+            FaultOrigin::Followed(_) => None,
+        }
+    }
 }
 
 /// The last faults of a run, oldest first.
@@ -66,15 +83,13 @@ impl FaultSpans {
             unrecorded.retain(|fault| !span.active.contains(fault));
             span.to = span.active.is_empty().then_some(now);
         }
-        let text = match injected {
-            Some(Input::Fault(fault)) => Some(fault.sentence()),
-            Some(Input::Link { a, b, .. }) => Some(format!("the link {a} – {b} changes")),
-            _ => unrecorded.first().map(Fault::state),
+        let origin = match injected {
+            Some(input) => Some(FaultOrigin::Injected(Arc::new(input.clone()))),
+            None => unrecorded.first().cloned().map(FaultOrigin::Followed),
         };
-        if let Some(text) = text {
-            let input = injected.cloned().map(Arc::new);
+        if let Some(origin) = origin {
             let to = unrecorded.is_empty().then_some(now);
-            spans.push(FaultSpan { text: text.into(), input, from: now, to, active: unrecorded });
+            spans.push(FaultSpan { origin, from: now, to, active: unrecorded });
         }
         if spans.len() > MAX_SPANS
             && let Some(oldest) = spans.iter().position(|span| span.to.is_some())

@@ -66,7 +66,7 @@ pub use copy_log::CopyLog;
 pub use count::Count;
 pub use deliveries::{Acknowledgement, Deliveries, RedeliveryReason};
 pub use failovers::{Divergence, Side};
-pub use faults::FaultSpan;
+pub use faults::{FaultOrigin, FaultSpan};
 pub use harm::{FinishedTask, StreamHarm};
 pub use harm_log::{Eraser, Harm, HarmCause, HarmKind};
 pub use message_locations::{AckedMessage, LostMessage};

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::{ClientSpec, ClusterLink, LinkKind};
+use super::{ClientSpec, ClusterLink};
 
 /// A change of the topology of a running world.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -55,34 +55,5 @@ impl Growth {
     pub fn console(&self) -> Option<ClientSpec> {
         let Self::AddRegion { name, .. } = self else { return None };
         Some(ClientSpec::console_of(name))
-    }
-
-    /// Returns the change in a few words: "us-east gets another server".
-    pub fn sentence(&self) -> String {
-        let describe_link = |link: &ClusterLink| match link.kind {
-            LinkKind::Leaf => format!("a leaf link to {}", link.to),
-            LinkKind::Gateway => format!("a gateway to {}", link.to),
-        };
-        match self {
-            Self::AddRegion { name, link: None, .. } => format!("the region {name} starts"),
-            Self::AddRegion { name, link: Some(link), .. } => {
-                format!("the region {name} starts, with {}", describe_link(link))
-            }
-            Self::AddServer { cluster } => format!("{cluster} gets another server"),
-            Self::AddLink { link } => format!("{} gets {}", link.from, describe_link(link)),
-            Self::Deny { a, b, subjects } if subjects.is_empty() => {
-                format!("the leaf link {a} – {b} is set to carry all subjects")
-            }
-            Self::Deny { a, b, subjects } => {
-                format!("the leaf link {a} – {b} is set to deny {}", subjects.join(", "))
-            }
-            Self::Tag { server, .. } => format!("{server} gets new tags"),
-            Self::Retire { server } => format!("{server} is retired"),
-        }
-    }
-
-    /// Returns whether [`Self::sentence`] begins with a name, which keeps its case.
-    pub const fn begins_with_name(&self) -> bool {
-        !matches!(self, Self::AddRegion { .. } | Self::Deny { .. })
     }
 }

@@ -16,7 +16,8 @@ fn one_region_grows_to_three_regions_by_pointing() {
     let mut player = open_playground("replicas");
     let first = Entity::Cluster(ClusterId(0));
     let add = player.open_form(&first, "Add region", &[]).line();
-    assert!(consequences(&add, player.world())[0].text.contains("JetStream domain us-east"));
+    let warning = windtunnel_console::describe_consequence(&consequences(&add, player.world())[0]);
+    assert!(warning.contains("JetStream domain us-east"));
     let captions = player.run_ok(&add);
     assert_eq!(captions[0].0, "The region eu-west starts, with a leaf link to us-east.");
     assert!(!player.has_told(CRASHES), "{captions:#?}");

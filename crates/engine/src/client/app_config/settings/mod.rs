@@ -46,6 +46,7 @@ use crate::kernel::{Ratio, Span};
 
 use super::value::Value;
 use super::{Behaviour, Job, KvApp};
+pub use publisher::PER_SECOND;
 use publisher::PUBLISHER;
 use subscriber::SUBSCRIBER;
 use worker::WORKER;
@@ -130,38 +131,6 @@ fn find_setting<'a, T>(
     })
 }
 
-/// Describes changed settings, given by their names or labels, to follow the name of their app: "is switched
-/// off", "has a new setting: processing time 15s".
-pub fn describe_changes<T: AsRef<str>>(changes: &[(T, String)]) -> String {
-    let describe = |(name, value): &(T, String)| {
-        let name = name.as_ref();
-        let apps = Behaviour::KINDS.iter().filter_map(|kind| Behaviour::from_kind(kind).ok());
-        let setting = apps.flat_map(|app| app.settings()).find(|setting| setting.name == name);
-        let label = setting.map_or(name, |setting| setting.label).trim_start_matches("… ");
-        // "TTL" keeps its capitals.
-        let is_ordinary_word = label.chars().nth(1).is_some_and(char::is_lowercase);
-        let label = if is_ordinary_word { label.to_lowercase() } else { label.to_owned() };
-        format!("{label} {value}")
-    };
-    match changes {
-        [(name, value)] if name.as_ref().eq_ignore_ascii_case("running") => {
-            let on = bool::read(value).unwrap_or(true);
-            format!("is switched {}", if on { "on" } else { "off" })
-        }
-        [(name, value)] if name.as_ref() == publisher::PER_SECOND => match value.as_str() {
-            "0" => "stops publishing".to_owned(),
-            // It waits for each ack, so it may not reach that rate.
-            "1" => "is set to one message a second".to_owned(),
-            rate => format!("is set to {rate} messages a second"),
-        },
-        changes => {
-            let texts: Vec<String> = changes.iter().map(describe).collect();
-            let intro = if texts.len() == 1 { "has a new setting" } else { "has new settings" };
-            format!("{intro}: {}", texts.join(", "))
-        }
-    }
-}
-
 impl Behaviour {
     /// The kinds of behaviours.
     pub const KINDS: [&str; 7] =
@@ -191,7 +160,7 @@ impl Behaviour {
         match self {
             Self::Publisher(_) => {
                 let settings = PUBLISHER.iter().map(|entry| entry.setting);
-                settings.filter(|setting| setting.name != publisher::PER_SECOND).collect()
+                settings.filter(|setting| setting.name != PER_SECOND).collect()
             }
             Self::Worker(_) => WORKER.iter().map(|entry| entry.setting).collect(),
             Self::Subscriber(_) => SUBSCRIBER.iter().map(|entry| entry.setting).collect(),
@@ -318,19 +287,6 @@ mod tests {
         let create = worker.create.expect("it makes its consumer");
         assert_eq!(create.ack_wait, Some(Span::secs(5)));
         assert_eq!(create.backoff, [Span::secs(1), Span::secs(5)]);
-    }
-
-    #[test]
-    fn a_change_is_told_in_words_and_not_with_internal_names() {
-        for (name, value, expected) in [
-            ("running", "no", "is switched off"),
-            ("running", "on", "is switched on"),
-            ("in-progress", "4s", "has a new setting: send in progress every 4s"),
-            ("nak-delay", "1s", "has a new setting: nak delay 1s"),
-            ("ack-wait", "5s", "has a new setting: ack wait 5s"),
-        ] {
-            assert_eq!(describe_changes(&[(name, value.to_owned())]), expected);
-        }
     }
 
     #[test]

@@ -9,7 +9,7 @@ use super::steps::{INTERVALS, LIMITS};
 use super::{AppSetting, SettingAccess, SettingKind};
 
 /// The setting that is another way to write `every` and `running` together. The page does not list it.
-pub(super) const PER_SECOND: &str = "per-second";
+pub const PER_SECOND: &str = "per-second";
 
 /// A second, in nanoseconds.
 const SECOND: u64 = 1_000_000_000;

@@ -8,20 +8,69 @@ use crate::world::{ClusterId, Growth, LinkKind, World};
 
 /// A consequence of a growth.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Consequence {
-    /// One or two sentences.
-    pub text: String,
-    /// True if stored messages are lost.
-    pub loses_data: bool,
+pub enum Consequence {
+    /// The servers of a cluster restart, one at a time.
+    Restart {
+        /// The cluster's name.
+        cluster: String,
+        /// The number of its servers before the growth.
+        servers: usize,
+        /// The change that needs the restart.
+        reason: RestartReason,
+    },
+    /// A standalone server joins others, and deletes these streams.
+    OrphanedStreams(Vec<String>),
+    /// The meta group gets the servers of another cluster.
+    LargerMetaGroup {
+        /// The number of its servers afterwards.
+        voters: usize,
+        /// The number of them that form a majority.
+        quorum: usize,
+    },
+    /// A new leaf reaches the other regions only through its hub.
+    DependsOnHub {
+        /// The new cluster.
+        leaf: String,
+        /// The cluster that it is linked to.
+        hub: String,
+    },
+    /// A new link joins two clusters that can already reach each other.
+    Loop {
+        /// The cluster at which the link starts.
+        from: String,
+        /// The cluster at its other end.
+        to: String,
+    },
+    /// A server leaves its groups for good.
+    Retired {
+        /// The server, as `cluster/server`.
+        server: String,
+    },
+    /// These streams lose a replica, and no server is left to take it over.
+    MissingReplica(Vec<String>),
+    /// These streams lose their only replica.
+    OnlyReplicaLost(Vec<String>),
+}
+
+/// A change of a server's configuration that a reload cannot make.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum RestartReason {
+    /// A standalone server becomes part of a cluster.
+    Clustering,
+    /// It gets its first gateway.
+    FirstGateway,
+    /// It gets this JetStream domain.
+    Domain(String),
+    /// It opens a port for leaf links.
+    LeafPort,
+    /// One of its leaf links carries other subjects.
+    LeafSubjects,
 }
 
 impl Consequence {
-    const fn note(text: String) -> Self {
-        Self { text, loses_data: false }
-    }
-
-    const fn loss(text: String) -> Self {
-        Self { text, loses_data: true }
+    /// Returns whether stored messages are lost.
+    pub const fn loses_data(&self) -> bool {
+        matches!(self, Self::OrphanedStreams(_) | Self::OnlyReplicaLost(_))
     }
 }
 
@@ -38,7 +87,11 @@ impl World {
                 |id| Some((self.server(id)?.config_file(), grown.server(id)?.config_file()));
             let mut files = self.processes_of(at).filter_map(files);
             if let Some((old, new)) = files.find(|(old, new)| old.needs_restart_for(new)) {
-                consequences.push(restart_note(&cluster.name, old, new));
+                consequences.push(Consequence::Restart {
+                    cluster: cluster.name.clone(),
+                    servers: old.members.len(),
+                    reason: restart_reason(old, new),
+                });
                 if new.is_clustered() && !old.is_clustered() {
                     consequences.extend(self.orphaned_streams(old.me));
                 }
@@ -54,19 +107,12 @@ impl World {
             Growth::AddRegion { link: Some(link), .. } if link.kind == LinkKind::Gateway => {
                 let added = ClusterId(self.topology.clusters.len());
                 let voters = grown.peers_of(added).count();
-                consequences.push(Consequence::note(format!(
-                    "The meta group grows to {voters} servers. Streams and consumers can then be \
-                     created only while at least {} of these servers can reach each other.",
-                    voters / 2 + 1
-                )));
+                consequences.push(Consequence::LargerMetaGroup { voters, quorum: voters / 2 + 1 });
             }
             Growth::AddRegion { link: Some(_), .. } => consequences.extend(grown.hub_dependency()),
             Growth::AddLink { link } if self.are_connected(&link.from, &link.to) => {
-                consequences.push(Consequence::note(format!(
-                    "{} and {} can already reach each other. Leaf links must not form a loop: servers \
-                     that detect a loop close a link and try again every 30 s.",
-                    link.from, link.to
-                )));
+                consequences
+                    .push(Consequence::Loop { from: link.from.clone(), to: link.to.clone() });
             }
             _ => {}
         }
@@ -76,36 +122,26 @@ impl World {
     /// Returns the note that the newest leaf depends on its hub, if the hub is linked to other regions too.
     fn hub_dependency(&self) -> Option<Consequence> {
         let (link, earlier) = self.topology.links.split_last()?;
-        let leaf = &link.from;
         let hub = &link.to;
         if !earlier.iter().any(|other| other.from == *hub || other.to == *hub) {
             return None;
         }
-        Some(Consequence::note(format!(
-            "{leaf} reaches the other regions only through {hub}. While {hub} is down, {leaf} is cut off."
-        )))
+        Some(Consequence::DependsOnHub { leaf: link.from.clone(), hub: hub.clone() })
     }
 
     /// Returns the warning that a standalone server loses its streams when it joins a cluster.
     fn orphaned_streams(&self, server: ProcId) -> Option<Consequence> {
-        let streams: Vec<&str> = self.server(server)?.streams().map(|(name, _)| &**name).collect();
+        let streams: Vec<String> =
+            self.server(server)?.streams().map(|(name, _)| name.to_string()).collect();
         if streams.is_empty() {
             return None;
         }
-        Some(Consequence::loss(format!(
-            "A standalone server deletes its streams when it joins other servers, because the meta group \
-             does not know about these streams. First back up {}, or create mirrors in another region.",
-            streams.join(", ")
-        )))
+        Some(Consequence::OrphanedStreams(streams))
     }
 
     /// Returns what happens to the streams of a server that is retired.
     fn retirement_consequences(&self, server: ProcId) -> Vec<Consequence> {
-        let name = self.name(server);
-        let mut consequences = vec![Consequence::note(format!(
-            "{name} no longer counts towards a majority and cannot come back. Other servers take over \
-             its replicas."
-        ))];
+        let mut consequences = vec![Consequence::Retired { server: self.name(server).to_owned() }];
         let other_servers =
             self.cluster_of(server).map_or(0, |at| self.processes_of(at).count() - 1);
         let mut lost = Vec::new();
@@ -122,16 +158,10 @@ impl World {
             }
         }
         if !under_replicated.is_empty() {
-            let under_replicated = under_replicated.join(", ");
-            consequences.push(Consequence::note(format!(
-                "Until you add a server, one replica is missing from {under_replicated}."
-            )));
+            consequences.push(Consequence::MissingReplica(under_replicated));
         }
         if !lost.is_empty() {
-            let lost = lost.join(", ");
-            consequences.push(Consequence::loss(format!(
-                "This server holds the only replica of {lost}, which will start again with no messages."
-            )));
+            consequences.push(Consequence::OnlyReplicaLost(lost));
         }
         consequences
     }
@@ -151,26 +181,19 @@ impl World {
     }
 }
 
-/// Returns the restart of a cluster whose servers get a new configuration, with its reason.
-fn restart_note(cluster: &str, old: &ServerConfig, new: &ServerConfig) -> Consequence {
-    let change = if old.is_clustered() != new.is_clustered() {
-        "make a server part of a cluster".to_owned()
+/// Returns the reason why a server must restart for its new configuration.
+fn restart_reason(old: &ServerConfig, new: &ServerConfig) -> RestartReason {
+    if old.is_clustered() != new.is_clustered() {
+        RestartReason::Clustering
     } else if old.gateways.is_empty() != new.gateways.is_empty() {
-        "add the first gateway".to_owned()
+        RestartReason::FirstGateway
     } else if let Some(domain) = &new.domain
         && old.domain != new.domain
     {
-        format!(
-            "give it the JetStream domain {domain}, which other regions use to reach its streams"
-        )
+        RestartReason::Domain(domain.to_string())
     } else if old.accepts_leafs != new.accepts_leafs {
-        "open a port for leaf links".to_owned()
+        RestartReason::LeafPort
     } else {
-        "change the subjects that a leaf link carries".to_owned()
-    };
-    let restarts = match old.members.len() {
-        1 => format!("The server in {cluster} restarts"),
-        _ => format!("The servers in {cluster} restart one at a time"),
-    };
-    Consequence::note(format!("{restarts}: a reload cannot {change}."))
+        RestartReason::LeafSubjects
+    }
 }

@@ -12,7 +12,7 @@ use crate::world::{ClusterId, Configure, Growth, NodeInput, World};
 
 use super::InputError;
 
-pub use consequences::Consequence;
+pub use consequences::{Consequence, RestartReason};
 
 /// The time between the restarts of two servers of a meta group: enough for the first to start and catch up.
 const RESTART_INTERVAL: Span = Span::secs(2);

@@ -90,7 +90,8 @@ fn a_new_leaf_depends_on_its_hub_and_a_dead_server_leads_nothing() {
     let mut player = open_topology(two_regions());
     let line = player.open_form(&Entity::Cluster(US), "Add region", &[]).line();
     let all = windtunnel_console::consequences(&line, player.world());
-    assert_contains(&all.last().unwrap().text, "reaches the other regions only through us-east");
+    let last = windtunnel_console::describe_consequence(all.last().unwrap());
+    assert_contains(&last, "reaches the other regions only through us-east");
 
     let has_leader = |player: &Player| {
         let seen = inspect(player.world(), &Entity::Cluster(US), 1, &[]);
