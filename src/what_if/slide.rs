@@ -1,4 +1,4 @@
-//! The slide of a prepared what-if, which covers the page: its question alone, then both runs with the answer.
+//! The slide of a prepared what-if, which covers the page: its question, then both runs with the answer.
 
 use std::sync::Arc;
 

@@ -109,8 +109,8 @@ impl WhatIf {
         self.rest_at_end(stage);
     }
 
-    /// Returns the pictures of both runs at the moment of the prepared what-if, each for a room of this size in
-    /// pixels. They are plain like a figure, and enlarged for an audience.
+    /// Returns the pictures of both runs at the moment of the prepared what-if, each for a room of this
+    /// size in pixels. They are plain like a figure, and enlarged for an audience.
     pub fn answer_pictures(&self, player: &Player, width: f64, height: f64) -> Option<[Still; 2]> {
         let moment = self.pair.as_ref()?.moment.as_ref()?;
         let has_regions = moment.worlds[0].topology().clusters.len() > 1;

@@ -68,7 +68,7 @@ pub static FAULT_VICTIM: ChangeKind = ChangeKind {
     value_type: ValueType::Choice(&[
         "the leader",
         "a follower",
-        "all servers",
+        "its whole cluster",
         "the leader and a follower",
         "two followers",
     ]),
@@ -77,7 +77,7 @@ pub static FAULT_VICTIM: ChangeKind = ChangeKind {
         "a follower",
         "the leader and a follower",
         "two followers",
-        "all servers",
+        "its whole cluster",
     ],
     label: Label::Text("with the fault on {}"),
     note: "A stream needs an election only if its leader fails, and stops without a majority. Chance \

@@ -64,9 +64,11 @@ impl ServerMapping {
                 Input::Restart { process: self.get(FaultFamily::Down, process)? }
             }
             Input::Grow(Growth::Retire { server }) => {
-                let server = self
+                let hit = self
                     .get(FaultFamily::Down, server)
                     .map_err(|_| format!("{server} is not down"))?;
+                // After a fault on several servers, the stand-in is their cluster, which cannot be retired.
+                let server = if world.cluster_id(&hit).is_some() { server.clone() } else { hit };
                 Input::Grow(Growth::Retire { server })
             }
             Input::Resume { process } => {
