@@ -1,4 +1,4 @@
-//! The Leptos page. Components draw what `view::ViewModel` says and dispatch `PlayerCommand`s; they compute
+//! The Leptos page. Components draw what the `ViewModel` says and dispatch `PlayerCommand`s; they compute
 //! nothing about the world themselves.
 //!
 //! The folders, lowest first; each uses only those before it: `browser`, `widgets`, `state` (with the handle

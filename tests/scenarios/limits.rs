@@ -2,7 +2,6 @@
 //! change nothing.
 
 use serde_json::{Value, json};
-use windtunnel_console::{CommandState, Session};
 use windtunnel_engine::client::{Call, Draft};
 use windtunnel_engine::kernel::{LoggedInput, Span, Time};
 use windtunnel_engine::server::{Note, SourcingNote};
@@ -302,25 +301,6 @@ fn a_link_cannot_have_a_flood_of_operations_in_one_input() {
         1,
     );
     assert_names(&SavedRun::decode(&link.encode()).map(drop).unwrap_err(), "at most 65536 bytes");
-}
-
-#[test]
-fn a_command_beyond_a_limit_fails() {
-    let mut world = World::new(worlds::one_order()).unwrap();
-    let mut session = Session::new("cli");
-    for (line, limit) in [
-        (format!("nats sub {}", long()), TOO_LONG),
-        (format!("nats consumer info ORDERS {}", "x".repeat(4_090)), TOO_LONG),
-        (format!("nats server mappings '*' '$1.$1' {}", "x".repeat(3_000)), TOO_LONG),
-    ] {
-        for input in session.enter(&line, &world) {
-            world.try_apply_input(&input).unwrap();
-        }
-        session.run(&mut world, Span::secs(1));
-        let output = session.render(session.entries().last().unwrap(), &world);
-        assert_eq!(output.state, CommandState::Failed, "{line:.30}");
-        assert_names(&format!("{:?}", output.lines), limit);
-    }
 }
 
 #[test]

@@ -1,14 +1,10 @@
-//! The page's picture of two clusters: every event has a caption, every line and every state its place.
+//! Two clusters with a mirror: their run is repeatable, and every event between them has a caption.
 
 use windtunnel_engine::kernel::{EventKind, Span};
 use windtunnel_engine::server::Frame;
 use windtunnel_engine::world::faults::CUT;
 use windtunnel_engine::world::{ClusterId, History, Input, World};
 use windtunnel_events::wire;
-use windtunnel_model::{LayoutHints, LinkKind};
-use windtunnel_panels::inspect;
-use windtunnel_player::{Player, PlayerCommand};
-use windtunnel_query::Entity;
 use windtunnel_query::names::Names;
 use windtunnel_testing::worlds;
 
@@ -70,38 +66,6 @@ fn every_event_between_two_clusters_has_a_caption() {
         }
     }
     assert!(over_leafs > 50, "{over_leafs}");
-}
-
-#[test]
-fn two_clusters_stand_apart_and_are_joined_by_the_links_in_use() {
-    for (width, height) in [(1440.0, 700.0), (820.0, 420.0), (390.0, 500.0)] {
-        let mut player = Player::new(World::new(worlds::two_regions()).unwrap());
-        let hints = LayoutHints { width, height, ..player.view().hints() };
-        player.dispatch(PlayerCommand::SetHints(hints));
-        assert_eq!(player.view_model().stage.links.len(), 1, "one line while they are folded");
-        for cluster in [0, 1].map(ClusterId) {
-            player.dispatch(PlayerCommand::Fold(cluster));
-        }
-        let model = player.view_model();
-        let stage = &model.stage;
-        let leafs: Vec<_> = stage.links.iter().filter(|l| l.kind == LinkKind::Leaf).collect();
-        assert_eq!(leafs.len(), 1, "one line stands for the connections of all servers");
-        assert!(leafs.iter().all(|link| link.connected));
-        let unfolded = stage.clusters.iter().filter(|cluster| !cluster.fold.folded).count();
-        assert!(unfolded > 0);
-        assert_eq!(stage.links.iter().filter(|l| l.kind == LinkKind::Route).count(), 3 * unfolded);
-        let world = player.world();
-        let [a, b] = leafs[0].ends;
-        for entity in [Entity::link(a, b), Entity::Server(a), Entity::Server(b)] {
-            assert!(inspect::inspect(world, &entity, 50, &[]).is_some());
-        }
-        for (n, one) in stage.servers.iter().enumerate() {
-            for other in stage.servers.iter().skip(n + 1) {
-                let apart = one.centre.distance(other.centre);
-                assert!(apart > one.radius + other.radius, "{width}x{height}: servers overlap");
-            }
-        }
-    }
 }
 
 /// In a leaf cluster, a server exchanges messages with the hub only over its own leaf connection: so does

@@ -99,6 +99,7 @@ pub(crate) fn app_event(out: CaptionBuilder, event: &KvAppEvent) -> CaptionBuild
     }
 }
 
+/// Describes the result of a call to a bucket in a few words, such as "revision 3".
 pub fn result_text(got: &KvResult) -> String {
     match got {
         KvResult::Done => "done".to_owned(),

@@ -1,4 +1,5 @@
-//! Captions: one plain sentence in the present tense for each event, with names and reasons.
+//! Captions: one plain sentence in the present tense for each event, with names and reasons. This
+//! crate must never know the stage, the menus or the player, which decides when a caption is shown.
 //!
 //! [`event`] describes a single event; `hop` picks the most important event of a step and describes it
 //! together with the others. Both can be asked long afterwards, so they get a [`Past`] and no world. A

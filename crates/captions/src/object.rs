@@ -76,6 +76,7 @@ pub(crate) fn ended(
     }
 }
 
+/// Describes the result of a call to an object store in a few words, such as "it is deleted".
 pub fn result_text(done: &ObjectResult) -> String {
     match done {
         ObjectResult::Bucket(info) => {

@@ -25,6 +25,7 @@ pub struct KindInfo {
 /// How the diagram marks a kind of event.
 #[derive(Debug, Clone, Copy)]
 pub struct EventMark {
+    /// The symbol that stands for the event on its lane.
     pub kind: MarkKind,
     /// True if the event is a step of its own.
     pub(crate) is_step: bool,

@@ -1,4 +1,7 @@
 //! The events of the trace as the page sees them: their kinds, their filters, and those that count as steps.
+//!
+//! This crate must never know where an event is drawn, which sentence describes it, or which moment the
+//! player shows.
 
 pub mod api_name;
 pub mod filter;

@@ -18,6 +18,7 @@ const MAX_EVENTS_SEARCHED: usize = 20_000;
 /// The part of one server in a message's path.
 #[derive(Debug, Clone, Copy)]
 pub struct TraceHop<'a> {
+    /// The server that reports this hop.
     pub at: ProcId,
     /// The process from which it got the message.
     pub from: Option<ProcId>,

@@ -13,7 +13,9 @@ use windtunnel_query::format::count;
 /// A pull request.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Pull {
+    /// The name of the consumer's stream, from the request's subject.
     pub stream: Arc<str>,
+    /// The name of the consumer that is asked for messages.
     pub consumer: Arc<str>,
     /// The number of messages it asks for.
     pub batch: u64,
@@ -43,14 +45,20 @@ impl Pull {
 pub struct AckMessage {
     /// The delivery it is for.
     pub delivery: Delivery,
+    /// What the client says about that delivery.
     pub kind: AckKind,
 }
 
+/// A client's answer to a delivery, as the payload of its ack message gives it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum AckKind {
+    /// The message is processed. Any payload that is none of the others counts as this.
     Ack,
+    /// `-NAK`: the message is to be delivered again.
     Nak,
+    /// `+TERM`: the message is not processed, and must not be delivered again.
     Term,
+    /// `+WPI`: the work goes on, so the ack wait starts again.
     InProgress,
 }
 

@@ -63,6 +63,7 @@ impl Hop {
 pub struct VisibleEvent {
     /// The event in the trace.
     pub event: EventId,
+    /// The virtual time at which it happened.
     pub at: Time,
     /// How the event appears on the page.
     pub appearance: Appearance,
@@ -71,8 +72,11 @@ pub struct VisibleEvent {
 /// The stop or start of a process.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct LifecycleEvent {
+    /// The event in the trace.
     pub event: EventId,
+    /// The server or application that stops or starts.
     pub process: ProcId,
+    /// The virtual time of the change.
     pub at: Time,
     /// True if the process runs from then on.
     pub up: bool,

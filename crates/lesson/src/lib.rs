@@ -49,6 +49,8 @@ pub mod glossary;
 pub mod guessing;
 pub mod index;
 mod kv_status;
+#[cfg(test)]
+mod last_call_tests;
 pub mod limits;
 pub mod model;
 pub mod page;

@@ -1,4 +1,7 @@
 //! The actions that the page offers for the selected thing, and the commands that they stand for.
+//!
+//! This crate only proposes inputs and command lines; the player runs them. It must never know the player or
+//! the captions, and knows the stage only as data of the view model.
 
 pub mod add_app;
 pub mod add_menu;
@@ -14,3 +17,5 @@ mod move_app;
 pub mod quick_faults;
 pub mod run_until;
 pub mod table;
+#[cfg(test)]
+mod tests;

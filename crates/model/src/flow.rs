@@ -61,6 +61,7 @@ pub struct AppArrow {
 pub struct CopyPath {
     /// The name of the consumer that delivers them.
     pub consumer: Arc<str>,
+    /// The stream from which they are copied.
     pub origin: Entity,
     /// The region of the copy.
     pub to: ClusterId,

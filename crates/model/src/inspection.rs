@@ -379,6 +379,7 @@ pub struct Action {
 }
 
 impl Action {
+    /// Creates an action, which is marked as a fault if its kind injects one.
     pub fn new(label: impl Into<String>, kind: ActionKind, input: Input) -> Self {
         Self { label: label.into(), fault: matches!(kind, ActionKind::Fault(_)), kind, input }
     }

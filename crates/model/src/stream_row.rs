@@ -132,6 +132,7 @@ impl StreamRow {
         self.message_cells().chain(rows.flat_map(|row| &row.cells))
     }
 
+    /// Returns the cells of the stream, of its replicas and of its card, to change them.
     pub fn all_cells_mut(&mut self) -> impl Iterator<Item = &mut Cell> {
         let replicas = self.replicas.iter_mut().flat_map(|row| &mut row.cells);
         let rows = self.card.iter_mut().flat_map(|card| &mut card.rows);

@@ -21,6 +21,7 @@ const MAX_TOPICS: usize = 1_000;
 /// One of several sources of a stream. All messages that come from it have the same colour.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Origin {
+    /// The stream from which the messages are copied.
     pub stream: StreamKey,
     /// Its name with its region.
     pub name: Arc<str>,

@@ -18,6 +18,7 @@ const SUBJECT_CYCLE: u64 = 6;
 /// The stream that an application reads.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Reading {
+    /// The stream's name, without its cluster.
     pub stream: Arc<str>,
     /// The consumer, if the application has named one.
     pub consumer: Option<Arc<str>>,
@@ -30,6 +31,7 @@ pub struct Uses {
     pub writes: Vec<Arc<str>>,
     /// The streams of its latest writes by hand, of which `writes` has only the last.
     pub recent_writes: Vec<Arc<str>>,
+    /// The stream from which it gets messages, if there is one.
     pub reads: Option<Reading>,
 }
 

@@ -55,10 +55,12 @@ pub enum Entity {
 }
 
 impl Entity {
+    /// Returns the message that a stream has at this sequence. The message need not exist.
     pub fn message(cluster: ClusterId, stream: &Arc<str>, seq: u64) -> Self {
         Self::Message { cluster, stream: Arc::clone(stream), seq }
     }
 
+    /// Returns the consumer of a stream that has this name. The consumer need not exist.
     pub fn consumer(cluster: ClusterId, stream: &Arc<str>, name: &Arc<str>) -> Self {
         Self::Consumer { cluster, stream: Arc::clone(stream), name: Arc::clone(name) }
     }

@@ -235,6 +235,7 @@ impl<'a> Flow<'a> {
         origin(self.source)
     }
 
+    /// Returns whether the copy is a mirror, which keeps the origin's sequences, rather than a source.
     pub const fn is_mirror(&self) -> bool {
         matches!(self.kind, Kind::Mirror)
     }

@@ -27,20 +27,25 @@ const MAX_CALLS_SEARCHED: usize = 12;
 pub enum Holding {
     /// The messages of a worker, the one that it works on first.
     Tasks {
+        /// The messages that it holds; after a crash, those that it held then.
         tasks: Vec<Arc<Task>>,
         /// The start and the end of that work.
         work: Option<Range<Time>>,
     },
     /// The values of a watcher, by key.
     Values {
+        /// The keys that it watches, with wildcards: `db.*`. Several filters are joined by commas.
         pattern: String,
+        /// The latest value that it has received for each key. Deleted keys are left out.
         values: BTreeMap<String, String>,
     },
+    /// The object that its latest call puts or gets.
     Object(Transfer),
 }
 
 /// The put or get of an object.
 pub struct Transfer {
+    /// The object's name in its store.
     pub name: String,
     /// The id of the upload; empty while it is not known.
     pub nuid: String,
@@ -48,19 +53,26 @@ pub struct Transfer {
     pub size: u64,
     /// For each chunk, whether the application has it, or the ack for it.
     pub chunks: Vec<bool>,
+    /// How far the call has come, or how it ended.
     pub progress: Progress,
 }
 
 /// The progress of a transfer.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Progress {
+    /// A put has no outcome yet.
     Sending,
+    /// A put has stored the object.
     Sent,
+    /// A put has failed, possibly after some chunks were stored.
     NotSent,
     /// This many bytes have arrived.
     Receiving(u64),
+    /// A get has received the whole object, intact.
     DigestMatches,
+    /// A get has ended with bytes that do not have the object's digest.
     DigestDiffers,
+    /// A get has failed for another reason than the digest.
     NotReceived,
 }
 

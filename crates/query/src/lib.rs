@@ -1,7 +1,7 @@
 //! Read-only questions about a world, whose answers several parts of the page need.
 //!
-//! [`Entity`], [`names`] and [`format`](mod@format) are the vocabulary of all crates above this one. It
-//! knows nothing of coordinates or colours.
+//! [`Entity`], [`names`] and [`format`](mod@format) are the vocabulary of all crates above this one. It must
+//! never know coordinates, colours or the player, and it never changes a world.
 
 pub mod activity;
 pub mod app_streams;

@@ -18,8 +18,11 @@ pub struct Names<'a> {
 /// A frame, with the event in which it was sent.
 #[derive(Clone, Copy)]
 pub struct SentFrame<'a> {
+    /// The event of its sending, which has the sender and the time.
     pub event: &'a Event,
+    /// The process at the other end of the link.
     pub to: ProcId,
+    /// The data on the link.
     pub frame: &'a Frame,
 }
 
@@ -110,6 +113,7 @@ impl<'a> Names<'a> {
         self.trace().get(id)
     }
 
+    /// Returns whether a process is a server rather than an application.
     pub fn is_server(&self, process: ProcId) -> bool {
         self.world.server(process).is_some()
     }

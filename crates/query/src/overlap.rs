@@ -10,6 +10,7 @@ const BUCKET_SUBJECTS: &str = "$KV.>";
 /// Another stream that stores publishes of a stream as well.
 #[derive(Debug, Clone)]
 pub struct Overlap<'a> {
+    /// The stream that gets the same publishes over the link.
     pub other: StreamView<'a>,
     /// The subjects that both have: the narrower of the two patterns.
     pub subject: &'a str,

@@ -11,6 +11,7 @@ use crate::names::Names;
 pub struct Partition {
     /// The indices of its links in the list of faults.
     pub links: Vec<usize>,
+    /// Its description, with the smaller side first: "n1 is cut off from n2 and n3".
     pub text: String,
 }
 

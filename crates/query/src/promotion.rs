@@ -20,11 +20,13 @@ const MAX_COMPARED: usize = 1_000;
 /// A stream that was a mirror.
 #[derive(Debug, Clone)]
 pub struct Promoted<'a> {
+    /// The stream as it is now, after its promotion.
     pub stream: StreamView<'a>,
     /// The origin as its configuration named it.
     pub source: &'a StreamSource,
     /// The last sequence that it had from there.
     pub seq: u64,
+    /// The cluster in which `source` looks for the origin.
     pub origin_cluster: ClusterId,
     /// The stream that has the origin's name now.
     pub origin: Origin<'a>,
@@ -33,6 +35,7 @@ pub struct Promoted<'a> {
 /// The messages of an old origin that its promoted mirror lacks.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Missing {
+    /// Their number, whether they were acknowledged or not.
     pub messages: u64,
     /// Those of them whose publisher got an ack, which the results count as left behind.
     pub acknowledged: u64,

@@ -94,6 +94,7 @@ impl Retry {
 /// A mirror or source whose next attempt is several seconds away.
 #[derive(Debug, Clone, Copy)]
 pub struct LongWait<'a> {
+    /// The mirror or source that waits to contact its origin again.
     pub copy: SourcingView<'a>,
     /// The time until that attempt.
     pub left: Span,

@@ -1,4 +1,4 @@
-//! The contents of a stream: the only place where this layer accesses the message store.
+//! The contents of a stream, as they are read from its message store.
 
 use std::sync::Arc;
 

@@ -1,5 +1,5 @@
 //! Turns the view model into shapes: trees of SVG elements as plain data. The page puts them into the DOM;
-//! nothing here needs a browser.
+//! this crate must never know the browser, nor look into a world: all that it draws is in the model.
 //!
 //! The stage is [`background`], [`topology`] and [`motion()`], in this order. Colours and most strokes come
 //! from the style sheets, by class.

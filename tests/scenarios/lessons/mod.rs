@@ -11,7 +11,6 @@ mod random;
 mod round_trips;
 mod solutions;
 mod talks;
-mod typed;
 mod what_if;
 
 use std::fs;

@@ -1,4 +1,5 @@
-//! The line below the caption: what is still to come, or what blocks it. `query/pending` finds these things.
+//! The line below the caption: what is still to come, or what blocks it. `windtunnel_query::pending` finds
+//! these things.
 
 mod reachability;
 mod work;

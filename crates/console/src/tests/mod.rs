@@ -8,6 +8,7 @@ mod heavy;
 mod interrupt;
 mod invocations;
 mod kv;
+mod limits;
 mod mirrors;
 mod natscli;
 mod object;

@@ -22,6 +22,8 @@ pub mod program;
 mod raft_log;
 mod server;
 mod stream;
+#[cfg(test)]
+mod tests;
 
 use windtunnel_engine::world::World;
 use windtunnel_model::{Inspection, Section, Token};

@@ -1,7 +1,6 @@
-//! Every kind of thing has an inspection, which marks changes.
+//! The inspector from one hop to the next.
 
-use windtunnel_engine::kernel::{EventId, ProcId};
-use windtunnel_model::{LogMark, MarkState, Section, StripState, Tab, TimerKind};
+use windtunnel_model::{LogMark, MarkState, Section};
 use windtunnel_panels::inspect::{DEFAULT_ROWS, inspect};
 
 use super::*;
@@ -11,79 +10,6 @@ fn player() -> Player {
     player.publish("checkout");
     player.dispatch(PlayerCommand::StepOver);
     player
-}
-
-fn one_of_each(world: &World) -> Vec<Entity> {
-    let process = |name: &str| world.process(name).unwrap();
-    let all = vec![
-        Entity::Cluster(ClusterId(0)),
-        Entity::Server(process("us-east/n1")),
-        Entity::App(process("audit")),
-        stream_in(US, "ORDERS"),
-        Entity::Message { cluster: US, stream: "ORDERS".into(), seq: 1 },
-        Entity::Consumer { cluster: US, stream: "ORDERS".into(), name: "work".into() },
-        Entity::Flow { cluster: US, stream: "COPY".into(), source: 0 },
-        Entity::link(process("us-east/n1"), process("us-east/n2")),
-        Entity::Event(EventId(0)),
-    ];
-    // A new kind must be added above as well: without it, this does not compile.
-    for entity in &all {
-        match entity {
-            Entity::Cluster(_)
-            | Entity::Server(_)
-            | Entity::App(_)
-            | Entity::Stream { .. }
-            | Entity::Message { .. }
-            | Entity::Consumer { .. }
-            | Entity::Flow { .. }
-            | Entity::Link(..)
-            | Entity::Event(_) => {}
-        }
-    }
-    all
-}
-
-#[test]
-fn every_kind_of_thing_can_be_inspected() {
-    let mut player = with_consumer();
-    player.play_line("nats stream add COPY --mirror ORDERS --defaults");
-    let world = player.world();
-    let origin = inspect(world, &stream_in(US, "ORDERS"), DEFAULT_ROWS, &[]);
-    assert_contains(&format!("{origin:?}"), "internal, for mirror COPY");
-    let mirror = format!("{:?}", inspect(world, &stream_in(US, "COPY"), DEFAULT_ROWS, &[]));
-    assert_contains(&mirror, "Mirror of");
-    assert_contains(&mirror, "JS_MIRROR_");
-    for entity in one_of_each(world) {
-        let inspection = inspect(world, &entity, DEFAULT_ROWS, &[])
-            .unwrap_or_else(|| panic!("{entity:?} has none"));
-        assert_eq!(inspection.entity, entity);
-        assert!(!inspection.title.is_empty() && !inspection.tabs.is_empty(), "{entity:?}");
-        for Tab { name, sections } in &inspection.tabs {
-            assert!(!sections.is_empty(), "{entity:?}: {name} is empty");
-            for section in sections {
-                if let Section::Table { columns, rows, .. } = section {
-                    assert!(rows.iter().all(|row| row.cells.len() == columns.len()), "{name}");
-                }
-            }
-        }
-        assert!(inspection.stats.len() <= 4);
-    }
-}
-
-#[test]
-fn what_is_not_there_has_no_inspection() {
-    let player = player();
-    let world = player.world();
-    for entity in [
-        Entity::Cluster(ClusterId(5)),
-        Entity::Server(ProcId(99)),
-        Entity::App(ProcId(0)),
-        stream_in(US, "NOPE"),
-        Entity::Consumer { cluster: US, stream: "ORDERS".into(), name: "NOPE".into() },
-        Entity::Event(EventId(u64::MAX)),
-    ] {
-        assert!(inspect(world, &entity, DEFAULT_ROWS, &[]).is_none(), "{entity:?}");
-    }
 }
 
 #[test]
@@ -121,33 +47,6 @@ fn with_consumer() -> Player {
         "nats consumer next ORDERS work --no-ack",
     ]);
     player
-}
-
-#[test]
-fn a_consumer_is_seen_on_its_stream_row_and_in_its_inspection() {
-    let mut player = with_consumer();
-    player.dispatch(PlayerCommand::Fold(US));
-    let entity = Entity::Consumer { cluster: US, stream: "ORDERS".into(), name: "work".into() };
-    player.click(entity);
-    let model = player.view_model();
-    let row = &model.stage.stream_rows[0];
-    let mark = &row.consumers[0];
-    assert!(mark.selected && mark.has_leader && !mark.paused);
-    assert_contains(&mark.a11y, "1 ack pending");
-    let states: Vec<MarkState> =
-        mark.lane.as_ref().unwrap().marks.iter().map(|it| it.state).collect();
-    assert_eq!(states, [MarkState::Done, MarkState::AckPending, MarkState::Undelivered]);
-    let spoken = "message 1: done; message 2: awaiting an ack; message 3: not yet delivered; message 3 is next";
-    assert!(mark.a11y.ends_with(spoken), "{}", mark.a11y);
-    let [wait] = model.motion.countdowns.as_slice() else { panic!("{:?}", model.motion) };
-    assert_eq!((&wait.owner, wait.kind), (&row.replicas[0].cells[1].entity, TimerKind::AckWait));
-    assert!(wait.filled > 0.9, "{wait:?}");
-    let inspection = model.inspection.unwrap();
-    let stats: Vec<&str> = inspection.stats.iter().map(|stat| stat.value.as_str()).collect();
-    assert_eq!(stats, ["1", "1", "0", "0"]);
-    let Section::Strip { cells, .. } = &inspection.tabs[0].sections[0] else { panic!("no strip") };
-    let states: Vec<StripState> = cells.iter().map(|cell| cell.state).collect();
-    assert_eq!(states, [StripState::Done, StripState::Out, StripState::Next]);
 }
 
 #[test]
@@ -200,20 +99,4 @@ fn the_raft_log_is_listed_entry_by_entry_as_far_as_each_member_is() {
     use LogMark::{Absent, Applied, Written};
     assert_eq!(seen.first().unwrap(), &[Absent, Written, Absent], "{seen:?}");
     assert!(seen.contains(&vec![Written, Applied, Written]), "{seen:?}");
-}
-
-#[test]
-fn the_largest_sequences_are_drawn_and_inspected() {
-    let mut player = player();
-    let stream = stream_in(US, "END");
-    let create = r#"{"name":"END","subjects":["end"],"first_seq":18446744073709551613}"#;
-    let create = format!("nats request '$JS.API.STREAM.CREATE.END' '{create}'");
-    let setup = [create.as_str(), "nats consumer add END C --pull --defaults"];
-    for line in setup.into_iter().chain(["nats request end x"; 4]) {
-        player.run_ok(line);
-        assert_eq!(player.stream_row("END").name.text, "END");
-        let consumer = Entity::Consumer { cluster: US, stream: "END".into(), name: "C".into() };
-        assert!(inspect(player.world(), &stream, DEFAULT_ROWS, &[]).is_some());
-        let _ = inspect(player.world(), &consumer, DEFAULT_ROWS, &[]);
-    }
 }

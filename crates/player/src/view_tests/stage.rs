@@ -1,46 +1,12 @@
-//! The picture matches the world, and its parts can be told apart.
+//! The stage across branches, hop by hop and while messages travel.
 
 use windtunnel_engine::client::{Call, Draft};
-use windtunnel_engine::kernel::ProcState;
 use windtunnel_menus::add_app::new_app;
 use windtunnel_menus::add_menu::GROUPS;
 use windtunnel_menus::quick_faults::quick_faults;
-use windtunnel_model::{Label, ServerHex, Symbol, Token};
+use windtunnel_model::{Symbol, Token};
 
 use super::*;
-
-#[test]
-fn name_cross_and_words_of_a_dead_server_are_apart() {
-    for (width, height) in [(792.0, 500.0), (820.0, 360.0), (360.0, 420.0)] {
-        let mut player = open_still_playground("replicas");
-        player.resize(width, height);
-        player.apply(CRASH.at("us-east/n1"));
-        let stage = player.stage();
-        let dead = |hex: &&ServerHex| hex.state == ProcState::Down;
-        let hex = stage.servers.iter().find(dead).unwrap();
-        let parts: Vec<Rect> =
-            hex.words.iter().map(Label::rect).chain([hex.name.rect(), hex.sign]).collect();
-        for (n, part) in parts.iter().enumerate() {
-            assert!(!parts[n + 1..].iter().any(|other| part.overlaps(other)), "{hex:?}");
-        }
-        assert_eq!(hex.words.iter().any(|word| word.text == "down"), width > 400.0);
-    }
-}
-
-/// Returns the consumers that are drawn below a bucket or store.
-fn watchers(player: &mut Player) -> Vec<Entity> {
-    let stage = player.stage();
-    let consumers = stage.stream_rows.iter().flat_map(|row| &row.consumers);
-    consumers.map(|mark| mark.entity.clone()).collect()
-}
-
-#[test]
-fn a_client_that_has_read_a_key_is_not_shown_as_a_watcher() {
-    let mut player = open_still_playground("key-value");
-    let before = watchers(&mut player);
-    player.run_ok("web> nats kv history config db.host");
-    assert_eq!(watchers(&mut player), before);
-}
 
 #[test]
 fn what_another_branch_made_is_not_on_the_stage() {
@@ -98,22 +64,6 @@ fn a_message_that_is_rejected_is_red_and_a_cross() {
     assert_eq!(rejection.tag.unwrap().label.tone, Token::Fault);
 }
 
-/// The leader that is left does not know yet that it has no majority.
-#[test]
-fn a_stream_that_has_just_lost_its_quorum_is_labelled() {
-    let mut player = open_still_playground("replicas");
-    let leader = player.world().stream(ClusterId(0), "ORDERS").unwrap().leader();
-    let world = player.world().clone();
-    player.dispatch(PlayerCommand::HopForward);
-    for (follower, ..) in world.servers().filter(|(id, ..)| Some(*id) != leader) {
-        player.apply(CRASH.at(world.name(follower)));
-    }
-    assert_eq!(player.world().stream(ClusterId(0), "ORDERS").unwrap().leader(), leader);
-    let stage = player.stage();
-    let badge = stage.stream_rows[0].badge.as_ref().unwrap();
-    assert!(badge.label.text.starts_with("no majority"), "{}", badge.label.text);
-}
-
 #[test]
 fn in_a_folded_region_an_order_travels_on_the_arrows_and_hops_unfold_it() {
     let mut player = open_world("two-regions");
@@ -155,4 +105,21 @@ fn the_menus_mean_the_streams_that_are_in_use() {
     player.dispatch(PlayerCommand::AddApp("worker"));
     let publisher = new_app(player.world(), "publisher", None).unwrap();
     assert!(serde_json::to_string(&publisher).unwrap().contains(r#""subject":"a""#));
+}
+
+#[test]
+fn a_colour_is_named_after_its_subjects() {
+    let mut player = open_still("work-queue");
+    for _ in 0..40 {
+        player.play_out(PlayerCommand::HopForward);
+    }
+    let stage = player.stage();
+    let cells = stage.stream_rows.iter().flat_map(|row| row.message_cells());
+    for cell in cells {
+        let Some(topic) = cell.topic.as_deref() else { continue };
+        let found = stage.legend.subjects.iter().find(|(tone, _)| *tone == cell.tone);
+        let (_, subjects) = found.unwrap();
+        assert!(subjects.contains(topic) || subjects.ends_with('…'), "{subjects}");
+    }
+    assert!(!stage.legend.subjects.is_empty());
 }

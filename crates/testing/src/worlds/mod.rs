@@ -2,6 +2,7 @@
 
 mod config_bucket;
 mod empty;
+mod gateway_mesh;
 mod object_store;
 mod one_order;
 mod super_cluster;
@@ -19,6 +20,7 @@ use windtunnel_engine::world::{ClientSpec, Role, Setup, Topology};
 
 pub use config_bucket::config_bucket;
 pub use empty::{empty, empty_regions};
+pub use gateway_mesh::gateway_mesh;
 pub use object_store::object_store;
 pub use one_order::one_order;
 pub use super_cluster::super_cluster;
@@ -36,7 +38,7 @@ pub struct NamedWorld {
     pub topology: fn() -> Topology,
 }
 
-/// All worlds of this module.
+/// All worlds of this module that take no arguments.
 pub const ALL: &[NamedWorld] = &[
     NamedWorld { name: "one-order", topology: one_order },
     NamedWorld { name: "work-queue", topology: work_queue },

@@ -134,4 +134,17 @@ mod tests {
             assert_eq!(SubjectKind::parse(other), None, "{other}");
         }
     }
+
+    #[test]
+    fn subjects_are_read_as_what_they_mean() {
+        let text = |subject: &str| SubjectKind::parse(subject).map(|place| place.text());
+        assert_eq!(text("$KV.config.db.host").as_deref(), Some("config/db.host"));
+        assert_eq!(text("$JS.hub.API.$KV.config.db.host").as_deref(), Some("config/db.host"));
+        assert_eq!(text("$O.assets.M.bG9nby5zdmc=").as_deref(), Some("assets/logo.svg"));
+        assert_eq!(text("$O.assets.C.E7WDYlFbdhxENn1d447E5J").as_deref(), Some("assets"));
+        assert_eq!(text("orders.new"), None);
+        assert_eq!(BucketKind::from_stream_name("KV_config"), Some(BucketKind::Bucket("config")));
+        assert_eq!(BucketKind::from_stream_name("KV_"), None);
+        assert_eq!(BucketKind::from_stream_name("ORDERS"), None);
+    }
 }

@@ -1,8 +1,11 @@
 //! The code of the last call is that of the command that was typed last, or none at all.
 
+use std::sync::Arc;
+
 use windtunnel_samples::{self as samples, Language};
 
-use super::{play, read};
+use crate::Lesson;
+use crate::check::{self, CheckedLesson};
 
 const LESSON_HEAD: &str = "---
 title: Calls
@@ -82,16 +85,22 @@ const COMMANDS: &[(&str, &str)] = &[
     ("nats kv watch config a --no-deletes --revision 2 &", "="),
 ];
 
+/// Plays a lesson whose only step has these blocks.
+fn play(blocks: &str) -> CheckedLesson {
+    let lesson = Lesson::parse("calls.md", &(LESSON_HEAD.to_owned() + blocks)).unwrap();
+    check::play(&Arc::new(lesson)).unwrap()
+}
+
 #[test]
 fn the_last_command_is_shown() {
     let runs = COMMANDS.iter().map(|(typed, _)| {
         let until = if typed.ends_with('&') { "elapsed >= 1s" } else { "app shop open == 0" };
         format!("\n```run as=shop\n{typed}\n```\n\n```until\n{until}\n```\n")
     });
-    let lesson = read("calls.md", &(LESSON_HEAD.to_owned() + &runs.collect::<String>()));
+    let played = play(&runs.collect::<String>());
     let mut shown = Vec::new();
     // Each command has two items, `run` and `until`. The code is read after the second.
-    for (.., entry) in play(&lesson).play.passed_items().skip(1).step_by(2) {
+    for (.., entry) in played.play.passed_items().skip(1).step_by(2) {
         let code = samples::latest(&entry.world).map(|code| code.text_within(Language::Cli, 200));
         shown.push(code.unwrap_or_default());
     }
@@ -122,7 +131,7 @@ nats pub a b
 elapsed >= 1ms
 ```
 ";
-    let lesson = read("calls.md", &(LESSON_HEAD.to_owned() + runs));
-    let shown = samples::latest(play(&lesson).history.cursor()).unwrap();
+    let played = play(runs);
+    let shown = samples::latest(played.history.cursor()).unwrap();
     assert_eq!(shown.text(Language::Cli), "nats pub a b\n");
 }

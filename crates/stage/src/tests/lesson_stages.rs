@@ -1,13 +1,16 @@
 //! Checks the stage of every playground, lesson and talk, and the things that some of them must show.
 
+use std::sync::Arc;
+
 use windtunnel_engine::world::Growth;
 use windtunnel_engine::world::faults::POWER_CUT;
+use windtunnel_lesson::{Autoplay, PollResult, WaitReason};
 use windtunnel_model::{CellKind, Icon, LinkKind, Point, Sign};
-use windtunnel_stage::layout::{Slots, Unfolding};
-use windtunnel_stage::parts::{Attention, build};
+use windtunnel_testing::files_in;
 
 use super::*;
-use crate::player::tests::legibility;
+use crate::layout::{Slots, Unfolding};
+use crate::parts::{Attention, build};
 
 /// The stage of the sandbox, of a lesson, and of a phone.
 const SIZES: [(f64, f64); 3] = [(1280.0, 480.0), (860.0, 520.0), (358.0, 236.0)];
@@ -30,9 +33,38 @@ fn unfolded(world: &World, size: (f64, f64)) -> Stage {
     build(world, &mut slots, hints(size), Attention::default())
 }
 
-/// Plays a lesson, and calls `check` wherever it rests.
+/// Plays a lesson, and calls `check` wherever it waits for the learner, and at its end.
 fn play(file: &str, mut check: impl FnMut(&World)) {
-    legibility::play(file, |player| check(player.world()));
+    let mut autoplay = Autoplay::new(&read_lesson(file)).unwrap();
+    let mut last_rest = None;
+    loop {
+        let wanted = autoplay.poll();
+        if let PollResult::Wait(reason) = wanted
+            && reason != WaitReason::Engine
+        {
+            assert_ne!(reason, WaitReason::Stuck, "{file}");
+            // A goal stays open while its solution is played.
+            let rest = Some((autoplay.play().step(), reason));
+            if rest != last_rest {
+                check(autoplay.history().cursor());
+            }
+            last_rest = rest;
+        }
+        if !autoplay.answer(wanted) {
+            return;
+        }
+    }
+}
+
+/// Returns the files of all lessons and talks.
+fn lesson_files() -> Vec<String> {
+    let mut files = Vec::new();
+    for folder in ["lessons", "talks"] {
+        for path in files_in(format!("content/{folder}"), ".md") {
+            files.push(format!("{folder}/{}", path.file_name().unwrap().display()));
+        }
+    }
+    files
 }
 
 /// Returns the things that have a place of their own, each with that place.
@@ -85,9 +117,9 @@ fn check_names_and_selection(world: &World, size: (f64, f64), case: &str) {
 
 #[test]
 fn in_every_playground_all_things_have_their_names_and_stay_in_place_when_selected() {
-    for (file, player) in open_listed_playgrounds() {
+    for (file, scene) in listed_playgrounds() {
         for size in SIZES {
-            check_names_and_selection(player.world(), size, &format!("{file} at {size:?}"));
+            check_names_and_selection(&scene.world, size, &format!("{file} at {size:?}"));
         }
     }
 }
@@ -95,7 +127,7 @@ fn in_every_playground_all_things_have_their_names_and_stay_in_place_when_select
 #[test]
 #[ignore = "a sweep: run it with --ignored"]
 fn in_every_lesson_all_things_have_their_names_and_stay_in_place_when_selected() {
-    for file in legibility::lesson_files() {
+    for file in lesson_files() {
         let mut sizes = SIZES.into_iter().cycle();
         play(&file, |world| {
             let size = sizes.next().unwrap();
@@ -138,18 +170,16 @@ fn a_full_stream_looks_full_and_says_so() {
 
 #[test]
 fn keys_values_and_objects_keep_their_names_among_many_streams() {
-    let mut player = open_playground("replicas");
-    player.run(&[
-        "nats kv add config --history 5",
-        "nats object add files",
-        "nats stream add TASKS --subjects TASKS --retention work --defaults",
-    ]);
+    let mut scene = Scene::playground("replicas");
+    scene.run("nats kv add config --history 5");
+    scene.run("nats object add files");
+    scene.run("nats stream add TASKS --subjects TASKS --retention work --defaults");
     for n in 0..8 {
-        player.play_line(&format!("nats kv put config key{n} value{n}"));
+        scene.run(&format!("nats kv put config key{n} value{n}"));
     }
-    player.play_line("nats object put files --name reports/summary.pdf --size 5");
+    scene.run("nats object put files --name reports/summary.pdf --size 5");
     for size in SIZES.into_iter().chain([(1280.0, 260.0)]) {
-        let stage = drawn(player.world(), size);
+        let stage = drawn(&scene.world, size);
         let rows = stage.stream_rows.iter().flat_map(|row| &row.card).flat_map(|card| &card.rows);
         let words: Vec<&str> =
             rows.flat_map(|row| &row.words).map(|word| word.text.as_str()).collect();
@@ -254,7 +284,7 @@ fn messages_in_memory_unreachable_ones_and_lost_ones_differ() {
 #[test]
 fn a_finished_task_is_not_unreachable() {
     let mut gaps = 0;
-    let mut world = playground_world("work-queue");
+    let mut world = Scene::playground("work-queue").world;
     // The tasks after that of a crashed worker are finished before it.
     world.run_until(world.now() + Span::secs(1));
     world.try_apply_input(&CRASH.at("worker-1")).unwrap();
