@@ -83,6 +83,7 @@ test("with the downloaded site and no network, a remote control leads through tw
       "never billed",
       "Size the stream for your longest outage",
       /How many servers store it\?(?!.*✓)/,
+      "$ nats pub orders.new hello",
       /How many servers store it\?.*✓/,
       "NATS dropped the order",
       "Questions?",

@@ -31,6 +31,9 @@ pub(crate) const SMALL: StageSize =
 /// The stage beside a lesson's text in a window of 1280 by 720.
 pub(crate) const WIDE_LESSON: StageSize =
     StageSize { class: "still__first", width: 845.0, height: 557.0 };
+/// The same stage above the controls of a step.
+pub(crate) const WIDE_LESSON_WITH_CONTROLS: StageSize =
+    StageSize { class: "still__first above-controls", height: 494.0, ..WIDE_LESSON };
 /// The stage beside the controls of a playground in a window of 1280 by 720.
 pub(crate) const WIDE_PLAYGROUND: StageSize =
     StageSize { width: 998.0, height: 522.0, ..WIDE_LESSON };

@@ -14,7 +14,7 @@ use windtunnel_shapes::{Shape, svg};
 
 use crate::document::Page;
 use crate::figure;
-use crate::picture::{LARGE, MEDIUM, NARROW, SMALL, WIDE_LESSON, drawing, patterns};
+use crate::picture::{LARGE, MEDIUM, NARROW, SMALL, WIDE_LESSON, WIDE_LESSON_WITH_CONTROLS, drawing, patterns};
 use crate::playground_frame::frame;
 
 /// The screen time of one tick, in milliseconds.
@@ -55,7 +55,10 @@ pub(crate) fn lesson(lesson: &Arc<Lesson>, is_draft: bool) -> Result<Page> {
         Pictures::logo()
     } else {
         let mut player = Player::for_lesson(Arc::clone(lesson))?;
-        let wide_layout = WIDE_LESSON.draw(&mut player);
+        let mut first_items = lesson.steps.iter().take(1).flat_map(|step| &step.items);
+        let has_controls = first_items.any(|item| matches!(item.part, Part::Controls(_)));
+        let size = if has_controls { WIDE_LESSON_WITH_CONTROLS } else { WIDE_LESSON };
+        let wide_layout = size.draw(&mut player);
         go_to_fullest_step(&mut player, lesson);
         Pictures::draw(&mut player, &wide_layout)
     };
