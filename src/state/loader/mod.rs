@@ -166,7 +166,7 @@ impl Loader {
         if self.lesson.read_untracked().is_some() || !autosave.may_replace() {
             return;
         }
-        let source = player.with_own_player(Player::beginning);
+        let source = player.with_own_player(|own| own.playback().beginning());
         spawn_local(async move {
             let Ok(opened) = player.opener.open(source).await else { return };
             autosave.save();

@@ -98,7 +98,7 @@ pub(super) fn encode_run(player: &Player) -> Result<String, FormatError> {
 /// beginning.
 pub(super) fn restore(shown: &Player, text: &str) -> Result<(Source, Answers), StateError> {
     if text.is_empty() {
-        return Ok((shown.beginning(), Answers::new()));
+        return Ok((shown.playback().beginning(), Answers::new()));
     }
     let HostState { run, answers, tasks } = HostState::decode(text)?;
     let lesson = shown.playback().lesson_or_playground();

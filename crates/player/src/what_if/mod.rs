@@ -220,7 +220,8 @@ impl WhatIf {
     /// Returns the changes that apply to the run.
     pub fn menu(&self, player: &Player) -> WhatIfMenu {
         let own = self.own_session.as_ref().map_or(player, |own| &own.player);
-        let prepared = own.complete_talk().into_iter().flat_map(|it| &it.play().lesson().what_ifs);
+        let prepared =
+            own.playback().complete_talk().into_iter().flat_map(|it| &it.play().lesson().what_ifs);
         let questions = prepared.map(|what_if| unlinked_words(&what_if.question)).collect();
         WhatIfMenu { questions, ..self.changes(player) }
     }

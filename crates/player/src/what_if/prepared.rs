@@ -70,7 +70,7 @@ impl WhatIf {
     /// Shows the question of one of the talk's prepared what-ifs, and begins to repeat the talk.
     pub fn ask(&mut self, stage: &mut OnStage<'_>, index: usize) {
         self.end(stage);
-        let Some(talk) = stage.player.complete_talk() else { return };
+        let Some(talk) = stage.player.playback().complete_talk() else { return };
         let Some(what_if) = talk.play().lesson().what_ifs.get(index).cloned() else { return };
         match what_if.original(talk) {
             Ok(original) => {

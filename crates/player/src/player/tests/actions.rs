@@ -2,6 +2,8 @@
 
 use windtunnel_engine::kernel::ProcId;
 
+use windtunnel_engine::client::{Activity, Client};
+
 use super::*;
 
 fn busy_worker(player: &Player) -> Option<ProcId> {

@@ -49,7 +49,7 @@ fn a_link_without_the_apps_of_its_playground_has_a_true_table_and_no_control_tha
     let old = Player::new(World::new(topology).unwrap());
     let link = old.playback.link();
     let mut player = reopen(LessonStart::Link(link));
-    assert!(player.notice.as_ref().unwrap().contains("earlier version"));
+    assert!(player.notice.as_ref().unwrap().text().contains("earlier version"));
     choose(&mut player, "flow", "Assets");
     let model = player.view_model();
     assert!(model.controls.unwrap().shown().all(|(_, it)| it.label != "Upload a logo"));

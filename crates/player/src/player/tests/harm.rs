@@ -9,7 +9,7 @@ use super::random_controls::Visitor;
 use super::rest::random_fault;
 use super::true_picture::HARMS;
 use super::*;
-use crate::player::timing::MAX_READ_MS;
+use crate::player::policy::timing::MAX_READ_MS;
 
 /// The number of things that a visitor does.
 const ACTIONS: usize = 6;

@@ -9,6 +9,7 @@ use windtunnel_lesson::third_party::{Audience, Review, TEMPLATE};
 
 use super::*;
 use crate::host::{Report, Reporter};
+use crate::player::dispatch::slices::MAX_TICK_MS;
 use crate::sample_lesson::small_lesson;
 use crate::what_if::{OnStage, WhatIf};
 

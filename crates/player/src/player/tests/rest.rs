@@ -196,7 +196,7 @@ fn visit(published: Published, seed: u64) -> Result<(), String> {
         visitor.enter_or_press(line);
         let watch_ms = [500, 3_000, MAX_WATCH_MS, MAX_WATCH_MS][visitor.below(4)];
         visitor.log.push(format!("watch {watch_ms} ms"));
-        visitor.player.end_highlights();
+        visitor.player.runner.end_highlights(&mut visitor.player.playback);
         visitor.pass(watch_ms);
         if visitor.player.playback.timeline.at_head() {
             check_outlook(&mut visitor.player)

@@ -12,8 +12,8 @@ use windtunnel_query::Entity;
 use windtunnel_query::causes::root;
 use windtunnel_query::names::Names;
 
+use super::moments::{Moment, Moments};
 use super::{Cursor, Timeline};
-use crate::player::moments::{Moment, Moments};
 
 /// A message whose moments replace those of the branch.
 #[derive(Debug)]

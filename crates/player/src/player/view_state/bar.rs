@@ -20,14 +20,14 @@ use windtunnel_query::retry::long_waits;
 
 use super::ViewState;
 use super::cache::{Cached, WorldKey};
-use crate::player::lesson_runner::LessonVersion;
-use crate::player::modes::Mode;
-use crate::player::moments::Moment;
+use crate::player::lessons::LessonVersion;
 use crate::player::playback::Playback;
-use crate::player::presses::Failure;
+use crate::player::playground::presses::Failure;
 use crate::player::runner::Runner;
+use crate::player::runner::modes::Mode;
+use crate::player::timeline::moments::Moment;
+use crate::player::timeline::scale::Scale;
 use crate::player::timeline::{Cursor, Timeline};
-use crate::player::timeline_scale::Scale;
 
 /// The speed of the clock from which on a frame between two servers arrives within one picture.
 const MIN_FAST_CLOCK_FACTOR: f64 = 0.1;

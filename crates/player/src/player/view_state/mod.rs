@@ -1,9 +1,13 @@
 //! The state of the view, such as the selection and the size, and the view model that follows from it.
+//!
+//! The [`ViewState`] owns both. It borrows the playback and the runner to draw them, but never moves the
+//! cursor or changes the mode.
 
 mod bar;
 mod cache;
 mod chart;
 mod controls;
+pub(super) mod figure;
 mod inspector;
 mod stage;
 mod status_table;
@@ -12,7 +16,7 @@ mod traffic;
 use std::sync::Arc;
 
 use windtunnel_engine::kernel::Time;
-use windtunnel_engine::world::{ClusterId, Input, Topology};
+use windtunnel_engine::world::{ClusterId, Input, Topology, World};
 use windtunnel_events::related::Related;
 use windtunnel_lesson::{DrawOptions, Lesson, ShownNames};
 use windtunnel_menus::link_sliders;
@@ -28,16 +32,16 @@ use windtunnel_panels::inspect::DEFAULT_ROWS;
 use windtunnel_query::Entity;
 use windtunnel_query::busy::is_busy;
 use windtunnel_query::names::Names;
+use windtunnel_query::promotion::successor;
 use windtunnel_query::told_message::told_message;
 use windtunnel_stage::layout::{Layout, Slots, Unfolding};
 use windtunnel_stage::parts::{countdowns, motion};
 
-use super::figure;
-use super::lesson_runner::LessonVersion;
-use super::playback::Playback;
-use super::policy::{Rest, Telling};
-use super::runner::Runner;
-use super::timeline::Timeline;
+use crate::player::lessons::LessonVersion;
+use crate::player::playback::Playback;
+use crate::player::policy::{Rest, Telling};
+use crate::player::runner::Runner;
+use crate::player::timeline::Timeline;
 use cache::{Cached, Focus, WorldKey};
 use stage::Subject;
 
@@ -128,6 +132,17 @@ impl ViewState {
     pub(super) fn select(&mut self, entity: Option<Entity>) {
         self.focus.selection = entity;
         self.rows = DEFAULT_ROWS;
+    }
+
+    /// Moves the selection from a deleted origin to its promoted mirror, where the user's next action
+    /// belongs.
+    pub(super) fn select_successor(&mut self, world: &World) {
+        if let Some(Entity::Stream { cluster, name }) = self.selection()
+            && let Some(next) = successor(world, *cluster, name)
+        {
+            let next = Entity::Stream { cluster: next.cluster, name: next.name.clone() };
+            self.select(Some(next));
+        }
     }
 
     pub(super) fn set_hover(&mut self, entity: Option<Entity>) {

@@ -15,8 +15,8 @@ use windtunnel_stage::parts::{self, Attention};
 
 use super::ViewState;
 use super::cache::{Focus, WorldKey};
+use crate::player::narration::shown;
 use crate::player::playback::Playback;
-use crate::player::shown;
 use crate::player::timeline::Timeline;
 
 /// The message, caption and lesson that decide which things the stage highlights.

@@ -1,0 +1,67 @@
+//! The commands of the console: its lines become actions, whose effects are played.
+
+use std::sync::Arc;
+
+use windtunnel_engine::client::object::File;
+
+use super::actions::Action;
+use crate::player::Player;
+use crate::player::command::{PlayerCommand, Request};
+use crate::player::console::StartedLine;
+
+impl Player {
+    /// Takes a text that the user has typed or pasted: commands, or the answer to a question.
+    pub fn type_text(&mut self, text: &str) {
+        self.submit(Request::Text(text.to_owned()));
+    }
+
+    /// Enters a complete line in the console, as a form or a button does. It asks no questions; see
+    /// [`Self::type_text`].
+    pub fn enter(&mut self, line: &str) {
+        self.submit(Request::Line(line.to_owned()));
+    }
+
+    /// Takes a file that the user has given to the console.
+    pub fn give_file(&mut self, file: &Arc<File>) {
+        self.dispatch(PlayerCommand::AddFile(Arc::clone(file)));
+        self.submit(Request::File(Arc::clone(file)));
+    }
+
+    /// Starts the terminal's next command, if it has one, and those after it while they end with `&`.
+    pub(super) fn start_next_command(&mut self) {
+        if let Some(line) = self.console.start_next(&self.playback.timeline) {
+            self.run_command(line);
+        }
+    }
+
+    /// Replaces the console with a copy in which a command has started, and plays that command.
+    pub(super) fn run_command(&mut self, line: StartedLine) {
+        // Only a line that does something may start a new branch.
+        if line.inputs.is_empty() {
+            *self.playback.timeline.console_mut().0 = line.console;
+        } else {
+            self.playback.preferences.is_by_hop = false;
+            self.act(Action::Line(line));
+        }
+        if let Some(condition) = self.playback.timeline.console_mut().0.take_wait_condition() {
+            self.runner
+                .then("run until the condition holds", move |player| player.run_until(&condition));
+        }
+    }
+
+    /// Interrupts the console's latest line, and drops the commands that wait for it.
+    pub(super) fn interrupt(&mut self) {
+        if self.console.cancel(&mut self.playback.timeline) {
+            return;
+        }
+        let mut console = self.playback.timeline.console().clone();
+        let inputs = console.interrupt(self.world());
+        if inputs.is_empty() {
+            *self.playback.timeline.console_mut().0 = console;
+            // After a reload, a burst may still run although the console has no line for it.
+            self.playback.end_burst();
+        } else {
+            self.act(Action::Line(StartedLine { console, inputs }));
+        }
+    }
+}

@@ -1,0 +1,241 @@
+//! Captions in a playground, which answer the user's latest action.
+//!
+//! One caption sums up the action: its result, and an effect elsewhere. The steps on the way are told only if
+//! the user goes back to them. Nothing but news replaces that summary.
+
+use std::collections::BTreeSet;
+
+use windtunnel_captions::{MIN_NEWS_WEIGHT, Role, Story, Topic};
+use windtunnel_engine::client;
+use windtunnel_engine::kernel::{EventId, EventKind, Time};
+use windtunnel_engine::world::{Event, Note, World};
+use windtunnel_model::CaptionSpan;
+use windtunnel_query::causes::causes;
+
+use crate::player::timeline::moments::{Moment, Reason};
+
+/// The maximum number of characters in two captions that become one: they fill two lines.
+const MAX_JOINED_LENGTH: usize = 132;
+/// The number of consecutive tasks of a worker through which an event is traced back to its input.
+const MAX_TASKS_TRACED: usize = 8;
+/// The maximum number of links that are followed in a chain of causes.
+pub(super) const MAX_CAUSES: usize = 200;
+
+/// The action of the user whose effects are summarised.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Cause {
+    /// The first event that can follow from it.
+    pub(crate) first_event: EventId,
+    pub(crate) at: Time,
+    /// True if it is a call of a client, rather than a fault or a change of a setting.
+    pub(crate) is_call: bool,
+    /// True if applications run by themselves, before or after it.
+    pub(super) has_traffic: bool,
+}
+
+impl Cause {
+    /// Returns whether a moment follows from it.
+    pub(crate) fn causes(self, moment: &Moment) -> bool {
+        match moment.origin {
+            Some(origin) => origin >= self.first_event,
+            // A copy may have waited for a timer, which hides its cause.
+            None => {
+                !self.has_traffic
+                    && moment.reason == Reason::Routine
+                    && moment.role() == Role::Effect
+            }
+        }
+    }
+
+    /// Returns whether a moment gets a caption of its own after the summary.
+    pub(super) fn is_sequel(self, summary: &Moment, moment: &Moment) -> bool {
+        if moment.cursor.position <= summary.cursor.position || !moment.is_outcome() {
+            return false;
+        }
+        let is_answer = self.is_call && moment.role() == Role::Result;
+        !self.causes(moment) || (!is_answer && moment.weight() >= MIN_NEWS_WEIGHT)
+    }
+
+    /// Returns the moment that sums up the action; none if none of these moments follows from it.
+    pub(super) fn sum_up(self, moments: &[Moment]) -> Option<Moment> {
+        let caused: Vec<&Moment> =
+            moments.iter().filter(|it| it.story.is_some() && self.causes(it)).collect();
+        let answer = self.answer(&caused, moments)?;
+        if let Some(both) = crash_and_restart(answer, &caused) {
+            return Some(both);
+        }
+        if answer.is_fault() {
+            return Some(answer.clone());
+        }
+        let effects =
+            || caused.iter().filter(|it| it.role() == Role::Effect && it.kind() != answer.kind());
+        let Some(effect) = effects().max_by_key(|it| it.weight()) else {
+            return Some(answer.clone());
+        };
+        // What several streams do with a message says more than its ack.
+        if answer.topic() == Some(Topic::Ack) && is_about_retention(effect) {
+            let others =
+                effects().filter(|it| is_about_retention(it) && it.kind() != effect.kind());
+            if let Some(other) = others.filter(|it| fit(effect, it)).max_by_key(|it| it.weight()) {
+                return Some(joined(effect, other));
+            }
+        }
+        if fit(answer, effect) {
+            return Some(joined(answer, effect));
+        }
+        // A plain ack or a new setting can go, because the controls show it too.
+        let is_shown = matches!(answer.topic(), Some(Topic::Ack | Topic::Reconfigured));
+        Some(Moment::clone(if is_shown { effect } else { answer }))
+    }
+
+    /// Returns the result of the action, or its beginning until it has one.
+    fn answer<'a>(self, caused: &[&'a Moment], all: &'a [Moment]) -> Option<&'a Moment> {
+        let caused = || caused.iter().copied();
+        if !self.is_call {
+            // A fault or a setting is its own result.
+            return caused().filter(|it| it.cursor.at == self.at).max_by_key(|it| it.weight());
+        }
+        let last = caused().next_back()?;
+        // An error that a command expects is immediately followed by its next request. Any other is final.
+        if last.topic() == Some(Topic::LookupFails) {
+            return Some(last);
+        }
+        let result = caused().filter(|it| it.role() == Role::Result).max_by_key(|it| it.weight());
+        // The first election of a new stream begins with a timer, which hides its cause.
+        let ready = all.iter().find(|it| it.topic() == Some(Topic::FirstLeader));
+        let beginning = caused().find(|it| it.role() != Role::Detail);
+        Some(result.or(ready).or(beginning).unwrap_or(last))
+    }
+}
+
+/// Decides which moments may have a caption, given the user's latest action.
+#[derive(Debug, Default)]
+pub(crate) struct Attention {
+    action: Option<Cause>,
+    /// The kinds of trouble that have been news since the last fault or change of a setting.
+    known: BTreeSet<Topic>,
+}
+
+impl Attention {
+    /// Turns to a new action.
+    pub(super) fn turn_to(&mut self, action: Cause) {
+        self.action = Some(action);
+        if !action.is_call {
+            self.known.clear();
+        }
+    }
+
+    /// Returns whether a moment of the world's latest step is an outcome of the action, or news.
+    pub(super) fn admits(&mut self, world: &World, moment: &Moment) -> bool {
+        let (Some(action), Some(story)) = (self.action, &moment.story) else { return true };
+        let is_important = story.caption.fault || story.weight >= MIN_NEWS_WEIGHT;
+        if action.causes(moment) {
+            // Traffic that a setting has started is routine from its first message on.
+            return action.is_call
+                || !action.has_traffic
+                || moment.cursor.at == action.at
+                || is_important;
+        }
+        if moment.reason == Reason::Routine || (moment.origin.is_some() && !is_important) {
+            return false;
+        }
+        let Some(event) = story.caption.event.and_then(|id| world.past().event(id)) else {
+            return true;
+        };
+        // The result of an app's own call would be mistaken for that of the user's.
+        if action.is_call && call_of(world, event).is_some_and(|call| call.own) {
+            return false;
+        }
+        let recurs =
+            action.has_traffic && (story.caption.fault || world.client(event.place).is_some());
+        !recurs || self.known.insert(story.topic)
+    }
+}
+
+/// Returns the call that an event starts, retries or ends.
+fn call_of<'a>(world: &'a World, event: &Event) -> Option<&'a client::OpRecord> {
+    use client::Note::{OpEnded, OpStarted, Retried};
+    match &event.kind {
+        EventKind::Note(Note::Client(
+            OpStarted { op, .. } | Retried { op, .. } | OpEnded { op, .. },
+        )) => world.client(event.place)?.op(*op),
+        _ => None,
+    }
+}
+
+/// Returns an event of the input from which this event follows; none if it has happened by itself.
+pub(crate) fn origin(world: &World, event: EventId) -> Option<EventId> {
+    let event = world.past().event(event)?;
+    // A call of the user belongs to its input, even if a timeout or another fault ends it.
+    if let Some(call) = call_of(world, event).filter(|call| !call.own) {
+        let since_start = world.sim().trace().iter().rev().take_while(|it| it.at >= call.started);
+        let of_call =
+            since_start.filter(|it| call_of(world, it).is_some_and(|it| std::ptr::eq(it, call)));
+        return of_call.last().map(|start| start.id);
+    }
+    let ends_first_delivery = |event: &&Event| match &event.kind {
+        EventKind::Note(Note::Client(client::Note::WorkEnded { task, .. })) => task.deliveries <= 1,
+        _ => false,
+    };
+    let mut effect = event.id;
+    for _ in 0..MAX_TASKS_TRACED {
+        let chain: Vec<&Event> = causes(world.past(), effect).take(MAX_CAUSES).collect();
+        let root = chain.last()?;
+        if !matches!(root.kind, EventKind::Timer(_)) {
+            return Some(root.id);
+        }
+        // A timer ends the work on a task, which has the same origin as its delivery.
+        if !chain.iter().any(ends_first_delivery) {
+            return None;
+        }
+        effect = root.cause?;
+    }
+    None
+}
+
+/// Tells of a crash together with a restart that follows it in the same action. The outage that the crash has
+/// caused is left out, because the restart may have ended it.
+fn crash_and_restart(crash: &Moment, caused: &[&Moment]) -> Option<Moment> {
+    if crash.topic() != Some(Topic::CrashCausesOutage) {
+        return None;
+    }
+    let restart = caused.iter().rfind(|it| {
+        it.cursor.position > crash.cursor.position
+            && matches!(it.topic(), Some(Topic::Starts | Topic::SeveralBack | Topic::ClusterBack))
+    })?;
+    let mut crash = crash.clone();
+    let story = crash.story.as_mut()?;
+    story.caption.spans = vec![CaptionSpan::Text(format!("{}.", story.label))];
+    Some(joined(&crash, restart))
+}
+
+/// Returns whether a moment tells that a stream keeps or removes a message.
+fn is_about_retention(moment: &Moment) -> bool {
+    matches!(
+        moment.topic(),
+        Some(Topic::RemovedByLimit | Topic::NoInterestLeft | Topic::Dequeued | Topic::KeptForOther)
+    )
+}
+
+/// Returns whether the captions of two moments are short enough to be joined.
+fn fit(one: &Moment, other: &Moment) -> bool {
+    let stories = one.story.iter().chain(&other.story);
+    stories.map(|story| story.caption.text().chars().count()).sum::<usize>() <= MAX_JOINED_LENGTH
+}
+
+/// Returns a moment with the words of both, at the place of the later one.
+fn joined(first: &Moment, second: &Moment) -> Moment {
+    let mut both = Moment { origin: first.origin, ..second.clone() };
+    if first.cursor.position > second.cursor.position {
+        both.cursor = first.cursor;
+    }
+    if let (Some(before), Some(story)) = (&first.story, &mut both.story) {
+        let space = CaptionSpan::Text(" ".to_owned());
+        story.caption.spans.splice(..0, before.caption.spans.iter().cloned().chain([space]));
+        story.caption.fault |= before.caption.fault;
+        if before.weight > story.weight {
+            *story = Story { caption: story.caption.clone(), role: story.role, ..before.clone() };
+        }
+    }
+    both
+}

@@ -1,0 +1,443 @@
+//! Takes one step or applies one input, and does what follows from that. Its moment is recorded, and the
+//! lesson and the console may apply new inputs.
+//!
+//! The [`Playback`] owns the timeline and all that reacts to its cursor. It has no loop and knows nothing of
+//! modes: these decide how many steps are taken, and when.
+
+pub(super) mod action_state;
+mod controls;
+pub(super) mod harm;
+mod programs;
+mod queries;
+pub(super) mod undo;
+
+use std::cell::RefCell;
+use std::sync::Arc;
+
+use windtunnel_console::TRACE_INBOX_PREFIX;
+use windtunnel_engine::client::{Call, Delivery, Note as ClientNote, OpRecord};
+use windtunnel_engine::kernel::{EventId, EventKind, Time};
+use windtunnel_engine::world::{Input, Note, World};
+use windtunnel_events::step_index::Hop;
+use windtunnel_lesson::controls::Values;
+use windtunnel_lesson::{Lesson, Playthrough, Press};
+use windtunnel_query::busy::is_busy;
+
+use crate::player::lessons::LessonRunner;
+use crate::player::narration::feedback::Feedback;
+use crate::player::narration::recorder::{Purpose, Recorder};
+use crate::player::playground::author_captions::AuthorCaptions;
+use crate::player::playground::presses::{Failure, Presses};
+use crate::player::policy::{Content, Policy, Preferences, Situation};
+use crate::player::timeline::moments::Moment;
+use crate::player::timeline::{Cursor, Destination, Timeline};
+use action_state::{ActionState, ForecastCache};
+use undo::{UndoEntry, UndoStack};
+
+/// The most operations of a console command that can begin at the same moment.
+const MAX_SIMULTANEOUS_OPS: u32 = 8;
+
+/// A timeline, with everything that reacts when its cursor moves.
+#[derive(Debug)]
+pub struct Playback {
+    pub(super) timeline: Timeline,
+    pub(super) lesson: LessonRunner,
+    pub(super) recorder: Recorder,
+    pub(super) feedback: Feedback,
+    pub(super) undo: UndoStack,
+    pub(super) presses: Presses,
+    pub(super) author_captions: AuthorCaptions,
+    pub(super) preferences: Preferences,
+    /// The playground, if one is played.
+    pub(super) playground: Option<Arc<Lesson>>,
+    /// The values of the sliders that decide what is shown; empty until the user has moved one.
+    pub(super) choices: Values,
+    /// It is only a cache, so it is filled while playback is read.
+    pub(super) forecast: RefCell<ForecastCache>,
+    /// The next time at which the console must be polled, even if nothing happens until then.
+    wake_at: Option<Time>,
+}
+
+/// Reading.
+impl Playback {
+    pub(super) fn new(timeline: Timeline, lesson: LessonRunner) -> Self {
+        Self {
+            timeline,
+            lesson,
+            recorder: Recorder::default(),
+            feedback: Feedback::default(),
+            undo: UndoStack::default(),
+            presses: Presses::default(),
+            author_captions: AuthorCaptions::default(),
+            preferences: Preferences::default(),
+            playground: None,
+            choices: Values::new(),
+            forecast: RefCell::default(),
+            wake_at: None,
+        }
+    }
+
+    /// Returns the world at the cursor.
+    pub(super) fn world(&self) -> &World {
+        self.timeline.world()
+    }
+
+    /// Returns the policy for the current branch.
+    pub(super) fn policy(&self) -> Policy {
+        let content = if self.is_in_lesson() {
+            let is_design = self.lesson.is_designing(&self.timeline);
+            if is_design { Content::Design } else { Content::Lesson }
+        } else if self.lesson.watched_test(&self.timeline).is_some() {
+            Content::DesignTest
+        } else if self.lesson.shows_test(&self.timeline) {
+            Content::LessonTest
+        } else if self.timeline.is_on_presentation() {
+            Content::Presentation
+        } else {
+            Content::Sandbox
+        };
+        Policy::new(Situation {
+            content,
+            is_playground: self.playground.is_some(),
+            is_following: self.timeline.is_following(),
+            preferences: self.preferences,
+        })
+    }
+
+    /// Begins a new slice of work.
+    pub(super) fn begin_slice(&self) {
+        self.world().meter().begin_slice();
+    }
+
+    /// Returns whether the slice and the memory have room for another step.
+    pub(super) fn admits_more(&self) -> bool {
+        self.timeline.world().meter().admits_more() && !self.is_out_of_memory()
+    }
+
+    /// Returns whether the next step would be a new one, for which there is no memory.
+    pub(super) fn is_out_of_memory(&self) -> bool {
+        self.timeline.at_head() && self.timeline.is_full()
+    }
+
+    /// Returns whether the current branch is that of a lesson.
+    pub(super) fn is_in_lesson(&self) -> bool {
+        self.lesson.is_on_branch(&self.timeline)
+    }
+
+    /// Returns the moment that the caption tells of.
+    pub(super) fn current_moment(&self) -> Option<&Moment> {
+        self.recorder.summary().or_else(|| self.lesson.current_moment(&self.timeline))
+    }
+
+    /// Returns the failure of the latest press, unless a later moment has been told.
+    pub(super) fn current_failure(&self) -> Option<&Failure> {
+        let failure = self.presses.failure()?;
+        let is_current =
+            self.current_moment().is_none_or(|it| failure.follows(it) || failure.includes(it));
+        (is_current && self.timeline.at_head()).then_some(failure)
+    }
+
+    /// Returns whether a typed command or the press of a control has yet to end.
+    pub(super) fn is_command_running(&self) -> bool {
+        self.presses.is_running(&self.timeline)
+            || self.timeline.console().is_running(self.timeline.world())
+    }
+
+    /// Returns whether no hop follows this moment, unless the user acts.
+    pub(super) fn has_no_more_hops(&self) -> bool {
+        self.timeline.later_hops().is_empty() && self.action_state() == ActionState::AtRest
+    }
+
+    /// Returns whether a command of the console waits for a later time.
+    pub(super) fn is_console_asleep(&self) -> bool {
+        self.wake_at.is_some_and(|at| at > self.world().now())
+    }
+}
+
+/// Steps and inputs.
+impl Playback {
+    /// Advances by one position. Returns the hop there, if it is one; the outer option is none if nothing
+    /// is left to do.
+    pub(super) fn advance(&mut self) -> Option<Option<Hop>> {
+        let first = EventId(self.timeline.world().sim().trace().len());
+        let before = self.timeline.cursor();
+        let is_new = self.timeline.at_head();
+        if !self.timeline.advance() {
+            return None;
+        }
+        let hop = self.timeline.exact_hop();
+        if is_new || self.recorder.purpose == Purpose::Lookahead {
+            // Events that are not shown may have a story too: a message has reached a majority, or a
+            // mirror is up to date.
+            let step = hop.unwrap_or_else(|| Hop::hidden(self.timeline.world(), first));
+            self.record(before, step);
+        }
+        self.poll_lesson();
+        if concerns_console(self.timeline.world(), first) {
+            self.poll_console();
+        } else if self.presses.awaits_condition() {
+            self.poll_presses();
+        }
+        Some(hop)
+    }
+
+    /// Advances to the next event, or to the next time at which the lesson or the console must be polled.
+    /// Returns false if there is neither.
+    pub(super) fn advance_or_wake(&mut self) -> bool {
+        let world = self.timeline.world();
+        let times = [self.lesson.wakes_at(&self.timeline), self.timeline.console().wakes_at(world)];
+        let wake = times.into_iter().flatten().filter(|at| *at > world.now()).min();
+        if self.timeline.next_at().is_some_and(|next| wake.is_none_or(|wake| next <= wake)) {
+            let has_advanced = self.advance().is_some();
+            // An event at the very time for which a command waits must not make it oversleep.
+            if wake == Some(self.world().now()) {
+                self.poll_console();
+            }
+            return has_advanced;
+        }
+        let Some(wake) = wake else { return false };
+        self.timeline.idle_until(wake);
+        self.poll_lesson();
+        self.poll_console();
+        true
+    }
+
+    /// Applies an input to the world, and records it.
+    pub(super) fn apply_input(&mut self, input: Input) {
+        // With reduced motion, the ring of the last ack would otherwise stay in a region that has just died.
+        if matches!(input, Input::Fault(_)) {
+            self.feedback.clear_pulses();
+        }
+        let first = EventId(self.timeline.world().sim().trace().len());
+        self.recorder.had_traffic = is_busy(self.timeline.world());
+        let hop = self.timeline.apply_input(input);
+        let step = hop.unwrap_or_else(|| Hop::hidden(self.timeline.world(), first));
+        // A part begins after its action.
+        self.record(self.timeline.cursor(), step);
+    }
+
+    /// Applies inputs in order.
+    pub(super) fn apply_inputs(&mut self, inputs: Vec<Input>) {
+        for input in inputs {
+            self.apply_input(input);
+        }
+    }
+
+    fn record(&mut self, before: Cursor, step: Hop) {
+        let policy = self.policy();
+        let shown = self.shown_names().cloned();
+        let Self { recorder, timeline, lesson, .. } = self;
+        recorder.record(timeline, lesson, policy, shown.as_ref(), before, step);
+    }
+
+    /// Polls the lesson, and applies its next inputs.
+    pub(super) fn poll_lesson(&mut self) {
+        while let Some(inputs) = self.lesson.poll(&mut self.timeline) {
+            self.apply_inputs(inputs);
+        }
+    }
+
+    /// Marks the exercise as passed, if the lesson is waiting for it.
+    pub(super) fn pass_exercise(&mut self) {
+        if self.lesson.playthrough().is_some_and(Playthrough::waits_for_exercise) {
+            self.lesson.do_task(self.timeline.world());
+            self.poll_lesson();
+        }
+    }
+
+    /// Marks the design task as done, if the lesson is waiting for it.
+    pub(super) fn accept_design(&mut self) {
+        self.lesson.accept_design(&self.timeline);
+        self.poll_lesson();
+    }
+
+    /// Applies the next inputs of the console's running commands.
+    pub(super) fn poll_console(&mut self) {
+        if !self.timeline.at_head() {
+            return;
+        }
+        // An operation may end at once, or go on while the next one begins.
+        for _ in 0..MAX_SIMULTANEOUS_OPS {
+            let (console, world) = self.timeline.console_mut();
+            let inputs = console.poll(world);
+            self.wake_at = console.wakes_at(world);
+            if inputs.is_empty() {
+                break;
+            }
+            self.apply_inputs(inputs);
+        }
+        self.poll_presses();
+    }
+
+    /// Starts the press of a control, and applies its first inputs.
+    pub(super) fn start_press(&mut self, press: Press) {
+        if let Some(change) = press.change() {
+            self.timeline.add_chart_mark(change);
+        }
+        self.presses.start(press, &self.timeline);
+        self.poll_presses();
+        // An input of the press may have ended a typed command, by crashing its app.
+        self.poll_console();
+    }
+
+    /// Applies the inputs of the commands of controls that are due.
+    fn poll_presses(&mut self) {
+        while self.timeline.at_head() {
+            let had_failed = self.presses.failure().is_some();
+            let inputs = self.presses.poll(&mut self.timeline);
+            if !had_failed && self.presses.failure().is_some() {
+                // The chart must not show a value that the world has refused.
+                self.timeline.remove_chart_mark();
+            }
+            if inputs.is_empty() {
+                return;
+            }
+            self.apply_inputs(inputs);
+        }
+    }
+
+    /// Polls the console if the time has come for which it or a press waits.
+    pub(super) fn wake_console(&mut self) {
+        let wake = self.wake_at.into_iter().chain(self.presses.wakes_at()).min();
+        if wake.is_some_and(|at| at <= self.timeline.world().now()) {
+            self.poll_console();
+        }
+    }
+
+    /// Makes a part of what was recorded outside a lookahead. It must be called before the cursor leaves the
+    /// end of its branch.
+    pub(super) fn flush_moments(&mut self) {
+        let telling = self.policy().telling;
+        self.recorder.flush(&mut self.timeline, telling);
+    }
+
+    /// Notes which moment or hop the caption is about, so that its time on the screen is known.
+    pub(super) fn note_caption(&mut self) {
+        let hop = if self.policy().tells_hops() { self.timeline.hop() } else { None };
+        let moment = self.current_moment().map(|moment| moment.cursor.position);
+        self.feedback.note_caption(hop.map(|hop| hop.position).or(moment));
+        self.feedback.note_failure(self.presses.failure().map(Failure::end));
+    }
+
+    /// Shows what has happened at the moment to which the cursor has jumped.
+    pub(super) fn show_arrival(&mut self) {
+        self.feedback.clear_pulses();
+        if let Some(hop) = self.timeline.exact_hop() {
+            self.feedback.pulse(&self.timeline, hop);
+        }
+    }
+}
+
+/// Branches.
+impl Playback {
+    /// Prepares for an input of the user at this moment. It replaces events that were run ahead and not
+    /// shown yet; events that were shown are kept as another branch.
+    pub(super) fn prepare_for_input(&mut self) {
+        self.timeline.stop_following();
+        self.feedback.dismiss_harm();
+        // The rest of a presentation counts as seen, so that an experiment forks the branch instead of
+        // cutting it.
+        let is_rest_unseen =
+            self.recorder.is_rest_unseen(&self.timeline) && !self.timeline.is_on_presentation();
+        self.flush_moments();
+        if !self.lesson.accept_input(&self.timeline, is_rest_unseen) {
+            self.leave_lesson();
+        }
+        self.undo.push(UndoEntry::here(&self.timeline));
+        if self.timeline.at_head() && !self.timeline.is_on_presentation() {
+            return;
+        }
+        let previous_branch = self.timeline.branch();
+        self.presses.clear();
+        if is_rest_unseen {
+            self.timeline.cut();
+        } else {
+            self.timeline.fork();
+        }
+        self.lesson.forget_later(&self.timeline, previous_branch);
+    }
+
+    /// Goes back to a moment that is remembered, and discards the events after it.
+    pub(super) fn discard_after(&mut self, cursor: Cursor) {
+        self.timeline.go_to(self.timeline.branch(), Destination::Cursor(cursor));
+        self.timeline.cut();
+        self.lesson.forget_later(&self.timeline, self.timeline.branch());
+    }
+
+    /// Starts a branch beside the lesson's.
+    pub(super) fn leave_lesson(&mut self) {
+        self.undo.push(UndoEntry::here(&self.timeline));
+        self.flush_moments();
+        self.lesson.leave(&mut self.timeline);
+    }
+
+    /// Leaves the lesson's branch before time passes: its own time stands still while it waits for the
+    /// reader.
+    pub(super) fn leave_waiting_lesson(&mut self) {
+        if self.lesson.waits_for_learner(&self.timeline) && self.timeline.at_head() {
+            self.leave_lesson();
+        }
+    }
+
+    /// Remembers this moment for undo, before the lesson takes another branch.
+    pub(super) fn remember_lesson(&mut self) {
+        let lesson = self.lesson.snapshot();
+        self.undo.push(UndoEntry { lesson, ..UndoEntry::here(&self.timeline) });
+    }
+
+    /// Cancels the publishes of a burst that is under way. Otherwise they would resume as soon as the next
+    /// command lets time pass.
+    pub(super) fn end_burst(&mut self) {
+        let timeline = &self.timeline;
+        if !timeline.at_head() || timeline.is_full() || !self.policy().shows_work_live {
+            return;
+        }
+        if let Some(input) = cancel_burst(self.world()) {
+            self.prepare_for_input();
+            self.apply_input(input);
+            self.poll_console();
+            self.flush_moments();
+        }
+    }
+}
+
+/// Returns the input that cancels the call of a burst, if one is under way.
+fn cancel_burst(world: &World) -> Option<Input> {
+    let burst = world.burst()?;
+    let op = burst.call?.op;
+    Some(Input::Call { client: world.name(burst.process).to_owned(), call: Call::Cancel { op } })
+}
+
+/// Returns whether something that a console command may wait for is among the events since this one.
+fn concerns_console(world: &World, first: EventId) -> bool {
+    world.sim().trace().since(first).any(|event| match &event.kind {
+        EventKind::Note(Note::Client(ClientNote::OpEnded { .. })) => true,
+        EventKind::Note(Note::Client(ClientNote::Received { subject, op })) => {
+            let record = world.client(event.place).and_then(|client| client.op(*op));
+            subject.starts_with(TRACE_INBOX_PREFIX) || record.is_some_and(has_read_to_end)
+        }
+        _ => false,
+    })
+}
+
+/// Returns whether a command has just got the last message that its consumer has.
+fn has_read_to_end(record: &OpRecord) -> bool {
+    if record.own || !matches!(*record.call, Call::Consume { .. } | Call::Ordered { .. }) {
+        return false;
+    }
+    let last = record.received.back().and_then(|(_, message)| Delivery::from_message(message));
+    last.is_some_and(|delivery| delivery.pending == 0)
+}
+
+#[cfg(test)]
+mod tests {
+    use windtunnel_engine::kernel::Span;
+
+    #[test]
+    fn playback_is_not_at_rest_before_the_console_wakes() {
+        let mut playback = crate::player::tests::support::open_playground("streams").playback;
+        assert!(playback.is_at_rest());
+        playback.wake_at = Some(playback.timeline.world().now() + Span::secs(2));
+        assert!(!playback.is_at_rest());
+    }
+}

@@ -1,0 +1,166 @@
+//! Answers that the page needs only now and then, such as menus and completions. They are not worth computing
+//! for every view model.
+
+use windtunnel_console::{Completion, ConsoleEntry, Form, Output, abridged};
+use windtunnel_diagnosis::{Caller, Diagnosis, Ending, diagnose_session};
+use windtunnel_engine::client::OpId;
+use windtunnel_engine::client::object::Download;
+use windtunnel_engine::kernel::{LoggedInput, Time};
+use windtunnel_engine::world::results::CallId;
+use windtunnel_engine::world::{Input, World};
+use windtunnel_lesson::{Autoplay, Playthrough};
+use windtunnel_menus::table::{self, MenuAction};
+use windtunnel_query::Entity;
+use windtunnel_what_if::Run;
+
+use super::Playback;
+
+impl Playback {
+    /// Returns the inputs of the current branch.
+    pub fn inputs(&self) -> &[LoggedInput<Input>] {
+        self.timeline.inputs()
+    }
+
+    /// Returns the first and the last position of the current branch.
+    pub(crate) fn positions(&self) -> (u64, u64) {
+        let history = self.timeline.history();
+        (history.start_position(), history.end_position())
+    }
+
+    /// Returns the lesson that is played.
+    pub fn playthrough(&self) -> Option<&Playthrough> {
+        self.lesson.playthrough()
+    }
+
+    /// Returns the world at the end of the current branch.
+    pub(crate) fn last_world(&self) -> &World {
+        self.timeline.history().head()
+    }
+
+    /// Returns all of the current branch as a run.
+    pub(crate) fn run(&self) -> Run {
+        let history = self.timeline.history();
+        Run {
+            topology: history.start().topology().clone(),
+            inputs: self.inputs().to_vec(),
+            end: history.end_position(),
+        }
+    }
+
+    /// Returns the latest time that this branch has reached.
+    pub fn end_time(&self) -> Time {
+        self.timeline.history().head().now()
+    }
+
+    /// Returns the actions that a thing offers, with their labels.
+    pub fn menu_actions(&self, entity: &Entity) -> Vec<(String, MenuAction)> {
+        table::menu_actions(self.world(), entity, self.console_client())
+    }
+
+    /// Returns the form of an action.
+    pub fn form(&self, action: MenuAction, entity: &Entity) -> Option<Form> {
+        table::form(self.world(), action, entity, None, self.console_client())
+    }
+
+    /// Returns the form that copies a stream to another place.
+    pub fn copy_form(&self, from: &Entity, to: &Entity) -> Option<Form> {
+        table::copy(self.world(), from, to, self.console_client())
+    }
+
+    /// Returns the object that the console line typed at this position downloaded.
+    pub fn console_download(&self, position: u64) -> Option<&Download> {
+        // A line with an error may have the same position.
+        let console = self.timeline.console();
+        let mut here = console.entries().iter().filter(|entry| entry.position == position);
+        here.find_map(|entry| console.download_of(entry, self.world()))
+    }
+
+    /// Returns the name of the client whose connection the console uses by default.
+    pub fn console_client(&self) -> &str {
+        self.timeline.console().client()
+    }
+
+    /// Returns whether an entity is the console's default client.
+    pub fn is_console_client(&self, entity: &Entity) -> bool {
+        matches!(entity, Entity::App(process) if self.world().name(*process) == self.console_client())
+    }
+
+    /// Returns the possible completions of a console line.
+    pub fn complete(&self, line: &str) -> Completion {
+        self.timeline.console().complete(line, self.world())
+    }
+
+    /// Returns the diagnosis of one of the user's latest lines, with the position at which that was typed. A
+    /// lesson explains its own lines.
+    pub fn console_diagnosis(&self) -> Option<(u64, Diagnosis)> {
+        let timeline = &self.timeline;
+        let (entry, diagnosis) =
+            diagnose_session(timeline.console(), timeline.world(), timeline.facts())?;
+        Some((entry.position, diagnosis))
+    }
+
+    /// Returns why a call of an app has failed, if that is known and still matters.
+    pub(crate) fn failure_diagnosis(&self, app: &str, op: OpId) -> Option<Diagnosis> {
+        let world = self.world();
+        let caller = Caller { world, facts: self.timeline.facts(), app: world.process(app)? };
+        caller.diagnose(&[CallId::Op(op)], Ending::Failed)
+    }
+
+    /// Returns why a line that printed no error has not stored its message, if that is so.
+    pub fn silent_failure(&self, entry: &ConsoleEntry) -> Option<String> {
+        windtunnel_diagnosis::silent_failure(entry, self.timeline.world(), self.timeline.facts())
+    }
+
+    /// Returns the console's lines and their output at this moment: those of the lesson and of the
+    /// learner, in the order of typing.
+    pub fn console_output(&self) -> Vec<(ConsoleEntry, Output)> {
+        let timeline = &self.timeline;
+        let lesson = &self.lesson;
+        let world = timeline.world();
+        // A branch beside the lesson has only the lesson's lines from before it left.
+        let until = lesson.left_at(timeline).unwrap_or(u64::MAX);
+        let lesson_session = lesson.playthrough().map(Playthrough::session).into_iter();
+        let lesson_entries = lesson_session
+            .flat_map(|session| session.entries().iter().map(move |entry| (session, entry)));
+        let lesson_entries = lesson_entries.filter(|(_, entry)| entry.position < until);
+        let console = timeline.console();
+        // A presentation rests just before its next action, which the audience should not read yet.
+        let is_upcoming = |entry: &ConsoleEntry| {
+            timeline.is_on_presentation() && entry.position >= world.position()
+        };
+        let typed = console
+            .entries()
+            .iter()
+            .filter(|entry| !is_upcoming(entry))
+            .map(|entry| (console, entry));
+        let skipped = lesson.skipped_positions();
+        let mut output: Vec<(ConsoleEntry, Output)> = lesson_entries
+            .chain(typed)
+            .filter(|(_, entry)| {
+                entry.position >= until || !skipped.iter().any(|it| it.contains(&entry.position))
+            })
+            .filter(|(_, entry)| entry.is_visible_at(world.position()))
+            .map(|(session, entry)| {
+                let output = session.render(entry, world);
+                (entry.clone(), Output { lines: abridged(output.lines), ..output })
+            })
+            .collect();
+        output.sort_by_key(|(entry, _)| entry.position);
+        output
+    }
+
+    /// Returns whether the user may skip waits for a retry here.
+    pub(crate) fn may_skip_to_retry(&self) -> bool {
+        self.policy().may_skip_to_retry() && !self.timeline.is_following()
+    }
+
+    /// Returns the talk on the stage, played to its end, whatever the speaker has done beside it.
+    pub(crate) fn complete_talk(&self) -> Option<&Autoplay> {
+        if self.is_talk() { self.lesson.complete_run() } else { None }
+    }
+
+    /// Returns whether the lesson is a talk.
+    pub(crate) fn is_talk(&self) -> bool {
+        self.playthrough().is_some_and(|play| play.lesson().is_talk())
+    }
+}

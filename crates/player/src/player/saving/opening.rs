@@ -1,0 +1,441 @@
+//! Makes a player of a world, a link, saved work or a lesson. All of them go through the same steps: the
+//! world is built, the recorded inputs are replayed, and the cursor goes to the moment to show.
+//!
+//! That happens in slices and beside whatever is on the stage. So it can be stopped, and an error changes
+//! nothing.
+
+use std::rc::Rc;
+use std::sync::Arc;
+
+use windtunnel_engine::client::CallOutcome;
+use windtunnel_engine::kernel::{Job, Meter, Work, block_on};
+use windtunnel_engine::world::{Role, World};
+use windtunnel_lesson::place::Place;
+use windtunnel_lesson::saved_run::SavedRun;
+use windtunnel_lesson::{Lesson, LessonEvent, Playthrough};
+use windtunnel_model::Busy;
+use windtunnel_query::files;
+
+use super::replay::{Replay, Status};
+use crate::player::command::LessonCommand;
+use crate::player::lessons::place::{find_choices, last_event};
+use crate::player::lessons::{LessonRunner, PrepareUntil};
+use crate::player::notice::Notice;
+use crate::player::playback::Playback;
+use crate::player::playback::undo::UndoStack;
+use crate::player::runner::modes::{Mode, Showing, Until};
+use crate::player::timeline::Timeline;
+use crate::player::{LessonStart, OpenError, Opened, Player, Source};
+
+/// The notice if a recorded session does not lead to exactly the same world.
+const VERSION_NOTICE: &str = "This session could not be repeated exactly. It may have been recorded with \
+     another version of the simulator.";
+/// The notice if a recorded session has only the code of its programs.
+const ONLY_CODE_NOTICE: &str = "The program's run was too long to keep, so only its code is here.";
+/// The notice if a link was made in a lesson that began in another world.
+const OTHER_LESSON_NOTICE: &str =
+    "The lesson has changed since this link was made. This is the shared run without the lesson.";
+/// The notice if a run began without some of the apps that its playground has now.
+const OTHER_PLAYGROUND_NOTICE: &str = "This run is from an earlier version of the playground, so some controls \
+     are unavailable. Reset opens the current version.";
+/// The notice if the learner's actions no longer lead through a lesson.
+const ACTIONS_LOST_NOTICE: &str = "Your earlier run of this lesson cannot be repeated. You are at the same \
+     step, but without your own changes.";
+/// The notice if the user has stopped the opening before its end.
+const STOPPED_NOTICE: &str =
+    "You stopped the restore, so this is only part of the run. Reload to restore all of it.";
+
+/// A job that opens a [`Source`], one slice at a time.
+#[derive(Debug)]
+pub struct Opening {
+    job: Job<Result<Opened, OpenError>>,
+    status: Rc<Status>,
+    what: &'static str,
+}
+
+impl Opening {
+    /// Creates the job without starting it.
+    pub fn new(source: Source) -> Self {
+        let what = match source {
+            Source::World(_) => "Building the simulation",
+            Source::Link(_) => "Opening the link",
+            Source::Saved(_) => "Restoring your session",
+            Source::Lesson(ref lesson, _) if lesson.is_playground => "Opening the playground",
+            Source::Lesson(..) => "Opening the lesson",
+        };
+        let status = Rc::new(Status::default());
+        let job_status = Rc::clone(&status);
+        let job =
+            Job::new(Meter::default(), async move |meter| open(source, meter, &job_status).await);
+        Self { job, status, what }
+    }
+
+    /// Lets long slices end early, in this work and in the player that it makes: see [`Meter::set_clock`].
+    #[must_use]
+    pub fn with_clock(self, now_ms: fn() -> u64) -> Self {
+        self.job.meter().set_clock(now_ms);
+        self
+    }
+
+    /// Works for one slice. Returns the result at the end; after that it must not be called again.
+    pub fn run_slice(&mut self) -> Option<Result<Opened, OpenError>> {
+        let is_building_world = self.status.done.get().is_none();
+        if self.status.is_stopped.get() && is_building_world {
+            return Some(Err(OpenError::Stopped));
+        }
+        self.job.run_slice()
+    }
+
+    /// Asks the job to end early, with the part of the run that it has replayed so far.
+    pub fn stop(&self) {
+        self.status.is_stopped.set(true);
+    }
+
+    /// Returns the progress of the job.
+    pub fn progress(&self) -> Busy {
+        Busy { what: self.what.to_owned(), done: self.status.done.get() }
+    }
+
+    /// Returns the simulation work that the job has done so far.
+    pub fn work(&self) -> Work {
+        self.job.meter().total()
+    }
+}
+
+/// Opening at once: for tests and native programs, never for the page.
+impl Player {
+    /// Opens a source synchronously, without the slices of an [`Opening`].
+    ///
+    /// # Errors
+    /// Why it cannot be opened.
+    pub fn open(source: Source) -> Result<Self, OpenError> {
+        block_on(async |meter| Ok(open(source, meter, &Status::default()).await?.player))
+    }
+
+    /// Opens a lesson at its beginning.
+    ///
+    /// # Errors
+    /// If the lesson's world is invalid.
+    pub fn for_lesson(lesson: Arc<Lesson>) -> Result<Self, OpenError> {
+        Self::open(Source::Lesson(lesson, LessonStart::Step(0)))
+    }
+}
+
+/// Opens a source. The work of its worlds is charged to `meter`.
+pub(crate) async fn open(
+    source: Source,
+    meter: &Meter,
+    status: &Status,
+) -> Result<Opened, OpenError> {
+    let opener = Opener { meter, status, playground: None };
+    let is_users_own =
+        matches!(source, Source::Saved(_) | Source::Lesson(_, LessonStart::Saved(_)));
+    // These futures hold players. Together, they would fill the stack of a build without optimisation.
+    let mut player = match source {
+        Source::World(topology) => {
+            opener.player(World::build(*topology, meter, World::MAX_SETUP).await?)
+        }
+        Source::Link(run) => Box::pin(opener.open_link(&run)).await?,
+        Source::Saved(run) => Box::pin(opener.replay_session(&run)).await?,
+        Source::Lesson(lesson, start) if lesson.is_playground => {
+            Box::pin(opener.open_playground(lesson, start)).await?
+        }
+        Source::Lesson(lesson, start) => Box::pin(opener.open_lesson(lesson, start)).await?,
+    };
+    if is_users_own {
+        player.presentation.show_last_slide();
+    }
+    let mut opened = Opened { player, is_complete: !status.is_stopped.get() };
+    if status.is_too_large.get() {
+        let why = OpenError::TooLarge;
+        opened.player.notice =
+            Some(Notice::Text(format!("This is only the first part of your run: {why}.")));
+        return if is_users_own { Ok(opened) } else { Err(why) };
+    }
+    if status.is_stopped.get() {
+        opened.player.notice = Some(Notice::Text(STOPPED_NOTICE.to_owned()));
+    }
+    Ok(opened)
+}
+
+/// Checks that no call of a world's setup was refused, for example for being too large.
+fn check_setup(world: &World) -> Result<(), OpenError> {
+    let mut ops = world.clients().flat_map(|(.., client)| client.ops());
+    let refusal = ops.find_map(|(_, op)| match op.outcome.as_deref()? {
+        CallOutcome::Invalid(why) => Some(OpenError::Setup(why.to_string().into())),
+        _ => None,
+    });
+    refusal.map_or(Ok(()), Err)
+}
+
+/// The steps that all sources share.
+#[derive(Clone, Copy)]
+struct Opener<'a> {
+    meter: &'a Meter,
+    status: &'a Status,
+    /// The playground that is opened, if it is one.
+    playground: Option<&'a Arc<Lesson>>,
+}
+
+impl Opener<'_> {
+    async fn open_link(self, run: &SavedRun) -> Result<Player, OpenError> {
+        let mut player = self.replay_session(run).await?;
+        // The actions in a link are someone else's.
+        player.playback.undo = UndoStack::default();
+        Ok(player)
+    }
+
+    async fn open_playground(
+        self,
+        playground: Arc<Lesson>,
+        start: LessonStart,
+    ) -> Result<Player, OpenError> {
+        let opener = Opener { playground: Some(&playground), ..self };
+        let mut player = match start {
+            // A link has its own world, in which the controls work as far as their names fit.
+            LessonStart::Link(run) => opener.open_link(&run).await?,
+            LessonStart::Saved(run) if place_in(&run, &playground).is_some() => {
+                let world = match run.start {
+                    Some(_) => self.build_start(&run).await?,
+                    None => playground.build_world(self.meter).await?,
+                };
+                opener.replay_in(world, &run).await
+            }
+            LessonStart::Step(_) | LessonStart::Saved(_) => {
+                opener.player(playground.build_world(self.meter).await?)
+            }
+        };
+        let start = player.playback.start_topology();
+        let has_app = |name: &str| start.clients.iter().any(|it| it.name == name);
+        let mut apps = playground.topology.clients.iter().filter(|it| it.role != Role::Console);
+        if !apps.all(|it| has_app(&it.name)) {
+            player.notice.get_or_insert_with(|| Notice::Text(OTHER_PLAYGROUND_NOTICE.to_owned()));
+        }
+        Ok(player)
+    }
+
+    fn player(self, world: World) -> Player {
+        let mut player = Player::new(world);
+        if let Some(playground) = self.playground {
+            player.set_playground(Arc::clone(playground));
+        }
+        player
+    }
+
+    /// Builds the world in which a run begins.
+    async fn build_start(self, run: &SavedRun) -> Result<World, OpenError> {
+        let world = World::build(run.topology()?, self.meter, World::MAX_SETUP).await?;
+        check_setup(&world)?;
+        Ok(world)
+    }
+
+    /// Builds the world of a run, and replays the run in it.
+    async fn replay_session(self, run: &SavedRun) -> Result<Player, OpenError> {
+        let world = self.build_start(run).await?;
+        Ok(self.replay_in(world, run).await)
+    }
+
+    /// Replays the inputs of a run in its starting world, and goes to the position that it shows.
+    async fn replay_in(self, world: World, run: &SavedRun) -> Player {
+        let mut player = self.player(world);
+        player.playback.set_choices(&run.choices);
+        player.playback.timeline.set_presentation(run.is_presented);
+        self.replay(run).run(&mut player.playback).await;
+        // The digest of a run is that of the world at its position.
+        self.show(&mut player, run.position).await;
+        player.notice = missing_or_changed_notice(run, player.world());
+        let shown = run.shown.unwrap_or(run.position);
+        self.show(&mut player, shown).await;
+        player.playback.undo.forget_from(shown);
+        if let Some(followed) = &run.followed {
+            player.follow_linked(followed);
+            self.finish_work(&mut player).await;
+        }
+        if self.status.is_stopped.get() {
+            player.playback.timeline.set_presentation(false);
+        }
+        player
+    }
+
+    async fn open_lesson(
+        self,
+        lesson: Arc<Lesson>,
+        start: LessonStart,
+    ) -> Result<Player, OpenError> {
+        let world = lesson.build_world(self.meter).await?;
+        let new_player = || {
+            let play = Playthrough::new(Arc::clone(&lesson), &world);
+            let timeline = Timeline::new(world.clone());
+            let runner = LessonRunner::new(play, &timeline);
+            Player::with_playback(Playback::new(timeline, runner))
+        };
+        // The world is built: from here on, a stop keeps what has been restored.
+        self.status.done.set(Some(0.0));
+        let mut player = match start {
+            LessonStart::Step(step) => self.open_at_step(new_player(), step).await,
+            LessonStart::Link(run) => match &run.place {
+                Some(place) if run.start.as_deref() == Some(world.topology()) => {
+                    self.open_lesson_link(new_player, &run, place).await
+                }
+                _ => {
+                    let mut player = self.open_link(&run).await?;
+                    player.notice = Some(Notice::Text(OTHER_LESSON_NOTICE.to_owned()));
+                    return Ok(player);
+                }
+            },
+            LessonStart::Saved(run) => match place_in(&run, &lesson) {
+                Some(place) => self.restore_lesson(new_player, &lesson, &run, place).await,
+                None => self.open_at_step(new_player(), 0).await,
+            },
+        };
+        if lesson.is_talk() {
+            // A what-if repeats all of a talk, and its menu opens at once.
+            let Playback { lesson, timeline, .. } = &mut player.playback;
+            while !lesson.play_ahead(PrepareUntil::All, timeline.filter()) {
+                self.meter.pause().await;
+            }
+        }
+        Ok(player)
+    }
+
+    async fn open_at_step(self, player: Player, step: usize) -> Player {
+        self.open_after_event(player, step, LessonEvent::Entered(step)).await
+    }
+
+    /// Goes to the moment after an event of a step, in the world of the reference run.
+    async fn open_after_event(self, mut player: Player, step: usize, event: LessonEvent) -> Player {
+        if event != LessonEvent::Entered(0) {
+            player.skip_to(step, event, |_| {});
+        }
+        self.settle(&mut player).await;
+        player
+    }
+
+    /// Replays a link with its lesson. If the lesson behaves differently now, replays it beside the lesson.
+    async fn open_lesson_link(
+        self,
+        new_player: impl Fn() -> Player,
+        link: &SavedRun,
+        place: &Place,
+    ) -> Player {
+        let mut player = new_player();
+        let replay = self.replay(link);
+        if !replay.run_in_lesson(&mut player.playback, place, &[]).await {
+            player = new_player();
+            player.playback.leave_lesson();
+            self.replay(link).run(&mut player.playback).await;
+        }
+        self.resume(&mut player, link).await;
+        player
+    }
+
+    /// Restores a saved lesson, in the reference run's world if the learner's cannot be reproduced.
+    async fn restore_lesson(
+        self,
+        new_player: impl Fn() -> Player,
+        lesson: &Lesson,
+        run: &SavedRun,
+        place: &Place,
+    ) -> Player {
+        let answers = find_choices(lesson, place);
+        let mut notice = run.has_only_code.then_some(ONLY_CODE_NOTICE);
+        let mut player = new_player();
+        let is_repeated =
+            self.replay(run).run_in_lesson(&mut player.playback, place, &answers).await;
+        // After a change of the lesson, the same inputs can lead to another step.
+        let reached = player.playback.playthrough().map_or(0, Playthrough::furthest_step);
+        if is_repeated && (reached >= place.furthest || self.status.is_stopped.get()) {
+            self.resume(&mut player, run).await;
+        } else {
+            let event = last_event(lesson, place);
+            player = self.open_after_event(new_player(), place.furthest, event).await;
+            let mut repeated = player.playback.inputs().iter();
+            if !run.inputs().iter().all(|own| repeated.any(|it| it.input == own.input)) {
+                notice = Some(ACTIONS_LOST_NOTICE);
+            }
+        }
+        if place.record.has_passed {
+            player.return_to_lesson();
+            player.runner.then_own("pass the exercise", |_, playback| playback.pass_exercise());
+            self.settle(&mut player).await;
+        }
+        if player.playback.is_in_lesson() && place.step != place.furthest {
+            let is_ahead = place.step > place.furthest;
+            let command =
+                if is_ahead { LessonCommand::Next } else { LessonCommand::GoTo(place.step) };
+            player.dispatch_lesson(command);
+            self.settle(&mut player).await;
+        }
+        player.playback.lesson.restore_help(&place.record.help);
+        player.notice = notice.map(|text| Notice::Text(text.to_owned()));
+        player
+    }
+
+    /// Shows the position of a link in a lesson that was replayed.
+    async fn resume(self, player: &mut Player, link: &SavedRun) {
+        if player.playback.is_in_lesson() {
+            player.playback.undo = UndoStack::default();
+        }
+        // The replayed lesson may have run past the link's position. Then the rest is shown from that
+        // position on.
+        let has_done_more = player.world().position() > link.position;
+        player.runner.pause(&mut player.playback);
+        if has_done_more {
+            self.show(player, link.position).await;
+        }
+        player.notice = missing_or_changed_notice(link, player.world());
+        if has_done_more {
+            player.look_ahead(Until::LessonWaits, Showing::default(), |_| {});
+        }
+        self.settle(player).await;
+    }
+
+    fn replay(&self, link: &SavedRun) -> Replay<'_> {
+        Replay { inputs: link.inputs(), end: link.position, meter: self.meter, status: self.status }
+    }
+
+    /// Goes to a position, unless the opening was stopped.
+    async fn show(self, player: &mut Player, position: u64) {
+        player.runner.pause(&mut player.playback);
+        if position != player.world().position() && !self.status.is_stopped.get() {
+            player.runner.seek(position, &mut player.playback);
+            self.finish_work(player).await;
+            player.playback.feedback.clear_pulses();
+        }
+    }
+
+    /// Lets a player finish its work, and its lesson go on to the first picture.
+    async fn settle(self, player: &mut Player) {
+        player.runner.then("react", Player::react);
+        self.finish_work(player).await;
+    }
+
+    async fn finish_work(self, player: &mut Player) {
+        player.run_slice();
+        while player.runner.is_working() {
+            self.meter.pause().await;
+            if self.status.is_stopped.get() {
+                player.runner.stop_work(&mut player.playback);
+                player.runner.mode = Mode::Stopped;
+            }
+            player.run_slice();
+        }
+    }
+}
+
+/// Returns the place of a run, if that is in this lesson or playground.
+fn place_in<'a>(run: &'a SavedRun, lesson: &Lesson) -> Option<&'a Place> {
+    run.place.as_ref().filter(|place| lesson.has_place(place))
+}
+
+/// Returns a notice about what a link omits: a long run of programs, or the user's own files. If it omits
+/// nothing, returns a notice only if `world` differs from the one that was shared.
+fn missing_or_changed_notice(link: &SavedRun, world: &World) -> Option<Notice> {
+    let omitted_run = link.has_only_code.then(|| ONLY_CODE_NOTICE.to_owned());
+    let files = files::describe_missing(link.inputs().iter().map(|logged| &logged.input));
+    let sentences: Vec<String> = omitted_run.into_iter().chain(files).collect();
+    if sentences.is_empty() {
+        return (!link.is_reproduced_by(world)).then(|| Notice::Text(VERSION_NOTICE.to_owned()));
+    }
+    Some(Notice::Text(sentences.join(" ")))
+}

@@ -1,0 +1,180 @@
+//! Saves a session as a [`SavedRun`], for sharing and for the user's own return. An `Opening` opens it again.
+
+use std::sync::Arc;
+
+use windtunnel_engine::kernel::{BranchId, LoggedInput};
+use windtunnel_engine::world::{Input, Topology, World};
+use windtunnel_lesson::ItemId;
+use windtunnel_lesson::limits::Limits;
+use windtunnel_lesson::place::{LearnerRecord, Place};
+use windtunnel_lesson::saved_run::SavedRun;
+use windtunnel_model::Following;
+
+use crate::player::lessons::place::place_after;
+use crate::player::playback::Playback;
+use crate::player::runner::Runner;
+use crate::player::{LessonStart, Player, Source};
+
+/// A fingerprint of a session, which changes when there is something new to save.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Revision {
+    branch: BranchId,
+    inputs: usize,
+    /// The position of the last input that is not a program's reply.
+    action: Option<u64>,
+    /// The length of the lesson's log, which has the answers too.
+    lesson_log: usize,
+    has_passed_test: bool,
+}
+
+impl Revision {
+    /// Returns whether the user has acted since an earlier revision. Replies of programs do not count.
+    pub fn has_action_since(self, earlier: Self) -> bool {
+        (self.branch, self.action) != (earlier.branch, earlier.action)
+    }
+}
+
+impl Playback {
+    /// Returns a value that changes with every input, and with all progress in a lesson.
+    pub fn revision(&self) -> Revision {
+        Revision {
+            branch: self.timeline.branch(),
+            inputs: self.inputs().len(),
+            action: self.inputs().iter().rfind(|it| !it.input.is_reply()).map(|it| it.position),
+            lesson_log: self.lesson.log_len(),
+            has_passed_test: self.lesson.has_passed_test(),
+        }
+    }
+
+    /// Returns the names of the streams at the end of this branch, sorted and each once.
+    pub fn stream_names(&self) -> Vec<String> {
+        let streams = self.timeline.history().head().streams();
+        let mut names: Vec<String> = streams.iter().map(|stream| stream.name.to_string()).collect();
+        names.sort();
+        names.dedup();
+        names
+    }
+
+    /// Returns each task that the learner has done or has had help with, and whether they did it alone.
+    pub(crate) fn task_outcomes(&self) -> impl Iterator<Item = (ItemId, bool)> {
+        self.lesson.task_outcomes()
+    }
+
+    /// Returns the topology of the world in which the session began.
+    pub fn start_topology(&self) -> &Topology {
+        self.timeline.history().start().topology()
+    }
+
+    /// Returns the run of a link to the current moment.
+    pub fn link(&self) -> SavedRun {
+        let timeline = &self.timeline;
+        if let Some((key, Following::Active)) = timeline.highlighted_message(None) {
+            let mut run = self.run_to(timeline.history().head()).at_place(self.linked_playground());
+            run.followed = Some(key.for_link(self.world().position()));
+            return run.without_program_run_if_over(Limits::LINK);
+        }
+        let is_built_in = self.playthrough().is_some_and(|play| !play.lesson().is_third_party);
+        let place =
+            if is_built_in { self.lesson.place(timeline) } else { self.linked_playground() };
+        self.run_to(self.world()).at_place(place).without_program_run_if_over(Limits::LINK)
+    }
+
+    /// Returns the run of a link to the beginning of this branch, with everything that follows; none in a
+    /// lesson, which has an address of its own.
+    pub fn link_from_start(&self) -> Option<SavedRun> {
+        if self.playthrough().is_some() {
+            return None;
+        }
+        let history = self.timeline.history();
+        let run = self.run_to(history.head()).without_program_run_if_over(Limits::LINK);
+        Some(run.at_place(self.linked_playground()).from_start(history.start_position()))
+    }
+
+    /// Returns the place by which a link names the playground. Another browser could not load a third party's
+    /// file by its name.
+    fn linked_playground(&self) -> Option<Place> {
+        self.playground().filter(|it| !it.is_third_party).map(|it| it.first_place())
+    }
+
+    /// Returns the run up to a world of this branch, with the user's choices.
+    fn run_to(&self, world: &World) -> SavedRun {
+        let mut run = SavedRun::new(self.start_topology(), self.inputs(), world);
+        run.choices.clone_from(&self.choices);
+        run
+    }
+
+    /// Returns all of this branch of a sandbox.
+    fn save_sandbox(&self) -> SavedRun {
+        let mut run;
+        // After a reload, a presentation goes on.
+        if let Some((inputs, left)) = self.interrupted_presentation() {
+            let end = inputs.last().map_or(left, |last| left.max(last.position + 1));
+            run = SavedRun::up_to(self.start_topology(), inputs, end);
+            run.shown = Some(left);
+        } else {
+            run = self.run_to(self.timeline.history().head());
+            run.shown = Some(self.world().position());
+        }
+        run.is_presented = self.timeline.presentation().is_some();
+        run.at_place(self.playground().map(|it| it.first_place()))
+    }
+
+    /// Returns the inputs of a presentation and the position at which the speaker left it, while something is
+    /// tried out beside it.
+    pub(crate) fn interrupted_presentation(&self) -> Option<(&[LoggedInput<Input>], u64)> {
+        let timeline = &self.timeline;
+        if !timeline.is_off_presentation() {
+            return None;
+        }
+        let presentation = timeline.presentation()?;
+        let branch = timeline.history().branches().get(presentation.0)?;
+        Some((&branch.inputs, self.undo.left_at(presentation)?.position))
+    }
+
+    /// Returns the source that begins the same lesson, playground or world again.
+    pub fn beginning(&self) -> Source {
+        match self.lesson_or_playground() {
+            Some(lesson) => Source::Lesson(Arc::clone(lesson), LessonStart::Step(0)),
+            None => Source::World(Box::new(self.start_topology().clone())),
+        }
+    }
+
+    /// Returns the run of a lesson; none in a sandbox.
+    fn save_lesson(&self, runner: &Runner) -> Option<SavedRun> {
+        let Playback { timeline, lesson, .. } = self;
+        let current = lesson.playthrough()?;
+        let mut place = lesson.place(timeline)?;
+        // The run of a test can be made again, so the design is saved in its place.
+        place.left.take_if(|_| lesson.watched_test(timeline).is_some());
+        let mut branch = timeline.branch();
+        let mut position = timeline.world().position();
+        if place.left.is_none() {
+            // A step that is still being shown is saved as the end of the previous one, so that it plays
+            // again.
+            let before_step = if runner.shows_highlights() { current.before_step() } else { None };
+            let play = before_step.as_ref().unwrap_or(current);
+            // All of the lesson, even if the reader has gone back in it.
+            place = place_after(play, play.log().len());
+            branch = lesson.branch()?;
+            position =
+                if before_step.is_some() { lesson.step_start() } else { lesson.head()?.position };
+        }
+        place.record = LearnerRecord {
+            choices: current.saved_choices(),
+            has_passed: lesson.has_passed_test(),
+            help: lesson.saved_help(),
+        };
+        let inputs = &timeline.history().branches().get(branch.0)?.inputs;
+        Some(SavedRun::up_to(self.start_topology(), inputs, position).at_place(Some(place)))
+    }
+}
+
+impl Player {
+    /// Returns all of the run, with the user's place in it. If the run of its programs exceeds the limits,
+    /// only their code is kept.
+    pub fn save(&self, limits: Limits) -> SavedRun {
+        let run =
+            self.playback.save_lesson(&self.runner).unwrap_or_else(|| self.playback.save_sandbox());
+        run.without_program_run_if_over(limits)
+    }
+}
