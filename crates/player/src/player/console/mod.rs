@@ -118,7 +118,7 @@ impl Console {
         self.terminal.poll(console, world);
     }
 
-    /// Passes an interrupt to the terminal. Returns false if it is meant for the running line too.
+    /// Drops the command that asks and those that wait. Returns true if one was asking.
     pub(super) fn cancel(&mut self, timeline: &mut Timeline) -> bool {
         let (console, world) = timeline.console_mut();
         self.terminal.cancel(console, world)

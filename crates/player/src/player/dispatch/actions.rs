@@ -64,7 +64,7 @@ impl Player {
     }
 
     /// Performs an action at the moment that the user sees, and plays its effects.
-    pub(in crate::player) fn act(&mut self, action: Action) {
+    pub(super) fn act(&mut self, action: Action) {
         if self.playback.timeline.is_full() {
             return self.stop_for_memory();
         }

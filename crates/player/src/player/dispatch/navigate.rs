@@ -19,7 +19,7 @@ use crate::player::timeline::Destination;
 impl Player {
     /// Plays the known events from the cursor, and then new ones. If nothing more happens, shows the last
     /// part again.
-    pub(in crate::player) fn play(&mut self) {
+    pub(super) fn play(&mut self) {
         self.playback.recorder.hides_routine = false;
         let policy = self.playback.policy();
         if matches!(policy.pace, Pace::Clock { .. }) {

@@ -47,7 +47,7 @@ impl Player {
     }
 
     /// Uses the control with this index. If a value is wrong, nothing changes, and the control says why.
-    pub(in crate::player) fn use_control(&mut self, index: usize, values: &Values) {
+    pub(super) fn use_control(&mut self, index: usize, values: &Values) {
         let Some(controls) = self.playback.controls() else { return };
         match controls.press(index, values, self.playback.timeline.console(), self.world()) {
             Err(refusal) => {

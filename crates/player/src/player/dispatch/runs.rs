@@ -77,7 +77,7 @@ impl Player {
     }
 
     /// Starts a run, which gets the rest of this slice.
-    pub(in crate::player) fn run_to(&mut self, goal: Goal) {
+    pub(super) fn run_to(&mut self, goal: Goal) {
         if matches!(goal, Goal::Hop | Goal::Idle) {
             self.playback.leave_waiting_lesson();
         }
