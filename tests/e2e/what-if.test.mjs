@@ -36,7 +36,7 @@ test("a prepared what-if shows its question, then both runs with the answer, and
   await expect(values(page, "Stored at the end")).toHaveText(["3", "4"]);
   await expect(page.getByTestId("scoreboard")).toContainText("change: stream ORDERS replicas 5");
   await button(page, "answer").click();
-  await expect(slide.getByRole("img")).toHaveCount(2);
+  await expect(slide.getByRole("img", { name: /ORDERS/ })).toHaveCount(2);
   await page.keyboard.press("PageDown");
   await expect(slide).toHaveCount(0);
   await expect(page.getByTestId("slide")).toContainText("the same three orders");
