@@ -5,8 +5,7 @@ use windtunnel_engine::jetstream::sourcing::{Phase, Sourcing};
 use windtunnel_engine::kernel::{EventKind, ProcId, ProcState, Span};
 use windtunnel_engine::nats::Delivery;
 use windtunnel_engine::nats::api::ApiError;
-use windtunnel_engine::nats::subject::matches;
-use windtunnel_engine::server::{Frame, LeafOp, Server, Timer};
+use windtunnel_engine::server::{Frame, LeafOp, Uplink};
 use windtunnel_engine::world::MAX_NORMAL_SILENCE;
 use windtunnel_engine::world::{ClusterId, NodeTimer, Outage, SourcingView, StreamView, World};
 
@@ -67,14 +66,14 @@ impl Retry {
     /// Returns the state of the leaf link or gateway between two clusters; none if it has a connection, or if
     /// a fault still blocks it.
     pub fn for_link(world: &World, ends: [ClusterId; 2]) -> Option<Self> {
-        if diallers(world, ends).any(|it| it.is_connected) || has_fault(world, &ends) {
+        if diallers(world, ends).any(|it| it.uplink.peer.is_some()) || has_fault(world, &ends) {
             return None;
         }
         let timers: Vec<_> = world.sim().timers().collect();
         let state = |dialler: Dialler| {
             let set = timers.iter().find(|(process, _, timer)| {
                 *process == dialler.server
-                    && matches!(timer, NodeTimer::Server(timer) if *timer == dialler.timer)
+                    && matches!(timer, NodeTimer::Server(timer) if *timer == dialler.uplink.retry_timer)
             });
             set.map_or(Self::Connecting, |(_, at, _)| Self::In(at.since(world.now())))
         };
@@ -128,8 +127,7 @@ pub(crate) fn has_reconnecting_link(world: &World) -> bool {
 
 /// Returns whether a mirror or source lacks contact, unless a slow link explains its silence.
 fn may_lack_contact(world: &World, sourcing: &Sourcing) -> bool {
-    let silent_since = sourcing.heard_at().or(sourcing.asked_at());
-    sourcing.fails() > 0 || silent_since.is_some_and(|at| world.now() > at + MAX_NORMAL_SILENCE)
+    sourcing.fails() > 0 || sourcing.is_silent_beyond(MAX_NORMAL_SILENCE, world.now())
 }
 
 fn servers_in(world: &World, clusters: &[ClusterId]) -> impl Iterator<Item = ProcId> {
@@ -182,20 +180,14 @@ fn is_misconfigured(world: &World, sourcing: &Sourcing, origin: &StreamView<'_>)
     is_refused || has_unknown_api || lacks_consumer
 }
 
-fn request_subject(sourcing: &Sourcing) -> String {
-    format!("{}.CONSUMER.CREATE.{}", sourcing.api(), sourcing.source().name)
-}
-
-/// Returns whether a leaf link on the route denies the request, its reply or the deliveries.
+/// Returns whether a leaf link on the route to the origin denies the request, its reply or the deliveries.
 fn is_denied(world: &World, sourcing: &Sourcing, route: &[ClusterId]) -> bool {
-    let servers = servers_in(world, route).filter_map(|server| world.server(server));
-    let remotes = servers.flat_map(|server| &server.config().leafs);
-    let on_route =
-        remotes.filter(|it| world.cluster_id(&it.cluster).is_some_and(|hub| route.contains(&hub)));
-    let mut denied = on_route.flat_map(|it| it.deny_imports.iter().chain(&it.deny_exports));
-    // `x` stands for a random token.
-    let needed = [&request_subject(sourcing), "$JSC.R.x", "$JS.M.x", "$JS.S.x"];
-    denied.any(|pattern| needed.iter().any(|subject| matches(pattern, subject)))
+    // No deny list names a random token, so any other will do.
+    const TOKEN: &str = "x";
+    let back: Vec<ClusterId> = route.iter().rev().copied().collect();
+    !world.carries(route, &sourcing.request_subject())
+        || !world.carries(&back, &Sourcing::reply_subject(TOKEN))
+        || !world.carries(&back, &sourcing.deliver_subject(|| TOKEN.to_owned()))
 }
 
 pub(crate) fn frames_in_flight(world: &World) -> impl Iterator<Item = &Frame> {
@@ -236,7 +228,7 @@ fn may_deliver(world: &World, view: &SourcingView<'_>, origin: &StreamView<'_>) 
 }
 
 fn is_connected(world: &World, route: &[ClusterId]) -> bool {
-    route.array_windows().flat_map(|ends| diallers(world, *ends)).all(|it| it.is_connected)
+    route.array_windows().flat_map(|ends| diallers(world, *ends)).all(|it| it.uplink.peer.is_some())
 }
 
 /// Returns whether a link on the route lacks a connection, or has yet to pass on the origin's interest.
@@ -244,10 +236,9 @@ fn is_connecting(world: &World, sourcing: &Sourcing, route: &[ClusterId]) -> boo
     if !is_connected(world, route) {
         return true;
     }
-    let request = request_subject(sourcing);
     frames_in_flight(world).any(|frame| match frame {
         Frame::Leaf(LeafOp::Connect(_)) => route.len() > 1,
-        Frame::Leaf(LeafOp::Sub { subject, .. }) => matches(subject, &request),
+        Frame::Leaf(LeafOp::Sub { subject, .. }) => sourcing.awaits_interest(subject),
         _ => false,
     })
 }
@@ -255,32 +246,16 @@ fn is_connecting(world: &World, sourcing: &Sourcing, route: &[ClusterId]) -> boo
 /// A running server that keeps a leaf or gateway connection to another cluster.
 struct Dialler {
     server: ProcId,
-    is_connected: bool,
-    /// The timer that it sets between two attempts.
-    timer: Timer,
-}
-
-impl Dialler {
-    /// Returns none if the server does not dial this cluster.
-    fn new(server: ProcId, node: &Server, cluster: &str) -> Option<Self> {
-        let config = node.config();
-        if let Some(remote) = config.leafs.iter().position(|it| *it.cluster == *cluster) {
-            let hubs = &config.leafs[remote].servers;
-            let is_connected = node.router().leafs().any(|it| hubs.contains(&it.peer));
-            return Some(Self { server, is_connected, timer: Timer::DialLeaf(remote) });
-        }
-        let remote = config.gateways.iter().find(|it| *it.cluster == *cluster)?;
-        let is_connected =
-            node.router().gateways().any(|it| it.is_outbound && it.cluster == cluster);
-        Some(Self { server, is_connected, timer: Timer::DialGateway(remote.cluster.clone()) })
-    }
+    uplink: Uplink,
 }
 
 /// Returns the servers of either cluster that dial the other.
 fn diallers(world: &World, [a, b]: [ClusterId; 2]) -> impl Iterator<Item = Dialler> {
     [[a, b], [b, a]].into_iter().flat_map(move |[from, to]| {
         world.processes_of(from).filter(|it| world.is_up(*it)).filter_map(move |server| {
-            Dialler::new(server, world.server(server)?, &world.topology().cluster(to)?.name)
+            let uplink =
+                world.server(server)?.router().uplink(&world.topology().cluster(to)?.name)?;
+            Some(Dialler { server, uplink })
         })
     })
 }

@@ -61,7 +61,9 @@ pub use meta::{
 };
 pub use note::{ConsumerNote, Delivery, Note, Redelivery, Removal, RemovedMessage, SourcingNote};
 pub use raft_member::{GroupEntry, GroupRaft, GroupState, META, Member};
-pub use router::{ClientConn, Clients, DOMAIN_QUEUE, GatewayView, LeafView, Router, Traffic};
+pub use router::{
+    ClientConn, Clients, DOMAIN_QUEUE, GatewayView, LeafView, Router, Traffic, Uplink,
+};
 pub use settings::{JetStreamSettings, ServerSettings};
 pub use timer::Timer;
 

@@ -18,6 +18,10 @@ impl Server {
     pub fn meta(&self) -> Option<&GroupRaft> {
         self.cluster.meta_raft()
     }
+    /// Returns whether it refuses requests that need the leader of one of its groups, because it knows none.
+    pub fn is_leaderless(&self, raft: &GroupRaft, now: Time) -> bool {
+        self.cluster.is_leaderless(raft, now)
+    }
     /// Returns the streams of its cluster as it knows them.
     pub fn assignments(&self) -> &MetaState {
         &self.cluster.assignments

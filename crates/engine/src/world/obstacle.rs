@@ -76,6 +76,15 @@ impl<'a> Addressee<'a> {
 }
 
 impl World {
+    /// Returns the cluster in which the names in a request of a process are looked up: that of the domain in
+    /// its subject, or else its own.
+    pub fn addressed_cluster(&self, from: ProcId, domain: Option<&str>) -> Option<ClusterId> {
+        match domain {
+            Some(domain) => self.cluster_with_domain(domain),
+            None => self.cluster_of(from),
+        }
+    }
+
     /// Returns the stream that stores a subject. If there are several, prefers the one in the cluster's
     /// JetStream.
     pub fn stream_for_subject(&self, cluster: ClusterId, subject: &str) -> Option<StreamView<'_>> {
@@ -122,12 +131,8 @@ impl World {
         }
         let from = self.last_server(app)?;
         let (domain, addressee) = Addressee::parse(subject);
-        let cluster = match domain {
-            None => self.cluster_of(from)?,
-            Some(domain) => match self.cluster_with_domain(domain) {
-                Some(cluster) => cluster,
-                None => return Some(Obstacle::UnknownDomain(domain.into())),
-            },
+        let Some(cluster) = self.addressed_cluster(from, domain) else {
+            return domain.map(|domain| Obstacle::UnknownDomain(domain.into()));
         };
         let checked = match addressee {
             Addressee::Subject(subject) => self.check_publish(from, cluster, subject),

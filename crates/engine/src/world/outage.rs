@@ -5,6 +5,7 @@
 
 use std::sync::Arc;
 
+use crate::jetstream::raft::quorum;
 use crate::kernel::{ProcId, ProcState};
 
 use super::{ClusterId, ConsumerView, StreamView, World};
@@ -122,7 +123,7 @@ impl World {
         leader: Option<ProcId>,
     ) -> Option<Outage> {
         let running = self.running(servers);
-        if running.len() * 2 <= servers.len() {
+        if running.len() < quorum(servers.len()) {
             return Some(Outage::NoQuorum {
                 group,
                 servers: servers.len(),
@@ -132,7 +133,7 @@ impl World {
         let reaches_majority = |server: ProcId| {
             let reachable =
                 running.iter().filter(|other| self.outage_of_link(server, **other, None).is_none());
-            reachable.count() * 2 > servers.len()
+            reachable.count() >= quorum(servers.len())
         };
         if let Some(&leader) = self.absent(leader.as_slice()).first() {
             return Some(Outage::LeaderPaused { group, leader });

@@ -1,4 +1,4 @@
-//! Which regions reach each other under faults.
+//! Which regions reach each other under faults, and with which subjects.
 
 use std::collections::BTreeSet;
 
@@ -30,6 +30,17 @@ impl World {
         let hops =
             ends.filter_map(|link| self.cluster_id(&link.from).zip(self.cluster_id(&link.to)));
         find_path(self, &hops.collect(), &[from], to)
+    }
+
+    /// Returns whether the links along these clusters carry a subject from the first to the last, when they
+    /// work.
+    pub fn carries(&self, route: &[ClusterId], subject: &str) -> bool {
+        // The servers of a cluster have the same deny lists in their files, even during a rolling restart.
+        let config = |cluster| Some(self.server(self.processes_of(cluster).next()?)?.config_file());
+        route.array_windows().all(|&[from, to]| match (config(from), config(to)) {
+            (Some(from), Some(to)) => !from.withholds(to, subject),
+            _ => false,
+        })
     }
 }
 

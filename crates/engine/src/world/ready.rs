@@ -1,5 +1,6 @@
 //! Readiness of a world: its servers have found each other, after their start or after a fault.
 
+use crate::jetstream::raft::quorum;
 use crate::jetstream::sourcing::Phase;
 use crate::kernel::{ProcId, ProcState};
 use crate::server::Server;
@@ -30,7 +31,7 @@ impl World {
         let config = server.config();
         let router = server.router();
         let running = config.peers().filter(|(id, _)| is_up(*id)).count();
-        let has_quorum = running * 2 > config.peers().count();
+        let has_quorum = running >= quorum(config.peers().count());
         let is_led = server.meta().is_none_or(|meta| !has_quorum || meta.leader().is_some());
         let members = config.members.iter().filter(|(id, _)| is_up(*id)).count();
         let hubs = config.leafs.iter().filter(|hub| hub.servers.iter().copied().any(is_up));

@@ -65,20 +65,16 @@ impl SourcingView<'_> {
         self.sourcing.heard_at().map(|at| world.now().since(at))
     }
 
-    /// Returns whether the origin has been silent for longer than the latency explains: since it was last
-    /// heard from, or else since it was asked.
+    /// Returns whether the origin has been silent for longer than the latency explains.
     pub fn is_silent(&self, world: &World) -> bool {
-        let Some(since) = self.sourcing.heard_at().or(self.sourcing.asked_at()) else {
-            return false;
-        };
-        let normal_until = since + MAX_NORMAL_SILENCE;
-        if world.now() <= normal_until {
+        // The latency takes a search, and is rarely needed.
+        if !self.sourcing.is_silent_beyond(MAX_NORMAL_SILENCE, world.now()) {
             return false;
         }
         let latency = self.latency(world);
         // A request has to get there, and its answer back.
         let delay = if self.consumer().is_some() { latency } else { latency + latency };
-        world.now() > normal_until + delay
+        self.sourcing.is_silent_beyond(MAX_NORMAL_SILENCE + delay, world.now())
     }
 
     /// Returns the latency of the links between it and its origin, in one direction.
@@ -109,12 +105,7 @@ impl World {
             {
                 for hosted_sourcing in hosted.sourcings.iter() {
                     let sourcing = &hosted_sourcing.sourcing;
-                    let seq = match sourcing.kind() {
-                        Kind::Mirror => hosted.stream.store().last_seq(),
-                        Kind::Source => {
-                            hosted.stream.position(sourcing.id()).map_or(0, |position| position.seq)
-                        }
-                    };
+                    let seq = hosted.stream.last_copied(sourcing.kind(), sourcing.id());
                     let origin_cluster = self.origin_cluster(cluster, sourcing.source());
                     let mut view = SourcingView {
                         cluster,

@@ -59,6 +59,7 @@ pub fn state_digest(world: &World) -> u64 {
         for (_, raft) in server.groups() {
             digest.word(raft.term());
             digest.word(raft.leader().map_or(u64::MAX, u64::from));
+            digest.word(server.is_leaderless(raft, world.now()).into());
         }
         for (_, hosted) in server.streams() {
             digest.word(hosted.leading.into());

@@ -31,19 +31,12 @@ pub(super) fn connection(world: &World, a: ProcId, b: ProcId) -> Availability {
 /// Returns the state of the leaf connection or gateway that a server dials to another cluster. Returns `None`
 /// if it dials none, as a hub does not.
 pub(super) fn uplink(world: &World, from: ProcId, to: ClusterId) -> Option<Availability> {
-    let server = world.server(from)?;
-    let is_there = |peer: &ProcId| world.cluster_of(*peer) == Some(to);
-    let hubs = server.config().leafs.iter().flat_map(|hub| hub.servers.iter().copied());
-    let gateways = server.config().gateways.iter().flat_map(|remote| &remote.servers);
-    let dialled: Vec<ProcId> = hubs.chain(gateways.map(|(id, _)| *id)).filter(is_there).collect();
-    if dialled.is_empty() {
-        return None;
-    }
-    let leafs = server.router().leafs().map(|leaf| leaf.peer);
-    let outbound = server.router().gateways().filter(|it| it.is_outbound).map(|it| it.peer);
-    Some(match leafs.chain(outbound).find(is_there) {
+    let uplink = world.server(from)?.router().uplink(&world.topology().cluster(to)?.name)?;
+    Some(match uplink.peer {
         Some(peer) => connection(world, from, peer),
-        None if dialled.iter().any(|peer| can_talk(world, from, *peer)) => Availability::Reconnect,
+        None if uplink.servers.iter().any(|peer| can_talk(world, from, *peer)) => {
+            Availability::Reconnect
+        }
         None => Availability::Fails,
     })
 }

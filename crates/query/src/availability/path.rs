@@ -2,7 +2,6 @@
 //! now. After a fault, these return later than the links and servers do.
 
 use windtunnel_engine::kernel::ProcId;
-use windtunnel_engine::nats::subject::matches;
 use windtunnel_engine::world::{ClusterId, World};
 use windtunnel_lesson::status_table::{RequestKind, StatusCell};
 
@@ -31,8 +30,7 @@ impl<'a> Path<'a> {
         let from = world.cluster_of(app)?;
         let to = receiver.stream.cluster;
         let clusters = world.route(from, to)?;
-        let is_denied = clusters.windows(2).any(|hop| denies(world, hop[0], hop[1], &cell.subject));
-        if is_denied || (from != to && !world.are_joined(from, to)) {
+        if !world.carries(&clusters, &cell.subject) || (from != to && !world.are_joined(from, to)) {
             return None;
         }
         Some(Self { world, app, cell, receiver, clusters })
@@ -129,22 +127,4 @@ fn any_of(ways: &[Availability]) -> Availability {
     }
     let open = ways.iter().copied().filter(|way| *way != Availability::Fails);
     open.fold(Availability::Unstable, Ord::max)
-}
-
-/// Returns whether the link from one cluster to the next does not carry a subject.
-fn denies(world: &World, from: ClusterId, to: ClusterId, subject: &str) -> bool {
-    let topology = world.topology();
-    // A bucket in another domain is reached only through that domain's API.
-    if subject.starts_with("$KV.") && topology.jetstream_of(from) != topology.jetstream_of(to) {
-        return true;
-    }
-    let is_in = |patterns: &[String]| patterns.iter().any(|pattern| matches(pattern, subject));
-    topology.links.iter().any(|link| {
-        let ends = world.cluster_id(&link.from).zip(world.cluster_id(&link.to));
-        if ends == Some((from, to)) {
-            is_in(&link.deny_exports) || is_in(&link.deny_imports)
-        } else {
-            ends == Some((to, from)) && is_in(&link.deny_imports)
-        }
-    })
 }

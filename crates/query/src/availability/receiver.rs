@@ -1,5 +1,6 @@
 //! The stream or consumer that would answer a request, and the state of its leadership.
 
+use windtunnel_engine::jetstream::raft::quorum;
 use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::server::GroupRaft;
 use windtunnel_engine::world::{Addressee, StreamView, World};
@@ -27,13 +28,22 @@ struct Member<'a> {
     is_leader: bool,
 }
 
+impl Member<'_> {
+    /// Returns whether it refuses a get, because it knows no leader of the stream or of the meta group.
+    fn is_leaderless(&self, world: &World) -> bool {
+        let Some(server) = world.server(self.server) else { return false };
+        self.raft
+            .into_iter()
+            .chain(server.meta())
+            .any(|raft| server.is_leaderless(raft, world.now()))
+    }
+}
+
 impl<'a> Receiver<'a> {
     /// Returns the receiver of a cell's request, if it exists.
     pub(super) fn find(world: &'a World, app: ProcId, cell: &StatusCell) -> Option<Self> {
-        let cluster = match Addressee::parse(&cell.subject) {
-            (Some(domain), _) => world.cluster_with_domain(domain)?,
-            (None, _) => world.cluster_of(app)?,
-        };
+        let (domain, _) = Addressee::parse(&cell.subject);
+        let cluster = world.addressed_cluster(app, domain)?;
         let stream = match &cell.kind {
             RequestKind::Publish(subject) => world.stream_for_subject(cluster, subject)?,
             RequestKind::Get(stream)
@@ -53,7 +63,7 @@ impl<'a> Receiver<'a> {
         };
         let has_quorum = |server: ProcId| {
             let reached = members.iter().filter(|it| can_talk(world, server, it.server));
-            reached.count() * 2 > members.len()
+            reached.count() >= quorum(members.len())
         };
         let is_electing =
             !leader.is_some_and(has_quorum) && members.iter().any(|it| has_quorum(it.server));
@@ -83,15 +93,13 @@ impl<'a> Receiver<'a> {
         };
         let is_get = matches!(cell.kind, RequestKind::Get(_));
         let term = |member: &Member<'_>| member.raft.map(GroupRaft::term);
-        let is_leaderless = |raft: &GroupRaft| raft.leader().is_none();
         for member in &self.members {
             // A server that is cut off from the leader may still reach it through a third one.
             let is_heard = self.members.iter().any(|between| {
                 can_talk(world, member.server, between.server)
                     && can_talk(world, between.server, leader.server)
             });
-            let meta = world.server(member.server).and_then(|server| server.meta());
-            let refuses = is_get && member.raft.into_iter().chain(meta).any(is_leaderless);
+            let refuses = is_get && member.is_leaderless(world);
             if is_heard && (refuses || term(member) > term(leader)) {
                 return Availability::Election;
             }

@@ -1,6 +1,6 @@
 //! Finds the copies that still answer reads, but are behind an origin with which they have no contact.
 
-use windtunnel_engine::jetstream::sourcing::{Phase, Sourcing, source_id};
+use windtunnel_engine::jetstream::sourcing::{Kind, Phase, Sourcing, source_id};
 use windtunnel_engine::kernel::{ProcId, ProcState};
 use windtunnel_engine::nats::api::StreamSource;
 use windtunnel_engine::server::HostedStream;
@@ -39,22 +39,22 @@ pub(super) fn all_have_contact(world: &World) -> bool {
 /// Returns whether a mirror or source has a consumer at its origin, and has heard from it recently.
 pub(super) fn hears_origin(world: &World, sourcing: &Sourcing) -> bool {
     matches!(sourcing.phase(), Phase::Following { .. })
-        && sourcing.heard_at().is_none_or(|at| world.now().since(at) <= MAX_NORMAL_SILENCE)
+        && !sourcing.is_silent_beyond(MAX_NORMAL_SILENCE, world.now())
 }
 
 /// Returns whether a stream is behind one of its origins, by their stores. Without a leader, it has no mirror
 /// or source to ask.
 fn lacks_messages(world: &World, stream: &StreamView<'_>) -> bool {
     let Some(copy) = stream.best().map(|best| best.stream) else { return false };
-    let has_more = |source: &StreamSource, seq: u64| {
+    let has_more = |kind: Kind, source: &StreamSource| {
+        let seq = copy.last_copied(kind, &source_id(source));
         let cluster = world.origin_cluster(stream.cluster, source);
         let origin = cluster.and_then(|cluster| world.stream(cluster, &source.name));
         let mut replicas = origin.iter().flat_map(|origin| &origin.replicas);
         replicas.any(|replica| wanted_after(replica.stream, source, seq) > 0)
     };
     if let Some(mirror) = &copy.config().mirror {
-        return has_more(mirror, copy.store().last_seq());
+        return has_more(Kind::Mirror, mirror);
     }
-    let copied = |source: &StreamSource| copy.position(&source_id(source)).map_or(0, |it| it.seq);
-    copy.config().sources.iter().any(|source| has_more(source, copied(source)))
+    copy.config().sources.iter().any(|source| has_more(Kind::Source, source))
 }

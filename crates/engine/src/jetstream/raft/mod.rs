@@ -41,7 +41,6 @@ pub use lifecycle::Config;
 pub use member::{Raft, Role};
 pub use message::{Entries, EntryData, LogEntry, Message, PeerId};
 pub use output::Output;
-pub(crate) use progress::quorum;
-pub use progress::{CatchUp, Progress};
+pub use progress::{CatchUp, Progress, quorum};
 pub use replication::NotLeader;
 pub use timing::{ElectionBias, Timing};

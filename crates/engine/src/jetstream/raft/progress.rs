@@ -52,7 +52,7 @@ impl Progress {
 }
 
 /// Returns the size of a quorum of `members`. Members that are down count too.
-pub(crate) const fn quorum(members: usize) -> usize {
+pub const fn quorum(members: usize) -> usize {
     members / 2 + 1
 }
 

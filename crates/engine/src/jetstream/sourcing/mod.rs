@@ -226,6 +226,11 @@ impl Sourcing {
     pub fn asked_at(&self) -> Option<Time> {
         self.asked_at
     }
+    /// Returns whether the origin has been silent for longer than `limit`: since it was last heard from, or
+    /// else since it was asked.
+    pub fn is_silent_beyond(&self, limit: Span, now: Time) -> bool {
+        self.heard_at.or(self.asked_at).is_some_and(|since| now > since + limit)
+    }
     /// Returns the error with which the origin refused the last request, if it did.
     pub fn error(&self) -> Option<&ApiError> {
         self.error.as_ref()

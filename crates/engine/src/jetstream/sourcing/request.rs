@@ -13,6 +13,7 @@ use crate::kernel::{Rng, Time};
 use crate::nats::api::{
     AckPolicy, ApiError, ClientTime, ConsumerConfig, DeliverPolicy, ReplayPolicy, to_json,
 };
+use crate::nats::subject::matches;
 use crate::nats::{Headers, Message, Subject};
 
 use super::{ANSWER_WAIT, Kind, Phase, RESET_WAIT, STALL_CHECK_INTERVAL, Sourcing};
@@ -69,33 +70,68 @@ impl Sourcing {
         self.retries_at_once = false;
         // A consumer that uses acknowledgements may deliver messages that are already here.
         self.seq = if let Start::Seq(seq) = start { seq.saturating_sub(1) } else { 0 };
-        let external = self.source.external.as_ref().filter(|external| !external.api.is_empty());
-        if let Some(existing) = &self.source.consumer {
-            let deliver: Subject = existing.deliver_subject.as_str().into();
-            let subject =
-                format!("{}.CONSUMER.RESET.{}.{}", self.api(), self.source.name, existing.name);
-            let reply: Subject = format!("$JSC.R.{}", rng.base62(RANDOM_TOKEN_LEN)).into();
+        let subject = self.request_subject();
+        let deliver = self.deliver_subject(|| rng.base62(RANDOM_TOKEN_LEN));
+        let reply = Self::reply_subject(&rng.base62(RANDOM_TOKEN_LEN));
+        if self.source.consumer.is_some() {
             self.phase = Phase::Asking { reply: reply.clone(), deliver, until: now + RESET_WAIT };
             let headers = (self.kind == Kind::Source).then(|| self.headers());
             return Message { reply: Some(reply), headers, ..Message::new(subject, Bytes::new()) };
         }
-        let prefix = external.map_or("", |external| &*external.deliver);
-        let prefix = if prefix.is_empty() { "$JS" } else { prefix };
-        let letter = if self.kind == Kind::Mirror { 'M' } else { 'S' };
-        let deliver: Subject = format!("{prefix}.{letter}.{}", rng.base62(RANDOM_TOKEN_LEN)).into();
-        let reply: Subject = format!("$JSC.R.{}", rng.base62(RANDOM_TOKEN_LEN)).into();
         let config = self.wanted_consumer(start, &deliver);
-        let api = self.api();
         let origin = &self.source.name;
-        let subject = match config.filter_subject.as_str() {
-            "" => format!("{api}.CONSUMER.CREATE.{origin}"),
-            filter => format!("{api}.CONSUMER.CREATE.{origin}.{}.{filter}", config.name),
-        };
         let headers = self.headers();
         let body = Request { stream_name: origin.clone(), config, action: String::new() };
         let until = now + ANSWER_WAIT;
         self.phase = Phase::Asking { reply: Arc::clone(&reply), deliver, until };
         Message::new(subject, to_json(&body)).with_reply(reply).with_headers(headers)
+    }
+
+    /// Returns the subject of the request for a consumer.
+    pub fn request_subject(&self) -> String {
+        let api = self.api();
+        let origin = &self.source.name;
+        if let Some(existing) = &self.source.consumer {
+            return format!("{api}.CONSUMER.RESET.{origin}.{}", existing.name);
+        }
+        match self.single_filter() {
+            "" => format!("{api}.CONSUMER.CREATE.{origin}"),
+            filter => format!("{api}.CONSUMER.CREATE.{origin}.{}.{filter}", self.consumer_name()),
+        }
+    }
+
+    /// Returns the subject of the reply to that request, given its random token.
+    pub fn reply_subject(token: &str) -> Subject {
+        format!("$JSC.R.{token}").into()
+    }
+
+    /// Returns the subject of the deliveries. Only a new consumer needs a random token for it.
+    pub fn deliver_subject(&self, token: impl FnOnce() -> String) -> Subject {
+        if let Some(existing) = &self.source.consumer {
+            return existing.deliver_subject.as_str().into();
+        }
+        let external = self.source.external.as_ref().filter(|external| !external.api.is_empty());
+        let prefix = external.map_or("", |external| &*external.deliver);
+        let prefix = if prefix.is_empty() { "$JS" } else { prefix };
+        let letter = if self.kind == Kind::Mirror { 'M' } else { 'S' };
+        format!("{prefix}.{letter}.{}", token()).into()
+    }
+
+    /// Returns whether new interest in a subject behind a leaf link is a reason to ask again, because it
+    /// covers the API of an origin in another domain.
+    pub fn awaits_interest(&self, subject: &str) -> bool {
+        let Some(external) = &self.source.external else { return false };
+        // `S` stands for any stream.
+        matches(subject, &format!("{}.CONSUMER.CREATE.S", external.api))
+    }
+
+    /// Returns the consumer's filter; empty if it has none or several.
+    fn single_filter(&self) -> &str {
+        match &self.source.subject_transforms[..] {
+            [] => &self.source.filter_subject,
+            [only] => &only.src,
+            _ => "",
+        }
     }
 
     /// Returns the API level that the request requires; and for a source, the identity of the origin, if it
@@ -125,12 +161,9 @@ impl Sourcing {
             Start::Seq(seq) => (DeliverPolicy::ByStartSequence, seq, None),
             Start::Time(moment) => (DeliverPolicy::ByStartTime, 0, Some(moment)),
         };
-        let mut filters: Vec<String> =
-            self.source.subject_transforms.iter().map(|t| t.src.clone()).collect();
-        let filter_subject = match filters.len() {
-            0 => self.source.filter_subject.clone(),
-            1 => filters.remove(0),
-            _ => String::new(),
+        let filter_subjects = match &self.source.subject_transforms[..] {
+            [] | [_] => Vec::new(),
+            several => several.iter().map(|it| it.src.clone()).collect(),
         };
         let role = if self.kind == Kind::Mirror { "mirror" } else { "src" };
         let owner = &self.owner;
@@ -150,8 +183,8 @@ impl Sourcing {
             ack_wait: ACK_WAIT,
             max_deliver: 1,
             replay_policy: ReplayPolicy::Instant,
-            filter_subject,
-            filter_subjects: filters,
+            filter_subject: self.single_filter().to_owned(),
+            filter_subjects,
             flow_control: true,
             idle_heartbeat: SECOND,
             inactive_threshold: 10 * SECOND,

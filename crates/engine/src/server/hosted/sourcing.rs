@@ -11,7 +11,6 @@ use crate::jetstream::sourcing::{Kind, Owner, Phase, Sourcing, Start, Tick, sour
 use crate::jetstream::stream::Stream;
 use crate::kernel::Time;
 use crate::nats::api::{SourceInfo, StreamSource};
-use crate::nats::subject::matches;
 use crate::nats::{Message, Subject};
 use crate::server::router::{Target, resubscribe};
 use crate::server::timer::{DeadlineTimer, arm, disarm};
@@ -163,9 +162,7 @@ impl Sourcings {
     ) {
         let mut restarted = Vec::new();
         for HostedSourcing { sourcing, .. } in &mut self.all {
-            let Some(external) = &sourcing.source().external else { continue };
-            // `S` stands for any stream: this only asks whether the interest covers the origin's API.
-            if !matches(subject, &format!("{}.CONSUMER.CREATE.S", external.api)) {
+            if !sourcing.awaits_interest(subject) {
                 continue;
             }
             let stale = sourcing.clone();

@@ -4,10 +4,12 @@
 //! each domain has its own. Every server of a domain handles `$JS.<domain>.API.…` as its own `$JS.API.…`,
 //! and sends its interest in that over its leaf links.
 
+use std::sync::Arc;
+
 use crate::nats::Subject;
 use crate::nats::subject::{is_subset, matches};
+use crate::server::{LeafInfo, LeafRemote, ServerConfig};
 
-use super::leafs::Leaf;
 use super::{InterestKey, Router};
 
 /// The subjects that no link between two domains carries.
@@ -42,7 +44,43 @@ pub(super) enum LeafRefusal<'a> {
     Denied(&'a Subject),
 }
 
-impl Leaf {
+/// The subjects that one end of a leaf link keeps from the other.
+#[derive(Debug, Clone)]
+pub(super) struct LeafFilter {
+    /// True if the two sides are in different domains, or one of them has no JetStream.
+    other_domain: bool,
+    /// The subjects of messages that this side does not send.
+    pub(super) deny_out: Vec<Subject>,
+    /// The subjects for which this side sends no interest.
+    deny_in: Vec<Subject>,
+}
+
+impl LeafFilter {
+    /// The filter of a connection whose other side has not introduced itself yet.
+    pub(super) const UNINTRODUCED: Self =
+        Self { other_domain: true, deny_out: Vec::new(), deny_in: Vec::new() };
+
+    /// Returns a server's filter towards the `other` side. `remote` is that side's entry in the server's
+    /// configuration; a hub has none for its leaves.
+    pub(super) fn new(
+        config: &ServerConfig,
+        remote: Option<&LeafRemote>,
+        other: &LeafInfo,
+    ) -> Self {
+        let other_domain =
+            other.domain != config.domain || !other.jetstream || !config.has_jetstream();
+        let Some(remote) = remote else {
+            return Self {
+                other_domain,
+                deny_out: other.deny_imports.clone(),
+                deny_in: Vec::new(),
+            };
+        };
+        // Subjects that are not imported are not exported either: observed on the real server.
+        let deny_out = [&remote.deny_exports[..], &remote.deny_imports[..]].concat();
+        Self { other_domain, deny_out, deny_in: remote.deny_imports.clone() }
+    }
+
     /// Returns the reason why a message for the subscribers of a subject is not sent over this link, if
     /// there is one.
     pub(super) fn refuses(&self, subject: &str) -> Option<LeafRefusal<'_>> {
@@ -58,6 +96,32 @@ impl Leaf {
     pub(super) fn hides_interest(&self, subject: &str) -> bool {
         (self.other_domain && DOMAIN_LOCAL_SUBJECTS.iter().any(|denied| is_subset(subject, denied)))
             || self.deny_in.iter().any(|denied| is_subset(subject, denied))
+    }
+}
+
+impl ServerConfig {
+    /// Returns the introduction that the server sends over a leaf connection: to the hub `remote`, or else to
+    /// a leaf.
+    pub(super) fn leaf_info(&self, remote: Option<&LeafRemote>) -> LeafInfo {
+        LeafInfo {
+            name: Arc::clone(&self.name),
+            cluster: Arc::clone(&self.cluster),
+            domain: self.domain.clone(),
+            jetstream: self.has_jetstream(),
+            deny_imports: remote.map_or_else(Vec::new, |remote| remote.deny_imports.clone()),
+            deny_exports: remote.map_or_else(Vec::new, |remote| remote.deny_exports.clone()),
+        }
+    }
+
+    /// Returns whether the server refuses to send a subject to another one over a leaf link between them,
+    /// connected or not. Returns false if neither is a leaf of the other.
+    pub(crate) fn withholds(&self, other: &Self, subject: &str) -> bool {
+        let to_other = self.leafs.iter().find(|hub| hub.cluster == other.cluster);
+        let from_other = other.leafs.iter().find(|hub| hub.cluster == self.cluster);
+        if to_other.is_none() && from_other.is_none() {
+            return false;
+        }
+        LeafFilter::new(self, to_other, &other.leaf_info(from_other)).refuses(subject).is_some()
     }
 }
 

@@ -19,7 +19,7 @@ impl Router {
     /// a queue group, or 1; 0 if the other side is not told.
     fn leaf_weight(&self, conn: ConnId, leaf: &Leaf, key: &InterestKey) -> u32 {
         let InterestKey { subject, queue } = key;
-        if leaf.hides_interest(subject) {
+        if leaf.filter.hides_interest(subject) {
             return 0;
         }
         let mut sum = self.local.get(key).copied().unwrap_or(0);

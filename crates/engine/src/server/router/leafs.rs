@@ -8,8 +8,9 @@ use std::sync::Arc;
 use crate::jetstream::cow::CowMap;
 use crate::kernel::{ConnId, ProcId, Span};
 use crate::nats::Subject;
-use crate::server::{Frame, LEAF_PORT, LeafInfo, LeafOp, LeafRemote, Note};
+use crate::server::{Frame, LEAF_PORT, LeafInfo, LeafOp, Note};
 
+use super::domain::LeafFilter;
 use super::{Change, Context, InterestKey, Router, Timer};
 
 /// The delay before a lost leaf connection is dialled again.
@@ -31,12 +32,7 @@ pub(super) struct Leaf {
     pub(super) name: Arc<str>,
     /// The other side's cluster.
     pub(super) cluster: Arc<str>,
-    /// True if the two sides are in different domains, or one of them has no JetStream.
-    pub(super) other_domain: bool,
-    /// The subjects of messages that this side does not send.
-    pub(super) deny_out: Vec<Subject>,
-    /// The subjects for which this side sends no interest.
-    pub(super) deny_in: Vec<Subject>,
+    pub(super) filter: LeafFilter,
     pub(super) pings_out: u32,
     /// The interest of the other side, as with routes.
     pub(super) interest: CowMap<InterestKey, u32>,
@@ -80,7 +76,7 @@ impl Router {
             peer: leaf.peer,
             cluster: &leaf.cluster,
             is_spoke: leaf.leads_to_hub(),
-            deny_out: &leaf.deny_out,
+            deny_out: &leaf.filter.deny_out,
             wanted: leaf.interest.len(),
         })
     }
@@ -138,9 +134,7 @@ impl Router {
             introduced: false,
             name: "".into(),
             cluster: "".into(),
-            other_domain: true,
-            deny_out: Vec::new(),
-            deny_in: Vec::new(),
+            filter: LeafFilter::UNINTRODUCED,
             pings_out: 0,
             interest: CowMap::default(),
             sent: CowMap::default(),
@@ -148,18 +142,7 @@ impl Router {
         self.leafs.insert(conn, leaf);
         cx.set_timer(self.config.settings.ping_interval, Timer::Ping(conn));
         if !dialled {
-            cx.send(conn, Frame::Leaf(LeafOp::Info(Arc::new(self.leaf_info(None)))));
-        }
-    }
-
-    fn leaf_info(&self, remote: Option<&LeafRemote>) -> LeafInfo {
-        LeafInfo {
-            name: Arc::clone(&self.config.name),
-            cluster: Arc::clone(&self.config.cluster),
-            domain: self.config.domain.clone(),
-            jetstream: self.config.has_jetstream(),
-            deny_imports: remote.map_or_else(Vec::new, |remote| remote.deny_imports.clone()),
-            deny_exports: remote.map_or_else(Vec::new, |remote| remote.deny_exports.clone()),
+            cx.send(conn, Frame::Leaf(LeafOp::Info(Arc::new(self.config.leaf_info(None)))));
         }
     }
 
@@ -248,20 +231,11 @@ impl Router {
         leaf.introduced = true;
         leaf.name = Arc::clone(&info.name);
         leaf.cluster = Arc::clone(&info.cluster);
-        leaf.other_domain =
-            info.domain != config.domain || !info.jetstream || !config.has_jetstream();
-        match remote {
-            Some(remote) => {
-                // Subjects that are not imported are not exported either: observed on the real server.
-                leaf.deny_out = [&remote.deny_exports[..], &remote.deny_imports[..]].concat();
-                leaf.deny_in.clone_from(&remote.deny_imports);
-            }
-            None => leaf.deny_out.clone_from(&info.deny_imports),
-        }
+        leaf.filter = LeafFilter::new(&config, remote, info);
         let peer = leaf.peer;
         let mut changes = Vec::new();
         if remote.is_some() {
-            let info = Arc::new(self.leaf_info(remote));
+            let info = Arc::new(config.leaf_info(remote));
             cx.send(conn, Frame::Leaf(LeafOp::Connect(info)));
         } else {
             // The leaf has lost its previous connection, which this side may not know yet.

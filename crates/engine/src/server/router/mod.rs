@@ -19,6 +19,7 @@ mod stream_traces;
 #[cfg(test)]
 mod tests;
 mod trace;
+mod uplink;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -41,6 +42,7 @@ pub use leafs::LeafView;
 pub(super) use origin::Origin;
 pub(super) use routing::Address;
 pub(super) use trace::{Trace, Traced};
+pub use uplink::Uplink;
 
 /// The interval between pings on a route.
 const ROUTE_PING: Span = Span::secs(30);

@@ -296,7 +296,7 @@ impl Router {
             if !interested.contains(&target) {
                 continue;
             }
-            let Some(refusal) = leaf.refuses(subject) else { continue };
+            let Some(refusal) = leaf.filter.refuses(subject) else { continue };
             refusing_leafs.push(*conn);
             // A queue group's member there would only get it if no member is at this end.
             let wanted = interested.plain.contains(&target)
