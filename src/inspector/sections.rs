@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 use leptos::task::spawn_local;
-use windtunnel_model::{Fact, Reason, Row, Section, StripCell, StripState, Token};
+use windtunnel_model::{Fact, Reason, Row, Section, StripCell, StripState, Tone};
 use windtunnel_query::Entity;
 
 use super::entries::{cell_button, entries};
@@ -82,7 +82,7 @@ fn draw_row(player: PlayerHandle, row: Row) -> impl IntoView {
             let text = view! { <span class="cell-text">{text}</span> };
             return view! { <td class:long=may_wrap title=tooltip>{text}</td> }.into_any();
         }
-        let tone = row.tone.unwrap_or(Token::Text).var();
+        let tone = row.tone.unwrap_or(Tone::Text).var();
         let link = value(player, text, row.entity.clone());
         view! { <td class:long=may_wrap style:color=tone title=tooltip>{link}</td> }.into_any()
     });
@@ -127,7 +127,7 @@ fn draw_code(heading: Option<String>, text: String) -> impl IntoView {
 /// Draws the causes of an event, back to the first one.
 fn draw_why(player: PlayerHandle, reasons: Vec<Reason>) -> impl IntoView {
     let items = reasons.into_iter().map(|reason| {
-        let tone = reason.class.map_or(Token::Muted, |class| class.token()).var();
+        let tone = reason.class.map_or(Tone::Muted, |class| class.token()).var();
         let select = move |_| player.select(Some(reason.entity.clone()));
         view! {
             <li>

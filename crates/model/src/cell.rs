@@ -6,7 +6,7 @@ use windtunnel_engine::world::results::Count;
 use windtunnel_query::Entity;
 
 use super::geometry::{Label, Rect};
-use crate::Token;
+use crate::Tone;
 
 /// The contents of a cell.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -74,7 +74,7 @@ pub struct Cell {
     /// The origin, subject, key or upload that its colour stands for. None if it is grey.
     pub topic: Option<Arc<str>>,
     /// Its colour.
-    pub tone: Token,
+    pub tone: Tone,
     /// True if it is selected.
     pub selected: bool,
     /// Its description in words: "6, orders.new, 12 bytes".

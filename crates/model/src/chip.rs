@@ -1,7 +1,7 @@
 //! A message outside its stream: on its way, or with an app.
 
 use super::geometry::{Label, Point, Rect};
-use crate::Token;
+use crate::Tone;
 
 /// The fill style of a chip.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -22,7 +22,7 @@ pub struct Chip {
     /// The message's number and its subject or key.
     pub label: Option<Label>,
     /// The message's colour.
-    pub tone: Token,
+    pub tone: Tone,
     /// Its fill style.
     pub look: ChipLook,
 }

@@ -8,7 +8,7 @@ use windtunnel_engine::world::ClusterId;
 use windtunnel_query::Entity;
 
 use super::geometry::{Label, Point, Rect};
-use crate::Token;
+use crate::Tone;
 use crate::traffic_class::Class;
 
 /// The diagram at a moment.
@@ -145,14 +145,14 @@ pub enum MarkKind {
 
 impl MarkKind {
     /// Returns the colour of a mark.
-    pub const fn tone(self) -> Token {
+    pub const fn tone(self) -> Tone {
         match self {
-            Self::Input | Self::Stored => Token::Publish,
-            Self::Committed | Self::Done | Self::Healed => Token::Ack,
-            Self::Elected => Token::Deliver,
-            Self::Election => Token::Replicate,
-            Self::Refused | Self::Fault => Token::Fault,
-            Self::Stream => Token::Control,
+            Self::Input | Self::Stored => Tone::Publish,
+            Self::Committed | Self::Done | Self::Healed => Tone::Ack,
+            Self::Elected => Tone::Deliver,
+            Self::Election => Tone::Replicate,
+            Self::Refused | Self::Fault => Tone::Fault,
+            Self::Stream => Tone::Control,
         }
     }
 }

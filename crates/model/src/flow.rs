@@ -8,7 +8,7 @@ use windtunnel_query::Entity;
 use windtunnel_query::flow::FlowState;
 
 use super::geometry::{Label, Pill};
-use super::palette::Token;
+use super::palette::Tone;
 use super::path::Path;
 
 /// The line from a stream to its mirror, or to a stream that has it as a source: right angles and a tip.
@@ -73,7 +73,7 @@ pub struct CopyPath {
     pub is_brief: bool,
 }
 
-impl Token {
+impl Tone {
     /// Returns the colour of a copy's state. One without contact is still readable, so that is only a
     /// warning.
     pub const fn for_flow(state: FlowState) -> Self {

@@ -2,7 +2,7 @@
 
 use unicode_width::UnicodeWidthChar;
 
-use crate::Token;
+use crate::Tone;
 
 /// A position or a direction in SVG user units.
 #[derive(Debug, Clone, Copy, PartialEq, Default)]
@@ -66,7 +66,7 @@ pub struct Label {
     /// Its type style.
     pub style: TextStyle,
     /// Its colour.
-    pub tone: Token,
+    pub tone: Tone,
 }
 
 /// A label on a rounded plate.
@@ -252,7 +252,7 @@ fn is_wide(letter: char) -> bool {
 
 impl Label {
     /// Creates a label that starts at `at`.
-    pub const fn new(text: String, at: Point, style: TextStyle, tone: Token) -> Self {
+    pub const fn new(text: String, at: Point, style: TextStyle, tone: Tone) -> Self {
         Self { text, at, anchor: Anchor::Start, style, tone }
     }
 

@@ -8,7 +8,7 @@ use windtunnel_engine::world::{FaultKind, Input};
 use windtunnel_query::Entity;
 
 use super::CellKind;
-use crate::Token;
+use crate::Tone;
 use crate::traffic_class::Class;
 
 /// The inspector's contents for the selected thing.
@@ -80,7 +80,7 @@ pub struct Badge {
     /// A few words: "no leader".
     pub text: String,
     /// Its colour.
-    pub tone: Token,
+    pub tone: Tone,
 }
 
 /// A large number with a word under it.
@@ -347,7 +347,7 @@ pub struct Row {
     /// The thing that the row is about, if it can be selected.
     pub entity: Option<Entity>,
     /// The colour of its first cell, if it has a meaning.
-    pub tone: Option<Token>,
+    pub tone: Option<Tone>,
     /// True if it is new or changed since one hop before.
     pub changed: bool,
 }

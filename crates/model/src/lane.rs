@@ -6,7 +6,7 @@ use std::ops::RangeInclusive;
 use windtunnel_query::format::grouped;
 
 use super::{Label, Rect};
-use crate::Token;
+use crate::Tone;
 
 /// The lane of a consumer.
 #[derive(Debug, Clone, PartialEq)]
@@ -116,7 +116,7 @@ pub struct MarkStyle {
     /// The character that stands for it where no word fits.
     pub sign: &'static str,
     /// Its colour.
-    pub tone: Token,
+    pub tone: Tone,
     /// Its plate.
     pub look: MarkLook,
 }
@@ -126,22 +126,22 @@ impl MarkState {
     pub const fn style(self) -> MarkStyle {
         use MarkLook::{Empty, Filled, Outlined, Skipped};
         let (words, short, sign, tone, look) = match self {
-            Self::Undelivered => ("not yet delivered", "unread", "", Token::Muted, Empty),
-            Self::AckPending => ("awaiting an ack", "no ack", "…", Token::Text, Outlined),
-            Self::Redelivery => ("to redeliver", "again", "↻", Token::Deliver, Outlined),
-            Self::Done => ("done", "done", "✓", Token::Ack, Filled),
-            Self::Delivered => ("delivered", "sent", "✓", Token::Ack, Filled),
-            Self::Terminated => ("terminated", "term", "×", Token::Deliver, Filled),
-            Self::FilteredOut => ("filtered out", "filtered", "–", Token::Faint, Skipped),
-            Self::BeforeStart => ("before the start", "earlier", "·", Token::Faint, Skipped),
-            Self::Passed => ("passed", "passed", "›", Token::Muted, Skipped),
-            Self::GivenUp => ("reached max deliver", "max deliver", "!", Token::Fault, Filled),
-            Self::Missed => ("missed", "missed", "!", Token::Fault, Filled),
-            Self::RemovedUnacked => ("removed before ack", "unacked", "!", Token::Deliver, Filled),
-            Self::DoneTwice => ("processed twice", "twice", "!", Token::Fault, Filled),
-            Self::Repeated => ("repeated", "repeated", "!", Token::Fault, Filled),
-            Self::Skipped => ("skipped", "skipped", "!", Token::Fault, Filled),
-            Self::WrongAck => ("wrong ack", "wrong ack", "!", Token::Fault, Filled),
+            Self::Undelivered => ("not yet delivered", "unread", "", Tone::Muted, Empty),
+            Self::AckPending => ("awaiting an ack", "no ack", "…", Tone::Text, Outlined),
+            Self::Redelivery => ("to redeliver", "again", "↻", Tone::Deliver, Outlined),
+            Self::Done => ("done", "done", "✓", Tone::Ack, Filled),
+            Self::Delivered => ("delivered", "sent", "✓", Tone::Ack, Filled),
+            Self::Terminated => ("terminated", "term", "×", Tone::Deliver, Filled),
+            Self::FilteredOut => ("filtered out", "filtered", "–", Tone::Faint, Skipped),
+            Self::BeforeStart => ("before the start", "earlier", "·", Tone::Faint, Skipped),
+            Self::Passed => ("passed", "passed", "›", Tone::Muted, Skipped),
+            Self::GivenUp => ("reached max deliver", "max deliver", "!", Tone::Fault, Filled),
+            Self::Missed => ("missed", "missed", "!", Tone::Fault, Filled),
+            Self::RemovedUnacked => ("removed before ack", "unacked", "!", Tone::Deliver, Filled),
+            Self::DoneTwice => ("processed twice", "twice", "!", Tone::Fault, Filled),
+            Self::Repeated => ("repeated", "repeated", "!", Tone::Fault, Filled),
+            Self::Skipped => ("skipped", "skipped", "!", Tone::Fault, Filled),
+            Self::WrongAck => ("wrong ack", "wrong ack", "!", Tone::Fault, Filled),
         };
         MarkStyle { words, short, sign, tone, look }
     }

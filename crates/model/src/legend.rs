@@ -8,7 +8,7 @@ use super::{
     Cell, CellKind, LinkKind, LinkState, MarkState, ServerHex, Stage, StreamRow, TimerKind,
     TimerLook,
 };
-use crate::Token;
+use crate::Tone;
 
 /// The maximum number of subjects that are listed for a colour.
 const MAX_SUBJECTS_PER_COLOUR: usize = 3;
@@ -188,14 +188,14 @@ pub struct Legend {
     /// The signs on the stage.
     pub signs: Vec<Sign>,
     /// The colours of messages in streams, and the subjects or origins that they stand for.
-    pub subjects: Vec<(Token, String)>,
+    pub subjects: Vec<(Tone, String)>,
 }
 
 impl Legend {
     /// Returns the legend of a stage.
     pub fn new(stage: &Stage) -> Self {
         let signs = Sign::VARIANTS.iter().copied().filter(|sign| sign.appears_on(stage)).collect();
-        let mut tones: Vec<(Token, Vec<&str>)> = Vec::new();
+        let mut tones: Vec<(Tone, Vec<&str>)> = Vec::new();
         let plain = stage.stream_rows.iter().filter(|stream_row| stream_row.card.is_none());
         for cell in plain.flat_map(StreamRow::message_cells) {
             let Some(topic) = cell.topic.as_deref() else { continue };

@@ -74,7 +74,7 @@ pub use link::BAND_CLEARANCE;
 pub use link::{LinkKind, LinkLine, LinkState};
 pub use link_sliders::{LinkProperty, LinkSliders, SLIDERS_SIZE};
 pub use motion::{Motion, Packet, Pulse};
-pub use palette::Token;
+pub use palette::Tone;
 pub use path::Path;
 pub use playback::{BranchInfo, Busy, Pace, PlaybackView, TimelineEvent, TimelineLabel};
 pub use program::{ProgramState, ProgramView, Programs};

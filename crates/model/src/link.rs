@@ -8,7 +8,7 @@ use windtunnel_query::retry::Retry;
 
 use super::geometry::Pill;
 use super::path::Path;
-use crate::Token;
+use crate::Tone;
 
 /// The kind of a link.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -91,11 +91,11 @@ pub struct LinkLine {
 
 impl LinkLine {
     /// Returns the colour of its label.
-    pub const fn tone(&self) -> Token {
+    pub const fn tone(&self) -> Tone {
         match (self.state, self.retry) {
-            (LinkState::Ok, None) => Token::Text,
-            (LinkState::Ok, Some(_)) => Token::Deliver,
-            _ => Token::Fault,
+            (LinkState::Ok, None) => Tone::Text,
+            (LinkState::Ok, Some(_)) => Tone::Deliver,
+            _ => Tone::Fault,
         }
     }
 

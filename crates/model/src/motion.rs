@@ -6,7 +6,7 @@ use super::chip::Chip;
 use super::geometry::{Pill, Point, Rect};
 use super::path::Path;
 use super::timer::Countdown;
-use crate::Token;
+use crate::Tone;
 use crate::traffic_class::Class;
 
 /// The moving parts over the topology.
@@ -28,7 +28,7 @@ pub struct Packet {
     /// Its class of traffic.
     pub class: Class,
     /// The colour of its message, or else of its class.
-    pub tone: Token,
+    pub tone: Tone,
     /// Its centre, in stage coordinates.
     pub at: Point,
     /// Its direction, of length 1.
@@ -65,7 +65,7 @@ pub struct Pulse {
     /// The card that it surrounds, if the event happened at an application.
     pub pill: Option<Rect>,
     /// Its colour.
-    pub tone: Token,
+    pub tone: Tone,
     /// Its age, 0 (new) to 1 (gone).
     pub age: f64,
 }

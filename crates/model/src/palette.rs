@@ -1,9 +1,9 @@
-//! The colour tokens: one table for both themes. `style/tokens.css` is compared with it by a test,
+//! The colours: one table for both themes. `style/tokens.css` is compared with it by a test,
 //! and other tests compute that text has a contrast of at least 4.5:1 and marks of at least 3:1.
 
-/// A colour of the page, by its role. In CSS it is the custom property [`Token::css`].
+/// A colour of the page, by its role. In CSS it is the custom property [`Tone::css`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Token {
+pub enum Tone {
     /// The background of the page.
     Bg,
     /// Panels on the page.
@@ -49,15 +49,15 @@ pub enum Token {
 /// The number of tints for messages.
 pub(crate) const TINTS: u8 = 6;
 
-/// The name of a token's custom property, and its colour in each theme.
+/// The name of a tone's custom property, and its colour in each theme.
 struct Definition {
     css: &'static str,
     dark: u32,
     light: u32,
 }
 
-impl Token {
-    /// All tokens.
+impl Tone {
+    /// All tones.
     pub const ALL: [Self; 25] = [
         Self::Bg,
         Self::Panel,
@@ -162,19 +162,19 @@ mod tests {
 
     #[test]
     fn text_and_marks_have_enough_contrast_on_every_surface() {
-        let surfaces = [Token::Bg, Token::Panel, Token::Panel2, Token::Raise];
-        for theme in [Token::dark, Token::light] {
-            for token in Token::ALL {
-                let min_ratio = match token {
-                    _ if surfaces.contains(&token) => continue,
+        let surfaces = [Tone::Bg, Tone::Panel, Tone::Panel2, Tone::Raise];
+        for theme in [Tone::dark, Tone::light] {
+            for tone in Tone::ALL {
+                let min_ratio = match tone {
+                    _ if surfaces.contains(&tone) => continue,
                     // Lines are decoration, and text on marks has its own test.
-                    Token::Line | Token::Line2 | Token::OnMark => continue,
-                    Token::Edge | Token::Pink | Token::Tint(_) => 3.0,
+                    Tone::Line | Tone::Line2 | Tone::OnMark => continue,
+                    Tone::Edge | Tone::Pink | Tone::Tint(_) => 3.0,
                     _ => 4.5,
                 };
                 for surface in surfaces {
-                    let ratio = contrast(theme(token), theme(surface));
-                    assert!(ratio >= min_ratio, "{token:?} on {surface:?}: {ratio:.2}");
+                    let ratio = contrast(theme(tone), theme(surface));
+                    assert!(ratio >= min_ratio, "{tone:?} on {surface:?}: {ratio:.2}");
                 }
             }
         }
@@ -182,12 +182,12 @@ mod tests {
 
     #[test]
     fn text_on_marks_is_readable() {
-        let marks = [Token::Publish, Token::Ack, Token::Replicate, Token::Deliver];
-        let more = [Token::Mirror, Token::Control, Token::Fault];
-        let tints = (0..TINTS).map(Token::Tint);
-        for theme in [Token::dark, Token::light] {
+        let marks = [Tone::Publish, Tone::Ack, Tone::Replicate, Tone::Deliver];
+        let more = [Tone::Mirror, Tone::Control, Tone::Fault];
+        let tints = (0..TINTS).map(Tone::Tint);
+        for theme in [Tone::dark, Tone::light] {
             for mark in marks.into_iter().chain(more).chain(tints.clone()) {
-                let ratio = contrast(theme(Token::OnMark), theme(mark));
+                let ratio = contrast(theme(Tone::OnMark), theme(mark));
                 assert!(ratio >= 4.5, "on {mark:?}: {ratio:.2}");
             }
         }
@@ -196,10 +196,10 @@ mod tests {
     #[test]
     fn the_style_sheet_has_exactly_these_colours() {
         let css = include_str!("../../../style/tokens.css");
-        for token in Token::ALL {
-            let name = token.css();
-            let light = token.light();
-            let dark = token.dark();
+        for tone in Tone::ALL {
+            let name = tone.css();
+            let light = tone.light();
+            let dark = tone.dark();
             let line = format!("\n  {name}: light-dark(#{light:06x}, #{dark:06x});\n");
             assert!(css.contains(&line), "{line}");
             assert_eq!(css.matches(&format!("{name}:")).count(), 1, "{name} is defined once");
@@ -209,14 +209,14 @@ mod tests {
     /// A cell's number is drawn in its tint, on a background that is 12 % of that tint.
     #[test]
     fn numbers_on_pale_cells_are_readable() {
-        for theme in [Token::dark, Token::light] {
-            for tint in (0..TINTS).map(Token::Tint).map(theme) {
+        for theme in [Tone::dark, Tone::light] {
+            for tint in (0..TINTS).map(Tone::Tint).map(theme) {
                 let channel = |colour: u32, shift: u32| colour >> shift & 0xff;
                 let mixed = |shift| {
-                    (12 * channel(tint, shift) + 88 * channel(theme(Token::Panel), shift)) / 100
+                    (12 * channel(tint, shift) + 88 * channel(theme(Tone::Panel), shift)) / 100
                 };
                 let pale = mixed(16) << 16 | mixed(8) << 8 | mixed(0);
-                for text in [tint, theme(Token::Muted)] {
+                for text in [tint, theme(Tone::Muted)] {
                     assert!(contrast(text, pale) >= 4.5, "{text:06x} on {pale:06x}");
                 }
             }

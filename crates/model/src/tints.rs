@@ -13,7 +13,7 @@ use windtunnel_engine::world::World;
 use windtunnel_engine::world::bucket::SubjectKind;
 use windtunnel_engine::world::results::StreamKey;
 
-use super::palette::{TINTS, Token};
+use super::palette::{TINTS, Tone};
 
 /// The number of topics after which colours are reassigned, so that the table stays small.
 const MAX_TOPICS: usize = 1_000;
@@ -31,7 +31,7 @@ pub struct Origin {
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Tints {
     origins: Vec<Origin>,
-    by_topic: Arc<BTreeMap<Arc<str>, Token>>,
+    by_topic: Arc<BTreeMap<Arc<str>, Tone>>,
 }
 
 impl Tints {
@@ -78,13 +78,13 @@ impl Tints {
     }
 
     /// Returns the colour of a topic, or the one that it would get now.
-    pub fn get(&self, topic: &str) -> Token {
-        let next = Token::Tint((self.by_topic.len() % usize::from(TINTS)) as u8);
+    pub fn get(&self, topic: &str) -> Tone {
+        let next = Tone::Tint((self.by_topic.len() % usize::from(TINTS)) as u8);
         self.by_topic.get(topic).copied().unwrap_or(next)
     }
 
     /// Returns the colour of a topic, and hands one out if it has none.
-    pub fn assign(&mut self, topic: &str) -> Token {
+    pub fn assign(&mut self, topic: &str) -> Tone {
         if let Some(tint) = self.by_topic.get(topic) {
             return *tint;
         }

@@ -9,7 +9,7 @@ use windtunnel_engine::nats::{Answerer, Message, NO_RESPONDERS};
 use windtunnel_engine::server::{self, Account, Frame, GatewayOp, LeafOp, RouteOp};
 use windtunnel_engine::world::{Event, Node, Note};
 
-use super::palette::Token;
+use super::palette::Tone;
 use strum::VariantArray;
 
 /// A class of traffic, from the most to the least interesting.
@@ -117,15 +117,15 @@ impl Class {
     }
 
     /// Returns its colour.
-    pub const fn token(self) -> Token {
+    pub const fn token(self) -> Tone {
         match self {
-            Self::Publish => Token::Publish,
-            Self::Deliver => Token::Deliver,
-            Self::Rejection => Token::Fault,
-            Self::Ack => Token::Ack,
-            Self::Mirror => Token::Mirror,
-            Self::Replicate | Self::ReplicateAck | Self::Vote => Token::Replicate,
-            Self::Control | Self::ControlReply | Self::Heartbeat | Self::Protocol => Token::Control,
+            Self::Publish => Tone::Publish,
+            Self::Deliver => Tone::Deliver,
+            Self::Rejection => Tone::Fault,
+            Self::Ack => Tone::Ack,
+            Self::Mirror => Tone::Mirror,
+            Self::Replicate | Self::ReplicateAck | Self::Vote => Tone::Replicate,
+            Self::Control | Self::ControlReply | Self::Heartbeat | Self::Protocol => Tone::Control,
         }
     }
 }

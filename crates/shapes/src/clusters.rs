@@ -1,6 +1,6 @@
 //! Clusters on the stage: their panels, their health, and the buttons that fold them.
 
-use windtunnel_model::{ClusterPanel, Health, Point, Rect, Token};
+use windtunnel_model::{ClusterPanel, Health, Point, Rect, Tone};
 use windtunnel_query::Entity;
 use windtunnel_query::format::px;
 
@@ -42,7 +42,7 @@ pub(crate) fn counts(cluster: &ClusterPanel) -> impl Iterator<Item = Shape> {
 /// Draws a cluster's warning. It belongs in the top layer, so that nothing covers it.
 pub(crate) fn warning(cluster: &ClusterPanel) -> Option<Shape> {
     let pill = cluster.warning.as_ref()?;
-    let class = if pill.label.tone == Token::Deliver { "wrong waiting" } else { "wrong" };
+    let class = if pill.label.tone == Tone::Deliver { "wrong waiting" } else { "wrong" };
     let plate = Shape::pill(class, pill);
     let group = Shape::new("g").attr("class", classes("cluster__warning", &class_flags(cluster)));
     Some(group.key(format!("warning {}", cluster.entity.id())).child(plate))

@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use windtunnel_model::{Arrow, ArrowState, Diagram, Lane, Mark, MarkKind, Point, Rect, Token};
+use windtunnel_model::{Arrow, ArrowState, Diagram, Lane, Mark, MarkKind, Point, Rect, Tone};
 use windtunnel_query::Entity;
 use windtunnel_query::format::px;
 
@@ -104,7 +104,7 @@ fn mark(mark: &Mark) -> Shape {
         }
         MarkKind::Stream => (format!("M{} {}v10", px(x), px(y - 5.0)), false),
     };
-    let fill = if filled { tone.clone() } else { Token::Panel2.var() };
+    let fill = if filled { tone.clone() } else { Tone::Panel2.var() };
     let flags = [("hot", mark.highlighted), ("future", mark.future)];
     let sign = Shape::path("diagram__sign", d).attr("stroke", tone).attr("fill", fill);
     Shape::entity(&Entity::Event(mark.event), classes("diagram__mark", &flags))

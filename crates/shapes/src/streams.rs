@@ -1,7 +1,7 @@
 //! Streams on the stage: stream rows and cards with their messages.
 
 use windtunnel_model::{
-    Card, Cell, CellKind, Pill, Point, Rect, ReplicaRow, Sign, StreamRow, Token, ViewSwitch,
+    Card, Cell, CellKind, Pill, Point, Rect, ReplicaRow, Sign, StreamRow, Tone, ViewSwitch,
 };
 use windtunnel_query::Entity;
 use windtunnel_query::format::px;
@@ -65,8 +65,8 @@ pub(crate) fn stream_row(
 /// Draws the state of a stream. A fault is solid red.
 fn badge(badge: &Pill) -> Shape {
     let class = match badge.label.tone {
-        Token::Fault => "stream-row__badge fault",
-        Token::Deliver => "stream-row__badge warning",
+        Tone::Fault => "stream-row__badge fault",
+        Tone::Deliver => "stream-row__badge warning",
         _ => "stream-row__badge",
     };
     Shape::pill(class, badge).explained_by(COPY_STATE)

@@ -3,7 +3,7 @@
 use anyhow::{Context, Result};
 use resvg::tiny_skia::{Color, Pixmap, Transform};
 use resvg::usvg::{FontdbResolver, Options, Resolvers, Tree, fontdb};
-use windtunnel_model::Token;
+use windtunnel_model::Tone;
 use windtunnel_shapes::svg::{PREVIEW_HEIGHT, PREVIEW_WIDTH};
 
 /// Returns the fonts. They come with this program, so the result is the same on every machine.
@@ -30,7 +30,7 @@ pub(crate) fn png(svg: &str, fonts: &FontdbResolver) -> Result<Vec<u8>> {
 
     let mut image = Pixmap::new(PREVIEW_WIDTH.into(), PREVIEW_HEIGHT.into())
         .context("the preview has no size")?;
-    let [_, red, green, blue] = Token::Bg.light().to_be_bytes();
+    let [_, red, green, blue] = Tone::Bg.light().to_be_bytes();
     image.fill(Color::from_rgba8(red, green, blue, u8::MAX));
     resvg::render(&tree, Transform::from_row(scale, 0.0, 0.0, scale, x, y), &mut image.as_mut());
     Ok(image.encode_png()?)

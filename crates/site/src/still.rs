@@ -14,7 +14,9 @@ use windtunnel_shapes::{Shape, svg};
 
 use crate::document::Page;
 use crate::figure;
-use crate::picture::{LARGE, MEDIUM, NARROW, SMALL, WIDE_LESSON, WIDE_LESSON_WITH_CONTROLS, drawing, patterns};
+use crate::picture::{
+    LARGE, MEDIUM, NARROW, SMALL, WIDE_LESSON, WIDE_LESSON_WITH_CONTROLS, drawing, patterns,
+};
 use crate::playground_frame::frame;
 
 /// The screen time of one tick, in milliseconds.

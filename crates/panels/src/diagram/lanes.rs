@@ -6,7 +6,7 @@ use std::ops::Range;
 use windtunnel_engine::kernel::{ProcId, Time};
 use windtunnel_engine::world::{ClientSpec, ClusterId, Role, World};
 use windtunnel_events::step_index::StepIndex;
-use windtunnel_model::{FoldHead, Label, Lane, Point, TextStyle, Token};
+use windtunnel_model::{FoldHead, Label, Lane, Point, TextStyle, Tone};
 use windtunnel_query::Entity;
 use windtunnel_query::format::count;
 use windtunnel_query::names::Names;
@@ -133,9 +133,9 @@ impl Lanes {
 fn lane(names: Names<'_>, owner: LaneOrder, is_folded: bool, for_name: Range<f64>, y: f64) -> Lane {
     let LaneOrder { cluster, process, .. } = owner;
     let (entity, name, style, tone) = if is_folded {
-        (Entity::Cluster(cluster), names.cluster(cluster).to_owned(), TextStyle::Mono, Token::Text)
+        (Entity::Cluster(cluster), names.cluster(cluster).to_owned(), TextStyle::Mono, Tone::Text)
     } else {
-        (names.entity(process), names.name(process), TextStyle::SmallMono, Token::Muted)
+        (names.entity(process), names.name(process), TextStyle::SmallMono, Tone::Muted)
     };
     let name = fit(&name, style, for_name.end - for_name.start - 6.0);
     Lane {

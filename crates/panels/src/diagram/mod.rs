@@ -18,7 +18,7 @@ use windtunnel_events::step_index::{StepIndex, VisibleEvent};
 use windtunnel_model::traffic_class::Class;
 use windtunnel_model::{
     Anchor, Arrow, ArrowState, Diagram, IdleGap, Label, LayoutHints, Mark, Point, Rect, TextStyle,
-    Token,
+    Tone,
 };
 use windtunnel_query::format::{count, seconds};
 use windtunnel_query::names::{Names, SentFrame};
@@ -344,7 +344,7 @@ impl Drawing<'_> {
                 span.to_string(),
                 Point::new(x + w / 2.0, self.input.hints.diagram_height - 4.0),
                 TextStyle::SmallMono,
-                Token::Faint,
+                Tone::Faint,
             )
             .anchored(Anchor::Middle);
             idle_gaps.push(IdleGap { x: *x, w: *w, label: self.placer.label(label) });
@@ -378,7 +378,7 @@ fn ticks(axis: &Axis, cursor: f64) -> Vec<Label> {
     let mut next_free_x = f64::MIN;
     for (at, x) in axis.moments() {
         let label =
-            Label::new(seconds(at, false), Point::new(x, 12.0), TextStyle::SmallMono, Token::Faint);
+            Label::new(seconds(at, false), Point::new(x, 12.0), TextStyle::SmallMono, Tone::Faint);
         let repeats_label = ticks.last().is_some_and(|tick| tick.text == label.text);
         let right = x + label.rect().w;
         let under_cursor = x - 8.0 < cursor && cursor < right + 8.0;

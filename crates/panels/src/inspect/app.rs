@@ -16,7 +16,7 @@ use windtunnel_events::kinds::went_wrong;
 use windtunnel_menus::buttons::publish_action;
 use windtunnel_model::caption_builder::CaptionBuilder;
 use windtunnel_model::{
-    Action, ActionKind, Inspection, Row, Section, SettingRow, SettingsPanel, Stat, Tab, Token,
+    Action, ActionKind, Inspection, Row, Section, SettingRow, SettingsPanel, Stat, Tab, Tone,
 };
 use windtunnel_query::Entity;
 use windtunnel_query::activity;
@@ -39,12 +39,12 @@ pub(super) fn inspect(names: Names<'_>, process: ProcId) -> Option<Inspection> {
     let program = world.program(process);
     let is_off = client.and_then(Client::activity) == Some(Activity::Off);
     let mut badges = vec![match (state, is_off) {
-        (Some(ProcState::Up), true) => badge("switched off", Token::Muted),
+        (Some(ProcState::Up), true) => badge("switched off", Tone::Muted),
         _ => state_badge(state),
     }];
     badges.push(match server {
-        Some(server) => badge(format!("on {}", names.name(server)), Token::Muted),
-        None => badge("not connected", Token::Fault),
+        Some(server) => badge(format!("on {}", names.name(server)), Tone::Muted),
+        None => badge("not connected", Tone::Fault),
     });
     Some(Inspection {
         place: format!("in {}", names.cluster(world.home_of(process).unwrap_or(ClusterId::FIRST))),
@@ -233,7 +233,7 @@ fn settings(name: &str, client: &Client) -> Option<SettingsPanel> {
 /// Returns the table of a client's operations, newest first.
 fn operations(names: Names<'_>, client: &Client) -> Section {
     let now = names.world().now();
-    let tone = |outcome| if went_wrong(outcome) { Token::Fault } else { Token::Ack };
+    let tone = |outcome| if went_wrong(outcome) { Tone::Fault } else { Tone::Ack };
     let rows = client.ops().rev().map(|(id, op)| Row {
         tone: op.outcome.as_deref().map(tone),
         ..row(vec![

@@ -3,7 +3,7 @@
 use windtunnel_engine::client::kv::Operation;
 use windtunnel_engine::world::bucket::{Bucket, Key};
 use windtunnel_engine::world::{Replica, StreamView};
-use windtunnel_model::{CellKind, EntryCell, Row, Section, Stat, StoredEntry, TimeLeft, Token};
+use windtunnel_model::{CellKind, EntryCell, Row, Section, Stat, StoredEntry, TimeLeft, Tone};
 use windtunnel_query::Entity;
 use windtunnel_query::bucket;
 use windtunnel_query::bucket::Loss;
@@ -74,7 +74,7 @@ fn key_entry(names: Names<'_>, view: &StreamView<'_>, stream: &Stream, key: &Key
     let marker = last.filter(|last| last.operation != Operation::Put);
     StoredEntry {
         name: key.name.clone(),
-        state: marker.map(|last| badge(bucket::state(last), Token::Muted)),
+        state: marker.map(|last| badge(bucket::state(last), Tone::Muted)),
         value: last
             .filter(|last| last.operation == Operation::Put)
             .map(|last| escaped(&last.message.payload, MAX_VALUE_CHARS)),
@@ -99,7 +99,7 @@ fn rejected_updates(names: Names<'_>, losses: &[(String, Loss)]) -> Section {
     let revision = |seq: u64| if seq == 0 { "none".to_owned() } else { seq.to_string() };
     let rows = losses.iter().rev().map(|(key, loss)| Row {
         entity: Some(Entity::Event(loss.event)),
-        tone: Some(Token::Fault),
+        tone: Some(Tone::Fault),
         ..row(vec![
             names.name(loss.by),
             key.clone(),

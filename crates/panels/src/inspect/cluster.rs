@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use windtunnel_engine::world::ClusterId;
-use windtunnel_model::{Inspection, Row, Tab, Token};
+use windtunnel_model::{Inspection, Row, Tab, Tone};
 use windtunnel_query::Entity;
 use windtunnel_query::format::grouped;
 use windtunnel_query::names::Names;
@@ -33,7 +33,7 @@ pub(super) fn inspect(names: Names<'_>, index: ClusterId) -> Option<Inspection> 
         let best = stream.best().map(|best| stream_content::state(best.stream));
         Row {
             entity: Some(Entity::Stream { cluster: index, name: Arc::clone(stream.name) }),
-            tone: stream.leader().is_none().then_some(Token::Fault),
+            tone: stream.leader().is_none().then_some(Tone::Fault),
             ..row(vec![
                 stream.name.to_string(),
                 stream.leader().map_or_else(|| "none".to_owned(), |leader| names.name(leader)),

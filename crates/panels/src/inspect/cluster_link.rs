@@ -3,7 +3,7 @@
 
 use windtunnel_engine::kernel::{Link, ProcId};
 use windtunnel_engine::world::ClusterId;
-use windtunnel_model::{Action, Badge, Fact, Inspection, Row, Tab, Token};
+use windtunnel_model::{Action, Badge, Fact, Inspection, Row, Tab, Tone};
 use windtunnel_query::Entity;
 use windtunnel_query::names::Names;
 
@@ -67,10 +67,10 @@ impl<'a> ClusterPair<'a> {
     fn state(self) -> Badge {
         let links = self.links();
         match links.iter().filter(|link| link.is_faulty()).count() {
-            0 => badge("open", Token::Ack),
-            _ if links.iter().all(|link| link.cut) => badge("cut", Token::Fault),
-            broken if broken == links.len() => badge("blocked", Token::Fault),
-            _ => badge("partly broken", Token::Fault),
+            0 => badge("open", Tone::Ack),
+            _ if links.iter().all(|link| link.cut) => badge("cut", Tone::Fault),
+            broken if broken == links.len() => badge("blocked", Tone::Fault),
+            _ => badge("partly broken", Tone::Fault),
         }
     }
 

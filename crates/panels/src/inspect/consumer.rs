@@ -8,7 +8,7 @@ use windtunnel_console::LineBuilder;
 use windtunnel_engine::kernel::{ProcId, ProcState, Time};
 use windtunnel_engine::nats::api::{ConsumerInfo, SequenceInfo};
 use windtunnel_engine::world::{ClusterId, ConsumerView, MessageStatus, StreamReader};
-use windtunnel_model::{Badge, Inspection, Row, Section, StripCell, StripState, Tab, Token};
+use windtunnel_model::{Badge, Inspection, Row, Section, StripCell, StripState, Tab, Tone};
 use windtunnel_query::Entity;
 use windtunnel_query::format::{age, count, grouped};
 use windtunnel_query::names::{Names, served_stream_name};
@@ -67,21 +67,21 @@ fn badges(view: &ConsumerView<'_>, info: &ConsumerInfo) -> Vec<Badge> {
     let config = &info.config;
     let kind = if config.is_push() { "push" } else { "pull" };
     let mut badges = vec![
-        badge(kind, Token::Deliver),
-        badge(format!("ack {}", one_line(&json!(config.ack_policy))), Token::Muted),
-        badge(if !config.durable_name.is_empty() { "durable" } else { "ephemeral" }, Token::Muted),
+        badge(kind, Tone::Deliver),
+        badge(format!("ack {}", one_line(&json!(config.ack_policy))), Tone::Muted),
+        badge(if !config.durable_name.is_empty() { "durable" } else { "ephemeral" }, Tone::Muted),
     ];
     if view.replicas.len() > 1 {
-        badges.push(badge(format!("R{}", view.replicas.len()), Token::Muted));
+        badges.push(badge(format!("R{}", view.replicas.len()), Tone::Muted));
     }
     if info.paused {
-        badges.push(badge("paused", Token::Deliver));
+        badges.push(badge("paused", Tone::Deliver));
     }
     if view.leader().is_none() {
-        badges.push(badge("no leader", Token::Fault));
+        badges.push(badge("no leader", Tone::Fault));
     }
     if config.is_push() && !info.push_bound {
-        badges.push(badge("no subscriber", Token::Muted));
+        badges.push(badge("no subscriber", Tone::Muted));
     }
     badges
 }
@@ -179,7 +179,7 @@ fn ack_pending(
         let is_overdue = pending.queued;
         Row {
             entity: Some(Entity::message(cluster, stream, pending.sseq)),
-            tone: Some(if is_overdue { Token::Fault } else { Token::Deliver }),
+            tone: Some(if is_overdue { Tone::Fault } else { Tone::Deliver }),
             ..row(vec![
                 pending.sseq.to_string(),
                 message.map_or_else(|| "gone".to_owned(), |message| message.subject.to_string()),
@@ -226,7 +226,7 @@ fn raft(names: Names<'_>, view: &ConsumerView<'_>, rows: usize) -> Vec<Section> 
         let state = Some(replica.state).filter(|state| *state != ProcState::Down);
         Row {
             entity: Some(names.entity(replica.server)),
-            tone: (Some(replica.server) == leader).then_some(Token::Deliver),
+            tone: (Some(replica.server) == leader).then_some(Tone::Deliver),
             ..row(vec![
                 names.name(replica.server),
                 role(raft, state).to_owned(),
@@ -258,7 +258,7 @@ pub(super) fn stream_section(names: Names<'_>, cluster: ClusterId, stream: &Arc<
         let name = Arc::clone(view.name);
         Some(Row {
             entity: Some(Entity::Consumer { cluster, stream, name }),
-            tone: Some(if view.leader().is_some() { Token::Deliver } else { Token::Fault }),
+            tone: Some(if view.leader().is_some() { Tone::Deliver } else { Tone::Fault }),
             ..row(vec![
                 view.name.to_string(),
                 match view.serves().map(served_stream_name) {

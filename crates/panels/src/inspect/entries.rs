@@ -2,7 +2,7 @@
 //! were not searched.
 
 use windtunnel_engine::world::StreamView;
-use windtunnel_model::{Row, Section, Token};
+use windtunnel_model::{Row, Section, Tone};
 use windtunnel_query::Entity;
 use windtunnel_query::bucket::Watcher;
 use windtunnel_query::format::count;
@@ -36,7 +36,7 @@ fn watchers(names: Names<'_>, view: &StreamView<'_>) -> Section {
         let entity = Entity::consumer(view.cluster, view.name, consumer.name);
         let who = watcher.app.map_or_else(|| "no subscriber".to_owned(), |app| names.name(app));
         let cells = vec![who, watcher.what, consumer.name.to_string()];
-        Some(Row { entity: Some(entity), tone: Some(Token::Deliver), ..row(cells) })
+        Some(Row { entity: Some(entity), tone: Some(Tone::Deliver), ..row(cells) })
     });
     let empty = "No watchers.";
     table("Watchers", vec!["App", "Watches", "Consumer"], rows.collect(), empty)

@@ -7,7 +7,7 @@ use windtunnel_engine::world::Event;
 use windtunnel_events::kinds;
 use windtunnel_events::wire::{link, sent_text};
 use windtunnel_model::traffic_class::Class;
-use windtunnel_model::{Fact, Inspection, Section, Tab, Token};
+use windtunnel_model::{Fact, Inspection, Section, Tab, Tone};
 use windtunnel_query::Entity;
 use windtunnel_query::format::{age, escaped, seconds, size};
 use windtunnel_query::names::{Names, SentFrame};
@@ -29,7 +29,7 @@ pub(super) fn inspect(names: Names<'_>, id: EventId) -> Option<Inspection> {
     };
     let sending = sent.and_then(|sent| names.sent(sent));
     let class = sending.and_then(|sent| Class::from_event(names.trace(), sent.event));
-    let tone = class.map_or(Token::Muted, Class::token);
+    let tone = class.map_or(Tone::Muted, Class::token);
     let mut about = overview(names, event);
     about.extend(sending.and_then(|sent| link(sent.frame)).map(|link| fact("link", link)));
     let mut sections = vec![facts("", about)];

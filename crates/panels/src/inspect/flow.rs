@@ -6,7 +6,7 @@ use std::sync::Arc;
 use serde_json::json;
 use windtunnel_engine::jetstream::sourcing::{Kind, Phase};
 use windtunnel_engine::nats::api::to_json_text;
-use windtunnel_model::{Fact, Inspection, Row, Section, Tab, Token};
+use windtunnel_model::{Fact, Inspection, Row, Section, Tab, Tone};
 use windtunnel_query::Entity;
 use windtunnel_query::flow::Flow;
 use windtunnel_query::format::{age, count, escaped, grouped};
@@ -25,10 +25,10 @@ const NOT_REPLICATED: &str = "Removals are not copied. A message that is removed
 pub(super) fn inspect(names: Names<'_>, entity: &Entity) -> Option<Inspection> {
     let flow = Flow::find(names.world(), entity)?;
     let mut badges = vec![
-        badge(flow.word(), Token::Mirror),
-        badge(flow.state.word(), Token::for_flow(flow.state)),
+        badge(flow.word(), Tone::Mirror),
+        badge(flow.state.word(), Tone::for_flow(flow.state)),
     ];
-    badges.extend(flow.describe_filter().map(|takes| badge(takes, Token::Muted)));
+    badges.extend(flow.describe_filter().map(|takes| badge(takes, Tone::Muted)));
     let mut status_sections = vec![note(flow.state.explanation())];
     status_sections.push(facts("", overview(names, &flow)));
     status_sections.extend(transforms(&flow));

@@ -5,7 +5,7 @@ use windtunnel_engine::world::Input;
 use windtunnel_engine::world::faults::{BLOCK, CUT};
 use windtunnel_model::traffic_class::Class;
 use windtunnel_model::{
-    Action, ActionKind, Fact, Inspection, LinkProperty, Row, Section, Tab, Token,
+    Action, ActionKind, Fact, Inspection, LinkProperty, Row, Section, Tab, Tone,
 };
 use windtunnel_query::Entity;
 use windtunnel_query::format::loss;
@@ -34,14 +34,14 @@ pub(super) fn inspect(names: Names<'_>, a: ProcId, b: ProcId) -> Option<Inspecti
     let flights = flights(names, |from, to| (from.min(to), from.max(to)) == (low, high));
     let mut badges = Vec::new();
     if link.cut {
-        badges.push(badge("cut", Token::Fault));
+        badges.push(badge("cut", Tone::Fault));
     } else if link.is_faulty() {
-        badges.push(badge("blocked", Token::Fault));
+        badges.push(badge("blocked", Tone::Fault));
     } else {
-        badges.push(badge("open", Token::Ack));
+        badges.push(badge("open", Tone::Ack));
     }
     if spec.loss.numerator > 0 {
-        badges.push(badge("lossy", Token::Fault));
+        badges.push(badge("lossy", Tone::Fault));
     }
     Some(Inspection {
         badges,

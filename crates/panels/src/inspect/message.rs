@@ -7,7 +7,7 @@ use windtunnel_engine::nats::time::rfc3339;
 use windtunnel_engine::world::bucket::{Revision, SubjectKind};
 use windtunnel_engine::world::{ClusterId, Replica};
 use windtunnel_menus::buttons::delete_action;
-use windtunnel_model::{Fact, Inspection, Row, Section, Tab, Token};
+use windtunnel_model::{Fact, Inspection, Row, Section, Tab, Tone};
 use windtunnel_query::Entity;
 use windtunnel_query::bucket;
 use windtunnel_query::format::{age, escaped, size};
@@ -35,13 +35,13 @@ pub(super) fn inspect(
     let mut badges = Vec::new();
     let mut actions = Vec::new();
     if !sections.is_empty() {
-        badges.push(badge("differs", Token::Fault));
+        badges.push(badge("differs", Tone::Fault));
     }
     if let Some(message) = stream_content::get(best.stream, seq) {
         if is_tombstone(message) {
-            badges.push(badge("marker", Token::Muted));
+            badges.push(badge("marker", Tone::Muted));
         }
-        badges.push(badge(message.subject.to_string(), Token::Muted));
+        badges.push(badge(message.subject.to_string(), Tone::Muted));
         if let Some(SubjectKind::Meta { .. } | SubjectKind::Chunk { .. }) =
             SubjectKind::parse(&message.subject)
         {
@@ -60,12 +60,12 @@ pub(super) fn inspect(
         let is_unseen = best.stream.config().mirror.is_some()
             && world.tracked_at(&view.key(), seq, Time::MAX).is_none();
         let was_stored = !is_unseen && seq <= stream_content::last_seq(best.stream);
-        badges.push(badge(if was_stored { "removed" } else { "not stored" }, Token::Muted));
+        badges.push(badge(if was_stored { "removed" } else { "not stored" }, Tone::Muted));
         list.push(fact("state", "not in this stream"));
         sections.push(facts("", list));
     }
     if view.replicas.iter().any(|r| stream_content::is_damaged(r.stream, seq)) {
-        badges.push(badge("damaged", Token::Fault));
+        badges.push(badge("damaged", Tone::Fault));
     }
     let rows = view.replicas.iter().map(|replica| replica_row(names, replica, seq));
     sections.push(table("Replicas", vec!["Server", "Has it"], rows.collect(), "No replicas."));

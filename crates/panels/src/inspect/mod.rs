@@ -26,7 +26,7 @@ mod stream;
 mod tests;
 
 use windtunnel_engine::world::World;
-use windtunnel_model::{Inspection, Section, Token};
+use windtunnel_model::{Inspection, Section, Tone};
 use windtunnel_query::Entity;
 use windtunnel_query::faults::faults_besides_state;
 use windtunnel_query::names::Names;
@@ -63,7 +63,7 @@ pub fn inspect(
     }?;
     if let Entity::Server(process) | Entity::App(process) = entity {
         for text in faults_besides_state(names, &world.faults(), *process) {
-            inspection.badges.push(parts::badge(text, Token::Fault));
+            inspection.badges.push(parts::badge(text, Tone::Fault));
         }
     }
     Some(inspection)

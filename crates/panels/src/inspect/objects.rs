@@ -2,9 +2,7 @@
 
 use windtunnel_engine::world::bucket::{Object, ObjectStore, Upload};
 use windtunnel_engine::world::{Replica, StreamView};
-use windtunnel_model::{
-    CellKind, EntryCell, Fact, ReplicaCells, Section, Stat, StoredEntry, Token,
-};
+use windtunnel_model::{CellKind, EntryCell, Fact, ReplicaCells, Section, Stat, StoredEntry, Tone};
 use windtunnel_query::Entity;
 use windtunnel_query::bucket;
 use windtunnel_query::format::{age, count, size};
@@ -69,11 +67,11 @@ fn object_entry(names: Names<'_>, view: &StreamView<'_>, object: &Object) -> Sto
         age: Some(age(now.since(object.meta.at))),
         name: object.name.clone(),
         state: match (info.deleted, info.link()) {
-            (true, _) => Some(badge("deleted", Token::Muted)),
-            (_, Some(_)) => Some(badge("link", Token::Mirror)),
+            (true, _) => Some(badge("deleted", Tone::Muted)),
+            (_, Some(_)) => Some(badge("link", Tone::Mirror)),
             _ if object.is_broken() => {
                 let text = format!("{} of {}", object.chunks.len(), count(info.chunks, "chunk"));
-                Some(badge(text, Token::Fault))
+                Some(badge(text, Tone::Fault))
             }
             _ => None,
         },
@@ -118,7 +116,7 @@ fn orphan(names: Names<'_>, view: &StreamView<'_>, upload: &Upload) -> StoredEnt
         is running, you can delete them one by one.";
     StoredEntry {
         name: "no meta message".to_owned(),
-        state: Some(badge("orphaned", Token::Fault)),
+        state: Some(badge("orphaned", Tone::Fault)),
         value: Some(what.to_owned()),
         copies: copies(names, view, &cells),
         left_out: upload.chunks.len().saturating_sub(MAX_CHUNKS_SHOWN),

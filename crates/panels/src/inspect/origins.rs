@@ -1,7 +1,7 @@
 //! A stream's mirror or sources, and the streams that mirror or source it, with their internal consumers.
 
 use windtunnel_engine::world::StreamView;
-use windtunnel_model::{Row, Section, Token};
+use windtunnel_model::{Row, Section, Tone};
 use windtunnel_query::flow::Flow;
 use windtunnel_query::format::grouped;
 use windtunnel_query::names::Names;
@@ -54,7 +54,7 @@ fn origin(flow: &Flow<'_>) -> Row {
     let takes = flow.describe_filter().map(|takes| format!(": {takes}")).unwrap_or_default();
     Row {
         entity: Some(flow.entity()),
-        tone: Some(Token::for_flow(flow.state)),
+        tone: Some(Tone::for_flow(flow.state)),
         ..row(vec![
             format!("{}{takes}", flow.origin()),
             flow.state.word().to_owned(),
@@ -87,5 +87,5 @@ fn follower(names: Names<'_>, flow: &Flow<'_>) -> Row {
         status.push_str(&format!(", {} behind", grouped(flow.behind())));
     }
     let cells = vec![name, status, consumer(flow)];
-    Row { entity: Some(flow.entity()), tone: Some(Token::for_flow(flow.state)), ..row(cells) }
+    Row { entity: Some(flow.entity()), tone: Some(Tone::for_flow(flow.state)), ..row(cells) }
 }

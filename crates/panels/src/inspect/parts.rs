@@ -7,7 +7,7 @@ use windtunnel_engine::nats::Headers;
 use windtunnel_engine::server::{GroupRaft, Server};
 use windtunnel_engine::world::Input;
 use windtunnel_engine::world::faults::{CRASH, PAUSE};
-use windtunnel_model::{Action, ActionKind, Badge, Fact, Row, Section, Stat, Tab, Token};
+use windtunnel_model::{Action, ActionKind, Badge, Fact, Row, Section, Stat, Tab, Tone};
 use windtunnel_query::Entity;
 use windtunnel_query::format::{brief, short};
 use windtunnel_query::names::Names;
@@ -95,16 +95,16 @@ pub(super) fn singular(name: &str) -> &str {
     }
 }
 
-pub(super) fn badge(text: impl Into<String>, tone: Token) -> Badge {
+pub(super) fn badge(text: impl Into<String>, tone: Tone) -> Badge {
     Badge { text: text.into(), tone }
 }
 
 /// Returns a badge with a process's state.
 pub(super) fn state_badge(state: Option<ProcState>) -> Badge {
     match state {
-        Some(ProcState::Up) => badge("up", Token::Ack),
-        Some(ProcState::Paused) => badge("paused", Token::Deliver),
-        Some(ProcState::Down) | None => badge("down", Token::Fault),
+        Some(ProcState::Up) => badge("up", Tone::Ack),
+        Some(ProcState::Paused) => badge("paused", Tone::Deliver),
+        Some(ProcState::Down) | None => badge("down", Tone::Fault),
     }
 }
 

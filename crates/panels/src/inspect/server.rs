@@ -6,7 +6,7 @@ use windtunnel_engine::kernel::{ProcId, ProcState, Span, Time};
 use windtunnel_engine::server::Server;
 use windtunnel_engine::world::results::GroupOwner;
 use windtunnel_engine::world::{ClusterId, LinkKind};
-use windtunnel_model::{Inspection, Row, Section, Tab, Token};
+use windtunnel_model::{Inspection, Row, Section, Tab, Tone};
 use windtunnel_query::Entity;
 use windtunnel_query::format::{brief, format_delay, grouped};
 use windtunnel_query::names::Names;
@@ -28,7 +28,7 @@ pub(super) fn inspect(names: Names<'_>, process: ProcId) -> Option<Inspection> {
     let cluster = world.cluster_of(process).unwrap_or(ClusterId::FIRST);
     let mut badges = vec![state_badge(state)];
     if is_meta_leader(server, state) {
-        badges.push(badge("meta leader", Token::Replicate));
+        badges.push(badge("meta leader", Tone::Replicate));
     }
     let is_down = state == Some(ProcState::Down);
     let leads = server.streams().filter(|(_, hosted)| hosted.leading && !is_down).count();
@@ -94,7 +94,7 @@ fn streams(names: Names<'_>, server: &Server, cluster: ClusterId) -> Section {
         let state = stream_content::state(&hosted.stream);
         Row {
             entity: Some(Entity::Stream { cluster, name: Arc::clone(name) }),
-            tone: hosted.leading.then_some(Token::Deliver),
+            tone: hosted.leading.then_some(Tone::Deliver),
             ..row(vec![
                 name.to_string(),
                 if hosted.leading { "leader" } else { "follower" }.to_owned(),
@@ -118,7 +118,7 @@ fn groups(names: Names<'_>, server: &Server, process: ProcId) -> Section {
             None => name.to_string(),
         };
         Row {
-            tone: (raft.is_leader() && state != Some(ProcState::Down)).then_some(Token::Deliver),
+            tone: (raft.is_leader() && state != Some(ProcState::Down)).then_some(Tone::Deliver),
             ..row(vec![
                 owner,
                 role(raft, state).to_owned(),

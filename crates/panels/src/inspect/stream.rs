@@ -8,7 +8,7 @@ use windtunnel_engine::nats::api::{Retention, StreamConfig};
 use windtunnel_engine::world::bucket::BucketKind;
 use windtunnel_engine::world::{ClusterId, Replica, StreamView};
 use windtunnel_menus::advice::advice;
-use windtunnel_model::{Badge, Inspection, Row, Section, ShownAs, Tab, Token};
+use windtunnel_model::{Badge, Inspection, Row, Section, ShownAs, Tab, Tone};
 use windtunnel_query::Entity;
 use windtunnel_query::format::{age, count, escaped, grouped, size};
 use windtunnel_query::names::Names;
@@ -93,30 +93,30 @@ pub(super) fn inspect(
 fn badges(view: &StreamView<'_>, best: &Replica<'_>) -> Vec<Badge> {
     let config = best.stream.config();
     let [kind, detail] = kind_words(config);
-    let mut badges = vec![badge(kind, stream_tone(config)), badge(detail, Token::Muted)];
-    badges.push(badge(one_line(&json!(config.storage)), Token::Muted));
+    let mut badges = vec![badge(kind, stream_tone(config)), badge(detail, Tone::Muted)];
+    badges.push(badge(one_line(&json!(config.storage)), Tone::Muted));
     if view.leader().is_none() {
-        badges.push(badge("no leader", Token::Fault));
+        badges.push(badge("no leader", Tone::Fault));
     }
     let lag = max_replica_lag(view);
     if lag > 0 {
-        badges.push(badge(format!("a replica is {lag} behind"), Token::Deliver));
+        badges.push(badge(format!("a replica is {lag} behind"), Tone::Deliver));
     }
     badges
 }
 
 /// Returns the colour of a stream, by its kind.
-fn stream_tone(config: &StreamConfig) -> Token {
+fn stream_tone(config: &StreamConfig) -> Tone {
     if config.name.starts_with("KV_") {
-        Token::Ack
+        Tone::Ack
     } else if config.name.starts_with("OBJ_") {
-        Token::Replicate
+        Tone::Replicate
     } else if config.mirror.is_some() || !config.sources.is_empty() {
-        Token::Mirror
+        Tone::Mirror
     } else if config.retention == Retention::WorkQueue {
-        Token::Deliver
+        Tone::Deliver
     } else {
-        Token::Publish
+        Tone::Publish
     }
 }
 
@@ -151,7 +151,7 @@ fn messages(names: Names<'_>, view: &StreamView<'_>, best: &Replica<'_>) -> Sect
         .take(MAX_TABLE_ROWS)
         .map(|message| Row {
             entity: Some(Entity::message(view.cluster, view.name, message.seq)),
-            tone: is_tombstone(message).then_some(Token::Muted),
+            tone: is_tombstone(message).then_some(Tone::Muted),
             ..row(vec![
                 message.seq.to_string(),
                 message.subject.to_string(),
@@ -184,7 +184,7 @@ fn copies(names: Names<'_>, view: &StreamView<'_>) -> Section {
         let leads = Some(replica.server) == leader;
         Row {
             entity: Some(names.entity(replica.server)),
-            tone: leads.then_some(Token::Deliver),
+            tone: leads.then_some(Tone::Deliver),
             ..row(vec![
                 names.name(replica.server),
                 match (replica.state, leads) {
@@ -235,7 +235,7 @@ fn raft(names: Names<'_>, view: &StreamView<'_>, rows: usize) -> Vec<Section> {
     let members = view.replicas.iter().filter_map(|replica| Some((replica, replica.raft?)));
     let roles = members.clone().map(|(replica, raft)| Row {
         entity: Some(names.entity(replica.server)),
-        tone: (Some(replica.server) == leader).then_some(Token::Deliver),
+        tone: (Some(replica.server) == leader).then_some(Tone::Deliver),
         ..row(vec![
             names.name(replica.server),
             role(raft, Some(replica.state)).to_owned(),
@@ -252,7 +252,7 @@ fn raft(names: Names<'_>, view: &StreamView<'_>, rows: usize) -> Vec<Section> {
         let progress = leader_raft.and_then(|leader_raft| leader_raft.progress(replica.server.0));
         Row {
             entity: Some(names.entity(replica.server)),
-            tone: is_leader.then_some(Token::Deliver),
+            tone: is_leader.then_some(Tone::Deliver),
             ..row(vec![
                 names.name(replica.server),
                 format!("{}–{}", raft.first_index(), raft.last_index()),

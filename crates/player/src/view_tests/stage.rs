@@ -4,7 +4,7 @@ use windtunnel_engine::client::{Call, Draft};
 use windtunnel_menus::add_app::new_app;
 use windtunnel_menus::add_menu::GROUPS;
 use windtunnel_menus::quick_faults::quick_faults;
-use windtunnel_model::{Symbol, Token};
+use windtunnel_model::{Symbol, Tone};
 
 use super::*;
 
@@ -61,7 +61,7 @@ fn a_message_that_is_rejected_is_red_and_a_cross() {
     let rejection =
         packets.find(|it| it.tag.iter().any(|tag| tag.label.text == "rejected")).unwrap();
     assert_eq!((rejection.class, rejection.class.shape()), (Class::Rejection, Symbol::Cross));
-    assert_eq!(rejection.tag.unwrap().label.tone, Token::Fault);
+    assert_eq!(rejection.tag.unwrap().label.tone, Tone::Fault);
 }
 
 #[test]

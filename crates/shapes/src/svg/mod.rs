@@ -6,7 +6,7 @@ mod tests;
 
 use std::fmt::{self, Display, Write};
 
-use windtunnel_model::{Rect, Stage, Token, ViewModel};
+use windtunnel_model::{Rect, Stage, Tone, ViewModel};
 use windtunnel_query::format::rounded;
 
 use super::motion::motion;
@@ -46,7 +46,7 @@ pub fn file(model: &ViewModel, painter: &Painter<'_>) -> String {
         .attr("width", rounded(bounds.w, 0).to_string())
         .attr("height", rounded(bounds.h, 0).to_string());
     let backdrop = Shape::new("rect").attr("width", "100%").attr("height", "100%");
-    picture.children.insert(0, backdrop.attr("fill", painter.colour(Token::Bg)));
+    picture.children.insert(0, backdrop.attr("fill", painter.colour(Tone::Bg)));
     format!("{picture}\n")
 }
 
@@ -70,7 +70,7 @@ pub fn figure_file(wide: &ViewModel, narrow: &ViewModel, painter: &Painter<'_>) 
         .attr("viewBox", view_box(bounds))
         .attr("role", "img")
         .attr("aria-label", wide.stage.summary.clone())
-        .child(sized("rect").attr("fill", painter.colour(Token::Panel)))
+        .child(sized("rect").attr("fill", painter.colour(Tone::Panel)))
         .child(Shape::new("g").attr("id", "picture").children(shapes(wide)))
         .child(Shape::new("use").attr("href", "#picture").attr("transform", shift(1.0)))
         .child(view("wide", bounds, 1.0))

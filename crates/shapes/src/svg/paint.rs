@@ -8,7 +8,7 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 
 use simplecss::{AttributeOperator, Element, PseudoClass, StyleSheet};
-use windtunnel_model::Token;
+use windtunnel_model::Tone;
 
 use crate::shape::Shape;
 
@@ -55,13 +55,13 @@ impl ColorScheme {
         if !css.contains("var(") {
             return css.to_owned();
         }
-        let colours = Token::ALL.map(|token| (token.var(), self.colour(token)));
+        let colours = Tone::ALL.map(|token| (token.var(), self.colour(token)));
         let fonts = FONTS.map(|(name, families)| (name.to_owned(), families.to_owned()));
         let replace = |css: String, (name, value): (String, String)| css.replace(&name, &value);
         colours.into_iter().chain(fonts).fold(css.to_owned(), replace)
     }
 
-    fn colour(self, token: Token) -> String {
+    fn colour(self, token: Tone) -> String {
         format!("#{:06x}", if self == Self::Dark { token.dark() } else { token.light() })
     }
 }
@@ -82,7 +82,7 @@ impl<'a> Painter<'a> {
     }
 
     /// Returns the value of a colour in its scheme.
-    pub(super) fn colour(&self, token: Token) -> String {
+    pub(super) fn colour(&self, token: Tone) -> String {
         self.scheme.colour(token)
     }
 

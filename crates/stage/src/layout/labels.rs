@@ -5,7 +5,7 @@
 
 use std::ops::Range;
 
-use windtunnel_model::{Anchor, Chip, ChipLook, Label, Pill, Point, Rect, TextStyle, Token};
+use windtunnel_model::{Anchor, Chip, ChipLook, Label, Pill, Point, Rect, TextStyle, Tone};
 
 /// The places taken so far.
 #[derive(Debug, Clone, Default)]
@@ -55,7 +55,7 @@ impl LabelPlacer {
 
     /// Returns a plate with a text at the first free place near a point. The order is upper right, upper
     /// left, lower right, lower left, above, below.
-    pub(crate) fn plate(&mut self, at: Point, text: &str, tone: Token) -> Option<Pill> {
+    pub(crate) fn plate(&mut self, at: Point, text: &str, tone: Tone) -> Option<Pill> {
         let w = TextStyle::SmallMono.width(text) + 12.0;
         let h = 18.0;
         [
@@ -73,41 +73,41 @@ impl LabelPlacer {
     }
 
     /// Returns a plate centred at a point, if the place is free.
-    pub(crate) fn plate_at(&mut self, at: Point, text: &str, tone: Token) -> Option<Pill> {
+    pub(crate) fn plate_at(&mut self, at: Point, text: &str, tone: Tone) -> Option<Pill> {
         let plate = plate(at, text, tone);
         self.try_take(plate.rect).then_some(plate)
     }
 }
 
 /// Returns a plate centred at a point, without checking for overlaps.
-pub(crate) fn plate(at: Point, text: &str, tone: Token) -> Pill {
+pub(crate) fn plate(at: Point, text: &str, tone: Tone) -> Pill {
     let w = TextStyle::SmallMono.width(text) + 14.0;
     let h = 18.0;
     pill(Rect::new(at.x - w / 2.0, at.y - h / 2.0, w, h), text, tone)
 }
 
-fn pill(rect: Rect, text: &str, tone: Token) -> Pill {
+fn pill(rect: Rect, text: &str, tone: Tone) -> Pill {
     let at = Point::new(rect.centre().x, rect.y + 13.0);
     let style = TextStyle::SmallMono;
     Pill { rect, label: Label::new(text.to_owned(), at, style, tone).anchored(Anchor::Middle) }
 }
 
 /// Returns a label that begins at `x` and is vertically centred in `row`.
-pub(crate) fn in_row(text: String, row: Rect, x: f64, style: TextStyle, tone: Token) -> Label {
+pub(crate) fn in_row(text: String, row: Rect, x: f64, style: TextStyle, tone: Tone) -> Label {
     Label::new(text, Point::new(x, row.centre().y + 4.0), style, tone)
 }
 
 /// Returns a label in the middle of a box.
-pub(crate) fn centred(text: String, rect: Rect, style: TextStyle, tone: Token) -> Label {
+pub(crate) fn centred(text: String, rect: Rect, style: TextStyle, tone: Tone) -> Label {
     in_row(text, rect, rect.centre().x, style, tone).anchored(Anchor::Middle)
 }
 
 /// Returns a chip of a height, centred at a point.
-pub(crate) fn chip(at: Point, text: &str, tone: Token, look: ChipLook, height: f64) -> Chip {
+pub(crate) fn chip(at: Point, text: &str, tone: Tone, look: ChipLook, height: f64) -> Chip {
     let style = TextStyle::Mono;
     let w = style.width(text) + height / 2.0;
     let rect = Rect::new(at.x - w / 2.0, at.y - height / 2.0, w, height);
-    let label = in_row(text.to_owned(), rect, at.x, style, Token::Text).anchored(Anchor::Middle);
+    let label = in_row(text.to_owned(), rect, at.x, style, Tone::Text).anchored(Anchor::Middle);
     Chip { rect, label: Some(label), tone, look }
 }
 
@@ -176,7 +176,7 @@ mod tests {
     #[test]
     fn a_label_that_would_overlap_an_earlier_one_is_left_out() {
         let mut placer = LabelPlacer::new(Rect::new(0.0, 0.0, 200.0, 100.0));
-        let at = |x| Label::new("ORDERS".into(), Point::new(x, 50.0), TextStyle::Mono, Token::Text);
+        let at = |x| Label::new("ORDERS".into(), Point::new(x, 50.0), TextStyle::Mono, Tone::Text);
         assert!(placer.label(at(10.0)).is_some());
         assert!(placer.label(at(20.0)).is_none());
         assert!(placer.label(at(100.0)).is_some());
@@ -186,10 +186,10 @@ mod tests {
     #[test]
     fn a_plate_goes_where_there_is_room() {
         let mut placer = LabelPlacer::new(Rect::new(0.0, 0.0, 100.0, 100.0));
-        let first = placer.plate(Point::new(90.0, 50.0), "seq 5", Token::Text);
+        let first = placer.plate(Point::new(90.0, 50.0), "seq 5", Tone::Text);
         assert!(first.is_some_and(|pill| pill.rect.right() < 90.0), "left of it");
         let mut tiny = LabelPlacer::new(Rect::new(0.0, 0.0, 20.0, 20.0));
-        assert!(tiny.plate(Point::new(10.0, 10.0), "orders.new", Token::Text).is_none());
+        assert!(tiny.plate(Point::new(10.0, 10.0), "orders.new", Tone::Text).is_none());
     }
 
     #[test]

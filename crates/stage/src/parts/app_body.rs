@@ -11,7 +11,7 @@ use windtunnel_engine::world::bucket::SubjectKind;
 use windtunnel_engine::world::results::StreamKey;
 use windtunnel_model::{
     Anchor, AppPill, Chip, ChipLook, Label, Point, Rect, TextStyle, Timer, TimerKind, TimerLook,
-    Token,
+    Tone,
 };
 use windtunnel_query::Entity;
 use windtunnel_query::format::{count, escaped, grouped, size};
@@ -66,7 +66,7 @@ pub(super) fn add(cx: StageContext<'_>, place: &AppPlace, card: &mut AppPill) {
         if card.is_off
             && let Some(state) = card.words.last_mut()
         {
-            state.tone = Token::Deliver;
+            state.tone = Tone::Deliver;
         }
     }
 }
@@ -75,13 +75,13 @@ pub(super) fn add(cx: StageContext<'_>, place: &AppPlace, card: &mut AppPill) {
 fn add_summary(texts: impl IntoIterator<Item = String>, card: &mut AppPill) {
     let x = card.button.as_ref().map_or(card.rect.right() - PAD, |button| button.rect.x - CHIP_GAP);
     let at = Point::new(x, card.name.at.y);
-    let label = |text| Label::new(text, at, TextStyle::Small, Token::Muted).anchored(Anchor::End);
+    let label = |text| Label::new(text, at, TextStyle::Small, Tone::Muted).anchored(Anchor::End);
     let name_end = card.name.rect().right() + CHIP_GAP;
     card.words.extend(texts.into_iter().map(label).find(|label| label.rect().x > name_end));
 }
 
 /// Returns a line of a card's body, with its base line this far below the card's top.
-fn body_line(card: &AppPill, text: &str, y: f64, style: TextStyle, tone: Token) -> Label {
+fn body_line(card: &AppPill, text: &str, y: f64, style: TextStyle, tone: Tone) -> Label {
     let at = Point::new(card.rect.x + PAD, card.rect.y + y);
     Label::new(fit(text, style, card.rect.w - 2.0 * PAD), at, style, tone)
 }
@@ -104,12 +104,12 @@ fn add_values(
     let shown = if values.len() > lines { lines - 1 } else { lines };
     for (n, (key, value)) in values.iter().take(shown).enumerate() {
         let text = format!("{key} = {}", escaped(value.as_bytes(), 60));
-        let tone = if is_solid(cx, key, value) { cx.tints.borrow().get(key) } else { Token::Text };
+        let tone = if is_solid(cx, key, value) { cx.tints.borrow().get(key) } else { Tone::Text };
         card.words.push(body_line(card, &text, y(n), TextStyle::SmallMono, tone));
     }
     if values.len() > shown {
         let more = format!("+{} more", values.len() - shown);
-        card.words.push(body_line(card, &more, y(shown), TextStyle::Small, Token::Muted));
+        card.words.push(body_line(card, &more, y(shown), TextStyle::Small, Tone::Muted));
     }
 }
 
@@ -223,11 +223,11 @@ fn add_chips(
     card: &mut AppPill,
 ) {
     let jetstream = cx.world().jetstream_of(place.process);
-    let chip_at = |text: &str, x: f64, tone: Token, look: ChipLook| {
+    let chip_at = |text: &str, x: f64, tone: Tone, look: ChipLook| {
         let chip = chip(Point::new(0.0, row.centre().y), text, tone, look, row.h);
         chip.moved(Point::new(x - chip.rect.x, 0.0))
     };
-    let width = |text: &str| chip_at(text, 0.0, Token::Edge, ChipLook::Pale).rect.w + CHIP_GAP;
+    let width = |text: &str| chip_at(text, 0.0, Tone::Edge, ChipLook::Pale).rect.w + CHIP_GAP;
     let mut x = row.x;
     for (n, task) in tasks.iter().enumerate() {
         let later_tasks = tasks.len() - n - 1;
@@ -239,7 +239,7 @@ fn add_chips(
         let text = if has_subject { long } else { number };
         let for_count = || if later_tasks > 0 { width(&format!("+{later_tasks}")) } else { 0.0 };
         if n > 0 && width(&text) + for_count() > room {
-            let more = chip_at(&format!("+{}", later_tasks + 1), x, Token::Edge, ChipLook::Pale);
+            let more = chip_at(&format!("+{}", later_tasks + 1), x, Tone::Edge, ChipLook::Pale);
             card.chips.extend(Some(more).filter(|more| more.rect.right() <= row.right()));
             return;
         }
@@ -275,20 +275,20 @@ fn add_transfer(cx: StageContext<'_>, transfer: &Transfer, card: &mut AppPill) {
     let chunks = count(transfer.chunks.len() as u64, "chunk");
     let (brief, second_clause, tone) = match progress {
         Progress::Sending | Progress::Sent => {
-            (format!("{total_size} in {chunks}"), ", then the metadata", Token::Muted)
+            (format!("{total_size} in {chunks}"), ", then the metadata", Tone::Muted)
         }
         Progress::Receiving(bytes) => (
             format!("{} of {total_size}", size(*bytes)),
             ", then it checks the digest",
-            Token::Muted,
+            Tone::Muted,
         ),
-        Progress::DigestMatches => ("The digest matches".to_owned(), "", Token::Ack),
-        Progress::DigestDiffers => ("The digest does not match".to_owned(), "", Token::Fault),
+        Progress::DigestMatches => ("The digest matches".to_owned(), "", Tone::Ack),
+        Progress::DigestDiffers => ("The digest does not match".to_owned(), "", Tone::Fault),
         Progress::NotSent => {
             let acked = transfer.chunks.iter().filter(|has_ack| **has_ack).count();
-            (format!("Acks for {acked} of {chunks}"), "", Token::Fault)
+            (format!("Acks for {acked} of {chunks}"), "", Tone::Fault)
         }
-        Progress::NotReceived => ("Failed".to_owned(), "", Token::Fault),
+        Progress::NotReceived => ("Failed".to_owned(), "", Tone::Fault),
     };
     let status = format!("{brief}{second_clause}");
     card.a11y = format!(", {verb} {name}: {status}");
@@ -314,15 +314,15 @@ fn add_transfer(cx: StageContext<'_>, transfer: &Transfer, card: &mut AppPill) {
         let (tone, look) = if run.is_there {
             (tint, ChipLook::Pale)
         } else if matches!(progress, Progress::DigestDiffers) {
-            (Token::Fault, ChipLook::Dashed)
+            (Tone::Fault, ChipLook::Dashed)
         } else {
-            (Token::Edge, ChipLook::Dashed)
+            (Tone::Edge, ChipLook::Dashed)
         };
         let numbers = range_text(&(run.chunks.start as u64 + 1..=run.chunks.end as u64));
         let style = TextStyle::Small;
         let fits = |text: &String| style.width(text) + 6.0 <= run.rect.w;
         let text = [format!("chunk {numbers}"), numbers].into_iter().find(fits);
-        let label = text.map(|text| centred(text, run.rect, style, Token::Muted));
+        let label = text.map(|text| centred(text, run.rect, style, Tone::Muted));
         card.chips.push(Chip { rect: run.rect, label, tone, look });
     }
 }

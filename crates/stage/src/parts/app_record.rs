@@ -2,7 +2,7 @@
 
 use windtunnel_engine::client::{Behaviour, Call, Client};
 use windtunnel_engine::world::results::{Count, FinishedTask};
-use windtunnel_model::{Anchor, AppPill, Chip, ChipLook, Label, Point, TextStyle, Token};
+use windtunnel_model::{Anchor, AppPill, Chip, ChipLook, Label, Point, TextStyle, Tone};
 use windtunnel_query::format::grouped;
 
 use super::app_words::last_call;
@@ -49,8 +49,7 @@ pub(super) fn add_failed_publishes(cx: StageContext<'_>, card: &mut AppPill) {
     }
     let right = card.button.as_ref().map_or(card.rect.right() - PAD, |button| button.rect.x - GAP);
     let at = Point::new(right, card.name.at.y);
-    let label =
-        |text| Label::new(text, at, TextStyle::Strong, Token::Deliver).anchored(Anchor::End);
+    let label = |text| Label::new(text, at, TextStyle::Strong, Tone::Deliver).anchored(Anchor::End);
     let name_end = card.name.rect().right() + GAP;
     let texts =
         [text, format!("{} not acked", grouped(total)), format!("{} unacked", grouped(total))];
@@ -91,12 +90,12 @@ pub(super) fn add_finished_tasks(
         world.finished_by(card.process).filter(|it| !it.has_crashed || is_done_twice(it)).collect();
     let acked = tasks.iter().filter(|task| !task.has_crashed).count() as u64;
     let words = |text: String, right: f64| {
-        Label::new(text, Point::new(right, beside.at.y), TextStyle::Small, Token::Muted)
+        Label::new(text, Point::new(right, beside.at.y), TextStyle::Small, Tone::Muted)
             .anchored(Anchor::End)
     };
     let chip_before = |task: &FinishedTask, right: f64| {
         let (tone, look) = if is_done_twice(task) {
-            (Token::Fault, ChipLook::Solid)
+            (Tone::Fault, ChipLook::Solid)
         } else {
             let tracked = world.tracked_as(&task.stream, task.id);
             let subject = tracked

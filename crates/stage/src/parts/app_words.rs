@@ -8,7 +8,7 @@ use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::world::bucket::SubjectKind;
 use windtunnel_engine::world::{ClientSpec, Role, World};
 use windtunnel_model::caption_builder::inbox_owner;
-use windtunnel_model::{Icon, ProgramState, TextStyle, Token};
+use windtunnel_model::{Icon, ProgramState, TextStyle, Tone};
 use windtunnel_query::activity;
 use windtunnel_query::format::{count, escaped, size};
 use windtunnel_query::names::Names;
@@ -181,24 +181,24 @@ pub(super) fn last_call(client: &Client) -> Option<&OpRecord> {
 }
 
 /// Returns the colour of an app's activity.
-pub(super) fn tone(client: &Client) -> Token {
+pub(super) fn tone(client: &Client) -> Tone {
     let publish = last_call(client).filter(|op| matches!(*op.call, Call::JsPublish { .. }));
     match (client.activity(), publish.map(|op| op.outcome.as_deref())) {
-        (Some(Activity::Crashed { .. }), _) => Token::Fault,
-        (Some(Activity::Working { .. }), _) => Token::Text,
+        (Some(Activity::Crashed { .. }), _) => Tone::Fault,
+        (Some(Activity::Working { .. }), _) => Tone::Text,
         (None | Some(Activity::Off), _) if last_call(client).and_then(failed_write).is_some() => {
-            Token::Fault
+            Tone::Fault
         }
         (None | Some(Activity::Off), Some(Some(outcome @ CallOutcome::Acked { .. })))
             if outcome.error().is_none() =>
         {
-            Token::Ack
+            Tone::Ack
         }
-        (None, None) if last_call(client).is_some_and(has_stored_revision) => Token::Ack,
+        (None, None) if last_call(client).is_some_and(has_stored_revision) => Tone::Ack,
         (None | Some(Activity::Off), Some(None | Some(CallOutcome::TimedOut { .. }))) => {
-            Token::Deliver
+            Tone::Deliver
         }
-        _ => Token::Muted,
+        _ => Tone::Muted,
     }
 }
 

@@ -5,7 +5,7 @@ use windtunnel_engine::kernel::{EventKind, ProcState};
 use windtunnel_engine::nats::subject;
 use windtunnel_engine::world::{ClientSpec, ClusterId, Role, StreamView};
 use windtunnel_model::{
-    AppButton, AppCount, AppPill, Label, Pill, Point, Rect, Stage, TextStyle, Token,
+    AppButton, AppCount, AppPill, Label, Pill, Point, Rect, Stage, TextStyle, Tone,
 };
 use windtunnel_query::Entity;
 use windtunnel_query::activity;
@@ -50,7 +50,7 @@ pub(super) fn draw(
                 processes.filter(|it| !stage.apps.iter().any(|app| app.process == *it)).collect();
             if !apps.is_empty() {
                 let text = format!("+{}", count(apps.len() as u64, "app"));
-                let pill = plate(rect.centre(), &text, Token::Text);
+                let pill = plate(rect.centre(), &text, Tone::Text);
                 placer.take(pill.rect);
                 stage.clusters[cluster].more_apps.push(AppCount { pill, apps });
             }
@@ -109,7 +109,7 @@ fn app(cx: StageContext<'_>, placer: &mut LabelPlacer, place: &AppPlace, rect: R
     let name = world.short_name(process);
     let has_icon = TextStyle::Name.width(name) <= right - rect.x - 32.0 && rect.w >= 160.0;
     let left = rect.x + if has_icon { 32.0 } else { 9.0 };
-    let label = |text: &str, y: f64, style: TextStyle, tone: Token| {
+    let label = |text: &str, y: f64, style: TextStyle, tone: Tone| {
         Label::new(fit(text, style, right - left), Point::new(left, rect.y + y), style, tone)
     };
     let (activity_text, tone) = status(cx, place, right - left);
@@ -132,7 +132,7 @@ fn app(cx: StageContext<'_>, placer: &mut LabelPlacer, place: &AppPlace, rect: R
         icon: icon(cx.names, process, client, leads),
         icon_at: has_icon.then(|| Point::new(rect.x + 17.0, icon_y)),
         leads,
-        name: label(name, name_y, TextStyle::Name, Token::Text),
+        name: label(name, name_y, TextStyle::Name, Tone::Text),
         activity: (!is_low).then(|| label(&activity_text, 34.0, TextStyle::Small, tone)),
         words: Vec::new(),
         chips: Vec::new(),
@@ -181,23 +181,23 @@ fn centre_only_line(card: &mut AppPill) {
 }
 
 /// Returns the line below an app's name, and its colour.
-fn status(cx: StageContext<'_>, place: &AppPlace, width: f64) -> (String, Token) {
+fn status(cx: StageContext<'_>, place: &AppPlace, width: f64) -> (String, Tone) {
     let world = cx.world();
     let process = place.process;
     let client = world.client(process);
-    let tone = client.map_or(Token::Muted, tone);
+    let tone = client.map_or(Tone::Muted, tone);
     // A subject or an earlier result would make an app in a dead region look healthy.
     let looks_healthy =
-        tone == Token::Ack || (tone == Token::Muted && client.is_some_and(|it| it.app().is_none()));
+        tone == Tone::Ack || (tone == Tone::Muted && client.is_some_and(|it| it.app().is_none()));
     if looks_healthy && world.app_outage(process).is_some() {
         let text =
             if world.connected_to(process).is_some() { "no server" } else { "not connected" };
-        return (text.to_owned(), Token::Muted);
+        return (text.to_owned(), Tone::Muted);
     }
     match remote_target(cx, place, tone) {
         Some(text) => (text, tone),
-        None if tone == Token::Ack && has_reconnected_since_request(cx, place) => {
-            ("idle".to_owned(), Token::Muted)
+        None if tone == Tone::Ack && has_reconnected_since_request(cx, place) => {
+            ("idle".to_owned(), Tone::Muted)
         }
         None => (activity_line(cx.names, process, width), tone),
     }
@@ -220,7 +220,7 @@ fn move_fault_inside(card: &mut AppPill) {
     let right = card.rect.right() - 1.0;
     if right - mark.rect.w < card.name.rect().right() {
         card.a11y.push_str(&format!(", {}", mark.label.text));
-        *mark = plate(mark.rect.centre(), "!", Token::Fault);
+        *mark = plate(mark.rect.centre(), "!", Tone::Fault);
     }
     *mark = mark
         .moved(Point::new(right - mark.rect.right(), card.rect.centre().y - mark.rect.centre().y));
@@ -231,7 +231,7 @@ fn move_fault_inside(card: &mut AppPill) {
 /// Returns a plate with an app's faults: on its lower edge or, if another app is there or the card is
 /// high, on its upper edge.
 fn fault_plate(rect: Rect, mut others: impl Iterator<Item = Rect>, text: &str) -> Pill {
-    let at = |y: f64| plate(Point::new(rect.centre().x, y), text, Token::Fault);
+    let at = |y: f64| plate(Point::new(rect.centre().x, y), text, Tone::Fault);
     if rect.h > TWO_LINE_CARD_HEIGHT {
         // The lower edge of a tall card is at the edge of the region, which leaves no room there.
         let above = at(rect.y - 2.0);
@@ -244,7 +244,7 @@ fn fault_plate(rect: Rect, mut others: impl Iterator<Item = Rect>, text: &str) -
 
 /// Returns the words for an app whose button publishes to a stream of another region, to which it has no
 /// arrow. Returns none while a publish is open or has failed, which matters more.
-fn remote_target(cx: StageContext<'_>, place: &AppPlace, tone: Token) -> Option<String> {
+fn remote_target(cx: StageContext<'_>, place: &AppPlace, tone: Tone) -> Option<String> {
     if !place.uses.writes.is_empty() {
         return None;
     }
@@ -254,7 +254,7 @@ fn remote_target(cx: StageContext<'_>, place: &AppPlace, tone: Token) -> Option<
     };
     let stream = cx.streams.iter().find(stores_it)?;
     let has_called = cx.world().client(place.process)?.ops().next().is_some();
-    (!has_called || tone == Token::Ack)
+    (!has_called || tone == Tone::Ack)
         .then(|| format!("writes to {}", cx.names.cluster(stream.cluster)))
 }
 

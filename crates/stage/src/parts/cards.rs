@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use windtunnel_engine::world::StreamView;
 use windtunnel_engine::world::bucket::BucketKind;
 use windtunnel_model::{
-    Anchor, Card, CardRow, Cell, CellKind, Label, Point, Rect, StreamRow, TextStyle, Token,
+    Anchor, Card, CardRow, Cell, CellKind, Label, Point, Rect, StreamRow, TextStyle, Tone,
     ViewSwitch,
 };
 use windtunnel_query::format::count;
@@ -75,7 +75,7 @@ pub(super) fn fill<'a>(
     if has_stream {
         let line = Rect { y: rect.y + place.cells_height + 3.0, h: KEYS_HEADING_HEIGHT, ..rect };
         let text = fit(&format!("The same messages, by {noun}"), TextStyle::Small, rect.w - PAD);
-        card.headings.push(in_row(text, line, rect.x + PAD, TextStyle::Small, Token::Muted));
+        card.headings.push(in_row(text, line, rect.x + PAD, TextStyle::Small, Tone::Muted));
     }
     let objects = ObjectColumns::new(entries(), row(0), place.has_switch);
     let mut a11y = String::new();
@@ -114,7 +114,7 @@ pub(super) fn fill<'a>(
         a11y.push_str(&format!("; {more}"));
     }
     let last_row = row(shown.len());
-    card.more = more.map(|text| in_row(text, last_row, last_row.x, TextStyle::Small, Token::Muted));
+    card.more = more.map(|text| in_row(text, last_row, last_row.x, TextStyle::Small, Tone::Muted));
     stream_row.card = Some(card);
     strip.move_into(stream_row);
     a11y
@@ -123,8 +123,8 @@ pub(super) fn fill<'a>(
 fn mark_orphans<'a>(contents: &Contents, cells: impl Iterator<Item = &'a mut Cell>) {
     for cell in cells.filter(|cell| cell.kind.is_held() && contents.is_orphan(cell.seq)) {
         cell.kind = CellKind::Orphan;
-        cell.tone = Token::Fault;
-        cell.label.tone = Token::Fault;
+        cell.tone = Tone::Fault;
+        cell.label.tone = Tone::Fault;
         cell.topic = None;
     }
 }
@@ -158,12 +158,12 @@ fn visible_rows<'a>(
 /// Adds the heading of the messages, which begin at `cells_x`, and the line below them.
 fn add_stream_heading(owner: &StreamView<'_>, strip: Rect, cells_x: f64, card: &mut Card) {
     let x = strip.x + PAD;
-    let small = |text: String, row: Rect| in_row(text, row, x, TextStyle::Small, Token::Muted);
+    let small = |text: String, row: Rect| in_row(text, row, x, TextStyle::Small, Tone::Muted);
     if cells_x > x {
         let line = |by: f64| strip.moved(Point::new(0.0, by));
         let name = fit_name(owner.name, TextStyle::Mono, cells_x - x);
         card.headings.push(small("Stored as the stream".to_owned(), line(-8.0)));
-        card.headings.push(in_row(name, line(8.0), x, TextStyle::Mono, Token::Text));
+        card.headings.push(in_row(name, line(8.0), x, TextStyle::Mono, Tone::Text));
     }
     card.rules.push([strip.x, strip.right()].map(|x| Point::new(x, strip.bottom())));
 }
@@ -171,9 +171,9 @@ fn add_stream_heading(owner: &StreamView<'_>, strip: Rect, cells_x: f64, card: &
 /// Returns the row of a key or object that has no message any more.
 fn removed_row(name: &str, row: Rect) -> CardRow {
     let style = TextStyle::SmallMono;
-    let label = in_row(fit_name(name, style, row.w * 0.6), row, row.x, style, Token::Faint);
+    let label = in_row(fit_name(name, style, row.w * 0.6), row, row.x, style, Tone::Faint);
     let word =
-        in_row("gone".to_owned(), row, label.rect().right() + 10.0, TextStyle::Small, Token::Muted);
+        in_row("gone".to_owned(), row, label.rect().right() + 10.0, TextStyle::Small, Tone::Muted);
     CardRow { words: vec![label, word], a11y: format!("{name}: gone"), ..CardRow::default() }
 }
 
@@ -184,7 +184,7 @@ pub(super) fn switch(stream: &str, kind: BucketKind<'_>, is_plain: bool, at: Poi
     let half = |text: &str, x: f64, on: bool| {
         let w = style.width(text) + 10.0;
         let at = Point::new(x + w / 2.0, y + 12.0);
-        let tone = if on { Token::Text } else { Token::Muted };
+        let tone = if on { Tone::Text } else { Tone::Muted };
         (
             Rect::new(x, y, w, 16.0),
             Label::new(text.to_owned(), at, style, tone).anchored(Anchor::Middle),

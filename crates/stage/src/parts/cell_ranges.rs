@@ -4,7 +4,7 @@
 use std::ops::RangeInclusive;
 
 use windtunnel_engine::world::results::Count;
-use windtunnel_model::{Anchor, Label, Point, Rect, TextStyle, Token};
+use windtunnel_model::{Anchor, Label, Point, Rect, TextStyle, Tone};
 use windtunnel_query::format::grouped;
 use windtunnel_query::stream_content::last_seq;
 
@@ -121,7 +121,7 @@ pub(super) fn harm_labels(
     };
     let candidates = [with_numbers(&kinds), with_numbers(&wrapped), kinds, wrapped, harmed];
     let lines = candidates.into_iter().find(fits).unwrap_or_else(|| vec!["!".to_owned()]);
-    Some(stacked(lines, rect, style, Token::Fault))
+    Some(stacked(lines, rect, style, Tone::Fault))
 }
 
 /// Returns the words for the lost messages whose sequences the stream has given to others; none if there are
@@ -136,7 +136,7 @@ pub(super) fn reused_labels(sequences: &Sequences<'_>, rect: Rect) -> Option<Vec
     if is_whole_range && rect.h >= 2.0 * LINE_HEIGHT && style.width(&former) + 4.0 <= rect.w {
         lines.push(former);
     }
-    Some(stacked(lines, rect, style, Token::Fault))
+    Some(stacked(lines, rect, style, Tone::Fault))
 }
 
 /// Returns the label of a range in a row of one line: the numbers of the part that the stream has reached.
@@ -154,7 +154,7 @@ pub(super) fn low_label(
         text if style.width(&text) > rect.w => ELLIPSIS.to_owned(),
         text => text,
     };
-    Some(centred(text, rect, style, Token::Muted))
+    Some(centred(text, rect, style, Tone::Muted))
 }
 
 /// Returns the words for a range without harm. `end` is the last sequence of the row, and `follows_cell` is
@@ -213,7 +213,7 @@ fn shared_reason(sequences: &Sequences<'_>, range: &RangeInclusive<u64>) -> Opti
 fn small_lines(lines: [String; 2], rect: Rect) -> Vec<Label> {
     let style = TextStyle::Small;
     let fits = lines.iter().all(|line| style.width(line) <= rect.w + 2.0 * CELL_GAP);
-    stacked(if fits { lines.into() } else { vec![ELLIPSIS.to_owned()] }, rect, style, Token::Muted)
+    stacked(if fits { lines.into() } else { vec![ELLIPSIS.to_owned()] }, rect, style, Tone::Muted)
 }
 
 /// Returns a range as it is written: "#1–12".
@@ -222,7 +222,7 @@ pub(super) fn numbers(range: &RangeInclusive<u64>) -> String {
 }
 
 /// Returns lines that are centred in a box.
-fn stacked(lines: Vec<String>, rect: Rect, style: TextStyle, tone: Token) -> Vec<Label> {
+fn stacked(lines: Vec<String>, rect: Rect, style: TextStyle, tone: Tone) -> Vec<Label> {
     let top = rect.centre().y + 4.0 - (lines.len() as f64 - 1.0) * LINE_HEIGHT / 2.0;
     let label = |(n, text): (usize, String)| {
         let at = Point::new(rect.centre().x, top + n as f64 * LINE_HEIGHT);

@@ -1,7 +1,7 @@
 //! The words on a cell: number, subject, payload and a note, in as many lines as its height allows.
 
 use windtunnel_engine::world::bucket::SubjectKind;
-use windtunnel_model::{Cell, Label, Point, TextStyle, Token};
+use windtunnel_model::{Cell, Label, Point, TextStyle, Tone};
 use windtunnel_query::format::{escaped, size};
 
 use crate::layout::labels::{fit, fit_name};
@@ -134,14 +134,14 @@ impl CellWords {
             }
             let text = fit(text, style, room);
             ends[line] += style.width(&text) + TEXT_GAP;
-            let label = |tone: Token| Label::new(text, at, style, tone);
+            let label = |tone: Tone| Label::new(text, at, style, tone);
             match role {
                 Role::Number => cell.label = label(cell.label.tone),
-                Role::Note if self.harm.is_some() => cell.content.push(label(Token::Muted)),
-                Role::Note => cell.note = Some(label(Token::Muted)),
-                Role::Harm => cell.note = Some(label(Token::Fault)),
-                Role::Title => cell.content.push(label(Token::Muted)),
-                Role::Detail => cell.content.push(label(Token::Text)),
+                Role::Note if self.harm.is_some() => cell.content.push(label(Tone::Muted)),
+                Role::Note => cell.note = Some(label(Tone::Muted)),
+                Role::Harm => cell.note = Some(label(Tone::Fault)),
+                Role::Title => cell.content.push(label(Tone::Muted)),
+                Role::Detail => cell.content.push(label(Tone::Text)),
             }
         }
     }

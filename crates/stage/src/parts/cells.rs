@@ -2,7 +2,7 @@
 //! their columns, and so do replicas, so that equal sequences are aligned.
 
 use windtunnel_engine::nats::subject;
-use windtunnel_model::{Cell, CellKind, Column, Label, Point, Rect, StreamRow, TextStyle, Token};
+use windtunnel_model::{Cell, CellKind, Column, Label, Point, Rect, StreamRow, TextStyle, Tone};
 use windtunnel_query::format::count;
 
 use super::cell_columns::{ROOMY_CELL_WIDTH, divide, removed_before};
@@ -180,17 +180,17 @@ pub(super) fn remark(
     // The words beside a server count what its replica has not flushed.
     let unflushed = if sequences.replica.is_none() { of_kind(CellKind::Unflushed) } else { 0 };
     let (texts, tone) = if !differing.is_empty() {
-        (differing.to_vec(), Token::Fault)
+        (differing.to_vec(), Tone::Fault)
     } else if unflushed > 0 {
-        (vec![format!("{} not yet on disk", count(unflushed, "message"))], Token::Muted)
+        (vec![format!("{} not yet on disk", count(unflushed, "message"))], Tone::Muted)
     } else if sequences.end() == 0 && row.harm_ranges.is_empty() {
-        (vec!["no messages yet".to_owned()], Token::Faint)
+        (vec!["no messages yet".to_owned()], Tone::Faint)
     } else if sequences.is_compared && !row.cells.is_empty() {
         // The room after the last cell is the column of another stream's next message.
         return None;
     } else if row.range_labels.is_empty() {
         let first = row.cells.first().map_or(sequences.first, |cell| cell.seq.min(sequences.first));
-        (vec![format!("{} removed", numbers(&removed_before(sequences, first)?))], Token::Muted)
+        (vec![format!("{} removed", numbers(&removed_before(sequences, first)?))], Tone::Muted)
     } else {
         return None;
     };

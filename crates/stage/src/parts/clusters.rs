@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use windtunnel_engine::kernel::{ProcId, ProcState, Span};
 use windtunnel_engine::world::{ClusterId, StreamView};
 use windtunnel_model::{
-    ClusterPanel, FoldButton, Health, Label, Pill, Point, Rect, TextStyle, Token,
+    ClusterPanel, FoldButton, Health, Label, Pill, Point, Rect, TextStyle, Tone,
 };
 use windtunnel_query::Entity;
 use windtunnel_query::flow::FlowState;
@@ -29,7 +29,7 @@ pub(super) fn draw(cx: StageContext<'_>, placer: &mut LabelPlacer) -> Vec<Cluste
         let is_frameless = layout.framing == Framing::Frameless;
         let text =
             if is_frameless { String::new() } else { fit(title, style, layout.fold().x - at.x) };
-        let name = Label::new(text, at, style, Token::Text);
+        let name = Label::new(text, at, style, Tone::Text);
         if !is_frameless {
             placer.take(name.rect().grow(3.0));
             placer.take(Rect { w: 28.0, h: 28.0, ..header });
@@ -81,7 +81,7 @@ fn hidden_count(layout: &ClusterLayout, hidden: u64) -> Label {
         _ => count(hidden, "more stream"),
     };
     let at = Point::new(layout.header().x + 16.0, layout.panel.bottom() - 8.0);
-    Label::new(text, at, TextStyle::Small, Token::Muted)
+    Label::new(text, at, TextStyle::Small, Tone::Muted)
 }
 
 /// Adds a region's state in words, once everything else in its first line has a place. A healthy
@@ -98,8 +98,8 @@ pub(super) fn add_note(
     let tone = match panel.health {
         Health::Well if cx.is_figure => return,
         Health::Well => return add_latencies(cx, cluster, panel, placer),
-        Health::Ailing => Token::Deliver,
-        Health::Dark => Token::Fault,
+        Health::Ailing => Tone::Deliver,
+        Health::Dark => Tone::Fault,
     };
     let RegionStatus { words, note, problem_tone, .. } = region_status(cx, cluster);
     let at = Point::new(panel.name.rect().right() + 10.0, panel.name.at.y);
@@ -180,7 +180,7 @@ fn add_latencies(
     };
     let beside = Point::new(panel.name.rect().right() + 10.0, panel.name.at.y);
     let below = Point::new(panel.name.at.x, panel.name.at.y + 14.0);
-    let label = |text: &String, at| Label::new(text.clone(), at, TextStyle::Small, Token::Faint);
+    let label = |text: &String, at| Label::new(text.clone(), at, TextStyle::Small, Tone::Faint);
     let mut notes = texts.iter().flat_map(|text| [label(text, beside), label(text, below)]);
     panel.note = notes.find_map(|note| placer.label(note));
 }
@@ -200,7 +200,7 @@ fn region_down_plate(text: &str) -> Pill {
     let style = TextStyle::Title;
     let w = style.width(text) + 16.0;
     let rect = Rect::new(-w / 2.0, -11.0, w, 20.0);
-    Pill { rect, label: centred(text.to_owned(), rect, style, Token::OnMark) }
+    Pill { rect, label: centred(text.to_owned(), rect, style, Tone::OnMark) }
 }
 
 /// Moves a plate from the origin to the lower edge of a panel, beside the links that leave in its middle.
@@ -231,7 +231,7 @@ struct RegionStatus {
     /// The words beside its name.
     note: String,
     /// The colour of that problem on a plate of its own.
-    problem_tone: Token,
+    problem_tone: Tone,
 }
 
 fn region_status(cx: StageContext<'_>, cluster: ClusterId) -> RegionStatus {
@@ -273,7 +273,7 @@ fn region_status(cx: StageContext<'_>, cluster: ClusterId) -> RegionStatus {
     }
     let has_fault = leaderless + orphaned > 0;
     let lacks_contact = is_waiting || !silent.is_empty();
-    let problem_tone = if has_fault { Token::Fault } else { Token::Deliver };
+    let problem_tone = if has_fault { Tone::Fault } else { Tone::Deliver };
     let health = if up == 0 {
         Health::Dark
     } else if up < servers.len() || has_fault || lacks_contact {

@@ -4,7 +4,7 @@ use windtunnel_diagnosis::cause::hold;
 use windtunnel_engine::jetstream::consumer::{DeliveryKind, Hold};
 use windtunnel_engine::nats::api::{AckPolicy, DeliverPolicy};
 use windtunnel_engine::world::{ConsumerView, ServedStream, StreamView};
-use windtunnel_model::Token;
+use windtunnel_model::Tone;
 use windtunnel_query::bucket::Watcher;
 use windtunnel_query::format::grouped;
 use windtunnel_query::names::served_stream_name;
@@ -79,7 +79,7 @@ fn sourcing_name(
 pub(super) struct Note {
     /// Ever shorter ways to say it.
     pub(super) texts: Vec<String>,
-    pub(super) tone: Token,
+    pub(super) tone: Tone,
 }
 
 /// Returns the note on what holds a consumer back, unless it only waits for a pull request.
@@ -88,7 +88,7 @@ pub(super) fn hold(cx: StageContext<'_>, consumer: &ConsumerView<'_>) -> Option<
         Some(Note { texts: texts.iter().map(ToString::to_string).collect(), tone })
     };
     if consumer.leader().is_none() {
-        return note(&["no leader"], Token::Fault);
+        return note(&["no leader"], Tone::Fault);
     }
     if !has_lane(consumer) {
         return None;
@@ -96,8 +96,8 @@ pub(super) fn hold(cx: StageContext<'_>, consumer: &ConsumerView<'_>) -> Option<
     let held = consumer.best()?.consumer.hold(cx.world().now(), DeliveryKind::First)?;
     let tone = match held {
         Hold::NoPull => return None,
-        Hold::Pacing(_) | Hold::Standby => Token::Muted,
-        _ => Token::Deliver,
+        Hold::Pacing(_) | Hold::Standby => Tone::Muted,
+        _ => Tone::Deliver,
     };
     note(&hold::labels(held), tone)
 }
@@ -114,7 +114,7 @@ pub(super) fn backlog(cx: StageContext<'_>, consumer: &ConsumerView<'_>) -> Opti
     if info.num_ack_pending > 0 {
         words.push(format!("{} to ack", grouped(info.num_ack_pending)));
     }
-    (!words.is_empty()).then(|| Note { texts: shortened(&words).collect(), tone: Token::Muted })
+    (!words.is_empty()).then(|| Note { texts: shortened(&words).collect(), tone: Tone::Muted })
 }
 
 /// Returns the note on a consumer's filter and start; the word "consumer" if it takes every message.
@@ -144,7 +144,7 @@ pub(super) fn settings(stream: &StreamView<'_>, consumer: &ConsumerView<'_>) -> 
         words.push(PLAIN_NOTE.to_owned());
     }
     let texts = shortened(&words).chain(shortest.into_iter().flatten()).collect();
-    Note { texts, tone: Token::Muted }
+    Note { texts, tone: Tone::Muted }
 }
 
 /// Returns ever shorter texts: all words joined, then all but the last, and so on.

@@ -2,7 +2,7 @@
 
 use windtunnel_engine::world::{ConsumerView, StreamView};
 use windtunnel_model::{
-    Column, ConsumerLane, ConsumerMark, Label, Point, Rect, StreamRow, TextStyle, Token,
+    Column, ConsumerLane, ConsumerMark, Label, Point, Rect, StreamRow, TextStyle, Tone,
 };
 use windtunnel_query::Entity;
 use windtunnel_query::format::count;
@@ -45,7 +45,7 @@ pub(super) fn add_lanes<'a>(
         }
     }
     let small =
-        |text: String, row: Rect| in_row(text, row, row.x + PAD, TextStyle::Small, Token::Muted);
+        |text: String, row: Rect| in_row(text, row, row.x + PAD, TextStyle::Small, Tone::Muted);
     if place.indent > 0.0 && !place.has_title_inside() && !place.has_tokens {
         stream_row
             .lane_notes
@@ -132,7 +132,7 @@ fn add_lane<'a>(
         let fits = |text: &str| PAD + TextStyle::Small.width(text) <= place.heading.w;
         note.texts.retain(|text| text != consumer_words::PLAIN_NOTE && fits(text));
     }
-    mark.labels = heading(&name, Token::Text, note, place.heading);
+    mark.labels = heading(&name, Tone::Text, note, place.heading);
     stream_row.consumers.push(mark);
 }
 
@@ -151,17 +151,17 @@ fn vacant_lane(
     } else {
         return Vec::new();
     };
-    heading(&place.name, Token::Faint, Note { texts, tone: Token::Deliver }, place.heading)
+    heading(&place.name, Tone::Faint, Note { texts, tone: Tone::Deliver }, place.heading)
 }
 
 /// Returns a name, and its note below or after it if that fits. A warning shortens the name if it must.
-fn heading(name: &str, tone: Token, note: Note, room: Rect) -> Vec<Label> {
+fn heading(name: &str, tone: Tone, note: Note, room: Rect) -> Vec<Label> {
     let style = TextStyle::Small;
     let has_two_lines = room.h > 2.0 * LINE_HEIGHT && !note.texts.is_empty();
     let shift = if has_two_lines { LINE_HEIGHT / 2.0 } else { 0.0 };
     let line = |by: f64| room.moved(Point::new(0.0, by));
     let for_warning = match note.texts.last() {
-        Some(text) if !has_two_lines && note.tone != Token::Muted => style.width(text) + NOTE_GAP,
+        Some(text) if !has_two_lines && note.tone != Tone::Muted => style.width(text) + NOTE_GAP,
         _ => 0.0,
     };
     let name = fit_name(name, TextStyle::Name, room.w - PAD - for_warning);

@@ -10,7 +10,7 @@ use windtunnel_engine::world::{
 };
 use windtunnel_events::related::Related;
 use windtunnel_lesson::DrawOptions;
-use windtunnel_model::Token;
+use windtunnel_model::Tone;
 use windtunnel_model::tints::Tints;
 use windtunnel_query::Entity;
 use windtunnel_query::flow::Flow;
@@ -188,7 +188,7 @@ impl<'a> StageContext<'a> {
         seq: Option<u64>,
         subject: &str,
         payload: &[u8],
-    ) -> (Token, Arc<str>) {
+    ) -> (Tone, Arc<str>) {
         let mut tints = self.tints.borrow_mut();
         let topic = tints.topic(self.world(), stream, seq, subject, payload);
         (tints.assign(&topic), topic)

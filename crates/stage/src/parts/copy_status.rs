@@ -1,7 +1,7 @@
 //! The status of messages for the streams that copy only some of them: a row below the cells for each.
 
 use windtunnel_engine::world::{MessageStatus, StreamReader, StreamView};
-use windtunnel_model::{Rect, StreamRow, TextStyle, Token};
+use windtunnel_model::{Rect, StreamRow, TextStyle, Tone};
 use windtunnel_query::flow::Flow;
 use windtunnel_query::stream_content::get;
 
@@ -53,7 +53,7 @@ pub(super) fn add(
         let row = Rect { y, h: STATUS_ROW_HEIGHT, ..place.rect };
         if names_width > 0.0 {
             let name = fit_name(copy.name, TextStyle::Strong, names_width - PAD);
-            let name = in_row(name, row, row.x + PAD, TextStyle::Strong, Token::Muted);
+            let name = in_row(name, row, row.x + PAD, TextStyle::Strong, Tone::Muted);
             stream_row.statuses.push(name);
         }
         let flows = cx.flows.iter().filter(|it| it.has_origin(owner) && it.has_destination(copy));
@@ -62,12 +62,12 @@ pub(super) fn add(
             let Some(message) = get(best.stream, cell.seq) else { continue };
             let mut statuses = sources.clone().map(|it| cx.statuses.status(message.into(), it));
             let (words, sign, tone) = match statuses.find(|it| *it != MessageStatus::FilteredOut) {
-                None => ("filtered out", "–", Token::Faint),
-                Some(MessageStatus::BeforeStart) => ("before the start", "·", Token::Faint),
-                Some(MessageStatus::Copied(_)) => ("copied", "✓", Token::Ack),
-                Some(MessageStatus::Duplicate) => ("duplicate", "=", Token::Muted),
-                Some(MessageStatus::Missed(_)) => ("missed", "!", Token::Fault),
-                Some(_) => ("not copied yet", "", Token::Muted),
+                None => ("filtered out", "–", Tone::Faint),
+                Some(MessageStatus::BeforeStart) => ("before the start", "·", Tone::Faint),
+                Some(MessageStatus::Copied(_)) => ("copied", "✓", Tone::Ack),
+                Some(MessageStatus::Duplicate) => ("duplicate", "=", Tone::Muted),
+                Some(MessageStatus::Missed(_)) => ("missed", "!", Tone::Fault),
+                Some(_) => ("not copied yet", "", Tone::Muted),
             };
             if cell.rect.w < MIN_WIDTH_FOR_WORDS {
                 // A sign cannot say which of several copies it is about.

@@ -2,7 +2,7 @@
 
 use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::world::Fault;
-use windtunnel_model::{Point, Token};
+use windtunnel_model::{Point, Tone};
 use windtunnel_query::faults::describe_faults;
 use windtunnel_query::names::Names;
 
@@ -20,7 +20,7 @@ pub(super) fn mark(
     let joined = words.join(" · ");
     match words.len() {
         0 => None,
-        2.. if plate(Point::default(), &joined, Token::Fault).rect.w > width => {
+        2.. if plate(Point::default(), &joined, Tone::Fault).rect.w > width => {
             Some(format!("{} faults", words.len()))
         }
         _ => Some(joined),

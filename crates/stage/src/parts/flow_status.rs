@@ -1,7 +1,7 @@
 //! The state of a mirror or aggregate: the words for its badge, and the messages that its origin has removed.
 
 use windtunnel_engine::world::StreamView;
-use windtunnel_model::Token;
+use windtunnel_model::Tone;
 use windtunnel_query::flow::{Flow, FlowState, lag, lag_while_waiting};
 use windtunnel_query::format::grouped;
 use windtunnel_query::stream_content::{StoredMessage, Stream, last_seq, last_seq_with_log};
@@ -15,13 +15,13 @@ use super::stream_health::problem;
 pub(super) fn status_texts(
     cx: StageContext<'_>,
     stream: &StreamView<'_>,
-) -> Option<(Vec<String>, Token)> {
+) -> Option<(Vec<String>, Tone)> {
     let words = problem(cx.names, stream);
     if !words.is_empty() {
-        return Some((words, Token::Fault));
+        return Some((words, Tone::Fault));
     }
     if let Some(Move::Cluster(to)) = Move::from_stream(cx.world(), stream) {
-        return Some((vec![format!("moving to {to}"), "moving".to_owned()], Token::Muted));
+        return Some((vec![format!("moving to {to}"), "moving".to_owned()], Tone::Muted));
     }
     let flows: Vec<&Flow<'_>> = cx.flows_into(stream).collect();
     // Messages in the logs of its servers have arrived, and will be stored in a moment, so they do not count
@@ -35,7 +35,7 @@ pub(super) fn status_texts(
             0 => "storing".to_owned(),
             behind => format!("{} behind", grouped(behind)),
         };
-        return Some((vec![words], Token::for_flow(FlowState::CatchingUp)));
+        return Some((vec![words], Tone::for_flow(FlowState::CatchingUp)));
     }
     if flows.is_empty() {
         return None;
@@ -45,14 +45,14 @@ pub(super) fn status_texts(
     if has_missed && flows.iter().all(|flow| flow.state == FlowState::InStep) {
         return Some((
             vec![FlowState::Incomplete.word().to_owned()],
-            Token::for_flow(FlowState::Incomplete),
+            Tone::for_flow(FlowState::Incomplete),
         ));
     }
     Some(common_status(&flows))
 }
 
 /// Returns the common state of some flows in texts of several lengths, and its colour.
-fn common_status(flows: &[&Flow<'_>]) -> (Vec<String>, Token) {
+fn common_status(flows: &[&Flow<'_>]) -> (Vec<String>, Tone) {
     let worst = flows.iter().map(|flow| flow.state).max().unwrap_or(FlowState::InStep);
     let total = flows.len();
     let in_worst_state = flows.iter().filter(|flow| flow.state == worst).count();
@@ -79,7 +79,7 @@ fn common_status(flows: &[&Flow<'_>]) -> (Vec<String>, Token) {
             }
         }
     };
-    (words, Token::for_flow(worst))
+    (words, Tone::for_flow(worst))
 }
 
 /// Returns whether a mirror or source of a stream has no contact with its origin.

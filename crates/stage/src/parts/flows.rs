@@ -5,7 +5,7 @@ use std::sync::Arc;
 use windtunnel_engine::world::ClusterId;
 use windtunnel_events::related::Related;
 use windtunnel_model::{
-    Anchor, CopyPath, FlowLine, Label, Path, Pill, Point, Rect, Stage, StreamRow, TextStyle, Token,
+    Anchor, CopyPath, FlowLine, Label, Path, Pill, Point, Rect, Stage, StreamRow, TextStyle, Tone,
 };
 use windtunnel_query::Entity;
 use windtunnel_query::flow::{Flow, FlowState};
@@ -256,7 +256,7 @@ pub(super) fn add_labels(cx: StageContext<'_>, placer: &mut LabelPlacer, lines: 
             continue;
         }
         let Some(text) = flow.label() else { continue };
-        let tone = if flow.state == FlowState::Orphaned { Token::Fault } else { Token::Text };
+        let tone = if flow.state == FlowState::Orphaned { Tone::Fault } else { Tone::Text };
         if let Some(pill) = below_slim_spoke(cx, flow, lines, tone)
             && placer.try_take(pill.rect)
         {
@@ -279,7 +279,7 @@ fn below_slim_spoke(
     cx: StageContext<'_>,
     flow: &Flow<'_>,
     lines: &[FlowLine],
-    tone: Token,
+    tone: Tone,
 ) -> Option<Pill> {
     let cluster = flow.origin_cluster?;
     if !cx.is_slim(cluster) || cluster == flow.cluster {
@@ -379,7 +379,7 @@ pub(super) fn add_counts(cx: StageContext<'_>, placer: &mut LabelPlacer, lines: 
             (Point::new(plate.rect.x, y), Anchor::End),
         ];
         line.count = places.into_iter().find_map(|(at, anchor)| {
-            let label = Label::new(text.clone(), at, TextStyle::Small, Token::Muted);
+            let label = Label::new(text.clone(), at, TextStyle::Small, Tone::Muted);
             placer.label(label.anchored(anchor))
         });
     }

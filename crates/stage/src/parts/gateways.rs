@@ -9,7 +9,7 @@ use std::sync::Arc;
 use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::world;
 use windtunnel_engine::world::ClusterId;
-use windtunnel_model::{ClusterPanel, LinkKind, LinkLine, LinkState, Point, Token};
+use windtunnel_model::{ClusterPanel, LinkKind, LinkLine, LinkState, Point, Tone};
 use windtunnel_query::format::{count, link_properties};
 
 use super::StageContext;
@@ -68,7 +68,7 @@ fn gateway(
         _ if is_slow => format!("slow: {}", link_properties(&slowest)),
         _ => link_properties(&slowest),
     };
-    let tone = if is_slow && line.retry.is_none() { Token::Fault } else { line.tone() };
+    let tone = if is_slow && line.retry.is_none() { Tone::Fault } else { line.tone() };
     let has_sign = !matches!(line.state, LinkState::Ok | LinkState::Lossy);
     let sides = if has_sign {
         [-FAULT_LABEL_DISTANCE, FAULT_LABEL_DISTANCE]
@@ -125,7 +125,7 @@ pub(super) fn add_meta_leader_warning(
     let Some(meta) = world.meta_group(cluster).filter(|meta| meta.leader.is_none()) else { return };
     let short = "no meta leader";
     let up = format!("{} of {}", meta.running, meta.servers);
-    let on_edge = |text: &str| plate(Point::default(), text, Token::Fault);
+    let on_edge = |text: &str| plate(Point::default(), text, Tone::Fault);
     let long = Some(on_edge(&format!("{short}: {up} up")));
     let long = long.filter(|long| !meta.has_quorum() && long.rect.w < panel.rect.w);
     let warning = long.unwrap_or_else(|| on_edge(short));

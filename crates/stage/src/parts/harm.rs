@@ -4,7 +4,7 @@ use std::ops::RangeInclusive;
 
 use windtunnel_engine::world::results::{Count, LostMessage, StreamHarm, StreamKey};
 use windtunnel_engine::world::{ClusterId, StreamView};
-use windtunnel_model::{ClusterPanel, HarmBadge, Pill, Point, Rect, TextStyle, Token};
+use windtunnel_model::{ClusterPanel, HarmBadge, Pill, Point, Rect, TextStyle, Tone};
 use windtunnel_query::format::{count, grouped};
 
 use super::context::{StageContext, stream_entity};
@@ -109,7 +109,7 @@ pub(super) fn lost_streams(
         ];
         let text = texts.into_iter().find(|text| style.width(text) < rect.w);
         let text = text.unwrap_or_else(|| fit(&format!("{} is lost", key.name), style, rect.w));
-        Some(Pill { rect, label: centred(text, rect, style, Token::Fault) })
+        Some(Pill { rect, label: centred(text, rect, style, Tone::Fault) })
     };
     cx.lost_streams.iter().filter_map(plate).collect()
 }
@@ -119,7 +119,7 @@ impl BadgeSize {
     fn pill(self, text: &str, end: Point) -> Pill {
         let w = self.style.width(text) + 2.0 * self.pad;
         let rect = Rect::new(end.x - w, end.y - self.height / 2.0, w, self.height);
-        Pill { rect, label: centred(text.to_owned(), rect, self.style, Token::OnMark) }
+        Pill { rect, label: centred(text.to_owned(), rect, self.style, Tone::OnMark) }
     }
 
     /// Returns a badge at the rightmost free place in a line of a panel.

@@ -8,7 +8,7 @@ use windtunnel_engine::world::StreamView;
 use windtunnel_engine::world::bucket::{Key, Revision};
 use windtunnel_model::{
     Anchor, CardRow, Cell, CellKind, Label, Point, Rect, TextStyle, Timer, TimerKind, TimerLook,
-    Token,
+    Tone,
 };
 use windtunnel_query::bucket;
 use windtunnel_query::format::escaped;
@@ -109,7 +109,7 @@ impl KeyColumns {
         let name = fit_name(&key.name, TextStyle::Mono, self.value - self.name - GUTTER + 0.1);
         let style = if key.is_live() { TextStyle::SmallMono } else { TextStyle::Small };
         let shown = fit(&value, style, self.expiry - self.value - REVISION_GAP);
-        let name = in_row(name, row, self.name, TextStyle::Mono, Token::Text);
+        let name = in_row(name, row, self.name, TextStyle::Mono, Tone::Text);
         let mut drawn =
             key_row(owner, key, row, [name, in_row(shown, row, self.value, style, tone)]);
         let h = (row.h - 3.0).min(if self.is_alone { 0.78 * row.h } else { 22.0 });
@@ -141,7 +141,7 @@ impl KeyColumns {
         };
         if above.is_none() && places.len() < key.revisions.len() {
             let more = format!("+{}", key.revisions.len() - places.len());
-            drawn.words.push(in_row(more, room, room.x, TextStyle::Small, Token::Muted));
+            drawn.words.push(in_row(more, room, room.x, TextStyle::Small, Tone::Muted));
         }
         let tint = cx.tints.borrow_mut().assign(&key.name);
         drawn.cells =
@@ -165,7 +165,7 @@ impl KeyColumns {
         let last = key.last()?;
         let (at, span) = last.expires(sequences.stream.config())?;
         let x = self.expiry + EXPIRY_BAR_WIDTH + 4.0;
-        let label = in_row(String::new(), row, x, TextStyle::Small, Token::Muted);
+        let label = in_row(String::new(), row, x, TextStyle::Small, Tone::Muted);
         Some(Timer {
             look: TimerLook::Bar,
             owner: message_entity(sequences.owner, last.number()),
@@ -192,7 +192,7 @@ pub(super) fn in_two_lines(
     let (value, tone) = value(key);
     let value = fit(&value, TextStyle::SmallMono, row.w);
     let tint = cx.tints.borrow_mut().assign(&key.name);
-    let name = in_row(name, upper, row.x, TextStyle::Mono, Token::Text);
+    let name = in_row(name, upper, row.x, TextStyle::Mono, Tone::Text);
     let value = in_row(value, lower, row.x, TextStyle::SmallMono, tone);
     let cells = Vec::from_iter(key.last().map(|last| revision(cx, owner, key, last, place, tint)));
     CardRow { cells, ..key_row(owner, key, row, [name, value]) }
@@ -206,9 +206,9 @@ fn key_row(owner: &StreamView<'_>, key: &Key, rect: Rect, words: [Label; 2]) -> 
 }
 
 /// Returns a key's current value, or what has become of it.
-fn value(key: &Key) -> (String, Token) {
+fn value(key: &Key) -> (String, Tone) {
     let text = value_or_state(key);
-    if key.is_live() { (format!("= {text}"), Token::Text) } else { (text, Token::Muted) }
+    if key.is_live() { (format!("= {text}"), Tone::Text) } else { (text, Tone::Muted) }
 }
 
 fn value_or_state(key: &Key) -> String {
@@ -257,7 +257,7 @@ fn revision(
     key: &Key,
     revision: &Revision,
     rect: Rect,
-    tint: Token,
+    tint: Tone,
 ) -> Cell {
     let seq = revision.number();
     let marker = bucket::word(revision);
@@ -273,7 +273,7 @@ fn revision(
     // Where being solid means being current, the caption makes no other revision solid.
     cell.is_lit &= !cx.draw.keys;
     cell.tone = tint;
-    cell.label.tone = if kind == CellKind::Old { Token::Muted } else { tint };
+    cell.label.tone = if kind == CellKind::Old { Tone::Muted } else { tint };
     let value =
         marker.map_or_else(|| escaped(&revision.message.payload, MAX_VALUE_CHARS), str::to_owned);
     let style = TextStyle::Strong;
@@ -286,7 +286,7 @@ fn revision(
         cell.label = in_row(text, rect, rect.x + 7.0, style, cell.label.tone);
         let room = rect.right() - cell.label.rect().right() - REVISION_GAP - 7.0;
         let value = fit(&value, TextStyle::SmallMono, room);
-        let label = in_row(value, rect, rect.right() - 7.0, TextStyle::SmallMono, Token::Text);
+        let label = in_row(value, rect, rect.right() - 7.0, TextStyle::SmallMono, Tone::Text);
         cell.content.push(label.anchored(Anchor::End));
     } else {
         let texts =
@@ -314,6 +314,6 @@ fn add_refusal(words: String, room: Rect, after_value: Range<f64>, row: &mut Car
         .map_or(room.x - 18.0, |it| it.start);
     row.lost = Some(Point::new(x + 10.0, room.centre().y));
     if roomy.is_some() {
-        row.words.push(in_row(words, room, x + 19.0, style, Token::Fault));
+        row.words.push(in_row(words, room, x + 19.0, style, Tone::Fault));
     }
 }

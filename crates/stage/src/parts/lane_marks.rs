@@ -5,7 +5,7 @@ use windtunnel_engine::kernel::Span;
 use windtunnel_engine::world::{Holder, MessageStatus, StreamView};
 use windtunnel_model::{
     Column, ConsumerLane, Label, LaneMark, MarkLook, MarkState, Point, Rect, TextStyle, Timer,
-    TimerKind, TimerLook, Token,
+    TimerKind, TimerLook, Tone,
 };
 
 use super::cell_row::CELL_GAP;
@@ -124,13 +124,13 @@ impl MarkPainter<'_> {
             let name = self.cx.names.name(app);
             let preposition = if holder == Holder::Receiving(app) { "to" } else { "with" };
             let texts = [format!("{preposition} {name}"), name];
-            mark.label = first_fitting(texts, above_bar, style, Token::Text).or(mark.label.take());
+            mark.label = first_fitting(texts, above_bar, style, Tone::Text).or(mark.label.take());
             return Some(timer);
         }
-        let (texts, tone): (&[&str], Token) = match (is_hopeless, is_last_delivery) {
-            (true, false) => (&["again in", ""], Token::Deliver),
-            (true, true) => (&["ends in", ""], Token::Deliver),
-            (false, _) => (&["ack due in", "due in", ""], Token::Text),
+        let (texts, tone): (&[&str], Tone) = match (is_hopeless, is_last_delivery) {
+            (true, false) => (&["again in", ""], Tone::Deliver),
+            (true, true) => (&["ends in", ""], Tone::Deliver),
+            (false, _) => (&["ack due in", "due in", ""], Tone::Text),
         };
         let longest_time = if end.since(wait.since) <= SHORT_WAIT { " 99 s" } else { " 99 min" };
         let room = above_bar.grow(-style.width(longest_time) / 2.0);
@@ -170,7 +170,7 @@ fn label(mark: &LaneMark, has_pointer: bool) -> Option<Label> {
             counted.into()
         }
         (None, MarkState::Undelivered) if has_pointer => {
-            tone = Token::Publish;
+            tone = Tone::Publish;
             vec!["next".to_owned()]
         }
         (None, MarkState::Undelivered) => return None,
@@ -189,7 +189,7 @@ fn first_fitting(
     texts: impl IntoIterator<Item = String>,
     room: Rect,
     style: TextStyle,
-    tone: Token,
+    tone: Tone,
 ) -> Option<Label> {
     let text = texts.into_iter().find(|text| style.width(text) + TEXT_MARGIN <= room.w)?;
     Some(centred(text, room, style, tone))

@@ -6,7 +6,7 @@ use windtunnel_engine::kernel::{Link, LinkSpec, ProcId, ProcState};
 use windtunnel_engine::world::{self, ClusterId, World};
 use windtunnel_model::{
     AppPill, BAND_CLEARANCE, LinkKind, LinkLine, LinkState, Path, Pill, Point, Rect, ServerHex,
-    Stage, Token,
+    Stage, Tone,
 };
 use windtunnel_query::Entity;
 use windtunnel_query::format::{format_delay, link_properties, loss};
@@ -329,7 +329,7 @@ pub(super) fn between_regions(
     placer: &mut LabelPlacer,
     line: &LinkLine,
     text: &str,
-    tone: Token,
+    tone: Tone,
 ) -> Option<Pill> {
     if line.path.legs().count() <= 2 {
         return None;
@@ -350,7 +350,7 @@ pub(super) fn beside_band(
     placer: &mut LabelPlacer,
     line: &LinkLine,
     text: &str,
-    tone: Token,
+    tone: Tone,
 ) -> Option<Pill> {
     // The link of a slim spoke is a plain line at its right edge, with the label of its arrow at the top.
     let (distances, places) = if line.is_band {

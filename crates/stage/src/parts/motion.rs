@@ -11,7 +11,7 @@ use windtunnel_events::pulls_and_acks::{AckMessage, Pull};
 use windtunnel_events::related::Related;
 use windtunnel_model::pace::ease;
 use windtunnel_model::traffic_class::Class;
-use windtunnel_model::{Chip, Packet, Path, Pill, Point, Pulse, Rect, Stage, Token};
+use windtunnel_model::{Chip, Packet, Path, Pill, Point, Pulse, Rect, Stage, Tone};
 use windtunnel_query::format::short;
 use windtunnel_query::names::{Names, SentFrame};
 
@@ -364,9 +364,9 @@ pub fn pulse(world: &World, stage: &Stage, event: EventId, age: f64) -> Option<P
     }
     let tone = match appearance {
         // The colour of deliveries would look like a warning.
-        Appearance::Arrives(Class::Deliver) => Token::Edge,
+        Appearance::Arrives(Class::Deliver) => Tone::Edge,
         Appearance::Arrives(class) => class.token(),
-        Appearance::Lost(_) => Token::Fault,
+        Appearance::Lost(_) => Tone::Fault,
         Appearance::Mark { kind, .. } => kind.tone(),
         Appearance::Leaves(_) => return None,
     };

@@ -2,7 +2,7 @@
 
 use windtunnel_engine::world::StreamView;
 use windtunnel_engine::world::bucket::Object;
-use windtunnel_model::{Anchor, CardRow, CellKind, Rect, TextStyle, Token};
+use windtunnel_model::{Anchor, CardRow, CellKind, Rect, TextStyle, Tone};
 use windtunnel_query::bucket;
 use windtunnel_query::format::{count, escaped, short, size};
 
@@ -40,7 +40,7 @@ struct RowContents<'a> {
     chunks: Vec<Option<u64>>,
     kind: CellKind,
     note: String,
-    tone: Token,
+    tone: Tone,
 }
 
 impl ObjectColumns {
@@ -76,15 +76,15 @@ impl ObjectColumns {
         let facts = format!("{bytes}, {}", contents.note);
         let mut drawn = CardRow {
             rect: row,
-            words: vec![in_row(name, row, row.x, TextStyle::Mono, Token::Text)],
+            words: vec![in_row(name, row, row.x, TextStyle::Mono, Tone::Text)],
             a11y: format!("{}: {}", contents.name, facts.trim_matches([',', ' '])),
             ..CardRow::default()
         };
         let mut note = contents.note.clone();
         if row.w >= MIN_WIDTH_FOR_SIZES {
-            let label = in_row(bytes, row, self.chunks - GUTTER, style, Token::Text);
+            let label = in_row(bytes, row, self.chunks - GUTTER, style, Tone::Text);
             drawn.words.push(label.anchored(Anchor::End));
-        } else if contents.tone == Token::Muted && !bytes.is_empty() {
+        } else if contents.tone == Tone::Muted && !bytes.is_empty() {
             note = bytes;
         }
         let h = (row.h - 3.0).min(20.0);
@@ -111,7 +111,7 @@ impl ObjectColumns {
                 && !cx.is_figure
                 && let Some(digest) = digest(object)
             {
-                let label = in_row(digest, row, end, TextStyle::SmallMono, Token::Muted)
+                let label = in_row(digest, row, end, TextStyle::SmallMono, Tone::Muted)
                     .anchored(Anchor::End);
                 if label.rect().x > x + style.width(&note) + 2.0 * GUTTER {
                     end = label.rect().x - GUTTER;
@@ -154,13 +154,13 @@ fn row_contents(entry: &Entry) -> Option<RowContents<'_>> {
             let info = &object.info;
             let missing = info.chunks.saturating_sub(object.chunks.len() as u64);
             let (note, tone) = match info.link() {
-                _ if info.deleted => ("deleted".to_owned(), Token::Muted),
-                Some(to) => (format!("→ {}", bucket::link(to)), Token::Muted),
+                _ if info.deleted => ("deleted".to_owned(), Tone::Muted),
+                Some(to) => (format!("→ {}", bucket::link(to)), Tone::Muted),
                 None if missing > 0 => {
-                    (format!("{} missing", count(missing, "chunk")), Token::Fault)
+                    (format!("{} missing", count(missing, "chunk")), Tone::Fault)
                 }
-                None if object.is_broken() => ("damaged".to_owned(), Token::Fault),
-                None => (chunks_and_metadata(object), Token::Muted),
+                None if object.is_broken() => ("damaged".to_owned(), Tone::Fault),
+                None => (chunks_and_metadata(object), Tone::Muted),
             };
             let size = (!info.deleted && info.link().is_none()).then_some(info.size);
             let (name, chunks) = (&object.name, chunks.clone());
@@ -169,9 +169,9 @@ fn row_contents(entry: &Entry) -> Option<RowContents<'_>> {
         Entry::Upload { upload, grows } => {
             let chunks = count(upload.chunks.len() as u64, "chunk");
             let (name, kind, note, tone) = if *grows {
-                ("upload", CellKind::Live, format!("{chunks} so far"), Token::Text)
+                ("upload", CellKind::Live, format!("{chunks} so far"), Tone::Text)
             } else {
-                ("no metadata", CellKind::Orphan, format!("{chunks}, orphaned"), Token::Fault)
+                ("no metadata", CellKind::Orphan, format!("{chunks}, orphaned"), Tone::Fault)
             };
             let chunks = upload.chunks.iter().copied().map(Some).collect();
             let size = Some(upload.bytes);
@@ -204,7 +204,7 @@ fn add_chunks(
         cell.label.style = TextStyle::Small;
         cell.is_lit &= first == last;
         if contents.kind == CellKind::Orphan {
-            cell.tone = Token::Fault;
+            cell.tone = Tone::Fault;
             cell.a11y.insert_str(0, "orphaned chunk, ");
         } else {
             cell.tone = cx.tints.borrow_mut().assign(contents.nuid);

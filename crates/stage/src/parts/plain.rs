@@ -4,7 +4,7 @@
 use windtunnel_engine::client::Activity;
 use windtunnel_engine::kernel::{ProcId, ProcState};
 use windtunnel_engine::world::ClusterId;
-use windtunnel_model::{ClusterPanel, Health, Point, TextStyle, Token};
+use windtunnel_model::{ClusterPanel, Health, Point, TextStyle, Tone};
 use windtunnel_query::faults::faults_besides_state;
 use windtunnel_query::format::list;
 use windtunnel_query::holding::Holding;
@@ -78,7 +78,7 @@ pub(super) fn add_server_faults(
         more => format!("{first}, +{more}"),
     };
     // The plate of a region that is down is solid.
-    let tone = if panel.health == Health::Dark { Token::OnMark } else { Token::Fault };
+    let tone = if panel.health == Health::Dark { Tone::OnMark } else { Tone::Fault };
     let at_origin = |words: &str| plate(Point::default(), &text(words), tone);
     let free = [faults.join(" · "), brief.clone()].iter().find_map(|words| {
         let pill = at_origin(words);

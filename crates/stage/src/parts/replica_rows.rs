@@ -2,7 +2,7 @@
 
 use windtunnel_engine::kernel::{ProcId, ProcState};
 use windtunnel_engine::world::StreamView;
-use windtunnel_model::{Rect, ReplicaRow, StreamRow, TextStyle, Token};
+use windtunnel_model::{Rect, ReplicaRow, StreamRow, TextStyle, Tone};
 
 use super::cells;
 use super::context::StageContext;
@@ -59,9 +59,9 @@ fn without_replica(
     let best = owner.best().and_then(|best| cx.world().server(best.server));
     let assignment = best.and_then(|it| it.assignments().get(owner.name));
     let (text, tone) = if assignment.is_some_and(|it| it.peers.contains(&server)) {
-        ("its replica is missing", Token::Deliver)
+        ("its replica is missing", Tone::Deliver)
     } else {
-        ("no replica", Token::Faint)
+        ("no replica", Tone::Faint)
     };
     let text = fit(text, TextStyle::Small, rect.w - 2.0 * PAD);
     ReplicaRow {

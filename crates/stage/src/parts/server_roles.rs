@@ -6,7 +6,7 @@ use windtunnel_engine::kernel::{ProcId, ProcState};
 use windtunnel_engine::server::Server;
 use windtunnel_engine::world::faults::WIN;
 use windtunnel_engine::world::{ClusterId, Replica, StreamView, World};
-use windtunnel_model::{Label, Point, Rect, ServerHex, TextStyle, Token};
+use windtunnel_model::{Label, Point, Rect, ServerHex, TextStyle, Tone};
 use windtunnel_query::Entity;
 use windtunnel_query::faults::faults_besides_state;
 use windtunnel_query::format::{count, grouped};
@@ -35,7 +35,7 @@ pub(super) struct ServerRole {
 /// A line below the role.
 struct Detail {
     text: String,
-    tone: Token,
+    tone: Tone,
 }
 
 /// Adds the crown, the words and the band of the server that stands beside `row`.
@@ -64,22 +64,22 @@ pub(super) fn add(
     let term = stream.zip(replica).and_then(|(stream, replica)| disputed_term(stream, replica));
     let reach: Vec<String> = term.into_iter().chain(is_cut_off.then(|| "cut off".into())).collect();
     if !reach.is_empty() {
-        let tone = if is_cut_off { Token::Fault } else { Token::Muted };
+        let tone = if is_cut_off { Tone::Fault } else { Tone::Muted };
         details.push(Detail { text: reach.join(", "), tone });
     }
     let has_led = replica.and_then(|it| it.raft).is_some_and(|it| it.role() == Role::Leader);
     if hex.state == ProcState::Down && has_led {
-        details.push(Detail { text: "was the leader".to_owned(), tone: Token::Muted });
+        details.push(Detail { text: "was the leader".to_owned(), tone: Tone::Muted });
     }
     // In a presentation, a fixed election would give away the answer to a question.
     let mut faults = cx.faults.to_vec();
     faults.retain(|fault| !(cx.is_presented && fault.kind == &WIN));
     let faults = faults_besides_state(cx.names, &faults, server);
-    details.extend(faults.iter().map(|text| Detail { text: text.clone(), tone: Token::Fault }));
+    details.extend(faults.iter().map(|text| Detail { text: text.clone(), tone: Tone::Fault }));
     if let Some(Entity::Consumer { cluster, stream, name }) = selection
         && world.consumer(*cluster, stream, name).is_some_and(|it| it.leader() == Some(server))
     {
-        details.push(Detail { text: format!("leads {name}"), tone: Token::Text });
+        details.push(Detail { text: format!("leads {name}"), tone: Tone::Text });
     }
     // Before the first flush, all messages are alike, and their rings say enough. After it, a replica without
     // a count would seem to have everything on disk.
@@ -90,7 +90,7 @@ pub(super) fn add(
         && stream.is_some_and(|it| it.replicas.iter().any(is_partly_flushed))
     {
         let text = format!("{} not on disk", grouped(messages));
-        details.push(Detail { text, tone: Token::Faint });
+        details.push(Detail { text, tone: Tone::Faint });
     }
 
     add_words(role(world, hex, replica), &details, row, hex);
@@ -109,7 +109,7 @@ fn add_words(role: Option<Detail>, details: &[Detail], row: Rect, hex: &mut Serv
     let lines = if has_words { ((row.h / LINE_HEIGHT) as usize).max(1) } else { 1 };
     let shown = details.len().min(lines - 1);
     let top = row.centre().y + 4.0 - shown as f64 * LINE_HEIGHT / 2.0;
-    let line = |n: usize, x: f64, text: &str, style: TextStyle, tone: Token| {
+    let line = |n: usize, x: f64, text: &str, style: TextStyle, tone: Tone| {
         let at = Point::new(x, top + n as f64 * LINE_HEIGHT);
         Label::new(fit(text, style, row.x - 2.0 - x), at, style, tone)
     };
@@ -136,14 +136,14 @@ fn is_cut_off(world: &World, cluster: ClusterId, server: ProcId) -> bool {
 fn role(world: &World, hex: &ServerHex, replica: Option<&Replica<'_>>) -> Option<Detail> {
     let has_stopped = world.server(hex.process).is_some_and(Server::has_stopped_jetstream);
     let (text, tone) = match hex.state {
-        ProcState::Down => ("down", Token::Fault),
-        ProcState::Paused => ("paused", Token::Deliver),
-        ProcState::Up if replica?.is_leader => ("leader", Token::Text),
-        ProcState::Up if has_stopped => ("JetStream off", Token::Fault),
+        ProcState::Down => ("down", Tone::Fault),
+        ProcState::Paused => ("paused", Tone::Deliver),
+        ProcState::Up if replica?.is_leader => ("leader", Tone::Text),
+        ProcState::Up if has_stopped => ("JetStream off", Tone::Fault),
         ProcState::Up => match replica?.raft?.role() {
-            Role::Follower => ("follower", Token::Muted),
-            Role::Candidate => ("candidate", Token::Deliver),
-            Role::Leader => ("elected", Token::Text),
+            Role::Follower => ("follower", Tone::Muted),
+            Role::Candidate => ("candidate", Tone::Deliver),
+            Role::Leader => ("elected", Tone::Text),
         },
     };
     Some(Detail { text: text.to_owned(), tone })

@@ -2,7 +2,7 @@
 
 use windtunnel_engine::kernel::{ProcId, ProcState};
 use windtunnel_engine::world::ClusterId;
-use windtunnel_model::{Point, Rect, ServerHex, TextStyle, Token};
+use windtunnel_model::{Point, Rect, ServerHex, TextStyle, Tone};
 use windtunnel_query::Entity;
 
 use super::a11y;
@@ -44,7 +44,7 @@ pub(super) fn draw(
             // That a server does not run is visible anyway.
             if has_unnamed_faults && hex.state == ProcState::Up && !is_hidden {
                 let at = Point::new(centre.x, centre.y + (0.8 * hex.radius).max(14.0));
-                hex.mark = Some(plate(at, "!", Token::Fault));
+                hex.mark = Some(plate(at, "!", Tone::Fault));
             }
             placer.take(hex.rect());
             placer.take_labels(&hex.words);
@@ -71,7 +71,7 @@ fn hexagon(
     let entity = Entity::Server(process);
     let sign_y = centre.y - radius - SIGN_HEIGHT - 1.0;
     let name = fit(world.short_name(process), TextStyle::Mono, radius * 1.75);
-    let tone = if state == ProcState::Up { Token::Text } else { Token::Muted };
+    let tone = if state == ProcState::Up { Tone::Text } else { Tone::Muted };
     ServerHex {
         selected: cx.selected.is_focus(&entity),
         highlighted: cx.hovered.process(process),

@@ -2,7 +2,7 @@
 //! elsewhere.
 
 use windtunnel_engine::world::{Replica, StreamView};
-use windtunnel_model::{Cell, CellKind, Rect, TextStyle, Token};
+use windtunnel_model::{Cell, CellKind, Rect, TextStyle, Tone};
 use windtunnel_query::Entity;
 use windtunnel_query::format::count;
 use windtunnel_query::stream_content::{self, is_tombstone, last_seq, unsynced};
@@ -54,10 +54,10 @@ pub(super) fn cell(
         _ => {}
     }
     cell.label.tone = match kind {
-        _ if cell.harm.is_some() => Token::Fault,
-        CellKind::Gap | CellKind::Expected => Token::Faint,
-        CellKind::Missing => Token::Deliver,
-        _ if cell.tone == Token::Edge => Token::Text,
+        _ if cell.harm.is_some() => Tone::Fault,
+        CellKind::Gap | CellKind::Expected => Tone::Faint,
+        CellKind::Missing => Tone::Deliver,
+        _ if cell.tone == Tone::Edge => Tone::Text,
         _ => cell.tone,
     };
     let in_log_of = match content {
@@ -93,12 +93,12 @@ pub(super) fn plain_cell(
         rect,
         kind,
         harm: None,
-        label: centred(seq.to_string(), rect, TextStyle::Mono, Token::Text),
+        label: centred(seq.to_string(), rect, TextStyle::Mono, Tone::Text),
         content: Vec::new(),
         note: None,
         differs: false,
         topic: None,
-        tone: Token::Edge,
+        tone: Tone::Edge,
         a11y: format!("sequence {seq}"),
     }
 }

@@ -1,6 +1,6 @@
 //! A stream that is collapsed to a line: its newest cells, or its keys or objects, and its state.
 
-use windtunnel_model::{Anchor, Label, Rect, StreamRow, TextStyle, Token};
+use windtunnel_model::{Anchor, Label, Rect, StreamRow, TextStyle, Tone};
 use windtunnel_query::flow::Flow;
 use windtunnel_query::format::escaped;
 use windtunnel_query::partition::is_region_down;
@@ -32,14 +32,14 @@ pub(super) fn fill(
     let label = |text: &str, room: Rect, x: f64, tone| {
         in_row(fit(text, style, room.w - 10.0), rect, x, style, tone)
     };
-    let harm = Tally::in_stream(cx, stream).first().map(|worst| (vec![worst.text()], Token::Fault));
+    let harm = Tally::in_stream(cx, stream).first().map(|worst| (vec![worst.text()], Tone::Fault));
     // A region that is down says so once, for all its streams.
     let is_dark = is_region_down(cx.world(), stream.cluster);
     let status = if is_dark { None } else { flow_status::status_texts(cx, stream) };
-    let is_failing = status.as_ref().is_some_and(|(_, tone)| *tone == Token::Fault);
+    let is_failing = status.as_ref().is_some_and(|(_, tone)| *tone == Tone::Fault);
     let lacks_contact = flow_status::lacks_contact(cx, stream);
     let (states, tone) = if is_failing || lacks_contact { status } else { harm.or(status) }
-        .unwrap_or((Vec::new(), Token::Ack));
+        .unwrap_or((Vec::new(), Tone::Ack));
     let notes = cell_notes::summary(cx, stream);
     let is_narrow = rect.w < MIN_CELLS_WIDTH + MIN_STATUS_WIDTH;
     let mut sources = cx.flows_into(stream);
@@ -47,17 +47,15 @@ pub(super) fn fill(
     let only_source = if sources.next().is_none() { first } else { None };
     let filter = only_source.and_then(Flow::label).filter(|text| style.width(text) < rect.w / 2.0);
     let (text, tone) = match (tone, &notes) {
-        _ if tone == Token::Fault || lacks_contact => (
+        _ if tone == Tone::Fault || lacks_contact => (
             states.iter().find(|text| style.width(text) < rect.w * 0.8).or(states.last()).cloned(),
             tone,
         ),
-        (_, Some(notes)) => (Some(notes.clone()), Token::Text),
-        _ if filter.is_some() => (filter, Token::Text),
+        (_, Some(notes)) => (Some(notes.clone()), Tone::Text),
+        _ if filter.is_some() => (filter, Tone::Text),
         _ if is_narrow => (None, tone),
-        (Token::Ack, None) if stream.mirror().is_some() => {
-            (Some("mirror".to_owned()), Token::Muted)
-        }
-        (Token::Ack, None) => (Usage::from_stream(stream).map(|usage| usage.short), Token::Muted),
+        (Tone::Ack, None) if stream.mirror().is_some() => (Some("mirror".to_owned()), Tone::Muted),
+        (Tone::Ack, None) => (Usage::from_stream(stream).map(|usage| usage.short), Tone::Muted),
         (_, None) => (states.last().cloned(), tone),
     };
     let status =
@@ -69,10 +67,10 @@ pub(super) fn fill(
     let has_lit_message = cx.lit_in(stream.cluster, stream.name).next().is_some();
     let listing = if has_lit_message { None } else { contents.map(names) };
     match listing {
-        Some(text) => words.push(label(&text, rest, rect.x + 6.0, Token::Text)),
+        Some(text) => words.push(label(&text, rest, rect.x + 6.0, Tone::Text)),
         None if sequences.end() == 0 && !stream_row.subjects.is_empty() => {
             let text = format!("stores {}", stream_row.subjects.join(", "));
-            words.push(label(&text, rest, rect.x + 6.0, Token::Faint));
+            words.push(label(&text, rest, rect.x + 6.0, Tone::Faint));
         }
         None => cells::draw(cx, sequences, &[], rest, 0.0).move_into(stream_row),
     }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use windtunnel_engine::world::StreamView;
 use windtunnel_engine::world::bucket::BucketKind;
-use windtunnel_model::{CellKind, Label, Pill, Point, Rect, StreamRow, TextStyle, Token};
+use windtunnel_model::{CellKind, Label, Pill, Point, Rect, StreamRow, TextStyle, Tone};
 use windtunnel_query::flow::Flow;
 use windtunnel_query::{files, stream_content};
 
@@ -161,14 +161,14 @@ fn frame(cx: StageContext<'_>, stream: &StreamView<'_>, place: &StreamRowPlace) 
     let style = TextStyle::Name;
     let name = if place.beside > 0.0 {
         let text = fit_name(stream.name, style, place.beside - 6.0);
-        in_row(text, rect, rect.x - place.beside, style, Token::Text)
+        in_row(text, rect, rect.x - place.beside, style, Tone::Text)
     } else if place.has_title_inside() {
         let text = fit_name(stream.name, style, place.indent - consumers::PAD);
         let line = Rect { h: cells_height(1), ..rect };
-        in_row(text, line, rect.x + consumers::PAD, style, Token::Text)
+        in_row(text, line, rect.x + consumers::PAD, style, Tone::Text)
     } else {
         let text = fit_name(stream.name, style, name_room(cx, stream, place));
-        Label::new(text, Point::new(rect.x, rect.y - 6.0), style, Token::Text)
+        Label::new(text, Point::new(rect.x, rect.y - 6.0), style, Tone::Text)
     };
     // Shared columns begin with the messages of other streams, so a bar would mislead there.
     // Among tokens, the length of their row says the same.
@@ -279,5 +279,5 @@ fn drop_hint(cx: StageContext<'_>, stream: &StreamView<'_>, rect: Rect) -> Optio
     let w = style.width(&text) + 20.0;
     let h = rect.h.min(22.0);
     let rect = Rect::new(middle.x - w / 2.0, middle.y - h / 2.0, w, h);
-    Some(Pill { rect, label: centred(text, rect, style, Token::Text) })
+    Some(Pill { rect, label: centred(text, rect, style, Tone::Text) })
 }

@@ -6,7 +6,7 @@ use std::ops::Range;
 use windtunnel_engine::nats::api::{Discard, Retention, Storage, StreamConfig};
 use windtunnel_engine::world::StreamView;
 use windtunnel_engine::world::bucket::BucketKind;
-use windtunnel_model::{Anchor, Label, Pill, Point, Rect, StreamRow, TextStyle, Token};
+use windtunnel_model::{Anchor, Label, Pill, Point, Rect, StreamRow, TextStyle, Tone};
 use windtunnel_query::fence::are_fenced;
 use windtunnel_query::format::{brief, count};
 
@@ -67,7 +67,7 @@ pub(super) fn add(
             (room.start, Anchor::Start)
         };
         let at = Point::new(x, stream_row.name.at.y);
-        let label = Label { text, at, anchor, style: TextStyle::Small, tone: Token::Muted };
+        let label = Label { text, at, anchor, style: TextStyle::Small, tone: Tone::Muted };
         stream_row.kind.extend(placer.label(label));
     }
 }
@@ -179,9 +179,9 @@ fn add_inside(
     let rule = || {
         let config = stream.config()?;
         if config.discard == Discard::New && usage.as_ref().is_some_and(Usage::is_full) {
-            return Some((vec!["rejects new ones".to_owned()], Token::Deliver));
+            return Some((vec!["rejects new ones".to_owned()], Tone::Deliver));
         }
-        Some((vec![retention_rule(config).to_owned()], Token::Muted))
+        Some((vec![retention_rule(config).to_owned()], Tone::Muted))
     };
     let Some((texts, tone)) = flow_status::status_texts(cx, stream).or_else(rule) else { return };
     stream_row.a11y.extend(texts.first().map(|text| format!(", {text}")));
@@ -190,7 +190,7 @@ fn add_inside(
     let room = place.rect.x + place.indent - line.at.x;
     if let Some(usage) = usage {
         let at = Point::new(stream_row.name.rect().right() + TEXT_GAP, stream_row.name.at.y);
-        let tone = if usage.is_full() { Token::Deliver } else { Token::Muted };
+        let tone = if usage.is_full() { Tone::Deliver } else { Tone::Muted };
         let label = Label::new(usage.short, at, style, tone);
         if label.rect().right() <= line.at.x + room {
             stream_row.kind.push(label);
@@ -226,10 +226,10 @@ fn gaps_between_arrows(range: Range<f64>, arrow_xs: &[f64]) -> Vec<Range<f64>> {
 
 /// Returns a plate with the first of `texts` that fits, as far right as possible, and removes its room from
 /// `free`.
-fn badge(texts: Vec<String>, tone: Token, frame_top: f64, free: &mut [Range<f64>]) -> Option<Pill> {
+fn badge(texts: Vec<String>, tone: Tone, frame_top: f64, free: &mut [Range<f64>]) -> Option<Pill> {
     let sign = match tone {
-        Token::Fault | Token::Deliver => "!",
-        Token::Ack => "✓",
+        Tone::Fault | Tone::Deliver => "!",
+        Tone::Ack => "✓",
         _ => "…",
     };
     let style = TextStyle::Strong;

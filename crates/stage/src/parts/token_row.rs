@@ -6,7 +6,7 @@
 
 use std::ops::RangeInclusive;
 
-use windtunnel_model::{Chip, ChipLook, Column, Label, Point, Rect, TextStyle, Token};
+use windtunnel_model::{Chip, ChipLook, Column, Label, Point, Rect, TextStyle, Tone};
 
 use super::cell_ranges;
 use super::cell_row::{CELL_GAP, Piece};
@@ -89,9 +89,9 @@ fn fits(text: &str, side: f64) -> bool {
 }
 
 /// Returns the token of a message outside its stream. A publish has no sequence yet.
-pub(super) fn chip(at: Point, side: f64, seq: Option<u64>, tone: Token, look: ChipLook) -> Chip {
+pub(super) fn chip(at: Point, side: f64, seq: Option<u64>, tone: Tone, look: ChipLook) -> Chip {
     let rect = Rect::around(at, side / 2.0);
-    let label = seq.map(|seq| centred(number(seq, side), rect, TextStyle::Mono, Token::Text));
+    let label = seq.map(|seq| centred(number(seq, side), rect, TextStyle::Mono, Tone::Text));
     Chip { rect, label, tone, look }
 }
 
@@ -174,6 +174,6 @@ fn removed_count(
         return None;
     }
     let harmed: u64 = sequences.harm_within(range).iter().map(|it| it.messages).sum();
-    let label = centred(format!("+{harmed}"), plate, TextStyle::Strong, Token::Fault);
+    let label = centred(format!("+{harmed}"), plate, TextStyle::Strong, Tone::Fault);
     (label.rect().w < plate.w).then_some(label)
 }

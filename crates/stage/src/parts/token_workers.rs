@@ -7,7 +7,7 @@ use std::sync::Arc;
 use windtunnel_engine::client::Task;
 use windtunnel_engine::kernel::{ProcId, ProcState};
 use windtunnel_engine::world::results::StreamKey;
-use windtunnel_model::{AppPill, ChipLook, Point, Rect, StreamRow, TextStyle, TimerLook, Token};
+use windtunnel_model::{AppPill, ChipLook, Point, Rect, StreamRow, TextStyle, TimerLook, Tone};
 use windtunnel_query::Entity;
 use windtunnel_query::holding::Holding;
 
@@ -143,7 +143,7 @@ pub(super) fn add_tasks(
     }
     if let Some(shown) = shown.filter(|shown| *shown < tasks.len()) {
         let x = left + shown as f64 * pitch - 1.0;
-        card.words.push(in_row(more(shown), rect, x, TextStyle::Small, Token::Muted));
+        card.words.push(in_row(more(shown), rect, x, TextStyle::Small, Tone::Muted));
     }
     let end = left - PAD;
     if let Some(timer) = &mut card.timer {

@@ -2,7 +2,7 @@
 
 use windtunnel_engine::client::{Call, Draft};
 use windtunnel_engine::world::faults::CUT;
-use windtunnel_model::{CellKind, Token};
+use windtunnel_model::{CellKind, Tone};
 use windtunnel_query::flow::FlowState;
 
 use super::*;
@@ -54,7 +54,7 @@ fn a_mirror_that_is_cut_off_is_stalled_at_first_and_unreachable_later() {
     scene.wait(5);
     assert_eq!(scene.stage().flows[0].state, FlowState::Stalled);
     let badge = orders_in(&mut scene, EU).badge.unwrap();
-    assert_eq!(badge.label.tone, Token::Deliver, "a readable copy is not a fault");
+    assert_eq!(badge.label.tone, Tone::Deliver, "a readable copy is not a fault");
     assert_contains(&scene.stage().summary, "no contact");
     scene.wait(50);
     assert_eq!(scene.stage().flows[0].state, FlowState::Unreachable);

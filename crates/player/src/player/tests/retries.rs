@@ -4,7 +4,7 @@ use windtunnel_engine::kernel::{EventId, EventKind, Rng};
 use windtunnel_engine::server::{self, SourcingNote};
 use windtunnel_engine::world::faults::{BLACK_HOLE, BLOCK, CUT, PAUSE};
 use windtunnel_engine::world::{Event, Note, SourcingView, Topology};
-use windtunnel_model::Token;
+use windtunnel_model::Tone;
 use windtunnel_query::flow::{Flow, FlowState};
 use windtunnel_query::retry::Retry;
 use windtunnel_stage::layout::Slots;
@@ -193,8 +193,7 @@ fn a_stage_of_any_size_shows_the_countdown_in_amber() {
         let mut labels = stage.stream_rows.iter().flat_map(|row| {
             row.badge.iter().map(|badge| &badge.label).chain(row.line.iter().flatten())
         });
-        let is_shown =
-            labels.any(|it| it.tone == Token::Deliver && it.text.starts_with("retry in"));
+        let is_shown = labels.any(|it| it.tone == Tone::Deliver && it.text.starts_with("retry in"));
         assert!(is_shown, "{width} x {height}");
     }
 }

@@ -4,7 +4,7 @@
 use windtunnel_engine::kernel::Time;
 use windtunnel_engine::world::{Replica, StreamView};
 use windtunnel_lesson::playground;
-use windtunnel_model::{Cell, CellKind, Label, Token};
+use windtunnel_model::{Cell, CellKind, Label, Tone};
 
 use super::random_controls::Visitor;
 use super::rest::random_fault;
@@ -123,7 +123,7 @@ fn check_replica(
             // The next range of a low row, whose ranges have no words.
             other if other == "…" || parse_range(other).is_some() => continue,
             // The badges have the counts of harm, and are checked against the results.
-            _ if word.tone == Token::Fault => continue,
+            _ if word.tone == Tone::Fault => continue,
             other => {
                 return Err(format!(
                     "{name} has the range {other:?}, which this test does not know"
