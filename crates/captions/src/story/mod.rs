@@ -28,8 +28,8 @@ mod program;
 mod reconfigured;
 mod remote_copy;
 mod removed;
-mod server;
 mod stored_twice;
+mod stream;
 mod template;
 #[cfg(test)]
 mod tests;
@@ -143,7 +143,7 @@ pub fn story(names: Names<'_>, hop: &Hop) -> Option<Story> {
     for event in step.events() {
         let cx = Context { names, step, event };
         let found = program::describe_event(&cx).or_else(|| match &event.kind {
-            EventKind::Note(Note::Server(note)) => server::describe_note(&cx, note),
+            EventKind::Note(Note::Server(note)) => stream::describe_note(&cx, note),
             EventKind::Note(Note::Client(note)) => app::describe_note(&cx, note),
             EventKind::Arrived { sent, .. } => in_flight::arrives(&cx, *sent),
             EventKind::Dropped { sent, .. } => in_flight::lost(&cx, *sent),
