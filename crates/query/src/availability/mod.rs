@@ -15,7 +15,7 @@ use std::sync::Arc;
 
 use windtunnel_engine::kernel::{Digest, ProcState};
 use windtunnel_engine::nats::api::Discard;
-use windtunnel_engine::world::{Obstacle, Outage, SourcingView, World};
+use windtunnel_engine::world::{Group, Obstacle, Outage, SourcingView, World};
 use windtunnel_lesson::status_table::{RequestKind, StatusCell, StatusRow, StatusTable};
 
 use path::Path;
@@ -100,8 +100,10 @@ fn availability(
     let answer = match outage {
         // A replica answers a direct get by itself, whatever the state of its group.
         _ if receiver.serves_direct_get(world, cell) => path,
-        None => path.max(receiver.agreement(world, cell)),
-        Some(outage) => path.max(during(&outage, world, cell, &receiver)),
+        Some(outage) if !is_harmless(&outage, &cell.kind) => {
+            path.max(during(&outage, world, cell, &receiver))
+        }
+        _ => path.max(receiver.agreement(world, cell)),
     };
     let answer = answer.max(limits::admission(world, &receiver.stream, &cell.kind)?);
     let is_read = matches!(cell.kind, RequestKind::Get(_) | RequestKind::DirectGet(_));
@@ -112,6 +114,20 @@ fn availability(
         return Some(Availability::Stale);
     }
     Some(answer)
+}
+
+/// Returns whether an outage is only the change of a leader that the request can do without. A consumer reads
+/// its own server's replica of the stream. A get is refused only by a server that has noticed the loss of the
+/// meta leader, which [`Receiver::agreement`] finds.
+const fn is_harmless(outage: &Outage, kind: &RequestKind) -> bool {
+    let (Outage::Electing { group } | Outage::LeaderPaused { group, .. }) = outage else {
+        return false;
+    };
+    match group {
+        Group::Meta => true,
+        Group::Stream(_) => matches!(kind, RequestKind::Pull { .. }),
+        Group::Consumer(..) => false,
+    }
 }
 
 /// Returns what an outage means for a request that needs a leader.

@@ -81,7 +81,11 @@ impl<'a> Path<'a> {
         let known = self.interested_in(receiver.stream.cluster, server);
         let round_trip = |to: ProcId| connection(world, server, to).max(self.way_back(to));
         if receiver.serves_direct_get(world, cell) && !known.is_empty() {
-            return any_of(&known.into_iter().map(round_trip).collect::<Vec<_>>());
+            // The close of a crashed server's route reaches this server before the request does.
+            let is_closing = |to: &ProcId| world.is_down(*to) && !world.is_cut_off(server, *to);
+            let keeps_all = known.iter().all(is_closing);
+            let replicas = known.into_iter().filter(|to| keeps_all || !is_closing(to));
+            return any_of(&replicas.map(round_trip).collect::<Vec<_>>());
         }
         if receiver.is_electing {
             return Availability::Election;

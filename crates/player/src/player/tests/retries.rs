@@ -132,6 +132,25 @@ fn a_countdown_begins_after_the_fault_and_ends_with_the_attempt() {
     }
 }
 
+#[test]
+fn a_deny_list_hides_the_countdown_only_if_the_copy_does_not_recover() {
+    // The mirror is in the leaf: it exports its request, and imports the reply and the deliveries.
+    let cases = [("$JS.M.>", true), ("$JS.*.API.CONSUMER.>", false)];
+    for (denied, recovers) in cases {
+        let mut topology = worlds::two_regions();
+        topology.links[0].deny_exports = vec![denied.to_owned()];
+        let mut world = World::new(topology).unwrap();
+        world.try_apply_input(&CUT.between("us-east", "eu-west")).unwrap();
+        world.run_until(world.now() + Span::secs(24));
+        world.try_apply_input(&Input::HealAll).unwrap();
+        let healed_at = world.now();
+        let is_shown = Retry::for_copy(&world, &copy(&world).unwrap()).is_some();
+        world.run_until(healed_at + Span::secs(90));
+        let is_heard = copy(&world).unwrap().sourcing.heard_at().is_some_and(|at| at > healed_at);
+        assert_eq!([is_shown, is_heard], [recovers; 2], "{denied}");
+    }
+}
+
 fn tick_seconds(player: &mut Player, seconds: u32) {
     for _ in 0..10 * seconds {
         player.tick(100.0);

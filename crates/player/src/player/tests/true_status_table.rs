@@ -1,22 +1,37 @@
 //! After random faults, each cell of our status tables tells the truth. The judge is a clone of the world, in
-//! which the cell's app makes the real call.
+//! which the cell's app makes the real call: once for ✓, ✕ and "stale", and again and again for the answers
+//! that say what happens next. No judge uses the code that answers the cells.
 //!
 //! `cargo xtask search status` tries other seeds.
 
 use std::collections::BTreeSet;
 
 use windtunnel_console::Session;
-use windtunnel_engine::client::{Call, CallOutcome, Draft};
-use windtunnel_engine::kernel::Rng;
+use windtunnel_engine::client::{Call, CallOutcome, Draft, OpId};
+use windtunnel_engine::kernel::{EventId, EventKind, ProcId, Rng};
 use windtunnel_engine::nats::api::{ApiError, Discard, StreamConfig};
-use windtunnel_engine::world::Addressee;
+use windtunnel_engine::nats::subject::matches;
+use windtunnel_engine::server::{Frame, GroupRaft, LeafOp, META};
+use windtunnel_engine::world::{Addressee, Event, StreamView};
 use windtunnel_lesson::status_table::{RequestKind, StatusCell, StatusTable};
+use windtunnel_query::availability::Availability::{
+    Election, Fails, Reconnect, Stale, Unstable, Works,
+};
 use windtunnel_query::availability::{Availability, evaluate, state_digest};
 
 use super::*;
 
 const PLAYGROUND: &str = include_str!("../../../../../content/playgrounds/whole-picture.md");
 const LESSON: &str = include_str!("../../../../../content/lessons/putting-it-all-together.md");
+
+/// A consumer that allows one unacknowledged message, and has two messages to deliver.
+const QUEUE: &str = "---\ntitle: Queue\nsummary: S\ntopology:\n  us-east: n1\n\
+    apps:\n  desk: us-east client\nsetup:\n  \
+    nats stream add TASKS --subjects 'tasks.>' --defaults\n  \
+    nats consumer add TASKS workers --pull --wait 5s --max-pending 1 --defaults\n  \
+    nats pub -J tasks.mail hello --count 2\n---\n\
+    ```controls\nbutton: List\ndo: nats stream ls\n```\n\
+    ```status\ntitle: T\nrow: R\nus: desk $JS.API.CONSUMER.MSG.NEXT.TASKS.workers\n```";
 
 const REGIONS: [&str; 3] = ["us-east", "eu-west", "ap-south"];
 
@@ -25,6 +40,12 @@ const ROUNDS: usize = 6;
 
 /// The timeout of a call, which is longer than any round trip.
 const TIMEOUT: Span = Span::secs(4);
+
+/// The time between two calls of a series.
+const INTERVAL: Span = Span::millis(250);
+
+/// The length of a series, in which a leader can lose its quorum, and several elections can fail.
+const SERIES: Span = Span::secs(45);
 
 /// A world with a table.
 #[derive(Clone)]
@@ -73,10 +94,10 @@ impl Run {
         }
     }
 
-    /// Sends a request to the JetStream API of eu-west, and waits for its effects.
-    fn call_api(&mut self, endpoint: &str, body: String) {
+    /// Sends a request to the JetStream API of an app's region, and waits for its effects.
+    fn call_api(&mut self, app: &str, endpoint: &str, body: String) {
         let call = Call::Api { subject: format!("$JS.API.{endpoint}"), body };
-        self.world.try_apply_input(&Input::Call { client: "shop-eu".to_owned(), call }).unwrap();
+        self.world.try_apply_input(&Input::Call { client: app.to_owned(), call }).unwrap();
         self.pass(Span::secs(2));
     }
 
@@ -84,7 +105,7 @@ impl Run {
     fn publish(&mut self) {
         for cell in self.table.cells() {
             if matches!(cell.kind, RequestKind::Publish(_)) {
-                let _ = self.world.try_apply_input(&request(cell));
+                let _ = self.world.try_apply_input(&request(cell, "hello"));
             }
         }
         self.log.push("publish".to_owned());
@@ -93,15 +114,8 @@ impl Run {
     /// Returns a description of each cell that is wrong.
     fn wrong_cells(&self) -> Vec<String> {
         let mut wrong = Vec::new();
-        for (index, (cell, shown)) in self.table.cells().zip(self.answers()).enumerate() {
-            let is_true = match shown {
-                Availability::Works => succeeds(&self.world, cell) && !self.is_left_behind(cell),
-                Availability::Stale => succeeds(&self.world, cell) && self.is_behind(cell),
-                Availability::Fails => !succeeds(&self.world, cell),
-                Availability::Election | Availability::Reconnect => self.is_decided_later(index),
-                Availability::Unstable => !self.world.faults().is_empty(),
-            };
-            if !is_true {
+        for (cell, shown) in self.table.cells().zip(self.answers()) {
+            if !self.is_true(cell, shown) {
                 let log = self.log.join("; ");
                 wrong.push(format!("{} {} is not {shown:?} after {log}", cell.app, cell.subject));
             }
@@ -109,14 +123,29 @@ impl Run {
         wrong
     }
 
-    /// Returns whether the cell with this index gets another answer without any repair.
-    fn is_decided_later(&self, index: usize) -> bool {
-        let mut later = self.clone();
-        let shown = self.answers()[index];
-        (0..60).any(|_| {
-            later.world.run_until(later.world.now() + Span::secs(1));
-            later.answers()[index] != shown
-        })
+    /// Returns whether real calls bear out an answer.
+    fn is_true(&self, cell: &StatusCell, answer: Availability) -> bool {
+        let world = &self.world;
+        match answer {
+            Works => succeeds(world, cell) && !self.is_left_behind(cell),
+            Stale => succeeds(world, cell) && self.is_behind(cell),
+            Fails => !succeeds(world, cell),
+            Unstable => Series::shows(world, cell, Series::fails_after_success),
+            Reconnect => Series::shows(world, cell, |it| it.waits_for(it.connected_at)),
+            Election => Series::shows(world, cell, |it| it.waits_for(it.elected_at)),
+        }
+    }
+
+    /// Checks the answer of the cell with this index, and that the judges accept no other, except those in
+    /// `also_true`.
+    #[track_caller]
+    fn assert_cell(&self, index: usize, answer: Availability, also_true: &[Availability]) {
+        assert_eq!(self.answers()[index], answer, "{:?}", self.log);
+        let cell = self.table.cells().nth(index).unwrap();
+        let kinds = [Works, Stale, Unstable, Reconnect, Election, Fails];
+        let accepted: BTreeSet<_> =
+            kinds.into_iter().filter(|it| self.is_true(cell, *it)).collect();
+        assert_eq!(accepted, also_true.iter().copied().chain([answer]).collect(), "{:?}", self.log);
     }
 
     /// Returns whether a cell reads a copy that has stored fewer messages than its origins.
@@ -138,12 +167,9 @@ struct Progress {
 }
 
 fn progress(world: &World, cell: &StatusCell) -> Option<Progress> {
-    let (RequestKind::Get(name) | RequestKind::DirectGet(name)) = &cell.kind else { return None };
-    let cluster = match Addressee::parse(&cell.subject) {
-        (Some(domain), _) => world.cluster_with_domain(domain)?,
-        (None, _) => world.cluster_of(world.process(&cell.app)?)?,
-    };
-    let copy = world.stream(cluster, name)?.best()?.stream;
+    let (RequestKind::Get(_) | RequestKind::DirectGet(_)) = &cell.kind else { return None };
+    let stream = stream_of(world, cell)?;
+    let (cluster, copy) = (stream.cluster, stream.best()?.stream);
     let mut progress = Progress { copied: copy.store().last_seq(), published: 0, is_cut_off: true };
     for source in copy.config().mirror.iter().chain(&copy.config().sources) {
         let origin = world.stream(world.origin_cluster(cluster, source)?, &source.name)?;
@@ -154,10 +180,22 @@ fn progress(world: &World, cell: &StatusCell) -> Option<Progress> {
     Some(progress)
 }
 
-/// Returns the call that a cell stands for.
-fn request(cell: &StatusCell) -> Input {
+/// Returns the stream that a cell's call is for.
+fn stream_of<'a>(world: &'a World, cell: &StatusCell) -> Option<StreamView<'a>> {
+    let (domain, _) = Addressee::parse(&cell.subject);
+    let cluster = world.addressed_cluster(world.process(&cell.app)?, domain)?;
+    match &cell.kind {
+        RequestKind::Publish(subject) => world.stream_for_subject(cluster, subject),
+        RequestKind::Get(stream)
+        | RequestKind::DirectGet(stream)
+        | RequestKind::Pull { stream, .. } => world.stream(cluster, stream),
+    }
+}
+
+/// Returns the call that a cell stands for. Only a publish has the `payload`.
+fn request(cell: &StatusCell, payload: &str) -> Input {
     let text = match Addressee::parse(&cell.subject) {
-        (_, Addressee::Subject(_)) => "hello",
+        (_, Addressee::Subject(_)) => payload,
         (_, Addressee::Pull { .. }) => r#"{"batch":1,"no_wait":true}"#,
         (_, Addressee::DirectGet { subject: Some(_), .. }) => "",
         (_, Addressee::DirectGet { .. } | Addressee::Api(_)) => r#"{"seq":1}"#,
@@ -168,25 +206,183 @@ fn request(cell: &StatusCell) -> Input {
     Input::Call { client: cell.app.clone(), call }
 }
 
-/// Makes the call of a cell on a clone, and returns whether it succeeds. Finding no message is a success.
+/// A real call.
+struct Attempt {
+    op: OpId,
+    made_at: Time,
+    /// True for a pull from a consumer that has messages to deliver. Otherwise, finding none is a success.
+    needs_message: bool,
+    end: Option<End>,
+}
+
+#[derive(Clone, Copy)]
+struct End {
+    /// The time at which the outcome was seen.
+    at: Time,
+    is_success: bool,
+}
+
+impl Attempt {
+    fn make(world: &mut World, cell: &StatusCell, payload: &str) -> Self {
+        let op = world.client(world.process(&cell.app).unwrap()).unwrap().next_op();
+        let needs_message = has_backlog(world, cell) == Some(true);
+        let is_refused = world.try_apply_input(&request(cell, payload)).is_err();
+        let end = is_refused.then_some(End { at: world.now(), is_success: false });
+        Self { op, made_at: world.now(), needs_message, end }
+    }
+
+    /// Looks for the outcome, unless it is known.
+    fn poll(&mut self, world: &World, cell: &StatusCell) {
+        if self.end.is_some() {
+            return;
+        }
+        let record = world.client(world.process(&cell.app).unwrap()).unwrap().op(self.op);
+        let is_success = match record.and_then(|it| it.outcome.as_deref()) {
+            Some(outcome @ CallOutcome::Replies(replies)) => {
+                let is_empty = replies.iter().all(|it| it.payload.is_empty());
+                let error = outcome.error();
+                error.is_none_or(|it| it.err_code == ApiError::NO_MESSAGE_FOUND.err_code)
+                    && !(self.needs_message && is_empty)
+            }
+            None if world.now() <= self.made_at + TIMEOUT => return,
+            _ => false,
+        };
+        self.end = Some(End { at: world.now(), is_success });
+    }
+
+    fn has_succeeded(&self) -> bool {
+        self.end.is_some_and(|it| it.is_success)
+    }
+
+    fn has_failed(&self) -> bool {
+        self.end.is_some_and(|it| !it.is_success)
+    }
+}
+
+/// Returns whether the consumer of a cell has messages that it has not delivered; `None` if there is none.
+fn has_backlog(world: &World, cell: &StatusCell) -> Option<bool> {
+    let RequestKind::Pull { stream, consumer } = &cell.kind else { return None };
+    let server = world.consumer(stream_of(world, cell)?.cluster, stream, consumer)?.best()?.server;
+    Some(world.server(server)?.consumer_info(world.now(), stream, consumer)?.num_pending > 0)
+}
+
+/// Makes the call of a cell on a clone, and returns whether it succeeds.
 fn succeeds(world: &World, cell: &StatusCell) -> bool {
     let mut world = world.clone();
-    let app = world.process(&cell.app).unwrap();
-    let op = world.client(app).unwrap().next_op();
-    if world.try_apply_input(&request(cell)).is_err() {
-        return false;
+    let mut attempt = Attempt::make(&mut world, cell, "hello");
+    while attempt.end.is_none() && world.step() {
+        attempt.poll(&world, cell);
     }
-    let deadline = world.now() + TIMEOUT;
-    while world.now() <= deadline && world.step() {
-        let record = world.client(app).unwrap().op(op);
-        if let Some(outcome) = record.and_then(|it| it.outcome.as_deref()) {
-            return matches!(outcome, CallOutcome::Replies(_))
-                && outcome
-                    .error()
-                    .is_none_or(|it| it.err_code == ApiError::NO_MESSAGE_FOUND.err_code);
+    attempt.has_succeeded()
+}
+
+/// The calls of a cell that its app repeats on a clone, in which nobody repairs anything.
+#[derive(Default)]
+struct Series {
+    attempts: Vec<Attempt>,
+    /// The time at which a server of the receiver first had a new leader.
+    elected_at: Option<Time>,
+    /// The time at which a connection on the call's way first opened, or passed on interest in its subject.
+    connected_at: Option<Time>,
+}
+
+impl Series {
+    /// Returns whether the series comes to satisfy a condition.
+    fn shows(world: &World, cell: &StatusCell, condition: impl Fn(&Self) -> bool) -> bool {
+        let old_leaders = known_leaders(world, cell);
+        let deadline = world.now() + SERIES;
+        let mut world = world.clone();
+        let mut series = Self::default();
+        while world.now() < deadline && !condition(&series) {
+            let first = EventId(world.sim().trace().len());
+            // A cell names no payload. The order lets a limit refuse the second call after the first.
+            for payload in ["", "hello"] {
+                series.attempts.push(Attempt::make(&mut world, cell, payload));
+            }
+            world.run_until(world.now() + INTERVAL);
+            for attempt in &mut series.attempts {
+                attempt.poll(&world, cell);
+            }
+            if !known_leaders(&world, cell).is_subset(&old_leaders) {
+                series.elected_at.get_or_insert(world.now());
+            }
+            if world.sim().trace().since(first).any(|it| is_connecting(&world, cell, it)) {
+                series.connected_at.get_or_insert(world.now());
+            }
+        }
+        condition(&series)
+    }
+
+    /// Returns whether a call fails although an earlier one succeeded. A mere recovery has the other order.
+    fn fails_after_success(&self) -> bool {
+        self.attempts.iter().skip_while(|it| !it.has_succeeded()).any(Attempt::has_failed)
+    }
+
+    /// Returns whether calls wait for an event: one that is made before it fails or ends only after it, and
+    /// one that is made after it succeeds.
+    fn waits_for(&self, event: Option<Time>) -> bool {
+        let Some(event) = event else { return false };
+        let (before, after) =
+            self.attempts.split_at(self.attempts.partition_point(|it| it.made_at < event));
+        let is_overtaken = before[0].end.is_some_and(|it| it.at >= event);
+        (is_overtaken || before.iter().any(Attempt::has_failed))
+            && after.iter().any(Attempt::has_succeeded)
+    }
+}
+
+/// A server's knowledge that a Raft group has a leader.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct KnownLeader {
+    server: ProcId,
+    group: String,
+    term: u64,
+}
+
+/// Returns the leaders that the servers of a cell's stream know, of the groups that its call needs.
+fn known_leaders(world: &World, cell: &StatusCell) -> BTreeSet<KnownLeader> {
+    let mut known = BTreeSet::new();
+    let Some(stream) = stream_of(world, cell) else { return known };
+    let mut add = |server, group: &str, raft: Option<&GroupRaft>| {
+        let Some(raft) = raft else { return };
+        if raft.leader().is_some() && (!raft.is_leader() || raft.is_established()) {
+            known.insert(KnownLeader { server, group: group.to_owned(), term: raft.term() });
+        }
+    };
+    for replica in &stream.replicas {
+        add(replica.server, stream.name, replica.raft);
+        if matches!(cell.kind, RequestKind::Get(_)) {
+            add(replica.server, META, world.server(replica.server).unwrap().meta());
         }
     }
-    false
+    if let RequestKind::Pull { consumer, .. } = &cell.kind
+        && let Some(view) = world.consumer(stream.cluster, stream.name, consumer)
+    {
+        for replica in &view.replicas {
+            add(replica.server, consumer, replica.raft);
+        }
+    }
+    known
+}
+
+/// Returns whether an event opens a connection on the way of a cell's call, or is a leaf link's interest in
+/// its subject.
+fn is_connecting(world: &World, cell: &StatusCell, event: &Event) -> bool {
+    let app = world.process(&cell.app).unwrap();
+    let is_on_way = |process| {
+        let Some(stream) = stream_of(world, cell) else { return false };
+        let route = world.route(world.cluster_of(app).unwrap(), stream.cluster).unwrap();
+        process == app || route.iter().any(|it| world.processes_of(*it).any(|it| it == process))
+    };
+    match event.kind {
+        EventKind::Opened { peer, .. } => is_on_way(event.place) && is_on_way(peer),
+        EventKind::Arrived { sent, .. } => match world.sim().trace().get(sent).map(|it| &it.kind) {
+            Some(EventKind::Sent { frame: Frame::Leaf(LeafOp::Sub { subject, .. }), .. }) => {
+                matches(subject, &cell.subject) && is_on_way(event.place)
+            }
+            _ => false,
+        },
+        _ => false,
+    }
 }
 
 fn pick<T: Copy>(rng: &mut Rng, choices: &[T]) -> T {
@@ -218,7 +414,7 @@ fn each_cell_tells_what_the_real_call_gets() {
     let mut met = BTreeSet::new();
     for text in [PLAYGROUND, LESSON] {
         let start = Run::new(text);
-        let works = vec![Availability::Works; start.table.cells().count()];
+        let works = vec![Works; start.table.cells().count()];
         assert_eq!(start.answers(), works);
         for seed in seeds::chosen_or(0..4) {
             let mut rng = Rng::new(seed);
@@ -235,7 +431,7 @@ fn each_cell_tells_what_the_real_call_gets() {
             }
             run.enter("fault heal all");
             run.pass(Span::secs(40));
-            let has_recovered = run.answers().iter().all(|it| *it <= Availability::Stale);
+            let has_recovered = run.answers().iter().all(|it| *it <= Stale);
             assert!(has_recovered, "{:?} after {:?}", run.answers(), run.log);
         }
     }
@@ -252,9 +448,9 @@ fn a_copy_that_is_behind_is_stale_only_without_contact() {
     run.publish();
     run.pass(Span::millis(400));
     assert!(run.table.cells().any(|cell| run.is_behind(cell)));
-    assert!(run.answers().iter().all(|it| *it == Availability::Works));
+    assert!(run.answers().iter().all(|it| *it == Works));
     run.enter("fault dark analytics");
-    assert!(run.answers().contains(&Availability::Stale));
+    assert!(run.answers().contains(&Stale));
 }
 
 #[test]
@@ -262,15 +458,15 @@ fn an_isolated_leader_may_answer_after_it_was_replaced() {
     let mut run = Run::new(PLAYGROUND);
     run.enter("fault partition ap-south/n1 ap-south/n2,ap-south/n3");
     run.pass(Span::millis(9_200));
-    assert!(run.answers().contains(&Availability::Unstable));
+    assert!(run.answers().contains(&Unstable));
     assert_eq!(run.wrong_cells(), Vec::<String>::new());
 }
 
 #[test]
 fn the_stream_of_another_region_does_not_count_if_a_link_denies_the_subject() {
     let mut run = Run::new(PLAYGROUND);
-    run.call_api("STREAM.DELETE.ORDERS", String::new());
-    assert_eq!(run.answers()[..2], [Availability::Works, Availability::Fails]);
+    run.call_api("shop-eu", "STREAM.DELETE.ORDERS", String::new());
+    assert_eq!(run.answers()[..2], [Works, Fails]);
     assert_eq!(run.wrong_cells(), Vec::<String>::new());
 }
 
@@ -285,21 +481,93 @@ fn a_publish_to_a_sealed_or_full_stream_fails() {
     let nearly_full = StreamConfig { discard: Discard::New, max_msgs, ..config };
     for config in [sealed, nearly_full] {
         let mut run = start.clone();
-        run.call_api("STREAM.UPDATE.ORDERS", serde_json::to_string(&config).unwrap());
+        run.call_api("shop-eu", "STREAM.UPDATE.ORDERS", serde_json::to_string(&config).unwrap());
         assert_eq!(run.wrong_cells(), Vec::<String>::new());
         run.publish();
         run.pass(Span::secs(2));
-        assert_eq!(run.answers()[..2], [Availability::Works, Availability::Fails]);
+        assert_eq!(run.answers()[..2], [Works, Fails]);
         assert_eq!(run.wrong_cells(), Vec::<String>::new());
     }
 }
 
 #[test]
-fn a_pull_from_a_paused_consumer_fails() {
+fn a_stream_with_room_only_for_a_small_message_is_unstable() {
     let mut run = Run::new(PLAYGROUND);
+    run.enter(&format!("shop-eu> nats pub -J orders.standard.new {}", "x".repeat(200)));
+    run.pass(Span::secs(1));
+    let orders = stream_of(&run.world, run.table.cells().nth(1).unwrap()).unwrap();
+    let orders = orders.best().unwrap().stream;
+    let max_bytes = i64::try_from(orders.store().bytes()).unwrap() + 150;
+    let config =
+        StreamConfig { discard: Discard::New, max_bytes, ..StreamConfig::clone(orders.config()) };
+    run.call_api("shop-eu", "STREAM.UPDATE.ORDERS", serde_json::to_string(&config).unwrap());
+    assert_eq!(run.answers()[1], Unstable);
+    assert_eq!(run.wrong_cells(), Vec::<String>::new());
+}
+
+#[test]
+fn a_pull_gets_a_message_while_only_the_stream_elects_a_leader() {
+    let mut run = Run::new(&QUEUE.replace("n1", "n1 n2 n3").replace(".>'", ".>' --replicas 3"));
+    let region = run.world.cluster_id("us-east").unwrap();
+    let stream_leader = |run: &Run| run.world.stream(region, "TASKS").unwrap().leader().unwrap();
+    while run.world.consumer(region, "TASKS", "workers").unwrap().leader()
+        == Some(stream_leader(&run))
+    {
+        run.call_api("desk", "STREAM.LEADER.STEPDOWN.TASKS", String::new());
+    }
+    run.enter(&format!("fault crash {}", run.world.name(stream_leader(&run))));
+    run.pass(Span::secs(3));
+    assert_eq!(run.world.stream(region, "TASKS").unwrap().leader(), None);
+    assert_eq!((run.answers(), run.wrong_cells()), (vec![Works], Vec::new()));
+}
+
+#[test]
+fn a_pull_from_a_paused_consumer_fails() {
+    let mut run = Run::new(QUEUE);
     let body = r#"{"pause_until":"2100-01-01T00:00:00Z"}"#;
-    run.call_api("CONSUMER.PAUSE.TASKS.workers", body.to_owned());
-    assert!(run.answers().ends_with(&[Availability::Fails, Availability::Works]));
+    run.call_api("desk", "CONSUMER.PAUSE.TASKS.workers", body.to_owned());
+    run.assert_cell(0, Fails, &[]);
+}
+
+#[test]
+fn a_pull_from_a_consumer_at_max_ack_pending_is_unstable() {
+    let mut run = Run::new(QUEUE);
+    run.call_api("desk", "CONSUMER.MSG.NEXT.TASKS.workers", "1".to_owned());
+    // The first call waits for the redelivery, and leaves nothing for the second.
+    run.assert_cell(0, Unstable, &[Works]);
+}
+
+/// The judges of ✓ and ✕ see only one call, so one of them also accepts a cell that is about to change.
+#[test]
+fn the_judges_reject_the_other_answers() {
+    const US_PUBLISH: usize = 0;
+    const EU_READ: usize = 4;
+    const EU_QUERY: usize = 7;
+    let start = Run::new(LESSON);
+    let after = |lines: &[&str]| {
+        let mut run = start.clone();
+        for line in lines {
+            run.enter(line);
+            run.pass(Span::millis(100));
+        }
+        run
+    };
+    let orders = stream_of(&start.world, start.table.cells().next().unwrap()).unwrap();
+    let leader = start.world.name(orders.leader().unwrap());
+
+    let mut cut = after(&["fault cut eu-west analytics"]);
+    cut.assert_cell(US_PUBLISH, Works, &[]);
+    cut.assert_cell(EU_QUERY, Fails, &[]);
+    cut.publish();
+    cut.pass(Span::secs(1));
+    cut.assert_cell(EU_READ, Stale, &[]);
+
+    let healed = after(&["fault cut eu-west analytics", "fault heal all"]);
+    healed.assert_cell(EU_QUERY, Reconnect, &[Fails]);
+
+    let mut crashed = after(&[&format!("fault crash {leader}")]);
+    crashed.pass(Span::secs(3));
+    crashed.assert_cell(US_PUBLISH, Election, &[Fails]);
 }
 
 #[test]
