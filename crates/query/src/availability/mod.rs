@@ -137,20 +137,19 @@ fn during(
     cell: &StatusCell,
     receiver: &Receiver<'_>,
 ) -> Availability {
-    let needs_quorum = matches!(cell.kind, RequestKind::Publish(_));
     match outage {
         Outage::Electing { .. } | Outage::LeaderPaused { .. } => Availability::Election,
         Outage::NotConnected { .. } => Availability::Reconnect,
-        Outage::LinkDown { .. } if receiver.is_electing => Availability::Election,
-        // A leader takes some seconds to notice that it has lost its quorum.
-        Outage::LinkDown { .. } | Outage::NoQuorum { .. }
-            if !needs_quorum && receiver.leader.is_some_and(|it| world.is_up(it)) =>
-        {
-            Availability::Unstable
-        }
+        // The result depends on the side of the broken link at which the request arrives, which `Path` finds.
+        Outage::LinkDown { .. } if receiver.is_electing => Availability::Works,
+        // The link only affects the stream's leader, which a consumer can do without.
         Outage::LinkDown { .. }
-        | Outage::NoQuorum { .. }
-        | Outage::NoServer { .. }
+            if matches!(cell.kind, RequestKind::Pull { .. }) && receiver.is_led(world) =>
+        {
+            receiver.agreement(world, cell)
+        }
+        Outage::LinkDown { .. } | Outage::NoQuorum { .. } => receiver.without_quorum(world, cell),
+        Outage::NoServer { .. }
         | Outage::RegionsApart { .. }
         | Outage::RegionDown { .. }
         | Outage::NotLinked { .. } => Availability::Fails,

@@ -5,7 +5,7 @@ use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::world::{ClusterId, World};
 use windtunnel_lesson::status_table::{RequestKind, StatusCell};
 
-use super::network::{connection, interested_servers, uplink};
+use super::network::{can_talk, connection, interested_servers, uplink};
 use super::receiver::Receiver;
 use super::table::Availability;
 
@@ -38,12 +38,27 @@ impl<'a> Path<'a> {
 
     /// Returns whether the request reaches its receiver, and the reply comes back.
     pub(super) fn availability(&self) -> Availability {
-        match self.world.connected_to(self.app) {
+        let state = match self.world.connected_to(self.app) {
             Some(server) if connection(self.world, self.app, server) == Availability::Works => {
                 self.onward(server, 0)
             }
             _ => Availability::Reconnect,
+        };
+        // The search ends at the first connection that is not ready, but waiting for it may be in vain.
+        if state == Availability::Reconnect && self.loses_reply() {
+            return Availability::Fails;
         }
+        state
+    }
+
+    /// Returns whether the reply has to leave from the leader, and a fault blocks its way back.
+    fn loses_reply(&self) -> bool {
+        let Self { world, cell, receiver, .. } = *self;
+        if self.is_api_request() || receiver.is_electing || receiver.serves_direct_get(world, cell)
+        {
+            return false;
+        }
+        receiver.leader.is_some_and(|leader| self.way_back(leader) == Availability::Fails)
     }
 
     /// Follows the request from a server of the cluster with this index.
@@ -58,7 +73,11 @@ impl<'a> Path<'a> {
         }
         // The servers of a super-cluster relay API requests regardless of interest.
         if self.is_api_request() && world.jetstream_of(server) == self.receiver.stream.jetstream {
-            return Availability::Works;
+            return if self.receiver.is_electing {
+                Availability::Election
+            } else {
+                Availability::Works
+            };
         }
         let mut exits = vec![server];
         if dialled.is_none() {
@@ -81,14 +100,19 @@ impl<'a> Path<'a> {
         let known = self.interested_in(receiver.stream.cluster, server);
         let round_trip = |to: ProcId| connection(world, server, to).max(self.way_back(to));
         if receiver.serves_direct_get(world, cell) && !known.is_empty() {
-            // The close of a crashed server's route reaches this server before the request does.
-            let is_closing = |to: &ProcId| world.is_down(*to) && !world.is_cut_off(server, *to);
-            let keeps_all = known.iter().all(is_closing);
-            let replicas = known.into_iter().filter(|to| keeps_all || !is_closing(to));
-            return any_of(&replicas.map(round_trip).collect::<Vec<_>>());
+            return any_of(&known.into_iter().map(round_trip).collect::<Vec<_>>());
         }
         if receiver.is_electing {
-            return Availability::Election;
+            if receiver.reaches_candidate(world, server) {
+                return Availability::Election;
+            }
+            // The election is on the other side of a partition.
+            return match receiver.leader {
+                Some(leader) if can_talk(world, server, leader) => {
+                    receiver.without_quorum(world, cell)
+                }
+                _ => Availability::Fails,
+            };
         }
         if receiver.reaches_old_leader(world, server) {
             return Availability::Unstable;

@@ -39,6 +39,12 @@ impl Member<'_> {
     }
 }
 
+/// Returns whether a server reaches a quorum of the members.
+fn has_quorum(world: &World, members: &[Member<'_>], server: ProcId) -> bool {
+    let reached = members.iter().filter(|it| can_talk(world, server, it.server));
+    reached.count() >= quorum(members.len())
+}
+
 impl<'a> Receiver<'a> {
     /// Returns the receiver of a cell's request, if it exists.
     pub(super) fn find(world: &'a World, app: ProcId, cell: &StatusCell) -> Option<Self> {
@@ -61,10 +67,7 @@ impl<'a> Receiver<'a> {
             let members = stream.replicas.iter().map(|it| member(it.server, it.raft, it.is_leader));
             (stream.leader(), members.collect())
         };
-        let has_quorum = |server: ProcId| {
-            let reached = members.iter().filter(|it| can_talk(world, server, it.server));
-            reached.count() >= quorum(members.len())
-        };
+        let has_quorum = |server| has_quorum(world, &members, server);
         let is_electing =
             !leader.is_some_and(has_quorum) && members.iter().any(|it| has_quorum(it.server));
         Some(Self { stream, leader, is_electing, members })
@@ -77,6 +80,30 @@ impl<'a> Receiver<'a> {
                 && interested_servers(world, member.server, &cell.subject).contains(&member.server)
         };
         matches!(cell.kind, RequestKind::DirectGet(_)) && self.members.iter().any(subscribes)
+    }
+
+    /// Returns whether it has a leader that reaches a quorum.
+    pub(super) fn is_led(&self, world: &World) -> bool {
+        self.leader.is_some_and(|leader| has_quorum(world, &self.members, leader))
+    }
+
+    /// Returns whether a server reaches a member that can be elected.
+    pub(super) fn reaches_candidate(&self, world: &World, from: ProcId) -> bool {
+        let mut reached = self.members.iter().filter(|it| can_talk(world, from, it.server));
+        reached.any(|it| has_quorum(world, &self.members, it.server))
+    }
+
+    /// Returns the availability of a request to a leader that has lost its quorum. It answers reads for the
+    /// seconds that it takes to notice.
+    pub(super) fn without_quorum(&self, world: &World, cell: &StatusCell) -> Availability {
+        let leader = self.members.iter().find(|it| Some(it.server) == self.leader);
+        let answers = leader.is_some_and(|leader| match cell.kind {
+            _ if !world.is_up(leader.server) => false,
+            RequestKind::Publish(_) => false,
+            RequestKind::Get(_) => !leader.is_leaderless(world),
+            RequestKind::DirectGet(_) | RequestKind::Pull { .. } => true,
+        });
+        if answers { Availability::Unstable } else { Availability::Fails }
     }
 
     /// Returns whether a server reaches a leader that has been replaced, but does not know it yet.

@@ -1,18 +1,17 @@
 //! After random faults, each cell of our status tables tells the truth. The judge is a clone of the world, in
 //! which the cell's app makes the real call: once for ✓, ✕ and "stale", and again and again for the answers
-//! that say what happens next. No judge uses the code that answers the cells.
+//! that say what happens next.
 //!
 //! `cargo xtask search status` tries other seeds.
+
+mod real_calls;
 
 use std::collections::BTreeSet;
 
 use windtunnel_console::Session;
-use windtunnel_engine::client::{Call, CallOutcome, Draft, OpId};
-use windtunnel_engine::kernel::{EventId, EventKind, ProcId, Rng};
-use windtunnel_engine::nats::api::{ApiError, Discard, StreamConfig};
-use windtunnel_engine::nats::subject::matches;
-use windtunnel_engine::server::{Frame, GroupRaft, LeafOp, META};
-use windtunnel_engine::world::{Addressee, Event, StreamView};
+use windtunnel_engine::client::Call;
+use windtunnel_engine::kernel::Rng;
+use windtunnel_engine::nats::api::{Discard, StreamConfig};
 use windtunnel_lesson::status_table::{RequestKind, StatusCell, StatusTable};
 use windtunnel_query::availability::Availability::{
     Election, Fails, Reconnect, Stale, Unstable, Works,
@@ -20,9 +19,10 @@ use windtunnel_query::availability::Availability::{
 use windtunnel_query::availability::{Availability, evaluate, state_digest};
 
 use super::*;
+use real_calls::{Series, request, stream_of, succeeds};
 
-const PLAYGROUND: &str = include_str!("../../../../../content/playgrounds/whole-picture.md");
-const LESSON: &str = include_str!("../../../../../content/lessons/putting-it-all-together.md");
+const PLAYGROUND: &str = include_str!("../../../../../../content/playgrounds/whole-picture.md");
+const LESSON: &str = include_str!("../../../../../../content/lessons/putting-it-all-together.md");
 
 /// A consumer that allows one unacknowledged message, and has two messages to deliver.
 const QUEUE: &str = "---\ntitle: Queue\nsummary: S\ntopology:\n  us-east: n1\n\
@@ -37,15 +37,6 @@ const REGIONS: [&str; 3] = ["us-east", "eu-west", "ap-south"];
 
 /// The number of faults and repairs in one run.
 const ROUNDS: usize = 6;
-
-/// The timeout of a call, which is longer than any round trip.
-const TIMEOUT: Span = Span::secs(4);
-
-/// The time between two calls of a series.
-const INTERVAL: Span = Span::millis(250);
-
-/// The length of a series, in which a leader can lose its quorum, and several elections can fail.
-const SERIES: Span = Span::secs(45);
 
 /// A world with a table.
 #[derive(Clone)]
@@ -130,7 +121,9 @@ impl Run {
             Works => succeeds(world, cell) && !self.is_left_behind(cell),
             Stale => succeeds(world, cell) && self.is_behind(cell),
             Fails => !succeeds(world, cell),
-            Unstable => Series::shows(world, cell, Series::fails_after_success),
+            Unstable => Series::shows(world, cell, |it| {
+                it.fails_after_success() || it.is_overtaken(it.closed_at)
+            }),
             Reconnect => Series::shows(world, cell, |it| it.waits_for(it.connected_at)),
             Election => Series::shows(world, cell, |it| it.waits_for(it.elected_at)),
         }
@@ -180,211 +173,6 @@ fn progress(world: &World, cell: &StatusCell) -> Option<Progress> {
     Some(progress)
 }
 
-/// Returns the stream that a cell's call is for.
-fn stream_of<'a>(world: &'a World, cell: &StatusCell) -> Option<StreamView<'a>> {
-    let (domain, _) = Addressee::parse(&cell.subject);
-    let cluster = world.addressed_cluster(world.process(&cell.app)?, domain)?;
-    match &cell.kind {
-        RequestKind::Publish(subject) => world.stream_for_subject(cluster, subject),
-        RequestKind::Get(stream)
-        | RequestKind::DirectGet(stream)
-        | RequestKind::Pull { stream, .. } => world.stream(cluster, stream),
-    }
-}
-
-/// Returns the call that a cell stands for. Only a publish has the `payload`.
-fn request(cell: &StatusCell, payload: &str) -> Input {
-    let text = match Addressee::parse(&cell.subject) {
-        (_, Addressee::Subject(_)) => payload,
-        (_, Addressee::Pull { .. }) => r#"{"batch":1,"no_wait":true}"#,
-        (_, Addressee::DirectGet { subject: Some(_), .. }) => "",
-        (_, Addressee::DirectGet { .. } | Addressee::Api(_)) => r#"{"seq":1}"#,
-    };
-    let message =
-        Draft { subject: cell.subject.clone(), text: text.to_owned(), ..Draft::default() };
-    let call = Call::Request { message, timeout: TIMEOUT, replies: 1 };
-    Input::Call { client: cell.app.clone(), call }
-}
-
-/// A real call.
-struct Attempt {
-    op: OpId,
-    made_at: Time,
-    /// True for a pull from a consumer that has messages to deliver. Otherwise, finding none is a success.
-    needs_message: bool,
-    end: Option<End>,
-}
-
-#[derive(Clone, Copy)]
-struct End {
-    /// The time at which the outcome was seen.
-    at: Time,
-    is_success: bool,
-}
-
-impl Attempt {
-    fn make(world: &mut World, cell: &StatusCell, payload: &str) -> Self {
-        let op = world.client(world.process(&cell.app).unwrap()).unwrap().next_op();
-        let needs_message = has_backlog(world, cell) == Some(true);
-        let is_refused = world.try_apply_input(&request(cell, payload)).is_err();
-        let end = is_refused.then_some(End { at: world.now(), is_success: false });
-        Self { op, made_at: world.now(), needs_message, end }
-    }
-
-    /// Looks for the outcome, unless it is known.
-    fn poll(&mut self, world: &World, cell: &StatusCell) {
-        if self.end.is_some() {
-            return;
-        }
-        let record = world.client(world.process(&cell.app).unwrap()).unwrap().op(self.op);
-        let is_success = match record.and_then(|it| it.outcome.as_deref()) {
-            Some(outcome @ CallOutcome::Replies(replies)) => {
-                let is_empty = replies.iter().all(|it| it.payload.is_empty());
-                let error = outcome.error();
-                error.is_none_or(|it| it.err_code == ApiError::NO_MESSAGE_FOUND.err_code)
-                    && !(self.needs_message && is_empty)
-            }
-            None if world.now() <= self.made_at + TIMEOUT => return,
-            _ => false,
-        };
-        self.end = Some(End { at: world.now(), is_success });
-    }
-
-    fn has_succeeded(&self) -> bool {
-        self.end.is_some_and(|it| it.is_success)
-    }
-
-    fn has_failed(&self) -> bool {
-        self.end.is_some_and(|it| !it.is_success)
-    }
-}
-
-/// Returns whether the consumer of a cell has messages that it has not delivered; `None` if there is none.
-fn has_backlog(world: &World, cell: &StatusCell) -> Option<bool> {
-    let RequestKind::Pull { stream, consumer } = &cell.kind else { return None };
-    let server = world.consumer(stream_of(world, cell)?.cluster, stream, consumer)?.best()?.server;
-    Some(world.server(server)?.consumer_info(world.now(), stream, consumer)?.num_pending > 0)
-}
-
-/// Makes the call of a cell on a clone, and returns whether it succeeds.
-fn succeeds(world: &World, cell: &StatusCell) -> bool {
-    let mut world = world.clone();
-    let mut attempt = Attempt::make(&mut world, cell, "hello");
-    while attempt.end.is_none() && world.step() {
-        attempt.poll(&world, cell);
-    }
-    attempt.has_succeeded()
-}
-
-/// The calls of a cell that its app repeats on a clone, in which nobody repairs anything.
-#[derive(Default)]
-struct Series {
-    attempts: Vec<Attempt>,
-    /// The time at which a server of the receiver first had a new leader.
-    elected_at: Option<Time>,
-    /// The time at which a connection on the call's way first opened, or passed on interest in its subject.
-    connected_at: Option<Time>,
-}
-
-impl Series {
-    /// Returns whether the series comes to satisfy a condition.
-    fn shows(world: &World, cell: &StatusCell, condition: impl Fn(&Self) -> bool) -> bool {
-        let old_leaders = known_leaders(world, cell);
-        let deadline = world.now() + SERIES;
-        let mut world = world.clone();
-        let mut series = Self::default();
-        while world.now() < deadline && !condition(&series) {
-            let first = EventId(world.sim().trace().len());
-            // A cell names no payload. The order lets a limit refuse the second call after the first.
-            for payload in ["", "hello"] {
-                series.attempts.push(Attempt::make(&mut world, cell, payload));
-            }
-            world.run_until(world.now() + INTERVAL);
-            for attempt in &mut series.attempts {
-                attempt.poll(&world, cell);
-            }
-            if !known_leaders(&world, cell).is_subset(&old_leaders) {
-                series.elected_at.get_or_insert(world.now());
-            }
-            if world.sim().trace().since(first).any(|it| is_connecting(&world, cell, it)) {
-                series.connected_at.get_or_insert(world.now());
-            }
-        }
-        condition(&series)
-    }
-
-    /// Returns whether a call fails although an earlier one succeeded. A mere recovery has the other order.
-    fn fails_after_success(&self) -> bool {
-        self.attempts.iter().skip_while(|it| !it.has_succeeded()).any(Attempt::has_failed)
-    }
-
-    /// Returns whether calls wait for an event: one that is made before it fails or ends only after it, and
-    /// one that is made after it succeeds.
-    fn waits_for(&self, event: Option<Time>) -> bool {
-        let Some(event) = event else { return false };
-        let (before, after) =
-            self.attempts.split_at(self.attempts.partition_point(|it| it.made_at < event));
-        let is_overtaken = before[0].end.is_some_and(|it| it.at >= event);
-        (is_overtaken || before.iter().any(Attempt::has_failed))
-            && after.iter().any(Attempt::has_succeeded)
-    }
-}
-
-/// A server's knowledge that a Raft group has a leader.
-#[derive(PartialEq, Eq, PartialOrd, Ord)]
-struct KnownLeader {
-    server: ProcId,
-    group: String,
-    term: u64,
-}
-
-/// Returns the leaders that the servers of a cell's stream know, of the groups that its call needs.
-fn known_leaders(world: &World, cell: &StatusCell) -> BTreeSet<KnownLeader> {
-    let mut known = BTreeSet::new();
-    let Some(stream) = stream_of(world, cell) else { return known };
-    let mut add = |server, group: &str, raft: Option<&GroupRaft>| {
-        let Some(raft) = raft else { return };
-        if raft.leader().is_some() && (!raft.is_leader() || raft.is_established()) {
-            known.insert(KnownLeader { server, group: group.to_owned(), term: raft.term() });
-        }
-    };
-    for replica in &stream.replicas {
-        add(replica.server, stream.name, replica.raft);
-        if matches!(cell.kind, RequestKind::Get(_)) {
-            add(replica.server, META, world.server(replica.server).unwrap().meta());
-        }
-    }
-    if let RequestKind::Pull { consumer, .. } = &cell.kind
-        && let Some(view) = world.consumer(stream.cluster, stream.name, consumer)
-    {
-        for replica in &view.replicas {
-            add(replica.server, consumer, replica.raft);
-        }
-    }
-    known
-}
-
-/// Returns whether an event opens a connection on the way of a cell's call, or is a leaf link's interest in
-/// its subject.
-fn is_connecting(world: &World, cell: &StatusCell, event: &Event) -> bool {
-    let app = world.process(&cell.app).unwrap();
-    let is_on_way = |process| {
-        let Some(stream) = stream_of(world, cell) else { return false };
-        let route = world.route(world.cluster_of(app).unwrap(), stream.cluster).unwrap();
-        process == app || route.iter().any(|it| world.processes_of(*it).any(|it| it == process))
-    };
-    match event.kind {
-        EventKind::Opened { peer, .. } => is_on_way(event.place) && is_on_way(peer),
-        EventKind::Arrived { sent, .. } => match world.sim().trace().get(sent).map(|it| &it.kind) {
-            Some(EventKind::Sent { frame: Frame::Leaf(LeafOp::Sub { subject, .. }), .. }) => {
-                matches(subject, &cell.subject) && is_on_way(event.place)
-            }
-            _ => false,
-        },
-        _ => false,
-    }
-}
-
 fn pick<T: Copy>(rng: &mut Rng, choices: &[T]) -> T {
     choices[rng.below(choices.len() as u64) as usize]
 }
@@ -416,7 +204,8 @@ fn each_cell_tells_what_the_real_call_gets() {
         let start = Run::new(text);
         let works = vec![Works; start.table.cells().count()];
         assert_eq!(start.answers(), works);
-        for seed in seeds::chosen_or(0..4) {
+        // 11 isolates an app's server, 16 leaves a leader alone, and 18 cuts off the leader's replies.
+        for seed in seeds::chosen_or(0..2).chain([11, 16, 18]) {
             let mut rng = Rng::new(seed);
             let mut run = start.clone();
             run.log.push(format!("seed {seed}"));
