@@ -17,7 +17,7 @@ use windtunnel_model::lesson::LessonView;
 use windtunnel_player::host::PreparedContent;
 use windtunnel_player::saved::SavedWork;
 use windtunnel_player::what_if::WhatIf;
-use windtunnel_player::{Opened, Player, PlayerCommand};
+use windtunnel_player::{Opened, PlayerCommand};
 
 use super::autosave::{Autosave, Session};
 use super::catalog;

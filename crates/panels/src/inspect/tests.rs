@@ -97,6 +97,8 @@ fn one_of_each(world: &World) -> Vec<Entity> {
 fn every_kind_of_thing_can_be_inspected() {
     let world = &mut with_consumer();
     run(world, "nats stream add COPY --mirror ORDERS --defaults");
+    // The mirror creates its consumer after a short delay.
+    world.run_until(world.now() + Span::secs(2));
     let origin = inspect(world, &stream_in(US, "ORDERS"), DEFAULT_ROWS, &[]);
     assert_contains(&format!("{origin:?}"), "internal, for mirror COPY");
     let mirror = format!("{:?}", inspect(world, &stream_in(US, "COPY"), DEFAULT_ROWS, &[]));

@@ -256,9 +256,21 @@ fn cells_ranges_and_badges_are_true_of_the_streams() {
     }
     assert!(failures.is_empty(), "{} failures:\n{}", failures.len(), failures.join("\n"));
     if seeds::are_default() {
-        for count in [Count::RemovedUnread, Count::DoneTwice] {
-            assert!(shown.contains(&count), "no visitor has seen {count:?}");
-        }
+        assert!(shown.contains(&Count::RemovedUnread), "no visitor has seen a removed message");
+    }
+}
+
+/// Random visitors rarely cause this harm.
+#[test]
+fn the_badges_count_the_tasks_that_were_processed_twice() {
+    let mut player = open_playground("work-queue");
+    player.run_ok("nats consumer edit TASKS mail --wait 1s -f");
+    player.wait(20);
+    for (width, height) in SIZES {
+        player.resize(width, height);
+        let stage = player.stage();
+        let shown = check_stage(player.world(), &stage).unwrap();
+        assert!(shown.contains(&Count::DoneTwice), "{shown:?}");
     }
 }
 

@@ -127,6 +127,8 @@ pub(super) struct Series {
     /// The time at which a server on the way first dropped its path to a crashed one. A table shows the paths
     /// as they are, but a call can be slower than that news.
     pub(super) closed_at: Option<Time>,
+    /// True if chance gave the app a new server, or the receiver a new leader, that has a broken link.
+    is_unlucky: bool,
 }
 
 impl Series {
@@ -152,8 +154,9 @@ impl Series {
             for attempt in &mut series.attempts {
                 attempt.poll(&world, cell);
             }
-            if !known_leaders(&world, cell).is_subset(&old_leaders) {
+            for known in known_leaders(&world, cell).difference(&old_leaders) {
                 series.elected_at.get_or_insert(world.now());
+                series.is_unlucky |= known.is_itself && has_broken_link(&world, known.server);
             }
             for event in world.sim().trace().since(first) {
                 series.note(&world, cell, event);
@@ -180,6 +183,9 @@ impl Series {
         if way.contains(&event.place) && way.contains(&peer) {
             time.get_or_insert(world.now());
         }
+        if matches!(event.kind, EventKind::Opened { .. }) && event.place == app {
+            self.is_unlucky |= has_broken_link(world, peer);
+        }
     }
 
     /// Returns whether an event came before the first call had ended.
@@ -193,14 +199,19 @@ impl Series {
     }
 
     /// Returns whether calls wait for an event: one that is made before it fails or ends only after it, and
-    /// one that is made after it succeeds.
+    /// one that is made after it succeeds, unless the event has put another fault in its way.
     pub(super) fn waits_for(&self, event: Option<Time>) -> bool {
         let Some(event) = event else { return false };
         let (before, after) =
             self.attempts.split_at(self.attempts.partition_point(|it| it.made_at < event));
         let is_held_up = self.is_overtaken(Some(event)) || before.iter().any(Attempt::has_failed);
-        is_held_up && after.iter().any(Attempt::has_succeeded)
+        is_held_up && (self.is_unlucky || after.iter().any(Attempt::has_succeeded))
     }
+}
+
+/// Returns whether a fault separates a server from another one that runs.
+fn has_broken_link(world: &World, server: ProcId) -> bool {
+    world.servers().any(|(other, _, _)| world.is_up(other) && world.is_cut_off(server, other))
 }
 
 /// Returns whether an event sends interest in a subject over a leaf link.
@@ -218,6 +229,8 @@ struct KnownLeader {
     server: ProcId,
     group: String,
     term: u64,
+    /// True if the server is that leader.
+    is_itself: bool,
 }
 
 /// Returns the leaders that the servers of a cell's stream know, of the groups that its call needs.
@@ -227,7 +240,8 @@ fn known_leaders(world: &World, cell: &StatusCell) -> BTreeSet<KnownLeader> {
     let mut add = |server, group: &str, raft: Option<&GroupRaft>| {
         let Some(raft) = raft else { return };
         if raft.leader().is_some() && (!raft.is_leader() || raft.is_established()) {
-            known.insert(KnownLeader { server, group: group.to_owned(), term: raft.term() });
+            let (term, is_itself) = (raft.term(), raft.is_leader());
+            known.insert(KnownLeader { server, group: group.to_owned(), term, is_itself });
         }
     };
     for replica in &stream.replicas {
