@@ -92,6 +92,47 @@ fn a_backup_includes_consumers_on_other_servers_than_the_leader() {
     }
 }
 
+/// Deletes and restores the stream `Q`, and asserts that its one message is back and outlasts an election.
+#[track_caller]
+fn assert_message_comes_back(console: &mut TestConsole) {
+    console.assert_done("nats stream rm Q -f");
+    console.assert_done("nats stream restore q");
+    console.wait(Span::secs(5));
+    console.assert_output("nats stream get Q 1", &["the task"]);
+    console.assert_done("nats stream cluster step-down Q");
+    console.wait(Span::secs(15));
+    console.assert_output("nats stream get Q 1", &["the task"]);
+}
+
+#[test]
+fn a_restored_work_queue_keeps_a_task_that_has_reached_max_deliver() {
+    let mut console = TestConsole::after(&[
+        "nats stream add Q --subjects q --retention work --replicas 3 --defaults",
+        "nats consumer add Q c --pull --ack explicit --wait 1s --max-deliver 1 --defaults",
+        "nats pub q 'the task' -J",
+        "nats consumer next Q c --no-ack",
+    ]);
+    console.wait(Span::secs(3));
+    console.assert_done("nats stream backup Q q");
+    assert_message_comes_back(&mut console);
+}
+
+#[test]
+fn an_interest_stream_that_is_restored_without_its_consumers_keeps_its_messages() {
+    let mut console = TestConsole::after(&[
+        "nats stream add Q --subjects q --retention interest --replicas 3 --defaults",
+        "nats consumer add Q c --pull --ack explicit --defaults",
+        "nats pub q 'the task' -J",
+        "nats stream backup Q q --no-consumers",
+    ]);
+    assert_message_comes_back(&mut console);
+    // A new consumer releases it as usual.
+    console.assert_done("nats consumer add Q c --pull --ack explicit --defaults");
+    console.assert_output("nats consumer next Q c", &["the task"]);
+    console.wait(Span::secs(1));
+    console.assert_output("nats stream state Q", &["Messages: 0"]);
+}
+
 #[test]
 fn an_impossible_restore_prints_an_error() {
     let mut console = TestConsole::after(SETUP);

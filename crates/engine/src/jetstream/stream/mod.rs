@@ -217,6 +217,8 @@ pub struct Stream {
     /// The transform for the subjects of republished messages.
     republish: Option<Arc<Transform>>,
     promotion: Option<Arc<Promotion>>,
+    /// The last sequence of the backup that it was restored from; 0 if there was none.
+    last_restored_seq: u64,
 }
 
 impl Stream {
@@ -234,6 +236,7 @@ impl Stream {
             transform: None,
             republish: None,
             promotion: None,
+            last_restored_seq: 0,
         };
         stream.compile_transforms();
         stream

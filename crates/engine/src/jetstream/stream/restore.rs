@@ -32,6 +32,12 @@ impl Stream {
             stream.record_position(stored.headers.as_ref());
         }
         stream.store.skip_to(backup.state.last_seq);
+        stream.last_restored_seq = backup.state.last_seq;
         stream
+    }
+
+    /// Returns whether the message with this sequence came from a backup.
+    pub(crate) const fn is_from_backup(&self, seq: u64) -> bool {
+        seq <= self.last_restored_seq
     }
 }

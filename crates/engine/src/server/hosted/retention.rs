@@ -135,9 +135,22 @@ impl LedStream<'_> {
         };
         let messages = self.stream.store().iter_from(0);
         let unneeded = messages.filter(|message| {
-            (!is_work_queue || is_taken(&message.subject)) && !self.needs(message)
+            (!is_work_queue || is_taken(&message.subject))
+                && !self.needs(message)
+                && !self.is_kept_by_backup(message)
         });
         self.remove(unneeded.map(|message| message.seq).collect(), effects);
+    }
+
+    /// Returns whether a message was restored, and no consumer's ack floor has passed it. A backup can lack the
+    /// consumers, and in a cluster it does not say which messages they have given up. nats-server keeps
+    /// these (`checkStateForInterestStream`).
+    fn is_kept_by_backup(&self, message: &StoredMessage) -> bool {
+        let has_acknowledged = |hosted: &HostedConsumer| {
+            hosted.consumer.matches(&message.subject)
+                && message.seq <= hosted.consumer.ack_floor().sseq
+        };
+        self.stream.is_from_backup(message.seq) && !self.consumers.values().any(has_acknowledged)
     }
 
     /// Removes messages that no consumer needs any more, from this sequence on, after a consumer was deleted
