@@ -4,12 +4,15 @@ use windtunnel_engine::kernel::{LinkSpec, ProcState};
 use windtunnel_engine::nats::api::ConsumerInfo;
 use windtunnel_engine::world::{ConsumerView, Fault, StreamView};
 use windtunnel_model::{AppPill, LinkLine, LinkState, ServerHex, Stage, StreamRow};
+use windtunnel_query::Entity;
 use windtunnel_query::faults::faults_besides_state;
 use windtunnel_query::format::{count, link_properties, list};
 use windtunnel_query::names::{Names, served_stream_name};
 
+use super::consumer_words::has_lane;
+
 /// Describes the stage in a few sentences: its parts and their state.
-pub(super) fn summary(names: Names<'_>, stage: &Stage) -> String {
+pub(super) fn summary(names: Names<'_>, consumers: &[ConsumerView<'_>], stage: &Stage) -> String {
     let mut sentences = Vec::new();
     let mut add = |heading: &str, items: Vec<String>| {
         if !items.is_empty() {
@@ -19,9 +22,17 @@ pub(super) fn summary(names: Names<'_>, stage: &Stage) -> String {
     let with = |name: &str, number, noun| format!("{name} with {}", count(number, noun));
     let clusters = names.world().topology().clusters.iter();
     let heading = if clusters.len() == 1 { "One cluster" } else { "Clusters" };
-    add(heading, clusters.map(|it| with(&it.name, it.servers.len() as u64, "server")).collect());
-    let streams = stage.stream_rows.iter();
-    add("Streams", streams.map(|row| with(row.stream_name(), row.messages, "message")).collect());
+    if !stage.is_frameless {
+        let servers = clusters.map(|it| with(&it.name, it.servers.len() as u64, "server"));
+        add(heading, servers.collect());
+    }
+    add("Streams", stage.stream_rows.iter().map(stream_extent).collect());
+    let cards = stage.stream_rows.iter().filter_map(|row| row.card.as_ref());
+    add("Contents", cards.flat_map(|card| &card.rows).map(|row| row.a11y.clone()).collect());
+    let drawn = consumers.iter().filter(|consumer| has_drawn_lane(stage, consumer));
+    add("Consumers", drawn.filter_map(position).collect());
+    let working = stage.flows.iter().filter(|flow| !flow.state.is_bad());
+    add("Copies", working.map(|flow| flow.a11y.clone()).collect());
     add("Apps", stage.apps.iter().map(|app| names.name(app.process)).collect());
     let mut faults = Vec::new();
     for server in stage.servers.iter().filter(|server| server.state != ProcState::Up) {
@@ -30,7 +41,38 @@ pub(super) fn summary(names: Names<'_>, stage: &Stage) -> String {
     faults.extend(stage.links.iter().filter(|l| l.state != LinkState::Ok).map(|l| l.a11y.clone()));
     faults.extend(stage.flows.iter().filter(|f| f.state.is_bad()).map(|f| f.a11y.clone()));
     add("Faults", faults);
+    let harm = stage.clusters.iter().flat_map(|cluster| &cluster.harm);
+    add("Harm", harm.map(|badge| badge.pill.label.text.clone()).collect());
     sentences.join(" ")
+}
+
+/// Describes how many messages a stream has, and its last sequence if that does not follow from it.
+fn stream_extent(row: &StreamRow) -> String {
+    let text = format!("{} with {}", row.stream_name(), count(row.messages, "message"));
+    if row.messages == 0 || row.last_seq == row.messages {
+        return text;
+    }
+    format!("{text} up to number {}", row.last_seq)
+}
+
+fn has_drawn_lane(stage: &Stage, consumer: &ConsumerView<'_>) -> bool {
+    let entity = Entity::consumer(consumer.cluster, consumer.stream, consumer.name);
+    let mut marks = stage.stream_rows.iter().flat_map(|row| &row.consumers);
+    has_lane(consumer) && marks.any(|mark| mark.lane.is_some() && mark.entity == entity)
+}
+
+/// Describes how far a consumer has got. Returns `None` if no server has it.
+fn position(view: &ConsumerView<'_>) -> Option<String> {
+    let consumer = view.best()?.consumer;
+    let delivered = consumer.delivered();
+    if delivered.dseq == 0 {
+        return Some(format!("{} has delivered nothing", view.name));
+    }
+    let text = format!("{} has reached number {}", view.name, delivered.sseq);
+    Some(match consumer.pending().count() as u64 {
+        0 => text,
+        unacknowledged => format!("{text} with {} pending", count(unacknowledged, "ack")),
+    })
 }
 
 /// Describes a server and its state. `replica` has the words for its row, if it has one.

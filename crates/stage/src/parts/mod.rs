@@ -179,7 +179,7 @@ pub fn build(
     add_links(cx, &mut placer, &mut stage);
     flows::add_counts(cx, &mut placer, &mut stage.flows);
     links::label_selected_and_hovered(cx, &mut placer, &mut stage.links);
-    stage.summary = a11y::summary(names, &stage);
+    stage.summary = a11y::summary(names, &consumers, &stage);
     stage.legend = Legend::new(&stage);
     stage.solid = attention.solid().to_vec();
     stage.tints = tints.take();

@@ -8,6 +8,7 @@ mod lesson_stages;
 mod scene;
 mod servers;
 mod shapes;
+mod summary;
 
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::world::faults::CRASH;

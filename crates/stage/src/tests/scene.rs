@@ -59,7 +59,7 @@ impl Scene {
         Self::from_file(&format!("playgrounds/{name}.md"))
     }
 
-    fn from_file(file: &str) -> Self {
+    pub(super) fn from_file(file: &str) -> Self {
         let playground = read_lesson(file);
         let mut scene = Self::new(playground.initial_world().unwrap());
         scene.slots.draw = playground.draw;
