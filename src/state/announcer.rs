@@ -17,6 +17,8 @@ const DELAY: Duration = Duration::from_millis(500);
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Topic {
     Playback,
+    /// The one of two compared runs that is on the stage.
+    ShownRun,
     /// The text with which a lesson's step begins.
     NewStep,
     Caption,

@@ -32,7 +32,8 @@ pub(crate) fn Scoreboard() -> impl IntoView {
 fn spoken_summary(pair: &PairModel) -> String {
     let [original_title, changed_title] = RUN_TITLES;
     let mut lines = vec!["Scoreboard".to_owned()];
-    lines.extend(pair.settings.last().cloned());
+    let settings = RUN_TITLES.iter().zip(&pair.settings);
+    lines.extend(settings.map(|(title, setting)| format!("{title}: {setting}")));
     lines.extend(pair.warnings.iter().cloned());
     for ScoreRow { label, subject, cells: [original, changed], differs, .. } in
         &pair.scoreboard.rows

@@ -3,7 +3,11 @@
 use leptos::prelude::*;
 use windtunnel_player::what_if::WhatIf;
 
+use super::RUN_TITLES;
 use crate::actions::names::named_phrase;
+use crate::browser::dom::focus_first;
+use crate::browser::focus;
+use crate::state::announcer::Topic;
 use crate::state::handle::PlayerHandle;
 use crate::widgets::translation::phrase;
 
@@ -13,6 +17,13 @@ pub(crate) fn RunSwitch() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let pair = Memo::new(move |_| player.what_if.read().pair.clone());
     let names = Memo::new(move |_| pair.get().map(|pair| pair.names));
+    announce_shown_run(player);
+    Effect::new(move || {
+        // The menu has closed, and its button would only start another comparison.
+        if names.read().is_some() && focus::is_focused(".what-if > summary") {
+            request_animation_frame(|| focus_first(".run-switch [aria-pressed=true]"));
+        }
+    });
     let button = move |name: String, is_changed: bool| {
         let is_shown = move || {
             !player.shows_outcomes()
@@ -71,4 +82,15 @@ pub(crate) fn RunSwitch() -> impl IntoView {
         </div>
     }
     .into_any()
+}
+
+/// Announces which run is on the stage, since both may have the same caption.
+fn announce_shown_run(player: PlayerHandle) {
+    player.announcer.watch(Topic::ShownRun, move || {
+        let what_if = player.what_if.read();
+        let pair = what_if.pair.as_ref().filter(|_| what_if.slide.is_none())?;
+        let index = usize::from(pair.shows_changed);
+        let run = format!("{}: {}", RUN_TITLES[index], pair.settings[index]);
+        (!player.shows_outcomes()).then_some(run)
+    });
 }

@@ -21,7 +21,10 @@ test("a chapter fits a phone, shows its code and its HTML, and works offline", a
   await page.emulateMedia({ reducedMotion: "no-preference" });
   await page.goto(host.url + CHAPTER);
 
-  const raise = button(await scrollTo("history"), "Raise the mug price");
+  // A screen reader names the group when the focus enters it.
+  const title = await page.locator("wind-tunnel").first().getAttribute("title");
+  const history = (await scrollTo("history")).getByRole("group", { name: title, exact: true });
+  const raise = button(history, "Raise the mug price");
   await expect(raise).toBeVisible();
   await expectToFit();
   expect(host.served.filter(({ file }) => file.endsWith(".wasm"))).toEqual([]);

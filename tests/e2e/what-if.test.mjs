@@ -48,8 +48,9 @@ test("a what-if compares a talk with R1; a key switches, and a reload keeps the 
   await openWhatIf(page, "leader-dies-before-the-ack");
   await expect(button(page, "R1")).toBeVisible();
   expect(await accessibilityFindings(page), "the menu").toEqual([]);
-  await button(page, "R1").click();
+  await button(page, "R1").press("Enter");
   await shown(page, "both");
+  await expect(button(page, "both")).toBeFocused();
   await expect(values(page, "Stream stopped at the end")).toHaveText(["no", "yes"]);
   await expect(announced(page)).toContainText(/Stream stopped at the end.*As it ran: no\. What if: yes/);
   await expect(page.getByTestId("outcomes").getByRole("img", { name: /ORDERS/ })).toHaveCount(2);
@@ -64,6 +65,7 @@ test("a what-if compares a talk with R1; a key switches, and a reload keeps the 
   expect(await accessibilityFindings(page), "the pair").toEqual([]);
   await page.keyboard.press("w");
   await shown(page, "original");
+  await expect(announced(page)).toContainText(/^As it ran: .*3/);
   await page.reload();
   await started(page);
   await shown(page, "original");

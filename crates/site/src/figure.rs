@@ -12,7 +12,7 @@ pub(crate) fn draw(player: &mut Player, address: &str, max_picture_height: f64) 
     let pictures = FIGURE_WIDTHS.map(|width| picture(player, width, max_picture_height));
     let model = player.view_model();
     html! {
-        div .figure {
+        div .figure role="group" aria-label=[model.playground.as_ref().map(|it| &it.title)] {
             div .figure__stage.needs-styles translate="no" hidden {
                 (patterns())
                 @for picture in pictures { (picture) }

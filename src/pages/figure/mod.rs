@@ -71,8 +71,10 @@ pub(super) fn Figure(
     let skipped = Memo::new(move |_| player.model.read().playback.skipped.clone());
     // Encoding a run takes time, so it waits until the link is about to be used.
     let href = RwSignal::new("./".to_owned());
+    // The figures of an article have buttons with the same names.
+    let title = Memo::new(move |_| Some(player.model.read().playground.as_ref()?.title.clone()));
     view! {
-        <div class="figure">
+        <div class="figure" role="group" aria-label=title>
             <Picture/>
             <LiveChart/>
             <div class="figure__caption">
