@@ -1,5 +1,6 @@
-// The page on its own in WebKit: a lesson, a link from Chromium, and the style sheet.
+// The page on its own in WebKit: a lesson, a chapter, a talk, a link from Chromium, and the style sheet.
 
+import { Key } from "selenium-webdriver";
 import { learn } from "../e2e/support/course.mjs";
 import { button, enter, fault, open, publishAndRest, run, status } from "../e2e/support/page.mjs";
 import { started } from "../e2e/support/wait.mjs";
@@ -12,6 +13,31 @@ test("a lesson is taken to its end", { tag: "@full" }, async ({ webkit, site }) 
   await webkit.waitForSelector(".stage__svg .server");
   await learn(webkit);
   await webkit.waitForSelector('[data-testid="next-lesson"]');
+});
+
+test("a chapter's experiment runs, and its chart follows the slider", { tag: "@full" }, async ({
+  webkit,
+  site,
+}) => {
+  await webkit.goto(`${site.url}chapter-retention.html`);
+  const element = 'wind-tunnel[figure="retention-backlog"]';
+  await webkit.evaluate((element) => document.querySelector(element).scrollIntoView(), element);
+  await webkit.enterFrame("embed=1", element);
+  await webkit.locator("#figure-play").press(Key.ENTER);
+  await started(webkit);
+  await webkit.locator("[type=range]").press(Key.END);
+  await webkit.waitForSelector(".chart-mark-label", "5 s");
+  await webkit.waitForFunction(() => Number(document.querySelector(".live-chart b").textContent) > 4);
+});
+
+test("a prepared what-if shows its answer", { tag: "@full" }, async ({ webkit, site }) => {
+  await webkit.goto(`${site.url}talk-quorum-lost.html?present=1`);
+  await started(webkit);
+  await webkit.locator("#stage").press("w");
+  await webkit.locator(".what-if__questions button").press(Key.ENTER);
+  await webkit.locator(".prepared h2").press(Key.PAGE_DOWN);
+  await webkit.waitForSelector(".prepared__answer", "three of five are still a majority");
+  await webkit.waitForSelector(".outcome--changed svg", "ORDERS");
 });
 
 test("a link from Chromium leads to the same events", { tag: "@full" }, async ({ page, webkit }) => {

@@ -59,6 +59,20 @@ async function firstVisit(what, address, options) {
   await close();
 }
 
+/** Measures the first figure of a chapter, which loads the engine once it is pressed. */
+async function chapter() {
+  const { page, close } = await newTab();
+  await page.goto(`${host.url}chapter-key-value.html`, { waitUntil: "commit" });
+  const paint = () => performance.getEntriesByName("first-contentful-paint")[0]?.startTime;
+  const readable = seconds(await until(page, paint));
+  const figure = page.locator("wind-tunnel").first().frameLocator("iframe");
+  await figure.getByRole("button").first().click();
+  await figure.locator("html[data-started]").waitFor();
+  const runs = seconds(await page.evaluate(() => performance.now()));
+  console.log(`| a chapter, with its first figure pressed | ${readable} | ${runs} | ${traffic()} |`);
+  await close();
+}
+
 async function secondVisit() {
   const { page, slowDown, close } = await newTab({ isSlow: false, hasWorker: true });
   await page.goto(host.url);
@@ -96,6 +110,7 @@ const browser = await launch();
 try {
   console.log("| | text visible | simulator ready | with gzip |\n|---|---:|---:|---:|");
   await firstVisit("the start page", "");
+  await chapter();
   await firstVisit("a lesson", LESSON);
   await firstVisit("a playground", "playground-key-value.html");
   await firstVisit("an untouched embed", EMBED, { starts: false });

@@ -76,26 +76,29 @@ export class WebKitPage {
     return this.#driver.findElements(By.css(selector));
   }
 
-  /** Returns an object whose `click()` waits until the element can take it, as Playwright's does. */
+  /** Returns an object whose `click()` and `press(key)` wait until the element is ready, as in Playwright. */
   locator(selector) {
-    const click = async () => {
+    const attempt = (act) => async () => {
       try {
         await drawn(this);
-        await this.#driver.findElement(By.css(selector)).click();
+        await act(this.#driver.findElement(By.css(selector)));
         return true;
       } catch (reason) {
         if (!NOT_READY.some((kind) => reason instanceof kind)) throw reason;
         return false;
       }
     };
-    return { click: () => until(click, `a click on ${selector}`) };
+    const perform = (act, what) => until(attempt(act), `${what} on ${selector}`);
+    return {
+      click: () => perform((element) => element.click(), "a click"),
+      press: (key) => perform((element) => element.sendKeys(key), "a key press"),
+    };
   }
 
-  /** Enters the only frame, which may be in a <wind-tunnel>, once it has loaded an address with this text. */
-  async enterFrame(text = "embed=1") {
-    const find = () =>
-      (document.querySelector("wind-tunnel")?.shadowRoot ?? document).querySelector("iframe");
-    await this.#driver.switchTo().frame((await this.waitForFunction(find)).jsonValue());
+  /** Enters the frame of `host`, or else the only one, once it has loaded an address with this text. */
+  async enterFrame(text = "embed=1", host = "wind-tunnel") {
+    const find = (host) => (document.querySelector(host)?.shadowRoot ?? document).querySelector("iframe");
+    await this.#driver.switchTo().frame((await this.waitForFunction(find, host)).jsonValue());
     await this.waitForFunction(
       (text) => location.href.includes(text) && document.readyState === "complete",
       text,
