@@ -27,43 +27,22 @@ macro_rules! guide {
 }
 
 /// All guides, in the order in which they are listed, below their headings. The first group needs none.
-pub(crate) const GROUPS: &[(Option<&str>, &[Guide])] = &[
-    (None, FIRST),
-    (Some("For authors"), AUTHORS),
-    (Some("Reference"), REFERENCE),
-    (Some("About Windtunnel"), ABOUT),
-];
+pub(crate) const GROUPS: &[(Option<&str>, &[Guide])] =
+    &[(None, FIRST), (Some("Reference"), REFERENCE), (Some("About Windtunnel"), ABOUT)];
 
-/// What a new user reads.
+/// One guide for each kind of user.
 pub(crate) const FIRST: &[Guide] = &[
-    guide!("explore", "store a value, follow its message, and crash a server"),
-    guide!("course", "add a figure, a playground or a lesson to your own page"),
+    guide!("explore", "follow a message, crash a server, and ask what if"),
+    guide!("course", "embed a lesson or a playground, or write your own"),
     guide!("class", "play through a server crash and answer questions about it"),
-    guide!("glossary", "JetStream terms and the symbols on the stage"),
-];
-
-/// The guide that most authors need.
-pub(crate) const FIGURES: Guide =
-    guide!("figures", "one idea in your own page, with your own captions");
-
-/// One guide for each thing that an author can write.
-const AUTHORS: &[Guide] = &[
-    FIGURES,
-    guide!("write-a-lesson", "steps, questions and tasks, from a template or a copy"),
-    guide!("write-a-playground", "a simulation with your own buttons and sliders"),
-    guide!("write-homework", "a design task with your own tests"),
+    guide!("figures", "one idea in your own page, with your own captions"),
 ];
 
 const REFERENCE: &[Guide] = &[
-    guide!("features", "everything the page can do"),
+    guide!("glossary", "JetStream terms and the symbols on the stage"),
     guide!("embedding", "embeds, their events, SCORM and self-hosting"),
     guide!("lessons", "all blocks, controls, faults and conditions"),
-    guide!("presenting", "how to prepare and give a talk"),
     guide!("programs", "Python and JavaScript in the page"),
-    guide!("regions", "mirrors, failover and gateways"),
-    guide!("results", "what was lost or processed twice"),
-    guide!("what-if", "the same run with one thing changed"),
-    guide!("diagnoses", "what became of a message, and why"),
     guide!("simplified", "the known differences from nats-server"),
     guide!("limits", "how large a run, a link or a lesson can be"),
     guide!("accessibility", "what was tested, and what falls short"),

@@ -262,10 +262,10 @@ fn embed() -> Markup {
 fn guide_links() -> Markup {
     html! {
         ul .start__card.start__links {
-            @for guide in guides::FIRST.iter().chain([&guides::FIGURES]) {
+            @for guide in guides::FIRST {
                 li { a href=(page::for_guide(guide.name)) title=(guide.about) { (guide.title()) } }
             }
-            li { a href=(page::for_guide("features")) { "Reference" } }
+            li { a href=(page::for_guide("glossary")) { "Glossary" } }
         }
     }
 }

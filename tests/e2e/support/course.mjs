@@ -17,7 +17,7 @@ export const TEMPLATE = read("content/templates/lesson.md");
 export const PLAYGROUND = read("content/templates/playground.md");
 
 /** The challenge in the guide for authors: two sliders, and two tests. */
-export const HOMEWORK = /````markdown\n([\s\S]*?)````/.exec(read("docs/write-homework.md"))[1];
+export const HOMEWORK = /````markdown\n([\s\S]*?)````/.exec(read("docs/course.md"))[1];
 
 /** Returns the fragment of a link that holds a lesson. */
 export const fragment = (text) => `#md=1.${deflateRawSync(text).toString("base64url")}`;

@@ -200,8 +200,8 @@ fn a_test_names_what_the_learner_has_deleted() {
 
 #[test]
 fn the_homework_of_the_guide_passes_its_check() {
-    let guide = read_text("docs/write-homework.md");
-    let text = guide.split("````").nth(1).unwrap().trim_start_matches("markdown\n");
+    let guide = read_text("docs/course.md");
+    let text = guide.split("````markdown\n").nth(1).unwrap().split("````").next().unwrap();
     check_designs(&read("homework.md", text), 0);
 }
 

@@ -303,7 +303,7 @@ fn a_lesson_whose_solution_does_something_else_fails() {
 
 #[test]
 fn the_conditions_in_the_guide_are_understood() {
-    let guides = ["lessons", "write-a-lesson", "write-a-playground", "write-homework"];
+    let guides = ["lessons", "course"];
     let guide = guides.map(|name| read_text(format!("docs/{name}.md"))).concat();
     let code = guide.lines().flat_map(|line| line.split('`').skip(1).step_by(2));
     let looks_like_condition = |text: &str| {

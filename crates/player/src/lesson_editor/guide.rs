@@ -3,14 +3,11 @@
 use pulldown_cmark::{Event, HeadingLevel, Options, Parser, Tag};
 
 const FIGURE: &str = include_str!("../../../../docs/figures.md");
-const PLAYGROUND: &str = include_str!("../../../../docs/write-a-playground.md");
-const LESSON: &str = include_str!("../../../../docs/write-a-lesson.md");
+const COURSE: &str = include_str!("../../../../docs/course.md");
 const REFERENCE: &str = include_str!("../../../../docs/lessons.md");
 /// The headings with which the short references of figures, playgrounds and lessons begin, and the full one.
 const PARTS: [&str; 4] =
-    ["## The file", "## A playground in short", "## In short", "## Front matter"];
-/// The heading that ends the short reference of lessons. The rest of that guide follows the full one.
-const ADVICE: &str = "## Goals for every learner";
+    ["## The file", "## A playground in short", "## A lesson in short", "## Front matter"];
 
 /// A piece of the guide.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -23,15 +20,21 @@ pub enum Node {
 
 /// Returns the short references of figures, playgrounds and lessons, and the full one.
 pub fn parts() -> [Vec<Node>; 4] {
-    let (lesson, advice) = from_heading(LESSON, PARTS[2]).split_once(ADVICE).unwrap_or_default();
-    let full = [from_heading(REFERENCE, PARTS[3]), "\n", ADVICE, advice].concat();
-    [from_heading(FIGURE, PARTS[0]), from_heading(PLAYGROUND, PARTS[1]), lesson, full.as_str()]
+    let figure = from_heading(FIGURE, PARTS[0]);
+    let full = from_heading(REFERENCE, PARTS[3]);
+    [figure, section_of_course(PARTS[1]), section_of_course(PARTS[2]), full]
         .map(|part| children(&mut Parser::new_ext(part, Options::ENABLE_TABLES), "td"))
 }
 
 /// Returns a guide from a heading to its end.
 fn from_heading(guide: &'static str, heading: &str) -> &'static str {
     &guide[guide.find(heading).unwrap_or(0)..]
+}
+
+/// Returns the guide for a course's author from a heading up to the next one.
+fn section_of_course(heading: &str) -> &'static str {
+    let rest = from_heading(COURSE, heading);
+    rest.split_once("\n## ").map_or(rest, |(section, _)| section)
 }
 
 /// Reads up to the end of the element that has just begun. `cell` is the name of a table's cells in it.
@@ -86,7 +89,7 @@ mod tests {
 
     #[test]
     fn the_examples_of_the_short_reference_can_be_used() {
-        let (short, _) = from_heading(LESSON, PARTS[2]).split_once(ADVICE).unwrap();
+        let short = section_of_course(PARTS[2]);
         let mut count = 0;
         for row in short.lines().filter(|line| line.starts_with("| `")) {
             let code: Vec<&str> = row.split('`').skip(1).step_by(2).collect();
@@ -101,7 +104,8 @@ mod tests {
         assert!(count > 10);
 
         let (front, _) = playground::TEMPLATE.split_once("```controls").unwrap();
-        let block = PLAYGROUND.split("````text\n").nth(1).unwrap().split("````").next().unwrap();
+        let short = section_of_course(PARTS[1]);
+        let block = short.split("````text\n").nth(1).unwrap().split("````").next().unwrap();
         assert_eq!(Review::new(&format!("{front}{block}"), Audience::Author).finish().findings, []);
     }
 }

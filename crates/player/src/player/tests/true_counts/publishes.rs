@@ -1,5 +1,5 @@
-//! Counts the publishes of a run again, from the frames between clients and servers, by the rules of
-//! `docs/results.md`.
+//! Counts the publishes of a run again, from the frames between clients and servers, by the rules under
+//! *Counts* in `docs/lessons.md`.
 
 use std::collections::{BTreeMap, BTreeSet};
 
