@@ -1,6 +1,7 @@
 // Embeds in a course on another origin: the element <wind-tunnel>, the messages of a plain frame, and a
 // sandboxed frame. What the messages mean for score and state is tested natively, in crates/player/src/host.
 
+import { readFileSync } from "node:fs";
 import { accessibilityFindings } from "./support/accessibility.mjs";
 import { AS_SHOWN, test as base, expect } from "./support/fixtures.mjs";
 import { add, button, clock, enter, openTab, output, rest } from "./support/page.mjs";
@@ -307,6 +308,30 @@ test("a plain frame hears its parent, and refuses what is malformed", async ({
   expect(await page.evaluate(() => history.length)).toBe(entries);
   expect(await page.evaluate(() => heard.filter(({ type }) => type === "error"))).toEqual([]);
 });
+
+/**
+ * The conversations that later versions must still understand, by the address of their frame. In each turn,
+ * the host sends or hears a message, or the learner presses a button. "…" stands for any string.
+ */
+const CONVERSATIONS = JSON.parse(
+  readFileSync(new URL("../compatibility/protocol.json", import.meta.url), "utf8"),
+  (_, value) => (value === "…" ? expect.any(String) : value),
+);
+
+for (const [address, turns] of Object.entries(CONVERSATIONS)) {
+  test(`the protocol stays compatible: ${address}`, async ({ page, site, openCourse }) => {
+    await openCourse(iframe(site, address));
+    const frame = await frameIn(page, "iframe");
+    for (const turn of turns) {
+      if (turn.send) await post(page, turn.send);
+      if (turn.press) await button(frame, turn.press).click();
+      if (!turn.hear) continue;
+      const plain = Object.entries(turn.hear).filter(([, value]) => typeof value !== "object");
+      expect(await hear(page, Object.fromEntries(plain))).toMatchObject(turn.hear);
+    }
+    expect(await page.evaluate(() => heard.filter(({ type }) => type === "error"))).toEqual([]);
+  });
+}
 
 test("frames on two pages keep their steps apart, and a named one over a reload", { tag: "@full" }, async ({
   page,

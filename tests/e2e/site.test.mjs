@@ -1,5 +1,6 @@
 // The static pages: what they show without the engine, what stays when it starts, paper, and slides.
 
+import { readFileSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { accessibilityFindings } from "./support/accessibility.mjs";
 import { expect, fullUnless, test } from "./support/fixtures.mjs";
@@ -35,6 +36,25 @@ test.describe(() => {
     expect([png.readUInt32BE(16), png.readUInt32BE(20)]).toEqual([1200, 630]);
   });
 });
+
+/** The addresses that later versions must keep. One with options has a selector for their effect. */
+const ADDRESSES = readFileSync(new URL("../compatibility/addresses.txt", import.meta.url), "utf8")
+  .split("\n")
+  .filter((line) => line !== "" && !line.startsWith("#"))
+  .map((line) => /^(?<address>\S+) ?(?<effect>.*)$/.exec(line).groups);
+
+test("addresses stay compatible: every file is there", async ({ page }) => {
+  for (const { address } of ADDRESSES.filter(({ effect }) => !effect)) {
+    await expect(await page.request.get(address), address).toBeOK();
+  }
+});
+
+for (const { address, effect } of ADDRESSES.filter(({ effect }) => effect)) {
+  test(`addresses stay compatible: ${address.slice(0, 70)}`, { tag: "@full" }, async ({ page }) => {
+    await page.goto(address);
+    await expect(page.locator(effect).first()).toBeAttached();
+  });
+}
 
 test("the start page stays in its place, and gets the learner's progress", async ({ page }) => {
   const progress = JSON.stringify({ lessons: { "put-get-revision.md": "done" } });

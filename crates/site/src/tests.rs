@@ -44,6 +44,15 @@ fn guides_and_articles_link_to_pages_that_exist() {
     }
 }
 
+#[test]
+fn every_page_that_was_released_keeps_its_address() {
+    let pages = pages(&catalog(), true).unwrap();
+    let addresses = include_str!("../../../tests/compatibility/addresses.txt");
+    for file in addresses.lines().filter(|line| line.ends_with(".html")) {
+        assert!(pages.iter().any(|page| page.file == file), "{file} is gone");
+    }
+}
+
 /// Returns each figure of an article, after the HTML of the text above it.
 fn figures_in(catalog: &Catalog, name: &str) -> Vec<(String, Arc<Lesson>)> {
     let sections = Article::parse(&catalog.article(name).unwrap()).sections;

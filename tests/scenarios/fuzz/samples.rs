@@ -104,7 +104,7 @@ pub(super) fn links() -> Vec<Vec<u8>> {
         let packed = URL_SAFE_NO_PAD.decode(text.split_once('.').unwrap().1).unwrap();
         decompress_to_vec(&packed).unwrap()
     };
-    let given = include_str!("../../../crates/lesson/src/saved_run/corpus.txt");
+    let given = include_str!("../../compatibility/links.txt");
     let mut samples: Vec<Vec<u8>> =
         given.lines().filter(|line| line.starts_with(char::is_numeric)).map(unpacked).collect();
     for topology in [worlds::one_order(), worlds::two_regions(), worlds::whole_picture()] {

@@ -2,6 +2,7 @@
 
 mod after;
 mod challenges;
+mod compatibility;
 mod designs;
 mod fair;
 mod learner;

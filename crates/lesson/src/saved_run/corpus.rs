@@ -46,7 +46,7 @@ fn visible_state(world: &World) -> String {
 
 /// Returns the text of each link in the corpus, with its visible state.
 fn corpus() -> impl Iterator<Item = (&'static str, String)> {
-    include_str!("corpus.txt").split("\n\n").flat_map(|entry| {
+    include_str!("../../../../tests/compatibility/links.txt").split("\n\n").flat_map(|entry| {
         let state = entry.lines().filter(|line| line.starts_with(' '));
         let state: String = state.map(|line| format!("{line}\n")).collect();
         let links = entry.lines().filter(|line| line.starts_with(char::is_numeric));

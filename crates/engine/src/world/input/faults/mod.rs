@@ -3,7 +3,7 @@
 //! Each kind of fault has a file with everything about it: its keyword, its targets, its value, its help,
 //! icon and sentence, how it is applied, and how a world shows that it is active. The console, lessons,
 //! share links and the page read the table. A new fault needs a file here and an entry in [`FAULTS`]. Its
-//! tests need a link in `crates/lesson/src/saved_run/corpus.txt`.
+//! tests need a link in `tests/compatibility/links.txt`.
 
 mod black_hole;
 mod block;

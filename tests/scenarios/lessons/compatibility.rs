@@ -1,0 +1,38 @@
+//! Files in the format of version 2.0 still play. They are frozen copies of our own, which may change.
+
+use windtunnel_engine::kernel::block_on;
+use windtunnel_lesson::third_party::{Audience, Review};
+use windtunnel_lesson::{Autoplay, what_if_check};
+use windtunnel_testing::{files_in, read_text};
+
+use super::challenges::check_designs;
+use super::read;
+
+const FOLDER: &str = "tests/compatibility/format";
+
+#[test]
+fn each_frozen_file_opens_in_the_editor_without_errors() {
+    let paths = files_in(FOLDER, ".md");
+    assert!(!paths.is_empty());
+    for path in paths {
+        let verdict = Review::new(&read_text(&path), Audience::Author).finish();
+        assert_eq!(verdict.errors().next(), None, "{}", path.display());
+    }
+}
+
+#[test]
+fn the_solution_of_the_frozen_challenge_passes_its_tests() {
+    let text = read_text(format!("{FOLDER}/challenge.md"));
+    check_designs(&read("challenges/frozen.md", &text), 0);
+}
+
+#[test]
+fn the_what_ifs_of_the_frozen_talk_are_true() {
+    let lesson = read("talks/frozen.md", &read_text(format!("{FOLDER}/talk.md")));
+    assert_eq!(lesson.what_ifs.len(), 2);
+    let mut talk = Autoplay::new(&lesson).unwrap();
+    while talk.advance(&mut |_| {}) {}
+    let mut outcomes = block_on(async |meter| what_if_check::check(&talk, meter).await);
+    outcomes.retain(|outcome| !outcome.is_ok);
+    assert_eq!(outcomes, []);
+}
