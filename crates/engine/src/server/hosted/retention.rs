@@ -142,8 +142,8 @@ impl LedStream<'_> {
         self.remove(unneeded.map(|message| message.seq).collect(), effects);
     }
 
-    /// Returns whether a message was restored, and no consumer's ack floor has passed it. A backup can lack the
-    /// consumers, and in a cluster it does not say which messages they have given up. nats-server keeps
+    /// Returns whether a message was restored, and no consumer's ack floor has passed it. A backup can lack
+    /// the consumers, and in a cluster it does not say which messages they have given up. nats-server keeps
     /// these (`checkStateForInterestStream`).
     fn is_kept_by_backup(&self, message: &StoredMessage) -> bool {
         let has_acknowledged = |hosted: &HostedConsumer| {
