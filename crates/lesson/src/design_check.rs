@@ -160,7 +160,7 @@ async fn count_combinations(
         what += &format!("{lead}: {}", passing.join("; or "));
     }
     for (test, count) in task.goal.tests.iter().zip(stopped_by).filter(|(_, count)| *count > 0) {
-        what += &format!(". “{}” stops {count}", test.name);
+        what += &format!(". “{}” is the first test to fail for {count}", test.name);
     }
     if let Some(first) = errors.first() {
         what += &format!(". In {}, a control got an error, such as: {first}", errors.len());

@@ -36,7 +36,7 @@ pub(super) fn Publish(
             <p>
                 <a class="btn" href=move || address("?present=1") target="_blank">"Open it as a presentation"</a>
                 <span hidden=move || is_playground.get()>
-                    " The audience sees only the last paragraph of each step. Press 1 to see all your notes."
+                    " At each pause, the audience sees only the last paragraph. Press 1 to see all your notes."
                 </span>
             </p>
         </section>
