@@ -149,8 +149,10 @@ fn MoreMenu(theme: RwSignal<Theme>) -> impl IntoView {
                 }
                 .into_any()
             } else {
+                // A playground has *Reset* in its playback bar.
+                let has_reset = move || loader.playground.read().is_some();
                 view! {
-                    <button type="button" class="btn ghost" on:click=restart>"Start again"</button>
+                    <button type="button" class="btn ghost" hidden=has_reset on:click=restart>"Start again"</button>
                 }
                 .into_any()
             }}

@@ -191,7 +191,7 @@ test("a reload keeps the session, and another day it can be continued", { tag: "
   await started(page);
   await press("End");
   await expect(cells(page)).toHaveCount(3);
-  await more(page, "Start again");
+  await page.getByRole("button", { name: "Reset", exact: true }).click();
   await expect(cells(page)).toHaveCount(2);
   await page.reload();
   await started(page);

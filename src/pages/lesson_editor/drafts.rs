@@ -226,6 +226,7 @@ pub(super) fn DraftButtons(store: DraftStore) -> impl IntoView {
         };
         earlier.read().iter().enumerate().map(option).collect_view()
     };
+    let open_copy = move |copy| store.open_copy(copy);
     view! {
         <div class="write__buttons">
             <label class="btn">
@@ -233,7 +234,7 @@ pub(super) fn DraftButtons(store: DraftStore) -> impl IntoView {
                 <input type="file" class="unseen" accept=".md,.markdown,.txt" on:change=choose_file/>
             </label>
             <button type="button" class="btn" on:click=move |_| store.download()>"Download"</button>
-            {start_from(move |copy| store.open_copy(copy))}
+            {start_from(&store.text.get_untracked(), store.is_figure.get_untracked(), open_copy)}
             <span class="write__earlier" hidden=move || earlier.read().is_empty()>
                 <label>
                     "Earlier drafts "

@@ -16,11 +16,21 @@ const NEW_LESSON: &str = "new-lesson";
 const NEW_FIGURE: &str = "new-figure";
 const NEW_PLAYGROUND: &str = "new-playground";
 
-/// Draws the list and its button. `on_copy` gets the chosen text, or the reason why it cannot be loaded.
+/// Draws the list and its button. At first, the template of the current draft's kind is chosen. `on_copy`
+/// gets the chosen text, or the reason why it cannot be loaded.
 pub(super) fn start_from(
+    draft: &str,
+    is_figure: bool,
     on_copy: impl Fn(Result<String, String>) + Copy + Send + 'static,
 ) -> AnyView {
-    let chosen = RwSignal::new(NEW_LESSON.to_owned());
+    let first = if is_figure {
+        NEW_FIGURE
+    } else if playground::is_playground(draft) {
+        NEW_PLAYGROUND
+    } else {
+        NEW_LESSON
+    };
+    let chosen = RwSignal::new(first.to_owned());
     // This needs its own button, because in a `<select>` each press of an arrow key fires `change`.
     let copy = move |_| {
         let value = chosen.get_untracked();
@@ -36,8 +46,8 @@ pub(super) fn start_from(
             <select id="start-from" on:change=move |event| chosen.set(event_target_value(&event))>
                 <optgroup label="Templates">
                     <option value=NEW_LESSON>"A new lesson"</option>
-                    <option value=NEW_FIGURE>"A new figure"</option>
-                    <option value=NEW_PLAYGROUND>"A new playground"</option>
+                    <option value=NEW_FIGURE selected=first == NEW_FIGURE>"A new figure"</option>
+                    <option value=NEW_PLAYGROUND selected=first == NEW_PLAYGROUND>"A new playground"</option>
                 </optgroup>
                 <optgroup label="Lessons">{replaced(move || options(lessons.get()))}</optgroup>
                 <optgroup label="Challenges">{replaced(move || options(challenges.get()))}</optgroup>

@@ -137,7 +137,7 @@ export async function closeDrawer(page) {
 /** Starts the playground again, with the drawer closed. This takes a fraction of the time of a new page. */
 export async function restart(page) {
   await closeDrawer(page);
-  await more(page, "Start again");
+  await button(page, "Reset").click();
   await rest(page);
 }
 
