@@ -1,6 +1,6 @@
 // What the page does with ?figure=1 without the engine: it shows the figure's still, takes its host's
-// colours and font, and measures the height that it needs. host.js passes on `windtunnel:colors`,
-// `windtunnel:font` and `windtunnel:height`. A deferred classic script, like that one.
+// colours and font, measures the height that it needs, and tells a screen reader its name. host.js passes on
+// `windtunnel:colors`, `windtunnel:font` and `windtunnel:height`. A deferred classic script, like that one.
 
 /** @typedef {number[]} Color Red, green and blue, from 0 to 255. */
 
@@ -217,6 +217,25 @@
     new IntersectionObserver(loadIfNear, { rootMargin: "150% 0px" }).observe(root);
   }
 
+  // The focus
+
+  /**
+   * Says the figure's name whenever the focus enters its frame. Orca does not, and after a jump to a heading,
+   * Tab can lead back into an earlier figure with the same buttons.
+   */
+  function announceFocus() {
+    const region = document.createElement("div");
+    region.className = "unseen";
+    region.ariaLive = "polite";
+    document.body.append(region);
+    addEventListener("focus", () => {
+      const name = document.querySelector(".figure")?.ariaLabel;
+      if (name) region.textContent = `Figure: ${name}`;
+    });
+    addEventListener("blur", () => region.replaceChildren());
+  }
+
+  announceFocus();
   showColors(Object.fromEntries(options));
   showFont(Object.fromEntries(options));
   showStill();

@@ -29,6 +29,7 @@ use crate::browser::focus;
 use crate::browser::screen::Screen;
 use crate::browser::theme::{Theme, use_theme};
 use crate::browser::url_options::{UrlOptions, is_framed, is_revisit};
+use crate::stage::live_region::LiveRegion;
 use crate::state::autosave::Autosave;
 use crate::state::content::blank_world;
 use crate::state::drafts::Drafts;
@@ -178,6 +179,8 @@ fn Page(options: UrlOptions, theme: RwSignal<Theme>, panels: Panels) -> impl Int
             <Header embed theme attr:inert=is_covered/>
             <Workspace author attr:inert=is_covered/>
             <PreparedSlide/>
+            // It would be silent inside an inert element.
+            <LiveRegion/>
             {is_framed().then(|| view! { <BlockedDialog/> })}
             {(!embed).then(|| view! {
                 <HelpDialog open=panels.help characters=characters/>

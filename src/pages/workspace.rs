@@ -11,7 +11,7 @@ use crate::actions::files::FileState;
 use crate::browser::screen::Screen;
 use crate::inspector::side_panel::SidePanel;
 use crate::playback::{Caption, PlaybackBar};
-use crate::stage::live_region::{LiveRegion, StageSummary};
+use crate::stage::live_region::StageSummary;
 use crate::stage::play_area::PlayArea;
 use crate::state::handle::PlayerHandle;
 use crate::state::loader::Loader;
@@ -84,7 +84,6 @@ pub(super) fn Workspace(
             <div class="work__bar"><PlaybackBar timeline=timeline/></div>
             <Drawer diagram column_has_tabs/>
             <DefinitionPopup/>
-            <LiveRegion/>
         </main>
     }
     .into_any()

@@ -107,6 +107,18 @@ fn announce_captions(player: PlayerHandle) {
             player.announcer.say(Topic::Caption, &text);
         }
     });
+    // Harm can take longer to begin than the answer to a press is waited for. It is told once per press.
+    let harm = Memo::new(move |_| player.model.read().stage.harm_texts().join("\n"));
+    let harm_told_for = StoredValue::new(None);
+    Effect::new(move || {
+        let text = harm.get();
+        let model = player.model.read_untracked();
+        let is_news = !text.is_empty() && pressed_ms.get_value() != harm_told_for.get_value();
+        if is_news && model.playback.can_pause && is_unattended(&model) {
+            harm_told_for.set_value(pressed_ms.get_value());
+            player.announcer.say(Topic::Harm, &text);
+        }
+    });
     let outlook = Memo::new(move |_| player.model.read().playback.outlook.clone());
     // A countdown is announced once, not every second.
     let wording = Memo::new(move |_| outlook.get().map(|text| text.replace(char::is_numeric, "")));

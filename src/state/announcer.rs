@@ -21,13 +21,15 @@ pub(crate) enum Topic {
     ShownRun,
     /// The text with which a lesson's step begins.
     NewStep,
+    /// Harm that has begun in a figure while its captions were silent.
+    Harm,
     Caption,
     Outlook,
     Answer,
     StatusTable,
     Console,
     Diagnosis,
-    /// The answer of a prepared what-if.
+    /// The question or the answer of a prepared what-if.
     WhatIf,
     Scoreboard,
     /// The text that follows what has happened on the stage.
@@ -51,6 +53,8 @@ pub(crate) struct Announcement {
 pub(crate) struct Announcer {
     pub(crate) latest: RwSignal<Announcement>,
     pending: StoredValue<BTreeMap<Topic, String>>,
+    /// The only topic that is spoken, while the others are about a part of the page that is covered.
+    pub(crate) only_topic: StoredValue<Option<Topic>>,
 }
 
 impl Announcer {
@@ -85,6 +89,9 @@ impl Announcer {
     fn flush(self) {
         let mut pending = self.pending.try_update_value(std::mem::take).unwrap_or_default();
         pending.retain(|_, text| !text.trim().is_empty());
+        if let Some(only) = self.only_topic.get_value() {
+            pending.retain(|topic, _| *topic == only);
+        }
         let is_reader_elsewhere = is_framed() && document().has_focus() == Ok(false);
         if pending.is_empty() || is_reader_elsewhere {
             return;

@@ -28,11 +28,13 @@ pub(crate) fn PreparedSlide() -> impl IntoView {
         _ => talk_lang.get(),
     });
     player.announcer.watch(Topic::WhatIf, move || {
-        let answer = slide.get()?.answer?;
+        let slide = slide.get()?;
+        let Some(answer) = slide.answer else { return Some(plain(&slide.question)) };
         Some(answer.text.map_or_else(|_| NOT_TRUE.to_owned(), |words| plain(&words)))
     });
     Effect::new(move |was_shown: Option<bool>| {
         let is_shown = slide.read().is_some();
+        player.announcer.only_topic.set_value(is_shown.then_some(Topic::WhatIf));
         if is_shown {
             request_animation_frame(|| focus_first(".prepared h2"));
         } else if was_shown == Some(true) {

@@ -213,6 +213,11 @@ test("with start=auto, a figure runs while it is in view, and does not keep talk
     expect(await frame.getByTestId("live").innerHTML()).toBe(spoken);
   });
 
+  await test.step("but it hears which figure has the focus, and when harm begins", async () => {
+    await expect(frame.locator("body > [aria-live]")).toContainText("Figure: ");
+    await expect(frame.getByTestId("live")).toContainText("removed");
+  });
+
   await test.step("it stands still out of view, and runs again after Reset", async () => {
     await page.evaluate(() => scrollTo(0, 0));
     await expect.poll(() => frame.evaluate(() => Boolean(windtunnelHost.offScreen()))).toBe(true);

@@ -30,7 +30,8 @@ test("a prepared what-if shows its question, then both runs with the answer, and
   await expect(slide.getByRole("img")).toHaveCount(0);
   await page.keyboard.press("PageDown");
   await expect(slide.getByRole("img", { name: /ORDERS/ })).toHaveCount(2);
-  await expect(announced(page)).toContainText("three of five are still a majority");
+  await expect(announced(page)).toHaveText(/^[^.]*three of five are still a majority/);
+  await expect(page.locator("[inert]").getByTestId("live")).toHaveCount(0);
   expect(await accessibilityFindings(page), "the answer").toEqual([]);
   await button(page, "Numbers").click();
   await expect(values(page, "Stored at the end")).toHaveText(["3", "4"]);
@@ -40,6 +41,21 @@ test("a prepared what-if shows its question, then both runs with the answer, and
   await page.keyboard.press("PageDown");
   await expect(slide).toHaveCount(0);
   await expect(page.getByTestId("slide")).toContainText("the same three orders");
+});
+
+test("at 400 % zoom, the changes and both pictures of an answer fit the window's width", async ({ page }) => {
+  await page.setViewportSize({ width: 320, height: 256 });
+  await open(page, "talk-quorum-lost.html?present=1");
+  await page.keyboard.press("w");
+  await button(page, "Something else…").press("Enter");
+  const { x, width } = await button(page, "R5").boundingBox();
+  expect(x + width).toBeLessThanOrEqual(320);
+  await page.keyboard.press("Escape");
+  await page.keyboard.press("w");
+  await button(page, "What if we had five replicas?").press("Enter");
+  await button(page, "Show the answer").press("Enter");
+  const picture = page.getByTestId("prepared").getByRole("img").first();
+  expect((await picture.boundingBox()).width).toBeGreaterThan(260);
 });
 
 test("a what-if compares a talk with R1; a key switches, and a reload keeps the pair", {

@@ -47,6 +47,8 @@ pub struct HarmBadge {
     pub hidden_stream: Option<Entity>,
     /// The red plate: "2 removed unread".
     pub pill: Pill,
+    /// Its full text, for which the plate may have no room.
+    pub text: String,
     /// The region, the text and the effect of pressing, in words.
     pub a11y: String,
 }

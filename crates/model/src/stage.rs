@@ -70,6 +70,12 @@ pub struct Stage {
 }
 
 impl Stage {
+    /// Returns the texts of all badges that count harm: "2 removed unread".
+    pub fn harm_texts(&self) -> Vec<String> {
+        let badges = self.clusters.iter().flat_map(|cluster| &cluster.harm);
+        badges.map(|badge| badge.text.clone()).collect()
+    }
+
     /// Returns whether so many streams are collapsed or hidden that no one can follow all that happens.
     pub fn is_overview(&self) -> bool {
         const MIN_STREAMS: usize = 10;

@@ -33,16 +33,18 @@ pub(super) fn summary(names: Names<'_>, consumers: &[ConsumerView<'_>], stage: &
     add("Consumers", drawn.filter_map(position).collect());
     let working = stage.flows.iter().filter(|flow| !flow.state.is_bad());
     add("Copies", working.map(|flow| flow.a11y.clone()).collect());
-    add("Apps", stage.apps.iter().map(|app| names.name(app.process)).collect());
+    add("Apps", stage.apps.iter().map(|app| app_in_short(names, app)).collect());
     let mut faults = Vec::new();
     for server in stage.servers.iter().filter(|server| server.state != ProcState::Up) {
         faults.push(format!("{} is {}", names.name(server.process), server.state.name()));
     }
+    for row in stage.stream_rows.iter().filter(|row| row.leader.is_none()) {
+        faults.push(format!("{} has no leader", row.stream_name()));
+    }
     faults.extend(stage.links.iter().filter(|l| l.state != LinkState::Ok).map(|l| l.a11y.clone()));
     faults.extend(stage.flows.iter().filter(|f| f.state.is_bad()).map(|f| f.a11y.clone()));
     add("Faults", faults);
-    let harm = stage.clusters.iter().flat_map(|cluster| &cluster.harm);
-    add("Harm", harm.map(|badge| badge.pill.label.text.clone()).collect());
+    add("Harm", stage.harm_texts());
     sentences.join(" ")
 }
 
@@ -53,6 +55,16 @@ fn stream_extent(row: &StreamRow) -> String {
         return text;
     }
     format!("{text} up to number {}", row.last_seq)
+}
+
+/// Returns an app's name, and its state unless it is at work.
+fn app_in_short(names: Names<'_>, app: &AppPill) -> String {
+    let name = names.name(app.process);
+    match app.state {
+        ProcState::Up if app.is_off => format!("{name} (switched off)"),
+        ProcState::Up => name,
+        state => format!("{name} ({})", state.name()),
+    }
 }
 
 fn has_drawn_lane(stage: &Stage, consumer: &ConsumerView<'_>) -> bool {

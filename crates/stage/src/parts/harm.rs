@@ -185,6 +185,6 @@ pub(super) fn add_badges(
         };
         let a11y = format!("{}: {text}. {action}", panel.name.text);
         let hidden_stream = hidden.map(stream_entity);
-        panel.harm.insert(0, HarmBadge { count: tally.count, hidden_stream, pill, a11y });
+        panel.harm.insert(0, HarmBadge { count: tally.count, hidden_stream, pill, text, a11y });
     }
 }

@@ -17,6 +17,7 @@ fn the_summary_has_the_position_of_each_consumer() {
         &summary,
         &format!("billing has reached number {last} and packing has reached"),
     );
+    assert_contains(&summary, "packer (switched off)");
     assert!(!summary.contains(&format!("packing has reached number {last}")), "{summary}");
 }
 
