@@ -10,6 +10,8 @@ use super::*;
 
 /// The number of presses in a visit.
 const PRESSES: usize = 8;
+/// The number of random controls among which one that applies is looked for.
+const MAX_TRIES: usize = 1_000;
 /// The width from which none of our figures has to shrink.
 const PHONE_WIDTH: f64 = 358.0;
 
@@ -67,9 +69,11 @@ fn visit(seed: u64, widths: &[f64]) -> Vec<String> {
                     found.push(format!("{} at {width}: {finding}", visitor.log[0]));
                 }
             }
-            let mut choices = std::iter::repeat_with(|| visitor.choose_control()).flatten();
-            let (index, values) = choices.find(|(index, _)| offered.contains(index)).unwrap();
-            visitor.use_control(index, values);
+            let mut choices = (0..MAX_TRIES).filter_map(|_| visitor.choose_control());
+            // While the commands of one press run, the next control may not be offered yet.
+            if let Some((index, values)) = choices.find(|(index, _)| offered.contains(index)) {
+                visitor.use_control(index, values);
+            }
             let ms = [300, 1_500, 4_000][visitor.below(3)];
             visitor.pass(ms);
         }
