@@ -9,6 +9,7 @@ use windtunnel_engine::client::object::Content;
 use windtunnel_engine::client::{Answer, Behaviour, Call, kv, object};
 use windtunnel_engine::world::faults::FAULTS;
 use windtunnel_engine::world::{History, Input, World};
+use windtunnel_testing::in_repository;
 use windtunnel_what_if::{Repeat, Script};
 
 /// Opens a link as the page does: gives the inputs at their positions, then advances to the link's position.
@@ -59,6 +60,10 @@ fn a_recorded_link_shows_what_it_showed_when_it_was_made() {
     let mut changed = String::new();
     for (text, state) in corpus() {
         let link = SavedRun::decode(text).expect(text);
+        if let Some(place) = &link.place {
+            let lesson = in_repository(format!("content/lessons/{}", place.file));
+            assert!(lesson.exists(), "the link needs the lesson {}", place.file);
+        }
         let world = open(&link);
         assert_eq!(visible_state(&world), state, "{text}");
         if !link.is_reproduced_by(&world) {
