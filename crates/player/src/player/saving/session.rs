@@ -141,7 +141,7 @@ impl Playback {
 
     /// Returns the run of a lesson; none in a sandbox.
     fn save_lesson(&self, runner: &Runner) -> Option<SavedRun> {
-        let Playback { timeline, lesson, .. } = self;
+        let Self { timeline, lesson, .. } = self;
         let current = lesson.playthrough()?;
         let mut place = lesson.place(timeline)?;
         // The run of a test can be made again, so the design is saved in its place.
