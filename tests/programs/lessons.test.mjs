@@ -14,14 +14,14 @@ const withId = (code, id) => code.replace('b"20")', `b"20", headers={"Nats-Msg-I
 /** For each lesson: the verdict on its own code, on doing nothing, and on wrong answers made of that code. */
 const EXPECTED = {
   "repair-a-counter.md": {
-    start: /^The sellers sold 20 tickets, but the counter shows 1\d\.$/,
+    start: /^The sellers sold 20 mugs, but the counter shows 1\d\.$/,
     nothing: /record any sales/,
     wrong: [
       // Updates without a second try, even after a wait.
       [(code) => `await asyncio.sleep(5)\n${code.replace(...UPDATE)}`, /ended with an error/],
-      // The rival begins with the first ticket.
-      [(code) => `${code}    await asyncio.sleep(0 if ticket else 4)`, /only by luck.*: 10\.$/],
-      [(code) => `${code.replace(...UPDATE)}    await asyncio.sleep(0 if ticket else 4)`, /waited until/],
+      // The rival begins with the first mug.
+      [(code) => `${code}    await asyncio.sleep(0 if mug else 4)`, /only by luck.*: 10\.$/],
+      [(code) => `${code.replace(...UPDATE)}    await asyncio.sleep(0 if mug else 4)`, /waited until/],
     ],
   },
   "repair-a-worker.md": {
