@@ -1,5 +1,6 @@
 // What is below the figures of an article, which crates/site/src/article_figure.rs writes: shows the code in
-// the reader's language, makes the HTML of an embed ready to copy, and veils each answer at first.
+// the reader's language, makes the HTML of an embed ready to copy, and veils each answer at first. It also
+// lets the focus follow a screen reader out of a figure.
 
 (() => {
   /** The key under which the whole site keeps the choice, as in src/state/language.rs. */
@@ -85,6 +86,15 @@
   for (const answer of document.querySelectorAll("figure + p")) {
     if (answer.previousElementSibling) veil(answer.previousElementSibling, answer);
   }
+
+  // A screen reader's jump to a heading moves only the caret. If the focus stayed in a figure's frame, Tab
+  // would continue there, among buttons with the same names as those of the next figure.
+  document.addEventListener("selectionchange", () => {
+    const { activeElement } = document;
+    const caret = getSelection()?.focusNode;
+    if (!(activeElement instanceof HTMLElement && activeElement.matches("wind-tunnel"))) return;
+    if (caret && !activeElement.closest("figure")?.contains(caret)) activeElement.blur();
+  });
 
   try {
     showLanguage(localStorage.getItem(LANGUAGE_KEY));

@@ -37,6 +37,16 @@ test("a chapter fits a phone, shows its code and its HTML, and works offline", a
     await page.emulateMedia({ media: "screen" });
   });
 
+  await test.step("after a screen reader's jump to a heading, the focus has left the figure", async () => {
+    await raise.focus();
+    await expect(page.locator("wind-tunnel").first()).toBeFocused();
+    await page
+      .locator("h2")
+      .nth(1)
+      .evaluate((heading) => getSelection().collapse(heading));
+    await expect(page.locator("wind-tunnel").first()).not.toBeFocused();
+  });
+
   const first = page.locator("figure").first();
   await test.step("an answer is veiled until the reader has scrolled past its figure", async () => {
     const answer = page.locator("figure + p").first();
