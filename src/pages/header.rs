@@ -61,7 +61,7 @@ pub(crate) fn Header(
         // A package opens no links.
         ().into_any()
     } else if embed {
-        sandbox_link(player).into_any()
+        full_page_link(player).into_any()
     } else {
         view! {
             <button type="button" class="btn ghost header__share" aria-haspopup="dialog" on:click=share>"Share"</button>
@@ -167,7 +167,7 @@ fn MoreMenu(theme: RwSignal<Theme>) -> impl IntoView {
 
 /// Returns the link from a frame to the current moment on a page of its own. Its address is computed when it
 /// is about to be used.
-fn sandbox_link(player: PlayerHandle) -> impl IntoView {
+fn full_page_link(player: PlayerHandle) -> impl IntoView {
     let address = RwSignal::new("./".to_owned());
     let update_address = move || address.set(share::moment_address(player));
     view! {
@@ -176,13 +176,13 @@ fn sandbox_link(player: PlayerHandle) -> impl IntoView {
             href=address
             target="_blank"
             rel="noopener"
-            aria-label="Open in the sandbox"
-            title="Open in the sandbox"
+            aria-label="Open in Windtunnel"
+            title="Open in Windtunnel"
             on:pointerenter=move |_| update_address()
             on:focus=move |_| update_address()
             on:click=move |_| update_address()
         >
-            <span class="wide-word">"Open in the sandbox"</span>
+            <span class="wide-word">"Open in Windtunnel"</span>
             {Icon::Share.view()}
         </a>
     }

@@ -294,7 +294,7 @@ test("a plain frame hears its parent, and refuses what is malformed", async ({
   await refuses(page, { type: "setState", state }, /belongs to the lesson/);
   await button(frame, "More controls").click();
   await enter(frame, "nats pub -J orders.new a");
-  const link = frame.getByRole("link", { name: "Open in the sandbox" });
+  const link = frame.getByRole("link", { name: "Open in Windtunnel" });
   await link.focus();
   const [address, moment] = [await link.getAttribute("href"), await getState(page)];
   await post(page, { type: "open", playground: "mirror" });
@@ -425,7 +425,7 @@ test("a sandboxed frame works, and shows the links that it cannot follow", async
   await expect(frame.getByRole("alert").filter({ hasText: "such as 250 ms" })).toBeVisible();
   await page.keyboard.press("Escape");
 
-  await frame.getByRole("link", { name: "Open in the sandbox" }).click();
+  await frame.getByRole("link", { name: "Open in Windtunnel" }).click();
   await expect(dialog.getByText("is not allowed to open tabs")).toBeVisible();
   await expect(dialog.getByRole("textbox")).toHaveValue(/^http:.*\/windtunnel\/.*#s=6\./);
   await button(dialog, "Close").click();

@@ -220,7 +220,7 @@ test("an embed leads to the same moment on a page of its own", { tag: "@full" },
   await rest(page);
   await hopBack(page);
   await button(page, "More controls").click();
-  const out = page.getByRole("link", { name: "Open in the sandbox" });
+  const out = page.getByRole("link", { name: "Open in Windtunnel" });
   await out.focus();
   await expect(out.and(page.locator('[href*="#s="]'))).toBeVisible();
   const [opened] = await Promise.all([page.context().waitForEvent("page"), out.press("Enter")]);
