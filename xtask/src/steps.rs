@@ -37,7 +37,7 @@ pub(crate) enum Lane {
     Engine,
     /// The page, which the first step builds and the others test.
     Page,
-    /// Steps that mostly wait for real servers.
+    /// Steps that mostly wait for real servers, and the scripts' checks, for which this lane has time left.
     Servers,
 }
 
@@ -92,7 +92,7 @@ const STEPS: &[TestStep] = &[
         name: "lint-scripts",
         about: "Biome, TypeScript, Ruff and mdformat accept scripts, CSS and Markdown",
         suite: Suite::Extended,
-        lane: Lane::Engine,
+        lane: Lane::Servers,
         requires: &[Node, Python],
         run: lint_scripts,
     },
@@ -174,7 +174,7 @@ const STEPS: &[TestStep] = &[
         name: "programs",
         about: "Python and JavaScript programs run against the engine, in virtual time",
         suite: Suite::Extended,
-        lane: Lane::Engine,
+        lane: Lane::Servers,
         requires: &[Python, Node],
         run: programs,
     },
