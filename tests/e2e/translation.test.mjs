@@ -11,7 +11,7 @@ const PROTECTED = "code, pre, kbd, svg, .word.code, .typed, .counts button, .con
 /** The elements whose text depends on the frames that a page happened to draw. */
 const BY_FRAME = ".timeline, [data-testid=live]";
 /** In a playground, the simulated time depends on them too, and with it everything that shows a time. */
-const BY_TIME = ".workspace > :not(.playground), .console__out, .what-if";
+const BY_TIME = `${BY_FRAME}, .workspace > :not(.playground), .console__out, .what-if`;
 
 /** Opens an address twice, and translates `page`. Returns a function that acts in both and compares them. */
 async function openPair(page, plain, address, ignored = BY_FRAME) {
