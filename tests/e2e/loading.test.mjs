@@ -69,6 +69,10 @@ for (const [width, height] of [
     fullUnless(width === 1440),
     async ({ page, load }) => {
       await page.setViewportSize({ width, height });
+      // The playback stands still, or the lesson would go on to its task, whose controls take room.
+      await page.addInitScript(() => {
+        performance.now = () => 0;
+      });
       const [engine, file, asked] = [gate(), gate(), gate()];
       const read = readAfter(".txt", () => {
         asked.open();
