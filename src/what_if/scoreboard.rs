@@ -19,10 +19,7 @@ const MAX_UNFOLDED_REMARKS: usize = 2;
 pub(crate) fn Scoreboard() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let pair = Memo::new(move |_| player.finished_comparison());
-    player.announcer.watch(Topic::Scoreboard, move || {
-        let is_covered = player.what_if.read().slide.is_some();
-        pair.read().as_ref().filter(|_| !is_covered).map(spoken_summary)
-    });
+    player.announcer.watch(Topic::Scoreboard, move || pair.read().as_ref().map(spoken_summary));
     view! {
         <div class="scoreboard-place">
             {replaced(move || pair.get().map(|pair| board(player, pair)))}

@@ -88,7 +88,10 @@ pub(crate) fn RunSwitch() -> impl IntoView {
 fn announce_shown_run(player: PlayerHandle) {
     player.announcer.watch(Topic::ShownRun, move || {
         let what_if = player.what_if.read();
-        let pair = what_if.pair.as_ref().filter(|_| what_if.slide.is_none())?;
+        if what_if.slide.is_some() {
+            return None;
+        }
+        let pair = what_if.pair.as_ref()?;
         let index = usize::from(pair.shows_changed);
         let run = format!("{}: {}", RUN_TITLES[index], pair.settings[index]);
         (!player.shows_outcomes()).then_some(run)

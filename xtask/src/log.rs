@@ -18,7 +18,7 @@ const PROGRESS_INTERVAL: Duration = Duration::from_secs(30);
 /// The number of characters of the latest output that a line of progress quotes.
 const QUOTED_CHARS: usize = 70;
 
-/// Whether the output is also printed while the command runs.
+/// The choice of whether the output is also printed while the command runs.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Echo {
     On,

@@ -45,7 +45,7 @@ impl Pull {
 pub struct AckMessage {
     /// The delivery it is for.
     pub delivery: Delivery,
-    /// What the client says about that delivery.
+    /// The client's answer to that delivery.
     pub kind: AckKind,
 }
 

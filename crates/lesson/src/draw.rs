@@ -2,7 +2,7 @@
 
 use crate::error::unknown;
 
-/// What a file asks the stage to draw.
+/// The options with which a file asks the stage to draw more, or in another form.
 ///
 /// A full page always has replica counts, status lines and API traffic. A figure has them only if they are
 /// asked for here, or if a fault concerns them.

@@ -49,7 +49,7 @@ pub struct Lesson {
     pub docs: Option<String>,
     /// The number of minutes it takes.
     pub minutes: u32,
-    /// What it asks the stage to draw.
+    /// Its options for the stage.
     pub draw: DrawOptions,
     /// The world it begins in, before `setup`.
     pub topology: Topology,

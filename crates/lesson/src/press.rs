@@ -49,7 +49,7 @@ impl PressError {
 #[derive(Debug, Clone)]
 pub struct Press {
     control: Option<usize>,
-    /// What the user has changed, in a few words; `None` if it has no control.
+    /// The user's change, in a few words; `None` if it has no control.
     change: Option<String>,
     script: Script,
     /// The inputs to apply after the script.

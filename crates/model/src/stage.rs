@@ -51,7 +51,7 @@ pub struct Stage {
     pub has_hub: bool,
     /// True in a figure, where nothing can be selected or pressed.
     pub is_figure: bool,
-    /// What the file asks to be drawn.
+    /// The file's options for the stage.
     pub draw: DrawOptions,
     /// True if the only region has no frame.
     pub is_frameless: bool,

@@ -53,7 +53,7 @@ pub struct Transfer {
     pub size: u64,
     /// For each chunk, whether the application has it, or the ack for it.
     pub chunks: Vec<bool>,
-    /// How far the call has come, or how it ended.
+    /// The call's progress, or its outcome.
     pub progress: Progress,
 }
 

@@ -26,10 +26,10 @@ const CHART_HEIGHT: u32 = 104;
 const CODE_COLUMNS: usize = 72;
 /// The simulated time that a command in a `code` block may take.
 const COMMAND_TIMEOUT: Span = Span::secs(10);
-/// What stands for the site's address until the script has filled it in.
+/// The placeholder for the site's address until the script has filled it in.
 const UNKNOWN_SITE: &str = "https://HOST/PATH/";
 
-/// What an article says about a figure.
+/// A figure as an article places it.
 pub(crate) struct Placed {
     /// Its file: `figures/NAME.md`.
     pub(crate) file: String,

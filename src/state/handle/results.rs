@@ -41,7 +41,10 @@ impl PlayerHandle {
     /// Returns the comparison, if the stage is paused at the end of one of its runs.
     pub(crate) fn finished_comparison(self) -> Option<PairModel> {
         let what_if = self.what_if.read();
-        let pair = what_if.pair.as_ref().filter(|_| what_if.slide.is_none())?;
+        if what_if.slide.is_some() {
+            return None;
+        }
+        let pair = what_if.pair.as_ref()?;
         let playback = &self.model.read().playback;
         (!playback.playing && playback.position >= pair.end).then(|| pair.clone())
     }

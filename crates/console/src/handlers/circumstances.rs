@@ -1,4 +1,4 @@
-//! What a command needs to know besides its line. A handler cannot read the world, and must print the same
+//! The values that a command needs besides its line. A handler cannot read the world, and must print the same
 //! each time it runs, so the console records these values when the line is entered.
 
 use windtunnel_engine::client::Unanswered;

@@ -33,7 +33,7 @@ pub struct Invocation {
     pub(crate) ignored_flags: Vec<&'static str>,
     /// The file that the line names, if the console has it.
     pub(crate) file: Option<Arc<File>>,
-    /// What the console has recorded when the line was entered.
+    /// The values that the console recorded when the line was entered.
     pub(crate) circumstances: Box<Circumstances>,
 }
 

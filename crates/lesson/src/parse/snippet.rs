@@ -21,7 +21,7 @@ const SNIPPETS: &[&str] = &[
 /// Parses a line of a `code` block, such as `key prices mug put`.
 ///
 /// # Errors
-/// What is wrong with it, and what would be right.
+/// Returns a message that says what is wrong with it, and what would be right.
 pub fn read(line: &str) -> Result<Snippet, String> {
     let words: Vec<&str> = line.split_whitespace().collect();
     // A cluster that is left out is empty.

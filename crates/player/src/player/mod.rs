@@ -158,10 +158,12 @@ impl Player {
     fn picture(&mut self, is_playing: bool) -> ViewModel {
         self.playback.update_author_caption(self.runner.is_showing());
         let mut model = self.view.view_model(&mut self.playback, &self.runner, is_playing);
-        let fresh_start =
-            || self.fresh_start.caption().filter(|_| self.playback.current_failure().is_none());
-        if let Some(caption) = self.console.question_caption(&self.playback).or_else(fresh_start) {
-            model.caption = caption;
+        if let Some(question) = self.console.question_caption(&self.playback) {
+            model.caption = question;
+        } else if let Some(fresh_start) = self.fresh_start.caption()
+            && self.playback.current_failure().is_none()
+        {
+            model.caption = fresh_start;
         }
         model
     }

@@ -185,7 +185,7 @@ pub struct Slots {
     pub(super) clusters: Vec<ClusterSlots>,
     /// The rule for showing the servers of a cluster.
     pub unfolding: Unfolding,
-    /// What the lesson or playground asks the stage to draw.
+    /// The lesson's or playground's options for the stage.
     pub draw: DrawOptions,
     /// True if a lesson decides what happens, so that a small world needs no room for growth.
     pub is_guided: bool,

@@ -83,7 +83,7 @@ pub enum Activity {
     },
 }
 
-/// How far an application with a key-value bucket is with its job.
+/// The progress of an application with a key-value bucket.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum KvStatus {
     /// It watches keys, and none has a value.

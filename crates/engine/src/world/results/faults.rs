@@ -11,7 +11,7 @@ const MAX_SPANS: usize = 200;
 /// A fault, from its injection until nothing of it is left.
 #[derive(Debug, Clone, PartialEq)]
 pub struct FaultSpan {
-    /// What has begun it.
+    /// Its cause.
     pub origin: FaultOrigin,
     /// Its beginning.
     pub from: Time,

@@ -63,7 +63,7 @@ impl From<Loss> for Eraser {
     }
 }
 
-/// What harmed messages have in common.
+/// The properties that harmed messages share.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct HarmKind {
     /// One of [`Count::HARM`].
@@ -87,7 +87,7 @@ pub(super) struct Mark {
 /// The messages that one cause has harmed in one way, in one stream.
 #[derive(Debug, Clone)]
 pub struct Harm {
-    /// What they have in common.
+    /// The properties that they share.
     pub kind: HarmKind,
     /// Their number. It falls if harm is undone.
     pub messages: u64,

@@ -26,10 +26,10 @@ pub struct Attribute {
     reader: Reader,
 }
 
-/// What an attribute stands for, where conditions treat it differently from others of its kind.
+/// The meaning of an attribute, where conditions treat it differently from others of its kind.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Meaning {
-    /// Whether the thing exists, so it may be asked of one that is missing.
+    /// The thing's existence, which may also be asked of one that is missing.
     Existence,
     /// The name of a server, which a condition may write without its cluster.
     Server,

@@ -25,7 +25,7 @@ pub(crate) struct Setting {
     pub(crate) state: Option<ControlState>,
 }
 
-/// What a figure needs to start afresh.
+/// The state that a figure needs to start afresh.
 #[derive(Debug, Default)]
 pub(crate) struct FreshStart {
     /// The last use of each control that sets something, the latest last.

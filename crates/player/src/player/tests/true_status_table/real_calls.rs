@@ -116,7 +116,7 @@ pub(super) fn succeeds(world: &World, cell: &StatusCell) -> bool {
     attempt.has_succeeded()
 }
 
-/// The calls of a cell that its app repeats on a clone, in which nobody repairs anything.
+/// The calls of a cell that its app repeats on a clone, in which no fault is repaired.
 #[derive(Default)]
 pub(super) struct Series {
     attempts: Vec<Attempt>,
